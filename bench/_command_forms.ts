@@ -1,6 +1,6 @@
 /** All forms of the benchmark of every command, and the commands that it leaves out. */
 
-import { COMMANDS } from "../src/composition/command_table.ts";
+import { commandSpecs } from "../src/composition/mod.ts";
 import { commandNames, type Form } from "./_command_form.ts";
 import { COLLECTION_FORMS } from "./_command_forms_collections.ts";
 import { MODULE_FORMS } from "./_command_forms_modules.ts";
@@ -23,7 +23,7 @@ const ADMINISTRATIVE_GROUPS: ReadonlySet<string> = new Set([
 ]);
 
 /** The names of the commands that need a form or a reason. */
-export const DATA_COMMANDS: readonly string[] = COMMANDS
+export const DATA_COMMANDS: readonly string[] = commandSpecs()
   .filter(({ group }) => !ADMINISTRATIVE_GROUPS.has(group))
   // Search has benchmarks of its own.
   .filter(({ name }) => !/^_?ft\./.test(name))
@@ -49,7 +49,7 @@ export const LEFT_OUT: Readonly<Record<string, string>> = {
 };
 
 const GROUPS: ReadonlyMap<string, string> = new Map(
-  COMMANDS.map(({ name, group }) => [name, group]),
+  commandSpecs().map(({ name, group }) => [name, group]),
 );
 
 /**

@@ -9,6 +9,7 @@ import { RespClient, RespError } from "../src/base/resp_client.ts";
 import { userContext } from "../src/server/execution/access.ts";
 import type { Server } from "../src/server/server.ts";
 import { type MessageEnd, type Order, STOP } from "./messages.ts";
+import { Scripting } from "../src/scripting/node/scripting.ts";
 
 /** Time for a command: emptying a large data set takes its time. */
 const TIMEOUT_MS = 60_000;
@@ -31,8 +32,8 @@ export function obey(server: Server, line: MessageEnd): void {
 /** Ends the server, unless its data cannot be saved. */
 async function stop(server: Server, line: MessageEnd): Promise<void> {
   // What is half done must not be saved.
-  while (server.scripting.isBusy) {
-    server.scripting.giveUp();
+  while (server.state.isScriptBusy) {
+    server.get(Scripting).giveUp();
     await new Promise((resolve) => setTimeout(resolve, BUSY_LOOK_MS));
   }
   const options = { save: undefined, now: true, force: false };

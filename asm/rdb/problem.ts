@@ -1,7 +1,7 @@
 /**
  * Problems that RDB bytes can have. The first problem that is met is kept until
  * `problemReset`; while there is one, reading gives nothing and goes nowhere.
- * The numbers are part of the ABI: src/persistence/rdb/problems.ts has the words.
+ * The numbers are part of the ABI: src/core/rdb_problems.ts has the words.
  */
 
 /** The bytes end too early; with more of them it may be well. */

@@ -1,6 +1,6 @@
 /**
- * The composition root: reads arguments and configuration, puts the parts
- * together, serves until told to stop.
+ * Starts a server: reads arguments and configuration, assembles the subsystems,
+ * and serves until told to stop.
  *
  * @module
  */
@@ -10,16 +10,16 @@ import { DefinitionChecker } from "../acl/mod.ts";
 import { fromText, lowerCase } from "../base/byte_string.ts";
 import { EXIT_ENVIRONMENT } from "../base/exit_code.ts";
 import { fileErrorText } from "../base/file_error.ts";
-import type { HttpTrust, Network } from "../base/interfaces.ts";
+import type { Network } from "../base/interfaces.ts";
 import type { Platform, Sockets } from "../base/platform.ts";
 import { AIKV_VERSION } from "../base/version.ts";
-import { COMMAND_TABLE, commandTable } from "../composition/command_table.ts";
 import {
-  absolutePath,
-  Config,
-  type Directives,
-  startUp,
-} from "../config/mod.ts";
+  COMMAND_TABLE,
+  commandTable,
+  OPTION_TABLE,
+  SUBSYSTEMS,
+} from "../composition/mod.ts";
+import { Config, type Directives, startUp } from "../config/mod.ts";
 import { Core } from "../core/mod.ts";
 import { MetricsPort } from "../admin/prometheus/mod.ts";
 import { Log } from "../monitoring/log/log.ts";
@@ -30,23 +30,19 @@ import { EarlyClients } from "../server/clients/early_clients.ts";
 import { Listeners } from "../server/clients/listeners.ts";
 import { ConsoleServer } from "../admin/console/console_server.ts";
 import {
-  ensureMemoryLimit,
-  LsmEngine,
-} from "../persistence/node/lsm_engine.ts";
-import { surveyData } from "../persistence/node/unread_data.ts";
-import { importAtStart } from "../persistence/node/lsm_import.ts";
-import {
   clientSocketsMax,
   handshakesMax,
   limitClients,
-  openTablesMax,
 } from "../server/clients/open_files.ts";
-import { Server } from "../server/server.ts";
-import { loadData } from "../server/start_data.ts";
-import { startService } from "../server/start_service.ts";
+import type { Server } from "../server/server.ts";
 import { Supervision } from "../server/supervision.ts";
-import { RemoteTables, removeAbandoned } from "../persistence/mod.ts";
-import { OPTION_TABLE } from "../types/derived.ts";
+import {
+  assemble,
+  loadData,
+  openSubsystems,
+  startService,
+} from "../server/assembly.ts";
+import { TYPE_TABLE } from "../types/derived.ts";
 
 const encoder = new TextEncoder();
 
@@ -75,7 +71,7 @@ function configure(platform: Platform, args: readonly string[]): Beginning {
     files,
     clock,
     pid: process.id,
-    role: () => server?.replication.master === undefined ? "M" : "S",
+    role: () => server?.state.followsMaster ? "S" : "M",
     writeStandardOutput: (bytes) => platform.writeStandardOutput(bytes),
   });
   // `deno task start` has a console, unless the configuration says something else.
@@ -171,68 +167,6 @@ function writePidFile(
   }
 }
 
-/** Puts the LSM store below the key space; ends the process if it cannot. */
-async function openStore(platform: Platform, server: Server): Promise<void> {
-  const { files, clock, random } = platform;
-  const { config, log } = server;
-  ensureMemoryLimit(config, log);
-  const wasm = platform.readProgramFile("wasm/aikv_lsm.wasm");
-  const module = await WebAssembly.compile(wasm);
-  const seed = new Uint8Array(8);
-  random.fill(seed);
-  try {
-    await LsmEngine.open(server, {
-      files,
-      clock,
-      module,
-      releasePages: platform.releasePages,
-      tables: async (directory) =>
-        new RemoteTables(
-          await platform.startTablesThread({
-            module,
-            // The thread need not have the server's current directory.
-            directory: absolutePath(directory, files.currentDirectory()),
-          }),
-        ),
-    }, {
-      seed: toHex(seed),
-      tablesMax: openTablesMax(platform.openFilesMax()),
-    });
-  } catch (error) {
-    log.warning(`The LSM store cannot be opened: ${fileErrorText(error)}`);
-    platform.exit(EXIT_ENVIRONMENT);
-  }
-}
-
-/** Makes the server a node of its cluster; ends the process if it cannot. */
-async function joinCluster(
-  platform: Platform,
-  server: Server,
-  lifecycle: ServerLifecycle,
-): Promise<void> {
-  // Most servers are no nodes, and need not load all that.
-  const { configuredStore, openCluster } = await import(
-    "../cluster/node/open_cluster.ts"
-  );
-  const world = {
-    files: platform.files,
-    random: platform.random,
-    homePath: platform.process.homePath,
-    openHttp: (trust: HttpTrust) => platform.openHttpClient(trust),
-  };
-  const cluster = await openCluster(
-    server,
-    () => configuredStore(server.config, world),
-  );
-  if (cluster === undefined) platform.exit(EXIT_ENVIRONMENT);
-  cluster.neighbours.heartbeats.open((plan) =>
-    platform.startHeartbeatThread(plan)
-  );
-  server.cluster = cluster;
-  server.updateLane();
-  lifecycle.onExit(cluster);
-}
-
 /** The reactor, if it is wanted and possible; the log says if only the first is true. */
 async function openReactor(
   platform: Platform,
@@ -269,7 +203,7 @@ async function networkForClients(
   platform: Platform,
   server: Server,
 ): Promise<Network> {
-  const { config, log, clock, replies } = server;
+  const { config, log, clock } = server;
   const count = config.values.ioThreads;
   const start = platform.startIoThread;
   const filesMax = platform.openFilesMax();
@@ -296,10 +230,7 @@ async function networkForClients(
     afterWaitingEvents: server.afterWaitingEvents,
     warn: (message) => log.clients.warning(message),
   });
-  threads.onBatch = () => {
-    server.arrivals.run();
-    replies.send();
-  };
+  threads.onBatch = () => server.clients.endRound();
   config.onChange("tcp-keepalive", () => {
     threads.keepAlive(config.values.tcpKeepalive > 0);
     return null;
@@ -312,18 +243,10 @@ async function openPorts(
   platform: Platform,
   network: Network,
   server: Server,
-  lifecycle: ServerLifecycle,
   early: EarlyClients,
 ): Promise<Listeners> {
-  const { config, log } = server;
-  const listeners = new Listeners({
-    config,
-    log,
-    files: platform.files,
-    network,
-    onStream: (stream) => early.add(stream),
-    onPorts: () => server.cluster?.notePorts(),
-  });
+  const { lifecycle, log } = server;
+  const listeners = new Listeners(server, network, (one) => early.add(one));
   if (!await listeners.open()) platform.exit(EXIT_ENVIRONMENT);
   if (listeners.count === 0) {
     log.server.warning("Configured to not listen anywhere, exiting.");
@@ -337,18 +260,6 @@ async function openPorts(
   return listeners;
 }
 
-/** Loads the data that there are; ends the process if it cannot. */
-async function takeData(platform: Platform, server: Server): Promise<void> {
-  removeAbandoned(platform.files);
-  const reportUnread = surveyData(server);
-  if (server.engine !== undefined) {
-    const isTaken = await importAtStart(server, server.engine);
-    if (!isTaken) platform.exit(EXIT_ENVIRONMENT);
-  }
-  if (!await loadData(server)) platform.exit(EXIT_ENVIRONMENT);
-  reportUnread();
-}
-
 function hearSignals(
   platform: Platform,
   lifecycle: ServerLifecycle,
@@ -360,10 +271,6 @@ function hearSignals(
   platform.onSignal("SIGHUP", () => log.reopen());
 }
 
-function toHex(bytes: Uint8Array): string {
-  return [...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("");
-}
-
 /** Whether somebody has registered providers of OpenTelemetry: Deno does with `OTEL_DENO`. */
 function hasTelemetry(): boolean {
   return Symbol.for("opentelemetry.js.api.1") in globalThis;
@@ -373,27 +280,6 @@ async function sendTelemetry(server: Server): Promise<void> {
   // Most servers need none of it.
   const { startTelemetry } = await import("../admin/otel/mod.ts");
   startTelemetry(server);
-}
-
-/** Serves the page for browsers, if the configuration says where. */
-async function serveConsole(
-  platform: Platform,
-  server: Server,
-  lifecycle: ServerLifecycle,
-): Promise<void> {
-  const consoleServer = new ConsoleServer({
-    config: server.config,
-    log: server.log,
-    http: platform.http,
-    readFile: (name) => platform.readProgramFile(`console/dist/${name}`),
-    onStream: (stream) => {
-      const client = server.clients.accept(stream);
-      if (client !== undefined) client.isConsole = true;
-      return client;
-    },
-  });
-  lifecycle.onExit(consoleServer);
-  await consoleServer.start();
 }
 
 async function startCore(platform: Platform, config: Config): Promise<Core> {
@@ -422,15 +308,7 @@ export async function serve(
   const platform = { ...runtime, network: (reactor ?? runtime).network };
   const { clock, files, random, process } = platform;
   const { renames, users } = directives;
-  const supervision = new Supervision({
-    config,
-    log,
-    variables: {
-      notifySocket: platform.environment("NOTIFY_SOCKET"),
-      watchdogMicroseconds: platform.environment("WATCHDOG_USEC"),
-    },
-    connect: (address) => platform.openNotifySocket(address),
-  });
+  const supervision = new Supervision(platform, config, log);
   const lifecycle = new ServerLifecycle({
     config,
     log,
@@ -450,35 +328,36 @@ export async function serve(
   if (config.values.databases > DATABASES_MAX) {
     lifecycle.fatal(`databases must be at most ${DATABASES_MAX}.`);
   }
-  const server = new Server({
-    core: await startCore(platform, config),
-    config,
-    table: renames.length === 0 ? COMMAND_TABLE : commandTable(renames),
-    log,
-    clock,
-    random,
-    files,
-    network: platform.network,
-    process,
-    releasePages: platform.releasePages,
-    lifecycle,
-    hasReactor: reactor !== undefined &&
-      haveThreadsReactors(runtime, config, log),
-    afterWaitingEvents: reactor?.afterWaitingEvents ??
-      await platform.makeYield(),
-    searchModule: () =>
-      new WebAssembly.Module(platform.readProgramFile("wasm/aikv_search.wasm")),
-  });
+  const server = assemble(
+    {
+      core: await startCore(platform, config),
+      config,
+      table: renames.length === 0 ? COMMAND_TABLE : commandTable(renames),
+      log,
+      clock,
+      random,
+      files,
+      network: platform.network,
+      process,
+      releasePages: platform.releasePages,
+      lifecycle,
+      hasReactor: reactor !== undefined &&
+        haveThreadsReactors(runtime, config, log),
+      afterWaitingEvents: reactor?.afterWaitingEvents ??
+        await platform.makeYield(),
+      compileModule: (name) =>
+        new WebAssembly.Module(platform.readProgramFile(`wasm/${name}.wasm`)),
+    },
+    TYPE_TABLE,
+    SUBSYSTEMS,
+  );
   noteServer(server);
   const problems = server.access.loadAtStart(users);
   if (problems !== undefined) {
     for (const problem of problems) log.warning(problem);
     platform.exit(EXIT_ENVIRONMENT);
   }
-  if (config.values.storageEngine === "lsm") await openStore(platform, server);
-  if (config.values.clusterEnabled) {
-    await joinCluster(platform, server, lifecycle);
-  }
+  if (!await openSubsystems(server, platform)) platform.exit(EXIT_ENVIRONMENT);
   const network = await networkForClients(platform, server);
   hearSignals(platform, lifecycle, log);
   const early = new EarlyClients((stream) => server.clients.admit(stream));
@@ -486,7 +365,6 @@ export async function serve(
     platform,
     network,
     server,
-    lifecycle,
     early,
   );
   // By then loading has begun.
@@ -495,13 +373,15 @@ export async function serve(
   if (config.values.alwaysShowLogo) showLogo(config, log, process.id);
   log.notice("Server initialized");
   warnIfOpen(server);
-  await takeData(platform, server);
+  if (!await loadData(server)) platform.exit(EXIT_ENVIRONMENT);
   if (hasTelemetry()) await sendTelemetry(server);
-  startService(server, lifecycle, listeners);
+  startService(server, listeners);
   lifecycle.onExit(supervision);
-  await serveConsole(platform, server, lifecycle);
+  const consoleServer = new ConsoleServer(server, platform);
+  lifecycle.onExit(consoleServer);
+  await consoleServer.start();
   writePidFile(platform, config, log);
   logReady(config, log, listeners);
-  supervision.noteReady(server.replication.master !== undefined);
+  supervision.noteReady(server.state.followsMaster);
   return server;
 }

@@ -49,12 +49,12 @@ interface SetFailure {
  * Names and values in and out are byte strings (see `byte_string.ts`); the
  * fields of {@linkcode Config.values} are decoded.
  */
-export class Config {
+export class Config<Own extends Option = never> {
   /**
    * The current values, by name in camel case. Plain fields: reading one costs
    * nothing. The object stays the same for the life of the configuration.
    */
-  readonly values: ConfigValues;
+  readonly values: ConfigValues<Own>;
   /** Absolute path of the configuration file; `null` without one. */
   file: string | null = null;
   /**
@@ -91,7 +91,7 @@ export class Config {
       this.#raw.set(option, raw);
       return [camelCase(option.name), fieldOf(option, raw)];
     }));
-    this.values = this.#fields as ConfigValues;
+    this.values = this.#fields as ConfigValues<Own>;
     const directory = this.table.find("dir")!.option;
     this.#store(directory, environment.files.currentDirectory());
   }
@@ -103,7 +103,7 @@ export class Config {
    * again to apply those.
    */
   onChange(
-    names: OptionName | readonly (OptionName | Option)[],
+    names: OptionName<Own> | readonly (OptionName<Own> | Option)[],
     apply: Apply,
   ): void {
     for (const name of typeof names === "string" ? [names] : names) {
@@ -113,6 +113,11 @@ export class Config {
       const others = this.#listeners.get(option) ?? [];
       this.#listeners.set(option, [...others, apply]);
     }
+  }
+
+  /** The same configuration, typed for the options that a subsystem or a data type declares. */
+  of<Some extends Option>(_options: readonly Some[]): Config<Some> {
+    return this as unknown as Config<Some>;
   }
 
   /** `values`, typed for the options that a data type declares. It costs nothing. */
@@ -244,7 +249,7 @@ export class Config {
    * option by other means. Returns what is wrong with the arguments.
    */
   assign(
-    name: OptionName | Option,
+    name: OptionName<Own> | Option,
     args: readonly string[],
     isAppending = false,
   ): string | null {

@@ -26,12 +26,12 @@ export {
   LONG_MAX,
   parseDouble,
   parseMemory,
+  ULONG_MAX,
 } from "./numbers.ts";
 export { describeOptions } from "./option_descriptions.ts";
 export * as option from "./option_types.ts";
 export type { Option } from "./option_types.ts";
-export { GENERATED_SECRET, SECRET_BYTES_MIN } from "./options_cluster.ts";
-export { OptionTable } from "./options.ts";
+export { type OptionGroup, OptionTable } from "./options.ts";
 export type {
   ConfigValues,
   OptionEntry,
@@ -44,7 +44,6 @@ export type {
   OutputBufferLimits,
   SavePoint,
 } from "./options_special.ts";
-export { SlotStatistic } from "./slot_statistics.ts";
 export { quoteArgument, splitArguments } from "./split_arguments.ts";
 export { startUp } from "./startup.ts";
 export type { Startup } from "./startup.ts";

@@ -1,30 +1,15 @@
-/** The options of the server, and the table that joins them to those of the data types. */
+/** The options of the server, and the table that joins them to those of data types and subsystems. */
 import { strict as assert } from "node:assert";
 import { lowerCase } from "../base/byte_string.ts";
 import type { CamelCase, Option, ValueOf } from "./option_types.ts";
 import { MEMORY_OPTIONS } from "./options_memory.ts";
 import { NETWORK_OPTIONS, TLS_OPTIONS } from "./options_network.ts";
 import { PERSISTENCE_OPTIONS } from "./options_persistence.ts";
-import { CLUSTER_OPTIONS } from "./options_cluster.ts";
+import { SHARED_CLUSTER_OPTIONS } from "./options_cluster.ts";
 import { FOREIGN_OPTIONS } from "./options_foreign.ts";
 import { REPLICATION_OPTIONS } from "./options_replication.ts";
 import { SERVER_OPTIONS } from "./options_server.ts";
 import { SPECIAL_OPTIONS } from "./options_special.ts";
-
-/** The server's options, typed one by one. `CONFIG GET *` lists those of the types in between. */
-const BEFORE_TYPES = [
-  ...SPECIAL_OPTIONS,
-  ...NETWORK_OPTIONS,
-  ...TLS_OPTIONS,
-  ...SERVER_OPTIONS,
-  ...MEMORY_OPTIONS,
-] as const;
-const AFTER_TYPES = [
-  ...PERSISTENCE_OPTIONS,
-  ...REPLICATION_OPTIONS,
-  ...CLUSTER_OPTIONS,
-  ...FOREIGN_OPTIONS,
-] as const;
 
 type SpecialName = typeof SPECIAL_OPTIONS[number]["name"];
 
@@ -37,7 +22,8 @@ export interface OptionGroup {
   readonly options: readonly Option[];
 }
 
-const groupsWith = (typeOptions: readonly Option[]): readonly OptionGroup[] => [
+/** The options that this layer declares. Others add theirs to these groups, or add groups. */
+const OWN_GROUPS: readonly OptionGroup[] = [
   {
     title: "Listening, connections and clients",
     options: [
@@ -56,7 +42,7 @@ const groupsWith = (typeOptions: readonly Option[]): readonly OptionGroup[] => [
     ],
   },
   { title: "Memory, eviction and expiry", options: MEMORY_OPTIONS },
-  { title: "Data types", options: typeOptions },
+  { title: "Data types", options: [] },
   {
     title: "Storage engine, RDB and AOF",
     options: [...special("dir", "save"), ...PERSISTENCE_OPTIONS],
@@ -65,14 +51,29 @@ const groupsWith = (typeOptions: readonly Option[]): readonly OptionGroup[] => [
     title: "Replication",
     options: [...special("replicaof"), ...REPLICATION_OPTIONS],
   },
-  { title: "Cluster", options: CLUSTER_OPTIONS },
-  { title: "Other options of Redis 8 and Valkey 9", options: FOREIGN_OPTIONS },
+  { title: "Cluster", options: SHARED_CLUSTER_OPTIONS },
 ];
 
-type ServerOption = (typeof BEFORE_TYPES | typeof AFTER_TYPES)[number];
+const LAST_GROUP: OptionGroup = {
+  title: "Other options of Redis 8 and Valkey 9",
+  options: FOREIGN_OPTIONS,
+};
+
+type ServerOption = (
+  | typeof SPECIAL_OPTIONS
+  | typeof NETWORK_OPTIONS
+  | typeof TLS_OPTIONS
+  | typeof SERVER_OPTIONS
+  | typeof MEMORY_OPTIONS
+  | typeof PERSISTENCE_OPTIONS
+  | typeof REPLICATION_OPTIONS
+  | typeof SHARED_CLUSTER_OPTIONS
+  | typeof FOREIGN_OPTIONS
+)[number];
 
 /** The name of one of the server's options, never an alias. */
-export type OptionName = ServerOption["name"];
+export type OptionName<Own extends Option = never> =
+  (ServerOption | Own)["name"];
 
 /** The values of some options, under their names in camel case. */
 export type OptionValues<Some extends Option> = {
@@ -80,7 +81,9 @@ export type OptionValues<Some extends Option> = {
 };
 
 /** The values of the server's options. */
-export type ConfigValues = OptionValues<ServerOption>;
+export type ConfigValues<Own extends Option = never> = OptionValues<
+  ServerOption | Own
+>;
 
 /** A name that finds an option: its own or its alias. */
 export interface OptionEntry {
@@ -92,7 +95,7 @@ export interface OptionEntry {
   readonly isHidden: boolean;
 }
 
-/** All options: those of the server, and those that the data types declare. */
+/** All options: those of the server, and those that data types and subsystems declare. */
 export class OptionTable {
   /** In the order of `CONFIG GET *`. */
   readonly options: readonly Option[];
@@ -101,9 +104,13 @@ export class OptionTable {
   readonly entries: readonly OptionEntry[];
   readonly #entryByName: ReadonlyMap<string, OptionEntry>;
 
-  constructor(typeOptions: readonly Option[]) {
-    this.options = [...BEFORE_TYPES, ...typeOptions, ...AFTER_TYPES];
-    this.groups = groupsWith(typeOptions);
+  constructor(added: readonly OptionGroup[]) {
+    const all = [...OWN_GROUPS, ...added, LAST_GROUP];
+    this.groups = [...new Set(all.map(({ title }) => title))].map((title) => ({
+      title,
+      options: all.flatMap((one) => one.title === title ? one.options : []),
+    }));
+    this.options = this.groups.flatMap(({ options }) => options);
     this.entries = this.options.flatMap((option) => {
       const { name, alias, isHidden = false } = option;
       const own = { name, option, isAlias: false, isHidden };

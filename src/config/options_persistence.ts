@@ -1,32 +1,14 @@
-import { INT_MAX, LONG_MAX } from "./numbers.ts";
-import { bool, number, oneOf, string } from "./option_types.ts";
+import { bool, number, oneOf } from "./option_types.ts";
 
-function isBaseName(path: string): boolean {
-  return !path.includes("/") && !path.includes("\\");
-}
-
-function checkDbFilename(name: string): string | null {
-  return isBaseName(name)
-    ? null
-    : "dbfilename can't be a path, just a filename";
-}
-
-function checkAppendFilename(name: string): string | null {
-  if (name === "") return "appendfilename can't be empty";
-  return isBaseName(name)
-    ? null
-    : "appendfilename can't be a path, just a filename";
-}
-
-function checkAppendDirname(name: string): string | null {
-  if (name === "") return "appenddirname can't be empty";
-  return isBaseName(name)
-    ? null
-    : "appenddirname can't be a path, just a dirname";
-}
-
-/** Storage engine, RDB and AOF. */
+/** The options of storage that the layers below src/persistence read. */
 export const PERSISTENCE_OPTIONS = [
+  bool("rdbcompression", true, "Compress strings in RDB files with LZF."),
+  oneOf(
+    "sanitize-dump-payload",
+    "no",
+    ["no", "yes", "clients"],
+    "Which validations of RDB files and `RESTORE` payloads `INFO` counts in `dump_payload_sanitizations`: none, all, or those of clients' payloads. AiKv always validates them fully.",
+  ),
   oneOf(
     "storage-engine",
     "memory",
@@ -34,159 +16,11 @@ export const PERSISTENCE_OPTIONS = [
     "`memory` keeps all data in memory. `lsm` keeps it in an LSM tree on disk, with the keys in use in memory.",
     { isImmutable: true, since: "aikv" },
   ),
-  string(
-    "lsm-dir",
-    "lsm",
-    "Directory of the LSM store and its write-ahead log, relative to `dir`.",
-    {
-      form: "path",
-      isImmutable: true,
-      since: "aikv",
-      validate: (name) => name === "" ? "lsm-dir can't be empty" : null,
-    },
-  ),
-  number(
-    "lsm-block-cache-size",
-    0n,
-    [0n, 3n << 30n],
-    "Size of the LSM engine's block cache. It counts towards `maxmemory`. With 0, the size follows `maxmemory`, and the cache holds almost only filters and indexes.",
-    { form: "memory", isImmutable: true, since: "aikv" },
-  ),
   number(
     "lsm-paging-threshold",
     16n << 10n,
     [0n, 64n << 20n],
     "Size from which the LSM engine stores a collection in pages, so that a command reads and writes only the pages that it touches.",
     { form: "memory", since: "aikv" },
-  ),
-  number(
-    "lsm-max-disk",
-    0n,
-    [0n, 1n << 52n],
-    "Limit on the size of the LSM engine's SSTables; 0 for none. At the limit, `maxmemory-policy` decides whether keys are evicted or writes are refused.",
-    { form: "memory", since: "aikv" },
-  ),
-  bool(
-    "lsm-churn",
-    false,
-    "For tests: evict keys from memory before every command, store collections in tiny pages, and run checkpoints continuously.",
-    { since: "aikv" },
-  ),
-  string("dbfilename", "dump.rdb", "Name of the RDB file in `dir`.", {
-    form: "path",
-    isProtected: true,
-    validate: checkDbFilename,
-  }),
-  bool("rdbcompression", true, "Compress strings in RDB files with LZF."),
-  bool(
-    "rdbchecksum",
-    true,
-    "Write and verify the CRC-64 checksum of RDB files.",
-    {
-      isImmutable: true,
-    },
-  ),
-  oneOf(
-    "rdb-version-check",
-    "strict",
-    ["strict", "relaxed"],
-    "Whether to try loading RDB files of unknown versions.",
-    {
-      since: "valkey",
-      noop: "AiKv reads the same RDB versions with either value.",
-    },
-  ),
-  bool(
-    "rdb-del-sync-files",
-    false,
-    "On a replica, delete the RDB file of a full sync after loading it, if neither save points nor the AOF are enabled.",
-  ),
-  bool(
-    "rdb-save-incremental-fsync",
-    true,
-    "Sync the RDB file to disk incrementally while writing it.",
-  ),
-  bool(
-    "stop-writes-on-bgsave-error",
-    true,
-    "Refuse writes after a background save has failed.",
-  ),
-  oneOf(
-    "sanitize-dump-payload",
-    "no",
-    ["no", "yes", "clients"],
-    "Which validations of RDB files and `RESTORE` payloads `INFO` counts in `dump_payload_sanitizations`: none, all, or those of clients' payloads. AiKv always validates them fully.",
-  ),
-  bool(
-    "appendonly",
-    false,
-    "Log every write to the append-only file (AOF). The LSM engine always keeps its own write-ahead log.",
-    {
-      isDeniedLoading: true,
-    },
-  ),
-  string("appendfilename", "appendonly.aof", "Base name of the AOF files.", {
-    form: "path",
-    isImmutable: true,
-    validate: checkAppendFilename,
-  }),
-  string(
-    "appenddirname",
-    "appendonlydir",
-    "Directory of the AOF files in `dir`.",
-    {
-      form: "path",
-      isImmutable: true,
-      validate: checkAppendDirname,
-    },
-  ),
-  oneOf(
-    "appendfsync",
-    "everysec",
-    ["everysec", "always", "no"],
-    "When to sync the AOF, or the LSM engine's write-ahead log, to disk: every second, before each reply to a write (`always`), or when the operating system decides (`no`).",
-  ),
-  bool(
-    "no-appendfsync-on-rewrite",
-    false,
-    "Do not sync the AOF during a rewrite or a background save.",
-  ),
-  number(
-    "auto-aof-rewrite-percentage",
-    100n,
-    [0n, INT_MAX],
-    "Rewrite the AOF when it has grown by this percentage since the last rewrite; 0 disables automatic rewrites.",
-  ),
-  number(
-    "auto-aof-rewrite-min-size",
-    64n << 20n,
-    [0n, LONG_MAX],
-    "Minimum size of the AOF for an automatic rewrite.",
-    { form: "memory" },
-  ),
-  bool(
-    "aof-load-truncated",
-    true,
-    "Load an AOF that ends in an incomplete command or transaction, and truncate it there. With `no`, the server refuses to start.",
-  ),
-  bool(
-    "aof-use-rdb-preamble",
-    true,
-    "Write the base file of the AOF in RDB format rather than as commands.",
-  ),
-  bool(
-    "aof-timestamp-enabled",
-    false,
-    "Write timestamp annotations to the AOF.",
-  ),
-  bool(
-    "aof-rewrite-incremental-fsync",
-    true,
-    "Sync the new base file to disk incrementally during an AOF rewrite.",
-  ),
-  bool(
-    "aof-disable-auto-gc",
-    false,
-    "Keep the AOF files that a rewrite has superseded.",
   ),
 ] as const;

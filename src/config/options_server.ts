@@ -411,32 +411,6 @@ export const SERVER_OPTIONS = [
     { since: "aikv" },
   ),
   bool("latency-tracking", true, "Keep a latency histogram for each command."),
-  number(
-    "busy-reply-threshold",
-    5000n,
-    [0n, LONG_MAX],
-    "Milliseconds that a script may run before other clients get `BUSY` errors and can kill it.",
-    { alias: "lua-time-limit" },
-  ),
-  bool(
-    "lua-transactional",
-    true,
-    "Roll back a script that fails or is killed. With `no`, its earlier writes remain, as in Redis.",
-    { since: "aikv" },
-  ),
-  oneOf(
-    "lua-compile",
-    "yes",
-    ["yes", "no", "always"],
-    "Compile a script to JavaScript on its second run. `always` compiles it on the first run and is meant for tests.",
-    { since: "aikv" },
-  ),
-  bool(
-    "lua-enable-deprecated-api",
-    false,
-    "Make `getfenv`, `setfenv` and `newproxy` available to scripts.",
-    { alias: "lua-enable-insecure-api", isImmutable: true, isHidden: true },
-  ),
   oneOf(
     "propagation-error-behavior",
     "stop",

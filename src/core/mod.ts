@@ -19,6 +19,7 @@ export * from "../../wasm/constants.ts";
 export { type DecayingHeap, releaseDue } from "./decay.ts";
 export { KERNELS } from "./kernels.ts";
 export { LsmCore, type LsmExports, present } from "./lsm.ts";
+export { lastProblemText, problemText } from "./rdb_problems.ts";
 export { RecordSegments } from "./record_segments.ts";
 export { Reply } from "./reply.ts";
 export { SearchCore } from "./search.ts";
@@ -362,6 +363,11 @@ export class Core {
     const u8 = this.u8;
     for (let i = 0; i < text.length; i++) u8[start + i] = text.charCodeAt(i);
     return ptr;
+  }
+
+  /** The hash slot of a key, a byte string. It overwrites the scratch area. */
+  slotOf(key: string): number {
+    return this.x.keySlot(this.putText(key), key.length);
   }
 
   /** Puts bytes into the scratch area, as `putText`. */

@@ -5,7 +5,7 @@ import type { Call } from "./call.ts";
 
 /** Undefined unless the command, whose key is at this argument, is from such a log. */
 export function ambiguityOf(call: Call, key: number): Ambiguity | undefined {
-  const log = call.isReplay ? call.services.aof.unsignedLog : undefined;
+  const log = call.isReplay ? call.services.state.unsignedLog : undefined;
   return log && {
     isFirstRelease: log.isFirstRelease,
     report(cause) {

@@ -8,15 +8,14 @@ import { untilNul } from "../base/byte_string.ts";
 import { INT64_MAX, INT64_MIN } from "../base/int64.ts";
 import { type Core, type Exports, Reply } from "../core/mod.ts";
 import type { EffectArgument } from "../effects/mod.ts";
-import type { EventClass, Keyspace } from "../keyspace/mod.ts";
+import type { EventClass, Keyspace, TypeTraits } from "../keyspace/mod.ts";
 import { isWordAt, shortIntegerAt, wordAt } from "./argument_bytes.ts";
 import type { Client } from "./client.ts";
 import { type CommandEntry, FLAG_BITS } from "./entries.ts";
 import * as errors from "./errors.ts";
 import { NEW_WORDS, PendingEffect } from "./pending_effect.ts";
 import type { Services } from "./services/all.ts";
-import { isSet } from "../types/set/tag.ts";
-import { isStream } from "../types/stream/tag.ts";
+import { CLIENT, type Context } from "./context.ts";
 
 /** No entry: the key holds a value of another type. */
 export const WRONG = -1;
@@ -38,11 +37,8 @@ export class Call {
   entry!: CommandEntry;
   /** The time of this command, milliseconds of Unix time. */
   nowMs = 0;
-  /** Whether the command may wait for a key (not within EXEC or a script). */
-  canBlock = true;
-  /** The command comes from a log that is being loaded: nothing is past its time. */
-  isReplay = false;
-
+  /** Where the command comes from. */
+  context: Context = CLIENT;
   /** The effect that the handler has asked for. */
   readonly effect: PendingEffect = new PendingEffect();
 
@@ -54,6 +50,16 @@ export class Call {
     this.reply = new Reply(services.core);
   }
 
+  /** Whether the command may wait for a key (not within EXEC or a script). */
+  get canBlock(): boolean {
+    return this.context.canBlock;
+  }
+
+  /** Whether the command comes from a log or a master: no key counts as expired. */
+  get isReplay(): boolean {
+    return this.context.isReplay;
+  }
+
   /** Becomes the call of the command in the current argument frame. */
   become(client: Client, entry: CommandEntry): void {
     this.client = client;
@@ -63,14 +69,13 @@ export class Call {
   }
 
   /**
-   * Runs commands as part of this one, which none of them can hold up; then the
+   * Runs commands as part of this one; then the
    * call is this command's again, and what it propagates has been propagated.
    */
   nested<Result>(run: () => Result): Result {
     const { client, entry, argc } = this;
-    const canBlock = this.beginNested();
     const result = run();
-    this.endNested(canBlock);
+    this.endNested();
     this.client = client;
     this.entry = entry;
     this.argc = argc;
@@ -80,16 +85,8 @@ export class Call {
     return result;
   }
 
-  /** Begins what `nested` does, for those who see to it that the call is theirs again. */
-  beginNested(): boolean {
-    const { canBlock } = this;
-    this.canBlock = false;
-    return canBlock;
-  }
-
-  /** Ends it, with what `beginNested` returned. */
-  endNested(canBlock: boolean): void {
-    this.canBlock = canBlock;
+  /** The end of `nested`, for callers that restore the call themselves. */
+  endNested(): void {
     this.effect.reset();
     this.suppressEffect();
   }
@@ -203,14 +200,13 @@ export class Call {
 
   /**
    * Tells the storage engine and eviction that a writing command has found a
-   * stream. It may change its groups or IDs, which counts as no change of the key,
-   * so that nobody else would tell.
+   * value that it may change without counting that, so that nobody else would tell.
    */
   #noted(entry: number): number {
     const { x } = this;
     if (
       entry !== 0 && (this.entry.flagBits & FLAG_BITS.write) !== 0 &&
-      isStream(x, entry)
+      this.#typeOf(entry).changesUncounted
     ) x.entryChanged(this.db, entry);
     return entry;
   }
@@ -220,12 +216,17 @@ export class Call {
    * something else. Others are sent the command, and to them all members count.
    */
   #withoutExpired(entry: number): number {
-    const { keyspace, x } = this;
+    const { keyspace } = this;
     const isSource = (this.entry.flagBits & FLAG_BITS.write) !== 0 &&
-      entry !== 0 && isSet(x, entry);
+      entry !== 0 &&
+      this.#typeOf(entry).expiringElements?.areRemovedBeforeWrites;
     return isSource && keyspace.expireFields(this.db, entry, Infinity)
       ? 0
       : entry;
+  }
+
+  #typeOf(entry: number): TypeTraits {
+    return this.keyspace.types.ofTag(this.x.entryType(entry));
   }
 
   /** The entry that is read at this argument, or 0. */
@@ -368,7 +369,7 @@ export class Call {
   /** Whether the command comes from a master's stream or a log, be it through `aikv-follow`. */
   get isPropagated(): boolean {
     return this.isReplay ||
-      this.services.replication.traitsOf(this.client).isRelay;
+      this.services.replication.isRelay(this.client);
   }
 
   /** Whether some replica must be told in other words what a new command does. */

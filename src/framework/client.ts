@@ -6,9 +6,10 @@
 import type { User } from "../acl/mod.ts";
 import type { Reply } from "../core/mod.ts";
 import type { Subscriber, Subscriptions } from "../pubsub/mod.ts";
-import type { Fieldsets } from "../types/hash/fieldsets.ts";
 import type { CommandEntry } from "./entries.ts";
 import { Parkable, type WaitReason } from "./wait.ts";
+import { CLIENT, type ClientOrigin, type Context } from "./context.ts";
+import { type ClassOf, Instances } from "../base/instances.ts";
 
 /** CLIENT REPLY. `skip-next` becomes `skip` when the next command starts. */
 export type ReplyMode = "on" | "off" | "skip-next" | "skip";
@@ -95,18 +96,17 @@ export interface ForwardedCommands {
   endTransaction(): void;
   /** Calls back once the next reply has been written. */
   afterReply(callback: () => void): void;
+  /** Writes a reply of this node's behind those that are under way, and parks the client until then. */
+  replyBehind(write: () => void): void;
 }
 
-/** The node that a client is connected to, if it is not this one. */
-export interface ClientOrigin {
-  /**
-   * Tells that node that the present command was not run, and no later one will be:
-   * it may know better where to send them.
-   */
-  refuse(reason: string): void;
-  /** The client there, if it must not be told of its own writes (NOLOOP). */
-  author?: { readonly node: string; readonly id: number } | undefined;
-}
+/** State that a subsystem or a data type keeps for one client. */
+export type Attachment = object & {
+  /** The memory that it retains, which counts as the client's. */
+  readonly bytes?: number;
+  /** The client has sent RESET, or has disconnected. */
+  reset?(): void;
+};
 
 /** The way to a client behind all replies. */
 export interface DirectPort {
@@ -180,13 +180,14 @@ export class Client extends Parkable implements Subscriber {
   readonly isUnixSocket: boolean;
   readonly port: ClientPort;
 
+  /** The context in which its commands run, except those of its transactions. */
+  context: Context = CLIENT;
+  #attachments: Instances<Attachment> | undefined = undefined;
   name = "";
   /** It speaks TLS, and so will wherever it is sent to. */
   isTls = false;
   /** It has connected to a direct port (`cluster-direct-port-offset`). */
   isDirect = false;
-  /** It has opened as `redis-cli --cluster` does: keyless commands are not forwarded. */
-  isClusterTool = false;
   /** It is the web console, whose INFO reports on this node alone. */
   isConsole = false;
   /** Set when it connects, before it may send anything. */
@@ -238,14 +239,10 @@ export class Client extends Parkable implements Subscriber {
   trackedBytes = 0;
   /** Channels and patterns of a subscriber. */
   subscriptions: Subscriptions | undefined = undefined;
-  /** Present once it has used HIMPORT PREPARE. */
-  fieldsets: Fieldsets | undefined = undefined;
   /** A link to a replica: it carries data, and no replies. */
   isReplica = false;
   /** Replies that are to be sent tell of data, or of what became of them: they may have to wait. */
   knowsData = false;
-  /** The link to the master that this server follows: its commands are never refused. */
-  isMaster = false;
   /** Position in the stream of effects behind what it changed last. */
   writtenPosition = 0;
   /** The same in the stream that replicas read. */
@@ -255,8 +252,6 @@ export class Client extends Parkable implements Subscriber {
 
   /** Present once other nodes have been sent something for it. */
   forwarded: ForwardedCommands | undefined = undefined;
-  /** Present if it stands for a client of another node. */
-  origin: ClientOrigin | undefined = undefined;
   /** Present if it runs the commands of cross-shard transactions, which wait elsewhere. */
   trial: { block(options: BlockOptions): void } | undefined = undefined;
 
@@ -264,8 +259,6 @@ export class Client extends Parkable implements Subscriber {
   isMonitor = false;
   isNoEvict = false;
   isNoTouch = false;
-  /** No client at all: it stands for scripts where they call commands. */
-  isScript = false;
   /** READONLY: a replica in a cluster may answer. */
   isReadOnly = false;
   /** ASKING: for the next command, or transaction, or the one that is being executed. */
@@ -298,6 +291,45 @@ export class Client extends Parkable implements Subscriber {
     this.createdMs = nowMs;
     this.lastInteractionMs = nowMs;
     this.port = port;
+  }
+
+  /** Whether it is the link to this server's master, whose commands are never refused. */
+  get isMaster(): boolean {
+    return this.context.isMaster;
+  }
+
+  /** Whether it stands for scripts where they call commands. */
+  get isScript(): boolean {
+    return this.context.isScript;
+  }
+
+  /** Present if it stands for a client of another node. */
+  get origin(): ClientOrigin | undefined {
+    return this.context.origin;
+  }
+
+  /** Keeps state for as long as the client lives, one instance of each class. Returns it. */
+  attach<State extends Attachment>(state: State): State {
+    return (this.#attachments ??= new Instances()).add(state);
+  }
+
+  attached<State extends Attachment>(
+    kind: ClassOf<State>,
+  ): State | undefined {
+    return this.#attachments?.find(kind);
+  }
+
+  get attachedBytes(): number {
+    if (this.#attachments === undefined) return 0;
+    return this.#attachments.all.reduce(
+      (sum, one) => sum + (one.bytes ?? 0),
+      0,
+    );
+  }
+
+  resetAttachments(): void {
+    if (this.#attachments === undefined) return;
+    for (const state of this.#attachments.all) state.reset?.();
   }
 
   /** Whether a command would join its transaction instead of running. */

@@ -10,7 +10,7 @@ import { OutOfMemory } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
 import { FrameArguments } from "./frame_arguments.ts";
 import { getKeys } from "./key_positions.ts";
-import { serialize } from "../commands/generic/dump.ts";
+import { serialize } from "./payloads.ts";
 
 /** Whether the effects on two keys, given by their arguments, have to be recorded one by one. */
 export function areApart(call: Call, one: number, other: number): boolean {

@@ -1,12 +1,12 @@
 /**
  * Entries made of the specs of all commands: dense ids, full names, key
  * ranges, flags and ACL categories as bits. Handlers that speak about other
- * commands take these types from here, not from table.ts, which imports them.
+ * commands take these types from here.
  */
 
 import { strict as assert } from "node:assert";
 import { lowerCase } from "../base/byte_string.ts";
-import type { RdbForm } from "../persistence/mod.ts";
+import type { RdbForm } from "../base/rdb_form.ts";
 import { legacyKeyRange } from "./key_positions.ts";
 import {
   ACL_CATEGORIES,
@@ -62,17 +62,18 @@ export interface CommandEntry {
   readonly tellsOfData: boolean;
 }
 
-/** A data type, or search, as the command table sees it. */
+/** A data type or a subsystem, as the command table sees it. */
 export interface CommandOwner<Spec>
-  extends Pick<TypeTraits, "module" | "oldestServer" | "expiringElements"> {
+  extends
+    Partial<Pick<TypeTraits, "module" | "oldestServer" | "expiringElements">> {
   /** The top-level commands. */
   readonly commands: readonly Spec[];
-  /** The groups of these commands, with their headings in the command reference. */
-  readonly groups: Readonly<Record<CommandGroup, string>>;
-  /** The ACL categories of these commands. A module's categories apply to all of them. */
-  readonly aclCategories: readonly AclCategory[];
+  /** The groups that its commands add to the general ones, with their headings in the reference. */
+  readonly groups?: Readonly<Record<CommandGroup, string>>;
+  /** The ACL categories that its commands add. A module's categories apply to all of them. */
+  readonly aclCategories?: readonly AclCategory[];
   /** Whether a Redis replica is sent the value's text, as a string, instead of the commands. */
-  readonly isReplicatedAsText: boolean;
+  readonly isReplicatedAsText?: boolean;
 }
 
 type Owner = CommandOwner<CommandMetadata>;
@@ -112,7 +113,7 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
 
   /**
    * @param renames applied in turn; one that names no command is passed over
-   * @param types the data types to which some of the commands belong
+   * @param types the data types and subsystems to which some of the commands belong
    * @throws Error if two commands have the same name, or one has an undeclared group or category.
    */
   constructor(
@@ -122,7 +123,7 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
   ) {
     const categories = new Set([
       ...ACL_CATEGORIES,
-      ...types.flatMap(({ aclCategories }) => aclCategories),
+      ...types.flatMap(({ aclCategories }) => aclCategories ?? []),
     ]);
     this.categoryBits = new Map(Object.entries(bitsOf([...categories])));
     const owners = new Map<CommandMetadata, Owner>(
@@ -200,7 +201,9 @@ function newEntry(
   owner: Owner | undefined,
   categoryBits: ReadonlyMap<AclCategory, number>,
 ): CommandEntry {
-  if (!Object.hasOwn(owner?.groups ?? GENERAL_GROUPS, spec.group)) {
+  const isDeclared = [GENERAL_GROUPS, owner?.groups ?? {}]
+    .some((groups) => Object.hasOwn(groups, spec.group));
+  if (!isDeclared) {
     throw new Error(`${spec.name} has the undeclared group ${spec.group}`);
   }
   const range = legacyKeyRange(spec.keys ?? []);
@@ -237,7 +240,7 @@ function aclBitsOf(
   owner: Owner | undefined,
   categoryBits: ReadonlyMap<AclCategory, number>,
 ): number {
-  const implied = owner?.module === undefined ? [] : owner.aclCategories;
+  const implied = owner?.module === undefined ? [] : owner.aclCategories ?? [];
   let bits = 0;
   for (const category of [...spec.acl ?? [], ...implied]) {
     const bit = categoryBits.get(category);
@@ -277,7 +280,7 @@ function foreignDataOf(
   owner: Owner | undefined,
 ): CommandEntry["foreignData"] {
   if (!spec.flags.includes("write")) return undefined;
-  if (spec.name.startsWith("restore")) return "any";
+  if (spec.traits?.writesAnyType) return "any";
   return owner?.isReplicatedAsText ? "documents" : undefined;
 }
 

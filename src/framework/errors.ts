@@ -21,6 +21,8 @@ export const STRING_TOO_LONG =
   "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 export const WOULD_OVERFLOW = "ERR increment or decrement would overflow";
 export const NO_AUTH = "NOAUTH Authentication required.";
+export const READ_ONLY =
+  "READONLY You can't write against a read only replica.";
 export const SAME_OBJECT = "ERR source and destination objects are the same";
 
 /** The reply of an EXEC that runs nothing; with the error that caused it, unless the client has seen that. */

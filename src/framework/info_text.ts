@@ -3,8 +3,20 @@
 import type { CommandEntry } from "./entries.ts";
 import type { Services } from "./services.ts";
 
-/** A section of INFO: its lines, without the heading and without line ends. */
-export type InfoSection = (services: Services) => string[];
+/** A section of INFO. */
+export interface InfoSection {
+  /** The heading. In lower case, clients ask for it. A later section with the same title continues this one. */
+  readonly title: string;
+  readonly otherNames?: readonly string[];
+  /** Whether INFO without arguments has it. */
+  readonly isDefault: boolean;
+  /** The title of the section that it follows; without one, it comes after all so far. */
+  readonly after?: string;
+  /** Absent if it is always there. `isNamed`: the client has asked for it by its name. */
+  isPresent?(services: Services, isNamed: boolean): boolean;
+  /** Its fields as `name:value`, without line ends. */
+  lines(services: Services): string[];
+}
 
 const UNITS = ["K", "M", "G", "T", "P"];
 

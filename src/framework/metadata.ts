@@ -4,7 +4,6 @@
  * replies.
  */
 
-import type { ClusterRequest } from "../cluster/topology/changes.ts";
 import type { ArgumentView, TextArguments } from "./argument_view.ts";
 import type { Traits } from "./traits.ts";
 
@@ -269,6 +268,4 @@ export interface CommandMetadata {
 export interface CommandDefinition<Call> extends CommandMetadata {
   /** Absent for a container that is nothing without a subcommand. */
   readonly handler?: (call: Call) => void;
-  /** For commands that change the cluster they are in: what they ask for. */
-  readonly clusterRequest?: (call: Call) => ClusterRequest | string;
 }

@@ -1,7 +1,7 @@
 /** The ways in which a handler can change what its command propagates. */
 
 import type { EffectArgument } from "../effects/mod.ts";
-import type { RdbForm } from "../persistence/mod.ts";
+import type { RdbForm } from "../base/rdb_form.ts";
 
 /** Commands that others are rewritten to, and which readers of some form of data know. */
 export const NEW_WORDS: ReadonlyMap<EffectArgument, RdbForm> = new Map([

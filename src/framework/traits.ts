@@ -86,6 +86,8 @@ export interface Traits {
   readonly leavesDatabase: ((argc: number) => boolean) | undefined;
   /** It names no key, and its subject is the whole key space. */
   readonly usesAllKeys: boolean;
+  /** The same for the keys of every database. */
+  readonly usesAllDatabases: boolean;
   /** It removes keys that it does not name: all of its scope, or those of other nodes' slots. */
   readonly removes: "all keys" | "foreign keys" | undefined;
   /** It reads further keys through SORT's patterns. */
@@ -98,6 +100,8 @@ export interface Traits {
   readonly argumentsPerKey: number;
   /** It counts as an access even after CLIENT NO-TOUCH. */
   readonly ignoresNoTouch: boolean;
+  /** It stores a serialized value, which may be of any type, under its first key. */
+  readonly writesAnyType: boolean;
 
   // Monitoring and replication.
 
@@ -117,8 +121,19 @@ export interface Traits {
   /** By default it runs in the shard of its keys, and without keys on the client's node. */
   readonly forwarding: Policy | undefined;
   readonly spanning: SpanningStrategy;
-  /** It names a fieldset of its client's, which travels with it. */
-  readonly usesFieldset: boolean;
+  /** Its use of its client's fieldsets. The one that it `uses` travels with it. */
+  readonly fieldset:
+    | "prepares"
+    | "uses"
+    | "discards"
+    | "discards all"
+    | undefined;
+  /** Its use of the shard channels that it names, which have slots as keys do. */
+  readonly shardChannels:
+    | "subscribes"
+    | "unsubscribes"
+    | "publishes"
+    | undefined;
   /** Without keys, any node may run it as part of a transaction. */
   readonly runsAnywhere: boolean;
   /** It concerns all shards, but a cross-shard transaction runs it on the client's node. */
@@ -142,12 +157,14 @@ export const DEFAULT_TRAITS: Traits = {
   selectsDatabase: false,
   leavesDatabase: undefined,
   usesAllKeys: false,
+  usesAllDatabases: false,
   removes: undefined,
   followsPatterns: false,
   transfersKeys: false,
   awaitsTransfers: false,
   argumentsPerKey: 0,
   ignoresNoTouch: false,
+  writesAnyType: false,
   duration: undefined,
   secrets: undefined,
   inspectsKeys: false,
@@ -155,7 +172,8 @@ export const DEFAULT_TRAITS: Traits = {
   mayFailInStream: false,
   forwarding: undefined,
   spanning: "gather",
-  usesFieldset: false,
+  fieldset: undefined,
+  shardChannels: undefined,
   runsAnywhere: false,
   isLocalInTransaction: false,
   isLocalIfSpanning: false,

@@ -6,7 +6,7 @@ import type { Call } from "./call.ts";
 export function wholeValueBytesMax(
   { isReplay, keyspace, services }: Call,
 ): number {
-  return services.lsm === undefined || isReplay
+  return services.engine === undefined || isReplay
     ? Infinity
     : keyspace.capacity.wholeValueBytesMax;
 }

@@ -67,6 +67,8 @@ export interface ExpiringElements {
   readonly servers: string;
   /** The end of the sentence "… has fields that expire, which …". */
   readonly limitation: string;
+  /** Expired elements are removed before a write reads them, because replicas would count them. */
+  readonly areRemovedBeforeWrites?: boolean;
 }
 
 /** The identity of a data type, and its support by other servers. */
@@ -90,6 +92,8 @@ export interface TypeTraits {
   readonly isInEveryAikv: boolean;
   /** Undefined if only whole keys expire. */
   readonly expiringElements: ExpiringElements | undefined;
+  /** Writes may change parts of a value, such as consumer groups, that count as no change of the key. */
+  readonly changesUncounted?: boolean;
 }
 
 /** Tags are bytes. */

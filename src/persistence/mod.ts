@@ -20,7 +20,6 @@ export {
 } from "./lsm/mod.ts";
 export type {
   CommandOutput,
-  KeyFilter,
   LsmStatistics,
   Victim,
   VictimPolicy,
@@ -41,7 +40,6 @@ export {
   TransactionLedger,
 } from "./ledger/mod.ts";
 export { blessedKeys } from "./snapshots/blessed.ts";
-export type { ObserverStates } from "./snapshots/observer_state.ts";
 export {
   FORMS,
   Snapshot,
@@ -62,7 +60,7 @@ export type { RdbFileOptions } from "./rdb/file.ts";
 export { fileSource, RdbError, RdbLoad } from "./rdb/load.ts";
 export { noData } from "./rdb/no_data.ts";
 export type { RdbLoadOptions, RdbSource } from "./rdb/load.ts";
-export { lastProblemText, PROBLEM_MEMORY } from "./rdb/problems.ts";
+export { lastProblemText, PROBLEM_MEMORY } from "../core/mod.ts";
 export { MAGIC_BYTES, parseMagic } from "./rdb/signature.ts";
 export { BackgroundSave, writeNow } from "./rdb/save.ts";
 export type { SaveParts, SnapshotFile, SnapshotOutput } from "./rdb/save.ts";
@@ -92,7 +90,6 @@ export type {
   RewriteStart,
   RunFailure,
   RunStop,
-  UnsignedLog,
 } from "./aof/mod.ts";
 export {
   declareTypeForms,

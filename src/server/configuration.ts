@@ -1,54 +1,16 @@
-/** Has the parts of the server follow the options that concern them. */
+/** Applies the options that concern the server itself, at startup and after each change. */
 
-import type { Clock } from "../base/interfaces.ts";
 import { ARGUMENTS_MAX } from "../base/limits.ts";
 import { humanBytes } from "../framework/info_text.ts";
-import { limitWarning } from "../admin/commands/memory_doctor.ts";
 import type { Config } from "../config/mod.ts";
-import type { Core } from "../core/mod.ts";
 import {
   accessKind,
-  type Keyspace,
+  type Capacity,
   secondTierBytes,
   systemBytesMax,
 } from "../keyspace/mod.ts";
-import type { CommandLogs } from "../monitoring/stats/command_log.ts";
-import type { LatencyMonitor } from "../monitoring/stats/latency.ts";
 import type { Logs } from "../monitoring/log/log.ts";
-import type { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
-import type { Notifications } from "../pubsub/mod.ts";
-import type { ClientEviction } from "./clients/client_eviction.ts";
-import { ensureMemoryLimit } from "../persistence/node/lsm_engine.ts";
-import type { Access } from "./execution/access.ts";
-import type { CommandSizes } from "./execution/command_sizes.ts";
-import type { JsonDocuments } from "../json/mod.ts";
-import { JSON_OPTIONS } from "../types/json/options.ts";
-import { DATA_TYPES } from "../types/registry.ts";
-
-/** Parts of the server that options change. */
-export interface ConfiguredParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly process: { memoryLimitBytes(): number };
-  readonly access: Access;
-  readonly clientEviction: ClientEviction;
-  readonly keyspace: Keyspace;
-  readonly json: JsonDocuments;
-  readonly notifications: Notifications;
-  readonly latency: LatencyMonitor;
-  readonly commandLogs: CommandLogs;
-  readonly commandSizes: CommandSizes;
-  readonly hotKeys: { configure(): void };
-  readonly stats: ServerStats;
-  readonly commandStats: CommandStats;
-  /** The LSM engine, once it is open. */
-  readonly engine: unknown;
-  isEvictionBehind: boolean;
-  limitLane(bytes: number): void;
-  updateLane(): void;
-}
+import type { Server } from "./server.ts";
 
 /** Applies an option now, and whenever it changes. */
 type Follow = (
@@ -57,8 +19,8 @@ type Follow = (
 ) => void;
 
 /** Applies all of these options now, and whenever they change. */
-export function followConfiguration(parts: ConfiguredParts): void {
-  const { config } = parts;
+export function followConfiguration(server: Server): void {
+  const { config } = server;
   const follow: Follow = (names, apply) => {
     const run = () => {
       apply();
@@ -67,59 +29,41 @@ export function followConfiguration(parts: ConfiguredParts): void {
     config.onChange(names, run);
     run();
   };
-  const { x } = parts.core;
-  follow(
-    [
-      "min-replicas-to-write",
-      "min-replicas-max-lag",
-      "replica-read-only",
-      "replica-serve-stale-data",
-    ],
-    () => parts.updateLane(),
-  );
-  followCommandLogs(parts, follow);
-  followJsonCache(parts, follow);
+  const { x } = server.core;
+  followCommandLogs(server, follow);
   follow([
     "hotkeys-top-k",
     "hotkeys-sampling-percentage",
     "hotkeys-window-seconds",
-  ], () => parts.hotKeys.configure());
+  ], () => server.hotKeys.configure());
   follow("latency-monitor-threshold", () => {
-    parts.latency.thresholdMs = config.values.latencyMonitorThreshold;
-    parts.updateLane();
+    server.latency.thresholdMs = config.values.latencyMonitorThreshold;
+    server.updateLane();
   });
-  follow(
-    ["cluster-forward", "cluster-slot-stats-enabled"],
-    () => parts.updateLane(),
-  );
-  follow(
-    ["save", "stop-writes-on-bgsave-error"],
-    () => parts.updateLane(),
-  );
   follow("rdbcompression", () => {
     x.rdbCompress(config.values.rdbcompression ? 1 : 0);
   });
   follow("sanitize-dump-payload", () => {
     const countsAll = config.values.sanitizeDumpPayload === "yes";
-    parts.stats.sanitizations.configure(countsAll, x.rdbVerified());
+    server.stats.sanitizations.configure(countsAll, x.rdbVerified());
   });
   follow("latency-tracking", () => {
-    parts.commandStats.isTracking = config.values.latencyTracking;
+    server.commandStats.isTracking = config.values.latencyTracking;
   });
   follow(
     ["maxmemory", "first-tier-size", "second-tier-size"],
-    () => setCapacity(parts),
+    () => setCapacity(server),
   );
   follow("maxmemory", () => {
-    if (parts.engine !== undefined) ensureMemoryLimit(config, parts.log);
-    parts.limitLane(0);
-    logLimit(parts);
+    if (server.engine !== undefined) ensureMemoryLimit(config, server.log);
+    server.limitLane(0);
+    logLimit(server);
     if (config.values.maxmemory === 0) {
-      parts.stats.noteExceeded(false, parts.clock.monotonicMs());
+      server.stats.noteExceeded(false, server.clock.monotonicMs());
     }
-    parts.isEvictionBehind = config.values.maxmemory > 0;
-    parts.clientEviction.configure();
-    parts.updateLane();
+    server.state.isEvictionBehind = config.values.maxmemory > 0;
+    server.clientEviction.configure();
+    server.updateLane();
   });
   follow(["maxmemory-policy", "lfu-log-factor", "lfu-decay-time"], () => {
     const { maxmemoryPolicy, lfuLogFactor, lfuDecayTime } = config.values;
@@ -131,41 +75,40 @@ export function followConfiguration(parts: ConfiguredParts): void {
     x.evictReset();
   });
   follow("maxmemory-clients", () => {
-    parts.clientEviction.configure();
-    parts.updateLane();
+    server.clientEviction.configure();
+    server.updateLane();
   });
   follow("requirepass", () => {
-    parts.access.users.setDefaultPassword(config.values.requirepass);
+    server.access.users.setDefaultPassword(config.values.requirepass);
   });
   follow("proto-max-bulk-len", () => {
     x.parserSetLimits(config.values.protoMaxBulkLen, ARGUMENTS_MAX);
   });
-  for (const type of DATA_TYPES) type.followOptions?.(config, x);
   follow("notify-keyspace-events", () => {
-    parts.notifications.configure(config.values.notifyKeyspaceEvents);
-    parts.updateLane();
+    server.notifications.configure(config.values.notifyKeyspaceEvents);
+    server.updateLane();
   });
   follow("lazyfree-lazy-expire", () => {
-    parts.keyspace.lazyExpire = config.values.lazyfreeLazyExpire;
+    server.keyspace.lazyExpire = config.values.lazyfreeLazyExpire;
   });
 }
 
 /** Fits the tiers to the memory of the machine or container. */
-function setCapacity(parts: ConfiguredParts): void {
-  const { config: { values }, core, keyspace: { capacity } } = parts;
-  capacity.systemBytes = parts.process.memoryLimitBytes();
+function setCapacity(server: Server): void {
+  const { config: { values }, core, keyspace: { capacity } } = server;
+  capacity.systemBytes = server.process.memoryLimitBytes();
   const bytesMax = systemBytesMax(capacity.systemBytes, values.maxmemory);
   if (values.storageEngine !== "lsm") capacity.systemBytesMax = bytesMax;
   core.x.tierConfigure(
     Math.min(secondTierBytes(bytesMax), values.secondTierSize),
     values.firstTierSize,
   );
-  parts.limitLane(0);
+  server.limitLane(0);
 }
 
 /** Says so if `maxmemory` is not the limit that applies. */
 function logLimit(
-  { config, keyspace: { capacity }, log }: ConfiguredParts,
+  { config, keyspace: { capacity }, log }: Server,
 ): void {
   const warning = limitWarning(config.values, capacity);
   if (warning !== undefined) log.server.warning(warning);
@@ -178,20 +121,8 @@ function logLimit(
   }
 }
 
-function followJsonCache(
-  { config, json }: ConfiguredParts,
-  follow: Follow,
-): void {
-  const apply = (): void => {
-    const { jsonCacheSize } = config.valuesOf(JSON_OPTIONS);
-    json.trees.configure(jsonCacheSize, config.values.maxmemory);
-  };
-  follow("maxmemory", apply);
-  config.follow(JSON_OPTIONS, apply);
-}
-
-function followCommandLogs(parts: ConfiguredParts, follow: Follow): void {
-  const { config, commandLogs, commandSizes } = parts;
+function followCommandLogs(server: Server, follow: Follow): void {
+  const { config, commandLogs, commandSizes } = server;
   const { slow, largeRequests, largeReplies, limits } = commandLogs;
   follow([
     "slowlog-max-len",
@@ -214,6 +145,33 @@ function followCommandLogs(parts: ConfiguredParts, follow: Follow): void {
     "commandlog-reply-larger-than",
   ], () => {
     commandSizes.update();
-    parts.updateLane();
+    server.updateLane();
   });
+}
+
+/** Says why `maxmemory` cannot be reached; undefined if it can. */
+export function limitWarning(
+  { maxmemory, storageEngine }: { maxmemory: number; storageEngine: string },
+  capacity: Capacity,
+): string | undefined {
+  const start = `maxmemory is ${humanBytes(maxmemory)}, but`;
+  const system = humanBytes(capacity.systemBytes);
+  if (storageEngine === "lsm") {
+    if (maxmemory <= capacity.systemBytes) return undefined;
+    return `${start} this machine or container has only ${system} of memory.`;
+  }
+  const bytesMax = Math.min(capacity.systemBytesMax, capacity.dataBytesMax);
+  if (maxmemory <= bytesMax) return undefined;
+  return `${start} one process holds at most ${
+    humanBytes(bytesMax)
+  } of data on this machine or container, which has ${system} of memory. maxmemory-policy applies at that limit.`;
+}
+
+/** Replaces a `maxmemory` of 0: the engine sizes its cache and its log by that limit. */
+export function ensureMemoryLimit(config: Config, log: Logs): void {
+  if (config.values.maxmemory !== 0) return;
+  log.server.notice(
+    "maxmemory is not set, so the LSM engine keeps up to 3 GB in memory.",
+  );
+  config.assign("maxmemory", ["3gb"]);
 }

@@ -3,12 +3,8 @@
  * time. The core moves the blocks (asm/keyspace/defrag.ts).
  */
 
-import type { Clock } from "../base/interfaces.ts";
-import type { Config } from "../config/mod.ts";
-import { type Core, DEFRAG_DONE, DEFRAG_MORE } from "../core/mod.ts";
-import type { Log } from "../monitoring/log/log.ts";
-import type { LatencyMonitor } from "../monitoring/stats/latency.ts";
-import type { ServerStats } from "../monitoring/stats/stats.ts";
+import { DEFRAG_DONE, DEFRAG_MORE } from "../core/mod.ts";
+import type { Services } from "../framework/services.ts";
 
 /** Blocks examined between two looks at the clock. */
 const STEP_BLOCKS = 256;
@@ -22,19 +18,9 @@ const CATCH_UP_MS = 2;
  */
 const PROGRESS_SHARE = 0.05;
 
-/** Parts of the server that defragmentation needs. */
-export interface DefragmenterParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly stats: ServerStats;
-  readonly latency: LatencyMonitor;
-}
-
 /** Runs passes of defragmentation in short cycles, which a token bucket paces. */
 export class Defragmenter {
-  readonly #parts: DefragmenterParts;
+  readonly #services: Services;
   /** The fragmentation that passes could not remove, in bytes. */
   #remainderBytes = 0;
   /** The fragmentation when the current pass began, and the bytes of the pages it has freed. */
@@ -46,27 +32,27 @@ export class Defragmenter {
   #creditMs = 0;
   #creditedAtMs = 0;
 
-  constructor(parts: DefragmenterParts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   get #isRunning(): boolean {
-    return this.#parts.stats.defrag.percent !== 0;
+    return this.#services.stats.defrag.percent !== 0;
   }
 
   /** Bytes of the pages in use that no block takes. */
   get #fragmentedBytes(): number {
-    const { x } = this.#parts.core;
+    const { x } = this.#services.core;
     return x.memoryActive() - x.memoryUsed();
   }
 
   /** Starts a pass if one is needed, and adjusts its effort. To be called by the cron. */
   check(): void {
-    this.#check(this.#parts.config.values.activeDefragIgnoreBytes);
+    this.#check(this.#services.config.values.activeDefragIgnoreBytes);
   }
 
   #check(ignoreBytes: number): void {
-    const { config: { values }, core: { x }, stats } = this.#parts;
+    const { config: { values }, core: { x }, stats } = this.#services;
     if (!values.activedefrag) {
       this.#remainderBytes = 0;
       return;
@@ -91,7 +77,8 @@ export class Defragmenter {
   }
 
   #start(bytes: number, percent: number): boolean {
-    const { config: { values }, core: { x }, clock, log, stats } = this.#parts;
+    const { config: { values }, core: { x }, clock, log, stats } =
+      this.#services;
     if (
       percent < values.activeDefragThresholdLower ||
       bytes <= this.#remainderBytes * (1 + PROGRESS_SHARE)
@@ -115,7 +102,7 @@ export class Defragmenter {
    */
   cycle(): number | undefined {
     if (!this.#isRunning) return undefined;
-    const { config: { values }, clock, stats } = this.#parts;
+    const { config: { values }, clock, stats } = this.#services;
     if (!values.activedefrag) {
       this.#stop();
       return undefined;
@@ -134,7 +121,7 @@ export class Defragmenter {
 
   /** Spends the credit; true if the pass can continue at once. */
   #run(startMs: number): boolean {
-    const { config: { values }, core: { x }, clock, latency } = this.#parts;
+    const { config: { values }, core: { x }, clock, latency } = this.#services;
     const fieldsMax = Math.min(values.activeDefragMaxScanFields, FIELDS_MAX);
     const activeBytes = x.memoryActive();
     let result: number;
@@ -156,7 +143,7 @@ export class Defragmenter {
     const leftBytes = Math.min(bytes, this.#startBytes);
     const hasHelped = this.#freedBytes >= leftBytes * PROGRESS_SHARE;
     this.#remainderBytes = hasHelped ? 0 : leftBytes;
-    this.#parts.log.verbose(
+    this.#services.log.verbose(
       `Active defrag done, freed_bytes=${this.#freedBytes}, frag_bytes=${bytes}`,
     );
     this.#stop();
@@ -165,7 +152,7 @@ export class Defragmenter {
   }
 
   #stop(): void {
-    const { core: { x }, clock, stats: { defrag } } = this.#parts;
+    const { core: { x }, clock, stats: { defrag } } = this.#services;
     x.defragEnd();
     defrag.totalMs += clock.monotonicMs() - defrag.sinceMs;
     defrag.percent = 0;

@@ -7,7 +7,6 @@ import { AIKV_VERSION } from "../base/version.ts";
 import type { Lifecycle, ShutdownOptions } from "../framework/services.ts";
 import type { Config } from "../config/mod.ts";
 import type { Log } from "../monitoring/log/log.ts";
-import type { LateReplicas } from "../replication/node/catch_up.ts";
 
 /** One that has to be closed before the process ends, which waits for that. */
 export interface Closable {
@@ -33,6 +32,16 @@ export interface Saver {
   saveAtEnd(): boolean;
   /** The same, while signals are heard. */
   saveAtEndLater(): Promise<boolean>;
+}
+
+/** Replicas, which are given time to get everything. */
+export interface LateReplicas {
+  readonly isDone: boolean;
+  /** Nothing is written any more, until `end`. */
+  begin(): void;
+  end(): void;
+  /** Tells the log who is left behind. */
+  report(): void;
 }
 
 /** An end that waits for replicas. */
@@ -65,6 +74,8 @@ export class ServerLifecycle implements Lifecycle {
   readonly processId: number;
   readonly executable: string;
   readonly supervisor: string;
+  /** The data is loaded and the cron runs. Until then, a signal ends the process at once. */
+  isServing = false;
   /** There is none, and nothing to be saved, before the server has loaded its data. */
   saver: Saver | undefined = undefined;
   /** There are none before that, either. */
@@ -222,7 +233,7 @@ export class ServerLifecycle implements Lifecycle {
   /** On SIGTERM or SIGINT: the cron ends the server, unless somebody forbids it before. */
   takeSignal(signal: EndSignal): void {
     const { log, exit } = this.#parts;
-    if (this.saver === undefined) {
+    if (!this.isServing) {
       // There is no cron yet, and nothing to be saved.
       log.warning("Received shutdown signal during loading, exiting now.");
       return this.#end();
@@ -230,7 +241,7 @@ export class ServerLifecycle implements Lifecycle {
     if (this.#signal !== undefined && signal === "SIGINT") {
       if (this.#isAwaitingCopies) return;
       log.warning("You insist... exiting now.");
-      this.saver.giveUp();
+      this.saver?.giveUp();
       exit(EXIT_ENVIRONMENT);
     }
     log.warning(`Received ${signal} scheduling shutdown...`);

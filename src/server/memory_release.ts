@@ -4,8 +4,8 @@
  */
 
 import type { ReleasePages } from "../base/interfaces.ts";
-import type { MemoryReleaseControl } from "../framework/services.ts";
-import { type Core, type DecayingHeap, releaseDue } from "../core/mod.ts";
+import type { MemoryReleaseControl, Services } from "../framework/services.ts";
+import { type DecayingHeap, releaseDue } from "../core/mod.ts";
 
 /** An age that makes every dirty page due. */
 const PURGE_SECONDS = 0xffff;
@@ -19,20 +19,11 @@ const IDLE_COMMANDS_MAX = 5;
 const LIVE_BYTES_MAX = 8 * 1024 * 1024;
 const GARBAGE_SECONDS = 10;
 
-/** Parts of the server that hold memory. */
-export interface MemoryReleaseParts {
-  readonly core: Core;
-  readonly stats: { readonly commandsProcessed: number };
-  readonly process: { collectGarbage(): void };
-  readonly search: { readonly heap: DecayingHeap | undefined };
-  readonly engine:
-    | { readonly keys: { readonly store: { readonly heap: DecayingHeap } } }
-    | undefined;
-}
-
 /** Releases the free pages of the WASM heaps, and V8's garbage after large deletions. */
 export class MemoryRelease implements MemoryReleaseControl {
-  readonly #parts: MemoryReleaseParts;
+  /** The heaps of further WASM modules, which subsystems add. */
+  readonly heaps: (() => DecayingHeap | undefined)[] = [];
+  readonly #services: Services;
   readonly #releasePages: ReleasePages | undefined;
   /** The monotonic clock at the last decay, in whole seconds. */
   #second = 0;
@@ -42,11 +33,11 @@ export class MemoryRelease implements MemoryReleaseControl {
   /** The count of commands at the last decay. */
   #commands = 0;
 
-  constructor(parts: MemoryReleaseParts, releasePages?: ReleasePages) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    const { core, releasePages } = services;
+    this.#services = services;
     this.#releasePages = releasePages;
     if (releasePages === undefined) return;
-    const { core } = parts;
     core.tier.onSurplus = (ofHeap) => {
       if (!ofHeap) return void core.tier.release(releasePages, () => false);
       core.x.memoryDecay(PURGE_SECONDS);
@@ -65,7 +56,7 @@ export class MemoryRelease implements MemoryReleaseControl {
       this.#second += seconds;
       this.#decay(Math.min(seconds, PURGE_SECONDS));
       this.#collectIfIdle(seconds);
-      this.#parts.core.x.tierRetry();
+      this.#services.core.x.tierRetry();
     }
     return this.#release(isTimeUp);
   }
@@ -78,17 +69,17 @@ export class MemoryRelease implements MemoryReleaseControl {
 
   /** The data that `used_memory` counts in V8's heap. */
   get #outsideBytes(): number {
-    return Number(this.#parts.core.x.externalBytes());
+    return Number(this.#services.core.x.externalBytes());
   }
 
   #heaps(): DecayingHeap[] {
-    const { core, engine, search } = this.#parts;
-    return [core, engine?.keys.store.heap, search.heap]
+    const { core, engine } = this.#services;
+    return [core, engine?.keys.store.heap, ...this.heaps.map((get) => get())]
       .filter((heap) => heap !== undefined);
   }
 
   #decay(seconds: number): void {
-    const { core } = this.#parts;
+    const { core } = this.#services;
     if (!this.canReleasePages) {
       if (core.tier.vacate()) this.#collectGarbage();
       return;
@@ -104,7 +95,7 @@ export class MemoryRelease implements MemoryReleaseControl {
     const releasePages = this.#releasePages;
     return releasePages !== undefined &&
       (this.#heaps().some((heap) => releaseDue(heap, releasePages, isTimeUp)) ||
-        this.#parts.core.tier.release(releasePages, isTimeUp));
+        this.#services.core.tier.release(releasePages, isTimeUp));
   }
 
   /** Samples the data in V8's heap; true if much of it has been deleted. */
@@ -115,7 +106,7 @@ export class MemoryRelease implements MemoryReleaseControl {
   }
 
   #collectIfIdle(seconds: number): void {
-    const { commandsProcessed } = this.#parts.stats;
+    const { commandsProcessed } = this.#services.stats;
     const isWanted = this.#hasGarbage() &&
       this.#outsideBytes <= LIVE_BYTES_MAX &&
       commandsProcessed - this.#commands <= IDLE_COMMANDS_MAX * seconds;
@@ -125,7 +116,7 @@ export class MemoryRelease implements MemoryReleaseControl {
   }
 
   #collectGarbage(): void {
-    this.#parts.process.collectGarbage();
+    this.#services.process.collectGarbage();
     this.#outsidePeakBytes = 0;
     this.#garbageSeconds = 0;
   }

@@ -1,5 +1,7 @@
-/** The server: puts the modules together, and does nothing itself. */
+/** The server without its subsystems: data, clients, and the command lifecycle between them. */
 
+import { strict as assert } from "node:assert";
+import { EventEmitter } from "node:events";
 import type {
   AdjustableClock,
   Files,
@@ -9,24 +11,24 @@ import type {
 } from "../base/interfaces.ts";
 import { JSON_HEAP_SHARE, OUTPUT_STALL_BYTES } from "../base/limits.ts";
 import type { Client } from "../framework/client.ts";
-import type { CommandTable } from "../framework/entries.ts";
 import type {
   DebugSwitches,
-  Lifecycle,
-  LsmControl,
+  DiskEngine,
+  Environment,
   ProcessFigures,
+  Replicator,
+  ScriptRunner,
+  ServerEvents,
   ServerFigures,
+  ServerState,
   Services,
+  Sharding,
 } from "../framework/services.ts";
 import type { Config } from "../config/mod.ts";
-import type { Core } from "../core/mod.ts";
+import { type Core, FORM_AIKV } from "../core/mod.ts";
 import { Effects } from "../effects/mod.ts";
 import { JsonDocuments } from "../json/mod.ts";
-import {
-  type EvictionResult,
-  Keyspace,
-  LocalExpiries,
-} from "../keyspace/mod.ts";
+import { Keyspace, LocalExpiries, type TypeTable } from "../keyspace/mod.ts";
 import { BufferPeaks } from "../monitoring/stats/buffer_peaks.ts";
 import { CommandLogs } from "../monitoring/stats/command_log.ts";
 import { KeySizes } from "../monitoring/stats/key_sizes.ts";
@@ -37,33 +39,18 @@ import { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
 import { WallClock } from "../monitoring/stats/wall_clock.ts";
 import { Notifications, PubSub } from "../pubsub/mod.ts";
 import { BlockedKeys } from "./changes/blocking.ts";
-import { LabelIndexes } from "../types/time_series/multi/node/label_indexes.ts";
 import { Observers } from "./changes/observers/mod.ts";
 import { Outcomes } from "./changes/outcomes.ts";
 import { TouchedKeys } from "./changes/touched.ts";
 import { Tracking } from "./changes/tracking.ts";
 import { Watches } from "./changes/watch.ts";
-import { Arrivals } from "./clients/arrivals.ts";
-import { Backlog } from "./clients/backlog.ts";
 import { ClientEviction } from "./clients/client_eviction.ts";
-import { LoginQueries } from "./clients/login_queries.ts";
-import { Outbox } from "./clients/outbox.ts";
 import { RetainedMemory } from "./clients/retained_memory.ts";
 import { Registry } from "./clients/registry.ts";
-import { Replies } from "./clients/replies.ts";
-import { SendBuffers } from "./clients/send_buffers.ts";
-import { UnflushedReplies } from "./clients/unflushed_replies.ts";
-import { followConfiguration } from "./configuration.ts";
 import { MemoryRelease } from "./memory_release.ts";
-import { TransactionLedger } from "../persistence/mod.ts";
-import { AppendOnly } from "../persistence/node/append_only.ts";
-import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
-import { ServerPersistence } from "../persistence/node/persistence.ts";
-import { ReplyGate } from "./clients/reply_gate.ts";
+import type { ReplyGate } from "./clients/reply_gate.ts";
 import { Access } from "./execution/access.ts";
-import { Apply } from "../persistence/node/apply.ts";
-import { Dispatcher } from "./execution/dispatch.ts";
-import { CommandExecutor } from "./execution/executor.ts";
+import { CommandLifecycle } from "./execution/command_lifecycle.ts";
 import { HeapDemand } from "./execution/heap_demand.ts";
 import { HeapPressure } from "./execution/heap_pressure.ts";
 import { HeapRoom } from "./execution/heap_room.ts";
@@ -72,127 +59,117 @@ import { MemoryCheck } from "./execution/memory_check.ts";
 import { Monitors } from "./execution/monitor.ts";
 import { registerNames } from "./execution/names.ts";
 import { Pause } from "./execution/pause.ts";
-import { Refusals } from "./execution/refusals.ts";
+import { Admission } from "./execution/admission.ts";
 import { CommandSizes } from "./execution/command_sizes.ts";
 import { CpuTime } from "./execution/cpu_time.ts";
 import { HotKeys } from "./execution/hot_keys.ts";
 import { ShownArguments } from "./execution/shown_arguments.ts";
 import { advanceTime } from "./execution/time_travel.ts";
 import { Turns } from "./execution/turns.ts";
-import type { Forwarding } from "../cluster/forwarding/node/forwarding.ts";
-import { Replication } from "../replication/node/replication.ts";
-import type { ClusterNode } from "../cluster/node/cluster_node.ts";
-import { Search } from "../search/node/search.ts";
-import { Migrations } from "../migrate/node/migrations.ts";
-import { Scripting } from "../scripting/node/scripting.ts";
-import { TYPE_TABLE } from "../types/derived.ts";
+import type { SubsystemOf } from "./subsystem.ts";
+import type { ServerLifecycle } from "./lifecycle.ts";
+import { type ClassOf, Instances } from "../base/instances.ts";
+import { recordEffect } from "../framework/propagation.ts";
+import { Accounting } from "./execution/accounting.ts";
+import { Invoker } from "./execution/invoker.ts";
+import { Rejections } from "./execution/rejections.ts";
+import { Suspension } from "./execution/suspension.ts";
+import {
+  clientRules,
+  memoryRules,
+  ordinaryTest,
+  requestRules,
+} from "./execution/core_rules.ts";
 
-/** The world that a server is put into. */
-export interface ServerParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly table: CommandTable;
-  readonly log: Log;
-  readonly clock: AdjustableClock;
-  readonly random: Random;
-  readonly files: Files;
-  readonly network: Network;
-  readonly process: ProcessFigures;
-  readonly releasePages?: ReleasePages;
-  /** Whether reactors serve the plain connections of clients. */
-  readonly hasReactor?: boolean;
-  readonly lifecycle: Lifecycle;
-  /** Calls back after the events that are waiting now have had their turn. */
-  afterWaitingEvents(callback: () => void): void;
-  /** Compiles `wasm/aikv_search.wasm`, when the first index needs it. */
-  searchModule(): WebAssembly.Module;
-}
+/** A subsystem of a server (subsystem.ts). */
+export type Subsystem = SubsystemOf<Server>;
+
+/** The role of replication while no subsystem fills it. */
+const NO_REPLICAS: Replicator = {
+  propagate: recordEffect,
+  hasRedisReplicas: false,
+  noteForeign: () => {},
+  refuseUnfit: () => {},
+  noteWritten: () => {},
+  isRelay: () => false,
+  dumpFormOf: () => FORM_AIKV,
+  unsentBytesOf: () => undefined,
+};
 
 /**
- * One AiKv server. Each part is given the server as the interface that it
- * declares (`ConnectionParts`, `DispatchParts`), and sees no more of it.
+ * Creates the parts of a server, each from those before it. Handlers see it as
+ * `Services`, and subsystems as it is. `assemble` (assembly.ts) completes it.
  */
 export class Server implements Services, ServerFigures {
   readonly core: Core;
   readonly config: Config;
-  readonly table: CommandTable;
+  readonly table: Environment["table"];
   readonly log: Log;
   readonly clock: AdjustableClock;
   readonly random: Random;
   readonly files: Files;
   readonly network: Network;
   readonly process: ProcessFigures;
-  readonly lifecycle: Lifecycle;
+  readonly lifecycle: ServerLifecycle;
+  readonly releasePages: ReleasePages | undefined;
   readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
+  readonly compileModule: (name: string) => WebAssembly.Module;
 
-  // The data, and the record of what happens to them.
+  readonly state: ServerState = {
+    isLoading: false,
+    unsignedLog: undefined,
+    isScriptBusy: false,
+    followsMaster: false,
+    isEnding: false,
+    isEvictionBehind: false,
+    hz: 10,
+  };
+  readonly events: EventEmitter<ServerEvents> = new EventEmitter();
+
+  // Subsystems, their state, and the roles that they fill before any data is loaded.
+  readonly subsystems: readonly Subsystem[];
+  readonly #provided = new Instances();
+  scripting: ScriptRunner | undefined = undefined;
+  replication: Replicator = NO_REPLICAS;
+  engine: DiskEngine | undefined = undefined;
+  cluster: Sharding | undefined = undefined;
+
+  // The data, and the record of what happens to it.
   readonly effects: Effects;
   readonly keyspace: Keyspace;
   readonly localExpiries: LocalExpiries;
-  readonly ledger: TransactionLedger;
   readonly json: JsonDocuments;
   readonly memoryRelease: MemoryRelease;
-  /** Place of the data that are not in memory; set before anything is loaded. */
-  engine: LsmEngine | undefined = undefined;
-  /** Keys past their time stay until the master removes them. */
-  followsMaster = false;
-  /** Eviction is behind: the cron goes on with it. */
-  isEvictionBehind = false;
 
   // Clients.
   readonly clients: Registry;
-  readonly backlog: Backlog;
   readonly clientEviction: ClientEviction;
-  readonly loginQueries = new LoginQueries();
-  readonly outbox = new Outbox();
-  readonly replies = new Replies();
-  readonly arrivals: Arrivals;
-  readonly sendBuffers = new SendBuffers();
-  readonly pubsub: PubSub;
-  readonly notifications: Notifications;
+  readonly replyGate: ReplyGate;
 
   // Execution.
-  readonly turns: Turns;
   readonly access: Access;
   readonly memoryCheck: MemoryCheck;
   readonly heapPressure: HeapPressure;
   readonly retained: RetainedMemory;
   readonly heapRoom: HeapRoom;
-  readonly heapDemand: HeapDemand;
-  readonly refusals: Refusals;
-  readonly dispatcher: Dispatcher;
-  readonly executor: CommandExecutor;
-  readonly lane: Lane;
-  readonly monitors: Monitors;
   readonly pause: Pause;
-  /** Runs the commands of logs. */
-  readonly logRunner: Apply;
-  readonly scripting: Scripting;
-  readonly migration: Migrations;
-  /** Present in a node of a cluster; set before anything is loaded. */
-  cluster: ClusterNode | undefined = undefined;
-  /** No commands are run: the process ends when it has saved and its sockets are closed. */
-  isEnding = false;
+  readonly admission: Admission;
+  readonly lane: Lane;
+  readonly turns: Turns;
+  readonly executor: CommandLifecycle;
 
-  // Changes of keys, and those who want to know.
+  // Changes of keys, and their readers.
   readonly outcomes = new Outcomes();
   readonly touched: TouchedKeys;
   readonly watches: Watches;
   readonly blocking: BlockedKeys;
   readonly tracking: Tracking;
   readonly observers: Observers = new Observers(this);
-  readonly search: Search;
-  readonly seriesFinder: LabelIndexes = new LabelIndexes(this);
+  readonly pubsub: PubSub;
+  readonly notifications: Notifications;
 
-  // Durability.
-  readonly #unflushed: UnflushedReplies = new UnflushedReplies(this);
-  readonly replyGate: ReplyGate;
-  readonly persistence: ServerPersistence;
-  readonly appendOnly: AppendOnly;
-  readonly replication: Replication;
-
-  // Figures.
+  // Monitoring.
   readonly stats = new ServerStats();
   readonly commandStats: CommandStats;
   readonly commandLogs = new CommandLogs();
@@ -202,71 +179,80 @@ export class Server implements Services, ServerFigures {
   readonly keySizes: KeySizes;
   readonly latency = new LatencyMonitor();
   readonly trace: Trace;
+  readonly monitors: Monitors;
   readonly bufferPeaks = new BufferPeaks();
   readonly shownArguments: ShownArguments;
-  readonly startupBytes: number;
-  readonly emptyDatabaseBytes: number;
-  /** Runs of the cron a second. */
-  hz = 10;
+  startupBytes = 0;
+  emptyDatabaseBytes = 0;
   readonly debug: DebugSwitches = {
     activeExpire: true,
     cronPaused: false,
     dictResizing: true,
     skipsChecksums: false,
     denyScriptsDisabled: false,
-    advanceTime: (durationMs) => advanceTime(this, durationMs),
+    advanceTime: (durationMs) => advanceTime(this, this.turns, durationMs),
   };
   readonly #wallClock: WallClock;
 
-  constructor(parts: ServerParts) {
-    const { core, config, table, clock, log } = parts;
+  constructor(
+    environment: Environment & { readonly lifecycle: ServerLifecycle },
+    types: TypeTable,
+    subsystems: readonly Subsystem[],
+  ) {
+    const { core, config, table, clock, log, process } = environment;
     this.core = core;
     this.config = config;
     this.table = table;
     this.log = log;
     this.clock = clock;
-    this.random = parts.random;
-    this.files = parts.files;
-    this.network = parts.network;
-    this.arrivals = new Arrivals(parts.core);
-    this.hasReactor = parts.hasReactor ?? false;
-    this.process = parts.process;
-    this.lifecycle = parts.lifecycle;
-    this.afterWaitingEvents = parts.afterWaitingEvents;
-    this.#wallClock = new WallClock(clock);
-    this.trace = new Trace(clock);
-    this.turns = new Turns(this);
-    this.commandStats = new CommandStats(table.entries.length);
-    this.stats.onTooManyErrors = (codes) => warnOfErrorLimit(log, codes);
+    this.random = environment.random;
+    this.files = environment.files;
+    this.network = environment.network;
+    this.process = process;
+    this.lifecycle = environment.lifecycle;
+    this.releasePages = environment.releasePages;
+    this.hasReactor = environment.hasReactor;
+    this.afterWaitingEvents = environment.afterWaitingEvents;
+    this.compileModule = environment.compileModule;
+    this.subsystems = subsystems;
+    const updateLane = (): void => this.updateLane();
+
     this.effects = new Effects(core);
-    this.ledger = new TransactionLedger(core, this.effects);
-    this.replyGate = new ReplyGate(this.effects, clock, this.#unflushed);
     const { databases } = config.values;
-    this.keyspace = new Keyspace(core, this.effects, databases, TYPE_TABLE);
+    this.keyspace = new Keyspace(core, this.effects, databases, types);
     this.localExpiries = new LocalExpiries(core, this.keyspace);
     const { capacity } = this.keyspace;
     capacity.jsonBytesMax = Math.floor(
-      parts.process.heapLimitBytes() * JSON_HEAP_SHARE,
+      process.heapLimitBytes() * JSON_HEAP_SHARE,
     );
     this.json = new JsonDocuments(
       core,
       capacity.jsonBytesMax,
       () => clock.monotonicMs(),
     );
-    this.memoryRelease = new MemoryRelease(this, parts.releasePages);
-    this.clients = new Registry(this);
+    this.memoryRelease = new MemoryRelease(this);
+
+    this.#wallClock = new WallClock(clock);
+    this.trace = new Trace(clock);
+    this.commandStats = new CommandStats(table.entries.length);
+    this.stats.onTooManyErrors = (codes) => warnOfErrorLimit(log, codes);
     this.shownArguments = new ShownArguments(core, config);
-    this.commandSizes = new CommandSizes(this);
+    this.commandSizes = new CommandSizes(this, this.shownArguments);
     this.cpuTime = new CpuTime(this);
     this.hotKeys = new HotKeys(this);
-    this.keySizes = new KeySizes(this);
-    this.migration = new Migrations(this);
-    this.search = new Search(this, parts.searchModule);
-    const updateLane = () => this.updateLane();
+    this.keySizes = new KeySizes(core, databases, clock);
+    this.monitors = new Monitors(this, this.shownArguments);
+
+    this.clientEviction = new ClientEviction(this);
+    this.access = new Access(this);
+    this.pause = new Pause(() => this.#followPause(), () => this.turns.nowMs);
+    this.memoryCheck = new MemoryCheck(this);
+    this.heapPressure = new HeapPressure(this, this.memoryCheck);
+    this.heapRoom = new HeapRoom(process, clock);
+    const retained = this.retained = new RetainedMemory(this, this.memoryCheck);
+
     this.touched = new TouchedKeys(core, () => this.lane.update());
-    const retained = this.retained = new RetainedMemory(this);
     this.watches = new Watches(core, this.touched, this.outcomes, retained.add);
-    this.blocking = new BlockedKeys(this);
     this.tracking = new Tracking({
       core,
       keys: this.touched,
@@ -280,82 +266,109 @@ export class Server implements Services, ServerFigures {
     const onSubscribe = () => this.notifications.update() && updateLane();
     this.pubsub = new PubSub(core, onSubscribe, retained.add);
     this.notifications = new Notifications(this.keyspace, this.pubsub);
-    this.pause = new Pause(() => {
-      this.updateLane();
-      if (this.pause.mode !== undefined) return;
-      this.blocking.endPause();
-      this.replication.endPause();
-    }, () => this.turns.nowMs);
-    this.clientEviction = new ClientEviction(this);
-    this.backlog = new Backlog({
-      usedBytes: () => core.x.memoryUsed(),
-      maxBytes: () => capacity.effectiveLimit(config.values.maxmemory),
-    });
-    this.monitors = new Monitors(
-      core,
-      updateLane,
-      () => this.shownArguments.texts(this.executor.call.entry),
-      () => this.wallMicroseconds(),
+
+    this.admission = this.#newAdmission();
+    const { admission, commandSizes, hotKeys, pause, touched, tracking } = this;
+    const { clientEviction, observers, outcomes } = this;
+    const lane = new Lane(this, admission, touched, commandSizes, hotKeys);
+    this.lane = lane;
+    this.turns = new Turns(this, lane, hotKeys, pause, tracking, observers);
+    const executor = this.executor = this.#newExecutor();
+    this.blocking = new BlockedKeys(
+      this,
+      outcomes,
+      touched,
+      admission,
+      executor,
     );
-    this.persistence = new ServerPersistence(this);
-    this.access = new Access(this, table);
-    this.memoryCheck = new MemoryCheck(this);
-    this.heapPressure = new HeapPressure(this);
-    this.heapRoom = new HeapRoom(parts.process, clock);
-    this.heapDemand = new HeapDemand(core, table, this.heapRoom);
-    this.refusals = new Refusals(this);
-    this.logRunner = new Apply(this, "load");
-    this.appendOnly = new AppendOnly(this);
-    this.replication = new Replication(this);
-    this.lane = new Lane(this);
-    this.scripting = new Scripting(this);
+    this.clients = new Registry(
+      this,
+      executor,
+      lane,
+      this.turns,
+      clientEviction,
+    );
+    this.replyGate = this.clients.replyGate;
     registerNames(core, table);
-    this.executor = new CommandExecutor(this, this);
-    this.dispatcher = new Dispatcher(this, this, table);
-    this.#forgetClosed();
-    followConfiguration(this);
-    this.startupBytes = core.x.memoryUsed();
-    this.emptyDatabaseBytes = core.x.databaseOverhead(0) +
-      core.x.databaseExpiresOverhead(0);
+    this.clients.onClose((client) => this.#forget(client));
   }
 
-  /** Parts that know a client forget it when it goes. */
-  #forgetClosed(): void {
-    const { clients } = this;
-    clients.onClose((client) => {
-      // A client that a script interrupts goes on; its transaction ends itself.
-      if (this.scripting.isSuspended(client)) return;
-      this.executor.discardTransaction(client);
+  #newAdmission(): Admission {
+    const { core, table, heapRoom, memoryCheck, retained } = this;
+    const heapDemand = new HeapDemand(core, table, heapRoom);
+    const guards = { memoryCheck, heapDemand, retained };
+    const admission = new Admission(this, ordinaryTest(this, guards));
+    admission.add(
+      ...requestRules(this, this.access),
+      ...memoryRules(admission, this.clientEviction, guards),
+      ...clientRules(admission, this.pause),
+    );
+    return admission;
+  }
+
+  #newExecutor(): CommandLifecycle {
+    const { admission, lane, monitors, tracking, turns } = this;
+    return new CommandLifecycle(this, {
+      admission,
+      rejections: new Rejections(this, monitors, tracking),
+      turns,
+      lane,
+      invoker: new Invoker(this, this.outcomes, this.heapPressure),
+      accounting: new Accounting(
+        this,
+        turns,
+        monitors,
+        this.shownArguments,
+        this.cpuTime,
+        this.commandSizes,
+        this.hotKeys,
+      ),
+      tracking,
     });
-    clients.onClose((client) => this.monitors.remove(client));
-    clients.onClose((client) => client.fieldsets?.discardAll());
-    clients.onClose((client) => client.cancelWait());
-    clients.onClose((client) => this.forwarding?.remove(client));
-    clients.onClose((client) => this.tracking.remove(client));
-    clients.onClose((client) => this.pubsub.unsubscribeAll(client));
-    clients.onClose((client) => this.clientEviction.remove(client));
   }
 
-  /** Present in a node of a cluster: the way to the others for clients' commands. */
-  get forwarding(): Forwarding | undefined {
-    return this.cluster?.forwarding;
+  /** Releases what a client that has gone still holds. */
+  #forget(client: Client): void {
+    // A suspended script goes on, and its transaction ends by itself.
+    if (!(client.wait instanceof Suspension)) {
+      this.executor.discardTransaction(client);
+    }
+    this.monitors.remove(client);
+    client.resetAttachments();
+    client.cancelWait();
+    this.tracking.remove(client);
+    this.pubsub.unsubscribeAll(client);
+    this.clientEviction.remove(client);
   }
 
-  // --------------------------------------- what commands know by other names
-
-  get aof(): AppendOnly {
-    return this.appendOnly;
+  #followPause(): void {
+    this.updateLane();
+    if (this.pause.mode !== undefined) return;
+    this.blocking.endPause();
+    this.events.emit("unpaused");
   }
 
-  get lsm(): LsmControl | undefined {
-    return this.engine?.maintenance;
+  // --------------------------------------------------------------- subsystems
+
+  /** Keeps the state of a subsystem, which `get` then finds by its class. Returns it. */
+  provide<State extends object>(state: State): State {
+    return this.#provided.add(state);
   }
+
+  get<State extends object>(kind: ClassOf<State>): State {
+    return this.#provided.find(kind) ??
+      assert.fail(`no subsystem provides ${kind.name}`);
+  }
+
+  find<State extends object>(kind: ClassOf<State>): State | undefined {
+    return this.#provided.find(kind);
+  }
+
+  // ------------------------------------------------------------------ metrics
 
   get figures(): ServerFigures {
     return this;
   }
-
-  // ---------------------------------------------------------------- figures
 
   get watchedKeys(): number {
     return this.watches.count;
@@ -367,12 +380,11 @@ export class Server implements Services, ServerFigures {
 
   settle(): void {
     this.turns.settle();
-    this.scripting.settle();
+    this.scripting?.settle();
   }
 
-  // --------------------------------------------------------------- the lane
+  // ----------------------------------------------------------------- the lane
 
-  /** Makes the lane end a turn that adds much to the output of `bytes`. */
   limitLane(bytes: number): void {
     const { capacity, outsideBytes } = this.keyspace;
     const limit = capacity.checkedLimit(this.config.values.maxmemory);
@@ -383,18 +395,17 @@ export class Server implements Services, ServerFigures {
     );
   }
 
-  /** To be called when something changes that opens or closes the fast lane, or another shortcut. */
   updateLane(): void {
     this.#updateExpiry();
-    this.refusals.update();
+    this.admission.update();
     this.lane.update();
-    this.dispatcher.update();
     this.executor.update();
   }
 
   #updateExpiry(): void {
-    const { keyspace, followsMaster, localExpiries } = this;
-    const isHeld = this.pause.mode !== undefined || this.persistence.isLoading;
+    const { keyspace, localExpiries } = this;
+    const { followsMaster, isLoading } = this.state;
+    const isHeld = this.pause.mode !== undefined || isLoading;
     const isWritable = followsMaster && !this.config.values.replicaReadOnly;
     keyspace.isExpiryPaused = isHeld || followsMaster;
     keyspace.isExpiredByWrites = isWritable && !isHeld;
@@ -406,16 +417,12 @@ export class Server implements Services, ServerFigures {
 
   /** Stops running commands, or goes on with them. */
   halt(isHalted: boolean): void {
-    this.isEnding = isHalted;
-    this.replication.follower.halt(isHalted);
+    this.state.isEnding = isHalted;
+    this.events.emit("halted", isHalted);
     if (isHalted) return;
     for (const one of [...this.clients.connections.values()]) one.resume();
   }
 
-  /**
-   * Tells of the keys that changed, and serves the clients that waited for
-   * them; `current` is the client whose turn it is, if it is anybody's.
-   */
   settleTouched(current: Client | undefined): void {
     if (this.touched.isActive) {
       this.touched.drain();
@@ -424,24 +431,6 @@ export class Server implements Services, ServerFigures {
     this.observers.settle();
   }
 
-  /** After evicting, which began at `startMs` of the monotonic clock. */
-  noteEviction(result: EvictionResult, startMs: number): void {
-    const nowMs = this.clock.monotonicMs();
-    this.stats.noteExceeded(result !== "ok", nowMs);
-    this.isEvictionBehind = result === "running";
-    this.latency.note("eviction-cycle", nowMs - startMs, this.turns.nowMs);
-  }
-
-  /** `lsm-churn`: takes all keys out of memory, so that commands look for them in the store. */
-  churn(): void {
-    if (this.engine === undefined || !this.config.values.lsmChurn) return;
-    if (!this.scripting.isBusy) this.engine.evictAll();
-  }
-
-  /**
-   * Calls back when no script or transaction is under way whose work may still be
-   * taken back: at once, unless a script has been suspended.
-   */
   readonly whenSettled = (callback: () => void): void => {
     if (this.core.x.undoIsOpen() === 0) callback();
     else this.afterWaitingEvents(() => this.whenSettled(callback));

@@ -2,23 +2,10 @@
 
 import type { Config } from "../config/mod.ts";
 import type { Log } from "../monitoring/log/log.ts";
+import type { Platform } from "../base/platform.ts";
 
-/** The variables that a service manager sets for the process. */
-export interface SupervisionVariables {
-  /** Address of the socket that it listens on. */
-  readonly notifySocket: string | undefined;
-  /** Microseconds after which it takes a silent server for dead. */
-  readonly watchdogMicroseconds: string | undefined;
-}
-
-/** Dependencies of the supervision. */
-export interface SupervisionParts {
-  readonly config: Config;
-  readonly log: Pick<Log, "notice" | "warning">;
-  readonly variables: SupervisionVariables;
-  /** Opens a way to the socket; throws if there is none. */
-  connect(address: string): (message: string) => Promise<void>;
-}
+/** Sends a message to the service manager. */
+type Send = (message: string) => Promise<void>;
 
 /** Signs of life per watchdog period: one may be late. */
 const SIGNS_PER_PERIOD = 2;
@@ -30,16 +17,22 @@ const SIGNS_PER_PERIOD = 2;
 export class Supervision {
   /** The manager's name for INFO. */
   readonly manager: "no" | "systemd";
-  readonly #parts: SupervisionParts;
-  readonly #send: ((message: string) => Promise<void>) | undefined;
+  readonly #log: Log;
+  readonly #send: Send | undefined;
+  /** The time after which the manager takes a silent server for dead; NaN if there is none. */
+  readonly #periodMs: number;
   #watchdog: ReturnType<typeof setInterval> | undefined = undefined;
 
-  constructor(parts: SupervisionParts) {
-    this.#parts = parts;
-    this.#send = isWanted(parts) ? connect(parts) : undefined;
+  constructor(platform: Platform, config: Config, log: Log) {
+    const address = platform.environment("NOTIFY_SOCKET");
+    this.#log = log;
+    this.#periodMs = Number(platform.environment("WATCHDOG_USEC")) / 1000;
+    this.#send = isWanted(config, log, Boolean(address))
+      ? connect(platform, log, address!)
+      : undefined;
     this.manager = this.#send === undefined ? "no" : "systemd";
     if (this.#send === undefined) return;
-    parts.log.notice(
+    log.notice(
       "Supervised by systemd. Please make sure you set appropriate values for TimeoutStartSec and TimeoutStopSec in your service unit.",
     );
     this.#tell("STATUS=AiKv is loading...");
@@ -53,12 +46,11 @@ export class Supervision {
           ? "STATUS=Ready to accept connections in read-only mode, as a replica"
           : "STATUS=Ready to accept connections"),
     );
-    const period = Number(this.#parts.variables.watchdogMicroseconds) / 1000;
-    if (this.#send === undefined || !(period > 0)) return;
+    if (this.#send === undefined || !(this.#periodMs > 0)) return;
     // A timer runs only while the server has turns: that is what is watched.
     this.#watchdog = setInterval(
       () => this.#tell("WATCHDOG=1"),
-      period / SIGNS_PER_PERIOD,
+      this.#periodMs / SIGNS_PER_PERIOD,
     );
   }
 
@@ -75,20 +67,19 @@ export class Supervision {
     try {
       await this.#send?.(message);
     } catch (error) {
-      this.#parts.log.warning(`systemd supervision error: ${error}`);
+      this.#log.warning(`systemd supervision error: ${error}`);
     }
   }
 }
 
 /** Whether systemd is to be told. */
-function isWanted({ config, log, variables }: SupervisionParts): boolean {
+function isWanted(config: Config, log: Log, isThere: boolean): boolean {
   const { supervised } = config.values;
   if (supervised === "upstart") {
     log.warning(
       "upstart supervision is not supported: it requires the process to stop itself with SIGSTOP, which AiKv cannot do.",
     );
   }
-  const isThere = Boolean(variables.notifySocket);
   if (supervised === "systemd" && !isThere) {
     log.warning("systemd supervision error: NOTIFY_SOCKET not found!");
   }
@@ -96,10 +87,12 @@ function isWanted({ config, log, variables }: SupervisionParts): boolean {
 }
 
 function connect(
-  { log, variables, connect }: SupervisionParts,
-): ((message: string) => Promise<void>) | undefined {
+  platform: Platform,
+  log: Log,
+  address: string,
+): Send | undefined {
   try {
-    return connect(variables.notifySocket!);
+    return platform.openNotifySocket(address);
   } catch (error) {
     log.warning(`systemd supervision error: ${error}`);
     return undefined;

@@ -49,10 +49,10 @@ const OVERDRAFT_BYTES = 64 * 1024;
  */
 export function valueBytesMax(call: Call, sizeBytes: number): number {
   if (call.isReplay) return Infinity;
-  const { x, services: { config, lsm } } = call;
+  const { x, services: { config, engine } } = call;
   const { maxmemory, maxmemoryPolicy } = config.values;
   const { heapBytesMax, wholeValueBytesMax } = call.keyspace.capacity;
-  if (lsm !== undefined) return Math.min(heapBytesMax, wholeValueBytesMax);
+  if (engine !== undefined) return Math.min(heapBytesMax, wholeValueBytesMax);
   if (maxmemory === 0) return heapBytesMax;
   const taken = maxmemoryPolicy === "noeviction" ? x.memoryUsed() : sizeBytes;
   const free = Math.max(maxmemory - taken, 0) + OVERDRAFT_BYTES;

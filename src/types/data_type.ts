@@ -18,7 +18,10 @@ import type { TypeTraits } from "../keyspace/mod.ts";
 import type { FieldCompiler } from "./fields.ts";
 
 /** A data type, as the TypeScript half of the server sees it. */
-export interface DataType extends TypeTraits, CommandOwner<CommandSpec> {
+export interface DataType
+  extends
+    TypeTraits,
+    Required<Omit<CommandOwner<CommandSpec>, keyof TypeTraits>> {
   /** The reply of `OBJECT ENCODING`: one name, or a name for each `ENCODING_*` of the type. */
   readonly encodings: string | Readonly<Record<number, string>>;
 

@@ -1,19 +1,12 @@
 /** Tables and lookups that are derived from the registry. A type's own folder cannot import them. */
 
-import { OptionTable } from "../config/mod.ts";
 import type { Exports } from "../core/mod.ts";
 import { type RedisModule, TypeTable } from "../keyspace/mod.ts";
-import { SEARCH_OPTIONS } from "../search/catalog/options.ts";
 import type { DataType } from "./data_type.ts";
 import { DATA_TYPES } from "./registry.ts";
 
 /** The data types by tag. */
 export const TYPE_TABLE: TypeTable<DataType> = new TypeTable(DATA_TYPES);
-
-/** The options of the server, of all data types and of search. */
-export const OPTION_TABLE: OptionTable = new OptionTable(
-  [...DATA_TYPES.flatMap(({ options }) => options), ...SEARCH_OPTIONS],
-);
 
 /** The modules that are built in. The types of one module share its description. */
 export const BUILT_IN_MODULES: readonly RedisModule[] = [

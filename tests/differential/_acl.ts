@@ -8,7 +8,7 @@
 
 import { Catalogue, User } from "../../src/acl/mod.ts";
 import { FLAG_BITS } from "../../src/framework/entries.ts";
-import { COMMAND_TABLE } from "../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../src/composition/mod.ts";
 import {
   bytesToLatin1,
   REFERENCE_VERSION,

@@ -6,7 +6,10 @@
  */
 
 import assert from "node:assert/strict";
-import { type CommandEntry, visibleFlags } from "../../src/framework/entries.ts";
+import {
+  type CommandEntry,
+  visibleFlags,
+} from "../../src/framework/entries.ts";
 import { getKeys, legacyKeyRange } from "../../src/framework/key_positions.ts";
 import {
   type ArgumentSpec,
@@ -16,7 +19,7 @@ import {
   keyRange,
   type KeySpec,
 } from "../../src/framework/spec.ts";
-import { COMMAND_TABLE } from "../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../src/composition/mod.ts";
 import {
   type PlainValue,
   redisBinary,

@@ -21,7 +21,7 @@ import {
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { get, loadText, newConfig } from "../unit/config/_support.ts";
 import { assertOnlyKnown, type KnownDifference } from "./_known_differences.ts";
-import { OPTION_TABLE } from "../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../src/composition/mod.ts";
 
 const KNOWN_OPTIONS: readonly KnownDifference[] = [
   {

@@ -6,7 +6,7 @@
 
 import assert from "node:assert/strict";
 import { toBytes } from "../../src/base/byte_string.ts";
-import { COMMAND_TABLE } from "../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../src/composition/mod.ts";
 import { nodeIdOf, TestCluster } from "../_support/cluster.ts";
 import { infoField, until } from "../_support/contents.ts";
 import {

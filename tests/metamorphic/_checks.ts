@@ -9,6 +9,7 @@ import { type Configuration, TIGHT_BYTES } from "./_configuration.ts";
 import type { Deployment } from "./_deployment.ts";
 import { eventsOfSpanningKey, mayExceedMemory } from "./_known_limits.ts";
 import type { Run } from "../unit/types/suite/_fixture.ts";
+import { Replication } from "../../src/replication/node/replication.ts";
 
 export const DATABASES = ["0", "1"];
 const CONTEXT_CHARACTERS = 160;
@@ -189,7 +190,8 @@ export async function checkMemory(
     const bytes = field(engine === "lsm" ? "used_memory" : "first_tier_bytes") -
       field("mem_not_counted_for_evict");
     // A snapshot is loaded in steps of a fixed size, and room is made between them.
-    const { core, replication: { master } } = node.server!;
+    const { core } = node.server!;
+    const { master } = node.server!.get(Replication);
     const isSyncing = master !== undefined && master.state !== "connected";
     const stepBytes = isSyncing ? core.x.memoryBufferMax() : 0;
     if (bytes <= TIGHT_BYTES + stepBytes) continue;

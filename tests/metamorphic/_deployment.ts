@@ -17,7 +17,7 @@ import {
 const SMALL_HEAP_MIB = 64;
 
 export const isMaster = ({ server }: SimulatedServer) =>
-  server !== undefined && !server.followsMaster;
+  server !== undefined && !server.state.followsMaster;
 
 function setLane(node: SimulatedServer, isEnabled: boolean): void {
   node.onServing = (server) => {

@@ -1,6 +1,6 @@
 /** The generators of commands: a topic per registered type, one for search, and the rest. */
 
-import { COMMAND_TABLE } from "../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../src/composition/mod.ts";
 import { DATA_TYPES } from "../../src/types/registry.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import { KEYS } from "../property/_script_commands.ts";

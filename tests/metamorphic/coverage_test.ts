@@ -1,7 +1,7 @@
 /** The fixed seeds use every command, event and choice, and the generators make valid calls. */
 
 import assert from "node:assert/strict";
-import { COMMAND_TABLE } from "../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../src/composition/mod.ts";
 import { SEED_DEFAULT, SeededRandom } from "../_support/random.ts";
 import { entryOf, withoutBlocking } from "../unit/types/suite/_commands.ts";
 import { times } from "../unit/types/suite/_fixture.ts";

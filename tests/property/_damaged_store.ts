@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 export const LSM = 'storage-engine lsm\nmaxmemory 64mb\nsave ""\n';
 export const UNREADABLE = /the key cannot be read from disk/;
@@ -25,7 +26,7 @@ export async function checkpoint(world: World, server: SimulatedServer) {
   await server.call("LSM", "CHECKPOINT");
   await world.until(
     "the checkpoint has ended",
-    () => !server.server!.appendOnly.isRewriting,
+    () => !server.server!.get(Storage).appendOnly.isRewriting,
   );
   assert.equal(await server.info("lsm_last_checkpoint_status", "lsm"), "ok");
 }

@@ -28,7 +28,7 @@ export class DirectClient<Host extends { server: Server } = TestServer> {
   /** Runs a command of byte strings; the reply as sent. */
   run(...args: readonly string[]): string {
     const { server } = this;
-    const { core, dispatcher } = server;
+    const { core, executor } = server;
     const { x } = core;
     const connection = this.#connection;
     // The fast lane does this before each command of a real client.
@@ -37,8 +37,8 @@ export class DirectClient<Host extends { server: Server } = TestServer> {
     x.replySetProtocol(connection.client.protocol);
     this.#fill(args);
     const id = x.nameFind();
-    if (id < 0) dispatcher.processUnknown(connection.client);
-    else dispatcher.process(connection.client, id);
+    if (id < 0) executor.rejections.rejectUnknown(connection.client);
+    else executor.process(connection.client, id);
     const reply = core.text(
       x.outputStart(connection.output),
       x.outputLength(connection.output),

@@ -10,6 +10,7 @@ import { describe } from "../unit/types/suite/_commands.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { script } from "../unit/types/suite/_script.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 /** Pages every value that has a large encoding, in tiny pages that keep leaving memory. */
 export const CHURN = `${ENGINES.lsm}lsm-churn yes\n`;
@@ -43,7 +44,7 @@ export function isPaged(
 /** Leaves all keys and pages on disk only. */
 export async function evictAll(world: World, server: SimulatedServer) {
   // Under churn, the cron may have a checkpoint running that began too early.
-  const { appendOnly } = server.server!;
+  const { appendOnly } = server.server!.get(Storage);
   for (let isStarted = false; !isStarted;) {
     isStarted = await server.call("LSM", "CHECKPOINT").then(
       () => true,
@@ -65,7 +66,7 @@ export async function pagesReadBy(
   command: Command,
 ): Promise<number> {
   await evictAll(world, server);
-  const { pages } = server.server!.engine!.keys;
+  const { pages } = server.server!.get(Storage).engine!.keys;
   const before = pages.fetches;
   const [reply] = await pipeline(server, [command]);
   assert(!(reply instanceof Error), `${describe(command)}: ${reply}`);

@@ -16,6 +16,7 @@ import type {
   World,
 } from "../_support/simulation/mod.ts";
 import { randomCommand } from "./_script_commands.ts";
+import { Replication } from "../../src/replication/node/replication.ts";
 
 /** Time for all links to be made again, with what a broken connection costs. */
 const AGREEMENT_MS_MAX = 1_200_000;
@@ -215,7 +216,7 @@ export class ReplicationGroup {
   async failOver(): Promise<void> {
     const { random, servers } = this;
     const replicas = servers.filter(({ server }) =>
-      server?.replication.master?.state === "connected"
+      server?.get(Replication).master?.state === "connected"
     );
     if (replicas.length === 0) return;
     const promoted = random.pick(replicas);
@@ -230,7 +231,7 @@ export class ReplicationGroup {
 
   /** How far the data of a server are in their history. */
   offsetOf({ server }: SimulatedServer): number {
-    return server!.replication.stream.offset;
+    return server!.get(Replication).stream.offset;
   }
 
   /** Lines that the servers' logs have of something. */
@@ -276,10 +277,10 @@ export class ReplicationGroup {
     await master.call("DEBUG", "SET-ACTIVE-EXPIRE", 0);
     const places = () =>
       this.servers.map((one) => {
-        const { id, offset } = one.server!.replication.stream;
+        const { id, offset } = one.server!.get(Replication).stream;
         const state = one === master
           ? "connected"
-          : one.server!.replication.master?.state;
+          : one.server!.get(Replication).master?.state;
         return `${id} ${offset} ${state}`;
       });
     await this.world.until(

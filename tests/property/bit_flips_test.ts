@@ -36,6 +36,7 @@ import {
   UNREADABLE,
   untilServing,
 } from "./_damaged_store.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 /** Flips in each file, besides those that are aimed. */
 const FLIPS = scaled(5, "AIKV_PROPERTY_ROUNDS");
@@ -61,7 +62,10 @@ function writes(world: World, part: number): string[][] {
 
 async function rewrite(world: World, server: SimulatedServer) {
   await server.call("BGREWRITEAOF");
-  await world.until("rewritten", () => !server.server!.appendOnly.isRewriting);
+  await world.until(
+    "rewritten",
+    () => !server.server!.get(Storage).appendOnly.isRewriting,
+  );
 }
 
 async function shutDown(world: World, server: SimulatedServer) {

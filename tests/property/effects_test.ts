@@ -12,6 +12,7 @@ import { DirectClient } from "./_direct_client.ts";
 import { operations } from "./_operations.ts";
 import { randomCommand } from "./_script_commands.ts";
 import { stateOf } from "./_state_of.ts";
+import { MASTER } from "../../src/framework/context.ts";
 
 const COMMANDS_BETWEEN_LOOKS = 10;
 const MINUTE_MS = 60_000;
@@ -32,9 +33,9 @@ async function followerOf(master: TestServer) {
     missed: () => assert.fail("effects were lost"),
   };
   master.server.effects.subscribe(sink);
-  replica.server.followsMaster = true;
+  replica.server.state.followsMaster = true;
   replica.server.updateLane();
-  const apply = new Apply(replica.server, "follow");
+  const apply = new Apply(replica.server, MASTER);
   apply.begin();
   const { core } = replica.server;
   const follow = () => {

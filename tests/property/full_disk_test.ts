@@ -27,6 +27,7 @@ import {
   type TestClient,
   TestServer,
 } from "../unit/commands/server_harness.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const RUNS = scaled(1, "AIKV_PROPERTY_RUNS");
 const KILLS = 6;
@@ -84,8 +85,8 @@ class Life {
     const isLogged = settings.appendonly === "yes" ||
       server.engine !== undefined;
     const isLoaded = isLogged
-      ? await server.appendOnly.loadAtStart()
-      : await server.persistence.loadAtStart();
+      ? await server.get(Storage).appendOnly.loadAtStart()
+      : await server.get(Storage).snapshots.loading.loadAtStart();
     assert.ok(isLoaded, test.log.join("\n"));
     // Loading passes over holes, but there is to be none.
     assert.doesNotMatch(test.log.join("\n"), /left when the disk was full/);
@@ -102,13 +103,13 @@ class Life {
 
   /** Whether the system has all that was acknowledged. */
   get isWritten(): boolean {
-    return this.test.server.appendOnly.figures.bufferedBytes === 0;
+    return this.test.server.get(Storage).appendOnly.figures.bufferedBytes === 0;
   }
 
   async cron(): Promise<void> {
     const { server } = this.test;
     await this.test.elapse(100);
-    server.appendOnly.cron();
+    server.get(Storage).appendOnly.cron();
     server.engine?.cron(() => false);
   }
 
@@ -165,7 +166,7 @@ class Run {
   /** Whatever checkpoints have failed, a key is the same in memory and from the store. */
   async #readTwice(life: Life, step: number): Promise<void> {
     const caller = life.caller();
-    const { engine } = life.test.server;
+    const { engine } = life.test.server.get(Storage);
     for (let time = 0; time < (engine === undefined ? 1 : 2); time++) {
       assert.deepEqual(await actualState(caller, OWNER), expectedState(step));
       engine?.evictAll();

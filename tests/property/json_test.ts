@@ -18,10 +18,7 @@ import {
   keysTo,
   valueBytes,
 } from "../../src/json/mod.ts";
-import {
-  parseJson,
-  parseJsonChecked,
-} from "../../src/json/parse.ts";
+import { parseJson, parseJsonChecked } from "../../src/json/parse.ts";
 import { JsonWriter } from "../../src/json/serialize.ts";
 
 const writer = new JsonWriter();

@@ -11,7 +11,7 @@ import type {
   CommandGroup,
   CommandSpec,
 } from "../../src/framework/spec.ts";
-import { COMMANDS } from "../../src/composition/command_table.ts";
+import { commandSpecs } from "../../src/composition/mod.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
@@ -82,7 +82,7 @@ function tokensOf(specs: readonly ArgumentSpec[]): string[] {
   ]);
 }
 
-const SUBJECTS = withKeys(COMMANDS);
+const SUBJECTS = withKeys(commandSpecs());
 const TOKENS = [
   ...new Set(SUBJECTS.flatMap(({ spec }) => tokensOf(spec.arguments ?? []))),
 ];

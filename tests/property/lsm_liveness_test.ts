@@ -12,6 +12,7 @@ import {
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const LSM = 'storage-engine lsm\nsave ""\n';
 const ROUNDS = scaled(3, "AIKV_PROPERTY_ROUNDS");
@@ -32,7 +33,8 @@ async function whileLive<T>(
   { server }: SimulatedServer,
   work: Promise<T>,
 ): Promise<T> {
-  const { clients, appendOnly } = server!;
+  const { clients } = server!;
+  const { appendOnly } = server!.get(Storage);
   const isStuck = () =>
     !appendOnly.isRewriting &&
     [...clients.connections.values()].some(({ client }) =>

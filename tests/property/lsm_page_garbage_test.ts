@@ -17,6 +17,7 @@ import {
   noise,
   pipeline,
 } from "./_lsm_world.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const LSM =
   'storage-engine lsm\nsave ""\nmaxmemory 256mb\nhz 2\nappendfsync always\nlsm-paging-threshold 1\nlist-max-listpack-size 2\n';
@@ -45,7 +46,7 @@ async function fill(
 
 /** The number of values that have pages in the store. */
 function storedValues({ server }: SimulatedServer): number {
-  using scan = server!.engine!.keys.store.scan(0);
+  using scan = server!.get(Storage).engine!.keys.store.scan(0);
   scan.seek(PAGES.from, PAGES.to);
   const ids = new Set<number>();
   for (let entry; (entry = scan.nextReadable(() => {})) !== null;) {
@@ -56,7 +57,7 @@ function storedValues({ server }: SimulatedServer): number {
 
 /** Counts the range deletions of pages from now on. */
 function countRanges({ server }: SimulatedServer): () => number {
-  const { store } = server!.engine!.keys;
+  const { store } = server!.get(Storage).engine!.keys;
   const dropRange = store.dropRange.bind(store);
   let count = 0;
   store.dropRange = (from, to) => {

@@ -20,6 +20,7 @@ import {
   noise,
   pipeline,
 } from "./_lsm_world.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const LSM = 'storage-engine lsm\nsave ""\nmaxmemory 256mb\nhz 2\n';
 const KEYS = 2000;
@@ -73,7 +74,7 @@ async function assertRests(
 
 /** The scrub reads a mebibyte per simulated second, which is most of the cost of a long wait. */
 function skipScrubs({ server }: SimulatedServer): void {
-  server!.engine!.keys.store.scrubNext = () => Promise.resolve();
+  server!.get(Storage).engine!.keys.store.scrubNext = () => Promise.resolve();
 }
 
 function deleteMost(server: SimulatedServer): Promise<void> {

@@ -8,6 +8,7 @@ import { fill, MIB, restart } from "../_support/simulation/small_heap.ts";
 import { Draw } from "../unit/types/suite/_fixture.ts";
 import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
 import { inWorlds } from "./_worlds.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const POISON = 0xa5;
 /** Defragmentation empties slabs all the time. */
@@ -178,7 +179,7 @@ Deno.test("a smaller block cache releases pages of the LSM store's heap", () =>
     await world.run(5000);
     await node.call("LSM", "EVICT");
     const expected = await node.digest();
-    const { store } = node.server!.engine!.keys;
+    const { store } = node.server!.get(Storage).engine!.keys;
     store.limitCache({ cacheBytes: MIB, dataCacheBytes: MIB });
     await world.run(12_000);
     const { buffer } = store.heap.view(0, 0);

@@ -21,6 +21,7 @@ import { pipeline } from "./_damaged_store.ts";
 import { randomCommand } from "./_script_commands.ts";
 import { assertCrossed, TINY_TIER } from "./_tiers.ts";
 import { inWorlds } from "./_worlds.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const ROUNDS = scaled(16, "AIKV_OBSERVER_ROUNDS");
 const TTL_MS = 100_000;
@@ -100,7 +101,7 @@ async function evictSome(world: World, node: SimulatedServer): Promise<void> {
 }
 
 function saveCommand(node: SimulatedServer): "BGSAVE" | "BGREWRITEAOF" {
-  const { appendonly, storageEngine } = node.server!.config.values;
+  const { appendonly, storageEngine } = node.server!.get(Storage).options;
   return appendonly || storageEngine === "lsm" ? "BGREWRITEAOF" : "BGSAVE";
 }
 

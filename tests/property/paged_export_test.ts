@@ -1,7 +1,7 @@
 /** Paged values leave a server in snapshots, full syncs, slot migrations and payloads. */
 
 import assert from "node:assert/strict";
-import { commandTable } from "../../src/composition/command_table.ts";
+import { commandTable } from "../../src/composition/mod.ts";
 import { concatenated } from "../../src/base/byte_string.ts";
 import { type RdbForm, UnfitKey } from "../../src/persistence/mod.ts";
 import {
@@ -29,6 +29,7 @@ import {
   stateOf,
 } from "./_large_values.ts";
 import { CHURN, evictAll } from "./_paged.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 async function startLarge(world: World, settings = "") {
   world.build = "aikv_invariants";
@@ -62,7 +63,10 @@ async function streamed(
   const write = (bytes: Uint8Array) =>
     Promise.resolve(void parts.push(bytes.slice()));
   let result: unknown;
-  server!.persistence.startStream({ write }, { form, content: "all" }).done
+  server!.get(Storage).snapshots.startStream({ write }, {
+    form,
+    content: "all",
+  }).done
     .then(
       () => result = concatenated(parts),
       (error) => result = error,
@@ -83,7 +87,7 @@ Deno.test("BGSAVE writes paged values as they were, while they change and are de
     const server = await startLarge(world);
     const expected = await stateOf(server);
     await evictAll(world, server);
-    const { pages } = server.server!.engine!.keys;
+    const { pages } = server.server!.get(Storage).engine!.keys;
     await server.call("CONFIG", "SET", "rdb-key-save-delay", 20_000_000);
     const fetches = pages.fetches;
     await server.call("BGSAVE");
@@ -112,7 +116,7 @@ Deno.test("an export and the collector read pages that miss the page cache in th
     server.kill();
     server.files.isCached = () => true;
     await server.start();
-    const { collector } = server.server!.engine!.keys;
+    const { collector } = server.server!.get(Storage).engine!.keys;
     let misses = 0;
     // A block misses once, since the read brings it into the page cache.
     const cached = new Set<string>();
@@ -243,7 +247,8 @@ Deno.test("an export that is cancelled within a value releases its pages and its
     await server.call("CONFIG", "SET", "lsm-churn", "no");
     await evictAll(world, server);
     assert.equal(await saveInBackground(world, server, "BGSAVE"), "ok");
-    const { core: { x }, engine } = server.server!;
+    const { x } = server.server!.core;
+    const { engine } = server.server!.get(Storage);
     const { pages, store } = engine!.keys;
     const fetches = pages.fetches;
     nodeOf(server).send(["BGSAVE"]);
@@ -326,7 +331,7 @@ Deno.test("DUMP and MIGRATE carry paged values, and one that no bulk string can 
       await server.call("RPUSH", "long", filler(world));
     }
     await evictAll(world, server);
-    const { pages } = server.server!.engine!.keys;
+    const { pages } = server.server!.get(Storage).engine!.keys;
     const fetches = pages.fetches;
     await assert.rejects(
       server.call("DUMP", "long"),

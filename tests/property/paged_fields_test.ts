@@ -13,6 +13,7 @@ import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import { damageValue, filler, UNREADABLE } from "./_damaged_store.ts";
 import { CHURN, evictAll, isPaged, pagesReadBy } from "./_paged.ts";
 import { FAR_MS } from "./_paged_fields.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 /** The commands of a type, on the key `k`. */
 interface Kind {
@@ -239,7 +240,7 @@ eachKind(
     await evictAll(world, server);
     await restart(server);
     assert.equal(await run(server, [kind.count, "k"]), 50_010);
-    const { pages } = server.server!.engine!.keys;
+    const { pages } = server.server!.get(Storage).engine!.keys;
     await world.run(65_000);
     assert.equal(await run(server, [kind.count, "k"]), 10);
     assert(pages.fetches < 6000, `${pages.fetches} pages`);

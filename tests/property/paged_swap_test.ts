@@ -9,6 +9,7 @@ import {
 import { restart } from "../_support/simulation/small_heap.ts";
 import { ENGINES, pipeline } from "../unit/types/suite/_simulated.ts";
 import { evictAll } from "./_paged.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const MIB = 1024 * 1024;
 const MEMBERS = 60_000;
@@ -32,7 +33,8 @@ async function peakDuring(
   server: SimulatedServer,
   ...command: string[]
 ): Promise<number> {
-  const { core: { x }, engine } = server.server!;
+  const { x } = server.server!.core;
+  const { engine } = server.server!.get(Storage);
   const { pages } = engine!.keys;
   const { swapIn, swapOut } = pages;
   let peak = 0;
@@ -55,7 +57,7 @@ Deno.test("large results stay within memory, also while a checkpoint has their p
     const digest = await server.call("DEBUG", "DIGEST-VALUE", "s");
     assert(await peakDuring(server, "COPY", "s", "t") < 8 * MIB);
     // The checkpoint has begun, but has written hardly anything.
-    const { appendOnly } = server.server!;
+    const { appendOnly } = server.server!.get(Storage);
     assert(appendOnly.isRewriting || appendOnly.rewrite() !== "failed");
     assert(await peakDuring(server, "SINTERCARD", "2", "t", "s") < 8 * MIB);
     await evictAll(world, server);
@@ -91,7 +93,7 @@ Deno.test("a script's failure takes back pages that are in the swap file", () =>
 Deno.test("writers wait for a checkpoint before the swap file grows further", () =>
   simulate(async (world) => {
     const server = await start(world);
-    const { swap } = server.server!.engine!.keys.pages;
+    const { swap } = server.server!.get(Storage).engine!.keys.pages;
     const { x } = server.server!.core;
     const append = swap.append.bind(swap);
     let peak = 0;

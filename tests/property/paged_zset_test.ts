@@ -13,6 +13,7 @@ import {
   pagesReadBy,
   type Workload,
 } from "./_paged.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const SMALL = "zset-max-listpack-entries 4\nset-max-listpack-entries 4\n";
 const KEYS = ["a", "b", "c"];
@@ -266,7 +267,7 @@ Deno.test("a command that meets an unreadable page replies one error and changes
     world.build = "aikv_invariants";
     const server = await world.start("a", ENGINES.lsm);
     await fill(server, "z", 3000);
-    const { pages } = server.server!.engine!.keys;
+    const { pages } = server.server!.get(Storage).engine!.keys;
     const fetchPage = pages.fetchPage.bind(pages);
     let left = Infinity;
     pages.fetchPage = (key, reader, isOptional) =>

@@ -29,6 +29,7 @@ import {
   type TestClient,
   TestServer,
 } from "../unit/commands/server_harness.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const STRIDE = scaledStride(19, "AIKV_CRASH_STRIDE");
 const STEPS = scaled(60);
@@ -60,10 +61,10 @@ function callerOf(client: TestClient): Caller {
 async function open(settings: Settings, files: MemoryFiles) {
   files.killProcesses();
   const server = await TestServer.start(settings, files, "aikv");
-  const { appendOnly, persistence } = server.server;
+  const { appendOnly, snapshots } = server.server.get(Storage);
   const isLoaded = settings.appendonly === "yes"
     ? await appendOnly.loadAtStart()
-    : await persistence.loadAtStart();
+    : await snapshots.loading.loadAtStart();
   assert.ok(isLoaded, server.log.join("\n"));
   server.stopRecording();
   return server;
@@ -118,7 +119,7 @@ async function cutsOf(
       if (await client.send("SAVE") === "+OK\r\n") saved = step;
     } else if (random.chance(0.05)) await client.send("BGREWRITEAOF");
     await server.elapse(100);
-    server.server.appendOnly.cron();
+    server.server.get(Storage).appendOnly.cron();
   }
   files.hook = () => {};
   return cuts;
@@ -231,7 +232,7 @@ Deno.test("whatever fails on the disk, what was acknowledged is there once the d
     }
     if (random.chance(0.05)) await client.send("BGREWRITEAOF");
     await server.elapse(100);
-    server.server.appendOnly.cron();
+    server.server.get(Storage).appendOnly.cron();
   }
   assert.ok(
     failures > 0 && refused > 0,
@@ -240,7 +241,7 @@ Deno.test("whatever fails on the disk, what was acknowledged is there once the d
   fault = undefined;
   for (let turn = 0; turn < 30; turn++) {
     await server.elapse(100);
-    server.server.appendOnly.cron();
+    server.server.get(Storage).appendOnly.cron();
     await client.receive();
   }
   const after = await open(

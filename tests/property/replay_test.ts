@@ -14,6 +14,7 @@ import { DirectClient } from "./_direct_client.ts";
 import { randomCommand } from "./_script_commands.ts";
 import { stateOf } from "./_state_of.ts";
 import { assertCrossed } from "./_tiers.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const CUTS = scaled(8, "AIKV_REPLAY_CUTS");
 const COMMANDS_MAX = 120;
@@ -30,7 +31,7 @@ async function open(
   test.nowMs = nowMs;
   test.server.turns.tick();
   if (settings["storage-engine"] === "lsm") await openEngine(test, files);
-  const isLoaded = await test.server.appendOnly.loadAtStart();
+  const isLoaded = await test.server.get(Storage).appendOnly.loadAtStart();
   assert.ok(isLoaded, test.log.join("\n"));
   test.stopRecording();
   return test;
@@ -39,7 +40,7 @@ async function open(
 /** Lets time pass, and what is due be done. */
 async function elapse(test: TestServer, ms: number): Promise<void> {
   await test.elapse(ms);
-  test.server.appendOnly.cron();
+  test.server.get(Storage).appendOnly.cron();
   test.server.engine?.cron(() => false);
   test.server.effects.close();
 }
@@ -65,7 +66,7 @@ async function untilLasting(
 async function written(test: TestServer): Promise<void> {
   test.server.effects.close();
   do await test.elapse(1); while (
-    test.server.appendOnly.figures.bufferedBytes > 0
+    test.server.get(Storage).appendOnly.figures.bufferedBytes > 0
   );
 }
 
@@ -151,13 +152,13 @@ for (const [name, options] of STORES) {
         client.run(...randomCommand(random));
         if (random.chance(0.05)) isFull = !isFull;
         if (random.chance(0.1)) client.run("BGREWRITEAOF");
-        if (random.chance(0.1)) test.server.engine?.evictAll();
+        if (random.chance(0.1)) test.server.get(Storage).engine?.evictAll();
         if (random.chance(0.2)) {
           await elapse(test, random.integer(0, MINUTE_MS));
         }
         if (random.chance(0.02)) {
           const first = stateOf(client);
-          test.server.engine?.evictAll();
+          test.server.get(Storage).engine?.evictAll();
           assert.deepEqual(
             stateOf(client),
             first,
@@ -183,7 +184,7 @@ for (const [name, options] of STORES) {
         isFull = random.chance(0.3);
         client.run("BGREWRITEAOF");
         for (let i = 0; i < 5; i++) await elapse(test, 1);
-        test.server.engine?.evictAll();
+        test.server.get(Storage).engine?.evictAll();
         assert.deepEqual(
           stateOf(client),
           first,

@@ -9,6 +9,7 @@ import { strict as assert } from "node:assert";
 import type { SimulatedServer } from "../_support/simulation/mod.ts";
 import { ReplicationGroup } from "./_replication_group.ts";
 import { inWorlds } from "./_worlds.ts";
+import { Replication } from "../../src/replication/node/replication.ts";
 
 const ROUNDS = 5;
 
@@ -117,7 +118,7 @@ Deno.test("after a failover, only who has more than the new master needs all dat
         group.offsetOf(other) - group.offsetOf(one)
       );
       await promoted.call("REPLICAOF", "NO", "ONE");
-      const { endOffset } = promoted.server!.replication.stream.previous!;
+      const { endOffset } = promoted.server!.get(Replication).stream.previous!;
       await group.write(promoted, random.integer(0, 20));
       for (const other of others) await group.follow(other, promoted);
       await group.write(promoted, random.integer(0, 20));

@@ -1,7 +1,7 @@
 /** That tests with random commands know all there are. */
 
 import { strict as assert } from "node:assert";
-import { COMMANDS } from "../../src/composition/command_table.ts";
+import { commandSpecs } from "../../src/composition/mod.ts";
 import { scaled, SeededRandom } from "../_support/mod.ts";
 import { randomCommand } from "./_script_commands.ts";
 
@@ -24,7 +24,7 @@ Deno.test("every command that writes is among the random ones, unless it may wai
     drawn.add(randomCommand(random)[0].toLowerCase());
   }
   // search_indexes_test.ts has the commands that change definitions.
-  const missing = COMMANDS.filter(({ name, flags, group }) =>
+  const missing = commandSpecs().filter(({ name, flags, group }) =>
     group !== "search" && flags.includes("write") &&
     !flags.includes("blocking") &&
     !drawn.has(name) && !OTHERS.includes(name)

@@ -21,6 +21,7 @@ import {
 } from "./_search_queries.ts";
 import { TINY_TIER } from "./_tiers.ts";
 import { inWorlds } from "./_worlds.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const ROUNDS = scaled(12, "AIKV_SEARCH_ROUNDS");
 const QUERIES_PER_CHECK = 6;
@@ -173,7 +174,7 @@ async function restart(
   random: SeededRandom,
   node: SimulatedServer,
 ): Promise<void> {
-  const { appendonly, storageEngine } = node.server!.config.values;
+  const { appendonly, storageEngine } = node.server!.get(Storage).options;
   const isLogged = appendonly || storageEngine === "lsm";
   const save = [isLogged ? "BGREWRITEAOF" : "BGSAVE"];
   await pipeline(node, [save, ...randomWork(random)]);

@@ -24,6 +24,7 @@ import {
   TINY_TIER,
 } from "./_tiers.ts";
 import { randomWrite } from "./_writes.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 /** With a size of its own, a small heap has a second tier; its usual share then applies. */
 const TIERED = 'save ""\nrepl-diskless-sync-delay 0\nfirst-tier-size 1gb\n';
@@ -228,7 +229,10 @@ checkedWorld(
     assert.equal(await watcher.call("EXEC"), null);
     await server.call("BGSAVE");
     await world.run(100);
-    assert.equal(server.server!.persistence.isSavingInBackground, false);
+    assert.equal(
+      server.server!.get(Storage).snapshots.isSavingInBackground,
+      false,
+    );
     await server.call("CONFIG", "SET", "stop-writes-on-bgsave-error", "no");
     server.aheadMs += 150_000;
     await server.call("SCAN", 0, "COUNT", 100);

@@ -20,6 +20,7 @@ import {
   TINY_TIER,
 } from "./_tiers.ts";
 import { randomWrite } from "./_writes.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const QUIET = 'save ""\nrepl-diskless-sync-delay 0\n';
 
@@ -201,7 +202,7 @@ checkedWorld(
     await pipeline(server, [["BGSAVE"], ...setAll("200"), ...setAll("300")]);
     await world.until(
       "BGSAVE has ended",
-      () => !server.server!.persistence.isSavingInBackground,
+      () => !server.server!.get(Storage).snapshots.isSavingInBackground,
     );
     checkTiers(server);
     await restart(server);

@@ -16,6 +16,7 @@ import {
 } from "../unit/commands/server_harness.ts";
 import { HeldSink } from "../unit/persistence/rdb/_sinks.ts";
 import { DATABASES, randomWrite } from "./_writes.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const ROUNDS = scaled(4, "AIKV_PROPERTY_ROUNDS");
 const SETTINGS = {
@@ -71,7 +72,9 @@ class Cluster {
       : SETTINGS;
     const test = await TestServer.start(settings, files);
     const engine = isLsm ? await openEngine(test, files) : undefined;
-    if (isLsm) assert.ok(await test.server.appendOnly.loadAtStart());
+    if (isLsm) {
+      assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
+    }
     return new Cluster(test, engine, random);
   }
 
@@ -95,7 +98,7 @@ class Cluster {
     if (random.chance(0.5)) await client.send("LSM CHECKPOINT");
     for (let i = 0; i < 20; i++) {
       await test.elapse(0);
-      test.server.appendOnly.cron();
+      test.server.get(Storage).appendOnly.cron();
       test.server.effects.close();
     }
     if (random.chance(0.7)) engine.evictAll();
@@ -106,7 +109,7 @@ class Cluster {
     const { test } = this;
     test.server.effects.close();
     do await test.elapse(1); while (
-      test.server.appendOnly.figures.bufferedBytes > 0
+      test.server.get(Storage).appendOnly.figures.bufferedBytes > 0
     );
   }
 
@@ -236,12 +239,12 @@ async function streamOf(
   cluster: Cluster,
   slots: ReadonlySet<number>,
 ): Promise<[bytes: Uint8Array<ArrayBuffer>, values: string[]]> {
-  const { persistence } = cluster.test.server;
+  const { snapshots } = cluster.test.server.get(Storage);
   const others = new Set(Array(SLOTS).keys()).difference(slots);
   const values = await cluster.valuesBut(others);
   const sink = new HeldSink();
   let isFixed = false;
-  const stream = persistence.startStream(sink, {
+  const stream = snapshots.startStream(sink, {
     form: "aikv",
     content: "all",
     slots: [...slots],
@@ -279,7 +282,9 @@ for (const engine of ["memory", "LSM"]) {
       const files = new MemoryFiles();
       files.put("dump.rdb", bytes);
       const target = await Cluster.start(files, false);
-      assert.ok(await target.test.server.persistence.loadAtStart());
+      assert.ok(
+        await target.test.server.get(Storage).snapshots.loading.loadAtStart(),
+      );
       assert.deepEqual(await target.valuesBut(new Set()), values);
       await target.compare();
       // The numbers of snapshots are freed as the cron finds time.

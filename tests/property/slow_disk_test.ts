@@ -9,6 +9,7 @@ import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import { openEngine } from "../unit/commands/lsm_harness.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const CLIENTS = 5;
 const KEYS = 40;
@@ -63,7 +64,7 @@ async function checkReplies(detectsMisses: boolean): Promise<void> {
   };
   const test = await TestServer.start(settings, files);
   const engine = await openEngine(test, files);
-  assert.ok(await test.server.appendOnly.loadAtStart());
+  assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
   test.stopRecording();
   // Every read takes a millisecond.
   files.hook = (operation) => {
@@ -78,7 +79,7 @@ async function checkReplies(detectsMisses: boolean): Promise<void> {
     for (let i = 0; i < 3; i++) await test.elapse(1);
     engine.evictAll();
     engine.cron(() => false);
-    test.server.appendOnly.cron();
+    test.server.get(Storage).appendOnly.cron();
     const expected = clients.map(() => "");
     const sent = clients.map((client, owner) => {
       const commands: string[] = [];

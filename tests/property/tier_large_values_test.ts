@@ -20,6 +20,7 @@ import type { Command } from "../unit/types/suite/_fixture.ts";
 import { script } from "../unit/types/suite/_script.ts";
 import { nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import { isPaged } from "./_paged.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const HEAP_MIB = 16;
 /** A chosen size turns the second tier on for a small heap. The usual share of the heap is lower. */
@@ -129,7 +130,7 @@ for (const [type, shape] of Object.entries(SHAPES)) {
       await send(server, [["DEL", "big"]]);
       await world.until(
         "BGSAVE has ended",
-        () => !server.server!.persistence.isSavingInBackground,
+        () => !server.server!.get(Storage).snapshots.isSavingInBackground,
       );
       await untilEmpty(world, server);
       await restart(server);

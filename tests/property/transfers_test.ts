@@ -19,6 +19,7 @@ import { Bank } from "./_bank.ts";
 import { makeTrouble } from "./_cluster_trouble.ts";
 import { CopiesInSync } from "./_copies_in_sync.ts";
 import { inWorlds } from "./_worlds.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 
 const FAULTS = 8;
 const CLIENTS = 6;
@@ -81,7 +82,10 @@ for (const [name, settings] of Object.entries(SETTINGS)) {
           await world.run(trouble.pick([0, 5, 700]));
           // The fault comes while some transaction is half committed.
           await world.time.runUntil(
-            () => living().some(({ server }) => server?.ledger.prepared.size),
+            () =>
+              living().some(({ server }) =>
+                server?.get(Storage).ledger.prepared.size
+              ),
             500,
           );
           await makeTrouble(world, trouble, (node) => {

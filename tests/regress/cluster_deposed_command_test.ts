@@ -13,6 +13,7 @@ import {
   untilInSync,
   untilLeads,
 } from "../unit/cluster/node/_nodes.ts";
+import { REPLICATION_OPTIONS } from "../../src/replication/options.ts";
 
 /** It writes, and runs until a while after its server has become a replica. */
 const SCRIPT = `redis.call('SET', KEYS[1], ARGV[1])
@@ -134,11 +135,13 @@ Deno.test("a former master whose full sync is cut short does not continue from i
     await untilLeads(world, replica);
     await replica.call("SET", "b", 1);
     // The first full sync fails before the old data are dropped.
-    master.server!.config.assign("masterauth", ["wrong"]);
+    master.server!.config.of(REPLICATION_OPTIONS).assign("masterauth", [
+      "wrong",
+    ]);
     await replica.call("CONFIG", "SET", "requirepass", "right");
     world.network.heal();
     await world.run(2_000);
-    master.server!.config.assign("masterauth", [""]);
+    master.server!.config.of(REPLICATION_OPTIONS).assign("masterauth", [""]);
     await replica.call("CONFIG", "SET", "requirepass", "");
     await assertRejoins(world, master, replica);
   });

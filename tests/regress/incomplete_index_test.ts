@@ -24,6 +24,7 @@ import {
   LSM,
   moveToDisk,
 } from "../unit/server/changes/observers/_setup.ts";
+import { Search } from "../../src/search/node/search.ts";
 
 const NO_MEMORY = /^OOM The index is incomplete/;
 const UNREADABLE = /^ERR The index is incomplete.*cannot be read/;
@@ -41,7 +42,7 @@ const READERS = [
 ];
 
 const moduleOf = (node: SimulatedServer) =>
-  (node.server!.search.heap as SearchCore).x;
+  (node.server!.get(Search).heap as SearchCore).x;
 const countOf = async (node: SimulatedServer, index = "i") =>
   (await run(node, `FT.SEARCH ${index} * LIMIT 0 0`))[0];
 const statusOf = async (node: SimulatedServer) =>
@@ -147,7 +148,7 @@ serverTest(
     );
     await world.until(
       "it has the index",
-      () => replica.server!.search.heap !== undefined,
+      () => replica.server!.get(Search).heap !== undefined,
     );
     await world.run(1000);
     const count = await overfill(master, replica);

@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { simulate } from "../_support/simulation/mod.ts";
+import { Replication } from "../../src/replication/node/replication.ts";
 
 Deno.test("a link's down time is -1 until it has been up, and survives a change of master", () =>
   simulate(async (world) => {
@@ -17,7 +18,7 @@ Deno.test("a link's down time is -1 until it has been up, and survives a change 
     };
     assert.deepEqual(await follow(1), ["-1", "0"]);
     // The Prometheus gauge, on which alerts depend, counts all the same.
-    assert(replica.server!.replication.master!.downMs! > 3000);
+    assert(replica.server!.get(Replication).master!.downMs! > 3000);
     assert.deepEqual(await follow(master.port), [undefined, "0"]);
     assert.deepEqual(await follow(1), ["3", "3"]);
     assert.deepEqual(await follow(2), ["6", "6"]);

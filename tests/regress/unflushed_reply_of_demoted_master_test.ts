@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { simulate } from "../_support/simulation/mod.ts";
 import { attach, startMaster } from "../unit/replication/_replicas.ts";
+import { Replication } from "../../src/replication/node/replication.ts";
 
 const SETTINGS = { "min-replicas-to-acknowledge": "1" };
 const DEMOTE = "REPLICAOF 127.0.0.1 7000";
@@ -65,7 +66,8 @@ Deno.test("a replica with that option still applies the transactions of its mast
 Deno.test("a pop behind a reply that waits only for the disk is not acknowledged", async () => {
   const server = await startMaster(SETTINGS);
   const { replica } = await attach(server);
-  const { effects, replication, replyGate } = server.server;
+  const { effects, replyGate } = server.server;
+  const replication = server.server.get(Replication);
   const disk = replyGate.join(() => {});
   const [writer, worker] = [server.connect(), server.connect()];
   await writer.send("SET a 1");

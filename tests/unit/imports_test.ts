@@ -1,28 +1,38 @@
-import {
-  ENTRY_POINTS,
-  layerOf,
-  MAY_IMPORT,
-  MAY_IMPORT_TYPES,
-} from "./_layers.ts";
+import { ENTRY_POINTS, layerOf, LAYERS } from "./_layers.ts";
 import { assertNone, isGenerated, sources, srcFiles } from "./_sources.ts";
 
-Deno.test("src imports go only in the direction that the design allows", () => {
-  const problems = srcFiles.flatMap(({ path, imports, valueImports }) => {
-    const layer = layerOf(path);
-    if (layer === ENTRY_POINTS) return [];
-    const allowed = MAY_IMPORT[layer];
-    if (allowed === undefined) return [`${path}: no rule for src/${layer}`];
-    return imports
+Deno.test("a folder of src imports only the folders below it, types included", () => {
+  const rankOf = (path: string) => LAYERS.indexOf(layerOf(path));
+  const problems = srcFiles.flatMap(({ path, imports }) =>
+    rankOf(path) < 0 ? [`${path}: its folder is not in _layers.ts`] : imports
       .filter((target) => target.startsWith("src/"))
-      .filter((target) => {
-        const types = valueImports.includes(target)
-          ? []
-          : MAY_IMPORT_TYPES[layer] ?? [];
-        return ![layer, ...allowed, ...types].includes(layerOf(target));
-      })
-      .map((target) => `${path} imports ${target}`);
-  });
+      .filter((target) => rankOf(target) > rankOf(path))
+      .map((target) => `${path} imports ${target}`)
+  );
   assertNone(problems, "Wrong direction");
+});
+
+Deno.test("only entry points import the platform", () => {
+  const problems = srcFiles
+    .filter(({ path }) => !["platform", ENTRY_POINTS].includes(layerOf(path)))
+    .flatMap(({ path, imports }) =>
+      imports.filter((target) => target.startsWith("src/platform/"))
+        .map((target) => `${path} imports ${target}`)
+    );
+  assertNone(problems, "Import of the platform");
+});
+
+Deno.test("the protocols and formats of a subsystem know nothing of the server", () => {
+  const subsystem =
+    /^src\/(?:scripting|persistence|replication|cluster|search)\//;
+  const connecting = /^src\/server\/|\/(?:node|commands)\/|\/subsystem\.ts$/;
+  const problems = srcFiles
+    .filter(({ path }) => subsystem.test(path) && !connecting.test(path))
+    .flatMap(({ path, imports }) =>
+      imports.filter((target) => connecting.test(target))
+        .map((target) => `${path} imports ${target}`)
+    );
+  assertNone(problems, "Import outside node/, commands/ and subsystem.ts");
 });
 
 Deno.test("src/main.ts is the only file outside the folders of src", () => {
@@ -31,24 +41,15 @@ Deno.test("src/main.ts is the only file outside the folders of src", () => {
   assertNone(problems, "Loose files");
 });
 
-Deno.test("nobody but src/bin/serve.ts is given the whole server", () => {
-  const problems = srcFiles
-    .filter(({ path, imports }) =>
-      path !== "src/bin/serve.ts" && imports.includes("src/server/server.ts")
-    )
-    .map(({ path }) => path);
-  assertNone(problems, "Import of src/server/server.ts");
-});
-
-Deno.test("a layer of src that has a mod.ts is entered through it", () => {
+Deno.test("a library that has a mod.ts is entered through it", () => {
   const problems = srcFiles.flatMap(({ path, imports }) =>
     imports.filter((target) => {
       const layer = layerOf(target);
       const door = `src/${layer}/mod.ts`;
       return target.startsWith("src/") && layer !== layerOf(path) &&
         sources.has(door) && target !== door &&
-        // A tool's entry point starts its main.ts.
-        !/^src\/tools\/\w+\/main\.ts$/.test(target);
+        // The door of a subsystem is that of its library.
+        !/\/(?:node|commands)\/|\/(?:subsystem|options)\.ts$/.test(target);
     }).map((target) => `${path} imports ${target}`)
   );
   assertNone(problems, "Not through mod.ts");

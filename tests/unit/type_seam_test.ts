@@ -27,6 +27,10 @@ for (const half of ["src", "asm"]) {
         return folders
           .filter((folder) => words.has(tagOf(folder)))
           .filter((folder) => !path.startsWith(`${half}/types/${folder}/`))
+          // The store of JSON documents lies below the server, which manages its memory.
+          .filter((folder) =>
+            folder !== "json" || !path.startsWith("src/json/")
+          )
           .map((folder) => `${path} names ${tagOf(folder)}`);
       });
     assertNone(problems, "Tag outside its type");

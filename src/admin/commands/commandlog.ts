@@ -3,7 +3,12 @@
 import type { CommandLog } from "../../monitoring/stats/command_log.ts";
 import type { Call } from "../../framework/call.ts";
 import { replyHelp } from "../../framework/help.ts";
-import { type CommandSpec, integer, oneOf, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  oneOf,
+  token,
+} from "../../framework/spec.ts";
 import { countOrReply, replyEntry } from "./slowlog.ts";
 
 const TYPE = oneOf("type", [

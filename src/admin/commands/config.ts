@@ -4,8 +4,14 @@ import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyHelp } from "../../framework/help.ts";
-import { block, type CommandSpec, MULTIPLE, string } from "../../framework/spec.ts";
+import {
+  block,
+  type CommandSpec,
+  MULTIPLE,
+  string,
+} from "../../framework/spec.ts";
 import { sensitiveValues } from "../../framework/secrets.ts";
+import { Storage } from "../../persistence/node/storage.ts";
 
 const configGet: CommandSpec = {
   name: "get",
@@ -111,10 +117,11 @@ function configSetHandler(call: Call): void {
   for (let i = 2; i < call.argc; i += 2) {
     pairs.push([call.argText(i), call.argText(i + 1)]);
   }
-  const { config, persistence } = call.services;
+  const { config } = call.services;
+  const { snapshots } = call.services.get(Storage);
   const problem = config.set(pairs, {
     isLocalClient: call.client.port.isLoopback,
-    isLoading: persistence.isLoading || persistence.isLoadingAside,
+    isLoading: snapshots.isLoading || snapshots.isLoadingAside,
   });
   const { settling } = config;
   if (settling !== undefined) call.client.port.holdReplies(settling);
@@ -135,14 +142,13 @@ function configResetstatHandler(call: Call): void {
     demotions: call.x.tierDemotions(),
   };
   commandStats.reset();
-  call.services.aof.resetStatistics();
   keyspace.stats.expiredKeys = 0;
   keyspace.stats.expiredKeysUnasked = 0;
   keyspace.stats.expiredFields = 0;
   keyspace.stats.expiredFieldsUnasked = 0;
   keyspace.stats.evictedKeys = 0;
   keyspace.stats.lazyFreedKeys = 0;
-  call.services.cluster?.usage.forget(() => false);
+  call.services.events.emit("statisticsReset");
   call.x.statsReset();
   call.x.defragStatsReset();
   call.x.rdbVerifiedReset();

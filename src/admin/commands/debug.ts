@@ -15,6 +15,8 @@ import {
   debugSdslen,
 } from "./debug_object.ts";
 import { debugProtocol } from "./debug_protocol.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 /** `DEBUG` */
 export const debug: CommandSpec = {
@@ -58,7 +60,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   "advance-clock": tool(3, 3, debugAdvanceClock),
   "aof-flush-sleep": tool(3, 3, (call) => {
     const microseconds = Number.parseInt(call.argText(2), 10) || 0;
-    call.services.aof.pauseBeforeWrite(microseconds);
+    call.services.get(Storage).appendOnly.pauseBeforeWrite(microseconds);
     call.reply.ok();
   }),
   assert: tool(2, Infinity, (call) => crash(call, "DEBUG ASSERT")),
@@ -86,14 +88,15 @@ const TOOLS: Readonly<Record<string, Tool>> = {
     call.x.replyError(call.argPtr(2), call.argLength(2));
   }),
   "fail-snapshot": tool(2, 2, (call) => {
-    call.services.persistence.failInBackground();
+    call.services.get(Storage).snapshots.failInBackground();
     call.reply.ok();
   }),
   htstats: tool(3, 4, debugHtstats),
   listpack: tool(3, 3, debugListpack),
   loadaof: tool(2, Infinity, (call) => {
     call.suppressEffect();
-    if (call.canBlock) call.services.aof.reload(call.client, call.entry);
+    const { appendOnly } = call.services.get(Storage);
+    if (call.canBlock) appendOnly.reload(call.client, call.entry);
     else call.reply.error("ERR DEBUG LOADAOF is not allowed in a transaction");
   }),
   log: tool(3, 3, (call) => {
@@ -116,7 +119,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   reload: tool(2, Infinity, debugReload),
   replybuffer: tool(4, 4, debugReplybuffer),
   replicate: tool(3, Infinity, (call) => {
-    call.services.replication.replicateArguments(call, 2);
+    call.services.get(Replication).replicateArguments(call, 2);
     call.reply.ok();
   }),
   restart: tool(2, Infinity, debugRestart),
@@ -273,12 +276,12 @@ function debugReload(call: Call): void {
     }
     given[word as keyof typeof given] = true;
   }
-  const { persistence } = call.services;
-  if (persistence.isSavingInBackground && !given.nosave) {
+  const { snapshots } = call.services.get(Storage);
+  if (snapshots.isSavingInBackground && !given.nosave) {
     return call.reply.error("ERR Background save already in progress");
   }
   call.suppressEffect();
-  const ok = persistence.reload({
+  const ok = snapshots.reload({
     saves: !given.nosave,
     flushes: !given.noflush,
     merges: given.merge,
@@ -292,11 +295,10 @@ function debugReload(call: Call): void {
 }
 
 function debugChangeReplId(call: Call): void {
-  const { log, replication } = call.services;
-  log.commands.warning(
+  call.services.log.commands.warning(
     "Changing replication IDs after receiving DEBUG change-repl-id",
   );
-  replication.changeId();
+  call.services.get(Replication).changeId();
   call.reply.ok();
 }
 
@@ -311,7 +313,7 @@ function debugClusterlink(call: Call): void {
     );
   }
   const node = call.argText(4);
-  if (!cluster.view.nodes.has(node)) {
+  if (!cluster.hasNode(node)) {
     return call.reply.error(`ERR Unknown node ${node}`);
   }
   const word = call.argWord(3);

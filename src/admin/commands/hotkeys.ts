@@ -227,7 +227,7 @@ function slotsAt(call: Call, index: number): ReadonlySet<number> | string {
     );
     if (typeof slot === "string") return slot;
     if (slots.has(slot)) return "duplicate slot number";
-    const isServed = cluster.view.myShard.slots.some(({ first, last }) =>
+    const isServed = cluster.ownSlots.some(({ first, last }) =>
       first <= slot && slot <= last
     );
     if (!isServed) {
@@ -374,7 +374,7 @@ function replySession(
   reply.integer(ratio);
   reply.text("selected-slots");
   const ranges = slots === undefined
-    ? services.cluster?.view.myShard.slots ?? ALL_SLOTS
+    ? services.cluster?.ownSlots ?? ALL_SLOTS
     : rangesOf(slots);
   reply.array(ranges.length);
   for (const { first, last } of ranges) {

@@ -2,21 +2,15 @@
 
 import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
-import type { Services } from "../../framework/services.ts";
-import type { WholeKeyspace } from "../../framework/services/cluster.ts";
+import type { Services, WholeKeyspace } from "../../framework/services.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import type { InfoSection } from "../../framework/info_text.ts";
 import { datatypeLines } from "./info_datatypes.ts";
 import { keyspaceLines } from "../../commands/server/info_keyspace.ts";
 import { keySizeLines } from "./info_keysizes.ts";
-import { figureLines } from "../../persistence/commands/lsm.ts";
 import { memoryLines } from "./info_memory.ts";
-import { persistenceLines } from "../../persistence/commands/info_durability.ts";
-import { replicationLines } from "../../replication/commands/info_replication.ts";
 import {
   clientLines,
-  clusterInfoLines,
-  clusterLines,
   cpuLines,
   moduleLines,
   serverLines,
@@ -48,62 +42,71 @@ export const info: CommandSpec = {
   handler: infoHandler,
 };
 
-/** One section and how it is asked for. */
-interface Section {
-  readonly title: string;
-  /** The first is the usual one. */
-  readonly names: readonly string[];
-  readonly isDefault: boolean;
-  readonly lines: InfoSection;
-}
-
-function section(
-  title: string,
-  isDefault: boolean,
-  lines: InfoSection,
-  ...otherNames: string[]
-): Section {
-  const names = [title.toLowerCase(), ...otherNames];
-  return { title, names, isDefault, lines };
-}
-
-/** In the order of the reply, whatever the order of the arguments. */
-const SECTIONS: readonly Section[] = [
-  section("Server", true, serverLines),
-  section("Clients", true, clientLines),
-  section("Memory", true, memoryLines),
-  section("Persistence", true, persistenceLines),
-  section("Stats", true, statsLines),
-  section("Replication", true, replicationLines),
-  section("CPU", true, cpuLines),
-  section("Modules", true, moduleLines, "module_list"),
-  section("Commandstats", false, commandStatsLines),
-  section("Errorstats", true, errorStatsLines),
-  section("Latencystats", false, latencyStatsLines),
-  section("Cluster", true, clusterLines),
-  section("Cluster Info", false, clusterInfoLines, "cluster_info"),
-  section("LSM", true, lsmLines),
-  section("JSON", true, jsonLines),
-  section("Search", false, searchLines),
-  section("Datatypes", false, datatypeLines),
-  section("Keyspace", true, keyspaceLines),
-  section("Keysizes", false, keySizeLines),
+/** The sections that no other subsystem owns, in the order of the reply. */
+export const OWN_SECTIONS: readonly InfoSection[] = [
+  { title: "Server", isDefault: true, lines: serverLines },
+  { title: "Clients", isDefault: true, lines: clientLines },
+  { title: "Memory", isDefault: true, lines: memoryLines },
+  { title: "Stats", isDefault: true, lines: statsLines },
+  { title: "CPU", isDefault: true, lines: cpuLines },
+  {
+    title: "Modules",
+    otherNames: ["module_list"],
+    isDefault: true,
+    lines: moduleLines,
+  },
+  { title: "Commandstats", isDefault: false, lines: commandStatsLines },
+  { title: "Errorstats", isDefault: true, lines: errorStatsLines },
+  { title: "Latencystats", isDefault: false, lines: latencyStatsLines },
+  {
+    title: "JSON",
+    isDefault: true,
+    isPresent: ({ json }) => json.count > 0,
+    lines: jsonLines,
+  },
+  {
+    title: "Datatypes",
+    isDefault: false,
+    isPresent: (_services, isNamed) => isNamed,
+    lines: datatypeLines,
+  },
+  { title: "Keyspace", isDefault: true, lines: keyspaceLines },
+  { title: "Keysizes", isDefault: false, lines: keySizeLines },
 ];
 
-function searchLines({ keyspace, search }: Services): string[] {
-  return [
-    `search_number_of_indexes:${search.catalog.indexes.size}`,
-    `search_used_memory_indexes:${keyspace.indexBytes}`,
-    `search_indexes_building:${search.buildingCount}`,
-  ];
-}
+/** The sections of all subsystems of a server. */
+export class InfoSections {
+  /** In the order of the reply, whatever the order of the arguments. */
+  readonly #all: readonly InfoSection[];
 
-/** Figures of the LSM store; none without one. */
-function lsmLines({ lsm }: Services): string[] {
-  if (lsm === undefined) return [];
-  return figureLines(lsm.figures()).map(([name, value]) =>
-    `lsm_${name}:${value}`
-  );
+  /** The first section with a title decides its place, and later ones continue it. */
+  constructor(sections: readonly InfoSection[]) {
+    const firsts = sections.filter((one) =>
+      one === sections.find(({ title }) => title === one.title)
+    );
+    const titles = firsts.filter(({ after }) => after === undefined)
+      .map(({ title }) => title);
+    for (const { title, after } of firsts) {
+      if (after === undefined) continue;
+      const index = titles.indexOf(after);
+      titles.splice(index < 0 ? titles.length : index + 1, 0, title);
+    }
+    this.#all = titles.flatMap((title) =>
+      sections.filter((one) => one.title === title)
+    );
+  }
+
+  /** The sections for the arguments of INFO, in lower case. Those of one title are adjacent. */
+  select(services: Services, wanted: readonly string[]): InfoSection[] {
+    const isDefault = wanted.length === 0 || wanted.includes("default");
+    const isAll = wanted.includes("all") || wanted.includes("everything");
+    return this.#all.filter((one) => {
+      const isNamed = wanted.includes(one.title.toLowerCase()) ||
+        one.otherNames?.some((name) => wanted.includes(name)) === true;
+      return (isAll || isNamed || (isDefault && one.isDefault)) &&
+        one.isPresent?.(services, isNamed) !== false;
+    });
+  }
 }
 
 /** JSON documents in memory, which other servers may not be able to take over. */
@@ -123,8 +126,7 @@ export function infoFields(
 ): Map<string, string> {
   services.figures.settle();
   const fields = new Map<string, string>();
-  for (const one of SECTIONS) {
-    if (!one.names.some((name) => names.includes(name))) continue;
+  for (const one of services.get(InfoSections).select(services, names)) {
     for (const line of one.lines(services)) {
       const colon = line.indexOf(":");
       fields.set(line.slice(0, colon), line.slice(colon + 1));
@@ -137,7 +139,7 @@ function infoHandler(call: Call): void {
   const wanted: string[] = [];
   for (let i = 1; i < call.argc; i++) wanted.push(lowerCase(call.argText(i)));
   const { services } = call;
-  const sections = sectionsOf(services, wanted);
+  const sections = services.get(InfoSections).select(services, wanted);
   const reply = ({ reply }: Call, whole?: WholeKeyspace) =>
     reply.verbatim(infoText(services, sections, whole));
   const isGathered = sections.some(({ title }) => title === "Keyspace") &&
@@ -145,36 +147,20 @@ function infoHandler(call: Call): void {
   if (!isGathered) reply(call);
 }
 
-/** Some sections, named in lower case; the default ones without names. */
-function sectionsOf(services: Services, wanted: readonly string[]): Section[] {
-  const isDefault = wanted.length === 0 || wanted.includes("default");
-  const isAll = wanted.includes("all") || wanted.includes("everything");
-  return SECTIONS.filter((one) =>
-    (one.title !== "LSM" || services.lsm !== undefined) &&
-    (one.title !== "Cluster Info" || services.cluster !== undefined) &&
-    (one.title !== "Datatypes" || wanted.includes("datatypes")) &&
-    (one.title !== "Search" || wanted.includes("search") ||
-      services.search.catalog.indexes.size > 0) &&
-    (one.title !== "JSON" || services.json.count > 0) &&
-    (isAll || (isDefault && one.isDefault) ||
-      one.names.some((name) => wanted.includes(name)))
-  );
-}
-
 /** @param whole the figures of all shards, for a client of a forwarding port */
 function infoText(
   services: Services,
-  sections: readonly Section[],
+  sections: readonly InfoSection[],
   whole: WholeKeyspace | undefined,
 ): string {
   services.figures.settle();
-  const linesOf = ({ title, lines }: Section): readonly string[] => {
-    if (whole === undefined) return lines(services);
-    if (title === "Cluster") return [...lines(services), whole.ownField];
-    return title === "Keyspace" ? whole.lines : lines(services);
-  };
-  return sections.map((one) =>
-    [`# ${one.title}`, ...linesOf(one)].map((line) => `${line}\r\n`)
-      .join("")
-  ).join("\r\n");
+  return Array.from(new Set(sections.map(({ title }) => title)), (title) => {
+    const lines = title === "Keyspace" && whole !== undefined
+      ? [...whole.lines]
+      : sections.flatMap((one) =>
+        one.title === title ? one.lines(services) : []
+      );
+    if (title === "Cluster" && whole !== undefined) lines.push(whole.ownField);
+    return [`# ${title}`, ...lines].map((line) => `${line}\r\n`).join("");
+  }).join("\r\n");
 }

@@ -5,6 +5,9 @@ import type { Services } from "../../framework/services.ts";
 import { humanBytes } from "../../framework/info_text.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
 import { tierFields } from "./memory_tiers.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import { Replication } from "../../replication/node/replication.ts";
+import { Scripting } from "../../scripting/node/scripting.ts";
 
 /** Name of the allocator, for `mem_allocator`. */
 export const ALLOCATOR = `aikv-${AIKV_VERSION}`;
@@ -35,7 +38,7 @@ export function memoryLines(services: Services): string[] {
     "mem_clients_normal_shared:0",
     "mem_clients_normal_unshared:0",
     `mem_cluster_links:${services.cluster?.linkBytes ?? 0}`,
-    `mem_aof_buffer:${services.aof.figures.bufferedBytes}`,
+    `mem_aof_buffer:${services.get(Storage).appendOnly.figures.bufferedBytes}`,
     `mem_allocator:${ALLOCATOR}`,
     `mem_overhead_db_hashtable_rehashing:${memory.rehashing}`,
     `active_defrag_running:${stats.defrag.percent}`,
@@ -45,8 +48,8 @@ export function memoryLines(services: Services): string[] {
 }
 
 /** Bytes that a replica buffers during a full sync, under Redis's name and Valkey's. */
-function fullSyncLines({ replication }: Services): string[] {
-  const bytes = replication.master?.held.bytes ?? 0;
+function fullSyncLines(services: Services): string[] {
+  const bytes = services.get(Replication).master?.held.bytes ?? 0;
   return [
     `mem_replica_full_sync_buffer:${bytes}`,
     `mem_replicas_repl_buffer:${bytes}`,
@@ -81,8 +84,8 @@ function useLines(
 }
 
 /** Scripts and functions, and the interpreters they run in. */
-function scriptLines({ scripting }: Services): string[] {
-  const { figures } = scripting;
+function scriptLines(services: Services): string[] {
+  const { figures } = services.get(Scripting);
   const { evalMachineBytes, functionMachineBytes } = figures;
   const { scriptBytes, libraryBytes } = figures;
   const machineBytes = evalMachineBytes + functionMachineBytes;

@@ -1,10 +1,11 @@
-/** INFO: server, clients, CPU, modules, cluster. */
+/** INFO: server, clients, CPU and modules. */
 
 import { fromText } from "../../base/byte_string.ts";
 import { AIKV_VERSION, REDIS_VERSION } from "../../base/version.ts";
 import type { Services } from "../../framework/services.ts";
 import { seconds } from "../../framework/info_text.ts";
 import { BUILT_IN_MODULES } from "../../types/derived.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 const SECONDS_PER_DAY = 24 * 3600;
 const LRU_CLOCK_MASK = 0xffffff;
@@ -41,10 +42,10 @@ export function serverLines(services: Services): string[] {
     `server_time_usec:${figures.wallMicroseconds()}`,
     `uptime_in_seconds:${uptime}`,
     `uptime_in_days:${Math.floor(uptime / SECONDS_PER_DAY)}`,
-    `hz:${figures.hz}`,
+    `hz:${services.state.hz}`,
     `configured_hz:${config.values.hz}`,
     // Clients are looked after by the same background work.
-    `clients_hz:${figures.hz}`,
+    `clients_hz:${services.state.hz}`,
     `lru_clock:${Math.floor(nowMs / 1000) & LRU_CLOCK_MASK}`,
     `executable:${fromText(lifecycle.executable)}`,
     `config_file:${fromText(lifecycle.configFile)}`,
@@ -76,7 +77,7 @@ function listenerLines({ lifecycle, config }: Services): string[] {
 /** `# Clients` */
 export function clientLines(services: Services): string[] {
   const { blocking, clients, clock, figures, pubsub, tracking } = services;
-  const replicas = services.replication.replicas.length;
+  const replicas = services.get(Replication).replicas.length;
   const nowMs = clock.nowMs();
   let blocked = 0;
   let watching = 0;
@@ -159,29 +160,4 @@ export function moduleLines(): string[] {
   return BUILT_IN_MODULES.map(({ name, version }) =>
     `module:name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`
   );
-}
-
-/** `# Cluster Info`: Valkey's section with the fields of CLUSTER INFO. */
-export function clusterInfoLines({ cluster }: Services): string[] {
-  return cluster?.infoLines() ?? [];
-}
-
-/** `# Cluster` */
-export function clusterLines({ cluster }: Services): string[] {
-  if (cluster === undefined) return ["cluster_enabled:0"];
-  const { formats, me, myShard: { replicas, inSync }, nodes } = cluster.view;
-  const { facts } = nodes.get(me)!;
-  return [
-    "cluster_enabled:1",
-    `cluster_shard_nodes:${replicas.length + 1}`,
-    // Those that could lead without any loss.
-    `cluster_shard_nodes_in_sync:${inSync.length}`,
-    `cluster_store_state:${cluster.health.storeState}`,
-    `cluster_node_name:${facts.nodename}`,
-    `cluster_peers:${cluster.neighbours.peerCheck.text}`,
-    ...cluster.transactions.infoLines(),
-    `cluster_node_formats:${facts.formats}`,
-    `cluster_formats:${formats}`,
-    `cluster_format_error:${cluster.health.formatProblem ?? ""}`,
-  ];
 }

@@ -3,6 +3,8 @@
 import type { Services } from "../../framework/services.ts";
 import { commandsInOrder, safeName } from "../../framework/info_text.ts";
 import { expiredStalePercent } from "../../commands/server/info_keyspace.ts";
+import { Migrations } from "../../migrate/node/migrations.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 /** `# Stats` */
 export function statsLines(services: Services): string[] {
@@ -116,14 +118,12 @@ function removalLines(services: Services): string[] {
 }
 
 /** Figures that are Redis's own, of forks. What Redis forks for is counted nevertheless. */
-function absentLines(
-  { migration, replication, stats }: Services,
-): string[] {
+function absentLines(services: Services): string[] {
   return [
     "latest_fork_usec:0",
-    `total_forks:${stats.backgroundSaves}`,
-    `migrate_cached_sockets:${migration.connectionCount}`,
-    `slave_expires_tracked_keys:${replication.ownExpiries}`,
+    `total_forks:${services.stats.backgroundSaves}`,
+    `migrate_cached_sockets:${services.get(Migrations).connectionCount}`,
+    `slave_expires_tracked_keys:${services.get(Replication).ownExpiries}`,
   ];
 }
 

@@ -1,7 +1,6 @@
 /** Memory use, of the server and of a key. */
 
 import { EXPIRY_NODE_BYTES } from "../../core/mod.ts";
-import type { ScriptFigures } from "../../framework/services.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyHelp } from "../../framework/help.ts";
@@ -10,6 +9,11 @@ import { allocatorReport } from "./memory_allocator.ts";
 import { memoryReport } from "./memory_doctor.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
 import { tierFields } from "./memory_tiers.ts";
+import {
+  type ScriptFigures,
+  Scripting,
+} from "../../scripting/node/scripting.ts";
+import { Storage } from "../../persistence/node/storage.ts";
 
 const memoryDoctor: CommandSpec = {
   name: "doctor",
@@ -162,9 +166,10 @@ function memoryPurgeHandler(call: Call): void {
 
 function memoryStatsHandler(call: Call): void {
   const memory = memoryOverhead(call.services);
-  const { scripting, aof } = call.services;
+  const scripts = call.services.get(Scripting).figures;
+  const aof = call.services.get(Storage).appendOnly.figures;
   const fields = [
-    ...useFields(memory, scripting.figures, aof.figures.bufferedBytes),
+    ...useFields(memory, scripts, aof.bufferedBytes),
     ...ratioFields(memory),
     ...tierFields(call.services).map(([name, value]): StatsField => [
       `aikv.${name.replaceAll(" ", "-")}`,

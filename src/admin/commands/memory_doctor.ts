@@ -1,10 +1,11 @@
 /** MEMORY DOCTOR: what is unusual in the use of memory, and what may help. */
 
-import type { Capacity } from "../../keyspace/mod.ts";
 import { humanBytes } from "../../framework/info_text.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
 import { memoryTiers } from "./memory_tiers.ts";
 import type { Services } from "../../framework/services.ts";
+import { limitWarning } from "../../server/configuration.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 /** Below this, shares say nothing. */
 const TOO_LITTLE_BYTES = 5 << 20;
@@ -40,7 +41,7 @@ function findingsText(services: Services): string {
       humanBytes(memory.used)
     }) for a meaningful analysis.\n`;
   }
-  const replicas = services.replication.replicas.length;
+  const replicas = services.get(Replication).replicas.length;
   const findings = [
     ...limits,
     ...findingsOf(
@@ -94,24 +95,6 @@ function limitFindings(services: Services): string[] {
     );
   }
   return findings;
-}
-
-/** Says why `maxmemory` cannot be reached; undefined if it can. */
-export function limitWarning(
-  { maxmemory, storageEngine }: { maxmemory: number; storageEngine: string },
-  capacity: Capacity,
-): string | undefined {
-  const start = `maxmemory is ${humanBytes(maxmemory)}, but`;
-  const system = humanBytes(capacity.systemBytes);
-  if (storageEngine === "lsm") {
-    if (maxmemory <= capacity.systemBytes) return undefined;
-    return `${start} this machine or container has only ${system} of memory.`;
-  }
-  const bytesMax = Math.min(capacity.systemBytesMax, capacity.dataBytesMax);
-  if (maxmemory <= bytesMax) return undefined;
-  return `${start} one process holds at most ${
-    humanBytes(bytesMax)
-  } of data on this machine or container, which has ${system} of memory. maxmemory-policy applies at that limit.`;
 }
 
 function findingsOf(

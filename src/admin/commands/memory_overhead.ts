@@ -1,6 +1,7 @@
 /** Where the memory goes: for INFO and MEMORY. */
 
-import type { ReplicationControl, Services } from "../../framework/services.ts";
+import type { Services } from "../../framework/services.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 /** Tables of one database that has keys, or had some. Bytes. */
 export interface DatabaseOverhead {
@@ -51,7 +52,9 @@ export interface MemoryOverhead {
 }
 
 /** Replicas share what is kept: beyond the backlog's size it is there for them. */
-function streamMemory({ stream: { backlog }, replicas }: ReplicationControl) {
+function streamMemory(
+  { stream: { backlog }, replicas }: Replication,
+): Pick<MemoryOverhead, "stream" | "backlog" | "replicas" | "uncounted"> {
   const stream = backlog?.heldBytes ?? 0;
   const uncounted = Math.max(0, stream - (backlog?.sizeBytes ?? 0));
   const excess = replicas.length === 0 ? 0 : uncounted;
@@ -60,7 +63,8 @@ function streamMemory({ stream: { backlog }, replicas }: ReplicationControl) {
 
 /** Computes it; O(clients + databases). */
 export function memoryOverhead(services: Services): MemoryOverhead {
-  const { core, keyspace, figures, clients, process, replication } = services;
+  const { core, keyspace, figures, clients, process } = services;
+  const replication = services.get(Replication);
   const { x } = core;
   const { stream, backlog, replicas, uncounted } = streamMemory(replication);
   const used = x.memoryUsed() + stream + keyspace.indexBytes;

@@ -2,7 +2,13 @@
 
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { type CommandSpec, oneOf, OPTIONAL, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  oneOf,
+  OPTIONAL,
+  token,
+} from "../../framework/spec.ts";
+import { Scripting } from "../../scripting/node/scripting.ts";
 
 /** `SHUTDOWN` */
 export const shutdown: CommandSpec = {
@@ -64,7 +70,7 @@ function shutdownHandler(call: Call): void {
   if ((abort && Object.values(given).includes(true)) || (nosave && save)) {
     return call.reply.error(errors.SYNTAX);
   }
-  const { cluster, lifecycle, scripting } = call.services;
+  const { cluster, lifecycle } = call.services;
   // In a cluster a master hands over to a replica without being asked to.
   if (failover && cluster === undefined) {
     return call.reply.error(
@@ -76,7 +82,7 @@ function shutdownHandler(call: Call): void {
     else call.reply.error("ERR No shutdown in progress.");
     return;
   }
-  const busyText = nosave ? undefined : scripting.busyText();
+  const busyText = nosave ? undefined : call.services.get(Scripting).busyText();
   if (busyText !== undefined) return call.reply.error(busyText);
   // A client that ends the server gets no reply. If it failed, the log has the reason.
   const outcome = lifecycle.shutdown({

@@ -4,22 +4,11 @@
  * commands.
  */
 
-import type { HttpServers, Stream } from "../../base/interfaces.ts";
-import { type Config, describeOptions } from "../../config/mod.ts";
+import { describeOptions } from "../../config/mod.ts";
 import { HttpPort } from "../../http/http_port.ts";
-import type { Log } from "../../monitoring/log/log.ts";
 import { pageRefusal, socketRefusal } from "./own_page.ts";
-
-/** Parts of the server that the console uses. */
-export interface ConsoleParts {
-  readonly config: Config;
-  readonly log: Log;
-  readonly http: HttpServers;
-  /** Reads a file of the page; throws if the page has not been built. */
-  readFile(name: string): Uint8Array<ArrayBuffer>;
-  /** Takes a client. */
-  onStream(stream: Stream): void;
-}
+import type { Platform } from "../../base/platform.ts";
+import type { Server } from "../../server/server.ts";
 
 const SOCKET_PATH = "/client";
 /** The declarations of the options. The page cannot bundle those of the data types. */
@@ -53,19 +42,23 @@ const SECURITY_HEADERS = {
   "cache-control": "no-store",
 };
 
-/** See the top of the file. */
+/** The HTTP port of the web console. */
 export class ConsoleServer {
-  readonly #parts: ConsoleParts;
+  readonly #server: Server;
+  readonly #platform: Platform;
   readonly #files = new Map<
     string,
     { readonly type: string; readonly bytes: Uint8Array<ArrayBuffer> }
   >();
   readonly #port: HttpPort;
 
-  constructor(parts: ConsoleParts) {
-    this.#parts = parts;
+  constructor(server: Server, platform: Platform) {
+    this.#server = server;
+    this.#platform = platform;
     this.#port = new HttpPort({
-      ...parts,
+      config: server.config,
+      log: server.log,
+      http: platform.http,
       name: "console",
       greeting: "The console is at",
       obstacle: () => this.#readFiles(),
@@ -75,7 +68,7 @@ export class ConsoleServer {
 
   /** Serves where the configuration says, now and after each change of it. */
   async start(): Promise<void> {
-    const { config, log } = this.#parts;
+    const { config, log } = this.#server;
     const problem = await this.#port.open();
     if (problem !== undefined) {
       // The data are served all the same, and CONFIG GET tells the truth.
@@ -94,9 +87,10 @@ export class ConsoleServer {
     try {
       for (const { path, name, type } of FILES) {
         if (this.#files.has(path)) continue;
-        this.#files.set(path, { type, bytes: this.#parts.readFile(name) });
+        const bytes = this.#platform.readProgramFile(`console/dist/${name}`);
+        this.#files.set(path, { type, bytes });
       }
-      const groups = describeOptions(this.#parts.config.table);
+      const groups = describeOptions(this.#server.config.table);
       this.#files.set(OPTIONS_PATH, {
         type: "application/json",
         bytes: new TextEncoder().encode(JSON.stringify(groups)),
@@ -109,15 +103,16 @@ export class ConsoleServer {
 
   /** Answers a request of a browser. */
   answer(request: Request): Response {
-    const { http, config, onStream } = this.#parts;
+    const { clients, config } = this.#server;
     const path = new URL(request.url).pathname;
     const names = config.values.consoleHosts.split(/\s+/);
     const isSocket = path === SOCKET_PATH;
     const refusal = (isSocket ? socketRefusal : pageRefusal)(request, names);
     if (refusal !== undefined) return plain(403, refusal);
     if (isSocket) {
-      const { response, stream } = http.upgrade(request);
-      onStream(stream);
+      const { response, stream } = this.#platform.http.upgrade(request);
+      const client = clients.accept(stream);
+      if (client !== undefined) client.isConsole = true;
       return response;
     }
     const file = this.#files.get(path);

@@ -5,25 +5,22 @@ import {
   type Tracer as SpanMaker,
 } from "@opentelemetry/api";
 import { toText } from "../../base/byte_string.ts";
-import type { Clock } from "../../base/interfaces.ts";
 import type { LoggedArguments } from "../../monitoring/stats/command_log.ts";
-import type { SlowCommand, TracedWork, Tracer } from "../../monitoring/stats/trace.ts";
-
-/** Dependencies of a {@linkcode SpanTracer}. */
-export interface SpanTracerParts {
-  readonly clock: Pick<Clock, "nowMs">;
-  /** Read for every span. */
-  readonly settings: { readonly telemetryArguments: boolean };
-}
+import type {
+  SlowCommand,
+  TracedWork,
+  Tracer,
+} from "../../monitoring/stats/trace.ts";
+import type { Services } from "../../framework/services.ts";
 
 /** Makes a span of all that it is told of; the provider's sampler decides which ones are sent. */
 export class SpanTracer implements Tracer {
   readonly #maker: SpanMaker;
-  readonly #parts: SpanTracerParts;
+  readonly #services: Services;
 
-  constructor(maker: SpanMaker, parts: SpanTracerParts) {
+  constructor(maker: SpanMaker, services: Services) {
     this.#maker = maker;
-    this.#parts = parts;
+    this.#services = services;
   }
 
   noteCommand(command: SlowCommand): void {
@@ -38,7 +35,7 @@ export class SpanTracer implements Tracer {
       attributes["db.response.status_code"] = errorCode;
       attributes["error.type"] = errorCode;
     }
-    if (this.#parts.settings.telemetryArguments) {
+    if (this.#services.config.values.telemetryArguments) {
       attributes["db.query.text"] = queryText(command.arguments());
     }
     this.#add(name, SpanKind.SERVER, attributes, command.milliseconds);
@@ -60,7 +57,7 @@ export class SpanTracer implements Tracer {
     attributes: Attributes,
     milliseconds: number,
   ): void {
-    const endMs = this.#parts.clock.nowMs();
+    const endMs = this.#services.clock.nowMs();
     const span = this.#maker.startSpan(name, {
       kind,
       attributes,

@@ -1,7 +1,7 @@
 /** `metrics-port`: figures of the server for Prometheus, and whether it is well. */
 
 import type { HttpServers } from "../../base/interfaces.ts";
-import type { Services } from "../../framework/services.ts";
+import type { Server } from "../../server/server.ts";
 import { HttpPort } from "../../http/http_port.ts";
 import { unreadiness } from "./health.ts";
 import { addOwnMetrics } from "./own_metrics.ts";
@@ -11,17 +11,17 @@ import { MetricsText } from "../../monitoring/metrics_text.ts";
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** See the top of the file. */
+/** Serves /metrics, /livez and /readyz. */
 export class MetricsPort {
-  readonly #services: Services;
+  readonly #server: Server;
   readonly #port: HttpPort;
   #scrapes = 0;
 
-  constructor(services: Services, http: HttpServers) {
-    this.#services = services;
+  constructor(server: Server, http: HttpServers) {
+    this.#server = server;
     this.#port = new HttpPort({
-      config: services.config,
-      log: services.log.server,
+      config: server.config,
+      log: server.log.server,
       http,
       name: "metrics",
       greeting: "Metrics are at",
@@ -31,7 +31,7 @@ export class MetricsPort {
 
   /** Listens if it is configured to; false if it cannot, and the log says why. */
   async open(): Promise<boolean> {
-    const { config, log: { server: log } } = this.#services;
+    const { config, log: { server: log } } = this.#server;
     const problem = await this.#port.open();
     if (problem === undefined) return true;
     log.warning(
@@ -56,13 +56,13 @@ export class MetricsPort {
       answer(this.text(), 200, { "Content-Type": CONTENT_TYPE }),
     "/livez": () => answer("ok\n"),
     "/readyz": () => {
-      const reason = unreadiness(this.#services);
+      const reason = unreadiness(this.#server);
       return reason === undefined ? answer("ok\n") : answer(`${reason}\n`, 503);
     },
   };
 
   #respond(request: Request): Response {
-    const { config, log: { server: log } } = this.#services;
+    const { config, log: { server: log } } = this.#server;
     const hosts = config.values.metricsHosts.toLowerCase().split(/\s+/);
     try {
       return respond(request, hosts, this.#pages);
@@ -74,11 +74,13 @@ export class MetricsPort {
 
   /** All metrics as Prometheus reads them. */
   text(): string {
-    const { clock } = this.#services;
+    const server = this.#server;
+    const { clock } = server;
     const startMs = clock.monotonicMs();
     const text = new MetricsText();
-    addRedisMetrics(text, this.#services);
-    addOwnMetrics(text, this.#services);
+    addRedisMetrics(text, server);
+    addOwnMetrics(text, server);
+    for (const one of server.subsystems) one.metrics?.(text, server);
     text.counter(
       "redis_exporter_scrapes_total",
       "Number of scrapes.",

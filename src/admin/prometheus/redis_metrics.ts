@@ -5,11 +5,15 @@ import type { Services } from "../../framework/services.ts";
 import { addCommandMetrics } from "./command_metrics.ts";
 import { COUNTERS, GAUGES } from "./info_fields.ts";
 import { addStreamMetrics } from "./stream_metrics.ts";
-import { labels, type MetricsText, type Sample } from "../../monitoring/metrics_text.ts";
+import {
+  labels,
+  type MetricsText,
+  type Sample,
+} from "../../monitoring/metrics_text.ts";
 
 const SECTIONS = [
   ...["server", "clients", "memory", "persistence", "stats", "replication"],
-  ...["cpu", "cluster", "keyspace"],
+  ...["cpu", "cluster", "cluster_info", "keyspace"],
 ];
 
 /** Options that are metrics of their own. */
@@ -21,7 +25,7 @@ type Fields = ReadonlyMap<string, string>;
 export function addRedisMetrics(text: MetricsText, services: Services): void {
   const fields = infoFields(services, SECTIONS);
   text.gauge("redis_up", "1 if the server is up.", 1);
-  addFields(text, new Map([...fields, ...clusterFields(services)]));
+  addFields(text, fields);
   addInstance(text, fields, services);
   addDatabases(text, fields, services.keyspace.databases);
   addReplication(text, fields);
@@ -89,13 +93,6 @@ function addInstance(
     "Unix time at which the server was started.",
     Math.floor(lifecycle.startedMs / 1000),
   );
-}
-
-/** CLUSTER INFO. */
-function clusterFields({ cluster }: Services): Fields {
-  if (cluster === undefined) return new Map();
-  const lines = cluster.infoLines();
-  return new Map(lines.map((line) => line.split(":") as [string, string]));
 }
 
 /** `keys=1,expires=0` by name. */

@@ -1,33 +1,27 @@
 /** Handlers of commands that only a node of a cluster can serve. */
 
-import type { ClusterRequest } from "../topology/changes.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
-import type { ClusterControl } from "../../framework/services.ts";
 import type { Handler } from "../../framework/spec.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
+import type { ChangeSpec } from "../node/queued_requests.ts";
+import { Cluster } from "../node/cluster.ts";
 
 /** A handler that a server outside a cluster answers with an error. */
 export function inCluster(
-  handle: (call: Call, cluster: ClusterControl) => void,
+  handle: (call: Call, cluster: ClusterNode) => void,
 ): Handler {
   return (call) => {
-    const { cluster } = call.services;
+    const cluster = call.services.get(Cluster).node;
     if (cluster !== undefined) handle(call, cluster);
     else call.reply.error("ERR This instance has cluster support disabled");
   };
 }
 
-/**
- * Reads what a command asks the cluster for; an error text if its arguments are wrong.
- * It depends on nothing else, as it may be called twice.
- */
-export type RequestReader = (call: Call) => ClusterRequest | string;
-
-/** For commands whose spec has a `clusterRequest`. */
-export const changeHandler = inCluster((call, cluster) => {
-  const request = call.services.table.specs[call.entry.id].clusterRequest!(
-    call,
-  );
+/** The handler of every `ChangeSpec`. */
+export const changeHandler: Handler = inCluster((call, cluster) => {
+  const spec = call.services.table.specs[call.entry.id] as ChangeSpec;
+  const request = spec.clusterRequest(call);
   if (typeof request === "string") call.reply.error(request);
   else cluster.change(call, request);
 });

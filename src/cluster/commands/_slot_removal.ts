@@ -25,7 +25,7 @@ export function removeSlotKeys(call: Call, slots: ReadonlySet<number>): void {
 
 /** Outside a cluster keys are not indexed by slot, so all of them are visited. */
 function namesOf(
-  { core, services: { lsm }, x }: Call,
+  { core, services: { engine }, x }: Call,
   db: number,
   slots: ReadonlySet<number>,
 ): Uint8Array[] {
@@ -43,7 +43,7 @@ function namesOf(
       }
     }
   } while (cursor !== 0);
-  lsm?.stored.eachCold(db, undefined, (name) => {
+  engine?.keys.stored.eachCold(db, undefined, (name) => {
     if (slots.has(keySlot(name))) names.push(name.slice());
   });
   return names;

@@ -7,7 +7,12 @@
 
 import { SLOT_COUNT } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
-import { block, type CommandSpec, integer, MULTIPLE } from "../../framework/spec.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  MULTIPLE,
+} from "../../framework/spec.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
 import { removeSlotKeys } from "./_slot_removal.ts";
 

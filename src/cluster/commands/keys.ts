@@ -2,8 +2,13 @@
 
 import { SLOT_COUNT } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
-import type { ClusterControl } from "../../framework/services.ts";
-import { type CommandSpec, integer, oneOf, string, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  oneOf,
+  string,
+  token,
+} from "../../framework/spec.ts";
 import { SYNTAX } from "../../framework/errors.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
 import { removeSlotKeys } from "./_slot_removal.ts";
@@ -12,6 +17,7 @@ import {
   databasesAt,
   withOwnDatabase,
 } from "../../framework/database_positions.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
 
 /** `CLUSTER KEYSLOT` */
 export const clusterKeyslot: CommandSpec = {
@@ -86,7 +92,7 @@ function replayFlushslot(call: Call): void {
 }
 
 /** Keys of a slot that another node has are none of this one's, though some may be on their way. */
-function flushslotHandler(call: Call, { keys, view }: ClusterControl): void {
+function flushslotHandler(call: Call, { keys, view }: ClusterNode): void {
   const slot = slotAt(call, 2);
   if (slot === undefined) {
     call.reply.error(INVALID_SLOT);
@@ -106,14 +112,14 @@ function flushslotHandler(call: Call, { keys, view }: ClusterControl): void {
   call.reply.ok();
 }
 
-function countkeysinslotHandler(call: Call, { keys }: ClusterControl): void {
+function countkeysinslotHandler(call: Call, { keys }: ClusterNode): void {
   const slot = call.needInteger(2);
   if (slot === undefined) return;
   if (slot < 0n || slot >= SLOT_COUNT) call.reply.error("ERR Invalid slot");
   else call.reply.integer(keys.count(call.db, Number(slot)));
 }
 
-function getkeysinslotHandler(call: Call, { keys }: ClusterControl): void {
+function getkeysinslotHandler(call: Call, { keys }: ClusterNode): void {
   const slot = call.needInteger(2);
   if (slot === undefined) return;
   const limit = call.needInteger(3);

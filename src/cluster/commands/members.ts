@@ -5,8 +5,10 @@ import { BUS_PORT_DISTANCE, PORT_MAX } from "../../base/address.ts";
 import type { ClusterRequest } from "../topology/changes.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { replyUnknownSubcommand, unknownSubcommand } from "../../framework/help.ts";
-import type { ClusterControl } from "../../framework/services.ts";
+import {
+  replyUnknownSubcommand,
+  unknownSubcommand,
+} from "../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -17,6 +19,9 @@ import {
   token,
 } from "../../framework/spec.ts";
 import { changeHandler, inCluster } from "./_in_cluster.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
+import type { ChangeSpec } from "../node/queued_requests.ts";
+import { optionsOf } from "../options.ts";
 
 /** `CLUSTER MEET` */
 export const clusterMeet: CommandSpec = {
@@ -37,7 +42,7 @@ export const clusterMeet: CommandSpec = {
 };
 
 /** `CLUSTER FORGET` */
-export const clusterForget: CommandSpec = {
+export const clusterForget: ChangeSpec = {
   name: "forget",
   summary: "Removes a node from the nodes table.",
   since: "3.0.0",
@@ -51,7 +56,7 @@ export const clusterForget: CommandSpec = {
 };
 
 /** `CLUSTER RESET` */
-export const clusterReset: CommandSpec = {
+export const clusterReset: ChangeSpec = {
   name: "reset",
   summary: "Resets a node.",
   since: "3.0.0",
@@ -72,7 +77,7 @@ export const clusterReset: CommandSpec = {
 };
 
 /** `CLUSTER REPLICATE` */
-export const clusterReplicate: CommandSpec = {
+export const clusterReplicate: ChangeSpec = {
   name: "replicate",
   summary: "Configure a node as replica of a master node.",
   since: "3.0.0",
@@ -127,7 +132,7 @@ export const clusterPreferred: CommandSpec = {
 };
 
 /** `CLUSTER BUMPEPOCH` */
-export const clusterBumpepoch: CommandSpec = {
+export const clusterBumpepoch: ChangeSpec = {
   name: "bumpepoch",
   summary: "Advances the cluster config epoch.",
   since: "3.0.0",
@@ -141,7 +146,7 @@ export const clusterBumpepoch: CommandSpec = {
 };
 
 /** `CLUSTER SET-CONFIG-EPOCH` */
-export const clusterSetConfigEpoch: CommandSpec = {
+export const clusterSetConfigEpoch: ChangeSpec = {
   name: "set-config-epoch",
   summary: "Sets the configuration epoch for a new node.",
   since: "3.0.0",
@@ -168,7 +173,7 @@ export const clusterSaveconfig: CommandSpec = {
 
 const HOST_NAME = /^[A-Za-z0-9][\w.-]{0,252}$/;
 
-function meetHandler(call: Call, cluster: ClusterControl): void {
+function meetHandler(call: Call, cluster: ClusterNode): void {
   if (call.argc > 5) return replyUnknownSubcommand(call);
   const port = call.argInteger(3);
   if (port === undefined) {
@@ -189,7 +194,7 @@ function meetHandler(call: Call, cluster: ClusterControl): void {
     each > 0n && each <= PORT_MAX
   );
   // Redis takes only IP addresses. Nodes that go by names may have certificates only for those.
-  const own = call.services.config.values.clusterAnnounceIp;
+  const own = optionsOf(call.services).clusterAnnounceIp;
   const isName = !!own && isIP(own) === 0 && HOST_NAME.test(host);
   if (isIP(host) === 0 && !isName || !arePorts) {
     return call.reply.error(
@@ -215,30 +220,30 @@ function readReset(call: Call): ClusterRequest | string {
     : { kind: "reset", isHard };
 }
 
-function preferredHandler(call: Call, cluster: ClusterControl): void {
+function preferredHandler(call: Call, cluster: ClusterNode): void {
   const choice = call.argWord(2);
   if (choice !== "yes" && choice !== "no") {
     return call.reply.error(errors.SYNTAX);
   }
-  cluster.prefer(choice === "yes");
+  cluster.keeper.prefer(choice === "yes");
   call.reply.ok();
 }
 
-function failoverHandler(call: Call, cluster: ClusterControl): void {
+function failoverHandler(call: Call, cluster: ClusterNode): void {
   if (call.argc > 3) return replyUnknownSubcommand(call);
   const mode = call.argc === 2 ? undefined : call.argWord(2);
   if (mode !== undefined && mode !== "force" && mode !== "takeover") {
     return call.reply.error(errors.SYNTAX);
   }
   // Nobody is as fast as a replica whose master is gone: what is asked for is done.
-  if (mode !== undefined && cluster.hasTakenOver) return call.reply.ok();
-  const isNeeded = mode !== undefined && cluster.awaitsTakeover;
+  if (mode !== undefined && cluster.shard.hasTakenOver) return call.reply.ok();
+  const isNeeded = mode !== undefined && cluster.shard.awaitsTakeover;
   if (cluster.view.isMaster && !isNeeded) {
     return call.reply.error(
       "ERR You should send CLUSTER FAILOVER to a replica",
     );
   }
-  cluster.failOver(mode);
+  cluster.shard.failOver(mode);
   call.reply.ok();
 }
 
@@ -250,8 +255,9 @@ function readEpoch(call: Call): ClusterRequest | string {
     : `ERR Invalid config epoch specified: ${epoch}`;
 }
 
-function saveconfigHandler(call: Call, cluster: ClusterControl): void {
-  const problem = cluster.saveConfig();
+function saveconfigHandler(call: Call, cluster: ClusterNode): void {
+  const { identity } = cluster.keeper;
+  const problem = identity.become(identity.ids);
   if (problem === undefined) call.reply.ok();
   else {
     call.reply.error(`ERR error saving the cluster node config: ${problem}`);

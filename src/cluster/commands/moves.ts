@@ -8,7 +8,6 @@ import type { SlotRange } from "../../base/slot_ranges.ts";
 import type { ShardView } from "../topology/view.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import type { ClusterControl, MoveState, MoveTask } from "../../framework/services.ts";
 import {
   block,
   type CommandSpec,
@@ -20,6 +19,8 @@ import {
 } from "../../framework/spec.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
 import { allDatabases } from "../../framework/database_positions.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
+import type { MoveState, MoveTask } from "../slot_migration/node/move_tasks.ts";
 
 /** `CLUSTER MIGRATION` */
 export const clusterMigration: CommandSpec = {
@@ -108,7 +109,7 @@ const rangesText = (ranges: readonly SlotRange[]) =>
 
 // ------------------------------------------------------------- CLUSTER MIGRATION
 
-function migrationHandler(call: Call, cluster: ClusterControl): void {
+function migrationHandler(call: Call, cluster: ClusterNode): void {
   switch (call.argWord(2)) {
     case "import":
       return importHandler(call, cluster);
@@ -122,7 +123,7 @@ function migrationHandler(call: Call, cluster: ClusterControl): void {
 
 const UNKNOWN_ARGUMENT = "ERR unknown argument";
 
-function importHandler(call: Call, cluster: ClusterControl): void {
+function importHandler(call: Call, cluster: ClusterNode): void {
   if (call.argc % 2 === 0) {
     return call.reply.error(errors.wrongArity(call.entry.fullName));
   }
@@ -166,7 +167,7 @@ function joined(ranges: readonly SlotRange[]): readonly SlotRange[] {
 
 /** Why slots cannot come here, looked for in the order of Redis. */
 function importProblem(
-  { moves, view }: ClusterControl,
+  { moves, view }: ClusterNode,
   ranges: readonly SlotRange[],
 ): string | undefined {
   const { importing, migrating } = view.myShard;
@@ -200,7 +201,7 @@ function importProblem(
 /** Moves that the arguments behind STATUS or CANCEL name; undefined: an error was replied. */
 function chosenTasks(
   call: Call,
-  { moves }: ClusterControl,
+  { moves }: ClusterNode,
 ): readonly MoveTask[] | undefined {
   const word = call.argWord(3);
   const isAll = word === "all";
@@ -217,7 +218,7 @@ function chosenTasks(
   return undefined;
 }
 
-function cancelHandler(call: Call, cluster: ClusterControl): void {
+function cancelHandler(call: Call, cluster: ClusterNode): void {
   const tasks = chosenTasks(call, cluster)?.filter(isUnderWay);
   if (tasks === undefined) return;
   cluster.moves.cancel(call, tasks, ({ reply }, count) => reply.integer(count));
@@ -236,7 +237,7 @@ const REDIS_STATES: Readonly<Record<MoveState, string>> = {
   failed: "failed",
 };
 
-function statusHandler(call: Call, cluster: ClusterControl): void {
+function statusHandler(call: Call, cluster: ClusterNode): void {
   const tasks = chosenTasks(call, cluster);
   if (tasks === undefined) return;
   replyMaps(
@@ -281,7 +282,7 @@ interface Group {
   readonly to: ShardView;
 }
 
-function migrateslotsHandler(call: Call, cluster: ClusterControl): void {
+function migrateslotsHandler(call: Call, cluster: ClusterNode): void {
   const { moves, view: { isMaster, myShard } } = cluster;
   const problem = !isMaster
     ? "Slot migration can only be used on primary nodes."
@@ -308,7 +309,7 @@ const overlap = (one: SlotRange, other: SlotRange) =>
 /** Reads `SLOTSRANGE start end [start end …] NODE id`; returns an error text if it is wrong. */
 function readGroup(
   call: Call,
-  { moves, view }: ClusterControl,
+  { moves, view }: ClusterNode,
   start: number,
   before: readonly Group[],
 ): { readonly group: Group; readonly next: number } | string {
@@ -384,7 +385,7 @@ const VALKEY_STATES: Readonly<Record<MoveState, string>> = {
   failed: "failed",
 };
 
-function getslotmigrationsHandler(call: Call, { moves }: ClusterControl): void {
+function getslotmigrationsHandler(call: Call, { moves }: ClusterNode): void {
   const seconds = (ms: number) => Math.floor(ms / 1000);
   replyMaps(
     call,
@@ -406,7 +407,7 @@ function getslotmigrationsHandler(call: Call, { moves }: ClusterControl): void {
 
 function cancelslotmigrationsHandler(
   call: Call,
-  { moves }: ClusterControl,
+  { moves }: ClusterNode,
 ): void {
   const tasks = moves.tasks.filter((task) =>
     task.direction === "elsewhere" && isUnderWay(task)

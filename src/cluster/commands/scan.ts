@@ -2,12 +2,22 @@
 
 import { SLOT_COUNT } from "../../core/mod.ts";
 import { slotTag } from "../../base/slot_tags.ts";
-import { readScanOptions, SCAN_IN_SLOT, SCAN_TYPE } from "../../framework/scan_options.ts";
+import {
+  readScanOptions,
+  SCAN_IN_SLOT,
+  SCAN_TYPE,
+} from "../../framework/scan_options.ts";
 import type { Call } from "../../framework/call.ts";
 import { filterOf, NO_TYPE, stepThrough } from "../../commands/generic/scan.ts";
-import type { ClusterControl } from "../../framework/services.ts";
-import { type CommandSpec, integer, keyAt, pattern, string } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  keyAt,
+  pattern,
+  string,
+} from "../../framework/spec.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
 
 /** `CLUSTERSCAN` */
 export const clusterscan: CommandSpec = {
@@ -71,7 +81,7 @@ function readCursor(call: Call): Cursor | "start" | undefined {
   };
 }
 
-function clusterscanHandler(call: Call, cluster: ClusterControl): void {
+function clusterscanHandler(call: Call, cluster: ClusterNode): void {
   const { reply } = call;
   const cursor = readCursor(call);
   if (cursor === undefined) {
@@ -102,7 +112,7 @@ function clusterscanHandler(call: Call, cluster: ClusterControl): void {
 /** Goes through slots of this node, one after another, until enough keys have been looked at. */
 function scan(
   call: Call,
-  { view, keys }: ClusterControl,
+  { view, keys }: ClusterNode,
   cursor: Cursor,
   count: number,
   filter: ReturnType<typeof filterOf>,

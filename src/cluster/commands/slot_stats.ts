@@ -1,11 +1,10 @@
 /** `CLUSTER SLOT-STATS`, as Redis 8.2 and Valkey 8 have it. */
 
 import { SLOT_COUNT } from "../../core/mod.ts";
-import { SlotStatistic } from "../../config/mod.ts";
+import { SlotStatistic } from "../slot_statistics.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyUnknownSubcommand } from "../../framework/help.ts";
-import type { ClusterControl } from "../../framework/services.ts";
 import {
   block,
   type CommandSpec,
@@ -16,6 +15,8 @@ import {
   token,
 } from "../../framework/spec.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
+import { optionsOf } from "../options.ts";
 
 export const clusterSlotStats: CommandSpec = {
   name: "slot-stats",
@@ -55,7 +56,7 @@ interface Row {
 interface OptionalMetric {
   readonly name: string;
   readonly bit: number;
-  of(cluster: ClusterControl, slot: number): number;
+  of(cluster: ClusterNode, slot: number): number;
 }
 
 const OPTIONAL_METRICS: readonly OptionalMetric[] = [
@@ -82,12 +83,12 @@ const OPTIONAL_METRICS: readonly OptionalMetric[] = [
 ];
 
 function enabledMetrics(call: Call): OptionalMetric[] {
-  const bits = call.services.config.values.clusterSlotStatsEnabled;
+  const bits = optionsOf(call.services).clusterSlotStatsEnabled;
   return OPTIONAL_METRICS.filter(({ bit }) => (bits & bit) !== 0);
 }
 
 /** Slots of this node's shard, with their figures. */
-function rowsOf(call: Call, cluster: ClusterControl): Row[] {
+function rowsOf(call: Call, cluster: ClusterNode): Row[] {
   const counts = cluster.keys.countAll();
   const enabled = enabledMetrics(call);
   const { view } = cluster;
@@ -114,14 +115,14 @@ function replyRows({ reply }: Call, rows: readonly Row[]): void {
   }
 }
 
-function slotStatsHandler(call: Call, cluster: ClusterControl): void {
+function slotStatsHandler(call: Call, cluster: ClusterNode): void {
   if (call.argc === 5 && call.argIs(2, "slotsrange")) {
     replyRange(call, cluster);
   } else if (call.argIs(2, "orderby")) replyOrdered(call, cluster);
   else replyUnknownSubcommand(call);
 }
 
-function replyRange(call: Call, cluster: ClusterControl): void {
+function replyRange(call: Call, cluster: ClusterNode): void {
   const [first, last] = [slotAt(call, 3), slotAt(call, 4)];
   if (first === undefined || last === undefined) {
     call.reply.error(INVALID_SLOT);
@@ -143,7 +144,7 @@ interface Order {
   readonly isAscending: boolean;
 }
 
-function replyOrdered(call: Call, cluster: ClusterControl): void {
+function replyOrdered(call: Call, cluster: ClusterNode): void {
   const metric = call.argWord(3);
   const isCounted = enabledMetrics(call).some(({ name }) => name === metric);
   if (metric !== "key-count" && !isCounted) {

@@ -6,7 +6,6 @@ import type { Call } from "../../framework/call.ts";
 import { wrongArity } from "../../framework/errors.ts";
 import {
   block,
-  type CommandSpec,
   integer,
   MULTIPLE,
   oneOf,
@@ -19,9 +18,10 @@ import {
   INVALID_SLOT,
   slotAt,
 } from "./_in_cluster.ts";
+import type { ChangeSpec } from "../node/queued_requests.ts";
 
 /** `CLUSTER ADDSLOTS` */
-export const clusterAddslots: CommandSpec = {
+export const clusterAddslots: ChangeSpec = {
   name: "addslots",
   summary: "Assigns new hash slots to a node.",
   since: "3.0.0",
@@ -35,7 +35,7 @@ export const clusterAddslots: CommandSpec = {
 };
 
 /** `CLUSTER ADDSLOTSRANGE` */
-export const clusterAddslotsrange: CommandSpec = {
+export const clusterAddslotsrange: ChangeSpec = {
   name: "addslotsrange",
   summary: "Assigns new hash slot ranges to a node.",
   since: "7.0.0",
@@ -52,7 +52,7 @@ export const clusterAddslotsrange: CommandSpec = {
 };
 
 /** `CLUSTER DELSLOTS` */
-export const clusterDelslots: CommandSpec = {
+export const clusterDelslots: ChangeSpec = {
   name: "delslots",
   summary: "Sets hash slots as unbound for a node.",
   since: "3.0.0",
@@ -66,7 +66,7 @@ export const clusterDelslots: CommandSpec = {
 };
 
 /** `CLUSTER DELSLOTSRANGE` */
-export const clusterDelslotsrange: CommandSpec = {
+export const clusterDelslotsrange: ChangeSpec = {
   name: "delslotsrange",
   summary: "Sets hash slot ranges as unbound for a node.",
   since: "7.0.0",
@@ -83,7 +83,7 @@ export const clusterDelslotsrange: CommandSpec = {
 };
 
 /** `CLUSTER FLUSHSLOTS` */
-export const clusterFlushslots: CommandSpec = {
+export const clusterFlushslots: ChangeSpec = {
   name: "flushslots",
   summary: "Deletes all slots information from a node.",
   since: "3.0.0",
@@ -96,7 +96,7 @@ export const clusterFlushslots: CommandSpec = {
 };
 
 /** `CLUSTER SETSLOT` */
-export const clusterSetslot: CommandSpec = {
+export const clusterSetslot: ChangeSpec = {
   name: "setslot",
   summary: "Binds a hash slot to a node.",
   since: "3.0.0",

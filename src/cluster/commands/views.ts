@@ -3,9 +3,9 @@
 import type { ReadyReply } from "../topology/ready_replies.ts";
 import type { Call } from "../../framework/call.ts";
 import { replyHelp } from "../../framework/help.ts";
-import type { ClusterControl } from "../../framework/services.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import { inCluster } from "./_in_cluster.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
 
 /** `CLUSTER SLOTS` */
 export const clusterSlots: CommandSpec = {
@@ -182,7 +182,7 @@ function readyHandler(name: ReadyReply) {
   });
 }
 
-function replicasHandler(call: Call, cluster: ClusterControl): void {
+function replicasHandler(call: Call, cluster: ClusterNode): void {
   const node = call.argPrinted(2);
   const shard = cluster.view.shardsByNode.get(node);
   if (shard === undefined) call.reply.error(`ERR Unknown node ${node}`);
@@ -194,7 +194,7 @@ function replicasHandler(call: Call, cluster: ClusterControl): void {
 /** There is one opinion on whether a node runs: that of the store. */
 function countFailureReportsHandler(
   call: Call,
-  { view }: ClusterControl,
+  { view }: ClusterNode,
 ): void {
   const id = call.argPrinted(2);
   const node = view.nodes.get(id);

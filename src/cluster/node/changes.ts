@@ -1,6 +1,5 @@
 /** Changes of the cluster that clients ask this node for, made by compare-and-swap. */
 
-import type { Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
 import { inTime, UNCONFIRMED_CHANGE } from "../metadata_store/confirmation.ts";
 import { StoreError } from "../metadata_store/store.ts";
@@ -29,53 +28,14 @@ import {
   clusterKey,
   nodeKey,
 } from "../topology/store_keys.ts";
-import type { ClusterHealth } from "../../framework/services/cluster.ts";
-import type { Identity } from "./identity.ts";
-import type { Membership } from "./membership.ts";
-import type { SlotJournal } from "../slot_migration/node/slot_journal.ts";
-import type { StoreMirror, Swap } from "../metadata_store/store_mirror.ts";
+import type { Swap } from "../metadata_store/store_mirror.ts";
+import type { LocalNode } from "./local_node.ts";
+import type { NodeMoves } from "../slot_migration/node/node_moves.ts";
+import type { ClusterView } from "../topology/view.ts";
+import type { Acquaintance } from "./meeting.ts";
 
 /** An answer to a client: a simple string, or an error text. */
 export type Answer = { readonly reply: string } | { readonly error: string };
-
-/** Parts of a node that changes use. */
-export interface ChangeParts {
-  readonly identity: Identity;
-  readonly membership: Membership;
-  readonly mirror: StoreMirror;
-  readonly journal: SlotJournal;
-  readonly random: Random;
-  readonly health: Pick<ClusterHealth, "storeState" | "formatProblem">;
-  /** Whether this node leads its shard. */
-  leads(): boolean;
-  /** Facts that changes depend on, besides the document. */
-  standing(): Standing;
-  /** Has the node look at what others have changed. */
-  catchUp(): void;
-  /** Those that this node shows. */
-  epochs(): Epochs;
-  /**
-   * Resolves to true when the node is in the shard that the document has it in, or to
-   * false after a while.
-   */
-  settled(): Promise<boolean>;
-  /**
-   * Commands for these slots wait until the function that is returned is called: it
-   * is not certain whether the shard has them still.
-   */
-  hold(slots: readonly number[]): () => void;
-  /** Transactions keep their slots in this shard (T9). */
-  readonly transactions: {
-    drain(slots: readonly number[]): boolean;
-    whenDrained(slots: readonly number[]): Promise<boolean>;
-  };
-}
-
-/** A node that others have been told of by an address. */
-export interface Acquaintance {
-  readonly node: string;
-  readonly ip: string;
-}
 
 const OK: Answer = { reply: "OK" };
 const NOT_STORED: Answer = {
@@ -106,12 +66,14 @@ const LOCKED: Answer = {
 
 const UNCONFIRMED: Answer = { error: UNCONFIRMED_CHANGE };
 
-/** See the top of the file. */
+/** Evaluates requests against the stored document, and writes the result to the store. */
 export class ClusterChanges {
-  readonly #parts: ChangeParts;
+  readonly #node: LocalNode;
+  readonly #moves: NodeMoves;
 
-  constructor(parts: ChangeParts) {
-    this.#parts = parts;
+  constructor(node: LocalNode, moves: NodeMoves) {
+    this.#node = node;
+    this.#moves = moves;
   }
 
   /** Does what a client asks for, one after another, up to a reset in one transaction. */
@@ -129,7 +91,7 @@ export class ClusterChanges {
       answers.push(...await this.#apply(changes));
       // A client expects an empty master, but the old shard has to release the copy first.
       if (changes.some(({ kind }) => kind === "replicate nobody")) {
-        await this.#parts.settled();
+        await this.#node.shard.settled();
       }
       return answers;
     } catch (error) {
@@ -138,35 +100,64 @@ export class ClusterChanges {
     }
   }
 
+  async applyOne(request: ClusterRequest): Promise<Answer> {
+    const [answer] = await this.apply([request]);
+    return answer;
+  }
+
+  /** The facts about this node that a change depends on, besides the document. */
+  #standing(): Standing {
+    const { keeper, keys, server: { keyspace, random }, view } = this.#node;
+    const databases = Array.from({ length: keyspace.databases }, (_, db) => db)
+      .filter((db) => keyspace.size(db) > 0);
+    return {
+      // After a reset the view may be still to come.
+      node: keeper.identity.ids.node,
+      isMaster: (node) => view.shardsByNode.get(node)?.master.id === node,
+      keysIn: (slot) =>
+        databases.reduce((sum, db) => sum + keys.count(db, slot), 0),
+      otherDatabaseOf: (slot) =>
+        databases.find((db) => db !== 0 && keys.count(db, slot) > 0),
+      isMoving: (slot) => this.#moves.isMoving(slot),
+      hasLeftOvers: (slot) =>
+        this.#moves.hasLeftOvers(slot) && keys.countStored(slot) > 0,
+      hasKeys: () => databases.length > 0,
+      hasLeft: (node) => keeper.hasLeft(node),
+      newId: () => randomId(random),
+    };
+  }
+
   #apply(requests: readonly DocumentRequest[]): Promise<readonly Answer[]> {
     return inTime(this.#change(requests), requests.map(() => UNCONFIRMED));
   }
 
   get #isUnwritable(): boolean {
-    return this.#parts.health.storeState === "unwritable";
+    return this.#node.health.storeState === "unwritable";
   }
 
   /** The answer to every change while the cluster's state has a newer format. */
   get #formatRefusal(): Answer | undefined {
-    const { formatProblem } = this.#parts.health;
+    const { formatProblem } = this.#node.health;
     return formatProblem ? { error: `ERR ${formatProblem}` } : undefined;
   }
 
   /** Rejects with `StoreError` if the store is still away: the journal would wait for it. */
   async #checkStore(): Promise<void> {
-    const { health, mirror } = this.#parts;
+    const { health } = this.#node;
+    const { mirror } = this.#node.keeper;
     if (health.storeState === "unreachable") await mirror.refresh();
   }
 
   async #change(
     requests: readonly DocumentRequest[],
   ): Promise<readonly Answer[]> {
-    const { journal, membership, mirror } = this.#parts;
+    const { journal } = this.#node;
+    const { membership, mirror } = this.#node.keeper;
     // Answers of the requests whose slots have left through the journal.
     let journaled: readonly Answer[] = [];
     for (let isFresh = false;;) {
       await membership.moving;
-      this.#parts.catchUp();
+      this.#node.keeper.catchUp();
       const refusal = this.#formatRefusal;
       if (refusal !== undefined) return requests.map(() => refusal);
       if (!journal.isSettled) {
@@ -204,7 +195,7 @@ export class ClusterChanges {
     document: ClusterDocument | undefined,
     requests: readonly DocumentRequest[],
   ): { document: ClusterDocument | undefined; answers: readonly Answer[] } {
-    const standing = this.#parts.standing();
+    const standing = this.#standing();
     const answers = withClaims(requests).map((request): Answer => {
       if (document === undefined) return NOT_STORED;
       const result = change(document, request, standing);
@@ -223,7 +214,8 @@ export class ClusterChanges {
     { key, revision, document: before }: DocumentEntry,
     after: ClusterDocument,
   ): Promise<"done" | "refused" | "journaled" | "not leading" | "locked"> {
-    const { hold, identity: { ids }, journal, leads, mirror } = this.#parts;
+    const { identity: { ids }, mirror } = this.#node.keeper;
+    const { journal, routing, shard, transactions } = this.#node;
     const mine = shardOf(before, ids.node);
     const lost: number[] = [];
     if (after.owners !== before.owners) {
@@ -238,17 +230,16 @@ export class ClusterChanges {
         migrationTarget(before, slot) === undefined
       );
     // Only a leader knows that the journal has not given the slot away.
-    if (opened.length > 0 && !leads()) {
-      await this.#parts.settled();
-      return leads() ? "refused" : "not leading";
+    if (opened.length > 0 && !shard.isLeading) {
+      await shard.settled();
+      return shard.isLeading ? "refused" : "not leading";
     }
     const leaving = [...lost, ...opened];
-    const { transactions } = this.#parts;
     if (!transactions.drain(leaving)) {
       // A transaction may add keys meanwhile, so the change is evaluated again.
       return await transactions.whenDrained(leaving) ? "refused" : "locked";
     }
-    const release = hold(leaving);
+    const release = routing.hold(leaving);
     try {
       if (lost.length > 0 && journal.isInUse) {
         await this.#checkStore();
@@ -275,7 +266,7 @@ export class ClusterChanges {
   }
 
   async #meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
-    const { membership, mirror } = this.#parts;
+    const { membership, mirror } = this.#node.keeper;
     try {
       for (;;) {
         await mirror.refresh();
@@ -298,7 +289,7 @@ export class ClusterChanges {
   }
 
   #clusterOf(node: string): DocumentEntry | undefined {
-    const { mirror } = this.#parts;
+    const { mirror } = this.#node.keeper;
     for (const [cluster, value] of mirror.under(CLUSTER_PREFIX)) {
       const stored = parseDocument(value);
       if (stored.kind !== "document") continue;
@@ -312,7 +303,7 @@ export class ClusterChanges {
 
   /** Why no document that this release reads has a node. */
   #notFound(other: Acquaintance): Answer {
-    for (const [, value] of this.#parts.mirror.under(CLUSTER_PREFIX)) {
+    for (const [, value] of this.#node.keeper.mirror.under(CLUSTER_PREFIX)) {
       const problem = newerFormatOf("document", value);
       if (problem !== undefined && value.includes(other.node)) {
         return { error: `ERR ${problem}` };
@@ -323,7 +314,7 @@ export class ClusterChanges {
 
   /** Publishes the address of a node that has none. */
   #addressOf({ node, ip }: Acquaintance): readonly Swap[] {
-    const { mirror } = this.#parts;
+    const { mirror } = this.#node.keeper;
     const key = nodeKey(node);
     const entry = mirror.get(key);
     const facts = parseFacts(entry?.value ?? "");
@@ -336,8 +327,9 @@ export class ClusterChanges {
   async #reset(isHard: boolean): Promise<Answer> {
     if (this.#formatRefusal !== undefined) return this.#formatRefusal;
     // A replica that was forgotten a moment ago still has its master's keys.
-    await this.#parts.settled();
-    const { identity: { ids: { node } }, membership, random } = this.#parts;
+    await this.#node.shard.settled();
+    const { identity: { ids: { node } }, membership } = this.#node.keeper;
+    const { random } = this.#node.server;
     if (!isHard) return await this.#leaveAs(node);
     const { stored } = membership;
     const shard = stored && shardOf(stored.document, node);
@@ -346,20 +338,20 @@ export class ClusterChanges {
       if ("error" in left) return left;
     }
     // The others know it by its name, and could not go on without its copy.
-    return await this.#parts.settled()
+    return await this.#node.shard.settled()
       ? await this.#leaveAs(randomId(random))
       : STILL_NEEDED;
   }
 
   async #leaveAs(node: string): Promise<Answer> {
-    const { identity: { ids }, membership, mirror } = this.#parts;
+    const { identity: { ids }, membership, mirror } = this.#node.keeper;
     const isSame = node === ids.node;
     for (;;) {
       await mirror.refresh();
       await membership.moving;
       const { stored } = membership;
       if (stored === undefined) return NOT_STORED;
-      const { isMaster, hasKeys } = this.#parts.standing();
+      const { isMaster, hasKeys } = this.#standing();
       if (isMaster(ids.node) && hasKeys()) return HAS_KEYS;
       if (this.#isUnwritable) return UNWRITABLE;
       const { key, revision, document } = stored;
@@ -374,12 +366,17 @@ export class ClusterChanges {
           value: null,
         })),
       ];
-      const epochs = isSame ? this.#parts.epochs() : undefined;
+      const epochs = isSame ? epochsOf(this.#node.view) : undefined;
       if (!await membership.leave({ node }, swaps, epochs)) continue;
-      await this.#parts.settled();
+      await this.#node.shard.settled();
       return OK;
     }
   }
+}
+
+/** The epochs that this node shows. */
+function epochsOf({ epoch, isMaster, myShard }: ClusterView): Epochs {
+  return { cluster: epoch, shard: isMaster ? myShard.epoch : 0 };
 }
 
 /** The larger cluster goes on, and takes the other one in. */

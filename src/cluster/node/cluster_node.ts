@@ -3,135 +3,52 @@
  * clients, and has the other modules of the server follow.
  */
 
-import { fromBytes } from "../../base/byte_string.ts";
-import type { Clock, Files, Network, Random } from "../../base/interfaces.ts";
-import { FrameError } from "../bus/frame_reader.ts";
 import type { Secrets } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
-import { parseMessage } from "../election/messages.ts";
 import type { StoreCompactor } from "../metadata_store/compactor.ts";
 import type { Store } from "../metadata_store/store.ts";
 import type { ClusterRequest } from "../topology/changes.ts";
-import type { Standing } from "../topology/standing.ts";
-import type { Approach } from "../topology/endpoints.ts";
 import { ReadyReplies, type ReadyReply } from "../topology/ready_replies.ts";
 import { nodeText } from "../topology/texts.ts";
 import type { ClusterView, ShardView } from "../topology/view.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
-import type { CommandTable } from "../../framework/entries.ts";
-import type {
-  ClusterControl,
-  LsmControl,
-  MeetingPlace,
-} from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
-import type { Keyspace } from "../../keyspace/mod.ts";
-import type { Trace } from "../../monitoring/stats/trace.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import {
-  UnfinishedCommand,
-  type UnfinishedParts,
-} from "../../server/clients/unfinished_command.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { type Answer, ClusterChanges } from "./changes.ts";
-import {
-  Forwarding,
-  type ForwardingParts,
-} from "../forwarding/node/forwarding.ts";
-import {
-  receiveStandIns,
-  type StandInParts,
-} from "../forwarding/node/stand_ins.ts";
-import * as events from "../events/node/cluster_events.ts";
+import { Forwarding } from "../forwarding/node/forwarding.ts";
+import { receiveStandIns } from "../forwarding/node/stand_ins.ts";
+import { ClusterEvents } from "../events/node/cluster_events.ts";
 import { forwardingMap } from "./forwarding_map.ts";
 import { CopyOffsets } from "./copy_offsets.ts";
 import { DeletedSlots } from "./deleted_slots.ts";
 import { DeltaStore } from "./delta_store.ts";
-import { Departure, type LateReplicas } from "./departure.ts";
+import { Departure } from "./departure.ts";
 import type { Identity } from "./identity.ts";
-import { DOWN, Routing, type RoutingParts } from "./routing.ts";
-import { Neighbours, type NeighboursParts } from "./neighbours.ts";
+import { Routing } from "./routing.ts";
+import { Neighbours } from "./neighbours.ts";
 import { hasEnded } from "../slot_migration/node/move_tasks.ts";
 import { NodeMoves } from "../slot_migration/node/node_moves.ts";
-import type { MovingParts } from "../slot_migration/node/slot_mover.ts";
 import { logChanges } from "./view_log.ts";
-import { NodeHealth, type NodeHealthParts } from "./node_health.ts";
-import { NodeShard, type NodeShardParts } from "./node_shard.ts";
+import { NodeHealth } from "./node_health.ts";
+import { NodeShard } from "./node_shard.ts";
 import { SlotJournal } from "../slot_migration/node/slot_journal.ts";
 import { NodeSlotKeys } from "./slot_keys.ts";
 import { SlotUsage } from "./slot_usage.ts";
 import { newCompactor } from "./store_compaction.ts";
-import { standingOf } from "./standing_of.ts";
-import {
-  Transactions,
-  type TransactionsServer,
-} from "../transactions/node/transactions.ts";
-import type { Search } from "../../search/node/search.ts";
-import type { LabelIndexes } from "../../types/time_series/multi/node/label_indexes.ts";
+import { Transactions } from "../transactions/node/transactions.ts";
 import { StrayKeys } from "./stray_keys.ts";
 import { ViewKeeper } from "./view_keeper.ts";
 import { VoluntaryMoves } from "./voluntary_moves.ts";
-
-/** Parts of the server that belong to its being a node. */
-export type ClusterNodeParts =
-  & OwnParts
-  & MovingParts
-  & events.EventsParts
-  & ForwardingParts
-  & TransactionsServer;
-
-interface OwnParts extends UnfinishedParts {
-  readonly refusals: RoutingParts["refusals"] & NodeShardParts["refusals"];
-  readonly scripting: NodeShardParts["scripting"];
-  readonly ledger: NodeShardParts["ledger"];
-  readonly search: Search;
-  readonly seriesFinder: LabelIndexes;
-  readonly access: ForwardingParts["access"] & StandInParts["access"];
-  readonly clients: StandInParts["clients"];
-  readonly executor: UnfinishedParts["executor"] & ForwardingParts["executor"];
-  readonly dispatcher: ForwardingParts["dispatcher"];
-  readonly lane: ForwardingParts["lane"];
-  readonly stats: ForwardingParts["stats"];
-  readonly tracking: ForwardingParts["tracking"];
-  afterWaitingEvents(callback: () => void): void;
-  readonly core: Core;
-  readonly config: Config;
-  readonly table: CommandTable;
-  readonly log: Logs;
-  readonly trace: Trace;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly files: Files;
-  readonly network: Network;
-  readonly keyspace: Keyspace;
-  readonly lsm: LsmControl | undefined;
-  readonly lifecycle: { readonly runId: string };
-  readonly effects: NodeShardParts["effects"] & {
-    close(isTransaction: boolean): void;
-  };
-  readonly replication: NodeShardParts["replication"] & {
-    readonly stream: { readonly offset: number };
-    readonly replicas: readonly { readonly state: string }[];
-    readonly committed: NodeShardParts["replies"];
-    readonly master?: NodeHealthParts["replication"]["master"];
-  };
-  readonly pause: NodeShardParts["pause"];
-  readonly blocking: {
-    endWhere(
-      reasonOf: (client: Client, key: string) => string | undefined,
-    ): void;
-    endPause(): void;
-  };
-  readonly pubsub: NeighboursParts["pubsub"] & {
-    endShardChannels(isGone: (name: string) => boolean): void;
-  };
-  readonly touched: {
-    readonly isActive: boolean;
-    keysLeft(hasLeft: (key: string) => boolean): void;
-  };
-  readonly whenSettled: (callback: () => void) => void;
-}
+import { queuedRequests } from "./queued_requests.ts";
+import { ShardQueries } from "./shard_queries.ts";
+import type { Server } from "../../server/server.ts";
+import type { LocalNode } from "./local_node.ts";
+import type { MeetingPlace } from "./meeting.ts";
+import type { ProcessLocks } from "./process_locks.ts";
+import type { SlotRange } from "../../base/slot_ranges.ts";
+import type { Sharding } from "../../framework/services.ts";
+import { CLUSTER_OPTIONS } from "../options.ts";
+import { REPLICATION_OPTIONS } from "../../replication/options.ts";
 
 /** Options that a view follows from, what this node publishes of itself, or its shard. */
 const FOLLOWED_OPTIONS = [
@@ -150,34 +67,40 @@ const FOLLOWED_OPTIONS = [
   "availability-zone",
 ] as const;
 
-/** Messages between the members of a shard. */
-const SHARD_CHANNEL = "shard";
-
 const ALONE =
   "ERR This cluster command is not allowed in a transaction or script";
 
-/** See the top of the file. */
-export class ClusterNode implements ClusterControl {
-  readonly routing: Routing;
-  readonly keys: NodeSlotKeys;
-  readonly usage: SlotUsage;
+/** Definitions that a higher subsystem keeps in the cluster store, such as search indexes. */
+export interface SharedCatalog {
+  /** The cluster store has changed. */
+  follow(): void;
+  /** A client has flushed database 0 in all shards. Resolves when the catalog is empty too. */
+  clear(): Promise<void>;
+}
+
+/** Creates the components of a node, each from those before it, and passes them each new view. */
+export class ClusterNode implements LocalNode, Sharding {
+  readonly server: Server;
+  readonly keeper: ViewKeeper;
   readonly neighbours: Neighbours;
-  /** The way of clients' commands to other nodes. */
-  readonly forwarding: Forwarding;
-  readonly events: events.ClusterEvents;
-  readonly transactions: Transactions;
-  readonly moves: NodeMoves;
+  readonly keys: NodeSlotKeys;
   readonly health: NodeHealth;
+  readonly routing: Routing;
+  readonly transactions: Transactions;
+  readonly forwarding: Forwarding;
+  readonly events: ClusterEvents;
+  readonly shard: NodeShard;
+  readonly usage: SlotUsage;
+  readonly journal: SlotJournal;
+  readonly moves: NodeMoves;
+  readonly strayKeys: StrayKeys;
+  readonly queries: ShardQueries = new ShardQueries(this);
+  /** Search sets it when it opens. */
+  catalog: SharedCatalog | undefined = undefined;
   readonly #documents: DeltaStore;
   readonly #compactor: StoreCompactor;
-  readonly #shard: NodeShard;
   readonly #offsets: CopyOffsets;
-  readonly #parts: ClusterNodeParts;
-  readonly #identity: Identity;
-  readonly #keeper: ViewKeeper;
   readonly #changes: ClusterChanges;
-  readonly #journal: SlotJournal;
-  readonly #strayKeys: StrayKeys;
   readonly #voluntaryMoves: VoluntaryMoves;
   readonly #deleted: DeletedSlots;
   #departure: Departure | undefined = undefined;
@@ -186,197 +109,98 @@ export class ClusterNode implements ClusterControl {
   /** Answers for the commands of the transaction that is being executed. */
   #prepared: Answer[] = [];
 
-  /**
-   * @param secrets those of the cluster's nodes
-   * @param processes tells if a process has ended, where that can be known for certain
-   */
+  /** @param processes tells whether a process has ended, where that can be known for certain */
   constructor(
-    parts: ClusterNodeParts,
+    server: Server,
     identity: Identity,
     store: Store,
     secrets: Secrets,
-    processes: { hasEnded(run: string): boolean } | undefined,
+    processes: ProcessLocks | undefined,
   ) {
-    this.#parts = parts;
-    this.#identity = identity;
-    this.#deleted = new DeletedSlots(parts.clock);
-    this.neighbours = new Neighbours({
-      ...parts,
+    this.server = server;
+    this.#deleted = new DeletedSlots(server.clock);
+    this.#documents = new DeltaStore(store, server.clock);
+    const keeper = this.keeper = new ViewKeeper(
+      server,
       identity,
-      store,
-      secrets,
+      this.#documents,
+      (view, before) => this.#follow(view, before),
+    );
+    this.#compactor = newCompactor(server, store, keeper);
+    this.neighbours = new Neighbours(server, identity, store, secrets, {
       onChange: (node) => {
         this.#offsets.forget(node);
         this.#replies = this.#newReplies(this.view);
-        if (!this.links.isLinked(node)) this.#shard.doubt(node);
+        if (!this.links.isLinked(node)) this.shard.doubt(node);
       },
       onBusy: (busy) => {
         this.health.noteBusy();
-        this.#shard.noteBusy(busy);
+        this.shard.noteBusy(busy);
       },
     });
-    this.keys = new NodeSlotKeys(parts, (slot) => this.#hasLeftOvers(slot));
-    this.health = new NodeHealth({
-      ...parts,
+    const { links, view } = this;
+    this.keys = new NodeSlotKeys(
+      server.keyspace,
+      (slot) => this.moves.hasLeftOvers(slot),
+    );
+    const health = this.health = new NodeHealth(
+      server,
+      keeper,
       store,
-      view: () => this.view,
-      isObstructed: () => this.#shard.isObstructed,
-      isRegistered: () => this.#keeper.isRegistered,
-      onFormatProblem: () => this.#noteFormatProblem(),
-    });
-    this.#documents = new DeltaStore(store, parts.clock);
-    this.#compactor = newCompactor(parts, store, () => this.view);
-    this.#keeper = new ViewKeeper(
-      {
-        ...parts,
-        store: this.#documents,
-        identity,
-        run: parts.lifecycle.runId,
-        busPort: this.neighbours.port,
-      },
-      (view, before) => this.#follow(view, before),
+      () => this.shard.isObstructed,
+      () => this.#noteFormatProblem(),
     );
-    const { membership, mirror, view } = this.#keeper;
-    this.routing = new Routing(parts, view);
-    const transactions = this.transactions = new Transactions(parts, {
-      links: this.links,
-      routing: this.routing,
-      map: () => this.forwarding.map,
-      onDrained: () => this.moves.noteDrained(),
-    });
-    this.routing.guard = transactions.guard;
+    const routing = this.routing = new Routing(server, view);
+    const transactions = this.transactions = new Transactions(
+      server,
+      links,
+      routing,
+      () => this.forwarding.map,
+      () => this.moves.noteDrained(),
+    );
+    routing.guard = transactions.guard;
     this.forwarding = new Forwarding(
-      parts,
-      this.routing,
-      this.links,
+      server,
+      routing,
+      links,
       transactions,
+      () => this.catalog?.clear(),
     );
-    this.events = new events.ClusterEvents(parts, this.links, view);
-    receiveStandIns(parts, this.links, () => this.#hasData);
-    this.#shard = new NodeShard({
-      ...parts,
+    this.events = new ClusterEvents(server, links, view);
+    receiveStandIns(server, links, () => this.#hasData);
+    this.shard = new NodeShard(
+      server,
+      keeper,
+      links,
+      health,
+      routing,
       store,
       processes,
-      run: parts.lifecycle.runId,
-      view: () => this.view,
-      catchUp: () => this.#keeper.catchUp(),
-      verifyDocument: () => this.#keeper.verify(),
-      send: (node, message) =>
-        this.links.send(node, SHARD_CHANNEL, JSON.stringify(message)),
-      onRecord: (entry) => mirror.note(entry),
-      replies: parts.replication.committed,
-      health: this.health,
-      onOutage: (isDown) => this.routing.isDown = isDown,
-      onLead: () => {
-        transactions.lead(this.#shard.leadingEpoch);
-        this.#journal.follow();
-        this.moves.noteLead();
+      {
+        onLead: () => {
+          transactions.lead(this.shard.leadingEpoch);
+          this.journal.follow();
+          this.moves.noteLead();
+        },
+        onLedRecord: () => this.journal.follow(),
+        onCommitted: () => this.moves.noteGrowth(),
       },
-      onLedRecord: () => this.#journal.follow(),
-      onCommitted: () => this.moves.noteGrowth(),
-    });
-    this.links.receive(SHARD_CHANNEL, (payload, { node }) => {
-      const message = parseMessage(fromBytes(payload));
-      if (message === undefined) throw new FrameError("invalid shard message");
-      this.#shard.receive(node, message);
-    });
-    this.#offsets = new CopyOffsets({
-      links: this.links,
-      own: () => this.#shownOffset,
-      others: () =>
-        [...this.view.nodes.keys()].filter((node) => node !== this.view.me),
-    });
-    this.usage = new SlotUsage({
-      ...parts,
-      slotOf: (client, entry) => this.routing.slotOf(client, entry),
-    });
+    );
+    this.#offsets = new CopyOffsets(this);
+    this.usage = new SlotUsage(server, routing);
     this.#replies = this.#newReplies(view);
-    const journal = this.#journal = new SlotJournal({
-      log: parts.log,
-      mirror,
-      membership,
-      view: () => this.view,
-      // A journal of a newer format must not be overwritten.
-      led: () => this.health.formatProblem ? undefined : this.#shard.led,
-      hold: (slots) => this.#hold(slots),
-      journalText: () => this.#shard.journalText,
-      onSettled: () => this.moves.follow(this.view),
-    });
-    this.#changes = new ClusterChanges({
-      transactions,
-      journal,
-      leads: () => this.#shard.leadingEpoch !== undefined,
-      identity,
-      membership,
-      mirror,
-      random: parts.random,
-      health: this.health,
-      standing: () => this.#standing(),
-      catchUp: () => this.#keeper.catchUp(),
-      epochs: () => ({
-        cluster: this.view.epoch,
-        shard: this.view.isMaster ? this.view.myShard.epoch : 0,
-      }),
-      settled: () => this.#shard.settled(),
-      hold: (slots) => this.#hold(slots),
-    });
-    const own = {
-      ...parts,
-      view: () => this.view,
-      change: async (request: ClusterRequest) =>
-        (await this.#changes.apply([request]))[0],
-    };
-    this.#strayKeys = new StrayKeys({
-      ...own,
-      keys: this.keys,
-      settleTouched: () => parts.settleTouched(undefined),
-      leads: () => this.#shard.leadingEpoch !== undefined,
-      leftOvers: () => journal.isSettled ? this.moves.leftOvers : undefined,
-      removeIfPermitted: (slots) => this.moves.permits.remove(slots),
-      isArriving: (slot) => this.moves.isArriving(slot),
-      onRemoved: (slots) => this.moves.noteRemoved(slots),
-    });
-    const shard = this.#shard;
-    this.moves = new NodeMoves({
-      server: parts,
-      transactions,
-      log: parts.log,
-      random: parts.random,
-      links: this.links,
-      routing: this.routing,
-      mirror,
-      membership,
-      journal,
-      lead: {
-        get holdsLease() {
-          return shard.holdsLease;
-        },
-        get leadingEpoch() {
-          return shard.leadingEpoch;
-        },
-        get offset() {
-          return parts.replication.stream.offset;
-        },
-        get committedOffset() {
-          return shard.committedOffset;
-        },
-      },
-      view: () => this.view,
-      isStoreAvailable: () => this.health.storeState === "available",
-      removeKeys: (slots) => this.#strayKeys.remove(slots),
-      removeStrayKeys: () => this.#strayKeys.removeAll(),
-    });
-    this.#voluntaryMoves = new VoluntaryMoves({
-      ...own,
-      isMigrating: () => !this.moves.tasks.every(hasEnded),
-    });
-    parts.search.joinCluster(this.#keeper, this, shard);
-    parts.seriesFinder.joinCluster(() => this.view, this.forwarding, shard);
-  }
-
-  /** In an outage of the shard: the error for commands that would be held up. */
-  get outage(): string | undefined {
-    return this.health.isOutage ? this.routing.formatError ?? DOWN : undefined;
+    this.journal = new SlotJournal(
+      server,
+      keeper,
+      this.shard,
+      health,
+      routing,
+      () => this.moves.follow(this.view),
+    );
+    const moves = this.moves = new NodeMoves(this);
+    const changes = this.#changes = new ClusterChanges(this, moves);
+    this.strayKeys = new StrayKeys(this, changes, moves);
+    this.#voluntaryMoves = new VoluntaryMoves(this, changes, moves);
   }
 
   /** Links to the other nodes. */
@@ -386,44 +210,32 @@ export class ClusterNode implements ClusterControl {
 
   /** Follows the store; resolves when it has been read. */
   start(): Promise<void> {
-    const { config } = this.#parts;
-    config.onChange(FOLLOWED_OPTIONS, () => {
-      this.notePorts();
+    const options = [...CLUSTER_OPTIONS, ...REPLICATION_OPTIONS];
+    this.server.config.of(options).onChange(FOLLOWED_OPTIONS, () => {
+      this.keeper.update();
       return null;
     });
     this.#reach(this.view);
     this.#compactor.start();
-    return this.#keeper.start();
+    return this.keeper.start();
   }
 
-  /** To be called when the server has loaded its data. */
-  adoptKeys(): Promise<void> {
+  /** The server has loaded its data: the node enters its shard, and hands over before it exits. */
+  serve(): void {
+    const { lifecycle } = this.server;
+    lifecycle.replicas = this.#departure = new Departure(
+      this,
+      lifecycle.replicas!,
+    );
     this.#hasData = true;
-    this.#shard.start();
-    return this.#strayKeys.adopt();
-  }
-
-  /** How the node ends, given what every master does with its replicas. */
-  departure(catchUp: LateReplicas): LateReplicas {
-    return this.#departure = new Departure({
-      shard: this.#shard,
-      view: () => this.view,
-      onlineCount: () =>
-        this.#parts.replication.replicas.filter(({ state }) =>
-          state === "online"
-        ).length,
-      catchUp,
-      heartbeats: this.neighbours.heartbeats,
-      forwarding: this.forwarding,
-      clock: this.#parts.clock,
-    });
+    this.shard.start();
+    this.strayKeys.adopt();
   }
 
   /** SHUTDOWN SAFE: false while slots would be left without a master, unless forced. */
   allowsSafeShutdown(isForced: boolean): boolean {
-    const isLeading = this.#shard.leadingEpoch !== undefined;
-    if (!isLeading || this.view.myShard.slotCount === 0) return true;
-    this.#parts.log.cluster.warning(
+    if (!this.shard.isLeading || this.view.myShard.slotCount === 0) return true;
+    this.server.log.cluster.warning(
       `This master serves slots, and no replica has taken over. ${
         isForced ? "Exit anyway." : "Can't exit."
       }`,
@@ -431,30 +243,33 @@ export class ClusterNode implements ClusterControl {
     return isForced;
   }
 
-  /** To be called when the server listens on other ports. */
-  notePorts(): void {
-    this.#keeper.update();
-  }
-
   async close(): Promise<void> {
     this.transactions.close();
-    this.#journal.close();
+    this.journal.close();
     this.moves.close();
-    this.#strayKeys.close();
+    this.strayKeys.close();
     this.#voluntaryMoves.close();
     this.#offsets.close();
-    this.#shard.close();
+    this.shard.close();
     this.health.close();
     this.#compactor.close();
-    await Promise.all([this.#keeper.close(), this.#documents.close()]);
+    await Promise.all([this.keeper.close(), this.#documents.close()]);
     this.forwarding.close();
     this.events.close();
     await this.neighbours.close();
-    this.#identity.close();
+    this.keeper.identity.close();
   }
 
   get view(): ClusterView {
-    return this.#keeper.view;
+    return this.keeper.view;
+  }
+
+  get ownSlots(): readonly SlotRange[] {
+    return this.view.myShard.slots;
+  }
+
+  hasNode(id: string): boolean {
+    return this.view.nodes.has(id);
   }
 
   // -------------------------------------------------------------- following
@@ -465,21 +280,21 @@ export class ClusterNode implements ClusterControl {
   }
 
   #follow(view: ClusterView, before: ClusterView): void {
-    const { blocking, log, pubsub, touched, whenSettled } = this.#parts;
+    const { blocking, core, log, pubsub, touched, whenSettled } = this.server;
     this.routing.view = view;
     this.events.follow(view);
-    this.health.noteEntries(this.#keeper.formatProblem);
+    this.health.noteEntries(this.keeper.formatProblem);
     this.#deleted.follow(view, before);
     this.#departure?.follow();
-    this.#shard.follow();
-    this.#journal.follow();
+    this.shard.follow();
+    this.journal.follow();
     this.moves.follow(view);
     this.#reach(view);
     this.transactions.follow(before);
-    this.#parts.search.followCluster();
+    this.catalog?.follow();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);
-    this.#strayKeys.follow(view, before);
+    this.strayKeys.follow(view, before);
     this.#voluntaryMoves.follow(view, before);
     this.usage.forget((slot) => view.ownerOf(slot) === view.myShard);
     whenSettled(() => {
@@ -488,7 +303,7 @@ export class ClusterNode implements ClusterControl {
         this.routing.blockedRefusal(client, key)
       );
       pubsub.endShardChannels((name) =>
-        this.view.ownerOf(this.#slotOf(name)) !== this.view.myShard
+        this.view.ownerOf(core.slotOf(name)) !== this.view.myShard
       );
     });
   }
@@ -497,10 +312,10 @@ export class ClusterNode implements ClusterControl {
   #noteFormatProblem(): void {
     const { formatProblem } = this.health;
     this.routing.formatError = formatProblem && `CLUSTERDOWN ${formatProblem}`;
-    this.#shard.follow();
+    this.shard.follow();
     if (formatProblem === undefined) return;
-    this.#shard.handOver();
-    const { blocking, whenSettled } = this.#parts;
+    this.shard.handOver();
+    const { blocking, whenSettled } = this.server;
     whenSettled(() => blocking.endWhere(() => this.routing.formatError));
   }
 
@@ -513,32 +328,22 @@ export class ClusterNode implements ClusterControl {
       }
     }
     if (left.size === 0) return;
-    this.#parts.touched.keysLeft((key) => left.has(this.#slotOf(key)));
-  }
-
-  #slotOf(name: string): number {
-    const { core } = this.#parts;
-    return core.x.keySlot(core.putText(name), name.length);
+    const { core, touched } = this.server;
+    touched.keysLeft((key) => left.has(core.slotOf(key)));
   }
 
   // ---------------------------------------------------------------- replies
 
-  /** During a full sync it is 0, as in Redis, so that clients are not sent here to read. */
-  get #shownOffset(): number {
-    const { master, stream } = this.#parts.replication;
-    return master?.state === "sync" ? 0 : stream.offset;
-  }
-
   #newReplies(view: ClusterView): ReadyReplies {
     return new ReadyReplies(view, {
       offsetOf: (node) =>
-        node === view.me ? this.#shownOffset : this.#offsets.of(node),
+        node === view.me ? this.#offsets.own : this.#offsets.of(node),
       listedShards: () => this.#deleted.listedShards(view),
       links: () => this.neighbours.facts(),
       linkOverflows: () => this.neighbours.overflowCount,
       activeMigrations: () =>
         this.moves.tasks.filter((task) => !hasEnded(task)).length,
-      trim: () => this.#strayKeys.figures,
+      trim: () => this.strayKeys.figures,
       isShardDown: () => this.health.isShardDown,
       isLinked: (node) => this.links.isLinked(node),
       isReplaced: (node) => this.links.isReplaced(node),
@@ -546,6 +351,7 @@ export class ClusterNode implements ClusterControl {
     });
   }
 
+  /** The lines of CLUSTER INFO. */
   infoLines(): string[] {
     return this.#replies.infoLines();
   }
@@ -563,26 +369,20 @@ export class ClusterNode implements ClusterControl {
     this.links.cut(node, direction);
   }
 
-  noteKilledReplica(): void {
-    this.#shard.noteKilledReplica();
-  }
-
-  approachOf(client: Client): Approach {
-    return this.routing.approachOf(client);
-  }
-
+  /** A whole reply for a client, in its protocol version. */
   reply(name: ReadyReply, client: Client): Uint8Array {
-    const { clock, core } = this.#parts;
+    const { clock, core } = this.server;
     return this.#replies.get(
       name,
-      this.approachOf(client),
+      this.routing.approachOf(client),
       core.x.replyProtocol(),
       clock.monotonicMs(),
     );
   }
 
+  /** A line of CLUSTER NODES for each replica of a shard. */
   replicaLines(shard: ShardView, client: Client): readonly string[] {
-    const approach = this.approachOf(client);
+    const approach = this.routing.approachOf(client);
     return shard.replicas.map((node) =>
       nodeText(this.view, shard, node, approach, this.links)
     );
@@ -590,53 +390,18 @@ export class ClusterNode implements ClusterControl {
 
   // ---------------------------------------------------------------- changes
 
-  /** Commands for slots wait until the function that is returned is called. */
-  #hold(slots: readonly number[]): () => void {
-    const release = this.routing.holds.hold(slots);
-    return () => {
-      release();
-      this.#parts.blocking.endPause();
-    };
-  }
-
-  /** Whether keys here of a slot belong to a move, which is under way or has ended. */
-  #hasLeftOvers(slot: number): boolean {
-    const { myShard } = this.view;
-    return this.view.ownerOf(slot) !== myShard &&
-      !myShard.importing.has(slot) && this.moves.leftOvers?.has(slot) === true;
-  }
-
-  #standing(): Standing {
-    return standingOf({
-      keyspace: this.#parts.keyspace,
-      random: this.#parts.random,
-      view: this.view,
-      keys: this.keys,
-      // After a reset the view may be still to come.
-      node: this.#identity.ids.node,
-      isMoving: (slot) => this.moves.isMoving(slot),
-      hasLeftOvers: (slot) => this.#hasLeftOvers(slot),
-      hasLeft: (node) => this.#keeper.hasLeft(node),
-    });
-  }
-
+  /** Changes the cluster, and replies when that is done. */
   change(call: Call, request: ClusterRequest): void {
     const prepared = call.client.isScript ? undefined : this.#prepared.shift();
     if (prepared !== undefined) answer(call, prepared);
-    else {
-      this.#finishLater(call, async () => {
-        const [result] = await this.#changes.apply([request]);
-        return result;
-      });
-    }
+    else this.#finishLater(call, () => this.#changes.applyOne(request));
   }
 
-  prepare(
-    call: Call,
-    requests: readonly ClusterRequest[],
-    run: (call: Call) => void,
-  ): void {
-    UnfinishedCommand.replyAfter(this.#parts, call, async () => {
+  /** The queued changes are one transaction of the store. Within `run`, `change` replies at once. */
+  beginTransaction(call: Call, run: (call: Call) => void): void {
+    const requests = queuedRequests(call);
+    if (requests.length === 0) return run(call);
+    UnfinishedCommand.replyAfter(call, async () => {
       const answers = await this.#changes.apply(requests);
       return (later) => {
         this.#prepared = [...answers];
@@ -646,6 +411,7 @@ export class ClusterNode implements ClusterControl {
     });
   }
 
+  /** Joins the cluster of another node, and then replies. */
   meet(call: Call, place: MeetingPlace): void {
     this.#finishLater(call, async () => {
       const found = await this.neighbours.lookUp(place);
@@ -660,30 +426,10 @@ export class ClusterNode implements ClusterControl {
       call.reply.error(ALONE);
       return;
     }
-    UnfinishedCommand.replyAfter(this.#parts, call, async () => {
+    UnfinishedCommand.replyAfter(call, async () => {
       const result = await act();
       return (later) => answer(later, result);
     });
-  }
-
-  get hasTakenOver(): boolean {
-    return this.#shard.hasTakenOver;
-  }
-
-  get awaitsTakeover(): boolean {
-    return this.#shard.awaitsTakeover;
-  }
-
-  failOver(mode: "force" | "takeover" | undefined): void {
-    this.#shard.failOver(mode);
-  }
-
-  prefer(isPreferred: boolean): void {
-    this.#keeper.prefer(isPreferred);
-  }
-
-  saveConfig(): string | undefined {
-    return this.#identity.become(this.#identity.ids);
   }
 }
 

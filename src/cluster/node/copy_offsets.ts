@@ -3,38 +3,36 @@
  * to the others now and then. No decision rests on it.
  */
 
-import type { Links } from "../bus/links.ts";
 import { FrameError } from "../bus/frame_reader.ts";
 import { fromBytes } from "../../base/byte_string.ts";
+import type { LocalNode } from "./local_node.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 const CHANNEL = "offset";
 const INTERVAL_MS = 1000;
 
-/** Parts of a node that its offset is told of by. */
-export interface CopyOffsetsParts {
-  readonly links: Pick<Links, "send" | "receive">;
-  /** Offset of this node's data. */
-  own(): number;
-  /** The other nodes. */
-  others(): Iterable<string>;
-}
-
-/** See the top of the file. */
+/** Exchanges replication offsets with the other nodes once per second. */
 export class CopyOffsets {
-  readonly #parts: CopyOffsetsParts;
+  readonly #node: LocalNode;
   readonly #offsets = new Map<string, number>();
   /** Last told to a node. */
   readonly #told = new Map<string, number>();
   readonly #timer: ReturnType<typeof setInterval>;
 
-  constructor(parts: CopyOffsetsParts) {
-    this.#parts = parts;
-    parts.links.receive(CHANNEL, (payload, { node }) => {
+  constructor(node: LocalNode) {
+    this.#node = node;
+    node.links.receive(CHANNEL, (payload, { node }) => {
       const offset = Number(fromBytes(payload));
       if (!Number.isSafeInteger(offset)) throw new FrameError("invalid offset");
       this.#offsets.set(node, offset);
     });
     this.#timer = setInterval(() => this.#tell(), INTERVAL_MS);
+  }
+
+  /** During a full sync it is 0, as in Redis, so that clients are not sent here to read. */
+  get own(): number {
+    const { master, stream } = this.#node.server.get(Replication);
+    return master?.state === "sync" ? 0 : stream.offset;
   }
 
   /** 0 for a node that has said nothing yet. */
@@ -48,10 +46,11 @@ export class CopyOffsets {
   }
 
   #tell(): void {
-    const offset = this.#parts.own();
-    for (const node of this.#parts.others()) {
-      if (this.#told.get(node) === offset) continue;
-      const isSent = this.#parts.links.send(node, CHANNEL, String(offset));
+    const offset = this.own;
+    const { links, view } = this.#node;
+    for (const node of view.nodes.keys()) {
+      if (node === view.me || this.#told.get(node) === offset) continue;
+      const isSent = links.send(node, CHANNEL, String(offset));
       if (isSent) this.#told.set(node, offset);
     }
   }

@@ -7,35 +7,10 @@
  * it could never take over.
  */
 
-import type { ClusterView, NodeView } from "../topology/view.ts";
-
-/** Replicas that are given time to get everything. */
-export interface LateReplicas {
-  readonly isDone: boolean;
-  begin(): void;
-  end(): void;
-  report(): void;
-}
-
-/** Parts of a node that has to end. */
-export interface DepartureParts {
-  readonly shard: {
-    /** Undefined unless this node leads. */
-    readonly leadingEpoch: number | undefined;
-    handOver(): void;
-  };
-  view(): ClusterView;
-  /** How many replicas are connected and have their data. */
-  onlineCount(): number;
-  /** Replicas that get what they lack, for those who cannot lead. */
-  readonly catchUp: LateReplicas;
-  readonly heartbeats: { mute(): void };
-  readonly forwarding: {
-    readonly isBusy: boolean;
-    drain(isDraining: boolean): void;
-  };
-  readonly clock: { monotonicMs(): number };
-}
+import type { NodeView } from "../topology/view.ts";
+import type { LocalNode } from "./local_node.ts";
+import type { LateReplicas } from "../../server/lifecycle.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 /**
  * After a handover, other nodes still forward commands here until they learn of it. Those
@@ -45,9 +20,10 @@ const REDIRECT_MS = 300;
 /** The wait for forwarded commands is limited, because their node may be shutting down too. */
 const DRAIN_MS_MAX = 3000;
 
-/** See the top of the file. */
+/** Delays a shutdown until a replica has taken over and forwarded commands have their replies. */
 export class Departure implements LateReplicas {
-  readonly #parts: DepartureParts;
+  readonly #node: LocalNode;
+  readonly #catchUp: LateReplicas;
   /** When the handover was first seen complete; Infinity while it is under way. */
   #handedOverMs = -Infinity;
   #drainsUntilMs = Infinity;
@@ -55,50 +31,55 @@ export class Departure implements LateReplicas {
   /** The replicas that are in sync now have been offered the lead. */
   #hasOffered = false;
 
-  constructor(parts: DepartureParts) {
-    this.#parts = parts;
+  /** @param catchUp sends the replicas that cannot lead what they lack */
+  constructor(node: LocalNode, catchUp: LateReplicas) {
+    this.#node = node;
+    this.#catchUp = catchUp;
   }
 
   /** The replicas that would lead in the place of this node; none if it does not lead. */
   get #willing(): readonly NodeView[] {
-    const { shard, view } = this.#parts;
-    if (shard.leadingEpoch === undefined) return [];
-    const { me, myShard: { master, replicas } } = view();
+    const { shard } = this.#node;
+    if (!shard.isLeading) return [];
+    const { me, myShard: { master, replicas } } = this.#node.view;
     return [master, ...replicas]
       .filter(({ id, facts }) => id !== me && !facts.staysReplica);
   }
 
   get #hasSuccessor(): boolean {
-    const { inSync } = this.#parts.view().myShard;
+    const { inSync } = this.#node.view.myShard;
     return this.#willing.some(({ id }) => inSync.includes(id));
   }
 
   /** Whether a replica is connected that has yet to join the in-sync set. */
   get #expectsSuccessor(): boolean {
-    const { onlineCount, view } = this.#parts;
-    return onlineCount() >= view().myShard.inSync.length &&
+    const { replicas } = this.#node.server.get(Replication);
+    const online = replicas.filter(({ state }) => state === "online");
+    return online.length >= this.#node.view.myShard.inSync.length &&
       this.#willing.some(({ health }) => health === "online");
   }
 
   get isDone(): boolean {
     if (this.#hasSuccessor || this.#expectsSuccessor) return false;
-    const { catchUp, clock, forwarding } = this.#parts;
+    const { clock } = this.#node.server;
+    const { forwarding } = this.#node;
     const nowMs = clock.monotonicMs();
     this.#handedOverMs = Math.min(this.#handedOverMs, nowMs);
-    return nowMs - this.#handedOverMs >= REDIRECT_MS && catchUp.isDone &&
+    return nowMs - this.#handedOverMs >= REDIRECT_MS && this.#catchUp.isDone &&
       (!forwarding.isBusy || nowMs >= this.#drainsUntilMs);
   }
 
   begin(): void {
-    const { catchUp, clock, forwarding, shard } = this.#parts;
+    const { clock } = this.#node.server;
+    const { forwarding, shard } = this.#node;
     this.#drainsUntilMs = clock.monotonicMs() + DRAIN_MS_MAX;
     forwarding.drain(true);
     this.#hasBegun = true;
     this.#hasOffered = false;
     if (this.#hasSuccessor) this.follow();
-    else if (shard.leadingEpoch !== undefined || !catchUp.isDone) {
+    else if (shard.isLeading || !this.#catchUp.isDone) {
       // This pauses writes. On a replica, those that it has forwarded would wait for it.
-      catchUp.begin();
+      this.#catchUp.begin();
     }
   }
 
@@ -108,7 +89,7 @@ export class Departure implements LateReplicas {
     const hasSuccessor = this.#hasSuccessor;
     if (hasSuccessor && !this.#hasOffered) {
       this.#handedOverMs = Infinity;
-      this.#parts.shard.handOver();
+      this.#node.shard.handOver();
     }
     this.#hasOffered = hasSuccessor;
   }
@@ -116,13 +97,13 @@ export class Departure implements LateReplicas {
   end(): void {
     this.#hasBegun = false;
     this.#drainsUntilMs = Infinity;
-    this.#parts.forwarding.drain(false);
-    this.#parts.catchUp.end();
+    this.#node.forwarding.drain(false);
+    this.#catchUp.end();
   }
 
   report(): void {
     // The final save follows, for which the shard is not to wait.
-    this.#parts.heartbeats.mute();
-    this.#parts.catchUp.report();
+    this.#node.neighbours.heartbeats.mute();
+    this.#catchUp.report();
   }
 }

@@ -3,9 +3,20 @@
 import { hostOf } from "../../base/address.ts";
 import type { Identity } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
-import type { MeetingPlace } from "../../framework/services.ts";
 import type { ClusterPort, NodeAddress } from "../bus/node/cluster_port.ts";
-import type { Acquaintance } from "./changes.ts";
+
+/** Address that CLUSTER MEET is given. */
+export interface MeetingPlace {
+  readonly host: string;
+  readonly port: number;
+  readonly busPort: number;
+}
+
+/** A node that others have been told of by an address. */
+export interface Acquaintance {
+  readonly node: string;
+  readonly ip: string;
+}
 
 const CONNECT_MS = 5000;
 /** Somebody waits for the reply, and would have to ask again: longer than between nodes. */

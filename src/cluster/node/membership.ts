@@ -3,7 +3,6 @@
  * is always a member of one, at first of one that it has founded itself.
  */
 
-import type { Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
 import { type Entry, StoreError } from "../metadata_store/store.ts";
 import {
@@ -18,27 +17,18 @@ import {
 import { newerFormatOf } from "../topology/formats.ts";
 import { successor, withNewerSlots } from "../topology/generations.ts";
 import { clusterKey } from "../topology/store_keys.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import type { Identity, Ids } from "./identity.ts";
 import type { StoreMirror, Swap } from "../metadata_store/store_mirror.ts";
-
-/** Parts of a node that its membership uses. */
-export interface MembershipParts {
-  readonly identity: Identity;
-  readonly mirror: StoreMirror;
-  readonly random: Random;
-  readonly log: Logs;
-  /** The document that this node knew last, if it is of its cluster. */
-  readonly remembered: ClusterDocument | undefined;
-  /** Called when the node has gone into another cluster, before whoever asked for it knows. */
-  onMoved(): void;
-}
+import type { Server } from "../../server/server.ts";
 
 const RETRY_MS = 1000;
 
-/** See the top of the file. */
+/** Follows the document of this node's cluster, and restores it when the store has lost it. */
 export class Membership {
-  readonly #parts: MembershipParts;
+  readonly #server: Server;
+  readonly #identity: Identity;
+  readonly #mirror: StoreMirror;
+  readonly #onMoved: () => void;
   #document: ClusterDocument;
   /** Id of the cluster whose document it is. */
   #cluster: string;
@@ -49,10 +39,23 @@ export class Membership {
   #moving: Promise<void> | undefined = undefined;
   #retry: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(parts: MembershipParts) {
-    this.#parts = parts;
-    const { ids } = parts.identity;
-    this.#document = parts.remembered ?? this.#alone(ids);
+  /**
+   * @param remembered the document that this node knew last, if it is of its cluster
+   * @param onMoved is called when the node has entered another cluster, before the client that asked knows
+   */
+  constructor(
+    server: Server,
+    identity: Identity,
+    mirror: StoreMirror,
+    remembered: ClusterDocument | undefined,
+    onMoved: () => void,
+  ) {
+    this.#server = server;
+    this.#identity = identity;
+    this.#mirror = mirror;
+    this.#onMoved = onMoved;
+    const { ids } = identity;
+    this.#document = remembered ?? this.#alone(ids);
     this.#cluster = ids.cluster;
   }
 
@@ -68,7 +71,7 @@ export class Membership {
 
   /** The document as something to be changed; undefined: the store does not have it. */
   get stored(): DocumentEntry | undefined {
-    const key = clusterKey(this.#parts.identity.ids.cluster);
+    const key = clusterKey(this.#identity.ids.cluster);
     return this.#revision === 0
       ? undefined
       : { key, revision: this.#revision, document: this.#document };
@@ -82,10 +85,11 @@ export class Membership {
   /** To be called when the store has been read, and when it has changed. */
   update(): void {
     if (this.#moving !== undefined) return;
-    const { identity: { ids }, mirror, log } = this.#parts;
-    const entry = mirror.get(clusterKey(ids.cluster));
+    const { log } = this.#server;
+    const { ids } = this.#identity;
+    const entry = this.#mirror.get(clusterKey(ids.cluster));
     if (entry === undefined) {
-      if (this.#document.changes > 0 && mirror.isRead) {
+      if (this.#document.changes > 0 && this.#mirror.isRead) {
         log.cluster.warning(
           "The cluster configuration is missing from the cluster store; restoring it",
         );
@@ -114,7 +118,8 @@ export class Membership {
   }
 
   #take(stored: ClusterDocument, revision: number): void {
-    const { identity: { ids }, log } = this.#parts;
+    const { log } = this.#server;
+    const { ids } = this.#identity;
     const isSameCluster = this.#cluster === ids.cluster;
     const newest = isSameCluster ? newestOf(this.#document, stored) : stored;
     if (newest !== stored) {
@@ -129,7 +134,7 @@ export class Membership {
       log.cluster.warning(
         "This node was removed from the cluster and now forms a cluster of its own",
       );
-      const cluster = randomId(this.#parts.random);
+      const cluster = randomId(this.#server.random);
       this.#found({ ...ids, cluster }, this.#alone(ids));
     } else {
       this.#document = stored;
@@ -166,7 +171,7 @@ export class Membership {
     also: readonly Swap[],
     epochs?: Epochs,
   ): Promise<boolean> {
-    const cluster = randomId(this.#parts.random);
+    const cluster = randomId(this.#server.random);
     const document = this.#alone(ids, epochs);
     return this.#move({ ...ids, cluster }, { document, revision: 0 }, also);
   }
@@ -182,7 +187,7 @@ export class Membership {
     this.#moving = promise;
     try {
       const value = documentText(document);
-      isDone = await this.#parts.mirror.swap([
+      isDone = await this.#mirror.swap([
         { key, revision, value },
         ...also,
       ]);
@@ -192,13 +197,13 @@ export class Membership {
     }
     if (isDone) this.#become(ids);
     this.update();
-    this.#parts.onMoved();
+    this.#onMoved();
     return isDone;
   }
 
   #become(ids: Ids): void {
-    const { identity, log } = this.#parts;
-    const problem = identity.become(ids);
+    const { log } = this.#server;
+    const problem = this.#identity.become(ids);
     if (problem === undefined) return;
     log.cluster.warning(
       `Cannot write the cluster configuration file: ${problem}`,
@@ -206,7 +211,7 @@ export class Membership {
   }
 
   #alone({ node }: Pick<Ids, "node">, epochs?: Epochs): ClusterDocument {
-    return foundCluster(randomId(this.#parts.random), node, epochs);
+    return foundCluster(randomId(this.#server.random), node, epochs);
   }
 
   close(): void {

@@ -1,26 +1,25 @@
 /** The other nodes of the cluster: links to them, and the messages of PUBLISH that they get. */
 
-import type { Clock } from "../../base/interfaces.ts";
 import type { Secrets } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
 import type { Link } from "../bus/link.ts";
 import type { Store } from "../metadata_store/store.ts";
 import type { LinkFacts } from "../topology/replies.ts";
 import type { ClusterView } from "../topology/view.ts";
-import type { MeetingPlace } from "../../framework/services.ts";
-import { type BusyNodesParts, hearBusyNodes } from "../bus/node/busy_nodes.ts";
+import { type BusyNode, hearBusyNodes } from "../bus/node/busy_nodes.ts";
 import {
   ClusterPort,
-  type ClusterPortParts,
   type ClusterPortSettings,
   type NodeAddress,
 } from "../bus/node/cluster_port.ts";
 import { HeartbeatThread } from "../bus/node/heartbeat_thread.ts";
 import type { Identity } from "./identity.ts";
-import { answerStrangers, identify, lookUp } from "./meeting.ts";
+import { answerStrangers, lookUp, type MeetingPlace } from "./meeting.ts";
 import { PeerCheck } from "./peer_check.ts";
-import { Publishing, type PublishingParts } from "./publishing.ts";
+import { Publishing } from "./publishing.ts";
 import { ReachReports } from "./reach_reports.ts";
+import type { Server } from "../../server/server.ts";
+import { optionsOf } from "../options.ts";
 
 /** A node is given at least so long to show a sign of life. */
 const TIMEOUT_MS_MIN = 1000;
@@ -28,19 +27,14 @@ const TIMEOUT_MS_MIN = 1000;
 /** Nodes that have left are remembered, up to so many. */
 const FORMER_MAX = 100;
 
-/** Dependencies of {@linkcode Neighbours}. */
-export interface NeighboursParts
-  extends ClusterPortParts, BusyNodesParts, Omit<PublishingParts, "links"> {
-  readonly clock: Clock;
-  readonly lifecycle: { readonly runId: string };
-  readonly identity: Identity;
-  readonly store: Store;
-  readonly secrets: Secrets;
+/** Events of {@linkcode Neighbours}. */
+export interface NeighbourEvents {
   /** Called when there is a link to a node, and when it is lost. */
   readonly onChange: (node: string) => void;
+  readonly onBusy: (busy: BusyNode) => void;
 }
 
-/** See the top of the file. */
+/** Keeps the cluster bus connections to the nodes of the current view. */
 export class Neighbours {
   /** Tells the other nodes of the shard when this one is busy. */
   readonly heartbeats: HeartbeatThread;
@@ -56,45 +50,42 @@ export class Neighbours {
    */
   readonly #addresses = new Map<string, NodeAddress>();
 
-  constructor(parts: NeighboursParts) {
-    const { config, identity, lifecycle } = parts;
+  constructor(
+    server: Server,
+    identity: Identity,
+    store: Store,
+    secrets: Secrets,
+    events: NeighbourEvents,
+  ) {
     this.#me = identity.ids.node;
     const settings: ClusterPortSettings = {
       self: {
         get node() {
           return identity.ids.node;
         },
-        run: lifecycle.runId,
+        run: server.lifecycle.runId,
       },
-      ...parts.secrets,
+      ...secrets,
       addressOf: (node) => this.#addresses.get(node),
       timeoutMs: () =>
-        Math.max(config.values.clusterNodeTimeout, TIMEOUT_MS_MIN),
+        Math.max(optionsOf(server).clusterNodeTimeout, TIMEOUT_MS_MIN),
       onChange: (node) => {
         if (this.links.isLinked(node)) this.heartbeats.noteLinked(node);
         this.#reports.noteChange(node);
-        parts.onChange(node);
+        events.onChange(node);
       },
     };
-    const port = this.#port = new ClusterPort(parts, settings);
-    this.heartbeats = new HeartbeatThread({ ...parts, port, settings });
-    hearBusyNodes(this.links, parts);
+    const port = this.#port = new ClusterPort(server, settings);
+    this.heartbeats = new HeartbeatThread(server, port, settings);
+    hearBusyNodes(server, this.links, events.onBusy);
     answerStrangers(this.links);
-    this.peerCheck = new PeerCheck({
-      ...parts,
-      identify: (address) => identify(port, address),
-    });
-    this.#reports = new ReachReports(this.links, parts.log.cluster);
-    this.#publishing = new Publishing({ ...parts, links: this.links });
+    this.peerCheck = new PeerCheck(server, store, port);
+    this.#reports = new ReachReports(this.links, server.log.cluster);
+    this.#publishing = new Publishing(server, this.links);
   }
 
   get links(): Links {
     return this.#port.links;
-  }
-
-  /** Number of the cluster's port. */
-  get port(): number {
-    return this.#port.port;
   }
 
   /** Finds out who is at an address, for CLUSTER MEET; resolves to an error text if it cannot. */

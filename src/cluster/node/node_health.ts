@@ -3,7 +3,6 @@
  * metrics. The store is probed at intervals, since an idle shard has no need to ask it.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
 import {
   NewerStoreError,
   probeRead,
@@ -11,28 +10,13 @@ import {
   StoreError,
 } from "../metadata_store/store.ts";
 import { busyLimitMs } from "../bus/node/busy_nodes.ts";
-import type { ClusterView } from "../topology/view.ts";
-import type {
-  ClusterHealth,
-  StoreState,
-} from "../../framework/services/cluster.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
+import type { ViewKeeper } from "./view_keeper.ts";
+import { optionsOf } from "../options.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
-/** Dependencies of {@linkcode NodeHealth}. */
-export interface NodeHealthParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly config: Config;
-  readonly log: Logs;
-  readonly store: Store;
-  readonly replication: { readonly master?: { readonly state: string } };
-  view(): ClusterView;
-  /** Whether something lasting keeps this node's shard from electing a master. */
-  isObstructed(): boolean;
-  isRegistered(): boolean;
-  /** Called when {@linkcode NodeHealth.formatProblem} has changed. */
-  onFormatProblem(): void;
-}
+/** Whether the cluster's store answers this node, and takes changes. */
+export type StoreState = "available" | "unreachable" | "unwritable";
 
 const PROBE_MS = 2000;
 /** A write probe goes through etcd's log: while all is well, only every so many probes has one. */
@@ -46,13 +30,18 @@ const BUSY_MS = 1000;
 const CONSEQUENCE =
   "Until it recovers, failover and slot migration are unavailable, and a shard that loses a node goes down";
 
-/** See the top of the file. */
-export class NodeHealth implements ClusterHealth {
+/** Tracks the faults that a view cannot show, since views come from the store. */
+export class NodeHealth {
   storeState: StoreState = "available";
   /** Commands that the shard would hold up are refused. */
   isOutage = false;
+  /** Why this release cannot read the cluster's state, if a later one has written it. */
   formatProblem: string | undefined = undefined;
-  readonly #parts: NodeHealthParts;
+  readonly #server: Server;
+  readonly #keeper: ViewKeeper;
+  readonly #store: Store;
+  readonly #isObstructed: () => boolean;
+  readonly #onFormatProblem: () => void;
   /** Newer formats of the store's entries, and of the store as a whole. */
   #entryProblem: string | undefined = undefined;
   #storeProblem: string | undefined = undefined;
@@ -63,17 +52,32 @@ export class NodeHealth implements ClusterHealth {
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #isClosed = false;
 
-  constructor(parts: NodeHealthParts) {
-    this.#parts = parts;
+  /**
+   * @param isObstructed whether something lasting keeps the shard from electing a master
+   * @param onFormatProblem is called when `formatProblem` has changed
+   */
+  constructor(
+    server: Server,
+    keeper: ViewKeeper,
+    store: Store,
+    isObstructed: () => boolean,
+    onFormatProblem: () => void,
+  ) {
+    this.#server = server;
+    this.#keeper = keeper;
+    this.#store = store;
+    this.#isObstructed = isObstructed;
+    this.#onFormatProblem = onFormatProblem;
     this.#probeLater();
   }
 
+  /** This master refuses commands, or this replica has lost its master and cannot replace it. */
   get isShardDown(): boolean {
     if (this.isOutage) return true;
-    const { isObstructed, replication: { master }, view } = this.#parts;
-    if (this.storeState === "available" && !isObstructed()) return false;
+    const { master } = this.#server.get(Replication);
+    if (this.storeState === "available" && !this.#isObstructed()) return false;
     // Nobody can be elected, and the view may still show the master as online.
-    return !view().isMaster && master?.state !== "connected";
+    return !this.#keeper.view.isMaster && master?.state !== "connected";
   }
 
   /** Notes whether the cluster's entries in the store have a newer format. */
@@ -86,35 +90,31 @@ export class NodeHealth implements ClusterHealth {
     const problem = this.#storeProblem ?? this.#entryProblem;
     if (problem === this.formatProblem) return;
     this.formatProblem = problem;
-    const log = this.#parts.log.cluster;
+    const log = this.#server.log.cluster;
     if (problem === undefined) {
       log.notice("This node can read the cluster's state again");
     } else log.warning(`${problem}. Until then, it rejects commands for data`);
-    this.#parts.onFormatProblem();
-  }
-
-  get isRegistered(): boolean {
-    return this.#parts.isRegistered();
+    this.#onFormatProblem();
   }
 
   /** Another node of the shard is stalled, and is going to answer. */
   noteBusy(): void {
-    this.#busyUntilMs = this.#parts.clock.monotonicMs() + BUSY_MS;
+    this.#busyUntilMs = this.#server.clock.monotonicMs() + BUSY_MS;
   }
 
   /** How long a leader may wait for a member; 0 if none is busy, and none could be removed. */
   get stallMsMax(): number {
-    const isAnyBusy = this.#parts.clock.monotonicMs() < this.#busyUntilMs;
+    const isAnyBusy = this.#server.clock.monotonicMs() < this.#busyUntilMs;
     const canRemove = this.storeState === "available" && !this.#isAtMinimum;
     if (!isAnyBusy && !canRemove) return 0;
-    const { values } = this.#parts.config;
+    const values = optionsOf(this.#server);
     const removalMs = REMOVAL_TIMEOUTS * values.clusterFailoverTimeout;
     return Math.max(REMOVAL_MS_MAX, busyLimitMs(values) + removalMs);
   }
 
   get #isAtMinimum(): boolean {
-    const { config: { values }, view } = this.#parts;
-    return view().myShard.inSync.length <= values.clusterMinInSync;
+    const values = optionsOf(this.#server);
+    return this.#keeper.view.myShard.inSync.length <= values.clusterMinInSync;
   }
 
   /** Commands are refused from here on. Why a shard has no leader is for its members to say. */
@@ -122,7 +122,7 @@ export class NodeHealth implements ClusterHealth {
     this.isOutage = true;
     this.#isOutageLogged = isLeader && this.formatProblem === undefined;
     if (!this.#isOutageLogged) return;
-    this.#parts.log.cluster.warning(
+    this.#server.log.cluster.warning(
       `This master cannot acknowledge commands and rejects them with CLUSTERDOWN: ${this.#outageReason}. Connections waiting for the reply to an executed command are closed`,
     );
   }
@@ -139,7 +139,7 @@ export class NodeHealth implements ClusterHealth {
   endOutage(): void {
     this.isOutage = false;
     if (!this.#isOutageLogged) return;
-    this.#parts.log.cluster.notice("This node is serving clients again");
+    this.#server.log.cluster.notice("This node is serving clients again");
   }
 
   #probeLater(): void {
@@ -158,14 +158,13 @@ export class NodeHealth implements ClusterHealth {
   }
 
   async #probe(): Promise<readonly [StoreState, string?]> {
-    const { store } = this.#parts;
     const triesWrite = this.#probeCount++ % PROBES_PER_WRITE === 0 ||
       this.#isWriteInDoubt || this.storeState !== "available";
     this.#isWriteInDoubt = false;
     try {
-      await probeRead(store);
+      await probeRead(this.#store);
       this.#storeProblem = undefined;
-      const problem = triesWrite ? await store.probeWrite?.() : undefined;
+      const problem = triesWrite ? await this.#store.probeWrite?.() : undefined;
       return problem === undefined ? ["available"] : ["unwritable", problem];
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
@@ -177,7 +176,7 @@ export class NodeHealth implements ClusterHealth {
   #noteStore(state: StoreState, reason: string | undefined): void {
     if (state === this.storeState) return;
     this.storeState = state;
-    const log = this.#parts.log.cluster;
+    const log = this.#server.log.cluster;
     const text = `The cluster store is ${state}`;
     if (state === "available") log.notice(`${text} again`);
     else log.warning(`${text}: ${reason}. ${CONSEQUENCE}`);

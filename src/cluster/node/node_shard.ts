@@ -4,12 +4,11 @@
  * needs its copy any more, and holds up clients while nobody may answer them.
  */
 
-import type { Clock, Files, Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
 import type { Executable, ShardSettings } from "../election/events.ts";
 import type { FoundCopy, SavedCopy } from "../election/held_copy.ts";
 import { LocalPauses } from "../election/local_pauses.ts";
-import type { ShardMessage } from "../election/messages.ts";
+import { parseMessage, type ShardMessage } from "../election/messages.ts";
 import {
   foundingState,
   parseRecord,
@@ -18,57 +17,29 @@ import {
   type ShardState,
 } from "../election/record.ts";
 import { isRecordCheck } from "../election/record_check.ts";
-import type { Entry, Store } from "../metadata_store/store.ts";
+import type { Store } from "../metadata_store/store.ts";
 import { shardKey } from "../topology/store_keys.ts";
-import type { ClusterView } from "../topology/view.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Trace } from "../../monitoring/stats/trace.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import type { MasterAddress } from "../../replication/protocol/mod.ts";
 import type { BusyNode } from "../bus/node/busy_nodes.ts";
-import { ServiceHold, type ServiceHoldParts } from "./service_hold.ts";
+import { ServiceHold } from "./service_hold.ts";
 import { ShardFile, type ShardNotes } from "./shard_file.ts";
-import {
-  historyOf,
-  type ShardReplication,
-  ShardRunner,
-} from "./shard_runner.ts";
-import type { LedShard } from "../slot_migration/node/slot_journal.ts";
+import { historyOf, ShardRunner } from "./shard_runner.ts";
+import { fromBytes } from "../../base/byte_string.ts";
+import { FrameError } from "../bus/frame_reader.ts";
+import type { Server } from "../../server/server.ts";
+import type { Routing } from "./routing.ts";
+import type { ViewKeeper } from "./view_keeper.ts";
+import type { NodeHealth } from "./node_health.ts";
+import type { Links } from "../bus/links.ts";
+import type { ProcessLocks } from "./process_locks.ts";
+import { optionsOf } from "../options.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import { Replication } from "../../replication/node/replication.ts";
+import { Scripting } from "../../scripting/node/scripting.ts";
+import { REPLICATION_OPTIONS } from "../../replication/options.ts";
 
-/** Parts of the server that a node's place in a shard uses. */
-export interface NodeShardParts extends ServiceHoldParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly trace: Trace;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly files: Files;
-  readonly keyspace: { readonly databases: number; size(db: number): number };
-  readonly replication: {
-    readonly stream: { readonly id: string };
-    readonly directed: ShardReplication & { empty(): Promise<void> };
-  };
-  readonly effects: { readonly isInTransaction: boolean };
-  readonly ledger: { readonly isEmpty: boolean };
-  readonly scripting: {
-    readonly libraries: { readonly count: number };
-    depose(): void;
-  };
-  /** Why the disk takes no writes, if so. */
-  readonly refusals: { readonly diskText: string | undefined };
-  readonly store: Store;
-  /** Tells if a process has ended; undefined where nobody can know for certain. */
-  readonly processes: { hasEnded(run: string): boolean } | undefined;
-  /** Number of this process. */
-  readonly run: string;
-  view(): ClusterView;
-  /** Has the view follow all that is known. */
-  catchUp(): void;
-  /** Resolves to true when the store has a document as new as this node's. */
-  verifyDocument(): Promise<boolean>;
-  send(node: string, message: ShardMessage): void;
-  /** The record of a shard has become this. */
-  onRecord(entry: Entry): void;
+/** Events of {@linkcode NodeShard}. */
+export interface ShardEvents {
   /** The record of the shard that this node leads has changed, and is on its disk. */
   onLedRecord(): void;
   /** This node may have begun to lead its shard, or do so no more. */
@@ -76,6 +47,18 @@ export interface NodeShardParts extends ServiceHoldParts {
   /** More of its log is committed. */
   onCommitted(): void;
 }
+
+/** The shard that a node leads. */
+export interface LedShard {
+  readonly id: string;
+  /** As this node has it on disk. */
+  readonly record: ShardState;
+  /** Asks for a change of the record, until it is made or the leadership ends. */
+  writeJournal(text: string): void;
+}
+
+/** Messages between the members of a shard. */
+const CHANNEL = "shard";
 
 /** So much may be written before every replica in sync has it: bytes. */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024;
@@ -103,9 +86,16 @@ interface Place {
   isLeaving: boolean;
 }
 
-/** See the top of the file. */
+/** Runs the election for the shard that this node is in, and moves it between shards. */
 export class NodeShard {
-  readonly #parts: NodeShardParts;
+  readonly #server: Server;
+  readonly #keeper: ViewKeeper;
+  readonly #links: Links;
+  readonly #health: NodeHealth;
+  readonly #store: Store;
+  readonly #processes: ProcessLocks | undefined;
+  readonly #events: ShardEvents;
+  readonly #replication: Replication;
   readonly #file: ShardFile;
   readonly #hold: ServiceHold;
   readonly #pauses = new LocalPauses();
@@ -123,25 +113,46 @@ export class NodeShard {
   /** Called when the node is where the cluster's document has it. */
   #onSettled: (() => void)[] = [];
 
-  constructor(parts: NodeShardParts) {
-    this.#parts = parts;
-    const { clusterConfigFile } = parts.config.values;
+  constructor(
+    server: Server,
+    keeper: ViewKeeper,
+    links: Links,
+    health: NodeHealth,
+    routing: Routing,
+    store: Store,
+    processes: ProcessLocks | undefined,
+    events: ShardEvents,
+  ) {
+    this.#server = server;
+    this.#keeper = keeper;
+    this.#links = links;
+    this.#health = health;
+    this.#store = store;
+    this.#processes = processes;
+    this.#events = events;
+    this.#replication = server.get(Replication);
+    const { clusterConfigFile } = optionsOf(server);
     this.#file = new ShardFile(
-      parts.files,
+      server.files,
       clusterConfigFile,
-      parts.log.cluster,
+      server.log.cluster,
     );
-    this.#hold = new ServiceHold(parts);
+    this.#hold = new ServiceHold(server, health, routing);
     // Until somebody leads, data are those of a replica: nothing of them expires.
-    parts.replication.directed.rest(NOBODY);
+    this.#replication.directed.rest(NOBODY);
     this.#update();
+    links.receive(CHANNEL, (payload, { node }) => {
+      const message = parseMessage(fromBytes(payload));
+      if (message === undefined) throw new FrameError("invalid shard message");
+      this.#receive(node, message);
+    });
   }
 
   /** To be called when the server has loaded its data. */
   start(): void {
     this.#hasStarted = true;
     const read = this.#file.read();
-    const isOurs = read?.shard === this.#parts.view().myShard.id;
+    const isOurs = read?.shard === this.#keeper.view.myShard.id;
     const notes = isOurs ? read : undefined;
     const record = parseRecord(notes?.record ?? "");
     const hasAsked = notes?.hasAsked === true;
@@ -151,8 +162,8 @@ export class NodeShard {
   }
 
   #checkDisk(): void {
-    const { log, refusals } = this.#parts;
-    const hasDiskError = refusals.diskText !== undefined;
+    const { log } = this.#server;
+    const hasDiskError = this.#server.get(Storage).diskText !== undefined;
     if (hasDiskError === this.#hasDiskError) return;
     this.#hasDiskError = hasDiskError;
     this.#tellSettings();
@@ -167,7 +178,7 @@ export class NodeShard {
     const place = this.#place;
     this.#update();
     if (!this.#hasStarted || this.#isClosed || place === undefined) return;
-    const { shards, myShard } = this.#parts.view();
+    const { shards, myShard } = this.#keeper.view;
     const isHere = myShard.id === place.shard;
     const shard = isHere
       ? myShard
@@ -196,7 +207,7 @@ export class NodeShard {
   /** Whether it is there; alone, it has to lead, too. */
   get #isSettled(): boolean {
     const place = this.#place;
-    return place?.shard === this.#parts.view().myShard.id &&
+    return place?.shard === this.#keeper.view.myShard.id &&
       (place.others.size > 0 || this.#executes !== undefined);
   }
 
@@ -207,14 +218,14 @@ export class NodeShard {
     for (const resolve of waiting) resolve();
   }
 
-  receive(from: string, message: ShardMessage): void {
+  #receive(from: string, message: ShardMessage): void {
     const tell = () =>
       this.#place?.runner.tell({ kind: "message", from, message });
     const isFormerPeer = message.kind === "where" && isRecordCheck(message) &&
       !this.#place?.others.has(from);
     // The journal of a dissolved shard is gone: its last word is in the document (S10).
     if (!isFormerPeer) tell();
-    else this.#parts.verifyDocument().then((isDone) => isDone && tell());
+    else this.#keeper.verify().then((isDone) => isDone && tell());
   }
 
   /** A node's executing thread is stalled. */
@@ -227,7 +238,8 @@ export class NodeShard {
 
   /** CLIENT KILL has closed the connection of a replica. */
   noteKilledReplica(): void {
-    const backlogBytes = this.#parts.config.values.replBacklogSize;
+    const { values } = this.#server.config.of(REPLICATION_OPTIONS);
+    const backlogBytes = values.replBacklogSize;
     this.#place?.runner.tell({ kind: "stream-killed", backlogBytes });
   }
 
@@ -239,7 +251,7 @@ export class NodeShard {
 
   /** Finds out whether the leader's process has ended, if it is this node's. */
   #proveEnd(node: string, attempt: number): void {
-    const { processes } = this.#parts;
+    const processes = this.#processes;
     const leader = this.#memory?.record.leader;
     if (!leader || leader.node !== node || processes === undefined) return;
     const { run } = leader;
@@ -254,6 +266,10 @@ export class NodeShard {
   /** Epoch in which this node leads its shard; undefined if it does not. */
   get leadingEpoch(): number | undefined {
     return this.#place?.runner.leadingEpoch;
+  }
+
+  get isLeading(): boolean {
+    return this.leadingEpoch !== undefined;
   }
 
   /** Whether it leads, and no other node can have been elected by now. */
@@ -279,11 +295,12 @@ export class NodeShard {
 
   /** Whether it has taken the place of a master that it followed, a moment ago. */
   get hasTakenOver(): boolean {
-    const { clock, config: { values } } = this.#parts;
+    const { clock } = this.#server;
+    const values = optionsOf(this.#server);
     const sinceMs = this.#place?.runner.takenOverMs ?? -Infinity;
     // A master hands over when its shutdown begins, and is seen to be gone only at the end.
     const momentMs = values.shutdownTimeout * 1000 + values.clusterNodeTimeout;
-    return this.leadingEpoch !== undefined &&
+    return this.isLeading &&
       clock.monotonicMs() - sinceMs < momentMs;
   }
 
@@ -291,12 +308,17 @@ export class NodeShard {
   get awaitsTakeover(): boolean {
     const place = this.#place;
     return place !== undefined && place.others.size > 0 &&
-      (this.leadingEpoch === undefined || place.runner.isInDoubt);
+      (!this.isLeading || place.runner.isInDoubt);
   }
 
   /** Whether the log has said why the shard is down, and that still holds. */
   get isObstructed(): boolean {
     return this.#place?.runner.isObstructed === true;
+  }
+
+  /** The length of its log, in bytes. */
+  get offset(): number {
+    return this.#replication.stream.offset;
   }
 
   /** How much of its log every copy in sync has, while it leads: bytes. */
@@ -306,7 +328,7 @@ export class NodeShard {
 
   /** Offers the other nodes of the shard to lead; nothing happens if this one does not. */
   handOver(): void {
-    if (this.leadingEpoch !== undefined) this.failOver(undefined);
+    if (this.isLeading) this.failOver(undefined);
   }
 
   /** CLUSTER FAILOVER */
@@ -325,52 +347,56 @@ export class NodeShard {
     this.#place?.runner.close();
     if (this.#place === undefined) return;
     // Nothing is executed any more.
-    this.#write(this.#parts.replication.directed.offset);
+    this.#write(this.#replication.directed.offset);
   }
 
   // -------------------------------------------------------------------- places
 
   /** Becomes a member of the shard that the cluster's document names. */
   #enter(found: FoundCopy | undefined, memory?: RecordMemory): void {
-    const parts = this.#parts;
-    const shard = parts.view().myShard.id;
+    const server = this.#server;
+    const shard = this.#keeper.view.myShard.id;
     const others = this.#othersIn(shard);
     this.#memory = memory;
     this.#saved = found?.saved;
     const runner: ShardRunner = new ShardRunner({
-      ...parts,
-      log: parts.log.cluster,
+      clock: server.clock,
+      store: this.#store,
+      log: server.log.cluster,
       onFailover: (milliseconds) =>
-        parts.trace.tracer?.noteWork("failover", milliseconds, undefined),
+        server.trace.tracer?.noteWork("failover", milliseconds, undefined),
       shard,
       settings: this.#settings({ shard, others, isLeaving: false }),
-      run: `${parts.run}/${++this.#placeCount}`,
-      newId: () => randomId(parts.random),
+      run: `${server.lifecycle.runId}/${++this.#placeCount}`,
+      newId: () => randomId(server.random),
       found,
       memory,
       pauses: this.#pauses,
       remember: (memory) => {
         this.#memory = memory;
         this.#write();
-        if (this.#executes !== undefined) parts.onLedRecord();
+        if (this.#executes !== undefined) this.#events.onLedRecord();
       },
-      replication: parts.replication.directed,
+      replication: this.#replication.directed,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
+      send: (node, message) =>
+        this.#links.send(node, CHANNEL, JSON.stringify(message)),
       awaitsReplicas: () =>
-        parts.config.values.clusterAcknowledge === "replicas",
+        server.config.values.clusterAcknowledge === "replicas",
       save: (saved) => {
         this.#saved = saved;
         this.#write();
       },
       onService: (executes) => {
         this.#executes = executes;
-        this.#parts.onLead();
+        this.#events.onLead();
         this.#update();
         this.#settle();
       },
-      onCommitted: parts.onCommitted,
-      hasRunningCommand: () => parts.effects.isInTransaction,
-      onDeposedCommand: () => parts.scripting.depose(),
+      onCommitted: this.#events.onCommitted,
+      hasRunningCommand: () => server.effects.isInTransaction,
+      onDeposedCommand: () => server.get(Scripting).depose(),
+      onRecord: (entry) => this.#keeper.mirror.note(entry),
       newRecord: () => this.#newRecord(),
       onStoreLost: () => this.#noteRecordGone(runner),
       onLeft: () => this.#leave(),
@@ -386,7 +412,7 @@ export class NodeShard {
    */
   async #leave(): Promise<void> {
     if (this.#isEmptying) return;
-    const { directed } = this.#parts.replication;
+    const { directed } = this.#replication;
     this.#isEmptying = true;
     if (this.#place !== undefined) this.#end(this.#place.runner);
     directed.rest(NOBODY);
@@ -400,7 +426,7 @@ export class NodeShard {
     if (this.#isEmptying) return;
     this.#end(runner);
     this.#removeRecord(shard);
-    if (this.#parts.view().isMaster) this.#enter(this.#foreignCopy());
+    if (this.#keeper.view.isMaster) this.#enter(this.#foreignCopy());
     else this.#leave();
   }
 
@@ -413,10 +439,10 @@ export class NodeShard {
   /** Unless the shard has been dissolved, the runner puts the record back. */
   #noteRecordGone(runner: ShardRunner): void {
     if (this.#isClosed) return;
-    this.#parts.catchUp();
+    this.#keeper.catchUp();
     const place = this.#place;
     if (runner !== place?.runner) return;
-    const { shards } = this.#parts.view();
+    const { shards } = this.#keeper.view;
     if (place.isLeaving && !shards.some(({ id }) => id === place.shard)) {
       // All have left it, and the last one has removed the record.
       this.#goOnAlone(place);
@@ -424,17 +450,16 @@ export class NodeShard {
   }
 
   #removeRecord(shard: string): void {
-    const { store } = this.#parts;
     const changes = [{ key: shardKey(shard), value: null }];
     // It does no harm if it stays.
-    store.commit({ conditions: [], changes }).catch(() => {});
+    this.#store.commit({ conditions: [], changes }).catch(() => {});
   }
 
   #newRecord(): ShardState | undefined {
     const place = this.#place!;
     if (place.others.size > 0) return undefined;
-    const { config: { values }, view } = this.#parts;
-    const copy = { node: view().me, copy: place.runner.copy };
+    const values = optionsOf(this.#server);
+    const copy = { node: this.#keeper.view.me, copy: place.runner.copy };
     return foundingState(copy, values.clusterFailoverTimeout);
   }
 
@@ -442,8 +467,7 @@ export class NodeShard {
 
   /** Data that the server has loaded. */
   #foundAtStart(notes: ShardNotes | undefined): FoundCopy | undefined {
-    const { replication } = this.#parts;
-    const { directed: { offset }, stream } = replication;
+    const { directed: { offset }, stream } = this.#replication;
     // No data are no others' either.
     const isEmpty = offset === 0 && !this.#hasData();
     if (
@@ -465,8 +489,8 @@ export class NodeShard {
 
   /** The data may be a backup, which the other nodes are about to undo. */
   #warnOfLoadedData(finding: string): void {
-    const { log, view } = this.#parts;
-    if (view().myShard.replicas.length === 0) return;
+    const { log } = this.#server;
+    if (this.#keeper.view.myShard.replicas.length === 0) return;
     log.cluster.warning(
       `The data loaded from disk ${finding}, and will be replaced if another node has the shard's data. To restore a backup, stop all nodes of the shard and remove the others' data files first`,
     );
@@ -474,7 +498,7 @@ export class NodeShard {
 
   /** Data from elsewhere, which are like no others. */
   #foreignCopy(): FoundCopy | undefined {
-    const { directed } = this.#parts.replication;
+    const { directed } = this.#replication;
     const hasData = this.#hasData();
     if (hasData !== directed.offset > 0) directed.restart(hasData ? 1 : 0);
     if (!hasData) return undefined;
@@ -484,12 +508,12 @@ export class NodeShard {
 
   /** Function libraries and the ledger are replicated too, and outlast FLUSHALL and CLUSTER RESET. */
   #hasData(): boolean {
-    return this.#hasKeys() || this.#parts.scripting.libraries.count > 0 ||
-      !this.#parts.ledger.isEmpty;
+    return this.#hasKeys() || this.#server.get(Scripting).libraries.count > 0 ||
+      !this.#server.get(Storage).ledger.isEmpty;
   }
 
   #hasKeys(): boolean {
-    const { keyspace } = this.#parts;
+    const { keyspace } = this.#server;
     for (let db = 0; db < keyspace.databases; db++) {
       if (keyspace.size(db) > 0) return true;
     }
@@ -508,8 +532,8 @@ export class NodeShard {
   // -------------------------------------------------------------------- settings
 
   #othersIn(shard: string): ReadonlyMap<string, MasterAddress> {
-    const { config: { values }, view } = this.#parts;
-    const { document, me, nodes } = view();
+    const values = optionsOf(this.#server);
+    const { document, me, nodes } = this.#keeper.view;
     const others = document.shards.get(shard)?.nodes
       .filter((node) => node !== me) ?? [];
     return new Map(others.map((node) => {
@@ -522,18 +546,21 @@ export class NodeShard {
   #settings(
     { shard, others, isLeaving }: Pick<Place, "shard" | "others" | "isLeaving">,
   ): ShardSettings {
-    const { config: { values }, health, view } = this.#parts;
+    const values = optionsOf(this.#server);
+    const { replicaPriority } = this.#server.config.valuesOf(
+      REPLICATION_OPTIONS,
+    );
     const isUnwilling = values.clusterReplicaNoFailover ||
-      health.formatProblem !== undefined;
+      this.#health.formatProblem !== undefined;
     return {
-      node: view().me,
+      node: this.#keeper.view.me,
       shard,
       others: [...others.keys()],
       isLeaving,
       hasDiskError: this.#hasDiskError,
       failoverMs: values.clusterFailoverTimeout,
       minInSync: values.clusterMinInSync,
-      priority: isUnwilling ? 0 : values.replicaPriority,
+      priority: isUnwilling ? 0 : replicaPriority,
       isDurable: false,
       uncommittedBytesMax: UNCOMMITTED_BYTES_MAX,
       absenceMsMax: values.clusterNodeTimeout,
@@ -549,7 +576,7 @@ export class NodeShard {
   }
 
   #update(): void {
-    this.#hold.update(this.#executes, this.#parts.view().isMaster);
+    this.#hold.update(this.#executes, this.#keeper.view.isMaster);
   }
 }
 

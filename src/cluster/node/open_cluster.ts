@@ -8,31 +8,74 @@ import {
   type StoreWorld,
 } from "../metadata_store/open_store.ts";
 import { StoreError } from "../metadata_store/store.ts";
-import type { Config } from "../../config/mod.ts";
 import { clusterSecrets } from "../bus/node/cluster_secret.ts";
-import { ClusterNode, type ClusterNodeParts } from "./cluster_node.ts";
+import { ClusterNode } from "./cluster_node.ts";
 import { Identity, IdentityError } from "./identity.ts";
 import { ProcessLocks } from "./process_locks.ts";
+import { routingRules, waitingRules } from "./admission_rules.ts";
+import type { Platform } from "../../base/platform.ts";
+import type { StartHeartbeatThread } from "../bus/node/heartbeat_thread.ts";
+import type { Server } from "../../server/server.ts";
+import { optionsOf } from "../options.ts";
+import { LabelIndexes } from "../../types/time_series/multi/node/label_indexes.ts";
+import { Cluster } from "./cluster.ts";
 
 /** A store that takes longer to answer is followed while the server starts. */
 const FIRST_READING_MS_MAX = 2000;
 
-/** The store that `cluster-store` names. Throws {@linkcode StoreError}. */
-export function configuredStore(config: Config, world: StoreWorld): OpenStore {
-  return openStore(parseStoreAddress(config.values.clusterStore), world);
+/** {@linkcode joinCluster} with the store that `cluster-store` names, and a real thread. */
+export function joinConfiguredCluster(
+  server: Server,
+  platform: Platform,
+): Promise<boolean> {
+  const world: StoreWorld = {
+    files: platform.files,
+    random: platform.random,
+    homePath: platform.process.homePath,
+    openHttp: (trust) => platform.openHttpClient(trust),
+  };
+  return joinCluster(
+    server,
+    () => openStore(parseStoreAddress(optionsOf(server).clusterStore), world),
+    (plan) => platform.startHeartbeatThread(plan),
+  );
 }
 
 /**
- * The node, which knows its cluster unless the store is out of reach. Undefined if it
- * cannot be one, and the log says why.
+ * Makes the server a node. False if it cannot be one, and the log says why.
  * @param open may throw {@linkcode StoreError}
  */
-export async function openCluster(
-  parts: ClusterNodeParts,
+export async function joinCluster(
+  server: Server,
+  open: () => OpenStore,
+  startHeartbeatThread: StartHeartbeatThread,
+): Promise<boolean> {
+  const node = await openNode(server, open);
+  if (node === undefined) return false;
+  const { admission, clients, events, executor, lifecycle } = server;
+  node.neighbours.heartbeats.open(startHeartbeatThread);
+  server.cluster = server.get(Cluster).node = node;
+  server.get(LabelIndexes).shards = node.queries;
+  admission.add(...routingRules(node), ...waitingRules(node));
+  executor.accounting.meters.push(node.usage);
+  clients.onClose((client) => node.forwarding.remove(client));
+  events.on("portsChanged", () => node.keeper.update());
+  events.on("statisticsReset", () => node.usage.forget(() => false));
+  events.on("replicaKilled", () => node.shard.noteKilledReplica());
+  lifecycle.beforeExit((isForced, isSafe) =>
+    !isSafe || node.allowsSafeShutdown(isForced)
+  );
+  lifecycle.onExit(node);
+  return true;
+}
+
+/** The node, which knows its cluster unless the store is out of reach. */
+async function openNode(
+  server: Server,
   open: () => OpenStore,
 ): Promise<ClusterNode | undefined> {
-  const { config, files, log, random } = parts;
-  const { values } = config;
+  const { files, log, random } = server;
+  const values = optionsOf(server);
   const port = values.tlsCluster ? values.tlsPort : values.port;
   if (values.clusterPort === 0 && port > PORT_MAX - BUS_PORT_DISTANCE) {
     log.cluster.warning(
@@ -53,7 +96,7 @@ export async function openCluster(
     if (nodename) log.cluster.notice(`This node is named ${nodename}`);
     const { store, name, folder } = open();
     log.cluster.notice(`Using cluster store ${name}`);
-    const secrets = clusterSecrets(parts, folder);
+    const secrets = clusterSecrets(server, folder);
     if (secrets === undefined) {
       log.cluster.warning(
         "cluster-secret is not set. Unless the nodes share a file: store on one machine, set the same secret on all of them so that they can authenticate each other.",
@@ -62,7 +105,7 @@ export async function openCluster(
     }
     const processes = folder === undefined
       ? undefined
-      : new ProcessLocks(files, folder, parts.lifecycle.runId);
+      : new ProcessLocks(files, folder, server.lifecycle.runId);
     if (processes?.takeNode(node) === false) {
       log.cluster.warning(
         `Another process is running as node ${node}. Each node needs its own ${path}: remove the copied file to start this one as a new node.`,
@@ -70,7 +113,7 @@ export async function openCluster(
       return undefined;
     }
     const cluster = new ClusterNode(
-      parts,
+      server,
       identity,
       store,
       secrets,

@@ -5,23 +5,14 @@
  */
 
 import { ConnectError } from "../../base/connect_error.ts";
-import type { Clock } from "../../base/interfaces.ts";
-import { type Config, parsePeers, type PeerAddress } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import { type Identity, NewerPeer } from "../bus/greeting.ts";
+import { parsePeers, type PeerAddress } from "../../config/mod.ts";
+import { NewerPeer } from "../bus/greeting.ts";
 import { type Store, StoreError } from "../metadata_store/store.ts";
 import { parseFacts } from "../topology/node_facts.ts";
 import { nodeKey } from "../topology/store_keys.ts";
-
-/** Dependencies of {@linkcode PeerCheck}. */
-export interface PeerCheckParts {
-  readonly clock: Clock;
-  readonly config: Config;
-  readonly log: Logs;
-  readonly store: Store;
-  /** Asks who listens at an address. Rejects with `ConnectError` if nobody does. */
-  identify(address: PeerAddress): Promise<Identity>;
-}
+import { identify } from "./meeting.ts";
+import type { Server } from "../../server/server.ts";
+import type { ClusterPort } from "../bus/node/cluster_port.ts";
 
 /** The result of one attempt, and a sentence about it for the log. */
 interface Finding {
@@ -40,14 +31,18 @@ const SHARED_STORE =
 
 /** The states of the peers, and the attempts to reach those that have not passed. */
 export class PeerCheck {
-  readonly #parts: PeerCheckParts;
+  readonly #server: Server;
+  readonly #store: Store;
+  readonly #port: ClusterPort;
   /** By address, in the order of the option. */
   readonly #states = new Map<string, Finding["state"]>();
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
   #isClosed = false;
 
-  constructor(parts: PeerCheckParts) {
-    this.#parts = parts;
+  constructor(server: Server, store: Store, port: ClusterPort) {
+    this.#server = server;
+    this.#store = store;
+    this.#port = port;
   }
 
   /** For INFO: `n2:16379=ok,n3:16379=unreachable`. */
@@ -56,7 +51,7 @@ export class PeerCheck {
   }
 
   start(): void {
-    const peers = parsePeers(this.#parts.config.values.clusterPeers)!;
+    const peers = parsePeers(this.#server.config.values.clusterPeers)!;
     for (const peer of peers) this.#states.set(peer.text, "unknown");
     for (const peer of peers) this.#follow(peer);
   }
@@ -67,7 +62,7 @@ export class PeerCheck {
   }
 
   async #follow(peer: PeerAddress): Promise<void> {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#server;
     let sinceMs = clock.monotonicMs();
     let reported: Finding["state"] | undefined = undefined;
     for (;;) {
@@ -98,11 +93,10 @@ export class PeerCheck {
   }
 
   async #check(peer: PeerAddress): Promise<Finding> {
-    const { identify, store } = this.#parts;
     try {
-      const { node, run } = await identify(peer);
+      const { node, run } = await identify(this.#port, peer);
       // Only the running process can have written its run number to this store.
-      const { entries } = await store.read(nodeKey(node));
+      const { entries } = await this.#store.read(nodeKey(node));
       const facts = parseFacts(entries.get(nodeKey(node))?.value ?? "");
       if (facts.run !== run) {
         return {

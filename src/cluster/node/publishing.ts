@@ -7,31 +7,22 @@
 import { Broadcasts } from "../bus/broadcasts.ts";
 import type { Links } from "../bus/links.ts";
 import type { ClusterView } from "../topology/view.ts";
-import type { Config } from "../../config/mod.ts";
-import type { TakeMessage } from "../../pubsub/mod.ts";
+import type { Server } from "../../server/server.ts";
+import { optionsOf } from "../options.ts";
 
-/** Parts of a node that its messages use. */
-export interface PublishingParts {
-  readonly config: Config;
-  readonly links: Links;
-  readonly pubsub: {
-    sendElsewhere: TakeMessage | undefined;
-    readonly receive: TakeMessage;
-  };
-}
-
-/** See the top of the file. */
+/** Sends published messages to the other nodes, and delivers theirs. */
 export class Publishing {
   readonly #broadcasts: Broadcasts;
   /** Nodes besides this one: of the cluster, and of the shard. */
   #all: readonly string[] = [];
   #ofShard: readonly string[] = [];
 
-  constructor({ config, links, pubsub }: PublishingParts) {
+  constructor(server: Server, links: Links) {
+    const { pubsub } = server;
     this.#broadcasts = new Broadcasts(
       links,
       pubsub.receive,
-      () => config.values.clusterLinkSendbufLimit,
+      () => optionsOf(server).clusterLinkSendbufLimit,
     );
     pubsub.sendElsewhere = (audience, channel, message) => {
       const nodes = audience === "shard" ? this.#ofShard : this.#all;

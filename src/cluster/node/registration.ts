@@ -12,31 +12,35 @@ import {
 } from "../topology/node_facts.ts";
 import { aliveKey, nodeKey } from "../topology/store_keys.ts";
 import type { StoreMirror } from "../metadata_store/store_mirror.ts";
-
-/** Parts of a node that its registration uses. */
-export interface RegistrationParts {
-  readonly store: Store;
-  readonly mirror: StoreMirror;
-  readonly identity: { readonly ids: { readonly node: string } };
-  /** Facts to be published; `known` are those that are. */
-  facts(known: NodeFacts): NodeFacts;
-}
+import type { Identity } from "./identity.ts";
 
 /** Time after which a node that is gone counts as such, where leases take time. */
 const LEASE_MS = 5000;
 const RETRY_MS = 500;
 
-/** See the top of the file. */
+/** Publishes this node's facts in the store, and keeps its lease. */
 export class Registration {
-  readonly #parts: RegistrationParts;
+  readonly #store: Store;
+  readonly #mirror: StoreMirror;
+  readonly #identity: Identity;
+  readonly #facts: (known: NodeFacts) => NodeFacts;
   #lease: Lease | undefined = undefined;
   /** Node that the lease speaks for. */
   #aliveNode: string | undefined = undefined;
   #isWriting = false;
   #isClosed = false;
 
-  constructor(parts: RegistrationParts) {
-    this.#parts = parts;
+  /** @param facts returns the facts to publish, given those that are published */
+  constructor(
+    store: Store,
+    mirror: StoreMirror,
+    identity: Identity,
+    facts: (known: NodeFacts) => NodeFacts,
+  ) {
+    this.#store = store;
+    this.#mirror = mirror;
+    this.#identity = identity;
+    this.#facts = facts;
   }
 
   /** Publishes what has changed; where the store is out of reach, as soon as it is not. */
@@ -56,15 +60,14 @@ export class Registration {
   }
 
   get #node(): string {
-    return this.#parts.identity.ids.node;
+    return this.#identity.ids.node;
   }
 
   /** The entry that is there, and what it should be. */
   #entry() {
-    const { mirror, facts } = this.#parts;
     const key = nodeKey(this.#node);
-    const now = mirror.get(key);
-    const value = factsText(facts(parseFacts(now?.value ?? "")));
+    const now = this.#mirror.get(key);
+    const value = factsText(this.#facts(parseFacts(now?.value ?? "")));
     return { key, now, value };
   }
 
@@ -77,19 +80,18 @@ export class Registration {
     const { key, now, value } = this.#entry();
     if (now?.value === value) return;
     const revision = now?.revision ?? 0;
-    await this.#parts.mirror.swap([{ key, revision, value }]);
+    await this.#mirror.swap([{ key, revision, value }]);
   }
 
   async #live(): Promise<void> {
     const node = this.#node;
     if (this.#aliveNode === node) return;
-    const { store } = this.#parts;
-    const lease = this.#lease ??= await store.openLease(LEASE_MS, () => {
+    const lease = this.#lease ??= await this.#store.openLease(LEASE_MS, () => {
       this.#lease = undefined;
       this.#aliveNode = undefined;
       this.#returnAfterLoss();
     });
-    const outcome = await store.commit({
+    const outcome = await this.#store.commit({
       conditions: [],
       changes: [{ key: aliveKey(node), value: formatsText(FORMATS), lease }],
     });
@@ -100,7 +102,7 @@ export class Registration {
   /** The store may have lost more than the lease. */
   async #returnAfterLoss(): Promise<void> {
     try {
-      await this.#parts.mirror.refresh();
+      await this.#mirror.refresh();
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
     }

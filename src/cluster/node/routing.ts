@@ -5,15 +5,9 @@
  */
 
 import type { Client } from "../../framework/client.ts";
-import {
-  type CommandEntry,
-  type CommandTable,
-  FLAG_BITS,
-} from "../../framework/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys } from "../../framework/key_positions.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
 import type { Approach } from "../topology/endpoints.ts";
 import {
   redirection,
@@ -26,10 +20,10 @@ import {
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "../topology/view.ts";
 import {
-  READ_ONLY,
+  SCRIPT_LOCKED,
+  SCRIPT_SPANS,
   type ScriptRights,
-} from "../../server/execution/refusals.ts";
-import { SCRIPT_LOCKED, SCRIPT_SPANS } from "../../server/execution/refusal.ts";
+} from "../../server/execution/admission_rule.ts";
 import type { SlotGuard } from "../transactions/node/slot_guard.ts";
 import {
   followsPatterns,
@@ -38,6 +32,10 @@ import {
 import { isWatchCheck } from "../forwarding/watches.ts";
 import { SlotHolds } from "../slot_migration/node/slot_holds.ts";
 import type { Traits } from "../../framework/traits.ts";
+import type { Server } from "../../server/server.ts";
+import { optionsOf } from "../options.ts";
+import { READ_ONLY } from "../../framework/errors.ts";
+import { isClusterTool } from "../forwarding/node/cluster_tools.ts";
 
 const WRITE = FLAG_BITS.write;
 const ASKING = FLAG_BITS.asking;
@@ -56,16 +54,7 @@ const SEVERAL = -2;
 
 export const DOWN = "CLUSTERDOWN The cluster is down";
 
-/** Parts of the server that routing uses. */
-export interface RoutingParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly table: CommandTable;
-  /** Knows what a script says of itself. */
-  readonly refusals: { flagsOf(client: Client, entry: CommandEntry): number };
-}
-
-/** See the top of the file. */
+/** Decides whether this node serves the keys of a command, and tells the fast lane which slots it does. */
 export class Routing {
   /** Slot of the command that was let through last; negative if there is not exactly one. */
   slot = NO_SLOT;
@@ -75,7 +64,7 @@ export class Routing {
   isDown = false;
   /** The error for all commands with keys, while the cluster's state has a newer format. */
   formatError: string | undefined = undefined;
-  readonly #parts: RoutingParts;
+  readonly #server: Server;
   #view: ClusterView;
   /** By slot: 1 where commands are let through at once. */
   #served: Uint8Array;
@@ -89,11 +78,11 @@ export class Routing {
   /** Slots that are changing hands. */
   readonly holds = new SlotHolds(() => this.#update());
 
-  constructor(parts: RoutingParts, view: ClusterView) {
-    this.#parts = parts;
+  constructor(server: Server, view: ClusterView) {
+    this.#server = server;
     this.#view = view;
     this.#served = view.served;
-    this.#places = Uint8Array.from(parts.table.entries, placesOf);
+    this.#places = Uint8Array.from(server.table.entries, placesOf);
   }
 
   get view(): ClusterView {
@@ -115,7 +104,7 @@ export class Routing {
   }
 
   #writeLanes(): void {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     const lanes = core.view(core.x.laneSlots(), SLOT_COUNT);
     lanes.set(this.#served);
     const closed = this.#closed;
@@ -130,7 +119,7 @@ export class Routing {
 
   /** Sends a slot's commands to their handlers, or lets the fast lane have them again. */
   closeLane(slot: number, isClosed: boolean): void {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     this.#closed[slot] = isClosed ? 1 : 0;
     core.u8[(core.x.laneSlots() >>> 0) + slot] = isClosed
       ? 0
@@ -144,9 +133,18 @@ export class Routing {
     this.#writeLanes();
   }
 
+  /** Commands for these slots wait until the returned function is called. */
+  hold(slots: readonly number[]): () => void {
+    const release = this.holds.hold(slots);
+    return () => {
+      release();
+      this.#server.blocking.endPause();
+    };
+  }
+
   /** Whether the command in the current frame has to wait for a cross-shard transaction. */
   isLocked(client: Client, entry: CommandEntry): boolean {
-    const flags = this.#parts.refusals.flagsOf(client, entry);
+    const flags = this.#server.admission.flagsOf(client, entry);
     return this.guard.holdsUp(
       client,
       entry,
@@ -168,26 +166,24 @@ export class Routing {
     const isCheck = client.origin !== undefined && isWatchCheck(client.queue);
     // An EXEC that is certain to fail has queued nothing, so it may be that check too.
     if (places !== QUEUED || isCheck || client.isDirtyCas) return slots;
-    const { core } = this.#parts;
+    const { core } = this.#server;
     for (const { key } of client.watched) {
-      slots.push(core.x.keySlot(core.putText(key), key.length));
+      slots.push(core.slotOf(key));
     }
     return slots;
   }
 
-  /**
-   * Whether the command that was let through just now has to wait; `flags` are those of
-   * `Refusals.flagsOf`.
-   */
-  isHeldUp(client: Client, entry: CommandEntry, flags: number): boolean {
+  /** Whether the command that was let through just now has to wait. */
+  isHeldUp(client: Client, entry: CommandEntry): boolean {
+    const flags = this.#server.admission.flagsOf(client, entry);
     return this.holds.isHeldUp(client, entry, this.slot, flags) ||
       this.#slots.some((slot) => this.holds.holds(entry, slot, flags));
   }
 
   /** The same for the command in the current frame, which has waited for a key. */
   isWokenHeldUp(entry: CommandEntry): boolean {
-    const { x } = this.#parts.core;
-    return this.#indexesOf(entry, new FrameArguments(this.#parts.core, 0))
+    const { x } = this.#server.core;
+    return this.#indexesOf(entry, new FrameArguments(this.#server.core, 0))
       .some((index) => {
         const slot = x.keySlot(x.argPtr(index), x.argLength(index));
         return this.holds.holds(entry, slot, entry.flagBits);
@@ -204,17 +200,17 @@ export class Routing {
    * asked for those of theirs, only shards matter.
    */
   crossesSlots({ origin }: Client): boolean {
-    return origin !== undefined || this.#parts.config.values.clusterForward;
+    return origin !== undefined || this.#server.config.values.clusterForward;
   }
 
   /** Whether a client expects keyless commands to cover all shards. */
   seesOneServer(client: Client): boolean {
     return this.crossesSlots(client) && !client.isDirect &&
-      !client.isClusterTool;
+      !isClusterTool(client);
   }
 
   approachOf(client: Client): Approach {
-    const { clusterPreferredEndpointType } = this.#parts.config.values;
+    const { clusterPreferredEndpointType } = optionsOf(this.#server);
     return {
       endpointType: clusterPreferredEndpointType,
       isTls: client.isTls,
@@ -253,7 +249,7 @@ export class Routing {
     if (places === QUEUED) this.#addQueue(client, keys);
     else this.#add(entry, keys);
     if (keys.length === 0) return undefined;
-    const flags = this.#parts.refusals.flagsOf(client, entry);
+    const flags = this.#server.admission.flagsOf(client, entry);
     const way = this.#route(client, entry, flags, keys);
     if (way.kind === "here") {
       const isOneSlot = keys.every(({ slot }) => slot === way.slot);
@@ -290,7 +286,7 @@ export class Routing {
     const places = this.#places[entry.id];
     if (places === NO_KEYS) return NO_SLOT;
     if (places === QUEUED) return client.queueSlot;
-    const { core } = this.#parts;
+    const { core } = this.#server;
     const [first] = this.#indexesOf(entry, new FrameArguments(core, 0));
     return first === undefined
       ? NO_SLOT
@@ -300,7 +296,7 @@ export class Routing {
   /** The one slot of a command whose keys are in a row; SEVERAL for all others. */
   #rowSlotOf({ id, firstKey, lastKey, keyStep }: CommandEntry): number {
     if (this.#places[id] !== ONE_ROW) return SEVERAL;
-    const { x } = this.#parts.core;
+    const { x } = this.#server.core;
     const count = x.frameCount();
     const last = lastKey < 0 ? count + lastKey : lastKey;
     if (last >= count || last < firstKey) return SEVERAL;
@@ -317,7 +313,7 @@ export class Routing {
     if (this.#places[id] !== ONE_ROW || !this.crossesSlots(client)) {
       return false;
     }
-    const { x } = this.#parts.core;
+    const { x } = this.#server.core;
     const count = x.frameCount();
     const last = lastKey < 0 ? count + lastKey : lastKey;
     for (let i = firstKey; i <= last && i < count; i += keyStep) {
@@ -329,8 +325,8 @@ export class Routing {
 
   /** Adds the keys of the command in the current frame. */
   #add(entry: CommandEntry, keys: SlottedKey[]): void {
-    const { x } = this.#parts.core;
-    const args = new FrameArguments(this.#parts.core, 0);
+    const { x } = this.#server.core;
+    const args = new FrameArguments(this.#server.core, 0);
     const isChannel = (entry.flagBits & PUBSUB) !== 0;
     for (const index of this.#indexesOf(entry, args)) {
       const slot = x.keySlot(x.argPtr(index), x.argLength(index));
@@ -353,7 +349,7 @@ export class Routing {
 
   /** Adds the keys of all that EXEC would run. */
   #addQueue({ queue }: Client, keys: SlottedKey[]): void {
-    const { x } = this.#parts.core;
+    const { x } = this.#server.core;
     if (x.framePush() === 0) return;
     for (const { entry, frame } of queue) {
       if (this.#places[entry.id] === NO_KEYS) continue;
@@ -370,7 +366,7 @@ export class Routing {
     db = client.db,
   ): Route {
     const { clusterAllowReadsWhenDown, clusterAllowPubsubshardWhenDown } =
-      this.#parts.config.values;
+      optionsOf(this.#server);
     const isExec = traits.runsQueue;
     const isFromNode = client.origin !== undefined;
     // Another node sends transactions whole, and all of their keys have to be together.
@@ -395,7 +391,7 @@ export class Routing {
   /** Whether the command in the current frame may write to another database than the client's. */
   #leavesDatabase({ queue }: Client, traits: Traits): boolean {
     if (!traits.runsQueue) {
-      return traits.leavesDatabase?.(this.#parts.core.x.frameCount()) ?? false;
+      return traits.leavesDatabase?.(this.#server.core.x.frameCount()) ?? false;
     }
     return queue.some(({ entry: { traits } }) =>
       traits.selectsDatabase || traits.leavesDatabase !== undefined
@@ -405,8 +401,8 @@ export class Routing {
   /** Why a client waits in vain for a key, as an error text. */
   blockedRefusal(client: Client, name: string): string | undefined {
     const view = this.#view;
-    const { core } = this.#parts;
-    const slot = core.x.keySlot(core.putText(name), name.length);
+    const { core } = this.#server;
+    const slot = core.slotOf(name);
     const owner = view.ownerOf(slot);
     const approach = this.approachOf(client);
     if (!view.isOk) return redirection({ kind: "down" }, approach);
@@ -420,7 +416,7 @@ export class Routing {
   }
 
   #has(db: number, name: string): boolean {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     const entry = core.tryFind(db, name);
     // A key that cannot be read is this node's to report.
     return entry === undefined || entry !== 0 && core.x.isExpired(entry) === 0;
@@ -441,7 +437,7 @@ export class Routing {
     if (refusal !== undefined) {
       return maySpan && this.#view.isOk ? SCRIPT_SPANS : refusal;
     }
-    if (maySpan && followsPatterns(this.#parts.core, entry)) {
+    if (maySpan && followsPatterns(this.#server.core, entry)) {
       return SCRIPT_SPANS;
     }
     const isLocked = this.guard.isAny &&
@@ -464,7 +460,7 @@ export class Routing {
         return MOVING;
       }
       return this.seesOneServer(client)
-        ? scriptScopeRefusal(this.#parts.core, this.#view, entry)
+        ? scriptScopeRefusal(this.#server.core, this.#view, entry)
         : undefined;
     }
     let slot = this.#rowSlotOf(entry);
@@ -476,7 +472,7 @@ export class Routing {
       const way = this.#route(client, entry, flagBits, keys, script.db);
       if (way.kind !== "here") {
         const isReadOnly = (flagBits & WRITE) !== 0 && !this.#view.isMaster &&
-          this.#parts.config.values.replicaReadOnly;
+          this.#server.config.values.replicaReadOnly;
         return isReadOnly ? READ_ONLY : scriptRefusal(way, entry.fullName);
       }
       slot = way.slot;
@@ -511,7 +507,7 @@ function placesOf(
 ): number {
   if (traits.runsQueue) return QUEUED;
   // As in Redis 8.8, a client may leave shard channels at any node.
-  if (traits.isForSubscribers && traits.channels === undefined) return NO_KEYS;
+  if (traits.shardChannels === "unsubscribes") return NO_KEYS;
   if ((flagBits & MOVABLE) !== 0) return OTHER_PLACES;
   if (firstKey > 0) return ONE_ROW;
   return spec.getKeys === undefined ? NO_KEYS : OTHER_PLACES;

@@ -7,23 +7,9 @@
 import type { Executable } from "../election/events.ts";
 import type { PauseMode } from "../../framework/services.ts";
 import type { NodeHealth } from "./node_health.ts";
-
-/** Parts of the server that hold clients up. */
-export interface ServiceHoldParts {
-  readonly pause: {
-    set(mode: PauseMode | undefined, purpose: "shard"): void;
-    reconsider(): void;
-  };
-  /** Replies that wait for the shard's other members. */
-  readonly replies: {
-    pollStall(nowMs: number, onProgress: () => void): boolean;
-    discard(): void;
-  };
-  readonly clock: { monotonicMs(): number };
-  readonly health: NodeHealth;
-  /** Whether commands for keys are refused, instead of being held up. */
-  onOutage(isDown: boolean): void;
-}
+import type { Server } from "../../server/server.ts";
+import type { Routing } from "./routing.ts";
+import { Replication } from "../../replication/node/replication.ts";
 
 /** Clients that cannot be answered are held up so long. */
 const HOLD_MS_MAX = 5000;
@@ -32,9 +18,11 @@ const WRITE_HOLD_MS_MAX = 10_000;
 /** Time is counted in ticks, so that a pause of this process does not count. */
 const TICK_MS = 250;
 
-/** See the top of the file. */
+/** Pauses clients while the shard cannot answer, and declares an outage if that lasts. */
 export class ServiceHold {
-  readonly #parts: ServiceHoldParts;
+  readonly #server: Server;
+  readonly #health: NodeHealth;
+  readonly #routing: Routing;
   #executes: Executable | undefined = undefined;
   #isMaster = false;
   /** The leader's lease has expired, or the committed offset stands still. */
@@ -45,8 +33,10 @@ export class ServiceHold {
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #isClosed = false;
 
-  constructor(parts: ServiceHoldParts) {
-    this.#parts = parts;
+  constructor(server: Server, health: NodeHealth, routing: Routing) {
+    this.#server = server;
+    this.#health = health;
+    this.#routing = routing;
   }
 
   /**
@@ -61,7 +51,7 @@ export class ServiceHold {
   }
 
   #apply(): void {
-    const isUnreadable = this.#parts.health.formatProblem !== undefined;
+    const isUnreadable = this.#health.formatProblem !== undefined;
     const mode = this.#isStalled || isUnreadable
       ? "data"
       : modeOf(this.#executes, this.#isMaster);
@@ -71,10 +61,10 @@ export class ServiceHold {
     this.#heldMs = 0;
     if (this.#isOutage) {
       this.#isOutage = false;
-      this.#parts.onOutage(false);
-      this.#parts.health.endOutage();
+      this.#routing.isDown = false;
+      this.#health.endOutage();
     }
-    this.#parts.pause.set(mode, "shard");
+    this.#server.pause.set(mode, "shard");
   }
 
   #tickLater(): void {
@@ -86,31 +76,36 @@ export class ServiceHold {
     this.#heldMs += TICK_MS;
     this.#poll();
     if (this.#mode === undefined) return;
-    const { health, onOutage, pause, replies } = this.#parts;
-    health.doubtStore();
+    const { pause } = this.#server;
+    this.#health.doubtStore();
     if (!this.#isOutage && this.#heldMs >= this.#heldMsMax) {
       this.#isOutage = true;
-      health.beginOutage(this.#executes !== undefined);
-      onOutage(this.#mode === "data");
+      this.#health.beginOutage(this.#executes !== undefined);
+      this.#routing.isDown = this.#mode === "data";
       pause.reconsider();
     }
-    if (this.#isOutage && this.#mode === "data") replies.discard();
+    if (this.#isOutage && this.#mode === "data") {
+      this.#server.get(Replication).committed.discard();
+    }
   };
 
   readonly #poll = (): void => {
     if (this.#isClosed) return;
-    const { clock, replies } = this.#parts;
+    const { clock } = this.#server;
     this.#isStalled = this.#executes !== undefined &&
-      replies.pollStall(clock.monotonicMs(), this.#poll);
+      this.#server.get(Replication).committed.pollStall(
+        clock.monotonicMs(),
+        this.#poll,
+      );
     this.#apply();
   };
 
   get #heldMsMax(): number {
     // Waiting does not help a node that has to be upgraded.
-    if (this.#parts.health.formatProblem !== undefined) return 0;
+    if (this.#health.formatProblem !== undefined) return 0;
     const leastMs = this.#mode === "write" ? WRITE_HOLD_MS_MAX : HOLD_MS_MAX;
     const isServing = (this.#executes ?? "nothing") !== "nothing";
-    return Math.max(leastMs, isServing ? this.#parts.health.stallMsMax : 0);
+    return Math.max(leastMs, isServing ? this.#health.stallMsMax : 0);
   }
 
   close(): void {

@@ -8,16 +8,15 @@ import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { ClientError, withClientErrors } from "../../base/client_error.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
-import { ErrandLost, type Errands } from "../forwarding/errands.ts";
-import type { ClusterView, ShardView } from "../topology/view.ts";
+import { ErrandLost } from "../forwarding/errands.ts";
+import type { ShardView } from "../topology/view.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
-import {
-  UnfinishedCommand,
-  type UnfinishedParts,
-} from "../../server/clients/unfinished_command.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
+import type { SeriesShards } from "../../types/time_series/multi/node/label_indexes.ts";
+import type { LocalNode } from "./local_node.ts";
 
-export const TIMED_OUT = "Timeout limit was reached";
+const TIMED_OUT = "Timeout limit was reached";
 /** Not `TRYAGAIN`, which forwarding would repeat with the same scope. */
 const OUT_OF_SCOPE = "SEARCHSCOPE The shard's slots have changed";
 const NEW_LINE = 10;
@@ -26,27 +25,8 @@ const ATTEMPTS_MAX = 100;
 /** The time that a shard has for its reply after a query's time limit. */
 const REPLY_MS = 1000;
 
-/** Parts of the server that the requests use. */
-export interface ShardsParts extends UnfinishedParts {
-  whenSettled(callback: () => void): void;
-}
-
-/** Parts of the cluster node that the requests use. */
-export interface ShardsNode {
-  view(): ClusterView;
-  readonly shard: { readonly leadingEpoch: number | undefined };
-  readonly forwarding: {
-    errandsOf(client: Client, isRepeatable: boolean): Errands;
-  };
-}
-
 function scopeOf({ slots }: ShardView): string {
   return slots.map(({ first, last }) => `${first}-${last}`).join();
-}
-
-/** Whether a slot is moving key by key, so that its keys can be in two shards. */
-export function isMigrating(view: ClusterView, slot: number): boolean {
-  return view.ownerOf(slot)?.migrating.has(slot) === true;
 }
 
 /** The bytes of a bulk string or the digits of an integer. Throws the error that a reply is. */
@@ -59,24 +39,43 @@ function contentOf(reply: Uint8Array): Uint8Array {
 }
 
 /** Asks all shards of this node's cluster, and tells a shard whether it may answer. */
-export class ShardQueries {
-  readonly #parts: ShardsParts;
-  readonly #node: ShardsNode;
+export class ShardQueries implements SeriesShards {
+  readonly #node: LocalNode;
 
-  constructor(parts: ShardsParts, node: ShardsNode) {
-    this.#parts = parts;
+  constructor(node: LocalNode) {
     this.#node = node;
   }
 
   /** False if this node has all keys that are served. */
   get areNeeded(): boolean {
-    const { shards, myShard, isMaster } = this.#node.view();
+    const { shards, myShard, isMaster } = this.#node.view;
     return shards.some((one) =>
       one.slotCount > 0 && (one !== myShard || !isMaster)
     );
   }
 
   // ------------------------------------------------------------------ asking
+
+  /**
+   * Runs `name scope ...args` on the leader of every shard, as the client's user. Each must
+   * reply with one bulk string, and an error is passed on to the client. If slots move
+   * meanwhile, all are asked again. Throws `ClientError` if the client cannot be blocked.
+   * @param timeoutMs the shards' own time limit, soon after which the client gets an error
+   */
+  gather(
+    call: Call,
+    name: string,
+    args: readonly string[],
+    onDone: (call: Call, replies: Uint8Array[]) => void,
+    timeoutMs = 0,
+  ): void {
+    const { client } = call;
+    this.finishLater(
+      call,
+      () => this.ask(client, name, args, timeoutMs),
+      onDone,
+    );
+  }
 
   /** Blocks the client until `act` has resolved, or rejected with the error to reply. */
   finishLater<Result>(
@@ -91,9 +90,9 @@ export class ShardQueries {
     }
     const command = UnfinishedCommand.begin(call);
     if (command === undefined) return;
-    const parts = this.#parts;
+    const { whenSettled } = this.#node.server;
     const end = (finish: (call: Call) => void): void =>
-      parts.whenSettled(() => command.end(parts, withClientErrors(finish)));
+      whenSettled(() => command.end(withClientErrors(finish)));
     act().then((result) => end((later) => onDone(later, result)), (error) => {
       if (!(error instanceof ClientError)) throw error;
       end(({ reply }) => reply.error(error.message));
@@ -109,7 +108,7 @@ export class ShardQueries {
   ): Promise<Uint8Array[]> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       if (client.isClosed) break;
-      const { isOk, shards } = this.#node.view();
+      const { isOk, shards } = this.#node.view;
       if (!isOk) throw new ClientError("CLUSTERDOWN The cluster is down");
       const requests = shards.filter(({ slotCount }) => slotCount > 0)
         .map((one) =>
@@ -157,19 +156,20 @@ export class ShardQueries {
   // --------------------------------------------------------------- answering
 
   #hasForeignKeys(db: number): boolean {
-    return this.#node.view().myShard.importing.size > 0 ||
-      this.#parts.core.x.hiddenKeys(db) > 0;
+    return this.#node.view.myShard.importing.size > 0 ||
+      this.#node.server.core.x.hiddenKeys(db) > 0;
   }
 
   /** Hides the keys of slots that are arriving or have left; undefined if there are none. */
   keyFilter(db: number): ((key: string) => boolean) | undefined {
     if (!this.#hasForeignKeys(db)) return undefined;
-    const { core } = this.#parts;
-    const view = this.#node.view();
+    const { core } = this.#node.server;
+    const view = this.#node.view;
     return (key) => {
-      const slot = core.x.keySlot(core.putText(key), key.length);
+      const slot = core.slotOf(key);
       return view.ownerOf(slot) === view.myShard ||
-        view.myShard.importing.has(slot) && isMigrating(view, slot);
+        view.myShard.importing.has(slot) &&
+          view.ownerOf(slot)?.migrating.has(slot) === true;
     };
   }
 
@@ -181,8 +181,8 @@ export class ShardQueries {
     if (scope === undefined) return undefined;
     const isFiltered = this.#hasForeignKeys(db);
     return () => {
-      const isRight = this.#node.shard.leadingEpoch !== undefined &&
-        scopeOf(this.#node.view().myShard) === scope &&
+      const isRight = this.#node.shard.isLeading &&
+        scopeOf(this.#node.view.myShard) === scope &&
         (isFiltered || !this.#hasForeignKeys(db));
       return isRight ? undefined : OUT_OF_SCOPE;
     };

@@ -1,35 +1,31 @@
 /** Keys by their slots, as the commands of a cluster's node ask for them. */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import type { SlotKeys } from "../../framework/services.ts";
 import type { Keyspace, SlotRemoval } from "../../keyspace/mod.ts";
 
-/** Parts of the server that have keys. */
-export interface SlotKeysParts {
-  readonly keyspace: Keyspace;
-}
-
-/** See the top of the file. */
-export class NodeSlotKeys implements SlotKeys {
-  readonly #parts: SlotKeysParts;
+/** Counts, lists and removes the keys of a slot. */
+export class NodeSlotKeys {
+  readonly #keyspace: Keyspace;
   readonly #isHidden: (slot: number) => boolean;
 
   /** @param isHidden tells which slots have none, whoever asks for their number or names */
-  constructor(parts: SlotKeysParts, isHidden: (slot: number) => boolean) {
-    this.#parts = parts;
+  constructor(keyspace: Keyspace, isHidden: (slot: number) => boolean) {
+    this.#keyspace = keyspace;
     this.#isHidden = isHidden;
   }
 
   get #slots() {
-    const { slots } = this.#parts.keyspace;
+    const { slots } = this.#keyspace;
     if (slots === undefined) throw new Error("the keys are not kept by slot");
     return slots;
   }
 
+  /** The keys of a slot in a database, without expired ones. */
   count(db: number, slot: number): number {
     return this.#isHidden(slot) ? 0 : this.#slots.countIn(db, slot);
   }
 
+  /** At most `limit` of them, as byte strings. */
   names(db: number, slot: number, limit: number): readonly string[] {
     return this.#isHidden(slot)
       ? []
@@ -41,14 +37,17 @@ export class NodeSlotKeys implements SlotKeys {
     return this.#slots.count(slot);
   }
 
+  /** The keys of each slot in all databases. */
   countAll(): Uint32Array {
     return this.#slots.countAll();
   }
 
+  /** The memory that a slot's keys take, approximately. */
   bytes(slot: number): number {
     return this.#slots.bytes(slot);
   }
 
+  /** Removes the keys of a slot from all databases. `isLazy` propagates that as `UNLINK`. */
   flush(slot: number, isLazy: boolean): void {
     this.removal(slot).step(() => false, isLazy);
   }

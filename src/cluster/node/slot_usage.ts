@@ -6,10 +6,12 @@
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
-import type { SlotFigures } from "../../framework/services.ts";
-import { type Config, SlotStatistic } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
+import { SlotStatistic } from "../slot_statistics.ts";
 import { requestBytes } from "../../server/execution/request_bytes.ts";
+import type { Server } from "../../server/server.ts";
+import type { Routing } from "./routing.ts";
+import type { CommandMeter } from "../../server/execution/accounting.ts";
+import { optionsOf } from "../options.ts";
 
 /** Bytes of `*1 $5 multi`, which nobody counted when it came. */
 const MULTI_BYTES = 15;
@@ -17,29 +19,30 @@ const MULTI_BYTES = 15;
 /** Metrics that are counted for each command; memory is measured on request. */
 const COUNTED = SlotStatistic.cpu | SlotStatistic.net;
 
-/** Parts of the server that figures come from. */
-export interface SlotUsageParts {
-  readonly core: Core;
-  readonly config: Config;
-  /** Slot of the command in the current frame; negative if it has none. */
-  slotOf(client: Client, entry: CommandEntry): number;
+/** Work that a slot's keys have made since somebody began to count. */
+export interface SlotFigures {
+  readonly microseconds: number;
+  readonly bytesIn: number;
+  readonly bytesOut: number;
 }
 
-/** See the top of the file. */
-export class SlotUsage {
-  readonly #parts: SlotUsageParts;
+/** Counts CPU time and network bytes per slot. */
+export class SlotUsage implements CommandMeter {
+  readonly #server: Server;
+  readonly #routing: Routing;
   readonly #microseconds = new Float64Array(SLOT_COUNT);
   readonly #bytesIn = new Float64Array(SLOT_COUNT);
   readonly #bytesOut = new Float64Array(SLOT_COUNT);
   /** There are figures. */
   #isUsed = false;
 
-  constructor(parts: SlotUsageParts) {
-    this.#parts = parts;
+  constructor(server: Server, routing: Routing) {
+    this.#server = server;
+    this.#routing = routing;
   }
 
   get isOn(): boolean {
-    return (this.#parts.config.values.clusterSlotStatsEnabled & COUNTED) !== 0;
+    return (optionsOf(this.#server).clusterSlotStatsEnabled & COUNTED) !== 0;
   }
 
   of(slot: number): SlotFigures {
@@ -57,7 +60,7 @@ export class SlotUsage {
     microseconds: number,
     replyStart: number,
   ): void {
-    const slot = this.#parts.slotOf(client, entry);
+    const slot = this.#routing.slotOf(client, entry);
     if (slot < 0) return;
     this.#microseconds[slot] += microseconds;
     this.#countBytes(slot, replyStart);
@@ -66,14 +69,14 @@ export class SlotUsage {
 
   /** Counts what a command takes to be queued by a transaction. */
   noteQueued(client: Client, entry: CommandEntry, replyStart: number): void {
-    const slot = this.#parts.slotOf(client, entry);
+    const slot = this.#routing.slotOf(client, entry);
     if (slot < 0) return;
     this.#countBytes(slot, replyStart);
   }
 
   /** Counts the command in the current frame, and its reply. */
   #countBytes(slot: number, replyStart: number): void {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     this.#isUsed = true;
     this.#bytesIn[slot] += requestBytes(core);
     const end = core.x.outputWritten() >>> 0;

@@ -3,38 +3,12 @@
  * left when another node claims their slot. Those that nobody asks for are deleted.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
-import type { ClusterRequest } from "../topology/changes.ts";
 import type { TrimFigures } from "../topology/texts.ts";
 import { type ClusterView, isElsewhere } from "../topology/view.ts";
-import type { Config } from "../../config/mod.ts";
 import type { SlotRemoval } from "../../keyspace/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import type { Answer } from "./changes.ts";
-import type { NodeSlotKeys } from "./slot_keys.ts";
-
-/** Parts of the server that stray keys concern. */
-export interface StrayKeysParts {
-  readonly clock: Clock;
-  readonly config: Config;
-  readonly log: Logs;
-  readonly keys: NodeSlotKeys;
-  readonly effects: { close(isTransaction: boolean): void };
-  readonly whenSettled: (callback: () => void) => void;
-  readonly settleTouched: () => void;
-  readonly view: () => ClusterView;
-  /** Whether this node leads its shard: then its data are the shard's. */
-  readonly leads: () => boolean;
-  readonly change: (request: ClusterRequest) => Promise<Answer>;
-  /** Slots of which some keys may be left over from a move; undefined: nobody knows yet. */
-  readonly leftOvers: () => ReadonlySet<number> | undefined;
-  /** Whether keys of a slot come here in one step. */
-  readonly isArriving: (slot: number) => boolean;
-  /** Calls `remove` as the owners of the slots allow it; resolves when that is over (S11). */
-  readonly removeIfPermitted: (slots: readonly number[]) => Promise<unknown>;
-  /** Nothing is left of slots, unless they are the node's own. */
-  readonly onRemoved: (slots: readonly number[]) => void;
-}
+import type { LocalNode } from "./local_node.ts";
+import type { NodeMoves } from "../slot_migration/node/node_moves.ts";
+import type { ClusterChanges } from "./changes.ts";
 
 const RETRY_MS = 1000;
 /** Pause before another look whether this node leads. */
@@ -53,9 +27,11 @@ interface Due {
   readonly onEmpty?: () => void;
 }
 
-/** See the top of the file. */
+/** Adopts the stray keys that a node starts with, and deletes the others in time slices. */
 export class StrayKeys {
-  readonly #parts: StrayKeysParts;
+  readonly #node: LocalNode;
+  readonly #changes: ClusterChanges;
+  readonly #moves: NodeMoves;
   #hasLoaded = false;
   /** It is known what the keys are worth that were there when the server started. */
   #isAdopted = false;
@@ -71,8 +47,10 @@ export class StrayKeys {
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #graceTimer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(parts: StrayKeysParts) {
-    this.#parts = parts;
+  constructor(node: LocalNode, changes: ClusterChanges, moves: NodeMoves) {
+    this.#node = node;
+    this.#changes = changes;
+    this.#moves = moves;
   }
 
   /**
@@ -82,11 +60,10 @@ export class StrayKeys {
    */
   async adopt(): Promise<void> {
     this.#hasLoaded = true;
-    const { leads, view } = this.#parts;
     const loaded = this.#slotsWithKeys();
-    while (loaded.length > 0 && view().isMaster && !this.#isClosed) {
-      if (leads() && await this.#adoptSome(loaded)) break;
-      const pauseMs = leads() ? RETRY_MS : LEAD_MS;
+    while (loaded.length > 0 && this.#node.view.isMaster && !this.#isClosed) {
+      if (this.#node.shard.isLeading && await this.#adoptSome(loaded)) break;
+      const pauseMs = this.#node.shard.isLeading ? RETRY_MS : LEAD_MS;
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
     this.#isAdopted = true;
@@ -95,14 +72,15 @@ export class StrayKeys {
 
   /** False if the store could not be asked. */
   async #adoptSome(loaded: readonly number[]): Promise<boolean> {
-    const { change, leftOvers, log, view } = this.#parts;
-    const left = leftOvers();
+    const { journal } = this.#node;
+    const { log } = this.#node.server;
+    const left = journal.isSettled ? this.#moves.leftOvers : undefined;
     if (left === undefined) return false;
     const slots = loaded.filter((slot) => !left.has(slot));
     if (slots.length === 0) return true;
-    const { owners } = view().document;
+    const { owners } = this.#node.view.document;
     const free = slots.filter((slot) => owners[slot] === undefined);
-    const result = await change({ kind: "keep keys", slots });
+    const result = await this.#changes.applyOne({ kind: "keep keys", slots });
     if ("error" in result) return false;
     if (free.length > 0) {
       log.cluster.notice(
@@ -110,7 +88,7 @@ export class StrayKeys {
       );
     }
     const foreign = slots.filter((slot) =>
-      owners[slot] !== undefined && owners[slot] !== view().myShard.id
+      owners[slot] !== undefined && owners[slot] !== this.#node.view.myShard.id
     );
     if (foreign.length > 0) {
       log.cluster.warning(
@@ -123,7 +101,7 @@ export class StrayKeys {
   }
 
   #slotsWithKeys(): number[] {
-    const counts = this.#parts.keys.countAll();
+    const counts = this.#node.keys.countAll();
     const slots: number[] = [];
     for (let slot = 0; slot < counts.length; slot++) {
       if (counts[slot] > 0) slots.push(slot);
@@ -153,28 +131,27 @@ export class StrayKeys {
   async removeAll(): Promise<void> {
     // Those that were there when the server started are looked at one by one.
     if (!this.#isAdopted || this.#isClosed) return;
-    const { isArriving, leads, onRemoved, view } = this.#parts;
     const slots = this.#slotsWithKeys().filter((slot) =>
-      !isArriving(slot) && isElsewhere(view(), slot)
+      !this.#moves.isArriving(slot) && isElsewhere(this.#node.view, slot)
     );
     while (slots.length > 0 && !await this.#adoptSome(slots)) {
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-      if (!leads() || this.#isClosed) return;
+      if (!this.#node.shard.isLeading || this.#isClosed) return;
     }
     // Some may have begun to come here meanwhile.
-    await this.#parts.removeIfPermitted(
-      slots.filter((slot) => !isArriving(slot)),
+    await this.#moves.permits.remove(
+      slots.filter((slot) => !this.#moves.isArriving(slot)),
     );
-    onRemoved(slots);
+    this.#moves.noteRemoved(slots);
   }
 
   /** Progress of the removals, for CLUSTER INFO. */
   get figures(): TrimFigures {
-    const view = this.#parts.view();
+    const view = this.#node.view;
     const trimmed = this.#removed + (this.#removal?.removed ?? 0);
     let keys = trimmed;
     for (const slot of new Set(this.#due.map(({ slot }) => slot))) {
-      if (isElsewhere(view, slot)) keys += this.#parts.keys.countStored(slot);
+      if (isElsewhere(view, slot)) keys += this.#node.keys.countStored(slot);
     }
     return { keys, trimmed, completedJobs: this.#completedJobs };
   }
@@ -201,8 +178,8 @@ export class StrayKeys {
       this.#graceTimer = setTimeout(() => {
         this.#graceTimer = undefined;
         // Some may be on their way back.
-        this.#parts.removeIfPermitted(
-          lost.filter((slot) => !this.#parts.isArriving(slot)),
+        this.#moves.permits.remove(
+          lost.filter((slot) => !this.#moves.isArriving(slot)),
         );
         if (this.#lost.size > 0) this.#removeLater();
       }, GRACE_MS / 2);
@@ -210,19 +187,20 @@ export class StrayKeys {
   }
 
   #removeOn(): void {
-    this.#parts.whenSettled(() => this.#removeSome());
+    this.#node.server.whenSettled(() => this.#removeSome());
   }
 
   /** Removes keys for a moment, and goes on later if there are more. */
   #removeSome(): void {
-    const { clock, config, effects, keys, log, settleTouched } = this.#parts;
+    const { clock, config, effects, log } = this.#node.server;
+    const { keys } = this.#node;
     const endMs = clock.monotonicMs() + SLICE_MS;
     const isTimeUp = () => clock.monotonicMs() >= endMs;
     const isLazy = config.values.lazyfreeLazyServerDel;
     while (this.#due.length > 0 && !isTimeUp()) {
       const [{ onEmpty, slot }] = this.#due;
-      const view = this.#parts.view();
-      if (this.#parts.leads() && isElsewhere(view, slot)) {
+      const view = this.#node.view;
+      if (this.#node.shard.isLeading && isElsewhere(view, slot)) {
         this.#removal ??= keys.removal(slot);
         if (this.#removal.step(isTimeUp, isLazy)) break;
       }
@@ -232,7 +210,7 @@ export class StrayKeys {
       onEmpty?.();
     }
     effects.close(false);
-    settleTouched();
+    this.#node.server.settleTouched(undefined);
     if (this.#due.length > 0) {
       this.#timer = setTimeout(() => this.#removeOn(), 0);
       return;

@@ -1,7 +1,6 @@
 /** Keeps a node's view of its cluster up to date with the store. */
 
-import { directPortOf } from "../../base/address.ts";
-import type { Clock, Files, Random } from "../../base/interfaces.ts";
+import { busPortOf, directPortOf } from "../../base/address.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { AIKV_VERSION } from "../../base/version.ts";
 import { parseRecord } from "../election/record.ts";
@@ -24,8 +23,6 @@ import {
   shardKey,
 } from "../topology/store_keys.ts";
 import { ClusterView, type Leadership } from "../topology/view.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import { AttendanceList } from "./attendance.ts";
 import { ClusterCopy, type Remembered } from "./cluster_copy.ts";
 import type { Identity } from "./identity.ts";
@@ -33,21 +30,9 @@ import { Membership } from "./membership.ts";
 import { NewerFormats } from "./newer_formats.ts";
 import { Registration } from "./registration.ts";
 import { StoreMirror } from "../metadata_store/store_mirror.ts";
-
-/** Parts of a node that its view follows from. */
-export interface ViewKeeperParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly files: Files;
-  readonly store: Store;
-  readonly identity: Identity;
-  /** Random number of the process. */
-  readonly run: string;
-  /** The port on which it hears other nodes. */
-  readonly busPort: number;
-}
+import type { Server } from "../../server/server.ts";
+import { optionsOf } from "../options.ts";
+import { REPLICATION_OPTIONS } from "../../replication/options.ts";
 
 /** Time for which a node that has left is remembered, as in Redis. */
 const FORGOTTEN_MS = 60_000;
@@ -58,11 +43,14 @@ const FORGOTTEN_MS = 60_000;
 const REST = 10;
 const REST_MS_MAX = 100;
 
-/** See the top of the file. */
+/** Mirrors the store, publishes this node in it, and derives each view from it. */
 export class ViewKeeper {
+  readonly identity: Identity;
   readonly mirror: StoreMirror;
   readonly membership: Membership;
-  readonly #parts: ViewKeeperParts;
+  readonly #server: Server;
+  /** The cluster bus keeps its port when the one for clients changes. */
+  readonly #busPort: number;
   readonly #registration: Registration;
   readonly #attendance = new AttendanceList();
   readonly #newerFormats = new NewerFormats();
@@ -86,35 +74,42 @@ export class ViewKeeper {
 
   /** @param onView is told of each view that takes the place of another */
   constructor(
-    parts: ViewKeeperParts,
+    server: Server,
+    identity: Identity,
+    store: Store,
     onView: (view: ClusterView, before: ClusterView) => void,
   ) {
-    this.#parts = parts;
+    this.#server = server;
+    const { files, log } = server;
+    const values = optionsOf(server);
+    this.identity = identity;
+    this.#busPort = busPortOf(values);
     this.#onView = onView;
     this.mirror = new StoreMirror(
-      parts.store,
-      parts.log.cluster,
+      store,
+      log.cluster,
       (keys, isOthers) => this.#onChange(keys, isOthers),
     );
-    const { config, files, identity, log } = parts;
     this.#copy = new ClusterCopy(
       files,
-      config.values.clusterConfigFile,
+      values.clusterConfigFile,
       log.cluster,
     );
     const remembered = this.#copy.read(identity.ids);
     this.#remembered = remembered?.facts ?? new Map();
-    this.membership = new Membership({
-      ...parts,
-      mirror: this.mirror,
-      remembered: remembered?.document,
-      onMoved: () => this.update(),
-    });
-    this.#registration = new Registration({
-      ...parts,
-      mirror: this.mirror,
-      facts: (known) => this.#facts(known),
-    });
+    this.membership = new Membership(
+      server,
+      identity,
+      this.mirror,
+      remembered?.document,
+      () => this.update(),
+    );
+    this.#registration = new Registration(
+      store,
+      this.mirror,
+      identity,
+      (known) => this.#facts(known),
+    );
     this.#view = this.#look();
   }
 
@@ -124,12 +119,12 @@ export class ViewKeeper {
 
   /** Why this release cannot read the state of its cluster; undefined if it can. */
   get formatProblem(): string | undefined {
-    const { cluster } = this.#parts.identity.ids;
+    const { cluster } = this.identity.ids;
     const { shards } = this.#view.document;
     return this.#newerFormats.problemOf(cluster, shards.keys());
   }
 
-  /** Whether the store, as last read, shows this node as running. */
+  /** Whether the store, as last read, shows this node as running. Until then, others take it for failed. */
   get isRegistered(): boolean {
     return this.mirror.get(aliveKey(this.#view.me)) !== undefined;
   }
@@ -171,12 +166,12 @@ export class ViewKeeper {
   /** Whether a node was in the cluster a moment ago. */
   hasLeft(node: string): boolean {
     const leftMs = this.#left.get(node) ?? -Infinity;
-    return this.#parts.clock.monotonicMs() - leftMs < FORGOTTEN_MS;
+    return this.#server.clock.monotonicMs() - leftMs < FORGOTTEN_MS;
   }
 
   #onChange(keys: readonly string[], isOthers: boolean): void {
     if (this.#newerFormats.note(this.mirror, keys)) return this.#take();
-    const { cluster, node } = this.#parts.identity.ids;
+    const { cluster, node } = this.identity.ids;
     const { document: { shards }, myShard, shardsByNode } = this.#view;
     const isOurs = (key: string) => {
       if (key.startsWith(CLUSTER_PREFIX)) return key === clusterKey(cluster);
@@ -193,7 +188,7 @@ export class ViewKeeper {
       if (!isOthers) this.catchUp();
       return;
     }
-    const restMs = this.#restsUntilMs - this.#parts.clock.monotonicMs();
+    const restMs = this.#restsUntilMs - this.#server.clock.monotonicMs();
     if (!isOthers || restMs <= 0) this.#take();
     else this.#nextLook ??= setTimeout(() => this.#take(), restMs);
   }
@@ -204,7 +199,7 @@ export class ViewKeeper {
   }
 
   #take(): void {
-    const { clock } = this.#parts;
+    const { clock } = this.#server;
     clearTimeout(this.#nextLook);
     this.#nextLook = undefined;
     const startMs = clock.monotonicMs();
@@ -233,7 +228,7 @@ export class ViewKeeper {
   update(): void {
     const before = this.#view;
     this.#view = this.#look();
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#server.clock.monotonicMs();
     for (const [node, leftMs] of this.#left) {
       if (nowMs - leftMs >= FORGOTTEN_MS) this.#left.delete(node);
     }
@@ -261,9 +256,9 @@ export class ViewKeeper {
   }
 
   #look(): ClusterView {
-    const { config: { values }, identity } = this.#parts;
+    const values = optionsOf(this.#server);
     const { document } = this.membership;
-    const { node } = identity.ids;
+    const { node } = this.identity.ids;
     const nodes = [...document.shards.values()].flatMap(({ nodes }) => nodes);
     this.#noteAttendance(nodes);
     for (const shard of document.shards.keys()) this.#noteLeader(shard);
@@ -280,8 +275,9 @@ export class ViewKeeper {
   #noteAttendance(nodes: readonly string[]): void {
     // As long as nobody can say who runs, all do.
     if (!this.mirror.isRead) return;
-    const { clock, config: { values }, identity } = this.#parts;
-    const present = new Set([identity.ids.node]);
+    const { clock } = this.#server;
+    const values = optionsOf(this.#server);
+    const present = new Set([this.identity.ids.node]);
     for (const [node] of this.mirror.under(ALIVE_PREFIX)) present.add(node);
     const nextMs = this.#attendance.note(
       present,
@@ -302,7 +298,7 @@ export class ViewKeeper {
     const facts = entry === undefined
       ? this.#remembered.get(node) ?? UNKNOWN_FACTS
       : this.#parsed(node, entry.value);
-    return node === this.#parts.identity.ids.node ? this.#facts(facts) : facts;
+    return node === this.identity.ids.node ? this.#facts(facts) : facts;
   }
 
   #parsed(node: string, text: string): NodeFacts {
@@ -315,25 +311,27 @@ export class ViewKeeper {
 
   /** Facts about this node: an address that others have met it by stays, also in another store. */
   #facts(known: NodeFacts): NodeFacts {
-    const met = this.#remembered.get(this.#parts.identity.ids.node);
+    const met = this.#remembered.get(this.identity.ids.node);
     const ip = known.ip || met?.ip || "";
-    const { busPort, config: { values }, run } = this.#parts;
+    const values = optionsOf(this.#server);
+    const { replicaPriority } = this.#server.config.valuesOf(
+      REPLICATION_OPTIONS,
+    );
     const [port, tlsPort] = [values.port, values.tlsPort]
       .map((port) => directPortOf(port, values) || port);
     return {
       ip: values.clusterAnnounceIp ?? ip,
       port: values.clusterAnnouncePort || port,
       tlsPort: values.clusterAnnounceTlsPort || tlsPort,
-      busPort: values.clusterAnnounceBusPort || busPort,
+      busPort: values.clusterAnnounceBusPort || this.#busPort,
       hostname: values.clusterAnnounceHostname ?? "",
       nodename: values.clusterAnnounceHumanNodename ?? "",
       zone: values.availabilityZone,
-      staysReplica: values.clusterReplicaNoFailover ||
-        values.replicaPriority === 0,
+      staysReplica: values.clusterReplicaNoFailover || replicaPriority === 0,
       // An entry without a run number is missing from the store.
       preferredIn: this.#preferredIn ??
         (known.run === "" ? met ?? known : known).preferredIn,
-      run,
+      run: this.#server.lifecycle.runId,
       release: AIKV_VERSION,
       formats: formatsText(FORMATS),
     };

@@ -3,37 +3,28 @@
  * (`cluster-allow-replica-migration`): src/cluster/topology/voluntary_moves.ts says which.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
-import type { ClusterRequest } from "../topology/changes.ts";
 import type { ClusterView, ShardView } from "../topology/view.ts";
 import {
   orphansOf,
   spareReplica,
   successorOf,
 } from "../topology/voluntary_moves.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import type { Answer } from "./changes.ts";
-
-/** Parts of the server that such moves concern. */
-export interface VoluntaryMovesParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly config: Config;
-  readonly log: Logs;
-  readonly view: () => ClusterView;
-  readonly change: (request: ClusterRequest) => Promise<Answer>;
-  /** Whether slots are on their way here or from here. */
-  isMigrating(): boolean;
-}
+import { hasEnded } from "../slot_migration/node/move_tasks.ts";
+import type { LocalNode } from "./local_node.ts";
+import type { NodeMoves } from "../slot_migration/node/node_moves.ts";
+import type { ClusterChanges } from "./changes.ts";
+import { optionsOf } from "../options.ts";
 
 /** A master's own replicas may come back within this time, as in Redis. */
 const ORPHANED_MS_MIN = 5000;
 /** Keys that the node still has may have to go first. */
 const RETRY_MS = 1000;
 
-/** See the top of the file. */
+/** Makes this node a replica of an orphaned master, or of the one that took its last slots. */
 export class VoluntaryMoves {
-  readonly #parts: VoluntaryMovesParts;
+  readonly #node: LocalNode;
+  readonly #changes: ClusterChanges;
+  readonly #moves: NodeMoves;
   /** Shard that has taken the last slots of this node's. */
   #successor: string | undefined = undefined;
   /** Since when masters have no replica that runs, by their shards. */
@@ -42,8 +33,10 @@ export class VoluntaryMoves {
   #isClosed = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(parts: VoluntaryMovesParts) {
-    this.#parts = parts;
+  constructor(node: LocalNode, changes: ClusterChanges, moves: NodeMoves) {
+    this.#node = node;
+    this.#changes = changes;
+    this.#moves = moves;
   }
 
   /** To be called with each view that takes the place of another. */
@@ -51,7 +44,7 @@ export class VoluntaryMoves {
     const isSameShard = view.myShard.id === before.myShard.id;
     if (!isSameShard || view.myShard.slotCount > 0) this.#successor = undefined;
     this.#successor = successorOf(view, before)?.id ?? this.#successor;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#node.server.clock.monotonicMs();
     this.#orphanedMs = new Map(
       orphansOf(view).map(({ id }) => [id, this.#orphanedMs.get(id) ?? nowMs]),
     );
@@ -60,10 +53,12 @@ export class VoluntaryMoves {
 
   #look(): void {
     clearTimeout(this.#timer);
-    const { config: { values } } = this.#parts;
+    const values = optionsOf(this.#node.server);
     const isIdle = this.#successor === undefined && this.#orphanedMs.size === 0;
     if (this.#isMoving || this.#isClosed || isIdle) return;
-    if (values.clusterAllowReplicaMigration && !this.#parts.isMigrating()) {
+    if (
+      values.clusterAllowReplicaMigration && this.#moves.tasks.every(hasEnded)
+    ) {
       const shard = this.#successorShard() ?? this.#orphan();
       if (shard !== undefined) this.#moveTo(shard);
     }
@@ -71,13 +66,14 @@ export class VoluntaryMoves {
   }
 
   #successorShard(): ShardView | undefined {
-    return this.#parts.view().shards.find(({ id }) => id === this.#successor);
+    return this.#node.view.shards.find(({ id }) => id === this.#successor);
   }
 
   /** A master that has been without replicas for long, if this node is the one to go. */
   #orphan(): ShardView | undefined {
-    const { clock, config: { values } } = this.#parts;
-    const view = this.#parts.view();
+    const { clock } = this.#node.server;
+    const values = optionsOf(this.#node.server);
+    const view = this.#node.view;
     if (!view.isOk) return undefined;
     if (spareReplica(view, values.clusterMigrationBarrier) !== view.me) {
       return undefined;
@@ -89,9 +85,12 @@ export class VoluntaryMoves {
   }
 
   async #moveTo({ id, master }: ShardView): Promise<void> {
-    const { change, log } = this.#parts;
+    const { log } = this.#node.server;
     this.#isMoving = true;
-    const result = await change({ kind: "replicate", master: master.id });
+    const result = await this.#changes.applyOne({
+      kind: "replicate",
+      master: master.id,
+    });
     this.#isMoving = false;
     if ("error" in result) return;
     log.cluster.notice(

@@ -4,7 +4,13 @@ import type { AclLogEntry } from "../../acl/mod.ts";
 import type { Reply } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import { replyUnknownSubcommand } from "../../framework/help.ts";
-import { type CommandSpec, integer, oneOf, OPTIONAL, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  oneOf,
+  OPTIONAL,
+  token,
+} from "../../framework/spec.ts";
 
 /** Entries that are shown if nobody says how many. */
 const SHOWN_DEFAULT = 10;

@@ -5,7 +5,12 @@ import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyUnknownSubcommand } from "../../framework/help.ts";
-import { type CommandSpec, integer, OPTIONAL, string } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  OPTIONAL,
+  string,
+} from "../../framework/spec.ts";
 
 const GENPASS_BITS_DEFAULT = 256;
 const GENPASS_BITS_MAX = 4096;

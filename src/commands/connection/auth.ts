@@ -2,7 +2,13 @@
 
 import { DEFAULT_USER } from "../../acl/mod.ts";
 import type { Call } from "../../framework/call.ts";
-import { block, type CommandSpec, integer, OPTIONAL, string } from "../../framework/spec.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  OPTIONAL,
+  string,
+} from "../../framework/spec.ts";
 import { REDIS_VERSION, SERVER_NAME } from "../../base/version.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyModules } from "../server/_modules.ts";
@@ -202,7 +208,7 @@ function readHelloOptions(call: Call): HelloOptions | undefined {
 }
 
 function replyHello(call: Call): void {
-  const { client, reply, services: { cluster, config, replication } } = call;
+  const { client, reply, services: { cluster, config, state } } = call;
   const { availabilityZone } = config.values;
   reply.map(availabilityZone === "" ? 7 : 8);
   reply.text("server");
@@ -217,7 +223,7 @@ function replyHello(call: Call): void {
   reply.text("mode");
   reply.text(cluster === undefined ? "standalone" : "cluster");
   reply.text("role");
-  reply.text(replication.master === undefined ? "master" : "replica");
+  reply.text(state.followsMaster ? "replica" : "master");
   reply.text("modules");
   replyModules(reply);
   if (availabilityZone === "") return;
@@ -231,7 +237,7 @@ function resetHandler(call: Call): void {
   services.monitors.remove(client);
   services.tracking.disable(client);
   services.pubsub.unsubscribeAll(client);
-  client.fieldsets?.discardAll();
+  client.resetAttachments();
   client.db = call.db = 0;
   client.protocol = 2;
   call.x.replySetProtocol(2);

@@ -1,7 +1,13 @@
 /** Abilities and purposes that a client of Valkey claims. */
 
 import type { Call } from "../../framework/call.ts";
-import { type CommandSpec, MULTIPLE, oneOf, string, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  MULTIPLE,
+  oneOf,
+  string,
+  token,
+} from "../../framework/spec.ts";
 
 /** `CLIENT CAPA` */
 export const clientCapa: CommandSpec = {

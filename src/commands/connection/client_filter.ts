@@ -3,7 +3,13 @@
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import * as errors from "../../framework/errors.ts";
-import { type ArgumentSpec, integer, oneOf, string, token } from "../../framework/spec.ts";
+import {
+  type ArgumentSpec,
+  integer,
+  oneOf,
+  string,
+  token,
+} from "../../framework/spec.ts";
 import { clientTypeOf, flagsOf } from "../../framework/client_info.ts";
 
 type Test = (client: Client) => boolean;

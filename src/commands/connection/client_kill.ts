@@ -111,7 +111,7 @@ function clientKillHandler(call: Call): void {
   let killed = 0;
   let killsSelf = false;
   for (const one of chosen) {
-    if (one.isReplica) call.services.cluster?.noteKilledReplica();
+    if (one.isReplica) call.services.events.emit("replicaKilled");
     if (one === client) killsSelf = true;
     else one.port.close();
     killed++;

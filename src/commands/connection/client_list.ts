@@ -1,7 +1,13 @@
 /** Listing the clients that are connected. */
 
 import type { Call } from "../../framework/call.ts";
-import { type CommandSpec, integer, oneOf, string, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  oneOf,
+  string,
+  token,
+} from "../../framework/spec.ts";
 import type { Client } from "../../framework/client.ts";
 import {
   chooseClients,
@@ -112,11 +118,8 @@ function lineOf(call: Call, client: Client): string {
   if (client === call.client) {
     for (let i = 0; i < call.argc; i++) argumentBytes += call.argLength(i);
   }
-  const replica = client.isReplica
-    ? call.services.replication.replicas.find((one) =>
-      one.clientId === client.id
-    )
-    : undefined;
-  const streamBytes = replica?.pendingBytes ?? 0;
+  const streamBytes = client.isReplica
+    ? call.services.replication.unsentBytesOf(client) ?? 0
+    : 0;
   return `${clientInfoLine(client, call.nowMs, argumentBytes, streamBytes)}\n`;
 }

@@ -2,7 +2,12 @@
 
 import type { Call } from "../../framework/call.ts";
 import { replyUnknownSubcommand } from "../../framework/help.ts";
-import { type CommandSpec, integer, oneOf, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  oneOf,
+  token,
+} from "../../framework/spec.ts";
 
 /** `CLIENT PAUSE` */
 export const clientPause: CommandSpec = {

@@ -1,7 +1,12 @@
 /** Liveness and the choice of a database. */
 
 import type { Call } from "../../framework/call.ts";
-import { type CommandSpec, integer, OPTIONAL, string } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  OPTIONAL,
+  string,
+} from "../../framework/spec.ts";
 import * as errors from "../../framework/errors.ts";
 import { databasesAt } from "../../framework/database_positions.ts";
 

@@ -5,7 +5,13 @@ import { readScanCursor } from "../../framework/scan_options.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyHelp } from "../../framework/help.ts";
-import { type CommandSpec, integer, key, keyAt, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  token,
+} from "../../framework/spec.ts";
 import { NOTHING } from "../../framework/translation.ts";
 
 const blessClear: CommandSpec = {

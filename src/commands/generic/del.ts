@@ -1,7 +1,12 @@
 /** Removing keys, counting them, marking them as used. */
 
 import type { Call } from "../../framework/call.ts";
-import { type CommandSpec, key, keyRange, MULTIPLE } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  key,
+  keyRange,
+  MULTIPLE,
+} from "../../framework/spec.ts";
 import { inGroups } from "../../framework/forwarding_policy.ts";
 
 /** `DEL` */

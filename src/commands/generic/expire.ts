@@ -169,11 +169,19 @@ function allows(conditions: number, fromMs: bigint, toMs: bigint): boolean {
   return (conditions & LT) === 0 || isForever || toMs < fromMs;
 }
 
-/** EXPIRE and its kind: argument 2 counts `unitMs` milliseconds each from `baseMs` on. */
-function expireGeneric(call: Call, baseMs: bigint, unitMs: bigint): void {
+/** EXPIRE and its kind: argument 2 counts `unitMs` milliseconds each from now, or from 1970. */
+function expireGeneric(
+  call: Call,
+  from: "now" | "epoch",
+  unitMs: bigint,
+): void {
   const conditions = conditionsOrReply(call);
   if (conditions === undefined) return;
-  const whenMs = whenOrReply(call, baseMs, unitMs);
+  const whenMs = whenOrReply(
+    call,
+    from === "now" ? bigNowMs(call) : 0n,
+    unitMs,
+  );
   if (whenMs === undefined) return;
   const entry = call.lookupWrite(1);
   if (entry === 0 || !allows(conditions, call.x.expiryOf(entry), whenMs)) {
@@ -181,7 +189,7 @@ function expireGeneric(call: Call, baseMs: bigint, unitMs: bigint): void {
     return;
   }
   if (whenMs <= bigNowMs(call) && !call.isReplay) deleteNow(call, entry);
-  else setExpiry(call, entry, whenMs);
+  else setExpiry(call, entry, whenMs, from === "epoch" && unitMs === 1n);
 }
 
 function deleteNow(call: Call, entry: number): void {
@@ -192,12 +200,16 @@ function deleteNow(call: Call, entry: number): void {
   call.reply.integer(1);
 }
 
-function setExpiry(call: Call, entry: number, whenMs: bigint): void {
+/** @param isCanonical the argument is `whenMs` itself, so the command is propagated as it is */
+function setExpiry(
+  call: Call,
+  entry: number,
+  whenMs: bigint,
+  isCanonical: boolean,
+): void {
   call.keyspace.need(call.x.setExpiry(call.db, entry, whenMs));
   call.addDirty(1);
-  if (
-    call.services.effects.isRecording && call.entry.fullName !== "pexpireat"
-  ) {
+  if (call.services.effects.isRecording && !isCanonical) {
     const conditions = Array.from(
       { length: call.argc - 3 },
       (_, index) => call.effectArg(index + 3),
@@ -210,19 +222,19 @@ function setExpiry(call: Call, entry: number, whenMs: bigint): void {
 }
 
 function expireHandler(call: Call): void {
-  expireGeneric(call, bigNowMs(call), 1000n);
+  expireGeneric(call, "now", 1000n);
 }
 
 function pexpireHandler(call: Call): void {
-  expireGeneric(call, bigNowMs(call), 1n);
+  expireGeneric(call, "now", 1n);
 }
 
 function expireatHandler(call: Call): void {
-  expireGeneric(call, 0n, 1000n);
+  expireGeneric(call, "epoch", 1000n);
 }
 
 function pexpireatHandler(call: Call): void {
-  expireGeneric(call, 0n, 1n);
+  expireGeneric(call, "epoch", 1n);
 }
 
 function persistHandler(call: Call): void {

@@ -1,7 +1,11 @@
 /** Values from the bytes of DUMP: RESTORE and related commands. */
 
 import { toText } from "../../base/byte_string.ts";
-import { RDB_MODULE_2 } from "../../core/mod.ts";
+import {
+  lastProblemText,
+  PROBLEM_MEMORY,
+  RDB_MODULE_2,
+} from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { JsonValue } from "../../json/mod.ts";
 import { checkList } from "../../types/list/elements.ts";
@@ -47,6 +51,7 @@ const RESTORING = {
     integer("seconds", { token: "IDLETIME", since: "5.0.0", optional: true }),
     integer("frequency", { token: "FREQ", since: "5.0.0", optional: true }),
   ],
+  traits: { writesAnyType: true },
   handler: restoreHandler,
 } as const;
 
@@ -93,6 +98,7 @@ export const restoreChunks: CommandSpec = {
     integer("seconds", { token: "IDLETIME", optional: true }),
     integer("frequency", { token: "FREQ", optional: true }),
   ],
+  traits: RESTORING.traits,
   handler: restoreChunksHandler,
 };
 
@@ -289,8 +295,8 @@ function decodeOrReply(call: Call, payload: Payload): Decoded | undefined {
     const decoded = x.restoreIsDocument() === 0 ? "value" : parse(call);
     if (decoded !== undefined) return decoded;
   }
-  const problem = services.persistence.problemOfCore();
-  if (problem === undefined) throw new OutOfMemory();
+  if (x.rdbProblem() === PROBLEM_MEMORY) throw new OutOfMemory();
+  const problem = lastProblemText(call.core);
   const keyLength = Math.min(call.argLength(1), LOGGED_KEY_BYTES_MAX);
   const name = services.config.values.hideUserDataFromLog
     ? "*redacted*"

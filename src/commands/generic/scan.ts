@@ -2,7 +2,6 @@
 
 import { SCAN_NEW, SCAN_SHOWN, SCAN_SLOT, SLOT_COUNT } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { KeyFilter } from "../../persistence/mod.ts";
 import {
   readScanCursor,
   readScanOptions,
@@ -10,8 +9,13 @@ import {
   type ScanOptions,
 } from "../../framework/scan_options.ts";
 import type { Call } from "../../framework/call.ts";
-import type { LsmControl } from "../../framework/services.ts";
-import { type CommandSpec, integer, pattern, string } from "../../framework/spec.ts";
+import type { DiskEngine, KeyFilter } from "../../framework/services.ts";
+import {
+  type CommandSpec,
+  integer,
+  pattern,
+  string,
+} from "../../framework/spec.ts";
 import { typeNamed } from "../../types/derived.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
 
@@ -109,9 +113,13 @@ function slotOfPattern(call: Call, index: number): number {
 }
 
 function scanHandler(call: Call): void {
-  const { lsm } = call.services;
+  const { engine } = call.services;
   const memoryBits = call.core.hasSlots ? SLOT_CURSOR_BITS : 32;
-  const cursor = readScanCursor(call, 1, lsm === undefined ? memoryBits : 64);
+  const cursor = readScanCursor(
+    call,
+    1,
+    engine === undefined ? memoryBits : 64,
+  );
   if (cursor === undefined) return;
   const options = readScanOptions(call, 2, SCAN_TYPE);
   if (options === undefined) return;
@@ -204,8 +212,10 @@ export function stepThrough(
   count: number,
   filter: KeyFilter,
 ): Found {
-  const { lsm } = call.services;
-  if (lsm !== undefined) return stepWithStore(call, lsm, cursor, count, filter);
+  const { engine } = call.services;
+  if (engine !== undefined) {
+    return stepWithStore(call, engine, cursor, count, filter);
+  }
   const { next, looked, kept } = stepInMemory(call, cursor, count, filter, 0);
   return { next, looked, kept, names: [] };
 }
@@ -218,7 +228,7 @@ export function stepThrough(
  */
 function stepWithStore(
   call: Call,
-  { stored }: LsmControl,
+  { keys: { stored } }: DiskEngine,
   cursor: number,
   count: number,
   filter: KeyFilter,
@@ -244,16 +254,16 @@ function stepWithStore(
 }
 
 function keysHandler(call: Call): void {
-  const { lsm } = call.services;
-  const mayYield = lsm !== undefined && call.canBlock && !call.isReplay &&
+  const { engine } = call.services;
+  const mayYield = engine !== undefined && call.canBlock && !call.isReplay &&
     call.x.coldKeys(call.db) >= YIELDING_KEYS_MIN &&
     slotOfPattern(call, 1) === ANY_SLOT;
-  if (mayYield) lsm.listKeys(call, replyKeys);
+  if (mayYield) engine.listKeys(call, replyKeys);
   else replyKeys(call);
 }
 
 function replyKeys(call: Call): void {
-  const { reply, db, services: { lsm } } = call;
+  const { reply, db, services: { engine } } = call;
   const mark = reply.deferred();
   const patternPtr = call.argPtr(1);
   const patternLength = call.argLength(1);
@@ -266,7 +276,7 @@ function replyKeys(call: Call): void {
     type: ANY_TYPE,
     slot: slotOfPattern(call, 1),
   };
-  lsm?.stored.eachCold(db, filter, (name) => {
+  engine?.keys.stored.eachCold(db, filter, (name) => {
     reply.bytes(name);
     found++;
   });
@@ -286,11 +296,11 @@ function randomEntry(call: Call): number {
 
 /** One that is in the store only, if the lot falls on those. */
 function randomColdKey(call: Call): Uint8Array | undefined {
-  const { x, db, services: { lsm, random } } = call;
-  if (lsm === undefined) return undefined;
+  const { x, db, services: { engine, random } } = call;
+  if (engine === undefined) return undefined;
   const share = x.coldKeys(db) / call.keyspace.size(db);
   return random.fraction() < share
-    ? lsm.stored.random(db, () => random.fraction())
+    ? engine.keys.stored.random(db, () => random.fraction())
     : undefined;
 }
 

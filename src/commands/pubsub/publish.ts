@@ -36,6 +36,7 @@ export const spublish: CommandSpec = {
   keys: [keyAt(1, "not_key")],
   arguments: [string("shardchannel"), string("message")],
   traits: {
+    shardChannels: "publishes",
     duration: "per subscriber",
     channels: "first",
     mayFailInStream: true,

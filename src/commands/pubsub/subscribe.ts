@@ -102,6 +102,7 @@ export const ssubscribe: CommandSpec = {
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", MULTIPLE)],
   traits: {
+    shardChannels: "subscribes",
     isForSubscribers: true,
     keeps: { what: "names", from: 1 },
     duration: "bounded",
@@ -123,6 +124,7 @@ export const sunsubscribe: CommandSpec = {
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", ANY_NUMBER)],
   traits: {
+    shardChannels: "unsubscribes",
     isForSubscribers: true,
     duration: "bounded",
     forwarding: { kind: "here" },

@@ -4,7 +4,12 @@ import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyHelp } from "../../framework/help.ts";
-import { type CommandSpec, oneOf, pattern, string } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  oneOf,
+  pattern,
+  string,
+} from "../../framework/spec.ts";
 import { commandDocs, commandInfo, replyInfo } from "./command_info.ts";
 import { commandGetkeys, commandGetkeysandflags } from "./command_keys.ts";
 

@@ -10,7 +10,10 @@ import {
   OPTIONAL,
   token,
 } from "../../framework/spec.ts";
-import { allDatabases, databasesAt } from "../../framework/database_positions.ts";
+import {
+  allDatabases,
+  databasesAt,
+} from "../../framework/database_positions.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
 
 const FLUSH_MODE = oneOf("flush-type", [
@@ -39,9 +42,10 @@ export const flushall: CommandSpec = {
     databases: allDatabases,
     forwarding: everywhere("first"),
     usesAllKeys: true,
+    usesAllDatabases: true,
     removes: "all keys",
   },
-  handler: flushallHandler,
+  handler: (call) => flush(call, true),
 };
 
 /** `FLUSHDB` */
@@ -62,7 +66,7 @@ export const flushdb: CommandSpec = {
     usesAllKeys: true,
     removes: "all keys",
   },
-  handler: flushdbHandler,
+  handler: (call) => flush(call, false),
 };
 
 /** `SWAPDB` */
@@ -108,17 +112,20 @@ function isAsyncOrReply(call: Call): boolean | undefined {
   return undefined;
 }
 
-/** Empties the databases from `first` to `last`; false if the arguments are wrong. */
-function flush(call: Call, first: number, last: number): boolean {
+/** Empties all databases, or the client's own. */
+function flush(call: Call, isAll: boolean): void {
   const isAsync = isAsyncOrReply(call);
-  if (isAsync === undefined) return false;
+  if (isAsync === undefined) return;
   const { keyspace, services, x } = call;
+  const [first, last] = isAll
+    ? [0, keyspace.databases - 1]
+    : [call.db, call.db];
   for (let db = first; db <= last; db++) services.watches.touchDatabase(db);
   services.tracking.flushed();
   services.hotKeys.flushed();
   const retiredBefore = x.retiredCount();
   for (let db = first; db <= last; db++) call.addDirty(keyspace.flush(db));
-  if (first === 0) services.search.flushed(call);
+  services.events.emit("flushed", call, first);
   // As in Redis 7.4, a client's own flush counts as one in the background.
   const isCounted = call.canBlock && !call.isReplay;
   if (!isAsync) {
@@ -127,17 +134,7 @@ function flush(call: Call, first: number, last: number): boolean {
   // Replicas may have keys that are not here.
   call.forceEffect();
   call.reply.ok();
-  return true;
-}
-
-function flushallHandler(call: Call): void {
-  if (flush(call, 0, call.keyspace.databases - 1)) {
-    call.services.persistence.flushedAll();
-  }
-}
-
-function flushdbHandler(call: Call): void {
-  flush(call, call.db, call.db);
+  if (isAll) services.events.emit("flushedAll");
 }
 
 function swapdbHandler(call: Call): void {

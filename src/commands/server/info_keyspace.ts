@@ -3,12 +3,6 @@
 import type { Core } from "../../core/mod.ts";
 import type { Services } from "../../framework/services.ts";
 
-/** The parts of the server that `# Keyspace` reports on. */
-export type KeyspaceSources = Pick<
-  Services,
-  "core" | "keyspace" | "lsm" | "clock" | "random"
->;
-
 /** Keys of a database looked at; with fewer that expire, all of them. */
 const SAMPLES = 64;
 
@@ -30,12 +24,12 @@ function sampleExpiry({ x }: Core, db: number): ExpirySample {
 }
 
 /** Of keys in memory and of those on disk, each as far as there are any. */
-function averageTtlMs(services: KeyspaceSources, db: number): number {
-  const { core, lsm, clock, random } = services;
+function averageTtlMs(services: Services, db: number): number {
+  const { core, engine, clock, random } = services;
   const inMemoryMs = sampleExpiry(core, db).averageTtlMs;
   const cold = core.x.coldVolatileKeys(db);
-  if (lsm === undefined || cold === 0) return inMemoryMs;
-  const onDiskMs = lsm.stored.averageTtlMs(
+  if (engine === undefined || cold === 0) return inMemoryMs;
+  const onDiskMs = engine.keys.stored.averageTtlMs(
     db,
     clock.nowMs(),
     () => random.fraction(),
@@ -47,7 +41,7 @@ function averageTtlMs(services: KeyspaceSources, db: number): number {
 }
 
 /** `# Keyspace`: the databases that have keys. */
-export function keyspaceLines(services: KeyspaceSources): string[] {
+export function keyspaceLines(services: Services): string[] {
   const { core, keyspace } = services;
   const { x } = core;
   const lines: string[] = [];

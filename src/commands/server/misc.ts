@@ -34,7 +34,7 @@ export const lolwut: CommandSpec = {
 function timeHandler(call: Call): void {
   const { figures, scripting } = call.services;
   const microseconds = call.client.isScript
-    ? scripting.nowMicroseconds
+    ? scripting!.nowMicroseconds
     : figures.wallMicroseconds();
   call.reply.texts([
     String(Math.floor(microseconds / 1e6)),

@@ -2,7 +2,6 @@
 
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { queuedRequests } from "../../cluster/commands/queued_requests.ts";
 import type { CommandSpec } from "../../framework/spec.ts";
 
 /** `MULTI` */
@@ -72,9 +71,7 @@ function execHandler(call: Call): void {
   } else {
     services.watches.unwatchAll(client);
     if (services.cluster === undefined) return begin(call);
-    const requests = queuedRequests(call);
-    if (requests.length === 0) return begin(call);
-    return services.cluster.prepare(call, requests, begin);
+    return services.cluster.beginTransaction(call, begin);
   }
   services.executor.discardTransaction(client);
 }
@@ -99,10 +96,7 @@ function runQueue(call: Call, start: number): void {
       call.reply.error(errors.OUT_OF_MEMORY);
       continue;
     }
-    // Rules may have changed since it was queued.
-    const refusal = services.executor.refusalInExec(client, entry);
-    if (refusal !== undefined) call.reply.error(refusal);
-    else services.executor.executeNested(client, entry);
+    services.executor.executeQueued(client, entry);
     if (!client.isBlocked) continue;
     x.framePop();
     call.suppressEffect();
@@ -115,7 +109,7 @@ function runQueue(call: Call, start: number): void {
 }
 
 function runQueueLater(call: Call, start: number): void {
-  call.services.scripting.whenDone(() => runQueue(call, start));
+  call.services.executor.afterScript(call.client, () => runQueue(call, start));
 }
 
 function discardHandler(call: Call): void {

@@ -1,7 +1,12 @@
 /** Optimistic locking of keys for a transaction. */
 
 import type { Call } from "../../framework/call.ts";
-import { type CommandSpec, key, keyRange, MULTIPLE } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  key,
+  keyRange,
+  MULTIPLE,
+} from "../../framework/spec.ts";
 
 /** `WATCH` */
 export const watch: CommandSpec = {

@@ -3,22 +3,20 @@
  * call, so they have its type as a parameter. ../services.ts fills that in.
  */
 
-import type { Clock, Files, Random } from "../../base/interfaces.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
+import type { EventEmitter } from "node:events";
+import type { ClassOf } from "../../base/instances.ts";
 import type { Effects } from "../../effects/mod.ts";
 import type { JsonDocuments } from "../../json/mod.ts";
-import type { SeriesFinder } from "../../types/time_series/multi/finder.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
 import type { CommandLogs } from "../../monitoring/stats/command_log.ts";
 import type { KeySizes } from "../../monitoring/stats/key_sizes.ts";
 import type { LatencyMonitor } from "../../monitoring/stats/latency.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import type {
   CommandStats,
   ServerStats,
 } from "../../monitoring/stats/stats.ts";
-import type { TransactionLedger } from "../../persistence/mod.ts";
+import type { Trace } from "../../monitoring/stats/trace.ts";
+import type { Client } from "../client.ts";
 import type { Blocking, TrackingControl, WatchControl } from "./changes.ts";
 import type {
   AccessControl,
@@ -26,72 +24,92 @@ import type {
   MonitorControl,
   PauseControl,
 } from "./clients.ts";
-import type { AofControl, LsmControl, Persistence } from "./persistence.ts";
-import type { ClusterControl } from "./cluster.ts";
-import type { CommandTable } from "../entries.ts";
-import type { Executor, ScriptControl } from "./execution.ts";
+import type { Environment } from "./environment.ts";
+import type { Executor, TurnClock } from "./execution.ts";
 import type { HotKeysControl } from "./hot_keys.ts";
 import type { PubSubControl } from "./messages.ts";
 import type { ObserverControl } from "./observers.ts";
-import type { ReplicationControl } from "./replication.ts";
-import type { SearchControl } from "./search.ts";
-import type { MigrationControl } from "./migrate_command.ts";
 import type {
   DebugSwitches,
-  Lifecycle,
   MemoryReleaseControl,
-  ProcessFigures,
   ServerFigures,
+  ServerState,
 } from "./process.ts";
-import type { CommandDefinition } from "../metadata.ts";
+import type { Replicator, ScriptRunner, Sharding } from "./roles.ts";
+import type { DiskEngine } from "./storage.ts";
 
-/** Everything a command may use. */
-export interface Services<Call> {
-  readonly core: Core;
+/** Events of the whole server, with the arguments of their listeners. */
+export interface ServerEvents<Call> {
+  /** FLUSHDB or FLUSHALL has emptied databases, and is about to reply. */
+  flushed: [call: Call, firstDb: number];
+  /** FLUSHALL has ended, and every listener of `flushed` has run. */
+  flushedAll: [];
+  /** No pause is in force any more. */
+  unpaused: [];
+  /** Commands stop before the final save, or continue because that has failed. */
+  halted: [isHalted: boolean];
+  /** The server listens on other ports. */
+  portsChanged: [];
+  /** CONFIG RESETSTAT */
+  statisticsReset: [];
+  /** CLIENT KILL is about to close the connection of a replica. */
+  replicaKilled: [];
+}
+
+/** Everything that a command, or a part of the server, may use. */
+export interface Services<Call> extends Environment<Call> {
+  readonly state: ServerState;
+  readonly events: EventEmitter<ServerEvents<Call>>;
   readonly keyspace: Keyspace;
   readonly effects: Effects;
-  readonly ledger: TransactionLedger;
   readonly json: JsonDocuments;
-  readonly config: Config;
-  readonly table: CommandTable<CommandDefinition<Call>>;
+
   readonly clients: ClientRegistry;
   /** Counts memory that is retained for clients outside the core, or released. */
   readonly retained: { readonly add: (bytes: number) => void };
+  readonly access: AccessControl;
   readonly pause: PauseControl;
+  readonly turns: TurnClock;
+  readonly executor: Executor<Call>;
+
   readonly watches: WatchControl;
   readonly blocking: Blocking<Call>;
   readonly pubsub: PubSubControl;
   readonly tracking: TrackingControl;
   readonly observers: ObserverControl;
-  readonly search: SearchControl<Call>;
-  readonly seriesFinder: SeriesFinder<Call>;
-  readonly executor: Executor;
-  readonly access: AccessControl;
-  readonly scripting: ScriptControl<Call>;
+
   readonly monitors: MonitorControl;
-  readonly migration: MigrationControl<Call>;
-  readonly aof: AofControl;
-  /** Undefined where all data are in memory. */
-  readonly lsm: LsmControl<Call> | undefined;
-  readonly replication: ReplicationControl<Call>;
-  /** Undefined where the server is no node of a cluster. */
-  readonly cluster: ClusterControl<Call> | undefined;
-  readonly lifecycle: Lifecycle;
-  readonly persistence: Persistence;
   readonly commandLogs: CommandLogs;
   readonly hotKeys: HotKeysControl;
   readonly keySizes: KeySizes;
   readonly latency: LatencyMonitor;
+  readonly trace: Trace;
   readonly stats: ServerStats;
   readonly commandStats: CommandStats;
   readonly debug: DebugSwitches;
-  readonly process: ProcessFigures;
-  /** Whether reactors serve the plain connections of clients. */
-  readonly hasReactor: boolean;
   readonly memoryRelease: MemoryReleaseControl;
   readonly figures: ServerFigures;
-  readonly log: Logs;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly files: Files;
+
+  readonly scripting: ScriptRunner | undefined;
+  readonly replication: Replicator<Call>;
+  /** Undefined where all data is in memory. */
+  readonly engine: DiskEngine<Call> | undefined;
+  /** Undefined on a standalone server. */
+  readonly cluster: Sharding<Call> | undefined;
+
+  /** The state of a subsystem, by its class. The subsystem must be part of the server. */
+  get<State extends object>(kind: ClassOf<State>): State;
+  /** The same for a subsystem that may be absent. */
+  find<State extends object>(kind: ClassOf<State>): State | undefined;
+  /** To be called when an admission rule comes into force or ends, or a shortcut opens or closes. */
+  updateLane(): void;
+  /** Makes the fast lane end a turn that adds much to an output of `bytes`. */
+  limitLane(bytes: number): void;
+  /**
+   * Publishes the keys that have changed, and serves the clients that are blocked on
+   * them. `current` is the client whose turn it is, if it is anybody's.
+   */
+  settleTouched(current: Client | undefined): void;
+  /** Calls back when nothing can be rolled back any more: at once, unless a script is suspended. */
+  readonly whenSettled: (callback: () => void) => void;
 }

@@ -3,11 +3,14 @@
 import type { AclLog, Denial, User, Users } from "../../acl/mod.ts";
 import type { Client } from "../client.ts";
 import type { CommandEntry } from "../entries.ts";
+import type { CertificateNames } from "../../base/certificate_names.ts";
 
 /** All connected clients. */
 export interface ClientRegistry {
   /** In the order they connected. */
   all(): Iterable<Client>;
+  /** A new list of those that have connected to this server, which excludes its master. */
+  accepted(): Client[];
   get(id: number): Client | undefined;
   readonly count: number;
   readonly maxClients: number;
@@ -40,6 +43,8 @@ export interface CommandPause {
 
 /** MONITOR. */
 export interface MonitorControl {
+  /** Whether there is any monitor. */
+  readonly isActive: boolean;
   add(client: Client): void;
   remove(client: Client): void;
 }
@@ -50,6 +55,10 @@ export interface AccessControl {
   readonly log: AclLog;
   /** Logs a client in; if it may not, that is noted in the log. */
   logIn(client: Client, name: string, password: string): boolean;
+  /** `tls-auth-clients-user`: the client becomes the user that its certificate names. */
+  logInByCertificate(client: Client, names: CertificateNames): void;
+  /** Whether the client may do nothing but log in. */
+  mustLogIn(client: Client): boolean;
   /** The client is what it was when it connected. */
   logOut(client: Client): void;
   /** The permission that a user lacks for the call that begins at an argument of the current frame. */

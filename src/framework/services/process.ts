@@ -56,6 +56,32 @@ export interface MemoryReleaseControl {
   purge(): void;
 }
 
+/** Conditions of the whole server. Each has one writer, which calls `updateLane` after a change. */
+export interface ServerState {
+  /** Data is being loaded, and clients are answered LOADING. */
+  isLoading: boolean;
+  /** Present while commands are loaded of which the release is not known. */
+  unsignedLog: UnsignedLog | undefined;
+  /** A script has been suspended, or runs on after it was: others may only wait. */
+  isScriptBusy: boolean;
+  /** Expired keys stay until the master removes them. */
+  followsMaster: boolean;
+  /** No commands run: the process exits when it has saved and its sockets are closed. */
+  isEnding: boolean;
+  /** The cron has to continue evicting. */
+  isEvictionBehind: boolean;
+  /** Runs of the cron per second, as `dynamic-hz` has it now. */
+  hz: number;
+}
+
+/** Commands that may be of semantics 1 or 2 (src/base/semantics.ts). */
+export interface UnsignedLog {
+  /** Whether they are replayed with semantics 1. */
+  readonly isFirstRelease: boolean;
+  /** Reports that the effect on a key, a byte string, depends on that choice. */
+  report(command: string, db: number, key: string, cause: string): void;
+}
+
 /** Switches that only DEBUG turns. */
 export interface DebugSwitches {
   activeExpire: boolean;
@@ -77,8 +103,6 @@ export interface ServerFigures {
   readonly startupBytes: number;
   /** Bytes of these that are one database's empty tables. */
   readonly emptyDatabaseBytes: number;
-  /** Runs of the cron a second, as `dynamic-hz` has it now. */
-  readonly hz: number;
   readonly bufferPeaks: BufferPeaks;
   /** Keys watched by any client. */
   readonly watchedKeys: number;

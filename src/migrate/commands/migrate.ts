@@ -2,6 +2,7 @@
 
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
+import { secretOptions } from "../../framework/secrets.ts";
 import {
   type ArgumentView,
   block,
@@ -15,7 +16,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
-import { secretOptions } from "../../framework/secrets.ts";
+import { Migrations } from "../node/migrations.ts";
 
 /** `MIGRATE` */
 export const migrate: CommandSpec = {
@@ -141,7 +142,7 @@ function migrateHandler(call: Call): void {
     return;
   }
   const { isCopy } = options;
-  call.services.migration.ship(call, {
+  call.services.get(Migrations).ship(call, {
     ...options,
     host: call.argPrinted(1),
     // As C's atoi: what is no number is a port on which nobody listens.

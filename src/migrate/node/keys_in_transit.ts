@@ -5,6 +5,7 @@
  * have changed it already. Decision 0032 says why.
  */
 
+import type { Core } from "../../core/mod.ts";
 import type { Client } from "../../framework/client.ts";
 import {
   ACL_BITS,
@@ -13,7 +14,6 @@ import {
 } from "../../framework/entries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys } from "../../framework/key_positions.ts";
-import type { Core } from "../../core/mod.ts";
 import { WaitQueue } from "../../framework/wait.ts";
 
 const WRITE = FLAG_BITS.write;
@@ -31,7 +31,7 @@ export interface Load {
   readonly isCopy: boolean;
 }
 
-/** See the top of the file. */
+/** The keys that are being migrated, and the clients that wait for them. */
 export class KeysInTransit {
   readonly #core: Core;
   readonly #onChange: () => void;

@@ -8,7 +8,6 @@
 
 import { toText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
-import type { Clock, Files, Network } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
 import { lengthOf, type Pieces } from "../../base/pieces.ts";
 import {
@@ -17,6 +16,7 @@ import {
   RespError,
   type RespReply,
 } from "../../base/resp_client.ts";
+import { EXPIRED } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
@@ -25,56 +25,17 @@ import {
   isTooLarge,
   serializeOutside,
   TOO_LARGE,
-} from "../../commands/generic/dump.ts";
-import type {
-  Delivery,
-  MigrationControl,
-  Shipment,
-} from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import { type Core, EXPIRED } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../json/mod.ts";
-import { type Keyspace, OutOfMemory } from "../../keyspace/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+} from "../../framework/payloads.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import { StoreUnreadable } from "../../persistence/mod.ts";
+import { Replication } from "../../replication/node/replication.ts";
 import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
-import {
-  UnfinishedCommand,
-  type UnfinishedParts,
-} from "../../server/clients/unfinished_command.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
+import type { Server } from "../../server/server.ts";
 import { restoreInChunks, takesChunks } from "./chunked.ts";
 import { KeysInTransit, type Load } from "./keys_in_transit.ts";
+import type { Delivery, Shipment } from "./shipment.ts";
 import { type Target, targetName, Targets } from "./targets.ts";
-import type { Obstacle } from "../../framework/wait.ts";
-
-/** Parts of the server that MIGRATE uses. */
-export interface MigrationParts extends UnfinishedParts {
-  readonly core: Core;
-  readonly keyspace: Keyspace;
-  readonly json: JsonDocuments;
-  readonly config: Config;
-  readonly log: Logs;
-  readonly clock: Clock;
-  readonly files: Files;
-  readonly network: Network;
-  /** The data are those of a master, who may change them at any time. */
-  readonly followsMaster: boolean;
-  /** In a cluster, each leadership has a history of its own. */
-  readonly replication: { readonly stream: { readonly id: string } };
-  readonly whenSettled: (callback: () => void) => void;
-  readonly turns: { readonly nowMs: number; tick(): void };
-  readonly executor: UnfinishedParts["executor"];
-  readonly dispatcher: {
-    postpone(
-      client: Client,
-      entry: CommandEntry,
-      obstacle: Obstacle,
-    ): void;
-  };
-  readonly blocking: { endPause(): void };
-  afterWaitingEvents(callback: () => void): void;
-  updateLane(): void;
-}
 
 const NO_CONNECTION = "IOERR error or timeout connecting to the client";
 const DEMOTED =
@@ -96,21 +57,22 @@ interface Progress extends Delivery {
   hasReplied: boolean;
 }
 
-/** See the top of the file. */
-export class Migrations implements MigrationControl {
+/** The transfers of MIGRATE, and their connections. */
+export class Migrations {
   readonly inTransit: KeysInTransit;
-  readonly #parts: MigrationParts;
+  readonly #server: Server;
   readonly #targets: Targets;
   /** Set while a command is run again that could not be given a connection to `name`. */
   #failure: { readonly name: string; readonly problem: string } | undefined =
     undefined;
 
-  constructor(parts: MigrationParts) {
-    this.#parts = parts;
-    this.#targets = new Targets(parts.clock);
-    this.inTransit = new KeysInTransit(parts.core, () => parts.updateLane());
+  constructor(server: Server) {
+    this.#server = server;
+    this.#targets = new Targets(server.clock);
+    this.inTransit = new KeysInTransit(server.core, () => server.updateLane());
   }
 
+  /** The connections to other servers that are kept for the next time. */
   get connectionCount(): number {
     return this.#targets.count;
   }
@@ -119,13 +81,19 @@ export class Migrations implements MigrationControl {
     this.#targets.cron();
   }
 
+  /**
+   * Hands keys over while others are served; only where `call.canBlock`, and from a
+   * handler that has neither changed anything nor replied. `finish` ends the command
+   * later, as a handler would. The command may also run again, from the start, when a
+   * connection is there.
+   */
   ship(
     call: Call,
     shipment: Shipment,
     finish: (call: Call, delivery: Delivery) => void,
   ): void {
     const { client, entry, reply } = call;
-    if (this.#parts.followsMaster) {
+    if (this.#server.state.followsMaster) {
       reply.error("ERR MIGRATE is not allowed on a replica");
       return;
     }
@@ -145,9 +113,9 @@ export class Migrations implements MigrationControl {
     const load = { db: call.db, keys: new Set(shipment.keys), isCopy };
     const order = { command, shipment, load, finish };
     this.inTransit.begin(load);
-    const historyId = this.#parts.replication.stream.id;
+    const historyId = this.#server.get(Replication).stream.id;
     this.#deliver(target, order).then((delivery) =>
-      this.#parts.whenSettled(() => {
+      this.#server.whenSettled(() => {
         const isOurs = isCopy || this.#isMasterSince(historyId);
         this.#finish(order, isOurs ? delivery : { keys: [], problem: DEMOTED });
       })
@@ -156,9 +124,10 @@ export class Migrations implements MigrationControl {
 
   /** Otherwise the keys are, or have been, another master's to change. */
   #isMasterSince(historyId: string): boolean {
-    const { config, followsMaster, replication } = this.#parts;
-    return !followsMaster &&
-      (!config.values.clusterEnabled || replication.stream.id === historyId);
+    const { config, state } = this.#server;
+    const { id } = this.#server.get(Replication).stream;
+    return !state.followsMaster &&
+      (!config.values.clusterEnabled || id === historyId);
   }
 
   // ------------------------------------------------------------- connections
@@ -173,7 +142,7 @@ export class Migrations implements MigrationControl {
       if (typeof target === "string") return { name, problem: target };
       this.#targets.keep(target);
     });
-    this.#parts.dispatcher.postpone(client, entry, {
+    this.#server.executor.postpone(client, entry, {
       add: () => {
         const wait = client.park({ state: "postponed", reason: "migrate" });
         connecting.then((failure) => {
@@ -187,7 +156,7 @@ export class Migrations implements MigrationControl {
 
   /** A new connection, or an error text if there is none to be had. */
   async #connect(shipment: Shipment): Promise<Target | string> {
-    const { config: { values }, files, log, network } = this.#parts;
+    const { config: { values }, files, log, network } = this.#server;
     const { port, timeoutMs } = shipment;
     const host = toText(shipment.host);
     try {
@@ -286,7 +255,7 @@ export class Migrations implements MigrationControl {
     { shipment, load }: Order,
     progress: Progress,
   ): Promise<void> {
-    const { afterWaitingEvents, clock, config } = this.#parts;
+    const { afterWaitingEvents, clock, config } = this.#server;
     const options = shipment.replaces ? ["REPLACE"] : [];
     const { clusterEnabled, protoMaxBulkLen } = config.values;
     // Else a node that is about to get the keys' slot would not take them yet.
@@ -344,7 +313,7 @@ export class Migrations implements MigrationControl {
     key: string,
     isChunked: boolean,
   ): { ttlMs: bigint; payload: Pieces } | string | undefined {
-    const { core, keyspace, turns } = this.#parts;
+    const { core, keyspace, turns } = this.#server;
     const { x } = core;
     turns.tick();
     try {
@@ -352,10 +321,10 @@ export class Migrations implements MigrationControl {
       const entry = x.lookup(db, ptr, key.length, 0);
       // The cron removes what is past its time.
       if (entry === 0 || entry === EXPIRED) return undefined;
-      if (!isChunked && isTooLarge(this.#parts, entry)) return TOO_LARGE;
+      if (!isChunked && isTooLarge(this.#server, entry)) return TOO_LARGE;
       const whenMs = x.expiryOf(entry);
       const leftMs = whenMs - BigInt(turns.nowMs);
-      const payload = serializeOutside(this.#parts, entry);
+      const payload = serializeOutside(this.#server, entry);
       return { ttlMs: whenMs < 0n ? 0n : leftMs > 1n ? leftMs : 1n, payload };
     } catch (error) {
       if (error instanceof StoreUnreadable) return error.message;
@@ -368,9 +337,9 @@ export class Migrations implements MigrationControl {
 
   /** The fate of the keys is known: the command ends, and whoever waited for them goes on. */
   #finish({ command, finish, load }: Order, delivery: Delivery): void {
-    command.end(this.#parts, (call) => finish(call, delivery), () => {
+    command.end((call) => finish(call, delivery), () => {
       this.inTransit.end(load);
-      this.#parts.blocking.endPause();
+      this.#server.blocking.endPause();
     });
   }
 }

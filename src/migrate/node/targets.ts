@@ -1,8 +1,8 @@
 /** Connections to the servers that keys are handed over to, kept for the next time. */
 
-import type { RespClient } from "../../base/resp_client.ts";
 import type { Clock } from "../../base/interfaces.ts";
-import type { Shipment } from "../../framework/services.ts";
+import type { RespClient } from "../../base/resp_client.ts";
+import type { Shipment } from "./shipment.ts";
 
 /** Connections kept at most, and how long without use, as in Redis. */
 const KEPT_MAX = 64;
@@ -26,7 +26,7 @@ export function targetName(
   return JSON.stringify([host, port, ...credentials]);
 }
 
-/** See the top of the file. */
+/** The pool of connections that MIGRATE keeps open. */
 export class Targets {
   readonly #clock: Clock;
   /** Those that nobody uses, the one last used at the end. */

@@ -2,16 +2,6 @@ import { fileErrorText } from "../../base/file_error.ts";
 import type { Files, FileStat, OpenFile } from "../../base/interfaces.ts";
 import { LogRotation, type RotationSettings } from "./_log_rotation.ts";
 
-/** Dependencies of a {@linkcode LogOutput}. */
-export interface LogOutputParts {
-  readonly files: Files;
-  readonly settings: RotationSettings;
-  /** Must return only when the bytes are out of the process. */
-  writeStandardOutput(bytes: Uint8Array): void;
-  /** Logs a message about the log itself. */
-  warn(message: string): void;
-}
-
 const LINE_END = new Uint8Array([10]);
 
 /**
@@ -24,16 +14,26 @@ const LINE_END = new Uint8Array([10]);
  * opened. Redis does the same by opening the file for every line.
  */
 export class LogOutput {
-  readonly #parts: LogOutputParts;
+  readonly #files: Files;
+  readonly #writeStandardOutput: (bytes: Uint8Array) => void;
+  /** Logs a message about the log itself. */
+  readonly #warn: (message: string) => void;
   readonly #rotation: LogRotation;
   #open: { path: string; file: OpenFile; identity: string } | null = null;
   /** The file ends in a part of a line, for which the disk had no more room. */
   #isTorn = false;
   #lostCount = 0;
 
-  constructor(parts: LogOutputParts) {
-    this.#parts = parts;
-    this.#rotation = new LogRotation(parts.files, parts.settings);
+  constructor(
+    files: Files,
+    settings: RotationSettings,
+    writeStandardOutput: (bytes: Uint8Array) => void,
+    warn: (message: string) => void,
+  ) {
+    this.#files = files;
+    this.#writeStandardOutput = writeStandardOutput;
+    this.#warn = warn;
+    this.#rotation = new LogRotation(files, settings);
   }
 
   /**
@@ -45,7 +45,7 @@ export class LogOutput {
     try {
       if (path === "") {
         this.close();
-        this.#parts.writeStandardOutput(line);
+        this.#writeStandardOutput(line);
       } else this.#writeToFile(path, line, nowMs);
     } catch {
       this.close();
@@ -55,7 +55,7 @@ export class LogOutput {
     if (this.#lostCount === 0) return;
     const count = this.#lostCount;
     this.#lostCount = 0;
-    this.#parts.warn(`Log lines lost while the log was not writable: ${count}`);
+    this.#warn(`Log lines lost while the log was not writable: ${count}`);
   }
 
   /** Forgets the open file; the next line opens it anew. */
@@ -70,8 +70,7 @@ export class LogOutput {
   }
 
   #writeToFile(path: string, line: Uint8Array, nowMs: number): void {
-    const { files } = this.#parts;
-    let now = files.stat(path);
+    let now = this.#files.stat(path);
     if (now !== null && this.#rotation.isDue(now, line.length, nowMs)) {
       now = this.#rotate(path, nowMs);
     }
@@ -94,10 +93,10 @@ export class LogOutput {
       return null;
     } catch (error) {
       // Better a long log than none.
-      this.#parts.warn(
+      this.#warn(
         `Cannot rotate the log file: ${fileErrorText(error)}`,
       );
-      return this.#parts.files.stat(path);
+      return this.#files.stat(path);
     }
   }
 
@@ -107,7 +106,7 @@ export class LogOutput {
       return this.#open.file;
     }
     this.close();
-    const file = this.#parts.files.open(path, {
+    const file = this.#files.open(path, {
       mode: "append",
       isShared: true,
     });

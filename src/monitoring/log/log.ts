@@ -157,12 +157,12 @@ export class Log extends MessageLog implements Logs {
   constructor(parts: LogParts) {
     super("server", parts);
     this.#parts = parts;
-    this.#output = new LogOutput({
-      files: parts.files,
-      settings: parts.settings,
-      writeStandardOutput: (bytes) => parts.writeStandardOutput(bytes),
-      warn: (message) => this.warning(message),
-    });
+    this.#output = new LogOutput(
+      parts.files,
+      parts.settings,
+      (bytes) => parts.writeStandardOutput(bytes),
+      (message) => this.warning(message),
+    );
     configureSync({
       reset: true,
       sinks: { main: (record) => this.#write(record) },

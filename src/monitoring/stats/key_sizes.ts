@@ -20,12 +20,6 @@ const CLASSES = 33;
 /** Of each database that has keys: by type, how many have a size of which class. */
 export type SizeCounts = ReadonlyMap<number, readonly Int32Array[]>;
 
-interface Parts {
-  readonly core: Core;
-  readonly keyspace: { readonly databases: number };
-  readonly clock: Clock;
-}
-
 function keysInMemory({ x }: Core, db: number): number {
   return (x.databaseKeys(db) >>> 0) + x.tierKeys(db);
 }
@@ -39,9 +33,9 @@ class Walk {
   /** Where the core counts; undefined between two databases. */
   #address: number | undefined = undefined;
 
-  constructor({ core, keyspace }: Parts) {
+  constructor(core: Core, databases: number) {
     this.#core = core;
-    this.#databases = keyspace.databases;
+    this.#databases = databases;
   }
 
   /** Looks at some keys; true while others remain. */
@@ -70,13 +64,17 @@ class Walk {
 
 /** Counts that somebody has asked for. */
 export class KeySizes {
-  readonly #parts: Parts;
+  readonly #core: Core;
+  readonly #databases: number;
+  readonly #clock: Clock;
   #walk: Walk | undefined = undefined;
   #last: SizeCounts = new Map();
   #lastMs: number | undefined = undefined;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(core: Core, databases: number, clock: Clock) {
+    this.#core = core;
+    this.#databases = databases;
+    this.#clock = clock;
   }
 
   /**
@@ -87,14 +85,14 @@ export class KeySizes {
     if (this.#isSmall()) {
       // The core counts for one walk at a time.
       this.#walk = undefined;
-      const walk = new Walk(this.#parts);
+      const walk = new Walk(this.#core, this.#databases);
       while (walk.goOn());
       return { counts: walk.counts, age: undefined };
     }
-    this.#walk ??= new Walk(this.#parts);
+    this.#walk ??= new Walk(this.#core, this.#databases);
     const age = this.#lastMs === undefined
       ? -1
-      : Math.floor((this.#parts.clock.monotonicMs() - this.#lastMs) / 1000);
+      : Math.floor((this.#clock.monotonicMs() - this.#lastMs) / 1000);
     return { counts: this.#last, age };
   }
 
@@ -102,7 +100,7 @@ export class KeySizes {
   goOn(): void {
     const walk = this.#walk;
     if (walk === undefined) return;
-    const { clock } = this.#parts;
+    const clock = this.#clock;
     const startMs = clock.monotonicMs();
     do {
       if (walk.goOn()) continue;
@@ -114,10 +112,9 @@ export class KeySizes {
   }
 
   #isSmall(): boolean {
-    const { core, keyspace } = this.#parts;
     let keys = 0;
-    for (let db = 0; db < keyspace.databases; db++) {
-      keys += keysInMemory(core, db);
+    for (let db = 0; db < this.#databases; db++) {
+      keys += keysInMemory(this.#core, db);
     }
     return keys <= AT_ONCE_MAX;
   }

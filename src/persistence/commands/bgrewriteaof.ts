@@ -2,6 +2,7 @@
 
 import type { Call } from "../../framework/call.ts";
 import type { CommandSpec } from "../../framework/spec.ts";
+import { Storage } from "../node/storage.ts";
 
 /** `BGREWRITEAOF` */
 export const bgrewriteaof: CommandSpec = {
@@ -17,7 +18,7 @@ export const bgrewriteaof: CommandSpec = {
 
 function bgrewriteaofHandler(call: Call): void {
   const { reply } = call;
-  switch (call.services.aof.rewrite()) {
+  switch (call.services.get(Storage).appendOnly.rewrite()) {
     case "started":
       return reply.simple("Background append only file rewriting started");
     case "scheduled":

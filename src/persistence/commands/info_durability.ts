@@ -1,12 +1,15 @@
 /** INFO: what is on the disk, and on its way there. */
 
+import type { Services } from "../../framework/services.ts";
 import type { AofFigures } from "../mod.ts";
-import type { PersistenceFigures, Services } from "../../framework/services.ts";
+import type { PersistenceFigures } from "../node/figures.ts";
+import { Storage } from "../node/storage.ts";
 
 /** `# Persistence` */
 export function persistenceLines(services: Services): string[] {
-  const now = services.persistence.figures();
-  const { figures: aof } = services.aof;
+  const { appendOnly, snapshots } = services.get(Storage);
+  const now = snapshots.figures();
+  const { figures: aof } = appendOnly;
   // A snapshot or a rewrite: both count their keys here, and only one is under way.
   const keysTotal = now.keysTotal || aof.keysTotal;
   const keysDone = now.keysTotal > 0 ? now.keysDone : aof.keysDone;

@@ -2,14 +2,16 @@
 
 import type { Call } from "../../framework/call.ts";
 import { replyHelp } from "../../framework/help.ts";
-import type { LsmControl, LsmFigures } from "../../framework/services.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
+import type { LsmEngine } from "../node/lsm_engine.ts";
+import { Storage } from "../node/storage.ts";
+import { figureLines } from "./info_lsm.ts";
 
 /** A subcommand; all are for administrators. */
 function subcommand(
   name: string,
   summary: string,
-  run: (call: Call, lsm: LsmControl) => void,
+  run: (call: Call, engine: LsmEngine) => void,
   more: Partial<CommandSpec> = {},
 ): CommandSpec {
   return {
@@ -21,8 +23,8 @@ function subcommand(
     arity: 2,
     flags: ["admin", "noscript", "no_async_loading"],
     handler: (call) => {
-      const { lsm } = call.services;
-      if (lsm !== undefined) run(call, lsm);
+      const { engine } = call.services.get(Storage);
+      if (engine !== undefined) run(call, engine);
       else call.reply.error(NO_STORE);
     },
     ...more,
@@ -39,8 +41,8 @@ const CHECKPOINT_REPLIES = {
   scheduled: "Checkpoint scheduled",
 } as const;
 
-function lsmCheckpoint(call: Call, lsm: LsmControl): void {
-  const start = lsm.checkpoint();
+function lsmCheckpoint(call: Call): void {
+  const start = call.services.get(Storage).appendOnly.rewrite();
   if (start === "running") {
     call.reply.error("ERR A checkpoint is already in progress");
   } else if (start === "failed") {
@@ -50,7 +52,7 @@ function lsmCheckpoint(call: Call, lsm: LsmControl): void {
   } else call.reply.simple(CHECKPOINT_REPLIES[start]);
 }
 
-function lsmBackup(call: Call, lsm: LsmControl): void {
+function lsmBackup(call: Call, engine: LsmEngine): void {
   const { config } = call.services;
   // As CONFIG SET dir: who may administer data need not be let at the machine.
   if (
@@ -60,24 +62,24 @@ function lsmBackup(call: Call, lsm: LsmControl): void {
   if (directory === "" || directory.includes("\0")) {
     return call.reply.error("ERR invalid directory");
   }
-  const problem = lsm.backUp(directory);
+  const problem = engine.maintenance.backUp(directory);
   if (problem === undefined) call.reply.simple("Background backup started");
   else call.reply.error(`ERR ${problem}`);
 }
 
-function lsmCompact(call: Call, lsm: LsmControl): void {
-  const problem = lsm.compact();
+function lsmCompact(call: Call, engine: LsmEngine): void {
+  const problem = engine.maintenance.compact();
   if (problem === undefined) call.reply.simple("Background compaction started");
   else call.reply.error(`ERR ${problem}`);
 }
 
-function lsmScrub(call: Call, lsm: LsmControl): void {
-  if (lsm.scrub()) call.reply.simple("Background scrub started");
+function lsmScrub(call: Call, engine: LsmEngine): void {
+  if (engine.maintenance.scrub()) call.reply.simple("Background scrub started");
   else call.reply.error("ERR A scrub is already in progress");
 }
 
-function lsmStats(call: Call, lsm: LsmControl): void {
-  const lines = figureLines(lsm.figures());
+function lsmStats(call: Call, engine: LsmEngine): void {
+  const lines = figureLines(engine.figures());
   call.reply.map(lines.length);
   for (const [name, value] of lines) {
     call.reply.text(name);
@@ -135,7 +137,7 @@ export const lsm: CommandSpec = {
     subcommand(
       "evict",
       "Removes from memory all keys that are unchanged since they were stored.",
-      (call, control) => call.reply.integer(control.evictAll()),
+      (call, engine) => call.reply.integer(engine.evictAll()),
       { complexity: "O(N) where N is the number of keys in memory" },
     ),
     subcommand(
@@ -157,74 +159,3 @@ export const lsm: CommandSpec = {
     }),
   ],
 };
-
-/** Figures by name, for INFO and LSM STATS. */
-export function figureLines(
-  { store, checkpoints, disk, ...figures }: LsmFigures,
-): [name: string, value: string | number][] {
-  const lines: [string, string | number][] = store.levels.flatMap(
-    (level, index) =>
-      level.tables === 0 ? [] : [
-        [`level${index}_tables`, level.tables],
-        [`level${index}_bytes`, level.fileBytes],
-        [`level${index}_entries`, level.entries],
-        [`level${index}_tombstones`, level.tombstones],
-      ],
-  );
-  return [
-    ...lines,
-    ["file_bytes", store.fileBytes],
-    ["log_bytes", checkpoints.currentBytes],
-    ["max_disk_bytes", disk.limitBytes],
-    ["live_bytes", disk.liveBytes],
-    ["disk_evicted_keys", disk.evictedKeys],
-    ["disk_limit_reached", Number(disk.isFull)],
-    ["write_amplification", round(store.writeAmplification)],
-    ["space_amplification", round(store.spaceAmplification)],
-    ["memory_bytes", store.memoryBytes],
-    ["cache_bytes", store.cacheBytes],
-    ["cache_hits", store.cacheHits],
-    ["cache_misses", store.cacheMisses],
-    ["secondary_cache_max_bytes", store.secondaryCache.limitBytes],
-    ["secondary_cache_bytes", store.secondaryCache.memoryBytes],
-    ["secondary_cache_blocks", store.secondaryCache.blocks],
-    ["secondary_cache_hits", store.secondaryCache.hits],
-    ["secondary_cache_misses", store.secondaryCache.misses],
-    ["fetches", figures.fetches],
-    ["page_fetches", figures.pages.fetches],
-    ["page_cached_pages", figures.pages.cachedPages],
-    ["page_cached_bytes", figures.pages.cachedBytes],
-    ["page_swap_bytes", figures.pages.swapBytes],
-    ["lookups", store.lookups],
-    ["lookups_found", store.found],
-    ["filter_checks", store.filterChecks],
-    ["filter_useful", store.filterUseful],
-    ["filter_wrong", store.filterWrong],
-    ["file_reads", store.reads],
-    ["file_read_bytes", store.readBytes],
-    ["evicted_keys", figures.evicted],
-    ["stalled_commands", figures.stalls],
-    ["checkpoints", store.batches],
-    ["checkpoint_in_progress", Number(checkpoints.isRewriting)],
-    ["last_checkpoint_status", checkpoints.isLastRewriteOk ? "ok" : "err"],
-    ["last_checkpoint_sec", checkpoints.lastRewriteSeconds],
-    ["checkpoint_stalls", store.stalls],
-    ["checkpoint_stall_ms", Math.round(store.stallMs)],
-    ["merge_in_progress", Number(store.isMerging)],
-    ["compactions", store.compactions],
-    ["compacted_bytes", store.compactedWrittenBytes],
-    ["compact_in_progress", Number(figures.isCompacting)],
-    ["scrubbed_tables", store.scrubbedTables],
-    ["tables_to_scrub", figures.tablesToScrub],
-    ["corrupt_tables", store.corruptTables.length],
-    ["corrupt_table_names", store.corruptTables.join(",")],
-    ["background_errors", store.backgroundErrors],
-    ["last_background_error", store.lastBackgroundError],
-    ["last_backup_status", figures.backupStatus],
-    ["last_backup_sec", figures.backupSeconds],
-  ];
-}
-
-function round(value: number): number {
-  return Math.round(value * 100) / 100;
-}

@@ -3,6 +3,7 @@
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { type CommandSpec, token } from "../../framework/spec.ts";
+import { Storage } from "../node/storage.ts";
 
 /** `SAVE` */
 export const save: CommandSpec = {
@@ -51,49 +52,49 @@ export const lastsave: CommandSpec = {
 };
 
 function saveHandler(call: Call): void {
-  const { persistence } = call.services;
-  if (persistence.isSavingInBackground) {
+  const { snapshots } = call.services.get(Storage);
+  if (snapshots.isSavingInBackground) {
     return call.reply.error("ERR Background save already in progress");
   }
-  if (persistence.save()) call.reply.ok();
+  if (snapshots.saving.save()) call.reply.ok();
   else call.reply.error("ERR");
 }
 
 function bgsaveHandler(call: Call): void {
-  const { persistence } = call.services;
+  const { appendOnly, engine, snapshots } = call.services.get(Storage);
   if (call.argc === 2 && call.argIs(1, "cancel")) return cancelSave(call);
   if (call.argc > 2 || (call.argc === 2 && !call.argIs(1, "schedule"))) {
     return call.reply.error(errors.SYNTAX);
   }
-  if (persistence.isSavingInBackground) {
+  if (snapshots.isSavingInBackground) {
     return call.reply.error("ERR Background save already in progress");
   }
   // Half a transaction or script is not to be seen.
-  const isOtherActive = call.services.lsm === undefined &&
-    call.services.aof.isRewriting;
+  const isOtherActive = engine === undefined && appendOnly.isRewriting;
   if (isOtherActive && call.canBlock) {
     if (call.argc === 1) {
       return call.reply.error(
         "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.",
       );
     }
-    persistence.isSaveScheduled = true;
+    snapshots.saving.isScheduled = true;
     call.reply.simple("Background saving scheduled");
   } else if (!call.canBlock) {
-    persistence.isSaveScheduled = true;
+    snapshots.saving.isScheduled = true;
     call.reply.simple("Background saving scheduled");
-  } else if (persistence.saveInBackground()) {
+  } else if (snapshots.saving.saveInBackground()) {
     call.reply.simple("Background saving started");
   } else call.reply.error("ERR");
 }
 
 /** Files written so far are removed; the last whole one stays. */
-function cancelSave({ services: { persistence }, reply }: Call): void {
-  if (persistence.isSavingInBackground) {
-    persistence.giveUp();
+function cancelSave({ services, reply }: Call): void {
+  const { snapshots } = services.get(Storage);
+  if (snapshots.isSavingInBackground) {
+    snapshots.saving.giveUp();
     reply.simple("Background saving cancelled");
-  } else if (persistence.isSaveScheduled) {
-    persistence.isSaveScheduled = false;
+  } else if (snapshots.saving.isScheduled) {
+    snapshots.saving.isScheduled = false;
     reply.simple("Scheduled background saving cancelled");
   } else {
     reply.error(
@@ -103,5 +104,7 @@ function cancelSave({ services: { persistence }, reply }: Call): void {
 }
 
 function lastsaveHandler(call: Call): void {
-  call.reply.integer(call.services.persistence.lastSaveSeconds);
+  call.reply.integer(
+    call.services.get(Storage).snapshots.saving.lastSaveSeconds,
+  );
 }

@@ -1,9 +1,13 @@
 /** Entries of the store as the records of an RDB, or as the commands that recreate them. */
 
 import { toText } from "../../base/byte_string.ts";
-import { type Core, VALUE_PAGED } from "../../core/mod.ts";
+import {
+  type Core,
+  PROBLEM_MEMORY,
+  problemText,
+  VALUE_PAGED,
+} from "../../core/mod.ts";
 import { OutOfMemory, type TypeTable } from "../../keyspace/mod.ts";
-import { PROBLEM_MEMORY, problemText } from "../rdb/problems.ts";
 import {
   ACCESS,
   FORMS,

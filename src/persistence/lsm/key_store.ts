@@ -9,6 +9,7 @@ import type { Pieces } from "../../base/pieces.ts";
 import {
   type ColdStore,
   type Core,
+  problemText,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
 } from "../../core/mod.ts";
@@ -30,7 +31,6 @@ import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
 import { type PageReader, PageStore } from "./page_store.ts";
-import { problemText } from "../rdb/problems.ts";
 import type { Entry } from "./scan.ts";
 import { SlotCounts } from "./slot_counts.ts";
 import {

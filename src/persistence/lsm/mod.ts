@@ -31,7 +31,7 @@ export {
   TIME_NAME_AT,
   timeOf,
 } from "./spaces.ts";
-export { type FoundKeys, type KeyFilter, StoredKeys } from "./stored_keys.ts";
+export { StoredKeys } from "./stored_keys.ts";
 export { type StoreFile, TableTransfer } from "./table_transfer.ts";
 export type { TableWorker } from "./table_worker.ts";
 export type { Victim, VictimPolicy } from "./victims.ts";

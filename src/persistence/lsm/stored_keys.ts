@@ -10,6 +10,11 @@ import {
   VALUE_HEAD_BYTES,
   VALUE_START_BYTES,
 } from "../../core/mod.ts";
+import type {
+  FoundKeys,
+  KeyFilter,
+  VisitedKeys,
+} from "../../framework/services/storage.ts";
 import {
   type ColdKey,
   type ColdKeys,
@@ -44,17 +49,6 @@ const PAUSE_ENTRIES = 1024;
 const TTL_PLACES = 4;
 const TTL_LOOKS = 32;
 
-/** Which keys are wanted. */
-export interface KeyFilter {
-  /** Address of a glob pattern in the core; its length, or -1 for any key. */
-  readonly patternPtr: number;
-  readonly patternLength: number;
-  /** As the core numbers types; -1: any. */
-  readonly type: number;
-  /** The only slot of which keys match; -1: all may. */
-  readonly slot: number;
-}
-
 /** Which keys a walk in the background wants: those that match and have not expired by `nowMs`. */
 export interface StoredFilter {
   /** A glob pattern; undefined for any key. */
@@ -68,22 +62,6 @@ const ANY_KEY: KeyFilter = {
   type: -1,
   slot: -1,
 };
-
-/** Keys that a walk has met. */
-export interface FoundKeys {
-  readonly names: readonly Uint8Array[];
-  /** Where to go on; undefined at the end. */
-  readonly next: number | undefined;
-}
-
-/** The result of a step of `StoredKeys.visit`. */
-export interface VisitedKeys {
-  readonly looked: number;
-  /** The place at which to continue; undefined at the end. */
-  readonly next: number | undefined;
-  /** Corrupt blocks were skipped. */
-  readonly isPartial: boolean;
-}
 
 /** See the top of the file. */
 export class StoredKeys {

@@ -3,17 +3,10 @@
  * options that turn it on and off, and loading it.
  */
 
-import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Client } from "../../framework/client.ts";
+import { LOG } from "../../framework/context.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
-import type { AofControl, Lifecycle } from "../../framework/services.ts";
-import type { Config, ConfigValues } from "../../config/mod.ts";
-import type { Core, Reply } from "../../core/mod.ts";
-import type { Confirmations, Effects } from "../../effects/mod.ts";
-import type { Keyspace } from "../../keyspace/mod.ts";
-import type { LatencyMonitor } from "../../monitoring/stats/latency.ts";
-import type { Trace } from "../../monitoring/stats/trace.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
 import {
   Aof,
   AofDirectory,
@@ -21,105 +14,46 @@ import {
   type AofFigures,
   type AofLog,
   type AofSettings,
-  type BaseFile,
-  type BaseOptions,
-  type CatalogKeeper,
   LedgerCorruption,
   loadAof,
   type LoadResult,
-  type LogRunner,
   Manifest,
-  type ObserverStates,
   Provenance,
   type ReplicationPosition,
   type RewriteStart,
   sizeToLoad,
   StateLines,
   StoreUnreadable,
-  type TransactionLedger,
-  type UnsignedLog,
 } from "../mod.ts";
-import type { LibraryKeeper } from "./library_keeper.ts";
+import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
+import { Apply } from "./apply.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
-import { loadStoredCatalog } from "./stored_catalog.ts";
-
-/** Writer of all data to a file. */
-export interface BaseWriter {
-  /** Throws `FileError`, `OutOfMemory`. */
-  startBase(options: BaseOptions): BaseFile;
-  /** Throws `FileError`, `OutOfMemory`. */
-  writeBase(options: BaseOptions): void;
-  readonly isSavingInBackground: boolean;
-  /** Reads an RDB at the start of a file; the offset behind it. */
-  loadBase(path: string): Generator<number, number>;
-  /** An append-only file is being loaded: how much there is, and how much of it is read. */
-  noteLoading(bytes: number, totalBytes: number): void;
-  noteLoaded(): void;
-  /** Sets what is called before a snapshot that cannot wait for the one under way. */
-  onPreempt(postpone: () => void): void;
-}
-
-/** Parts of the server that the append-only file uses. */
-export interface AppendOnlyParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly files: Files;
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly latency: LatencyMonitor;
-  readonly trace: Trace;
-  readonly effects: Effects;
-  readonly json: { vacateHeap(): boolean };
-  readonly replyGate: Confirmations;
-  readonly keyspace: Keyspace;
-  readonly lifecycle: Lifecycle;
-  readonly watches: { touchDatabase(db: number): void };
-  readonly observers: ObserverStates;
-  readonly search: CatalogKeeper;
-  readonly ledger: TransactionLedger;
-  readonly turns: { tick(): void };
-  readonly scripting: LibraryKeeper;
-  readonly engine: LsmEngine | undefined;
-  readonly persistence: BaseWriter & {
-    readonly isLoading: boolean;
-    /** Loads the RDB file; false if it cannot, and the log says why. */
-    loadAtStart(): Promise<boolean>;
-    readonly loadedPosition: ReplicationPosition | undefined;
-  };
-  /** Runs the commands of the file. */
-  readonly logRunner: LogRunner;
-  readonly executor: {
-    replyUnserved(
-      client: Client,
-      entry: CommandEntry,
-      write: (reply: Reply) => void,
-    ): void;
-  };
-  /** Loading, and a write that fails, close the fast lane. */
-  updateLane(): void;
-  afterWaitingEvents(callback: () => void): void;
-}
+import type { ServerPersistence } from "./persistence.ts";
+import type { RdbLoading } from "./rdb_loading.ts";
+import type { CheckpointLog, StorageState } from "./storage_state.ts";
 
 /** Between two tries to begin the file anew. */
 const RESUME_INTERVAL_MS = 1_000;
 
 /** The log of an LSM store stands in its directory. */
-function settingsBesideStore(values: ConfigValues): AofSettings {
+function settingsBesideStore(values: PersistenceValues): AofSettings {
   return Object.create(values, {
     appenddirname: { value: `${values.lsmDir}/log` },
     appendfilename: { value: "changes" },
   });
 }
 
-/** See the top of the file. */
-export class AppendOnly implements AofControl {
+/** Writes and loads the append-only file, or the write-ahead log of the LSM store. */
+export class AppendOnly implements CheckpointLog {
   /** Called when the disk may have got further. */
   onSynced: () => void = () => {};
-  /** Where replication stands between turns; undefined where that is of no use later. */
-  position: () => ReplicationPosition | undefined = () => undefined;
-  /** Where it stood behind what was loaded at the start, if the files tell. */
+  /** Where replication stood behind what was loaded at the start, if the files tell. */
   loadedPosition: ReplicationPosition | undefined = undefined;
-  readonly #parts: AppendOnlyParts;
+  readonly #server: Server;
+  readonly #storage: StorageState<LsmEngine>;
+  readonly #loading: RdbLoading;
+  /** Runs the commands of the file. */
+  readonly #runner: Apply;
   readonly #aof: Aof;
   readonly #log: AofLog;
   /** The LSM store has the data from before the log. */
@@ -127,55 +61,60 @@ export class AppendOnly implements AofControl {
   /** `resume` has failed: the cron tries again. */
   #mustResume = false;
   #resumedMs = 0;
-  /** Present while a log is being loaded. */
-  #provenance: Provenance | undefined = undefined;
+  /** An append-only file of the memory engine, which a new LSM store imports. */
+  #other: AofDirectory | undefined = undefined;
 
-  constructor(parts: AppendOnlyParts) {
-    this.#parts = parts;
-    const { log, persistence, config: { values } } = parts;
+  constructor(
+    server: Server,
+    storage: StorageState<LsmEngine>,
+    snapshots: ServerPersistence,
+  ) {
+    const { writer } = snapshots;
+    const config = server.config.of(PERSISTENCE_OPTIONS);
+    const { values } = config;
+    this.#server = server;
+    this.#storage = storage;
+    this.#loading = snapshots.loading;
+    this.#runner = new Apply(server, LOG);
     this.#hasStore = values.storageEngine === "lsm";
-    this.#log = {
-      debug: (message) => log.storage.log("debug", message),
-      verbose: (message) => log.storage.verbose(message),
-      notice: (message) => log.storage.notice(message),
-      warning: (message) => log.storage.warning(message),
-    };
+    this.#log = server.log.storage;
     this.#aof = new Aof({
-      core: parts.core,
-      files: parts.files,
-      clock: parts.clock,
+      core: server.core,
+      files: server.files,
+      clock: server.clock,
       log: this.#log,
       settings: this.#hasStore ? settingsBesideStore(values) : values,
-      effects: parts.effects,
-      confirmations: parts.replyGate,
+      effects: server.effects,
+      confirmations: server.replyGate,
       hasBase: !this.#hasStore,
       startBase: (options) => {
-        if (this.#hasStore) return parts.engine!.startCheckpoint();
-        const base = persistence.startBase(options);
-        parts.trace.follow("aof rewrite", base.done);
+        if (this.#hasStore) return storage.engine!.startCheckpoint();
+        const base = writer.startBase(options);
+        server.trace.follow("aof rewrite", base.done);
         return base;
       },
-      writeBase: (options) => persistence.writeBase(options),
+      writeBase: (options) => writer.writeBase(options),
       // The data for an RDB file come from the store then.
       isSnapshotBusy: () =>
         this.#hasStore
           // One that was given up is still on its way out.
-          ? !this.isRewriting && parts.engine!.keys.store.isBatchOpen
-          : persistence.isSavingInBackground,
-      isInTransaction: () => parts.effects.isInTransaction,
-      position: () => this.position(),
-      onProblem: () => parts.updateLane(),
+          ? !this.isRewriting && storage.engine!.keys.store.isBatchOpen
+          : snapshots.isSavingInBackground,
+      isInTransaction: () => server.effects.isInTransaction,
+      position: () => storage.position(),
+      onProblem: () => server.updateLane(),
       onSynced: () => this.onSynced(),
-      onRewriteEnd: () => parts.engine?.resumeStalled(),
-      afterWaitingEvents: (callback) => parts.afterWaitingEvents(callback),
+      onRewriteEnd: () => storage.engine?.resumeStalled(),
+      afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
       noteLatency: (event, ms) =>
-        parts.latency.note(event, ms, parts.clock.nowMs()),
-      fatal: (reason) => parts.lifecycle.fatal(reason),
+        server.latency.note(event, ms, server.clock.nowMs()),
+      fatal: (reason) => server.lifecycle.fatal(reason),
     });
-    persistence.onPreempt(() => this.#aof.postponeRewrite());
-    parts.config.onChange("appendonly", () => this.#follow());
-    parts.config.onChange("dir", () => this.#followDirectory());
-    parts.config.onChange("aof-disable-auto-gc", () => {
+    writer.makeRoom = () => this.#aof.postponeRewrite();
+    server.events.on("statisticsReset", () => this.#aof.resetStatistics());
+    config.onChange("appendonly", () => this.#follow());
+    config.onChange("dir", () => this.#followDirectory());
+    config.onChange("aof-disable-auto-gc", () => {
       this.#aof.directory.removeHistory();
       return null;
     });
@@ -184,7 +123,7 @@ export class AppendOnly implements AofControl {
   #follow(): string | null {
     // The LSM store is nothing without its log, whatever the option says.
     if (this.#hasStore) return null;
-    if (!this.#parts.config.values.appendonly) this.#aof.stop();
+    if (!this.#storage.options.appendonly) this.#aof.stop();
     else {
       try {
         if (!this.#aof.start()) {
@@ -195,7 +134,7 @@ export class AppendOnly implements AofControl {
         return error.message;
       }
     }
-    this.#parts.updateLane();
+    this.#server.updateLane();
     return null;
   }
 
@@ -210,7 +149,7 @@ export class AppendOnly implements AofControl {
 
   /** After `suspend`, or if the data are to stay as they are: begins anew, if it is to be on. */
   resume(): void {
-    if (this.#hasStore || !this.#parts.config.values.appendonly) return;
+    if (this.#hasStore || !this.#storage.options.appendonly) return;
     this.#mustResume = false;
     try {
       this.#mustResume = !this.#aof.start();
@@ -223,7 +162,7 @@ export class AppendOnly implements AofControl {
         "Cannot restart the append-only file after loading the received data; will retry",
       );
     }
-    this.#parts.updateLane();
+    this.#server.updateLane();
   }
 
   /**
@@ -231,7 +170,7 @@ export class AppendOnly implements AofControl {
    * restart would not find them. Turned off and on again, it begins there anew.
    */
   #followDirectory(): string | null {
-    const { appendonly } = this.#parts.config.values;
+    const { appendonly } = this.#storage.options;
     if (!this.#aof.isOn || !this.#aof.directory.isElsewhere) return null;
     if (this.#hasStore) {
       return "the LSM store is open in the current directory";
@@ -241,8 +180,6 @@ export class AppendOnly implements AofControl {
       : null;
   }
 
-  // ---------------------------------------------------------------- AofControl
-
   get figures(): AofFigures {
     return this.#aof.figures;
   }
@@ -251,14 +188,7 @@ export class AppendOnly implements AofControl {
     return this.#aof.isRewriting;
   }
 
-  get unsignedLog(): UnsignedLog | undefined {
-    return this.#provenance?.unsigned;
-  }
-
-  get problem(): string | undefined {
-    return this.#aof.problem;
-  }
-
+  /** The error for writes while the file cannot be written. */
   writeRefusal(): string | undefined {
     const problem = this.#aof.problem;
     return problem === undefined
@@ -266,7 +196,10 @@ export class AppendOnly implements AofControl {
       : `MISCONF Errors writing to the AOF file: ${problem}`;
   }
 
-  /** Until a base is written there is nothing that a restart would find. */
+  /**
+   * Whether the disk has everything up to a position in the stream of effects. Until a
+   * base is written, there is nothing that a restart would find.
+   */
   hasSynced(position: number): boolean {
     const { isEstablished, writer } = this.#aof;
     return isEstablished && writer.hasSynced(position);
@@ -288,7 +221,6 @@ export class AppendOnly implements AofControl {
     return this.#aof.rewrite();
   }
 
-  /** Number of the file that is being written, or that will be the first. */
   get logSequence(): number {
     const { sequence, isOn } = this.#aof;
     return isOn ? sequence : sequence + 1;
@@ -302,10 +234,7 @@ export class AppendOnly implements AofControl {
     return this.#aof.writer.offset;
   }
 
-  resetStatistics(): void {
-    this.#aof.resetStatistics();
-  }
-
+  /** Waits before each write (DEBUG AOF-FLUSH-SLEEP). */
   pauseBeforeWrite(microseconds: number): void {
     this.#aof.writer.pauseBeforeWrite = microseconds <= 0 ? undefined : () => {
       const cell = new Int32Array(new SharedArrayBuffer(4));
@@ -313,24 +242,28 @@ export class AppendOnly implements AofControl {
     };
   }
 
+  /**
+   * Replaces all data by what the file has, while others are answered LOADING, and then
+   * replies to the client. If that fails, the process exits, and the log says why.
+   */
   reload(client: Client, entry: CommandEntry): void {
-    const parts = this.#parts;
+    const server = this.#server;
     const wait = client.park({ state: "working", reason: "work" });
     // Not within this client's turn: loading takes turns with others.
-    parts.afterWaitingEvents(async () => {
+    server.afterWaitingEvents(async () => {
       await this.#reload();
-      parts.log.storage.warning("Append Only File loaded by DEBUG LOADAOF");
+      server.log.storage.warning("Append Only File loaded by DEBUG LOADAOF");
       client.unpark(wait);
       if (client.isClosed) return;
       client.port.selectOutput();
-      parts.executor.replyUnserved(client, entry, (reply) => reply.ok());
+      server.executor.replyUnserved(client, entry, (reply) => reply.ok());
       client.port.flush();
       client.port.resume();
     });
   }
 
   async #reload(): Promise<void> {
-    const { effects, keyspace, watches } = this.#parts;
+    const { effects, keyspace, watches } = this.#server;
     effects.close();
     this.#aof.writer.flush(true);
     effects.suspend(true);
@@ -346,7 +279,7 @@ export class AppendOnly implements AofControl {
       await this.#loadInSlices(directory);
     } catch (error) {
       if (!(error instanceof AofError)) throw error;
-      this.#parts.lifecycle.fatal("The append only file cannot be loaded.");
+      this.#server.lifecycle.fatal("The append only file cannot be loaded.");
     }
   }
 
@@ -357,7 +290,7 @@ export class AppendOnly implements AofControl {
    * file; false if that cannot be done, and the log says why.
    */
   async loadAtStart(): Promise<boolean> {
-    const { clock } = this.#parts;
+    const { clock } = this.#server;
     const startMs = clock.monotonicMs();
     try {
       this.#aof.directory.lock();
@@ -370,7 +303,7 @@ export class AppendOnly implements AofControl {
       const result = await this.#loadInSlices(this.#aof.directory);
       this.#aof.open(result.unchecked, result.holeBytes > 0);
       this.loadedPosition = result.position === "unchanged"
-        ? this.#parts.persistence.loadedPosition
+        ? this.#loading.loadedPosition
         : result.position;
       if (!result.isEmpty) this.#report(result, clock.monotonicMs() - startMs);
       return true;
@@ -381,9 +314,8 @@ export class AppendOnly implements AofControl {
   }
 
   get #hasOnlySnapshot(): boolean {
-    const { config: { values }, files } = this.#parts;
     return this.#aof.directory.manifest.isEmpty &&
-      files.stat(values.dbfilename) !== null;
+      this.#server.files.stat(this.#storage.options.dbfilename) !== null;
   }
 
   /**
@@ -391,34 +323,34 @@ export class AppendOnly implements AofControl {
    * answered `-LOADING`. Its replication offset is dropped, so replicas get a full sync.
    */
   async #beginFromSnapshot(): Promise<boolean> {
-    const { config: { values: { dbfilename } }, persistence } = this.#parts;
+    const { dbfilename } = this.#storage.options;
     this.#log.notice(
       `There is no append-only file; creating one from ${dbfilename}`,
     );
-    if (!await persistence.loadAtStart()) {
+    if (!await this.#loading.loadAtStart()) {
       this.#log.warning(
         `Cannot start without an append-only file and with an unreadable ${dbfilename}. Replace it, or move it away to start empty.`,
       );
       return false;
     }
-    persistence.noteLoading(0, 0);
-    this.#parts.updateLane();
+    this.#loading.noteLog(0, 0);
+    this.#server.updateLane();
     await this.#aof.writeFirstBase();
     this.#aof.open(undefined);
-    persistence.noteLoaded();
-    this.#parts.updateLane();
+    this.#loading.noteLogEnd();
+    this.#server.updateLane();
     return true;
   }
 
   /** Makes the empty databases what the last checkpoint has. */
   #returnToStore(): void {
-    this.#parts.engine!.keys.reset();
+    this.#storage.engine!.keys.reset();
     this.#beginBehindStore();
   }
 
   /** Begins with the libraries, blessed keys, ledger and search indexes of the last checkpoint, and the log that follows it. */
   #beginBehindStore(): void {
-    const { engine, scripting } = this.#parts;
+    const { engine, scripting } = this.#storage;
     const warn = (problem: string) =>
       this.#log.warning(
         `Cannot load functions from the LSM store; continuing without them. Load them again with FUNCTION LOAD: ${problem}`,
@@ -435,13 +367,13 @@ export class AppendOnly implements AofControl {
       warn(error.message);
     }
     this.#loadStoredLedger();
-    loadStoredCatalog(engine!, this.#parts.search, this.#log);
+    this.#loadStoredCatalog();
     this.#passOver();
   }
 
   /** Throws `AofError`: without its records, a shard would split transactions. */
   #loadStoredLedger(): void {
-    const { engine, ledger } = this.#parts;
+    const { engine, ledger } = this.#storage;
     try {
       ledger.load(engine!.keys.ledger());
     } catch (error) {
@@ -455,10 +387,23 @@ export class AppendOnly implements AofControl {
     }
   }
 
+  /** If it cannot be read, the server starts without it, so that its keys stay within reach. */
+  #loadStoredCatalog(): void {
+    const { catalog, engine } = this.#storage;
+    try {
+      catalog.load({ commands: engine!.keys.catalog(), moduleData: [] });
+    } catch (error) {
+      if (!(error instanceof StoreUnreadable)) throw error;
+      this.#log.warning(
+        `Cannot load search indexes from the LSM store; continuing without them. Create them again with FT.CREATE: ${error.message}`,
+      );
+    }
+  }
+
   /** Leaves out what the store has already. Throws `AofError` if something is missing. */
   #passOver(): void {
     const { directory } = this.#aof;
-    const first = this.#parts.engine!.keys.logStart;
+    const first = this.#storage.engine!.keys.logStart;
     if (directory.manifest.isEmpty) {
       if (first === undefined) return;
       // A backup has no log: it goes on from here, with the numbers it knows.
@@ -484,12 +429,10 @@ export class AppendOnly implements AofControl {
     return !this.#aof.directory.manifest.isEmpty;
   }
 
-  /** An append-only file of the memory engine. */
-  #other: AofDirectory | undefined = undefined;
-
-  /** Looks for one; false if there is none. Throws `AofError`. */
+  /** Looks for an append-only file of the memory engine; false if there is none. Throws `AofError`. */
   findOther(): boolean {
-    const { files, config: { values } } = this.#parts;
+    const { files } = this.#server;
+    const values = this.#storage.options;
     const other = new AofDirectory({ files, log: this.#log, settings: values });
     this.#other = other;
     if (
@@ -504,10 +447,10 @@ export class AppendOnly implements AofControl {
 
   /** Loads what `findOther` has found; false if that cannot be, and the log says why. */
   async loadOther(): Promise<boolean> {
-    const startMs = this.#parts.clock.monotonicMs();
+    const startMs = this.#server.clock.monotonicMs();
     try {
       const result = await this.#loadInSlices(this.#other!);
-      this.#report(result, this.#parts.clock.monotonicMs() - startMs);
+      this.#report(result, this.#server.clock.monotonicMs() - startMs);
       return true;
     } catch (error) {
       if (!(error instanceof AofError)) throw error;
@@ -518,41 +461,48 @@ export class AppendOnly implements AofControl {
   }
 
   async #loadInSlices(directory: AofDirectory): Promise<LoadResult> {
-    const { observers, persistence } = this.#parts;
+    const { observers, state } = this.#server;
+    const provenance = new Provenance(this.#log);
     const total = sizeToLoad(directory);
-    persistence.noteLoading(0, total);
-    this.#parts.updateLane();
+    this.#loading.noteLog(0, total);
+    this.#server.updateLane();
     // Nobody needs to be told of effects that come from the file.
-    this.#parts.effects.suspend(true);
+    this.#server.effects.suspend(true);
     try {
-      const loading = this.#load(directory);
+      const loading = this.#load(directory, provenance);
       let step = loading.next();
       while (!step.done) {
-        persistence.noteLoading(step.value, total);
+        this.#loading.noteLog(step.value, total);
         observers.settle();
         await new Promise<void>((resolve) =>
-          this.#parts.afterWaitingEvents(resolve)
+          this.#server.afterWaitingEvents(resolve)
         );
-        await this.#parts.engine?.maintenance.makeRoom();
-        this.#parts.turns.tick();
+        await this.#storage.engine?.makeRoom();
+        this.#server.turns.tick();
         step = loading.next();
       }
       // The log may have filled the headroom, which replies and snapshots need.
-      this.#parts.json.vacateHeap();
+      this.#server.json.vacateHeap();
       return step.value;
     } finally {
-      this.#provenance?.end();
-      this.#provenance = undefined;
-      this.#parts.effects.suspend(false);
-      persistence.noteLoaded();
+      provenance.end();
+      state.unsignedLog = undefined;
+      this.#server.effects.suspend(false);
+      this.#loading.noteLogEnd();
       observers.endLoad();
-      this.#parts.updateLane();
+      this.#server.updateLane();
     }
   }
 
-  #load(directory: AofDirectory): Generator<number, LoadResult> {
-    const { core, config, clock, logRunner, persistence } = this.#parts;
-    const provenance = this.#provenance = new Provenance(this.#log);
+  #load(
+    directory: AofDirectory,
+    provenance: Provenance,
+  ): Generator<number, LoadResult> {
+    const { core, clock } = this.#server;
+    const followProvenance = (): void => {
+      this.#server.state.unsignedLog = provenance.unsigned;
+    };
+    followProvenance();
     const stateLines = new StateLines();
     this.#beginObservers(directory);
     return loadAof({
@@ -560,14 +510,16 @@ export class AppendOnly implements AofControl {
       clock,
       log: this.#log,
       directory,
-      runner: logRunner,
-      mayTruncate: config.values.aofLoadTruncated,
+      runner: this.#runner,
+      mayTruncate: this.#storage.options.aofLoadTruncated,
       loadRdb: (path) => {
         provenance.readBase(directory.files, path);
-        return persistence.loadBase(path);
+        followProvenance();
+        return this.#loading.loadBase(path);
       },
       flushAll: () => {
         provenance.restart();
+        followProvenance();
         this.#flushAll();
         // The log is replayed again, over what the store has from before it.
         if (this.#hasStore && directory !== this.#other) this.#returnToStore();
@@ -575,26 +527,25 @@ export class AppendOnly implements AofControl {
       },
       onAnnotation: (line) => {
         provenance.readAnnotation(line);
+        followProvenance();
         const state = stateLines.read(line);
-        if (state !== undefined) this.#parts.observers.restore(state, 0);
+        if (state !== undefined) this.#server.observers.restore(state, 0);
       },
     });
   }
 
   /** Key observers wait for the state in the log's base, or take that of the last checkpoint. */
   #beginObservers(directory: AofDirectory): void {
-    const { engine, observers } = this.#parts;
+    const { observers } = this.#server;
     observers.beginLoad();
     if (!this.#hasStore || directory === this.#other) return;
-    observers.restore(engine!.keys.observerState.read(), 0);
+    observers.restore(this.#storage.engine!.keys.observerState.read(), 0);
   }
 
   #flushAll(): void {
-    const { keyspace, scripting } = this.#parts;
+    const { keyspace } = this.#server;
     for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
-    scripting.libraries.clear();
-    this.#parts.ledger.clear();
-    this.#parts.search.clear();
+    this.#storage.clearMetadata();
     keyspace.freeAllRetired(0);
   }
 
@@ -602,7 +553,7 @@ export class AppendOnly implements AofControl {
     { bytes, truncatedBytes, truncatedWhy }: LoadResult,
     ms: number,
   ): void {
-    const { keyspace } = this.#parts;
+    const { keyspace } = this.#server;
     let keys = 0;
     for (let db = 0; db < keyspace.databases; db++) keys += keyspace.size(db);
     const cut = truncatedBytes === 0
@@ -618,8 +569,8 @@ export class AppendOnly implements AofControl {
   /** To be called by the cron. */
   cron(): void {
     // Half the data are nothing to rewrite the file from.
-    if (this.#parts.persistence.isLoading) return;
-    const nowMs = this.#parts.clock.monotonicMs();
+    if (this.#server.state.isLoading) return;
+    const nowMs = this.#server.clock.monotonicMs();
     if (this.#mustResume && nowMs - this.#resumedMs > RESUME_INTERVAL_MS) {
       this.#resumedMs = nowMs;
       this.resume();
@@ -632,7 +583,7 @@ export class AppendOnly implements AofControl {
    * says why; unless it is forced, the server goes on then.
    */
   prepareExit(isForced: boolean): boolean {
-    const { log } = this.#parts;
+    const { log } = this.#server;
     if (this.#aof.isWaiting) {
       if (!isForced) {
         log.storage.warning("Writing initial AOF, can't exit.");

@@ -1,28 +1,23 @@
 /**
- * Applies a stream of effects, for a client that is none, in one of these ways:
+ * Applies a stream of effects, for a client that is none, in one of these contexts:
  *
- * - `load`: a log, from its beginning to its end. Nobody is told of anything, and
+ * - `LOG`: a log, from its beginning to its end. Nobody is told of anything, and
  *   nothing of it is recorded again.
- * - `follow`: what a master sends, a piece at a time, between the turns of clients.
+ * - `MASTER`: what a master sends, a piece at a time, between the turns of clients.
  *   Whoever waits for a key, watches or caches it hears of each change at once,
  *   and the effects go on to this server's own log and replicas.
- * - `take`: the same of keys that another node of the cluster gives away. If a command
+ * - `IMPORT`: the same of keys that another node of the cluster gives away. If a command
  *   fails, that is the sender's business only.
  *
- * In all ways no check refuses a command, and nothing is past its time: the
+ * In all of them no check refuses a command, and nothing is past its time: the
  * stream itself removes what has expired, and what came before must find it.
  * A command that fails all the same stops the stream: skipping it would lose a write.
  */
 
 import { User } from "../../acl/mod.ts";
 import { untilNul } from "../../base/byte_string.ts";
-import { Client } from "../../framework/client.ts";
-import type { CommandEntry, CommandTable } from "../../framework/entries.ts";
-import { OUT_OF_MEMORY as NO_MEMORY } from "../../framework/errors.ts";
-import { unwrap } from "../../framework/translation.ts";
 import type { Config } from "../../config/mod.ts";
 import {
-  type Core,
   LANE_LOG as LOG,
   LANE_READS as READS,
   LANE_WRITES as WRITES,
@@ -33,9 +28,18 @@ import {
   PARSER_STATE_BYTES,
   PARSER_TRUSTED as TRUSTED,
 } from "../../core/mod.ts";
-import type { Effects } from "../../effects/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import type { ServerStats } from "../../monitoring/stats/stats.ts";
+import { Client } from "../../framework/client.ts";
+import { type Context, IMPORT } from "../../framework/context.ts";
+import type { CommandEntry, CommandTable } from "../../framework/entries.ts";
+import { OUT_OF_MEMORY as NO_MEMORY } from "../../framework/errors.ts";
+import { unwrap } from "../../framework/translation.ts";
+import { userContext } from "../../server/execution/access.ts";
+import { malformed } from "../../server/execution/malformed.ts";
+import { silentPort } from "../../server/execution/silent_port.ts";
+import { flagTransaction } from "../../server/execution/transaction_queue.ts";
+import { noteUnexpectedError } from "../../server/execution/unexpected_error.ts";
+import { unknownCommand } from "../../server/execution/unknown_command.ts";
+import type { Server } from "../../server/server.ts";
 import {
   entryInFrame,
   isEntryInFrame,
@@ -44,17 +48,6 @@ import {
   type RunFailure,
   type RunStop,
 } from "../mod.ts";
-import type { Tracking } from "../../server/changes/tracking.ts";
-import { userContext } from "../../server/execution/access.ts";
-import type { Dispatcher } from "../../server/execution/dispatch.ts";
-import type { CommandExecutor } from "../../server/execution/executor.ts";
-import { flagTransaction } from "../../server/execution/transaction_queue.ts";
-import type { Lane } from "../../server/execution/lane.ts";
-import { malformed } from "../../server/execution/malformed.ts";
-import type { Turns } from "../../server/execution/turns.ts";
-import { noteUnexpectedError } from "../../server/execution/unexpected_error.ts";
-import { unknownCommand } from "../../server/execution/unknown_command.ts";
-import { silentPort } from "../../server/execution/silent_port.ts";
 
 /** Somebody who may do everything, under the name that CLIENT LIST has for no user. */
 export function almighty(table: CommandTable, config: Config): User {
@@ -63,34 +56,17 @@ export function almighty(table: CommandTable, config: Config): User {
   return user;
 }
 
-/** Parts of the server that applying effects uses. */
-export interface ApplyParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly table: CommandTable;
-  readonly log: Logs;
-  readonly lifecycle: { fatal(reason: string): never };
-  readonly stats: ServerStats;
-  readonly turns: Turns;
-  readonly lane: Lane;
-  readonly dispatcher: Dispatcher;
-  readonly executor: CommandExecutor;
-  readonly heapPressure: { freeRetired(): boolean };
-  readonly effects: Effects;
-  readonly tracking: Tracking;
-  settleTouched(current: undefined): void;
-}
-
-/** See the top of the file. */
+/** Parses a stream of effects and executes its commands. */
 export class Apply implements LogRunner {
   taken = 0;
   unknownName = "";
   failure: RunFailure | undefined = undefined;
   /** Told when a command of the stream has failed, whether that stops it or not. */
   onProblem: () => void = () => {};
-  readonly #parts: ApplyParts;
+  readonly #server: Server;
+  readonly #context: Context;
+  /** The stream comes from another server, not from a log. */
   readonly #isLive: boolean;
-  readonly #isMasters: boolean;
   readonly #user: User;
   #client!: Client;
   #parser = 0;
@@ -103,20 +79,21 @@ export class Apply implements LogRunner {
   #isForRedis = false;
   readonly #replconf: number;
 
-  constructor(parts: ApplyParts, way: "load" | "follow" | "take") {
-    this.#parts = parts;
-    this.#isLive = way !== "load";
-    this.#isMasters = way === "follow";
-    this.#user = almighty(parts.table, parts.config);
-    this.#replconf = parts.table.find("replconf")?.id ?? -1;
+  constructor(server: Server, context: Context) {
+    this.#server = server;
+    this.#isLive = context.kind === "stream";
+    this.#context = context;
+    this.#user = almighty(server.table, server.config);
+    this.#replconf = server.table.find("replconf")?.id ?? -1;
   }
 
   /** `client` is who seems to send the stream; nobody if it is absent. */
   begin(client?: Client): void {
-    const { core, turns: { nowMs } } = this.#parts;
+    const { core, turns: { nowMs } } = this.#server;
     const { x } = core;
     this.#client = client ??
       new Client(0, "", "", false, nowMs, silentPort(core));
+    this.#client.context = this.#context;
     this.#client.user = this.#user;
     this.#client.isAuthenticated = true;
     this.#openBytes = 0;
@@ -131,7 +108,7 @@ export class Apply implements LogRunner {
   }
 
   end(): void {
-    const { core: { x }, executor } = this.#parts;
+    const { core: { x }, executor } = this.#server;
     executor.discardTransaction(this.#client);
     if (this.#parser !== 0) {
       x.parserReset(this.#parser);
@@ -143,7 +120,7 @@ export class Apply implements LogRunner {
 
   /** The core is the stream's until `leave`. */
   #enter(): void {
-    const { core: { x }, lane } = this.#parts;
+    const { core: { x }, lane } = this.#server;
     this.#lane = {
       state: x.laneState(),
       position: lane.position,
@@ -154,7 +131,7 @@ export class Apply implements LogRunner {
   }
 
   #leave(): void {
-    const { x } = this.#parts.core;
+    const { x } = this.#server.core;
     x.holdExpiry(0);
     x.laneReset();
     if (this.#hasFrame) x.framePop();
@@ -164,7 +141,7 @@ export class Apply implements LogRunner {
 
   get needed(): number {
     if (this.#parser === 0) return 0;
-    return this.#parts.core.x.parseNeeded(this.#parser) >>> 0;
+    return this.#server.core.x.parseNeeded(this.#parser) >>> 0;
   }
 
   get openBytes(): number {
@@ -178,7 +155,7 @@ export class Apply implements LogRunner {
 
   run(ptr: number, length: number): RunStop {
     if (!this.#isLive) return this.#run(ptr, length);
-    const { turns } = this.#parts;
+    const { turns } = this.#server;
     turns.begin(this.#client, length);
     this.#enter();
     const stop = this.#run(ptr, length);
@@ -190,11 +167,11 @@ export class Apply implements LogRunner {
 
   /** Those who want to know hear of what has changed, in a time that goes on. */
   #tell(): void {
-    const { core: { x }, effects, tracking } = this.#parts;
+    const { core: { x }, effects, tracking } = this.#server;
     if (this.#client.inMulti) return;
     effects.close(true);
     x.holdExpiry(0);
-    this.#parts.settleTouched(undefined);
+    this.#server.settleTouched(undefined);
     tracking.broadcast();
     x.holdExpiry(1);
     x.outputSelect(0);
@@ -205,17 +182,17 @@ export class Apply implements LogRunner {
     // An EXEC that had to wait has ended meanwhile.
     if (!this.#client.inMulti) this.#openBytes = 0;
     if (this.#parser === 0 || !this.#hasFrame) return "outOfMemory";
-    const { core: { x }, lane } = this.#parts;
+    const { core: { x }, lane } = this.#server;
     x.outputSelect(0);
     x.laneInput(this.#parser, ptr, length);
     // The cron, which frees deleted values otherwise, waits for the end of loading.
-    if (!this.#isLive) this.#parts.heapPressure.freeRetired();
+    if (!this.#isLive) this.#server.heapPressure.freeRetired();
     const usedBytesMax = x.memoryUsed() + x.memoryBufferMax();
     for (;;) {
       const { client } = this;
       const mode = this.#isLive ? lane.modeForMaster : READS | WRITES;
       const isHeld = client.inMulti || this.#isForRedis;
-      const next = this.#parts.core.laneResume(
+      const next = this.#server.core.laneResume(
         client.db,
         isHeld ? LOG : LOG | mode,
       );
@@ -246,16 +223,16 @@ export class Apply implements LogRunner {
 
   /** Runs a command of the stream, unless it is for Redis only; it may be wrapped. */
   #take(id: number, taken: number): void {
-    if (id === this.#replconf && isEntryInFrame(this.#parts.core)) {
+    if (id === this.#replconf && isEntryInFrame(this.#server.core)) {
       return this.#takeRecord(taken);
     }
     const kind = id === this.#replconf
-      ? unwrap(this.#parts.executor.call)
+      ? unwrap(this.#server.executor.call)
       : undefined;
     if (kind === "pass") this.#isForRedis = true;
     if (kind === "run") this.#isForRedis = false;
     if (this.#isForRedis) return;
-    const own = kind === "run" ? this.#parts.core.x.nameFind() : id;
+    const own = kind === "run" ? this.#server.core.x.nameFind() : id;
     if (own >= 0) this.#process(own, taken);
     else this.#reportUnknown();
   }
@@ -266,9 +243,9 @@ export class Apply implements LogRunner {
    */
   #takeRecord(taken: number): void {
     // The ledger belongs to a shard, and does not migrate with slots.
-    if (this.#isLive && !this.#isMasters) return;
+    if (this.#context === IMPORT) return;
     try {
-      entryInFrame(this.#parts.core);
+      entryInFrame(this.#server.core);
     } catch (error) {
       if (!(error instanceof LedgerCorruption)) throw error;
       const problem = error.message;
@@ -284,7 +261,7 @@ export class Apply implements LogRunner {
   }
 
   #process(id: number, taken: number): void {
-    const { dispatcher, executor, stats, table, core } = this.#parts;
+    const { executor, stats, table, core } = this.#server;
     const { x } = core;
     const { client } = this;
     const entry = table.entries[id];
@@ -307,8 +284,8 @@ export class Apply implements LogRunner {
       failed = call.entry;
     };
     // Effects of the fast lane before belong to no transaction of this command.
-    if (this.#isLive && !wasOpen) this.#parts.effects.close();
-    dispatcher.apply(client, id, this.#isLive);
+    if (this.#isLive && !wasOpen) this.#server.effects.close();
+    executor.replay(client, entry);
     call.reply.onError = onError;
     stats.errorReplies = errors;
     const isResource = invoker.resourceFailures !== resourceFailures ||
@@ -335,8 +312,8 @@ export class Apply implements LogRunner {
     isResource: boolean,
   ): void {
     const command = entry?.fullName ?? "<unknown>";
-    const { config: { values }, lifecycle, log } = this.#parts;
-    if (this.#isLive && !this.#isMasters) {
+    const { config: { values }, lifecycle, log } = this.#server;
+    if (this.#context === IMPORT) {
       log.commands.warning(
         `A command failed during slot import: ${problem}`,
       );
@@ -347,7 +324,7 @@ export class Apply implements LogRunner {
       ? ["replica", "master"] as const
       : ["server", "AOF-loading-client"] as const;
     const shown = noteUnexpectedError(
-      this.#parts,
+      this.#server,
       self,
       sender,
       problem,
@@ -373,11 +350,11 @@ export class Apply implements LogRunner {
   /** The sender knows a command that this server does not. */
   #reportUnknown(): void {
     flagTransaction(this.#client);
-    this.#report(unknownCommand(this.#parts.core), undefined, false);
+    this.#report(unknownCommand(this.#server.core), undefined, false);
   }
 
   #unknown(): RunStop {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     this.unknownName = untilNul(
       core.text(core.x.argPtr(0), core.x.argLength(0)),
     );

@@ -7,10 +7,7 @@
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
-import {
-  UnfinishedCommand,
-  type UnfinishedParts,
-} from "../../server/clients/unfinished_command.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import type { KeyStore } from "../mod.ts";
 
 const CHUNK_BYTES = 64 * 1024;
@@ -19,13 +16,6 @@ const FRAMING_BYTES_MAX = 16;
 const DOLLAR = 0x24;
 const CR = 0x0d;
 const LF = 0x0a;
-
-/** Parts of the server that the listing uses. */
-export interface ListingParts extends UnfinishedParts {
-  readonly turns: { readonly nowMs: number; tick(): void };
-  readonly whenSettled: (callback: () => void) => void;
-  afterWaitingEvents(callback: () => void): void;
-}
 
 /** Names, encoded as the bulk strings of a reply. */
 class EncodedNames {
@@ -80,12 +70,11 @@ class ClientGone extends Error {}
 
 /** Takes over the command in `call`. The caller starts the checkpoint that it waits for. */
 export function listKeys(
-  parts: ListingParts,
   keys: KeyStore,
   call: Call,
   replyNow: (call: Call) => void,
 ): void {
-  const { client, db } = call;
+  const { client, db, services } = call;
   // As in Redis, only the lone star matches the empty name.
   const pattern = call.argIs(1, "*")
     ? undefined
@@ -93,19 +82,19 @@ export function listKeys(
   const command = UnfinishedCommand.begin(call);
   if (command === undefined) return;
   const yieldTurn = (): Promise<void> =>
-    new Promise((resolve) => parts.afterWaitingEvents(resolve));
+    new Promise((resolve) => services.afterWaitingEvents(resolve));
   const pause = async (): Promise<void> => {
     await yieldTurn();
     if (client.isClosed) throw new ClientGone();
   };
   const end = async (finish: (call: Call) => void): Promise<void> => {
     await yieldTurn();
-    parts.whenSettled(() => command.end(parts, finish));
+    services.whenSettled(() => command.end(finish));
   };
   const names = new EncodedNames();
   let nowMs = 0;
   keys.awaitNext({
-    begun: () => nowMs = parts.turns.nowMs,
+    begun: () => nowMs = services.turns.nowMs,
     stored: ({ databases }) => {
       const space = databases.find(({ database }) => database === db)?.space;
       const listed = space === undefined

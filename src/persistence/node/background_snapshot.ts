@@ -1,7 +1,7 @@
 /** The background snapshot in progress, of which there is at most one. */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { PersistenceFigures } from "../../framework/services.ts";
+import type { PersistenceFigures } from "./figures.ts";
 import type { Background } from "./snapshot_writer.ts";
 
 /** Tracks the save or stream that runs in the background, and its metrics. */

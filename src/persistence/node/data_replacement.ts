@@ -5,11 +5,13 @@
 
 import { fileErrorText } from "../../base/file_error.ts";
 import { FREE_BATCH, SLICE_MS } from "../../base/limits.ts";
-import type { Keyspace } from "../../keyspace/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { Libraries } from "../../scripting/mod.ts";
+import type { Server } from "../../server/server.ts";
 import type { RdbLoad, RdbSource, ReplicationPosition } from "../mod.ts";
-import type { LoadingParts, RdbLoading } from "./rdb_loading.ts";
+import type { LsmEngine } from "./lsm_engine.ts";
+import type { RdbLoading } from "./rdb_loading.ts";
+import type { StorageState } from "./storage_state.ts";
 
 /** Bytes from a socket. */
 export interface ReplicaSource extends RdbSource {
@@ -48,35 +50,12 @@ export type ReplaceResult =
   | { readonly kind: "failed"; readonly reason: string }
   | { readonly kind: "aborted" };
 
-/** Parts of the server that have to do with all data. */
-export interface ReplacementParts extends LoadingParts {
-  readonly keyspace: Keyspace;
-  readonly watches: { touchDatabase(db: number, replacedBy?: number): void };
-  readonly tracking: { flushed(): void };
-  readonly hotKeys: { flushed(): void };
-  readonly touched: LoadingParts["touched"] & {
-    databaseTouched(db: number): void;
-  };
-  readonly appendOnly: { suspend(): void; resume(): void };
-  readonly scripting: LoadingParts["scripting"] & { readonly isBusy: boolean };
-  settleTouched(current: undefined): void;
-  /** Calls back when nothing is under way that may be taken back. */
-  readonly whenSettled: (callback: () => void) => void;
-}
-
-/** Dependencies of a replacement. */
-export interface DataReplacementParts {
-  readonly server: ReplacementParts;
-  readonly loading: RdbLoading;
-  /** Gives up what is being written of the old data, which may not outlive them. */
-  giveUpSnapshots(): void;
-}
-
 class Aborted extends Error {}
 
-/** See the top of the file. One at a time. */
+/** One replacement of all data. Only one runs at a time. */
 export class DataReplacement {
-  readonly #parts: ReplacementParts;
+  readonly #server: Server;
+  readonly #storage: StorageState<LsmEngine>;
   readonly #loading: RdbLoading;
   readonly #giveUpSnapshots: () => void;
   readonly #source: ReplicaSource;
@@ -89,12 +68,17 @@ export class DataReplacement {
   /** Ends a wait for the source. */
   #wake: () => void = () => {};
 
+  /** @param giveUpSnapshots aborts the snapshots of the old data, which may not outlive it */
   constructor(
-    { server, loading, giveUpSnapshots }: DataReplacementParts,
+    server: Server,
+    storage: StorageState<LsmEngine>,
+    loading: RdbLoading,
+    giveUpSnapshots: () => void,
     source: ReplicaSource,
     options: ReplaceOptions,
   ) {
-    this.#parts = server;
+    this.#server = server;
+    this.#storage = storage;
     this.#loading = loading;
     this.#giveUpSnapshots = giveUpSnapshots;
     this.#source = source;
@@ -103,7 +87,7 @@ export class DataReplacement {
       server.engine === undefined;
     this.#libraries = this.#isAside
       ? new Libraries()
-      : server.scripting.libraries;
+      : storage.scripting.libraries;
     if (options.oldData !== "replace" && !this.#isAside) {
       server.log.storage.notice(
         "The LSM engine cannot keep the old and new data side by side; deleting the old data first",
@@ -124,7 +108,7 @@ export class DataReplacement {
     const { signal, oldData } = this.#options;
     const wake = () => this.#wake();
     signal.addEventListener("abort", wake);
-    const { scripting } = this.#parts;
+    const { scripting } = this.#storage;
     const isServing = this.#isAside && oldData === "serve";
     const load = this.#loading.begin(this.#source, {
       replaces: false,
@@ -146,15 +130,15 @@ export class DataReplacement {
     }
     if (result.kind === "loaded") {
       // No file has these data yet.
-      this.#parts.core.x.dirtyAdd(1);
-      this.#parts.appendOnly.resume();
+      this.#server.core.x.dirtyAdd(1);
+      this.#storage.appendOnly.resume();
     }
     this.#serveWaiting();
     return result;
   }
 
   async #replace(load: RdbLoad): Promise<ReplaceResult> {
-    const { log } = this.#parts;
+    const { log } = this.#server;
     try {
       await this.#begin();
       log.storage.notice("MASTER <-> REPLICA sync: Loading DB in memory");
@@ -163,7 +147,7 @@ export class DataReplacement {
       while (this.#isUnsettled) await this.#settle();
       this.#checkAborted();
       if (this.#isAside) this.#swap(load);
-      else await this.#parts.engine?.maintenance.endReplacement();
+      else await this.#storage.engine?.maintenance.endReplacement();
       return { kind: "loaded", position, rest };
     } catch (error) {
       const isAborted = error instanceof Aborted;
@@ -177,7 +161,8 @@ export class DataReplacement {
   }
 
   async #begin(): Promise<void> {
-    const { core, log, engine, appendOnly } = this.#parts;
+    const { core, log } = this.#server;
+    const { appendOnly, engine } = this.#storage;
     while (this.#isUnsettled) await this.#settle();
     this.#checkAborted();
     this.#hasBegun = true;
@@ -191,13 +176,13 @@ export class DataReplacement {
     appendOnly.suspend();
     engine?.maintenance.beginReplacement();
     this.#flush();
-    if (this.#parts.config.values.replicaLazyFlush) return;
+    if (this.#server.config.values.replicaLazyFlush) return;
     await this.#free();
   }
 
   /** Frees what was flushed, so that old and new data are never there together. */
   async #free(): Promise<void> {
-    const { core: { x }, clock } = this.#parts;
+    const { core: { x }, clock } = this.#server;
     let sliceMs = clock.monotonicMs();
     while (x.retiredFree(FREE_BATCH) !== 0) {
       if (clock.monotonicMs() - sliceMs < SLICE_MS) continue;
@@ -208,36 +193,34 @@ export class DataReplacement {
 
   /** Empties everything, and tells those who know keys. */
   #flush(): void {
-    const { keyspace, watches, tracking } = this.#parts;
+    const { keyspace, watches, tracking } = this.#server;
     for (let db = 0; db < keyspace.databases; db++) watches.touchDatabase(db);
     tracking.flushed();
-    this.#parts.hotKeys.flushed();
-    this.#libraries.clear();
-    this.#parts.ledger.clear();
-    this.#parts.search.clear();
+    this.#server.hotKeys.flushed();
+    this.#storage.clearMetadata();
     for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
-    this.#parts.settleTouched(undefined);
+    this.#server.settleTouched(undefined);
   }
 
   /** The new data take the place of the old ones, which are freed by and by. */
   #swap(load: RdbLoad): void {
-    const { core, keyspace, log, scripting, watches } = this.#parts;
+    const { core, keyspace, log, watches } = this.#server;
     log.storage.notice(
       "MASTER <-> REPLICA sync: Swapping active DB with loaded DB",
     );
     this.#giveUpSnapshots();
-    this.#parts.appendOnly.suspend();
+    this.#storage.appendOnly.suspend();
     const { databases } = keyspace;
     for (let db = 0; db < databases; db++) {
       watches.touchDatabase(db, databases + db);
     }
     core.x.sparesSwap();
-    scripting.libraries.become(this.#libraries);
-    this.#parts.observers.beginLoad();
-    this.#parts.ledger.clear();
-    this.#parts.search.clear();
+    this.#storage.scripting.libraries.become(this.#libraries);
+    this.#server.observers.beginLoad();
+    this.#storage.ledger.clear();
+    this.#storage.catalog.clear();
     this.#loading.restoreState(load);
-    this.#parts.tracking.flushed();
+    this.#server.tracking.flushed();
     core.x.sparesEnd();
     log.storage.notice(
       "MASTER <-> REPLICA sync: Discarding old DB in background",
@@ -247,7 +230,7 @@ export class DataReplacement {
   /** Nothing stays of what was loaded. */
   async #giveUp(): Promise<void> {
     if (!this.#hasBegun) return;
-    const { core, log, engine } = this.#parts;
+    const { core, log } = this.#server;
     while (this.#isUnsettled) await this.#settle();
     if (this.#isAside) {
       core.x.sparesEnd();
@@ -258,7 +241,7 @@ export class DataReplacement {
     }
     this.#flush();
     try {
-      await engine?.maintenance.endReplacement();
+      await this.#storage.engine?.maintenance.endReplacement();
     } catch (error) {
       log.storage.warning(
         `The LSM store may still contain old data: ${fileErrorText(error)}`,
@@ -268,9 +251,9 @@ export class DataReplacement {
 
   /** Clients that wait for keys look at those there are now. */
   #serveWaiting(): void {
-    const { keyspace, touched } = this.#parts;
+    const { keyspace, touched } = this.#server;
     for (let db = 0; db < keyspace.databases; db++) touched.databaseTouched(db);
-    this.#parts.settleTouched(undefined);
+    this.#server.settleTouched(undefined);
   }
 
   // ---------------------------------------------------------- between slices
@@ -278,7 +261,7 @@ export class DataReplacement {
   /** After each slice of loading: returns when another may follow. Throws `Aborted`. */
   async #pause(load: RdbLoad): Promise<void> {
     this.#options.onProgress();
-    this.#parts.keyspace.freeRetired(FREE_BATCH);
+    this.#server.keyspace.freeRetired(FREE_BATCH);
     if (load.isWaiting && !this.#options.signal.aborted) {
       await new Promise<void>((resolve, reject) => {
         this.#wake = resolve;
@@ -296,7 +279,7 @@ export class DataReplacement {
 
   #nextRound(): Promise<void> {
     this.#options.onProgress();
-    return new Promise((resolve) => this.#parts.afterWaitingEvents(resolve));
+    return new Promise((resolve) => this.#server.afterWaitingEvents(resolve));
   }
 
   #checkAborted(): void {
@@ -305,15 +288,15 @@ export class DataReplacement {
 
   /** A script that goes on can only be ended while clients are not answered `-LOADING`. */
   get #isScriptBusy(): boolean {
-    return this.#parts.scripting.isBusy || this.#loading.isBusy;
+    return this.#server.state.isScriptBusy || this.#loading.isBusy;
   }
 
   /** A script that is half done may be taken back, and must not take our keys along. */
   get #isUnsettled(): boolean {
-    return this.#parts.core.x.undoIsOpen() !== 0;
+    return this.#server.core.x.undoIsOpen() !== 0;
   }
 
   #settle(): Promise<void> {
-    return new Promise((resolve) => this.#parts.whenSettled(resolve));
+    return new Promise((resolve) => this.#server.whenSettled(resolve));
   }
 }

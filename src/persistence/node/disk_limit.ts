@@ -4,24 +4,22 @@
  * the files, by compacting and by making writers wait for that.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
-import type { LsmFigures } from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import { type Core, EVICT_LFU, EVICT_LRU } from "../../core/mod.ts";
+import { EVICT_LFU, EVICT_LRU } from "../../core/mod.ts";
 import {
   evictionKind,
-  type Keyspace,
   OutOfMemory,
   StoreUnreadable,
 } from "../../keyspace/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
 import {
   type KeyStore,
   NAME_AT,
   type Victim,
   type VictimPolicy,
 } from "../mod.ts";
-import type { CheckpointLog } from "./checkpoint_log.ts";
+import type { LsmFigures } from "./figures.ts";
+import type { Reclaimer } from "./lsm_reclaim.ts";
+import type { StorageState } from "./storage_state.ts";
 import type { WriteThrottle } from "./write_throttle.ts";
 
 /** Shares of the limit. Live data may take this one; the rest is for garbage. */
@@ -45,35 +43,16 @@ const ACCESS_SLOT_BYTES = 4;
 const ACCESS_TABLE_BYTES_MAX = 128 * 1024 * 1024;
 const LOG_INTERVAL_MS = 60_000;
 
-/** Parts of the server that the limit uses. */
-export interface DiskLimitServer {
-  readonly core: Core;
-  readonly config: Config;
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly keyspace: Keyspace;
-  readonly appendOnly: CheckpointLog;
-  readonly pause: { readonly mode: string | undefined };
-  /** The keys of a replica stay until its master removes them. */
-  readonly followsMaster: boolean;
-  updateLane(): void;
-}
-
-/** Parts of the engine that the limit uses. */
-export interface DiskLimitParts {
-  readonly server: DiskLimitServer;
-  readonly keys: KeyStore;
-  readonly throttle: WriteThrottle;
-  /** Whether a checkpoint would change the store. */
-  hasChanges(): boolean;
-  needCheckpoint(): void;
-}
-
 /** Keeps the SSTables within `lsm-max-disk`. */
 export class DiskLimit {
   /** Whether writes that add data are refused. */
   isFull = false;
-  readonly #parts: DiskLimitParts;
+  readonly #server: Server;
+  readonly #storage: StorageState;
+  readonly #keys: KeyStore;
+  readonly #throttle: WriteThrottle;
+  readonly #reclaimer: Reclaimer;
+  readonly #needCheckpoint: () => void;
   #liveBytes = 0;
   #evictedKeys = 0;
   /** Whether live data exceeded their share when that was last known, and had to stay. */
@@ -91,13 +70,25 @@ export class DiskLimit {
   #firstEpoch: number | undefined = undefined;
   #loggedMs = -Infinity;
 
-  constructor(parts: DiskLimitParts) {
-    this.#parts = parts;
+  constructor(
+    server: Server,
+    storage: StorageState,
+    keys: KeyStore,
+    throttle: WriteThrottle,
+    reclaimer: Reclaimer,
+    needCheckpoint: () => void,
+  ) {
+    this.#server = server;
+    this.#storage = storage;
+    this.#keys = keys;
+    this.#throttle = throttle;
+    this.#reclaimer = reclaimer;
+    this.#needCheckpoint = needCheckpoint;
   }
 
   get figures(): LsmFigures["disk"] {
     return {
-      limitBytes: this.#parts.server.config.values.lsmMaxDisk,
+      limitBytes: this.#storage.options.lsmMaxDisk,
       liveBytes: this.#liveBytes,
       evictedKeys: this.#evictedKeys,
       isFull: this.isFull,
@@ -106,11 +97,12 @@ export class DiskLimit {
 
   /** To be called by the cron; true while there is more to evict. */
   cron(isTimeUp: () => boolean): boolean {
-    const { server, keys } = this.#parts;
-    const limit = server.config.values.lsmMaxDisk;
-    keys.store.limitSpace(limit === 0 ? Infinity : limit * COMPACT_SHARE);
+    const { followsMaster } = this.#server.state;
+    const { store } = this.#keys;
+    const limit = this.#storage.options.lsmMaxDisk;
+    store.limitSpace(limit === 0 ? Infinity : limit * COMPACT_SHARE);
     this.#sizeAccessTable(limit);
-    if (limit === 0 || server.followsMaster) this.#firstEpoch = undefined;
+    if (limit === 0 || followsMaster) this.#firstEpoch = undefined;
     else this.#firstEpoch ??= this.#epochOfNow();
     if (limit === 0) {
       this.#liveBytes = 0;
@@ -119,20 +111,21 @@ export class DiskLimit {
       return false;
     }
     const isBehind = this.#controlData(limit, isTimeUp);
-    const share = keys.store.fileBytes / limit;
-    this.#controlWriters(server.followsMaster ? 0 : share);
+    const share = store.fileBytes / limit;
+    this.#controlWriters(followsMaster ? 0 : share);
     this.#checkpointIfDue(limit, !isBehind && (share > 1 || this.isFull));
     return isBehind;
   }
 
   /** The epoch of the first batch that has all changes so far. */
   #epochOfNow(): number {
-    const { keys: { store }, hasChanges } = this.#parts;
-    return store.epoch + Number(store.isBatchOpen) + Number(hasChanges());
+    const { store } = this.#keys;
+    return store.epoch + Number(store.isBatchOpen) +
+      Number(this.#reclaimer.hasChanges);
   }
 
   #sizeAccessTable(limit: number): void {
-    const { core, config: { values } } = this.#parts.server;
+    const { core, config: { values } } = this.#server;
     const policy = values.maxmemoryPolicy;
     const how = evictionKind(policy);
     // The store knows the time of the last change, which is all that LRM needs.
@@ -147,25 +140,26 @@ export class DiskLimit {
 
   /** Evicts what exceeds the share of live data; true if the time was up first. */
   #controlData(limit: number, isTimeUp: () => boolean): boolean {
-    const { server, keys } = this.#parts;
-    if (server.followsMaster) this.#isDataFull = false;
+    const { config, pause, state } = this.#server;
+    const keys = this.#keys;
+    if (state.followsMaster) this.#isDataFull = false;
     const live = keys.liveBytes();
     if (live === undefined) return false;
     this.#liveBytes = live.fileBytes;
     const excessBytes = live.fileBytes - limit * DATA_SHARE;
-    if (excessBytes <= 0 || server.followsMaster) {
+    if (excessBytes <= 0 || state.followsMaster) {
       this.#isDataFull = false;
       keys.victims.rest();
       return false;
     }
     if (live.epoch < this.#firstEpoch!) {
-      if (keys.store.epoch < this.#firstEpoch!) this.#parts.needCheckpoint();
+      if (keys.store.epoch < this.#firstEpoch!) this.#needCheckpoint();
       return false;
     }
-    const { maxmemoryPolicy, maxmemorySamples } = server.config.values;
+    const { maxmemoryPolicy, maxmemorySamples } = config.values;
     const how = evictionKind(maxmemoryPolicy);
     if (how === undefined) this.#isDataFull = true;
-    if (how === undefined || server.pause.mode !== undefined) return false;
+    if (how === undefined || pause.mode !== undefined) return false;
     const policy = {
       how,
       isVolatileOnly: maxmemoryPolicy.startsWith("volatile"),
@@ -185,7 +179,8 @@ export class DiskLimit {
     bytes: number,
     isTimeUp: () => boolean,
   ): boolean {
-    const { server: { clock }, keys } = this.#parts;
+    const { clock } = this.#server;
+    const keys = this.#keys;
     const startMs = clock.monotonicMs();
     if (startMs < this.#nextSearchMs) return false;
     do {
@@ -215,7 +210,7 @@ export class DiskLimit {
   }
 
   #hasKeys({ isVolatileOnly }: VictimPolicy): boolean {
-    const { keyspace } = this.#parts.server;
+    const { keyspace } = this.#server;
     for (let db = 0; db < keyspace.databases; db++) {
       if (!isVolatileOnly || keyspace.volatileSize(db) > 0) return true;
     }
@@ -224,7 +219,8 @@ export class DiskLimit {
 
   /** Returns the uncompressed bytes that the key has in the store; 0 if it stays. */
   #evictKey(victim: Victim, policy: VictimPolicy): number {
-    const { server: { core, config, keyspace }, keys } = this.#parts;
+    const { core, config, keyspace } = this.#server;
+    const keys = this.#keys;
     const { x } = core;
     const { db, space, entry: stored } = victim;
     if (keys.spaceOf(db) !== space) return 0;
@@ -251,17 +247,16 @@ export class DiskLimit {
 
   /** Slows, stops or refuses writers, by the share of the limit that the files take. */
   #controlWriters(share: number): void {
-    const { server, throttle } = this.#parts;
-    const nowMs = server.clock.monotonicMs();
+    const nowMs = this.#server.clock.monotonicMs();
     this.#overSinceMs = share > 1 ? this.#overSinceMs ?? nowMs : undefined;
     const isFull = this.#isDataFull ||
       nowMs - (this.#overSinceMs ?? nowMs) > WAIT_MS_MAX;
     if (isFull !== this.isFull) {
       this.isFull = isFull;
-      server.updateLane();
+      this.#server.updateLane();
       if (isFull) this.#warn(nowMs);
     }
-    throttle.setDiskPressure(
+    this.#throttle.setDiskPressure(
       isFull ? 0 : Math.max(0, (share - SLOW_SHARE) / (1 - SLOW_SHARE)),
     );
   }
@@ -272,21 +267,20 @@ export class DiskLimit {
     const reason = this.#isDataFull
       ? "maxmemory-policy allows no key to be evicted"
       : `its files have not shrunk enough in ${WAIT_MS_MAX / 1000} seconds`;
-    this.#parts.server.log.storage.warning(
+    this.#server.log.storage.warning(
       `The LSM store has reached lsm-max-disk and ${reason}: rejecting writes that add data.`,
     );
   }
 
   /** Deletions free no space before a checkpoint, and new data are not measured. */
   #checkpointIfDue(limit: number, isUrgent: boolean): void {
-    const { server: { appendOnly, clock }, hasChanges, needCheckpoint } =
-      this.#parts;
-    if (appendOnly.isRewriting || !hasChanges()) return;
-    const nowMs = clock.monotonicMs();
+    const { appendOnly } = this.#storage;
+    if (appendOnly.isRewriting || !this.#reclaimer.hasChanges) return;
+    const nowMs = this.#server.clock.monotonicMs();
     const isDue = appendOnly.figures.currentBytes > limit * LOG_SHARE ||
       isUrgent && (!this.isFull || nowMs >= this.#nextCheckpointMs);
     if (!isDue) return;
     this.#nextCheckpointMs = nowMs + CHECKPOINT_PAUSE_MS;
-    needCheckpoint();
+    this.#needCheckpoint();
   }
 }

@@ -5,7 +5,7 @@ import type { MessageLog } from "../../monitoring/log/log.ts";
 
 const INTERVAL_MS = 5_000;
 
-/** See the top of the file. */
+/** Logs the progress of loading. */
 export class LoadingLog {
   readonly #log: MessageLog;
   readonly #clock: Clock;

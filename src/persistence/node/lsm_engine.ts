@@ -4,44 +4,37 @@
  * append-only file without a base (src/persistence/node/append_only.ts).
  */
 
-import type { Clock } from "../../base/interfaces.ts";
-import type { Client } from "../../framework/client.ts";
-import type { Lifecycle } from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
+import { FREE_BATCH } from "../../base/limits.ts";
 import {
   COLD_EVICT_DONE as EVICTED,
   COLD_EVICT_NONE as NOBODY,
-  type Core,
   EVICT_LFU as LFU,
   EVICT_LRU as LRU,
   EVICT_RANDOM as RANDOM,
 } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../json/mod.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import type { DiskEngine } from "../../framework/services.ts";
+import { WaitQueue } from "../../framework/wait.ts";
 import type {
   ColdKeys,
   EvictionResult,
   EvictionSettings,
-  Keyspace,
   StorageEngine,
 } from "../../keyspace/mod.ts";
-import type { Trace } from "../../monitoring/stats/trace.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
 import {
   BackgroundSave,
   type BaseFile,
-  type CatalogKeeper,
   KeyStore,
   type LsmEnvironment,
   LsmStore,
-  type ObserverStates,
-  type SaveParts,
   SwapFile,
-  type TransactionLedger,
 } from "../mod.ts";
-import type { ListingParts } from "./background_keys.ts";
-import type { CheckpointLog } from "./checkpoint_log.ts";
-import { DiskLimit, type DiskLimitServer } from "./disk_limit.ts";
-import type { LibraryKeeper } from "./library_keeper.ts";
+import { PERSISTENCE_OPTIONS } from "../options.ts";
+import { listKeys } from "./background_keys.ts";
+import { DiskLimit } from "./disk_limit.ts";
+import type { LsmFigures } from "./figures.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Reclaimer } from "./lsm_reclaim.ts";
 import {
@@ -50,12 +43,14 @@ import {
   dataBytes,
   secondaryCacheBytes,
 } from "./memory_budget.ts";
-import { Prefetch, type PrefetchParts } from "./prefetch.ts";
+import { Prefetch } from "./prefetch.ts";
+import { StorageState } from "./storage_state.ts";
 import { WriteThrottle } from "./write_throttle.ts";
-import { WaitQueue } from "../../framework/wait.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;
+/** Memory that loading frees between two turns of clients. */
+const EVICTION_STEP_BYTES = 1024 * 1024;
 /** Keys in a row that must stay before a checkpoint is due. */
 const DIRTY_PICKS_MAX = 64;
 /** Share by which reads may exceed the memory for data while a checkpoint is due. */
@@ -85,34 +80,6 @@ const LEVEL_0 = { level0Compact: 8, level0Slow: 22, level0Stop: 30 };
  */
 const BLOCK_BYTES = 4 * 1024 - 32;
 
-/** Parts of the server that the engine uses. */
-export interface LsmEngineParts extends DiskLimitServer, ListingParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly clock: Clock;
-  readonly process: { blocksRead(): number };
-  readonly lane: PrefetchParts["lane"];
-  readonly log: Logs;
-  readonly trace: Trace;
-  readonly json: JsonDocuments;
-  readonly keyspace: Keyspace;
-  readonly lifecycle: Lifecycle;
-  readonly debug: { readonly activeExpire: boolean };
-  readonly stats: { readonly commandsProcessed: number };
-  readonly turns: { readonly nowMs: number; tick(): void };
-  readonly scripting: LibraryKeeper;
-  readonly observers: ObserverStates;
-  readonly search: CatalogKeeper;
-  readonly ledger: TransactionLedger;
-  readonly appendOnly: CheckpointLog;
-  readonly persistence: { readonly isLoading: boolean; saveParts(): SaveParts };
-  /** The engine, once it is open. */
-  engine: LsmEngine | undefined;
-  limitLane(bytes: number): void;
-  updateLane(): void;
-  readonly whenSettled: (callback: () => void) => void;
-}
-
 export interface EngineOptions {
   /** For the order of keys, if the store is new: 16 hexadecimal digits. */
   readonly seed: string;
@@ -120,23 +87,15 @@ export interface EngineOptions {
   readonly tablesMax: number;
 }
 
-/** Replaces a `maxmemory` of 0: the engine sizes its cache and its log by that limit. */
-export function ensureMemoryLimit(config: Config, log: Logs): void {
-  if (config.values.maxmemory !== 0) return;
-  log.server.notice(
-    "maxmemory is not set, so the LSM engine keeps up to 3 GB in memory.",
-  );
-  config.assign("maxmemory", ["3gb"]);
-}
-
-/** See the top of the file. */
-export class LsmEngine implements StorageEngine {
+/** Keeps the data in an LSM store, and the keys that are in use in memory. */
+export class LsmEngine implements StorageEngine, DiskEngine {
   readonly keys: KeyStore;
   readonly prefetch: Prefetch;
   readonly maintenance: LsmMaintenance;
   readonly throttle: WriteThrottle;
   readonly diskLimit: DiskLimit;
-  readonly #parts: LsmEngineParts;
+  readonly #server: Server;
+  readonly #storage: StorageState;
   readonly #reclaimer: Reclaimer;
   /** Clients whose command waits until there is room. */
   readonly #stalled = new WaitQueue("memory");
@@ -145,52 +104,37 @@ export class LsmEngine implements StorageEngine {
   #stalls = 0;
   /** Earliest start of a checkpoint after one that failed, on the monotonic clock. */
   #retryMs = 0;
+  /** Loading may take so much memory before `makeRoom` tries again. */
+  #roomBytes = 0;
 
-  private constructor(parts: LsmEngineParts, keys: KeyStore) {
-    this.#parts = parts;
+  private constructor(server: Server, storage: StorageState, keys: KeyStore) {
+    this.#server = server;
+    this.#storage = storage;
     this.keys = keys;
-    this.prefetch = new Prefetch(parts, keys);
+    this.prefetch = new Prefetch(server, keys);
     this.#shareMemory();
     this.#configurePages();
-    parts.config.onChange(["lsm-churn", "lsm-paging-threshold"], () => {
+    server.config.of(PERSISTENCE_OPTIONS).onChange([
+      "lsm-churn",
+      "lsm-paging-threshold",
+    ], () => {
       this.#configurePages();
       return null;
     });
     this.throttle = new WriteThrottle(keys.store, () => {
-      parts.updateLane();
+      server.updateLane();
       if (!this.throttle.isHolding) this.#stalled.resumeAll();
     });
-    this.#reclaimer = new Reclaimer({
-      clock: parts.clock,
-      log: parts.appendOnly,
+    this.#reclaimer = new Reclaimer(server, keys, storage.appendOnly);
+    this.diskLimit = new DiskLimit(
+      server,
+      storage,
       keys,
-      commandsProcessed: () => parts.stats.commandsProcessed,
-      changedPageBytes: () => parts.core.x.pagesChangedBytes(),
-    });
-    this.diskLimit = new DiskLimit({
-      server: parts,
-      keys,
-      throttle: this.throttle,
-      hasChanges: () => this.#reclaimer.hasChanges,
-      needCheckpoint: () => this.#needCheckpoint(),
-    });
-    this.maintenance = new LsmMaintenance({
-      server: parts,
-      keys,
-      memoryMax: () => this.memoryMax,
-      startCheckpoint: () => this.startCheckpoint(),
-      evictSome: () => {
-        this.evict(parts.config.values, () => false);
-      },
-      evictBytes: (bytes) =>
-        this.#evictAtRandom(parts.core.x.memoryUsed() - bytes),
-      evictAll: () => this.evictAll(),
-      figures: () => ({
-        evicted: this.#evicted,
-        stalls: this.#stalls,
-        disk: this.diskLimit.figures,
-      }),
-    });
+      this.throttle,
+      this.#reclaimer,
+      () => this.#needCheckpoint(),
+    );
+    this.maintenance = new LsmMaintenance(server, keys, storage.appendOnly);
   }
 
   /**
@@ -198,11 +142,12 @@ export class LsmEngine implements StorageEngine {
    * be empty. Rejects with `LsmCorruption`, `LsmUnusable`, `FileError`.
    */
   static async open(
-    parts: LsmEngineParts,
+    server: Server,
     environment: LsmEnvironment,
     { seed, tablesMax }: EngineOptions,
   ): Promise<LsmEngine> {
-    const { values } = parts.config;
+    const storage = server.get(StorageState);
+    const { appendOnly, options: values } = storage;
     const store = await LsmStore.open(environment, values.lsmDir, {
       ...cacheLimits(values),
       blockBytes: BLOCK_BYTES,
@@ -210,8 +155,8 @@ export class LsmEngine implements StorageEngine {
       openFilesMax: tablesMax,
       ...LEVEL_0,
     });
-    store.followMerges((done) => parts.trace.follow("compaction", done));
-    const { core, keyspace, json, scripting, appendOnly, log } = parts;
+    store.followMerges((done) => server.trace.follow("compaction", done));
+    const { core, keyspace, json, log } = server;
     logProblems(store, log);
     const keys = new KeyStore({
       core,
@@ -226,32 +171,34 @@ export class LsmEngine implements StorageEngine {
       ),
       keyspace,
       documents: json,
-      savedLibraries: () => scripting.savedLibraries(),
-      observerState: () => parts.observers.save(),
-      savedCatalog: () => parts.search.save(),
-      savedLedger: () => parts.ledger.save(),
+      savedLibraries: () => storage.scripting.savedLibraries(),
+      observerState: () => server.observers.save(),
+      savedCatalog: () => storage.catalog.save(),
+      savedLedger: () => storage.ledger.save(),
       logSequence: () => appendOnly.logSequence,
       whenLogNamed: () => appendOnly.whenLogNamed,
-      whenSettled: parts.whenSettled,
+      whenSettled: server.whenSettled,
       warn: (message) => log.storage.warning(message),
-      monotonicMs: () => parts.clock.monotonicMs(),
+      monotonicMs: () => server.clock.monotonicMs(),
     }, seed);
     await keys.countSlots(() =>
       log.storage.notice(
         "Counting the keys in each slot; this scans the whole LSM store",
       )
     );
-    const engine = new LsmEngine(parts, keys);
+    const engine = new LsmEngine(server, storage, keys);
     keyspace.engine = engine;
-    parts.engine = engine;
-    parts.limitLane(0);
+    server.engine = engine;
+    storage.engine = engine;
+    server.limitLane(0);
+    server.updateLane();
     return engine;
   }
 
   /** Divides `maxmemory`, which is for everything that the process has in memory. */
   #shareMemory(): void {
-    const { config: { values }, keyspace: { capacity, indexBytes } } =
-      this.#parts;
+    const { capacity, indexBytes } = this.#server.keyspace;
+    const values = this.#storage.options;
     const { store } = this.keys;
     store.limitCache(cacheLimits(values));
     store.secondaryCache.limitBytes = secondaryCacheBytes(
@@ -266,12 +213,12 @@ export class LsmEngine implements StorageEngine {
     );
     if (memoryMax === this.memoryMax) return;
     this.memoryMax = memoryMax;
-    this.#parts.limitLane(0);
+    this.#server.limitLane(0);
   }
 
   #configurePages(): void {
-    const { core: { x }, config: { values } } = this.#parts;
-    const { lsmChurn, lsmPagingThreshold } = values;
+    const { x } = this.#server.core;
+    const { lsmChurn, lsmPagingThreshold } = this.#storage.options;
     x.pagesConfigure(lsmChurn ? 0 : lsmPagingThreshold, lsmChurn ? 1 : 0);
     const bytes = lsmChurn ? 0 : this.memoryMax;
     x.pagesSetBudget(bytes * (1 + COMMAND_SHARE), bytes * COMMAND_SHARE);
@@ -283,7 +230,7 @@ export class LsmEngine implements StorageEngine {
   startCheckpoint(): BaseFile {
     this.#reclaimer.noteCheckpoint();
     return new BackgroundSave(
-      this.#parts.persistence.saveParts(),
+      this.#storage.snapshots.writer.saveParts(),
       this.keys.checkpoint(),
       "none",
     );
@@ -294,8 +241,9 @@ export class LsmEngine implements StorageEngine {
    * checkpoints fail: then there is none to wait for.
    */
   #needCheckpoint(): boolean {
-    const { appendOnly, clock, persistence } = this.#parts;
-    if (appendOnly.isRewriting || persistence.isLoading) return true;
+    const { clock, state } = this.#server;
+    const { appendOnly } = this.#storage;
+    if (appendOnly.isRewriting || state.isLoading) return true;
     const nowMs = clock.monotonicMs();
     if (!appendOnly.figures.isLastRewriteOk && nowMs < this.#retryMs) {
       return false;
@@ -306,15 +254,16 @@ export class LsmEngine implements StorageEngine {
 
   /** To be called by the cron. */
   cron(isTimeUp: () => boolean): boolean {
-    const parts = this.#parts;
-    const { x } = parts.core;
+    const server = this.#server;
+    const { appendOnly, options: { maxmemory, lsmChurn } } = this.#storage;
+    const { x } = server.core;
     if (x.coldIsLost() !== 0) {
-      parts.lifecycle.crash(
+      server.lifecycle.crash(
         "out of memory recording the deletion of a key",
         undefined,
       );
     }
-    this.prefetch.cron(parts.turns.nowMs);
+    this.prefetch.cron(server.turns.nowMs);
     this.#shareMemory();
     this.#configurePages();
     this.maintenance.cron();
@@ -323,21 +272,45 @@ export class LsmEngine implements StorageEngine {
     const isEvicting = this.diskLimit.cron(isTimeUp);
     this.throttle.cron();
     // A checkpoint that was only scheduled, or was aborted, reports no end.
-    if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
-    const { maxmemory, lsmChurn } = parts.config.values;
+    if (!appendOnly.isRewriting) this.#stalled.resumeAll();
     if (
       lsmChurn || this.keys.collector.needsCheckpoint ||
-      parts.appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
+      appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
       x.pagesChangedBytes() > this.memoryMax * DIRTY_PAGES_SHARE ||
       x.coldGravesBytes() >
         Math.min(maxmemory * GRAVES_SHARE, this.memoryMax * GRAVES_DATA_SHARE)
     ) this.#needCheckpoint();
     const isTrimming = this.keys.store.secondaryCache.trim(isTimeUp);
     if (this.keys.pages.cron(isTimeUp)) return true;
-    const isExpiring = parts.debug.activeExpire &&
-      !parts.keyspace.isExpiryPaused &&
-      this.keys.fetchDue(parts.turns.nowMs, isTimeUp);
+    const isExpiring = server.debug.activeExpire &&
+      !server.keyspace.isExpiryPaused &&
+      this.keys.fetchDue(server.turns.nowMs, isTimeUp);
     return isCollecting || isEvicting || isTrimming || isExpiring;
+  }
+
+  listKeys(call: Call, replyNow: (call: Call) => void): void {
+    listKeys(this.keys, call, replyNow);
+    this.maintenance.startAwaited();
+  }
+
+  figures(): LsmFigures {
+    const { keys } = this;
+    const { x } = this.#server.core;
+    return {
+      ...this.maintenance.figures(),
+      evicted: this.#evicted,
+      stalls: this.#stalls,
+      disk: this.diskLimit.figures,
+      store: keys.store.statistics,
+      fetches: keys.fetches,
+      pages: {
+        fetches: keys.pages.fetches,
+        cachedPages: x.pagesCount() >>> 0,
+        cachedBytes: x.pagesBytes(),
+        swapBytes: keys.pages.swap.bytes,
+      },
+      checkpoints: this.#storage.appendOnly.figures,
+    };
   }
 
   // ----------------------------------------------------------------- eviction
@@ -347,7 +320,7 @@ export class LsmEngine implements StorageEngine {
     isTimeUp: () => boolean,
     memoryMax: number = this.memoryMax,
   ): EvictionResult {
-    const { x } = this.#parts.core;
+    const { x } = this.#server.core;
     if (x.memoryUsed() <= memoryMax) return "ok";
     const result = this.#evictClean(settings, isTimeUp, memoryMax);
     // Pages in the swap file take no memory, but must not pile up on disk either.
@@ -362,7 +335,7 @@ export class LsmEngine implements StorageEngine {
     isTimeUp: () => boolean,
     memoryMax: number,
   ): EvictionResult {
-    const { x } = this.#parts.core;
+    const { x } = this.#server.core;
     const how = maxmemoryPolicy.endsWith("lfu")
       ? LFU
       : maxmemoryPolicy.endsWith("random")
@@ -374,7 +347,7 @@ export class LsmEngine implements StorageEngine {
         how,
         0,
         maxmemorySamples,
-        this.#parts.turns.nowMs,
+        this.#server.turns.nowMs,
       );
       if (result === NOBODY) return "fail";
       if (result === EVICTED) {
@@ -398,7 +371,7 @@ export class LsmEngine implements StorageEngine {
    * picks only keys that must stay, any others make room for those. False if too few can.
    */
   #evictAtRandom(bytesMax: number): boolean {
-    const { core: { x }, turns: { nowMs } } = this.#parts;
+    const { core: { x }, turns: { nowMs } } = this.#server;
     for (let misses = 0; misses < DIRTY_PICKS_MAX; misses++) {
       if (x.memoryUsed() <= bytesMax) return true;
       if (x.coldEvict(RANDOM, 0, 1, nowMs) !== EVICTED) continue;
@@ -420,7 +393,7 @@ export class LsmEngine implements StorageEngine {
 
   /** Takes all keys out of memory that the store has; how many. */
   evictAll(): number {
-    const { keyspace, core, turns: { nowMs } } = this.#parts;
+    const { keyspace, core, turns: { nowMs } } = this.#server;
     if (core.x.undoIsOpen() === 0) this.keys.pages.convert();
     core.x.pagesEvictAll();
     let evicted = 0;
@@ -428,6 +401,36 @@ export class LsmEngine implements StorageEngine {
       evicted += core.x.coldEvictAll(db, nowMs) >>> 0;
     }
     return evicted;
+  }
+
+  churn(): void {
+    if (!this.#storage.options.lsmChurn) return;
+    if (!this.#server.state.isScriptBusy) this.evictAll();
+  }
+
+  /**
+   * While data is being loaded: evicts what the store has when memory is full. In an
+   * import, or while all data is replaced, a checkpoint comes first. That is not done for
+   * a log, because the store could not remember how much of it has been replayed.
+   */
+  async makeRoom(): Promise<void> {
+    const { afterWaitingEvents, config, core: { x } } = this.#server;
+    const { isImporting, isReplacing } = this.keys;
+    if (!isImporting && !isReplacing) {
+      return void this.evict(config.values, () => false);
+    }
+    if (x.memoryUsed() <= Math.max(this.memoryMax, this.#roomBytes)) return;
+    // A server that imports has no log yet.
+    await (isImporting
+      ? this.startCheckpoint().done
+      : this.maintenance.checkpoint());
+    while (this.#evictAtRandom(x.memoryUsed() - EVICTION_STEP_BYTES)) {
+      await new Promise<void>((resolve) => afterWaitingEvents(resolve));
+    }
+    this.evictAll();
+    while (x.retiredFree(FREE_BATCH) !== 0);
+    // Where that did not help, it is not tried again at once.
+    this.#roomBytes = x.memoryUsed() * 1.25;
   }
 
   // ------------------------------------------------------------------- stalls
@@ -444,7 +447,7 @@ export class LsmEngine implements StorageEngine {
    */
   resumeStalled(): void {
     // From its end, so that a checkpoint that fails slowly is followed by errors, too.
-    this.#retryMs = this.#parts.clock.monotonicMs() + CHECKPOINT_RETRY_MS;
+    this.#retryMs = this.#server.clock.monotonicMs() + CHECKPOINT_RETRY_MS;
     this.#stalled.resumeAll();
   }
 }

@@ -4,54 +4,19 @@
  */
 
 import { fileErrorText } from "../../base/file_error.ts";
-import type { Clock } from "../../base/interfaces.ts";
-import { FREE_BATCH } from "../../base/limits.ts";
-import type { Call } from "../../framework/call.ts";
-import type { LsmControl, LsmFigures } from "../../framework/services.ts";
-import type { Core } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../json/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import type {
-  BaseFile,
-  KeyStore,
-  LsmStore,
-  RewriteStart,
-  StoredKeys,
-} from "../mod.ts";
-import { type ListingParts, listKeys } from "./background_keys.ts";
-import type { CheckpointLog } from "./checkpoint_log.ts";
+import type { Logs, MessageLog } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
+import type { KeyStore, LsmStore } from "../mod.ts";
+import type { MaintenanceFigures } from "./figures.ts";
+import type { CheckpointLog } from "./storage_state.ts";
 
 /** How fast the store is verified by and by: all of a terabyte in twelve days. */
 const SCRUB_BYTES_A_SECOND = 1024 * 1024;
 /** Between two looks at a checkpoint that loading waits for. */
 const STORE_LOOK_MS = 1;
-/** Memory that loading frees between two turns of clients. */
-const EVICTION_STEP_BYTES = 1024 * 1024;
 /** Entries that are reloaded between two steps of the walk over them. */
 const RELOAD_BATCH = 256;
-
-/** Parts of the engine that maintenance uses. */
-export interface MaintenanceParts {
-  readonly server: ListingParts & {
-    readonly core: Core;
-    readonly clock: Clock;
-    readonly log: Logs;
-    readonly json: JsonDocuments;
-    readonly appendOnly: CheckpointLog;
-  };
-  readonly keys: KeyStore;
-  /** Bytes that keys may take in memory. */
-  memoryMax(): number;
-  startCheckpoint(): BaseFile;
-  /** Takes keys out of memory that the store has, as far as there is too much. */
-  evictSome(): void;
-  /** Takes so many bytes of those out of memory; false if it finds too few. */
-  evictBytes(bytes: number): boolean;
-  /** Takes all keys out of memory that the store has; how many. */
-  evictAll(): number;
-  figures(): Pick<LsmFigures, "evicted" | "stalls" | "disk">;
-}
 
 /** A backup that was asked for. */
 interface Backup {
@@ -78,70 +43,29 @@ export function logProblems(store: LsmStore, { storage: log }: Logs): void {
     );
 }
 
-/** See the top of the file. */
-export class LsmMaintenance implements LsmControl {
-  readonly #parts: MaintenanceParts;
+/** Runs backups, scrubs and full compactions, and the checkpoints that somebody waits for. */
+export class LsmMaintenance {
+  readonly #server: Server;
+  readonly #keys: KeyStore;
+  readonly #appendOnly: CheckpointLog;
+  readonly #log: MessageLog;
   #backup: Backup | undefined = undefined;
   /** Tables that a scrub by command has still to verify. */
   #toScrub = 0;
   #isVerifying = false;
   #nextScrubMs = 0;
   #isCompacting = false;
-  /** Loading may take so much memory before `makeRoom` tries again. */
-  #roomBytes = 0;
 
-  constructor(parts: MaintenanceParts) {
-    this.#parts = parts;
-  }
-
-  get stored(): StoredKeys {
-    return this.#parts.keys.stored;
-  }
-
-  listKeys(call: Call, replyNow: (call: Call) => void): void {
-    listKeys(this.#parts.server, this.#parts.keys, call, replyNow);
-    this.startAwaited();
-  }
-
-  get #log() {
-    return this.#parts.server.log.storage;
-  }
-
-  checkpoint(): RewriteStart {
-    return this.#parts.server.appendOnly.rewrite();
-  }
-
-  evictAll(): number {
-    return this.#parts.evictAll();
-  }
-
-  /**
-   * While data are being loaded: takes what the store has out of memory when there
-   * is too much. In an import, what it does not have goes there first; a log that
-   * is half replayed has no place that the store could remember. The same goes for
-   * data that replace all others.
-   */
-  async makeRoom(): Promise<void> {
-    const { server, keys, evictAll } = this.#parts;
-    const { x } = server.core;
-    const { isImporting, isReplacing } = keys;
-    if (!isImporting && !isReplacing) return this.#parts.evictSome();
-    const { memoryMax, startCheckpoint } = this.#parts;
-    if (x.memoryUsed() <= Math.max(memoryMax(), this.#roomBytes)) return;
-    // A server that imports has no log yet.
-    await (isImporting ? startCheckpoint().done : this.#store());
-    while (this.#parts.evictBytes(EVICTION_STEP_BYTES)) {
-      await new Promise<void>((resolve) => server.afterWaitingEvents(resolve));
-    }
-    evictAll();
-    while (x.retiredFree(FREE_BATCH) !== 0);
-    // Where that did not help, it is not tried again at once.
-    this.#roomBytes = x.memoryUsed() * 1.25;
+  constructor(server: Server, keys: KeyStore, appendOnly: CheckpointLog) {
+    this.#server = server;
+    this.#keys = keys;
+    this.#appendOnly = appendOnly;
+    this.#log = server.log.storage;
   }
 
   /** All data are about to be emptied and replaced: a part of the new ones is not to be kept. */
   beginReplacement(): void {
-    this.#parts.keys.isReplacing = true;
+    this.#keys.isReplacing = true;
   }
 
   /**
@@ -149,20 +73,19 @@ export class LsmMaintenance implements LsmControl {
    * does not tell how they came. Rejects if it cannot have them.
    */
   async endReplacement(): Promise<void> {
-    this.#parts.keys.isReplacing = false;
-    await this.#store();
+    this.#keys.isReplacing = false;
+    await this.checkpoint();
   }
 
   /** Makes a checkpoint as soon as that may be, and waits for its end. */
-  async #store(): Promise<void> {
-    const { server: { appendOnly }, keys } = this.#parts;
+  async checkpoint(): Promise<void> {
     let outcome: "stored" | "failed" | undefined;
-    keys.awaitNext({
+    this.#keys.awaitNext({
       stored: () => outcome = "stored",
       failed: () => outcome = "failed",
     });
     // The cron leaves that to whoever loads.
-    while (outcome === undefined || appendOnly.isRewriting) {
+    while (outcome === undefined || this.#appendOnly.isRewriting) {
       this.startAwaited();
       await new Promise((resolve) => setTimeout(resolve, STORE_LOOK_MS));
     }
@@ -171,11 +94,13 @@ export class LsmMaintenance implements LsmControl {
 
   // ------------------------------------------------------------------- backups
 
+  /** Begins a checkpoint that is copied to a new directory, or says why it cannot. */
   backUp(directory: string): string | undefined {
     if (this.#backup?.status === "running") {
       return "A backup is already in progress";
     }
-    const { server: { clock }, keys } = this.#parts;
+    const { clock } = this.#server;
+    const keys = this.#keys;
     try {
       keys.store.prepareBackup(directory);
     } catch (error) {
@@ -209,16 +134,16 @@ export class LsmMaintenance implements LsmControl {
    * changes from here on is not in it. The cron calls again.
    */
   startAwaited(): void {
-    const { server, keys } = this.#parts;
-    if (!keys.isAwaited || server.appendOnly.isRewriting) return;
-    if (this.checkpoint() === "failed") keys.disappoint();
+    if (!this.#keys.isAwaited || this.#appendOnly.isRewriting) return;
+    if (this.#appendOnly.rewrite() === "failed") this.#keys.disappoint();
   }
 
   // ----------------------------------------------------- compacting, scrubbing
 
+  /** Begins to merge all tables, or says why it cannot. */
   compact(): string | undefined {
     if (this.#isCompacting) return "A full compaction is already in progress";
-    const { store } = this.#parts.keys;
+    const { store } = this.#keys;
     const obstacle = store.compactionObstacle;
     if (obstacle !== undefined) {
       return `Cannot compact the LSM store: ${obstacle.message}`;
@@ -236,15 +161,16 @@ export class LsmMaintenance implements LsmControl {
     return undefined;
   }
 
+  /** Begins to verify all tables; false if that is under way. */
   scrub(): boolean {
     if (this.#toScrub > 0) return false;
-    const { levels } = this.#parts.keys.store.statistics;
+    const { levels } = this.#keys.store.statistics;
     this.#toScrub = levels.reduce((sum, { tables }) => sum + tables, 0);
     return true;
   }
 
   async #verifyNext(): Promise<void> {
-    const { server: { clock }, keys: { store } } = this.#parts;
+    const { store } = this.#keys;
     this.#isVerifying = true;
     try {
       await store.scrubNext();
@@ -257,7 +183,7 @@ export class LsmMaintenance implements LsmControl {
     const { levels, fileBytes } = store.statistics;
     const tables = levels.reduce((sum, level) => sum + level.tables, 0);
     const tableBytes = fileBytes / Math.max(1, tables);
-    this.#nextScrubMs = clock.monotonicMs() +
+    this.#nextScrubMs = this.#server.clock.monotonicMs() +
       Math.max(1000, tableBytes / SCRUB_BYTES_A_SECOND * 1000);
     if (this.#toScrub > 0 && --this.#toScrub === 0) {
       this.#log.notice(
@@ -269,18 +195,17 @@ export class LsmMaintenance implements LsmControl {
   /** To be called by the cron. */
   cron(): void {
     this.startAwaited();
-    const { server } = this.#parts;
     if (this.#isVerifying) return;
-    const isDue = server.clock.monotonicMs() >= this.#nextScrubMs;
+    const isDue = this.#server.clock.monotonicMs() >= this.#nextScrubMs;
     if (this.#toScrub > 0 || isDue) this.#verifyNext();
   }
 
   // ------------------------------------------------------------------ reloading
 
+  /** Encodes each key in memory as the store would, and decodes it again (DEBUG RELOAD). */
   reload(): void {
-    const { server, keys, evictAll } = this.#parts;
-    const { x } = server.core;
-    keys.forEachDatabase((db) => {
+    const { x } = this.#server.core;
+    this.#keys.forEachDatabase((db) => {
       let cursor = 0;
       do {
         cursor = x.scanRun(db, cursor, RELOAD_BATCH, 0);
@@ -292,11 +217,10 @@ export class LsmMaintenance implements LsmControl {
         for (const entry of entries) this.#reloadEntry(db, entry);
       } while (cursor !== 0);
     });
-    evictAll();
   }
 
   #reloadEntry(db: number, entry: number): void {
-    const { core, json } = this.#parts.server;
+    const { core, json } = this.#server;
     const { x } = core;
     let text = 0;
     let length = 0;
@@ -311,20 +235,9 @@ export class LsmMaintenance implements LsmControl {
 
   // -------------------------------------------------------------------- figures
 
-  figures(): LsmFigures {
-    const { server, keys } = this.#parts;
+  figures(): MaintenanceFigures {
     const backup = this.#backup;
     return {
-      ...this.#parts.figures(),
-      store: keys.store.statistics,
-      fetches: keys.fetches,
-      pages: {
-        fetches: keys.pages.fetches,
-        cachedPages: server.core.x.pagesCount() >>> 0,
-        cachedBytes: server.core.x.pagesBytes(),
-        swapBytes: keys.pages.swap.bytes,
-      },
-      checkpoints: server.appendOnly.figures,
       isCompacting: this.#isCompacting,
       tablesToScrub: this.#toScrub,
       backupStatus: backup?.status ?? "none",

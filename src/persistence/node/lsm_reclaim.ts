@@ -4,9 +4,9 @@
  * cost (docs/internals/decisions/0063-reclaiming-space.md).
  */
 
-import type { Clock } from "../../base/interfaces.ts";
+import type { Server } from "../../server/server.ts";
 import type { KeyStore } from "../mod.ts";
-import type { CheckpointLog } from "./checkpoint_log.ts";
+import type { CheckpointLog } from "./storage_state.ts";
 
 /** The load is sampled at this interval. */
 const SAMPLE_MS = 1000;
@@ -32,16 +32,6 @@ const PAUSE_MS_MAX = 3_600_000;
 const RETRY_MS_MIN = 5000;
 const CHECKPOINT_RETRY_MS_MAX = 60_000;
 const COMPACTION_RETRY_MS_MAX = 600_000;
-
-/** Parts of the engine that reclaiming uses. */
-export interface ReclaimParts {
-  readonly clock: Clock;
-  readonly log: CheckpointLog;
-  readonly keys: KeyStore;
-  commandsProcessed(): number;
-  /** Bytes of the pages that the next checkpoint writes. */
-  changedPageBytes(): number;
-}
 
 /** The counters of the load at one moment. */
 interface Sample {
@@ -82,7 +72,9 @@ class Backoff {
 
 /** Starts checkpoints and compactions on a server that would not need them otherwise. */
 export class Reclaimer {
-  readonly #parts: ReclaimParts;
+  readonly #server: Server;
+  readonly #keys: KeyStore;
+  readonly #log: CheckpointLog;
   readonly #checkpointRetry = new Backoff(CHECKPOINT_RETRY_MS_MAX);
   readonly #compactionRetry = new Backoff(COMPACTION_RETRY_MS_MAX);
   #sample: Sample | undefined = undefined;
@@ -100,19 +92,21 @@ export class Reclaimer {
   /** The store's epoch when compaction last found nothing more to reclaim. */
   #reclaimedEpoch = -1;
 
-  constructor(parts: ReclaimParts) {
-    this.#parts = parts;
+  constructor(server: Server, keys: KeyStore, log: CheckpointLog) {
+    this.#server = server;
+    this.#keys = keys;
+    this.#log = log;
   }
 
   /** To be called when any checkpoint begins. */
   noteCheckpoint(): void {
-    this.#checkpointOffset = this.#parts.log.loggedOffset;
+    this.#checkpointOffset = this.#log.loggedOffset;
   }
 
   /** To be called by the cron. */
   cron(): void {
-    const { clock, log } = this.#parts;
-    const nowMs = clock.monotonicMs();
+    const log = this.#log;
+    const nowMs = this.#server.clock.monotonicMs();
     if (!log.isRewriting) this.#endCheckpoint(nowMs);
     if (!this.#takeSample(nowMs) || log.isRewriting) return;
     if (!log.figures.isLastRewriteOk) {
@@ -136,21 +130,19 @@ export class Reclaimer {
 
   /** Whether a checkpoint would change the store. */
   get hasChanges(): boolean {
-    const { log, keys } = this.#parts;
-    return log.loggedOffset !== this.#checkpointOffset ||
-      keys.hasGarbageToDelete;
+    return this.#log.loggedOffset !== this.#checkpointOffset ||
+      this.#keys.hasGarbageToDelete;
   }
 
   /** Samples the load if that is due, and returns whether it was. */
   #takeSample(nowMs: number): boolean {
-    const { log, keys, commandsProcessed } = this.#parts;
     const last = this.#sample;
     if (last !== undefined && nowMs - last.atMs < SAMPLE_MS) return false;
-    const commands = commandsProcessed();
-    const { loggedOffset } = log;
+    const commands = this.#server.stats.commandsProcessed;
+    const { loggedOffset } = this.#log;
     this.#sample = { atMs: nowMs, commands, loggedOffset };
     if (last === undefined) {
-      if (log.figures.currentBytes > 0) this.#checkpointOffset = -1;
+      if (this.#log.figures.currentBytes > 0) this.#checkpointOffset = -1;
       this.#idleFromMs = nowMs + IDLE_MS;
       this.#periodEndMs = nowMs + PERIOD_MS;
       return false;
@@ -161,7 +153,7 @@ export class Reclaimer {
       loggedOffset - last.loggedOffset > BUSY_LOG_BYTES_PER_SECOND * seconds
     ) this.#idleFromMs = nowMs + IDLE_MS;
     if (nowMs >= this.#periodEndMs) {
-      const bytes = keys.store.statistics.ingestedBytes;
+      const bytes = this.#keys.store.statistics.ingestedBytes;
       this.#isOverdue = bytes - this.#periodStartBytes < PERIOD_BYTES_MAX;
       this.#periodStartBytes = bytes;
       this.#periodEndMs = nowMs + PERIOD_MS;
@@ -170,14 +162,13 @@ export class Reclaimer {
   }
 
   #startCheckpoint(nowMs: number): void {
-    const { log, keys } = this.#parts;
     this.#started = {
       atMs: nowMs,
-      logBytes: log.figures.currentBytes,
-      pageBytes: this.#parts.changedPageBytes(),
-      ingestedBytes: keys.store.statistics.ingestedBytes,
+      logBytes: this.#log.figures.currentBytes,
+      pageBytes: this.#server.core.x.pagesChangedBytes(),
+      ingestedBytes: this.#keys.store.statistics.ingestedBytes,
     };
-    log.rewrite();
+    this.#log.rewrite();
   }
 
   /** Sets the pause after the checkpoint of a round, if one has just ended. */
@@ -185,7 +176,7 @@ export class Reclaimer {
     const started = this.#started;
     if (started === undefined) return;
     this.#started = undefined;
-    const excessBytes = this.#parts.keys.store.statistics.ingestedBytes -
+    const excessBytes = this.#keys.store.statistics.ingestedBytes -
       started.ingestedBytes - started.pageBytes -
       BYTES_PER_LOG_BYTE * started.logBytes;
     const pauseMs = Math.max(
@@ -197,7 +188,8 @@ export class Reclaimer {
   }
 
   #compact(nowMs: number): void {
-    const { clock, keys: { store } } = this.#parts;
+    const { clock } = this.#server;
+    const { store } = this.#keys;
     const { epoch } = store;
     if (epoch === this.#reclaimedEpoch) {
       this.#isOverdue = false;

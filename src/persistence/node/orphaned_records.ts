@@ -3,31 +3,20 @@
  * node or was the replica of one. No other shard can ever resolve them.
  */
 
-import type { Effects } from "../../effects/mod.ts";
-import type { Log } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
 import type { TransactionLedger } from "../mod.ts";
 
 /** IDs that the warning names. */
 const NAMED_MAX = 10;
 
-/** Parts of the server that dropping such records uses. */
-export interface OrphanedRecordsParts {
-  readonly ledger: TransactionLedger;
-  readonly effects: Effects;
-  readonly log: Log;
-  readonly cluster: unknown;
-  readonly followsMaster: boolean;
-  readonly persistence: { readonly isLoading: boolean };
-  readonly pause: { readonly mode: unknown };
-}
-
 /** Aborts what is prepared and forgets what is decided, with a warning. Called by the cron. */
-export function dropOrphanedRecords(parts: OrphanedRecordsParts): void {
-  const { ledger, effects, log } = parts;
+export function dropOrphanedRecords(
+  { cluster, effects, log, pause, state }: Server,
+  ledger: TransactionLedger,
+): void {
   if (
-    !ledger.hasInherited || parts.cluster !== undefined ||
-    parts.followsMaster || parts.persistence.isLoading ||
-    parts.pause.mode !== undefined
+    !ledger.hasInherited || cluster !== undefined || state.followsMaster ||
+    pause.mode !== undefined
   ) return;
   ledger.hasInherited = false;
   if (ledger.isEmpty) return;

@@ -4,52 +4,40 @@
  * and `RdbLoading` loads. This file holds the operations that involve several of them.
  */
 
-import type {
-  Persistence,
-  PersistenceFigures,
-  ReloadOptions,
-} from "../../framework/services.ts";
+import type { Server } from "../../server/server.ts";
 import {
-  type BaseFile,
-  type BaseOptions,
   type CommandOutput,
   findUnfitKey,
-  lastProblemText,
-  PROBLEM_MEMORY,
-  type RdbForm,
   type RdbSink,
-  type ReplicationPosition,
-  type SaveParts,
   type SnapshotOutput,
-  type Snapshots,
-  type UnfitKey,
 } from "../mod.ts";
-import type { BaseWriter } from "./append_only.ts";
 import { BackgroundSnapshot } from "./background_snapshot.ts";
 import {
   DataReplacement,
-  type ReplacementParts,
   type ReplaceOptions,
   type ReplaceResult,
   type ReplicaSource,
 } from "./data_replacement.ts";
+import type { PersistenceFigures } from "./figures.ts";
+import type { LsmEngine } from "./lsm_engine.ts";
 import { RdbLoading } from "./rdb_loading.ts";
-import { RdbSaving, type SavingParts, type SharedSave } from "./rdb_saving.ts";
+import { RdbSaving } from "./rdb_saving.ts";
 import {
   type Background,
-  type OnFixed,
   SnapshotWriter,
-  type SnapshotWriterParts,
   type StreamOptions,
 } from "./snapshot_writer.ts";
+import type { StorageState } from "./storage_state.ts";
 
 export type { StreamOptions };
 
-/** Parts of the server that snapshots use. */
-export type PersistenceParts =
-  & ReplacementParts
-  & SavingParts
-  & SnapshotWriterParts;
+/** DEBUG RELOAD. */
+export interface ReloadOptions {
+  readonly saves: boolean;
+  readonly flushes: boolean;
+  /** Keys that are there already are replaced. */
+  readonly merges: boolean;
+}
 
 /** A snapshot is under way already: this one may begin when that has ended. */
 export class SnapshotBusy extends Error {
@@ -58,134 +46,52 @@ export class SnapshotBusy extends Error {
   }
 }
 
-/** The facade over saving, streaming and loading snapshots. */
-export class ServerPersistence implements Persistence, BaseWriter {
-  readonly #parts: PersistenceParts;
-  readonly #writer: SnapshotWriter;
+/** Saves, streams and loads snapshots. */
+export class ServerPersistence {
+  readonly writer: SnapshotWriter;
+  readonly saving: RdbSaving;
+  readonly loading: RdbLoading;
+  readonly #server: Server;
+  readonly #storage: StorageState<LsmEngine>;
   readonly #background: BackgroundSnapshot;
-  readonly #saving: RdbSaving;
-  readonly #loading: RdbLoading;
 
-  constructor(parts: PersistenceParts) {
-    this.#parts = parts;
-    this.#writer = new SnapshotWriter(parts);
-    this.#background = new BackgroundSnapshot(parts.clock);
-    this.#loading = new RdbLoading(parts, () => this.#saving.noteLoaded());
-    this.#saving = new RdbSaving(
-      parts,
-      this.#writer,
-      this.#background,
-      this.#loading,
+  constructor(server: Server, storage: StorageState<LsmEngine>) {
+    this.#server = server;
+    this.#storage = storage;
+    this.writer = new SnapshotWriter(server, storage);
+    this.#background = new BackgroundSnapshot(server.clock);
+    this.loading = new RdbLoading(
+      server,
+      storage,
+      () => this.saving.noteLoaded(),
     );
+    this.saving = new RdbSaving(server, this.writer, this.#background);
   }
-
-  // --------------------------------------------------------------- figures
 
   get isLoading(): boolean {
-    return this.#loading.isLoading;
+    return this.#server.state.isLoading;
   }
 
+  /** Whether data is being loaded while clients are served the old data. */
   get isLoadingAside(): boolean {
-    return this.#loading.isBusy && !this.#loading.isLoading;
+    return this.loading.isBusy && !this.isLoading;
   }
 
   get isSavingInBackground(): boolean {
     return this.#background.isRunning;
   }
 
-  get lastSaveSeconds(): number {
-    return this.#saving.lastSaveSeconds;
-  }
-
   figures(): PersistenceFigures {
     return {
-      ...this.#saving.figures(),
+      ...this.saving.figures(),
       ...this.#background.figures(),
-      ...this.#loading.figures(),
+      ...this.loading.figures(),
     };
   }
 
-  problemOfCore(): string | undefined {
-    const { core } = this.#parts;
-    const isMemory = core.x.rdbProblem() === PROBLEM_MEMORY;
-    return isMemory ? undefined : lastProblemText(core);
-  }
-
-  // ---------------------------------------------------------------- saving
-
-  get isSaveScheduled(): boolean {
-    return this.#saving.isScheduled;
-  }
-
-  set isSaveScheduled(isScheduled: boolean) {
-    this.#saving.isScheduled = isScheduled;
-  }
-
-  writeRefusal(): string | undefined {
-    return this.#saving.writeRefusal();
-  }
-
-  save(): boolean {
-    return this.#saving.save();
-  }
-
-  saveInBackground(): boolean {
-    return this.#saving.saveInBackground();
-  }
-
-  giveUp(): void {
-    this.#saving.giveUp();
-  }
-
-  flushedAll(): void {
-    this.#saving.flushedAll();
-  }
-
-  cron(): void {
-    this.#saving.cron();
-  }
-
-  saveAtEnd(): boolean {
-    return this.#saving.saveAtEnd();
-  }
-
-  saveAtEndLater(): Promise<boolean> {
-    return this.#saving.saveAtEndLater();
-  }
-
-  startSave(onFixed: OnFixed): SharedSave | undefined {
-    return this.#saving.startSave(onFixed);
-  }
-
+  /** Makes the save or rewrite in progress fail (DEBUG FAIL-SNAPSHOT). */
   failInBackground(): void {
-    this.#writer.failLast();
-  }
-
-  // --------------------------------------------------------------- streams
-
-  get snapshots(): Snapshots {
-    return this.#writer.snapshots;
-  }
-
-  /** Where replication stands, for the header of an RDB. */
-  get position(): () => ReplicationPosition | undefined {
-    return this.#writer.position;
-  }
-
-  set position(position: () => ReplicationPosition | undefined) {
-    this.#writer.position = position;
-  }
-
-  saveParts(): SaveParts {
-    return this.#writer.saveParts();
-  }
-
-  /**
-   * A key that a replica of this kind cannot hold, cheaply found: with the LSM
-   * engine only among those in memory. Undefined if there is none.
-   */
-  findUnfitKey(form: RdbForm): UnfitKey | undefined {
-    return findUnfitKey(this.#parts.keyspace, form);
+    this.writer.failLast();
   }
 
   /**
@@ -197,10 +103,10 @@ export class ServerPersistence implements Persistence, BaseWriter {
   startStream(sink: RdbSink, options: StreamOptions): Background {
     if (this.isSnapshotBusy) throw new SnapshotBusy();
     if (options.content === "all") {
-      const unfit = this.findUnfitKey(options.form);
+      const unfit = findUnfitKey(this.#server.keyspace, options.form);
       if (unfit !== undefined) throw unfit;
     }
-    return this.#background.track(this.#writer.startStream(sink, options));
+    return this.#background.track(this.writer.startStream(sink, options));
   }
 
   /**
@@ -212,55 +118,14 @@ export class ServerPersistence implements Persistence, BaseWriter {
     slots: readonly number[],
   ): Background {
     if (this.isSnapshotBusy) throw new SnapshotBusy();
-    return this.#background.track(this.#writer.start(output, slots));
+    return this.#background.track(this.writer.start(output, slots));
   }
 
   /** Whether {@linkcode startStream} would throw, as another snapshot is under way. */
   get isSnapshotBusy(): boolean {
     return this.isSavingInBackground ||
-      (this.#parts.engine === undefined &&
-        this.snapshots.current !== undefined);
-  }
-
-  // ------------------------------------------------ bases of append-only files
-
-  startBase(options: BaseOptions): BaseFile {
-    return this.#writer.startBase(options);
-  }
-
-  writeBase(options: BaseOptions): void {
-    this.#writer.writeBase(options);
-  }
-
-  onPreempt(postpone: () => void): void {
-    this.#writer.makeRoom = postpone;
-  }
-
-  loadBase(path: string): Generator<number, number> {
-    return this.#loading.loadBase(path);
-  }
-
-  noteLoading(loadedBytes: number, totalBytes: number): void {
-    this.#loading.noteLog(loadedBytes, totalBytes);
-  }
-
-  noteLoaded(): void {
-    this.#loading.noteLogEnd();
-  }
-
-  // --------------------------------------------------------------- loading
-
-  /**
-   * Where the RDB loaded last says that replication stood; commands of a log that
-   * came behind it are not counted.
-   */
-  get loadedPosition(): ReplicationPosition | undefined {
-    return this.#loading.position;
-  }
-
-  /** See {@linkcode RdbLoading.loadAtStart}. */
-  loadAtStart(): Promise<boolean> {
-    return this.#loading.loadAtStart();
+      (this.#server.engine === undefined &&
+        this.writer.snapshots.current !== undefined);
   }
 
   /**
@@ -271,21 +136,26 @@ export class ServerPersistence implements Persistence, BaseWriter {
     source: ReplicaSource,
     options: ReplaceOptions,
   ): Promise<ReplaceResult> {
-    if (this.#loading.isBusy) throw new Error("loading is already in progress");
+    if (this.loading.isBusy) throw new Error("loading is already in progress");
     const giveUpSnapshots = () => {
       this.#background.abort();
-      this.#writer.makeRoom();
+      this.writer.makeRoom();
     };
     return new DataReplacement(
-      { server: this.#parts, loading: this.#loading, giveUpSnapshots },
+      this.#server,
+      this.#storage,
+      this.loading,
+      giveUpSnapshots,
       source,
       options,
     ).run();
   }
 
+  /** Saves, empties and loads, as the options say. If that fails, the log says why. */
   reload(options: ReloadOptions): boolean {
-    const { log, keyspace, scripting, engine } = this.#parts;
-    if (this.#loading.isBusy) {
+    const { log, keyspace } = this.#server;
+    const { engine } = this.#storage;
+    if (this.loading.isBusy) {
       log.storage.warning(
         "Cannot reload the DB while loading is in progress",
       );
@@ -297,18 +167,17 @@ export class ServerPersistence implements Persistence, BaseWriter {
     ) {
       // Its own form is what keys come back from; a file may not fit in memory.
       engine.maintenance.reload();
+      engine.evictAll();
       log.storage.warning("DB reloaded by DEBUG RELOAD");
       return true;
     }
-    if (options.saves && !this.save()) return false;
+    if (options.saves && !this.saving.save()) return false;
     if (options.flushes) {
-      scripting.libraries.clear();
-      this.#parts.ledger.clear();
-      this.#parts.search.clear();
+      this.#storage.clearMetadata();
       for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
       keyspace.freeAllRetired(0);
     }
-    if (!this.#loading.loadNow(options.merges)) return false;
+    if (!this.loading.loadNow(options.merges)) return false;
     log.storage.warning("DB reloaded by DEBUG RELOAD");
     return true;
   }

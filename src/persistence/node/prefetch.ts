@@ -9,7 +9,7 @@ import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
-import type { Core } from "../../core/mod.ts";
+import type { Server } from "../../server/server.ts";
 import type { KeyStore } from "../mod.ts";
 import { probeElements } from "./element_probes.ts";
 import { firstArguments } from "./pipeline_keys.ts";
@@ -29,18 +29,9 @@ const PIPELINE_COMMANDS_MAX = 32;
 /** Waits for the pages of a command's elements: one for each level of a few trees. */
 const ROUNDS_MAX = 8;
 
-/** Parts of the server that reading ahead uses. */
-export interface PrefetchParts {
-  readonly core: Core;
-  readonly process: { blocksRead(): number };
-  /** The input behind the command that is being processed. */
-  readonly lane: { readonly position: number; readonly left: number };
-  updateLane(): void;
-}
-
-/** See the top of the file. */
+/** Decides when keys are prefetched, and starts the reads. */
 export class Prefetch {
-  readonly #parts: PrefetchParts;
+  readonly #server: Server;
   readonly #keys: KeyStore;
   /** Clients whose command has waited for its keys, and how often since then for pages. */
   readonly #rounds = new WeakMap<Client, number>();
@@ -53,8 +44,8 @@ export class Prefetch {
   #untilMs = 0;
   waits = 0;
 
-  constructor(parts: PrefetchParts, keys: KeyStore) {
-    this.#parts = parts;
+  constructor(server: Server, keys: KeyStore) {
+    this.#server = server;
     this.#keys = keys;
   }
 
@@ -82,7 +73,7 @@ export class Prefetch {
     this.#pageFetches = [this.#pageFetches[1], this.#keys.pages.fetches];
     if (this.#wasDiskSlow()) this.#untilMs = nowMs + AHEAD_MS;
     else if (nowMs > this.#untilMs) this.#untilMs = 0;
-    if (this.closesLane || closedLane) this.#parts.updateLane();
+    if (this.closesLane || closedLane) this.#server.updateLane();
   }
 
   /**
@@ -92,7 +83,7 @@ export class Prefetch {
   #wasDiskSlow(): boolean {
     const before = this.#seen;
     const { fileFetches: reads, slowFetches: slow, misses } = this.#keys;
-    const blocks = this.#parts.process.blocksRead();
+    const blocks = this.#server.process.blocksRead();
     this.#seen = { reads, slow, blocks, misses };
     if (misses !== before.misses) return true;
     const slowReads = slow - before.slow;
@@ -125,7 +116,7 @@ export class Prefetch {
   ): Promise<unknown> | undefined {
     this.#rounds.delete(client);
     if (round === ROUNDS_MAX) return undefined;
-    const reads = probeElements(this.#parts.core, this.#keys, client.db, spec);
+    const reads = probeElements(this.#server.core, this.#keys, client.db, spec);
     if (reads.length === 0) return undefined;
     this.#rounds.set(client, round);
     this.waits++;
@@ -150,7 +141,7 @@ export class Prefetch {
     client: Client,
     reads: (Promise<unknown> | undefined)[],
   ): Promise<unknown> {
-    const { core, lane: { position, left } } = this.#parts;
+    const { core, lane: { position, left } } = this.#server;
     const query = core.view(position, left);
     for (const key of firstArguments(query, PIPELINE_COMMANDS_MAX)) {
       reads.push(this.#keys.warm(client.db, position + key.start, key.length));
@@ -162,7 +153,7 @@ export class Prefetch {
 
   /** Begins to read the keys that a command declares, and the pages of its elements. */
   #read(client: Client, entry: CommandEntry): Promise<void>[] {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     if (!hasKeys(entry.spec)) return [];
     const { x } = core;
     const reads = probeElements(core, this.#keys, client.db, entry.spec);

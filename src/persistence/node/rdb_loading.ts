@@ -5,26 +5,19 @@
 
 import { toText } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
-import type { Clock, Files } from "../../base/interfaces.ts";
-import type { PersistenceFigures } from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../json/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
 import {
-  type CatalogKeeper,
   fileSource,
-  type ObserverStates,
   RdbError,
   RdbLoad,
   type RdbLoadOptions,
   type RdbSource,
   type ReplicationPosition,
-  type TransactionLedger,
 } from "../mod.ts";
-import type { LibraryKeeper } from "./library_keeper.ts";
+import type { PersistenceFigures } from "./figures.ts";
 import { LoadingLog } from "./loading_log.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
+import type { StorageState } from "./storage_state.ts";
 
 /** How long loading goes on between two looks at clients. */
 const LOAD_SLICE_MS = 5;
@@ -36,29 +29,6 @@ const ASIDE_SLICE_MS = 1;
  */
 const LOAD_SLICE_BYTES_MIN = 64 * 1024;
 
-/** Parts of the server that loading uses. */
-export interface LoadingParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly files: Files;
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly json: JsonDocuments;
-  readonly effects: { close(): void };
-  readonly turns: { tick(): void };
-  readonly scripting: LibraryKeeper;
-  readonly engine: LsmEngine | undefined;
-  /** Keys past their time stay until the master removes them. */
-  readonly followsMaster: boolean;
-  readonly touched: { unheard<T>(change: () => T): T };
-  readonly observers: ObserverStates;
-  readonly search: CatalogKeeper;
-  readonly ledger: TransactionLedger;
-  /** Loading closes the fast lane. */
-  updateLane(): void;
-  readonly afterWaitingEvents: (callback: () => void) => void;
-}
-
 /** How far a file is loaded. */
 interface LoadProgress {
   readonly startedSeconds: number;
@@ -67,11 +37,12 @@ interface LoadProgress {
   readonly usedMemoryBytes: number;
 }
 
-/** See the top of the file. */
+/** Loads RDB files, and keeps the state of loading, `server.state.isLoading` included. */
 export class RdbLoading {
-  /** Where the file loaded last says that replication stood. */
-  position: ReplicationPosition | undefined = undefined;
-  readonly #parts: LoadingParts;
+  /** Where the RDB loaded last says that replication stood, without the commands after it. */
+  loadedPosition: ReplicationPosition | undefined = undefined;
+  readonly #server: Server;
+  readonly #storage: StorageState<LsmEngine>;
   readonly #onLoaded: () => void;
   #load: RdbLoad | undefined = undefined;
   /** Clients are served other data meanwhile. */
@@ -88,15 +59,20 @@ export class RdbLoading {
   #lastExpiredKeys = 0;
 
   /** `onLoaded` is told when loading has ended, however it did. */
-  constructor(parts: LoadingParts, onLoaded: () => void) {
-    this.#parts = parts;
+  constructor(
+    server: Server,
+    storage: StorageState<LsmEngine>,
+    onLoaded: () => void,
+  ) {
+    this.#server = server;
+    this.#storage = storage;
     this.#onLoaded = onLoaded;
-    this.#progress = new LoadingLog(parts.log.storage, parts.clock);
+    this.#progress = new LoadingLog(server.log.storage, server.clock);
   }
 
-  /** Clients are not served, as the data are not whole. */
-  get isLoading(): boolean {
-    return this.isBusy && !this.#isAside;
+  /** To be called after each change of `isBusy` or `#isAside`. */
+  #updateState(): void {
+    this.#server.state.isLoading = this.isBusy && !this.#isAside;
   }
 
   /** Something is being loaded, whether clients are served or not. */
@@ -127,19 +103,20 @@ export class RdbLoading {
   }
 
   #nowSeconds(): number {
-    return Math.floor(this.#parts.clock.nowMs() / 1000);
+    return Math.floor(this.#server.clock.nowMs() / 1000);
   }
 
   // --------------------------------------------------------------- RDB files
 
   #options(replaces: boolean): RdbLoadOptions {
-    const { config: { values }, json, log, scripting } = this.#parts;
+    const { json, log, state } = this.#server;
+    const { options, scripting } = this.#storage;
     return {
       documents: json,
       keepsObserverState: true,
       replaces,
-      dropsExpired: !this.#parts.followsMaster,
-      checks: values.rdbchecksum,
+      dropsExpired: !state.followsMaster,
+      checks: options.rdbchecksum,
       log: (level, message) => log.storage.log(level, message),
       loadLibrary: (code) => scripting.loadSaved(code, replaces),
       loadLibraryParts: (parts) => scripting.loadSavedParts(parts, replaces),
@@ -148,8 +125,8 @@ export class RdbLoading {
 
   /** Opens the file; undefined if there is none. */
   #open(replaces: boolean): RdbLoad | undefined {
-    const { files, config } = this.#parts;
-    const { dbfilename } = config.values;
+    const { files } = this.#server;
+    const { dbfilename } = this.#storage.options;
     if (files.stat(dbfilename) === null) return undefined;
     const source = fileSource(files, dbfilename);
     return this.begin(source, this.#options(replaces), false);
@@ -161,16 +138,17 @@ export class RdbLoading {
     options: Partial<RdbLoadOptions>,
     isAside: boolean,
   ): RdbLoad {
-    const load = new RdbLoad(this.#parts.core, source, {
+    const load = new RdbLoad(this.#server.core, source, {
       ...this.#options(false),
       ...options,
     });
     this.#load = load;
     this.#isAside = isAside;
+    this.#updateState();
     this.#isSpare = options.isSpare === true;
-    if (!this.#isSpare) this.#parts.observers.beginLoad();
+    if (!this.#isSpare) this.#server.observers.beginLoad();
     this.#loadStartSeconds = this.#nowSeconds();
-    this.#parts.updateLane();
+    this.#server.updateLane();
     return load;
   }
 
@@ -181,32 +159,33 @@ export class RdbLoading {
     load.close();
     this.#load = undefined;
     this.#isAside = false;
+    this.#updateState();
     this.#isSpare = false;
-    this.#parts.observers.endLoad();
+    this.#server.observers.endLoad();
     this.#progress.end();
     if (isChanged) this.#onLoaded();
-    this.#parts.updateLane();
+    this.#server.updateLane();
   }
 
   /** The databases hold what has been loaded: the ledger, search and the observers continue from the file's state. */
   restoreState(load: RdbLoad): void {
-    this.#parts.ledger.load(load.ledger);
-    this.#parts.search.load(load.catalog);
-    this.#parts.observers.restore(load.takeObserverState(), load.expiredKeys);
+    this.#storage.ledger.load(load.ledger);
+    this.#storage.catalog.load(load.catalog);
+    this.#server.observers.restore(load.takeObserverState(), load.expiredKeys);
   }
 
   #noteLoaded(load: RdbLoad): void {
-    this.#parts.effects.close();
-    this.position = load.position;
+    this.#server.effects.close();
+    this.loadedPosition = load.position;
     if (!this.#isSpare) this.restoreState(load);
-    this.#parts.log.storage.notice(
+    this.#server.log.storage.notice(
       `Done loading RDB, keys loaded: ${load.loadedKeys}, keys expired: ${load.expiredKeys}, empty keys skipped: ${load.emptyKeys}.`,
     );
   }
 
   /** Says in the log what is wrong with an RDB. */
   logFailed(error: unknown): void {
-    const { log } = this.#parts;
+    const { log } = this.#server;
     if (!(error instanceof RdbError)) {
       log.storage.warning(
         `Error reading the RDB file: ${fileErrorText(error)}`,
@@ -223,9 +202,9 @@ export class RdbLoading {
   }
 
   #logKey({ key }: RdbError): void {
-    const { hideUserDataFromLog } = this.#parts.config.values;
+    const { hideUserDataFromLog } = this.#server.config.values;
     if (key === undefined || hideUserDataFromLog) return;
-    this.#parts.log.storage.warning(
+    this.#server.log.storage.warning(
       `[additional info] Reading key '${toText(key)}'`,
     );
   }
@@ -235,7 +214,7 @@ export class RdbLoading {
    * false if it cannot be loaded, and the log says why.
    */
   async loadAtStart(): Promise<boolean> {
-    const { log, clock } = this.#parts;
+    const { log, clock } = this.#server;
     const startMs = clock.monotonicMs();
     let load: RdbLoad | undefined;
     try {
@@ -268,7 +247,7 @@ export class RdbLoading {
    * count as a change.
    */
   #step(load: RdbLoad, isTimeUp: () => boolean): boolean {
-    const { core: { x }, touched } = this.#parts;
+    const { core: { x }, touched } = this.#server;
     const dirty = x.dirtyCount();
     try {
       return touched.unheard(() => load.step(isTimeUp));
@@ -282,7 +261,7 @@ export class RdbLoading {
     load: RdbLoad,
     pause: () => Promise<void> = () => Promise.resolve(),
   ): Promise<void> {
-    const { clock, config } = this.#parts;
+    const { clock, config } = this.#server;
     const { loadingProcessEventsIntervalBytes } = config.values;
     const sliceMsMax = this.#isAside ? ASIDE_SLICE_MS : LOAD_SLICE_MS;
     const sliceBytesMin = this.#isAside ? 0 : LOAD_SLICE_BYTES_MIN;
@@ -302,12 +281,12 @@ export class RdbLoading {
       bytes = load.loadedBytes;
       this.#progress.note(bytes, load.totalBytes);
       // Keys that have expired meanwhile.
-      this.#parts.effects.close();
+      this.#server.effects.close();
       await this.#giveWay(delay);
-      await this.#parts.engine?.maintenance.makeRoom();
+      await this.#storage.engine?.makeRoom();
       // Looked at here, as somebody may have had a turn since `pause` did.
-      do await pause(); while (this.#parts.core.x.undoIsOpen() !== 0);
-      this.#parts.turns.tick();
+      do await pause(); while (this.#server.core.x.undoIsOpen() !== 0);
+      this.#server.turns.tick();
       sliceMs = clock.monotonicMs();
     }
     this.#noteLoaded(load);
@@ -316,7 +295,7 @@ export class RdbLoading {
   #giveWay(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       if (delayMs >= 1) setTimeout(resolve, delayMs);
-      else this.#parts.afterWaitingEvents(resolve);
+      else this.#server.afterWaitingEvents(resolve);
     });
   }
 
@@ -325,7 +304,8 @@ export class RdbLoading {
     let load: RdbLoad | undefined;
     try {
       load = this.#open(replaces);
-      const { core, engine } = this.#parts;
+      const { core } = this.#server;
+      const { engine } = this.#storage;
       while (load?.step(() => false)) {
         if (core.x.undoIsOpen() === 0) engine?.keys.pages.convert();
       }
@@ -341,9 +321,9 @@ export class RdbLoading {
 
   // ------------------------------------------------------- append-only files
 
-  /** See `BaseWriter.loadBase`. */
+  /** Reads an RDB at the start of a file; returns the offset after it. */
   *loadBase(path: string): Generator<number, number> {
-    const { core, files, clock, log } = this.#parts;
+    const { core, files, clock, log } = this.#server;
     const load = new RdbLoad(core, fileSource(files, path), {
       ...this.#options(false),
       // Keys past their time are removed by the commands that follow.
@@ -384,12 +364,14 @@ export class RdbLoading {
       startedSeconds,
       usedMemoryBytes: this.#base?.usedMemoryBytes ?? 0,
     };
+    this.#updateState();
     this.#progress.note(loadedBytes, totalBytes);
   }
 
   /** The append-only file is loaded. */
   noteLogEnd(): void {
     this.#logLoading = undefined;
+    this.#updateState();
     this.#base = undefined;
     this.#progress.end();
     this.#onLoaded();

@@ -4,15 +4,12 @@
  */
 
 import { fileErrorText } from "../../base/file_error.ts";
-import type { Clock } from "../../base/interfaces.ts";
-import type { PersistenceFigures } from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import type { Trace } from "../../monitoring/stats/trace.ts";
+import type { Saver } from "../../server/lifecycle.ts";
+import type { Server } from "../../server/server.ts";
 import { SnapshotAborted } from "../mod.ts";
+import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
 import type { BackgroundSnapshot } from "./background_snapshot.ts";
-import type { LsmEngine } from "./lsm_engine.ts";
+import type { PersistenceFigures } from "./figures.ts";
 import type { Background, OnFixed, SnapshotWriter } from "./snapshot_writer.ts";
 
 /** How long a failed save is not tried again (Redis: CONFIG_BGSAVE_RETRY_DELAY). */
@@ -20,21 +17,6 @@ const RETRY_SECONDS = 5;
 
 const MISCONF =
   "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
-
-/** Parts of the server that saving uses. */
-export interface SavingParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly trace: Trace;
-  readonly engine: LsmEngine | undefined;
-  readonly lifecycle: { readonly processId: number };
-  readonly stats: { saves: number };
-  readonly turns: { readonly nowMs: number };
-  /** A failed save closes the fast lane. */
-  updateLane(): void;
-}
 
 /** A save that others read as well. */
 export interface SharedSave {
@@ -45,13 +27,13 @@ export interface SharedSave {
 }
 
 /** Decides when the RDB file is saved, and records the outcome. */
-export class RdbSaving {
+export class RdbSaving implements Saver {
   /** A background save is to begin as soon as no other snapshot is in progress. */
   isScheduled = false;
-  readonly #parts: SavingParts;
+  readonly #server: Server;
+  readonly #options: PersistenceValues;
   readonly #writer: SnapshotWriter;
   readonly #background: BackgroundSnapshot;
-  readonly #loading: { readonly isLoading: boolean };
   /** The core's count of changes when what was last saved was so. */
   #savedChanges = 0;
   #lastSaveSeconds: number;
@@ -60,20 +42,19 @@ export class RdbSaving {
   #lastTrySeconds = 0;
 
   constructor(
-    parts: SavingParts,
+    server: Server,
     writer: SnapshotWriter,
     background: BackgroundSnapshot,
-    loading: { readonly isLoading: boolean },
   ) {
-    this.#parts = parts;
+    this.#server = server;
+    this.#options = server.config.of(PERSISTENCE_OPTIONS).values;
     this.#writer = writer;
     this.#background = background;
-    this.#loading = loading;
-    this.#lastSaveSeconds = Math.floor(parts.turns.nowMs / 1000);
+    this.#lastSaveSeconds = Math.floor(server.turns.nowMs / 1000);
   }
 
   get #changesSinceSave(): number {
-    return this.#parts.core.x.dirtyCount() - this.#savedChanges;
+    return this.#server.core.x.dirtyCount() - this.#savedChanges;
   }
 
   get lastSaveSeconds(): number {
@@ -94,12 +75,13 @@ export class RdbSaving {
 
   /** Loading has ended: what it changed does not count towards a save point. */
   noteLoaded(): void {
-    this.#savedChanges = this.#parts.core.x.dirtyCount();
+    this.#savedChanges = this.#server.core.x.dirtyCount();
   }
 
+  /** The error for writes after a save has failed. */
   writeRefusal(): string | undefined {
-    const { values } = this.#parts.config;
-    return this.#lastStatus === "err" && values.stopWritesOnBgsaveError &&
+    return this.#lastStatus === "err" &&
+        this.#options.stopWritesOnBgsaveError &&
         this.#hasSavePoints
       ? MISCONF
       : undefined;
@@ -107,13 +89,14 @@ export class RdbSaving {
 
   /** Whether the data are safe only where files are saved. The LSM engine has its log. */
   get #hasSavePoints(): boolean {
-    return this.#parts.engine === undefined &&
-      this.#parts.config.values.save.length > 0;
+    return this.#server.engine === undefined &&
+      this.#options.save.length > 0;
   }
 
+  /** Saves all data now. If that fails, the log says why. */
   save(): boolean {
-    const { log, clock } = this.#parts;
-    const changes = this.#parts.core.x.dirtyCount();
+    const { log, clock } = this.#server;
+    const changes = this.#server.core.x.dirtyCount();
     const startMs = clock.monotonicMs();
     try {
       this.#writer.makeRoom();
@@ -134,15 +117,16 @@ export class RdbSaving {
     this.#savedChanges = changes;
     this.#lastSaveSeconds = this.#nowSeconds();
     this.#setStatus("ok");
-    this.#parts.stats.saves++;
+    this.#server.stats.saves++;
   }
 
   #setStatus(status: "ok" | "err"): void {
     this.#lastStatus = status;
     this.#failures = status === "ok" ? 0 : this.#failures + 1;
-    this.#parts.updateLane();
+    this.#server.updateLane();
   }
 
+  /** Begins to save all data, while no other save runs. If that fails, the log says why. */
   saveInBackground(): boolean {
     return this.#save(() => {}) !== undefined;
   }
@@ -153,7 +137,7 @@ export class RdbSaving {
    */
   startSave(onFixed: OnFixed): SharedSave | undefined {
     if (!this.#hasSavePoints) return undefined;
-    const path = this.#parts.config.values.dbfilename;
+    const path = this.#options.dbfilename;
     const background = this.#save(onFixed);
     if (background === undefined) throw new Error("the data cannot be saved");
     return {
@@ -165,8 +149,8 @@ export class RdbSaving {
 
   /** Begins a save; undefined if that fails, and the log says why. */
   #save(onFixed: OnFixed): Background | undefined {
-    const { log, lifecycle } = this.#parts;
-    const changes = this.#parts.core.x.dirtyCount();
+    const { log, lifecycle } = this.#server;
+    const changes = this.#server.core.x.dirtyCount();
     this.isScheduled = false;
     this.#lastTrySeconds = this.#nowSeconds();
     let background: Background;
@@ -183,7 +167,7 @@ export class RdbSaving {
     log.storage.notice(
       `Background saving started by pid ${lifecycle.processId}`,
     );
-    this.#parts.trace.follow("snapshot", background.done);
+    this.#server.trace.follow("snapshot", background.done);
     background.done.then(
       () => {
         this.#background.end(background);
@@ -203,6 +187,7 @@ export class RdbSaving {
     return background;
   }
 
+  /** All databases have been emptied. */
   flushedAll(): void {
     this.#background.abort();
     if (this.#hasSavePoints) this.save();
@@ -212,20 +197,20 @@ export class RdbSaving {
   cron(): void {
     // A save is still running while its file is synced, after its snapshot has ended.
     const isBusy = this.#background.isRunning ||
-      (this.#parts.engine === undefined &&
+      (this.#server.engine === undefined &&
         this.#writer.snapshots.current !== undefined);
-    if (isBusy || this.#loading.isLoading) return;
+    if (isBusy || this.#server.state.isLoading) return;
     if (this.isScheduled) {
       this.saveInBackground();
       return;
     }
     if (!this.#hasSavePoints) return;
-    const { config, log } = this.#parts;
+    const { log } = this.#server;
     const nowSeconds = this.#nowSeconds();
     const changes = this.#changesSinceSave;
     const mayTry = this.#lastStatus === "ok" ||
       nowSeconds - this.#lastTrySeconds > RETRY_SECONDS;
-    for (const point of config.values.save) {
+    for (const point of this.#options.save) {
       if (
         changes >= point.changes && mayTry &&
         nowSeconds - this.#lastSaveSeconds > point.seconds
@@ -239,23 +224,24 @@ export class RdbSaving {
     }
   }
 
+  /** Aborts the save in progress, which leaves nothing behind. */
   giveUp(): void {
     if (!this.#background.isRunning) return;
-    this.#parts.log.storage.warning(
+    this.#server.log.storage.warning(
       "A background save is in progress. Aborting it!",
     );
     this.#background.abort();
   }
 
   async saveAtEndLater(): Promise<boolean> {
-    if (this.#loading.isLoading) return true;
-    const { log, core } = this.#parts;
+    if (this.#server.state.isLoading) return true;
+    const { log, core } = this.#server;
     log.storage.notice("Saving the final RDB snapshot before exiting.");
     const changes = core.x.dirtyCount();
     try {
       this.#writer.makeRoom();
       this.#background.current = this.#writer.startFile(
-        `temp-${this.#parts.lifecycle.processId}.rdb`,
+        `temp-${this.#server.lifecycle.processId}.rdb`,
       );
       await this.#background.current.done;
     } catch (error) {
@@ -273,14 +259,14 @@ export class RdbSaving {
 
   saveAtEnd(): boolean {
     // Half the data must not take the place of a whole file.
-    if (this.#loading.isLoading) return true;
-    this.#parts.log.storage.notice(
+    if (this.#server.state.isLoading) return true;
+    this.#server.log.storage.notice(
       "Saving the final RDB snapshot before exiting.",
     );
     return this.save();
   }
 
   #nowSeconds(): number {
-    return Math.floor(this.#parts.clock.nowMs() / 1000);
+    return Math.floor(this.#server.clock.nowMs() / 1000);
   }
 }

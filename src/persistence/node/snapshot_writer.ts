@@ -3,22 +3,17 @@
  * append-only files, from memory or from the LSM store.
  */
 
-import type { Clock, Files } from "../../base/interfaces.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../json/mod.ts";
+import type { Server } from "../../server/server.ts";
 import {
   BackgroundExport,
   BackgroundSave,
   BareStream,
   type BaseFile,
   type BaseOptions,
-  type CatalogKeeper,
   CommandFile,
   type CommandOutput,
   declareTypeForms,
   type FrameOptions,
-  type ObserverStates,
   RdbFile,
   type RdbFileOptions,
   type RdbForm,
@@ -32,31 +27,11 @@ import {
   type SnapshotOutput,
   Snapshots,
   temporaryName,
-  type TransactionLedger,
   WholeFile,
   writeNow,
 } from "../mod.ts";
-import type { LibraryKeeper } from "./library_keeper.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
-import type { TypeTable } from "../../keyspace/mod.ts";
-
-/** Parts of the server that writing a snapshot uses. */
-export interface SnapshotWriterParts {
-  readonly core: Core;
-  readonly keyspace: { readonly types: TypeTable };
-  readonly config: Config;
-  readonly files: Files;
-  readonly clock: Clock;
-  readonly json: JsonDocuments;
-  readonly scripting: LibraryKeeper;
-  readonly observers: ObserverStates;
-  readonly search: CatalogKeeper;
-  readonly ledger: TransactionLedger;
-  readonly engine: LsmEngine | undefined;
-  readonly lifecycle: { readonly processId: number };
-  readonly stats: { backgroundSaves: number };
-  readonly afterWaitingEvents: (callback: () => void) => void;
-}
+import type { StorageState } from "./storage_state.ts";
 
 /** Data on their way to a file or stream, between turns. */
 export type Background = BackgroundSave | BackgroundExport | BareStream;
@@ -81,23 +56,23 @@ export interface StreamOptions {
 /** Chooses the header, the output and the source of each kind of snapshot. */
 export class SnapshotWriter {
   readonly snapshots: Snapshots;
-  /** Where replication stands; undefined where that is of no use later. */
-  position: () => ReplicationPosition | undefined = () => undefined;
   /** Called before a snapshot that cannot wait for the one under way. */
   makeRoom: () => void = () => {};
-  readonly #parts: SnapshotWriterParts;
+  readonly #server: Server;
+  readonly #storage: StorageState<LsmEngine>;
   /** The last file begun in the background: a save, or the base of a log. */
   #lastBegun: Background | undefined = undefined;
   /** The number in the name of the last temporary file. */
   #lastFile = 0;
 
-  constructor(parts: SnapshotWriterParts) {
-    this.#parts = parts;
-    declareTypeForms(parts.core, parts.keyspace.types);
+  constructor(server: Server, storage: StorageState<LsmEngine>) {
+    this.#server = server;
+    this.#storage = storage;
+    declareTypeForms(server.core, server.keyspace.types);
     this.snapshots = new Snapshots(
-      parts.core,
-      parts.json,
-      parts.config.values.databases,
+      server.core,
+      server.json,
+      server.config.values.databases,
     );
   }
 
@@ -117,7 +92,7 @@ export class SnapshotWriter {
     const frame = this.#frameOptions(false, form, onFixed);
     const { header, observerState, ledger } = frame;
     const isWhole = form === "aikv" && content === "all" && slots === undefined;
-    const stream = new RdbStream(this.#parts.core, sink, {
+    const stream = new RdbStream(this.#server.core, sink, {
       ...frame,
       observerState: isWhole ? observerState : undefined,
       ledger: isWhole ? ledger : undefined,
@@ -136,28 +111,30 @@ export class SnapshotWriter {
     output: SnapshotOutput & (RecordOutput | CommandOutput),
     slots?: readonly number[],
   ): Background {
-    const { engine } = this.#parts;
+    const { engine } = this.#storage;
     return engine === undefined
       ? this.#begin(output, slots)
       : this.#beginExport(output, engine, slots);
   }
 
+  /** Starts to write the base of an append-only file. Throws `FileError`, `OutOfMemory`. */
   startBase(options: BaseOptions): BaseFile {
     return this.#begin(this.#baseFile(options));
   }
 
+  /** The same, and blocks meanwhile. */
   writeBase(options: BaseOptions): void {
     writeNow(this.saveParts(), this.#baseFile(options), this.#access());
   }
 
-  /** Makes the snapshot that was started last fail (DEBUG FAIL-SNAPSHOT). */
+  /** Makes the snapshot that was started last fail. */
   failLast(): void {
     this.#lastBegun?.fail(new Error("failure requested by DEBUG"));
   }
 
   /** Dependencies of a snapshot writer. */
   saveParts(): SaveParts {
-    const { core, files, clock, config, afterWaitingEvents } = this.#parts;
+    const { core, files, clock, config, afterWaitingEvents } = this.#server;
     return {
       core,
       files,
@@ -176,7 +153,7 @@ export class SnapshotWriter {
       slots,
     );
     this.#lastBegun = begun;
-    this.#parts.stats.backgroundSaves++;
+    this.#server.stats.backgroundSaves++;
     return begun;
   }
 
@@ -189,26 +166,27 @@ export class SnapshotWriter {
     const access = this.#access();
     const begun = new BackgroundExport({
       ...this.saveParts(),
-      types: this.#parts.keyspace.types,
+      types: this.#server.keyspace.types,
       keys,
       file,
       access,
       slots,
     });
     this.#lastBegun = begun;
-    this.#parts.stats.backgroundSaves++;
+    this.#server.stats.backgroundSaves++;
     maintenance.startAwaited();
     return begun;
   }
 
   /** A file for a snapshot of what is in memory, to which it adds what is not. */
   #wholeFile(): SnapshotFile {
-    const { engine, core } = this.#parts;
+    const { core } = this.#server;
+    const { engine } = this.#storage;
     const file = this.#rdbFile(this.#fileOptions());
     if (engine === undefined) return file;
     return new WholeFile({
       core,
-      types: this.#parts.keyspace.types,
+      types: this.#server.keyspace.types,
       keys: engine.keys,
       file,
       access: this.#access(),
@@ -216,15 +194,16 @@ export class SnapshotWriter {
   }
 
   #rdbFile(options: RdbFileOptions): RdbFile {
-    const { core, files } = this.#parts;
+    const { core, files } = this.#server;
     return new RdbFile(core, files, options);
   }
 
   #baseFile(options: BaseOptions): SnapshotFile {
     const { path, isRdb } = options;
-    const { core, files, config: { values }, scripting } = this.#parts;
+    const { core, files } = this.#server;
+    const { options: values, scripting } = this.#storage;
     const temporaryPath = options.temporaryPath(
-      `${this.#parts.lifecycle.processId}-${++this.#lastFile}`,
+      `${this.#server.lifecycle.processId}-${++this.#lastFile}`,
     );
     const syncsIncrementally = values.aofRewriteIncrementalFsync;
     if (isRdb) {
@@ -241,9 +220,9 @@ export class SnapshotWriter {
       syncsIncrementally,
       stampSeconds: values.aofTimestampEnabled ? this.#nowSeconds() : undefined,
       libraries: scripting.savedLibraries(),
-      observerState: () => this.#parts.observers.save(),
-      ledger: () => this.#parts.ledger.save(),
-      catalog: () => this.#parts.search.save(),
+      observerState: () => this.#server.observers.save(),
+      ledger: () => this.#storage.ledger.save(),
+      catalog: () => this.#storage.catalog.save(),
     });
   }
 
@@ -252,7 +231,8 @@ export class SnapshotWriter {
     form: RdbForm = "aikv",
     onFixed: OnFixed = () => {},
   ): FrameOptions {
-    const { config: { values }, core, scripting } = this.#parts;
+    const { core } = this.#server;
+    const { options: values, scripting } = this.#storage;
     return {
       form,
       hasChecksum: values.rdbchecksum,
@@ -263,13 +243,13 @@ export class SnapshotWriter {
         libraries: scripting.savedLibraries(),
       },
       position: () => {
-        const position = this.position();
+        const position = this.#storage.position();
         onFixed(position);
         return position;
       },
-      observerState: () => this.#parts.observers.save(),
-      ledger: () => this.#parts.ledger.save(),
-      catalog: () => this.#parts.search.save(),
+      observerState: () => this.#server.observers.save(),
+      ledger: () => this.#storage.ledger.save(),
+      catalog: () => this.#storage.catalog.save(),
     };
   }
 
@@ -277,7 +257,7 @@ export class SnapshotWriter {
     temporaryPath = this.#temporaryName(),
     onFixed?: OnFixed,
   ): RdbFileOptions {
-    const { values } = this.#parts.config;
+    const values = this.#storage.options;
     return {
       ...this.#frameOptions(false, "aikv", onFixed),
       path: values.dbfilename,
@@ -288,7 +268,7 @@ export class SnapshotWriter {
 
   /** Facts about keys that the policy of eviction wants to know after a restart. */
   #access(): SnapshotAccess {
-    const { maxmemoryPolicy } = this.#parts.config.values;
+    const { maxmemoryPolicy } = this.#server.config.values;
     if (maxmemoryPolicy.endsWith("lfu")) return "frequency";
     return maxmemoryPolicy.endsWith("lru") ? "idle" : "none";
   }
@@ -298,10 +278,10 @@ export class SnapshotWriter {
    * disk was busy with it.
    */
   #temporaryName(): string {
-    return temporaryName(this.#parts.lifecycle.processId, ++this.#lastFile);
+    return temporaryName(this.#server.lifecycle.processId, ++this.#lastFile);
   }
 
   #nowSeconds(): number {
-    return Math.floor(this.#parts.clock.nowMs() / 1000);
+    return Math.floor(this.#server.clock.nowMs() / 1000);
   }
 }

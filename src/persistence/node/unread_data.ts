@@ -6,17 +6,9 @@
 
 import { FileError } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
-import type { ConfigValues } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Server } from "../../server/server.ts";
 import { CURRENT, isEmptyRdb } from "../mod.ts";
-
-/** Parts of the server that say where data may be. */
-export interface UnreadDataParts {
-  readonly config: { readonly values: ConfigValues };
-  readonly files: Files;
-  readonly log: Logs;
-  readonly keyspace: { readonly databases: number; size(db: number): number };
-}
+import type { PersistenceValues } from "../options.ts";
 
 type Kind = "rdb" | "aof" | "lsm";
 
@@ -32,8 +24,10 @@ interface Source {
  * Looks at the directory before loading changes it. The result is to be called when the
  * data are loaded, and logs what was left unread.
  */
-export function surveyData(parts: UnreadDataParts): () => void {
-  const { config: { values }, files, keyspace, log } = parts;
+export function surveyData(
+  { files, keyspace, log }: Server,
+  values: PersistenceValues,
+): () => void {
   const found = findSources(files, values);
   const [rdb, aof, lsm] = (["rdb", "aof", "lsm"] as const)
     .map((kind) => found.find((source) => source.kind === kind));
@@ -57,7 +51,7 @@ export function surveyData(parts: UnreadDataParts): () => void {
   };
 }
 
-function findSources(files: Files, values: ConfigValues): Source[] {
+function findSources(files: Files, values: PersistenceValues): Source[] {
   const { appenddirname, appendfilename, dbfilename, lsmDir } = values;
   const sources: Source[] = [];
   const add = (kind: Kind, path: string, marker: string, written: string) => {
@@ -104,7 +98,7 @@ function holdsData(files: Files, { kind, path }: Source): boolean {
 function explain(
   { kind, path }: Source,
   loaded: Source | undefined,
-  values: ConfigValues,
+  values: PersistenceValues,
 ): string {
   if (kind === "lsm") {
     return `the LSM store in ${path} is not loaded, because storage-engine is memory. To use it, start with storage-engine lsm`;

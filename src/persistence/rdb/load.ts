@@ -9,6 +9,7 @@ import type { Pieces } from "../../base/pieces.ts";
 import { type ModuleData, moduleTypeName } from "../../base/rdb_names.ts";
 import {
   type Core,
+  lastProblemText,
   LOAD_AUX,
   LOAD_BAD,
   LOAD_BUSY,
@@ -20,6 +21,8 @@ import {
   LOAD_MODULE_AUX,
   LOAD_MORE,
   LOAD_RECOUNTED,
+  PROBLEM_MEMORY,
+  problemText,
   RDB_VERSION_MAX,
   RDB_VERSION_VALKEY,
   RDB_VERSION_VALKEY_MAX,
@@ -40,7 +43,6 @@ import {
   type ReplicationPosition,
 } from "./bytes.ts";
 import { decodeSearchData } from "./module_data.ts";
-import { lastProblemText, PROBLEM_MEMORY, problemText } from "./problems.ts";
 import { MAGIC_BYTES, parseMagic } from "./signature.ts";
 
 /** Bytes read at a time; a string that is larger makes the window larger. */

@@ -1,11 +1,13 @@
 /** REPLCONF: what replicas tell of themselves, and acknowledge. */
 
-import { splitArguments } from "../../config/mod.ts";
 import { untilNul } from "../../base/byte_string.ts";
-import type { ReplicaTraits } from "../protocol/mod.ts";
+import { splitArguments } from "../../config/mod.ts";
 import type { Call } from "../../framework/call.ts";
-import { takeDocument } from "../../types/json/commands/foreign_data.ts";
 import * as errors from "../../framework/errors.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import { takeDocument } from "../../types/json/commands/foreign_data.ts";
+import { Replication } from "../node/replication.ts";
+import type { ReplicaTraits } from "../protocol/mod.ts";
 
 /** Longest address, with its terminator (NET_HOST_STR_LEN). */
 const HOST_BYTES_MAX = 256;
@@ -52,7 +54,7 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map<string, Setter>([
   ["set-rdb-client-id", (call, value, traits) => {
     const id = call.needInteger(value);
     if (id === undefined) return false;
-    if (!call.services.replication.isReplica(Number(id))) {
+    if (!call.services.get(Replication).isReplica(Number(id))) {
       call.reply.error(`ERR Unrecognized RDB client id ${id}`);
       return false;
     }
@@ -91,12 +93,15 @@ function setContent(call: Call, value: number, traits: ReplicaTraits): boolean {
 
 /** `REPLCONF` */
 export function replconfHandler(call: Call): void {
-  const { argc, client, reply, services: { replication } } = call;
+  const { argc, client, reply } = call;
+  const replication = call.services.get(Replication);
   if (argc % 2 === 0) {
     reply.error(errors.SYNTAX);
     return;
   }
-  if (call.isReplay && call.services.ledger.replayFrame()) return reply.ok();
+  if (call.isReplay && call.services.get(Storage).ledger.replayFrame()) {
+    return reply.ok();
+  }
   for (let i = 1; i < argc; i += 2) {
     const option = call.argWord(i);
     // Neither of these is answered.
@@ -105,7 +110,7 @@ export function replconfHandler(call: Call): void {
       return;
     }
     if (option === "getack") {
-      if (client.isMaster) replication.answerMaster();
+      if (client.isMaster) replication.follower.acknowledge();
       return;
     }
     const set = SETTERS.get(option);
@@ -126,7 +131,7 @@ function acknowledge(call: Call, at: number): void {
   const synced = call.argc > at + 3 && call.argIs(at + 2, "fack")
     ? call.argInteger(at + 3)
     : undefined;
-  call.services.replication.acknowledge(
+  call.services.get(Replication).acknowledge(
     call.client,
     Number(offset),
     synced === undefined ? undefined : Number(synced),

@@ -1,9 +1,7 @@
 /** Handing the part of the master over to a replica. */
 
-import type { FailoverRequest } from "../protocol/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import type { ReplicationControl } from "../../framework/services.ts";
 import {
   block,
   type CommandSpec,
@@ -12,6 +10,8 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
+import { Replication } from "../node/replication.ts";
+import type { FailoverRequest } from "../protocol/mod.ts";
 
 /** `FAILOVER` */
 export const failover: CommandSpec = {
@@ -37,7 +37,8 @@ export const failover: CommandSpec = {
 };
 
 function failoverHandler(call: Call): void {
-  const { reply, services: { cluster, replication } } = call;
+  const { reply, services: { cluster } } = call;
+  const replication = call.services.get(Replication);
   if (cluster !== undefined) {
     reply.error(
       "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.",
@@ -59,7 +60,7 @@ function failoverHandler(call: Call): void {
 
 /** The reason why this server cannot fail over, whoever the target is. */
 function problemOf(
-  { failover, master, replicas }: ReplicationControl,
+  { failover, master, replicas }: Replication,
   { target, timeoutMs, isForced }: FailoverRequest,
 ): string | undefined {
   if (failover !== "no-failover") return "FAILOVER already in progress.";

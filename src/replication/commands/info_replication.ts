@@ -1,10 +1,10 @@
-/** INFO: who follows whom, and how far they are. */
+/** INFO and metrics: who follows whom, and how far they are. */
 
-import type {
-  MasterFigures,
-  ReplicationControl,
-  Services,
-} from "../../framework/services.ts";
+import type { Services } from "../../framework/services.ts";
+import type { MetricsText } from "../../monitoring/metrics_text.ts";
+import type { MasterFigures } from "../node/figures.ts";
+import { Replication } from "../node/replication.ts";
+import { REPLICATION_OPTIONS } from "../options.ts";
 
 const NO_ID = "0".repeat(40);
 
@@ -15,7 +15,8 @@ function seconds(ms: number | undefined): number {
 
 /** `# Replication` */
 export function replicationLines(services: Services): string[] {
-  const { replication, config: { values } } = services;
+  const replication = services.get(Replication);
+  const { values } = services.config.of(REPLICATION_OPTIONS);
   const { stream, master } = replication;
   const { backlog, previous } = stream;
   const hasLeast = values.minReplicasToWrite > 0 &&
@@ -44,18 +45,6 @@ export function replicationLines(services: Services): string[] {
       backlog === undefined ? 0 : backlog.start + 1
     }`,
     `repl_backlog_histlen:${backlog?.length ?? 0}`,
-    ...backupLines(replication),
-  ];
-}
-
-/** There are none until `aikv-backup` has connected. */
-function backupLines({ archiving }: ReplicationControl): string[] {
-  const { holds, heldBytes, lastBackup } = archiving.figures;
-  if (holds === 0 && lastBackup === undefined) return [];
-  return [
-    `backup_holds:${holds}`,
-    `backup_pending_bytes:${heldBytes}`,
-    `backup_age_seconds:${seconds(lastBackup?.ageMs)}`,
   ];
 }
 
@@ -97,11 +86,50 @@ function masterLines(master: MasterFigures): string[] {
 }
 
 function replicaLines(
-  { replicas }: ReplicationControl,
+  { replicas }: Replication,
   nowMs: number,
 ): string[] {
   return replicas.map(({ host, traits, state, offset, heardMs }, index) => {
     const lag = state === "online" ? seconds(nowMs - heardMs) : 0;
     return `slave${index}:ip=${host},port=${traits.listeningPort},state=${state},offset=${offset},lag=${lag}`;
   });
+}
+
+/** Adds the `aikv_replication_*` metrics. */
+export function addReplicationMetrics(
+  text: MetricsText,
+  services: Services,
+): void {
+  const { master, replicas, goodReplicas } = services.get(Replication);
+  text.gauge(
+    "aikv_replication_good_replicas",
+    "Number of replicas that count towards min-replicas-to-write.",
+    goodReplicas,
+  );
+  text.gauge(
+    "aikv_replication_syncing_replicas",
+    "Number of replicas with a full sync in progress.",
+    replicas.filter(({ state }) => state !== "online").length,
+  );
+  if (master === undefined) return;
+  text.gauge(
+    "aikv_replication_unread_bytes",
+    "Bytes of the replication stream received but not yet applied.",
+    master.readOffset - master.offset,
+  );
+  text.gauge(
+    "aikv_replication_link_down_seconds",
+    "Time since the link to the master went down; 0 while it is up.",
+    (master.downMs ?? 0) / 1000,
+  );
+  text.gauge(
+    "aikv_replication_sync_bytes",
+    "Bytes received in the current full sync; 0 if none is in progress.",
+    master.sync?.readBytes ?? 0,
+  );
+  text.gauge(
+    "aikv_replication_sync_expected_bytes",
+    "Total size of the current full sync, if the master reports it.",
+    master.sync?.totalBytes ?? 0,
+  );
 }

@@ -12,6 +12,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
+import { Replication } from "../node/replication.ts";
 
 /** `REPLICAOF` */
 export const replicaof: CommandSpec = {
@@ -57,7 +58,8 @@ export const slaveof: CommandSpec = {
 };
 
 function replicaofHandler(call: Call): void {
-  const { client, reply, nowMs, services: { config, log, replication } } = call;
+  const { client, reply, nowMs, services: { config, log } } = call;
+  const replication = call.services.get(Replication);
   if (config.values.clusterEnabled) {
     reply.error("ERR REPLICAOF not allowed in cluster mode.");
     return;
@@ -70,7 +72,7 @@ function replicaofHandler(call: Call): void {
   const info = () => clientInfoLine(client, nowMs, client.port.argumentBytes());
   if (call.argIs(1, "no") && call.argIs(2, "one")) {
     if (master !== undefined) {
-      replication.promote();
+      replication.follower.promote();
       log.replication.notice(
         `MASTER MODE enabled (user request from '${info()}')`,
       );
@@ -98,7 +100,7 @@ function replicaofHandler(call: Call): void {
     reply.simple("OK Already connected to specified master");
     return;
   }
-  replication.follow(host, Number(port));
+  replication.follower.follow({ host, port: Number(port) });
   log.replication.notice(
     `REPLICAOF ${host}:${port} enabled (user request from '${info()}')`,
   );

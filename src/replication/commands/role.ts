@@ -1,8 +1,9 @@
 /** The part that the server has in replication. */
 
 import type { Call } from "../../framework/call.ts";
-import type { MasterFigures, ReplicationControl } from "../../framework/services.ts";
 import type { CommandSpec } from "../../framework/spec.ts";
+import type { MasterFigures } from "../node/figures.ts";
+import { Replication } from "../node/replication.ts";
 
 /** `ROLE` */
 export const role: CommandSpec = {
@@ -18,7 +19,7 @@ export const role: CommandSpec = {
 };
 
 function roleHandler(call: Call): void {
-  const { replication } = call.services;
+  const replication = call.services.get(Replication);
   const { master } = replication;
   if (master === undefined) replyMaster(call, replication);
   else replyReplica(call, master);
@@ -27,7 +28,7 @@ function roleHandler(call: Call): void {
 /** Replicas that are sent the stream, with what they have acknowledged. */
 function replyMaster(
   { reply }: Call,
-  { replicas, stream }: ReplicationControl,
+  { replicas, stream }: Replication,
 ): void {
   const online = replicas.filter(({ state }) => state === "online");
   reply.array(3);

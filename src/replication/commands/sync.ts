@@ -1,8 +1,8 @@
 /** The conversation between a replica and its master. */
 
 import type { Call } from "../../framework/call.ts";
-import type { SyncRequest } from "../../framework/services.ts";
 import { type CommandSpec, integer, string } from "../../framework/spec.ts";
+import { Replication, type SyncRequest } from "../node/replication.ts";
 import { replconfHandler } from "./_traits.ts";
 
 /** `PSYNC` */
@@ -43,7 +43,8 @@ export const replconf: CommandSpec = {
 };
 
 function psyncHandler(call: Call): void {
-  const { client, reply, services: { replication, log } } = call;
+  const { client, reply, services: { log } } = call;
+  const replication = call.services.get(Replication);
   if (client.isReplica) return;
   const id = call.argText(1);
   if (call.argc > 3 && call.argIs(3, "failover")) {
@@ -56,7 +57,7 @@ function psyncHandler(call: Call): void {
       return;
     }
     log.replication.notice(`Failover request received for replid ${id}.`);
-    replication.promote();
+    replication.follower.promote();
     log.replication.notice(
       `MASTER MODE enabled (failover request from '${client.address}')`,
     );
@@ -78,7 +79,8 @@ function synchronize(
   call: Call,
   readRequest: () => SyncRequest | undefined,
 ): void {
-  const { client, reply, services: { replication, log } } = call;
+  const { client, reply, services: { log } } = call;
+  const replication = call.services.get(Replication);
   if (client.isReplica || client.isMonitor) return;
   const { master, failover } = replication;
   const { content, capabilities } = replication.traitsOf(client);

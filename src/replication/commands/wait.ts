@@ -1,14 +1,15 @@
 /** Waiting until what a client has written is safe elsewhere, or on the disk. */
 
 import { INT64_MAX } from "../../base/int64.ts";
-import { readTimeoutMs } from "../../framework/timeout.ts";
 import type { Reply } from "../../core/mod.ts";
-import type { ReplicaFigures } from "../protocol/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
-import type { ReplicationControl } from "../../framework/services.ts";
-import { type CommandSpec, integer } from "../../framework/spec.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
+import { type CommandSpec, integer } from "../../framework/spec.ts";
+import { readTimeoutMs } from "../../framework/timeout.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import { Replication } from "../node/replication.ts";
+import type { ReplicaFigures } from "../protocol/mod.ts";
 
 /** `WAIT` */
 export const wait: CommandSpec = {
@@ -53,7 +54,8 @@ function notOnReplica(name: string, more: string): string {
 }
 
 function waitHandler(call: Call): void {
-  const { client, reply, services: { blocking, replication } } = call;
+  const { client, reply, services: { blocking } } = call;
+  const replication = call.services.get(Replication);
   if (replication.master !== undefined) {
     reply.error(notOnReplica(
       "WAIT",
@@ -86,11 +88,11 @@ function waitHandler(call: Call): void {
  * stand-in is free on another node: for these, everything counts.
  */
 function writtenBy(
-  { client, services: { effects, replication } }: Call,
+  { client, services }: Call,
 ): Pick<Client, "writtenOffset" | "writtenPosition"> {
-  const { offset } = replication.stream;
+  const { offset } = services.get(Replication).stream;
   if (client.origin !== undefined || client.isScript) {
-    return { writtenOffset: offset, writtenPosition: effects.offset };
+    return { writtenOffset: offset, writtenPosition: services.effects.offset };
   }
   return {
     // The stream may have restarted at a lower offset since, as after CLUSTER RESET.
@@ -101,7 +103,7 @@ function writtenBy(
 
 /** How many replicas that are sent the stream have got somewhere. */
 function countOnline(
-  { replicas }: ReplicationControl,
+  { replicas }: Replication,
   isThere: (replica: ReplicaFigures) => boolean,
 ): number {
   let count = 0;
@@ -128,7 +130,8 @@ function readCount(
 }
 
 function waitaofHandler(call: Call): void {
-  const { client, reply, services: { aof, blocking, replication } } = call;
+  const { client, reply, services: { blocking } } = call;
+  const replication = call.services.get(Replication);
   const local = readCount(call, 1, 1n, "value must between 0 and 1");
   if (local === undefined) return;
   const wanted = readCount(call, 2, INT64_MAX, "must be positive");
@@ -143,11 +146,12 @@ function waitaofHandler(call: Call): void {
     return;
   }
   const { writtenOffset, writtenPosition } = writtenBy(call);
-  const isOnDisk = () => aof.hasSynced(writtenPosition);
+  const { appendOnly } = call.services.get(Storage);
+  const isOnDisk = () => appendOnly.hasSynced(writtenPosition);
   const count = () =>
     countOnline(replication, (one) => one.syncedOffset >= writtenOffset);
   /** The file that the client waits for has been turned off. */
-  const isInVain = () => local > 0n && !aof.figures.isEnabled;
+  const isInVain = () => local > 0n && !appendOnly.figures.isEnabled;
   const isDone = () =>
     isInVain() || (count() >= wanted && (local === 0n || isOnDisk()));
   const write = (to: Reply) => {

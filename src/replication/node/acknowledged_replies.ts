@@ -8,7 +8,7 @@ import type { Confirmations, Confirmer } from "../../effects/mod.ts";
 import type { Replicas, ReplicationStream } from "../protocol/mod.ts";
 import { OffsetMarks } from "./offset_marks.ts";
 
-/** See the top of the file. */
+/** Holds replies at the reply gate until enough replicas have acknowledged their writes. */
 export class AcknowledgedReplies {
   readonly #gate: Confirmations;
   readonly #stream: ReplicationStream;

@@ -9,7 +9,7 @@ interface Wait {
   readonly isDone: () => boolean;
 }
 
-/** See the top of the file. One wait a client, so that there are never more of them. */
+/** The clients that are blocked in WAIT or WAITAOF, with one wait per client. */
 export class AwaitedCopies {
   readonly #waits = new Map<Client, Wait>();
 

@@ -6,10 +6,11 @@
 
 import type { Config } from "../../config/mod.ts";
 import type { Confirmer, TimedConfirmations } from "../../effects/mod.ts";
+import type { Server } from "../../server/server.ts";
 import type { ReplicationStream } from "../protocol/mod.ts";
 import { OffsetMarks } from "./offset_marks.ts";
 
-/** See the top of the file. */
+/** Holds replies at the reply gate until the shard has committed their writes. */
 export class CommittedReplies {
   readonly #gate: TimedConfirmations;
   readonly #stream: ReplicationStream;
@@ -28,11 +29,11 @@ export class CommittedReplies {
   #isReleaseDue = false;
 
   constructor(
-    parts: { readonly replyGate: TimedConfirmations; readonly config: Config },
+    server: Server,
     stream: ReplicationStream,
   ) {
-    this.#gate = parts.replyGate;
-    this.#config = parts.config;
+    this.#gate = server.replyGate;
+    this.#config = server.config;
     this.#stream = stream;
   }
 

@@ -14,7 +14,7 @@ import type {
 import type { CommittedReplies } from "./committed_replies.ts";
 import type { Follower } from "./follower.ts";
 
-/** See the top of the file. */
+/** The operations with which a shard controls replication. */
 export class DirectedReplication {
   readonly #stream: ReplicationStream;
   readonly #follower: Follower;

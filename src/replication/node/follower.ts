@@ -3,17 +3,19 @@
  * changes with the role.
  */
 
-import type { Trace } from "../../monitoring/stats/trace.ts";
 import { strict as assert } from "node:assert";
 import { ConnectError } from "../../base/connect_error.ts";
-import type { Clock, Network, Stream } from "../../base/interfaces.ts";
+import type { Stream } from "../../base/interfaces.ts";
 import { VALKEY_VERSION } from "../../base/version.ts";
 import { Client } from "../../framework/client.ts";
 import * as errors from "../../framework/errors.ts";
-import type { MasterFigures } from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Effects } from "../../effects/mod.ts";
-import type { Keyspace } from "../../keyspace/mod.ts";
+import type { ReplicationPosition } from "../../persistence/mod.ts";
+import type { AppendOnly } from "../../persistence/node/append_only.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
+import { silentPort } from "../../server/execution/silent_port.ts";
+import type { Server } from "../../server/server.ts";
+import { REPLICATION_OPTIONS } from "../options.ts";
 import {
   type Copy,
   type Direction,
@@ -31,40 +33,9 @@ import {
   type Transfer,
   typeCapabilities,
 } from "../protocol/mod.ts";
-import type { ReplicationPosition } from "../../persistence/mod.ts";
-import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
-import { MasterStream, type MasterStreamParts } from "./master_stream.ts";
-import { SnapshotIntake, type SnapshotIntakeParts } from "./snapshot_intake.ts";
-import { silentPort } from "../../server/execution/silent_port.ts";
-
-/** Parts of the server that following a master uses. */
-export interface FollowerParts extends MasterStreamParts, SnapshotIntakeParts {
-  readonly clock: Clock;
-  readonly config: Config;
-  readonly keyspace: Keyspace;
-  readonly network: Network;
-  readonly lifecycle:
-    & MasterStreamParts["lifecycle"]
-    & SnapshotIntakeParts["lifecycle"];
-  readonly engine: MasterStreamParts["engine"];
-  readonly effects: Effects;
-  readonly clients: {
-    all(): Iterable<Client>;
-    adopt(make: (id: number) => Client): Client;
-    dismiss(client: Client): void;
-  };
-  readonly appendOnly: {
-    readonly isOn: boolean;
-    /** Whether the disk has the effects up to a position. */
-    hasSynced(position: number): boolean;
-    resume(): void;
-  };
-  /** Keys past their time stay until the master removes them. */
-  followsMaster: boolean;
-  readonly trace: Trace;
-  /** The role decides which commands are refused. */
-  updateLane(): void;
-}
+import type { MasterFigures } from "./figures.ts";
+import { MasterStream } from "./master_stream.ts";
+import { SnapshotIntake } from "./snapshot_intake.ts";
 
 /** A place in the history, and the position of its effects. */
 interface Mark {
@@ -75,11 +46,12 @@ interface Mark {
 /** A Redis that has been told to wait comes back within this time. */
 const REDIS_WAIT_MS = 60_000;
 
-/** See the top of the file. */
+/** Changes the role of the server, and keeps its link to the master. */
 export class Follower implements Copy {
   /** Called when a master has become a replica, or a replica a master. */
   onRoleChange: () => void = () => {};
-  readonly #parts: FollowerParts;
+  readonly #server: Server;
+  readonly #appendOnly: AppendOnly;
   readonly #log: Log;
   readonly #stream: ReplicationStream;
   readonly #replicas: Replicas;
@@ -104,17 +76,18 @@ export class Follower implements Copy {
   #awaitedSync: Mark | undefined = undefined;
 
   constructor(
-    parts: FollowerParts,
+    server: Server,
     log: Log,
     stream: ReplicationStream,
     replicas: Replicas,
   ) {
-    this.#parts = parts;
+    this.#server = server;
+    this.#appendOnly = server.get(Storage).appendOnly;
     this.#log = log;
     this.#stream = stream;
     this.#replicas = replicas;
-    this.#intake = new SnapshotIntake(parts, log);
-    this.#masterStream = new MasterStream(parts, stream);
+    this.#intake = new SnapshotIntake(server, log);
+    this.#masterStream = new MasterStream(server, stream);
     this.#masterStream.onBroken = (reason) => {
       log.warning(
         `Cannot apply the replication stream from the master: ${reason}`,
@@ -122,7 +95,7 @@ export class Follower implements Copy {
       this.#isWhole = false;
       this.#link?.reconnect();
     };
-    const { replicaof } = parts.config.values;
+    const { replicaof } = server.config.values;
     if (replicaof === null) return;
     stream.isWriting = false;
     this.#become(replicaof);
@@ -172,31 +145,32 @@ export class Follower implements Copy {
     this.#disconnectBlocked(address);
     this.#become(address, { takeover });
     if (wasMaster) this.onRoleChange();
-    this.#parts.updateLane();
-    this.#parts.config.assign("replicaof", [host, String(port)]);
+    this.#server.updateLane();
+    this.#server.config.assign("replicaof", [host, String(port)]);
     this.#log.notice(`Connecting to MASTER ${host}:${port}`);
     this.#whenSettled(this.#link!, (link) => link.open());
   }
 
   #become(address: MasterAddress, options: MasterLinkOptions = {}): void {
-    const parts = this.#parts;
+    const server = this.#server;
+    const { values } = server.config.of(REPLICATION_OPTIONS);
     this.#link = new MasterLink(
       {
-        clock: parts.clock,
+        clock: server.clock,
         log: this.#log,
         copy: this,
         connect: (to, timeoutMs) => this.#connect(to, timeoutMs),
         introduction: () => this.#introduction(),
-        timeoutMs: () => parts.config.values.replTimeout * 1000,
+        timeoutMs: () => values.replTimeout * 1000,
         heldBytesMax: () =>
-          parts.config.values.replicaFullSyncBufferLimit ||
-          parts.config.values.clientOutputBufferLimit.replica.hardBytes,
-        onChange: () => parts.updateLane(),
+          values.replicaFullSyncBufferLimit ||
+          values.clientOutputBufferLimit.replica.hardBytes,
+        onChange: () => server.updateLane(),
       },
       address,
       { ...options, previous: this.#link },
     );
-    parts.followsMaster = true;
+    server.state.followsMaster = true;
   }
 
   /**
@@ -215,7 +189,7 @@ export class Follower implements Copy {
     this.onRoleChange();
     // Nobody is to take what this server may be alone with.
     this.#replicas.disconnectAll();
-    this.#parts.updateLane();
+    this.#server.updateLane();
     this.#whenSettled(this.#link!, () => {});
   }
 
@@ -232,7 +206,7 @@ export class Follower implements Copy {
    * the end of it.
    */
   #whenSettled(link: MasterLink, begin: (link: MasterLink) => void): void {
-    const { effects, afterWaitingEvents } = this.#parts;
+    const { effects, afterWaitingEvents } = this.#server;
     if (this.#link !== link) return;
     if (effects.isInTransaction) {
       afterWaitingEvents(() => this.#whenSettled(link, begin));
@@ -247,7 +221,7 @@ export class Follower implements Copy {
     { host, port }: MasterAddress,
     timeoutMs: number,
   ): Promise<Stream> {
-    const { files, network, config: { values } } = this.#parts;
+    const { files, network, config: { values } } = this.#server;
     try {
       const target = values.tlsReplication
         ? tlsTarget(files, values, host, port)
@@ -262,7 +236,8 @@ export class Follower implements Copy {
   }
 
   #introduction(): Introduction {
-    const { clock, config: { values } } = this.#parts;
+    const { clock, config } = this.#server;
+    const { values } = config.of(REPLICATION_OPTIONS);
     this.#hasToldOfRedis = this.#replicas.hasRedis ||
       clock.nowMs() - this.#redisAskedMs < REDIS_WAIT_MS;
     return {
@@ -274,7 +249,7 @@ export class Follower implements Copy {
       version: VALKEY_VERSION,
       hasChannel: values.dualChannelReplicationEnabled,
       hasRedis: this.#hasToldOfRedis,
-      types: typeCapabilities(this.#parts.keyspace.types.all),
+      types: typeCapabilities(this.#server.keyspace.types.all),
     };
   }
 
@@ -283,7 +258,7 @@ export class Follower implements Copy {
    * did not know that: it is told now, by a new connection, and the Redis has to wait.
    */
   speakForRedis(): boolean {
-    this.#redisAskedMs = this.#parts.clock.nowMs();
+    this.#redisAskedMs = this.#server.clock.nowMs();
     if (this.#hasToldOfRedis) return true;
     this.#link?.reconnect();
     return false;
@@ -291,8 +266,8 @@ export class Follower implements Copy {
 
   /** Clients that wait for keys would wait for what only a master serves. */
   #disconnectBlocked({ host, port }: MasterAddress): void {
-    const { clusterEnabled } = this.#parts.config.values;
-    for (const client of this.#parts.clients.all()) {
+    const { clusterEnabled } = this.#server.config.values;
+    for (const client of this.#server.clients.all()) {
       const { wait } = client;
       if (wait?.state !== "blocked") continue;
       const isRedirected = client.followsRedirects && !clusterEnabled;
@@ -314,12 +289,12 @@ export class Follower implements Copy {
   promote(historyId?: string): void {
     const link = this.#link;
     if (link === undefined) return;
-    const parts = this.#parts;
+    const server = this.#server;
     link.close();
     this.#link = undefined;
-    parts.config.assign("replicaof", ["no", "one"]);
+    server.config.assign("replicaof", ["no", "one"]);
     // It may have been off since a sync that has failed.
-    parts.appendOnly.resume();
+    this.#appendOnly.resume();
     const stream = this.#stream;
     if (this.#isWhole) stream.branch(historyId);
     else stream.begin();
@@ -327,9 +302,9 @@ export class Follower implements Copy {
     stream.isWriting = true;
     // They are to learn the new history's name, and can go on at once.
     this.#replicas.disconnectAll();
-    parts.followsMaster = false;
+    server.state.followsMaster = false;
     this.onRoleChange();
-    parts.updateLane();
+    server.updateLane();
   }
 
   /** `position` where it holds for the log, too: not while the stream is executed. */
@@ -362,9 +337,9 @@ export class Follower implements Copy {
 
   #acknowledgeNow(): void {
     this.#link?.acknowledge();
-    const { appendOnly, effects } = this.#parts;
+    const { effects } = this.#server;
     const { offset } = this.#stream;
-    if (!appendOnly.isOn || this.#syncedOffset >= offset) return;
+    if (!this.#appendOnly.isOn || this.#syncedOffset >= offset) return;
     this.#awaitedSync ??= { offset, position: effects.offset };
   }
 
@@ -372,7 +347,7 @@ export class Follower implements Copy {
   noteSynced(): void {
     const awaited = this.#awaitedSync;
     if (awaited === undefined) return;
-    if (!this.#parts.appendOnly.hasSynced(awaited.position)) return;
+    if (!this.#appendOnly.hasSynced(awaited.position)) return;
     this.#awaitedSync = undefined;
     this.#syncedOffset = Math.max(this.#syncedOffset, awaited.offset);
     queueMicrotask(() => this.#link?.acknowledge());
@@ -386,9 +361,9 @@ export class Follower implements Copy {
   }
 
   get syncedOffset(): number | undefined {
-    const { appendOnly, effects } = this.#parts;
-    if (!appendOnly.isOn) return undefined;
-    if (appendOnly.hasSynced(effects.offset)) {
+    const { effects } = this.#server;
+    if (!this.#appendOnly.isOn) return undefined;
+    if (this.#appendOnly.hasSynced(effects.offset)) {
       this.#syncedOffset = this.#stream.offset;
     }
     return this.#syncedOffset;
@@ -410,9 +385,9 @@ export class Follower implements Copy {
     };
     const options = { isSameHistory, isInPlace, onReplace };
     const taking = this.#intake.take(transfer, options);
-    this.#parts.trace.follow("full sync", taking);
+    this.#server.trace.follow("full sync", taking);
     this.#db = await taking.finally(() =>
-      this.#parts.stats.replicationInputBytes += transfer.readBytes
+      this.#server.stats.replicationInputBytes += transfer.readBytes
     );
     // Somebody may have chosen another master, or none, at the very end.
     if (this.#intake.isGivenUp) throw new LinkLost("attempt cancelled");
@@ -432,7 +407,7 @@ export class Follower implements Copy {
   }
 
   begin(socket: Stream, id: string | undefined): void {
-    const { core, clients, turns } = this.#parts;
+    const { core, clients, turns } = this.#server;
     const stream = this.#stream;
     if (id !== undefined && id !== stream.history.id) {
       this.#log.notice(`Master replication ID changed to ${id}`);
@@ -457,13 +432,12 @@ export class Follower implements Copy {
     this.#client = clients.adopt((id) =>
       new Client(id, remoteAddress, localAddress, isUnix, turns.nowMs, port)
     );
-    this.#client.isMaster = true;
     masterStream.begin(this.#client, this.#db);
   }
 
   take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined {
     if (this.#client !== undefined) this.#client.netInputBytes += bytes.length;
-    this.#parts.stats.replicationInputBytes += bytes.length;
+    this.#server.stats.replicationInputBytes += bytes.length;
     return this.#masterStream.take(bytes);
   }
 
@@ -474,6 +448,6 @@ export class Follower implements Copy {
     this.#client = undefined;
     this.#db = client.db;
     if (!this.#masterStream.end()) this.#isWhole = false;
-    this.#parts.clients.dismiss(client);
+    this.#server.clients.dismiss(client);
   }
 }

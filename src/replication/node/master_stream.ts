@@ -6,49 +6,31 @@
 
 import { strict as assert } from "node:assert";
 import { fromBytes } from "../../base/byte_string.ts";
-import type { Clock } from "../../base/interfaces.ts";
 import {
   HELD_STREAM_BYTES_MAX,
   STREAM_SLICE_MS,
   STREAM_STEP_BYTES,
 } from "../../base/limits.ts";
-import type { Client } from "../../framework/client.ts";
 import { quoteArgument } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
-import type { ReplicationStream } from "../protocol/mod.ts";
+import type { Client } from "../../framework/client.ts";
+import { MASTER } from "../../framework/context.ts";
+import { Apply } from "../../persistence/node/apply.ts";
+import { Storage } from "../../persistence/node/storage.ts";
 import { QueryBuffer } from "../../server/clients/query_buffer.ts";
-import { Apply, type ApplyParts } from "../../persistence/node/apply.ts";
-import type { Obstacle } from "../../framework/wait.ts";
+import type { Server } from "../../server/server.ts";
+import { REPLICATION_OPTIONS } from "../options.ts";
+import type { ReplicationStream } from "../protocol/mod.ts";
 
 /** Bytes before a failed command that the log shows. */
 const LATEST_BYTES = 256;
 const DISK_LOG_MS = 10_000;
 
-/** Parts of the server that executing a stream uses. */
-export interface MasterStreamParts extends ApplyParts {
-  readonly core: Core;
-  readonly clock: Clock;
-  readonly pause: Obstacle & { readonly holdsStream: boolean };
-  /** Why nothing can be kept on the disk, if so. */
-  readonly refusals: { readonly diskText: string | undefined };
-  readonly memoryCheck: {
-    isExceeded(): boolean;
-    readonly isStalled: boolean;
-  };
-  /** Storage engine that data leave memory for. */
-  readonly engine: Obstacle | undefined;
-  /** No commands are run. */
-  readonly isEnding: boolean;
-  /** Calls back when no script or transaction is under way. */
-  readonly whenSettled: (callback: () => void) => void;
-  afterWaitingEvents(callback: () => void): void;
-}
-
-/** See the top of the file. */
+/** Buffers the master's stream, executes it in time slices, and passes it on. */
 export class MasterStream {
   /** The stream cannot be gone on with: it is no RESP, or a write could not be applied. */
   onBroken: (reason: string) => void = () => {};
-  readonly #parts: MasterStreamParts;
+  readonly #server: Server;
+  readonly #storage: Storage;
   readonly #stream: ReplicationStream;
   readonly #apply: Apply;
   /** Present while there is a master. */
@@ -67,12 +49,13 @@ export class MasterStream {
   /** Called when there is room for more. */
   #onRoom: (() => void) | undefined = undefined;
 
-  constructor(parts: MasterStreamParts, stream: ReplicationStream) {
-    this.#parts = parts;
+  constructor(server: Server, stream: ReplicationStream) {
+    this.#server = server;
+    this.#storage = server.get(Storage);
     this.#stream = stream;
-    this.#apply = new Apply(parts, "follow");
+    this.#apply = new Apply(server, MASTER);
     this.#apply.onProblem = () => this.#logLatest();
-    this.#query = new QueryBuffer(parts.core, 0);
+    this.#query = new QueryBuffer(server.core, 0);
   }
 
   /** Whether what happens now is the master's doing. */
@@ -93,10 +76,6 @@ export class MasterStream {
   /** Memory of what waits. */
   get roomBytes(): number {
     return this.#query.room;
-  }
-
-  get apply(): Apply {
-    return this.#apply;
   }
 
   /** Whether the data are as this server's own stream says: not within a step. */
@@ -149,13 +128,13 @@ export class MasterStream {
   }
 
   #beginSlice(): void {
-    this.#sliceStartMs = this.#parts.clock.monotonicMs();
+    this.#sliceStartMs = this.#server.clock.monotonicMs();
   }
 
   /** Whether nothing may be executed now. */
   get #isHeldUp(): boolean {
-    const { pause, core, isEnding } = this.#parts;
-    return pause.holdsStream || core.x.undoIsOpen() !== 0 || isEnding;
+    const { pause, core, state } = this.#server;
+    return pause.holdsStream || core.x.undoIsOpen() !== 0 || state.isEnding;
   }
 
   /** Executes what is there, as far as that may be now. */
@@ -172,7 +151,7 @@ export class MasterStream {
     this.#isExecuting = true;
     this.#isBehind = !this.#execute();
     this.#isExecuting = false;
-    if (this.#isBehind) this.#schedule(this.#parts.afterWaitingEvents);
+    if (this.#isBehind) this.#schedule(this.#server.afterWaitingEvents);
     else this.#makeRoom();
   };
 
@@ -187,9 +166,9 @@ export class MasterStream {
 
   /** The part that holds up the stream says when it goes on. */
   #waitForOthers(client: Client): void {
-    const { pause, isEnding, whenSettled } = this.#parts;
+    const { pause, state, whenSettled } = this.#server;
     if (pause.holdsStream) pause.add(client);
-    else if (!isEnding) this.#schedule(whenSettled);
+    else if (!state.isEnding) this.#schedule(whenSettled);
   }
 
   /**
@@ -197,7 +176,8 @@ export class MasterStream {
    * checkpoint makes room for what it sends.
    */
   #hasMemory(client: Client): boolean {
-    const { memoryCheck, engine } = this.#parts;
+    const { memoryCheck } = this.#server;
+    const { engine } = this.#storage;
     memoryCheck.isExceeded();
     if (!memoryCheck.isStalled || engine === undefined) return true;
     // Nor is more taken in meanwhile.
@@ -208,7 +188,7 @@ export class MasterStream {
 
   /** False if the time was up. */
   #execute(): boolean {
-    const { clock, core: { x } } = this.#parts;
+    const { clock, core: { x } } = this.#server;
     const apply = this.#apply;
     const query = this.#query;
     const dirty = x.dirtyCount();
@@ -258,9 +238,9 @@ export class MasterStream {
 
   /** A master's writes are not refused, but they may not be lost unnoticed either. */
   #checkDisk(): void {
-    const { refusals, config, lifecycle, log, clock } = this.#parts;
-    if (refusals.diskText === undefined) return;
-    if (!config.values.replicaIgnoreDiskWriteErrors) {
+    if (this.#storage.diskText === undefined) return;
+    const { config, lifecycle, log, clock } = this.#server;
+    if (!config.of(REPLICATION_OPTIONS).values.replicaIgnoreDiskWriteErrors) {
       lifecycle.fatal("Replica was unable to write command to disk.");
     }
     const nowMs = clock.monotonicMs();
@@ -275,9 +255,9 @@ export class MasterStream {
   #logLatest(): void {
     const { backlog } = this.#stream;
     if (backlog === undefined || backlog.length === 0) return;
-    if (this.#parts.config.values.hideUserDataFromLog) return;
+    if (this.#server.config.values.hideUserDataFromLog) return;
     const bytes = backlog.latest(LATEST_BYTES);
-    this.#parts.log.replication.notice(
+    this.#server.log.replication.notice(
       `Latest backlog is: '${quoteArgument(fromBytes(bytes))}'`,
     );
   }
@@ -291,7 +271,7 @@ export class MasterStream {
       : apply.client.inMulti
       ? apply.openBytes
       : 0;
-    const bytes = this.#parts.core.view(ptr, taken);
+    const bytes = this.#server.core.view(ptr, taken);
     let rest = bytes;
     if (open < before + taken) {
       assert(open <= taken, "a transaction is older than the one before it");

@@ -4,24 +4,28 @@
  */
 
 import { toText } from "../../base/byte_string.ts";
-import type { Clock, Files, Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
+import { FEATURE_STREAM_8_8 } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
-import type {
-  ReplicationControl,
-  StreamFigures,
-  SyncRequest,
-} from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import { type Core, FEATURE_STREAM_8_8 } from "../../core/mod.ts";
-import type { Effects, TimedConfirmations } from "../../effects/mod.ts";
-import type { Trace } from "../../monitoring/stats/trace.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Replicator } from "../../framework/services.ts";
+import { serverFor, valueCount } from "../../keyspace/mod.ts";
+import {
+  findUnfitKey,
+  FORMS,
+  type RdbForm,
+  type ReplicationPosition,
+  temporaryName,
+} from "../../persistence/mod.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import type { Server } from "../../server/server.ts";
+import { EXPORT_FORMAT } from "../../types/json/options.ts";
+import { REPLICATION_OPTIONS, type ReplicationValues } from "../options.ts";
 import {
   Failover,
   type FailoverRequest,
   type FailoverState,
+  type Log,
   type ReplicaFigures,
   Replicas,
   ReplicationStream,
@@ -29,189 +33,102 @@ import {
   requestedForm,
   SEARCH_DEFINITIONS,
   type SnapshotRequest,
-  type SnapshotTask,
 } from "../protocol/mod.ts";
-import {
-  FORMS,
-  type RdbForm,
-  type RdbSink,
-  type ReplicationPosition,
-  temporaryName,
-  type UnfitKey,
-} from "../../persistence/mod.ts";
-import type { Pause } from "../../server/execution/pause.ts";
 import { AcknowledgedReplies } from "./acknowledged_replies.ts";
-import { Archiving, type ArchivingParts } from "./archiving.ts";
 import { AwaitedCopies } from "./awaited_copies.ts";
 import { CatchUp } from "./catch_up.ts";
 import { CommittedReplies } from "./committed_replies.ts";
 import { DirectedReplication } from "./directed_replication.ts";
-import { Follower, type FollowerParts } from "./follower.ts";
+import type { MasterFigures, StreamFigures } from "./figures.ts";
+import { Follower } from "./follower.ts";
+import { recordPortably } from "./propagation.ts";
 import { portOf } from "./replica_port.ts";
-import { serverFor, valueCount } from "../../keyspace/mod.ts";
-import { EXPORT_FORMAT } from "../../types/json/options.ts";
 
-/** Parts of the server that replication uses. */
-export interface ReplicationParts extends FollowerParts {
-  readonly trace: Trace;
-  readonly cluster: ArchivingParts["cluster"];
-  readonly ledger: ArchivingParts["ledger"];
-  readonly engine: FollowerParts["engine"] & ArchivingParts["engine"];
-  readonly core: Core;
-  readonly config: Config;
-  readonly effects: Effects;
-  readonly random: Random;
-  readonly clock: Clock;
-  readonly files: Files;
-  readonly log: Logs;
-  /** The gate that replies wait at. */
-  readonly replyGate: TimedConfirmations;
-  readonly lifecycle: FollowerParts["lifecycle"];
-  readonly clients: FollowerParts["clients"] & {
-    onClose(forget: (client: Client) => void): void;
-    /** Closes a client for the output that it has not taken. */
-    closeForOutput(clientId: number): void;
+/** Masters and replicas hear of each other once a second, as in Redis; a timer may be a little early. */
+const CRON_MS = 990;
+
+/** SYNC or PSYNC, as a replica sends it. */
+export type SyncRequest =
+  | { readonly kind: "sync" }
+  | {
+    readonly kind: "psync";
+    /** The history that the replica has, or `?`. */
+    readonly id: string;
+    /** Offset of the first byte that it wants, counted from 1 as Redis does. */
+    readonly offset: number;
   };
-  readonly persistence: FollowerParts["persistence"] & {
-    readonly isSnapshotBusy: boolean;
-    /** A key that a server of this kind cannot hold, if there is any. */
-    findUnfitKey(form: RdbForm): UnfitKey | undefined;
-    /** Where replication stands, for files and streams. */
-    position: () => ReplicationPosition | undefined;
-    /** A save that others read as well; undefined if none is due in any case. */
-    startSave(
-      onFixed: () => void,
-    ): SnapshotTask & { readonly path: string } | undefined;
-    startStream(
-      sink: RdbSink,
-      options: SnapshotRequest & { onFixed(): void },
-    ): SnapshotTask;
-  };
-  /** Tells when the disk has got further. */
-  readonly appendOnly: FollowerParts["appendOnly"] & {
-    onSynced: () => void;
-    /** Where replication stands between turns, for the log. */
-    position: () => ReplicationPosition | undefined;
-    /** The position has changed, and the data have not. */
-    notePosition(): void;
-  };
-  readonly keyspace: FollowerParts["keyspace"] & { backlogBytes: number };
-  readonly pause: Pause;
-  /** Keys that expire because a client of a replica said so. */
-  readonly localExpiries: { readonly count: number };
-  /** Makes the fast lane stop at `maxmemory`, of which some may be taken. */
-  readonly search: { readonly isReplicated: boolean };
-  limitLane(bytes: number): void;
-  /** A replica's coming and going opens and closes the fast lane. */
-  updateLane(): void;
-}
 
 /** In a cluster writes may be lost until there is a second copy, so none waits for others. */
-function hurried(values: Config["values"]): Config["values"] {
+function hurried(values: ReplicationValues): ReplicationValues {
   return Object.create(values, { replDisklessSyncDelay: { value: 0 } });
 }
 
-/** See the top of the file. */
-export class Replication implements ReplicationControl {
+/** The state of the replication subsystem, which also fills the role `server.replication`. */
+export class Replication implements Replicator {
   readonly follower: Follower;
   readonly catchUp: CatchUp;
-  readonly archiving: Archiving;
+  /** The stream that replicas and backups read. */
+  readonly output: ReplicationStream;
   /** For the shard of a cluster that this server is a member of. */
   readonly directed: DirectedReplication;
   readonly committed: CommittedReplies;
-  readonly #parts: ReplicationParts;
-  readonly #stream: ReplicationStream;
+  /** Whether a replica has to know the `FT.*` commands. */
+  needsSearch: () => boolean = () => false;
+  readonly #server: Server;
+  readonly #options: ReplicationValues;
   readonly #replicas: Replicas;
   readonly #traits = new WeakMap<Client, ReplicaTraits>();
   #files = 0;
   #failoverMs = 0;
+  #lastCronMs = 0;
   readonly #acknowledged: AcknowledgedReplies;
   readonly #awaitedCopies = new AwaitedCopies();
   readonly #failover: Failover;
 
-  constructor(parts: ReplicationParts) {
-    this.#parts = parts;
-    const { config: { values }, log, random } = parts;
+  constructor(server: Server) {
+    this.#server = server;
+    const { log, random } = server;
+    const { values } = server.config.of(REPLICATION_OPTIONS);
+    this.#options = values;
     const stream = new ReplicationStream({
-      core: parts.core,
-      effects: parts.effects,
+      core: server.core,
+      effects: server.effects,
       backlogBytes: () => values.replBacklogSize,
       newId: () => randomId(random),
-      nowMs: () => parts.clock.nowMs(),
+      nowMs: () => server.clock.nowMs(),
     });
-    this.#stream = stream;
-    this.archiving = new Archiving(parts, stream);
+    this.output = stream;
     stream.isWriting = true;
-    const ownLog = {
-      processId: parts.lifecycle.processId,
-      debug: (message: string) => log.replication.log("debug", message),
-      notice: (message: string) => log.replication.notice(message),
-      warning: (message: string) => log.replication.warning(message),
+    const ownLog: Log = {
+      processId: server.lifecycle.processId,
+      debug: (message) => log.replication.debug(message),
+      notice: (message) => log.replication.notice(message),
+      warning: (message) => log.replication.warning(message),
     };
-    this.#replicas = new Replicas({
-      stream,
-      history: stream.history,
-      settings: values.clusterEnabled ? hurried(values) : values,
-      clock: parts.clock,
-      counters: parts.stats.syncs,
-      files: parts.files,
-      log: ownLog,
-      startSnapshot: (sink, request, onFixed) => {
-        const options = { ...request, onFixed };
-        const task = parts.persistence.startStream(sink, options);
-        parts.trace.follow("full sync", task.done);
-        return task;
-      },
-      startSave: ({ form, content }, onFixed) =>
-        form === "aikv" && content === "all"
-          ? parts.persistence.startSave(onFixed)
-          : undefined,
-      isSnapshotBusy: () => parts.persistence.isSnapshotBusy,
-      problemOf: (request) => this.#problemOf(request),
-      newerTypesInUse: () => [
-        ...parts.keyspace.types.all.filter((type) =>
-          !type.isInEveryAikv && valueCount(parts.core.x, type) > 0
-        ),
-        ...parts.search.isReplicated ? [SEARCH_DEFINITIONS] : [],
-      ],
-      neededForm: () => this.#neededForm(),
-      hasNewStreams: () => this.#hasNewStreams(),
-      selectedDb: () => this.follower.db,
-      newMark: () => randomId(random),
-      newFileName: () =>
-        temporaryName(parts.lifecycle.processId, `sync-${++this.#files}`),
-      noteBeyondLimit: ({ clientId }) => parts.clients.closeForOutput(clientId),
-      isQuiet: () => parts.pause.mode !== undefined,
-      onChange: () => this.#noteProgress(),
-    });
+    const replicas = this.#replicas = this.#newReplicas(ownLog);
     this.#acknowledged = new AcknowledgedReplies(
-      parts.replyGate,
+      server.replyGate,
       stream,
-      this.#replicas,
+      replicas,
     );
-    const committed = this.committed = new CommittedReplies(parts, stream);
+    const committed = this.committed = new CommittedReplies(server, stream);
     stream.onBatch = ({ offset: position }, offset) => {
       this.#acknowledged.note(position, offset);
       committed.note(position, offset);
     };
-    this.follower = new Follower(parts, ownLog, stream, this.#replicas);
+    this.follower = new Follower(server, ownLog, stream, replicas);
     this.directed = new DirectedReplication(stream, this.follower, committed);
-    parts.config.onChange("min-replicas-to-acknowledge", () => {
-      this.#configureGate();
-      return null;
-    });
     this.follower.onRoleChange = () => this.#configureGate();
     this.#configureGate();
-    const replicas = this.#replicas;
-    this.catchUp = new CatchUp({ ...parts, stream, replicas });
+    this.catchUp = new CatchUp(server, stream, replicas);
     this.#failover = new Failover({
-      clock: parts.clock,
+      clock: server.clock,
       log: ownLog,
       stream,
       replicas,
       hold: (isHeld) => {
-        if (isHeld) parts.pause.pause("write", Infinity, "failover");
-        else parts.pause.unpause("failover");
+        if (isHeld) server.pause.pause("write", Infinity, "failover");
+        else server.pause.unpause("failover");
         this.#traceFailover(isHeld);
       },
       handOver: (target) =>
@@ -224,43 +141,96 @@ export class Replication implements ReplicationControl {
     this.#followOptions();
   }
 
-  /** Has persistence and clients report to replication. */
-  #connect(): void {
-    const parts = this.#parts;
-    parts.persistence.position = () => this.#position();
-    parts.appendOnly.position = () => this.#position();
-    this.#stream.onRemark = () => parts.appendOnly.notePosition();
-    parts.appendOnly.onSynced = () => {
-      this.#awaitedCopies.checkSoon();
-      this.follower.noteSynced();
-    };
-    parts.clients.onClose((client) => {
-      this.#replicas.remove(client.id);
-      this.#awaitedCopies.remove(client);
-      this.archiving.forget(client);
+  #newReplicas(log: Log): Replicas {
+    const server = this.#server;
+    const { snapshots } = server.get(Storage);
+    const stream = this.output;
+    const values = this.#options;
+    return new Replicas({
+      stream,
+      history: stream.history,
+      settings: values.clusterEnabled ? hurried(values) : values,
+      clock: server.clock,
+      counters: server.stats.syncs,
+      files: server.files,
+      log,
+      startSnapshot: (sink, request, onFixed) => {
+        const options = { ...request, onFixed };
+        const task = snapshots.startStream(sink, options);
+        server.trace.follow("full sync", task.done);
+        return task;
+      },
+      startSave: ({ form, content }, onFixed) =>
+        form === "aikv" && content === "all"
+          ? snapshots.saving.startSave(onFixed)
+          : undefined,
+      isSnapshotBusy: () => snapshots.isSnapshotBusy,
+      problemOf: (request) => this.#problemOf(request),
+      newerTypesInUse: () => [
+        ...server.keyspace.types.all.filter((type) =>
+          !type.isInEveryAikv && valueCount(server.core.x, type) > 0
+        ),
+        ...this.needsSearch() ? [SEARCH_DEFINITIONS] : [],
+      ],
+      neededForm: () => this.#neededForm(),
+      hasNewStreams: () => this.#hasNewStreams(),
+      selectedDb: () => this.follower.db,
+      newMark: () => randomId(server.random),
+      newFileName: () =>
+        temporaryName(server.lifecycle.processId, `sync-${++this.#files}`),
+      noteBeyondLimit: ({ clientId }) =>
+        server.clients.closeForOutput(clientId),
+      isQuiet: () => server.pause.mode !== undefined,
+      onChange: () => this.#noteProgress(),
     });
   }
 
+  /** Has persistence, clients and the server report to replication. */
+  #connect(): void {
+    const server = this.#server;
+    const storage = server.get(Storage);
+    storage.position = () => this.#position();
+    // Keys of the file that have expired are removed for replicas, too.
+    storage.beforeSnapshotLoad = () => {
+      if (this.master === undefined) this.output.open();
+    };
+    this.output.onRemark = () => storage.appendOnly.notePosition();
+    storage.appendOnly.onSynced = () => {
+      this.#awaitedCopies.checkSoon();
+      this.follower.noteSynced();
+    };
+    server.clients.onClose((client) => {
+      this.#replicas.remove(client.id);
+      this.#awaitedCopies.remove(client);
+    });
+    server.events.on("halted", (isHalted) => this.follower.halt(isHalted));
+    server.events.on("unpaused", () => this.#replicas.endQuiet());
+  }
+
   #followOptions(): void {
-    const { config } = this.#parts;
+    const config = this.#server.config.of(REPLICATION_OPTIONS);
+    config.onChange("min-replicas-to-acknowledge", () => {
+      this.#configureGate();
+      return null;
+    });
     config.onChange([EXPORT_FORMAT], () => {
       this.#replicas.resyncRedis("json-export-format has changed");
       return null;
     });
     config.onChange("repl-backlog-size", () => {
-      this.#stream.backlog?.resize(config.values.replBacklogSize);
+      this.output.backlog?.resize(config.values.replBacklogSize);
       return null;
     });
   }
 
   /** A failover by command begins, or ends: this server is a replica then, or it was given up. */
   #traceFailover(hasBegun: boolean): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#server.clock.monotonicMs();
     if (hasBegun) {
       this.#failoverMs = nowMs;
       return;
     }
-    this.#parts.trace.tracer?.noteWork(
+    this.#server.trace.tracer?.noteWork(
       "failover",
       nowMs - this.#failoverMs,
       this.master === undefined ? "aborted" : undefined,
@@ -270,26 +240,25 @@ export class Replication implements ReplicationControl {
   /** Where the data stand, for whoever starts with them later. */
   #position(): ReplicationPosition | undefined {
     // Questions that are due come before whatever follows.
-    this.#stream.askNow();
+    this.output.askNow();
     const position = this.follower.settledPosition;
-    if (this.#stream.backlog === undefined || position === undefined) {
+    if (this.output.backlog === undefined || position === undefined) {
       return undefined;
     }
-    const { db } = this.master === undefined ? this.#stream : this.follower;
+    const { db } = this.master === undefined ? this.output : this.follower;
     return { ...position, db };
   }
 
   /** Nobody knows what streams have that are on disk only. */
   #hasNewStreams(): boolean {
-    const { config, core } = this.#parts;
+    const { config, core } = this.#server;
     return config.values.storageEngine === "lsm" ||
       core.x.featureWasUsed(FEATURE_STREAM_8_8) !== 0;
   }
 
   /** The oldest form of Redis that has a place for all data, but for members that expire. */
   #neededForm(): RdbForm {
-    const { persistence } = this.#parts;
-    const unfit = persistence.findUnfitKey("redis-7.0");
+    const unfit = findUnfitKey(this.#server.keyspace, "redis-7.0");
     if (unfit === undefined) return "redis-7.0";
     return unfit.type.oldestServer?.form ?? "redis-7.4";
   }
@@ -297,7 +266,7 @@ export class Replication implements ReplicationControl {
   /** The reason why a replica of some kind cannot have the data, if there is any. */
   #problemOf({ form, content }: SnapshotRequest): string | undefined {
     if (form === "aikv" || content !== "all") return undefined;
-    const unfit = this.#parts.persistence.findUnfitKey(form);
+    const unfit = findUnfitKey(this.#server.keyspace, form);
     if (unfit === undefined) return undefined;
     const { type } = unfit;
     const refusal = `ERR this replica does not support ${type.nouns[1]}`;
@@ -313,10 +282,11 @@ export class Replication implements ReplicationControl {
   // ---------------------------------------------------------------- figures
 
   get stream(): StreamFigures {
-    const { history, offset, backlog } = this.#stream;
+    const { history, offset, backlog } = this.output;
     return { id: history.id, previous: history.previous, offset, backlog };
   }
 
+  /** The replicas, in the order in which they came. */
   get replicas(): readonly ReplicaFigures[] {
     // The second connection stands for a replica until the first reads the stream.
     const { links } = this.#replicas;
@@ -326,11 +296,13 @@ export class Replication implements ReplicationControl {
     );
   }
 
+  /** Whether the client of an ID is sent data, be it by a second connection. */
   isReplica(clientId: number): boolean {
     return this.#replicas.get(clientId) !== undefined;
   }
 
-  get master() {
+  /** Undefined for a master. */
+  get master(): MasterFigures | undefined {
     return this.follower.master;
   }
 
@@ -338,12 +310,14 @@ export class Replication implements ReplicationControl {
     return this.#failover.state;
   }
 
+  /** The replicas that `min-replicas-to-write` counts. */
   get goodReplicas(): number {
     return this.#replicas.goodCount;
   }
 
   // ------------------------------------------------------------ as a master
 
+  /** The facts that the client has reported by REPLCONF, kept for its connection. */
   traitsOf(client: Client): ReplicaTraits {
     let traits = this.#traits.get(client);
     if (traits === undefined) {
@@ -357,15 +331,16 @@ export class Replication implements ReplicationControl {
     return FORMS[requestedForm(this.traitsOf(client)) ?? "aikv"];
   }
 
+  /** The client becomes a replica: it is sent data. */
   synchronize(call: Call, request: SyncRequest): void {
     const { client, reply } = call;
     const traits = this.traitsOf(client);
     const port = portOf(client);
     traits.isClusterBackup = request.kind === "sync" &&
       traits.listeningPort === 0 && requestedForm(traits) === undefined &&
-      this.#parts.config.values.clusterEnabled;
+      this.#server.config.values.clusterEnabled;
     if (
-      this.master !== undefined && !this.#parts.config.values.clusterEnabled &&
+      this.master !== undefined && !this.#server.config.values.clusterEnabled &&
       this.#replicas.wouldHaveRedis(port, traits, request.kind === "sync") &&
       !this.follower.speakForRedis()
     ) {
@@ -375,13 +350,13 @@ export class Replication implements ReplicationControl {
       return;
     }
     // The batch that is being written belongs to the data as they are.
-    this.#parts.effects.close();
+    this.#server.effects.close();
     client.isReplica = true;
     if (
       request.kind === "psync" &&
       this.#replicas.resume(port, traits, request.id, request.offset - 1)
     ) return;
-    const { values } = this.#parts.config;
+    const values = this.#options;
     // A snapshot by a connection of its own never passes through a file.
     const hasChannel = values.dualChannelReplicationEnabled &&
       values.replDisklessSync && traits.capabilities.has("dual-channel");
@@ -400,24 +375,26 @@ export class Replication implements ReplicationControl {
     reply.error(problem);
   }
 
+  /** A replica has executed, and its disk has, everything up to these offsets. */
   acknowledge(client: Client, offset: number, syncedOffset?: number): void {
     this.#replicas.acknowledge(client.id, offset, syncedOffset);
   }
 
+  /**
+   * The client's blocked command ends, as after its timeout, when replicas have got as far
+   * as `isDone` says. They are asked at once how far they are.
+   */
   awaitCopies(client: Client, isDone: () => boolean): void {
     this.#awaitedCopies.add(client, isDone);
     this.#replicas.requestAcknowledgements();
   }
 
-  /** A pause has ended: what waited for that is sent. */
-  endPause(): void {
-    this.#replicas.endQuiet();
-  }
-
+  /** Hands the master's role over to a replica, or says what prevents that. */
   beginFailover(request: FailoverRequest): string | undefined {
     return this.#failover.begin(request);
   }
 
+  /** Continues as the master; false if no failover is in progress. */
   abortFailover(): boolean {
     if (this.failover === "no-failover") return false;
     this.#failover.abort("Failover manually aborted");
@@ -427,14 +404,14 @@ export class Replication implements ReplicationControl {
   /** Replies of a master wait for replicas, if that is asked for. */
   #configureGate(): void {
     this.#acknowledged.configure(
-      this.#parts.config.values.minReplicasToAcknowledge,
-      !this.#parts.followsMaster,
+      this.#options.minReplicasToAcknowledge,
+      !this.#server.state.followsMaster,
     );
   }
 
   #noteProgress(): void {
     this.#acknowledged.update();
-    this.#parts.updateLane();
+    this.#server.updateLane();
     this.#awaitedCopies.check();
     // Not within the turn of the replica, whose connection may be closed then.
     if (this.failover !== "no-failover") {
@@ -442,9 +419,20 @@ export class Replication implements ReplicationControl {
     }
   }
 
-  /** A client has written what the stream has up to its present end. */
+  propagate(call: Call): void {
+    recordPortably(call);
+  }
+
+  isRelay(client: Client): boolean {
+    return this.traitsOf(client).isRelay;
+  }
+
+  unsentBytesOf({ id }: Client): number | undefined {
+    return this.replicas.find(({ clientId }) => clientId === id)?.pendingBytes;
+  }
+
   noteWritten(client: Client): void {
-    client.writtenOffset = this.#stream.offset;
+    client.writtenOffset = this.output.offset;
   }
 
   get hasRedisReplicas(): boolean {
@@ -452,15 +440,16 @@ export class Replication implements ReplicationControl {
   }
 
   noteForeign(form: RdbForm): void {
-    this.#stream.noteForeign(form);
+    this.output.noteForeign(form);
   }
 
   refuseUnfit(): void {
     this.#replicas.refuseUnfit();
   }
 
+  /** DEBUG REPLICATE: sends the arguments from an index on to replicas. */
   replicateArguments(call: Call, first: number): void {
-    const { effects } = this.#parts;
+    const { effects } = this.#server;
     effects.forReplicas(() =>
       effects.emit(
         call.client.db,
@@ -474,22 +463,14 @@ export class Replication implements ReplicationControl {
 
   /** Gives the history of the data another name: nobody can go on from it. */
   changeId(): void {
-    this.#stream.begin();
+    this.output.begin();
   }
 
   // --------------------------------------------------------------- start-up
 
-  /**
-   * An RDB file is about to be loaded: keys of it that have expired are removed for
-   * replicas, too.
-   */
-  expectData(): void {
-    if (this.master === undefined) this.#stream.open();
-  }
-
   /** The data are loaded, and stood there when they were saved, if that is known. */
   start(position: ReplicationPosition | undefined): void {
-    const stream = this.#stream;
+    const stream = this.output;
     // Some versions of Redis write -1 where the position is not to be trusted.
     if (position === undefined || position.db < 0) {
       if (this.master === undefined) stream.close();
@@ -501,47 +482,41 @@ export class Replication implements ReplicationControl {
     this.#configureGate();
   }
 
-  // ----------------------------------------------------------- as a replica
-
-  follow(host: string, port: number): void {
-    this.follower.follow({ host, port });
-  }
-
-  promote(): void {
-    this.follower.promote();
-  }
-
-  answerMaster(): void {
-    this.follower.acknowledge();
-  }
-
+  /** Keys that clients of a replica gave an expiry, which the master knows nothing of. */
   get ownExpiries(): number {
-    return this.#parts.localExpiries.count;
+    return this.#server.localExpiries.count;
   }
 
-  /** To be called at each run of the cron: ends what has waited long enough. */
+  /** To be called at each run of the server's cron: ends what has waited long enough. */
   check(): void {
     this.#countMemory();
-    this.archiving.cron();
     this.#awaitedCopies.check();
     this.#failover.check();
   }
 
+  /** Calls `cron` if a second has passed since the last time. */
+  cronIfDue(): void {
+    const { nowMs } = this.#server.turns;
+    if (Math.abs(nowMs - this.#lastCronMs) < CRON_MS) return;
+    this.#lastCronMs = nowMs;
+    this.cron();
+  }
+
   /** As in Redis, what slow replicas need beyond the backlog's size is not counted. */
   #countMemory(): void {
-    const { keyspace } = this.#parts;
-    const { backlog } = this.#stream;
+    const { keyspace } = this.#server;
+    const { backlog } = this.output;
     const bytes = backlog === undefined
       ? 0
       : Math.min(backlog.heldBytes, backlog.sizeBytes);
     if (bytes === keyspace.backlogBytes) return;
     keyspace.backlogBytes = bytes;
-    this.#parts.limitLane(0);
+    this.#server.limitLane(0);
   }
 
   /** To be called once a second. */
   cron(): void {
-    const { pause } = this.#parts;
+    const { pause } = this.#server;
     // A ping during a handover would leave this copy ahead of its successor's.
     const isHeldByShard = pause.mode !== undefined && !pause.holdsStream;
     this.follower.cron();
@@ -550,6 +525,6 @@ export class Replication implements ReplicationControl {
       this.failover !== "no-failover" || isHeldByShard,
     );
     // Replicas that are silent for too long do not count any more.
-    this.#parts.updateLane();
+    this.#server.updateLane();
   }
 }

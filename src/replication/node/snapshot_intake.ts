@@ -4,48 +4,21 @@
  */
 
 import { FileError, fileErrorText } from "../../base/file_error.ts";
-import type { Files } from "../../base/interfaces.ts";
-import type { Config } from "../../config/mod.ts";
-import { LinkLost, type Log, type Transfer } from "../protocol/mod.ts";
 import {
   fileSource,
   noData,
   type RdbSource,
-  type ReplicationPosition,
   temporaryName,
 } from "../../persistence/mod.ts";
+import type {
+  ReplaceOptions,
+  ReplicaSource,
+} from "../../persistence/node/data_replacement.ts";
+import { Storage } from "../../persistence/node/storage.ts";
+import type { Server } from "../../server/server.ts";
+import { REPLICATION_OPTIONS, type ReplicationValues } from "../options.ts";
+import { LinkLost, type Log, type Transfer } from "../protocol/mod.ts";
 import { TransferSource } from "./transfer_source.ts";
-
-/** The fate of the data there are while others come. */
-type OldData = "replace" | "keep" | "serve";
-
-/** Parts of the server that taking a snapshot uses. */
-export interface SnapshotIntakeParts {
-  readonly config: Config;
-  readonly files: Files;
-  readonly lifecycle: { readonly processId: number };
-  readonly keyspace: { readonly databases: number; size(db: number): number };
-  /** Storage engine, if data are elsewhere than in memory. */
-  readonly engine: unknown;
-  readonly persistence: {
-    replaceData(
-      source: RdbSource & { whenReadable(): Promise<void> },
-      options: {
-        readonly oldData: OldData;
-        readonly signal: AbortSignal;
-        onProgress(): void;
-      },
-    ): Promise<
-      | {
-        readonly kind: "loaded";
-        readonly position: ReplicationPosition | undefined;
-        readonly rest: Uint8Array;
-      }
-      | { readonly kind: "failed"; readonly reason: string }
-      | { readonly kind: "aborted" }
-    >;
-  };
-}
 
 /** Circumstances of taking data. */
 export interface IntakeOptions {
@@ -57,17 +30,21 @@ export interface IntakeOptions {
   onReplace(): void;
 }
 
-/** See the top of the file. */
+/** Receives and loads the snapshot of a full sync, one at a time. */
 export class SnapshotIntake {
-  readonly #parts: SnapshotIntakeParts;
+  readonly #server: Server;
+  readonly #storage: Storage;
+  readonly #options: ReplicationValues;
   readonly #log: Log;
   #abort = new AbortController();
   /** The transfer under way, or the last one; never rejects. */
   #taking: Promise<unknown> = Promise.resolve();
   #files = 0;
 
-  constructor(parts: SnapshotIntakeParts, log: Log) {
-    this.#parts = parts;
+  constructor(server: Server, log: Log) {
+    this.#server = server;
+    this.#storage = server.get(Storage);
+    this.#options = server.config.of(REPLICATION_OPTIONS).values;
     this.#log = log;
   }
 
@@ -112,11 +89,10 @@ export class SnapshotIntake {
         : `MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF ${to}`,
     );
     if (!isDirect) return await this.#takeByFile(transfer, signal, onReplace);
-    const { config: { values }, engine } = this.#parts;
-    const isSwapped = isInPlace || values.replDisklessLoad === "swapdb";
+    const isSwapped = isInPlace || this.#options.replDisklessLoad === "swapdb";
     const oldData = isSwapped ? isSameHistory ? "serve" : "keep" : "replace";
     // The LSM store has room for one data set: the old data go first.
-    const isAside = isSwapped && engine === undefined;
+    const isAside = isSwapped && this.#storage.engine === undefined;
     if (!isAside) onReplace();
     const source = new TransferSource(transfer);
     const db = await this.#load(source, oldData, signal, "socket");
@@ -129,9 +105,10 @@ export class SnapshotIntake {
 
   /** Whether no file is needed. */
   get #isDirect(): boolean {
-    const { keyspace, config: { values } } = this.#parts;
-    if (values.replDisklessLoad !== "on-empty-db") {
-      return values.replDisklessLoad !== "disabled";
+    const { keyspace } = this.#server;
+    const { replDisklessLoad } = this.#options;
+    if (replDisklessLoad !== "on-empty-db") {
+      return replDisklessLoad !== "disabled";
     }
     for (let db = 0; db < keyspace.databases; db++) {
       if (keyspace.size(db) > 0) return false;
@@ -140,12 +117,12 @@ export class SnapshotIntake {
   }
 
   async #load(
-    source: RdbSource & { whenReadable(): Promise<void> },
-    oldData: OldData,
+    source: ReplicaSource,
+    oldData: ReplaceOptions["oldData"],
     signal: AbortSignal,
     from: "socket" | "disk",
   ): Promise<number> {
-    const result = await this.#parts.persistence.replaceData(source, {
+    const result = await this.#storage.snapshots.replaceData(source, {
       oldData,
       signal,
       // The link's cron sends signs of life.
@@ -167,7 +144,8 @@ export class SnapshotIntake {
     signal: AbortSignal,
     onReplace: () => void,
   ): Promise<number> {
-    const { files, config: { values }, engine } = this.#parts;
+    const { files } = this.#server;
+    const { engine, options: values } = this.#storage;
     const received = await this.#download(transfer).catch((error) => {
       throw lostBy(
         error,
@@ -213,7 +191,7 @@ export class SnapshotIntake {
 
   /** Makes a received file the one that the next start loads. */
   #install(received: string, path: string): void {
-    const { files } = this.#parts;
+    const { files } = this.#server;
     try {
       files.rename(received, path);
     } catch (error) {
@@ -235,7 +213,7 @@ export class SnapshotIntake {
 
   /** Resolves to the name of a file that is on the disk as a whole. */
   async #download(transfer: Transfer): Promise<string> {
-    const { files, lifecycle } = this.#parts;
+    const { files, lifecycle } = this.#server;
     const path = temporaryName(
       lifecycle.processId,
       `received-${++this.#files}`,
@@ -263,7 +241,7 @@ export class SnapshotIntake {
   }
 
   #remove(path: string): void {
-    this.#parts.files.removeInBackground(path).catch((error) =>
+    this.#server.files.removeInBackground(path).catch((error) =>
       this.#log.warning(`Cannot remove ${path}: ${fileErrorText(error)}`)
     );
   }

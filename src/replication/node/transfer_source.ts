@@ -1,9 +1,9 @@
 /** A master's snapshot as the loader of RDB reads it: at once what is there, the rest later. */
 
-import type { Transfer } from "../protocol/mod.ts";
 import type { RdbSource } from "../../persistence/mod.ts";
+import type { Transfer } from "../protocol/mod.ts";
 
-/** See the top of the file. */
+/** Adapts the transfer of a snapshot to the source that the RDB loader reads. */
 export class TransferSource implements RdbSource {
   readonly totalBytes: number;
   readonly #transfer: Transfer;

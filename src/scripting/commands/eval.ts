@@ -10,6 +10,7 @@ import {
   READ_ONLY,
   READ_WRITE,
 } from "./_keys.ts";
+import { Scripting } from "../node/scripting.ts";
 
 /** Scripts may call anything, so the checks are made on what they call. */
 export const WRITER_FLAGS: readonly CommandFlag[] = [
@@ -114,7 +115,7 @@ function evalHandler(
   isDigest: boolean,
   isReadOnly: boolean,
 ): void {
-  const { scripting } = call.services;
+  const scripting = call.services.get(Scripting);
   scripting.feedMonitors(call);
   const text = "NOSCRIPT No matching script. Please use EVAL.";
   if (isDigest && call.argLength(1) !== 40) return call.reply.error(text);

@@ -11,6 +11,7 @@ import {
   READ_WRITE,
 } from "./_keys.ts";
 import { READER_FLAGS, WRITER_FLAGS } from "./eval.ts";
+import { Scripting } from "../node/scripting.ts";
 
 /** `FCALL` */
 export const fcall: CommandSpec = {
@@ -53,7 +54,7 @@ export const fcallRo: CommandSpec = {
 };
 
 function fcallHandler(call: Call, isReadOnly: boolean): void {
-  const { scripting } = call.services;
+  const scripting = call.services.get(Scripting);
   scripting.feedMonitors(call);
   const found = scripting.libraries.findAt(
     call.core.u8,

@@ -2,9 +2,16 @@
 
 import type { Call } from "../../framework/call.ts";
 import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
-import { type CommandSpec, oneOf, OPTIONAL, string, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../framework/spec.ts";
 import { killHandler } from "./script.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
+import { Scripting } from "../node/scripting.ts";
 
 const TO_ALL = ["request_policy:all_shards", "response_policy:all_succeeded"];
 
@@ -32,7 +39,7 @@ const dump: CommandSpec = {
   arity: 2,
   flags: ["noscript"],
   acl: ["scripting"],
-  handler: (call) => call.reply.bytes(call.services.scripting.dump()),
+  handler: (call) => call.reply.bytes(call.services.get(Scripting).dump()),
 };
 
 const flush: CommandSpec = {
@@ -216,7 +223,7 @@ const HELP = [
 ];
 
 function deleteHandler(call: Call): void {
-  if (!call.services.scripting.libraries.delete(call.argText(2))) {
+  if (!call.services.get(Scripting).libraries.delete(call.argText(2))) {
     return call.reply.error("ERR Library not found");
   }
   call.addDirty(1);
@@ -230,7 +237,7 @@ function flushHandler(call: Call): void {
       "ERR FUNCTION FLUSH only supports SYNC|ASYNC option",
     );
   }
-  call.services.scripting.libraries.clear();
+  call.services.get(Scripting).libraries.clear();
   call.addDirty(1);
   call.reply.ok();
 }
@@ -248,7 +255,7 @@ function listHandler(call: Call): void {
       pattern = ++i;
     } else return reply.error(`ERR Unknown argument ${call.argPrinted(i)}`);
   }
-  const libraries = [...call.services.scripting.libraries.all()]
+  const libraries = [...call.services.get(Scripting).libraries.all()]
     .filter(({ name }) => pattern < 0 || matches(call, pattern, name));
   reply.array(libraries.length);
   for (const { name, engine, functions, code } of libraries) {
@@ -300,7 +307,7 @@ function loadHandler(call: Call): void {
   }
   const last = call.argc - 1;
   const code = call.core.bytes(call.argPtr(last), call.argLength(last));
-  const result = call.services.scripting.loadLibrary(code, isReplacing);
+  const result = call.services.get(Scripting).loadLibrary(code, isReplacing);
   if ("error" in result) return call.reply.error(result.error);
   call.addDirty(1);
   call.reply.text(result.name);
@@ -315,14 +322,15 @@ function restoreHandler(call: Call): void {
     );
   }
   const payload = call.core.bytes(call.argPtr(2), call.argLength(2));
-  const problem = call.services.scripting.restore(payload, policy);
+  const problem = call.services.get(Scripting).restore(payload, policy);
   if (problem !== undefined) return call.reply.error(problem);
   call.addDirty(1);
   call.reply.ok();
 }
 
 function statsHandler(call: Call): void {
-  const { reply, services: { scripting } } = call;
+  const { reply } = call;
+  const scripting = call.services.get(Scripting);
   const { running, libraries } = scripting;
   const busyText = running?.isEval ? scripting.busyText() : undefined;
   if (busyText !== undefined) return reply.error(busyText);

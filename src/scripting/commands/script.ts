@@ -2,8 +2,15 @@
 
 import type { Call } from "../../framework/call.ts";
 import { replyHelp } from "../../framework/help.ts";
-import { type CommandSpec, MULTIPLE, oneOf, string, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  MULTIPLE,
+  oneOf,
+  string,
+  token,
+} from "../../framework/spec.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
+import { Scripting } from "../node/scripting.ts";
 
 const debug: CommandSpec = {
   name: "debug",
@@ -168,7 +175,7 @@ function existsHandler(call: Call): void {
   call.reply.array(call.argc - 2);
   for (let i = 2; i < call.argc; i++) {
     const isKnown = call.argLength(i) === 40 &&
-      call.services.scripting.find(call.argPtr(i)) !== undefined;
+      call.services.get(Scripting).find(call.argPtr(i)) !== undefined;
     call.reply.flag(isKnown);
   }
 }
@@ -180,19 +187,19 @@ function flushHandler(call: Call): void {
   if (!isValid) {
     return call.reply.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
   }
-  call.services.scripting.flushScripts();
+  call.services.get(Scripting).flushScripts();
   call.reply.ok();
 }
 
 /** SCRIPT KILL and FUNCTION KILL, which end only what is theirs. */
 export function killHandler(call: Call, isEval: boolean): void {
-  const problem = call.services.scripting.kill(isEval);
+  const problem = call.services.get(Scripting).kill(isEval);
   if (problem === undefined) call.reply.ok();
   else call.reply.error(problem);
 }
 
 function loadHandler(call: Call): void {
-  const loaded = call.services.scripting.load(
+  const loaded = call.services.get(Scripting).load(
     call.argPtr(2),
     call.argLength(2),
     true,
@@ -203,7 +210,7 @@ function loadHandler(call: Call): void {
 
 function showHandler(call: Call): void {
   const script = call.argLength(2) === 40
-    ? call.services.scripting.find(call.argPtr(2))
+    ? call.services.get(Scripting).find(call.argPtr(2))
     : undefined;
   if (script === undefined) {
     return call.reply.error("NOSCRIPT No matching script.");

@@ -5,34 +5,27 @@
 
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
-import type { CommandEntry, CommandTable } from "../../framework/entries.ts";
-import type { Core } from "../../core/mod.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { ArgumentWriter, HeapFull } from "../mod.ts";
-import type { CommandExecutor } from "../../server/execution/executor.ts";
+import type { Server } from "../../server/server.ts";
+import type { Context } from "../../framework/context.ts";
 
-/** Parts of the server that detached commands use. */
-export interface DetachedParts {
-  readonly core: Core;
-  readonly table: CommandTable;
-  readonly executor: CommandExecutor;
-}
-
-/** See the top of the file. Its methods throw `OutOfMemory`. */
+/** Its methods throw `OutOfMemory`. */
 export class DetachedExecutor {
-  readonly #parts: DetachedParts;
+  readonly #server: Server;
   readonly #writer: ArgumentWriter;
   /** By full name, whatever `rename-command` says. */
   readonly #entries: ReadonlyMap<string, CommandEntry>;
   readonly #output: number;
 
-  constructor(parts: DetachedParts) {
-    this.#parts = parts;
-    this.#writer = new ArgumentWriter(parts.core);
+  constructor(server: Server) {
+    this.#server = server;
+    this.#writer = new ArgumentWriter(server.core);
     this.#entries = new Map(
-      parts.table.entries.map((entry) => [entry.fullName, entry]),
+      server.table.entries.map((entry) => [entry.fullName, entry]),
     );
-    this.#output = parts.core.x.outputNew();
+    this.#output = server.core.x.outputNew();
     if (this.#output === 0) throw new OutOfMemory();
   }
 
@@ -42,15 +35,14 @@ export class DetachedExecutor {
 
   /** Calls `work` in an argument frame of its own. The other methods need one. */
   inFrame<Value>(work: (call: Call) => Value): Value {
-    const { core: { x }, executor: { call } } = this.#parts;
+    const { core: { x }, executor: { call } } = this.#server;
     if (x.framePush() === 0) throw new OutOfMemory();
     const { client, entry } = call;
-    const canBlock = call.beginNested();
     try {
       this.#writer.begin(x.frameRoom(0));
       return work(call);
     } finally {
-      call.endNested(canBlock);
+      call.endNested();
       call.client = client;
       call.entry = entry;
       this.#writer.end();
@@ -67,7 +59,7 @@ export class DetachedExecutor {
     } catch (error) {
       throw error instanceof HeapFull ? new OutOfMemory() : error;
     }
-    this.#parts.core.x.frameSetCount(args.length);
+    this.#server.core.x.frameSetCount(args.length);
   }
 
   /**
@@ -78,7 +70,7 @@ export class DetachedExecutor {
     write: () => void,
     bytesMax: number,
   ): string | undefined {
-    const { core, core: { x } } = this.#parts;
+    const { core, core: { x } } = this.#server;
     const output = this.#output;
     x.outputClear(output);
     x.outputSelect(output);
@@ -96,12 +88,13 @@ export class DetachedExecutor {
     client: Client,
     entry: CommandEntry,
     bytesMax: number,
+    context: Context = client.context,
   ): string | undefined {
-    const { executor } = this.#parts;
-    executor.noteErrorsTakenBack();
+    const { executor } = this.#server;
+    executor.accounting.begin();
     return this.capture(
       client.protocol,
-      () => executor.executeScripted(client, entry),
+      () => executor.execute(client, entry, context),
       bytesMax,
     );
   }

@@ -1,30 +1,19 @@
 /** Commands that scripts call. */
 
 import { Client } from "../../framework/client.ts";
-import {
-  type CommandEntry,
-  type CommandTable,
-  FLAG_BITS,
-} from "../../framework/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { type Core, LANE_READS, LANE_SLOTS_SHIFT } from "../../core/mod.ts";
-import type { Audience, Effects } from "../../effects/mod.ts";
-import type {
-  CommandStats,
-  ServerStats,
-} from "../../monitoring/stats/stats.ts";
-import {
-  type InterruptAction,
-  type ScriptHost,
-  spend,
-} from "../mod.ts";
-import type { Tracking } from "../../server/changes/tracking.ts";
-import type { Access } from "../../server/execution/access.ts";
-import type { CommandExecutor } from "../../server/execution/executor.ts";
-import type { Lane } from "../../server/execution/lane.ts";
+import type { Audience } from "../../effects/mod.ts";
+import { type InterruptAction, type ScriptHost, spend } from "../mod.ts";
 import { ScriptTrial } from "./script_trial.ts";
-import { SCRIPT_LOCKED, SCRIPT_SPANS } from "../../server/execution/refusal.ts";
-import type { Refusals, ScriptRights } from "../../server/execution/refusals.ts";
+import {
+  SCRIPT_LOCKED,
+  SCRIPT_SPANS,
+} from "../../server/execution/admission_rule.ts";
+import type { ScriptRights } from "../../server/execution/admission_rule.ts";
 import { silentPort } from "../../server/execution/silent_port.ts";
+import type { Server } from "../../server/server.ts";
+import { REPLAYED_SCRIPT, SCRIPT } from "../../framework/context.ts";
 
 const WRITE = FLAG_BITS.write;
 
@@ -40,34 +29,6 @@ export interface ScriptState extends ScriptRights {
   protocol: 2 | 3;
 }
 
-/** Parts of the server that the commands of scripts use. */
-export interface ScriptCallerParts {
-  readonly core: Core;
-  readonly table: CommandTable;
-  readonly effects: Effects;
-  readonly access: Access;
-  readonly refusals: Refusals;
-  readonly executor: CommandExecutor;
-  readonly lane: Lane;
-  /** Undefined outside a cluster; knows the slot of the command that runs a script. */
-  readonly cluster: {
-    readonly routing: {
-      readonly slot: number;
-      /** Whether a client may name keys of several slots at once. */
-      crossesSlots(client: Client): boolean;
-    };
-    readonly forwarding: {
-      /** Whether transactions may span shards. */
-      readonly spansShards: boolean;
-      /** The script of the command in the current frame has been rolled back for this reason. */
-      takeEscaped(client: Client, entry: CommandEntry, reason: string): void;
-    };
-  } | undefined;
-  readonly tracking: Tracking;
-  readonly stats: ServerStats;
-  readonly commandStats: CommandStats;
-}
-
 /** Runs commands for the script that runs. */
 export class ScriptCaller implements ScriptHost {
   readonly core: Core;
@@ -79,7 +40,7 @@ export class ScriptCaller implements ScriptHost {
   state: ScriptState;
   /** Why the script is to be rolled back and run again, if it is. */
   escape: string | undefined = undefined;
-  readonly #parts: ScriptCallerParts;
+  readonly #server: Server;
   readonly #trial: ScriptTrial;
   #isTrial = false;
   #mode = 0;
@@ -93,19 +54,18 @@ export class ScriptCaller implements ScriptHost {
   #calledCount = 0;
   #kernelMicroseconds = 0.3;
 
-  constructor(parts: ScriptCallerParts) {
-    this.#parts = parts;
-    this.#trial = new ScriptTrial(parts);
-    this.core = parts.core;
-    this.#kernelCalls = new Int32Array(parts.core.kernelsEnd);
-    this.#called = new Uint8Array(parts.core.kernelsEnd);
-    this.#unsettled = new Float64Array(parts.core.kernelsEnd);
-    this.output = parts.core.x.outputNew();
+  constructor(server: Server) {
+    this.#server = server;
+    this.#trial = new ScriptTrial(server);
+    this.core = server.core;
+    this.#kernelCalls = new Int32Array(server.core.kernelsEnd);
+    this.#called = new Uint8Array(server.core.kernelsEnd);
+    this.#unsettled = new Float64Array(server.core.kernelsEnd);
+    this.output = server.core.x.outputNew();
     if (this.output === 0) throw new Error("out of memory for scripts");
     // The caller selects the output for the replies.
-    const port = { ...silentPort(parts.core), selectOutput: () => {} };
+    const port = { ...silentPort(server.core), selectOutput: () => {} };
     this.client = new Client(0, "?:0", "?:0", false, 0, port);
-    this.client.isScript = true;
     this.state = {
       caller: this.client,
       isReplay: false,
@@ -128,15 +88,16 @@ export class ScriptCaller implements ScriptHost {
     const { client } = this;
     this.state = state;
     this.escape = undefined;
-    this.#isWriting ??= writingKernels(this.#parts);
+    this.#isWriting ??= writingKernels(this.#server);
+    client.context = state.isReplay ? REPLAYED_SCRIPT : SCRIPT;
     client.user = caller.user;
     client.db = caller.db;
     client.isAuthenticated = caller.isAuthenticated;
     client.inMulti = caller.inMulti;
     client.isNoTouch = caller.isNoTouch;
     client.isTls = caller.isTls;
-    // Those that the script before has prepared.
-    client.fieldsets?.discardAll();
+    // Such as the fieldsets that the script before has prepared.
+    client.resetAttachments();
   }
 
   /** The script may have to begin again: `takeBack` forgets what it has done until then. */
@@ -151,7 +112,7 @@ export class ScriptCaller implements ScriptHost {
     this.#calledCount = 0;
     this.client.commandsProcessed = 0;
     this.#trial.takeBack();
-    this.#parts.executor.noteErrorsTakenBack();
+    this.#server.executor.accounting.begin();
   }
 
   /**
@@ -173,7 +134,7 @@ export class ScriptCaller implements ScriptHost {
   leave(output: number, protocol: number): void {
     const { x } = this.core;
     x.scriptLeave(this.output, output, protocol);
-    if (this.#parts.cluster !== undefined) x.laneOnlySlot(-1);
+    if (this.#server.cluster !== undefined) x.laneOnlySlot(-1);
     this.#keepCalls();
     // They count as commands of the one who runs the script.
     const { caller } = this.state;
@@ -191,10 +152,10 @@ export class ScriptCaller implements ScriptHost {
   /** The mode of the fast lane for the script; in a cluster it is told of the slot. */
   #laneMode(): number {
     const { state } = this;
-    let mode = this.#parts.lane.modeForScript(state.caller);
+    let mode = this.#server.lane.modeForScript(state.caller);
     if (state.isReadOnly) mode &= LANE_READS | LANE_READS << LANE_SLOTS_SHIFT;
     if (state.audience !== "both") mode = 0;
-    if (this.#parts.cluster !== undefined) {
+    if (this.#server.cluster !== undefined) {
       const { crossesSlots, slot } = state;
       if (!crossesSlots && slot < 0) mode = 0;
       this.core.x.laneOnlySlot(crossesSlots ? -1 : slot);
@@ -230,7 +191,7 @@ export class ScriptCaller implements ScriptHost {
   settle(): void {
     // Figures may be taken back to those from before the script.
     if (this.#isTrial) return;
-    const { lane, commandStats, stats } = this.#parts;
+    const { lane, commandStats, stats } = this.#server;
     for (let kernel = 1; kernel < this.#unsettled.length; kernel++) {
       const count = this.#unsettled[kernel];
       if (count === 0) continue;
@@ -247,7 +208,7 @@ export class ScriptCaller implements ScriptHost {
     const refusal = this.#refusal(entry);
     if (refusal !== undefined) {
       if (this.#escapes(refusal)) return refusal;
-      this.#parts.executor.noteRejected(entry, refusal);
+      this.#server.executor.accounting.noteRejected(entry, refusal);
       return refusal;
     }
     const { state, client } = this;
@@ -255,9 +216,9 @@ export class ScriptCaller implements ScriptHost {
     // The script's slot is known now, if it was not before.
     if (this.#mode === 0 && state.slot >= 0) this.#openLane();
     if ((flagBits & WRITE) !== 0) state.hasWritten = true;
-    const { effects, executor, tracking } = this.#parts;
+    const { effects, executor, tracking } = this.#server;
     const { db } = client;
-    const execute = () => executor.executeScripted(client, entry!);
+    const execute = () => executor.execute(client, entry!);
     if (state.audience === "both") execute();
     else effects.limit(state.audience, execute);
     if (tracking.isActive) tracking.remember(state.caller, entry!);
@@ -280,7 +241,7 @@ export class ScriptCaller implements ScriptHost {
   /** The command in the frame; undefined if there is none. */
   #entry(id: number): CommandEntry | undefined {
     if (id < 0) return undefined;
-    const entry = this.#parts.table.entries[id];
+    const entry = this.#server.table.entries[id];
     const isIncomplete = entry.subcommands.length > 0 &&
       this.core.x.frameCount() > 1;
     return isIncomplete ? undefined : entry;
@@ -292,12 +253,12 @@ export class ScriptCaller implements ScriptHost {
     }
     const { state } = this;
     return this.escape ??
-      this.#parts.refusals.forScript(state.caller, entry, state);
+      this.#server.admission.forScript(state.caller, entry, state);
   }
 
   mayRun(): boolean | undefined {
     const entry = this.#entry(this.core.x.nameFind());
-    return entry && this.#parts.access.findDenial(
+    return entry && this.#server.access.findDenial(
           this.state.caller.user,
           entry,
           0,
@@ -318,7 +279,7 @@ export class ScriptCaller implements ScriptHost {
 }
 
 /** By number: 1 if the kernel's command writes. */
-function writingKernels({ core, lane, table }: ScriptCallerParts): Uint8Array {
+function writingKernels({ core, lane, table }: Server): Uint8Array {
   const { entries } = table;
   return Uint8Array.from({ length: core.kernelsEnd }, (_, kernel) => {
     const entry = entries[lane.idOf(kernel)];

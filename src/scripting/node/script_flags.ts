@@ -1,12 +1,7 @@
 /** Flags of commands that run scripts. */
 
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
-import {
-  ALLOW_OOM,
-  ALLOW_STALE,
-  COMPATIBLE,
-  NO_WRITES,
-} from "../mod.ts";
+import { ALLOW_OOM, ALLOW_STALE, COMPATIBLE, NO_WRITES } from "../mod.ts";
 
 /**
  * The flags of a command that runs a script which says what it does; others

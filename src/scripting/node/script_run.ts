@@ -11,7 +11,7 @@ import {
   type Runnable,
   type ScriptArguments,
 } from "../mod.ts";
-import type { ScriptRights } from "../../server/execution/refusal.ts";
+import type { ScriptRights } from "../../server/execution/admission_rule.ts";
 
 /** Texts for the log and for the script's client when a script is ended. */
 export const KILLED = {
@@ -56,8 +56,6 @@ export interface Run {
   readonly nowMs: number;
   /** The same for TIME, once it has been asked for. */
   nowMicroseconds: number | undefined;
-  /** It is part of a log that is being loaded. */
-  readonly isReplay: boolean;
   /** Party that has asked for the script's end, if any. */
   killer: keyof typeof KILLED | undefined;
   /** When the memory that it takes was looked at. */
@@ -81,13 +79,12 @@ export interface FoundScript {
 
 /** A script begins for the current command. */
 export function newRun(call: Call, script: Runnable): Run {
-  const { client, entry, isReplay, nowMs } = call;
+  const { client, entry, nowMs } = call;
   return {
     script,
     client,
     entry,
     nowMs,
-    isReplay,
     output: call.x.outputSelected(),
     protocol: client.protocol,
     startMs: undefined,

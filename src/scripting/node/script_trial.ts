@@ -4,25 +4,14 @@
  * that of access control.
  */
 
-import type { Core } from "../../core/mod.ts";
-import type {
-  CommandStats,
-  ServerStats,
-} from "../../monitoring/stats/stats.ts";
-
-/** Dependencies of {@linkcode ScriptTrial}. */
-export interface ScriptTrialParts {
-  readonly core: Core;
-  readonly stats: ServerStats;
-  readonly commandStats: CommandStats;
-}
+import type { Server } from "../../server/server.ts";
 
 /** Calls, microseconds, calls that failed, and calls that were refused. */
 const FIGURES = 4;
 
-/** See the top of the file. */
+/** Remembers the statistics from before the script. */
 export class ScriptTrial {
-  readonly #parts: ScriptTrialParts;
+  readonly #server: Server;
   /** By the ids of commands: the last trial that has run it. */
   readonly #trials: Uint32Array;
   #trial = 0;
@@ -32,16 +21,16 @@ export class ScriptTrial {
   #count = 0;
   #commandsProcessed = 0;
 
-  constructor(parts: ScriptTrialParts) {
-    this.#parts = parts;
-    const { length } = parts.commandStats.figures;
+  constructor(server: Server) {
+    this.#server = server;
+    const { length } = server.commandStats.figures;
     this.#trials = new Uint32Array(length);
     this.#ids = new Uint32Array(length);
     this.#figures = new Float64Array(length * FIGURES);
   }
 
   begin(): void {
-    const { stats } = this.#parts;
+    const { stats } = this.#server;
     this.#count = 0;
     this.#trial = (this.#trial + 1) >>> 0;
     this.#commandsProcessed = stats.commandsProcessed;
@@ -55,7 +44,7 @@ export class ScriptTrial {
     const place = this.#count++;
     this.#ids[place] = id;
     const { calls, microseconds, failedCalls, rejectedCalls } =
-      this.#parts.commandStats.figures[id];
+      this.#server.commandStats.figures[id];
     const first = place * FIGURES;
     this.#figures[first] = calls;
     this.#figures[first + 1] = microseconds;
@@ -64,7 +53,7 @@ export class ScriptTrial {
   }
 
   takeBack(): void {
-    const { core: { x }, stats, commandStats } = this.#parts;
+    const { core: { x }, stats, commandStats } = this.#server;
     for (let place = 0; place < this.#count; place++) {
       const figures = commandStats.figures[this.#ids[place]];
       const first = place * FIGURES;

@@ -3,39 +3,21 @@
  * without a trace when it has failed (`lua-transactional yes`).
  */
 
-import type { Lifecycle } from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
-import type { Effects } from "../../effects/mod.ts";
-import type { Keyspace } from "../../keyspace/mod.ts";
-import type { PubSub } from "../../pubsub/mod.ts";
-import type { Outcomes } from "../../server/changes/outcomes.ts";
-import type { TouchedKeys } from "../../server/changes/touched.ts";
+import type { Server } from "../../server/server.ts";
+import { SCRIPTING_OPTIONS } from "../options.ts";
 
-/** Parts of the server that taking back a script uses. */
-export interface ScriptUndoParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly effects: Effects;
-  readonly keyspace: Keyspace;
-  readonly lifecycle: Lifecycle;
-  readonly outcomes: Outcomes;
-  readonly pubsub: PubSub;
-  readonly touched: TouchedKeys;
-}
-
-/** See the top of the file. */
+/** Opens the undo log for a script, and commits or rolls back at its end. */
 export class ScriptUndo {
   /** Whether the script that runs, or ran last, is undone if it fails. */
   isTransactional = false;
   /** Whether it can be undone. */
   #isLogged = false;
-  readonly #parts: ScriptUndoParts;
+  readonly #server: Server;
   #expiredKeys = 0;
   #expiredFields = 0;
 
-  constructor(parts: ScriptUndoParts) {
-    this.#parts = parts;
+  constructor(server: Server) {
+    this.#server = server;
   }
 
   /**
@@ -45,23 +27,24 @@ export class ScriptUndo {
    * @returns whether changes are to be logged
    */
   begin(isTrial: boolean): boolean {
-    const parts = this.#parts;
-    parts.effects.beginTransaction();
+    const server = this.#server;
+    server.effects.beginTransaction();
     // Listeners hear of earlier changes now: these are not the script's.
-    parts.touched.drain();
-    parts.touched.isHeld = true;
-    this.isTransactional = parts.config.values.luaTransactional;
+    server.touched.drain();
+    server.touched.isHeld = true;
+    this.isTransactional =
+      server.config.of(SCRIPTING_OPTIONS).values.luaTransactional;
     this.#isLogged = this.isTransactional || isTrial;
     if (!this.#isLogged) return false;
-    parts.outcomes.hold();
-    parts.pubsub.hold = this.#hold;
-    this.#expiredKeys = parts.keyspace.stats.expiredKeys;
-    this.#expiredFields = parts.keyspace.stats.expiredFields;
+    server.outcomes.hold();
+    server.pubsub.hold = this.#hold;
+    this.#expiredKeys = server.keyspace.stats.expiredKeys;
+    this.#expiredFields = server.keyspace.stats.expiredFields;
     return true;
   }
 
   readonly #hold = (deliver: () => void): void =>
-    this.#parts.outcomes.run(deliver);
+    this.#server.outcomes.run(deliver);
 
   /** It has ended. */
   end(hasSucceeded: boolean): void {
@@ -74,32 +57,32 @@ export class ScriptUndo {
   }
 
   #end(stays: boolean): void {
-    const parts = this.#parts;
-    const { x } = parts.core;
-    parts.touched.isHeld = false;
+    const server = this.#server;
+    const { x } = server.core;
+    server.touched.isHeld = false;
     if (this.#isLogged) {
       if (stays) x.undoCommit();
       else this.#undo();
-      parts.pubsub.hold = undefined;
-      if (stays) parts.outcomes.release();
-      else parts.outcomes.drop();
+      server.pubsub.hold = undefined;
+      if (stays) server.outcomes.release();
+      else server.outcomes.drop();
     }
-    parts.effects.endTransaction();
+    server.effects.endTransaction();
   }
 
   #undo(): void {
-    const parts = this.#parts;
-    const { x } = parts.core;
+    const server = this.#server;
+    const { x } = server.core;
     if (x.undoRollback(0) === 0) {
-      parts.lifecycle.crash(
+      server.lifecycle.crash(
         "out of memory rolling back a failed script",
         undefined,
       );
     }
-    parts.effects.truncate(x.scriptEffectsMark());
-    parts.touched.forget();
+    server.effects.truncate(x.scriptEffectsMark());
+    server.touched.forget();
     x.scriptDirtyRestore();
-    const { stats } = parts.keyspace;
+    const { stats } = server.keyspace;
     stats.expiredKeys = this.#expiredKeys;
     stats.expiredFields = this.#expiredFields;
   }

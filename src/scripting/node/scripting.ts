@@ -10,13 +10,8 @@ import {
   SCRIPT_STUCK_MS_MAX,
 } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
-import type { Client } from "../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
-import type {
-  RunningScript,
-  ScriptControl,
-  ScriptFigures,
-} from "../../framework/services.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import type { ScriptRunner } from "../../framework/services.ts";
 import {
   ALLOW_CROSS_SLOT,
   ALLOW_OOM,
@@ -44,16 +39,7 @@ import {
   spend,
   untagged,
 } from "../mod.ts";
-import type { HeapRoom } from "../../server/execution/heap_room.ts";
-import type { MemoryCheck } from "../../server/execution/memory_check.ts";
-import type { Monitors } from "../../server/execution/monitor.ts";
-import type { ShownArguments } from "../../server/execution/shown_arguments.ts";
-import type { Turns } from "../../server/execution/turns.ts";
-import {
-  ScriptCaller,
-  type ScriptCallerParts,
-  type ScriptState,
-} from "./script_caller.ts";
+import { ScriptCaller, type ScriptState } from "./script_caller.ts";
 import { replyScriptError, startRefusal } from "./script_reply.ts";
 import {
   argumentTables,
@@ -62,43 +48,49 @@ import {
   newRun,
   type Run,
 } from "./script_run.ts";
-import {
-  type EnvironmentParts,
-  scriptEnvironment,
-} from "./script_environment.ts";
+import { scriptEnvironment } from "./script_environment.ts";
 import { flagsOfScript } from "./script_flags.ts";
 import { ScriptTimes } from "./script_times.ts";
-import { ScriptUndo, type ScriptUndoParts } from "./script_undo.ts";
+import { ScriptUndo } from "./script_undo.ts";
 import { Suspension } from "../../server/execution/suspension.ts";
 import type { ScriptNaming } from "../../framework/traits.ts";
+import { applyReplyMode } from "../../server/execution/reply_mode.ts";
+import type { Server } from "../../server/server.ts";
+import { SCRIPTING_OPTIONS } from "../options.ts";
 
-const ALLOW_BUSY = FLAG_BITS.allow_busy;
 const DIGEST_DIGITS = 40;
 const NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 const UNKILLABLE =
   "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command.";
 
-/** Parts of the server that scripts use. */
-export interface ScriptingParts
-  extends EnvironmentParts, ScriptCallerParts, ScriptUndoParts {
-  readonly memoryCheck: MemoryCheck;
-  readonly heapRoom: HeapRoom;
-  readonly monitors: Monitors;
-  readonly shownArguments: ShownArguments;
-  readonly turns: Turns;
-  /** No commands are run. */
-  readonly isEnding: boolean;
-  /** A script is suspended, or is not any more. */
-  updateLane(): void;
-  wallMicroseconds(): number;
-  afterWaitingEvents(callback: () => void): void;
+/** The script that runs, or has been suspended because it takes long. */
+export interface RunningScript {
+  /** The script's SHA-1, or the function's name. */
+  readonly name: string;
+  readonly isEval: boolean;
+  /** The command that runs it. Byte strings. */
+  command(): readonly string[];
+  durationMs(): number;
 }
 
-/** See the top of the file. */
-export class Scripting implements ScriptControl {
+/** For INFO and MEMORY STATS. Bytes are about. */
+export interface ScriptFigures {
+  readonly scripts: number;
+  readonly libraries: number;
+  readonly functions: number;
+  /** Of the interpreters. */
+  readonly evalMachineBytes: number;
+  readonly functionMachineBytes: number;
+  /** Of scripts and libraries. */
+  readonly scriptBytes: number;
+  readonly libraryBytes: number;
+}
+
+/** Scripts and functions. Errors are texts with their code. */
+export class Scripting implements ScriptRunner {
   readonly libraries = new Libraries();
   readonly times: ScriptTimes;
-  readonly #parts: ScriptingParts;
+  readonly #server: Server;
   readonly #machineParts: MachineParts;
   readonly #caller: ScriptCaller;
   readonly #undo: ScriptUndo;
@@ -111,26 +103,26 @@ export class Scripting implements ScriptControl {
   #found: FoundScript[] | undefined = undefined;
   #suspension: Suspension | undefined = undefined;
 
-  constructor(parts: ScriptingParts) {
-    this.#parts = parts;
-    const { core } = parts;
+  constructor(server: Server) {
+    this.#server = server;
+    const { core } = server;
     this.times = new ScriptTimes((naming) => this.#named(naming));
     this.#writer = new ArgumentWriter(core);
     this.#machineParts = {
-      environment: scriptEnvironment(parts),
+      environment: scriptEnvironment(server),
       writer: this.#writer,
       reader: new ReplyReader(core),
     };
-    this.#caller = new ScriptCaller(parts);
+    this.#caller = new ScriptCaller(server);
     this.#caller.interrupt = (isYieldable) => this.#interrupt(isYieldable);
-    this.#undo = new ScriptUndo(parts);
+    this.#undo = new ScriptUndo(server);
     setHeapGauge((wantedBytes) => this.#heapRoom(wantedBytes));
   }
 
   /** Made when first needed: most servers run no functions, many no scripts. */
   get #evalScripts(): ScriptCache {
     this.#machine ??= new ScriptMachine(this.#machineParts);
-    return this.#scripts ??= new ScriptCache(this.#parts.core, this.#machine);
+    return this.#scripts ??= new ScriptCache(this.#server.core, this.#machine);
   }
 
   get #functions(): LibraryLoader {
@@ -144,17 +136,23 @@ export class Scripting implements ScriptControl {
 
   // ----------------------------------------------------------------- scripts
 
+  /** The cached script whose name is the 40 bytes at an address. */
   find(ptr: number): CachedScript | undefined {
     return this.#scripts?.find(ptr);
   }
 
+  /**
+   * The script of a text, compiled and cached; an error if it is wrong. Only if
+   * it is to last, it stays until all are forgotten.
+   */
   load(ptr: number, length: number, isLasting: boolean): Runnable | string {
     const scripts = this.#evalScripts;
     const script = scripts.load(ptr, length, isLasting);
-    this.#parts.stats.evictedScripts += scripts.makeRoom();
+    this.#server.stats.evictedScripts += scripts.makeRoom();
     return script;
   }
 
+  /** Forgets all scripts. */
   flushScripts(): void {
     this.#machine = undefined;
     this.#scripts = undefined;
@@ -164,10 +162,9 @@ export class Scripting implements ScriptControl {
     return flagsOfScript(entry, this.#declaredFlags(entry));
   }
 
-  #declaredFlags({ fullName }: CommandEntry): number | undefined {
-    const { core } = this.#parts;
-    if (fullName.startsWith("fcall")) return this.#named("function")?.flags;
-    if (fullName.startsWith("evalsha")) return this.#named("digest")?.flags;
+  #declaredFlags({ traits }: CommandEntry): number | undefined {
+    const { core } = this.#server;
+    if (traits.script !== "text") return this.#named(traits.script!)?.flags;
     const header = scriptHeader(
       core.view(core.x.argPtr(1), core.x.argLength(1)),
     );
@@ -176,7 +173,7 @@ export class Scripting implements ScriptControl {
 
   /** The script or function that the command in the current frame names, if there is one. */
   #named(naming: ScriptNaming): Runnable | undefined {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     const ptr = core.argPtr(1) >>> 0;
     const length = core.argLength(1) >>> 0;
     if (naming === "text") return this.#scripts?.findRecent(ptr, length);
@@ -188,6 +185,7 @@ export class Scripting implements ScriptControl {
 
   // --------------------------------------------------------------- libraries
 
+  /** Makes a library of its code. */
   loadLibrary(
     code: Uint8Array<ArrayBuffer>,
     isReplacing: boolean,
@@ -197,7 +195,7 @@ export class Scripting implements ScriptControl {
       code,
       isReplacing,
       // It has loaded in time before, perhaps on a faster machine.
-      this.#parts.executor.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
+      this.#server.executor.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
     );
   }
 
@@ -222,8 +220,9 @@ export class Scripting implements ScriptControl {
       : { error: `ERR ${problem}` };
   }
 
+  /** All libraries as FUNCTION DUMP gives them. */
   dump(): Uint8Array {
-    return encodePayload(this.#parts.core, this.savedLibraries());
+    return encodePayload(this.#server.core, this.savedLibraries());
   }
 
   /** Code of each library, for a snapshot. */
@@ -247,18 +246,19 @@ export class Scripting implements ScriptControl {
     isReplacing: boolean,
     into = this.libraries,
   ): string | undefined {
-    const joined = joinParts(this.#parts.core, parts);
+    const joined = joinParts(this.#server.core, parts);
     return "error" in joined
       ? joined.error
       : this.loadSaved(joined.code, isReplacing, into);
   }
 
+  /** Takes the libraries of a dump; an error if it cannot. */
   restore(
     payload: Uint8Array<ArrayBuffer>,
     policy: "append" | "replace" | "flush",
   ): string | undefined {
     const restored = new Libraries();
-    let problem = decodePayload(this.#parts.core, payload, (code) => {
+    let problem = decodePayload(this.#server.core, payload, (code) => {
       const result = this.#loadInto(restored, code, false, 0);
       return "error" in result ? result.error.slice("ERR ".length) : undefined;
     });
@@ -271,18 +271,23 @@ export class Scripting implements ScriptControl {
 
   // ----------------------------------------------------------------- running
 
+  /** Monitors hear of a script before they hear of what it calls. */
   feedMonitors(call: Call): void {
-    const { monitors } = this.#parts;
+    const { monitors } = this.#server;
     if (monitors.isActive) monitors.feed(call.client);
   }
 
+  /**
+   * Runs a script of the current command, which has that many keys, and replies
+   * for it, at once or later.
+   */
   run(
     call: Call,
     script: Runnable,
     keyCount: number,
     isReadOnly: boolean,
   ): void {
-    const { config, memoryCheck } = this.#parts;
+    const { config, memoryCheck } = this.#server;
     const refusal = call.isReplay ? undefined : startRefusal(
       script,
       isReadOnly,
@@ -352,11 +357,10 @@ export class Scripting implements ScriptControl {
     isReadOnly: boolean,
   ): Outcome {
     const { script } = run;
-    const canBlock = call.beginNested();
     this.#caller.beginTrial();
     const machine = this.#machineOf(script);
     const isDone = machine.runProgram(this.#caller, program, given);
-    call.endNested(canBlock);
+    call.endNested();
     if (isDone || this.#caller.escape !== undefined) return "done";
     script.translation!.noteBail();
     const rest = this.#beginAgain(call, run, keyCount, isReadOnly) ?? given;
@@ -371,8 +375,8 @@ export class Scripting implements ScriptControl {
 
   /** The script as JavaScript, if it is to run so. Monitors would be told of it twice. */
   #programOf(script: Runnable): Program | undefined {
-    const { config, monitors } = this.#parts;
-    const mode = config.values.luaCompile;
+    const { config, monitors } = this.#server;
+    const mode = config.of(SCRIPTING_OPTIONS).values.luaCompile;
     return mode === "no" || monitors.isActive
       ? undefined
       : this.#machineOf(script).programOf(script, mode === "always");
@@ -383,7 +387,7 @@ export class Scripting implements ScriptControl {
     { flags }: Runnable,
     isReadOnly: boolean,
   ): ScriptState {
-    const { cluster, memoryCheck } = this.#parts;
+    const { cluster, memoryCheck } = this.#server;
     const isCompatible = (flags & COMPATIBLE) !== 0;
     return {
       caller: client,
@@ -455,16 +459,17 @@ export class Scripting implements ScriptControl {
     const { state, escape } = this.#caller;
     this.#writer.end();
     this.#run = undefined;
+    this.#server.state.isScriptBusy = false;
     if (escape !== undefined) {
       this.#undo.takeBack();
-      return this.#parts.cluster!.forwarding.takeEscaped(
+      return this.#server.cluster!.forwarding.takeEscaped(
         run.client,
         run.entry,
         escape,
       );
     }
     this.#undo.end(!machine.isError);
-    if (run.sliceStartMs !== undefined) this.#parts.updateLane();
+    if (run.sliceStartMs !== undefined) this.#server.updateLane();
     if (machine.isError) {
       replyScriptError(
         call.reply,
@@ -479,10 +484,11 @@ export class Scripting implements ScriptControl {
 
   get nowMicroseconds(): number {
     // A script of a cross-shard transaction is not this node's one running script.
-    if (this.#run === undefined) return this.#parts.wallMicroseconds();
-    return this.#run.nowMicroseconds ??= this.#parts.wallMicroseconds();
+    if (this.#run === undefined) return this.#server.wallMicroseconds();
+    return this.#run.nowMicroseconds ??= this.#server.wallMicroseconds();
   }
 
+  /** Present while other clients are served although a script has not ended. */
   get running(): RunningScript | undefined {
     const run = this.#run;
     if (run === undefined) return undefined;
@@ -491,15 +497,11 @@ export class Scripting implements ScriptControl {
       isEval: run.script.isEval,
       command: () => run.command,
       durationMs: () =>
-        Math.floor(this.#parts.clock.monotonicMs() - run.startMs!),
+        Math.floor(this.#server.clock.monotonicMs() - run.startMs!),
     };
   }
 
-  /** A script has been suspended, or goes on after it was: others may only wait. */
-  get isBusy(): boolean {
-    return this.#run?.sliceStartMs !== undefined;
-  }
-
+  /** The error while a script is suspended. */
   busyText(): string | undefined {
     const run = this.#run;
     if (run?.sliceStartMs === undefined) return undefined;
@@ -507,21 +509,7 @@ export class Scripting implements ScriptControl {
     return `BUSY Redis is busy running a script. You can only call ${command} or SHUTDOWN NOSAVE.`;
   }
 
-  /** When the script that runs was asked first whether it may go on. */
-  get startedMs(): number {
-    return this.#run!.startMs!;
-  }
-
-  /** Whether this client's command is the one that has been suspended. */
-  isSuspended(client: Client): boolean {
-    return this.#suspension?.client === client;
-  }
-
-  /** Why a command may not run now, if so. */
-  refusal(entry: CommandEntry): string | undefined {
-    return (entry.flagBits & ALLOW_BUSY) !== 0 ? undefined : this.busyText();
-  }
-
+  /** Ends the suspended script; an error if it cannot. */
   kill(isEval: boolean): string | undefined {
     const run = this.#run;
     if (run === undefined) return NOT_BUSY;
@@ -555,7 +543,7 @@ export class Scripting implements ScriptControl {
     if (this.#caller.escape !== undefined) {
       return { error: this.#caller.escape };
     }
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#server.clock.monotonicMs();
     if (run.startMs === undefined) run.startMs = run.heapLookMs = nowMs;
     if (nowMs - run.heapLookMs >= SCRIPT_HEAP_LOOK_MS) {
       run.heapLookMs = nowMs;
@@ -563,12 +551,13 @@ export class Scripting implements ScriptControl {
     }
     if (run.killer !== undefined) return this.#killed(run.killer);
     if (run.sliceStartMs === undefined) {
-      const threshold = this.#parts.config.values.busyReplyThreshold;
+      const threshold =
+        this.#server.config.of(SCRIPTING_OPTIONS).values.busyReplyThreshold;
       const elapsedMs = nowMs - run.startMs;
       if (threshold === 0 || elapsedMs < threshold) return "continue";
       if (!isYieldable) return this.#endIfStuck(run, elapsedMs - threshold);
       const { name, isEval } = run.script;
-      this.#parts.log.scripting.warning(
+      this.#server.log.scripting.warning(
         `Slow script detected: still in execution after ${
           Math.floor(elapsedMs)
         } milliseconds. You can try killing the script using the ${
@@ -576,6 +565,7 @@ export class Scripting implements ScriptControl {
         } command. Script name is: ${name}.`,
       );
       run.sliceStartMs = nowMs;
+      this.#server.state.isScriptBusy = true;
       return "yield";
     }
     const sliceMs = nowMs - run.sliceStartMs;
@@ -592,13 +582,13 @@ export class Scripting implements ScriptControl {
 
   #killed(killer: keyof typeof KILLED): InterruptAction {
     const { log, error } = KILLED[killer];
-    this.#parts.log.scripting.warning(log);
+    this.#server.log.scripting.warning(log);
     return { error };
   }
 
   /** Bytes that scripts may still put into V8's heap. If they are fewer than wanted, the script ends. */
   #heapRoom(wantedBytes: number): number {
-    const roomBytes = this.#parts.heapRoom.bytes(wantedBytes);
+    const roomBytes = this.#server.heapRoom.bytes(wantedBytes);
     if (roomBytes < wantedBytes && this.#run !== undefined) {
       this.#run.killer ??= "memory";
     }
@@ -610,38 +600,32 @@ export class Scripting implements ScriptControl {
     const { client } = run;
     const isFirst = run.command.length === 0;
     if (isFirst) {
-      run.command = this.#parts.shownArguments.texts(
-        this.#parts.executor.call.entry,
+      run.command = this.#server.shownArguments.texts(
+        this.#server.executor.call.entry,
       );
-      run.frame = this.#parts.core.x.frameSave();
+      run.frame = this.#server.core.x.frameSave();
       this.#caller.state.mayEscape = false;
-      this.#suspension = client.park(new Suspension(this.#parts.core, client));
-      this.#parts.updateLane();
+      this.#suspension = client.park(
+        new Suspension(this.#server.core, run.startMs!),
+      );
+      this.#server.updateLane();
     }
-    this.#parts.turns.tick();
-    this.#parts.afterWaitingEvents(() => this.#goOn(run));
-  }
-
-  whenDone(rest: () => void): void {
-    this.#suspension!.add(rest);
+    this.#server.turns.tick();
+    this.#server.afterWaitingEvents(() => this.#goOn(run));
   }
 
   #goOn(run: Run): void {
-    const parts = this.#parts;
-    if (parts.isEnding) return;
-    const { call } = parts.executor;
-    call.nested(() => {
-      call.isReplay = run.isReplay;
-      this.#resume(call, run);
-      call.isReplay = false;
-    });
+    const server = this.#server;
+    if (server.state.isEnding) return;
+    const { call } = server.executor;
+    call.nested(() => this.#resume(call, run));
   }
 
   #resume(call: Call, run: Run): void {
-    const parts = this.#parts;
-    const { x } = parts.core;
-    parts.turns.freeze(run.nowMs);
-    run.sliceStartMs = parts.clock.monotonicMs();
+    const server = this.#server;
+    const { x } = server.core;
+    server.turns.freeze(run.nowMs);
+    run.sliceStartMs = server.clock.monotonicMs();
     x.framePush();
     if (run.frame !== 0) x.frameLoad(run.frame);
     x.framePush();
@@ -657,18 +641,25 @@ export class Scripting implements ScriptControl {
     const suspension = this.#suspension!;
     this.#suspension = undefined;
     client.unpark(suspension);
-    const output = client.isClosed ? 0 : parts.executor.outputOf(client);
-    this.#leave(call, run, outcome, output);
+    if (!client.isClosed) {
+      client.port.selectOutput();
+      applyReplyMode(server.core, client);
+    }
+    this.#leave(call, run, outcome, client.isClosed ? 0 : x.outputSelected());
     x.framePop();
     if (run.frame !== 0) x.free(run.frame);
     suspension.finish(() => this.#suspension);
-    parts.turns.tick();
+    server.turns.tick();
     if (this.#suspension !== undefined || client.isClosed) return;
     client.port.flush();
     queueMicrotask(() => client.port.resume());
   }
 
   // ----------------------------------------------------------------- figures
+
+  get codeBytes(): number {
+    return (this.#scripts?.bytes ?? 0) + this.libraries.bytes;
+  }
 
   get figures(): ScriptFigures {
     return {

@@ -1,7 +1,12 @@
 /** The recent catalogs of a cluster, for backups: its replication streams have no definitions. */
 
-import type { DatedCatalog } from "../../framework/services/search.ts";
 import type { Command } from "../catalog/catalog.ts";
+
+/** The commands that recreate a catalog, and the Unix time from which a node had it. */
+export interface DatedCatalog {
+  readonly timeMs: number;
+  readonly commands: readonly (readonly string[])[];
+}
 
 const CATALOGS_MAX = 32;
 
@@ -17,7 +22,7 @@ export class CatalogHistory {
     if (catalogs.length > CATALOGS_MAX) catalogs.shift();
   }
 
-  /** See `SearchControl.catalogsBetween`. */
+  /** The catalogs after one time and up to another; at first also the one in force at `afterMs`. */
   between(reader: object, afterMs: number, untilMs: number): DatedCatalog[] {
     const catalogs = this.#catalogs;
     const changes = catalogs

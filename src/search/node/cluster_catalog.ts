@@ -3,19 +3,14 @@
  * any node changes by compare-and-swap (decision 0081).
  */
 
-import type { Links } from "../../cluster/bus/links.ts";
 import { StoreError } from "../../cluster/metadata_store/store.ts";
-import type { StoreMirror } from "../../cluster/metadata_store/store_mirror.ts";
 import {
   memberOf,
   newerFormatOf,
   writableFormats,
 } from "../../cluster/topology/formats.ts";
 import { searchKey } from "../../cluster/topology/store_keys.ts";
-import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Call } from "../../framework/call.ts";
-import type { CatalogChange } from "../../framework/services/search.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import {
   type Catalog,
   catalogCommands,
@@ -30,7 +25,12 @@ import { SearchError } from "../model/errors.ts";
 import { CatalogHistory } from "./catalog_history.ts";
 import type { Indexes } from "./indexes.ts";
 import { withinCheckedPrefixes } from "./prefix_uses.ts";
-import type { Shards } from "./shards.ts";
+import type {
+  ClusterNode,
+  SharedCatalog,
+} from "../../cluster/node/cluster_node.ts";
+import { deleteKeysInShards } from "./delete_keys.ts";
+import type { Server } from "../../server/server.ts";
 
 const FORMAT = 1;
 /** Asks a node to read the store now. */
@@ -40,24 +40,16 @@ const NODES_MS_MAX = 1000;
 /** A client waits so long for the store. */
 const STORE_MS_MAX = 30_000;
 
-/** Parts of the cluster node that the catalog uses. */
-export interface ClusterNodeParts {
-  readonly mirror: StoreMirror;
-  readonly links: Links;
-  readonly membership: { readonly cluster: string };
-  view(): ClusterView;
-}
-
-interface ServerParts {
-  readonly log: Logs;
-  readonly clock: { nowMs(): number };
-  whenSettled(callback: () => void): void;
-}
-
-interface SearchParts {
-  readonly indexes: Indexes;
-  readonly shards: Shards;
-  parse(commands: readonly Command[]): Catalog;
+/** A change of the catalog. */
+export interface CatalogChange {
+  /** Returns the new catalog, or throws `SearchError`. In a cluster it may run several times. */
+  edit(catalog: Catalog): Catalog;
+  /** Documents that are indexed keep the synonyms that they have. */
+  readonly skipsScan?: boolean;
+  /** The name of an index whose keys are deleted first. */
+  readonly deletesKeysOf?: string | undefined;
+  /** Replies; `OK` if absent. */
+  onDone?(call: Call, before: Catalog, after: Catalog): void;
 }
 
 /** Resolves as `work` does, or to undefined after a time. */
@@ -80,27 +72,23 @@ function isCommands(value: unknown): value is Command[] {
 }
 
 /** Keeps this node's catalog in step with the store. */
-export class ClusterCatalog {
+export class ClusterCatalog implements SharedCatalog {
   readonly history: CatalogHistory = new CatalogHistory();
-  readonly #server: ServerParts;
-  readonly #node: ClusterNodeParts;
-  readonly #search: SearchParts;
+  readonly #server: Server;
+  readonly #node: ClusterNode;
+  readonly #indexes: Indexes;
   /** The store's value that was read last. */
   #text: string | undefined = undefined;
   /** The catalog in that value; a string says why it has none. */
   #stored: Catalog | string = EMPTY_CATALOG;
   #isPublishing = false;
 
-  constructor(
-    server: ServerParts,
-    node: ClusterNodeParts,
-    search: SearchParts,
-  ) {
-    this.#server = server;
+  constructor(node: ClusterNode, indexes: Indexes) {
+    this.#server = node.server;
     this.#node = node;
-    this.#search = search;
+    this.#indexes = indexes;
     node.links.answer(QUESTION, async () => {
-      await node.mirror.refresh();
+      await node.keeper.mirror.refresh();
       await this.#whenAdopted();
       return "";
     });
@@ -112,17 +100,16 @@ export class ClusterCatalog {
   }
 
   get #key(): string {
-    return searchKey(this.#node.membership.cluster);
+    return searchKey(this.#node.keeper.membership.cluster);
   }
 
   /** Takes the store's catalog. If the store has none, as after a loss, it is given this node's. */
   follow(): void {
-    const { mirror } = this.#node;
-    const { indexes } = this.#search;
+    const { mirror } = this.#node.keeper;
     const text = mirror.get(this.#key)?.value;
     if (text === undefined) {
       this.#text = undefined;
-      if (mirror.isRead && !isEmpty(indexes.latest)) this.#publish();
+      if (mirror.isRead && !isEmpty(this.#indexes.latest)) this.#publish();
     } else if (text !== this.#text) {
       this.#text = text;
       const stored = this.#stored = this.#parse(text);
@@ -130,7 +117,7 @@ export class ClusterCatalog {
       else {
         this.#server.whenSettled(() => {
           if (stored !== this.#stored) return;
-          indexes.adopt(stored);
+          this.#indexes.adopt(stored);
           this.history.add(this.#server.clock.nowMs(), catalogCommands(stored));
         });
       }
@@ -141,7 +128,7 @@ export class ClusterCatalog {
     const commands = memberOf(text, "commands");
     return newerFormatOf("search", text) ??
       (isCommands(commands)
-        ? this.#search.parse(commands)
+        ? this.#indexes.parse(commands)
         : `The search catalog in the cluster store is corrupt. Delete its key ${this.#key}`);
   }
 
@@ -158,7 +145,7 @@ export class ClusterCatalog {
 
   /** Empties the catalog. A failure is logged. */
   async clear(): Promise<void> {
-    if (isEmpty(this.#search.indexes.latest)) return;
+    if (isEmpty(this.#indexes.latest)) return;
     await this.#tryUpdate(() => EMPTY_CATALOG);
   }
 
@@ -174,13 +161,16 @@ export class ClusterCatalog {
   }
 
   /** Makes a client's change, and replies when the nodes have it. */
-  change(call: Call, change: CatalogChange<Call>): void {
+  change(call: Call, change: CatalogChange): void {
     const { client } = call;
-    const edit = withinCheckedPrefixes(call, change.edit);
-    const { shards } = this.#search;
-    shards.finishLater(call, async () => {
+    const edit = withinCheckedPrefixes(
+      call,
+      this.#indexes.catalog,
+      change.edit,
+    );
+    this.#node.queries.finishLater(call, async () => {
       if (change.deletesKeysOf !== undefined) {
-        await shards.deleteKeysOf(client, change.deletesKeysOf);
+        await deleteKeysInShards(this.#node, client, change.deletesKeysOf);
       }
       return await this.#update(edit);
     }, (later, [before, after]) => {
@@ -191,7 +181,7 @@ export class ClusterCatalog {
 
   /** The format gate of decision 0075. */
   get #isGateOpen(): boolean {
-    const nodes = [...this.#node.view().nodes.values()];
+    const nodes = [...this.#node.view.nodes.values()];
     return writableFormats(nodes.map(({ facts }) => facts.formats)).search >=
       FORMAT;
   }
@@ -206,8 +196,7 @@ export class ClusterCatalog {
         "ERR The cluster store did not confirm the change; it may have been applied or may still be applied",
       );
     }
-    const { links, view } = this.#node;
-    const { nodes, me } = view();
+    const { links, view: { nodes, me } } = this.#node;
     const asked = [...nodes.keys()]
       .filter((node) => node !== me && links.isLinked(node))
       .map((node) => links.ask(node, QUESTION, ""));
@@ -219,7 +208,7 @@ export class ClusterCatalog {
   async #swap(
     edit: (catalog: Catalog) => Catalog,
   ): Promise<[Catalog, Catalog]> {
-    const { mirror } = this.#node;
+    const { mirror } = this.#node.keeper;
     try {
       await mirror.refresh();
       for (;;) {
@@ -250,7 +239,7 @@ export class ClusterCatalog {
       );
     }
     this.follow();
-    if (this.#text === undefined) return this.#search.indexes.latest;
+    if (this.#text === undefined) return this.#indexes.latest;
     if (typeof this.#stored !== "string") return this.#stored;
     throw new SearchError(`ERR ${this.#stored}`);
   }

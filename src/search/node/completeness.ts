@@ -1,8 +1,8 @@
 /** Refuses commands whose result would be wrong because their index lacks keys. */
 
 import type { ObserverFailure } from "../../framework/services.ts";
-import type { SearchIndex } from "../../framework/services/search.ts";
 import { SearchError } from "../model/errors.ts";
+import type { LiveIndex } from "./live_index.ts";
 
 const ERRORS: Readonly<Record<ObserverFailure, string>> = {
   memory:
@@ -12,12 +12,12 @@ const ERRORS: Readonly<Record<ObserverFailure, string>> = {
 };
 
 /** Throws `SearchError` if keys are missing for another reason than a running backfill. */
-export function checkNoFailure({ progress: { failure } }: SearchIndex): void {
+export function checkNoFailure({ progress: { failure } }: LiveIndex): void {
   if (failure !== undefined) throw new SearchError(ERRORS[failure]);
 }
 
 /** Throws `SearchError` if any key is missing after a backfill has got as far as it can. */
-export function checkComplete(index: SearchIndex): void {
+export function checkComplete(index: LiveIndex): void {
   if (index.progress.isComplete) return;
   checkNoFailure(index);
   // Only a load stops a backfill without a failure.

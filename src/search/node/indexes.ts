@@ -1,28 +1,22 @@
 /** The catalog of a server, and the live indexes that follow from it. */
 
-import type { Random } from "../../base/interfaces.ts";
 import { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { Outcomes } from "../../server/changes/outcomes.ts";
 import {
   type Catalog,
+  type Command,
   definingCommands,
   EMPTY_CATALOG,
   findIndex,
   type IndexDefinition,
 } from "../catalog/catalog.ts";
-import { type IndexHost, type IndexParts, LiveIndex } from "./live_index.ts";
+import { type IndexHost, LiveIndex } from "./live_index.ts";
+import { catalogOf } from "../catalog/changes.ts";
+import { toText } from "../../base/byte_string.ts";
+import type { Server } from "../../server/server.ts";
 
 /** Growth of the indexes after which the fast lane's memory limit is set again. */
 const LANE_STEP_BYTES = 64 * 1024;
-
-/** Parts of the server that the indexes use. */
-export interface IndexesParts extends IndexParts {
-  readonly random: Random;
-  readonly outcomes: Outcomes;
-  readonly keyspace: { indexBytes: number };
-  limitLane(bytes: number): void;
-}
 
 function isEqual(one: unknown, other: unknown): boolean {
   return one === other || JSON.stringify(one) === JSON.stringify(other);
@@ -41,17 +35,17 @@ export class Indexes implements IndexHost {
   /** The indexes take turns, so that a long garbage collection does not starve the others. */
   #collectionSteps = 0;
 
-  constructor(
-    readonly parts: IndexesParts,
-    readonly compile: () => WebAssembly.Module,
-  ) {}
+  constructor(readonly server: Server) {}
 
   /** Created with the first index, so that a server without one does not load the module. */
   get searchCore(): SearchCore {
     if (this.#searchCore !== undefined) return this.#searchCore;
     const seed = new Uint8Array(16);
-    this.parts.random.fill(seed);
-    return this.#searchCore = new SearchCore(this.compile(), seed);
+    this.server.random.fill(seed);
+    return this.#searchCore = new SearchCore(
+      this.server.compileModule("aikv_search"),
+      seed,
+    );
   }
 
   /** The search module, if it has been loaded. */
@@ -69,13 +63,26 @@ export class Indexes implements IndexHost {
     return definition && this.#live.get(definition.schema.name);
   }
 
+  /** The catalog that saved commands define. Those that fail are logged and skipped. */
+  parse(commands: readonly Command[]): Catalog {
+    return catalogOf(
+      commands,
+      ([name, subject = ""], problem) =>
+        this.server.log.storage.warning(
+          toText(
+            `Skipping the search definition ${name} ${subject}: ${problem}`,
+          ),
+        ),
+    );
+  }
+
   noteMemory(): void {
-    const { parts } = this;
+    const { server } = this;
     const total = this.#searchCore?.usedBytes ?? 0;
-    parts.keyspace.indexBytes = total;
+    server.keyspace.indexBytes = total;
     if (Math.abs(total - this.#laneBytes) < LANE_STEP_BYTES) return;
     this.#laneBytes = total;
-    parts.limitLane(0);
+    server.limitLane(0);
   }
 
   /**
@@ -83,7 +90,7 @@ export class Indexes implements IndexHost {
    * `OutOfMemory`, and has changed nothing then.
    */
   change(catalog: Catalog, rescansSynonyms: boolean): void {
-    const { observers, outcomes } = this.parts;
+    const { observers, outcomes } = this.server;
     observers.drain();
     const [oldCatalog, old] = [this.catalog, this.#live];
     const live = this.#liveIndexesOf(catalog);

@@ -4,16 +4,13 @@ import type {
   BackfillProgress,
   KeyObserver,
   KeySubscription,
-  ObserverControl,
   ObserverState,
+  Services,
 } from "../../framework/services.ts";
-import type { SearchIndex } from "../../framework/services/search.ts";
-import type { Clock } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
 import type { Pieces } from "../../base/pieces.ts";
 import { EXPIRED, type SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { ValueStores } from "../../types/fields.ts";
 import { definingCommands, type IndexDefinition } from "../catalog/catalog.ts";
 import { DocumentReader, type StoredDocument } from "../catalog/documents.ts";
 import { isClientError } from "../catalog/errors.ts";
@@ -44,30 +41,27 @@ const NO_FAILURES: Failures = [0, "N/A", "N/A"];
 /** The most bytes that are kept of a failed key and its reason. */
 const FAILURE_TEXT_BYTES_MAX = 512;
 
-/** Parts of the server that an index uses. */
-export interface IndexParts extends ValueStores {
-  readonly clock: Clock;
-  readonly turns: { readonly nowMs: number };
-  readonly observers: ObserverControl;
-}
-
-/** The parts that the indexes of a server share. */
+/** The state that the indexes of a server share. */
 export interface IndexHost {
-  readonly parts: IndexParts;
+  readonly server: Services;
   readonly searchCore: SearchCore;
   /** The memory of the search module has changed. */
   noteMemory(): void;
 }
 
-/** An index with its subscription. */
-export class LiveIndex implements SearchIndex, KeyObserver {
+/** An index with its subscription. `FT.ALTER` drops it and puts another in its place. */
+export class LiveIndex implements KeyObserver {
   definition: IndexDefinition;
   engine: Index;
+  /** Its engine has been freed, and must not be used. */
   isDropped = false;
   useCount = 0;
   indexingMs = 0;
+  /** The garbage collection that the cron has done; writes do the rest. */
   readonly collected = { bytes: 0, totalMs: 0, lastMs: 0 };
+  /** Those of each field by its position, and then those of the whole index. */
   failures: Failures[];
+  /** Queries add their dialect, for `FT.INFO`. */
   readonly usedDialects = new Set<number>();
   readonly writes = new WriteStamps();
   readonly #host: IndexHost;
@@ -84,13 +78,13 @@ export class LiveIndex implements SearchIndex, KeyObserver {
   ) {
     const { schema, skipsInitialScan } = this.definition = definition;
     this.#host = host;
-    this.#reader = new DocumentReader(host.parts, schema.on);
+    this.#reader = new DocumentReader(host.server, schema.on);
     this.#filter = compileFilter(schema);
     this.#expiries = new ExpiryQueue(host.searchCore);
     this.failures = new Array(schema.fields.length + 1).fill(NO_FAILURES);
     this.engine = this.#newEngine();
     try {
-      this.#subscription = host.parts.observers.subscribe(observerName, {
+      this.#subscription = host.server.observers.subscribe(observerName, {
         db: INDEXED_DB,
         prefixes: schema.prefixes,
         types: [this.#reader.type],
@@ -129,7 +123,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
 
   /** One step of garbage collection; true if there is more. */
   collectGarbage(isUrgent: boolean): boolean {
-    const { parts: { clock }, searchCore } = this.#host;
+    const { server: { clock }, searchCore } = this.#host;
     const [startMs, startBytes] = [clock.monotonicMs(), searchCore.usedBytes];
     const hasMore = this.engine.collectGarbage(isUrgent);
     const freedBytes = startBytes - searchCore.usedBytes;
@@ -153,7 +147,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
 
   /** The entry of a key that has the index's type and has not expired, or 0. It is not an access. */
   #entryOf(key: string): number {
-    const { core } = this.#host.parts;
+    const { core } = this.#host.server;
     const ptr = core.putText(key);
     if (ptr === 0) throw new OutOfMemory();
     const entry = core.x.lookup(INDEXED_DB, ptr, key.length, 0);
@@ -161,6 +155,10 @@ export class LiveIndex implements SearchIndex, KeyObserver {
     return core.x.entryType(entry) === this.#reader.type ? entry : 0;
   }
 
+  /**
+   * The value of a key; undefined if it is gone, expired or of another type. It is valid
+   * until the next `read` or yield. Throws `OutOfMemory` and `StoreUnreadable`.
+   */
   read(key: string): StoredDocument | undefined {
     const entry = this.#entryOf(key);
     return entry === 0 ? undefined : this.#reader.documentOf(entry);
@@ -193,7 +191,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
 
   /** Indexes a key if it belongs in the index. Returns the time at which to read it again. */
   #put(key: string, entry: number): number {
-    const { clock, core, turns } = this.#host.parts;
+    const { clock, core, turns } = this.#host.server;
     const startMs = clock.monotonicMs();
     const expiryMs = Number(core.x.expiryOf(entry));
     let dueMs = expiryMs > 0 ? expiryMs : Infinity;
@@ -246,7 +244,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
 
   /** Runs the backfill until it has ended, cannot go on, or the monotonic clock is at `endMs`. */
   *backfill(endMs: number): Work<void> {
-    const { clock } = this.#host.parts;
+    const { clock } = this.#host.server;
     while (!this.progress.isComplete && clock.monotonicMs() < endMs) {
       const sliceEndMs = clock.monotonicMs() + SLICE_MS;
       const isTimeUp = (): boolean => clock.monotonicMs() >= sliceEndMs;
@@ -260,7 +258,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
    * may remove them much later, and a replica waits for its master.
    */
   *expire(): Work<void> {
-    const { nowMs } = this.#host.parts.turns;
+    const { nowMs } = this.#host.server.turns;
     let last: string | undefined = undefined;
     for (let count = 1;; count++) {
       const key = this.#expiries.due(nowMs);

@@ -55,18 +55,19 @@ export function prefixFinder(
 }
 
 /**
- * Guards an edit of a cluster's catalog, which may be newer than the one that the call was
+ * Guards an edit of a cluster's catalog, which may be newer than `known`, which the call was
  * checked against. The result throws `SearchError` if a name has come to cover other keys.
  */
 export function withinCheckedPrefixes(
-  { client, core, entry, services: { access, search } }: Call,
+  { client, core, entry, services: { access } }: Call,
+  known: Catalog,
   edit: (catalog: Catalog) => Catalog,
 ): (catalog: Catalog) => Catalog {
   if (access.mayReadAllKeys(client, entry)) return edit;
   const find = prefixFinder(entry, new FrameArguments(core, 0), false);
   const prefixesIn = (catalog: Catalog): string[] =>
     find(catalog).flatMap(({ prefixes }) => prefixes);
-  const checked = new Set(prefixesIn(search.catalog));
+  const checked = new Set(prefixesIn(known));
   return (catalog) => {
     if (prefixesIn(catalog).every((one) => checked.has(one))) {
       return edit(catalog);

@@ -1,26 +1,12 @@
 /** Search in a running server (decision 0080). */
 
 import { type PrefixUse, READ } from "../../acl/mod.ts";
-import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
-import type {
-  ShardsNode,
-  ShardsParts,
-} from "../../cluster/node/shard_queries.ts";
-import type { ClusterView } from "../../cluster/topology/view.ts";
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
-import type {
-  CatalogChange,
-  DatedCatalog,
-  SearchControl,
-  SearchIndex,
-  WorkOptions,
-} from "../../framework/services/search.ts";
 import type { TextArguments } from "../../framework/spec.ts";
 import { NOTHING } from "../../framework/translation.ts";
-import type { Config } from "../../config/mod.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import {
   type CatalogKeeper,
   commandsOf,
@@ -32,83 +18,61 @@ import { MemoryPool } from "../aggregate/memory.ts";
 import {
   type Catalog,
   catalogCommands,
-  type Command,
   EMPTY_CATALOG,
   isEmpty,
 } from "../catalog/catalog.ts";
-import { catalogOf, checkSize } from "../catalog/changes.ts";
+import { checkSize } from "../catalog/changes.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
 import { importedCommands } from "../catalog/redisearch_rdb.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Work } from "../model/work.ts";
-import { ClusterCatalog, type ClusterNodeParts } from "./cluster_catalog.ts";
+import { type CatalogChange, ClusterCatalog } from "./cluster_catalog.ts";
 import { deleteKeys } from "./delete_keys.ts";
-import { Indexes, type IndexesParts } from "./indexes.ts";
-import { INDEXED_DB } from "./live_index.ts";
+import { Indexes } from "./indexes.ts";
+import { INDEXED_DB, type LiveIndex } from "./live_index.ts";
 import { prefixFinder } from "./prefix_uses.ts";
-import { Shards } from "./shards.ts";
-import { type DriverParts, WorkDriver } from "./work_driver.ts";
+import { WorkDriver, type WorkOptions } from "./work_driver.ts";
+import type { DatedCatalog } from "./catalog_history.ts";
+import type { Server } from "../../server/server.ts";
+import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
+import type { ShardQueries } from "../../cluster/node/shard_queries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
 
-/** Parts of the server that search uses. */
-export type SearchParts = DriverParts & IndexesParts & ShardsParts & {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly heapRoom: { take(bytes: number): boolean };
-};
-
-/** The indexes and dictionaries of a server. */
-export class Search implements SearchControl<Call>, CatalogKeeper {
+/** The indexes and dictionaries of a server. All names and keys are byte strings. */
+export class Search implements CatalogKeeper {
   readonly cursors: Cursors<Call> = new Cursors();
+  /** The memory of running queries and of cursors. */
   readonly memory: MemoryPool = new MemoryPool((bytes) =>
-    this.#parts.heapRoom.take(bytes)
+    this.#server.heapRoom.take(bytes)
   );
-  readonly #parts: SearchParts;
+  readonly #server: Server;
   readonly #indexes: Indexes;
   /** Both are present in a node of a cluster. */
   #shared: ClusterCatalog | undefined = undefined;
-  #shards: Shards | undefined = undefined;
+  #shards: ShardQueries | undefined = undefined;
 
-  /** `compile` gives `wasm/aikv_search.wasm`, when the first index needs it. */
-  constructor(parts: SearchParts, compile: () => WebAssembly.Module) {
-    this.#parts = parts;
-    this.#indexes = new Indexes(parts, compile);
+  constructor(server: Server) {
+    this.#server = server;
+    this.#indexes = new Indexes(server);
   }
 
-  /** From now on the catalog is the cluster's. The arguments are parts of the cluster node. */
-  joinCluster(
-    keeper: Pick<ClusterNodeParts, "mirror" | "membership"> & {
-      readonly view: ClusterView;
-    },
-    { links, forwarding }:
-      & Pick<ClusterNodeParts, "links">
-      & Pick<ShardsNode, "forwarding">,
-    shard: ShardsNode["shard"],
-  ): void {
-    const { mirror, membership } = keeper;
-    const view = (): ClusterView => keeper.view;
-    const node = { mirror, membership, view, links, forwarding, shard };
-    const shards = this.#shards = new Shards(this.#parts, node);
-    this.#shared = new ClusterCatalog(this.#parts, node, {
-      shards,
-      indexes: this.#indexes,
-      parse: (commands) => this.#catalogOf(commands),
-    });
-  }
-
-  /** The cluster store has changed. */
-  followCluster(): void {
-    this.#shared?.follow();
+  /** From now on the catalog is the cluster's. */
+  joinCluster(node: ClusterNode): void {
+    this.#shards = node.queries;
+    node.catalog = this.#shared = new ClusterCatalog(node, this.#indexes);
+    this.#shared.follow();
   }
 
   get options(): SearchOptions {
-    return this.#parts.config.valuesOf(SEARCH_OPTIONS);
+    return this.#server.config.valuesOf(SEARCH_OPTIONS);
   }
 
   get catalog(): Catalog {
     return this.#indexes.catalog;
   }
 
+  /** The number of indexes whose backfill is under way. */
   get buildingCount(): number {
     return this.#indexes.buildingCount;
   }
@@ -124,26 +88,32 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
 
   /** A time slice of the cron; true while there is more. */
   work(isTimeUp: () => boolean): boolean {
-    this.cursors.expire(this.#parts.clock.monotonicMs());
+    this.cursors.expire(this.#server.clock.monotonicMs());
     return this.#indexes.work(isTimeUp);
   }
 
   // ----------------------------------------------------------------- queries
 
+  /** Whether queries must go through `askShards`. */
   get spansShards(): boolean {
     return this.#shards?.areNeeded === true;
   }
 
-  open(call: Call, name: string): SearchIndex | undefined {
+  /** The index with this name or alias, with all writes so far. Throws `SearchError` outside database 0. */
+  open(call: Call, name: string): LiveIndex | undefined {
     if (call.db !== INDEXED_DB) {
       throw new SearchError("Cannot use index on db != 0");
     }
-    this.#parts.observers.drain();
+    this.#server.observers.drain();
     const index = this.#indexes.find(name);
     if (index !== undefined) index.useCount++;
     return index;
   }
 
+  /**
+   * A cluster's catalogs after one time and up to another. The first call for a client
+   * also returns the one in force at `afterMs`. Empty outside a cluster.
+   */
   catalogsBetween(
     call: Call,
     afterMs: number,
@@ -163,12 +133,14 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     return prefixFinder(entry, args, allowsPartial)(this.catalog);
   }
 
+  /** Tests keys against the client's ACL; undefined if it may read all. */
   readableKeys(
     { client, entry, services }: Call,
   ): ((key: string) => boolean) | undefined {
     return services.access.usableKeys(client, entry, READ);
   }
 
+  /** Tests whether the client may see a key, by ACL and slot; undefined if it may see all. */
   keyFilter(call: Call): ((key: string) => boolean) | undefined {
     const isReadable = this.readableKeys(call);
     const isServed = this.#shards?.keyFilter(INDEXED_DB);
@@ -176,18 +148,26 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     return (key) => isReadable(key) && isServed?.(key) !== false;
   }
 
+  /**
+   * Waits for the index's backfill, takes expired keys and fields out of it, runs `work`,
+   * and replies. If the client can be blocked, other clients are served between slices.
+   * The reply is an error if the index lacks keys or is dropped, or if `work` or `onDone`
+   * throws `SearchError`, `FieldError`, `OutOfMemory` or `StoreUnreadable`. `work` must
+   * not use the call.
+   */
   run<Result>(
     call: Call,
-    index: SearchIndex,
+    index: LiveIndex,
     work: Work<Result>,
-    options: WorkOptions<Call, Result>,
+    options: WorkOptions<Result>,
   ): void {
-    new WorkDriver(this.#parts, index, work, {
+    new WorkDriver(this.#server, index, work, {
       ...options,
       check: this.#shards?.checker(INDEXED_DB, options.scope),
     }).start(call);
   }
 
+  /** `ShardQueries.gather`, with the replies as byte strings. */
   askShards(
     call: Call,
     name: string,
@@ -195,17 +175,22 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     onDone: (call: Call, replies: string[]) => void,
     timeoutMs = 0,
   ): void {
-    const shards = this.#shards!;
-    const ask = async () =>
-      (await shards.ask(call.client, name, args, timeoutMs)).map(fromBytes);
-    shards.finishLater(call, ask, onDone);
+    this.#shards!.gather(
+      call,
+      name,
+      args,
+      (later, replies) => onDone(later, replies.map(fromBytes)),
+      timeoutMs,
+    );
   }
 
   // ----------------------------------------------------------------- changes
 
-  change(call: Call, change: CatalogChange<Call>): void {
+  /** Changes the catalog, and replies. Throws `SearchError` and `OutOfMemory`. */
+  change(call: Call, change: CatalogChange): void {
     if (call.db !== INDEXED_DB && !call.isReplay) {
-      const verb = call.entry.fullName.includes("create") ? "create" : "use";
+      const use = call.entry.spec.indexUse?.(new FrameArguments(call.core, 0));
+      const verb = use === "create" ? "create" : "use";
       throw new SearchError(`Cannot ${verb} index on db != 0`);
     }
     if (this.#shared !== undefined && !call.isReplay) {
@@ -233,16 +218,12 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     else change.onDone(call, before, after);
   }
 
+  /** Database 0 has been flushed, which empties the catalog as in RediSearch. */
   flushed(call: Call): void {
     if (this.#shared === undefined) this.clear();
     else if (!call.isReplay && !this.spansShards && !call.client.isScript) {
       call.client.port.holdReplies(this.#shared.clear());
     }
-  }
-
-  /** A client has flushed database 0 in all shards. Resolves when the catalog is empty, too. */
-  clusterFlushed(): Promise<void> {
-    return this.#shared!.clear();
   }
 
   // ------------------------------------------------------ saving and loading
@@ -262,7 +243,7 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
 
   load({ commands, moduleData }: SavedCatalog): void {
     if (this.#shared?.isKnown) return;
-    const warn = (text: string): void => this.#parts.log.storage.warning(text);
+    const warn = (text: string): void => this.#server.log.storage.warning(text);
     const own = commandsOf(commands)?.map((words) => words.map(fromBytes));
     if (own === undefined) {
       warn("The saved search index definitions are corrupt; create them again");
@@ -271,19 +252,7 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
       ...own ?? [],
       ...moduleData.flatMap((data) => importedCommands(data, warn)),
     ];
-    if (all.length > 0) this.#indexes.adopt(this.#catalogOf(all));
+    if (all.length > 0) this.#indexes.adopt(this.#indexes.parse(all));
     this.#shared?.follow();
-  }
-
-  #catalogOf(commands: readonly Command[]): Catalog {
-    return catalogOf(
-      commands,
-      ([name, subject = ""], problem) =>
-        this.#parts.log.storage.warning(
-          toText(
-            `Skipping the search definition ${name} ${subject}: ${problem}`,
-          ),
-        ),
-    );
   }
 }

@@ -1,37 +1,36 @@
 /** Runs the long computations of search in slices, with other clients' commands in between. */
 
-import type { Clock } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
-import { TIMED_OUT } from "../../cluster/node/shard_queries.ts";
 import type { Call } from "../../framework/call.ts";
-import type {
-  SearchIndex,
-  WorkOptions,
-} from "../../framework/services/search.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
-import {
-  UnfinishedCommand,
-  type UnfinishedParts,
-} from "../../server/clients/unfinished_command.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import type { Work } from "../model/work.ts";
 import { checkComplete, checkNoFailure } from "./completeness.ts";
+import type { Services } from "../../framework/services.ts";
+import type { LiveIndex } from "./live_index.ts";
 
 /** How long a query that may return partial results waits for a backfill. */
 const BACKFILL_WAIT_MS = 100;
+export const TIMED_OUT = "Timeout limit was reached";
 const DROPPED = "The index was dropped before the query could be executed";
 
-/** Parts of the server that the driver uses. */
-export interface DriverParts extends UnfinishedParts {
-  readonly clock: Clock;
-  readonly observers: { drain(): void };
-  readonly persistence: { readonly isLoading: boolean };
-  readonly scripting: { readonly isBusy: boolean };
-  afterWaitingEvents(callback: () => void): void;
+/** The limits and the end of a computation. Its callbacks get another call if it has yielded. */
+export interface WorkOptions<Result> {
+  /** 0 for no limit. */
+  readonly timeoutMs: number;
+  /** For a shard's part of a query: the first argument that `askShards` has sent. */
+  readonly scope?: string | undefined;
+  /** Replies. */
+  onDone(call: Call, result: Result): void;
+  /** Replies in place of the timeout error, after the work has been ended with `return`. */
+  onTimeout?(call: Call): void;
+  /** If present, the work waits only a moment for a backfill, and this is called if that goes on. */
+  readonly onUnbuilt?: () => void;
 }
 
 /** A command's options, and those that the server adds. */
-export interface DriverOptions<Result> extends WorkOptions<Call, Result> {
+export interface DriverOptions<Result> extends WorkOptions<Result> {
   /** Runs before each slice, and returns an error if the work must end. */
   readonly check: (() => string | undefined) | undefined;
 }
@@ -41,8 +40,8 @@ type Ending = (call: Call) => void;
 
 /** One command's computation. */
 export class WorkDriver<Result> {
-  readonly #parts: DriverParts;
-  readonly #index: SearchIndex;
+  readonly #server: Services;
+  readonly #index: LiveIndex;
   readonly #work: Work<Result>;
   readonly #options: DriverOptions<Result>;
   readonly #deadlineMs: number;
@@ -50,17 +49,17 @@ export class WorkDriver<Result> {
   #preparation: Work<void> | undefined;
 
   constructor(
-    parts: DriverParts,
-    index: SearchIndex,
+    server: Services,
+    index: LiveIndex,
     work: Work<Result>,
     options: DriverOptions<Result>,
   ) {
-    this.#parts = parts;
+    this.#server = server;
     this.#index = index;
     this.#work = work;
     this.#options = options;
     const { timeoutMs } = options;
-    this.#deadlineMs = parts.clock.monotonicMs() + (timeoutMs || Infinity);
+    this.#deadlineMs = server.clock.monotonicMs() + (timeoutMs || Infinity);
     this.#preparation = this.#prepare();
   }
 
@@ -76,7 +75,7 @@ export class WorkDriver<Result> {
       } while (!index.progress.isComplete);
       return;
     }
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#server.clock.monotonicMs();
     const waitMs = Math.min(BACKFILL_WAIT_MS, (this.#deadlineMs - nowMs) / 2);
     yield* index.backfill(nowMs + waitMs);
     yield* index.expire();
@@ -93,19 +92,19 @@ export class WorkDriver<Result> {
   }
 
   #resumeLater(command: UnfinishedCommand): void {
-    const parts = this.#parts;
-    parts.afterWaitingEvents(() => {
+    const server = this.#server;
+    server.afterWaitingEvents(() => {
       // The writes of a suspended script may yet be rolled back.
-      if (parts.scripting.isBusy) return this.#resumeLater(command);
+      if (server.state.isScriptBusy) return this.#resumeLater(command);
       const ending = this.#resume(command);
       if (ending === undefined) this.#resumeLater(command);
-      else command.end(parts, withSearchErrors(ending));
+      else command.end(withSearchErrors(ending));
     });
   }
 
   #resume({ client }: UnfinishedCommand): Ending | undefined {
-    const { observers, persistence, turns } = this.#parts;
-    if (this.#index.isDropped || persistence.isLoading || client.isClosed) {
+    const { observers, state, turns } = this.#server;
+    if (this.#index.isDropped || state.isLoading || client.isClosed) {
       return this.#fail(DROPPED);
     }
     turns.tick();
@@ -115,7 +114,7 @@ export class WorkDriver<Result> {
 
   /** Undefined if the work goes on. */
   #runSlice(sliceMs: number): Ending | undefined {
-    const { clock } = this.#parts;
+    const { clock } = this.#server;
     const options = this.#options;
     const sliceEndMs = clock.monotonicMs() + sliceMs;
     const problem = options.check?.();

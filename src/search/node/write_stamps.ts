@@ -29,7 +29,7 @@ export class WriteStamps {
     if (this.#latest !== undefined) this.#latest[bucketOf(key)] = ++this.#count;
   }
 
-  /** `stamp` is from `now`. */
+  /** False only if the key has not been written since `now` returned the stamp. */
   mayHaveChanged(key: string, stamp: number): boolean {
     return this.#count > stamp && this.#latest![bucketOf(key)] > stamp;
   }

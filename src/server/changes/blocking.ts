@@ -5,57 +5,28 @@
  * they began to wait for a key, keys in the order in which they changed.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
-import type { Blocking, BlockOptions } from "../../framework/services.ts";
-import type { Core, Reply } from "../../core/mod.ts";
+import type {
+  Blocking,
+  BlockOptions,
+  Services,
+} from "../../framework/services.ts";
+import type { Reply } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { TouchedKeys, TouchedListener } from "./touched.ts";
 import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
+import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
+import type { Admission } from "../execution/admission.ts";
 
 const UNBLOCKED = {
   error: "UNBLOCKED client unblocked via CLIENT UNBLOCK",
   demotion:
     "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)",
 };
-
-/** Parts of the server that waiting for keys uses. */
-export interface BlockingParts {
-  readonly core: Core;
-  readonly clock: Clock;
-  readonly outcomes: Outcomes;
-  readonly touched: TouchedKeys;
-  readonly retained: { add(bytes: number): void };
-  /** Runs the commands of clients that have waited. */
-  readonly dispatcher: {
-    isPaused(client: Client, entry: CommandEntry): boolean;
-    /** False if the command was not run, and comes again at once. */
-    executeWoken(client: Client, entry: CommandEntry): boolean;
-  };
-  readonly executor: {
-    readonly call: {
-      readonly client: Client;
-      readonly entry: CommandEntry;
-      become(client: Client, entry: CommandEntry): void;
-    };
-    replyUnserved(
-      client: Client,
-      entry: CommandEntry,
-      write: (reply: Reply) => void,
-    ): void;
-  };
-  readonly turns: { tick(): void };
-  settleTouched(current: Client | undefined): void;
-  readonly whenSettled: (callback: () => void) => void;
-  /** Present in a node of a cluster. */
-  readonly cluster:
-    | { readonly routing: { crossesSlots(client: Client): boolean } }
-    | undefined;
-}
 
 /** One key of a client that is blocked on another node, in line with this node's own. */
 export interface KeyWatcher {
@@ -151,7 +122,11 @@ function nameOf(db: number, key: string): string {
 
 /** All clients that wait for keys. */
 export class BlockedKeys implements Blocking, TouchedListener {
-  readonly #parts: BlockingParts;
+  readonly #services: Services;
+  readonly #outcomes: Outcomes;
+  readonly #touched: TouchedKeys;
+  readonly #admission: Admission;
+  readonly #executor: CommandLifecycle;
   /** By `db:key`, in the order in which they began to wait. */
   readonly #waiting = new Map<string, Set<Waiting | KeyWatcher>>();
   /** `db:key` of what has changed and is waited for, in order. */
@@ -163,8 +138,18 @@ export class BlockedKeys implements Blocking, TouchedListener {
   /** The client whose command is being run again. */
   #woken: Waiting | undefined = undefined;
 
-  constructor(parts: BlockingParts) {
-    this.#parts = parts;
+  constructor(
+    services: Services,
+    outcomes: Outcomes,
+    touched: TouchedKeys,
+    admission: Admission,
+    executor: CommandLifecycle,
+  ) {
+    this.#services = services;
+    this.#outcomes = outcomes;
+    this.#touched = touched;
+    this.#admission = admission;
+    this.#executor = executor;
   }
 
   get keyCount(): number {
@@ -194,7 +179,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
 
   /** Whether a client's command may be run by another node, if this one has not its keys. */
   findsWay(client: Client): boolean {
-    return this.#parts.cluster?.routing.crossesSlots(client) ?? false;
+    return this.#services.cluster?.routing.crossesSlots(client) ?? false;
   }
 
   block(call: Call, options: BlockOptions): void {
@@ -216,7 +201,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
     const untilMs = call.client.waitsUntilMs ??
       (options.timeoutMs === 0
         ? Infinity
-        : this.#parts.clock.nowMs() + options.timeoutMs);
+        : this.#services.clock.nowMs() + options.timeoutMs);
     const waiting = new Waiting(this, call, frame, names, options, untilMs);
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
     this.#count(waiting, 1);
@@ -237,32 +222,32 @@ export class BlockedKeys implements Blocking, TouchedListener {
     const others = this.#waiting.get(name);
     if (others === undefined) this.#waiting.set(name, new Set([one]));
     else others.add(one);
-    this.#parts.touched.add(this);
+    this.#touched.add(this);
   }
 
   #delete(name: string, one: Waiting | KeyWatcher): void {
     const others = this.#waiting.get(name);
     others?.delete(one);
     if (others?.size === 0) this.#waiting.delete(name);
-    if (this.#waiting.size === 0) this.#parts.touched.remove(this);
+    if (this.#waiting.size === 0) this.#touched.remove(this);
   }
 
   signal(db: number, key: string): void {
-    this.#parts.outcomes.run(() => this.touched(db, key));
+    this.#outcomes.run(() => this.touched(db, key));
   }
 
   #park(waiting: Waiting, { againMs = Infinity }: BlockOptions): void {
-    waiting.againAtMs = this.#parts.clock.nowMs() + againMs;
+    waiting.againAtMs = this.#services.clock.nowMs() + againMs;
     waiting.client.park(waiting);
   }
 
   msUntil(unixMs: number): number {
-    return unixMs - this.#parts.clock.nowMs();
+    return unixMs - this.#services.clock.nowMs();
   }
 
   /** The timeout has passed, or the time at which the command is to run again. */
   expire(waiting: Waiting): void {
-    this.#parts.turns.tick();
+    this.#services.turns.tick();
     if (this.msUntil(waiting.untilMs) <= 0) waiting.unblock("timeout");
     else this.#runAgain(waiting);
   }
@@ -272,9 +257,13 @@ export class BlockedKeys implements Blocking, TouchedListener {
     waiting.againAtMs = Infinity;
     waiting.isDue = true;
     this.#ready.add(waiting.names[0]);
-    const parts = this.#parts;
+    this.#serveSoon();
+  }
+
+  #serveSoon(): void {
+    const services = this.#services;
     queueMicrotask(() =>
-      parts.whenSettled(() => parts.settleTouched(undefined))
+      services.whenSettled(() => services.settleTouched(undefined))
     );
   }
 
@@ -320,15 +309,14 @@ export class BlockedKeys implements Blocking, TouchedListener {
     const waiting = this.#waiting.get(name);
     const hasChanged = this.#changed.delete(name);
     if (waiting === undefined) return;
-    this.#parts.turns.tick();
-    const { touched } = this.#parts;
+    this.#services.turns.tick();
     let isReserved = false;
     for (const one of [...waiting]) {
       if (one instanceof Waiting) {
         if (one.client.wait !== one) continue;
         if (!one.isDue && !this.#mayServe(name, one)) continue;
         this.#wake(one, name);
-        touched.drain();
+        this.#touched.drain();
       } else if (one.hasNews || hasChanged) {
         one.hasNews = true;
         if (isReserved && one.consumes || !this.#mayServe(name, one)) continue;
@@ -341,7 +329,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
 
   /** If the key cannot be read, the command is run, and replies with the error. */
   #mayServe(name: string, one: Waiting | KeyWatcher): boolean {
-    const { core, core: { x } } = this.#parts;
+    const { core, core: { x } } = this.#services;
     const { type, wakeOnDelete = false, isReady } = one.options;
     if (wakeOnDelete && one instanceof Waiting) return true;
     const colon = name.indexOf(":");
@@ -360,10 +348,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
     if (this.#paused.size === 0) return;
     for (const name of this.#paused) this.#ready.add(name);
     this.#paused.clear();
-    const parts = this.#parts;
-    queueMicrotask(() =>
-      parts.whenSettled(() => parts.settleTouched(undefined))
-    );
+    this.#serveSoon();
   }
 
   /**
@@ -372,14 +357,13 @@ export class BlockedKeys implements Blocking, TouchedListener {
    * outlived elements meanwhile.
    */
   #wake(waiting: Waiting, name: string): void {
-    const { core, dispatcher } = this.#parts;
-    this.#parts.turns.tick();
+    const { core: { x }, turns } = this.#services;
+    turns.tick();
     const { client, entry, frame } = waiting;
-    const { x } = core;
     // Without memory for its arguments it goes on waiting.
     if (x.framePush() === 0) return;
     if (x.frameLoad(frame) !== 0) {
-      waiting.isDue = dispatcher.isPaused(client, entry);
+      waiting.isDue = this.#admission.holdsWoken(client, entry);
       if (waiting.isDue) {
         this.#paused.add(name);
         x.framePop();
@@ -389,7 +373,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
       client.unpark(waiting);
       client.port.selectOutput();
       client.waitsUntilMs = waiting.untilMs;
-      const isRun = dispatcher.executeWoken(client, entry);
+      const isRun = this.#executor.wake(client, entry);
       if (isRun) client.waitsUntilMs = undefined;
       this.#woken = undefined;
     }
@@ -419,13 +403,12 @@ export class BlockedKeys implements Blocking, TouchedListener {
   /** Ends a wait with a reply. */
   end(waiting: Waiting, write: (reply: Reply) => void): void {
     const { client, entry } = waiting;
-    const { core, executor } = this.#parts;
-    const selected = core.x.outputSelected();
-    const { call } = executor;
+    const selected = this.#services.core.x.outputSelected();
+    const { call } = this.#executor;
     const { client: current, entry: currentEntry } = call;
     client.unpark(waiting);
     client.port.selectOutput();
-    executor.replyUnserved(client, entry, write);
+    this.#executor.replyUnserved(client, entry, write);
     // The command that ended the wait goes on, and may end others.
     if (selected !== 0) {
       call.become(current, currentEntry);
@@ -447,13 +430,13 @@ export class BlockedKeys implements Blocking, TouchedListener {
     let bytes = names.length * RETAINED_NAME_BYTES;
     for (const name of names) bytes += name.length;
     client.retainedBytes += sign * bytes;
-    this.#parts.retained.add(sign * bytes);
+    this.#services.retained.add(sign * bytes);
   }
 
   /** Releases what a wait that has ended holds. */
   forget(waiting: Waiting): void {
     waiting.client.argumentBytes = 0;
-    this.#parts.core.x.free(waiting.frame);
+    this.#services.core.x.free(waiting.frame);
     this.#count(waiting, -1);
     for (const name of waiting.names) this.#delete(name, waiting);
   }

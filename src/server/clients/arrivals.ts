@@ -13,7 +13,7 @@ export interface Arrival {
   resume(): void;
 }
 
-/** See the top of the file. */
+/** The clients whose turns wait for the end of the round. */
 export class Arrivals {
   readonly #core: Core;
   readonly #waiting = new Batch<Arrival>(NOTED_KEYS_MAX, () => this.run());

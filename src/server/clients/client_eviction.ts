@@ -16,9 +16,7 @@ import {
 } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
 import { clientInfoLine } from "../../framework/client_info.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import type { ServerStats } from "../../monitoring/stats/stats.ts";
+import type { Services } from "../../framework/services.ts";
 
 /** The class of a client by the bytes it needs; greater ones go first. */
 function sizeClass(bytes: number): number {
@@ -44,18 +42,9 @@ function isEvictable(client: Client): boolean {
     (client.type === "normal" || client.type === "pubsub");
 }
 
-/** Parts of the server that eviction of clients uses. */
-export interface ClientEvictionParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly stats: ServerStats;
-  readonly turns: { readonly nowMs: number };
-  readonly clients: { all(): Iterable<Client> };
-}
-
 /** Keeps the memory of clients below its limit. */
 export class ClientEviction {
-  readonly #parts: ClientEvictionParts;
+  readonly #services: Services;
   readonly #needs = new Map<Client, Need>();
   /** Clients that may be evicted, by size, the longest there first. */
   readonly #classes = Array.from({ length: CLASSES }, () => new Set<Client>());
@@ -64,8 +53,8 @@ export class ClientEviction {
   /** Everyone who may be closed has been; said so once. */
   #isHelpless = false;
 
-  constructor(parts: ClientEvictionParts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   /** Whether there is a limit. */
@@ -75,7 +64,7 @@ export class ClientEviction {
 
   /** Follows `maxmemory-clients` and `maxmemory`. */
   configure(): void {
-    const { maxmemoryClients, maxmemory } = this.#parts.config.values;
+    const { maxmemoryClients, maxmemory } = this.#services.config.values;
     let limit = maxmemoryClients;
     // A percentage of no maxmemory limits nothing.
     if (limit < 0) limit = Math.floor(maxmemory * -limit / 100);
@@ -109,7 +98,7 @@ export class ClientEviction {
   /** Looks anew at all clients; for the cron. */
   noteAll(): void {
     if (this.#limit === 0) return;
-    for (const client of this.#parts.clients.all()) this.note(client);
+    for (const client of this.#services.clients.all()) this.note(client);
   }
 
   /** Forgets a client that goes. */
@@ -140,14 +129,14 @@ export class ClientEviction {
     const wasHelpless = this.#isHelpless;
     this.#isHelpless = this.#total >= this.#limit;
     if (this.#isHelpless && !wasHelpless) {
-      this.#parts.log.clients.warning(
+      this.#services.log.clients.warning(
         "Over client maxmemory after evicting all evictable clients",
       );
     }
   }
 
   #evict(client: Client): void {
-    const { log, stats, turns: { nowMs } } = this.#parts;
+    const { log, stats, turns: { nowMs } } = this.#services;
     log.clients.notice(
       `Evicting client: ${
         clientInfoLine(client, nowMs, client.port.argumentBytes())

@@ -14,7 +14,7 @@ export function blockBytes(x: Exports, block: number): number {
 /** Bytes of what a client watches, blocks on, is subscribed to, tracks by prefix, and has prepared. */
 export function retainedBytes(client: Client): number {
   return client.retainedBytes + (client.subscriptions?.bytes ?? 0) +
-    (client.fieldsets?.bytes ?? 0);
+    client.attachedBytes;
 }
 
 /** Bytes of queued commands, of a waiting one's arguments, of keys, channels and names. */

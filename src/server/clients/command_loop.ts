@@ -5,6 +5,7 @@
  * parsed there. An idle client gives that buffer back.
  */
 
+import * as errors from "../../framework/errors.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
   ENDED_CLIENT_SECONDS_MAX,
@@ -68,7 +69,7 @@ export class CommandLoop implements InputTaker {
     this.#sender = sender;
     this.#core = core;
     this.#isInRounds = connection.stream.receive !== undefined;
-    this.#input = new Input(parts, connection.stream, this);
+    this.#input = new Input(connection.stream, this, parts.afterWaitingEvents);
     this.#query = new QueryBuffer(core, connection.client.id);
     this.#parser = core.x.alloc(PARSER_STATE_BYTES);
     if (this.#parser !== 0) core.view(this.#parser, PARSER_STATE_BYTES).fill(0);
@@ -136,7 +137,7 @@ export class CommandLoop implements InputTaker {
     const client = this.#client;
     return client.isClosed || client.isClosing || this.#sender.isStalled ||
       this.#sender.isHeld || client.wait !== undefined ||
-      this.#parts.isEnding;
+      this.#parts.state.isEnding;
   }
 
   /**
@@ -269,14 +270,14 @@ export class CommandLoop implements InputTaker {
   /** Runs the command that waited, before what came after it. */
   #runPostponed(length: number): number {
     const client = this.#client;
-    const { dispatcher } = this.#parts;
+    const { executor } = this.#parts;
     const x = this.#core.x;
     const { entry, frame } = this.#postponed!;
     this.#postponed = undefined;
     client.argumentBytes = 0;
     x.laneInput(this.#parser, this.#query.ptr, length);
-    if (x.frameLoad(frame)) dispatcher.process(client, entry.id);
-    else dispatcher.outOfMemory(client, entry);
+    if (x.frameLoad(frame)) executor.process(client, entry.id);
+    else executor.rejections.reject(client, entry, errors.OUT_OF_MEMORY);
     x.free(frame);
     if (this.#postponed === undefined) client.waitsUntilMs = undefined;
     return this.#isHeldUp() ? NEED_MORE : this.#next();
@@ -293,13 +294,15 @@ export class CommandLoop implements InputTaker {
   #run(first: number): void {
     const parts = this.#parts;
     const client = this.#client;
-    const { dispatcher } = parts;
+    const { executor } = parts;
     for (let next = first; next !== NEED_MORE; next = this.#next()) {
-      if (next >= 0) dispatcher.process(client, next);
-      else if (next === LARGE_REPLY) parts.executor.noteLargeReply(client);
-      else if (next === UNKNOWN_COMMAND) dispatcher.processUnknown(client);
-      else if (next === PROTOCOL_ERROR) {
-        dispatcher.protocolError(client);
+      if (next >= 0) executor.process(client, next);
+      else if (next === LARGE_REPLY) {
+        executor.accounting.noteLargeReply(client, parts.lane.lastCommandId);
+      } else if (next === UNKNOWN_COMMAND) {
+        executor.rejections.rejectUnknown(client);
+      } else if (next === PROTOCOL_ERROR) {
+        executor.rejections.rejectMalformed(client);
         return;
       } else if (next === OUT_OF_MEMORY) {
         this.#owner.close(

@@ -1,7 +1,6 @@
 /** Everything that a connection needs of the server around it. */
 
 import type { Client } from "../../framework/client.ts";
-import type { CommandEntry } from "../../framework/entries.ts";
 import type { Config, OutputBufferLimit } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
@@ -12,8 +11,12 @@ import type { LoginQueries } from "./login_queries.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Replies } from "./replies.ts";
 import type { SendBuffers } from "./send_buffers.ts";
+import type { PauseControl, ServerState } from "../../framework/services.ts";
+import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
+import type { Lane } from "../execution/lane.ts";
+import type { Turns } from "../execution/turns.ts";
 
-/** Parts of the server that a connection uses. */
+/** The objects that all connections share. Their registry creates it. */
 export interface ConnectionParts {
   readonly core: Core;
   readonly config: Config;
@@ -25,40 +28,20 @@ export interface ConnectionParts {
   readonly outbox: Outbox;
   readonly replies: Replies;
   readonly sendBuffers: SendBuffers;
-  readonly dispatcher: {
-    process(client: Client, id: number): void;
-    processUnknown(client: Client): void;
-    protocolError(client: Client): void;
-    outOfMemory(client: Client, entry: CommandEntry): void;
-  };
-  readonly executor: { noteLargeReply(client: Client): void };
-  /** The fast lane, and what it has left of the input. */
-  readonly lane: {
-    modeFor(client: Client, bytes: number): number;
-    /** The commands that it has run in this turn. */
-    readonly calls: number;
-    readonly left: number;
-    readonly position: number;
-  };
-  readonly turns: {
-    readonly nowMs: number;
-    tick(): void;
-    begin(client: Client, bytes: number): void;
-    end(client: Client): void;
-  };
+  readonly executor: CommandLifecycle;
+  readonly lane: Lane;
+  readonly turns: Turns;
   /** The gate through which replies leave. */
   readonly replyGate: CommitWaits & {
     readonly isOpen: boolean;
     add(connection: HeldConnection): void;
     hurryIfMany(): void;
   };
-  /** The pause in force, if there is one. */
-  readonly pause: { readonly mode: string | undefined };
-  /** No commands are run. */
-  readonly isEnding: boolean;
+  readonly pause: PauseControl;
+  readonly state: ServerState;
   /** Makes the lane end a turn that adds much to the output of `bytes`. */
   limitLane(bytes: number): void;
-  afterWaitingEvents(callback: () => void): void;
+  readonly afterWaitingEvents: (callback: () => void) => void;
 }
 
 /** The reply gate, for callers that wait with callbacks. */

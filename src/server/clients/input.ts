@@ -6,9 +6,6 @@
 
 import type { ByteReader, Stream } from "../../base/interfaces.ts";
 import { ReadBuffer } from "../../base/read_buffer.ts";
-import type { ConnectionParts } from "./connection_parts.ts";
-
-type InputParts = Pick<ConnectionParts, "afterWaitingEvents">;
 
 /** The connection, as its input sees it. */
 export interface InputTaker {
@@ -25,21 +22,25 @@ export interface InputTaker {
   takeError(): void;
 }
 
-/** See the top of the file. */
+/** Reads from a stream for as long as its connection wants more bytes. */
 export class Input implements ByteReader {
   /** The peer has sent its last byte, and may still read. */
   isAtEnd = false;
   readonly #stream: Stream;
   readonly #taker: InputTaker;
-  readonly #parts: InputParts;
+  readonly #afterWaitingEvents: (callback: () => void) => void;
   readonly #buffer = new ReadBuffer();
   #isReading = false;
   #isFreed = false;
 
-  constructor(parts: InputParts, stream: Stream, taker: InputTaker) {
+  constructor(
+    stream: Stream,
+    taker: InputTaker,
+    afterWaitingEvents: (callback: () => void) => void,
+  ) {
     this.#stream = stream;
     this.#taker = taker;
-    this.#parts = parts;
+    this.#afterWaitingEvents = afterWaitingEvents;
   }
 
   /** Memory of the buffer. */
@@ -82,7 +83,7 @@ export class Input implements ByteReader {
     if (missing >= 0) buffer.fit(count, missing);
     // A full buffer means that the next read finds bytes at once: without a
     // look at the other clients, a fast sender would have the server to itself.
-    if (isMoreWaiting) this.#parts.afterWaitingEvents(this.#readOn);
+    if (isMoreWaiting) this.#afterWaitingEvents(this.#readOn);
     else this.#readOn();
   };
 

@@ -1,10 +1,9 @@
 /** Addresses and certificates of listening sockets, as the configuration has them. */
 
 import { toText } from "../../base/byte_string.ts";
-import type { Files, ListenTarget } from "../../base/interfaces.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { ListenTarget } from "../../base/interfaces.ts";
 import { readAuthorities, readPem, TlsFileError } from "./tls_files.ts";
+import type { Services } from "../../framework/services.ts";
 
 /** Texts that a socket needs for TLS. */
 export type TlsMaterial = Pick<
@@ -33,11 +32,7 @@ export function hostsOf(addresses: readonly string[]): readonly string[] {
 
 /** Certificates and key from their files; undefined if one is missing, and the log says which. */
 export function tlsMaterial(
-  { config: { values }, files, log }: {
-    readonly config: Config;
-    readonly files: Files;
-    readonly log: Logs;
-  },
+  { config: { values }, files, log }: Services,
 ): TlsMaterial | undefined {
   const { tlsCertFile, tlsKeyFile, tlsCaCertFile, tlsCaCertDir } = values;
   const fail = (reason: string) => {

@@ -2,29 +2,15 @@
 
 import { directPortOf } from "../../base/address.ts";
 import type {
-  Files,
   Listener,
   ListenerHooks,
   Network,
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import { hostsOf, tlsMaterial } from "./listen_targets.ts";
 import { type InternetTarget, SocketSet } from "./socket_set.ts";
-
-/** Parts of the server that listeners use. */
-export interface ListenerParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly files: Files;
-  readonly network: Network;
-  /** Takes what was accepted. */
-  onStream(stream: Stream): void;
-  /** An option has changed the ports for clients. */
-  onPorts?(): void;
-}
+import type { Services } from "../../framework/services.ts";
 
 /** Sockets that are opened anew together. */
 type Kind = "tcp" | "tls";
@@ -33,36 +19,44 @@ const PORT_PROBLEM = "Unable to listen on this port. Check server logs.";
 
 /** The server's listening sockets. */
 export class Listeners {
-  readonly #parts: ListenerParts;
+  readonly #services: Services;
+  readonly #network: Network;
   readonly #hooks: ListenerHooks;
   readonly #open: Readonly<Record<Kind, SocketSet>>;
   #unix: Listener | undefined = undefined;
 
-  constructor(parts: ListenerParts) {
-    this.#parts = parts;
+  /** @param network the server's own, or that of its I/O threads */
+  constructor(
+    services: Services,
+    network: Network,
+    onStream: (stream: Stream) => void,
+  ) {
+    const { config, log } = services;
+    this.#services = services;
+    this.#network = network;
     this.#hooks = {
-      onStream: (stream) => parts.onStream(stream),
-      keepAlive: () => parts.config.values.tcpKeepalive > 0,
+      onStream,
+      keepAlive: () => config.values.tcpKeepalive > 0,
       onFailure: (error) =>
-        parts.log.clients.warning(
+        log.clients.warning(
           `A listening socket failed: ${error.message}`,
         ),
       onRefused: (reason, address) =>
-        parts.log.clients.warning(
+        log.clients.warning(
           `Error accepting a client connection: ${reason} (addr=${address})`,
         ),
     };
     this.#open = {
-      tcp: new SocketSet(parts, this.#hooks),
-      tls: new SocketSet(parts, this.#hooks),
+      tcp: new SocketSet(services, this.#hooks, network),
+      tls: new SocketSet(services, this.#hooks, network),
     };
   }
 
   /** Opens everything; false if something failed, and the log says what. */
   async open(): Promise<boolean> {
-    const { log, config } = this.#parts;
+    const { log, config } = this.#services;
     const { port, tlsPort } = config.values;
-    if (tlsPort !== 0 && tlsMaterial(this.#parts) === undefined) {
+    if (tlsPort !== 0 && tlsMaterial(this.#services) === undefined) {
       log.clients.warning("Failed to configure TLS. Check logs for more info.");
       return false;
     }
@@ -84,10 +78,10 @@ export class Listeners {
 
   /** Follows changes of addresses, ports and certificates at run time. */
   follow(): void {
-    const { config } = this.#parts;
+    const { config } = this.#services;
     const port = (kind: Kind) => () => {
       if (!this.#reopen(kind)) return PORT_PROBLEM;
-      this.#parts.onPorts?.();
+      this.#services.events.emit("portsChanged");
       return null;
     };
     config.onChange("port", port("tcp"));
@@ -124,7 +118,7 @@ export class Listeners {
   /** The addresses that clients can connect to, by Redis's names of connection types. */
   get addresses(): Record<Kind | "unix", readonly string[]> {
     const { tcp, tls } = this.#open;
-    const path = this.#parts.config.values.unixsocket;
+    const path = this.#services.config.values.unixsocket;
     const unix = this.#unix === undefined ? [] : [path!];
     return { tcp: tcp.addresses, tls: tls.addresses, unix };
   }
@@ -135,7 +129,7 @@ export class Listeners {
     const closing = [tcp.close(), tls.close()];
     if (this.#unix !== undefined) {
       closing.push(this.#unix.close());
-      this.#removeSocket(this.#parts.config.values.unixsocket!);
+      this.#removeSocket(this.#services.config.values.unixsocket!);
       this.#unix = undefined;
     }
     await Promise.all(closing);
@@ -147,7 +141,7 @@ export class Listeners {
   #reopen(kind: Kind): boolean {
     const wanted = this.#targets(kind);
     if (wanted === undefined || !this.#open[kind].reopen(wanted)) return false;
-    this.#parts.config.settle(this.#open[kind].whenListening());
+    this.#services.config.settle(this.#open[kind].whenListening());
     return true;
   }
 
@@ -162,7 +156,7 @@ export class Listeners {
 
   /** All sockets of a kind that should be open; undefined if TLS is not set up. */
   #targets(kind: Kind): InternetTarget[] | undefined {
-    const { values } = this.#parts.config;
+    const { values } = this.#services.config;
     const port = kind === "tcp" ? values.port : values.tlsPort;
     if (port === 0) return [];
     const ports = [port, directPortOf(port, values)].filter((one) => one !== 0);
@@ -170,14 +164,14 @@ export class Listeners {
       ports.map((port) => ({ host, port, backlog: values.tcpBacklog }))
     );
     if (kind === "tcp") return addresses.map((one) => ({ kind, ...one }));
-    const material = tlsMaterial(this.#parts);
+    const material = tlsMaterial(this.#services);
     return material && addresses.map((one) => ({ kind, ...one, ...material }));
   }
 
   // ---------------------------------------------------------- Unix socket
 
   async #openUnix(): Promise<boolean> {
-    const { config, log, network } = this.#parts;
+    const { config, log } = this.#services;
     const { unixsocket: path, unixsocketperm } = config.values;
     if (!path) return true;
     this.#removeSocket(path);
@@ -187,7 +181,7 @@ export class Listeners {
       isOpen = false;
     };
     try {
-      this.#unix = network.listen(
+      this.#unix = this.#network.listen(
         { kind: "unix", path, permissions: unixsocketperm },
         { ...this.#hooks, onFailure },
       );
@@ -203,7 +197,7 @@ export class Listeners {
   /** A socket that an earlier run has left behind would be in the way. */
   #removeSocket(path: string): void {
     try {
-      this.#parts.files.remove(path);
+      this.#services.files.remove(path);
     } catch {
       // Not there.
     }

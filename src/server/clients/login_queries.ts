@@ -11,7 +11,7 @@ import {
   LOGIN_QUERY_BYTES_FREE,
 } from "../../base/limits.ts";
 
-/** See the top of the file. */
+/** Limits the memory of those queries together. */
 export class LoginQueries {
   /** Bytes of the queries that are not short. */
   readonly #held = new Map<object, number>();

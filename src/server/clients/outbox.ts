@@ -10,7 +10,7 @@ export interface Receiver {
   flushPushes(): void;
 }
 
-/** See the top of the file. */
+/** Flushes its receivers together. */
 export class Outbox {
   readonly #waiting = new Batch<Receiver>(Infinity, () => this.#flush());
 

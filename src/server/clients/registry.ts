@@ -1,16 +1,26 @@
 /** All connections: taking them, or saying why not, and closing them. */
 
 import { directPortOf } from "../../base/address.ts";
-import type { CertificateNames } from "../../base/certificate_names.ts";
 import { UNAUTHENTICATED_OUTPUT_BYTES } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
-import type { ClientRegistry } from "../../framework/services.ts";
+import type { ClientRegistry, Services } from "../../framework/services.ts";
 import type { OutputBufferLimit } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { Connection } from "./connection.ts";
 import type { ConnectionParts, OwnedConnection } from "./connection_parts.ts";
 import { LastWords } from "./last_words.ts";
+import { Arrivals } from "./arrivals.ts";
+import { Backlog } from "./backlog.ts";
+import { LoginQueries } from "./login_queries.ts";
+import { Outbox } from "./outbox.ts";
+import { Replies } from "./replies.ts";
+import { ReplyGate } from "./reply_gate.ts";
+import { SendBuffers } from "./send_buffers.ts";
+import { UnflushedReplies } from "./unflushed_replies.ts";
+import type { ClientEviction } from "./client_eviction.ts";
+import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
+import type { Lane } from "../execution/lane.ts";
+import type { Turns } from "../execution/turns.ts";
 
 /** Clients that have not authenticated may not make the server gather replies. */
 const UNAUTHENTICATED_OUTPUT_LIMIT: OutputBufferLimit = {
@@ -25,22 +35,11 @@ const UNDECIDED_MAX = 4;
 const PROTECTED_MODE_ERROR =
   "-DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', and then restarting the server. 3) If you started the server manually just for testing, restart it with the '--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of the above things in order for the server to start accepting connections from the outside.\r\n";
 
-/** Parts of the server that the registry uses, and those of each connection. */
-export interface RegistryParts extends ConnectionParts {
-  readonly log: Logs;
-  readonly access: {
-    readonly users: { readonly default: { readonly isPasswordFree: boolean } };
-    /** The client may do what one may that has just connected. */
-    logOut(client: Client): void;
-    /** `tls-auth-clients-user`: the client is the user that its certificate names. */
-    logInByCertificate(client: Client, names: CertificateNames): void;
-    mustLogIn(client: Client): boolean;
-  };
-}
-
-/** See the top of the file. */
+/** Owns the connections, and what they share. */
 export class Registry implements ClientRegistry {
-  readonly #parts: RegistryParts;
+  readonly replyGate: ReplyGate;
+  readonly #services: Services;
+  readonly #shared: ConnectionParts;
   readonly #connections = new Map<number, Connection>();
   /** Clients without a connection of theirs: the server connected to them. */
   readonly #adopted = new Map<number, Client>();
@@ -52,8 +51,40 @@ export class Registry implements ClientRegistry {
   #undecided = 0;
   #nextId = 1;
 
-  constructor(parts: RegistryParts) {
-    this.#parts = parts;
+  constructor(
+    services: Services,
+    executor: CommandLifecycle,
+    lane: Lane,
+    turns: Turns,
+    clientEviction: ClientEviction,
+  ) {
+    const { clock, config, core, effects, keyspace: { capacity } } = services;
+    const unflushed = new UnflushedReplies(services, turns, this.#connections);
+    this.replyGate = new ReplyGate(effects, clock, unflushed);
+    this.#services = services;
+    this.#shared = {
+      core,
+      config,
+      stats: services.stats,
+      arrivals: new Arrivals(core),
+      backlog: new Backlog({
+        usedBytes: () => core.x.memoryUsed(),
+        maxBytes: () => capacity.effectiveLimit(config.values.maxmemory),
+      }),
+      clientEviction,
+      loginQueries: new LoginQueries(),
+      outbox: new Outbox(),
+      replies: new Replies(),
+      sendBuffers: new SendBuffers(),
+      executor,
+      lane,
+      turns,
+      replyGate: this.replyGate,
+      pause: services.pause,
+      state: services.state,
+      limitLane: (bytes) => services.limitLane(bytes),
+      afterWaitingEvents: services.afterWaitingEvents,
+    };
   }
 
   /** By the client's id, in the order in which they came. */
@@ -66,6 +97,10 @@ export class Registry implements ClientRegistry {
     yield* this.#adopted.values();
   }
 
+  accepted(): Client[] {
+    return Array.from(this.#connections.values(), ({ client }) => client);
+  }
+
   get(id: number): Client | undefined {
     return this.#connections.get(id)?.client ?? this.#adopted.get(id);
   }
@@ -75,12 +110,18 @@ export class Registry implements ClientRegistry {
   }
 
   get maxClients(): number {
-    return this.#parts.config.values.maxclients;
+    return this.#services.config.values.maxclients;
   }
 
   /** Whether `maxclients` is reached. Clients of other nodes do not count. */
   get #isFull(): boolean {
     return this.count - this.#standInCount >= this.maxClients;
+  }
+
+  /** Runs the turns that wait for the end of a round of reads, and sends their replies. */
+  endRound(): void {
+    this.#shared.arrivals.run();
+    this.#shared.replies.send();
   }
 
   /** Calls `forget` when a client goes, behind the hooks that are there already. */
@@ -111,7 +152,7 @@ export class Registry implements ClientRegistry {
       return void this.accept(stream);
     }
     this.#undecided++;
-    this.#parts.afterWaitingEvents(() => {
+    this.#services.afterWaitingEvents(() => {
       this.#undecided--;
       this.accept(stream);
     });
@@ -122,9 +163,9 @@ export class Registry implements ClientRegistry {
    * `maxclients` does not keep out the server's owner.
    */
   accept(stream: Stream, isOwner = false): Client | undefined {
-    const { access, config: { values }, log, stats } = this.#parts;
+    const { access, config: { values }, log, stats } = this.#services;
     stats.connectionsReceived++;
-    this.#parts.turns.tick();
+    this.#services.turns.tick();
     if (!isOwner && this.#isFull) {
       stats.connectionsRejected++;
       this.#refusals.send(stream, "-ERR max number of clients reached\r\n");
@@ -139,7 +180,7 @@ export class Registry implements ClientRegistry {
       return undefined;
     }
     const connection = new Connection(
-      this.#parts,
+      this.#shared,
       this,
       stream,
       this.#nextId++,
@@ -173,7 +214,7 @@ export class Registry implements ClientRegistry {
    */
   takeStandIn(stream: Stream, introduce: (client: Client) => void): boolean {
     const id = this.#nextId++;
-    const connection = new Connection(this.#parts, this, stream, id);
+    const connection = new Connection(this.#shared, this, stream, id);
     const { client } = connection;
     introduce(client);
     this.#connections.set(id, connection);
@@ -189,7 +230,7 @@ export class Registry implements ClientRegistry {
     level: "verbose" | "warning" = "verbose",
   ): void {
     const { client } = connection;
-    const { log } = this.#parts;
+    const { log } = this.#services;
     if (client.isClosed) return;
     client.isClosed = true;
     if (reason !== undefined && log.clients.isOn(level)) {
@@ -205,7 +246,7 @@ export class Registry implements ClientRegistry {
   }
 
   closeBeyondLimit(connection: OwnedConnection): void {
-    this.#parts.stats.outputLimitDisconnections++;
+    this.#services.stats.outputLimitDisconnections++;
     this.close(
       connection,
       "Client scheduled to be closed ASAP for overcoming of output buffer limits.",
@@ -230,7 +271,7 @@ export class Registry implements ClientRegistry {
 
   /** The output limit of a client; MONITOR clients have that of subscribers if normal ones have none. */
   outputLimit(client: Client): OutputBufferLimit {
-    const { access, config } = this.#parts;
+    const { access, config } = this.#services;
     if (access.mustLogIn(client)) return UNAUTHENTICATED_OUTPUT_LIMIT;
     const { normal, pubsub, replica } = config.values.clientOutputBufferLimit;
     if (client.isReplica) return replica;

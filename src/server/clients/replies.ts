@@ -16,7 +16,7 @@ export interface Replying {
   sendReplies(): void;
 }
 
-/** See the top of the file. */
+/** The connections whose replies wait for the end of the round. */
 export class Replies {
   readonly #waiting = new Batch<Replying>(WAITING_MAX, () => this.send());
 

@@ -12,16 +12,13 @@
 import { strict as assert } from "node:assert";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Confirmer, TimedConfirmations } from "../../effects/mod.ts";
-import type {
-  CommitWaits,
-  HeldConnection,
-} from "./connection_parts.ts";
+import type { CommitWaits, HeldConnection } from "./connection_parts.ts";
 import type { UnflushedReplies } from "./unflushed_replies.ts";
 
 /** So many do not wait for the others whose turns are due, if that can be helped. */
 const HURRY_MIN = 8;
 
-/** See the top of the file. */
+/** Holds connections until their replies may leave. */
 export class ReplyGate implements TimedConfirmations, CommitWaits {
   /** Position up to which replies may go. */
   #confirmed = Infinity;

@@ -9,8 +9,9 @@ import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { OUT_OF_MEMORY } from "../../framework/errors.ts";
-import type { Core } from "../../core/mod.ts";
 import { retainedBytes } from "./client_memory.ts";
+import type { Services } from "../../framework/services.ts";
+import type { MemoryCheck } from "../execution/memory_check.ts";
 
 /** Bytes that a client may have however short memory is: ordinary use always works. */
 const ALLOWANCE_BYTES = 1024 * 1024;
@@ -21,38 +22,27 @@ const SCRIPT_SHARE = 0.25;
 /** Shorter scripts of EVAL are never refused: only the last hundreds are kept. */
 const SHORT_SCRIPT_BYTES = 16 * 1024;
 
-/** Parts of the server that the accounting uses. */
-export interface RetainedMemoryParts {
-  readonly core: Core;
-  readonly config: { readonly values: { readonly maxmemory: number } };
-  readonly process: { heapLimitBytes(): number };
-  /** The storage engine, which leaves a part of `maxmemory` for data. */
-  readonly engine: { readonly memoryMax: number } | undefined;
-  readonly memoryCheck: { readonly isOutOfMemory: boolean };
-  readonly scripting: {
-    readonly figures: {
-      readonly scriptBytes: number;
-      readonly libraryBytes: number;
-    };
-  };
-}
-
 /** Counts that memory, and refuses the commands that would retain too much. */
 export class RetainedMemory {
-  readonly #parts: RetainedMemoryParts;
+  readonly #services: Services;
+  readonly #memoryCheck: MemoryCheck;
   readonly #heapBytes: number;
   #bytes = 0;
 
-  constructor(parts: RetainedMemoryParts) {
-    this.#parts = parts;
-    this.#heapBytes = parts.process.heapLimitBytes();
+  constructor(
+    services: Services,
+    memoryCheck: MemoryCheck,
+  ) {
+    this.#memoryCheck = memoryCheck;
+    this.#services = services;
+    this.#heapBytes = services.process.heapLimitBytes();
   }
 
   /** Counts bytes that are retained, or, if negative, released. */
   readonly add = (bytes: number): void => {
     this.#bytes += bytes;
     if (this.#bytes < 0) throw new Error("more was released than retained");
-    this.#parts.core.x.memoryExternal(bytes);
+    this.#services.core.x.memoryExternal(bytes);
   };
 
   /** Bytes that may be retained for all clients together. */
@@ -61,7 +51,7 @@ export class RetainedMemory {
   }
 
   get #serverBytes(): number {
-    const { config, engine } = this.#parts;
+    const { config, engine } = this.#services;
     const bytes = engine?.memoryMax ?? config.values.maxmemory;
     return Math.min(bytes || Infinity, this.#heapBytes);
   }
@@ -77,7 +67,9 @@ export class RetainedMemory {
     client: Client,
     { traits: { keeps } }: CommandEntry,
   ): string | undefined {
-    if (this.#parts.core.x.frameCount() <= (keeps?.from ?? 0)) return undefined;
+    if (this.#services.core.x.frameCount() <= (keeps?.from ?? 0)) {
+      return undefined;
+    }
     const fits = keeps?.what === "code"
       ? this.#fitsCode(keeps.from)
       : this.#fitsNames(client);
@@ -95,25 +87,24 @@ export class RetainedMemory {
   }
 
   #fitsNames(client: Client): boolean {
-    const argc = this.#parts.core.x.frameCount();
+    const argc = this.#services.core.x.frameCount();
     const bytes = argc * RETAINED_NAME_BYTES + this.#argumentBytes(1, argc);
     if (retainedBytes(client) + bytes <= ALLOWANCE_BYTES) return true;
-    return !this.#parts.memoryCheck.isOutOfMemory &&
+    return !this.#memoryCheck.isOutOfMemory &&
       this.#bytes + bytes <= this.bytesMax;
   }
 
   #fitsCode(index: number): boolean {
-    const { core, scripting } = this.#parts;
+    const { core, scripting } = this.#services;
     const isEval = index === 1;
     const bytes = this.#argumentBytes(index, isEval ? 2 : core.x.frameCount());
     if (isEval && bytes <= SHORT_SCRIPT_BYTES) return true;
-    const { scriptBytes, libraryBytes } = scripting.figures;
-    return scriptBytes + libraryBytes + bytes <=
+    return (scripting?.codeBytes ?? 0) + bytes <=
       Math.max(ALLOWANCE_BYTES, this.#serverBytes * SCRIPT_SHARE);
   }
 
   #argumentBytes(from: number, to: number): number {
-    const { core } = this.#parts;
+    const { core } = this.#services;
     let bytes = 0;
     for (let index = from; index < to; index++) {
       bytes += core.argLength(index) >>> 0;
@@ -124,8 +115,10 @@ export class RetainedMemory {
   /** An error text if a transaction, whose commands are in the core, may not grow. */
   queueRefusal({ multiBytes }: Client): string | undefined {
     if (multiBytes <= ALLOWANCE_BYTES) return undefined;
-    const { config: { values: { maxmemory } }, memoryCheck } = this.#parts;
+    const { maxmemory } = this.#services.config.values;
     const isTooLarge = maxmemory !== 0 && multiBytes > maxmemory;
-    return memoryCheck.isOutOfMemory || isTooLarge ? OUT_OF_MEMORY : undefined;
+    return this.#memoryCheck.isOutOfMemory || isTooLarge
+      ? OUT_OF_MEMORY
+      : undefined;
   }
 }

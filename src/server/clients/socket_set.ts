@@ -7,29 +7,27 @@ import type {
   Network,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import { hostOf } from "./listen_targets.ts";
-
-/** Parts of the server that a set of sockets uses. */
-export interface SocketSetParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly network: Network;
-}
+import type { Services } from "../../framework/services.ts";
 
 /** A socket for the internet. */
 export type InternetTarget = Exclude<ListenTarget, { readonly kind: "unix" }>;
 
-/** See the top of the file. */
+/** Opens and closes sockets until they match a list of addresses. */
 export class SocketSet {
-  readonly #parts: SocketSetParts;
+  readonly #services: Services;
   readonly #hooks: ListenerHooks;
+  readonly #network: Network;
   #open: readonly Listener[] = [];
 
-  constructor(parts: SocketSetParts, hooks: ListenerHooks) {
-    this.#parts = parts;
+  constructor(
+    services: Services,
+    hooks: ListenerHooks,
+    network: Network = services.network,
+  ) {
+    this.#services = services;
     this.#hooks = hooks;
+    this.#network = network;
   }
 
   /** How many sockets listen. */
@@ -104,7 +102,7 @@ export class SocketSet {
       }
       return true;
     } catch (error) {
-      this.#parts.log.clients.warning(`Failed to configure TLS: ${error}`);
+      this.#services.log.clients.warning(`Failed to configure TLS: ${error}`);
       return false;
     }
   }
@@ -125,9 +123,9 @@ export class SocketSet {
   }
 
   #listenOn(target: InternetTarget): Listener | "unavailable" | undefined {
-    const { network, log, config } = this.#parts;
+    const { log, config } = this.#services;
     try {
-      return network.listen(target, this.#hooks);
+      return this.#network.listen(target, this.#hooks);
     } catch (error) {
       if (!(error instanceof ListenError)) throw error;
       if (target.host === "::" && error.isUnavailable) {

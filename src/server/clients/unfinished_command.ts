@@ -6,34 +6,22 @@ import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
-import type { Core } from "../../core/mod.ts";
 import type { Working } from "../../framework/wait.ts";
+import type { Services } from "../../framework/services.ts";
 
 const WORKING: Working = { state: "working", reason: "work" };
 
-/** Parts of the server that such commands use. */
-export interface UnfinishedParts {
-  readonly core: Core;
-  readonly turns: { tick(): void };
-  readonly executor: {
-    executeEnd(
-      client: Client,
-      entry: CommandEntry,
-      end: (call: Call) => void,
-    ): void;
-  };
-  settleTouched(current: undefined): void;
-}
-
-/** See the top of the file. */
+/** Parks its client until `end`, and keeps its arguments. */
 export class UnfinishedCommand {
   readonly client: Client;
+  readonly #services: Services;
   readonly #entry: CommandEntry;
   /** Its arguments, saved. */
   readonly #frame: number;
 
   private constructor(call: Call, frame: number) {
     this.client = call.client;
+    this.#services = call.services;
     this.#entry = call.entry;
     this.#frame = frame;
   }
@@ -56,24 +44,24 @@ export class UnfinishedCommand {
 
   /** Blocks a command's client until `act` resolves to the function that replies. */
   static replyAfter(
-    parts: UnfinishedParts & { whenSettled(callback: () => void): void },
     call: Call,
     act: () => Promise<(call: Call) => void>,
   ): void {
     const command = UnfinishedCommand.begin(call);
     if (command === undefined) return;
-    act().then((finish) => parts.whenSettled(() => command.end(parts, finish)));
+    const { whenSettled } = call.services;
+    act().then((finish) => whenSettled(() => command.end(finish)));
   }
 
   /** Runs the end of the command, which replies; `after` comes before the client goes on. */
   end(
-    parts: UnfinishedParts,
     finish: (call: Call) => void,
     after: () => void = () => {},
   ): void {
     const { client } = this;
-    const { x } = parts.core;
-    parts.turns.tick();
+    const services = this.#services;
+    const { x } = services.core;
+    services.turns.tick();
     client.unpark(WORKING);
     client.argumentBytes = 0;
     if (client.isClosed) {
@@ -83,11 +71,11 @@ export class UnfinishedCommand {
     } else client.port.selectOutput();
     // Without memory for them, the arguments are missing in the slow log only.
     if (x.frameLoad(this.#frame) === 0) x.frameClear();
-    parts.executor.executeEnd(client, this.#entry, finish);
+    services.executor.resume(client, this.#entry, finish);
     x.frameClear();
     x.free(this.#frame);
     after();
-    parts.settleTouched(undefined);
+    services.settleTouched(undefined);
     if (client.isClosed) return;
     client.port.flush();
     client.port.resume();

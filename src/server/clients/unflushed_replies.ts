@@ -4,41 +4,38 @@
  * gate asks for them before it discards any, so no path has to register its own (R12).
  */
 
-import type { Client } from "../../framework/client.ts";
 import type { Connection } from "./connection.ts";
+import type { Services } from "../../framework/services.ts";
+import type { Turns } from "../execution/turns.ts";
 
-/** Parts of the server that {@linkcode UnflushedReplies} uses. */
-export interface UnflushedParts {
-  readonly clients: { readonly connections: ReadonlyMap<number, Connection> };
-  readonly effects: {
-    readonly isInTransaction: boolean;
-    readonly hasOpenBatch: boolean;
-  };
-  readonly executor: { readonly call: { readonly client: Client } };
-  readonly turns: { settle(): void };
-}
-
-/** See the top of the file. */
+/** Finds those replies for the gate. */
 export class UnflushedReplies {
-  readonly #parts: UnflushedParts;
+  readonly #services: Services;
+  readonly #turns: Turns;
+  readonly #connections: ReadonlyMap<number, Connection>;
 
-  constructor(parts: UnflushedParts) {
-    this.#parts = parts;
+  constructor(
+    services: Services,
+    turns: Turns,
+    connections: ReadonlyMap<number, Connection>,
+  ) {
+    this.#services = services;
+    this.#turns = turns;
+    this.#connections = connections;
   }
 
   /** Registers them at the gate, as if they were flushed now. */
   register(): void {
-    const { clients, turns } = this.#parts;
     // The fast lane reports only afterwards whether its replies reveal data.
-    turns.settle();
-    for (const one of clients.connections.values()) one.registerUnflushed();
+    this.#turns.settle();
+    for (const one of this.#connections.values()) one.registerUnflushed();
   }
 
   /** Discards the replies of a running transaction whose writes have no offset yet. */
   discardOpenBatch(): void {
-    const { clients, effects, executor } = this.#parts;
+    const { effects, executor } = this.#services;
     if (!effects.isInTransaction || !effects.hasOpenBatch) return;
     const { id, inMulti, knowsData } = executor.call.client;
-    if (inMulti && knowsData) clients.connections.get(id)?.discardReplies();
+    if (inMulti && knowsData) this.#connections.get(id)?.discardReplies();
   }
 }

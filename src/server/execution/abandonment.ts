@@ -6,28 +6,13 @@
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import type { Services } from "../../framework/services.ts";
-import { type Obstacle, until } from "../../framework/wait.ts";
+import { until } from "../../framework/wait.ts";
 
 /** A command is abandoned at most this often: enough for the paths through a few trees. */
 const ATTEMPTS_MAX = 16;
 /** A command that has got further than this is not worth repeating. */
 const LOOKUPS_MAX = 256;
 const REPLY_BYTES_MAX = 256 * 1024;
-
-/** Parts of the server that abandoning a command uses. */
-export interface AbandonmentParts {
-  readonly engine:
-    | {
-      readonly keys: { readonly store: { readonly lookups: number } };
-      readonly prefetch: {
-        afterMiss(client: Client, entry: CommandEntry): Promise<unknown>;
-      };
-    }
-    | undefined;
-  readonly dispatcher: {
-    postpone(client: Client, entry: CommandEntry, obstacle: Obstacle): void;
-  };
-}
 
 /** How often a client's command has been abandoned. */
 interface Attempts {
@@ -38,7 +23,6 @@ interface Attempts {
 
 /** Holds the state of the server at the start of the running command. */
 export class Abandonment {
-  readonly #parts: AbandonmentParts;
   readonly #services: Services;
   readonly #attempts = new WeakMap<Client, Attempts>();
   #client: Client | undefined = undefined;
@@ -49,8 +33,7 @@ export class Abandonment {
   #lookups = 0;
   #replyStart = 0;
 
-  constructor(parts: AbandonmentParts, services: Services) {
-    this.#parts = parts;
+  constructor(services: Services) {
     this.#services = services;
   }
 
@@ -63,7 +46,7 @@ export class Abandonment {
     this.#dirty = dirty;
     this.#hits = x.hitsCount();
     this.#misses = x.missesCount();
-    this.#lookups = this.#parts.engine!.keys.store.lookups;
+    this.#lookups = this.#services.engine!.keys.store.lookups;
     this.#replyStart = x.outputWritten() >>> 0;
     core.isAbandonable = this.#isAbandonable;
   }
@@ -77,7 +60,8 @@ export class Abandonment {
       x.missesCount() !== this.#misses;
     return !hasChanged && !hasNotified &&
       this.#attemptsOf(this.#client!) < ATTEMPTS_MAX &&
-      this.#parts.engine!.keys.store.lookups - this.#lookups <= LOOKUPS_MAX &&
+      this.#services.engine!.keys.store.lookups - this.#lookups <=
+        LOOKUPS_MAX &&
       (x.outputWritten() >>> 0) - this.#replyStart <= REPLY_BYTES_MAX;
   };
 
@@ -88,13 +72,13 @@ export class Abandonment {
 
   /** Postpones the command in the current frame, which has thrown `FetchWouldBlock`. */
   postpone(client: Client, entry: CommandEntry): void {
-    const { dispatcher, engine } = this.#parts;
+    const { executor, engine } = this.#services;
     this.#services.core.x.lookupsSet(this.#hits, this.#misses);
     this.#attempts.set(client, {
       command: client.commandsProcessed,
       count: this.#attemptsOf(client) + 1,
     });
     const reads = engine!.prefetch.afterMiss(client, entry);
-    dispatcher.postpone(client, entry, until("disk", reads));
+    executor.postpone(client, entry, until("disk", reads));
   }
 }

@@ -33,7 +33,6 @@ import {
   toText,
 } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
-import type { Files } from "../../base/interfaces.ts";
 import { getChannels } from "../../framework/channel_positions.ts";
 import type { Client } from "../../framework/client.ts";
 import { getDatabases } from "../../framework/database_positions.ts";
@@ -45,12 +44,10 @@ import {
 } from "../../framework/entries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
-import type { AccessControl } from "../../framework/services.ts";
+import type { AccessControl, Services } from "../../framework/services.ts";
 import type { KeyFlag, TextArguments } from "../../framework/spec.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
-import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Connection } from "../clients/connection.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 
@@ -93,36 +90,24 @@ export function userContext(table: CommandTable, config: Config): UserContext {
   };
 }
 
-/** Parts of the server that access control uses. */
-export interface AccessParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly files: Files;
-  readonly lifecycle: { readonly processId: number };
-  readonly log: Logs;
-  readonly stats: ServerStats;
-  readonly search: {
-    prefixUses(entry: CommandEntry, args: TextArguments): readonly PrefixUse[];
-  };
-  readonly turns: { readonly nowMs: number };
-  readonly clients: { readonly connections: ReadonlyMap<number, Connection> };
-  /** The client whose command is run. */
-  readonly executor: { readonly call: { readonly client: Client } };
-}
-
-/** See the top of the file. */
+/** The users of a server, and the checks of their permissions. */
 export class Access implements AccessControl {
   readonly users: Users;
   readonly log: AclLog;
   /** Another number whenever users may have other rights. */
   version = 0;
-  readonly #parts: AccessParts;
+  /** The key prefixes that a call uses without naming keys. A subsystem with indexes sets it. */
+  prefixUses: (
+    entry: CommandEntry,
+    args: TextArguments,
+  ) => readonly PrefixUse[] = () => [];
+  readonly #services: Services;
   /** Permissions that a command needs for a key, by the flags in its spec. */
   readonly #permissions = new Map<readonly KeyFlag[], number>();
 
-  constructor(parts: AccessParts, table: CommandTable) {
-    const { config } = parts;
-    this.#parts = parts;
+  constructor(services: Services) {
+    const { config, table } = services;
+    this.#services = services;
     this.users = new Users(userContext(table, config));
     this.users.beforeChange = (user, becoming) =>
       this.#endSubscriptions(user, becoming);
@@ -162,7 +147,7 @@ export class Access implements AccessControl {
     client: Client,
     { commonName, uris }: CertificateNames,
   ): void {
-    const field = this.#parts.config.values.tlsAuthClientsUser;
+    const field = this.#services.config.values.tlsAuthClientsUser;
     if (field === "off") return;
     const names = field === "URI" ? uris : [commonName ?? ""];
     const user = names.map((name) => this.users.get(name))
@@ -176,8 +161,8 @@ export class Access implements AccessControl {
     }
   }
 
-  get #core() {
-    return this.#parts.core;
+  get #core(): Core {
+    return this.#services.core;
   }
 
   #authenticate(client: Client, value: boolean): void {
@@ -185,7 +170,6 @@ export class Access implements AccessControl {
     this.#restrictParser(client);
   }
 
-  /** Whether the client may do nothing but log in. */
   mustLogIn(client: Client): boolean {
     return !client.isAuthenticated && this.users.requireAuthentication;
   }
@@ -196,7 +180,7 @@ export class Access implements AccessControl {
   }
 
   #restrictParsers(): void {
-    for (const { client } of this.#parts.clients.connections.values()) {
+    for (const client of this.#services.clients.accepted()) {
       this.#restrictParser(client);
     }
   }
@@ -299,12 +283,12 @@ export class Access implements AccessControl {
             index,
             permissions: this.#permissionsFor(flags),
           })),
-      prefixes: () => prefixes ??= this.#parts.search.prefixUses(entry, args),
+      prefixes: () => prefixes ??= this.prefixUses(entry, args),
       channels: () => getChannels(entry, args.length),
       databases: () =>
         getDatabases(entry, args, {
           current: db,
-          count: this.#parts.config.values.databases,
+          count: this.#services.config.values.databases,
         }),
     };
   }
@@ -344,7 +328,7 @@ export class Access implements AccessControl {
     context: AclEvent["context"],
     argumentBytes: number,
   ): void {
-    const { turns: { nowMs }, stats } = this.#parts;
+    const { turns: { nowMs }, stats } = this.#services;
     stats.denied[reason]++;
     this.log.add({
       reason,
@@ -367,7 +351,7 @@ export class Access implements AccessControl {
 
   /** Closes the connections of a user; whoever asks for it gets its reply first. */
   #disconnect(user: User, asking: Client): void {
-    for (const { client } of [...this.#parts.clients.connections.values()]) {
+    for (const client of this.#services.clients.accepted()) {
       if (client.user === user) this.#disconnectClient(client, asking);
     }
   }
@@ -384,8 +368,8 @@ export class Access implements AccessControl {
     const left = channelsThatRemain(user, becoming);
     if (left === undefined) return;
     // Only commands change users while there are clients.
-    const asking = this.#parts.executor.call.client;
-    for (const { client } of [...this.#parts.clients.connections.values()]) {
+    const asking = this.#services.executor.call.client;
+    for (const client of this.#services.clients.accepted()) {
       if (client.user !== user || mayListen(client, left)) continue;
       // A client that takes its own rights away is told first.
       if (client === asking) client.closesAfterCommand = true;
@@ -400,7 +384,7 @@ export class Access implements AccessControl {
    */
   #adoptUsers(asking: Client): void {
     const channelsLeft = new Map<User, readonly Pattern[] | undefined>();
-    for (const { client } of [...this.#parts.clients.connections.values()]) {
+    for (const client of this.#services.clients.accepted()) {
       const former = client.user;
       // Of another node, which knows its users itself.
       if (client.origin !== undefined) continue;
@@ -426,7 +410,7 @@ export class Access implements AccessControl {
    * names; what is wrong with them, for the log.
    */
   loadAtStart(definitions: readonly UserDefinition[]): string[] | undefined {
-    const { aclfile } = this.#parts.config.values;
+    const { aclfile } = this.#services.config.values;
     if (aclfile !== "" && definitions.length > 0) {
       return [
         "Configuring Redis with users defined in redis.conf and at the same setting an ACL file path is invalid. This setup is very likely to lead to configuration errors and security holes, please define either an ACL file or declare users directly in your redis.conf, but not both.",
@@ -434,7 +418,7 @@ export class Access implements AccessControl {
     }
     const { notices, error } = this.users.loadConfigured(definitions);
     for (const notice of notices) {
-      this.#parts.log.commands.notice(toText(notice));
+      this.#services.log.commands.notice(toText(notice));
     }
     if (error !== undefined) {
       return [toText(error), "Critical error while loading ACLs. Exiting."];
@@ -447,7 +431,7 @@ export class Access implements AccessControl {
   }
 
   loadFile(asking: Client): string | undefined {
-    const error = this.#load(this.#parts.config.values.aclfile);
+    const error = this.#load(this.#services.config.values.aclfile);
     if (error === undefined) this.#adoptUsers(asking);
     return error;
   }
@@ -456,7 +440,7 @@ export class Access implements AccessControl {
   #load(path: string): string | undefined {
     let text: string;
     try {
-      text = fromBytes(this.#parts.files.readFile(path));
+      text = fromBytes(this.#services.files.readFile(path));
     } catch (error) {
       return fromText(
         `Error loading ACLs, opening file '${path}': ${fileErrorText(error)}`,
@@ -471,12 +455,12 @@ export class Access implements AccessControl {
 
   #logWarnings(): void {
     for (const warning of this.users.all().flatMap(loadWarnings)) {
-      this.#parts.log.commands.warning(toText(warning));
+      this.#services.log.commands.warning(toText(warning));
     }
   }
 
   saveFile(): boolean {
-    const { config, files, lifecycle, log, turns: { nowMs } } = this.#parts;
+    const { config, files, lifecycle, log, turns: { nowMs } } = this.#services;
     const path = config.values.aclfile;
     const lines = this.users.lines().map((line) => `${line}\n`);
     try {

@@ -6,33 +6,19 @@
 import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import type { Services } from "../../framework/services.ts";
-import type { Trace } from "../../monitoring/stats/trace.ts";
 import type { CommandSizes } from "./command_sizes.ts";
 import type { CpuTime } from "./cpu_time.ts";
 import type { HotKeys } from "./hot_keys.ts";
 import type { Monitors } from "./monitor.ts";
 import type { ShownArguments } from "./shown_arguments.ts";
+import type { Turns } from "./turns.ts";
 
 const FAST = FLAG_BITS.fast;
 const SKIP_SLOWLOG = FLAG_BITS.skip_slowlog;
 const NOT_MONITORED = FLAG_BITS.skip_monitor | FLAG_BITS.admin;
 
-/** Parts of the server that accounting uses. */
-export interface AccountingParts {
-  readonly monitors: Monitors;
-  readonly shownArguments: ShownArguments;
-  readonly trace: Trace;
-  readonly cpuTime: CpuTime;
-  readonly commandSizes: CommandSizes;
-  readonly hotKeys: HotKeys;
-  /** Bytes that the turn began with: no command in it is larger. */
-  readonly turns: { readonly bytes: number };
-  /** Present in a node of a cluster. */
-  readonly cluster: { readonly usage: SlotCounter } | undefined;
-}
-
-/** Counts the work of slots. */
-interface SlotCounter {
+/** Measures whole commands for a subsystem, which calls `updateLane` when `isOn` changes. */
+export interface CommandMeter {
   readonly isOn: boolean;
   note(
     client: Client,
@@ -43,9 +29,16 @@ interface SlotCounter {
   noteQueued(client: Client, entry: CommandEntry, replyStart: number): void;
 }
 
-/** See the top of the file. */
+/** Records each command in the statistics and logs. */
 export class Accounting {
-  readonly #parts: AccountingParts;
+  readonly meters: CommandMeter[] = [];
+  #activeMeters: readonly CommandMeter[] = [];
+  readonly #monitors: Monitors;
+  readonly #shownArguments: ShownArguments;
+  readonly #cpuTime: CpuTime;
+  readonly #commandSizes: CommandSizes;
+  readonly #hotKeys: HotKeys;
+  readonly #turns: Turns;
   readonly #services: Services;
   /** Error replies before the command being executed, to tell whether it fails. */
   #errorsSeen = 0;
@@ -58,17 +51,31 @@ export class Accounting {
   /** Commands that are faster are neither slow nor of interest to the latency monitor. */
   #notedMicrosecondsMin = 0;
 
-  constructor(parts: AccountingParts, services: Services) {
-    this.#parts = parts;
+  constructor(
+    services: Services,
+    turns: Turns,
+    monitors: Monitors,
+    shownArguments: ShownArguments,
+    cpuTime: CpuTime,
+    commandSizes: CommandSizes,
+    hotKeys: HotKeys,
+  ) {
+    this.#turns = turns;
+    this.#monitors = monitors;
+    this.#shownArguments = shownArguments;
+    this.#cpuTime = cpuTime;
+    this.#commandSizes = commandSizes;
+    this.#hotKeys = hotKeys;
     this.#services = services;
   }
 
   /** To be called when an option or a command has changed what is noted. */
   update(): void {
-    const { cluster, commandSizes, hotKeys } = this.#parts;
     const { config, latency } = this.#services;
-    this.#isDetailed = hotKeys.isOn || cluster?.usage.isOn === true;
-    this.#countsBytes = this.#isDetailed || commandSizes.replyMin !== Infinity;
+    this.#activeMeters = this.meters.filter(({ isOn }) => isOn);
+    this.#isDetailed = this.#hotKeys.isOn || this.#activeMeters.length > 0;
+    this.#countsBytes = this.#isDetailed ||
+      this.#commandSizes.replyMin !== Infinity;
     const slow = config.values.slowlogLogSlowerThan;
     const slowMin = slow < 0 ? Infinity : slow;
     this.#notedMicrosecondsMin = latency.thresholdMs !== 0
@@ -94,9 +101,8 @@ export class Accounting {
 
   /** Notes a command that has come. */
   noteRequest(client: Client, entry: CommandEntry): void {
-    const { commandSizes, turns } = this.#parts;
-    if (turns.bytes < commandSizes.requestMin) return;
-    commandSizes.noteRequest(client, entry);
+    if (this.#turns.bytes < this.#commandSizes.requestMin) return;
+    this.#commandSizes.noteRequest(client, entry);
   }
 
   /** Notes a client's own command, or one of a transaction, which has replied so many bytes. */
@@ -107,7 +113,7 @@ export class Accounting {
     replyBytes: number,
   ): void {
     this.note(client, entry, microseconds);
-    if (this.#isDetailed || replyBytes >= this.#parts.commandSizes.replyMin) {
+    if (this.#isDetailed || replyBytes >= this.#commandSizes.replyMin) {
       this.#noteReply(client, entry, microseconds, Math.max(0, replyBytes));
     }
   }
@@ -118,9 +124,10 @@ export class Accounting {
     microseconds: number,
     bytes: number,
   ): void {
-    const { commandSizes, hotKeys } = this.#parts;
-    commandSizes.noteReply(client, entry, bytes);
-    if (hotKeys.isLooking) hotKeys.note(client, entry, microseconds, bytes);
+    this.#commandSizes.noteReply(client, entry, bytes);
+    if (this.#hotKeys.isLooking) {
+      this.#hotKeys.note(client, entry, microseconds, bytes);
+    }
   }
 
   /** Notes a client's own command, after `begin`; its reply ends at `outputBytes`. */
@@ -131,15 +138,34 @@ export class Accounting {
     outputBytes: number,
   ): void {
     this.noteOwn(client, entry, microseconds, outputBytes - this.#replyStart);
-    const usage = this.#parts.cluster?.usage;
-    if (usage?.isOn) usage.note(client, entry, microseconds, this.#replyStart);
+    if (!this.#isDetailed) return;
+    for (const meter of this.#activeMeters) {
+      meter.note(client, entry, microseconds, this.#replyStart);
+    }
   }
 
   /** Notes a command that a transaction has queued, after `begin`. */
   noteQueued(client: Client, entry: CommandEntry): void {
     this.noteRequest(client, entry);
-    const usage = this.#parts.cluster?.usage;
-    if (usage?.isOn) usage.noteQueued(client, entry, this.#replyStart);
+    if (!this.#isDetailed) return;
+    for (const meter of this.#activeMeters) {
+      meter.noteQueued(client, entry, this.#replyStart);
+    }
+  }
+
+  /** A script was refused a command; `entry` is undefined if there is none. */
+  noteRejected(entry: CommandEntry | undefined, text: string): void {
+    const { stats, commandStats } = this.#services;
+    stats.countError(text);
+    if (entry !== undefined) commandStats.figures[entry.id].rejectedCalls++;
+    this.begin();
+  }
+
+  /** A kernel has written a large reply; its command is in the current frame. */
+  noteLargeReply(client: Client, id: number): void {
+    const { core, table } = this.#services;
+    const bytes = core.x.laneReplyBytes() >>> 0;
+    this.#commandSizes.noteReply(client, table.entries[id], bytes);
   }
 
   /** Notes a command that has replied; its arguments are still there. */
@@ -193,19 +219,19 @@ export class Accounting {
     commandLogs.slow.add({
       time: Math.floor(clock.nowMs() / 1000),
       amount: Math.floor(microseconds),
-      args: this.#parts.shownArguments.of(entry),
+      args: this.#shownArguments.of(entry),
       clientAddress: client.address,
       clientName: client.name,
       cpuMicroseconds: Math.round(
-        this.#parts.cpuTime.ofCommand(microseconds),
+        this.#cpuTime.ofCommand(microseconds),
       ),
     });
-    this.#parts.trace.tracer?.noteCommand({
+    this.#services.trace.tracer?.noteCommand({
       name: entry.fullName,
       db: client.db,
       milliseconds: microseconds / 1000,
       errorCode: hasFailed ? stats.lastErrorCode : undefined,
-      arguments: () => this.#parts.shownArguments.of(entry),
+      arguments: () => this.#shownArguments.of(entry),
     });
   }
 
@@ -214,9 +240,8 @@ export class Accounting {
    * when it is served: who looks for it may be looking for one that never is.
    */
   tellMonitors(client: Client, entry: CommandEntry): void {
-    const { monitors } = this.#parts;
-    if (monitors.isActive && (entry.flagBits & NOT_MONITORED) === 0) {
-      monitors.feed(client);
+    if (this.#monitors.isActive && (entry.flagBits & NOT_MONITORED) === 0) {
+      this.#monitors.feed(client);
     }
   }
 }

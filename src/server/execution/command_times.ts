@@ -13,7 +13,7 @@ import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import type { Services } from "../../framework/services.ts";
 import type { Turns } from "./turns.ts";
-import type { ScriptNaming } from "../../framework/traits.ts";
+import type { Context } from "../../framework/context.ts";
 
 const FAST = FLAG_BITS.fast;
 
@@ -35,26 +35,10 @@ const SHORT_MICROSECONDS = 100;
 /** A longer reply may have taken longer than usual. */
 const USUAL_REPLY_BYTES_MAX = 16384;
 
-/** Parts of the server that the times of commands follow from. */
-export interface CommandTimesParts {
-  readonly turns: Turns;
-  readonly scripting: {
-    readonly times: {
-      /** Time that the script or function took, when it was timed last, which is called now. */
-      next(naming: ScriptNaming): number;
-      /** The same of the script that has ended, unless it has done much. */
-      readonly usual: number | undefined;
-      note(microseconds: number): void;
-      /** A command of the script that runs has taken so long. */
-      noteCommand(microseconds: number): void;
-    };
-  };
-}
-
-/** See the top of the file. */
+/** Times commands, or charges them their usual time. */
 export class CommandTimes {
   readonly #services: Services;
-  readonly #parts: CommandTimesParts;
+  readonly #turns: Turns;
   /** The command that is about to run. */
   readonly #call: { readonly argc: number };
   /** Microseconds that commands took when they were timed last, by id; 0: to be timed. */
@@ -66,12 +50,12 @@ export class CommandTimes {
   #isSampling = false;
 
   constructor(
-    parts: CommandTimesParts,
     services: Services,
+    turns: Turns,
     call: { readonly argc: number },
   ) {
     this.#call = call;
-    this.#parts = parts;
+    this.#turns = turns;
     this.#services = services;
     this.#usual = new Float64Array(services.commandStats.figures.length);
     this.#kinds = Uint8Array.from(services.table.entries, kindOf);
@@ -86,81 +70,74 @@ export class CommandTimes {
   }
 
   /**
-   * A command of a client begins.
-   *
-   * @returns when, in ms of the monotonic clock; undefined if it need not be timed
+   * A command begins. Returns when, in milliseconds of the monotonic clock, or undefined
+   * if it need not be timed. The reply of a queued command begins at `replyStart`.
    */
-  start(entry: CommandEntry): number | undefined {
-    const { turns, scripting } = this.#parts;
-    if (turns.isTimed) return turns.commandStartMs();
-    const isUntimed = this.#kinds[entry.id] === SCRIPT
-      ? scripting.times.next(entry.traits.script!) < SHORT_MICROSECONDS &&
-        this.#isNextUntimed()
-      : this.#isFast(entry) && this.#maySample();
-    return isUntimed ? undefined : turns.commandStartMs();
-  }
-
-  /** Notes the time of a client's command that was timed. */
-  noteTimed(entry: CommandEntry, microseconds: number): void {
-    if (this.#kinds[entry.id] !== SCRIPT) this.#note(entry, microseconds);
-    else this.#parts.scripting.times.note(microseconds);
-  }
-
-  /** Microseconds that one is charged that was not timed; its reply ends at `outputBytes`. */
-  estimate(entry: CommandEntry, outputBytes: number): number {
-    const parts = this.#parts;
-    return this.#kinds[entry.id] === SCRIPT
-      ? parts.scripting.times.usual ?? parts.turns.microseconds
-      : this.#estimateFast(entry, outputBytes);
-  }
-
-  /** Microseconds that a fast command is charged that was not timed. */
-  #estimateFast({ id }: CommandEntry, outputBytes: number): number {
-    return outputBytes <= USUAL_REPLY_BYTES_MAX
-      ? this.#usual[id]
-      : this.#parts.turns.microseconds;
-  }
-
-  /** `start` of a command that EXEC runs, whose reply begins at `outputBytes`. */
-  startQueued(
+  start(
+    { kind }: Context,
     client: Client,
     entry: CommandEntry,
-    outputBytes: number,
+    replyStart: number,
   ): number | undefined {
-    // A master's commands come in no turn, and a turn's time includes long replies before.
-    const isUntimed = !this.#parts.turns.isTimed && !client.isMaster &&
-      client.multiBytes <= SHORT_TURN_BYTES_MAX && this.#isFast(entry) &&
-      outputBytes <= USUAL_REPLY_BYTES_MAX &&
-      this.#maySample();
-    return isUntimed ? undefined : this.#services.clock.monotonicMs();
+    const turns = this.#turns;
+    switch (kind) {
+      case "request":
+        return !turns.isTimed && this.#isPredictable(entry)
+          ? undefined
+          : turns.commandStartMs();
+      case "script":
+        if (this.#isFast(entry) && this.#isNextUntimed()) return undefined;
+        break;
+      case "transaction":
+        // A master's commands come in no turn, and a turn's time includes long replies before.
+        if (
+          !turns.isTimed && !client.isMaster &&
+          client.multiBytes <= SHORT_TURN_BYTES_MAX && this.#isFast(entry) &&
+          replyStart <= USUAL_REPLY_BYTES_MAX && this.#maySample()
+        ) return undefined;
+        break;
+      case "stream":
+        return turns.commandStartMs();
+      case "log":
+        return undefined;
+    }
+    return this.#services.clock.monotonicMs();
   }
 
-  /** Microseconds that it has taken. */
-  tookQueued(
+  /** The microseconds that a command is charged, whose reply ends at `replyEnd`. */
+  took(
+    { kind }: Context,
     entry: CommandEntry,
     startMs: number | undefined,
-    outputBytes: number,
+    replyEnd: number,
   ): number {
-    if (startMs === undefined) return this.#estimateFast(entry, outputBytes);
-    const microseconds = (this.#services.clock.monotonicMs() - startMs) * 1000;
-    this.#note(entry, microseconds);
+    if (startMs === undefined) return this.#estimate(entry, replyEnd);
+    const { clock, scripting } = this.#services;
+    const microseconds = (clock.monotonicMs() - startMs) * 1000;
+    if (kind === "resumed" || kind === "stream") return microseconds;
+    if (kind === "request" && this.#kinds[entry.id] === SCRIPT) {
+      scripting!.times.note(microseconds);
+    } else this.#note(entry, microseconds);
+    if (kind === "script") scripting?.times.noteCommand(microseconds);
     return microseconds;
   }
 
-  /** `start` of a command that a script calls. */
-  startScripted(entry: CommandEntry): number | undefined {
-    return this.#isFast(entry) && this.#isNextUntimed()
-      ? undefined
-      : this.#services.clock.monotonicMs();
+  #isPredictable(entry: CommandEntry): boolean {
+    if (this.#kinds[entry.id] !== SCRIPT) {
+      return this.#isFast(entry) && this.#maySample();
+    }
+    const { times } = this.#services.scripting!;
+    return times.next(entry.traits.script!) < SHORT_MICROSECONDS &&
+      this.#isNextUntimed();
   }
 
-  /** Microseconds that it has taken. */
-  tookScripted(entry: CommandEntry, startMs: number | undefined): number {
-    if (startMs === undefined) return this.#usual[entry.id];
-    const microseconds = (this.#services.clock.monotonicMs() - startMs) * 1000;
-    this.#note(entry, microseconds);
-    this.#parts.scripting.times.noteCommand(microseconds);
-    return microseconds;
+  #estimate({ id }: CommandEntry, replyEnd: number): number {
+    if (this.#kinds[id] === SCRIPT) {
+      return this.#services.scripting!.times.usual ?? this.#turns.microseconds;
+    }
+    return replyEnd <= USUAL_REPLY_BYTES_MAX
+      ? this.#usual[id]
+      : this.#turns.microseconds;
   }
 
   #note({ id }: CommandEntry, microseconds: number): void {
@@ -189,7 +166,7 @@ export class CommandTimes {
   /** Whether nothing needs the time of each short command. */
   #maySample(): boolean {
     // With the LSM engine, any command may have to wait for the disk.
-    return this.#isSampling && this.#services.lsm === undefined;
+    return this.#isSampling && this.#services.engine === undefined;
   }
 }
 

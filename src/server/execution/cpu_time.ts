@@ -5,39 +5,29 @@
  * was slow enough to have waited.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
 import { CPU_MEASURED_MICROSECONDS_MIN } from "../../base/limits.ts";
-import type { Config } from "../../config/mod.ts";
+import type { Services } from "../../framework/services.ts";
 
-/** Parts of the server that CPU time is known from. */
-export interface CpuTimeParts {
-  readonly clock: Clock;
-  readonly config: Config;
-  readonly process: {
-    mainThreadCpuSeconds(): { readonly user: number; readonly system: number };
-  };
-}
-
-/** See the top of the file. */
+/** Samples the CPU time of the main thread. */
 export class CpuTime {
-  readonly #parts: CpuTimeParts;
+  readonly #services: Services;
   /** When it was sampled last, in ms of the monotonic clock, and what it was then. */
   #sampledMs = Infinity;
   #microseconds = 0;
 
-  constructor(parts: CpuTimeParts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   /** CPU time of the thread that executes, in microseconds. */
   sample(): number {
-    this.#sampledMs = this.#parts.clock.monotonicMs();
+    this.#sampledMs = this.#services.clock.monotonicMs();
     this.#microseconds = this.#read();
     return this.#microseconds;
   }
 
   #read(): number {
-    const { user, system } = this.#parts.process.mainThreadCpuSeconds();
+    const { user, system } = this.#services.process.mainThreadCpuSeconds();
     return (user + system) * 1e6;
   }
 
@@ -46,7 +36,7 @@ export class CpuTime {
    * much as the thread has had since the last sample. 0: it is not known.
    */
   ofCommand(microseconds: number): number {
-    const { clock, config } = this.#parts;
+    const { clock, config } = this.#services;
     if (
       microseconds < CPU_MEASURED_MICROSECONDS_MIN ||
       !config.values.offCpuTracking

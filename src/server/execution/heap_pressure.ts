@@ -4,14 +4,11 @@
  * again after keys have been evicted, twice as many bytes after each further failure.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
 import type { Client } from "../../framework/client.ts";
 import { humanBytes } from "../../framework/info_text.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
-import { evictBytes, type Keyspace } from "../../keyspace/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import { evictBytes } from "../../keyspace/mod.ts";
 import type { MemoryCheck } from "./memory_check.ts";
+import type { Services } from "../../framework/services.ts";
 
 /** The first attempt evicts at least this share of the heap: 1 MiB of 4 GiB. */
 const STEP_SHARE_MIN = 1 / 4096;
@@ -20,23 +17,6 @@ const STALL_MS = 10;
 /** Shares of the heap that are demoted for a command, failure after failure. */
 const DEMOTED_SHARES = [1 / 64, 1 / 8, 1 / 4, 1];
 const LOG_INTERVAL_MS = 60_000;
-
-/** Parts of the server that relieving the heap uses. */
-export interface HeapPressureParts {
-  readonly core: Core;
-  readonly config: Config;
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly keyspace: Keyspace;
-  readonly memoryCheck: MemoryCheck;
-  readonly json: {
-    writeBack(isShort: () => boolean): boolean;
-    vacateHeap(failedBytes: number): boolean;
-  };
-  readonly effects: { close(): void };
-  settleTouched(current: undefined): void;
-  afterWaitingEvents(callback: () => void): void;
-}
 
 /** One command's attempt to get memory. */
 interface Attempt {
@@ -50,20 +30,22 @@ interface Attempt {
 
 /** Evicts keys for commands whose allocations have failed. */
 export class HeapPressure {
-  readonly #parts: HeapPressureParts;
+  readonly #services: Services;
+  readonly #memoryCheck: MemoryCheck;
   /** The attempt of the command that is running again, if one is. */
   #attempt: Attempt | undefined = undefined;
   #loggedMs = -Infinity;
   /** How often keys have been demoted for the command that is running again. */
   #demotions = 0;
 
-  constructor(parts: HeapPressureParts) {
-    this.#parts = parts;
+  constructor(services: Services, memoryCheck: MemoryCheck) {
+    this.#services = services;
+    this.#memoryCheck = memoryCheck;
   }
 
   /** Frees the memory of deleted values now; true if there was any. */
   freeRetired(): boolean {
-    const { core: { x }, keyspace } = this.#parts;
+    const { core: { x }, keyspace } = this.#services;
     const before = x.retiredCount();
     if (before === 0) return false;
     keyspace.freeAllRetired(0);
@@ -73,7 +55,7 @@ export class HeapPressure {
 
   /** Moves keys to the second tier and calls `retry`; false if that cannot help. */
   demote(retry: () => void): boolean {
-    const { core: { x }, keyspace: { capacity } } = this.#parts;
+    const { core: { x }, keyspace: { capacity } } = this.#services;
     const failedBytes = x.memoryTakeFailure();
     const share = DEMOTED_SHARES.at(this.#demotions);
     if (
@@ -95,8 +77,8 @@ export class HeapPressure {
    * packed ones for a replayed write, which must not fail. True if there were any.
    */
   moveDocuments(isReplay: boolean): boolean {
-    const { core: { x }, json, memoryCheck } = this.#parts;
-    if (isReplay && !memoryCheck.mayEvict && x.jsonCount() !== 0) {
+    const { core: { x }, json } = this.#services;
+    if (isReplay && !this.#memoryCheck.mayEvict && x.jsonCount() !== 0) {
       const failedBytes = x.memoryTakeFailure();
       if (failedBytes > 0 && json.vacateHeap(failedBytes)) return true;
       x.memoryNoteFailure(failedBytes);
@@ -110,7 +92,7 @@ export class HeapPressure {
    * eviction is not allowed or cannot help.
    */
   stepBytes(): number {
-    const { core, memoryCheck, keyspace: { capacity } } = this.#parts;
+    const { core, keyspace: { capacity } } = this.#services;
     const failedBytes = core.x.memoryTakeFailure();
     const isHeapFull = failedBytes > 0 && failedBytes <= capacity.heapBytesMax;
     const isJsonFull = capacity.jsonBytes > capacity.jsonBytesMax / 2;
@@ -118,7 +100,7 @@ export class HeapPressure {
     const last = this.#attempt?.dirty === core.x.dirtyCount()
       ? this.#attempt
       : undefined;
-    const mayEvict = memoryCheck.mayEvict && last?.isLast !== true;
+    const mayEvict = this.#memoryCheck.mayEvict && last?.isLast !== true;
     this.#log(isHeapFull, mayEvict);
     if (!mayEvict) return 0;
     return Math.max(
@@ -136,27 +118,27 @@ export class HeapPressure {
 
   /** Parks a client whose command is postponed, evicts in time slices, and resumes it. */
   evictFor(client: Client, stepBytes: number): void {
-    const parts = this.#parts;
-    const { clock, memoryCheck } = parts;
+    const services = this.#services;
+    const { clock } = services;
     const wait = client.park({ state: "postponed", reason: "memory" });
     const resume = (isLast: boolean): void =>
       this.#retry(stepBytes, isLast, () => client.resume(wait));
     let left = stepBytes;
     const slice = (): void => {
       if (client.isClosed) return;
-      if (!memoryCheck.mayEvict) return resume(false);
+      if (!this.#memoryCheck.mayEvict) return resume(false);
       const { result, leftBytes } = this.#evict(
         left,
         () => clock.monotonicMs(),
       );
       left = leftBytes;
-      parts.effects.close();
-      parts.settleTouched(undefined);
-      if (result === "running") parts.afterWaitingEvents(slice);
+      services.effects.close();
+      services.settleTouched(undefined);
+      if (result === "running") services.afterWaitingEvents(slice);
       else if (result === "stalled") setTimeout(slice, STALL_MS);
       else resume(result === "fail");
     };
-    parts.afterWaitingEvents(slice);
+    services.afterWaitingEvents(slice);
   }
 
   /** While the second tier has room, the heap is full of keys that cannot move; only their eviction helps. */
@@ -164,7 +146,7 @@ export class HeapPressure {
     bytes: number,
     monotonicMs?: () => number,
   ): ReturnType<typeof evictBytes> {
-    const { core: { x }, config, keyspace } = this.#parts;
+    const { core: { x }, config, keyspace } = this.#services;
     const spares = x.tierIsOn() !== 0 && x.tieredBytes() < x.tierSecondMax();
     if (spares) x.evictSpareSecondTier(true);
     const outcome = evictBytes(keyspace, config.values, bytes, monotonicMs);
@@ -177,14 +159,14 @@ export class HeapPressure {
     this.#attempt = {
       stepBytes,
       isLast,
-      dirty: this.#parts.core.x.dirtyCount(),
+      dirty: this.#services.core.x.dirtyCount(),
     };
     run();
     this.#attempt = outer;
   }
 
   #log(isHeapFull: boolean, mayEvict: boolean): void {
-    const { clock, core, log, keyspace: { capacity } } = this.#parts;
+    const { clock, core, log, keyspace: { capacity } } = this.#services;
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#loggedMs < LOG_INTERVAL_MS) return;
     this.#loggedMs = nowMs;

@@ -5,65 +5,44 @@
  * nobody looks at, the fast lane runs as always.
  */
 
-import type { Clock, Random } from "../../base/interfaces.ts";
 import { HOT_KEY_BYTES_MAX } from "../../base/limits.ts";
-import type { ProcessFigures } from "../../base/platform.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys } from "../../framework/key_positions.ts";
-import type { HotKeysControl } from "../../framework/services.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
+import type { HotKeysControl, Services } from "../../framework/services.ts";
 import {
   type HotKeyOptions,
   HotKeySession,
   type RunningTotals,
 } from "../../monitoring/stats/hot_key_session.ts";
 import { HotKeyWindows } from "../../monitoring/stats/hot_key_windows.ts";
-import type {
-  CommandStats,
-  ServerStats,
-} from "../../monitoring/stats/stats.ts";
 import { requestBytes } from "./request_bytes.ts";
 
-/** Parts of the server that hot keys are known from. */
-export interface HotKeysParts {
-  readonly core: Core;
-  readonly clock: Clock;
-  readonly config: Config;
-  readonly random: Random;
-  readonly process: ProcessFigures;
-  readonly stats: ServerStats;
-  readonly commandStats: CommandStats;
-  settle(): void;
-  updateLane(): void;
-}
-
-/** See the top of the file. */
+/** Samples turns, and counts the keys of their commands. */
 export class HotKeys implements HotKeysControl {
   /** Turns are drawn. */
   isOn = false;
   /** The commands of this turn count. */
   isLooking = false;
   readonly windows = new HotKeyWindows();
-  readonly #parts: HotKeysParts;
+  readonly #services: Services;
   #session: HotKeySession | undefined = undefined;
   #isForSession = false;
   #isForWindow = false;
 
-  constructor(parts: HotKeysParts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   /** To be called when an option has changed. */
   configure(): void {
-    const { values } = this.#parts.config;
+    const { values } = this.#services.config;
     this.windows.configure(
       values.hotkeysTopK,
       values.hotkeysSamplingPercentage,
       values.hotkeysWindowSeconds,
-      this.#parts.clock.nowMs(),
+      this.#services.clock.nowMs(),
     );
     this.#update();
   }
@@ -71,12 +50,12 @@ export class HotKeys implements HotKeysControl {
   #update(): void {
     this.isOn = this.windows.isOn || this.#session?.isActive === true;
     this.isLooking = this.#isForSession = this.#isForWindow = false;
-    this.#parts.updateLane();
+    this.#services.updateLane();
   }
 
   /** A turn begins: whether somebody looks at it. */
   beginTurn(): void {
-    const { random } = this.#parts;
+    const { random } = this.#services;
     const session = this.#session;
     this.#isForSession = session?.isActive === true &&
       random.fraction() * session.options.ratio < 1;
@@ -92,7 +71,7 @@ export class HotKeys implements HotKeysControl {
     microseconds: number,
     replyBytes: number,
   ): void {
-    const { core } = this.#parts;
+    const { core } = this.#services;
     const keys = this.#keysOf(entry);
     if (this.#isForWindow && !entry.traits.inspectsKeys) {
       for (const key of keys) this.windows.note(client.db, key);
@@ -103,13 +82,13 @@ export class HotKeys implements HotKeysControl {
     const counted = slots === undefined
       ? keys
       : keys.filter((key) =>
-        slots.has(core.x.keySlot(core.putText(key), key.length))
+        slots.has(core.slotOf(key))
       );
     if (counted.length > 0) this.#session!.note(counted, microseconds, bytes);
   }
 
   #keysOf({ spec }: CommandEntry): string[] {
-    const args = new FrameArguments(this.#parts.core, 0);
+    const args = new FrameArguments(this.#services.core, 0);
     return getKeys(spec, args).map(({ index }) => args.text(index))
       .filter((key) => key.length <= HOT_KEY_BYTES_MAX);
   }
@@ -123,7 +102,7 @@ export class HotKeys implements HotKeysControl {
 
   /** All keys of a database have gone at once. */
   flushed(): void {
-    this.windows.reset(this.#parts.clock.nowMs());
+    this.windows.reset(this.#services.clock.nowMs());
   }
 
   // --------------------------------------------------------- HotKeysControl
@@ -133,8 +112,8 @@ export class HotKeys implements HotKeysControl {
   }
 
   get totals(): RunningTotals {
-    const { clock, stats, commandStats, process } = this.#parts;
-    this.#parts.settle();
+    const { clock, figures, stats, commandStats, process } = this.#services;
+    figures.settle();
     const { user, system } = process.cpuSeconds();
     return {
       nowMs: clock.nowMs(),
@@ -157,6 +136,6 @@ export class HotKeys implements HotKeysControl {
 
   reset(): void {
     this.#session = undefined;
-    this.windows.reset(this.#parts.clock.nowMs());
+    this.windows.reset(this.#services.clock.nowMs());
   }
 }

@@ -14,19 +14,23 @@ import {
   isFetchFailure,
   OutOfMemory,
 } from "../../keyspace/mod.ts";
-import { Abandonment, type AbandonmentParts } from "./abandonment.ts";
+import { Abandonment } from "./abandonment.ts";
 import type { HeapPressure } from "./heap_pressure.ts";
-import { Savepoint, type SavepointParts } from "./savepoint.ts";
+import { Savepoint } from "./savepoint.ts";
+import type { Handler } from "../../framework/spec.ts";
+import type { Outcomes } from "../changes/outcomes.ts";
 
 const WRITE = FLAG_BITS.write;
 const DENYOOM = FLAG_BITS.denyoom;
 
-type Handler = (call: Call) => void;
+/** Bits for the places that a key may have to be fetched from. */
+const HEAP = 0;
+const TIER = 1;
+const DISK = 2;
 
 /** A run of a handler, as needed to repeat it. */
 interface Attempt {
   readonly handler: Handler;
-  readonly mayWait: boolean;
   readonly hasFreed: boolean;
   /** The output of its reply, or 0, and the output's length before it. */
   readonly output: number;
@@ -39,6 +43,17 @@ function hasKeys(entry: CommandEntry): boolean {
   return entry.firstKey !== 0 || (entry.flagBits & FLAG_BITS.movablekeys) !== 0;
 }
 
+function mayWrite({ flagBits, traits }: CommandEntry): boolean {
+  return (flagBits & WRITE) !== 0 || traits.script !== undefined;
+}
+
+/** Where the next reply begins, unless the output has already run out of memory. */
+function intactReplyStart({ x }: Call): number | undefined {
+  const output = x.outputSelected();
+  if (x.outputFlags(output) !== 0) return undefined;
+  return output === 0 ? 0 : x.outputWritten();
+}
+
 /** Whether a command acts only on the key space. */
 function isRepeatable(entry: CommandEntry): boolean {
   return hasKeys(entry) &&
@@ -46,29 +61,28 @@ function isRepeatable(entry: CommandEntry): boolean {
     entry.traits.script === undefined && !entry.traits.transfersKeys;
 }
 
-/** Parts of the server that running a handler uses. */
-export interface InvokerParts extends SavepointParts, AbandonmentParts {
-  readonly heapPressure: HeapPressure;
-}
-
-/** Runs handlers for the executor. */
+/** The execute stage of the command lifecycle. */
 export class Invoker {
   /** Counts the commands that failed for lack of memory or an unreadable store. */
   resourceFailures = 0;
   /** Counts those that failed for lack of memory. */
   #memoryFailures = 0;
-  readonly #parts: InvokerParts;
+  readonly #heapPressure: HeapPressure;
   readonly #services: Services;
   readonly #savepoint: Savepoint;
   readonly #abandonment: Abandonment;
   /** By command id: 1 for commands that a fetch may abandon. */
   readonly #isRepeatable: Uint8Array;
 
-  constructor(parts: InvokerParts, services: Services) {
-    this.#parts = parts;
+  constructor(
+    services: Services,
+    outcomes: Outcomes,
+    heapPressure: HeapPressure,
+  ) {
     this.#services = services;
-    this.#savepoint = new Savepoint(parts, services);
-    this.#abandonment = new Abandonment(parts, services);
+    this.#heapPressure = heapPressure;
+    this.#savepoint = new Savepoint(services, outcomes);
+    this.#abandonment = new Abandonment(services);
     this.#isRepeatable = Uint8Array.from(
       services.table.entries,
       (entry) => isRepeatable(entry) ? 1 : 0,
@@ -78,89 +92,112 @@ export class Invoker {
   /**
    * Runs the handler and records what it propagates.
    *
-   * @param mayWait the command comes straight from its client, and can be postponed
    * @param hasFreed the command runs again because retired values were freed
    */
   invoke(
     call: Call,
     entry: CommandEntry,
     handler: Handler,
-    mayWait: boolean,
     hasFreed: boolean = false,
   ): void {
-    const x = this.#services.core.x;
+    const { x } = call;
     const dirty = x.dirtyCount();
     const { resourceFailures } = this;
     const memoryFailures = this.#memoryFailures;
-    const { isNoTouch } = call.client;
     call.client.knowsData ||= entry.tellsOfData;
-    const isWrite = (entry.flagBits & WRITE) !== 0;
-    const runsScript = entry.traits.script !== undefined;
+    const backing = this.#backing();
     // A reply begun before memory ran out, or a key could not be read, is taken back.
-    const hasEngine = this.#parts.engine !== undefined;
-    const isTiered = x.tierIsOn() !== 0;
-    const mayFail = isWrite || runsScript || hasEngine || isTiered;
+    const mayFail = backing !== HEAP || mayWrite(entry);
     const output = mayFail ? x.outputSelected() : 0;
     const mark = output !== 0 ? x.outputWritten() : 0;
-    const mayReplyAgain = isTiered && !isWrite &&
-      this.#isRepeatable[entry.id] !== 0 && x.outputFlags(output) === 0;
-    const isLogged = mayFail && call.client.isScript && x.undoIsOpen() !== 0;
-    const mayPage = hasEngine || isTiered;
-    const hasSavepoint = isWrite &&
-      (isLogged || mayPage && hasKeys(entry) && this.#hasPagedValues());
-    if (hasSavepoint) this.#savepoint.set();
-    if (mayPage) x.pagedWorkBegin();
-    const mayAbandon = hasEngine && mayWait &&
-      this.#isRepeatable[entry.id] !== 0;
-    if (mayAbandon) this.#abandonment.allow(call.client, dirty, hasSavepoint);
-    let failure: Error | undefined = undefined;
-    call.effect.reset();
-    if (isNoTouch) x.setNoTouch(entry.traits.ignoresNoTouch ? 0 : 1);
-    try {
-      if (isWrite) this.#admit(call, entry);
-      handler(call);
-    } catch (error) {
-      if (!isFetchFailure(error)) this.#crash(call, error);
-      failure = error;
-    } finally {
-      if (mayAbandon) this.#services.core.isAbandonable = undefined;
-      if (isWrite) x.memoryCap(CAP_NONE);
-      if (isNoTouch) x.setNoTouch(0);
-    }
-    if (mayReplyAgain && x.outputRecover(mark) !== 0) {
-      failure ??= new OutOfMemory();
-    }
-    if (failure !== undefined && hasSavepoint) {
-      this.#savepoint.rollBack(dirty);
-      call.suppressEffect();
-    } else if (hasSavepoint) this.#savepoint.release();
-    // A read may have thrown while it had the script's undo log suspended.
-    else if (failure !== undefined && isLogged) x.undoBegin();
-    if (failure !== undefined && mayPage) x.pagedAbort();
+    const failure = backing !== HEAP || mayFail && call.client.isScript
+      ? this.#runRecoverably(call, entry, handler, backing)
+      : this.#run(call, entry, handler);
     if (failure !== undefined && failure instanceof FetchWouldBlock) {
       if (output !== 0) x.outputTruncate(output, mark);
       return this.#abandonment.postpone(call.client, entry);
     }
     const hasChanged = x.dirtyCount() !== dirty;
     // A script that failed for a command's lack of memory has been rolled back.
-    const isShort = runsScript
+    const isShort = entry.traits.script !== undefined
       ? this.#memoryFailures !== memoryFailures &&
         call.client.wait === undefined
-      : failure !== undefined && (isWrite || isTiered && hasKeys(entry)) &&
-        failure instanceof OutOfMemory;
+      : failure !== undefined && failure instanceof OutOfMemory &&
+        (mayWrite(entry) || (backing & TIER) !== 0 && hasKeys(entry));
     if (isShort && !hasChanged) {
-      const attempt = {
-        handler,
-        mayWait,
-        hasFreed,
-        output,
-        mark,
-        resourceFailures,
-      };
+      const attempt = { handler, hasFreed, output, mark, resourceFailures };
       if (this.#retry(call, entry, attempt)) return;
     }
     if (failure !== undefined) this.#replyFailure(call, failure, output, mark);
     propagate(call, hasChanged);
+  }
+
+  #backing(): number {
+    const { core, engine } = this.#services;
+    return (engine === undefined ? HEAP : DISK) |
+      (core.x.tierIsOn() === 0 ? HEAP : TIER);
+  }
+
+  /** Returns the error if memory ran out or a key could not be fetched. */
+  #run(call: Call, entry: CommandEntry, handler: Handler): Error | undefined {
+    const { x, client: { isNoTouch } } = call;
+    const isWrite = (entry.flagBits & WRITE) !== 0;
+    call.effect.reset();
+    if (isNoTouch) x.setNoTouch(entry.traits.ignoresNoTouch ? 0 : 1);
+    try {
+      if (isWrite) this.#capMemory(call, entry);
+      handler(call);
+      return undefined;
+    } catch (error) {
+      if (!isFetchFailure(error)) this.#crash(call, error);
+      return error;
+    } finally {
+      if (isWrite) x.memoryCap(CAP_NONE);
+      if (isNoTouch) x.setNoTouch(0);
+    }
+  }
+
+  /** `#run` where a command can fail halfway: with keys outside the heap, or within a script. */
+  #runRecoverably(
+    call: Call,
+    entry: CommandEntry,
+    handler: Handler,
+    backing: number,
+  ): Error | undefined {
+    const { x, client, core } = call;
+    const dirty = x.dirtyCount();
+    const isWrite = (entry.flagBits & WRITE) !== 0;
+    const isLogged = client.isScript && x.undoIsOpen() !== 0;
+    const hasSavepoint = isWrite &&
+      (isLogged ||
+        backing !== HEAP && hasKeys(entry) && this.#hasPagedValues());
+    const isRepeatable = this.#isRepeatable[entry.id] !== 0;
+    const replyStart = (backing & TIER) !== 0 && isRepeatable && !isWrite
+      ? intactReplyStart(call)
+      : undefined;
+    if (hasSavepoint) this.#savepoint.set();
+    if (backing !== HEAP) x.pagedWorkBegin();
+    const mayAbandon = (backing & DISK) !== 0 && isRepeatable &&
+      call.context.kind === "request";
+    if (mayAbandon) this.#abandonment.allow(client, dirty, hasSavepoint);
+    let failure = this.#run(call, entry, handler);
+    if (mayAbandon) core.isAbandonable = undefined;
+    if (replyStart !== undefined && x.outputRecover(replyStart) !== 0) {
+      failure ??= new OutOfMemory();
+    }
+    if (failure === undefined) {
+      if (hasSavepoint) this.#savepoint.release();
+      return undefined;
+    }
+    if (hasSavepoint) {
+      this.#savepoint.rollBack(dirty);
+      call.suppressEffect();
+    } else if (isLogged) {
+      // A read may have thrown while it had the script's undo log suspended.
+      x.undoBegin();
+    }
+    if (backing !== HEAP) x.pagedAbort();
+    return failure;
   }
 
   /** Replaces the reply that began at `mark` of `output` with an error. */
@@ -180,7 +217,7 @@ export class Invoker {
   /** The LSM store may have paged values that are not in memory. */
   #hasPagedValues(): boolean {
     const { x } = this.#services.core;
-    return this.#parts.engine !== undefined
+    return this.#services.engine !== undefined
       ? x.pagedNextId() > 1
       : x.pagedValues() !== 0;
   }
@@ -190,9 +227,9 @@ export class Invoker {
    * take half of it, so a full server can free memory, and its replica has room for
    * the same data. Loading may take all of it. Throws `OutOfMemory`.
    */
-  #admit({ x, client }: Call, entry: CommandEntry): void {
-    const { effects, persistence } = this.#services;
-    if (persistence.isLoading) return;
+  #capMemory({ x, client }: Call, entry: CommandEntry): void {
+    const { effects, state } = this.#services;
+    if (state.isLoading) return;
     if ((entry.flagBits & DENYOOM) === 0) {
       if (entry.firstKey !== 0) x.memoryCap(CAP_CHANGES);
       return;
@@ -206,13 +243,13 @@ export class Invoker {
    * the command has run again or will.
    */
   #retry(call: Call, entry: CommandEntry, attempt: Attempt): boolean {
-    const { heapPressure } = this.#parts;
-    const { handler, mayWait, hasFreed, output, mark } = attempt;
+    const heapPressure = this.#heapPressure;
+    const { handler, hasFreed, output, mark } = attempt;
     const undoReply = () => output !== 0 && call.x.outputTruncate(output, mark);
     const again = (hasFreed: boolean) => {
       undoReply();
       this.resourceFailures = attempt.resourceFailures;
-      this.invoke(call, entry, handler, mayWait, hasFreed);
+      this.invoke(call, entry, handler, hasFreed);
     };
     // Within a script, deleted keys are kept for its rollback.
     if (call.x.undoIsOpen() !== 0) return false;
@@ -227,16 +264,14 @@ export class Invoker {
       return true;
     }
     // No key is evicted for a read.
-    if ((entry.flagBits & WRITE) === 0 && entry.traits.script === undefined) {
-      return false;
-    }
+    if (!mayWrite(entry)) return false;
     const stepBytes = heapPressure.stepBytes();
     if (stepBytes === 0) return false;
-    if (!mayWait) {
+    if (call.context.kind !== "request") {
       heapPressure.evictNow(stepBytes, () => again(false));
     } else {
       undoReply();
-      this.#parts.dispatcher.postpone(call.client, entry, {
+      this.#services.executor.postpone(call.client, entry, {
         add: () => heapPressure.evictFor(call.client, stepBytes),
       });
     }

@@ -5,8 +5,7 @@
 
 import { LANE_SLOWLOG_MIN_MICROSECONDS } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
-import type { CommandEntry, CommandTable } from "../../framework/entries.ts";
-import type { Config } from "../../config/mod.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 import {
   type Core,
   KERNEL_PING,
@@ -15,41 +14,12 @@ import {
   LANE_WRITES as WRITES,
 } from "../../core/mod.ts";
 import type { CommandStats } from "../../monitoring/stats/stats.ts";
-
-/** Parts of the server whose state closes the lane for everybody. */
-export interface LaneParts {
-  readonly core: Core;
-  readonly table: CommandTable;
-  readonly config: Config;
-  readonly monitors: { readonly isActive: boolean };
-  readonly pause: { readonly mode: string | undefined };
-  /** The lane does not look whether keys are on their way to another server. */
-  readonly migration: { readonly inTransit: { readonly isEmpty: boolean } };
-  readonly latency: { readonly thresholdMs: number };
-  readonly commandSizes: { readonly requestMin: number };
-  readonly hotKeys: { readonly isOn: boolean; readonly isLooking: boolean };
-  readonly keyspace: { readonly hasListeners: boolean };
-  readonly touched: { readonly isActive: boolean };
-  /** Keys may be read from a slow disk before their commands run, and writes may have to wait. */
-  readonly engine:
-    | {
-      readonly prefetch: { readonly closesLane: boolean };
-      readonly throttle: { readonly isHolding: boolean };
-    }
-    | undefined;
-  /** In a cluster the lane looks whether this node serves the keys. */
-  readonly cluster: { readonly usage: { readonly isOn: boolean } } | undefined;
-  readonly replication: { readonly master: unknown };
-  /** Reasons to refuse commands, for which the lane does not look. */
-  readonly refusals: {
-    closesLane(whose: "client" | "script"): "all" | "writes" | undefined;
-  };
-}
-
-function modeWithin(closed: "all" | "writes" | undefined): number {
-  if (closed === "all") return 0;
-  return closed === "writes" ? READS : READS | WRITES;
-}
+import type { Services } from "../../framework/services.ts";
+import type { Admission } from "./admission.ts";
+import type { LaneUser } from "./admission_rule.ts";
+import type { TouchedKeys } from "../changes/touched.ts";
+import type { CommandSizes } from "./command_sizes.ts";
+import type { HotKeys } from "./hot_keys.ts";
 
 /** Opens and closes the lane, and accounts for what ran in it. */
 export class Lane {
@@ -60,7 +30,11 @@ export class Lane {
   readonly #ids: Int32Array;
   /** Kernels by command id; 0 for a command without one. */
   readonly #kernels: Uint8Array;
-  readonly #parts: LaneParts;
+  readonly #services: Services;
+  readonly #admission: Admission;
+  readonly #touched: TouchedKeys;
+  readonly #commandSizes: CommandSizes;
+  readonly #hotKeys: HotKeys;
   #mode = 0;
   /** The mode for clients that a replica sends to its master. */
   #redirectedMode = 0;
@@ -73,9 +47,19 @@ export class Lane {
   /** Index of the core's report in a view of 32-bit words. */
   readonly #report: number;
 
-  constructor(parts: LaneParts) {
-    const { core, table } = parts;
-    this.#parts = parts;
+  constructor(
+    services: Services,
+    admission: Admission,
+    touched: TouchedKeys,
+    commandSizes: CommandSizes,
+    hotKeys: HotKeys,
+  ) {
+    const { core, table } = services;
+    this.#services = services;
+    this.#admission = admission;
+    this.#touched = touched;
+    this.#commandSizes = commandSizes;
+    this.#hotKeys = hotKeys;
     this.#core = core;
     this.#report = core.x.laneReport() >>> 2;
     this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
@@ -90,31 +74,30 @@ export class Lane {
 
   /** To be called whenever a condition changes. */
   update(): void {
-    const parts = this.#parts;
-    const { refusals } = parts;
-    this.#seenMin = parts.hotKeys.isOn ? 0 : parts.commandSizes.requestMin;
-    const slowMicroseconds = parts.config.values.slowlogLogSlowerThan;
+    const { cluster, config, keyspace, latency, monitors, state } =
+      this.#services;
+    this.#seenMin = this.#hotKeys.isOn ? 0 : this.#commandSizes.requestMin;
+    const slowMicroseconds = config.values.slowlogLogSlowerThan;
     const isTimed = slowMicroseconds >= 0 &&
       slowMicroseconds < LANE_SLOWLOG_MIN_MICROSECONDS;
-    const isSeen = !this.isEnabled || parts.monitors.isActive || isTimed ||
-      parts.latency.thresholdMs > 0 || parts.keyspace.hasListeners ||
-      parts.cluster?.usage.isOn === true;
-    this.modeForMaster = isSeen || parts.touched.isActive ? 0 : READS | WRITES;
-    const isClosed = isSeen || parts.engine?.prefetch.closesLane === true;
-    const shift = parts.cluster === undefined ? 0 : SLOTS_SHIFT;
-    const scriptMode = isClosed ? 0 : modeWithin(refusals.closesLane("script"));
-    this.#scriptMode = scriptMode << shift;
-    const mayWrite = !parts.touched.isActive &&
-      parts.engine?.throttle.isHolding !== true;
-    const mode = isClosed || parts.pause.mode !== undefined ||
-        !parts.migration.inTransit.isEmpty
-      ? 0
-      : modeWithin(refusals.closesLane("client")) &
-        (mayWrite ? READS | WRITES : READS);
-    this.#mode = mode << shift;
-    this.#redirectedMode = parts.replication.master === undefined
-      ? this.#mode
-      : 0;
+    const isSeen = !this.isEnabled || monitors.isActive || isTimed ||
+      latency.thresholdMs > 0 || keyspace.hasListeners;
+    const open = isSeen ? 0 : READS | WRITES;
+    const hasReaders = this.#touched.isActive;
+    // In a cluster the lane checks whether this node serves the keys.
+    const shift = cluster === undefined ? 0 : SLOTS_SHIFT;
+    this.modeForMaster = hasReaders ? 0 : open & this.#modeOf("master");
+    this.#scriptMode = (open & this.#modeOf("scripts")) << shift;
+    this.#mode =
+      ((hasReaders ? open & READS : open) & this.#modeOf("clients")) << shift;
+    this.#redirectedMode = state.followsMaster ? 0 : this.#mode;
+  }
+
+  /** The mode that the admission rules in force allow. */
+  #modeOf(user: LaneUser): number {
+    const closed = this.#admission.closesLane(user);
+    if (closed === "all") return 0;
+    return closed === "writes" ? READS : READS | WRITES;
   }
 
   /** The mode for the commands of a script that a client runs. */
@@ -157,8 +140,7 @@ export class Lane {
 
   /** Whether commands of such a turn are noted, for which the lane does not look. */
   #isSeen(bytes: number): boolean {
-    const { commandSizes, hotKeys } = this.#parts;
-    return hotKeys.isLooking || bytes >= commandSizes.requestMin;
+    return this.#hotKeys.isLooking || bytes >= this.#commandSizes.requestMin;
   }
 
   /** How many commands ran since the last `account`. */

@@ -1,78 +1,52 @@
 /** Memory before a command: evicting what `maxmemory` asks for, and the system's limit. */
 
-import type { Clock } from "../../base/interfaces.ts";
 import { humanBytes } from "../../framework/info_text.ts";
-import type { Config } from "../../config/mod.ts";
-import type { Effects } from "../../effects/mod.ts";
 import {
   bytesOver,
   evict,
   type EvictionResult,
   isEvicting,
-  type Keyspace,
 } from "../../keyspace/mod.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
+import type { Services } from "../../framework/services.ts";
 
 const LOG_INTERVAL_MS = 60_000;
 /** The share of the limit that the cache of small JSON trees may take. */
 const TREES_SHARE = 1 / 16;
 
-/** Parts of the server that the check uses. */
-export interface MemoryCheckParts {
-  readonly keyspace: Keyspace;
-  readonly config: Config;
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly effects: Effects;
-  readonly json: { writeBack(isShort: () => boolean): boolean };
-  readonly pause: { readonly mode: string | undefined };
-  readonly scripting: { readonly isBusy: boolean };
-  readonly persistence: { readonly isLoading: boolean };
-  /** Keys of a replica stay until its master removes them. */
-  readonly followsMaster: boolean;
-  /** Takes keys that leave memory; absent if they would be lost. */
-  readonly engine:
-    | { readonly throttle: { readonly isHolding: boolean } }
-    | undefined;
-  readonly isEvictionBehind: boolean;
-  readonly stats: { readonly evictionExceededSinceMs: number | undefined };
-  noteEviction(result: EvictionResult, startMs: number): void;
-}
-
-/** See the top of the file. */
+/** Makes room before commands, and remembers whether that has succeeded. */
 export class MemoryCheck {
   /** Eviction could not make enough room before the command of the client. */
   isOutOfMemory = false;
   /** A write must wait: for a checkpoint to make room, or for the write throttle. */
   isStalled = false;
-  readonly #parts: MemoryCheckParts;
+  readonly #services: Services;
   #loggedMs = -Infinity;
 
-  constructor(parts: MemoryCheckParts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   /** Whether keys may leave memory now, if `maxmemory` asks for that. */
   get isAllowed(): boolean {
-    const parts = this.#parts;
-    const { maxmemory, replicaIgnoreMaxmemory } = parts.config.values;
-    return maxmemory !== 0 && parts.pause.mode === undefined &&
+    const services = this.#services;
+    const { maxmemory, replicaIgnoreMaxmemory } = services.config.values;
+    return maxmemory !== 0 && services.pause.mode === undefined &&
       // A store loses no keys by that.
-      !(parts.followsMaster && replicaIgnoreMaxmemory &&
-        parts.engine === undefined);
+      !(services.state.followsMaster && replicaIgnoreMaxmemory &&
+        services.engine === undefined);
   }
 
   /** Whether keys can be evicted at this moment, by the policy too. */
   get mayEvict(): boolean {
-    const { config, engine, keyspace, persistence, scripting } = this.#parts;
+    const { config, engine, keyspace, state } = this.#services;
     return this.isAllowed && isEvicting(keyspace, config.values) &&
-      !scripting.isBusy && (engine !== undefined || !persistence.isLoading);
+      !state.isScriptBusy && (engine !== undefined || !state.isLoading);
   }
 
   /** Whether `isExceeded` would do nothing and return false. */
   get isAmple(): boolean {
     if (this.isOutOfMemory || this.isStalled) return false;
-    const { config, keyspace } = this.#parts;
+    const { config, keyspace } = this.#services;
     const { maxmemory } = config.values;
     const used = keyspace.core.x.memoryUsed() + keyspace.outsideBytes;
     if (used > keyspace.capacity.systemBytesMax) return false;
@@ -82,8 +56,8 @@ export class MemoryCheck {
 
   /** Whether eviction has nothing to do or to report, with `used_memory` below `limit`. */
   #isEvictionIdle(limit: number): boolean {
-    const { config, engine, isEvictionBehind, keyspace, stats } = this.#parts;
-    return engine === undefined && !isEvictionBehind &&
+    const { config, engine, keyspace, state, stats } = this.#services;
+    return engine === undefined && !state.isEvictionBehind &&
       stats.evictionExceededSinceMs === undefined &&
       keyspace.core.x.jsonUnpackedBytes() <= limit * TREES_SHARE &&
       (!isEvicting(keyspace, config.values) ||
@@ -92,10 +66,10 @@ export class MemoryCheck {
 
   /** Evicts what `maxmemory` asks for; true if that is not enough. */
   isExceeded(): boolean {
-    const parts = this.#parts;
-    const { keyspace, config, clock } = parts;
+    const services = this.#services;
+    const { keyspace, config, clock } = services;
     // While a script goes on or data are loaded, keys stay.
-    if (parts.scripting.isBusy || parts.persistence.isLoading) return false;
+    if (services.state.isScriptBusy || services.state.isLoading) return false;
     this.isOutOfMemory = false;
     this.isStalled = false;
     if (!this.isAllowed) return this.isOutOfMemory = this.#isSystemFull();
@@ -105,22 +79,31 @@ export class MemoryCheck {
     if (result === "fail" && this.#packDocuments()) {
       result = evict(keyspace, config.values, () => clock.monotonicMs());
     }
-    parts.noteEviction(result, startMs);
+    this.noteEviction(result, startMs);
     // No part of the command's transaction.
-    parts.effects.close();
+    services.effects.close();
     this.isStalled = result === "stalled" ||
-      parts.engine?.throttle.isHolding === true;
+      services.engine?.throttle.isHolding === true;
     this.isOutOfMemory = result === "fail";
     return this.isOutOfMemory;
   }
 
+  /** After evicting, which began at `startMs` of the monotonic clock. */
+  noteEviction(result: EvictionResult, startMs: number): void {
+    const { clock, latency, state, stats, turns } = this.#services;
+    const nowMs = clock.monotonicMs();
+    stats.noteExceeded(result !== "ok", nowMs);
+    state.isEvictionBehind = result === "running";
+    latency.note("eviction-cycle", nowMs - startMs, turns.nowMs);
+  }
+
   /** Whether a master without `maxmemory` has filled the machine. No key is evicted for that. */
   #isSystemFull(): boolean {
-    const { clock, config, followsMaster, keyspace } = this.#parts;
+    const { clock, config, keyspace, state } = this.#services;
     const { systemBytesMax } = keyspace.capacity;
     if (
       bytesOver(keyspace, systemBytesMax) === 0 ||
-      config.values.maxmemory !== 0 || followsMaster
+      config.values.maxmemory !== 0 || state.followsMaster
     ) return false;
     this.#packSurplus();
     this.#packDocuments();
@@ -140,7 +123,7 @@ export class MemoryCheck {
   }
 
   #logSystemFull(): void {
-    const { clock, keyspace: { capacity }, log } = this.#parts;
+    const { clock, keyspace: { capacity }, log } = this.#services;
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#loggedMs < LOG_INTERVAL_MS) return;
     this.#loggedMs = nowMs;
@@ -155,7 +138,7 @@ export class MemoryCheck {
 
   /** A script can edit far more documents than the cache of trees holds. No key may be evicted for those. */
   #packSurplus(): void {
-    const { config, keyspace: { capacity, core } } = this.#parts;
+    const { config, keyspace: { capacity, core } } = this.#services;
     const bytesMax = capacity.checkedLimit(config.values.maxmemory) *
       TREES_SHARE;
     while (core.x.jsonUnpackedBytes() > bytesMax && this.#packDocuments());
@@ -163,7 +146,7 @@ export class MemoryCheck {
 
   /** Edited JSON documents count several times their text until they are packed. */
   #packDocuments(): boolean {
-    const { config, json, keyspace } = this.#parts;
+    const { config, json, keyspace } = this.#services;
     const maxmemory = keyspace.engine?.memoryMax ??
       keyspace.capacity.checkedLimit(config.values.maxmemory);
     return json.writeBack(() => bytesOver(keyspace, maxmemory) > 0);

@@ -13,9 +13,16 @@ import type {
   PausePurpose,
 } from "../../framework/services.ts";
 import { WaitQueue } from "../../framework/wait.ts";
+import { FLAG_BITS } from "../../framework/entries.ts";
 
 /** The stricter ones first. */
 const MODES: readonly PauseMode[] = ["all", "data", "write"];
+
+/** The flags of the commands that the weaker modes stop. */
+const PAUSED_FLAGS = {
+  write: FLAG_BITS.write | FLAG_BITS.may_replicate,
+  data: FLAG_BITS.write | FLAG_BITS.may_replicate | FLAG_BITS.readonly,
+};
 
 interface Hold {
   readonly mode: PauseMode;
@@ -113,6 +120,15 @@ export class Pause implements PauseControl {
     if (isWeaker || (heldStream && !this.#holdsStream)) {
       this.#waiting.resumeAll();
     }
+  }
+
+  /** Whether a client's command, which has these flags, has to wait. */
+  holdsUp(client: Client, flags: number): boolean {
+    const mode = this.#mode;
+    if (mode === undefined || client.isMonitor || client.isReplica) {
+      return false;
+    }
+    return mode === "all" || (flags & PAUSED_FLAGS[mode]) !== 0;
   }
 
   add(client: Client): void {

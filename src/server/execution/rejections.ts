@@ -1,6 +1,5 @@
 /** Error replies for requests that are not run: refused, unknown or malformed. */
 
-import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import { execAbort } from "../../framework/errors.ts";
@@ -23,25 +22,16 @@ const MAY_RUN_ELSEWHERE =
 /** At most one line of the log so often about clients that speak HTTP. */
 const HTTP_LOG_INTERVAL_MS = 60_000;
 
-/** Parts of the server that rejecting a request uses. */
-export interface RejectionParts {
-  readonly executor: { readonly call: Call };
-  readonly monitors: Monitors;
-  readonly tracking: Tracking;
-  /** Present in a cluster: an error must not overtake the replies of other nodes. */
-  readonly forwarding: {
-    replyBehind(client: Client, write: () => void): void;
-  } | undefined;
-}
-
 /** Replies to a rejected request, counts it, and fails its transaction. */
 export class Rejections {
-  readonly #parts: RejectionParts;
+  readonly #monitors: Monitors;
+  readonly #tracking: Tracking;
   readonly #services: Services;
   #lastHttpMs = 0;
 
-  constructor(parts: RejectionParts, services: Services) {
-    this.#parts = parts;
+  constructor(services: Services, monitors: Monitors, tracking: Tracking) {
+    this.#monitors = monitors;
+    this.#tracking = tracking;
     this.#services = services;
   }
 
@@ -78,18 +68,17 @@ export class Rejections {
     discardTransaction(this.#services, client);
     this.#errorReply(client, execAbort(text));
     // Monitors have been told of MULTI, so they are told of its end.
-    const { monitors } = this.#parts;
-    if (monitors.isActive) monitors.feed(client);
+    if (this.#monitors.isActive) this.#monitors.feed(client);
   }
 
   #errorReply(client: Client, text: string): void {
     if (client.forwarded?.isBusy) {
       const write = () => this.#errorReply(client, text);
-      this.#parts.forwarding!.replyBehind(client, write);
+      client.forwarded.replyBehind(write);
       return;
     }
     applyReplyMode(this.#services.core, client);
-    this.#parts.executor.call.reply.error(text);
+    this.#services.executor.call.reply.error(text);
     advanceReplyMode(client);
   }
 
@@ -102,7 +91,7 @@ export class Rejections {
     flagTransaction(client);
     client.lastCommand = undefined;
     if (client.tracking !== undefined) {
-      this.#parts.tracking.endCaching(client, undefined);
+      this.#tracking.endCaching(client, undefined);
     }
     this.#errorReply(client, unknownCommand(this.#services.core));
   }
@@ -129,6 +118,6 @@ export class Rejections {
       client.isClosing = true;
     };
     if (!client.forwarded?.isBusy) write();
-    else this.#parts.forwarding!.replyBehind(client, write);
+    else client.forwarded.replyBehind(write);
   }
 }

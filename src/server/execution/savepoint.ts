@@ -10,35 +10,29 @@
 import type { Services } from "../../framework/services.ts";
 import type { Outcomes } from "../changes/outcomes.ts";
 
-/** Parts of the server that a savepoint uses. */
-export interface SavepointParts {
-  readonly outcomes: Outcomes;
-}
-
 /** Positions in the undo log, the effects and the deferred outcomes. Writes do not nest, so one is enough. */
 export class Savepoint {
-  readonly #parts: SavepointParts;
+  readonly #outcomes: Outcomes;
   readonly #services: Services;
   /** 0 if the savepoint has opened the undo log. */
   #undoMark = 0;
   #effectsMark = 0;
   #outcomesMark = 0;
 
-  constructor(parts: SavepointParts, services: Services) {
-    this.#parts = parts;
+  constructor(services: Services, outcomes: Outcomes) {
+    this.#outcomes = outcomes;
     this.#services = services;
   }
 
   /** Sets the savepoint. `release` or `rollBack` must follow. */
   set(): void {
     const { core: { x }, effects } = this.#services;
-    const { outcomes } = this.#parts;
     this.#undoMark = x.undoIsOpen() === 0 ? 0 : x.undoMark();
     this.#effectsMark = effects.mark();
-    this.#outcomesMark = outcomes.mark();
+    this.#outcomesMark = this.#outcomes.mark();
     if (this.#undoMark !== 0) return;
     x.undoBegin();
-    outcomes.hold();
+    this.#outcomes.hold();
   }
 
   /** Keeps what was done since the savepoint. */
@@ -46,7 +40,7 @@ export class Savepoint {
     const { x } = this.#services.core;
     if (this.#undoMark !== 0) return x.undoRelease(this.#undoMark);
     x.undoCommit();
-    this.#parts.outcomes.release();
+    this.#outcomes.release();
   }
 
   /** Rolls back to the savepoint, at which the count of changes was `dirty`. */
@@ -56,7 +50,7 @@ export class Savepoint {
       lifecycle.crash("out of memory rolling back a failed command", undefined);
     }
     effects.truncate(this.#effectsMark);
-    this.#parts.outcomes.truncate(this.#outcomesMark);
+    this.#outcomes.truncate(this.#outcomesMark);
     x.dirtyAdd(dirty - x.dirtyCount());
     this.release();
   }

@@ -4,7 +4,6 @@
  * runs it, the accounting of the command).
  */
 
-import type { Client } from "../../framework/client.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Working } from "../../framework/wait.ts";
 
@@ -15,17 +14,18 @@ interface Rest {
   readonly run: () => void;
 }
 
-/** See the top of the file. */
+/** The wait of a client whose script has been suspended. */
 export class Suspension implements Working {
   readonly state = "working";
   readonly reason = "script";
-  readonly client: Client;
+  /** When the script began, on the monotonic clock. */
+  readonly startedMs: number;
   readonly #core: Core;
   #rest: Rest[] = [];
 
-  constructor(core: Core, client: Client) {
+  constructor(core: Core, startedMs: number) {
     this.#core = core;
-    this.client = client;
+    this.startedMs = startedMs;
   }
 
   /** Adds what is to be done then, with the current arguments. */

@@ -1,31 +1,18 @@
 /** Time that is set forward, for tests of what expires. */
 
-import type { AdjustableClock } from "../../base/interfaces.ts";
-import type { ClientRegistry } from "../../framework/services.ts";
-
-/** Parts of the server that go by the wall clock. */
-export interface TimeTravelParts {
-  readonly clock: AdjustableClock;
-  readonly turns: {
-    readonly nowMs: number;
-    tick(): void;
-    freeze(nowMs: number): void;
-  };
-  readonly clients: ClientRegistry;
-  readonly keyspace: {
-    readonly databases: number;
-    readonly isExpiryPaused: boolean;
-    expireDue(db: number, isTimeUp: () => boolean): boolean;
-    expireDueFields(db: number, isTimeUp: () => boolean): boolean;
-  };
-}
+import type { Services } from "../../framework/services.ts";
+import type { Turns } from "./turns.ts";
 
 /**
  * Moves the server's time on. Clients whose wait is over by then are answered soon, and
  * keys that have expired are gone when it returns, but on a replica.
  */
-export function advanceTime(parts: TimeTravelParts, durationMs: number): void {
-  const { clock, turns, clients, keyspace } = parts;
+export function advanceTime(
+  services: Services,
+  turns: Turns,
+  durationMs: number,
+): void {
+  const { clock, clients, keyspace } = services;
   clock.advance(durationMs);
   turns.tick();
   for (const client of clients.all()) client.armDeadline();

@@ -4,6 +4,7 @@ import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import { databaseBehind } from "../../framework/database_positions.ts";
 import type { Services } from "../../framework/services.ts";
+import type { Admission } from "./admission.ts";
 
 /** A command that could not be queued makes EXEC fail. */
 export function flagTransaction(client: Client): void {
@@ -13,7 +14,7 @@ export function flagTransaction(client: Client): void {
 /** Queues the command in the current frame; false if memory ran out. */
 export function queueCommand(
   services: Services,
-  refusals: { flagsOf(client: Client, entry: CommandEntry): number },
+  admission: Admission,
   client: Client,
   entry: CommandEntry,
 ): boolean {
@@ -25,7 +26,7 @@ export function queueCommand(
   const frame = x.frameSave();
   if (frame === 0) return false;
   client.queue.push({ entry, frame });
-  client.queueFlags |= refusals.flagsOf(client, entry);
+  client.queueFlags |= admission.flagsOf(client, entry);
   client.multiBytes += x.frameSavedBytes(frame) >>> 0;
   return true;
 }

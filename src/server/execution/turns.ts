@@ -3,7 +3,6 @@
  * the fast lane runs in it.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
 import {
   SHORT_TURN_BYTES_MAX,
   SLOW_COMMAND_MS,
@@ -11,45 +10,25 @@ import {
   TIMED_TURNS_MAX,
 } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
-import type { CommandTable } from "../../framework/entries.ts";
-import type { Core } from "../../core/mod.ts";
-import type { Effects } from "../../effects/mod.ts";
-import type {
-  CommandStats,
-  ServerStats,
-} from "../../monitoring/stats/stats.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import type { Lane } from "./lane.ts";
 import type { Pause } from "./pause.ts";
+import type { Services } from "../../framework/services.ts";
+import type { HotKeys } from "./hot_keys.ts";
+import type { Observers } from "../changes/observers/mod.ts";
 
 const UNTIMED = -1;
 
-/** Parts of the server that turns use. */
-export interface TurnParts {
-  readonly core: Core;
-  readonly clock: Clock;
-  readonly table: CommandTable;
-  readonly effects: Effects;
-  readonly lane: Lane;
-  readonly hotKeys: { readonly isOn: boolean; beginTurn(): void };
-  readonly pause: Pause;
-  readonly tracking: Tracking;
-  readonly observers: { settle(): void };
-  readonly replication: { noteWritten(client: Client): void };
-  readonly stats: ServerStats;
-  readonly commandStats: CommandStats;
-  /** The client whose command is run, or ran last. */
-  readonly executor: { readonly call: { readonly client: Client } };
-  settleTouched(current: Client | undefined): void;
-  /** `lsm-churn`: makes commands look for keys in the store. */
-  churn(): void;
-}
-
-/** See the top of the file. */
+/** Begins and ends turns, and keeps their clock. */
 export class Turns {
   /** Unix time in milliseconds of the current turn. */
   nowMs: number;
-  readonly #parts: TurnParts;
+  readonly #services: Services;
+  readonly #lane: Lane;
+  readonly #hotKeys: HotKeys;
+  readonly #pause: Pause;
+  readonly #tracking: Tracking;
+  readonly #observers: Observers;
   /** A turn is under way: the core has one input, which is that client's. */
   #isRunning = false;
   /** All that happens in the turn is timed. */
@@ -63,24 +42,36 @@ export class Turns {
   /** Time of a call in the last timed turn. */
   #microsecondsACall = 0;
 
-  constructor(parts: TurnParts) {
-    this.#parts = parts;
-    this.nowMs = parts.clock.nowMs();
-    parts.core.x.setClock(this.nowMs);
+  constructor(
+    services: Services,
+    lane: Lane,
+    hotKeys: HotKeys,
+    pause: Pause,
+    tracking: Tracking,
+    observers: Observers,
+  ) {
+    this.#services = services;
+    this.#lane = lane;
+    this.#hotKeys = hotKeys;
+    this.#pause = pause;
+    this.#tracking = tracking;
+    this.#observers = observers;
+    this.nowMs = services.clock.nowMs();
+    services.core.x.setClock(this.nowMs);
   }
 
   /** Reads the clock: a turn, and so a command, sees one time. */
   tick(): void {
-    const nowMs = this.#parts.clock.nowMs();
+    const nowMs = this.#services.clock.nowMs();
     if (nowMs === this.nowMs) return;
     this.freeze(nowMs);
-    this.#parts.pause.check(nowMs);
+    this.#pause.check(nowMs);
   }
 
   /** Sets the time, also back to that which a suspended script has seen. */
   freeze(nowMs: number): void {
     this.nowMs = nowMs;
-    this.#parts.core.x.setClock(nowMs);
+    this.#services.core.x.setClock(nowMs);
   }
 
   /**
@@ -95,15 +86,14 @@ export class Turns {
     }
     this.#isRunning = true;
     this.bytes = bytes;
-    const { hotKeys } = this.#parts;
-    if (hotKeys.isOn) hotKeys.beginTurn();
-    this.#parts.churn();
+    if (this.#hotKeys.isOn) this.#hotKeys.beginTurn();
+    this.#services.engine?.churn();
     client.lastInteractionMs = this.nowMs;
     const isTimed = this.isTimed = this.#timedTurns < TIMED_TURNS_MAX ||
       bytes > SHORT_TURN_BYTES_MAX ||
       (++this.#shortTurns & TIMED_ONE_IN - 1) === 0;
     if (isTimed) this.#timedTurns++;
-    this.#startMs = isTimed ? this.#parts.clock.monotonicMs() : UNTIMED;
+    this.#startMs = isTimed ? this.#services.clock.monotonicMs() : UNTIMED;
   }
 
   /** A sampling period of turns begins. */
@@ -113,36 +103,35 @@ export class Turns {
 
   /** Start of the command that is about to run, on the monotonic clock. */
   commandStartMs(): number {
-    const { lane, clock } = this.#parts;
-    const isKnown = this.#startMs !== UNTIMED && lane.calls === 0;
-    return isKnown ? this.#startMs : clock.monotonicMs();
+    const isKnown = this.#startMs !== UNTIMED && this.#lane.calls === 0;
+    return isKnown ? this.#startMs : this.#services.clock.monotonicMs();
   }
 
   /** Time since the turn has begun, as exact as its time is. */
   get microseconds(): number {
-    return Math.max(0, this.#parts.clock.nowMs() - this.nowMs) * 1000;
+    return Math.max(0, this.#services.clock.nowMs() - this.nowMs) * 1000;
   }
 
   /** Accounts for the commands of the fast lane. */
   end(client: Client): void {
-    const { tracking, lane, table } = this.#parts;
+    const lane = this.#lane;
     this.#isRunning = false;
-    tracking.broadcast();
+    this.#tracking.broadcast();
     if (lane.calls === 0) return;
-    client.lastCommand = table.entries[lane.lastCommandId];
+    client.lastCommand = this.#services.table.entries[lane.lastCommandId];
     this.#accountLane(client);
     this.closeEffects(client);
-    this.#parts.observers.settle();
+    this.#observers.settle();
   }
 
   /** Hands over what a client has changed, and notes how far it is for WAIT. */
   closeEffects(client: Client, isTransaction = false): void {
-    const { effects } = this.#parts;
+    const { effects } = this.#services;
     if (effects.isRecording) this.#closeRecorded(client, isTransaction);
   }
 
   #closeRecorded(client: Client, isTransaction: boolean): void {
-    const { effects, replication } = this.#parts;
+    const { effects, replication } = this.#services;
     const { offset } = effects;
     effects.close(isTransaction);
     if (effects.offset === offset) return;
@@ -152,12 +141,13 @@ export class Turns {
 
   /** Counts what the fast lane ran so far for the client whose turn it is. */
   settle(): void {
-    const { lane, executor } = this.#parts;
-    if (lane.calls > 0) this.#accountLane(executor.call.client);
+    const { executor } = this.#services;
+    if (this.#lane.calls > 0) this.#accountLane(executor.call.client);
   }
 
   #accountLane(client: Client): void {
-    const { lane, clock, stats, commandStats } = this.#parts;
+    const lane = this.#lane;
+    const { clock, stats, commandStats } = this.#services;
     client.knowsData ||= lane.toldOfData;
     let microseconds = lane.calls * this.#microsecondsACall;
     if (this.#startMs !== UNTIMED) {
@@ -171,21 +161,22 @@ export class Turns {
     client.commandsProcessed += calls;
   }
 
-  /** After each command that ran through its handler; times are undefined if it was not timed. */
-  afterCommand(startMs: number | undefined, endMs: number | undefined): void {
-    this.#parts.settleTouched(this.#parts.executor.call.client);
-    if (startMs === undefined || endMs === undefined) {
+  /** After each command that ran through its handler; `startMs` is undefined if it was not timed. */
+  afterCommand(startMs: number | undefined, microseconds: number): void {
+    this.#services.settleTouched(this.#services.executor.call.client);
+    if (startMs === undefined) {
       this.#startMs = UNTIMED;
       return;
     }
     // The time a turn sees is not to be older than a command that took long.
-    if (endMs - startMs >= SLOW_COMMAND_MS) this.tick();
-    this.exclude(startMs, endMs);
+    if (microseconds >= SLOW_COMMAND_MS * 1000) this.tick();
+    this.exclude(startMs, microseconds);
   }
 
   /** The fast lane's commands in this turn are not to be charged with this time. */
-  exclude(startMs: number, endMs: number): void {
-    if (this.#parts.lane.calls === 0) this.#startMs = endMs;
-    else if (this.#startMs !== UNTIMED) this.#startMs += endMs - startMs;
+  exclude(startMs: number, microseconds: number): void {
+    const durationMs = microseconds / 1000;
+    if (this.#lane.calls === 0) this.#startMs = startMs + durationMs;
+    else if (this.#startMs !== UNTIMED) this.#startMs += durationMs;
   }
 }

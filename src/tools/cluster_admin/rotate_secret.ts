@@ -9,7 +9,7 @@
  */
 
 import { FileError, fileErrorText } from "../../base/file_error.ts";
-import { GENERATED_SECRET, SECRET_BYTES_MIN } from "../../config/mod.ts";
+import { GENERATED_SECRET, SECRET_BYTES_MIN } from "../../cluster/options.ts";
 import { type Server, ServerError } from "../follow/mod.ts";
 import { settledCensus } from "./discovery.ts";
 import type { Options } from "./options.ts";

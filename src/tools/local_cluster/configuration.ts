@@ -7,13 +7,21 @@ import { lowerCase, toText } from "../../base/byte_string.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import {
   Config,
-  type ConfigValues,
   Loader,
   quoteArgument,
   splitArguments,
   StartupError,
 } from "../../config/mod.ts";
-import { OPTION_TABLE } from "../../types/derived.ts";
+import { OPTION_TABLE } from "../../composition/mod.ts";
+import {
+  PERSISTENCE_OPTIONS,
+  type PersistenceValues,
+} from "../../persistence/options.ts";
+import {
+  REPLICATION_OPTIONS,
+  type ReplicationValues,
+} from "../../replication/options.ts";
+import { CLUSTER_OPTIONS, type ClusterValues } from "../../cluster/options.ts";
 
 /** Line of a configuration file: a name in lower case, and its arguments. */
 export type Directive = readonly [name: string, ...args: string[]];
@@ -63,8 +71,14 @@ function lineOf([name, ...args]: Directive): string {
   return [name, ...words].join(" ");
 }
 
+/** The values of the options that this program reads. */
+export type NodeSettings =
+  & PersistenceValues
+  & ReplicationValues
+  & ClusterValues;
+
 /** Values of all options, as a node reads them. Throws {@linkcode ConfigurationError}. */
-export function readConfiguration(files: Files, text: string): ConfigValues {
+export function readConfiguration(files: Files, text: string): NodeSettings {
   const warnings: string[] = [];
   const config = new Config({
     files: unchanged(files),
@@ -82,7 +96,11 @@ export function readConfiguration(files: Files, text: string): ConfigValues {
     const reason = toText(error.stderr).trim() || warnings.join("\n");
     throw new ConfigurationError(reason);
   }
-  return config.values;
+  return config.of([
+    ...PERSISTENCE_OPTIONS,
+    ...REPLICATION_OPTIONS,
+    ...CLUSTER_OPTIONS,
+  ]).values;
 }
 
 /**

@@ -18,10 +18,10 @@ import {
 } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
-import type { ConfigValues } from "../../config/mod.ts";
 import {
   type Directive,
   directivesIn,
+  type NodeSettings,
   readConfiguration,
   withDirectives,
 } from "./configuration.ts";
@@ -50,7 +50,7 @@ export interface LocalNode {
   readonly name: string;
   readonly directory: string;
   readonly configurationPath: string;
-  readonly settings: ConfigValues;
+  readonly settings: NodeSettings;
 }
 
 const FORMAT = 1;
@@ -253,7 +253,7 @@ export class ClusterFolder {
   }
 
   /** Directives that follow from others. */
-  #common(settings: ConfigValues): Directive[] {
+  #common(settings: NodeSettings): Directive[] {
     const { clusterStore, masteruser, requirepass } = settings;
     const directives: Directive[] = [];
     if (clusterStore.startsWith("file:")) {
@@ -363,7 +363,7 @@ const LOCAL_ADDRESSES =
   /^-?(?:127\.0\.0\.1|localhost|0\.0\.0\.0|::|(?:::)?\*)$/;
 
 /** Refuses settings with which the nodes could not be looked after. */
-function check({ port, bind }: ConfigValues): void {
+function check({ port, bind }: NodeSettings): void {
   if (!bind.some((address) => LOCAL_ADDRESSES.test(address))) {
     throw new FolderError(
       "--bind must include 127.0.0.1, which aikv-cluster uses to manage the nodes.",

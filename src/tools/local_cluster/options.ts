@@ -8,8 +8,8 @@ import {
   splitArguments,
 } from "../../config/mod.ts";
 import type { Directive } from "./configuration.ts";
-import { OPTION_TABLE } from "../../types/derived.ts";
 import { UsageError, yesOrNo } from "../../base/tool_options.ts";
+import { OPTION_TABLE } from "../../composition/mod.ts";
 
 /** Options of `start` that are not the nodes' own. */
 export interface StartOptions {

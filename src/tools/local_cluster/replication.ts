@@ -1,6 +1,5 @@
 /** Checks that the replicas of the nodes' shards are connected and in sync. */
 
-import type { ConfigValues } from "../../config/mod.ts";
 import type { LocalNode } from "./folder.ts";
 import {
   type ClientParts,
@@ -9,6 +8,7 @@ import {
   NodeError,
 } from "./node_client.ts";
 import { PATIENCE_MS, POLL_MS, type WaitingParts } from "./waiting.ts";
+import type { NodeSettings } from "./configuration.ts";
 
 /** A reason why a node's shard is not fully replicated. */
 export interface ReplicationProblem {
@@ -27,7 +27,7 @@ export const PROTECTED_MODE =
 
 /** Whether a node announces an address at which it refuses replicas and clients. */
 export function refusesAnnouncedAddress(
-  { clusterAnnounceIp, masterauth, protectedMode }: ConfigValues,
+  { clusterAnnounceIp, masterauth, protectedMode }: NodeSettings,
 ): boolean {
   // Without `masterauth`, this program could not log in if a password were needed.
   return protectedMode && masterauth === null && clusterAnnounceIp !== null &&

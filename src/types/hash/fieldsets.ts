@@ -111,6 +111,11 @@ export class Fieldsets {
     return size;
   }
 
+  /** As a client's attachment, they end with RESET and with the connection. */
+  reset(): void {
+    this.discardAll();
+  }
+
   /** A copy that is not counted as retained. */
   copy(): Fieldsets {
     const copy = new Fieldsets();

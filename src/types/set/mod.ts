@@ -29,6 +29,7 @@ export const SET: DataType = {
   oldestServer: undefined,
   isInEveryAikv: true,
   expiringElements: {
+    areRemovedBeforeWrites: true,
     noun: "members",
     removeCommand: "SREM",
     persistCommand: "SPERSIST",

@@ -8,6 +8,7 @@ import { followStreamOptions, STREAM_OPTIONS } from "./options.ts";
 
 export const STREAM: DataType = {
   tag: TYPE_STREAM,
+  changesUncounted: true,
   name: "stream",
   nouns: ["stream", "streams"],
   encodings: "stream",

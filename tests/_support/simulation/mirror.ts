@@ -11,7 +11,7 @@ import type {
   Services,
 } from "../../../src/framework/services.ts";
 import type { CommandSpec } from "../../../src/framework/spec.ts";
-import { COMMAND_OWNERS, COMMANDS } from "../../../src/composition/command_table.ts";
+import { commandOwners, commandSpecs } from "../../../src/composition/mod.ts";
 import { TYPE_HASH, TYPE_JSON } from "../../../src/core/mod.ts";
 import type { SimulatedServer, World } from "./mod.ts";
 
@@ -96,7 +96,7 @@ export class Mirror implements KeyObserver {
 
   /** What the mirror should hold, from a scan of memory and the LSM store. */
   scan(): Map<string, string> {
-    const { core, core: { x }, lsm } = this.services;
+    const { core, core: { x }, engine } = this.services;
     const { db, prefixes, types } = this.selection;
     const names = new Set<string>();
     let cursor = 0;
@@ -108,7 +108,11 @@ export class Mirror implements KeyObserver {
       }
     } while (cursor !== 0);
     const cold = new Set<string>();
-    lsm?.stored.eachCold(db, undefined, (name) => cold.add(fromBytes(name)));
+    engine?.keys.stored.eachCold(
+      db,
+      undefined,
+      (name) => cold.add(fromBytes(name)),
+    );
     const found = new Map<string, string>();
     const wasHeld = x.isReplaying();
     x.holdExpiry(1);
@@ -185,9 +189,9 @@ const MIRROR_COMMANDS: readonly CommandSpec[] = [{
 }];
 
 const TABLE = new CommandTable(
-  [...COMMANDS, ...MIRROR_COMMANDS],
+  [...commandSpecs(), ...MIRROR_COMMANDS],
   [],
-  COMMAND_OWNERS,
+  commandOwners(),
 );
 
 /** Gives every process of the world these mirrors before it loads, and the MIRROR commands. */

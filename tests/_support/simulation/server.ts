@@ -10,13 +10,10 @@ import { Config, startUp } from "../../../src/config/mod.ts";
 import { Core, LsmCore } from "../../../src/core/mod.ts";
 import { collectingLog } from "../log.ts";
 import { Listeners } from "../../../src/server/clients/listeners.ts";
-import { openCluster } from "../../../src/cluster/node/open_cluster.ts";
+import { joinCluster } from "../../../src/cluster/node/open_cluster.ts";
 import { LsmEngine } from "../../../src/persistence/node/lsm_engine.ts";
 import { ServerLifecycle } from "../../../src/server/lifecycle.ts";
-import { Server, type ServerParts } from "../../../src/server/server.ts";
-import { importAtStart } from "../../../src/persistence/node/lsm_import.ts";
-import { loadData } from "../../../src/server/start_data.ts";
-import { startService } from "../../../src/server/start_service.ts";
+import type { Server, Subsystem } from "../../../src/server/server.ts";
 import { LocalTables } from "../../../src/persistence/lsm/mod.ts";
 import { MemoryFiles } from "../memory_files.ts";
 import type { SeededRandom } from "../random.ts";
@@ -26,8 +23,20 @@ import type { Machine, SimulatedNetwork } from "./network.ts";
 import type { SimulatedStore } from "./store.ts";
 import { startHeartbeatThread } from "./thread.ts";
 import { Actor, ProcessEnded, type VirtualTime } from "./time.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
-import { commandTable } from "../../../src/composition/command_table.ts";
+import {
+  commandTable,
+  OPTION_TABLE,
+  SUBSYSTEMS,
+} from "../../../src/composition/mod.ts";
+import {
+  assemble,
+  loadData,
+  openSubsystems,
+  startService,
+} from "../../../src/server/assembly.ts";
+import { TYPE_TABLE } from "../../../src/types/derived.ts";
+import { PERSISTENCE } from "../../../src/persistence/subsystem.ts";
+import { CLUSTER } from "../../../src/cluster/subsystem.ts";
 
 const CONFIG_FILE = "/redis.conf";
 /** Options of all servers; the secret is for those that are nodes of a cluster. */
@@ -68,7 +77,7 @@ export interface ServerWorld {
   /** Where nodes of a cluster agree. */
   readonly store: SimulatedStore;
   /** The commands of its servers, if they are not the usual ones. */
-  readonly table?: ServerParts["table"];
+  readonly table?: Server["table"];
   onCreated(server: Server): void;
   /** The build of the core that servers run. */
   readonly build: string;
@@ -216,56 +225,67 @@ export class SimulatedServer implements Clock {
       supervisor: "no",
       exit: (code) => this.#exit(actor, code),
     });
-    const server = new Server(this.#parts(config, core, actor, lifecycle));
+    const server = assemble(
+      this.#parts(config, core, actor, lifecycle),
+      TYPE_TABLE,
+      this.#subsystems(actor),
+    );
     // All servers of this process share the compiled JSON paths. Reading the clock
     // only on a miss would make a world depend on the worlds before it.
     server.json.work.timed = (action) => action();
     this.#world.onCreated(server);
     const problems = server.access.loadAtStart(this.#users);
     if (problems !== undefined) throw new Error(problems.join("\n"));
-    if (config.values.storageEngine === "lsm") {
-      await this.#openStore(server).catch((error) => {
-        this.#note(`The LSM store cannot be opened: ${error.message}`);
-        this.#exit(actor, EXIT_ENVIRONMENT);
-      });
-    }
-    if (config.values.clusterEnabled) {
-      const cluster = await openCluster(
-        server,
-        () => this.#world.store.open(this.machine, actor),
-      );
-      if (cluster === undefined) this.#exit(actor, EXIT_ENVIRONMENT);
-      cluster.neighbours.heartbeats.open((plan) => {
-        const { time, network } = this.#world;
-        const own = this.#thread;
-        return startHeartbeatThread(time, { parent: actor, own }, {
-          clock: this,
-          random: this.#random(),
-          network: network.of(this.machine, own),
-        }, plan);
-      });
-      server.cluster = cluster;
-      server.updateLane();
-      lifecycle.onExit(cluster);
-    }
-    const listeners = new Listeners({
-      config,
-      log: server.log,
-      files,
-      network: server.network,
-      onStream: (stream) => server.clients.accept(stream),
-      onPorts: () => server.cluster?.notePorts(),
-    });
-    if (!await listeners.open()) this.#exit(actor, EXIT_ENVIRONMENT);
-    listeners.follow();
-    const { engine } = server;
-    if (engine !== undefined && !await importAtStart(server, engine)) {
+    // Only the subsystems that `#subsystems` changes use the platform.
+    if (!await openSubsystems(server, undefined!)) {
       this.#exit(actor, EXIT_ENVIRONMENT);
     }
+    const listeners = new Listeners(
+      server,
+      server.network,
+      (stream) => server.clients.accept(stream),
+    );
+    if (!await listeners.open()) this.#exit(actor, EXIT_ENVIRONMENT);
+    listeners.follow();
     if (!await loadData(server)) this.#exit(actor, EXIT_ENVIRONMENT);
-    startService(server, lifecycle, listeners);
+    startService(server, listeners);
     await this.onServing(server);
     this.server = server;
+  }
+
+  /** The usual subsystems, with simulated threads and a simulated cluster store. */
+  #subsystems(actor: Actor): Subsystem[] {
+    return SUBSYSTEMS.map((subsystem) => {
+      if (subsystem === PERSISTENCE) {
+        return { ...subsystem, open: (server) => this.#openEngine(server) };
+      }
+      return subsystem === CLUSTER
+        ? { ...subsystem, open: (server) => this.#joinCluster(server, actor) }
+        : subsystem;
+    });
+  }
+
+  async #openEngine(server: Server): Promise<boolean> {
+    if (server.config.values.storageEngine !== "lsm") return true;
+    return await this.#openStore(server).then(() => true, (error) => {
+      this.#note(`The LSM store cannot be opened: ${error.message}`);
+      return false;
+    });
+  }
+
+  async #joinCluster(server: Server, actor: Actor): Promise<boolean> {
+    if (!server.config.values.clusterEnabled) return true;
+    const { time, network, store } = this.#world;
+    return await joinCluster(
+      server,
+      () => store.open(this.machine, actor),
+      (plan) =>
+        startHeartbeatThread(time, { parent: actor, own: this.#thread }, {
+          clock: this,
+          random: this.#random(),
+          network: network.of(this.machine, this.#thread),
+        }, plan),
+    );
   }
 
   #parts(
@@ -273,7 +293,7 @@ export class SimulatedServer implements Clock {
     core: Core,
     actor: Actor,
     lifecycle: ServerLifecycle,
-  ): ServerParts {
+  ): Parameters<typeof assemble>[0] {
     const { time, network } = this.#world;
     const process = {
       heapLimitBytes: () => this.v8HeapBytes,
@@ -297,7 +317,8 @@ export class SimulatedServer implements Clock {
       core,
       config,
       table: this.#world.table ?? TABLE,
-      searchModule: () => moduleOf("aikv_search"),
+      compileModule: moduleOf,
+      hasReactor: false,
       log: collectingLog((message) => this.#note(message)),
       clock: this,
       random: this.#random(),

@@ -15,6 +15,7 @@ import {
 } from "../../../src/cluster/metadata_store/memory_store.ts";
 import { ShardRunner } from "../../../src/cluster/node/shard_runner.ts";
 import type { SimulatedServer, World } from "./mod.ts";
+import { Replication } from "../../../src/replication/node/replication.ts";
 
 const FAILOVER_MS = 500;
 /** Messages between nodes take between half of it and all of it. */
@@ -71,7 +72,7 @@ export class SimulatedShard {
       run: `run-${++this.#ids}`,
       newId: () => `copy-${++this.#ids}`,
       found: undefined,
-      replication: server.server!.replication.directed,
+      replication: server.server!.get(Replication).directed,
       addressOf: (node) => {
         const { host, port } = this.#members.get(node)!.server;
         return { host, port };

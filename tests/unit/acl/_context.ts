@@ -7,7 +7,7 @@ import {
   Users,
 } from "../../../src/acl/mod.ts";
 import { FLAG_BITS } from "../../../src/framework/entries.ts";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 
 const CATEGORY_BITS = Object.fromEntries(COMMAND_TABLE.categoryBits);
 

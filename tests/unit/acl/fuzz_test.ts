@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { parseAclFile, Users } from "../../../src/acl/mod.ts";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 import { scaled, SeededRandom, testSeed } from "../../_support/mod.ts";
 import { described, wholeContext } from "./_context.ts";
 

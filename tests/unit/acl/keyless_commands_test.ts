@@ -7,7 +7,7 @@
 import assert from "node:assert/strict";
 import { ACL_BITS } from "../../../src/framework/entries.ts";
 import { hasKeys } from "../../../src/framework/key_positions.ts";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 import {
   simulate,
   type SimulatedServer,

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { FIRST_COMMANDS } from "../../../src/acl/first_commands.ts";
 import { loadWarnings, parseAclFile, Users } from "../../../src/acl/mod.ts";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 import { startServer } from "../../_support/mod.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
 import { described, wholeContext } from "./_context.ts";

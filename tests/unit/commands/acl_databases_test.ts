@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { ArgumentSpec } from "../../../src/framework/spec.ts";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 import { MemoryFiles } from "../../_support/memory_files.ts";
 import { checkFacts } from "./reply_facts.ts";
 import { type TestClient, TestServer } from "./server_harness.ts";

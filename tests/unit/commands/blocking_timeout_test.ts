@@ -1,7 +1,7 @@
 /** Finding the timeout among a blocking command's arguments. */
 
 import { strict as assert } from "node:assert";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 
 Deno.test("a blocking command's timeout is found wherever it stands", () => {
   const expected = {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { getChannels } from "../../../src/framework/channel_positions.ts";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 
 function channelsOf(fullName: string, length: number): string {
   return getChannels(COMMAND_TABLE.find(fullName)!, length)

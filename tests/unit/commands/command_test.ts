@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { commandTable } from "../../../src/composition/command_table.ts";
+import { commandTable } from "../../../src/composition/mod.ts";
 
 const table = commandTable();
 

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { fromBytes } from "../../../src/base/byte_string.ts";
 import { MemoryFiles } from "../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "./server_harness.ts";
+import { Storage } from "../../../src/persistence/node/storage.ts";
 
 const FOOTER_BYTES = 10;
 
@@ -217,7 +218,7 @@ Deno.test("a file with a stream that is not as long as it says is loaded, and th
     bytes[at] = 7;
   });
   const second = await TestServer.start(settings, files);
-  assert.ok(await second.server.persistence.loadAtStart());
+  assert.ok(await second.server.get(Storage).snapshots.loading.loadAtStart());
   const reader = second.connect();
   assert.equal(await reader.send("XLEN s", "GET k"), ":2\r\n$1\r\nv\r\n");
   assert.ok(

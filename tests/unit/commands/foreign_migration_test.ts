@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../_support/memory_files.ts";
 import { encodeCommand } from "../../_support/resp_client.ts";
 import { TestServer } from "./server_harness.ts";
+import { Storage } from "../../../src/persistence/node/storage.ts";
 
 const INCR = "appendonlydir/appendonly.aof.1.incr.aof";
 const SETTINGS = { save: "", appendonly: "yes" };
@@ -14,14 +15,14 @@ const KEYS = ["{b}1", "{b}2", "{c}", "{f}"];
 async function keysAfter(...lines: string[]): Promise<string[]> {
   const files = new MemoryFiles();
   const first = await TestServer.start(SETTINGS, files);
-  await first.server.appendOnly.loadAtStart();
+  await first.server.get(Storage).appendOnly.loadAtStart();
   files.killProcesses();
   const sets = KEYS.map((key) => `SET ${key} v`);
   const log = ["SELECT 5", ...sets, "SELECT 0", ...sets, ...lines]
     .flatMap((line) => [...encodeCommand(line.split(" "))]);
   files.put(INCR, Uint8Array.from(log));
   const server = await TestServer.start(SETTINGS, files);
-  assert.ok(await server.server.appendOnly.loadAtStart());
+  assert.ok(await server.server.get(Storage).appendOnly.loadAtStart());
   const client = server.connect();
   assert.match(await client.send("INFO stats"), /unexpected_error_replies:0/);
   const namesIn = async (db: number) =>

@@ -1,8 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  humanBytes,
-  safeName,
-} from "../../../src/framework/info_text.ts";
+import { humanBytes, safeName } from "../../../src/framework/info_text.ts";
 
 Deno.test("bytes are shown as Redis shows them", () => {
   const texts: [number, string][] = [

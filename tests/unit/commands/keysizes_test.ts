@@ -144,7 +144,7 @@ for (const isCluster of [false, true]) {
     const { core, keyspace } = test.server;
     // Time is up after each look at the clock.
     const clock = { ...test.server.clock, monotonicMs: () => nowMs++ };
-    const keySizes = new KeySizes({ core, keyspace, clock });
+    const keySizes = new KeySizes(core, keyspace.databases, clock);
     keySizes.goOn();
     assert.equal(keySizes.ask().age, -1);
     for (let i = 0; i < 50; i++) keySizes.goOn();

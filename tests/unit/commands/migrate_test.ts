@@ -4,6 +4,7 @@ import { toBytes } from "../../../src/base/byte_string.ts";
 import { MemoryFiles } from "../../_support/memory_files.ts";
 import { openEngine } from "./lsm_harness.ts";
 import { type TestClient, TestServer } from "./server_harness.ts";
+import { Migrations } from "../../../src/migrate/node/migrations.ts";
 
 const PORT = 7000;
 const LOOKS_MAX = 200;
@@ -38,7 +39,7 @@ async function replyOf(client: TestClient, command?: string): Promise<string> {
 async function startFrozen({ source, here }: Pair, command: string) {
   source.network.isFrozen = true;
   assert.equal(await here.send(command), "");
-  while (source.server.migration.inTransit.isEmpty) await here.receive();
+  while (source.server.get(Migrations).inTransit.isEmpty) await here.receive();
   source.network.isFrozen = false;
   const link = source.network.links.at(-1)!;
   return {
@@ -125,7 +126,7 @@ Deno.test("MIGRATE is refused where it would hold up the whole server", async ()
   assert.match(await here.send("MULTI", MOVE, "EXEC"), new RegExp(refusal));
   const script = `return(redis.call('MIGRATE','h',${PORT},'k',0,100))`;
   assert.match(await here.send(`EVAL ${script} 0`), new RegExp(refusal));
-  source.server.followsMaster = true;
+  source.server.state.followsMaster = true;
   assert.equal(
     await here.send(MOVE),
     "-ERR MIGRATE is not allowed on a replica\r\n",
@@ -413,10 +414,10 @@ Deno.test("a connection is kept for ten seconds, and replaced if the other side 
   await migrate("c");
   assert.equal(links.length, 2);
   source.nowMs += 9_000;
-  source.server.migration.cron();
+  source.server.get(Migrations).cron();
   assert.equal(await kept(), "1");
   source.nowMs += 2_000;
-  source.server.migration.cron();
+  source.server.get(Migrations).cron();
   assert.equal(await kept(), "0");
   assert.ok(links[1].near.isClosed);
   assert.equal(await there.send("EXISTS a b c"), ":3\r\n");

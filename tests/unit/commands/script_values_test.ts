@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { TestServer } from "./server_harness.ts";
+import { Scripting } from "../../../src/scripting/node/scripting.ts";
 
 function command(...words: readonly string[]): string {
   return `*${words.length}\r\n` +
@@ -135,7 +136,7 @@ Deno.test("scripts that EVAL has brought make room for others, the least recentl
   }
   await client.sendRaw(command("EVAL", "return 1", "0"));
   await client.sendRaw(command("EVAL", "return 501", "0"));
-  assert.equal(test.server.scripting.figures.scripts, 501);
+  assert.equal(test.server.get(Scripting).figures.scripts, 501);
   assert.equal(test.server.stats.evictedScripts, 1);
   assert.equal(await client.send(`EVALSHA ${lasting} 0`), bulk("lasting"));
   // `return 1` and `return 2`.

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 
 /** Arguments of a command, secrets left out. */
 function shown(fullName: string, line: string): string {

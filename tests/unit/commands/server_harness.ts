@@ -1,5 +1,5 @@
 /**
- * A whole server in this process: real connections, dispatcher and key space,
+ * A whole server in this process: real connections, commands and key space,
  * but sockets that are arrays and a clock that moves when told to.
  */
 
@@ -13,10 +13,15 @@ import { collectingLog } from "../../_support/log.ts";
 import { chosenFirstTier } from "../../_support/server.ts";
 import { leaveStartDirectory } from "../../_support/temporary.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
-import { Server, type ServerParts } from "../../../src/server/server.ts";
+import type { Server, Subsystem } from "../../../src/server/server.ts";
 import { MemoryNetwork } from "./memory_network.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
-import { commandTable } from "../../../src/composition/command_table.ts";
+import {
+  commandTable,
+  optionTable,
+  SUBSYSTEMS,
+} from "../../../src/composition/mod.ts";
+import { assemble } from "../../../src/server/assembly.ts";
+import { TYPE_TABLE } from "../../../src/types/derived.ts";
 
 /** What one outermost command, transaction or script propagated. */
 export interface Batch {
@@ -164,12 +169,13 @@ export class TestServer {
     core: Core,
     settings: Readonly<Record<string, string>>,
     files: Files,
+    subsystems: readonly Subsystem[] = SUBSYSTEMS,
   ) {
     const config = new Config({
       files,
       log: () => {},
       temporarySuffix: () => "",
-    }, OPTION_TABLE);
+    }, optionTable(subsystems));
     for (const [name, value] of Object.entries(settings)) {
       config.assign(name as OptionNameOf, [value]);
     }
@@ -179,7 +185,7 @@ export class TestServer {
       config,
       files,
       network: this.network,
-      table: commandTable(),
+      table: commandTable([], subsystems),
       log: collectingLog(note),
       clock: {
         nowMs: () => this.nowMs,
@@ -198,12 +204,16 @@ export class TestServer {
         memoryLimitBytes: () => 8 * 1024 ** 3,
       },
       lifecycle: {},
-      searchModule,
+      compileModule: searchModule,
       afterWaitingEvents: (callback: () => void) => {
         setTimeout(callback, 0);
       },
     };
-    this.server = new Server(parts as unknown as ServerParts);
+    this.server = assemble(
+      parts as unknown as Parameters<typeof assemble>[0],
+      TYPE_TABLE,
+      subsystems,
+    );
     this.server.effects.subscribe(this.#sink);
   }
 

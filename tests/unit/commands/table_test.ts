@@ -21,7 +21,7 @@ import {
   type KeySpec,
   token,
 } from "../../../src/framework/spec.ts";
-import { COMMAND_TABLE, COMMANDS } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE, commandSpecs } from "../../../src/composition/mod.ts";
 
 const VERSION = /^\d+\.\d+\.\d+$/;
 
@@ -57,6 +57,8 @@ const KEYNUM_SPEC: KeySpec = {
   beginSearch: { type: "index", index: 2 },
   findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
 };
+
+const COMMANDS = commandSpecs();
 
 const KEYWORD_SPEC: KeySpec = {
   flags: ["RO"],

@@ -4,7 +4,7 @@ import {
   defaultRawValue,
   formatRawValue,
 } from "../../../src/config/option_value.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 /** What may be given, in a few words. */
 function describeKind(option: Option): string {

@@ -8,7 +8,7 @@ import type { FileStat } from "../../../src/base/interfaces.ts";
 import { FileError } from "../../../src/base/file_error.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import { isAbsolute, resolve } from "node:path";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 /** Real files, but a working directory of its own: tests run in one process. */
 export class FilesIn extends DenoFiles {

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { rewriteContent } from "../../../src/config/rewrite.ts";
 import { get, HOOKS, loadText, newConfig, REMOTE, set } from "./_support.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
+import { REPLICATION_OPTIONS } from "../../../src/replication/options.ts";
 
 Deno.test("no two options share a name or alias", () => {
   const names = OPTION_TABLE.entries.map((entry) => entry.name);
@@ -301,5 +302,8 @@ Deno.test("a file that includes itself is refused", async () => {
 Deno.test("full syncs by two connections are turned off by Redis's name, too", () => {
   const { config } = newConfig();
   loadText(config, "repl-rdb-channel no\n");
-  assert.equal(config.values.dualChannelReplicationEnabled, false);
+  assert.equal(
+    config.of(REPLICATION_OPTIONS).values.dualChannelReplicationEnabled,
+    false,
+  );
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { camelCase } from "../../../src/config/option_types.ts";
 import { rewriteContent } from "../../../src/config/rewrite.ts";
 import { get, loadText, newConfig, set } from "./_support.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 function reasonsFor(text: string): string[] {
   const { config } = newConfig();

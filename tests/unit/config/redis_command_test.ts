@@ -10,7 +10,7 @@ import {
   withRedis,
 } from "./_redis.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 const LOCAL = { isLocalClient: true, isLoading: false } as const;
 

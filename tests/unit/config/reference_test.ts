@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { newConfig } from "./_support.ts";
 import { optionReference } from "./_reference.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 const DOCUMENT = new URL("../../../docs/reference/options.md", import.meta.url);
 const BEGIN = "<!-- options: generated, do not edit -->\n\n";

@@ -4,7 +4,7 @@ import { Config } from "../../../src/config/mod.ts";
 import { FileError } from "../../../src/base/file_error.ts";
 import { FilesIn, loadText, newConfig, set } from "./_support.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
-import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 /** Lines every rewrite adds, because Redis always writes them. */
 const ALWAYS = /^(dir|save|latency-tracking-info-percentiles) /;

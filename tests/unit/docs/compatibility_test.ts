@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { COMMAND_OWNERS, COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE, commandOwners } from "../../../src/composition/mod.ts";
 import { GENERAL_GROUPS } from "../../../src/framework/spec.ts";
 
 const DOCUMENT = new URL(
@@ -12,7 +12,7 @@ const END = "\n<!-- commands: end -->";
 /** The heading of each group of commands, in the order of the page. */
 const HEADINGS = new Map([
   ["generic", GENERAL_GROUPS.generic],
-  ...COMMAND_OWNERS.flatMap(({ groups }) => Object.entries(groups)),
+  ...commandOwners().flatMap(({ groups }) => Object.entries(groups ?? {})),
   ...Object.entries(GENERAL_GROUPS),
 ]);
 

@@ -4,6 +4,7 @@ import {
   type SimulatedServer,
   type World,
 } from "../../_support/simulation/mod.ts";
+import { Replication } from "../../../src/replication/node/replication.ts";
 
 const MASTER = "repl-diskless-sync-delay 0\n";
 
@@ -68,7 +69,7 @@ async function writeUntilUp(
   for (let round = 0; !await isUp(replica); round++) {
     assert.ok(round < 1000, "the replica is not connected");
     await master.call("SET", `new:${round % 50}`, "x".repeat(3000));
-    const { replicas } = master.server!.replication;
+    const { replicas } = master.server!.get(Replication);
     const pending = replicas.map(({ pendingBytes }) => pendingBytes);
     pendingMax = Math.max(pendingMax, ...pending);
     await world.run(50);

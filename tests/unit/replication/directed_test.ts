@@ -6,13 +6,14 @@ import {
   type SimulatedServer,
   type World,
 } from "../../_support/simulation/mod.ts";
+import { Replication } from "../../../src/replication/node/replication.ts";
 
 /** Names of histories. */
 const FIRST = "1".repeat(40);
 const SECOND = "2".repeat(40);
 
 const directedOf = ({ server }: SimulatedServer) =>
-  server!.replication.directed;
+  server!.get(Replication).directed;
 const addressOf = ({ host, port }: SimulatedServer) => ({ host, port });
 
 /** Resolves when the link of a replica has ended by itself. */

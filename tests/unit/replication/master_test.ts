@@ -1,6 +1,8 @@
 import { strict as assert } from "node:assert";
 import { TestServer } from "../commands/server_harness.ts";
 import { attach, commands, startMaster, synchronize } from "./_replicas.ts";
+import { Storage } from "../../../src/persistence/node/storage.ts";
+import { Replication } from "../../../src/replication/node/replication.ts";
 
 Deno.test("a replica is sent what is written behind its snapshot", async () => {
   const server = await startMaster();
@@ -16,7 +18,7 @@ Deno.test("a replica is sent what is written behind its snapshot", async () => {
     "INCR n",
     "PUBLISH c m",
   ]);
-  assert.equal(server.server.replication.stream.offset, stream.length);
+  assert.equal(server.server.get(Replication).stream.offset, stream.length);
 });
 
 Deno.test("a save remembers the selected database, and leaves the stream alone", async () => {
@@ -24,7 +26,7 @@ Deno.test("a save remembers the selected database, and leaves the stream alone",
   const client = server.connect();
   const { replica } = await attach(server);
   await client.send("SELECT 9", "SET a 1");
-  assert.equal(server.server.persistence.position()?.db, 9);
+  assert.equal(server.server.get(Storage).position()?.db, 9);
   await client.send("SET b 2");
   assert.deepEqual(commands(await replica.receive()), [
     "SELECT 9",
@@ -71,7 +73,7 @@ Deno.test("replicas are pinged once a period, the first time when one has passed
   const { replica } = await attach(server);
   const pings: number[] = [];
   for (let second = 1; second <= 6; second++) {
-    server.server.replication.cron();
+    server.server.get(Replication).cron();
     if (commands(await replica.receive()).includes("PING")) pings.push(second);
   }
   assert.deepEqual(pings, [3, 6]);
@@ -197,7 +199,7 @@ Deno.test("with min-replicas-to-acknowledge replies wait for replicas", async ()
   assert.equal(await client.send("SET a 1"), "", "there is no replica");
   const { replica } = await attach(server);
   await replica.receive();
-  const { replication } = server.server;
+  const replication = server.server.get(Replication);
   const end = replication.stream.offset;
   assert.equal(await replica.send(`REPLCONF ACK ${end}`), "");
   assert.equal(await client.receive(), "+OK\r\n");
@@ -219,7 +221,7 @@ Deno.test("a replica that takes long to load its data is kept while it says that
     for (let second = 0; second < seconds; second++) {
       server.nowMs += 1000;
       await replica.sendRaw(sign);
-      server.server.replication.cron();
+      server.server.get(Replication).cron();
     }
   };
   await later(10, "\n");
@@ -238,7 +240,7 @@ Deno.test("who wants a snapshot and nothing else is sent one", async () => {
     text += await backup.receive();
   }
   assert.match(text, whole);
-  server.server.replication.cron();
+  server.server.get(Replication).cron();
   assert.equal(await backup.receive(), "");
 });
 
@@ -262,7 +264,7 @@ Deno.test("clients that an acknowledgement releases go on behind the replica's t
   const client = server.connect();
   assert.equal(await client.send("SET a 1"), "");
   assert.equal(await client.send("INCR n"), "", "it waits behind the first");
-  const { replication } = server.server;
+  const replication = server.server.get(Replication);
   const { offset } = replication.stream;
   const stream = await replica.receive() +
     await replica.send(
@@ -299,7 +301,7 @@ Deno.test("replicas that come late acknowledge what replies have waited for", as
     "repl-backlog-ttl": "1",
     "repl-diskless-sync-delay": "0",
   });
-  const { replication } = server.server;
+  const replication = server.server.get(Replication);
   // As after files that do not say where replication stood.
   replication.start(undefined);
   const client = server.connect();

@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { attach, commands, startMaster, synchronize } from "./_replicas.ts";
+import { Replication } from "../../../src/replication/node/replication.ts";
 
 const REDIS = "listening-port 7000";
 const SINCE_8_8 =
@@ -124,7 +125,7 @@ Deno.test("without a Redis, commands go out as they are, and none goes on behind
   assert.deepEqual(commands(stream), [
     ...["SELECT 0", "RPUSH l a b", "LMOVEM l m LEFT RIGHT"],
   ]);
-  const { id } = server.server.replication.stream;
+  const { id } = server.server.get(Replication).stream;
   const redis = server.connect();
   await redis.send(`REPLCONF ${REDIS}`, "REPLCONF capa eof capa psync2");
   assert.match(await redis.send(`PSYNC ${id} 1`), /^\+FULLRESYNC/);

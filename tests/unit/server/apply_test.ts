@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { Feed, type Sink } from "../../../src/effects/mod.ts";
 import { Apply } from "../../../src/persistence/node/apply.ts";
 import { type TestClient, TestServer } from "../commands/server_harness.ts";
+import { MASTER } from "../../../src/framework/context.ts";
 
 /** A server whose effects another one follows, as soon as `pass` is called. */
 async function makePair() {
@@ -14,9 +15,9 @@ async function makePair() {
     missed: () => assert.fail("effects were lost"),
   };
   master.server.effects.subscribe(sink);
-  replica.server.followsMaster = true;
+  replica.server.state.followsMaster = true;
   replica.server.updateLane();
-  const apply = new Apply(replica.server, "follow");
+  const apply = new Apply(replica.server, MASTER);
   apply.begin();
   /** Bytes that the last piece has left incomplete. */
   let rest = new Uint8Array();
@@ -108,7 +109,7 @@ Deno.test("a replica's keys past their time look absent, and stay until the mast
   await client.send("SET k v PX 100");
   pass();
   apply.end();
-  replica.server.followsMaster = false;
+  replica.server.state.followsMaster = false;
   replica.server.updateLane();
   await replica.elapse(1000);
   assert.equal(await reader.send("GET k", "DBSIZE"), "$-1\r\n:0\r\n");

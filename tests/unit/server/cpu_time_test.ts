@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import {
-  CpuTime,
-  type CpuTimeParts,
-} from "../../../src/server/execution/cpu_time.ts";
+import { CpuTime } from "../../../src/server/execution/cpu_time.ts";
+import type { Services } from "../../../src/framework/services.ts";
 
 /** A thread that has had so much CPU time by then, since it was sampled at 1000 ms. */
 function threadAt(nowMs: number, cpuMs: number): CpuTime {
@@ -11,7 +9,7 @@ function threadAt(nowMs: number, cpuMs: number): CpuTime {
     clock: { monotonicMs: () => time.nowMs },
     config: { values: { offCpuTracking: true } },
     process: { mainThreadCpuSeconds: () => time },
-  } as unknown as CpuTimeParts);
+  } as unknown as Services);
   assert.equal(cpuTime.sample(), 5e6);
   time.nowMs = nowMs;
   time.system += cpuMs / 1000;

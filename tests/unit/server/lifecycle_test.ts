@@ -11,6 +11,7 @@ Deno.test("copies of one Ctrl-C leave the shutdown orderly, and a second Ctrl-C 
     random: { fill: () => {} },
     exit: (code: number) => exits.push(code),
   } as unknown as LifecycleParts);
+  lifecycle.isServing = true;
   lifecycle.saver = {
     giveUp: () => {},
     saveAtEnd: () => true,

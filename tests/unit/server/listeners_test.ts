@@ -1,3 +1,4 @@
+import { EventEmitter } from "node:events";
 import { strict as assert } from "node:assert";
 import type {
   Files,
@@ -11,6 +12,8 @@ import { Config } from "../../../src/config/mod.ts";
 import { collectingLog } from "../../_support/log.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import { Listeners } from "../../../src/server/clients/listeners.ts";
+import type { Services } from "../../../src/framework/services.ts";
+import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 /** Remembers what is listened on; some addresses cannot be had. */
 class FakeNetwork implements Network {
@@ -50,7 +53,7 @@ function start(options: Readonly<Record<string, string>>) {
     files,
     log: () => {},
     temporarySuffix: () => "x",
-  });
+  }, OPTION_TABLE);
   const set = (values: Readonly<Record<string, string>>) =>
     config.set(Object.entries(values), {
       isLocalClient: true,
@@ -59,13 +62,8 @@ function start(options: Readonly<Record<string, string>>) {
   assert.equal(set(options), null);
   const network = new FakeNetwork();
   const log = collectingLog((text) => lines.push(text));
-  const listeners = new Listeners({
-    config,
-    log,
-    files,
-    network,
-    onStream: () => {},
-  });
+  const services = { config, log, files, events: new EventEmitter() };
+  const listeners = new Listeners(services as Services, network, () => {});
   return { listeners, network, set, lines, config };
 }
 

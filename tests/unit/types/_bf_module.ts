@@ -101,10 +101,10 @@ export async function compareWithHandlers(
   const direct = new DirectClient(closed);
   await lane.send(`HELLO ${protocol}`);
   direct.run("HELLO", protocol);
-  const { dispatcher } = open.server;
-  const process = dispatcher.process.bind(dispatcher);
+  const { executor } = open.server;
+  const process = executor.process.bind(executor);
   let handled = 0;
-  dispatcher.process = (...args) => (handled++, process(...args));
+  executor.process = (...args) => (handled++, process(...args));
   const commands = [...lines, "DEBUG DIGEST"];
   const replies = commands.map((line) => direct.run(...line.split(" ")));
   assert.equal(await lane.send(...commands), replies.join(""));

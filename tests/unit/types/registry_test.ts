@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { BITS_MAX, CommandTable } from "../../../src/framework/entries.ts";
 import type { CommandSpec } from "../../../src/framework/spec.ts";
-import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../src/composition/mod.ts";
 import { bundledModuleLine } from "../../../src/config/bundled_modules.ts";
 import { OptionTable } from "../../../src/config/mod.ts";
 import type { Core } from "../../../src/core/mod.ts";
@@ -75,7 +75,11 @@ Deno.test("types, modules and INFO fields have names of their own", () => {
 Deno.test("a tag or an option that is declared twice is refused", () => {
   assert.throws(() => new TypeTable([HASH, HASH]), /one tag/);
   assert.throws(
-    () => new OptionTable([...HASH.options, ...HASH.options]),
+    () =>
+      new OptionTable([{
+        title: "Hashes",
+        options: [...HASH.options, ...HASH.options],
+      }]),
     /one name/,
   );
 });

@@ -2,8 +2,8 @@
 
 import { BUSY_QUESTION, parseHeartbeat } from "../heartbeat_sender.ts";
 import type { Links } from "../links.ts";
-import type { Config } from "../../../config/mod.ts";
-import type { Logs } from "../../../monitoring/log/log.ts";
+import type { Server } from "../../../server/server.ts";
+import { type ClusterValues, optionsOf } from "../../options.ts";
 
 /** A node that is alive, but executes one thing for long. */
 export interface BusyNode {
@@ -14,33 +14,27 @@ export interface BusyNode {
   readonly limitMs: number;
 }
 
-/** Dependencies of {@linkcode hearBusyNodes}. */
-export interface BusyNodesParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly onBusy: (busy: BusyNode) => void;
-}
-
 /** How long this node asks the others to wait while it is busy, in milliseconds. */
 export function busyLimitMs(
-  { clusterBusyTimeout, clusterNodeTimeout }: Config["values"],
+  { clusterBusyTimeout, clusterNodeTimeout }: ClusterValues,
 ): number {
   return clusterBusyTimeout < 0 ? clusterNodeTimeout : clusterBusyTimeout;
 }
 
 /** Passes each heartbeat on, and logs the stalls that outlast the failover timeout. */
 export function hearBusyNodes(
+  server: Server,
   links: Links,
-  { config, log, onBusy }: BusyNodesParts,
+  onBusy: (busy: BusyNode) => void,
 ): void {
   const latestMs = new Map<string, number>();
   links.answer(BUSY_QUESTION, (text, { run }) => {
     const { node, stalledMs, limitMs } = parseHeartbeat(text);
-    const { clusterFailoverTimeout } = config.values;
+    const { clusterFailoverTimeout } = optionsOf(server);
     const wasShort = (latestMs.get(node) ?? 0) < clusterFailoverTimeout;
     latestMs.set(node, stalledMs);
     if (wasShort && stalledMs >= clusterFailoverTimeout) {
-      log.cluster.notice(
+      server.log.cluster.notice(
         `Node ${node} has been busy for ${stalledMs} ms; waiting for it for up to ${limitMs} ms (its cluster-busy-timeout)`,
       );
     }

@@ -5,18 +5,9 @@
 
 import { busPortOf } from "../../../base/address.ts";
 import { ConnectError } from "../../../base/connect_error.ts";
-import type {
-  Clock,
-  ConnectTarget,
-  Files,
-  Network,
-  Random,
-  Stream,
-} from "../../../base/interfaces.ts";
+import type { ConnectTarget, Stream } from "../../../base/interfaces.ts";
 import type { Identity, Secrets } from "../greeting.ts";
 import { Links } from "../links.ts";
-import type { Config } from "../../../config/mod.ts";
-import type { Logs } from "../../../monitoring/log/log.ts";
 import {
   hostsOf,
   tlsMaterial,
@@ -26,16 +17,8 @@ import {
   SocketSet,
 } from "../../../server/clients/socket_set.ts";
 import { TlsFileError, tlsTarget } from "../../../server/clients/tls_files.ts";
-
-/** Parts of the server that the cluster's port uses. */
-export interface ClusterPortParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly files: Files;
-  readonly network: Network;
-  readonly clock: Clock;
-  readonly random: Random;
-}
+import type { Services } from "../../../framework/services.ts";
+import { optionsOf } from "../../options.ts";
 
 /** Options that say where and how it listens. */
 const FOLLOWED_OPTIONS = [
@@ -65,24 +48,24 @@ export interface ClusterPortSettings extends Secrets {
   onChange?(node: string): void;
 }
 
-/** See the top of the file. */
+/** Listens on the cluster bus port, and connects to those of other nodes. */
 export class ClusterPort {
   readonly links: Links;
   /** Number of the port, which stays if the one for clients is changed. */
   readonly port: number;
-  readonly #parts: ClusterPortParts;
+  readonly #server: Services;
   readonly #sockets: SocketSet;
   /** Refused certificates of other nodes that the log has named. */
   readonly #reported = new Set<string>();
 
-  constructor(parts: ClusterPortParts, settings: ClusterPortSettings) {
-    this.#parts = parts;
-    this.port = busPortOf(parts.config.values);
+  constructor(server: Services, settings: ClusterPortSettings) {
+    this.#server = server;
+    this.port = busPortOf(optionsOf(server));
     this.links = new Links({
       ...settings,
-      random: parts.random,
-      clock: parts.clock,
-      log: parts.log.cluster,
+      random: server.random,
+      clock: server.clock,
+      log: server.log.cluster,
       connect: (node, timeoutMs) => {
         const address = settings.addressOf(node);
         if (address !== undefined) return this.connect(address, timeoutMs);
@@ -91,15 +74,15 @@ export class ClusterPort {
         );
       },
     });
-    this.#sockets = new SocketSet(parts, {
+    this.#sockets = new SocketSet(server, {
       onStream: (stream) => this.links.admit(stream),
       keepAlive: () => true,
       onFailure: (error) =>
-        parts.log.cluster.warning(
+        server.log.cluster.warning(
           `Stopped listening on the cluster bus port: ${error.message}`,
         ),
       onRefused: (reason, address) =>
-        parts.log.cluster.warning(
+        server.log.cluster.warning(
           `Rejected a cluster bus connection from ${address}: ${reason}`,
         ),
     });
@@ -109,14 +92,14 @@ export class ClusterPort {
   #reportCertificate(problem: string): void {
     if (!problem.includes("certificate") || this.#reported.has(problem)) return;
     this.#reported.add(problem);
-    this.#parts.log.cluster.warning(
+    this.#server.log.cluster.warning(
       `Cannot establish a TLS connection to the node at ${problem}`,
     );
   }
 
   /** How to connect to a node's cluster port. Throws `TlsFileError`. */
   targetOf({ host, port }: NodeAddress): ConnectTarget {
-    const { config: { values }, files } = this.#parts;
+    const { config: { values }, files } = this.#server;
     return values.tlsCluster
       ? tlsTarget(files, values, host, port)
       : { kind: "tcp", host, port };
@@ -126,7 +109,7 @@ export class ClusterPort {
   connect(address: NodeAddress, timeoutMs: number): Promise<Stream> {
     try {
       const target = this.targetOf(address);
-      return this.#parts.network.connect(target, timeoutMs).catch((error) => {
+      return this.#server.network.connect(target, timeoutMs).catch((error) => {
         const { host, port } = address;
         this.#reportCertificate(`${host}:${port}: ${error.message}`);
         throw error;
@@ -140,13 +123,13 @@ export class ClusterPort {
   /** Listens; false if that cannot be, and the log says why. */
   async open(): Promise<boolean> {
     if (!this.#reopen()) {
-      this.#parts.log.cluster.warning(
+      this.#server.log.cluster.warning(
         `Failed listening on port ${this.port} (cluster), aborting.`,
       );
       await this.close();
       return false;
     }
-    this.#parts.config.onChange(
+    this.#server.config.onChange(
       FOLLOWED_OPTIONS,
       () =>
         this.#reopen()
@@ -160,19 +143,19 @@ export class ClusterPort {
   #reopen(): boolean {
     const targets = this.#targets();
     if (targets === undefined || !this.#sockets.reopen(targets)) return false;
-    this.#parts.config.settle(this.#sockets.whenListening());
+    this.#server.config.settle(this.#sockets.whenListening());
     return true;
   }
 
   /** Undefined if the files for TLS are not there, and the log says which. */
   #targets(): InternetTarget[] | undefined {
-    const { values } = this.#parts.config;
+    const { values } = this.#server.config;
     const common = { port: this.port, backlog: values.tcpBacklog };
     const hosts = hostsOf(values.bind);
     if (!values.tlsCluster) {
       return hosts.map((host) => ({ kind: "tcp", host, ...common }));
     }
-    const material = tlsMaterial(this.#parts);
+    const material = tlsMaterial(this.#server);
     return material &&
       hosts.map((host) => ({ kind: "tls", host, ...common, ...material }));
   }

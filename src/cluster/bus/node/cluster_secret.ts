@@ -1,17 +1,10 @@
 /** The secret by which the nodes of a cluster know each other. */
 
 import { toBytes } from "../../../base/byte_string.ts";
-import type { Files, Random } from "../../../base/interfaces.ts";
 import type { Secrets } from "../greeting.ts";
 import { keptSecret } from "../secret.ts";
-import { type Config, GENERATED_SECRET } from "../../../config/mod.ts";
-
-/** Parts of the server that know of the secret. */
-export interface SecretParts {
-  readonly config: Config;
-  readonly files: Files;
-  readonly random: Random;
-}
+import { CLUSTER_OPTIONS, GENERATED_SECRET, optionsOf } from "../../options.ts";
+import type { Services } from "../../../framework/services.ts";
 
 /**
  * Gives the secret of the configuration, or else the one that nodes of this machine
@@ -23,10 +16,11 @@ export interface SecretParts {
  * @param folder that of `cluster-store file:`; undefined for a store elsewhere
  */
 export function clusterSecret(
-  { config, files, random }: SecretParts,
+  server: Services,
   folder: string | undefined,
 ): (() => Uint8Array) | undefined {
-  const { values } = config;
+  const { files, random } = server;
+  const values = optionsOf(server);
   if (!values.clusterSecret && folder === undefined) return undefined;
   return () =>
     values.clusterSecret
@@ -39,14 +33,14 @@ export function clusterSecret(
  * secret. `folder` is as for {@linkcode clusterSecret}.
  */
 export function clusterSecrets(
-  parts: SecretParts,
+  server: Services,
   folder: string | undefined,
 ): Secrets | undefined {
-  const { config, files, random } = parts;
-  const { values } = config;
-  const secret = clusterSecret(parts, folder);
+  const { config, files, random } = server;
+  const values = optionsOf(server);
+  const secret = clusterSecret(server, folder);
   if (secret === undefined) return undefined;
-  config.onChange(
+  config.of(CLUSTER_OPTIONS).onChange(
     ["cluster-secret", "cluster-secret-alternate"],
     () =>
       folder === undefined &&

@@ -7,8 +7,6 @@
 import { FileError } from "../../../base/file_error.ts";
 import type { WorkerLine } from "../../../base/platform.ts";
 import { type HeartbeatPlan, MUTE, PROBE } from "../heartbeat_sender.ts";
-import type { Config } from "../../../config/mod.ts";
-import type { Logs } from "../../../monitoring/log/log.ts";
 import { TlsFileError } from "../../../server/clients/tls_files.ts";
 import { busyLimitMs } from "./busy_nodes.ts";
 import type {
@@ -16,17 +14,11 @@ import type {
   ClusterPortSettings,
   NodeAddress,
 } from "./cluster_port.ts";
+import type { Server } from "../../../server/server.ts";
+import { CLUSTER_OPTIONS, optionsOf } from "../../options.ts";
 
 /** Starts the thread with its first plan; resolves when it runs. */
 export type StartHeartbeatThread = (plan: HeartbeatPlan) => Promise<WorkerLine>;
-
-/** Dependencies of {@linkcode HeartbeatThread}. */
-export interface HeartbeatThreadParts {
-  readonly config: Config;
-  readonly log: Logs;
-  readonly port: Pick<ClusterPort, "targetOf">;
-  readonly settings: Pick<ClusterPortSettings, "self" | "secret" | "timeoutMs">;
-}
 
 /** Options that the plan follows from. */
 const FOLLOWED_OPTIONS = [
@@ -56,7 +48,9 @@ const RESTART_MS = 10_000;
 
 /** The heartbeat thread of this node. */
 export class HeartbeatThread {
-  readonly #parts: HeartbeatThreadParts;
+  readonly #server: Server;
+  readonly #port: ClusterPort;
+  readonly #settings: ClusterPortSettings;
   /** Undefined before `open`, and after `close`. */
   #start: StartHeartbeatThread | undefined = undefined;
   #peers: ReadonlyMap<string, NodeAddress> = new Map();
@@ -65,14 +59,20 @@ export class HeartbeatThread {
   #isPending = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(parts: HeartbeatThreadParts) {
-    this.#parts = parts;
+  constructor(
+    server: Server,
+    port: ClusterPort,
+    settings: ClusterPortSettings,
+  ) {
+    this.#server = server;
+    this.#port = port;
+    this.#settings = settings;
   }
 
   /** Lets the thread run whenever it is needed. */
   open(start: StartHeartbeatThread): void {
     this.#start = start;
-    this.#parts.config.onChange(FOLLOWED_OPTIONS, () => {
+    this.#server.config.of(CLUSTER_OPTIONS).onChange(FOLLOWED_OPTIONS, () => {
       this.#update();
       return null;
     });
@@ -119,7 +119,7 @@ export class HeartbeatThread {
 
   #attach(line: WorkerLine): void {
     if (this.#start === undefined) return line.close();
-    this.#parts.log.cluster.notice("Heartbeat thread started");
+    this.#server.log.cluster.notice("Heartbeat thread started");
     this.#line = line;
     this.#isPending = false;
     line.listen(() => line.send(PROBE), (reason) => this.#fail(reason));
@@ -130,7 +130,7 @@ export class HeartbeatThread {
 
   #fail(reason: string): void {
     if (this.#start === undefined) return;
-    this.#parts.log.cluster.warning(
+    this.#server.log.cluster.warning(
       `The heartbeat thread has failed, so a long command can cause a failover until it is restarted: ${reason}`,
     );
     this.#line?.close();
@@ -144,21 +144,23 @@ export class HeartbeatThread {
 
   /** Undefined if the secret or a certificate cannot be read: then no link can be made at all. */
   #plan(): HeartbeatPlan | undefined {
-    const { config: { values }, port, settings } = this.#parts;
+    const values = optionsOf(this.#server);
     const limitMs = busyLimitMs(values);
     const peers = limitMs === 0 ? [] : [...this.#peers];
     if (peers.length === 0 && this.#line === undefined) return undefined;
     try {
       return {
-        self: { ...settings.self },
-        secret: settings.secret(),
-        targets: new Map(peers.map(([node, at]) => [node, port.targetOf(at)])),
+        self: { ...this.#settings.self },
+        secret: this.#settings.secret(),
+        targets: new Map(
+          peers.map(([node, at]) => [node, this.#port.targetOf(at)]),
+        ),
         intervalMs: Math.min(
           values.clusterFailoverTimeout / PROBES,
           INTERVAL_MS_MAX,
         ),
         limitMs,
-        linkTimeoutMs: settings.timeoutMs(),
+        linkTimeoutMs: this.#settings.timeoutMs(),
       };
     } catch (error) {
       if (error instanceof FileError || error instanceof TlsFileError) {

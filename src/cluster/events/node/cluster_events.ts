@@ -7,11 +7,6 @@
 
 import type { Call } from "../../../framework/call.ts";
 import type { Client } from "../../../framework/client.ts";
-import type {
-  EventsControl,
-  WholeKeyspace,
-} from "../../../framework/services/cluster.ts";
-import type { Config } from "../../../config/mod.ts";
 import {
   Notifications,
   type PubSubRelay,
@@ -32,34 +27,21 @@ import {
   interestMaps,
   mayHearNotifications,
 } from "../interests.ts";
-import {
-  ClusterKeyspace,
-  type ClusterKeyspaceParts,
-} from "./cluster_keyspace.ts";
-import {
-  LocalEvents,
-  type LocalEventsParts,
-  slotOfName,
-} from "./local_events.ts";
+import { ClusterKeyspace } from "./cluster_keyspace.ts";
+import { LocalEvents, slotOfName } from "./local_events.ts";
 import { RemoteKeys } from "./remote_keys.ts";
 import { receiveSetting, sendSetting, SETTING } from "./shared_setting.ts";
-
-/** Parts of the server that cluster-wide events use. */
-export type EventsParts = LocalEventsParts & ClusterKeyspaceParts & {
-  readonly config: Config;
-  readonly clients: {
-    all(): Iterable<Client>;
-    get(id: number): Client | undefined;
-  };
-  readonly replication: {
-    traitsOf(client: Client): { readonly isRelay: boolean };
-  };
-};
+import type { Server } from "../../../server/server.ts";
+import type {
+  EventsControl,
+  WholeKeyspace,
+} from "../../../framework/services.ts";
+import { isClusterTool } from "../../forwarding/node/cluster_tools.ts";
 
 /** Collects the interests of this node's clients, and delivers what the feeds bring. */
 export class ClusterEvents
   implements EventsControl<Call>, PubSubRelay, TrackingRelay {
-  readonly #parts: EventsParts;
+  readonly #server: Server;
   readonly #links: Links;
   readonly #feeds = new Map<string, Feed>();
   readonly #local: LocalEvents;
@@ -83,19 +65,19 @@ export class ClusterEvents
   #isOn = false;
   #isClosed = false;
 
-  constructor(parts: EventsParts, links: Links, view: ClusterView) {
-    const { config, pubsub, tracking } = parts;
-    this.#parts = parts;
+  constructor(server: Server, links: Links, view: ClusterView) {
+    const { config, pubsub, tracking } = server;
+    this.#server = server;
     this.#links = links;
     this.#view = view;
     this.#local = new LocalEvents(
-      parts,
+      server,
       links,
       view,
       (node) => this.#inbox.fence(this.#feeds.get(node)?.drained()),
     );
     this.#remoteKeys = new RemoteKeys(tracking, this.#feeds, view);
-    this.#keyspace = new ClusterKeyspace(parts, links);
+    this.#keyspace = new ClusterKeyspace(server, links);
     const count = () =>
       this.#interests.channels.size + this.#interests.patterns.size;
     this.#notifications = new Notifications(this.#local, {
@@ -135,7 +117,7 @@ export class ClusterEvents
 
   /** Opens or closes the version gate (decision 0075). */
   #switch(): void {
-    const { config, pubsub } = this.#parts;
+    const { config, pubsub } = this.#server;
     const view = this.#view;
     const others = [...view.nodes.values()].filter(({ id, facts }) =>
       id !== view.me && facts !== UNKNOWN_FACTS
@@ -156,9 +138,9 @@ export class ClusterEvents
   /** `aikv-follow` is not covered: it needs each node's events in order with its replies. */
   covers(subscriber: Subscriber): boolean {
     const client = subscriber as Client;
-    return this.#isOn && !client.isDirect && !client.isClusterTool &&
+    return this.#isOn && !client.isDirect && !isClusterTool(client) &&
       client.origin === undefined &&
-      !this.#parts.replication.traitsOf(client).isRelay;
+      !this.#server.replication.isRelay(client);
   }
 
   // ---------------------------------------------------------------- interests
@@ -207,7 +189,7 @@ export class ClusterEvents
 
   /** Collects the interests again, because other clients or channels count now. */
   #recollect(): void {
-    const { clients, config } = this.#parts;
+    const { clients, config } = this.#server;
     this.#notifications.configure(config.values.notifyKeyspaceEvents);
     for (const kind of INTEREST_KINDS) {
       for (const name of this.#interests[kind].keys()) {
@@ -229,7 +211,7 @@ export class ClusterEvents
   }
 
   #classesFrame(): Uint8Array {
-    const bits = this.#parts.config.values.notifyKeyspaceEvents;
+    const bits = this.#server.config.values.notifyKeyspaceEvents;
     return frameOf(["classes", String(bits)]);
   }
 
@@ -289,7 +271,7 @@ export class ClusterEvents
   }
 
   #feedParts(): FeedParts {
-    const { clients, pubsub, tracking } = this.#parts;
+    const { clients, pubsub, tracking } = this.#server;
     const remoteKeys = this.#remoteKeys;
     return {
       links: this.#links,
@@ -326,7 +308,7 @@ export class ClusterEvents
 
   shareSetting(client: Client): void {
     if (!this.covers(client)) return;
-    const { config } = this.#parts;
+    const { config } = this.#server;
     const waits = this.#others.flatMap((node) => {
       const applied = sendSetting(config, this.#links, node);
       return this.#mayServe(node) ? [applied] : [];
@@ -364,12 +346,12 @@ export class ClusterEvents
   authorOf(client: Client): Client | undefined {
     const author = client.origin?.author;
     return author?.node === this.#view.me
-      ? this.#parts.clients.get(author.id)
+      ? this.#server.clients.get(author.id)
       : client;
   }
 
   hearsMaster(client: Client): boolean {
-    return this.#parts.followsMaster && !client.isReadOnly &&
+    return this.#server.state.followsMaster && !client.isReadOnly &&
       this.covers(client);
   }
 

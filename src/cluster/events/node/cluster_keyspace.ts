@@ -1,44 +1,34 @@
 /** INFO keyspace for the whole cluster, from the masters of the other shards. */
 
 import type { Call } from "../../../framework/call.ts";
-import {
-  keyspaceLines,
-  type KeyspaceSources,
-} from "../../../commands/server/info_keyspace.ts";
-import type { WholeKeyspace } from "../../../framework/services/cluster.ts";
-import {
-  UnfinishedCommand,
-  type UnfinishedParts,
-} from "../../../server/clients/unfinished_command.ts";
+import { keyspaceLines } from "../../../commands/server/info_keyspace.ts";
+import { UnfinishedCommand } from "../../../server/clients/unfinished_command.ts";
 import type { Links } from "../../bus/links.ts";
 import {
   ownKeyspaceField,
   summedKeyspace,
 } from "../../topology/keyspace_figures.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
+import type { Server } from "../../../server/server.ts";
+import type { WholeKeyspace } from "../../../framework/services.ts";
 
 const QUESTION = "keyspace";
 /** INFO waits so long for a shard, and then uses its last answer. */
 const ANSWER_MS_MAX = 250;
 
-/** Parts of the server that the figures use. */
-export interface ClusterKeyspaceParts extends KeyspaceSources, UnfinishedParts {
-  whenSettled(callback: () => void): void;
-}
-
 /** Asks the other shards for their figures, and remembers their last answers. */
 export class ClusterKeyspace {
-  readonly #parts: ClusterKeyspaceParts;
+  readonly #server: Server;
   readonly #links: Links;
   /** The last answer of each shard. */
   #lines = new Map<string, readonly string[]>();
   /** Nodes with an overdue answer, which are not asked again until it comes or fails. */
   readonly #overdue = new Set<string>();
 
-  constructor(parts: ClusterKeyspaceParts, links: Links) {
-    this.#parts = parts;
+  constructor(server: Server, links: Links) {
+    this.#server = server;
     this.#links = links;
-    links.answer(QUESTION, () => keyspaceLines(parts).join("\n"));
+    links.answer(QUESTION, () => keyspaceLines(server).join("\n"));
   }
 
   /** Blocks the client until the figures are there. False if no other shard has slots. */
@@ -47,19 +37,18 @@ export class ClusterKeyspace {
     view: ClusterView,
     reply: (call: Call, whole: WholeKeyspace) => void,
   ): boolean {
-    const parts = this.#parts;
     const others = view.shards.filter((shard) =>
       shard !== view.myShard && shard.slotCount > 0
     );
     if (others.length === 0) return false;
     const finish = (later: Call) => {
-      const own = keyspaceLines(parts);
+      const own = keyspaceLines(this.#server);
       reply(later, {
         lines: summedKeyspace([own, ...this.#lines.values()].flat()),
         ownField: ownKeyspaceField(own),
       });
     };
-    UnfinishedCommand.replyAfter(parts, call, async () => {
+    UnfinishedCommand.replyAfter(call, async () => {
       this.#lines = new Map(
         others.map(({ id }) => [id, this.#lines.get(id) ?? []]),
       );

@@ -6,37 +6,14 @@
 
 import { toBytes } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
-import type { Call } from "../../../framework/call.ts";
 import type { EventClass, EventListener } from "../../../keyspace/mod.ts";
-import type { EventSource, PubSub } from "../../../pubsub/mod.ts";
-import type {
-  TouchedKeys,
-  TouchedListener,
-} from "../../../server/changes/touched.ts";
-import type { Tracking } from "../../../server/changes/tracking.ts";
+import type { TouchedListener } from "../../../server/changes/touched.ts";
 import type { Links } from "../../bus/links.ts";
 import { SLOT_COUNT } from "../../../base/slot_ranges.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { FEED_FLOWS } from "../frame_stream.ts";
-import {
-  type FeedOwner,
-  OutgoingFeed,
-  type OutgoingFeedParts,
-} from "./outgoing_feed.ts";
-
-/** Parts of the server that local events use. */
-export interface LocalEventsParts extends OutgoingFeedParts {
-  readonly keyspace: EventSource;
-  readonly pubsub: PubSub;
-  readonly touched: TouchedKeys;
-  readonly tracking: Tracking;
-  readonly followsMaster: boolean;
-  /** `call` is the command that runs, or ran last. */
-  readonly executor: {
-    readonly call: Pick<Call, "client" | "entry" | "isReplay">;
-  };
-  updateLane(): void;
-}
+import { type FeedOwner, OutgoingFeed } from "./outgoing_feed.ts";
+import type { Server } from "../../../server/server.ts";
 
 /** The slot of a byte string. */
 export function slotOfName(name: string): number {
@@ -45,7 +22,7 @@ export function slotOfName(name: string): number {
 
 /** Listens to the key space only while a feed or a local subscriber needs it. */
 export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
-  readonly #parts: LocalEventsParts;
+  readonly #server: Server;
   readonly #fenceLocally: (node: string) => void;
   readonly #feeds = new Set<OutgoingFeed>();
   readonly #listeners = new Set<EventListener>();
@@ -53,16 +30,16 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
 
   /** @param fenceLocally has local subscribers' events wait for those of a node */
   constructor(
-    parts: LocalEventsParts,
+    server: Server,
     links: Links,
     view: ClusterView,
     fenceLocally: (node: string) => void,
   ) {
-    this.#parts = parts;
+    this.#server = server;
     this.#view = view;
     this.#fenceLocally = fenceLocally;
     links.accept(FEED_FLOWS, (flow, _words, { node }) => {
-      const feed = new OutgoingFeed(parts, this, flow, node);
+      const feed = new OutgoingFeed(server, this, flow, node);
       this.#feeds.add(feed);
       return feed;
     });
@@ -95,7 +72,7 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
 
   onChange(feed: OutgoingFeed): void {
     if (feed.isEnded) this.#feeds.delete(feed);
-    const { touched, tracking } = this.#parts;
+    const { touched, tracking } = this.#server;
     tracking.isObserved = [...this.#feeds].some((one) => one.isTracking);
     if (tracking.isObserved) touched.add(this);
     else touched.remove(this);
@@ -131,15 +108,15 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
 
   addListener(listener: EventListener): void {
     this.#listeners.add(listener);
-    this.#parts.keyspace.addListener(this);
-    this.#parts.updateLane();
+    this.#server.keyspace.addListener(this);
+    this.#server.updateLane();
   }
 
   removeListener(listener: EventListener): void {
     this.#listeners.delete(listener);
     if (this.#listeners.size > 0) return;
-    this.#parts.keyspace.removeListener(this);
-    this.#parts.updateLane();
+    this.#server.keyspace.removeListener(this);
+    this.#server.updateLane();
   }
 
   get wantsFields(): boolean {
@@ -153,7 +130,8 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
     key: string,
     fields: readonly string[],
   ): void {
-    const { executor: { call }, followsMaster, pubsub } = this.#parts;
+    const { executor: { call }, pubsub } = this.#server;
+    const { followsMaster } = this.#server.state;
     if (followsMaster && (eventClass !== "keymiss" || call.isReplay)) return;
     const { myShard } = this.#view;
     const slot = slotOfName(key);
@@ -182,7 +160,8 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
   // ----------------------------------------------------------------- tracking
 
   touched(_db: number, key: string): void {
-    const { followsMaster, tracking } = this.#parts;
+    const { followsMaster } = this.#server.state;
+    const { tracking } = this.#server;
     const author = tracking.author?.origin?.author;
     for (const feed of this.#feeds) {
       const id = author?.node === feed.node ? String(author.id) : "";
@@ -191,7 +170,7 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
   }
 
   everythingTouched(): void {
-    if (this.#parts.followsMaster) return;
+    if (this.#server.state.followsMaster) return;
     for (const feed of this.#feeds) feed.flushed();
   }
 }

@@ -2,24 +2,13 @@
 
 import { FEED_BYTES_MAX, RETAINED_NAME_BYTES } from "../../../base/limits.ts";
 import { globMatches } from "../../../config/mod.ts";
-import type { Logs } from "../../../monitoring/log/log.ts";
 import { type EventSource, Notifications } from "../../../pubsub/mod.ts";
-import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import { FrameError } from "../../bus/frame_reader.ts";
 import { frameOf, type Part } from "../../bus/frame_writer.ts";
 import { FrameStream } from "../frame_stream.ts";
 import { INTEREST_KINDS, interestMaps } from "../interests.ts";
-
-/** Parts of the server that an outgoing feed uses. */
-export interface OutgoingFeedParts {
-  readonly log: Logs;
-  readonly config: {
-    readonly values: { readonly trackingTableMaxKeys: number };
-  };
-  readonly replyGate: CommitWaits;
-  readonly retained: { add(bytes: number): void };
-}
+import type { Server } from "../../../server/server.ts";
 
 /** The node's side of all outgoing feeds. */
 export interface FeedOwner extends EventSource {
@@ -47,7 +36,7 @@ export class OutgoingFeed implements FlowEvents {
   readonly node: string;
   /** The numbers of the other node's clients, by the name that they listen to. */
   readonly interests = interestMaps<number>();
-  readonly #parts: OutgoingFeedParts;
+  readonly #server: Server;
   readonly #owner: FeedOwner;
   readonly #stream: FrameStream;
   readonly #notifications: Notifications;
@@ -62,12 +51,12 @@ export class OutgoingFeed implements FlowEvents {
   #queuedBytes = 0;
 
   constructor(
-    parts: OutgoingFeedParts,
+    server: Server,
     owner: FeedOwner,
     flow: Flow,
     node: string,
   ) {
-    this.#parts = parts;
+    this.#server = server;
     this.#owner = owner;
     this.#stream = new FrameStream(flow);
     this.node = node;
@@ -132,7 +121,7 @@ export class OutgoingFeed implements FlowEvents {
     if (this.#tracked.has(key)) return;
     this.#tracked.add(key);
     this.#countTracked(key.length + RETAINED_NAME_BYTES);
-    const keysMax = this.#parts.config.values.trackingTableMaxKeys || Infinity;
+    const keysMax = this.#server.config.values.trackingTableMaxKeys || Infinity;
     while (
       this.#tracked.size > keysMax || this.#trackedBytes > FEED_BYTES_MAX
     ) {
@@ -162,7 +151,7 @@ export class OutgoingFeed implements FlowEvents {
 
   #countTracked(bytes: number): void {
     this.#trackedBytes += bytes;
-    this.#parts.retained.add(bytes);
+    this.#server.retained.add(bytes);
   }
 
   /** Queues a frame, which leaves after this turn. One frame always fits. */
@@ -170,7 +159,7 @@ export class OutgoingFeed implements FlowEvents {
     if (this.isEnded) return;
     const waitingBytes = this.#queuedBytes + this.#stream.waitingBytes;
     if (waitingBytes > FEED_BYTES_MAX) {
-      this.#parts.log.cluster.warning(
+      this.#server.log.cluster.warning(
         `Dropping ${waitingBytes} bytes of events that node ${this.node} has not read`,
       );
       this.#stream.flow.end();
@@ -193,7 +182,7 @@ export class OutgoingFeed implements FlowEvents {
       this.#sendBatches();
     };
     if (!frames.some(({ isGated }) => isGated)) return keep(frames);
-    this.#parts.replyGate.whenCommitted(
+    this.#server.replyGate.whenCommitted(
       () => keep(frames),
       () => keep(frames.filter(({ isGated }) => !isGated)),
     );

@@ -2,15 +2,15 @@
 
 import { pooledLatin1 } from "../../../base/latin1.ts";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
-import type { Errands } from "../errands.ts";
-import { Pipeline, type PipelineParts, type Taker } from "../pipeline.ts";
+import type { ErrandParts, Errands } from "../errands.ts";
+import { Pipeline, type Taker } from "../pipeline.ts";
 import type { TransactionPlan } from "../plan.ts";
 import { Scatter, type ScatterOwner } from "../scatter.ts";
 import type { RemoteWatches } from "../watches.ts";
 import type { Running } from "../../transactions/node/client_transactions.ts";
 import type { Client, ForwardedCommands } from "../../../framework/client.ts";
-import type { Core } from "../../../core/mod.ts";
 import type { Blocked, Wait } from "../../../framework/wait.ts";
+import type { Server } from "../../../server/server.ts";
 
 /** More bytes of replies do not wait for others. */
 const GATHERED_BYTES_MAX = 16 * 1024;
@@ -20,15 +20,7 @@ const PIECE_BYTES = 64 * 1024;
 const HELD: Wait = { state: "postponed", reason: "forwarding" };
 const WORKING: Wait = { state: "working", reason: "forwarding" };
 
-/** Dependencies of {@linkcode ClientCommands}. */
-export interface ClientCommandsParts
-  extends Omit<PipelineParts, "whenRoom" | "onIdle" | "onLost"> {
-  readonly core: Core;
-  /** An error is counted that this node has found out itself. */
-  countError(text: string): void;
-}
-
-/** See the top of the file. */
+/** Tracks a client's forwarded commands, and writes their replies to it in order. */
 export class ClientCommands implements ForwardedCommands {
   readonly client: Client;
   readonly pipeline: Pipeline;
@@ -42,7 +34,8 @@ export class ClientCommands implements ForwardedCommands {
   running: Running | undefined = undefined;
   /** Keys that are watched besides those of the pipeline and of this node. */
   watches: RemoteWatches | undefined = undefined;
-  readonly #parts: ClientCommandsParts;
+  readonly #server: Server;
+  readonly #way: ErrandParts;
   /** The client's next commands wait until these have their replies. */
   #isHeld = false;
   /** The wait of a command that is under way elsewhere. */
@@ -53,11 +46,12 @@ export class ClientCommands implements ForwardedCommands {
   #isReplying = false;
   readonly #afterReply: (() => void)[] = [];
 
-  constructor(parts: ClientCommandsParts, client: Client) {
-    this.#parts = parts;
+  constructor(server: Server, way: ErrandParts, client: Client) {
+    this.#server = server;
+    this.#way = way;
     this.client = client;
     this.pipeline = new Pipeline({
-      ...parts,
+      ...way,
       whenRoom: () => this.#whenRoom(),
       onIdle: () => this.goOn(),
       onLost: () => client.port.close(),
@@ -80,12 +74,12 @@ export class ClientCommands implements ForwardedCommands {
 
   /** Begins a scatter, which the caller fills and starts. */
   newScatter(): Scatter {
-    return this.scatter = new Scatter(this.#parts, this.#scatterOwner);
+    return this.scatter = new Scatter(this.#way, this.#scatterOwner);
   }
 
   readonly #scatterOwner: ScatterOwner = {
     write: (bytes, isComplete) => this.write(bytes, isComplete),
-    countError: (text) => this.#parts.countError(text),
+    countError: (text) => this.#server.stats.countError(text),
     whenRoom: () => this.#whenRoom(),
     onDone: () => {
       this.scatter = undefined;
@@ -100,6 +94,10 @@ export class ClientCommands implements ForwardedCommands {
     this.client.park(HELD);
     this.#isHeld = true;
     this.#reply = reply;
+  }
+
+  replyBehind(write: () => void): void {
+    this.hold(write);
   }
 
   /** The client goes on with its next commands, if it was held up for these. */
@@ -188,7 +186,7 @@ export class ClientCommands implements ForwardedCommands {
         this.noteReplied();
       },
       refuse: (text) => {
-        this.#parts.countError(text);
+        this.#server.stats.countError(text);
         if (isHeard) this.writeError(text);
         this.client.port.flush();
         onReply?.(new Uint8Array(3));
@@ -199,7 +197,7 @@ export class ClientCommands implements ForwardedCommands {
   /** Adds a part of a reply to the client's output. */
   write(bytes: Uint8Array, isComplete: boolean): void {
     const { client, client: { port } } = this;
-    const { core, core: { x } } = this.#parts;
+    const { core, core: { x } } = this.#server;
     if (client.isClosed) return;
     // Messages wait for the end of the reply.
     if (!this.#isReplying) port.beginReply();
@@ -217,7 +215,7 @@ export class ClientCommands implements ForwardedCommands {
   /** Adds a whole reply, given as a byte string. */
   writeText(reply: string): void {
     const { client: { port } } = this;
-    const { core, core: { x } } = this.#parts;
+    const { core, core: { x } } = this.#server;
     if (reply.length > PIECE_BYTES) {
       return this.write(pooledLatin1(reply), true);
     }
@@ -226,7 +224,7 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   writeError(text: string): void {
-    const { core, core: { x } } = this.#parts;
+    const { core, core: { x } } = this.#server;
     if (this.client.isClosed) return;
     this.client.port.selectOutput();
     x.replyError(core.putText(text), text.length);
@@ -236,7 +234,7 @@ export class ClientCommands implements ForwardedCommands {
   writeUnwatched(): void {
     if (this.client.isClosed) return;
     this.client.port.selectOutput();
-    this.#parts.core.x.replyNullArray();
+    this.#server.core.x.replyNullArray();
     this.client.port.flush();
   }
 

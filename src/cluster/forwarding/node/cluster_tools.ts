@@ -9,24 +9,31 @@ import type { Client } from "../../../framework/client.ts";
 /** Commands that the tool sends before CLUSTER NODES. */
 const OPENING: ReadonlySet<string> = new Set(["auth", "info"]);
 
-/** Sets `isClusterTool` on connections that open with CLUSTER NODES. */
-export class ClusterTools {
-  /** Number of opening commands that each connection began with. */
-  readonly #openingCounts = new WeakMap<Client, number>();
-  readonly #laneCalls: () => number;
+/** How a connection has begun, if it has sent nothing but the tool's first commands. */
+class Opening {
+  count = 0;
+  isTool = false;
+}
 
-  /** @param laneCalls the fast lane's commands in this turn, which are counted at its end */
-  constructor(laneCalls: () => number) {
-    this.#laneCalls = laneCalls;
-  }
+/** Whether a client has opened as the tool does. Its keyless commands are not forwarded. */
+export function isClusterTool(client: Client): boolean {
+  return client.attached(Opening)?.isTool === true;
+}
 
-  /** To be called before a keyless command runs. */
-  observe(client: Client, commandName: string): void {
-    const isNodes = commandName === "cluster|nodes";
-    if (!isNodes && !OPENING.has(commandName)) return;
-    const count = this.#openingCounts.get(client) ?? 0;
-    if (count !== client.commandsProcessed + this.#laneCalls()) return;
-    if (isNodes) client.isClusterTool = true;
-    else this.#openingCounts.set(client, count + 1);
-  }
+/**
+ * To be called before a keyless command runs.
+ * @param laneCalls the fast lane's commands in this turn, which are counted at its end
+ */
+export function observeOpening(
+  client: Client,
+  commandName: string,
+  laneCalls: number,
+): void {
+  const isNodes = commandName === "cluster|nodes";
+  if (!isNodes && !OPENING.has(commandName)) return;
+  const known = client.attached(Opening);
+  if ((known?.count ?? 0) !== client.commandsProcessed + laneCalls) return;
+  const opening = known ?? client.attach(new Opening());
+  if (isNodes) opening.isTool = true;
+  else opening.count++;
 }

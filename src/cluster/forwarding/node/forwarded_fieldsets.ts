@@ -8,19 +8,21 @@ import { FIELDSETS_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
 import type { CommandEntry } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { FIELDSET_ARGUMENT } from "../../../types/hash/fieldsets.ts";
+import { FIELDSET_ARGUMENT, Fieldsets } from "../../../types/hash/fieldsets.ts";
 
 /** Makes the command in the current frame ready to be forwarded; false when out of memory. */
 export function inlineFieldset(
   core: Core,
-  { fieldsets }: Client,
+  client: Client,
   { traits }: CommandEntry,
 ): boolean {
-  if (!traits.usesFieldset) return true;
+  if (traits.fieldset !== "uses") return true;
   const length = core.argLength(FIELDSET_ARGUMENT) >>> 0;
   const fieldset = length > FIELDSETS_BYTES_MAX
     ? undefined
-    : fieldsets?.get(core.text(core.argPtr(FIELDSET_ARGUMENT), length));
+    : client.attached(Fieldsets)?.get(
+      core.text(core.argPtr(FIELDSET_ARGUMENT), length),
+    );
   const text = fieldset?.encode() ?? "";
   const ptr = core.putText(text);
   if (ptr !== 0) core.x.frameReplace(FIELDSET_ARGUMENT, ptr, text.length);

@@ -5,7 +5,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import type { Clock, Random } from "../../../base/interfaces.ts";
 import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
@@ -26,12 +25,14 @@ import { Sessions } from "../sessions.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
-import type { Core } from "../../../core/mod.ts";
-import { SCRIPT_LOCKED } from "../../../server/execution/refusal.ts";
-import { ELSEWHERE } from "../../../server/execution/refusals.ts";
+import {
+  type Hold,
+  SCRIPT_LOCKED,
+  type Verdict,
+} from "../../../server/execution/admission_rule.ts";
 import type { Transactions } from "../../transactions/node/transactions.ts";
 import { ClientCommands } from "./client_commands.ts";
-import { ClusterTools } from "./cluster_tools.ts";
+import { isClusterTool, observeOpening } from "./cluster_tools.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import {
   frameArguments,
@@ -40,18 +41,23 @@ import {
   SavedRequest,
 } from "./frame_request.ts";
 import { Personas, PersonaWriter } from "./personas.ts";
-import { hasOneKey, ReadAhead, type ReadAheadParts } from "./read_ahead.ts";
+import { hasOneKey, ReadAhead } from "./read_ahead.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
-import { Spanning, type SpanningParts } from "./spanning.ts";
+import { type AfterFlush, Spanning } from "./spanning.ts";
 import {
   dropTransaction,
-  execRefusal,
+  isExecElsewhere,
+  isQueuedElsewhere,
   lacksKeys,
   queueRefusal,
   runTransaction,
 } from "./transactions.ts";
-import type { Obstacle } from "../../../framework/wait.ts";
+import type { Server } from "../../../server/server.ts";
+import type { Routing } from "../../node/routing.ts";
+import { optionsOf } from "../../options.ts";
+import { Scripting } from "../../../scripting/node/scripting.ts";
+import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
 
 const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
   FLAG_BITS;
@@ -59,79 +65,44 @@ const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
 /** A shard lacks a script that the client's node may have. */
 const UNKNOWN_SCRIPT = "TRYAGAIN NOSCRIPT";
 
-/** Decides about keys that the node has itself, or may have. */
-export interface OwnKeys {
-  /** Why the command in the current frame is not served here, as an error text. */
-  refusal(client: Client, entry: CommandEntry): string | undefined;
-  /** Present while the node cannot read which shards there are. */
-  readonly formatError?: string;
-  /** Whether the command has keys, and all of them are served here. */
-  readonly hasPassedKeys: boolean;
-  /** The one slot of its keys, if another shard certainly has it; else negative. */
-  farSlot(client: Client, entry: CommandEntry): number;
-}
-
-/** Parts of the server that forwarding uses. */
-export interface ForwardingParts extends SpanningParts, ReadAheadParts {
-  readonly core: Core;
-  readonly config: {
-    readonly values: { readonly clusterForwardParallel: boolean };
-  };
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly lane: ReadAheadParts["lane"] & { readonly calls: number };
-  /** Another number whenever users may have other rights. */
-  readonly access: ReadAheadParts["access"] & { readonly version: number };
-  readonly scripting: {
-    find(ptr: number): { readonly source: Uint8Array } | undefined;
-    load(ptr: number, length: number, isLasting: boolean): unknown;
-  };
-  readonly dispatcher: SpanningParts["dispatcher"] & {
-    postpone(
-      client: Client,
-      entry: CommandEntry,
-      obstacle: Obstacle,
-    ): void;
-    /** Adds the command in the current frame to the client's transaction. */
-    queue(client: Client, entry: CommandEntry): void;
-    /** Refuses the command in the current frame: there is no memory for it. */
-    outOfMemory(client: Client, entry: CommandEntry): void;
-  };
-}
-
 /** Time for the last replies of a node that leads no more. */
 const LAST_REPLIES_MS = 200;
 /** The same for one that is still in its shard's in-sync set. */
 const HANDOVER_MS_MAX = 5000;
 
-/** See the top of the file. */
-export class Forwarding {
-  readonly #parts: ForwardingParts;
-  readonly #ownKeys: OwnKeys;
+/** Plans where each command runs, and sends it there. Clients wait here for earlier replies. */
+export class Forwarding implements Hold {
+  readonly #server: Server;
+  readonly #routing: Routing;
   readonly #sessions: Sessions;
   readonly #transactions: Transactions;
   readonly #spanning: Spanning;
   readonly #readAhead: ReadAhead;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
-  readonly #tools = new ClusterTools(() => this.#parts.lane.calls);
-  /** The plan for the command that `refusal` was asked about last. */
+  /** The verdict on a command that other nodes run. */
+  readonly #elsewhere: Hold = {
+    divert: (client, entry) => this.#take(client, entry),
+    add: (client: Client) => this.add(client),
+  };
+  /** The plan for the command that `verdict` was asked about last. */
   #plan: Plan = { kind: "here" };
   /** The connected clients that have had a command forwarded. */
   readonly #clients = new Set<ClientCommands>();
   #isDraining = false;
 
   constructor(
-    parts: ForwardingParts,
-    ownKeys: OwnKeys,
+    server: Server,
+    routing: Routing,
     links: Links,
     transactions: Transactions,
+    afterFlush: AfterFlush,
   ) {
     this.#transactions = transactions;
-    this.#readAhead = new ReadAhead(parts);
-    this.#spanning = new Spanning(parts, transactions.clients);
-    this.#parts = parts;
-    this.#ownKeys = ownKeys;
+    this.#readAhead = new ReadAhead(server);
+    this.#spanning = new Spanning(server, transactions.clients, afterFlush);
+    this.#server = server;
+    this.#routing = routing;
     this.#sessions = new Sessions(links);
   }
 
@@ -197,57 +168,58 @@ export class Forwarding {
 
   // ----------------------------------------------------------------- deciding
 
-  /**
-   * Why the command in the current frame is not run here: an error text, or ELSEWHERE,
-   * after which `take` has to follow.
-   */
-  refusal(client: Client, entry: CommandEntry): string | undefined {
-    if (this.#isPlainlyElsewhere(client, entry)) return ELSEWHERE;
-    const refusal = this.#ownKeys.refusal(client, entry);
-    if (isLeft(client) || this.#ownKeys.formatError) return refusal;
+  /** Whether the command in the current frame is refused, or diverted to other nodes. */
+  verdict(client: Client, entry: CommandEntry): Verdict {
+    if (this.#isPlainlyElsewhere(client, entry)) return this.#elsewhere;
+    const refusal = this.#routing.refusal(client, entry);
+    if (isLeft(client) || this.#routing.formatError) return refusal;
     const map = this.#map!;
     if (refusal?.startsWith(DOWN)) return refusal;
-    if (client.isDirect) return this.#directRefusal(client, entry, refusal);
+    if (client.isDirect) return this.#directVerdict(client, entry, refusal);
     if (client.queues(entry)) {
-      const { core } = this.#parts;
-      return queueRefusal(core, this.#stateOf(client), entry, map);
+      const state = this.#stateOf(client);
+      return queueRefusal(this.#server.core, state, entry, map) ??
+        (isQueuedElsewhere(state, map) ? this.#elsewhere : undefined);
     }
     if (entry.traits.runsQueue) {
       const state = client.forwarded as ClientCommands | undefined;
-      return client.inMulti && state?.transaction !== undefined
-        ? execRefusal(state, map, refusal !== undefined)
-        : refusal;
+      if (!client.inMulti || state?.transaction === undefined) return refusal;
+      return isExecElsewhere(state, map, refusal !== undefined)
+        ? this.#elsewhere
+        : undefined;
     }
     if (entry.traits.watch === "begins") {
-      return this.#watchRefusal(client, entry, refusal);
+      return this.#watchVerdict(client, entry, refusal);
     }
     if (map.spansShards && this.#needsTransaction(client, entry)) {
       this.#plan = SPANNING;
-      return ELSEWHERE;
+      return this.#elsewhere;
     }
-    if (refusal === undefined && this.#ownKeys.hasPassedKeys) return undefined;
-    this.#plan = plan(new FrameRequest(this.#parts.core, entry), map);
+    if (refusal === undefined && this.#routing.hasPassedKeys) return undefined;
+    this.#plan = plan(new FrameRequest(this.#server.core, entry), map);
     switch (this.#plan.kind) {
       case "here":
-        this.#tools.observe(client, entry.fullName);
+        observeOpening(client, entry.fullName, this.#server.lane.calls);
         return refusal;
       case "refused":
         return this.#plan.text;
       case "parts":
         if (map.spansShards) this.#plan = SPANNING;
-        return ELSEWHERE;
+        return this.#elsewhere;
       case "whole":
       case "spanning":
-        return ELSEWHERE;
+        return this.#elsewhere;
     }
-    return client.isClusterTool || this.#isAlone(map) ? undefined : ELSEWHERE;
+    return isClusterTool(client) || this.#isAlone(map)
+      ? undefined
+      : this.#elsewhere;
   }
 
   /** Whether the command in the current frame uses several shards, whatever keys it names. */
   #needsTransaction(client: Client, entry: CommandEntry): boolean {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     const { removes, script, usesAllKeys } = entry.traits;
-    if (usesAllKeys && removes !== undefined) return !client.isClusterTool;
+    if (usesAllKeys && removes !== undefined) return !isClusterTool(client);
     // A replica would refuse a script that may write before it reaches a key.
     const isReplicas = this.#map!.own < 0 && !client.isReadOnly &&
       (script === undefined
@@ -260,14 +232,14 @@ export class Forwarding {
    * On a direct port clients find the shards themselves. Only a command that no single
    * node could serve, such as MGET over several shards, is split for them.
    */
-  #directRefusal(
+  #directVerdict(
     client: Client,
     entry: CommandEntry,
     refusal: string | undefined,
-  ): string | undefined {
+  ): Verdict {
     if (refusal === undefined || client.inMulti) return refusal;
-    this.#plan = plan(new FrameRequest(this.#parts.core, entry), this.#map!);
-    return this.#plan.kind === "parts" ? ELSEWHERE : refusal;
+    this.#plan = plan(new FrameRequest(this.#server.core, entry), this.#map!);
+    return this.#plan.kind === "parts" ? this.#elsewhere : refusal;
   }
 
   /** The commonest case, decided quickly: keys of one slot, which another shard has. */
@@ -276,7 +248,7 @@ export class Forwarding {
       !isLeft(client) && entry.traits.watch === undefined &&
       entry.traits.forwarding?.kind !== "here";
     if (!isPlain) return false;
-    const slot = this.#ownKeys.farSlot(client, entry);
+    const slot = this.#routing.farSlot(client, entry);
     if (slot < 0) return false;
     this.#plan = { kind: "whole", slot, key: entry.firstKey, others: NONE };
     return true;
@@ -291,16 +263,11 @@ export class Forwarding {
     if (client.forwarded !== undefined) {
       return client.forwarded as ClientCommands;
     }
-    const { clock, core, stats } = this.#parts;
-    const persona = this.#personaOf(client);
-    const state = new ClientCommands({
-      core,
-      clock,
-      sessions: this.#sessions,
-      map: this.#nodeMap,
-      persona,
-      countError: (text) => stats.countError(text),
-    }, client);
+    const state = new ClientCommands(
+      this.#server,
+      this.#errandParts(client),
+      client,
+    );
     client.forwarded = state;
     this.#clients.add(state);
     return state;
@@ -308,7 +275,7 @@ export class Forwarding {
 
   /** Tells who a client is, whenever that is asked. */
   #personaOf(client: Client): () => Persona {
-    const { access } = this.#parts;
+    const { access } = this.#server;
     const version = () => access.version;
     const writer = new PersonaWriter(client, version, this.#personas);
     return () => writer.get();
@@ -322,13 +289,13 @@ export class Forwarding {
   };
 
   /** @param refusal why the keys cannot be watched here */
-  #watchRefusal(
+  #watchVerdict(
     client: Client,
     entry: CommandEntry,
     refusal: string | undefined,
-  ): string | undefined {
+  ): Verdict {
     const map = this.#map!;
-    const request = new FrameRequest(this.#parts.core, entry);
+    const request = new FrameRequest(this.#server.core, entry);
     this.#plan = plan(request, map);
     if (client.inMulti || this.#plan.kind === "here") return undefined;
     if (this.#plan.kind === "refused") return this.#plan.text;
@@ -346,21 +313,21 @@ export class Forwarding {
     }
     if (refusal === undefined) return undefined;
     if (transaction.isSpanning) this.#plan = SPANNING;
-    return ELSEWHERE;
+    return this.#elsewhere;
   }
 
   // ------------------------------------------------------------------ running
 
   /**
-   * Has others run the command in the current frame, for which `refusal` has just given
-   * ELSEWHERE. False if that has to wait for replies that are under way, or for a shutdown.
+   * Has others run the command in the current frame, which `verdict` has just planned.
+   * False if that has to wait for replies that are under way, or for a shutdown.
    */
-  take(client: Client, entry: CommandEntry): boolean {
+  #take(client: Client, entry: CommandEntry): boolean {
     const state = this.#stateOf(client);
     if (this.#isDraining || state.scatter !== undefined) return false;
     if (client.inMulti) {
       if (!entry.traits.runsQueue) {
-        this.#parts.dispatcher.queue(client, entry);
+        this.#server.executor.queue(client, entry);
         return true;
       }
       return this.#exec(state, entry);
@@ -388,8 +355,8 @@ export class Forwarding {
 
   /** Whether the command in the current frame begins a pipeline that can run in parallel. */
   #mayScatter(client: Client, entry: CommandEntry, slot: number): boolean {
-    const { config, core, lane } = this.#parts;
-    return lane.left > 0 && config.values.clusterForwardParallel &&
+    const { core, lane } = this.#server;
+    return lane.left > 0 && optionsOf(this.#server).clusterForwardParallel &&
       client.replyMode === "on" && client.tracking === undefined &&
       !client.isReadOnly && client.waitsUntilMs === undefined &&
       hasOneKey(entry, core.x.frameCount()) &&
@@ -397,11 +364,13 @@ export class Forwarding {
   }
 
   #scatter(state: ClientCommands, entry: CommandEntry, slot: number): void {
-    const { core, dispatcher } = this.#parts;
+    const { core, executor } = this.#server;
     const { client } = state;
     const bytes = frameBytes(core);
-    if (bytes === undefined) return dispatcher.outOfMemory(client, entry);
-    dispatcher.noteForwarded(client, entry);
+    if (bytes === undefined) {
+      return executor.rejections.reject(client, entry, OUT_OF_MEMORY);
+    }
+    executor.noteForwarded(client, entry);
     const isRepeatable = (entry.flagBits & READONLY) !== 0;
     const scatter = state.newScatter();
     const command = { bytes, start: 0, end: bytes.length, slot, isRepeatable };
@@ -414,7 +383,7 @@ export class Forwarding {
     const { client, transaction } = state;
     if (!client.isDirtyCas && !transaction!.isSpanning) {
       runTransaction(
-        this.#parts,
+        this.#server,
         state,
         entry,
         this.spansShards
@@ -422,7 +391,7 @@ export class Forwarding {
           : undefined,
       );
     } else if (state.isBusy) return false;
-    else if (client.isDirtyCas) dropTransaction(this.#parts, state, entry);
+    else if (client.isDirtyCas) dropTransaction(this.#server, state, entry);
     else this.#spanning.exec(state, entry);
     return true;
   }
@@ -430,7 +399,7 @@ export class Forwarding {
   /** The script of the command in the current frame has been rolled back, and runs again. */
   takeEscaped(client: Client, entry: CommandEntry, reason: string): void {
     if (reason === SCRIPT_LOCKED) {
-      this.#parts.dispatcher.postpone(client, entry, this.#transactions.guard);
+      this.#server.executor.postpone(client, entry, this.#transactions.guard);
     } else if (client.origin !== undefined) client.origin.refuse(reason);
     else this.#spanning.command(this.#stateOf(client), entry);
   }
@@ -447,16 +416,16 @@ export class Forwarding {
     entry: CommandEntry,
     { slot, others }: Extract<Plan, { readonly kind: "whole" }>,
   ): void {
-    const { clock, core, dispatcher, scripting } = this.#parts;
+    const { clock, core, executor } = this.#server;
     const { client, pipeline } = state;
     const bytes = inlineFieldset(core, client, entry)
       ? frameBytes(core)
       : undefined;
     if (bytes === undefined) {
-      dispatcher.outOfMemory(client, entry);
+      executor.rejections.reject(client, entry, OUT_OF_MEMORY);
       return;
     }
-    const isHeard = dispatcher.noteForwarded(client, entry);
+    const isHeard = executor.noteForwarded(client, entry);
     const mayWait = (entry.flagBits & BLOCKING) !== 0;
     if (mayWait) state.beginWait(true);
     // The script may come back to run here, or be named by its digest for another shard.
@@ -464,9 +433,13 @@ export class Forwarding {
       this.spansShards &&
       entry.traits.script === "text"
     ) {
-      scripting.load(core.argPtr(1), core.argLength(1), false);
+      this.#server.get(Scripting).load(
+        core.argPtr(1),
+        core.argLength(1),
+        false,
+      );
     }
-    const invalidate = trackerOf(this.#parts, client, entry);
+    const invalidate = trackerOf(this.#server, client, entry);
     const onReply = !mayWait ? invalidate : () => {
       invalidate?.();
       state.endWait();
@@ -513,9 +486,9 @@ export class Forwarding {
     bytes: Uint8Array,
     target: Order["target"],
   ): void {
-    const { core, scripting } = this.#parts;
+    const { core } = this.#server;
     const [, digest] = new SavedRequest(core, entry, bytes).command;
-    const script = scripting.find(core.putBytes(digest));
+    const script = this.#server.get(Scripting).find(core.putBytes(digest));
     if (script === undefined) return;
     new Errands(this.#errandParts(client), true)
       .run(target, ["SCRIPT", "LOAD", script.source]).catch(() => {});
@@ -528,7 +501,7 @@ export class Forwarding {
 
   #errandParts(client: Client): ErrandParts {
     return {
-      clock: this.#parts.clock,
+      clock: this.#server.clock,
       sessions: this.#sessions,
       map: this.#nodeMap,
       persona: this.#personaOf(client),
@@ -541,7 +514,7 @@ export class Forwarding {
     entry: CommandEntry,
     bytes: Uint8Array,
   ): Promise<Uint8Array> {
-    const request = new SavedRequest(this.#parts.core, entry, bytes);
+    const request = new SavedRequest(this.#server.core, entry, bytes);
     const found = planApart(request)!;
     const { command } = request;
     return this.#divide(state, entry, { plan: found, command });
@@ -549,7 +522,7 @@ export class Forwarding {
 
   /** Runs a command in several shards; the client waits meanwhile. */
   #runDivided(state: ClientCommands, entry: CommandEntry): void {
-    const { core, dispatcher } = this.#parts;
+    const { core, executor } = this.#server;
     const { client } = state;
     const found = this.#plan;
     assert(
@@ -559,11 +532,11 @@ export class Forwarding {
     );
     const command = frameArguments(core);
     if (command === undefined) {
-      dispatcher.outOfMemory(client, entry);
+      executor.rejections.reject(client, entry, OUT_OF_MEMORY);
       return;
     }
-    const isHeard = dispatcher.noteForwarded(client, entry);
-    const invalidate = trackerOf(this.#parts, client, entry);
+    const isHeard = executor.noteForwarded(client, entry);
+    const invalidate = trackerOf(this.#server, client, entry);
     state.beginWait(false);
     this.#divide(state, entry, { plan: found, command }).then((reply) => {
       if (client.isClosed) return;
@@ -582,7 +555,7 @@ export class Forwarding {
     entry: CommandEntry,
     command: DividedCommand,
   ): Promise<Uint8Array> {
-    const { random } = this.#parts;
+    const { random } = this.#server;
     const isRepeatable = (entry.flagBits & READONLY) !== 0;
     const errands = new Errands(this.#errandParts(state.client), isRepeatable);
     state.errands = errands;
@@ -601,11 +574,7 @@ export class Forwarding {
     if (!this.#isDraining) state.goOn();
   }
 
-  /** A reply of this node's follows those that are under way, and the client's next commands that. */
-  replyBehind(client: Client, write: () => void): void {
-    (client.forwarded as ClientCommands).hold(write);
-  }
-
+  /** The client has disconnected. */
   remove(client: Client): void {
     const state = client.forwarded as ClientCommands | undefined;
     if (state === undefined) return;

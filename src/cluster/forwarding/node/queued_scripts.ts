@@ -5,42 +5,37 @@
  */
 
 import type { Client } from "../../../framework/client.ts";
-import type { CommandEntry, CommandTable } from "../../../framework/entries.ts";
-import type { Core } from "../../../core/mod.ts";
+import type { CommandEntry } from "../../../framework/entries.ts";
 import { frameOf } from "../../bus/frame_writer.ts";
 import { frameArguments, frameBytes } from "./frame_request.ts";
-import type { ReadAheadParts } from "./read_ahead.ts";
-
-/** Parts of the server that queued scripts use. */
-export interface QueuedScriptParts {
-  readonly core: Core;
-  readonly table: CommandTable;
-  readonly access: ReadAheadParts["access"];
-  readonly scripting: {
-    find(ptr: number): { readonly source: Uint8Array } | undefined;
-    load(ptr: number, length: number, isLasting: boolean): unknown;
-  };
-}
+import type { Server } from "../../../server/server.ts";
+import { Scripting } from "../../../scripting/node/scripting.ts";
 
 const DIGEST_LENGTH = 40;
 
 /** Encodes the commands of one transaction for the shard that runs it. */
 export class QueuedScripts {
-  readonly #parts: QueuedScriptParts;
+  readonly #server: Server;
   readonly #client: Client;
   /** The scripts whose source an earlier command of the transaction carries. */
   readonly #sent = new Set<unknown>();
 
-  constructor(parts: QueuedScriptParts, client: Client) {
-    this.#parts = parts;
+  constructor(server: Server, client: Client) {
+    this.#server = server;
     this.#client = client;
   }
 
   /** The command in the current frame as RESP; undefined if there is no memory for it. */
   encode({ fullName, traits }: CommandEntry): Uint8Array | undefined {
-    const { core, scripting } = this.#parts;
+    const { core } = this.#server;
     if (traits.script === "text") {
-      this.#sent.add(scripting.load(core.argPtr(1), core.argLength(1), false));
+      this.#sent.add(
+        this.#server.get(Scripting).load(
+          core.argPtr(1),
+          core.argLength(1),
+          false,
+        ),
+      );
     } else if (traits.script === "digest") {
       return this.#withSource(fullName.replace("sha", "")) ?? frameBytes(core);
     }
@@ -49,10 +44,10 @@ export class QueuedScripts {
 
   /** The EVALSHA in the current frame as the command `name`, if the shard may need that. */
   #withSource(name: string): Uint8Array | undefined {
-    const { access, core, scripting, table } = this.#parts;
+    const { access, core, table } = this.#server;
     const { db, user } = this.#client;
     if (core.argLength(1) !== DIGEST_LENGTH) return undefined;
-    const script = scripting.find(core.argPtr(1));
+    const script = this.#server.get(Scripting).find(core.argPtr(1));
     if (script === undefined || this.#sent.has(script)) return undefined;
     // A client that cannot use EVAL loads its scripts with SCRIPT LOAD, into all shards.
     const entry = table.names.get(name);

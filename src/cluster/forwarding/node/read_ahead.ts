@@ -4,38 +4,17 @@
  * else, also anything malformed or incomplete, is left to the parser.
  */
 
-import type { User } from "../../../acl/mod.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
 import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
 } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
-import {
-  type CommandEntry,
-  type CommandTable,
-  FLAG_BITS,
-} from "../../../framework/entries.ts";
-import type { Core } from "../../../core/mod.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { isArityWrong } from "../../../server/execution/malformed.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import type { Scatter } from "../scatter.ts";
-
-/** Parts of the server that reading ahead uses. */
-export interface ReadAheadParts {
-  readonly core: Core;
-  readonly table: CommandTable;
-  /** The unread part of the query. */
-  readonly lane: { readonly position: number; readonly left: number };
-  readonly access: {
-    findDenial(
-      user: User,
-      entry: CommandEntry,
-      offset: number,
-      db: number,
-    ): unknown;
-  };
-}
+import type { Server } from "../../../server/server.ts";
 
 const SPECIAL = FLAG_BITS.blocking | FLAG_BITS.movablekeys;
 const ARRAY = 0x2a;
@@ -73,9 +52,9 @@ function isSame(
   return true;
 }
 
-/** See the top of the file. */
+/** Moves pipelined commands from the query buffer into a scatter. */
 export class ReadAhead {
-  readonly #parts: ReadAheadParts;
+  readonly #server: Server;
   /** Commands by their names as clients have spelled them. */
   readonly #entries = new Map<string, CommandEntry | undefined>();
   /** The position behind the header that was read last. */
@@ -83,13 +62,13 @@ export class ReadAhead {
   /** The start and the length of each argument of the command that was read last. */
   readonly #spans: number[] = [];
 
-  constructor(parts: ReadAheadParts) {
-    this.#parts = parts;
+  constructor(server: Server) {
+    this.#server = server;
   }
 
   /** Adds the next commands to a scatter, and removes them from the query. */
   fill(scatter: Scatter, client: Client, map: ClusterMap): void {
-    const { core, core: { x }, lane } = this.#parts;
+    const { core, core: { x }, lane } = this.#server;
     const first = lane.position >>> 0;
     const end = first + lane.left;
     const limit = Math.min(end, first + FORWARDED_BYTES_MAX);
@@ -130,7 +109,7 @@ export class ReadAhead {
 
   #isAllowed(client: Client, entry: CommandEntry, count: number): boolean {
     if (client.user.runsEverything) return true;
-    const { access, core: { x } } = this.#parts;
+    const { access, core: { x } } = this.#server;
     x.frameClear();
     for (let at = 0; at < 2 * count; at += 2) {
       if (x.frameAppend(this.#spans[at], this.#spans[at + 1]) === 0) {
@@ -142,10 +121,10 @@ export class ReadAhead {
 
   #entryOf(start: number, length: number): CommandEntry | undefined {
     if (length > NAME_BYTES_MAX) return undefined;
-    const name = this.#parts.core.text(start, length);
+    const name = this.#server.core.text(start, length);
     const known = this.#entries.get(name);
     if (known !== undefined) return known;
-    const entry = this.#parts.table.names.get(lowerCase(name));
+    const entry = this.#server.table.names.get(lowerCase(name));
     if (this.#entries.size >= NAMES_MAX) this.#entries.clear();
     this.#entries.set(name, entry);
     return entry;

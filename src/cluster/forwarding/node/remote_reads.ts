@@ -7,19 +7,7 @@ import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { FrameRequest } from "./frame_request.ts";
-
-/** Parts of the server that remote reads use. */
-export interface RemoteReadParts {
-  readonly core: Core;
-  readonly tracking: {
-    /** Has the owners track the keys that are read; returns what to call behind the reply. */
-    tracker(
-      client: Client,
-      read: readonly string[],
-      written: readonly string[],
-    ): () => void;
-  };
-}
+import type { Server } from "../../../server/server.ts";
 
 /**
  * The function to call behind the reply to the command in the current frame; undefined for
@@ -27,7 +15,7 @@ export interface RemoteReadParts {
  * must travel on the same link as the request to track its keys.
  */
 export function trackerOf(
-  { core, tracking }: RemoteReadParts,
+  { core, tracking }: Server,
   client: Client,
   entry: CommandEntry,
 ): (() => void) | undefined {

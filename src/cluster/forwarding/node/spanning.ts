@@ -1,6 +1,5 @@
 /** Hands a client's command or EXEC to a cross-shard transaction, and its reply to the client. */
 
-import type { Clock } from "../../../base/interfaces.ts";
 import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
@@ -24,38 +23,33 @@ import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { frameTexts } from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
-import type { TransactionParts } from "./transactions.ts";
-import { allDatabases } from "../../../framework/database_positions.ts";
-
-/** Parts of the server that spanning commands use. */
-export interface SpanningParts extends TransactionParts {
-  readonly search: { clusterFlushed(): Promise<void> };
-  readonly clock: Clock;
-  readonly keyspace: { readonly databases: number };
-  readonly heapRoom: { take(bytes: number): boolean };
-  readonly stats: { countError(text: string): void };
-  readonly watches: { anyExpired(client: Client): boolean };
-  readonly executor: TransactionParts["executor"] & {
-    refusalInExec(client: Client, entry: CommandEntry): string | undefined;
-  };
-}
+import type { Server } from "../../../server/server.ts";
 
 /** Bytes of the JavaScript heap for an argument, besides three copies of its own. */
 const ARGUMENT_BYTES = 200;
 
-/** See the top of the file. */
-export class Spanning {
-  readonly #parts: SpanningParts;
-  readonly #transactions: ClientTransactions;
+/** Runs after database 0 has been flushed in all shards. The reply waits for it. */
+export type AfterFlush = () => Promise<void> | undefined;
 
-  constructor(parts: SpanningParts, transactions: ClientTransactions) {
-    this.#parts = parts;
+/** Copies commands out of the core as statements, and parks their client until the reply. */
+export class Spanning {
+  readonly #server: Server;
+  readonly #transactions: ClientTransactions;
+  readonly #afterFlush: AfterFlush;
+
+  constructor(
+    server: Server,
+    transactions: ClientTransactions,
+    afterFlush: AfterFlush,
+  ) {
+    this.#server = server;
     this.#transactions = transactions;
+    this.#afterFlush = afterFlush;
   }
 
   /** Runs the command in the current frame; the client waits meanwhile. */
   command(state: ClientCommands, entry: CommandEntry): void {
-    const { clock, core } = this.#parts;
+    const { clock, core } = this.#server;
     const { client, client: { waitsUntilMs } } = state;
     const problem = this.#sizeProblem();
     if (problem !== undefined) {
@@ -70,7 +64,7 @@ export class Spanning {
       state,
       entry,
       refusal === undefined
-        ? this.#afterFlush(
+        ? this.#withFlush(
           entry,
           statement.db,
           this.#transactions.command(client, statement, untilMs),
@@ -80,11 +74,11 @@ export class Spanning {
   }
 
   /** A flush of database 0 also drops the cluster's search indexes. */
-  #afterFlush({ traits }: CommandEntry, db: number, running: Running): Running {
-    const reachesFirst = db === 0 || traits.databases === allDatabases;
+  #withFlush({ traits }: CommandEntry, db: number, running: Running): Running {
+    const reachesFirst = db === 0 || traits.usesAllDatabases;
     if (traits.removes !== "all keys" || !reachesFirst) return running;
     const reply = running.reply.then(async (text) => {
-      if (text.startsWith("+")) await this.#parts.search.clusterFlushed();
+      if (text.startsWith("+")) await this.#afterFlush();
       return text;
     });
     return { ...running, reply };
@@ -93,7 +87,7 @@ export class Spanning {
   /** Runs the client's queued commands. */
   exec(state: ClientCommands, entry: CommandEntry): void {
     const { client } = state;
-    const end = (): void => this.#parts.executor.discardTransaction(client);
+    const end = (): void => this.#server.executor.discardTransaction(client);
     const queue = this.#queueOf(client);
     if (typeof queue !== "string") {
       const watched = this.#watchedBy(state);
@@ -106,12 +100,9 @@ export class Spanning {
 
   /** Has the keys of the WATCH in the current frame watched in their shards. */
   watch(state: ClientCommands, entry: CommandEntry, parts: ErrandParts): void {
-    const { core, core: { x } } = this.#parts;
+    const { core } = this.#server;
     const keys = frameTexts(core).slice(1)
-      .map((name) => ({
-        name,
-        slot: x.keySlot(core.putText(name), name.length),
-      }));
+      .map((name) => ({ name, slot: core.slotOf(name) }));
     const reply = (state.watches ??= new RemoteWatches(parts)).watch(keys);
     this.#reply(state, entry, { reply, unblock: () => {}, cancel: () => {} });
   }
@@ -169,7 +160,7 @@ export class Spanning {
 
   /** Why the command in the current frame is not copied out of the core. */
   #sizeProblem(): string | undefined {
-    const { core } = this.#parts;
+    const { core } = this.#server;
     const count = core.x.frameCount();
     let bytes = 0;
     for (let at = 0; at < count; at++) bytes += core.argLength(at) >>> 0;
@@ -178,14 +169,14 @@ export class Spanning {
 
   #problemWith(bytes: number, count: number): string | undefined {
     if (bytes > TRANSACTION_BYTES_MAX) return TOO_LARGE;
-    return this.#parts.heapRoom.take(3 * bytes + count * ARGUMENT_BYTES)
+    return this.#server.heapRoom.take(3 * bytes + count * ARGUMENT_BYTES)
       ? undefined
       : OUT_OF_MEMORY;
   }
 
   /** The client's queued commands; a string is the reason why there are none. */
   #queueOf(client: Client): Queued[] | string {
-    const { core, core: { x }, executor } = this.#parts;
+    const { core, core: { x }, admission } = this.#server;
     if (client.multiBytes > TRANSACTION_BYTES_MAX) return TOO_LARGE;
     if (x.framePush() === 0) return OUT_OF_MEMORY;
     try {
@@ -199,9 +190,9 @@ export class Spanning {
         if (problem !== undefined) return problem;
         const statement = statementOf(client, entry, frameTexts(core), db);
         // Rules may have changed since it was queued.
-        const refusal = executor.refusalInExec(client, entry) ??
+        const refusal = admission.forExec(client, entry) ??
           this.#transactions.refusal(client, statement, entry);
-        queue.push(refusal ?? fieldsets.next(statement));
+        queue.push(refusal ?? fieldsets.next(statement, entry.traits));
         if (refusal === undefined) db = this.#databaseAfter(entry, statement);
       }
       return queue;
@@ -212,7 +203,7 @@ export class Spanning {
 
   #databaseAfter({ traits }: CommandEntry, { args, db }: Statement): number {
     const isValid = traits.selectsDatabase && /^(0|[1-9]\d*)$/.test(args[1]) &&
-      Number(args[1]) < this.#parts.keyspace.databases;
+      Number(args[1]) < this.#server.keyspace.databases;
     return isValid ? Number(args[1]) : db;
   }
 
@@ -232,7 +223,7 @@ export class Spanning {
           watches?.isUnchanged() ?? true,
         ]);
         return !results.includes(false) && !client.isDirtyCas &&
-          !this.#parts.watches.anyExpired(client);
+          !this.#server.watches.anyExpired(client);
       },
     };
   }
@@ -240,8 +231,8 @@ export class Spanning {
   /** Holds the client until the reply is there. Its command is in the current frame. */
   #reply(state: ClientCommands, entry: CommandEntry, running: Running): void {
     const { client } = state;
-    const isHeard = this.#parts.dispatcher.noteForwarded(client, entry);
-    const afterReply = trackerOf(this.#parts, client, entry);
+    const isHeard = this.#server.executor.noteForwarded(client, entry);
+    const afterReply = trackerOf(this.#server, client, entry);
     state.running = running;
     state.beginWait((entry.flagBits & FLAG_BITS.blocking) !== 0);
     running.reply.then((reply) => {

@@ -4,31 +4,18 @@
  * from transactions to memory.
  */
 
-import type { UserContext } from "../../../acl/mod.ts";
 import { COMMAND_FLOWS, type Persona, type WaitRest } from "../session.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Client } from "../../../framework/client.ts";
-import type { Clock, Stream } from "../../../base/interfaces.ts";
-import type { Core } from "../../../core/mod.ts";
 import { FlowStream } from "./flow_stream.ts";
 import { frameBytes } from "./frame_request.ts";
 import { authorIdOf, PersonaReader } from "./personas.ts";
+import { forwardedFrom } from "../../../framework/context.ts";
+import type { Server } from "../../../server/server.ts";
 
 /** A client of whom nothing has been said yet: it may do nothing. */
 const NOBODY: Persona = ["nobody", "0", "2", "", "", "-@all"];
-
-/** Parts of the server that clients of other nodes use. */
-export interface StandInParts {
-  readonly clock: Clock;
-  readonly core: Core;
-  readonly config: { readonly values: { readonly databases: number } };
-  readonly access: { readonly users: { readonly context: UserContext } };
-  readonly clients: {
-    takeStandIn(stream: Stream, introduce: (client: Client) => void): boolean;
-  };
-  afterWaitingEvents(callback: () => void): void;
-}
 
 const LOADING = "LOADING Redis is loading the dataset in memory";
 
@@ -37,19 +24,19 @@ const LOADING = "LOADING Redis is loading the dataset in memory";
  * @param isReady whether there are all data; until then they are refused
  */
 export function receiveStandIns(
-  parts: StandInParts,
+  server: Server,
   links: Links,
   isReady: () => boolean,
 ): void {
   const reader = new PersonaReader(
-    parts.access.users.context,
-    parts.config.values.databases,
+    server.access.users.context,
+    server.config.values.databases,
   );
   links.accept(
     COMMAND_FLOWS,
     (flow, _words, { address, node }) =>
       isReady()
-        ? accept(parts, reader, flow, address, node)
+        ? accept(server, reader, flow, address, node)
         : refuse(flow, address, LOADING),
   );
 }
@@ -62,7 +49,7 @@ function refuse(flow: Flow, address: string, reason: string): FlowEvents {
 }
 
 function accept(
-  parts: StandInParts,
+  server: Server,
   reader: PersonaReader,
   flow: Flow,
   address: string,
@@ -71,19 +58,19 @@ function accept(
   const stream = new FlowStream(flow, address);
   // In case that it does not come into being.
   stream.refusal = "CLUSTERDOWN Out of memory for a forwarded client";
-  const isTaken = parts.clients.takeStandIn(stream, (client) => {
+  const isTaken = server.clients.takeStandIn(stream, (client) => {
     reader.apply(client, NOBODY);
-    client.origin = {
+    client.context = forwardedFrom({
       refuse: (reason) => {
         stream.refusal = reason;
-        stream.rest = restOf(parts, client);
+        stream.rest = restOf(server, client);
         client.port.closeAfterReply();
       },
-    };
+    });
     // Its remaining commands could overwrite those of the client's next connection.
     stream.onAbandoned = () => client.port.close();
     stream.onNote = ([kind, ...words]) => {
-      if (kind === "unblock") unblock(parts, client, words[0]);
+      if (kind === "unblock") unblock(server, client, words[0]);
       else if (kind !== "as" || !reader.apply(client, words)) {
         stream.refusal =
           "ERR The node that serves the keys does not recognize the forwarded client";
@@ -100,7 +87,7 @@ function accept(
 
 /** How the command in the current frame goes on elsewhere, if it has waited for keys. */
 function restOf(
-  { clock, core }: StandInParts,
+  { clock, core }: Server,
   { waitsUntilMs }: Client,
 ): WaitRest | undefined {
   if (waitsUntilMs === undefined) return undefined;
@@ -113,7 +100,7 @@ function restOf(
 
 /** The command that is to wait no longer may have come just now, and not be run yet. */
 function unblock(
-  { afterWaitingEvents }: StandInParts,
+  { afterWaitingEvents }: Server,
   client: Client,
   how: string,
 ): void {

@@ -9,24 +9,15 @@ import { TransactionPlan } from "../plan.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { ELSEWHERE } from "../../../server/execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import { FrameRequest, wordBytes } from "./frame_request.ts";
-import { type QueuedScriptParts, QueuedScripts } from "./queued_scripts.ts";
-import { type RemoteReadParts, trackerOf } from "./remote_reads.ts";
+import { QueuedScripts } from "./queued_scripts.ts";
+import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
+import type { Server } from "../../../server/server.ts";
 
 const MOVABLE_WRITE = FLAG_BITS.movablekeys | FLAG_BITS.write;
-
-/** Parts of the server that transactions use. */
-export interface TransactionParts extends RemoteReadParts, QueuedScriptParts {
-  readonly executor: { discardTransaction(client: Client): void };
-  readonly dispatcher: {
-    /** Another node runs the command in the current frame; whether its reply is wanted. */
-    noteForwarded(client: Client, entry: CommandEntry): boolean;
-  };
-}
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
@@ -45,7 +36,7 @@ function runsElsewhere(
   return slot !== undefined && map.ownerOf(slot) !== map.own;
 }
 
-/** Why the command in the current frame is not queued, or only for another node. */
+/** Adds the command in the current frame to the transaction's plan; an error text if it cannot. */
 export function queueRefusal(
   core: Core,
   state: ClientCommands,
@@ -60,9 +51,15 @@ export function queueRefusal(
   transaction.isSpanning ||= map.spansShards &&
     (mayLeaveShard(request) || followsPatterns(core, entry) ||
       lacksKeys(core, entry));
-  return transaction.isSpanning || runsElsewhere(state, map)
-    ? ELSEWHERE
-    : undefined;
+  return undefined;
+}
+
+/** Whether this node queues the client's commands only to send them on. */
+export function isQueuedElsewhere(
+  state: ClientCommands,
+  map: ClusterMap,
+): boolean {
+  return state.transaction!.isSpanning || runsElsewhere(state, map);
 }
 
 /**
@@ -92,18 +89,18 @@ function mayLeaveShard(request: FrameRequest): boolean {
  * Whether EXEC is for another node.
  * @param isRefused this node has not all of its keys, although it has their slots
  */
-export function execRefusal(
+export function isExecElsewhere(
   state: ClientCommands,
   map: ClusterMap,
   isRefused: boolean,
-): string | undefined {
+): boolean {
   const { client, pipeline } = state;
   if (client.multiFailed) {
     // Nothing will run, so a replica must not refuse EXEC for the queued writes.
     client.queueFlags &= ~CHANGES;
-    return undefined;
+    return false;
   }
-  if (state.transaction!.isSpanning) return ELSEWHERE;
+  if (state.transaction!.isSpanning) return true;
   const isElsewhere = isRefused || runsElsewhere(state, map);
   // Keys that are watched somewhere else than the transaction runs by now may have
   // changed without anybody noticing.
@@ -111,16 +108,16 @@ export function execRefusal(
     ? client.watched.length > 0
     : pipeline.isWatching;
   if (isUnwatched) client.isDirtyCas = true;
-  return isElsewhere ? ELSEWHERE : undefined;
+  return isElsewhere;
 }
 
 /** Ends a transaction for another node that is not run, because of a watched key. */
 export function dropTransaction(
-  { dispatcher, executor }: TransactionParts,
+  { executor }: Server,
   state: ClientCommands,
   entry: CommandEntry,
 ): void {
-  const isHeard = dispatcher.noteForwarded(state.client, entry);
+  const isHeard = executor.noteForwarded(state.client, entry);
   executor.discardTransaction(state.client);
   if (isHeard) state.writeUnwatched();
 }
@@ -130,7 +127,7 @@ export function dropTransaction(
  * @param instead runs its commands if their keys turn out to be in several shards
  */
 export function runTransaction(
-  parts: TransactionParts,
+  server: Server,
   state: ClientCommands,
   entry: CommandEntry,
   instead?: (
@@ -144,11 +141,11 @@ export function runTransaction(
   // Keys that are watched elsewhere still count there.
   state.transaction = undefined;
   const isRepeatable = (client.queueFlags & CHANGES) === 0;
-  const isHeard = parts.dispatcher.noteForwarded(client, entry);
-  const commands = queuedCommands(parts, client);
-  const invalidate = trackerOf(parts, client, entry);
+  const isHeard = server.executor.noteForwarded(client, entry);
+  const commands = queuedCommands(server, client);
+  const invalidate = trackerOf(server, client, entry);
   const db = client.queueDb;
-  parts.executor.discardTransaction(client);
+  server.executor.discardTransaction(client);
   pipeline.add({
     bytes: concatenated(commands),
     target: slot!,
@@ -179,14 +176,14 @@ export function runTransaction(
 }
 
 /** From MULTI to EXEC, as RESP. */
-function queuedCommands(parts: TransactionParts, client: Client): Uint8Array[] {
-  const { x } = parts.core;
-  const scripts = new QueuedScripts(parts, client);
+function queuedCommands(server: Server, client: Client): Uint8Array[] {
+  const { x } = server.core;
+  const scripts = new QueuedScripts(server, client);
   const commands = [wordBytes("MULTI")];
   const hasFrame = x.framePush() !== 0;
   for (const { entry, frame } of client.queue) {
     const isThere = hasFrame && x.frameLoad(frame) !== 0 &&
-      inlineFieldset(parts.core, client, entry);
+      inlineFieldset(server.core, client, entry);
     commands.push(isThere ? scripts.encode(entry) ?? UNKNOWN : UNKNOWN);
   }
   if (hasFrame) x.framePop();

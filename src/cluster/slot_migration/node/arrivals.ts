@@ -3,22 +3,10 @@
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import { type Attempt, isSame } from "../messages.ts";
 import type { FlushGuard } from "./slot_holds.ts";
-import {
-  IncomingCopy,
-  type IncomingCopyParts,
-  NO_ROOM,
-} from "./incoming_copy.ts";
+import { IncomingCopy, NO_ROOM } from "./incoming_copy.ts";
 import type { RemovalPermits } from "./removal_permits.ts";
-
-/** Dependencies of {@linkcode Arrivals}. */
-export interface ArrivalsParts {
-  readonly server: IncomingCopyParts;
-  readonly routing: {
-    readonly holds: { guard(guard: FlushGuard | undefined): void };
-  };
-  readonly leftOvers: { add(slots: readonly number[]): Promise<void> };
-  readonly permits: Pick<RemovalPermits, "remove">;
-}
+import type { LocalNode } from "../../node/local_node.ts";
+import type { LeftOvers } from "./left_overs.ts";
 
 /** Events of {@linkcode Arrivals}. */
 export interface ArrivalsEvents {
@@ -54,9 +42,11 @@ const NOBODY: FlowEvents = {
   onEnd() {},
 };
 
-/** See the top of the file. */
+/** Accepts incoming copies, and keeps flushes away from their keys. */
 export class Arrivals implements FlushGuard {
-  readonly #parts: ArrivalsParts;
+  readonly #node: LocalNode;
+  readonly #leftOvers: LeftOvers;
+  readonly #permits: RemovalPermits;
   readonly #events: ArrivalsEvents;
   #arrivals: readonly Arrival[] = [];
   /** Present while somebody waits until there are none, to remove all keys. */
@@ -64,8 +54,15 @@ export class Arrivals implements FlushGuard {
   flushProblem: string | undefined = undefined;
   #fullUntilMs = -Infinity;
 
-  constructor(parts: ArrivalsParts, events: ArrivalsEvents) {
-    this.#parts = parts;
+  constructor(
+    node: LocalNode,
+    leftOvers: LeftOvers,
+    permits: RemovalPermits,
+    events: ArrivalsEvents,
+  ) {
+    this.#node = node;
+    this.#leftOvers = leftOvers;
+    this.#permits = permits;
     this.#events = events;
   }
 
@@ -79,11 +76,11 @@ export class Arrivals implements FlushGuard {
 
   /** Slots are about to come. */
   add(attempt: Attempt, slots: readonly number[]): void {
-    const { leftOvers, permits, server: { clock } } = this.#parts;
-    const emptied = permits.remove(slots, attempt).then((isEmpty) => {
+    const { server: { clock } } = this.#node;
+    const emptied = this.#permits.remove(slots, attempt).then((isEmpty) => {
       if (!isEmpty) refuse(arrival, arrival.problem ?? NOT_EMPTIED);
     });
-    const ready = Promise.all([leftOvers.add(slots), emptied]);
+    const ready = Promise.all([this.#leftOvers.add(slots), emptied]);
     const problem = this.#flushTimer !== undefined
       ? FLUSHED
       : clock.monotonicMs() < this.#fullUntilMs
@@ -101,7 +98,7 @@ export class Arrivals implements FlushGuard {
 
   #become(arrivals: readonly Arrival[]): void {
     this.#arrivals = arrivals;
-    const { holds } = this.#parts.routing;
+    const { holds } = this.#node.routing;
     if (this.isAny) return holds.guard(this);
     clearTimeout(this.#flushTimer);
     this.#flushTimer = undefined;
@@ -126,7 +123,7 @@ export class Arrivals implements FlushGuard {
       flow.end(problem);
       return NOBODY;
     }
-    const { server } = this.#parts;
+    const { server } = this.#node;
     arrival.copy = new IncomingCopy(server, flow, attempt, ready, {
       onReceived: (position) => this.#events.onReceived(attempt, position),
       onFull: () => this.#fullUntilMs = server.clock.monotonicMs() + FULL_MS,
@@ -154,7 +151,7 @@ export class Arrivals implements FlushGuard {
     this.#flushTimer = setTimeout(() => {
       this.flushProblem =
         "TRYAGAIN Slots are being imported from a node that is not responding";
-      this.#parts.routing.holds.guard(this);
+      this.#node.routing.holds.guard(this);
     }, FLUSH_MS);
     for (const arrival of this.#arrivals) refuse(arrival, FLUSHED);
   }

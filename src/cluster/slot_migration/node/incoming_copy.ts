@@ -11,37 +11,14 @@ import {
   STREAM_SLICE_MS,
   STREAM_STEP_BYTES,
 } from "../../../base/limits.ts";
-import type { Clock } from "../../../base/interfaces.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import type { Attempt } from "../messages.ts";
-import type { Core } from "../../../core/mod.ts";
 import { QueryBuffer } from "../../../server/clients/query_buffer.ts";
-import { Apply, type ApplyParts } from "../../../persistence/node/apply.ts";
+import { Apply } from "../../../persistence/node/apply.ts";
 import { MARK_NOTE } from "./copy_stream.ts";
-
-/** Parts of the server that executing such a stream uses. */
-export interface IncomingCopyParts extends ApplyParts {
-  readonly core: Core;
-  readonly clock: Clock;
-  readonly keyspace: { isQuiet: boolean };
-  readonly appendOnly: {
-    /** Has the disk take what there is, if anything is kept there. */
-    settle(): Promise<void>;
-  };
-  /** Nothing may be written meanwhile. */
-  readonly pause: { readonly mode: string | undefined };
-  readonly memoryCheck: {
-    isExceeded(): boolean;
-    readonly isOutOfMemory: boolean;
-    readonly isStalled: boolean;
-  };
-  readonly engine:
-    | { readonly diskLimit: { readonly isFull: boolean } }
-    | undefined;
-  /** No commands are run. */
-  readonly isEnding: boolean;
-  afterWaitingEvents(callback: () => void): void;
-}
+import type { Server } from "../../../server/server.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
+import { IMPORT } from "../../../framework/context.ts";
 
 /** Events of {@linkcode IncomingCopy}. */
 export interface IncomingCopyEvents {
@@ -62,10 +39,10 @@ export const NO_ROOM = "not enough memory for the slots";
 /** Pause before another look at whatever holds it up. */
 const HELD_MS = 2;
 
-/** See the top of the file. */
+/** Executes the stream of one migration attempt in time slices. */
 export class IncomingCopy implements FlowEvents {
   readonly attempt: Attempt;
-  readonly #parts: IncomingCopyParts;
+  readonly #server: Server;
   readonly #flow: Flow;
   readonly #events: IncomingCopyEvents;
   readonly #apply: Apply;
@@ -84,18 +61,18 @@ export class IncomingCopy implements FlowEvents {
 
   /** @param ready resolves when the slots are empty */
   constructor(
-    parts: IncomingCopyParts,
+    server: Server,
     flow: Flow,
     attempt: Attempt,
     ready: Promise<unknown>,
     events: IncomingCopyEvents,
   ) {
-    this.#parts = parts;
+    this.#server = server;
     this.#flow = flow;
     this.attempt = attempt;
     this.#events = events;
-    this.#apply = new Apply(parts, "take");
-    this.#query = new QueryBuffer(parts.core, 0);
+    this.#apply = new Apply(server, IMPORT);
+    this.#query = new QueryBuffer(server.core, 0);
     this.#apply.begin();
     ready.then(() => {
       this.#isReady = true;
@@ -154,12 +131,12 @@ export class IncomingCopy implements FlowEvents {
   #schedule(): void {
     if (this.#isScheduled || !this.#isReady) return;
     this.#isScheduled = true;
-    this.#parts.afterWaitingEvents(() => this.#goOn());
+    this.#server.afterWaitingEvents(() => this.#goOn());
   }
 
   /** Whether nothing may be written now. */
   get #isHeldUp(): boolean {
-    const { core, isEnding, memoryCheck, pause } = this.#parts;
+    const { core, memoryCheck, pause, state: { isEnding } } = this.#server;
     if (pause.mode !== undefined || core.x.undoIsOpen() !== 0 || isEnding) {
       return true;
     }
@@ -175,14 +152,15 @@ export class IncomingCopy implements FlowEvents {
       setTimeout(() => this.#goOn(), HELD_MS);
       return;
     }
-    const { engine, memoryCheck } = this.#parts;
+    const { engine } = this.#server.get(Storage);
+    const { memoryCheck } = this.#server;
     if (memoryCheck.isOutOfMemory || engine?.diskLimit.isFull === true) {
       return this.#closeFull();
     }
     // The events are those of the source, where its clients are.
-    this.#parts.keyspace.isQuiet = true;
+    this.#server.keyspace.isQuiet = true;
     const problem = this.#execute();
-    this.#parts.keyspace.isQuiet = false;
+    this.#server.keyspace.isQuiet = false;
     if (this.#isClosed) return;
     if (problem === NO_ROOM) return this.#closeFull();
     if (problem !== undefined) return this.close(problem);
@@ -193,7 +171,7 @@ export class IncomingCopy implements FlowEvents {
 
   /** Executes what is there for a moment; returns why it cannot go on, if so. */
   #execute(): string | undefined {
-    const { clock } = this.#parts;
+    const { clock } = this.#server;
     const apply = this.#apply;
     const query = this.#query;
     const startMs = clock.monotonicMs();
@@ -237,7 +215,7 @@ export class IncomingCopy implements FlowEvents {
       position = this.#marks.shift()!.position;
     }
     if (position === undefined) return;
-    this.#settled ??= this.#parts.appendOnly.settle();
+    this.#settled ??= this.#server.get(Storage).appendOnly.settle();
     this.#settled.then(() => {
       if (!this.#isClosed) this.#events.onReceived(position);
     });

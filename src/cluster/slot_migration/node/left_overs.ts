@@ -7,55 +7,36 @@
 
 import { StoreError } from "../../metadata_store/store.ts";
 import { leftOversKey } from "../../topology/store_keys.ts";
-import type { SlotJournal } from "./slot_journal.ts";
-import type { StoreMirror, Swap } from "../../metadata_store/store_mirror.ts";
+import type { Swap } from "../../metadata_store/store_mirror.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
-
-/** Dependencies of {@linkcode LeftOvers}. */
-export interface LeftOversParts {
-  readonly server: {
-    readonly appendOnly: {
-      /** Has the disk take what there is, if anything is kept there. */
-      settle(): Promise<void>;
-    };
-  };
-  readonly mirror: StoreMirror;
-  readonly journal: Pick<
-    SlotJournal,
-    "isInUse" | "leftOvers" | "markLeftOvers"
-  >;
-  readonly lead: {
-    readonly leadingEpoch: number | undefined;
-    readonly offset: number;
-    readonly committedOffset: number;
-  };
-  /** Id of this node's shard. */
-  shard(): string;
-  /** Whether there are keys of a slot that have to go, or may have to. */
-  hasKeys(slot: number): boolean;
-}
+import type { LocalNode } from "../../node/local_node.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
 
 /** Pause before the store is asked again. */
 const RETRY_MS = 200;
 /** Pause before another look whether all copies know of a removal. */
 const COMMIT_MS = 20;
 
-/** See the top of the file. */
+/** Records and forgets the slots that may have leftover keys. */
 export class LeftOvers {
-  readonly #parts: LeftOversParts;
+  readonly #node: LocalNode;
+  readonly #hasKeys: (slot: number) => boolean;
   #changing: Promise<void> = Promise.resolve();
   #isClosed = false;
   /** The entry that was read last, as text and as slots. */
   #text = "";
   #slots: ReadonlySet<number> = new Set();
 
-  constructor(parts: LeftOversParts) {
-    this.#parts = parts;
+  /** @param hasKeys whether a slot has keys that must go, or may have to */
+  constructor(node: LocalNode, hasKeys: (slot: number) => boolean) {
+    this.#node = node;
+    this.#hasKeys = hasKeys;
   }
 
   /** As far as is known; undefined as long as the store has not been read. */
   get slots(): ReadonlySet<number> | undefined {
-    const { journal: { leftOvers }, mirror } = this.#parts;
+    const { journal: { leftOvers } } = this.#node;
+    const { mirror } = this.#node.keeper;
     if (!mirror.isRead) return undefined;
     const stored = this.#stored;
     return stored.size === 0 ? leftOvers : new Set([...stored, ...leftOvers]);
@@ -63,8 +44,9 @@ export class LeftOvers {
 
   /** The slots in the store's key. */
   get #stored(): ReadonlySet<number> {
-    const { mirror, shard } = this.#parts;
-    const text = mirror.get(leftOversKey(shard()))?.value ?? "";
+    const { mirror } = this.#node.keeper;
+    const text = mirror.get(leftOversKey(this.#node.view.myShard.id))?.value ??
+      "";
     if (text !== this.#text) {
       this.#text = text;
       this.#slots = new Set(parseSlots(text));
@@ -74,7 +56,7 @@ export class LeftOvers {
 
   /** Remembers more slots; resolves when the store does. */
   add(slots: readonly number[]): Promise<void> {
-    const { journal } = this.#parts;
+    const { journal } = this.#node;
     return journal.isInUse
       ? journal.markLeftOvers(slots, true)
       : this.#change(() => this.withMore(slots));
@@ -85,21 +67,21 @@ export class LeftOvers {
    * this node's disk. Else they would be back after a power cut, and seem to be wanted.
    */
   async forget(slots: readonly number[]): Promise<void> {
-    const { hasKeys, lead, server: { appendOnly } } = this.#parts;
-    const { leadingEpoch, offset } = lead;
-    await appendOnly.settle();
-    while (lead.committedOffset < offset && !this.#isClosed) {
+    const { shard } = this.#node;
+    const { leadingEpoch, offset } = shard;
+    await this.#node.server.get(Storage).appendOnly.settle();
+    while (shard.committedOffset < offset && !this.#isClosed) {
       await new Promise((resolve) => setTimeout(resolve, COMMIT_MS));
       // Another leader deletes them again.
-      if (lead.leadingEpoch !== leadingEpoch) return;
+      if (shard.leadingEpoch !== leadingEpoch) return;
     }
-    await this.remove(slots.filter((slot) => !hasKeys(slot)));
+    await this.remove(slots.filter((slot) => !this.#hasKeys(slot)));
   }
 
   /** The keys of these slots are gone, or the shard's own. */
   async remove(slots: readonly number[]): Promise<void> {
     const gone = new Set(slots);
-    const unmarked = this.#parts.journal.markLeftOvers(slots, false);
+    const unmarked = this.#node.journal.markLeftOvers(slots, false);
     await this.#change((known) => {
       const rest = [...known].filter((slot) => !gone.has(slot));
       return rest.length === known.size ? undefined : this.#swap(rest);
@@ -115,8 +97,8 @@ export class LeftOvers {
   }
 
   #swap(slots: readonly number[]): Swap {
-    const { mirror, shard } = this.#parts;
-    const key = leftOversKey(shard());
+    const { mirror } = this.#node.keeper;
+    const key = leftOversKey(this.#node.view.myShard.id);
     const text = slotsText(slots);
     const revision = mirror.revisionOf(key);
     return { key, revision, value: text === "" ? null : text };
@@ -135,7 +117,9 @@ export class LeftOvers {
     while (!this.#isClosed) {
       try {
         const swap = next(this.#stored);
-        if (swap === undefined || await this.#parts.mirror.swap([swap])) return;
+        if (swap === undefined || await this.#node.keeper.mirror.swap([swap])) {
+          return;
+        }
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));

@@ -5,31 +5,17 @@
  * the store, one at this side.
  */
 
-import type { Logs } from "../../../monitoring/log/log.ts";
 import { inTime } from "../../metadata_store/confirmation.ts";
 import { parseRanges, rangesText } from "../../../base/slot_ranges.ts";
-import type { ClusterView, ShardView } from "../../topology/view.ts";
+import type { ShardView } from "../../topology/view.ts";
 import {
   type MoveTasks,
   NO_LONGER_MASTER,
   rangesOf,
   slotsOf,
 } from "./move_tasks.ts";
-import type { StoreMirror } from "../../metadata_store/store_mirror.ts";
 import { StoredOrders } from "./stored_orders.ts";
-
-/** Dependencies of {@linkcode MoveOrders}. */
-export interface MoveOrdersParts {
-  readonly tasks: MoveTasks;
-  readonly links: {
-    ask(node: string, question: string, text: string): Promise<string>;
-  };
-  readonly mirror: StoreMirror;
-  readonly log: Logs;
-  readonly lead: { readonly holdsLease: boolean };
-  isStoreAvailable(): boolean;
-  view(): ClusterView;
-}
+import type { LocalNode } from "../../node/local_node.ts";
 
 /** Question to a leader: is it giving away what is wanted? If not, it begins to. */
 export const WANTED = "slots-wanted";
@@ -68,9 +54,10 @@ export function parseWish(text: string): Wish | undefined {
     : { move: String(move), slots: slotsOf(ranges), to: String(to) };
 }
 
-/** See the top of the file. */
+/** Keeps asking the sources for the slots that this shard is to import. */
 export class MoveOrders {
-  readonly #parts: MoveOrdersParts;
+  readonly #node: LocalNode;
+  readonly #tasks: MoveTasks;
   /** By the id of the move. */
   readonly #orders = new Map<string, Wish>();
   readonly #stored: StoredOrders;
@@ -78,9 +65,10 @@ export class MoveOrders {
   #isCurrent = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(parts: MoveOrdersParts) {
-    this.#parts = parts;
-    this.#stored = new StoredOrders(parts.mirror, parts.view);
+  constructor(node: LocalNode, tasks: MoveTasks) {
+    this.#node = node;
+    this.#tasks = tasks;
+    this.#stored = new StoredOrders(node.keeper.mirror, () => node.view);
   }
 
   /** Begins an import, and resolves to whether that may be acknowledged. */
@@ -101,8 +89,10 @@ export class MoveOrders {
     stored: Promise<boolean>,
     change: string,
   ): Promise<boolean> {
-    const { isStoreAvailable, lead, log } = this.#parts;
-    const limitMs = isStoreAvailable() ? RECORD_MS_MAX : 0;
+    const { log } = this.#node.server;
+    const limitMs = this.#node.health.storeState === "available"
+      ? RECORD_MS_MAX
+      : 0;
     const isStored = await inTime<boolean | undefined>(
       stored,
       undefined,
@@ -112,17 +102,16 @@ export class MoveOrders {
     log.cluster.warning(
       `The cluster store has not recorded ${change} yet; it is lost if this master fails before then`,
     );
-    return lead.holdsLease;
+    return this.#node.shard.holdsLease;
   }
 
   #begin(wish: Wish): void {
-    const { tasks, view } = this.#parts;
-    tasks.add({
+    this.#tasks.add({
       id: wish.move,
       direction: "here",
       ranges: rangesOf(wish.slots),
-      source: view().ownerOf(wish.slots[0])?.master.id ?? "",
-      target: view().me,
+      source: this.#node.view.ownerOf(wish.slots[0])?.master.id ?? "",
+      target: this.#node.view.me,
     });
     this.#orders.set(wish.move, wish);
     this.#ask(wish);
@@ -151,15 +140,14 @@ export class MoveOrders {
   /** A master that has restarted takes orders before it leads, and may lose the election. */
   #failAll(): void {
     for (const move of this.#orders.keys()) {
-      this.#parts.tasks.become(move, "failed", NO_LONGER_MASTER);
+      this.#tasks.become(move, "failed", NO_LONGER_MASTER);
     }
     this.#orders.clear();
   }
 
   /** Continues the orders of former leaders, and repairs a store that was wiped or restored. */
   #reconcile(): void {
-    const { tasks, view } = this.#parts;
-    const shard = view().myShard.id;
+    const shard = this.#node.view.myShard.id;
     const stored = this.#stored.of(shard);
     for (const [move, wish] of this.#orders) {
       if (!stored.has(move)) this.#stored.set(wish.to, move, wishText(wish));
@@ -167,7 +155,7 @@ export class MoveOrders {
     for (const [move, text] of stored) {
       const wish = this.has(move) ? undefined : parseWish(text);
       if (wish === undefined) continue;
-      const state = tasks.get(move)?.state;
+      const state = this.#tasks.get(move)?.state;
       if (state !== "moved" && state !== "cancelled") this.#begin(wish);
       else this.#stored.set(shard, move, null);
     }
@@ -183,43 +171,42 @@ export class MoveOrders {
    */
   async cancel(wish: Wish): Promise<boolean> {
     const { move } = wish;
-    const { tasks } = this.#parts;
     for (;;) {
       const owner = this.#ownerOf(wish);
       if (owner === "here") {
-        tasks.become(move, "moved");
+        this.#tasks.become(move, "moved");
         return false;
       }
       if (owner === undefined) break;
       try {
-        const outcome = await this.#parts.links.ask(
+        const outcome = await this.#node.links.ask(
           owner.master.id,
           UNWANTED,
           wishText(wish),
         );
         if (outcome !== "moved") break;
-        tasks.become(move, "moved");
+        this.#tasks.become(move, "moved");
         return false;
       } catch {
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       }
     }
-    tasks.become(move, "cancelled", "Cancelled due to user request");
+    this.#tasks.become(move, "cancelled", "Cancelled due to user request");
     return true;
   }
 
   /** To be called when the node's view of the cluster is another one. */
   follow(): void {
-    if (!this.#parts.view().isMaster) return this.#failAll();
+    if (!this.#node.view.isMaster) return this.#failAll();
     if (this.#isCurrent) this.#reconcile();
     for (const wish of this.#orders.values()) {
       const owner = this.#ownerOf(wish);
       if (owner !== "here" && owner !== undefined) continue;
       this.#end(wish);
-      if (owner === "here") this.#parts.tasks.become(wish.move, "moved");
+      if (owner === "here") this.#tasks.become(wish.move, "moved");
       else {
         const problem = "Cancelled due to slots configuration updated";
-        this.#parts.tasks.become(wish.move, "cancelled", problem);
+        this.#tasks.become(wish.move, "cancelled", problem);
       }
     }
   }
@@ -231,7 +218,7 @@ export class MoveOrders {
 
   /** The shard that has the slots; undefined if there is no such one. */
   #ownerOf({ slots }: Wish): ShardView | "here" | undefined {
-    const view = this.#parts.view();
+    const view = this.#node.view;
     const owner = view.ownerOf(slots[0]);
     if (slots.some((slot) => view.ownerOf(slot) !== owner)) return undefined;
     return owner === view.myShard ? "here" : owner;
@@ -247,7 +234,7 @@ export class MoveOrders {
   }
 
   async #ask(wish: Wish): Promise<void> {
-    const { links, tasks } = this.#parts;
+    const { links } = this.#node;
     const owner = this.#ownerOf(wish);
     if (owner === undefined || owner === "here") return;
     let problem = "";
@@ -256,10 +243,12 @@ export class MoveOrders {
     } catch (error) {
       problem = `The source is not responding: ${(error as Error).message}`;
     }
-    const task = tasks.get(wish.move);
+    const task = this.#tasks.get(wish.move);
     if (!this.#orders.has(wish.move) || problem === "" || task === undefined) {
       return;
     }
-    if (task.state === "waiting") tasks.become(wish.move, "waiting", problem);
+    if (task.state === "waiting") {
+      this.#tasks.become(wish.move, "waiting", problem);
+    }
   }
 }

@@ -6,8 +6,46 @@ import {
   rangesText,
   type SlotRange,
 } from "../../../base/slot_ranges.ts";
-import type { MoveState, MoveTask } from "../../../framework/services.ts";
 import type { MoveAction } from "../events.ts";
+
+/**
+ * How far slots are that move in one step. Those that go elsewhere are `copying`,
+ * `following` what is written to them, `paused` for writes, and being given away
+ * (`giving`); those that come here are being taken (`taking`).
+ */
+export type MoveState =
+  | "waiting"
+  | "copying"
+  | "following"
+  | "paused"
+  | "giving"
+  | "taking"
+  | "moved"
+  | "cancelled"
+  | "failed";
+
+/** Slots that move, or have moved. Times are milliseconds of Unix time; -1: not yet. */
+export interface MoveTask {
+  readonly id: string;
+  readonly direction: "here" | "elsewhere";
+  /** In order; they do not touch each other. */
+  readonly ranges: readonly SlotRange[];
+  /** Ids of the nodes that led the two shards when it began. */
+  readonly source: string;
+  readonly target: string;
+  readonly state: MoveState;
+  /** The latest problem; empty if there was none. */
+  readonly problem: string;
+  /** Attempts that came to nothing. */
+  readonly retries: number;
+  readonly createdMs: number;
+  readonly startedMs: number;
+  readonly endedMs: number;
+  /** When it came into its state. */
+  readonly changedMs: number;
+  /** For how long writes to the slots waited in the end. */
+  readonly pausedMs: number;
+}
 
 /** Steps that people are told of. */
 export type MoveStep =
@@ -46,7 +84,7 @@ const ENDED: readonly MoveState[] = ["moved", "cancelled", "failed"];
 
 export const hasEnded = ({ state }: MoveTask) => ENDED.includes(state);
 
-/** See the top of the file. */
+/** The state and history of each slot migration, for CLUSTER MIGRATION STATUS. */
 export class MoveTasks {
   readonly #nowMs: () => number;
   /** By id, the latest last. */

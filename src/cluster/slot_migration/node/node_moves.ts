@@ -4,10 +4,8 @@
  */
 
 import { fromBytes } from "../../../base/byte_string.ts";
-import type { Random } from "../../../base/interfaces.ts";
 import { randomId } from "../../../base/random_id.ts";
 import { FrameError } from "../../bus/frame_reader.ts";
-import type { Links } from "../../bus/links.ts";
 import {
   inTime,
   UNCONFIRMED_CHANGE,
@@ -15,11 +13,7 @@ import {
 import type { SlotRange } from "../../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
 import type { Call } from "../../../framework/call.ts";
-import type { MoveControl, MoveTask } from "../../../framework/services.ts";
-import {
-  UnfinishedCommand,
-  type UnfinishedParts,
-} from "../../../server/clients/unfinished_command.ts";
+import { UnfinishedCommand } from "../../../server/clients/unfinished_command.ts";
 import { LeftOvers } from "./left_overs.ts";
 import {
   MoveOrders,
@@ -31,23 +25,15 @@ import {
 import {
   hasEnded,
   type MoveStep,
+  type MoveTask,
   MoveTasks,
   rangesOf,
   slotsOf,
 } from "./move_tasks.ts";
 import { SLOTS_FLOW } from "./outgoing_copy.ts";
 import { RemovalPermits } from "./removal_permits.ts";
-import { MOVES_CHANNEL, SlotMover, type SlotMoverParts } from "./slot_mover.ts";
-
-/** Dependencies of {@linkcode NodeMoves}. */
-export interface NodeMovesParts
-  extends Omit<SlotMoverParts, "leftOvers" | "onStep" | "permits"> {
-  readonly server: SlotMoverParts["server"] & UnfinishedParts;
-  readonly random: Random;
-  readonly links: Links;
-  isStoreAvailable(): boolean;
-  view(): ClusterView;
-}
+import { MOVES_CHANNEL, SlotMover } from "./slot_mover.ts";
+import type { LocalNode } from "../../node/local_node.ts";
 
 /** Writes the reply of a command that has waited. */
 type LateReply = (call: Call) => void;
@@ -58,10 +44,10 @@ const cancellationOverdue: LateReply = ({ reply }) =>
     "ERR The cancellation was not confirmed in time; see CLUSTER MIGRATION STATUS for its outcome",
   );
 
-/** See the top of the file. */
-export class NodeMoves implements MoveControl {
+/** Starts and cancels slot migrations, and reports their progress. */
+export class NodeMoves {
   readonly permits: RemovalPermits;
-  readonly #parts: NodeMovesParts;
+  readonly #node: LocalNode;
   readonly #mover: SlotMover;
   readonly #tasks: MoveTasks;
   readonly #orders: MoveOrders;
@@ -69,27 +55,25 @@ export class NodeMoves implements MoveControl {
   /** Called when a move to elsewhere has ended. */
   readonly #onEnded = new Map<string, (() => void)[]>();
 
-  constructor(parts: NodeMovesParts) {
-    const { links, server: { clock } } = parts;
-    this.#parts = parts;
+  constructor(node: LocalNode) {
+    const { links, server: { clock } } = node;
+    this.#node = node;
     this.#tasks = new MoveTasks(() => clock.nowMs());
-    const leftOvers = new LeftOvers({
-      ...parts,
-      shard: () => parts.view().myShard.id,
-      hasKeys: (slot) => this.isArriving(slot) || this.#hasStray(slot),
-    });
-    this.#leftOvers = leftOvers;
-    const permits = this.permits = new RemovalPermits({
-      ...parts,
-      hasKeys: (slot) => this.#hasKeys(slot),
-      slotsCopiedTo: (shard, except) =>
-        this.#mover.slotsCopiedTo(shard, except),
-    });
-    this.#mover = new SlotMover(
-      { ...parts, leftOvers, permits, onStep: (step) => this.#note(step) },
-      parts.view(),
+    this.#leftOvers = new LeftOvers(
+      node,
+      (slot) => this.isArriving(slot) || this.#hasStray(slot),
     );
-    this.#orders = new MoveOrders({ ...parts, tasks: this.#tasks });
+    this.permits = new RemovalPermits(
+      node,
+      (shard, except) => this.#mover.slotsCopiedTo(shard, except),
+    );
+    this.#mover = new SlotMover(
+      node,
+      this.#leftOvers,
+      this.permits,
+      (step) => this.#note(step),
+    );
+    this.#orders = new MoveOrders(node, this.#tasks);
     links.receive(
       MOVES_CHANNEL,
       (payload, { node }) =>
@@ -132,18 +116,21 @@ export class NodeMoves implements MoveControl {
     return this.#leftOvers.slots;
   }
 
+  /** Whether the keys that a slot has here belong to a migration, running or ended. */
+  hasLeftOvers(slot: number): boolean {
+    const { view, view: { myShard } } = this.#node;
+    return view.ownerOf(slot) !== myShard &&
+      !myShard.importing.has(slot) && this.leftOvers?.has(slot) === true;
+  }
+
   /** Nothing is left of slots, unless they are the node's own, or come here. */
   noteRemoved(slots: readonly number[]): void {
     this.#leftOvers.forget(slots);
   }
 
   #hasStray(slot: number): boolean {
-    const view = this.#parts.view();
-    return view.ownerOf(slot) !== view.myShard && this.#hasKeys(slot);
-  }
-
-  #hasKeys(slot: number): boolean {
-    return this.#parts.server.keyspace.slots!.count(slot) > 0;
+    const { keys, view } = this.#node;
+    return view.ownerOf(slot) !== view.myShard && keys.countStored(slot) > 0;
   }
 
   close(): void {
@@ -155,20 +142,23 @@ export class NodeMoves implements MoveControl {
 
   // ------------------------------------------------------------------- figures
 
+  /** The running migrations, and some that have ended; the latest first. */
   get tasks(): readonly MoveTask[] {
     return this.#tasks.all;
   }
 
+  /** Whether a slot is on its way, here or elsewhere. */
   isMoving(slot: number): boolean {
     return this.#mover.isMoving(slot);
   }
 
+  /** Whether keys of a slot are on their way here, which nobody may see. */
   isArriving(slot: number): boolean {
     return this.#mover.isArriving(slot);
   }
 
   #note(step: MoveStep): void {
-    const { log } = this.#parts;
+    const { log } = this.#node.server;
     switch (step.kind) {
       case "leading":
         return this.#orders.lead();
@@ -198,7 +188,7 @@ export class NodeMoves implements MoveControl {
     this.#tasks.follow(step);
     // It tries several times a second, for as long as it takes.
     if (this.#tasks.get(step.move)?.problem === problem) return;
-    this.#parts.log.cluster.notice(
+    this.#node.server.log.cluster.notice(
       `Slot migration ${step.move} will be retried: ${step.reason}`,
     );
   }
@@ -214,7 +204,7 @@ export class NodeMoves implements MoveControl {
   ): void {
     const known = this.#tasks.get(move);
     if (known === undefined) {
-      const target = this.#parts.view().me;
+      const target = this.#node.view.me;
       const ranges = rangesOf(slots);
       const direction = "here";
       this.#tasks.add({ id: move, direction, ranges, source: from, target });
@@ -238,10 +228,15 @@ export class NodeMoves implements MoveControl {
 
   // -------------------------------------------------------------------- orders
 
+  /** Imports slots of one other shard, and replies with the migration's ID once that is recorded. */
   fetch(call: Call, ranges: readonly SlotRange[]): void {
-    const { random, view } = this.#parts;
+    const { random } = this.#node.server;
     const move = randomId(random);
-    const wish = { move, slots: slotsOf(ranges), to: view().myShard.id };
+    const wish = {
+      move,
+      slots: slotsOf(ranges),
+      to: this.#node.view.myShard.id,
+    };
     const accepted: LateReply = ({ reply }) => reply.text(move);
     this.#replyAfter(
       call,
@@ -250,13 +245,14 @@ export class NodeMoves implements MoveControl {
     );
   }
 
+  /** Gives away slots that are not moving. */
   give(ranges: readonly SlotRange[], to: ShardView): void {
-    const id = randomId(this.#parts.random);
+    const id = randomId(this.#node.server.random);
     this.#start({ move: id, slots: slotsOf(ranges), to: to.id }, to.master.id);
   }
 
   #start({ move, slots, to }: Wish, target: string): void {
-    const source = this.#parts.view().me;
+    const source = this.#node.view.me;
     const ranges = rangesOf(slots);
     const direction = "elsewhere";
     const known = this.#tasks.get(move);
@@ -268,7 +264,7 @@ export class NodeMoves implements MoveControl {
 
   /** Another node wants slots; returns why it does not get them, if so. */
   #begin(wish: Wish, from: string): string | undefined {
-    const view = this.#parts.view();
+    const view = this.#node.view;
     const { move, slots, to } = wish;
     const task = this.#tasks.get(move);
     if (task !== undefined && !hasEnded(task)) return undefined;
@@ -306,6 +302,7 @@ export class NodeMoves implements MoveControl {
     return this.#tasks.get(move)?.state ?? "unknown";
   }
 
+  /** Aborts migrations, and replies when it is certain how many of them will not complete. */
   cancel(
     call: Call,
     tasks: readonly MoveTask[],
@@ -329,7 +326,7 @@ export class NodeMoves implements MoveControl {
     { direction, id, ranges }: MoveTask,
   ): Promise<boolean | undefined> {
     if (direction !== "here") return await this.#giveUp(id) === "cancelled";
-    const to = this.#parts.view().myShard.id;
+    const to = this.#node.view.myShard.id;
     const wish = { move: id, slots: slotsOf(ranges), to };
     const [isRemoved, doSlotsStay] = await Promise.all([
       this.#orders.remove(wish),
@@ -348,7 +345,7 @@ export class NodeMoves implements MoveControl {
       act();
       return atOnce(call);
     }
-    UnfinishedCommand.replyAfter(this.#parts.server, call, act);
+    UnfinishedCommand.replyAfter(call, act);
   }
 }
 

@@ -4,63 +4,18 @@
  */
 
 import type { Attempt } from "../messages.ts";
-import type { Flow, FlowEvents } from "../../bus/flow.ts";
-import type { Core } from "../../../core/mod.ts";
-import type { Sink } from "../../../effects/mod.ts";
-import type { SlotKeys } from "../../../keyspace/mod.ts";
-import type {
-  CommandOutput,
-  SnapshotOutput,
-} from "../../../persistence/mod.ts";
+import type { Flow } from "../../bus/flow.ts";
 import { CopyStream, type SlotGroup } from "./copy_stream.ts";
+import type { LocalNode } from "../../node/local_node.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
 
 /** Kind of the flows that slots come by. */
 export const SLOTS_FLOW = "slots";
-
-/** Parts of the server that copying slots uses. */
-export interface CopyingParts {
-  readonly core: Core;
-  readonly effects: {
-    close(): void;
-    subscribe(sink: Sink): void;
-    unsubscribe(sink: Sink): void;
-  };
-  readonly keyspace: {
-    readonly slots: Pick<SlotKeys, "bytes" | "count"> | undefined;
-  };
-  readonly persistence: {
-    /** Whether another snapshot is under way: there is one at a time. */
-    readonly isSnapshotBusy: boolean;
-    startSlots(
-      output: SnapshotOutput & CommandOutput,
-      slots: readonly number[],
-    ): SlotSnapshot;
-  };
-  afterWaitingEvents(callback: () => void): void;
-  /** Calls back when no script or transaction is under way whose work may still be taken back. */
-  readonly whenSettled: (callback: () => void) => void;
-}
 
 /** A snapshot under way. */
 export interface SlotSnapshot {
   readonly done: Promise<void>;
   abort(): void;
-}
-
-/** Dependencies of {@linkcode OutgoingCopy}. */
-export interface OutgoingCopyParts {
-  readonly server: CopyingParts;
-  readonly links: {
-    reach(node: string): Promise<void>;
-    open(
-      node: string,
-      kind: string,
-      words: readonly string[],
-      events: FlowEvents,
-    ): Flow | undefined;
-  };
-  /** Length of this node's log. */
-  position(): number;
 }
 
 /** Slots to be copied, and the node that gets them. */
@@ -92,10 +47,10 @@ const OTHERS_MS = 150;
 /** Buckets of keys between two looks at what else there is to do. */
 const RENEWED_AT_ONCE = 256;
 
-/** See the top of the file. */
+/** Sends the slots of one migration attempt, a group at a time. */
 export class OutgoingCopy {
   readonly order: CopyOrder;
-  readonly #parts: OutgoingCopyParts;
+  readonly #node: LocalNode;
   readonly #events: OutgoingCopyEvents;
   #flow: Flow | undefined = undefined;
   #stream: CopyStream | undefined = undefined;
@@ -106,14 +61,14 @@ export class OutgoingCopy {
   #isClosed = false;
 
   constructor(
-    parts: OutgoingCopyParts,
+    node: LocalNode,
     order: CopyOrder,
     events: OutgoingCopyEvents,
   ) {
-    this.#parts = parts;
+    this.#node = node;
     this.order = order;
     this.#events = events;
-    parts.links.reach(order.to).then(
+    node.links.reach(order.to).then(
       () => this.#open(),
       (error) => this.#fail(`the target is unreachable: ${error.message}`),
     );
@@ -121,7 +76,7 @@ export class OutgoingCopy {
 
   /** To be called when the log is longer, between turns. */
   mark(): void {
-    if (this.#isWhole) this.#stream?.mark(this.#parts.position());
+    if (this.#isWhole) this.#stream?.mark(this.#node.shard.offset);
   }
 
   close(): void {
@@ -129,7 +84,7 @@ export class OutgoingCopy {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     if (this.#stream !== undefined) {
-      this.#parts.server.effects.unsubscribe(this.#stream);
+      this.#node.server.effects.unsubscribe(this.#stream);
       this.#stream.close();
     }
     this.#snapshot?.abort();
@@ -146,7 +101,7 @@ export class OutgoingCopy {
     if (this.#isClosed) return;
     const { attempt, move, to } = this.order;
     const words = [JSON.stringify(attempt), move];
-    this.#flow = this.#parts.links.open(to, SLOTS_FLOW, words, {
+    this.#flow = this.#node.links.open(to, SLOTS_FLOW, words, {
       // Nothing comes back but the end.
       onData: () => {},
       onNote: () => {},
@@ -159,7 +114,7 @@ export class OutgoingCopy {
   }
 
   async #copy(flow: Flow): Promise<void> {
-    const { core, effects } = this.#parts.server;
+    const { core, effects } = this.#node.server;
     try {
       const stream = new CopyStream(core, flow, () => effects.close());
       stream.onProblem = (reason) => this.#failLater(reason);
@@ -190,7 +145,7 @@ export class OutgoingCopy {
 
   /** The first slots, as many as are copied at once. */
   #firstOf(slots: readonly number[]): SlotGroup {
-    const { keyspace } = this.#parts.server;
+    const { keyspace } = this.#node.server;
     let bytes = 0;
     let count = 0;
     while (count < slots.length && bytes < GROUP_BYTES) {
@@ -207,13 +162,14 @@ export class OutgoingCopy {
     stream: CopyStream,
     group: SlotGroup,
   ): Promise<SlotSnapshot | undefined> {
-    const { server } = this.#parts;
-    const { core, effects, persistence } = server;
+    const { server } = this.#node;
+    const { core, effects } = server;
+    const { snapshots } = server.get(Storage);
     return new Promise((resolve, reject) => {
       const later = () => server.whenSettled(begin);
       const begin = () => {
         if (this.#isClosed) return resolve(undefined);
-        if (persistence.isSnapshotBusy) {
+        if (snapshots.isSnapshotBusy) {
           this.#timer = setTimeout(later, BUSY_MS);
         } else if (core.x.epochsRenew(RENEWED_AT_ONCE) !== 0) {
           // Many snapshots in a row would else have one wait for all keys.
@@ -223,7 +179,7 @@ export class OutgoingCopy {
           effects.close();
           stream.expect(group);
           try {
-            resolve(persistence.startSlots(stream, group.slots));
+            resolve(snapshots.startSlots(stream, group.slots));
           } catch (error) {
             reject(error);
           }

@@ -4,27 +4,14 @@
  * the owner is asked: it alone knows whether its journal has given the slot away.
  */
 
-import type { Links } from "../../bus/links.ts";
 import type { Attempt } from "../messages.ts";
 import { migrationTarget } from "../../topology/generations.ts";
-import { type ClusterView, isElsewhere } from "../../topology/view.ts";
+import { isElsewhere } from "../../topology/view.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
+import type { LocalNode } from "../../node/local_node.ts";
 
-/** Dependencies of {@linkcode RemovalPermits}. */
-export interface RemovalPermitsParts {
-  readonly links: Pick<Links, "ask" | "answer">;
-  readonly lead: {
-    readonly leadingEpoch: number | undefined;
-    readonly holdsLease: boolean;
-  };
-  readonly journal: { readonly isSettled: boolean };
-  view(): ClusterView;
-  hasKeys(slot: number): boolean;
-  /** Slots that this node is copying to a shard, except with this attempt. */
-  slotsCopiedTo(shard: string, except?: Attempt): readonly number[];
-  /** Deletes the keys of slots; resolves when there are none. */
-  removeKeys(slots: readonly number[]): Promise<void>;
-}
+/** The slots that this node is copying to a shard, except with this attempt. */
+type SlotsCopiedTo = (shard: string, except?: Attempt) => readonly number[];
 
 /** The question; the answer is the ranges of the slots whose keys may go. */
 interface Request {
@@ -42,14 +29,16 @@ const RETRY_MS_MAX = 500;
 
 /** Asks for permission before keys are deleted, and gives it to other shards. */
 export class RemovalPermits {
-  readonly #parts: RemovalPermitsParts;
+  readonly #node: LocalNode;
+  readonly #slotsCopiedTo: SlotsCopiedTo;
   /** The latest removal of each slot that waits: permission for an earlier one is void. */
   readonly #removals = new Map<number, symbol>();
   #isClosed = false;
 
-  constructor(parts: RemovalPermitsParts) {
-    this.#parts = parts;
-    parts.links.answer(
+  constructor(node: LocalNode, slotsCopiedTo: SlotsCopiedTo) {
+    this.#node = node;
+    this.#slotsCopiedTo = slotsCopiedTo;
+    node.links.answer(
       QUESTION,
       (text, { node }) => this.#permit(JSON.parse(text), node),
     );
@@ -61,24 +50,27 @@ export class RemovalPermits {
    * @param attempt begins to copy the slots here. Its source is asked even if they are empty
    */
   async remove(slots: readonly number[], attempt?: Attempt): Promise<boolean> {
-    const { hasKeys, lead, removeKeys, view } = this.#parts;
-    const epoch = lead.leadingEpoch;
+    const { keys, strayKeys } = this.#node;
+    const hasKeys = (slot: number) => keys.countStored(slot) > 0;
+    const epoch = this.#node.shard.leadingEpoch;
     const removal = Symbol();
     for (const slot of slots) this.#removals.set(slot, removal);
     const isDue = (slot: number) =>
-      this.#removals.get(slot) === removal && isElsewhere(view(), slot) &&
-      epoch !== undefined && lead.leadingEpoch === epoch && !this.#isClosed;
+      this.#removals.get(slot) === removal &&
+      isElsewhere(this.#node.view, slot) &&
+      epoch !== undefined && this.#node.shard.leadingEpoch === epoch &&
+      !this.#isClosed;
     const left = new Set(attempt === undefined ? slots.filter(hasKeys) : slots);
     const removing: Promise<void>[] = [];
     const askOwner = async ([owner, owned]: [string, readonly number[]]) => {
       const allowed = (await this.#ask(owner, owned, attempt))
         .filter((slot) => isDue(slot) && left.delete(slot));
-      removing.push(removeKeys(allowed));
+      removing.push(strayKeys.remove(allowed));
     };
     for (let pauseMs = RETRY_MS_MIN;; pauseMs *= 2) {
       const byOwner = new Map<string, number[]>();
       for (const slot of [...left].filter(isDue)) {
-        const owner = view().ownerOf(slot)!.master.id;
+        const owner = this.#node.view.ownerOf(slot)!.master.id;
         if (!byOwner.has(owner)) byOwner.set(owner, []);
         byOwner.get(owner)!.push(slot);
       }
@@ -106,7 +98,7 @@ export class RemovalPermits {
   ): Promise<readonly number[]> {
     const request: Request = { slots: slotsText(slots), attempt };
     try {
-      const { links } = this.#parts;
+      const { links } = this.#node;
       return parseSlots(
         await links.ask(owner, QUESTION, JSON.stringify(request)),
       );
@@ -116,13 +108,15 @@ export class RemovalPermits {
   }
 
   #permit({ slots, attempt }: Request, node: string): string {
-    const { journal, lead, slotsCopiedTo, view } = this.#parts;
-    const { document, myShard, shardsByNode } = view();
+    const { journal } = this.#node;
+    const { document, myShard, shardsByNode } = this.#node.view;
     const shard = shardsByNode.get(node);
-    if (!lead.holdsLease || !journal.isSettled || shard === undefined) {
+    if (
+      !this.#node.shard.holdsLease || !journal.isSettled || shard === undefined
+    ) {
       return "";
     }
-    const copied = new Set(slotsCopiedTo(shard.id, attempt));
+    const copied = new Set(this.#slotsCopiedTo(shard.id, attempt));
     const allowed = parseSlots(slots).filter((slot) =>
       document.owners[slot] === myShard.id && !copied.has(slot) &&
       shardsByNode.get(migrationTarget(document, slot) ?? "") !== shard

@@ -11,39 +11,32 @@ import type {
   Awaited,
   HeldConnection,
 } from "../../../server/clients/connection_parts.ts";
+import type { LocalNode } from "../../node/local_node.ts";
 
-/** Dependencies of {@linkcode SafeLog}. */
-export interface SafeLogParts {
-  readonly gate: {
-    readonly isOpen: boolean;
-    add(waiting: HeldConnection): void;
-  };
-  /** Length of the log, and how much of that every copy in sync has: bytes. */
-  readonly log: { readonly offset: number; readonly committedOffset: number };
-  /** Told when more may be safe. */
-  readonly onGrown: () => void;
-}
-
-/** See the top of the file. */
+/** Waits at the reply gate as a connection would, to learn which offset is safe. */
 export class SafeLog implements HeldConnection {
   readonly awaited: Awaited = { offset: 0, ms: 0 };
-  readonly #parts: SafeLogParts;
+  readonly #node: LocalNode;
+  readonly #onGrown: () => void;
   /** Replies may tell of everything up to here. */
   #toldOffset = 0;
   /** Length of the log when it began to wait at the gate, if it does. */
   #waitsFor: number | undefined = undefined;
 
-  constructor(parts: SafeLogParts) {
-    this.#parts = parts;
+  /** @param onGrown is called when more may be safe */
+  constructor(node: LocalNode, onGrown: () => void) {
+    this.#node = node;
+    this.#onGrown = onGrown;
   }
 
   /** How much is safe; to be called between turns. */
   measure(): number {
-    const { gate, log: { committedOffset, offset } } = this.#parts;
-    if (gate.isOpen) this.#toldOffset = offset;
+    const { server: { replyGate }, shard: { committedOffset, offset } } =
+      this.#node;
+    if (replyGate.isOpen) this.#toldOffset = offset;
     else if (this.#waitsFor === undefined && offset !== this.#toldOffset) {
       this.#waitsFor = offset;
-      gate.add(this);
+      replyGate.add(this);
     }
     return Math.min(committedOffset, this.#toldOffset);
   }
@@ -51,7 +44,7 @@ export class SafeLog implements HeldConnection {
   release(): void {
     this.#toldOffset = this.#waitsFor!;
     this.#waitsFor = undefined;
-    this.#parts.onGrown();
+    this.#onGrown();
   }
 
   /** This node leads no more. */

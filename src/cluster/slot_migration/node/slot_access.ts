@@ -16,8 +16,8 @@ import {
   ACCESS_NONE,
   ACCESS_READS,
   ACCESS_WITHOUT_MIGRATE,
-  type FlushGuard,
 } from "./slot_holds.ts";
+import type { LocalNode } from "../../node/local_node.ts";
 
 /** Commands that are executed; the others wait. */
 export type SlotOpening = "all" | "all but migrate" | "reads" | "nothing";
@@ -29,32 +29,17 @@ const ACCESS: Readonly<Record<SlotOpening, number>> = {
   "nothing": ACCESS_NONE,
 };
 
-/** Dependencies of {@linkcode SlotAccess}. */
-export interface SlotAccessParts {
-  readonly routing: {
-    readonly holds: {
-      guard(guard: FlushGuard | undefined): void;
-      restrict(access: Uint8Array): void;
-    };
-  };
-  readonly keyspace: {
-    readonly slots: { setStates(states: Uint8Array): void } | undefined;
-  };
-  /** Clients that wait for keys of slots that were closed. */
-  readonly blocking: { endPause(): void };
-}
-
-/** See the top of the file. */
+/** Tells routing and the core which slots are open, read-only or hidden. */
 export class SlotAccess {
-  readonly #parts: SlotAccessParts;
+  readonly #node: LocalNode;
   readonly #access = new Uint8Array(SLOT_COUNT);
   /** The slots whose keys may not change. */
   #still: number[] = [];
   #view: ClusterView;
 
-  constructor(parts: SlotAccessParts, view: ClusterView) {
-    this.#parts = parts;
-    this.#view = view;
+  constructor(node: LocalNode) {
+    this.#node = node;
+    this.#view = node.view;
     this.#update();
   }
 
@@ -75,7 +60,8 @@ export class SlotAccess {
   }
 
   #tell(): void {
-    const { blocking, routing } = this.#parts;
+    const { blocking } = this.#node.server;
+    const { routing } = this.#node;
     this.#still = [];
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
       if (this.#access[slot] >= ACCESS_READS) this.#still.push(slot);
@@ -97,6 +83,6 @@ export class SlotAccess {
     for (const slot of this.#still) {
       if (states[slot] === SLOT_OPEN) states[slot] = SLOT_STILL;
     }
-    this.#parts.keyspace.slots?.setStates(states);
+    this.#node.server.keyspace.slots?.setStates(states);
   }
 }

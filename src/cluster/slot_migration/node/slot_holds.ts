@@ -8,6 +8,7 @@ import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { SLOT_COUNT } from "../../../core/mod.ts";
 import { WaitQueue } from "../../../framework/wait.ts";
+import type { Hold } from "../../../server/execution/admission_rule.ts";
 
 const WRITES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -26,8 +27,9 @@ export interface FlushGuard {
   readonly flushProblem: string | undefined;
 }
 
-/** See the top of the file. */
-export class SlotHolds {
+/** Knows which commands each slot admits, and parks the others. */
+export class SlotHolds implements Hold {
+  readonly countsTowardsTimeout = true;
   /** Slots that a change of the cluster may have taken away, and how many such changes. */
   readonly #uncertain = new Map<number, number>();
   /** By slot: ACCESS_ALL and its kin. */
@@ -100,7 +102,7 @@ export class SlotHolds {
 
   /**
    * Whether a command has to wait whose keys are of this slot; it is negative if there
-   * are none. `flags` are those of `Refusals.flagsOf`.
+   * are none. `flags` are those of `Admission.flagsOf`.
    */
   isHeldUp(
     client: Client,

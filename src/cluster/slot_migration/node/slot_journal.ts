@@ -8,7 +8,7 @@
  * Commands for a slot wait while the journal and the document disagree about it.
  */
 
-import { recordText, type ShardState } from "../../election/record.ts";
+import { recordText } from "../../election/record.ts";
 import { StoreError } from "../../metadata_store/store.ts";
 import {
   type ClusterDocument,
@@ -26,35 +26,12 @@ import {
 } from "../../topology/generations.ts";
 import { newerFormatOf, writableFormats } from "../../topology/formats.ts";
 import { shardKey } from "../../topology/store_keys.ts";
-import type { ClusterView } from "../../topology/view.ts";
-import type { Logs } from "../../../monitoring/log/log.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
-import type { StoreMirror } from "../../metadata_store/store_mirror.ts";
-
-/** The shard that a node leads. */
-export interface LedShard {
-  readonly id: string;
-  /** As this node has it on disk. */
-  readonly record: ShardState;
-  /** Asks for a change of the record, until it is made or the leadership ends. */
-  writeJournal(text: string): void;
-}
-
-/** Dependencies of {@linkcode SlotJournal}. */
-export interface SlotJournalParts {
-  readonly log: Logs;
-  readonly mirror: StoreMirror;
-  readonly membership: { readonly stored: DocumentEntry | undefined };
-  view(): ClusterView;
-  /** The journal in the newest record that this node knows of its shard. */
-  journalText(): string | undefined;
-  /** Undefined unless this node leads. */
-  led(): LedShard | undefined;
-  /** Commands for these slots wait until the function that is returned is called. */
-  hold(slots: readonly number[]): () => void;
-  /** The journal and the document agree again. */
-  onSettled(): void;
-}
+import type { Server } from "../../../server/server.ts";
+import type { Routing } from "../../node/routing.ts";
+import type { ViewKeeper } from "../../node/view_keeper.ts";
+import type { LedShard, NodeShard } from "../../node/node_shard.ts";
+import type { NodeHealth } from "../../node/node_health.ts";
 
 /** Slots that leave the shard together, and the excerpt that says where they go. */
 interface Departure {
@@ -75,7 +52,12 @@ const RETRY_MS = 200;
 
 /** Keeps the journal of the shard that this node leads, and the document, in step. */
 export class SlotJournal {
-  readonly #parts: SlotJournalParts;
+  readonly #server: Server;
+  readonly #keeper: ViewKeeper;
+  readonly #shard: NodeShard;
+  readonly #health: NodeHealth;
+  readonly #routing: Routing;
+  readonly #onSettled: () => void;
   /** Shard and epoch of the leadership that the next three fields belong to. */
   #leadership: string | undefined = undefined;
   #departures: Departure[] = [];
@@ -96,15 +78,28 @@ export class SlotJournal {
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #isClosed = false;
 
-  constructor(parts: SlotJournalParts) {
-    this.#parts = parts;
+  /** @param onSettled is called when the journal and the document agree again */
+  constructor(
+    server: Server,
+    keeper: ViewKeeper,
+    shard: NodeShard,
+    health: NodeHealth,
+    routing: Routing,
+    onSettled: () => void,
+  ) {
+    this.#server = server;
+    this.#keeper = keeper;
+    this.#shard = shard;
+    this.#health = health;
+    this.#routing = routing;
+    this.#onSettled = onSettled;
   }
 
   /** Whether this node leads, and no node of the cluster is of a release without journals. */
   get isInUse(): boolean {
     if (this.#led === undefined) return false;
     // Facts that the store has lost must not turn off the journal, which repairs such losses.
-    const published = [...this.#parts.view().nodes.values()]
+    const published = [...this.#keeper.view.nodes.values()]
       .flatMap(({ facts }) => facts.run === "" ? [] : [facts.formats]);
     return writableFormats(published).journal >= 1;
   }
@@ -116,7 +111,7 @@ export class SlotJournal {
 
   /** Slots in which the shard may hold keys that a migration has left. */
   get leftOvers(): ReadonlySet<number> {
-    return this.#parse(this.#parts.journalText() ?? "").leftOvers;
+    return this.#parse(this.#shard.journalText ?? "").leftOvers;
   }
 
   /** Adds slots to {@linkcode leftOvers} or removes them; resolves as `settled` does. */
@@ -167,7 +162,7 @@ export class SlotJournal {
     if (led === undefined) return this.#settle();
     if (this.#requested === led.record.journal) this.#requested = undefined;
     const { journal } = this.#parse(led.record.journal ?? "");
-    const unapplied = newerSlots(this.#parts.view().document, journal);
+    const unapplied = newerSlots(this.#keeper.view.document, journal);
     const unrecorded = this.isInUse ? this.#unrecordedMigrations(journal) : [];
     const slots = [...unapplied, ...unrecorded];
     const isIdle =
@@ -188,8 +183,10 @@ export class SlotJournal {
 
   /** A leader that is leaving its shard has no slots. */
   get #led(): LedShard | undefined {
-    const led = this.#isClosed ? undefined : this.#parts.led();
-    return led?.id === this.#parts.view().myShard.id ? led : undefined;
+    // A journal of a newer format must not be overwritten.
+    if (this.#isClosed || this.#health.formatProblem) return undefined;
+    const { led } = this.#shard;
+    return led?.id === this.#keeper.view.myShard.id ? led : undefined;
   }
 
   #parse(text: string): ParsedJournal {
@@ -197,7 +194,7 @@ export class SlotJournal {
     const stored = parseDocument(text);
     const isOwnFormat = text !== "" && !newerFormatOf("journal", text);
     if (isOwnFormat && stored.kind === "damaged") {
-      this.#parts.log.cluster.warning(
+      this.#server.log.cluster.warning(
         `Ignoring the corrupt slot journal in the shard's record: ${stored.problem}`,
       );
     }
@@ -212,7 +209,7 @@ export class SlotJournal {
 
   /** Slots of this shard that were opened for MIGRATE, or closed, without the journal. */
   #unrecordedMigrations(journal: ClusterDocument): number[] {
-    const { document, myShard: { id, migrating } } = this.#parts.view();
+    const { document, myShard: { id, migrating } } = this.#keeper.view;
     const recorded = journal.shards.get(id)?.migrating.keys() ?? [];
     return [...new Set([...migrating.keys(), ...recorded])].filter((slot) =>
       document.owners[slot] === id &&
@@ -226,7 +223,7 @@ export class SlotJournal {
     if (isSame) return;
     const release = this.#release;
     this.#held = slots;
-    this.#release = slots.length === 0 ? undefined : this.#parts.hold(slots);
+    this.#release = slots.length === 0 ? undefined : this.#routing.hold(slots);
     release?.();
   }
 
@@ -234,7 +231,7 @@ export class SlotJournal {
     if (this.#isSettled) return;
     this.#isSettled = true;
     for (const resolve of this.#waiting.splice(0)) resolve();
-    this.#parts.onSettled();
+    this.#onSettled();
     if (this.#isSettled) this.#hold([]);
   }
 
@@ -244,7 +241,7 @@ export class SlotJournal {
     journal: ClusterDocument,
     unrecorded: readonly number[],
   ): void {
-    let { document } = this.#parts.view();
+    let { document } = this.#keeper.view;
     const slots = new Set([...newerSlots(NO_SLOTS, journal), ...unrecorded]);
     const leftOvers = new Set(this.leftOvers);
     for (const [slot, isLeftOver] of this.#marks) {
@@ -272,7 +269,7 @@ export class SlotJournal {
 
   async #apply(led: LedShard, journal: ClusterDocument): Promise<void> {
     if (this.#isApplying) return;
-    const { membership, mirror } = this.#parts;
+    const { membership, mirror } = this.#keeper;
     const { stored } = membership;
     // The document is being put back; a new view follows.
     if (stored === undefined) return;
@@ -299,7 +296,7 @@ export class SlotJournal {
     journal: ClusterDocument,
   ): Promise<boolean> {
     const value = documentText(successor(withNewerSlots(document, journal)));
-    const { kind } = await this.#parts.mirror.commit({
+    const { kind } = await this.#keeper.mirror.commit({
       conditions: [
         { key, revision },
         { key: shardKey(id), value: recordText(record) }, // R29

@@ -15,25 +15,16 @@ import { changedText } from "../../topology/generations.ts";
 import { giveSlots } from "../../topology/moves.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import type { ClusterView } from "../../topology/view.ts";
-import type { Logs } from "../../../monitoring/log/log.ts";
-import type { SlotJournal } from "./slot_journal.ts";
-import type { StoreMirror, Swap } from "../../metadata_store/store_mirror.ts";
+import type { Swap } from "../../metadata_store/store_mirror.ts";
 import type { LeftOvers } from "./left_overs.ts";
-
-/** Dependencies of {@linkcode SlotLedger}. */
-export interface SlotLedgerParts {
-  readonly log: Logs;
-  readonly mirror: StoreMirror;
-  readonly membership: { readonly stored: DocumentEntry | undefined };
-  readonly leftOvers: LeftOvers;
-  readonly journal: SlotJournal;
-}
+import type { LocalNode } from "../../node/local_node.ts";
 
 type Give = Extract<MoveAction, { readonly kind: "give" }>;
 
-/** See the top of the file. */
+/** Reads and changes the owners of slots for the migration state machine. */
 export class SlotLedger {
-  readonly #parts: SlotLedgerParts;
+  readonly #node: LocalNode;
+  readonly #leftOvers: LeftOvers;
   readonly #tell: (event: MoveEvent) => void;
   /** Node and epoch of each shard's leader, as they were told. */
   readonly #leaders = new Map<string, string>();
@@ -50,8 +41,13 @@ export class SlotLedger {
   #isReadUntold = false;
 
   /** @param tell is told of tables, leaders and refusals */
-  constructor(parts: SlotLedgerParts, tell: (event: MoveEvent) => void) {
-    this.#parts = parts;
+  constructor(
+    node: LocalNode,
+    leftOvers: LeftOvers,
+    tell: (event: MoveEvent) => void,
+  ) {
+    this.#node = node;
+    this.#leftOvers = leftOvers;
     this.#tell = tell;
   }
 
@@ -100,7 +96,7 @@ export class SlotLedger {
   }
 
   #recordOf(shard: string) {
-    const text = this.#parts.mirror.get(shardKey(shard))?.value;
+    const text = this.#node.keeper.mirror.get(shardKey(shard))?.value;
     return text === undefined ? undefined : parseRecord(text);
   }
 
@@ -109,7 +105,8 @@ export class SlotLedger {
    * slots away: a move would take any other change for the refusal of its request (S6).
    */
   #tellTable(): void {
-    const { journal, membership: { stored } } = this.#parts;
+    const { journal } = this.#node;
+    const { membership: { stored } } = this.#node.keeper;
     if (stored === undefined) return;
     if (!journal.isSettled || this.#giving.size > 0) return;
     const revision = this.#numberOf(stored);
@@ -123,7 +120,7 @@ export class SlotLedger {
 
   /** Reads the table anew; the latest question only is answered as such. */
   async read(): Promise<void> {
-    const { membership, mirror } = this.#parts;
+    const { membership, mirror } = this.#node.keeper;
     const number = ++this.#readings;
     this.#isReadUntold = false;
     if (!await this.#isDone(mirror.refresh())) return;
@@ -139,7 +136,7 @@ export class SlotLedger {
       return true;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      this.#parts.log.cluster.verbose(
+      this.#node.server.log.cluster.verbose(
         `Slot migration is waiting for the cluster store: ${error.message}`,
       );
       return false;
@@ -151,7 +148,7 @@ export class SlotLedger {
     const { move, revision } = action;
     // The move has yet to hear of a newer table, by which it may resume.
     if (this.#giving.has(move) || revision !== this.#toldRevision) return;
-    if (!this.#parts.journal.isInUse) return await this.#giveDirectly(action);
+    if (!this.#node.journal.isInUse) return await this.#giveDirectly(action);
     this.#giving.add(move);
     try {
       await this.#giveByJournal(action);
@@ -160,13 +157,14 @@ export class SlotLedger {
     }
     this.#tellTable();
     const isUnchanged = revision === this.#toldRevision &&
-      this.#giving.size === 0 && this.#parts.journal.isSettled;
+      this.#giving.size === 0 && this.#node.journal.isSettled;
     if (isUnchanged) this.#tell({ kind: "refused", move });
   }
 
   /** S10 */
   async #giveByJournal(action: Give): Promise<void> {
-    const { journal, membership, mirror } = this.#parts;
+    const { journal } = this.#node;
+    const { membership, mirror } = this.#node.keeper;
     const leadership = this.#leadershipCount;
     // A later leader of the target is elected after the source's last answer, if at all.
     if (!await this.#isDone(mirror.refresh())) return;
@@ -181,7 +179,7 @@ export class SlotLedger {
 
   /** Beside nodes of a release without journals, one transaction on the document decides. */
   async #giveDirectly(action: Give): Promise<void> {
-    const { mirror } = this.#parts;
+    const { mirror } = this.#node.keeper;
     for (;;) {
       const stored = this.#storedAs(action);
       if (stored === undefined) break;
@@ -190,7 +188,7 @@ export class SlotLedger {
         revision: mirror.revisionOf(shardKey(shard)),
       }));
       const document = giveSlots(stored.document, action.slots, action.to);
-      const left = this.#parts.leftOvers.withMore(action.slots);
+      const left = this.#leftOvers.withMore(action.slots);
       const outcome = await this.#swap(stored, document, shards, left);
       if (outcome !== "refused") return;
       // Perhaps only the set of copies in sync has changed.
@@ -206,7 +204,7 @@ export class SlotLedger {
 
   /** The document, if that and the shards' epochs are as the action says. */
   #storedAs(action: Give): DocumentEntry | undefined {
-    const { stored } = this.#parts.membership;
+    const { stored } = this.#node.keeper.membership;
     const isSo = stored !== undefined &&
       this.#numberOf(stored) === action.revision && this.#hasEpochsOf(action);
     return isSo ? stored : undefined;
@@ -219,7 +217,7 @@ export class SlotLedger {
 
   /** Writes the document as it is, so that no earlier request for it can be done. */
   async touch(revision: number): Promise<void> {
-    const { stored } = this.#parts.membership;
+    const { stored } = this.#node.keeper.membership;
     if (stored === undefined || this.#numberOf(stored) !== revision) return;
     await this.#swap(stored, stored.document, []);
   }
@@ -235,7 +233,7 @@ export class SlotLedger {
       ...also === undefined ? [] : [also],
     ];
     const conditions = swaps.map(({ key, revision }) => ({ key, revision }));
-    const outcome = await this.#parts.mirror.commit({
+    const outcome = await this.#node.keeper.mirror.commit({
       conditions: [...conditions, ...shards],
       changes: swaps.map(({ key, value }) => ({ key, value })),
     });

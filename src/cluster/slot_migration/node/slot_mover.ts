@@ -7,71 +7,21 @@
  * writes must not get into the midst of a pause.
  */
 
-import type { Clock } from "../../../base/interfaces.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import type { MoveAction, MoveEvent } from "../events.ts";
 import { type Attempt, isSame, type MoveMessage } from "../messages.ts";
 import { SlotMoves } from "../slot_moves.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { Arrivals } from "./arrivals.ts";
-import type { IncomingCopyParts } from "./incoming_copy.ts";
 import type { MoveStep } from "./move_tasks.ts";
-import {
-  type CopyOrder,
-  OutgoingCopy,
-  type OutgoingCopyParts,
-} from "./outgoing_copy.ts";
+import { type CopyOrder, OutgoingCopy } from "./outgoing_copy.ts";
 import type { RemovalPermits } from "./removal_permits.ts";
-import { SafeLog, type SafeLogParts } from "./safe_log.ts";
-import { SlotAccess, type SlotAccessParts } from "./slot_access.ts";
-import { SlotLedger, type SlotLedgerParts } from "./slot_ledger.ts";
-
-/** Part of a shard that says who leads it, and what is safe. */
-export interface ShardLead {
-  /** Epoch in which this node leads its shard; undefined if it does not. */
-  readonly leadingEpoch: number | undefined;
-  /** Whether it leads, and no other node can have been elected by now. */
-  readonly holdsLease: boolean;
-  /** Length of its log, and how much of that every copy in sync has: bytes. */
-  readonly offset: number;
-  readonly committedOffset: number;
-}
-
-/** Parts of the server that slots on their way use. */
-export type MovingParts =
-  & IncomingCopyParts
-  & OutgoingCopyParts["server"]
-  & Omit<SlotAccessParts, "routing">
-  & {
-    readonly clock: Clock;
-    readonly migration: { readonly inTransit: { readonly isEmpty: boolean } };
-    readonly replyGate: SafeLogParts["gate"];
-    readonly whenSettled: (callback: () => void) => void;
-  };
-
-/** Dependencies of {@linkcode SlotMover}. */
-export interface SlotMoverParts extends SlotLedgerParts {
-  readonly server: MovingParts;
-  readonly routing: SlotAccessParts["routing"];
-  readonly links: OutgoingCopyParts["links"] & {
-    send(node: string, channel: string, payload: string): boolean;
-  };
-  readonly lead: ShardLead;
-  readonly transactions: {
-    /** Whether slots may leave now; if not, they take no new locks for a while (T9). */
-    drain(slots: readonly number[]): boolean;
-    /** Whether a transaction has locked all slots, and so may flush keys that arrive. */
-    readonly isWholeLocked: boolean;
-  };
-  /** Removes the keys of slots that are other shards'; resolves when there are none. */
-  removeKeys(slots: readonly number[]): Promise<void>;
-  /** The same once their owners allow it. */
-  readonly permits: Pick<RemovalPermits, "remove">;
-  /** Removes the keys of all such slots that nobody has asked to keep. */
-  removeStrayKeys(): void;
-  /** Told of each step of a move. */
-  readonly onStep: (step: MoveStep) => void;
-}
+import { SafeLog } from "./safe_log.ts";
+import { SlotAccess } from "./slot_access.ts";
+import { SlotLedger } from "./slot_ledger.ts";
+import type { LocalNode } from "../../node/local_node.ts";
+import type { LeftOvers } from "./left_overs.ts";
+import { Migrations } from "../../../migrate/node/migrations.ts";
 
 /** Messages between leaders about slots that move. */
 export const MOVES_CHANNEL = "slot-moves";
@@ -82,9 +32,12 @@ const RETRY_MS = 200;
 /** Shortest time between two looks at the log. */
 const GROWTH_MS = 1;
 
-/** See the top of the file. */
+/** Feeds events to the migration state machine, and carries out its actions. */
 export class SlotMover {
-  readonly #parts: SlotMoverParts;
+  readonly #node: LocalNode;
+  readonly #leftOvers: LeftOvers;
+  readonly #permits: RemovalPermits;
+  readonly #onStep: (step: MoveStep) => void;
   readonly #access: SlotAccess;
   readonly #ledger: SlotLedger;
   readonly #arrivals: Arrivals;
@@ -108,16 +61,23 @@ export class SlotMover {
   >();
   #copies: readonly OutgoingCopy[] = [];
 
-  constructor(parts: SlotMoverParts, view: ClusterView) {
-    this.#parts = parts;
-    this.#view = view;
-    const { routing, server: { blocking, keyspace } } = parts;
-    this.#access = new SlotAccess({ blocking, keyspace, routing }, view);
+  constructor(
+    node: LocalNode,
+    leftOvers: LeftOvers,
+    permits: RemovalPermits,
+    onStep: (step: MoveStep) => void,
+  ) {
+    this.#node = node;
+    this.#leftOvers = leftOvers;
+    this.#permits = permits;
+    this.#onStep = onStep;
+    this.#view = node.view;
+    this.#access = new SlotAccess(node);
     this.#safeLog = this.#newSafeLog();
-    this.#ledger = new SlotLedger(parts, (event) => this.tell(event));
-    this.#arrivals = new Arrivals(parts, {
+    this.#ledger = new SlotLedger(node, leftOvers, (event) => this.tell(event));
+    this.#arrivals = new Arrivals(node, leftOvers, permits, {
       onBegin: (move, slots, from) =>
-        parts.onStep({ kind: "taking", move, slots, from }),
+        onStep({ kind: "taking", move, slots, from }),
       onReceived: (attempt, position) =>
         this.tell({ kind: "received", attempt, position }),
     });
@@ -140,8 +100,8 @@ export class SlotMover {
 
   /** To be called when this node begins to lead its shard, or does no more. */
   update(): void {
-    const { lead, server: { clock } } = this.#parts;
-    const epoch = lead.leadingEpoch;
+    const { server: { clock } } = this.#node;
+    const epoch = this.#node.shard.leadingEpoch;
     const shard = this.#view.myShard.id;
     if (epoch === this.#epoch && shard === this.#shard) return;
     if (this.#moves !== undefined) this.#stepDown();
@@ -156,7 +116,7 @@ export class SlotMover {
       pauseMsMax: PAUSE_MS_MAX,
       retryMs: RETRY_MS,
       isFree: (slots: readonly number[]) =>
-        this.#parts.transactions.drain(slots),
+        this.#node.transactions.drain(slots),
     };
     this.#moves = new SlotMoves(settings, clock.monotonicMs());
     this.#safeLog = this.#newSafeLog();
@@ -166,9 +126,7 @@ export class SlotMover {
 
   /** For one leadership: the next one's log may be another. */
   #newSafeLog(): SafeLog {
-    const { lead, server: { replyGate } } = this.#parts;
-    const onGrown = () => this.noteGrowth();
-    return new SafeLog({ gate: replyGate, log: lead, onGrown });
+    return new SafeLog(this.#node, () => this.noteGrowth());
   }
 
   #stepDown(): void {
@@ -182,7 +140,7 @@ export class SlotMover {
     this.#arrivals.endAll("this node is no longer the master");
     this.#leaving.clear();
     this.#access.openAll("all");
-    this.#parts.onStep({ kind: "stepped down" });
+    this.#onStep({ kind: "stepped down" });
   }
 
   close(): void {
@@ -194,7 +152,7 @@ export class SlotMover {
     const isBusy = this.#copies.length > 0 || this.#arrivals.isAny;
     if (!isBusy || this.#isScheduled) return;
     const waitMs = this.#growthMs + GROWTH_MS -
-      this.#parts.server.clock.monotonicMs();
+      this.#node.server.clock.monotonicMs();
     if (waitMs <= 0) this.#schedule();
     else {
       this.#isScheduled = true;
@@ -251,7 +209,7 @@ export class SlotMover {
   /** Keys that MIGRATE has on their way may be deleted here at any time. */
   #beginSoon(move: string, slots: readonly number[], to: string): void {
     if (this.#leaving.get(move)?.slots !== slots) return;
-    if (this.#parts.server.migration.inTransit.isEmpty) {
+    if (this.#node.server.get(Migrations).inTransit.isEmpty) {
       this.tell({ kind: "move", move, slots, to });
     } else setTimeout(() => this.#beginSoon(move, slots, to), GROWTH_MS);
   }
@@ -270,7 +228,7 @@ export class SlotMover {
   }
 
   readonly #runSettled = (): void => {
-    this.#parts.server.whenSettled(this.#run);
+    this.#node.server.whenSettled(this.#run);
   };
 
   readonly #run = (): void => {
@@ -287,7 +245,7 @@ export class SlotMover {
 
   /** Tells how long the log is: later writes stand behind that. */
   #tellLog(): void {
-    const { lead: { offset }, server } = this.#parts;
+    const { shard: { offset }, server } = this.#node;
     const safeOffset = this.#safeLog.measure();
     if (offset === this.#offset && safeOffset === this.#safeOffset) return;
     this.#offset = offset;
@@ -302,8 +260,8 @@ export class SlotMover {
     if (moves === undefined) return;
     // The source offers the slots again.
     const isOffer = event.kind === "message" && event.message.kind === "offer";
-    if (isOffer && this.#parts.transactions.isWholeLocked) return;
-    const nowMs = this.#parts.server.clock.monotonicMs();
+    if (isOffer && this.#node.transactions.isWholeLocked) return;
+    const nowMs = this.#node.server.clock.monotonicMs();
     for (const action of moves.handle(event, nowMs)) this.#act(action);
   }
 
@@ -312,7 +270,7 @@ export class SlotMover {
     if (dueMs === Infinity || this.#timerMs <= dueMs) return;
     clearTimeout(this.#timer);
     this.#timerMs = dueMs;
-    const delayMs = dueMs - this.#parts.server.clock.monotonicMs();
+    const delayMs = dueMs - this.#node.server.clock.monotonicMs();
     this.#timer = setTimeout(() => {
       this.#timerMs = Infinity;
       this.tell({ kind: "tick" });
@@ -322,7 +280,7 @@ export class SlotMover {
   // ------------------------------------------------------------------- actions
 
   #act(action: MoveAction): void {
-    const { leftOvers, links, onStep, removeStrayKeys } = this.#parts;
+    const { links } = this.#node;
     switch (action.kind) {
       case "send": {
         const text = JSON.stringify(action.message);
@@ -341,8 +299,8 @@ export class SlotMover {
         return;
       case "begin":
         this.#access.openAll("all");
-        removeStrayKeys();
-        return onStep({ kind: "leading" });
+        this.#node.strayKeys.removeAll();
+        return this.#onStep({ kind: "leading" });
       case "open":
         this.#access.open(
           action.slots,
@@ -362,12 +320,12 @@ export class SlotMover {
         return this.#arrivals.refuseOpen(this.#view.myShard.importing);
       case "drop":
         this.#arrivals.end(action.slots, "the migration was aborted");
-        this.#forget(action.slots, this.#parts.permits.remove(action.slots));
-        return onStep({ kind: "dropped", slots: action.slots });
+        this.#forget(action.slots, this.#permits.remove(action.slots));
+        return this.#onStep({ kind: "dropped", slots: action.slots });
       case "own":
         this.#arrivals.end(action.slots, "the slots have moved");
-        leftOvers.remove(action.slots);
-        return onStep({ kind: "taken", slots: action.slots });
+        this.#leftOvers.remove(action.slots);
+        return this.#onStep({ kind: "taken", slots: action.slots });
       case "ended":
         return this.#end(action);
     }
@@ -378,9 +336,9 @@ export class SlotMover {
     this.#leaving.delete(action.move);
     if (slots !== undefined) this.#access.open(slots, "all");
     if (slots !== undefined && action.outcome === "moved") {
-      this.#forget(slots, this.#parts.removeKeys(slots));
+      this.#forget(slots, this.#node.strayKeys.remove(slots));
     }
-    this.#parts.onStep(action);
+    this.#onStep(action);
   }
 
   /** Slots are left over no more when their keys are gone. */
@@ -389,14 +347,14 @@ export class SlotMover {
     removal: Promise<unknown>,
   ): Promise<void> {
     await removal;
-    await this.#parts.leftOvers.forget(slots);
+    await this.#leftOvers.forget(slots);
   }
 
   #step(
     kind: "copying" | "following" | "paused" | "resumed" | "giving",
     move: string,
   ): void {
-    this.#parts.onStep({ kind, move });
+    this.#onStep({ kind, move });
   }
 
   #noteOpening(
@@ -415,9 +373,8 @@ export class SlotMover {
   ): void {
     const [move] = [...this.#leaving].find(([, one]) => one.slots === slots)!;
     const order: CopyOrder = { attempt, move, slots, to };
-    const { lead, links, server } = this.#parts;
     const copy = new OutgoingCopy(
-      { server, links, position: () => lead.offset },
+      this.#node,
       order,
       {
         onWhole: () => {
@@ -425,7 +382,7 @@ export class SlotMover {
           this.#schedule();
         },
         onEnd: (reason) => {
-          this.#parts.onStep({ kind: "retried", move, reason });
+          this.#onStep({ kind: "retried", move, reason });
           this.tell({ kind: "disconnected", attempt });
         },
       },

@@ -1,6 +1,5 @@
 /** Runs a client's command, or the commands of its EXEC, as one cross-shard transaction. */
 
-import type { Random } from "../../../base/interfaces.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
@@ -20,24 +19,12 @@ import { execute, probe } from "../statements/execute.ts";
 import { sortLookupsOf } from "../statements/gather.ts";
 import { errorReply } from "../statements/resp.ts";
 import { Waiter, type Waiters } from "../waiters.ts";
-import { RelayedScript, type RelayedScriptParts } from "./relayed_script.ts";
+import { RelayedScript } from "./relayed_script.ts";
+import { context as executionContext } from "../../../framework/context.ts";
+import type { Server } from "../../../server/server.ts";
+import { SCRIPTING_OPTIONS } from "../../../scripting/options.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
-
-/** Parts of the server that clients' transactions use. */
-export interface ClientTransactionParts extends RelayedScriptParts {
-  readonly random: Random;
-  readonly keyspace: { readonly databases: number };
-  readonly access: RelayedScriptParts["access"] & {
-    mayReadAllKeys(client: Client, entry: CommandEntry): boolean;
-  };
-  readonly effects: { close(): void };
-  readonly tracking: {
-    undeclaredTracker(client: Client, keys: readonly string[]): () => void;
-  };
-  readonly stats: { countError(text: string): void };
-  readonly whenSettled: (callback: () => void) => void;
-}
 
 /** The keys that a client watches. */
 export interface Watched {
@@ -71,11 +58,14 @@ interface Attempt {
 /** A watched key has changed. */
 class WatchBroken extends Refusal {}
 
+/** A keyless command runs as its client, but its reply is captured and it cannot block. */
+const AFTER_COMMIT = executionContext("script");
+
 const UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
-/** See the top of the file. */
+/** Coordinates the cross-shard transactions of this node's clients, and builds their replies. */
 export class ClientTransactions {
-  readonly #parts: ClientTransactionParts;
+  readonly #server: Server;
   readonly #detached: DetachedExecutor;
   readonly #coordinator: Coordinator;
   readonly #waiters: Waiters;
@@ -84,27 +74,27 @@ export class ClientTransactions {
   readonly #busyWorkers = new WeakSet<Client>();
 
   constructor(
-    parts: ClientTransactionParts,
+    server: Server,
     detached: DetachedExecutor,
     coordinator: Coordinator,
     waiters: Waiters,
   ) {
-    const { core } = parts;
-    this.#parts = parts;
+    const { core } = server;
+    this.#server = server;
     this.#detached = detached;
     this.#coordinator = coordinator;
     this.#waiters = waiters;
     this.#facts = {
-      databases: parts.keyspace.databases,
+      databases: server.keyspace.databases,
       traitsOf: ({ name }) => detached.entryOf(name)!.traits,
       keysOf: ({ name, args }) => {
         const { spec, traits } = detached.entryOf(name)!;
-        return traits.channels === "first" && traits.forwarding !== undefined
+        return traits.shardChannels === "publishes"
           ? [{ index: 1, flags: [] }]
           : getKeys(spec, args);
       },
       mayWrite: (name) => (detached.entryOf(name)!.flagBits & CHANGES) !== 0,
-      slotOf: (key) => core.x.keySlot(core.putText(key), key.length),
+      slotOf: (key) => core.slotOf(key),
     };
   }
 
@@ -116,7 +106,7 @@ export class ClientTransactions {
   ): string | undefined {
     const option = sortLookupsOf(entry.traits, statement.args).at(0)?.[0];
     if (option === undefined) return undefined;
-    if (this.#parts.access.mayReadAllKeys(client, entry)) return undefined;
+    if (this.#server.access.mayReadAllKeys(client, entry)) return undefined;
     return `ERR ${option.toUpperCase()} option of SORT denied due to insufficient ACL permissions.`;
   }
 
@@ -190,7 +180,7 @@ export class ClientTransactions {
     const whole = isExec && !/^(CLUSTERDOWN|TRYAGAIN) /.test(text)
       ? execAbort(text)
       : text;
-    this.#parts.stats.countError(whole);
+    this.#server.stats.countError(whole);
     return errorReply(whole);
   }
 
@@ -208,7 +198,7 @@ export class ClientTransactions {
       return body({ client, job, context, messages: messages = [] });
     });
     if (messages.length > 0) {
-      await new Promise<void>(this.#parts.whenSettled);
+      await new Promise<void>(this.#server.whenSettled);
       for (const deliver of messages) deliver();
     }
     return value;
@@ -233,7 +223,7 @@ export class ClientTransactions {
       const outcomes = await execute(
         context,
         statements,
-        this.#parts.random,
+        this.#server.random,
         isEnd,
       );
       places.forEach((at, index) => replies[at] = outcomes[index].reply);
@@ -260,12 +250,12 @@ export class ClientTransactions {
     { client, context, job, messages }: Attempt,
     statement: Statement,
   ): Promise<string> {
-    const { config, random } = this.#parts;
+    const { config, random } = this.#server;
     const { transaction } = context;
     const savepoint = transaction.savepoint();
     const published = messages.length;
     const track = client.tracking && this.#readTracker(client, statement);
-    const script = new RelayedScript(this.#parts, this.#detached, {
+    const script = new RelayedScript(this.#server, this.#detached, {
       caller: client,
       untilMs: job.untilMs,
       messages,
@@ -280,7 +270,7 @@ export class ClientTransactions {
       check: () => transaction.check(),
     });
     const { reply, hasFailed } = await script.run(statement);
-    if (hasFailed && config.values.luaTransactional) {
+    if (hasFailed && config.of(SCRIPTING_OPTIONS).values.luaTransactional) {
       transaction.rollBackTo(savepoint);
       messages.length = published;
     }
@@ -300,14 +290,14 @@ export class ClientTransactions {
         .flatMap(keysOf).filter((key) => known.size < known.add(key).size);
       if (keys.length === 0 || client.tracking === undefined) return;
       client.forwarded!.afterReply(
-        this.#parts.tracking.undeclaredTracker(client, keys),
+        this.#server.tracking.undeclaredTracker(client, keys),
       );
     };
   }
 
   /** Runs a command without keys for its client. */
   async #runHere(client: Client, { name, args }: Statement): Promise<string> {
-    const { effects, turns, whenSettled } = this.#parts;
+    const { effects, turns, whenSettled } = this.#server;
     await new Promise<void>(whenSettled);
     if (client.isClosed) return "";
     const detached = this.#detached;
@@ -319,6 +309,7 @@ export class ClientTransactions {
           client,
           detached.entryOf(name)!,
           TRANSACTION_BYTES_MAX,
+          AFTER_COMMIT,
         );
       }) ?? errorReply(TOO_LARGE);
     } catch (error) {
@@ -329,7 +320,7 @@ export class ClientTransactions {
   }
 
   #blocking(client: Client, statement: Statement, untilMs?: number): Running {
-    const waiter = new Waiter(this.#coordinator.newId(), this.#parts.clock);
+    const waiter = new Waiter(this.#coordinator.newId(), this.#server.clock);
     const job = new Job(waiter);
     const flags = statement.flags | MAY_BLOCK;
     this.#waiters.add(waiter);
@@ -356,7 +347,7 @@ export class ClientTransactions {
     statement: Statement,
     untilMs: number | undefined,
   ): Promise<string> {
-    const { clock, random } = this.#parts;
+    const { clock, random } = this.#server;
     const startMs = clock.monotonicMs();
     let mayBeIdle = !this.#busyWorkers.has(client);
     const attempt = async ({ context }: Attempt): Promise<Outcome> => {

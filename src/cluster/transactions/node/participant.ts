@@ -4,7 +4,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import type { Clock } from "../../../base/interfaces.ts";
 import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import {
@@ -27,32 +26,9 @@ import { RedoLog } from "../redo_log.ts";
 import type { Session } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
 import { selectOf, type Trials, type Workspace } from "./trials.ts";
-
-/** Parts of the server that a participant uses. */
-export interface ParticipantServer {
-  readonly clock: Clock;
-  readonly ledger: TransactionLedger;
-  readonly log: { readonly cluster: { warning(message: string): void } };
-  readonly effects: { close(): void };
-  readonly pause: { readonly mode: string | undefined };
-  readonly scripting: { readonly isBusy: boolean };
-  readonly persistence: { readonly isLoading: boolean };
-  readonly isEnding: boolean;
-  readonly tracking: { broadcast(): void };
-  readonly blocking: { endPause(): void };
-  settleTouched(current: undefined): void;
-}
-
-/** Dependencies of a {@linkcode Participant}. */
-export interface ParticipantParts {
-  readonly server: ParticipantServer;
-  readonly locks: LockTable;
-  readonly checks: SlotChecks;
-  readonly trials: Trials;
-  slotCount(): number;
-  /** There is something for `sweep`, or a slot may have become free. */
-  onChange(): void;
-}
+import type { Server } from "../../../server/server.ts";
+import type { Routing } from "../../node/routing.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
 
 /** A transaction's part in this shard. */
 export class Branch implements Workspace {
@@ -87,19 +63,37 @@ const NOT_SERVING =
 const NO_EFFECTS = selectOf(0);
 const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
 
-/** See the top of the file. */
+/** Serves the requests of coordinators, and keeps a branch for each transaction in this shard. */
 export class Participant {
-  readonly #parts: ParticipantParts;
-  readonly #server: ParticipantServer;
+  readonly #server: Server;
+  readonly #routing: Routing;
+  readonly #locks: LockTable;
+  readonly #checks: SlotChecks;
+  readonly #trials: Trials;
+  readonly #onChange: () => void;
+  readonly #ledger: TransactionLedger;
   readonly #branches = new TransientMap<string, Branch>();
   /** Decisions that every participant has applied; they are removed together. */
   #finished: string[] = [];
   /** The epoch in which this node leads. */
   #epoch: number | undefined = undefined;
 
-  constructor(parts: ParticipantParts) {
-    this.#parts = parts;
-    this.#server = parts.server;
+  /** @param onChange is called when there is work for `sweep`, or a slot may have become free */
+  constructor(
+    server: Server,
+    routing: Routing,
+    locks: LockTable,
+    checks: SlotChecks,
+    trials: Trials,
+    onChange: () => void,
+  ) {
+    this.#server = server;
+    this.#routing = routing;
+    this.#locks = locks;
+    this.#checks = checks;
+    this.#trials = trials;
+    this.#onChange = onChange;
+    this.#ledger = server.get(Storage).ledger;
   }
 
   get branches(): ReadonlyTransientMap<string, Branch> {
@@ -121,25 +115,25 @@ export class Participant {
     this.#finished = [];
     for (const branch of this.#branches.values()) this.#drop(branch);
     if (epoch === undefined) return;
-    for (const { id, anchor, slots } of this.#server.ledger.prepared.values()) {
+    for (const { id, anchor, slots } of this.#ledger.prepared.values()) {
       const branch = new Branch(id, undefined, 0);
       branch.anchor = anchor;
       branch.state = "in doubt";
       this.#branches.set(id, branch);
-      this.#parts.locks.grant(branch.locks, {
+      this.#locks.grant(branch.locks, {
         shared: [],
         exclusive: slots === "all" ? [] : slots,
         whole: slots === "all" ? "exclusive" : undefined,
       });
     }
-    this.#parts.onChange();
+    this.#onChange();
   }
 
   /** Whether data may be read now, or changed too (R19). */
   isServing(writes: boolean): boolean {
-    const { isEnding, pause: { mode }, persistence, scripting } = this.#server;
-    return this.isLeading && !isEnding && !scripting.isBusy &&
-      !persistence.isLoading &&
+    const { pause: { mode }, state } = this.#server;
+    return this.isLeading && !state.isEnding && !state.isScriptBusy &&
+      !state.isLoading &&
       (mode === undefined || (mode === "write" && !writes));
   }
 
@@ -188,37 +182,36 @@ export class Participant {
   // ------------------------------------------------------------------- trials
 
   #lock(session: Session, number: number, request: RunRequest): void {
-    const { checks, locks, onChange } = this.#parts;
     const { id, isFirst, locks: wanted } = request;
     this.#need(wanted.exclusive.length > 0 || wanted.whole === "exclusive");
-    checks.check(request);
+    this.#checks.check(request);
     if (isFirst && !this.#branches.has(id)) {
       const untilMs = this.#server.clock.monotonicMs() + TRANSACTION_MS_MAX;
       this.#branches.set(id, new Branch(id, session, untilMs));
-      onChange();
+      this.#onChange();
     }
     const branch = this.#running(session, id);
     branch.author = request.author;
-    const mustQueue = isFirst && !locks.isFree(wanted);
-    if (!mustQueue && locks.tryLock(branch.locks, wanted)) {
+    const mustQueue = isFirst && !this.#locks.isFree(wanted);
+    if (!mustQueue && this.#locks.tryLock(branch.locks, wanted)) {
       this.#try(session, number, branch, request);
     } else if (mustQueue && request.mayWait) {
       const proceed = (): void => this.#proceed(branch, number, request);
       const place = { locks: wanted, owner: branch.locks, proceed };
       branch.waiting = { place, number };
-      locks.enqueue(place);
+      this.#locks.enqueue(place);
     } else throw new Retry("", true);
   }
 
   /** A request has waited for its locks, and has them. */
   #proceed(branch: Branch, number: number, request: RunRequest): void {
     if (this.#branches.get(branch.id) !== branch) {
-      return this.#parts.locks.release(branch.locks);
+      return this.#locks.release(branch.locks);
     }
     branch.waiting = undefined;
     this.#attempt(branch.session!, number, branch.id, () => {
       this.#need(false);
-      this.#parts.checks.check(request);
+      this.#checks.check(request);
       this.#try(branch.session!, number, branch, request);
     });
   }
@@ -229,18 +222,17 @@ export class Participant {
     branch: Branch,
     request: RunRequest,
   ): void {
-    const { checks, slotCount, trials } = this.#parts;
     const { commands, decider, rollBackTo, round, votes, waiter } = request;
     // While writes are paused, keys do not expire, and effects would lack that.
     this.#need(
       branch.locks.exclusive.size > 0 || branch.locks.whole === "exclusive",
     );
     if (branch.anchor < 0) {
-      branch.anchor = checks.anchorFor(request);
+      branch.anchor = this.#checks.anchorFor(request);
       branch.nowMs = this.#server.clock.nowMs();
     }
     if (rollBackTo !== undefined) branch.redo.rollBackTo(rollBackTo);
-    const results = commands.length === 0 ? [] : trials.run(
+    const results = commands.length === 0 ? [] : this.#trials.run(
       branch,
       round,
       commands,
@@ -255,7 +247,7 @@ export class Participant {
         : "read",
       text: "",
       anchor: branch.anchor,
-      slotCount: slotCount(),
+      slotCount: this.#routing.view.myShard.slotCount,
       results,
     };
     if (isVoting) session.replyCommitted(number, reply);
@@ -299,12 +291,12 @@ export class Participant {
 
   #needAnchor([anchor]: readonly number[]): void {
     this.#need(true);
-    if (!this.#parts.checks.serves(anchor)) throw new Retry(NOT_SERVING);
+    if (!this.#checks.serves(anchor)) throw new Retry(NOT_SERVING);
   }
 
   /** T4, T5. */
   #vote(branch: Branch, decider: number | undefined): Reply["status"] {
-    const { ledger, effects } = this.#server;
+    const { effects } = this.#server;
     this.#need(branch.hasWrites);
     if (!branch.hasWrites) {
       this.#drop(branch);
@@ -316,7 +308,7 @@ export class Participant {
     const { id, anchor, locks: { shared, exclusive, whole } } = branch;
     const slots = whole ? "all" : [...new Set([...exclusive, ...shared])];
     const redo = pooledLatin1(branch.redo.effects || NO_EFFECTS);
-    ledger.prepare({ id, anchor, decider, slots, redo });
+    this.#ledger.prepare({ id, anchor, decider, slots, redo });
     effects.close();
     branch.state = "prepared";
     return "prepared";
@@ -326,9 +318,9 @@ export class Participant {
   #decide(branch: Branch, participants: readonly number[]): void {
     const { id, anchor } = branch;
     this.#need(true);
-    this.#parts.trials.commit(branch.redo.effects, true, () => {
+    this.#trials.commit(branch.redo.effects, true, () => {
       if (participants.length === 0) return;
-      this.#server.ledger.decide({ id, anchor, participants });
+      this.#ledger.decide({ id, anchor, participants });
     });
     this.#publish(branch);
   }
@@ -336,7 +328,7 @@ export class Participant {
   /** T7b. */
   #outcome(id: string, anchors: readonly number[]): Reply["status"] {
     this.#needAnchor(anchors);
-    if (this.#server.ledger.decided.has(id)) return "committed";
+    if (this.#ledger.decided.has(id)) return "committed";
     const branch = this.#branches.get(id);
     if (branch?.state === "running") this.#drop(branch);
     return "aborted";
@@ -344,7 +336,7 @@ export class Participant {
 
   /** Applies a transaction's outcome (T7a); false if that has to be repeated later. */
   finish(id: string, outcome: "committed" | "aborted"): boolean {
-    const { effects, ledger } = this.#server;
+    const { effects } = this.#server;
     const branch = this.#branches.get(id);
     if (branch === undefined) return true;
     if (branch.state === "running") {
@@ -352,25 +344,25 @@ export class Participant {
       return true;
     }
     branch.state = outcome === "committed" ? outcome : "in doubt";
-    this.#parts.onChange();
+    this.#onChange();
     if (!this.isServing(true)) return false;
     if (outcome === "committed") return this.#apply(branch);
-    ledger.resolve(id, outcome);
+    this.#ledger.resolve(id, outcome);
     effects.close();
     this.#drop(branch);
     return true;
   }
 
   #apply(branch: Branch): boolean {
-    const { ledger, log } = this.#server;
+    const { log } = this.#server;
     const { id, session, redo } = branch;
-    const record = ledger.prepared.get(id);
+    const record = this.#ledger.prepared.get(id);
     assert(record !== undefined, "a prepared transaction has no record");
     try {
-      this.#parts.trials.commit(
+      this.#trials.commit(
         session === undefined ? latin1FromBytes(record.redo) : redo.effects,
         session !== undefined,
-        () => ledger.resolve(id, "committed"),
+        () => this.#ledger.resolve(id, "committed"),
       );
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
@@ -390,22 +382,21 @@ export class Participant {
   #publish(branch: Branch): void {
     this.#drop(branch);
     branch.redo.deliver();
-    if (branch.author) this.#parts.trials.reportChangesAs(branch.author);
+    if (branch.author) this.#trials.reportChangesAs(branch.author);
     this.#server.settleTouched(undefined);
     this.#server.tracking.broadcast();
   }
 
   #drop(branch: Branch): void {
-    const { locks } = this.#parts;
     const { session, waiting } = branch;
     this.#branches.take(branch.id);
     if (waiting !== undefined) {
-      locks.cancel(waiting.place);
+      this.#locks.cancel(waiting.place);
       session!.reply(waiting.number, statusReply("retry", TOO_SLOW));
     }
     // Blocked clients are served before the next transaction gets the locks.
     this.#server.blocking.endPause();
-    locks.release(branch.locks);
+    this.#locks.release(branch.locks);
   }
 
   /** Nothing more is to be expected of a transaction's coordinator. */
@@ -424,17 +415,17 @@ export class Participant {
   /** Every participant has committed its part (T8). */
   forget(id: string): void {
     if (this.isLeading) this.#finished.push(id);
-    this.#parts.onChange();
+    this.#onChange();
   }
 
   /** Removes the decisions that are finished. */
   flushFinished(): void {
-    const { effects, ledger } = this.#server;
+    const { effects } = this.#server;
     if (!this.hasFinished || !this.isServing(true)) return;
     const ids = new Set(this.#finished.splice(0));
-    const known = [...ids].filter((id) => ledger.decided.has(id));
+    const known = [...ids].filter((id) => this.#ledger.decided.has(id));
     if (known.length === 0) return;
-    ledger.forget(known);
+    this.#ledger.forget(known);
     effects.close();
   }
 
@@ -449,12 +440,12 @@ export class Participant {
 
   /** Whether a lock or an anchor keeps one of the slots in this shard (T9). */
   pins(slots: ReadonlySet<number>): boolean {
-    const { locks } = this.#parts;
     const holders = [
       ...this.#branches.values(),
-      ...this.isLeading ? this.#server.ledger.decided.values() : [],
+      ...this.isLeading ? this.#ledger.decided.values() : [],
     ];
     return holders.some(({ anchor }) => slots.has(anchor)) ||
-      (locks.isAny && [...slots].some((slot) => locks.isLocked(slot)));
+      (this.#locks.isAny &&
+        [...slots].some((slot) => this.#locks.isLocked(slot)));
   }
 }

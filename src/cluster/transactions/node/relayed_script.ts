@@ -5,7 +5,6 @@
  */
 
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
-import type { Clock } from "../../../base/interfaces.ts";
 import { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
@@ -21,15 +20,7 @@ import {
   type ScriptHost,
   untagged,
 } from "../../../scripting/mod.ts";
-import type { Access } from "../../../server/execution/access.ts";
-import type {
-  Refusals,
-  ScriptRights,
-} from "../../../server/execution/refusals.ts";
-import type {
-  DetachedExecutor,
-  DetachedParts,
-} from "../../../scripting/node/detached_executor.ts";
+import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { replyScriptError } from "../../../scripting/node/script_reply.ts";
 import type { FoundScript } from "../../../scripting/node/script_run.ts";
 import { Fieldsets } from "../../../types/hash/fieldsets.ts";
@@ -38,21 +29,11 @@ import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { ALLOWS_OOM, NO_TOUCH, SCRIPTED, type Statement } from "../messages.ts";
 import { errorReply, isError, lineOf } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
-
-/** Parts of the server that relayed scripts use. */
-export interface RelayedScriptParts extends DetachedParts {
-  readonly clock: Clock;
-  readonly config: { readonly values: { readonly luaTransactional: boolean } };
-  readonly access: Pick<Access, "findDenial">;
-  readonly refusals: Pick<Refusals, "forScript">;
-  readonly pubsub: { hold: ((deliver: () => void) => void) | undefined };
-  readonly scripting: {
-    readonly isBusy: boolean;
-    intercept(run: () => void): FoundScript | undefined;
-  };
-  readonly turns: { tick(): void };
-  afterWaitingEvents(callback: () => void): void;
-}
+import { SCRIPT } from "../../../framework/context.ts";
+import type { Server } from "../../../server/server.ts";
+import type { ScriptRights } from "../../../server/execution/admission_rule.ts";
+import { Scripting } from "../../../scripting/node/scripting.ts";
+import { SCRIPTING_OPTIONS } from "../../../scripting/options.ts";
 
 /** The transaction that a script is part of. */
 export interface ScriptScope {
@@ -90,10 +71,10 @@ const SLICE_MS = 5;
 const SELECTIVE_REPLICATION =
   "ERR redis.set_repl is not supported in a script that uses several shards";
 
-/** See the top of the file. */
+/** Runs one script, and relays its calls to the shards that have their keys. */
 export class RelayedScript implements ScriptHost {
   readonly core: Core;
-  readonly #parts: RelayedScriptParts;
+  readonly #server: Server;
   readonly #detached: DetachedExecutor;
   readonly #scope: ScriptScope;
   readonly #client: Client;
@@ -113,30 +94,30 @@ export class RelayedScript implements ScriptHost {
   #sliceEndMs = 0;
 
   constructor(
-    parts: RelayedScriptParts,
+    server: Server,
     detached: DetachedExecutor,
     scope: ScriptScope,
   ) {
-    this.core = parts.core;
-    this.#parts = parts;
+    this.core = server.core;
+    this.#server = server;
     this.#detached = detached;
     this.#scope = scope;
     const { user, address, name, isNoTouch } = scope.caller;
-    const port = silentPort(parts.core);
+    const port = silentPort(server.core);
     this.#client = Object.assign(new Client(0, address, "", false, 0, port), {
       user,
       name,
       isNoTouch,
       isAuthenticated: true,
-      isScript: true,
-      // They end with the script, so they are not counted as retained.
-      fieldsets: new Fieldsets(),
+      context: SCRIPT,
     });
+    // They end with the script, so they are not counted as retained.
+    this.#client.attach(new Fieldsets());
   }
 
   /** Runs EVAL, FCALL or a related command. Throws what the transaction throws. */
   async run(statement: Statement): Promise<ScriptResult> {
-    while (this.#parts.scripting.isBusy) await this.#giveWay();
+    while (this.#server.state.isScriptBusy) await this.#giveWay();
     const found = this.#find(statement);
     if (typeof found === "string") return { reply: found, hasFailed: false };
     const { script, machine, given } = found;
@@ -152,7 +133,7 @@ export class RelayedScript implements ScriptHost {
         if (proceed() === "suspended") proceed = machine.park();
         else result = this.#resultOf(found, statement.protocol);
       });
-      if (this.#parts.clock.monotonicMs() > this.#scope.untilMs) {
+      if (this.#server.clock.monotonicMs() > this.#scope.untilMs) {
         throw new Refusal(TOO_SLOW);
       }
       if (this.#isAwaiting || result !== undefined) {
@@ -161,23 +142,23 @@ export class RelayedScript implements ScriptHost {
         if (result !== undefined) return result;
       }
       // This node's own shard answers in microtasks, which let no other client in.
-      if (this.#parts.clock.monotonicMs() > this.#sliceEndMs) {
+      if (this.#server.clock.monotonicMs() > this.#sliceEndMs) {
         await this.#giveWay();
       }
-      while (this.#parts.scripting.isBusy) await this.#giveWay();
+      while (this.#server.state.isScriptBusy) await this.#giveWay();
     }
   }
 
   async #giveWay(): Promise<void> {
     await new Promise<void>((resolve) =>
-      this.#parts.afterWaitingEvents(resolve)
+      this.#server.afterWaitingEvents(resolve)
     );
     this.#scope.check();
     this.#beginSlice();
   }
 
   #beginSlice(): void {
-    this.#sliceEndMs = this.#parts.clock.monotonicMs() + SLICE_MS;
+    this.#sliceEndMs = this.#server.clock.monotonicMs() + SLICE_MS;
   }
 
   /** Has the command's own handler check its arguments; its error reply if it finds no script. */
@@ -187,7 +168,7 @@ export class RelayedScript implements ScriptHost {
     return detached.inFrame(() => {
       let reply = "";
       detached.load(args);
-      return this.#parts.scripting.intercept(() => {
+      return this.#server.get(Scripting).intercept(() => {
         reply = detached.run(client, detached.entryOf(name)!, Infinity)!;
       }) ?? reply;
     });
@@ -199,7 +180,7 @@ export class RelayedScript implements ScriptHost {
 
   /** Runs Lua until it ends or is suspended. */
   #slice({ writer }: FoundScript, run: () => void): void {
-    const { core: { x }, pubsub, turns } = this.#parts;
+    const { core: { x }, pubsub, turns } = this.#server;
     turns.tick();
     pubsub.hold = this.#hold;
     try {
@@ -218,7 +199,7 @@ export class RelayedScript implements ScriptHost {
   }
 
   #resultOf({ machine, script }: FoundScript, protocol: number): ScriptResult {
-    const { core, executor: { call } } = this.#parts;
+    const { core, executor: { call } } = this.#server;
     const { isError: hasFailed, result } = machine;
     const reply = this.#detached.capture(protocol, () => {
       if (hasFailed) replyScriptError(call.reply, script, result, false);
@@ -253,14 +234,14 @@ export class RelayedScript implements ScriptHost {
 
   relay(count: number, site: CallSite): Relay {
     if (this.#answer !== undefined) return "here";
-    const { core, core: { x }, refusals } = this.#parts;
+    const { core, core: { x }, admission } = this.#server;
     x.frameSetCount(count);
     const entry = this.#entryOf(x.nameFind());
     const rights = this.#rights;
     rights.db = this.#client.db;
     this.#refusal = entry === undefined
       ? "ERR Unknown Redis command called from script"
-      : refusals.forScript(this.#scope.caller, entry, rights);
+      : admission.forScript(this.#scope.caller, entry, rights);
     if (this.#refusal !== undefined) return "here";
     const args: string[] = [];
     for (let at = 0; at < count; at++) {
@@ -268,7 +249,8 @@ export class RelayedScript implements ScriptHost {
     }
     const statement = withFieldset(
       this.#statementOf(entry!, args),
-      this.#client.fieldsets,
+      entry!.traits,
+      this.#client.attached(Fieldsets),
     );
     if (!this.#scope.isRelayed(statement)) return "here";
     const isWrite = (entry!.flagBits & FLAG_BITS.write) !== 0;
@@ -308,7 +290,8 @@ export class RelayedScript implements ScriptHost {
   #queue(statement: Statement, site: CallSite): Relay {
     // Without a rollback, the calls after one that fails must not have run.
     const mayPass = site.isResultIgnored &&
-      (!site.isRaising || this.#parts.config.values.luaTransactional);
+      (!site.isRaising ||
+        this.#server.config.of(SCRIPTING_OPTIONS).values.luaTransactional);
     const isFull = this.#pending.length >= PENDING_CALLS_MAX ||
       this.#pendingBytes >= PENDING_BYTES_MAX;
     const passes = mayPass && !(isFull && site.canWait);
@@ -325,14 +308,14 @@ export class RelayedScript implements ScriptHost {
   }
 
   #entryOf(id: number): CommandEntry | undefined {
-    const entry = this.#parts.table.entries[id] as CommandEntry | undefined;
+    const entry = this.#server.table.entries[id] as CommandEntry | undefined;
     const isIncomplete = entry?.subcommands.length &&
       this.core.x.frameCount() > 1;
     return isIncomplete ? undefined : entry;
   }
 
   command(id: number): string | undefined {
-    const { core, executor } = this.#parts;
+    const { core, executor } = this.#server;
     const answer = this.#answer;
     this.#answer = undefined;
     if (answer !== undefined) {
@@ -343,8 +326,8 @@ export class RelayedScript implements ScriptHost {
     }
     const entry = this.#entryOf(id);
     if (this.#refusal === undefined) {
-      executor.executeScripted(this.#client, entry!);
-    } else executor.noteRejected(entry, this.#refusal);
+      executor.execute(this.#client, entry!);
+    } else executor.accounting.noteRejected(entry, this.#refusal);
     return this.#refusal;
   }
 
@@ -356,7 +339,7 @@ export class RelayedScript implements ScriptHost {
     const entry = this.#entryOf(this.core.x.nameFind());
     const { user, db } = this.#client;
     return entry &&
-      this.#parts.access.findDenial(user, entry, 0, db) === undefined;
+      this.#server.access.findDenial(user, entry, 0, db) === undefined;
   }
 
   setProtocol(version: 2 | 3): void {
@@ -369,7 +352,7 @@ export class RelayedScript implements ScriptHost {
   }
 
   interrupt(isYieldable: boolean): InterruptAction {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#server.clock.monotonicMs();
     if (nowMs > this.#scope.untilMs) return { error: TOO_SLOW };
     return isYieldable && nowMs > this.#sliceEndMs ? "yield" : "continue";
   }

@@ -3,48 +3,49 @@
  * decider for the outcome, and a decider repeats its decision until all have applied it.
  */
 
-import type {
-  DecidedRecord,
-  TransactionLedger,
-} from "../../../persistence/mod.ts";
+import type { DecidedRecord } from "../../../persistence/mod.ts";
 import type { Channels } from "../channels.ts";
 import type { ControlRequest, Reply } from "../messages.ts";
 import type { Participant } from "./participant.ts";
-import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
-
-/** Dependencies of a {@linkcode Resolver}. */
-export interface ResolverParts {
-  readonly ledger: TransactionLedger;
-  readonly replyGate: CommitWaits;
-  readonly participant: Participant;
-  readonly channels: Pick<Channels, "to">;
-  leaderOf(slot: number): string | undefined;
-}
+import type { ClusterMap } from "../../forwarding/cluster_map.ts";
+import type { Server } from "../../../server/server.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
 
 /** A coordinator has this long to complete a decision, and a question to be answered. */
 const PATIENCE_MS = 1000;
 
-/** See the top of the file. */
+/** Asks for outcomes and repeats decisions, at intervals, until they are applied. */
 export class Resolver {
-  readonly #parts: ResolverParts;
+  readonly #server: Server;
+  readonly #participant: Participant;
+  readonly #channels: Channels;
+  readonly #map: () => ClusterMap;
   /** When each transaction is to be looked at next, on the monotonic clock. */
   #dueMs = new Map<string, number>();
 
-  constructor(parts: ResolverParts) {
-    this.#parts = parts;
+  constructor(
+    server: Server,
+    participant: Participant,
+    channels: Channels,
+    map: () => ClusterMap,
+  ) {
+    this.#server = server;
+    this.#participant = participant;
+    this.#channels = channels;
+    this.#map = map;
   }
 
   sweep(nowMs: number): void {
-    const { ledger, participant } = this.#parts;
+    const { ledger } = this.#server.get(Storage);
     const before = this.#dueMs;
     const dueMs = this.#dueMs = new Map<string, number>();
-    if (!participant.isServing(true)) return;
+    if (!this.#participant.isServing(true)) return;
     const isDue = (id: string, firstMs: number): boolean => {
       const atMs = before.get(id) ?? firstMs;
       dueMs.set(id, atMs <= nowMs ? nowMs + PATIENCE_MS : atMs);
       return atMs <= nowMs;
     };
-    for (const { id, state } of participant.branches.values()) {
+    for (const { id, state } of this.#participant.branches.values()) {
       if (state === "in doubt" && isDue(id, nowMs)) this.#askOutcome(id);
     }
     for (const record of ledger.decided.values()) {
@@ -53,25 +54,25 @@ export class Resolver {
   }
 
   async #askOutcome(id: string): Promise<void> {
-    const { ledger, participant } = this.#parts;
+    const { ledger } = this.#server.get(Storage);
     const status = await this.#ask(
       "outcome",
       id,
       ledger.prepared.get(id)!.decider,
     );
     if (status === "committed" || status === "aborted") {
-      participant.finish(id, status);
+      this.#participant.finish(id, status);
     } else this.#dueMs.delete(id);
   }
 
   /** Only a decision that is committed may be told (T7c). */
   #repeat({ id, participants }: DecidedRecord): void {
-    this.#parts.replyGate.whenCommitted(async () => {
+    this.#server.replyGate.whenCommitted(async () => {
       const statuses = await Promise.all(
         participants.map((anchor) => this.#ask("commit", id, anchor)),
       );
       if (statuses.every((status) => status === "committed")) {
-        this.#parts.participant.forget(id);
+        this.#participant.forget(id);
       }
     }, () => {});
   }
@@ -81,10 +82,10 @@ export class Resolver {
     id: string,
     anchor: number,
   ): Promise<Reply["status"] | undefined> {
-    const leader = this.#parts.leaderOf(anchor);
+    const leader = this.#map().leaderOf(anchor);
     const channel = leader === undefined
       ? undefined
-      : this.#parts.channels.to(leader);
+      : this.#channels.to(leader);
     return new Promise((resolve) => {
       if (channel === undefined) return resolve(undefined);
       channel.ask(

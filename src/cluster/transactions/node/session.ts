@@ -3,21 +3,11 @@
 import type { Client } from "../../../framework/client.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
 import type { KeyWatcher } from "../../../server/changes/blocking.ts";
-import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
 import type { Port } from "../channels.ts";
 import { type Reply, statusReply } from "../messages.ts";
 import type { SlotGuard } from "./slot_guard.ts";
 import type { KeyUse } from "./trials.ts";
-
-/** Parts of the server that a session uses. */
-export interface SessionParts {
-  readonly clock: { monotonicMs(): number };
-  readonly blocking: {
-    watch(watcher: KeyWatcher, db: number, key: string): void;
-    unwatch(watcher: KeyWatcher, db: number, key: string): void;
-  };
-  readonly replyGate: CommitWaits;
-}
+import type { Server } from "../../../server/server.ts";
 
 /** A woken client that has not come for its element in this time loses its reservation. */
 const RESERVATION_MS = 200;
@@ -37,29 +27,28 @@ interface WatchedKey extends KeyWatcher {
 
 /** Dependencies of a {@linkcode Session} besides the server. */
 export interface SessionOwner {
-  readonly guard: Pick<SlotGuard, "reserve" | "unreserve">;
-  slotOf(key: string): number;
+  readonly guard: SlotGuard;
   /** A reservation has begun, which needs `sweep`. */
   onChange(): void;
   onEnd(session: Session): void;
 }
 
-/** See the top of the file. */
+/** Sends one coordinator its replies, and wakes its blocked clients. */
 export class Session {
   /** The ID of the node at the other end. */
   readonly node: string;
   port!: Port<Reply>;
   isEnded = false;
-  readonly #parts: SessionParts;
+  readonly #server: Server;
   readonly #owner: SessionOwner;
   /** By waiter and `db:key`. */
   readonly #watched = new Map<string, Map<string, WatchedKey>>();
   /** The reserved slots by waiter, in the order in which they were woken. */
   readonly #reserved = new Map<string, Reservation>();
 
-  constructor(parts: SessionParts, owner: SessionOwner, node: string) {
+  constructor(server: Server, owner: SessionOwner, node: string) {
     this.node = node;
-    this.#parts = parts;
+    this.#server = server;
     this.#owner = owner;
   }
 
@@ -74,7 +63,7 @@ export class Session {
   /** A vote or an outcome waits for the committed offset and the lease (R10, R11). */
   replyCommitted(number: number, message: Reply): void {
     const release = (): void => this.reply(number, message);
-    this.#parts.replyGate.whenCommitted(release, this.close);
+    this.#server.replyGate.whenCommitted(release, this.close);
   }
 
   readonly close = (): void => {
@@ -128,15 +117,15 @@ export class Session {
       wake,
     };
     keys.set(`${db}:${key}`, watched);
-    this.#parts.blocking.watch(watched, db, key);
+    this.#server.blocking.watch(watched, db, key);
   }
 
   #reserve(waiter: string, key: string): boolean {
-    const slot = this.#owner.slotOf(key);
+    const slot = this.#server.core.slotOf(key);
     const own = this.#reserved.get(waiter);
     if (own?.slots.includes(slot)) return true;
     if (!this.#owner.guard.reserve(slot)) return false;
-    const untilMs = this.#parts.clock.monotonicMs() + RESERVATION_MS;
+    const untilMs = this.#server.clock.monotonicMs() + RESERVATION_MS;
     if (own !== undefined) own.slots.push(slot);
     else this.#reserved.set(waiter, { slots: [slot], untilMs, onEnd: [] });
     this.#owner.onChange();
@@ -153,7 +142,7 @@ export class Session {
 
   unwait(waiter: string): void {
     for (const watched of this.#watched.get(waiter)?.values() ?? []) {
-      this.#parts.blocking.unwatch(watched, watched.db, watched.key);
+      this.#server.blocking.unwatch(watched, watched.db, watched.key);
     }
     this.#watched.delete(waiter);
     this.rest(waiter);

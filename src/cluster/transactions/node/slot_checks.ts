@@ -1,46 +1,35 @@
 /** Which slots a transaction may lock here, and the draining of slots that are to leave (T9). */
 
-import type { Clock } from "../../../base/interfaces.ts";
-import type { ClusterView } from "../../topology/view.ts";
 import { UNSETTLED } from "../../forwarding/unavailable.ts";
 import { Retry } from "../errors.ts";
 import type { RunRequest } from "../messages.ts";
-
-/** Dependencies of {@linkcode SlotChecks}. */
-export interface SlotChecksParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  view(): ClusterView;
-  readonly holds: {
-    /** Whether writes to a slot wait because it is changing hands. */
-    keepsWrites(slot: number): boolean;
-    /** Whether a command on all keys has to wait for a migration. */
-    keepsWhole(isFlush: boolean): boolean;
-  };
-  /** Whether MIGRATE has keys of such a slot on their way. */
-  isInTransit(isConcerned: (slot: number) => boolean): boolean;
-}
+import type { Server } from "../../../server/server.ts";
+import type { Routing } from "../../node/routing.ts";
+import { Migrations } from "../../../migrate/node/migrations.ts";
 
 const MOVING = "TRYAGAIN The keys are being migrated to another node";
 
 /** If locks do not go, such as those of a transaction in doubt, slots open again for as long. */
 const DRAIN_MS = 1000;
 
-/** See the top of the file. */
+/** Checks that this shard owns the slots of a request, and that they are not moving. */
 export class SlotChecks {
-  readonly #parts: SlotChecksParts;
+  readonly #server: Server;
+  readonly #routing: Routing;
   /** Slots that take no new locks, by the lists that asked for it. */
   readonly #drains = new Map<
     readonly number[],
     { readonly slots: ReadonlySet<number>; readonly sinceMs: number }
   >();
 
-  constructor(parts: SlotChecksParts) {
-    this.#parts = parts;
+  constructor(server: Server, routing: Routing) {
+    this.#server = server;
+    this.#routing = routing;
   }
 
   /** Refuses new locks on slots for a while; returns them as a set. */
   drain(slots: readonly number[]): ReadonlySet<number> {
-    const sinceMs = this.#parts.clock.monotonicMs();
+    const sinceMs = this.#server.clock.monotonicMs();
     this.#expire(sinceMs);
     if (!this.#drains.has(slots)) {
       this.#drains.set(slots, { slots: new Set(slots), sinceMs });
@@ -65,7 +54,7 @@ export class SlotChecks {
   /** Without a slot: whether any is drained. */
   #isDrained(slot?: number): boolean {
     if (this.#drains.size === 0) return false;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#server.clock.monotonicMs();
     this.#expire(nowMs);
     for (const { slots, sinceMs } of this.#drains.values()) {
       const isConcerned = slot === undefined || slots.has(slot);
@@ -76,15 +65,15 @@ export class SlotChecks {
 
   /** Whether this shard owns a slot, and is certain of it. */
   serves(slot: number): boolean {
-    const view = this.#parts.view();
+    const view = this.#routing.view;
     return view.ownerOf(slot) === view.myShard &&
-      !this.#parts.holds.keepsWrites(slot);
+      !this.#routing.holds.keepsWrites(slot);
   }
 
   /** Throws `Retry` unless the request's locks may be taken here. */
   check({ locks: { shared, exclusive, whole }, open }: RunRequest): void {
-    const { holds, isInTransit } = this.#parts;
-    const view = this.#parts.view();
+    const { holds } = this.#routing;
+    const view = this.#routing.view;
     if (!view.isOk) throw new Retry("CLUSTERDOWN The cluster is down");
     const slots = shared.concat(exclusive);
     const { myShard } = view;
@@ -100,15 +89,16 @@ export class SlotChecks {
     }
     const isWholeMoving = whole !== undefined &&
       (holds.keepsWhole(whole === "exclusive") || this.#isDrained());
-    if (
-      isWholeMoving ||
-      isInTransit((slot) => whole !== undefined || slots.includes(slot))
-    ) throw new Retry(MOVING);
+    if (isWholeMoving) throw new Retry(MOVING);
+    const { core } = this.#server;
+    const isInTransit = this.#server.get(Migrations).inTransit
+      .hasAny((key) => whole !== undefined || slots.includes(core.slotOf(key)));
+    if (isInTransit) throw new Retry(MOVING);
   }
 
   /** A slot by which the transaction can find this shard. Throws `Retry` if there is none. */
   anchorFor({ locks: { shared, exclusive } }: RunRequest): number {
-    const { myShard } = this.#parts.view();
+    const { myShard } = this.#routing.view;
     const isStable = (slot: number): boolean =>
       this.serves(slot) && !myShard.migrating.has(slot) &&
       !this.#isDrained(slot);

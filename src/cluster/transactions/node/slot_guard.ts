@@ -6,59 +6,61 @@
  * Ordinary commands then wait for a moment, so that it gets the element, as on one server.
  */
 
-import type { Clock } from "../../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
-import type { SlotKeys } from "../../../keyspace/mod.ts";
 import { LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
 import { type Postponed, WaitQueue } from "../../../framework/wait.ts";
+import type { Server } from "../../../server/server.ts";
+import type { Hold } from "../../../server/execution/admission_rule.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
-/** Dependencies of {@linkcode SlotGuard}. */
-export interface SlotGuardParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly slots: Pick<SlotKeys, "pin" | "pinAll">;
-  readonly blocking: { endPause(): void };
-  readonly routing: {
-    /** Closes the fast lane for a slot, or opens it again. */
-    closeLane(slot: number, isClosed: boolean): void;
-    closeLanes(isClosed: (slot: number) => boolean): void;
-    seesOneServer(client: Client): boolean;
-  };
-  /** Whether a prepared transaction has lost its coordinator. */
-  isInDoubt(): boolean;
-  /** Locks have been released. */
-  onChange(): void;
+/** The methods of `Routing` that the guard calls. That class imports this one. */
+interface GuardedRouting {
+  closeLane(slot: number, isClosed: boolean): void;
+  closeLanes(isClosed: (slot: number) => boolean): void;
+  seesOneServer(client: Client): boolean;
 }
 
 const LOCKED =
   "BUSY The keys are locked by a cross-shard transaction that cannot finish";
 
-/** See the top of the file. */
-export class SlotGuard {
+/** Holds up the commands that need a locked or reserved slot. */
+export class SlotGuard implements Hold {
+  readonly countsTowardsTimeout = true;
   readonly locks: LockTable;
-  readonly #parts: SlotGuardParts;
+  readonly #server: Server;
+  readonly #routing: GuardedRouting;
+  readonly #isInDoubt: () => boolean;
   readonly #reserved = new Set<number>();
   readonly #behindReservations = new WaitQueue("lock");
   /** The locks that the command held up last waits for; undefined for a reservation. */
   #wanted: LockSet | undefined = undefined;
   #overdue: Client | undefined = undefined;
 
-  constructor(parts: SlotGuardParts) {
-    this.#parts = parts;
+  /** @param isInDoubt whether a prepared transaction has lost its coordinator */
+  constructor(
+    server: Server,
+    routing: GuardedRouting,
+    isInDoubt: () => boolean,
+    onReleased: () => void,
+  ) {
+    this.#server = server;
+    this.#routing = routing;
+    this.#isInDoubt = isInDoubt;
+    const slots = server.keyspace.slots!;
     const locks: LockTable = this.locks = new LockTable({
       onSlot: (slot) => {
-        parts.slots.pin(slot, locks.isLocked(slot));
+        slots.pin(slot, locks.isLocked(slot));
         this.#updateLane(slot);
       },
       onAllSlots: () => {
-        parts.slots.pinAll((slot) => locks.isLocked(slot));
-        parts.routing.closeLanes((slot) => this.#isClosed(slot));
+        slots.pinAll((slot) => locks.isLocked(slot));
+        routing.closeLanes((slot) => this.#isClosed(slot));
       },
-      onReleased: () => parts.onChange(),
+      onReleased,
     });
   }
 
@@ -72,7 +74,7 @@ export class SlotGuard {
   }
 
   #updateLane(slot: number): void {
-    this.#parts.routing.closeLane(slot, this.#isClosed(slot));
+    this.#routing.closeLane(slot, this.#isClosed(slot));
   }
 
   /** Reserves a slot; false if it is reserved already. */
@@ -87,13 +89,13 @@ export class SlotGuard {
     this.#reserved.delete(slot);
     this.#updateLane(slot);
     // Blocked clients come first, in their order.
-    this.#parts.blocking.endPause();
+    this.#server.blocking.endPause();
     this.#behindReservations.resumeAll();
   }
 
   /**
    * Whether a command has to wait, after which `add` may follow.
-   * @param flags those of `Refusals.flagsOf`
+   * @param flags those of `Admission.flagsOf`
    * @param slots those of its keys, and for EXEC of the watched ones
    */
   holdsUp(
@@ -122,7 +124,7 @@ export class SlotGuard {
     const isWrite = (flags & CHANGES) !== 0;
     // Only a transaction in doubt may have been acknowledged without being applied here.
     const readsAll = entries.some(({ traits }) => traits.usesAllKeys) &&
-      this.#parts.routing.seesOneServer(client) && this.#parts.isInDoubt();
+      this.#routing.seesOneServer(client) && this.#isInDoubt();
     this.#wanted = {
       shared: isWrite ? [] : slots,
       exclusive: isWrite ? slots : [],
@@ -147,7 +149,7 @@ export class SlotGuard {
       this.#behindReservations.add(client);
       return;
     }
-    const { clock } = this.#parts;
+    const { clock } = this.#server;
     const untilMs = clock.monotonicMs() + TRANSACTION_MS_MAX;
     const proceed = (): void => client.resume(wait);
     const waiter = { locks, owner: undefined, proceed };

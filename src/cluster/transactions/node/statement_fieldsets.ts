@@ -3,14 +3,16 @@
 import type { Client } from "../../../framework/client.ts";
 import { FIELDSET_ARGUMENT, Fieldsets } from "../../../types/hash/fieldsets.ts";
 import type { Statement } from "../messages.ts";
+import type { Traits } from "../../../framework/traits.ts";
 
 /** A statement with the encoded fieldset, or nothing, in the place of its name. */
 export function withFieldset(
   statement: Statement,
+  { fieldset }: Traits,
   fieldsets: Fieldsets | undefined,
 ): Statement {
-  const { name, args } = statement;
-  if (name !== "himport|set") return statement;
+  if (fieldset !== "uses") return statement;
+  const { args } = statement;
   const text = fieldsets?.get(args[FIELDSET_ARGUMENT])?.encode() ?? "";
   return { ...statement, args: args.with(FIELDSET_ARGUMENT, text) };
 }
@@ -28,14 +30,15 @@ export class QueuedFieldsets {
   }
 
   /** Takes the next statement, and returns it ready to be run. */
-  next(statement: Statement): Statement {
-    const { name, args } = statement;
-    if (!name.startsWith("himport|")) return statement;
-    const copy = this.#copy ??= this.#client.fieldsets?.copy() ??
+  next(statement: Statement, traits: Traits): Statement {
+    const { args } = statement;
+    const { fieldset } = traits;
+    if (fieldset === undefined) return statement;
+    const copy = this.#copy ??= this.#client.attached(Fieldsets)?.copy() ??
       new Fieldsets();
-    if (name === "himport|prepare") copy.prepare(args[2], args.slice(3));
-    else if (name === "himport|discard") copy.discard(args[2]);
-    else if (name === "himport|discardall") copy.discardAll();
-    return withFieldset(statement, copy);
+    if (fieldset === "prepares") copy.prepare(args[2], args.slice(3));
+    else if (fieldset === "discards") copy.discard(args[2]);
+    else if (fieldset === "discards all") copy.discardAll();
+    return withFieldset(statement, traits, copy);
   }
 }

@@ -4,9 +4,7 @@
  */
 
 import { sleep } from "../../../base/sleep.ts";
-import type { Random } from "../../../base/interfaces.ts";
 import { randomId } from "../../../base/random_id.ts";
-import type { Keyspace } from "../../../keyspace/mod.ts";
 import { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import type { Links } from "../../bus/links.ts";
 import type { ClusterMap } from "../../forwarding/cluster_map.ts";
@@ -22,55 +20,30 @@ import {
 } from "../messages.ts";
 import { Waiters } from "../waiters.ts";
 import { TRANSACTION_FLOWS, Wire, type WireEvents } from "../wire.ts";
-import {
-  type ClientTransactionParts,
-  ClientTransactions,
-} from "./client_transactions.ts";
-import { Participant, type ParticipantServer } from "./participant.ts";
+import { ClientTransactions } from "./client_transactions.ts";
+import { Participant } from "./participant.ts";
 import { Resolver } from "./resolver.ts";
-import { Session, type SessionParts } from "./session.ts";
-import { SlotChecks, type SlotChecksParts } from "./slot_checks.ts";
-import { SlotGuard, type SlotGuardParts } from "./slot_guard.ts";
-import { type TrialParts, Trials } from "./trials.ts";
-
-/** Parts of the server that transactions use. */
-export type TransactionsServer =
-  & ClientTransactionParts
-  & ParticipantServer
-  & SessionParts
-  & TrialParts
-  & {
-    readonly random: Random;
-    readonly keyspace: Keyspace;
-    readonly migration: {
-      readonly inTransit: { hasAny(test: (key: string) => boolean): boolean };
-    };
-  };
-
-/** Parts of the cluster's node that transactions use. */
-export interface TransactionsNode {
-  readonly links: Links;
-  readonly routing: SlotGuardParts["routing"] & {
-    readonly view: ClusterView;
-    readonly holds: SlotChecksParts["holds"];
-  };
-  map(): ClusterMap;
-  /** Slots that `drain` was asked about may be free now. */
-  onDrained(): void;
-}
+import { Session } from "./session.ts";
+import { SlotChecks } from "./slot_checks.ts";
+import { SlotGuard } from "./slot_guard.ts";
+import { Trials } from "./trials.ts";
+import type { Server } from "../../../server/server.ts";
+import type { Routing } from "../../node/routing.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
 
 const SWEEP_MS = 50;
 /** A change of the cluster waits so long for the locks of its slots. */
 const FREE_MS_MAX = 5000;
 const FREE_POLL_MS = 2;
 
-/** See the top of the file. */
+/** Connects the coordinator and the participant to the other nodes, and runs their timer. */
 export class Transactions {
   readonly guard: SlotGuard;
   readonly clients: ClientTransactions;
   readonly channels: Channels;
-  readonly #server: TransactionsServer;
-  readonly #node: TransactionsNode;
+  readonly #server: Server;
+  readonly #routing: Routing;
+  readonly #onDrained: () => void;
   readonly #coordinator: Coordinator;
   readonly #checks: SlotChecks;
   readonly #participant: Participant;
@@ -79,12 +52,18 @@ export class Transactions {
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #isClosed = false;
 
-  constructor(server: TransactionsServer, node: TransactionsNode) {
-    const { blocking, clock, keyspace, ledger, migration, replyGate } = server;
-    const { links, routing } = node;
+  /** @param onDrained is called when slots that `drain` was asked about may be free */
+  constructor(
+    server: Server,
+    links: Links,
+    routing: Routing,
+    map: () => ClusterMap,
+    onDrained: () => void,
+  ) {
     const onChange = this.#onChange;
     this.#server = server;
-    this.#node = node;
+    this.#routing = routing;
+    this.#onDrained = onDrained;
     const detached = new DetachedExecutor(server);
     const waiters = new Waiters();
     const channels = this.channels = new Channels({
@@ -96,9 +75,8 @@ export class Transactions {
       onLost: (channel) => waiters.noteLost(channel),
     });
     const idPrefix = randomId(server.random).slice(0, 16);
-    const map = (): ClusterMap => node.map();
     this.#coordinator = new Coordinator({
-      clock,
+      clock: server.clock,
       channels,
       idPrefix,
       map,
@@ -110,37 +88,22 @@ export class Transactions {
       this.#coordinator,
       waiters,
     );
-    this.guard = new SlotGuard({
-      clock,
-      blocking,
-      routing,
-      slots: keyspace.slots!,
-      isInDoubt: () => this.#inDoubtCount > 0,
-      onChange,
-    });
-    const checks = this.#checks = new SlotChecks({
-      clock,
-      view: () => routing.view,
-      holds: routing.holds,
-      isInTransit: (isConcerned) =>
-        migration.inTransit.hasAny((key) => isConcerned(this.#slotOf(key))),
-    });
-    const participant = this.#participant = new Participant({
+    this.guard = new SlotGuard(
       server,
-      checks,
-      locks: this.guard.locks,
-      trials: new Trials(server, detached),
-      slotCount: () => routing.view.myShard.slotCount,
+      routing,
+      () => this.#inDoubtCount > 0,
       onChange,
-    });
-    const leaderOf = (slot: number): string | undefined => map().leaderOf(slot);
-    this.#resolver = new Resolver({
-      ledger,
-      replyGate,
-      participant,
-      channels,
-      leaderOf,
-    });
+    );
+    this.#checks = new SlotChecks(server, routing);
+    const participant = this.#participant = new Participant(
+      server,
+      routing,
+      this.guard.locks,
+      this.#checks,
+      new Trials(server, detached),
+      onChange,
+    );
+    this.#resolver = new Resolver(server, participant, channels, map);
     links.accept(TRANSACTION_FLOWS, (flow, _words, peer) => {
       const session = this.#newSession(peer.node);
       const wire = new Wire(REPLY, REQUEST, {
@@ -154,15 +117,9 @@ export class Transactions {
     });
   }
 
-  readonly #slotOf = (key: string): number => {
-    const { core } = this.#server;
-    return core.x.keySlot(core.putText(key), key.length);
-  };
-
   #newSession(node: string): Session {
     const session = new Session(this.#server, {
       guard: this.guard,
-      slotOf: this.#slotOf,
       onChange: this.#onChange,
       onEnd: () => {
         this.#sessions.delete(session);
@@ -175,7 +132,7 @@ export class Transactions {
 
   /** Messages are delivered in microtasks, and so outside any turn. */
   #connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request> {
-    const session = this.#newSession(this.#node.routing.view.me);
+    const session = this.#newSession(this.#routing.view.me);
     session.port = {
       send: (reply) => queueMicrotask(() => events.onMessage(reply)),
       close: () => queueMicrotask(() => events.onEnd()),
@@ -199,7 +156,7 @@ export class Transactions {
 
   /** To be called when the view of the cluster is another one. */
   follow(before: ClusterView): void {
-    const { view } = this.#node.routing;
+    const { view } = this.#routing;
     for (const session of this.#sessions) {
       if (!hasFallenSilent(session.node, before, view)) continue;
       // If it is only slow, it tries its transactions and blocked commands again.
@@ -211,11 +168,11 @@ export class Transactions {
 
   /** Sends away the waiters whose keys are no longer served here. */
   #dismissWaiters(): void {
-    const { view } = this.#node.routing;
+    const { view } = this.#routing;
     const { isLeading } = this.#participant;
     for (const session of this.#sessions) {
       session.dismiss((key) => {
-        const slot = this.#slotOf(key);
+        const slot = this.#server.core.slotOf(key);
         return isLeading && view.ownerOf(slot) === view.myShard &&
           !view.myShard.migrating.has(slot);
       });
@@ -251,11 +208,12 @@ export class Transactions {
   readonly #onChange = (): void => {
     if (this.#isClosed) return;
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
-    if (this.#checks.isDraining) this.#node.onDrained();
+    if (this.#checks.isDraining) this.#onDrained();
   };
 
   readonly #sweep = (): void => {
-    const { clock, ledger } = this.#server;
+    const { clock } = this.#server;
+    const { ledger } = this.#server.get(Storage);
     const participant = this.#participant;
     const nowMs = clock.monotonicMs();
     this.#timer = undefined;
@@ -279,7 +237,7 @@ export class Transactions {
   /** The lines for `INFO cluster`. */
   infoLines(): string[] {
     const { committed, failed, retried } = this.#coordinator.figures;
-    const { prepared, decided } = this.#server.ledger;
+    const { prepared, decided } = this.#server.get(Storage).ledger;
     return [
       `cluster_transactions_committed:${committed}`,
       `cluster_transactions_failed:${failed}`,

@@ -14,17 +14,8 @@ import type { BlockOptions } from "../../../framework/services.ts";
 import { FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { almighty } from "../../../persistence/node/apply.ts";
-import type { HeapRoom } from "../../../server/execution/heap_room.ts";
-import type { MemoryCheck } from "../../../server/execution/memory_check.ts";
-import type { Refusals } from "../../../server/execution/refusals.ts";
-import type {
-  DetachedExecutor,
-  DetachedParts,
-} from "../../../scripting/node/detached_executor.ts";
-import {
-  ScriptUndo,
-  type ScriptUndoParts,
-} from "../../../scripting/node/script_undo.ts";
+import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
+import { ScriptUndo } from "../../../scripting/node/script_undo.ts";
 import { Refusal, Retry, TOO_LARGE } from "../errors.ts";
 import {
   ALLOWS_OOM,
@@ -42,20 +33,21 @@ import {
 import type { HeldMessage, RedoLog } from "../redo_log.ts";
 import { isError, lineOf, readCommands } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
+import { type Context, context } from "../../../framework/context.ts";
+import type { Server } from "../../../server/server.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
-/** Parts of the server that trials use. */
-export interface TrialParts extends DetachedParts, ScriptUndoParts {
-  readonly heapRoom: Pick<HeapRoom, "take">;
-  readonly memoryCheck: Pick<
-    MemoryCheck,
-    "isAmple" | "isExceeded" | "isStalled"
-  >;
-  readonly refusals: Pick<Refusals, "forScript">;
-  readonly turns: { freeze(nowMs: number): void; tick(): void };
-  readonly tracking: { current: Client | undefined };
-}
+/** The contexts of a trial's commands, by the flags of their statements. */
+const CONTEXTS: Readonly<Record<number, Context>> = {
+  [0]: context("script"),
+  [SCRIPTED]: context("script", { isScript: true }),
+  [MAY_BLOCK]: context("script", { canBlock: true }),
+  [SCRIPTED | MAY_BLOCK]: context("script", { isScript: true, canBlock: true }),
+};
+
+/** Effects are replayed with the headroom that a master's writes have. */
+const REDO = context("log", { isReplay: true, isMaster: true });
 
 /** A transaction's state in this shard, as trials need it. */
 export interface Workspace {
@@ -77,33 +69,33 @@ export type KeyRegistrar = (
   use: KeyUse,
 ) => void;
 
-/** See the top of the file. */
+/** Tries the commands of transactions on this shard, and commits their effects. */
 export class Trials {
-  readonly #parts: TrialParts;
+  readonly #server: Server;
   readonly #detached: DetachedExecutor;
   readonly #undo: ScriptUndo;
   readonly #client: Client;
-  /** Replays effects, with the headroom that a master's writes have. */
   readonly #replayer: Client;
   #messages: HeldMessage[] = [];
   #wait: Wait | undefined = undefined;
   #register: KeyRegistrar = () => {};
 
-  constructor(parts: TrialParts, detached: DetachedExecutor) {
-    this.#parts = parts;
+  constructor(server: Server, detached: DetachedExecutor) {
+    this.#server = server;
     this.#detached = detached;
-    this.#undo = new ScriptUndo(parts);
+    this.#undo = new ScriptUndo(server);
     // The coordinator has checked the permissions.
-    const user = almighty(parts.table, parts.config);
+    const user = almighty(server.table, server.config);
     const newClient = (): Client =>
       Object.assign(
-        new Client(0, "transaction", "", false, 0, silentPort(parts.core)),
+        new Client(0, "transaction", "", false, 0, silentPort(server.core)),
         { user, isAuthenticated: true },
       );
     this.#client = newClient();
     this.#client.trial = { block: (options) => this.#block(options) };
     this.#replayer = newClient();
-    this.#replayer.isMaster = this.#replayer.isNoTouch = true;
+    this.#replayer.context = REDO;
+    this.#replayer.isNoTouch = true;
   }
 
   /**
@@ -111,7 +103,7 @@ export class Trials {
    * generation, where it would keep each transaction alive until a full collection.
    */
   readonly #hold = (deliver: () => void): void => {
-    const eventClass = this.#parts.keyspace.reportedClass;
+    const eventClass = this.#server.keyspace.reportedClass;
     this.#messages.push({ eventClass, deliver });
   };
 
@@ -122,7 +114,7 @@ export class Trials {
     commands: readonly Command[],
     register: KeyRegistrar,
   ): Result[] {
-    const { keyspace, memoryCheck, pubsub, turns } = this.#parts;
+    const { keyspace, memoryCheck, pubsub, turns } = this.#server;
     const isOutOfMemory = !memoryCheck.isAmple && memoryCheck.isExceeded();
     const earlier = workspace.redo.effectsFor(commands);
     const slots = slotsOf(commands);
@@ -139,7 +131,7 @@ export class Trials {
           const { statement } = command;
           const entry = this.#admit(statement, isOutOfMemory);
           const first = call.x.effectsCount();
-          const reply = this.#execute(call, entry, statement, bytesLeft);
+          const reply = this.#execute(entry, statement, bytesLeft);
           bytesLeft -= reply.length;
           const hasEffects = call.x.effectsCount() > first;
           this.#keep(workspace, round, command, entry, first);
@@ -158,25 +150,26 @@ export class Trials {
    * @param isQuiet the transaction has its own notifications
    */
   commit(effects: string, isQuiet: boolean, record: () => void): void {
-    const parts = this.#parts;
-    parts.turns.tick();
+    const server = this.#server;
+    server.turns.tick();
     this.#logged(true, (call) => this.#replay(call, effects, isQuiet));
     record();
-    parts.effects.close(true);
+    server.effects.close(true);
   }
 
   /** Reports the keys that the last commit changed as the writes of another node's client. */
   reportChangesAs(author: Author): void {
-    const { touched, tracking } = this.#parts;
+    const { touched, tracking } = this.#server;
     const client = tracking.current = this.#replayer;
-    client.origin = { author, refuse: () => {} };
+    client.context = { ...REDO, origin: { author, refuse: () => {} } };
     touched.drain();
-    client.origin = tracking.current = undefined;
+    client.context = REDO;
+    tracking.current = undefined;
   }
 
   /** Runs work under the undo log, which is rolled back unless it `stays` and succeeds. */
   #logged<Value>(stays: boolean, work: (call: Call) => Value): Value {
-    const { core: { x }, effects, keyspace } = this.#parts;
+    const { core: { x }, effects, keyspace } = this.#server;
     effects.close();
     x.scriptMark(this.#undo.begin(true));
     let isDone = false;
@@ -195,7 +188,7 @@ export class Trials {
 
   /** Loads a statement into the frame, unless the server's state refuses it. */
   #admit(statement: Statement, isOutOfMemory: boolean): CommandEntry {
-    const { config, memoryCheck, refusals } = this.#parts;
+    const { config, memoryCheck, admission } = this.#server;
     const { name, args, db, protocol, flags } = statement;
     const entry = this.#detached.entryOf(name);
     if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
@@ -208,10 +201,10 @@ export class Trials {
     const client = this.#client;
     client.db = db;
     client.protocol = protocol;
-    client.isScript = (flags & SCRIPTED) !== 0;
+    client.context = CONTEXTS[flags & (SCRIPTED | MAY_BLOCK)];
     client.isNoTouch = (flags & NO_TOUCH) !== 0;
     this.#detached.load(args);
-    const refusal = refusals.forScript(client, entry, {
+    const refusal = admission.forScript(client, entry, {
       isReplay: false,
       isReadOnly: false,
       // Copies of other shards' keys do not stay.
@@ -228,17 +221,15 @@ export class Trials {
   }
 
   #execute(
-    call: Call,
     entry: CommandEntry,
     { flags }: Statement,
     bytesMax: number,
   ): string {
-    const { executor: { invoker }, heapRoom, keyspace } = this.#parts;
+    const { executor: { invoker }, heapRoom, keyspace } = this.#server;
     const { resourceFailures } = invoker;
     this.#wait = undefined;
     this.#messages = [];
     keyspace.isQuiet = (flags & QUIET) !== 0;
-    call.canBlock = (flags & MAY_BLOCK) !== 0;
     const reply = this.#detached.run(this.#client, entry, bytesMax);
     if (reply === undefined) throw new Refusal(TOO_LARGE);
     if (!heapRoom.take(reply.length)) throw new OutOfMemory();
@@ -248,7 +239,7 @@ export class Trials {
 
   /** The command in the frame would wait for keys. */
   #block(options: BlockOptions): void {
-    const { call } = this.#parts.executor;
+    const { call } = this.#server.executor;
     const { timeoutMs, againMs } = options;
     const { flagBits } = call.entry;
     const removal = options.isMove ? "move" : "pop";
@@ -286,7 +277,7 @@ export class Trials {
   }
 
   #effectsFrom(first: number, bytesMax: number): string {
-    const { core, core: { x }, heapRoom } = this.#parts;
+    const { core, core: { x }, heapRoom } = this.#server;
     if (x.effectsFailed() !== 0) throw new OutOfMemory();
     let effects = "";
     let selected = -1;
@@ -307,7 +298,7 @@ export class Trials {
   /** As a replica applies them: nothing refuses a command, and nothing expires. */
   #replay(call: Call, effects: string, isQuiet: boolean): void {
     if (effects === "") return;
-    const { executor, keyspace, table } = this.#parts;
+    const { executor, keyspace, table } = this.#server;
     const { x } = call;
     const client = this.#replayer;
     const { resourceFailures } = executor.invoker;
@@ -322,7 +313,7 @@ export class Trials {
         }
         this.#detached.load(args);
         const entry = table.entries[x.nameFind()] ?? this.#renamed(args);
-        executor.replay(client, entry, false);
+        executor.replay(client, entry);
         if (executor.invoker.resourceFailures !== resourceFailures) {
           throw new OutOfMemory();
         }

@@ -6,6 +6,7 @@ import { STRING_BYTES } from "../../catalog/catalog.ts";
 import { type Change, tooLarge } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { CATALOG_BYTES_MAX } from "../../catalog/limits.ts";
+import { Search } from "../../node/search.ts";
 
 /** The arguments behind the command's name. Throws `SearchError` if no catalog could hold them. */
 export function argumentsOf(call: Call): string[] {
@@ -18,7 +19,8 @@ export function argumentsOf(call: Call): string[] {
 /** The handler that applies a change and replies `OK`. */
 export function applying(change: Change): Handler {
   return withSearchErrors((call: Call) => {
-    const { isReplay, services: { search } } = call;
+    const { isReplay } = call;
+    const search = call.services.get(Search);
     const args = argumentsOf(call);
     search.change(call, { edit: (catalog) => change(catalog, args, isReplay) });
   });

@@ -2,9 +2,10 @@
 
 import type { Call } from "../../../framework/call.ts";
 import type { ObserverFailure } from "../../../framework/services.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { Failures } from "../../catalog/index_state.ts";
 import type { IndexStatistics } from "../../engine/mod.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
+import { Search } from "../../node/search.ts";
 
 /** `FT.INFO` advances a backfill for this long, so that a small index is complete at once. */
 const BACKFILL_MS = 5;
@@ -26,11 +27,11 @@ export interface Figures {
 }
 
 /** This server's figures, without the errors of keys that the user may not read. */
-export function figuresOf(call: Call, index: SearchIndex): Figures {
+export function figuresOf(call: Call, index: LiveIndex): Figures {
   const { services } = call;
   for (const _ of index.backfill(services.clock.monotonicMs() + BACKFILL_MS));
   const { engine, indexingMs, progress } = index;
-  const isReadable = services.search.readableKeys(call);
+  const isReadable = services.get(Search).readableKeys(call);
   const failures = index.failures.map(([count, reason, key]): Failures =>
     isReadable?.(key) === false ? [count, "N/A", "N/A"] : [count, reason, key]
   );

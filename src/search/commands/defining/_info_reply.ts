@@ -1,12 +1,13 @@
 /** The reply of `FT.INFO`. Clients read it by position, so the order is that of RediSearch 2.10. */
 
 import type { Call } from "../../../framework/call.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { Reply } from "../../../core/mod.ts";
 import { INDEX_CURSORS_MAX } from "../../aggregate/cursors.ts";
 import type { Failures } from "../../catalog/index_state.ts";
 import type { Field, Schema } from "../../model/schema.ts";
 import type { Figures } from "./_figures.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
+import { Search } from "../../node/search.ts";
 
 const MEBIBYTE = 1024 * 1024;
 
@@ -119,7 +120,7 @@ function sizesOf({ sums }: Figures): Pairs {
   };
 }
 
-function collectionOf({ collected }: SearchIndex, { sums }: Figures): Pairs {
+function collectionOf({ collected }: LiveIndex, { sums }: Figures): Pairs {
   const { collectedBytes, collectionCount, collectionMs } = sums;
   return {
     bytes_collected: new Double(collectedBytes),
@@ -149,10 +150,10 @@ function statusOf({ failure, sums }: Figures): string {
 
 export function replyInfo(
   call: Call,
-  index: SearchIndex,
+  index: LiveIndex,
   figures: Figures,
 ): void {
-  const { cursors } = call.services.search;
+  const { cursors } = call.services.get(Search);
   const { schema, usedDialects } = index;
   const { sums, fraction, failures } = figures;
   const hasMaps = call.x.replyProtocol() === 3;

@@ -6,6 +6,7 @@ import { UNKNOWN_INDEX } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import { READING } from "./_changes.ts";
+import { Search } from "../../node/search.ts";
 
 /** `FT.ALIASLIST` */
 export const ftAliaslist: CommandSpec = {
@@ -21,7 +22,8 @@ export const ftAliaslist: CommandSpec = {
 };
 
 function aliaslistHandler(call: Call): void {
-  const { reply, services: { search: { catalog } } } = call;
+  const { reply } = call;
+  const { catalog } = call.services.get(Search);
   const name = call.argText(1);
   // An alias does not stand for its index here.
   if (!catalog.indexes.has(name)) throw new SearchError(UNKNOWN_INDEX);

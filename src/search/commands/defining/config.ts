@@ -9,6 +9,7 @@ import {
   searchOptionValue,
 } from "../../../config/mod.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../../catalog/options.ts";
+import { Search } from "../../node/search.ts";
 
 const TRAITS = {
   group: "search",
@@ -52,7 +53,8 @@ export const ftConfig: CommandSpec = {
 };
 
 function replyOptions(call: Call, isHelp: boolean): void {
-  const { reply, services: { search } } = call;
+  const { reply } = call;
+  const search = call.services.get(Search);
   const wanted = upperCase(call.argText(2));
   const found = [...SEARCH_OPTION_NAMES].filter(([name]) =>
     [name, "*"].includes(wanted)
@@ -76,13 +78,13 @@ function replyOptions(call: Call, isHelp: boolean): void {
 }
 
 function setHandler(call: Call): void {
-  const { client, reply, services: { config, persistence } } = call;
+  const { client, reply, services: { config, state } } = call;
   const name = SEARCH_OPTION_NAMES.get(upperCase(call.argText(2)));
   if (name === undefined) return reply.error("Invalid option");
   const value = searchOptionValue(name, call.argText(3));
   const problem = config.set([[name, value]], {
     isLocalClient: client.port.isLoopback,
-    isLoading: persistence.isLoading,
+    isLoading: state.isLoading,
   });
   if (problem === null) reply.ok();
   else reply.error(problem);

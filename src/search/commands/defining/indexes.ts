@@ -22,6 +22,7 @@ import {
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import { ADDING, applying, REMOVING } from "./_changes.ts";
+import { Search } from "../../node/search.ts";
 
 const FIELDS = block("field", [
   string("identifier"),
@@ -128,7 +129,7 @@ function hasOption(call: Call, option: string): boolean {
 }
 
 function drop(call: Call, deletesKeys: boolean): void {
-  const { search } = call.services;
+  const search = call.services.get(Search);
   const name = call.argText(1);
   const index = deletesKeys
     ? needIndex(search.catalog, name, UNKNOWN_INDEX_CAPITALIZED)

@@ -1,7 +1,6 @@
 /** Listing indexes, and what they hold. */
 
 import type { Call } from "../../../framework/call.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import { type CommandSpec, string } from "../../../framework/spec.ts";
 import { catalogCommands } from "../../catalog/catalog.ts";
 import {
@@ -15,6 +14,8 @@ import type { Work } from "../../model/work.ts";
 import { READING } from "./_changes.ts";
 import { type Figures, figuresOf, mergedFigures } from "./_figures.ts";
 import { replyInfo } from "./_info_reply.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
+import { Search } from "../../node/search.ts";
 
 /** `FT._LIST` */
 export const ftList: CommandSpec = {
@@ -25,7 +26,8 @@ export const ftList: CommandSpec = {
   complexity: "O(N) where N is the number of indexes.",
   arity: 1,
   acl: ["admin"],
-  handler: ({ reply, services: { search: { catalog } } }) => {
+  handler: ({ reply, services }) => {
+    const { catalog } = services.get(Search);
     reply.set(catalog.indexes.size);
     for (const name of catalog.indexes.keys()) reply.text(name);
   },
@@ -41,7 +43,8 @@ export const ftDump: CommandSpec = {
   complexity: "O(N) where N is the size of the definitions.",
   arity: 1,
   acl: ["admin"],
-  handler: ({ reply, services: { search } }) => {
+  handler: ({ reply, services }) => {
+    const search = services.get(Search);
     const commands = catalogCommands(search.catalog);
     reply.array(commands.length);
     for (const command of commands) reply.texts(command);
@@ -102,8 +105,8 @@ export const ftInspect: CommandSpec = {
   handler: withSearchErrors(inspectHandler),
 };
 
-function openIndex(call: Call, at: number, error: string): SearchIndex {
-  const index = call.services.search.open(call, call.argText(at));
+function openIndex(call: Call, at: number, error: string): LiveIndex {
+  const index = call.services.get(Search).open(call, call.argText(at));
   if (index === undefined) throw new SearchError(error);
   return index;
 }
@@ -114,7 +117,7 @@ function askShards<Part>(
   args: readonly string[],
   onDone: (call: Call, parts: Part[]) => void,
 ): void {
-  call.services.search.askShards(
+  call.services.get(Search).askShards(
     call,
     "FT._INSPECT",
     args,
@@ -124,7 +127,7 @@ function askShards<Part>(
 
 function infoHandler(call: Call): void {
   const index = openIndex(call, 1, UNKNOWN_INDEX);
-  if (!call.services.search.spansShards) {
+  if (!call.services.get(Search).spansShards) {
     return replyInfo(call, index, figuresOf(call, index));
   }
   askShards<Figures>(
@@ -134,7 +137,7 @@ function infoHandler(call: Call): void {
   );
 }
 
-function tagField(call: Call, { schema }: SearchIndex, at: number): TagField {
+function tagField(call: Call, { schema }: LiveIndex, at: number): TagField {
   const field = schema.fields.find(({ name }) => name === call.argText(at));
   if (field === undefined) throw new SearchError("No such field");
   if (field.type !== "TAG") throw new SearchError("Not a tag field");
@@ -147,7 +150,7 @@ function replyTags({ reply }: Call, tags: readonly string[]): void {
 }
 
 function tagvalsHandler(call: Call): void {
-  const { search } = call.services;
+  const search = call.services.get(Search);
   const index = openIndex(call, 1, UNKNOWN_INDEX_CAPITALIZED);
   const field = tagField(call, index, 2);
   if (search.spansShards) {
@@ -163,12 +166,12 @@ function tagvalsHandler(call: Call): void {
   });
 }
 
-function* tagsOf(index: SearchIndex, field: TagField): Work<string[]> {
+function* tagsOf(index: LiveIndex, field: TagField): Work<string[]> {
   return (yield* index.engine.tagValues(field)).sort();
 }
 
 function* keysOf(
-  index: SearchIndex,
+  index: LiveIndex,
   isVisible: (key: string) => boolean = () => true,
 ): Work<string[]> {
   yield;
@@ -176,7 +179,7 @@ function* keysOf(
 }
 
 function inspectHandler(call: Call): void {
-  const { search } = call.services;
+  const search = call.services.get(Search);
   if (call.client.origin === undefined) {
     throw new SearchError("ERR FT._INSPECT is for the nodes of a cluster");
   }

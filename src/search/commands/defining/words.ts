@@ -20,6 +20,7 @@ import {
 } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { ADDING, argumentsOf, READING, REMOVING } from "./_changes.ts";
+import { Search } from "../../node/search.ts";
 
 /** `FT.SYNUPDATE` */
 export const ftSynupdate: CommandSpec = {
@@ -87,14 +88,15 @@ export const ftDictdump: CommandSpec = {
 
 function synupdateHandler(call: Call): void {
   const args = argumentsOf(call);
-  call.services.search.change(call, {
+  call.services.get(Search).change(call, {
     edit: (catalog) => updateSynonyms(catalog, args, false),
     skipsScan: skipsSynonymScan(args),
   });
 }
 
 function syndumpHandler(call: Call): void {
-  const { reply, services: { search } } = call;
+  const { reply } = call;
+  const search = call.services.get(Search);
   const { synonyms } = needIndex(search.catalog, call.argText(1));
   reply.map(synonyms.size);
   for (const [term, groups] of synonyms) {
@@ -109,7 +111,7 @@ function changingDictionary(change: Change): Handler {
     const args = argumentsOf(call);
     const sizeIn = ({ dictionaries }: Catalog): number =>
       dictionaries.get(args[0])?.size ?? 0;
-    call.services.search.change(call, {
+    call.services.get(Search).change(call, {
       edit: (catalog) => change(catalog, args, false),
       onDone: ({ reply }, before, after) =>
         reply.integer(Math.abs(sizeIn(after) - sizeIn(before))),
@@ -118,7 +120,9 @@ function changingDictionary(change: Change): Handler {
 }
 
 function dictdumpHandler(call: Call): void {
-  const words = [...call.services.search.dictionary(call.argText(1)) ?? []];
+  const words = [
+    ...call.services.get(Search).dictionary(call.argText(1)) ?? [],
+  ];
   call.reply.set(words.length);
   for (const word of words.sort()) call.reply.text(word);
 }

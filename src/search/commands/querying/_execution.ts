@@ -1,7 +1,6 @@
 /** One query on one node: its matches, its access to documents, and its memory. */
 
 import type { Call } from "../../../framework/call.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import {
   Budget,
   QUERY_BYTES_MAX,
@@ -17,12 +16,14 @@ import type { Query } from "../../model/query.ts";
 import type { Profiler } from "./_profile.ts";
 import { hasVectorRange } from "./_query_nodes.ts";
 import { recheck } from "./_recheck.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
+import { Search } from "../../node/search.ts";
 
 const TRUNCATED = "Max prefix expansions limit was reached";
 
 /** It may outlive the call from which it is made. */
 export class Execution implements Context {
-  readonly index: SearchIndex;
+  readonly index: LiveIndex;
   readonly budget: Budget;
   readonly random: () => number;
   readonly profiler: Profiler | undefined;
@@ -32,8 +33,9 @@ export class Execution implements Context {
 
   readonly #options: Omit<MatchOptions, "scorer">;
 
-  constructor(call: Call, index: SearchIndex, profiler: Profiler | undefined) {
-    const { search, random } = call.services;
+  constructor(call: Call, index: LiveIndex, profiler: Profiler | undefined) {
+    const { random } = call.services;
+    const search = call.services.get(Search);
     this.index = index;
     this.budget = new Budget(search.memory);
     this.random = () => random.fraction();

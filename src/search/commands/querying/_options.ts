@@ -2,13 +2,14 @@
 
 import { lowerCase, upperCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { SearchOptions } from "../../catalog/options.ts";
 import { type Scorer, SCORERS } from "../../engine/mod.ts";
 import { excerpt } from "../../expression/value.ts";
 import type { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { QueryOptions } from "../../query/mod.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
+import { Search } from "../../node/search.ts";
 
 const DIALECT_MAX = 4;
 /** The most arguments of a querying command. */
@@ -32,14 +33,16 @@ export function wordsOf(call: Call, first: number): string[] {
       `A query may have at most ${ARGUMENTS_MAX} arguments of ${ARGUMENTS_BYTES_MAX} bytes in all`,
     );
   }
-  call.services.search.memory.reserve(2 * bytes + ARGUMENT_BYTES * call.argc);
+  call.services.get(Search).memory.reserve(
+    2 * bytes + ARGUMENT_BYTES * call.argc,
+  );
   const words: string[] = [];
   for (let i = first; i < call.argc; i++) words.push(call.argText(i));
   return words;
 }
 
 export function defaultOptions(
-  { schema, synonyms }: SearchIndex,
+  { schema, synonyms }: LiveIndex,
   settings: SearchOptions,
 ): CommonOptions {
   return {

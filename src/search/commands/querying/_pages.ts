@@ -1,7 +1,6 @@
 /** Replies with a query's rows: all at once, or page by page as a cursor. */
 
 import type { Call } from "../../../framework/call.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { Cursor } from "../../aggregate/cursors.ts";
 import { readInto } from "../../aggregate/pipeline.ts";
 import type { Row, Rows } from "../../aggregate/rows.ts";
@@ -10,8 +9,10 @@ import type { Work } from "../../model/work.ts";
 import type { Execution } from "./_execution.ts";
 import { isResp3, replyReport } from "./_replies.ts";
 import type { Page, Request } from "./_request.ts";
-
-const TIMED_OUT = "Timeout limit was reached";
+import { TIMED_OUT } from "../../node/work_driver.ts";
+import type { Services } from "../../../framework/services.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
+import { Search } from "../../node/search.ts";
 
 /** Runs work that collects rows, and calls `reply` at its end, or at its time limit if so configured. */
 export function runToReply(
@@ -21,7 +22,7 @@ export function runToReply(
   limits: { readonly timeoutMs: number; readonly scope?: string },
   reply: (call: Call) => void,
 ): void {
-  const { search } = call.services;
+  const search = call.services.get(Search);
   const onTimeout = (call: Call): void => {
     execution.warnings.add(TIMED_OUT);
     reply(call);
@@ -37,12 +38,12 @@ export function runToReply(
 }
 
 function returnsOnTimeout(call: Call): boolean {
-  return call.services.search.options.searchOnTimeout === "return";
+  return call.services.get(Search).options.searchOnTimeout === "return";
 }
 
 /** Owns the rows of a query, and closes them after the last page or an error. */
 export class Pages implements Cursor<Call> {
-  readonly index: SearchIndex;
+  readonly index: LiveIndex;
   readonly idleMsMax: number;
   readonly userName: string;
   readonly #keyPatterns: readonly string[];
@@ -120,9 +121,11 @@ export class Pages implements Cursor<Call> {
   /** With `outlivesTimeout`, a page that is cut short leaves the cursor open. */
   *#readPage(
     page: Row[],
-    { search, clock }: Call["services"],
+    services: Services,
     outlivesTimeout: boolean,
   ): Work<void> {
+    const { clock } = services;
+    const search = services.get(Search);
     const { cursors } = search;
     const execution = this.#execution;
     if (this.#id === 0 && !this.#isClosed) {

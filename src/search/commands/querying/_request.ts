@@ -1,7 +1,6 @@
 /** A parsed query, in the form that `_run.ts` executes on one node or on a cluster. */
 
 import type { Call } from "../../../framework/call.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import { divide } from "../../aggregate/distribution.ts";
 import { pipe } from "../../aggregate/pipeline.ts";
 import type { Row, Rows } from "../../aggregate/rows.ts";
@@ -10,6 +9,7 @@ import type { SearchOptions } from "../../catalog/options.ts";
 import type { Arguments } from "../../model/arguments.ts";
 import type { Query } from "../../model/query.ts";
 import type { Execution } from "./_execution.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
 
 /** The ways to get a query's rows. */
 export interface Plan {
@@ -44,7 +44,7 @@ export interface Request {
 /** Parses the arguments after the name of the index. Throws `SearchError`. */
 export type RequestParser = (
   args: Arguments,
-  index: SearchIndex,
+  index: LiveIndex,
   settings: SearchOptions,
 ) => Request;
 

@@ -18,6 +18,7 @@ import { Pages, runToReply } from "./_pages.ts";
 import { Profiler, type Report } from "./_profile.ts";
 import type { Request, RequestParser } from "./_request.ts";
 import { parseSearch } from "./_search_request.ts";
+import { Search } from "../../node/search.ts";
 
 export const SHARD_COMMAND = "ft._shard";
 
@@ -47,7 +48,8 @@ interface Summary {
 
 function prepare(call: Call, words: QueryWords): [Request, Execution] {
   const [kind, profile, indexName] = words;
-  const { search, clock } = call.services;
+  const { clock } = call.services;
+  const search = call.services.get(Search);
   const index = search.open(call, indexName);
   if (index === undefined) {
     throw new SearchError(`${excerpt(indexName)}: no such index`);
@@ -72,7 +74,7 @@ function build({ profiler }: Execution, make: () => Rows): Rows {
 export function runQuery(call: Call, words: QueryWords): void {
   const [request, execution] = prepare(call, words);
   const { plan } = request;
-  const { search } = call.services;
+  const search = call.services.get(Search);
   const reply = (call: Call, make: () => Rows): void =>
     new Pages(call, request, execution, build(execution, make)).read(
       call,

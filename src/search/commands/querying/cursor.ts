@@ -12,6 +12,7 @@ import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import { wordsOf } from "./_options.ts";
+import { Search } from "../../node/search.ts";
 
 const TRAITS = {
   group: "search",
@@ -55,7 +56,7 @@ const del: CommandSpec = {
   handler: withSearchErrors((call: Call) => {
     const [id, cursor] = findCursor(call);
     if (cursor === undefined) throw new SearchError("Cursor does not exist");
-    call.services.search.cursors.delete(id);
+    call.services.get(Search).cursors.delete(id);
     call.reply.ok();
   }),
 };
@@ -72,7 +73,8 @@ export const cursor: CommandSpec = {
 
 /** The id in the arguments, and its cursor if that is idle and of this index and user. */
 function findCursor(call: Call): [number, Cursor<Call> | undefined] {
-  const { search, clock } = call.services;
+  const { clock } = call.services;
+  const search = call.services.get(Search);
   const id = Number(call.argInteger(3));
   if (Number.isNaN(id)) throw new SearchError("Bad cursor ID");
   const index = search.open(call, wordsOf(call, 2)[0]);

@@ -13,6 +13,7 @@ import { SearchError } from "../../model/errors.ts";
 import { explainQuery } from "../../query/mod.ts";
 import { defaultOptions, wordsOf } from "../querying/_options.ts";
 import { parseSearchArguments } from "../querying/_search_request.ts";
+import { Search } from "../../node/search.ts";
 
 const EXPLAINING = {
   group: "search",
@@ -47,7 +48,7 @@ export const ftExplaincli: CommandSpec = {
 };
 
 function explanation(call: Call): string {
-  const { search } = call.services;
+  const search = call.services.get(Search);
   const name = call.argText(1);
   const index = search.open(call, name);
   if (!index) throw new SearchError(`${name.slice(0, 128)}: no such index`);

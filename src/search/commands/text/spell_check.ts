@@ -1,7 +1,6 @@
 /** `FT.SPELLCHECK`, and the internal command by which it asks the shards of a cluster. */
 
 import type { Call } from "../../../framework/call.ts";
-import type { SearchIndex } from "../../../framework/services/search.ts";
 import {
   block,
   type CommandSpec,
@@ -31,6 +30,8 @@ import {
   type SpellCheck,
   type Suggestion,
 } from "./_spelling.ts";
+import type { LiveIndex } from "../../node/live_index.ts";
+import { Search } from "../../node/search.ts";
 
 const DISTANCE_MAX = 4;
 const SHARD_COMMAND = "ft._spellcheck";
@@ -75,7 +76,7 @@ export const ftShardSpellcheck: CommandSpec = {
   arguments: [string("scope"), ...ftSpellcheck.arguments!],
   partOf: () => [ftSpellcheck.name],
   handler: withSearchErrors((call: Call) => {
-    const { search } = call.services;
+    const search = call.services.get(Search);
     const { index, check, timeoutMs } = parse(call, wordsOf(call, 2));
     const work = indexedWords(index.engine, check, search.keyFilter(call));
     search.run(call, index, work, {
@@ -87,13 +88,13 @@ export const ftShardSpellcheck: CommandSpec = {
 };
 
 interface Request {
-  readonly index: SearchIndex;
+  readonly index: LiveIndex;
   readonly check: SpellCheck;
   readonly timeoutMs: number;
 }
 
 function parse(call: Call, [name, query, ...rest]: readonly string[]): Request {
-  const { search } = call.services;
+  const search = call.services.get(Search);
   const index = search.open(call, name);
   if (!index) throw new SearchError("Unknown Index name");
   const options = { ...defaultOptions(index, search.options), verbatim: true };
@@ -130,7 +131,7 @@ function parse(call: Call, [name, query, ...rest]: readonly string[]): Request {
 }
 
 function spellCheckHandler(call: Call): void {
-  const { search } = call.services;
+  const search = call.services.get(Search);
   const words = wordsOf(call, 1);
   const { index, check, timeoutMs } = parse(call, words);
   const options = { timeoutMs, onDone: replyCorrections };

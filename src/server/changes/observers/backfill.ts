@@ -6,7 +6,7 @@
 
 import { type Core, SCAN_NEW } from "../../../core/mod.ts";
 import { type Keyspace, OutOfMemory } from "../../../keyspace/mod.ts";
-import type { StoredKeys } from "../../../persistence/mod.ts";
+import type { StoredKeys } from "../../../framework/services.ts";
 
 /** Keys that a step looks at. */
 const STEP_KEYS = 64;

@@ -7,6 +7,7 @@
 import { OBSERVER_STATE_BYTES_MAX } from "../../../base/limits.ts";
 import { lengthOf, type Pieces } from "../../../base/pieces.ts";
 import type {
+  DiskEngine,
   KeyObserver,
   KeySelection,
   KeySubscription,
@@ -14,13 +15,12 @@ import type {
 } from "../../../framework/services.ts";
 import { OBSERVED_HEAD_BYTES, OBSERVED_UNDONE } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { KeyStore, ObserverStates } from "../../../persistence/mod.ts";
 import { decodeState, encodeState } from "./saved_state.ts";
 import { Subscription, type SubscriptionParts } from "./subscription.ts";
 
 /** Parts of the server that the observers use. */
 export interface ObserverParts extends SubscriptionParts {
-  readonly engine: { readonly keys: KeyStore } | undefined;
+  readonly engine: DiskEngine | undefined;
 }
 
 /**
@@ -30,7 +30,7 @@ export interface ObserverParts extends SubscriptionParts {
 type LoadStage = "snapshot" | "log" | undefined;
 
 /** The subscriptions of a server. */
-export class Observers implements ObserverControl, ObserverStates {
+export class Observers implements ObserverControl {
   readonly #parts: ObserverParts;
   /** By the IDs that the log uses, which are never reused. */
   readonly #subscriptions = new Map<number, Subscription>();
@@ -182,6 +182,7 @@ export class Observers implements ObserverControl, ObserverStates {
     return count;
   }
 
+  /** The state of the observers at this moment, for a snapshot; empty if there is none. */
   save(): Pieces {
     this.drain();
     const states = new Map<string, Pieces>();
@@ -206,6 +207,7 @@ export class Observers implements ObserverControl, ObserverStates {
     return undefined;
   }
 
+  /** All data is about to be loaded, or loaded again. `endLoad` follows. */
   beginLoad(): void {
     for (const each of this.#subscriptions.values()) each.suspend();
     this.#parts.core.x.observedTrim();
@@ -213,6 +215,10 @@ export class Observers implements ObserverControl, ObserverStates {
     this.#updateLogging();
   }
 
+  /**
+   * The databases hold the snapshot that the state came with, except for `skippedKeys`
+   * keys that had expired.
+   */
   restore(bytes: Pieces, skippedKeys: number): void {
     if (this.#loadStage !== "snapshot" || bytes.length === 0) return;
     const saved = decodeState(bytes);
@@ -232,6 +238,7 @@ export class Observers implements ObserverControl, ObserverStates {
     this.drain();
   }
 
+  /** Loading has ended, successfully or not. */
   endLoad(): void {
     this.#loadStage = undefined;
     for (const each of this.#subscriptions.values()) each.resume();

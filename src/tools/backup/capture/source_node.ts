@@ -1,4 +1,4 @@
-/** The `ARCHIVE` command as a client sees it (src/replication/commands/archive.ts). */
+/** The `ARCHIVE` command as a client sees it (src/backup/commands/archive.ts). */
 
 import { SLOTS } from "../../../base/key_slot.ts";
 import { RespError, type RespReply } from "../../../base/resp_client.ts";

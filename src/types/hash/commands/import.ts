@@ -47,10 +47,10 @@ export const himport: CommandSpec = {
     arity: 3,
     tips: ON_ALL_SHARDS,
     arguments: [string("fieldset-name")],
-    traits: { forwarding: { kind: "here" } },
+    traits: { fieldset: "discards", forwarding: { kind: "here" } },
     handler: (call) => {
       const isRemoved = call.argLength(2) <= FIELDSETS_BYTES_MAX &&
-        call.client.fieldsets?.discard(call.argText(2));
+        call.client.attached(Fieldsets)?.discard(call.argText(2));
       call.reply.integer(isRemoved ? 1 : 0);
     },
   }, {
@@ -60,9 +60,9 @@ export const himport: CommandSpec = {
     complexity: "O(N) where N is the number of fieldsets.",
     arity: 2,
     tips: ON_ALL_SHARDS,
-    traits: { forwarding: { kind: "here" } },
+    traits: { fieldset: "discards all", forwarding: { kind: "here" } },
     handler: ({ client, reply }) =>
-      reply.integer(client.fieldsets?.discardAll() ?? 0),
+      reply.integer(client.attached(Fieldsets)?.discardAll() ?? 0),
   }, {
     ...COMMON,
     name: "help",
@@ -90,7 +90,11 @@ export const himport: CommandSpec = {
     flags: ["denyoom"],
     tips: ON_ALL_SHARDS,
     arguments: [string("fieldset-name"), string("field", MULTIPLE)],
-    traits: { keeps: { what: "names", from: 2 }, forwarding: { kind: "here" } },
+    traits: {
+      fieldset: "prepares",
+      keeps: { what: "names", from: 2 },
+      forwarding: { kind: "here" },
+    },
     handler: prepareHandler,
   }, {
     ...COMMON,
@@ -101,7 +105,7 @@ export const himport: CommandSpec = {
     flags: ["write", "denyoom"],
     keys: [keyAt(2, "OW", "update")],
     arguments: [key("key"), string("fieldset-name"), string("value", MULTIPLE)],
-    traits: { usesFieldset: true },
+    traits: { fieldset: "uses" },
     handler: setHandler,
   }],
 };
@@ -117,19 +121,22 @@ function prepareHandler(call: Call): void {
   }
   const fields: string[] = [];
   for (let at = 3; at < argc; at++) fields.push(call.argText(at));
-  client.fieldsets ??= new Fieldsets(retained.add);
-  const error = client.fieldsets.prepare(call.argText(2), fields);
+  const fieldsets = client.attached(Fieldsets) ??
+    client.attach(new Fieldsets(retained.add));
+  const error = fieldsets.prepare(call.argText(2), fields);
   if (error === undefined) reply.ok();
   else reply.error(error);
 }
 
 /** The fieldset of HIMPORT SET. Another node sends it in the place of its name. */
 function fieldsetOf(call: Call): Fieldset | undefined {
-  const { fieldsets, origin, trial } = call.client;
+  const { client } = call;
   if (call.argLength(FIELDSET_ARGUMENT) > FIELDSETS_BYTES_MAX) return undefined;
   const text = call.argText(FIELDSET_ARGUMENT);
-  const isForwarded = origin !== undefined || trial !== undefined;
-  return isForwarded ? Fieldset.decode(text) : fieldsets?.get(text);
+  const isForwarded = client.origin !== undefined || client.trial !== undefined;
+  return isForwarded
+    ? Fieldset.decode(text)
+    : client.attached(Fieldsets)?.get(text);
 }
 
 function setHandler(call: Call): void {

@@ -268,13 +268,13 @@ function bytesWritten(operations: readonly Operation[]): number {
 }
 
 function runWriting(call: Call, operations: readonly Operation[]): void {
-  const { services: { config, lsm }, x } = call;
+  const { services: { config, engine }, x } = call;
   const bytes = bytesWritten(operations);
   const old = call.lookupWriteOf(1, TYPE_STRING);
   if (old === WRONG) return;
   if (bytes > STRING_BYTES_MAX) throw new OutOfMemory();
   // Writes to pages can fail halfway, and the first paged value has no savepoint.
-  const needsLog = lsm !== undefined && x.undoIsOpen() === 0 &&
+  const needsLog = engine !== undefined && x.undoIsOpen() === 0 &&
     bytes - (old === 0 ? 0 : x.stringLength(old) >>> 0) >
       config.values.lsmPagingThreshold;
   if (!needsLog) return writeAll(call, operations, old, bytes);

@@ -37,6 +37,7 @@ import {
   type SeriesResult,
 } from "./results.ts";
 import { hasExpired, readableKeys } from "./visibility.ts";
+import { LabelIndexes } from "./node/label_indexes.ts";
 
 export const SHARD_COMMAND = "ts._shard";
 
@@ -48,19 +49,19 @@ const UNREADABLE =
 
 /** The handler of `TS.MGET`, `TS.MRANGE`, `TS.MREVRANGE` and `TS.QUERYINDEX`. */
 export function queryHandler(call: Call): void {
-  const { seriesFinder } = call.services;
+  const indexes = call.services.get(LabelIndexes);
   const name = call.entry.fullName;
   const query = parseQuery(call, name, 1);
-  if (seriesFinder.spansShards) {
+  if (indexes.shards?.areNeeded) {
     const args = [name, ...textsOf(call, 1, call.argc)];
-    return seriesFinder.askShards(
+    return indexes.shards.gather(
       call,
       SHARD_COMMAND,
       args,
       (call, replies) => replyResults(call, query, mergeResults(replies)),
     );
   }
-  seriesFinder.find(call, query.filter, undefined, (call, matches) => {
+  indexes.find(call, query.filter, undefined, (call, matches) => {
     const found = visible(call, name, query, matches);
     if (query.kind === "keys") replyKeys(call, found);
     else if (query.kind === "range" && needsCopies(query)) {
@@ -76,13 +77,13 @@ function needsCopies({ grouping, options }: RangeQuery): boolean {
 
 /** The handler of `TS._SHARD scope command argument…`. */
 export function shardHandler(call: Call): void {
-  const { cluster, seriesFinder } = call.services;
-  if (cluster === undefined) {
+  const indexes = call.services.get(LabelIndexes);
+  if (indexes.shards === undefined) {
     throw new ClientError("ERR TS._SHARD is for the nodes of a cluster");
   }
   const name = call.argWord(2);
   const query = parseQuery(call, name, 3);
-  seriesFinder.find(call, query.filter, call.argText(1), (call, matches) => {
+  indexes.find(call, query.filter, call.argText(1), (call, matches) => {
     const found = visible(call, name, query, matches);
     call.reply.bytes(encodeResults(collect(call, query, found)));
   });

@@ -13,6 +13,7 @@ import { type Matcher, parseFilter } from "./filter.ts";
 import { textsOf } from "./query.ts";
 import { checkCollected } from "./results.ts";
 import { hasExpired, readableKeys } from "./visibility.ts";
+import { LabelIndexes } from "./node/label_indexes.ts";
 
 const NAME = "ts.querylabels";
 const SHARD_NAME = "ts._labels";
@@ -91,7 +92,7 @@ function findTexts(
   scope: string | undefined,
   onFound: (call: Call, texts: Set<string>) => void,
 ): void {
-  call.services.seriesFinder.find(call, filter, scope, (call, found) => {
+  call.services.get(LabelIndexes).find(call, filter, scope, (call, found) => {
     const isReadable = readableKeys(call, NAME);
     const texts = new Set<string>();
     let bytes = 0;
@@ -120,12 +121,12 @@ function replyTexts({ reply }: Call, texts: ReadonlySet<string>): void {
 }
 
 function queryHandler(call: Call): void {
-  const { seriesFinder } = call.services;
+  const { shards } = call.services.get(LabelIndexes);
   const query = parseLabelQuery(call, 1);
-  if (!seriesFinder.spansShards) {
+  if (!shards?.areNeeded) {
     return findTexts(call, query, undefined, replyTexts);
   }
-  seriesFinder.askShards(
+  shards.gather(
     call,
     SHARD_NAME,
     textsOf(call, 1, call.argc),

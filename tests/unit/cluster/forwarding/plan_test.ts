@@ -12,7 +12,7 @@ import type {
   ArgumentSpec,
   CommandSpec,
 } from "../../../../src/framework/spec.ts";
-import { COMMAND_TABLE } from "../../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../../src/composition/mod.ts";
 
 /** Slots 0 to 9 belong to shard 0, which is this node's, and so on; from 90 on to nobody. */
 const DIVISION: Division = {

@@ -9,6 +9,7 @@ import {
   startNode,
   untilInSync,
 } from "./_nodes.ts";
+import { Replication } from "../../../../src/replication/node/replication.ts";
 
 /** More than the microtasks between the end of a flush and entering the next shard. */
 const MICROTASKS = 10;
@@ -18,11 +19,12 @@ Deno.test("a node whose view changes just as it has dropped its data joins its n
     const [master] = await startCluster(world, 1);
     const replica = await startNode(world, "replica");
     await replica.call("CLUSTER", "MEET", master.host, 6379);
-    const { cluster, replication: { directed } } = replica.server!;
+    const { cluster } = replica.server!;
+    const { directed } = replica.server!.get(Replication);
     const renewViews = async () => {
       for (let count = 0; count < MICROTASKS; count++) {
         await Promise.resolve();
-        cluster!.notePorts();
+        cluster!.keeper.update();
       }
     };
     const empty = directed.empty.bind(directed);

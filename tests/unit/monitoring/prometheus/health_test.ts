@@ -1,17 +1,23 @@
 import { strict as assert } from "node:assert";
-import type { Services } from "../../../../src/framework/services.ts";
 import { unreadiness } from "../../../../src/admin/prometheus/health.ts";
+import { SUBSYSTEMS } from "../../../../src/composition/mod.ts";
+import type { Server } from "../../../../src/server/server.ts";
 
-/** A server that is well but for some parts of it. */
-function serverWith(parts: Readonly<Record<string, unknown>>): Services {
+/** A server that is well but for some parts of it. The subsystems go by the names of their states. */
+function serverWith(parts: Readonly<Record<string, unknown>>): Server {
   return {
+    subsystems: SUBSYSTEMS,
     lifecycle: {},
-    persistence: { isLoading: false, writeRefusal: () => undefined },
-    aof: { writeRefusal: () => undefined },
-    replication: { master: undefined },
-    cluster: undefined,
+    state: { isLoading: false },
+    get: ({ name }: { name: string }) => parts[name] ?? {},
     ...parts,
-  } as unknown as Services;
+  } as unknown as Server;
+}
+
+/** The parts of a server that is a node of a cluster. */
+function nodeWith(parts: object): Record<string, unknown> {
+  const node = { health: {}, ...parts };
+  return { cluster: node, Cluster: { node } };
 }
 
 /** The view of node `a` in a cluster that is up. */
@@ -22,33 +28,33 @@ function viewWith(inSync: readonly string[]) {
 Deno.test("a server is ready unless clients should be sent elsewhere", () => {
   const cases: readonly [Record<string, unknown>, string | undefined][] = [
     [{}, undefined],
-    [{ replication: { master: { state: "connected" } } }, undefined],
+    [{ Replication: { master: { state: "connected" } } }, undefined],
     [
-      { cluster: { view: viewWith(["a"]), health: { isRegistered: true } } },
+      nodeWith({ view: viewWith(["a"]), keeper: { isRegistered: true } }),
       undefined,
     ],
     [
-      { cluster: { view: viewWith(["a"]), health: { isRegistered: false } } },
+      nodeWith({ view: viewWith(["a"]), keeper: { isRegistered: false } }),
       "this node is not registered in the cluster store",
     ],
     [
-      { cluster: { view: viewWith(["b"]), health: {} } },
+      nodeWith({ view: viewWith(["b"]) }),
       "this node is not in sync",
     ],
     [
-      { aof: { writeRefusal: () => "MISCONF" } },
+      { Storage: { diskText: "MISCONF" } },
       "writes are refused after a disk error",
     ],
     [
-      { cluster: { view: { isOk: true }, health: { isShardDown: true } } },
+      nodeWith({ view: { isOk: true }, health: { isShardDown: true } }),
       "this node's shard is down",
     ],
-    [{ persistence: { isLoading: true } }, "loading data"],
+    [{ state: { isLoading: true } }, "loading data"],
     [
-      { replication: { master: { state: "connecting" } } },
+      { Replication: { master: { state: "connecting" } } },
       "the link to the master is down",
     ],
-    [{ cluster: { view: { isOk: false }, health: {} } }, "the cluster is down"],
+    [nodeWith({ view: { isOk: false } }), "the cluster is down"],
     [{ lifecycle: { shutdownInMs: 5 } }, "shutting down"],
   ];
   for (const [parts, reason] of cases) {

@@ -1,8 +1,5 @@
 import { strict as assert } from "node:assert";
-import {
-  answer,
-  respond,
-} from "../../../../src/admin/prometheus/requests.ts";
+import { answer, respond } from "../../../../src/admin/prometheus/requests.ts";
 
 const PAGES = { "/page": () => answer("secret") };
 

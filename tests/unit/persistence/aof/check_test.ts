@@ -3,6 +3,7 @@ import { fromBytes } from "../../../../src/base/byte_string.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 import { check } from "./_check.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const DIRECTORY = "appendonlydir";
 const MANIFEST = `${DIRECTORY}/appendonly.aof.manifest`;
@@ -15,7 +16,7 @@ async function written(): Promise<MemoryFiles> {
   const { server, connect } = await opened(files);
   const client = connect();
   await client.send("SET base 1", "BGREWRITEAOF");
-  for (let i = 0; server.appendOnly.isRewriting && i < 1000; i++) {
+  for (let i = 0; server.get(Storage).appendOnly.isRewriting && i < 1000; i++) {
     await client.receive();
   }
   await client.send("SET a 1", "SET b 2");
@@ -24,7 +25,7 @@ async function written(): Promise<MemoryFiles> {
 
 async function opened(files: MemoryFiles) {
   const server = await TestServer.start({ save: "", appendonly: "yes" }, files);
-  await server.server.appendOnly.loadAtStart();
+  await server.server.get(Storage).appendOnly.loadAtStart();
   return { server: server.server, connect: () => server.connect() };
 }
 

@@ -10,6 +10,7 @@ import {
   encodeCommand,
 } from "../../../_support/mod.ts";
 import { TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const DIRECTORY = "appendonlydir";
 const BASE = `${DIRECTORY}/appendonly.aof.1.base`;
@@ -53,7 +54,10 @@ async function started(files: MemoryFiles, settings = {}) {
     { save: "", appendonly: "yes", ...settings },
     files,
   );
-  assert(await server.server.appendOnly.loadAtStart(), server.log.join("\n"));
+  assert(
+    await server.server.get(Storage).appendOnly.loadAtStart(),
+    server.log.join("\n"),
+  );
   const log = server.log.join("\n");
   assert.doesNotMatch(log, /CRITICAL/);
   return { server, client: server.connect(), log };
@@ -201,7 +205,7 @@ Deno.test("a library of a log may take as long to load as it takes", async () =>
   const server = await TestServer.start({ appendonly: "yes" }, files);
   // Each look at the clock finds it a second later.
   server.server.clock.monotonicMs = () => server.nowMs += 1000;
-  await server.server.appendOnly.loadAtStart();
+  await server.server.get(Storage).appendOnly.loadAtStart();
   const client = server.connect();
   assert.equal(await client.send("FCALL f 0"), ":7\r\n");
   client.stream.push(encodeCommand(["FUNCTION", "LOAD", "REPLACE", code]));

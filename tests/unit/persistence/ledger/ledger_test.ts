@@ -23,6 +23,8 @@ import { TestServer } from "../../commands/server_harness.ts";
 import { HeldSink } from "../rdb/_sinks.ts";
 import { PieceSource } from "../rdb/_sources.ts";
 import { decided, prepared, resp } from "./_records.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
+import { IMPORT, LOG, MASTER } from "../../../../src/framework/context.ts";
 
 const MEMORY = 'save ""\nrepl-diskless-sync-delay 0\n';
 const AOF = `${MEMORY}appendonly yes\nappendfsync always\n`;
@@ -34,14 +36,16 @@ const LARGE = prepared("large", "x".repeat(200_000));
 
 const idsOf = ({ prepared, decided }: TransactionLedger): string =>
   [...prepared.keys(), "|", ...decided.keys()].join(" ");
-const heldBy = (node: SimulatedServer): string => idsOf(node.server!.ledger);
+const heldBy = (node: SimulatedServer): string =>
+  idsOf(node.server!.get(Storage).ledger);
 
 /** Changes the ledger of a master in one batch, from within its process. */
 async function write(
   node: SimulatedServer,
   change: (ledger: TransactionLedger) => void,
 ): Promise<void> {
-  const { executor, ledger, effects } = node.server!;
+  const { executor, effects } = node.server!;
+  const { ledger } = node.server!.get(Storage);
   const { execute } = executor;
   executor.execute = (client, entry) => {
     executor.execute = execute;
@@ -57,8 +61,8 @@ async function write(
 function keeping(name: string, test: (world: World) => Promise<void>): void {
   Deno.test(name, () =>
     simulate((world) => {
-      world.onCreated = ({ ledger }) =>
-        Object.defineProperty(ledger, "hasInherited", {
+      world.onCreated = (server) =>
+        Object.defineProperty(server.get(Storage).ledger, "hasInherited", {
           get: () => false,
           set: () => {},
         });
@@ -94,8 +98,14 @@ for (const [name, settings] of Object.entries(LOGS)) {
     }
     await restart(node);
     assert.equal(heldBy(node), "large b | e");
-    assert.deepEqual(node.server!.ledger.prepared.get("large"), LARGE);
-    assert.deepEqual(node.server!.ledger.decided.get("e"), decided("e"));
+    assert.deepEqual(
+      node.server!.get(Storage).ledger.prepared.get("large"),
+      LARGE,
+    );
+    assert.deepEqual(
+      node.server!.get(Storage).ledger.decided.get("e"),
+      decided("e"),
+    );
     await write(node, (ledger) => {
       ledger.resolve("large", "aborted");
       ledger.resolve("b", "aborted");
@@ -149,7 +159,10 @@ for (const [name, settings] of Object.entries(REPLICAS)) {
     await world.run(3000);
     await restart(replica);
     assert.equal(heldBy(replica), "large b | e");
-    assert.deepEqual(replica.server!.ledger.prepared.get("b"), prepared("b"));
+    assert.deepEqual(
+      replica.server!.get(Storage).ledger.prepared.get("b"),
+      prepared("b"),
+    );
   });
 }
 
@@ -186,7 +199,10 @@ async function started(files = new MemoryFiles()): Promise<TestServer> {
 
 async function rdbOf({ server }: TestServer): Promise<string> {
   const sink = new HeldSink();
-  await server.persistence.startStream(sink, { form: "aikv", content: "all" })
+  await server.get(Storage).snapshots.startStream(sink, {
+    form: "aikv",
+    content: "all",
+  })
     .done;
   return fromBytes(sink.bytes);
 }
@@ -194,22 +210,25 @@ async function rdbOf({ server }: TestServer): Promise<string> {
 Deno.test("a failed sync leaves the ledger exactly when it leaves the keys", async () => {
   const master = await started();
   assert.doesNotMatch(await rdbOf(master), /txn/);
-  master.server.ledger.prepare(prepared("new"));
+  master.server.get(Storage).ledger.prepare(prepared("new"));
   const rdb = await rdbOf(master);
   for (const bad of [rdb.slice(0, -4), rdb.replace("prepared", "repaired")]) {
     for (const oldData of ["replace", "keep", "serve"] as const) {
       const { server } = await started();
-      server.ledger.decide(decided("old"));
+      server.get(Storage).ledger.decide(decided("old"));
       const source = Object.assign(new PieceSource(toBytes(bad), () => 50), {
         whenReadable: () => Promise.resolve(),
       });
-      const { kind } = await server.persistence.replaceData(source, {
+      const { kind } = await server.get(Storage).snapshots.replaceData(source, {
         oldData,
         signal: new AbortController().signal,
         onProgress: () => {},
       });
       assert.equal(kind, "failed");
-      assert.equal(idsOf(server.ledger), oldData === "replace" ? "|" : "| old");
+      assert.equal(
+        idsOf(server.get(Storage).ledger),
+        oldData === "replace" ? "|" : "| old",
+      );
     }
   }
 });
@@ -220,7 +239,7 @@ Deno.test("a record counts as a change, and as data in an RDB file", async () =>
   const client = test.connect();
   await client.send("SAVE");
   assert(isEmptyRdb(files, "dump.rdb"));
-  const { ledger } = test.server;
+  const { ledger } = test.server.get(Storage);
   ledger.decide(decided("d"));
   assert.match(await client.send("INFO persistence"), /last_save:1\r/);
   await client.send("SAVE");
@@ -229,7 +248,8 @@ Deno.test("a record counts as a change, and as data in an RDB file", async () =>
 
 Deno.test("only a log or a master applies records, also among commands for Redis", async () => {
   const test = await started();
-  const { server, server: { core, ledger } } = test;
+  const { server, server: { core } } = test;
+  const { ledger } = server.get(Storage);
   ledger.decide(decided("d"));
   const record = fromBytes(ledger.save());
   ledger.clear();
@@ -239,21 +259,22 @@ Deno.test("only a log or a master applies records, also among commands for Redis
     resp("REPLCONF capa aikv:pass") + record + resp("SET skipped 1") +
       resp("REPLCONF capa aikv:run capa SET capa k capa aikv:txn"),
   );
-  for (const way of ["take", "follow", "load"] as const) {
+  for (const context of [IMPORT, MASTER, LOG]) {
     ledger.clear();
-    const apply = new Apply(server, way);
+    const apply = new Apply(server, context);
     const ptr = core.x.alloc(stream.length);
     core.view(ptr, stream.length).set(stream);
     apply.begin();
     assert.equal(apply.run(ptr, stream.length), "more");
     apply.end();
-    assert.equal(idsOf(ledger), way === "take" ? "|" : "| d");
+    assert.equal(idsOf(ledger), context === IMPORT ? "|" : "| d");
   }
   assert.equal(await test.connect().send("KEYS *"), resp("k"));
 });
 
 Deno.test("the effects of some slots have no records", async () => {
-  const { server: { core, effects, ledger } } = await started();
+  const { server, server: { core, effects } } = await started();
+  const { ledger } = server.get(Storage);
   const feed = new Feed(core);
   const slots = core.x.alloc(SLOT_COUNT);
   core.view(slots, SLOT_COUNT).fill(1);
@@ -276,7 +297,7 @@ keeping(
   async (world) => {
     const node = await world.start("node", LSM);
     await write(node, fill);
-    const state = fromBytes(node.server!.ledger.save());
+    const state = fromBytes(node.server!.get(Storage).ledger.save());
     await node.call("ARCHIVE", "CHECKPOINT");
     await write(node, advance);
     await world.until(

@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { openEngine } from "../../commands/lsm_harness.ts";
 import { TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const KEYS = 60_000;
 const PER_COMMAND = 2000;
@@ -17,7 +18,7 @@ Deno.test("KEYS lets other clients run, and replies with the keys of one moment"
   const settings = { "storage-engine": "lsm", maxmemory: "1gb", save: "" };
   const test = await TestServer.start(settings, files, "aikv");
   const engine = await openEngine(test, files);
-  assert.ok(await test.server.appendOnly.loadAtStart());
+  assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
   test.stopRecording();
   const [lister, other] = [test.connect(), test.connect()];
   const until = async (isDone: () => boolean): Promise<void> => {
@@ -31,7 +32,7 @@ Deno.test("KEYS lets other clients run, and replies with the keys of one moment"
     await other.send(`MSET ${keys.slice(i, i + PER_COMMAND).join(" v ")} v`);
   }
   await other.send("LSM CHECKPOINT");
-  await until(() => !test.server.appendOnly.isRewriting);
+  await until(() => !test.server.get(Storage).appendOnly.isRewriting);
   assert.equal(engine.evictAll(), KEYS);
   await other.send("DEL k0", "PEXPIRE k1 1", "SET knew v");
   await test.elapse(10);

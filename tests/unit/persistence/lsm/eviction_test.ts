@@ -5,6 +5,7 @@ import { COLD_EVICT_DONE, EVICT_LRU } from "../../../../src/core/mod.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { openEngine } from "../../commands/lsm_harness.ts";
 import { TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const KEYS = 2000;
 const HOT_KEYS = 200;
@@ -15,7 +16,7 @@ for (const samples of [5, 64]) {
     const settings = { "storage-engine": "lsm", maxmemory: "1gb", save: "" };
     const test = await TestServer.start(settings, files);
     const engine = await openEngine(test, files);
-    assert.ok(await test.server.appendOnly.loadAtStart());
+    assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
     test.stopRecording();
     const client = test.connect();
     const keys = Array.from({ length: KEYS }, (_, i) => `key:${i}`);
@@ -48,7 +49,7 @@ Deno.test("keys that are read once do not displace older ones, and keys that are
   const settings = { "storage-engine": "lsm", maxmemory: "1gb", save: "" };
   const test = await TestServer.start(settings, files);
   const engine = await openEngine(test, files);
-  assert.ok(await test.server.appendOnly.loadAtStart());
+  assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
   test.stopRecording();
   const client = test.connect();
   const keys = Array.from({ length: 4 * KEYS }, (_, i) => `key:${i}`);

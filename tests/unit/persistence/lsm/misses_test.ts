@@ -5,6 +5,7 @@ import { firstArguments } from "../../../../src/persistence/node/pipeline_keys.t
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { openEngine } from "../../commands/lsm_harness.ts";
 import { TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const KEYS = 20;
 /** Each value fills a block of its own. */
@@ -31,7 +32,7 @@ class ColdServer {
       files,
     );
     const engine = await openEngine(test, files);
-    assert.ok(await test.server.appendOnly.loadAtStart());
+    assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
     test.stopRecording();
     const client = test.connect();
     for (let i = 0; i < KEYS; i++) await client.send(`SET key:${i} ${VALUE}`);
@@ -74,7 +75,7 @@ class ColdServer {
   }
 
   get waits(): number {
-    return this.test.server.engine!.prefetch.waits;
+    return this.test.server.get(Storage).engine!.prefetch.waits;
   }
 }
 
@@ -180,7 +181,7 @@ Deno.test("a key whose blocks are in the secondary cache is read without waiting
     maxmemory: "8gb",
     "lsm-block-cache-size": "1",
   });
-  assert.ok(cold.test.server.engine!.evictAll() > 0);
+  assert.ok(cold.test.server.get(Storage).engine!.evictAll() > 0);
   assert.equal(await cold.test.connect().send("GET key:0"), BULK);
   assert.equal(cold.reads, 0);
   assert.equal(cold.waits, 0);

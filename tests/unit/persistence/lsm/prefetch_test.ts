@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { openEngine } from "../../commands/lsm_harness.ts";
 import { TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const KEYS = 500;
 /** Each value fills a block of its own. */
@@ -21,7 +22,7 @@ async function startsPrefetching(
     save: "",
   }, files);
   const engine = await openEngine(test, files);
-  assert.ok(await test.server.appendOnly.loadAtStart());
+  assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
   test.stopRecording();
   const client = test.connect();
   const keys = Array.from({ length: KEYS }, (_, i) => `key:${i}`);

@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const INCR = "appendonlydir/appendonly.aof.1.incr.aof";
 
@@ -46,8 +47,8 @@ async function start(
 async function filesWithLog(): Promise<MemoryFiles> {
   const files = new MemoryFiles();
   const test = await start(files);
-  assert.equal(await test.server.appendOnly.loadAtStart(), true);
-  test.server.appendOnly.prepareExit(true);
+  assert.equal(await test.server.get(Storage).appendOnly.loadAtStart(), true);
+  test.server.get(Storage).appendOnly.prepareExit(true);
   files.killProcesses();
   files.put(INCR, new TextEncoder().encode(LOG));
   return files;
@@ -64,7 +65,7 @@ async function untilReply(client: TestClient): Promise<string> {
 Deno.test("a slow script in a log is waited for, and others are answered LOADING", async () => {
   const test = await start(await filesWithLog());
   const client = test.connect();
-  const loading = test.server.appendOnly.loadAtStart();
+  const loading = test.server.get(Storage).appendOnly.loadAtStart();
   assert.match(await client.send("GET n"), /^-LOADING/);
   assert.equal(await loading, true);
   assert.equal(await client.send("GET n"), "$3\r\n651\r\n");
@@ -73,7 +74,7 @@ Deno.test("a slow script in a log is waited for, and others are answered LOADING
 Deno.test("DEBUG LOADAOF answers when all is loaded, and what follows it waits", async () => {
   const test = await start(await filesWithLog());
   const [client, other] = [test.connect(), test.connect()];
-  assert.equal(await test.server.appendOnly.loadAtStart(), true);
+  assert.equal(await test.server.get(Storage).appendOnly.loadAtStart(), true);
   await client.send("SET n other", "SET more 1");
   assert.equal(await client.send("DEBUG LOADAOF", "GET n"), "");
   assert.match(await other.send("GET n"), /^-LOADING/);
@@ -86,7 +87,7 @@ Deno.test("a log's scripts write whatever would refuse that to clients", async (
     "min-replicas-to-write": "1",
   });
   const client = test.connect();
-  assert.equal(await test.server.appendOnly.loadAtStart(), true);
+  assert.equal(await test.server.get(Storage).appendOnly.loadAtStart(), true);
   assert.equal(await client.send("GET n"), "$3\r\n651\r\n");
   assert.match(
     await client.send(`EVAL ${SCRIPT.replaceAll(" ", "\t")} 1 n`),

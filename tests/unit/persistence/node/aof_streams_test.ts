@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = {
   ...{ save: "", appendonly: "yes", appendfsync: "always" },
@@ -14,7 +15,7 @@ async function start(files: MemoryFiles, nowMs: number): Promise<TestServer> {
   const server = await TestServer.start(SETTINGS, files);
   server.nowMs = nowMs;
   server.server.turns.tick();
-  assert.equal(await server.server.appendOnly.loadAtStart(), true);
+  assert.equal(await server.server.get(Storage).appendOnly.loadAtStart(), true);
   return server;
 }
 

@@ -3,6 +3,7 @@ import { FileError } from "../../../../src/base/file_error.ts";
 import { parseAofCommands } from "../../../_support/aof_commands.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const INCR = "appendonlydir/appendonly.aof.1.incr.aof";
 const SETTINGS = {
@@ -33,7 +34,7 @@ async function started(
       throw new Error(reason);
     },
   });
-  const isLoaded = await server.server.appendOnly.loadAtStart();
+  const isLoaded = await server.server.get(Storage).appendOnly.loadAtStart();
   return { server, client: server.connect(), files, isLoaded, fatal };
 }
 
@@ -94,7 +95,7 @@ Deno.test("nothing expires while a log is replayed", async () => {
   files.killProcesses();
   const other = await TestServer.start(SETTINGS, files);
   await other.elapse(10_000);
-  assert.equal(await other.server.appendOnly.loadAtStart(), true);
+  assert.equal(await other.server.get(Storage).appendOnly.loadAtStart(), true);
   assert.equal(
     await other.connect().send("GET a", "GET b"),
     "$1\r\n1\r\n$-1\r\n",
@@ -140,7 +141,7 @@ async function withBacklog(): Promise<Started & { endSync(): void }> {
   const gate = Promise.withResolvers<void>();
   files.syncGate = gate.promise;
   await server.elapse(1000);
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   for (let i = 0; i < 200; i++) {
     assert.equal(
       await client.send(`SET ${i} ${"v".repeat(60_000)}`),
@@ -195,7 +196,7 @@ Deno.test("a disk that fills up between two pieces loses and repeats nothing", a
   }
   assert.match(await client.send("SET more 1"), /^-MISCONF/);
   files.hook = () => {};
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   await untilWritten(client);
   assert.equal(commands(files).length, 202);
   const other = await started({ "aof-load-truncated": "no" }, files);
@@ -216,9 +217,9 @@ Deno.test("without room on the disk nothing may change, until there is room", as
   assert.deepEqual(commands(files), ["SELECT 0", "SET k v"]);
   assert.equal(await info(client, "aof_last_write_status"), "err");
   files.roomBytes = Infinity;
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   await client.receive();
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   assert.equal(await client.send("SET l v"), "+OK\r\n");
   assert.deepEqual(commands(files), [
     "SELECT 0",
@@ -249,16 +250,16 @@ Deno.test("after a sync that failed, a rewrite brings everything back to the dis
   await client.send("SET k v");
   files.failures.set("sync", "EIO");
   server.nowMs += 2000;
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   await client.receive();
   assert.match(
     await client.send("SET l v"),
     /^-MISCONF Errors writing to the AOF file: Input\/output error/,
   );
   files.failures.clear();
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   await rewritten(client);
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   assert.equal(await client.send("SET l v"), "+OK\r\n");
   const other = await started({}, files);
   assert.equal(
@@ -441,7 +442,7 @@ Deno.test("CONFIG SET appendonly turns it on with all data, and off", async () =
   assert.equal(await client.send("CONFIG SET appendonly no"), "+OK\r\n");
   const before = [...files.contents.values()].map(({ length }) => length);
   await client.send("SET n v");
-  server.server.appendOnly.cron();
+  server.server.get(Storage).appendOnly.cron();
   assert.deepEqual(
     [...files.contents.values()].map(({ length }) => length),
     before,
@@ -498,7 +499,10 @@ Deno.test("files that a server writes to are closed to others, until it is gone"
   const first = await started();
   await first.client.send("SET k v");
   const second = await TestServer.start(SETTINGS, first.files);
-  assert.equal(await second.server.appendOnly.loadAtStart(), false);
+  assert.equal(
+    await second.server.get(Storage).appendOnly.loadAtStart(),
+    false,
+  );
   assert.match(
     second.log.join("\n"),
     /appendonly.aof in appendonlydir is in use by another server/,
@@ -507,7 +511,7 @@ Deno.test("files that a server writes to are closed to others, until it is gone"
     { ...SETTINGS, appendfilename: "other" },
     first.files,
   );
-  assert.equal(await named.server.appendOnly.loadAtStart(), true);
+  assert.equal(await named.server.get(Storage).appendOnly.loadAtStart(), true);
   const third = await TestServer.start({ save: "" }, first.files);
   const client = third.connect();
   assert.match(
@@ -569,7 +573,7 @@ Deno.test("what is behind a hole that a full disk has left is loaded, and the ho
     const { client, server } = other;
     assert.equal(await client.send("EXISTS a b", "SET c 1"), ":2\r\n+OK\r\n");
     assert.match(server.log.join("\n"), /loading continues after the gap/);
-    server.server.appendOnly.cron();
+    server.server.get(Storage).appendOnly.cron();
     await rewritten(client);
     const third = await started({}, files);
     assert.equal(await third.client.send("EXISTS a b c"), ":3\r\n");

@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { parseAofCommands } from "../../../_support/aof_commands.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = { save: "", appendonly: "yes", "enable-debug-command": "yes" };
 const DEPTH = 600;
@@ -14,7 +15,7 @@ async function started(
 ): Promise<{ server: TestServer; client: TestClient; files: MemoryFiles }> {
   files.killProcesses();
   const server = await TestServer.start({ ...SETTINGS, ...settings }, files);
-  assert.equal(await server.server.appendOnly.loadAtStart(), true);
+  assert.equal(await server.server.get(Storage).appendOnly.loadAtStart(), true);
   return { server, client: server.connect(), files };
 }
 

@@ -12,6 +12,7 @@ import { openEngine } from "../../commands/lsm_harness.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
 import { HeldSink } from "../rdb/_sinks.ts";
 import { PieceSource } from "../rdb/_sources.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = { "enable-debug-command": "yes", save: "" };
 const POSITION: ReplicationPosition = {
@@ -69,7 +70,10 @@ async function withStore(
     ...settings,
   }, files);
   await openEngine(one.test, files);
-  assert.equal(await one.test.server.appendOnly.loadAtStart(), true);
+  assert.equal(
+    await one.test.server.get(Storage).appendOnly.loadAtStart(),
+    true,
+  );
   return one;
 }
 
@@ -86,10 +90,10 @@ async function sent(...writes: string[]): Promise<Uint8Array<ArrayBuffer>> {
   const { test, client } = await started();
   await loadLibrary(client, "new");
   await client.send(...writes);
-  test.server.persistence.position = () => POSITION;
+  test.server.get(Storage).position = () => POSITION;
   const sink = new HeldSink();
   const options = { form: "aikv", content: "all" } as const;
-  await test.server.persistence.startStream(sink, options).done;
+  await test.server.get(Storage).snapshots.startStream(sink, options).done;
   return sink.bytes;
 }
 
@@ -119,7 +123,7 @@ function replace(
 ): Promise<ReplaceResult> {
   // Slices end where the clock stands still, too.
   test.server.config.assign("loading-process-events-interval-bytes", ["1024"]);
-  return test.server.persistence.replaceData(source, {
+  return test.server.get(Storage).snapshots.replaceData(source, {
     oldData: "replace",
     signal: new AbortController().signal,
     onProgress: () => {},
@@ -160,11 +164,14 @@ Deno.test("clients do not hear of loading that is over in a moment, on a busy ma
     whenReadable: () => Promise.resolve(),
   };
   let pauses = 0;
-  const result = await test.server.persistence.replaceData(received, {
-    oldData: "replace",
-    signal: new AbortController().signal,
-    onProgress: () => pauses++,
-  });
+  const result = await test.server.get(Storage).snapshots.replaceData(
+    received,
+    {
+      oldData: "replace",
+      signal: new AbortController().signal,
+      onProgress: () => pauses++,
+    },
+  );
   assert.equal(result.kind, "loaded");
   assert.equal(await client.send("GET shared"), "$3\r\nnew\r\n");
   assert.equal(pauses, 0);
@@ -371,27 +378,30 @@ Deno.test("snapshots during and after a swap are whole, however many there were"
   const bytes = await sent(...NEW.filter((write) => !write.includes("PX")));
   const one = await started();
   const { test, client } = one;
-  const { persistence } = test.server;
+  const { snapshots } = test.server.get(Storage);
   /** Whether a snapshot has the data there are. */
   const checkSnapshot = async () => {
     const digest = await client.send("DEBUG DIGEST");
     const sink = new HeldSink();
     const options = { form: "aikv", content: "all" } as const;
-    await persistence.startStream(sink, options).done;
+    await snapshots.startStream(sink, options).done;
     const files = new MemoryFiles();
     files.put("dump.rdb", sink.bytes);
     const other = await TestServer.start(SETTINGS, files);
-    assert.equal(await other.server.persistence.loadAtStart(), true);
+    assert.equal(
+      await other.server.get(Storage).snapshots.loading.loadAtStart(),
+      true,
+    );
     assert.equal(await other.connect().send("DEBUG DIGEST"), digest);
   };
-  for (const snapshots of [0, 1, 2, 3]) {
+  for (const count of [0, 1, 2, 3]) {
     await client.send("FLUSHALL", ...OLD);
     const source = new SocketSource(bytes, () => 4096);
     const replacing = replace(one, source, { oldData: "serve" });
-    for (let i = 0; i < snapshots; i++) {
+    for (let i = 0; i < count; i++) {
       // Some keys are loaded before each, and some behind it.
       for (let j = 0; j < 4; j++) await client.send("PING");
-      assert.equal(persistence.isLoadingAside, true);
+      assert.equal(snapshots.isLoadingAside, true);
       source.isSilent = true;
       await checkSnapshot();
       source.resume();
@@ -407,14 +417,17 @@ for (const oldData of ["replace", "serve"] as const) {
     const settings = { appendonly: "yes" };
     const one = await started(settings);
     const { client, test, files } = one;
-    const { appendOnly } = test.server;
+    const { appendOnly } = test.server.get(Storage);
     await appendOnly.loadAtStart();
     await client.send(...OLD);
     const restart = async () => {
       const copy = new MemoryFiles();
       for (const [path, bytes] of files.contents) copy.put(path, bytes);
       const other = await started(settings, copy);
-      assert.equal(await other.test.server.appendOnly.loadAtStart(), true);
+      assert.equal(
+        await other.test.server.get(Storage).appendOnly.loadAtStart(),
+        true,
+      );
       return await keysOf(other.client);
     };
     const source = new SocketSource(await sent(...NEW), () => 4096);

@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { toBytes } from "../../../../src/base/byte_string.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = { "enable-debug-command": "yes", save: "" };
 
@@ -31,7 +32,10 @@ Deno.test("libraries survive SAVE and a new server", async () => {
   const list = await client.send("FUNCTION LIST WITHCODE");
   await client.send("SET k v", "SAVE");
   const next = await started(files);
-  assert.equal(await next.server.server.persistence.loadAtStart(), true);
+  assert.equal(
+    await next.server.server.get(Storage).snapshots.loading.loadAtStart(),
+    true,
+  );
   assert.equal(
     await next.client.send("FCALL g 0", "GET k"),
     ":2\r\n$1\r\nv\r\n",
@@ -76,7 +80,10 @@ Deno.test("libraries of Redis 7.0's release candidates are loaded", async () => 
       fileOf(246, "old", "LUA", ...description, text),
     );
     const { server, client } = await started(files);
-    assert.equal(await server.server.persistence.loadAtStart(), true);
+    assert.equal(
+      await server.server.get(Storage).snapshots.loading.loadAtStart(),
+      true,
+    );
     assert.equal(await client.send("FCALL f 0"), ":7\r\n");
   }
 });
@@ -90,6 +97,9 @@ Deno.test("a file with a library that cannot be is not loaded", async () => {
     const files = new MemoryFiles();
     files.put("dump.rdb", fileOf(...record));
     const { server } = await started(files);
-    assert.equal(await server.server.persistence.loadAtStart(), false);
+    assert.equal(
+      await server.server.get(Storage).snapshots.loading.loadAtStart(),
+      false,
+    );
   }
 });

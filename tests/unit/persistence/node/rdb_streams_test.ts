@@ -5,11 +5,12 @@ import {
   SnapshotBusy,
   type StreamOptions,
 } from "../../../../src/persistence/node/persistence.ts";
-import { UnfitKey } from "../../../../src/persistence/mod.ts";
+import { findUnfitKey, UnfitKey } from "../../../../src/persistence/mod.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { openEngine } from "../../commands/lsm_harness.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
 import { HeldSink } from "../rdb/_sinks.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = { "enable-debug-command": "yes", save: "" };
 const ALL: StreamOptions = { form: "aikv", content: "all" };
@@ -32,7 +33,10 @@ async function started(
 async function withStore(): Promise<Started> {
   const one = await started({ "storage-engine": "lsm", maxmemory: "256mb" });
   await openEngine(one.test, one.files);
-  assert.equal(await one.test.server.appendOnly.loadAtStart(), true);
+  assert.equal(
+    await one.test.server.get(Storage).appendOnly.loadAtStart(),
+    true,
+  );
   return one;
 }
 
@@ -47,7 +51,10 @@ async function receiverOf(bytes: Uint8Array): Promise<TestClient> {
   const files = new MemoryFiles();
   files.put("dump.rdb", bytes);
   const test = await TestServer.start(SETTINGS, files);
-  assert.equal(await test.server.persistence.loadAtStart(), true);
+  assert.equal(
+    await test.server.get(Storage).snapshots.loading.loadAtStart(),
+    true,
+  );
   return test.connect();
 }
 
@@ -61,22 +68,23 @@ for (
 ) {
   Deno.test(`a stream is of the moment at which it begins: ${engine} engine`, async () => {
     const { test, client } = await start();
-    const { persistence } = test.server;
+    const storage = test.server.get(Storage);
+    const { snapshots } = storage;
     await loadLibrary(client);
     await client.send("DEBUG POPULATE 3000", "SELECT 2", "JSON.SET j $ [1]");
     const digest = await client.send("DEBUG DIGEST");
     const sink = new HeldSink();
     const fixed: unknown[] = [];
     const position = { id: "b".repeat(40), offset: 77, db: 2 };
-    persistence.position = () => position;
-    const stream = persistence.startStream(sink, {
+    storage.position = () => position;
+    const stream = snapshots.startStream(sink, {
       ...ALL,
       onFixed: (at) => fixed.push(at),
     });
     if (engine === "memory") assert.equal(fixed.length, 1);
     while (fixed.length === 0) await client.send("PING");
     assert.deepEqual(fixed, [position]);
-    persistence.position = () => undefined;
+    storage.position = () => undefined;
     await client.send("SET new v", "DEL j", "SELECT 0", "DEL key:1");
     await stream.done;
     assert.equal(fixed.length, 1);
@@ -92,7 +100,10 @@ Deno.test("a stream of functions, or of nothing, has no keys", async () => {
   await client.send("SET k v");
   for (const content of ["functions", "nothing"] as const) {
     const sink = new HeldSink();
-    await test.server.persistence.startStream(sink, { ...ALL, content })
+    await test.server.get(Storage).snapshots.startStream(sink, {
+      ...ALL,
+      content,
+    })
       .done;
     const receiver = await receiverOf(sink.bytes);
     assert.equal(await receiver.send("DBSIZE"), ":0\r\n");
@@ -103,12 +114,12 @@ Deno.test("a stream of functions, or of nothing, has no keys", async () => {
 
 Deno.test("during a stream SAVE and BGSAVE are refused, and a rewrite waits", async () => {
   const { test, client, files } = await started();
-  const { persistence, appendOnly } = test.server;
+  const { snapshots, appendOnly } = test.server.get(Storage);
   await client.send("DEBUG POPULATE 3000");
   const sink = new HeldSink();
   sink.isHeld = true;
-  const stream = persistence.startStream(sink, ALL);
-  assert.throws(() => persistence.startStream(sink, ALL), SnapshotBusy);
+  const stream = snapshots.startStream(sink, ALL);
+  assert.throws(() => snapshots.startStream(sink, ALL), SnapshotBusy);
   assert.equal(
     await client.send("SAVE", "BGSAVE", "BGREWRITEAOF"),
     "-ERR Background save already in progress\r\n" +
@@ -122,26 +133,26 @@ Deno.test("during a stream SAVE and BGSAVE are refused, and a rewrite waits", as
   assert.equal(files.contents.size, 0);
   appendOnly.cron();
   assert.equal(appendOnly.isRewriting, true);
-  assert.throws(() => persistence.startStream(sink, ALL), SnapshotBusy);
+  assert.throws(() => snapshots.startStream(sink, ALL), SnapshotBusy);
 });
 
 Deno.test("FLUSHALL and the end of the server give a stream up, as Redis kills its child", async () => {
   for (const end of ["FLUSHALL", "the end"]) {
     const { test, client } = await started({ save: "10 1" });
-    const { persistence } = test.server;
+    const { snapshots } = test.server.get(Storage);
     await client.send("DEBUG POPULATE 3000");
     const sink = new HeldSink();
     sink.isHeld = true;
-    const { done } = persistence.startStream(sink, ALL);
+    const { done } = snapshots.startStream(sink, ALL);
     const failure = assert.rejects(done, /was aborted/);
     if (end === "FLUSHALL") await client.send("FLUSHALL");
     else {
-      persistence.giveUp();
-      assert.equal(await persistence.saveAtEndLater(), true);
+      snapshots.saving.giveUp();
+      assert.equal(await snapshots.saving.saveAtEndLater(), true);
     }
     await failure;
     assert.equal(await info(client, "rdb_last_bgsave_status"), "ok");
-    assert.equal(persistence.isSavingInBackground, false);
+    assert.equal(snapshots.isSavingInBackground, false);
   }
 });
 
@@ -158,7 +169,10 @@ for (
     );
     for (const form of ["redis-7.4", "redis-7.0"] as const) {
       const sink = new HeldSink();
-      await test.server.persistence.startStream(sink, { ...ALL, form }).done;
+      await test.server.get(Storage).snapshots.startStream(sink, {
+        ...ALL,
+        form,
+      }).done;
       const receiver = await receiverOf(sink.bytes);
       assert.equal(await receiver.send("GET j"), '$9\r\n{"a":[1]}\r\n');
       assert.equal(
@@ -174,19 +188,19 @@ for (
 
   Deno.test(`fields that expire are named before Redis 7.0 is sent them: ${engine} engine`, async () => {
     const { test, client } = await start();
-    const { persistence } = test.server;
+    const { snapshots } = test.server.get(Storage);
     await client.send("HSET a f v", "SELECT 3", "HSET h f v g w");
-    assert.equal(persistence.findUnfitKey("redis-7.0"), undefined);
+    assert.equal(findUnfitKey(test.server.keyspace, "redis-7.0"), undefined);
     await client.send("HEXPIRE h 100 FIELDS 1 f");
-    const unfit = persistence.findUnfitKey("redis-7.0");
+    const unfit = findUnfitKey(test.server.keyspace, "redis-7.0");
     assert.deepEqual([unfit?.db, unfit?.key], [3, "h"]);
     assert.match(unfit!.message, /'h' in database 3/);
-    assert.equal(persistence.findUnfitKey("redis-7.4"), undefined);
+    assert.equal(findUnfitKey(test.server.keyspace, "redis-7.4"), undefined);
     const options = { ...ALL, form: "redis-7.0" } as const;
     const sink = new HeldSink();
-    assert.throws(() => persistence.startStream(sink, options), UnfitKey);
-    assert.equal(persistence.isSavingInBackground, false);
-    const { done } = persistence.startStream(sink, {
+    assert.throws(() => snapshots.startStream(sink, options), UnfitKey);
+    assert.equal(snapshots.isSavingInBackground, false);
+    const { done } = snapshots.startStream(sink, {
       ...options,
       form: "redis-7.4",
     });
@@ -202,14 +216,16 @@ for (
 
 Deno.test("a stream to Redis 7.0 fails with the key's name if only the store knows it", async () => {
   const { test, client } = await withStore();
-  const { persistence, engine } = test.server;
+  const { snapshots, engine } = test.server.get(Storage);
   await client.send("SELECT 3", "HSET h f v", "HEXPIRE h 100 FIELDS 1 f");
   await client.send("LSM CHECKPOINT");
-  while (test.server.appendOnly.isRewriting) await client.send("PING");
+  while (test.server.get(Storage).appendOnly.isRewriting) {
+    await client.send("PING");
+  }
   assert.equal(engine!.evictAll(), 1);
-  assert.equal(persistence.findUnfitKey("redis-7.0"), undefined);
+  assert.equal(findUnfitKey(test.server.keyspace, "redis-7.0"), undefined);
   const sink = new HeldSink();
-  const { done } = persistence.startStream(sink, { ...ALL, form: "redis-7.0" });
+  const { done } = snapshots.startStream(sink, { ...ALL, form: "redis-7.0" });
   await assert.rejects(
     done,
     (error) => error instanceof UnfitKey && error.db === 3 && error.key === "h",
@@ -242,19 +258,26 @@ const UNFIT_KEYS = [[
 for (const [command, tooOld, oldest, message] of UNFIT_KEYS) {
   Deno.test(`after ${command}, ${tooOld} is refused whether the key is in memory or on disk`, async () => {
     const { test, client } = await withStore();
-    const { persistence } = test.server;
+    const { snapshots } = test.server.get(Storage);
     assert.equal(await client.send(command), ":1\r\n");
-    assert.equal(persistence.findUnfitKey(tooOld)?.message, message);
-    assert.equal(persistence.findUnfitKey(oldest), undefined);
+    assert.equal(findUnfitKey(test.server.keyspace, tooOld)?.message, message);
+    assert.equal(findUnfitKey(test.server.keyspace, oldest), undefined);
 
     await client.send("LSM CHECKPOINT");
-    while (test.server.appendOnly.isRewriting) await client.send("PING");
-    assert.equal(test.server.engine!.evictAll(), 1);
-    assert.equal(persistence.findUnfitKey(tooOld)?.message, undefined);
+    while (test.server.get(Storage).appendOnly.isRewriting) {
+      await client.send("PING");
+    }
+    assert.equal(test.server.get(Storage).engine!.evictAll(), 1);
+    assert.equal(
+      findUnfitKey(test.server.keyspace, tooOld)?.message,
+      undefined,
+    );
     const stream = (form: StreamOptions["form"]) =>
-      persistence.startStream(new HeldSink(), { ...ALL, form }).done;
+      snapshots.startStream(new HeldSink(), { ...ALL, form }).done;
     await assert.rejects(stream(tooOld), { name: "UnfitKey", message });
-    while (test.server.appendOnly.isRewriting) await client.send("PING");
+    while (test.server.get(Storage).appendOnly.isRewriting) {
+      await client.send("PING");
+    }
     await stream(oldest);
   });
 }

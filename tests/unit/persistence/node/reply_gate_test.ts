@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
 import { ReplyGate } from "../../../../src/server/clients/reply_gate.ts";
 import { TestServer } from "../../commands/server_harness.ts";
+import type { UnflushedReplies } from "../../../../src/server/clients/unflushed_replies.ts";
 
 /** A gate over a stream that the test moves on, and the names of those who passed. */
 function makeGate() {
@@ -11,7 +12,7 @@ function makeGate() {
   const gate = new ReplyGate(stream, clock, {
     register: () => unflushed.splice(0).forEach((name) => hold(name)),
     discardOpenBatch() {},
-  });
+  } as UnflushedReplies);
   const hold = (name: string, then: () => void = () => {}) =>
     gate.add({
       awaited: { offset: 0, ms: 0 },

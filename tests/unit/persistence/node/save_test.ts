@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { removeAbandoned } from "../../../../src/persistence/mod.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 /** There are save points unless a test says otherwise: those of the default. */
 const SETTINGS = { "enable-debug-command": "yes" };
@@ -35,7 +36,10 @@ Deno.test("SAVE writes a file that a new server loads", async () => {
   assert.deepEqual([...files.contents.keys()], ["dump.rdb"]);
   assert.equal(await info(client, "rdb_changes_since_last_save"), "0");
   const other = await TestServer.start(SETTINGS, files);
-  assert.equal(await other.server.persistence.loadAtStart(), true);
+  assert.equal(
+    await other.server.get(Storage).snapshots.loading.loadAtStart(),
+    true,
+  );
   const digest = await client.send("DEBUG DIGEST");
   const reader = other.connect();
   assert.equal(await reader.send("DEBUG DIGEST"), digest);
@@ -49,7 +53,10 @@ Deno.test("keys past their time are not loaded, and counted", async () => {
   await client.send("SAVE");
   const other = await TestServer.start(SETTINGS, files);
   await other.elapse(1000);
-  assert.equal(await other.server.persistence.loadAtStart(), true);
+  assert.equal(
+    await other.server.get(Storage).snapshots.loading.loadAtStart(),
+    true,
+  );
   const reader = other.connect();
   assert.equal(await reader.send("DBSIZE"), ":1\r\n");
   assert.equal(await info(reader, "rdb_last_load_keys_expired"), "1");
@@ -60,9 +67,12 @@ Deno.test("a replica loads keys past their time, which its master removes", asyn
   await client.send("SET k v PX 10", "SET l v");
   await client.send("SAVE");
   const other = await TestServer.start(SETTINGS, files);
-  other.server.followsMaster = true;
+  other.server.state.followsMaster = true;
   await other.elapse(1000);
-  assert.equal(await other.server.persistence.loadAtStart(), true);
+  assert.equal(
+    await other.server.get(Storage).snapshots.loading.loadAtStart(),
+    true,
+  );
   const reader = other.connect();
   assert.equal(await reader.send("DBSIZE", "GET k"), ":2\r\n$-1\r\n");
 });
@@ -81,7 +91,7 @@ Deno.test("BGSAVE saves what there was when it began", async () => {
   // What changed meanwhile is not saved.
   assert.equal(await info(client, "rdb_changes_since_last_save"), "2");
   const other = await TestServer.start(SETTINGS, files);
-  await other.server.persistence.loadAtStart();
+  await other.server.get(Storage).snapshots.loading.loadAtStart();
   assert.equal(await other.connect().send("DEBUG DIGEST"), digest);
 });
 
@@ -90,7 +100,7 @@ Deno.test("BGSAVE in a transaction is scheduled, and the cron begins it", async 
   await client.send("MULTI", "SET k v");
   await client.send("BGSAVE", "SET l v");
   assert.match(await client.send("EXEC"), /\+Background saving scheduled/);
-  server.server.persistence.cron();
+  server.server.get(Storage).snapshots.saving.cron();
   await saved(client);
   assert.deepEqual([...files.contents.keys()], ["dump.rdb"]);
 });
@@ -118,7 +128,7 @@ Deno.test("BGSAVE CANCEL ends a save, or takes back a scheduled one; the old fil
     "+Scheduled background saving cancelled\r\n",
   );
   assert.equal(await client.send("BGSAVE CANCEL"), nothing);
-  server.server.persistence.cron();
+  server.server.get(Storage).snapshots.saving.cron();
   assert.equal(await info(client, "rdb_bgsave_in_progress"), "0");
   assert.match(await client.send("BGSAVE"), /started/);
   await saved(client);
@@ -129,10 +139,10 @@ Deno.test("a save point saves after so many changes in so many seconds", async (
   const { server, client, files } = await started();
   server.server.config.assign("save", ["10", "2"]);
   await client.send("SET k v", "SET l v");
-  server.server.persistence.cron();
+  server.server.get(Storage).snapshots.saving.cron();
   assert.equal(files.contents.size, 0);
   await server.elapse(11_000);
-  server.server.persistence.cron();
+  server.server.get(Storage).snapshots.saving.cron();
   await saved(client);
   assert.deepEqual([...files.contents.keys()], ["dump.rdb"]);
   assert.equal(await info(client, "rdb_saves"), "1");
@@ -140,17 +150,18 @@ Deno.test("a save point saves after so many changes in so many seconds", async (
 
 Deno.test("a save point starts no save while the last one is being synced", async () => {
   const { server, client, files } = await started();
-  const { persistence, config } = server.server;
+  const { config } = server.server;
+  const { snapshots } = server.server.get(Storage);
   const gate = Promise.withResolvers<void>();
   files.syncGate = gate.promise;
   config.assign("save", ["10", "1"]);
   await client.send("SET k v");
   await server.elapse(11_000);
-  persistence.cron();
-  while (persistence.snapshots.current !== undefined) {
+  snapshots.saving.cron();
+  while (snapshots.writer.snapshots.current !== undefined) {
     await new Promise((resolve) => setTimeout(resolve));
   }
-  persistence.cron();
+  snapshots.saving.cron();
   gate.resolve();
   await saved(client);
   const starts = server.log.filter((line) => line.endsWith("Saving..."));
@@ -163,7 +174,7 @@ Deno.test("FLUSHALL gives up a save under way, and saves the empty data where th
   await saved(client);
   assert.deepEqual([...files.contents.keys()], ["dump.rdb"]);
   const other = await TestServer.start(SETTINGS, files);
-  await other.server.persistence.loadAtStart();
+  await other.server.get(Storage).snapshots.loading.loadAtStart();
   assert.equal(await other.connect().send("DBSIZE"), ":0\r\n");
   assert(server.log.includes("Background saving was aborted"));
 });
@@ -237,7 +248,10 @@ Deno.test("a file with a flipped bit, or without its end, is refused, and the lo
       files.put("dump.rdb", new Uint8Array(bytes));
       other.server.keyspace.flush(0);
       other.log.length = 0;
-      assert.equal(await other.server.persistence.loadAtStart(), false);
+      assert.equal(
+        await other.server.get(Storage).snapshots.loading.loadAtStart(),
+        false,
+      );
       assert(
         other.log.some((line) => line.startsWith("[offset ")),
         other.log.join("\n"),
@@ -254,7 +268,7 @@ Deno.test("while a file is loaded, commands that need data are refused", async (
     "loading-process-events-interval-bytes": "1024",
   }, files);
   const reader = other.connect();
-  const loading = other.server.persistence.loadAtStart();
+  const loading = other.server.get(Storage).snapshots.loading.loadAtStart();
   assert.equal(
     await reader.send("GET k"),
     "-LOADING Redis is loading the dataset in memory\r\n",

@@ -10,6 +10,7 @@ import { type TestClient, TestServer } from "../../commands/server_harness.ts";
 import { loadOf } from "./_load.ts";
 import { HeldSink } from "./_sinks.ts";
 import { PieceSource } from "./_sources.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = {
   "enable-debug-command": "yes",
@@ -82,8 +83,8 @@ async function sample(): Promise<{ bytes: Uint8Array; digest: string }> {
     assert(!(await client.send(write)).startsWith("-"), write);
   }
   const sink = new HeldSink();
-  test.server.persistence.position = () => POSITION;
-  await test.server.persistence.startStream(sink, {
+  test.server.get(Storage).position = () => POSITION;
+  await test.server.get(Storage).snapshots.startStream(sink, {
     form: "aikv",
     content: "all",
   }).done;
@@ -127,7 +128,7 @@ Deno.test("a value that trickles in is read once", async () => {
   );
   const sink = new HeldSink();
   const options = { form: "aikv", content: "all" } as const;
-  await test.server.persistence.startStream(sink, options).done;
+  await test.server.get(Storage).snapshots.startStream(sink, options).done;
   const other = await started();
   const { core } = other.test.server;
   const { x } = core;

@@ -10,6 +10,7 @@ import {
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 import { HeldSink } from "./_sinks.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const FRAME: FrameOptions = {
   form: "aikv",
@@ -41,7 +42,7 @@ async function populated(): Promise<{ test: TestServer; files: MemoryFiles }> {
 function partsOf({ server }: TestServer): SaveParts {
   let ms = 0;
   const clock = { nowMs: () => 0, monotonicMs: () => ms += 0.05 };
-  return { ...server.persistence.saveParts(), clock };
+  return { ...server.get(Storage).snapshots.writer.saveParts(), clock };
 }
 
 function fileBytes(test: TestServer, files: MemoryFiles): Uint8Array {
@@ -89,7 +90,8 @@ Deno.test("while the sink is busy the snapshot goes no further, and keeps what c
 
 Deno.test("a stream that is given up gives the sink nothing more, and leaves no memory behind", async () => {
   const { test } = await populated();
-  const { core, persistence } = test.server;
+  const { core } = test.server;
+  const { snapshots } = test.server.get(Storage);
   const client = test.connect();
   const usedBytes: number[] = [];
   for (const isHeld of [true, false, true]) {
@@ -104,7 +106,7 @@ Deno.test("a stream that is given up gives the sink nothing more, and leaves no 
     sink.release();
     await client.send("PING");
     assert(sink.pieces.length <= length + 1);
-    assert.equal(persistence.snapshots.current, undefined);
+    assert.equal(snapshots.writer.snapshots.current, undefined);
     usedBytes.push(core.x.memoryUsed());
   }
   // Buffers have their size after the first.
@@ -114,10 +116,11 @@ Deno.test("a stream that is given up gives the sink nothing more, and leaves no 
 
 Deno.test("a sink that fails ends the stream with its error", async () => {
   const { test } = await populated();
-  const { core, persistence } = test.server;
+  const { core } = test.server;
+  const { snapshots } = test.server.get(Storage);
   const sink = { write: () => Promise.reject(new Error("broken pipe")) };
   const stream = new RdbStream(core, sink, FRAME);
   const save = new BackgroundSave(partsOf(test), stream, "none");
   await assert.rejects(save.done, /broken pipe/);
-  assert.equal(persistence.snapshots.current, undefined);
+  assert.equal(snapshots.writer.snapshots.current, undefined);
 });

@@ -13,6 +13,7 @@ import {
   untilLeads,
 } from "../../cluster/node/_nodes.ts";
 import { infoOf, keysOf, refuses, run } from "./_server.ts";
+import { Search } from "../../../../src/search/node/search.ts";
 
 const SETTINGS = 'save ""\ncluster-forward yes\n';
 const CREATE = "FT.CREATE i SCHEMA t TEXT g TAG";
@@ -66,7 +67,8 @@ Deno.test("a shard that is added later has the indexes, and FLUSHALL drops them 
       () => added.server!.cluster!.view.myShard.slotCount > 0,
     );
     assert(
-      added.server!.search.open({ db: 0 } as never, "i")!.engine.documentCount >
+      added.server!.get(Search).open({ db: 0 } as never, "i")!.engine
+        .documentCount >
         0,
     );
     assert.deepEqual(await keysOf(added, "a"), KEYS);

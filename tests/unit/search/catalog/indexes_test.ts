@@ -6,6 +6,7 @@ import { SeededRandom } from "../../../_support/mod.ts";
 import { newSearchCore } from "../../../_support/search_core.ts";
 import type { SimulatedServer } from "../../../_support/simulation/mod.ts";
 import { infoOf, keysOf, refuses, run, serverTest } from "./_server.ts";
+import { Search } from "../../../../src/search/node/search.ts";
 
 const CREATE = "FT.CREATE i SCHEMA t TEXT";
 
@@ -25,7 +26,8 @@ serverTest(
   async (server) => {
     await run(server, CREATE);
     await run(server, "HSET k t old");
-    const index = () => server.server!.search.open({ db: 0 } as never, "i");
+    const index = () =>
+      server.server!.get(Search).open({ db: 0 } as never, "i");
     const [before, dump] = [index(), await run(server, "FT._DUMP")];
     const script = `
     redis.call('HSET', 'k', 't', 'new')

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import type { ConfigValues } from "../../../../src/config/mod.ts";
 import { NodeKeeper } from "../../../../src/tools/local_cluster/keeper.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "./_support.ts";
+import type { NodeSettings } from "../../../../src/tools/local_cluster/configuration.ts";
 
 const NODE = {
   name: "node1",
   directory: "/c/node1",
   configurationPath: "/c/node1/redis.conf",
-  settings: { logfile: "server.log" } as ConfigValues,
+  settings: { logfile: "server.log" } as NodeSettings,
 };
 
 function makeKeeper(

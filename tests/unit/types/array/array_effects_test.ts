@@ -5,6 +5,7 @@ import { fromBytes } from "../../../../src/base/byte_string.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 import { TypeServer } from "../_type_server.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 /** Commands, each with whether it is propagated, and its events. */
 const CHANGES: readonly [string, boolean, ...string[]][] = [
@@ -84,7 +85,7 @@ for (const preamble of ["yes", "no"]) {
       "enable-debug-command": "yes",
     };
     const server = await TestServer.start(settings, files);
-    await server.server.appendOnly.loadAtStart();
+    await server.server.get(Storage).appendOnly.loadAtStart();
     const client = server.connect();
     const values = Array.from({ length: 300 }, (_, i) => `v${i}`).join(" ");
     await client.send(
@@ -106,7 +107,7 @@ for (const preamble of ["yes", "no"]) {
     const before = await client.send(...state());
     files.killProcesses();
     const next = await TestServer.start(settings, files);
-    assert.equal(await next.server.appendOnly.loadAtStart(), true);
+    assert.equal(await next.server.get(Storage).appendOnly.loadAtStart(), true);
     assert.equal(await next.connect().send(...state()), before);
     const [, base] = [...files.contents].find(([name]) =>
       name.includes(".base.")

@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
 import { testEachCache } from "./_cache_sizes.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = { "enable-debug-command": "yes", save: "" };
 const TEXT =
@@ -156,7 +157,10 @@ testEachCache(
       of.send("SELECT 3", "MEMORY USAGE far", "MEMORY USAGE deep");
     assert.equal(await client.send("SAVE"), "+OK\r\n");
     const next = await TestServer.start(SETTINGS, files);
-    assert.equal(await next.server.persistence.loadAtStart(), true);
+    assert.equal(
+      await next.server.get(Storage).snapshots.loading.loadAtStart(),
+      true,
+    );
     const reader = next.connect();
     assert.equal(await reader.send("DEBUG DIGEST"), digest);
     assert.equal(await reader.send("PTTL other"), ":90000\r\n");
@@ -202,11 +206,14 @@ testEachCache(
       "FLUSHDB ASYNC",
     );
     for (let i = 0; i < 1000; i++) {
-      if (!server.server.persistence.isSavingInBackground) break;
+      if (!server.server.get(Storage).snapshots.isSavingInBackground) break;
       await client.send("PING");
     }
     const next = await TestServer.start(SETTINGS, files);
-    assert.equal(await next.server.persistence.loadAtStart(), true);
+    assert.equal(
+      await next.server.get(Storage).snapshots.loading.loadAtStart(),
+      true,
+    );
     assert.equal(await next.connect().send("DEBUG DIGEST"), digest);
     server.server.keyspace.freeAllRetired(0);
     server.server.json.settle();
@@ -222,5 +229,8 @@ Deno.test("a file whose document is no JSON is not loaded", async () => {
   file[at] = 0x5d;
   files.put("dump.rdb", file);
   const next = await TestServer.start(SETTINGS, files);
-  assert.equal(await next.server.persistence.loadAtStart(), false);
+  assert.equal(
+    await next.server.get(Storage).snapshots.loading.loadAtStart(),
+    false,
+  );
 });

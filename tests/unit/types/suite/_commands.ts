@@ -2,7 +2,7 @@
 
 import { getKeys } from "../../../../src/framework/key_positions.ts";
 import type { CommandEntry } from "../../../../src/framework/entries.ts";
-import { COMMAND_TABLE } from "../../../../src/composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../../src/composition/mod.ts";
 import type { SeededRandom } from "../../../_support/random.ts";
 import {
   type Command,

@@ -23,6 +23,7 @@ import {
 } from "./_fixture.ts";
 import { fixtureOf, FIXTURES } from "./_fixtures.ts";
 import { parseReplies } from "./_reply.ts";
+import { LOG } from "../../../../src/framework/context.ts";
 
 /** Options of the configuration, by name. */
 export type Settings = Readonly<Record<string, string>>;
@@ -168,7 +169,7 @@ export class LocalNode extends Node {
     const { core } = this.server;
     const ptr = core.x.alloc(resp.length);
     core.view(ptr, resp.length).set(toBytes(resp));
-    const apply = new Apply(this.server, "load");
+    const apply = new Apply(this.server, LOG);
     apply.begin();
     const stop = apply.run(ptr, resp.length);
     assert.deepEqual([stop, apply.failure, apply.taken], [

@@ -24,6 +24,7 @@ import {
   populate,
   simulateEachType,
 } from "./_simulated.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 /** Every block is read again. */
 const UNCACHED = "lsm-block-cache-size 1\nrepl-diskless-sync-delay 0\n";
@@ -158,7 +159,7 @@ for (const [form, paging] of [["whole", "64mb"], ["paged", "0"]]) {
       assert.equal(await server.call("WAIT", 1, 20_000), 1);
       assert.deepEqual(nodeOf(server).state(), nodeOf(replica).state());
       assert.ok(
-        server.server!.engine!.prefetch.waits > 0,
+        server.server!.get(Storage).engine!.prefetch.waits > 0,
         "nothing has waited",
       );
     },

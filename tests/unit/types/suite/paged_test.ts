@@ -18,6 +18,7 @@ import {
 import type { Command, Fixture } from "./_fixture.ts";
 import { script } from "./_script.ts";
 import { nodeOf, pipeline, populate, simulateEachType } from "./_simulated.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const STAY_WHOLE = [
   "json",
@@ -50,7 +51,7 @@ async function sendWithFailure(
   command: Command,
   readable: number,
 ) {
-  const { pages } = server.server!.engine!.keys;
+  const { pages } = server.server!.get(Storage).engine!.keys;
   const { fetchPage } = pages;
   let hasFailed = false;
   pages.fetchPage = (key, reader, isOptional) => {

@@ -14,6 +14,7 @@ import {
   simulateEachType,
   write,
 } from "./_simulated.ts";
+import { Replication } from "../../../../src/replication/node/replication.ts";
 
 simulateEachType(
   "replicas on both engines get values by a full sync, and writes by the stream",
@@ -122,7 +123,7 @@ for (const { folder, type, samples } of FIXTURES) {
     // The backlog still has commands of the type.
     node.run("DEL", "key");
     assert.match(await ask(`PSYNC ${id} ${offset + 1}`), /^\+FULLRESYNC/);
-    const { startOffset } = master.server.replication.directed;
+    const { startOffset } = master.server.get(Replication).directed;
     assert(
       startOffset > offset,
       "a shard would tell the replica to resume for ever",

@@ -15,6 +15,7 @@ import {
   write,
 } from "./_simulated.ts";
 import { load, save } from "./_snapshots.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 for (const fixture of FIXTURES) {
   for (const format of ["rdb", "commands"] as const) {
@@ -59,7 +60,7 @@ simulateEachType(
     ]);
     await world.until(
       "BGSAVE has ended",
-      () => !server.server!.persistence.isSavingInBackground,
+      () => !server.server!.get(Storage).snapshots.isSavingInBackground,
     );
     await restart(server);
     assert.deepEqual(nodeOf(server).state(), expected);
@@ -84,7 +85,7 @@ simulateEachType(
         ]);
         await world.until(
           "the rewrite has ended",
-          () => !server.server!.appendOnly.isRewriting,
+          () => !server.server!.get(Storage).appendOnly.isRewriting,
         );
         const bases = [...server.files.contents.keys()].filter((path) =>
           path.includes(".base.")

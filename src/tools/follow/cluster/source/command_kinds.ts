@@ -8,7 +8,7 @@ import { lowerCase } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
 import { getKeys } from "../../../../framework/key_positions.ts";
 import type { CommandSpec } from "../../../../framework/spec.ts";
-import { COMMAND_TABLE } from "../../../../composition/command_table.ts";
+import { COMMAND_TABLE } from "../../../../composition/mod.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
 import type { StreamCommand } from "./stream_command.ts";
 

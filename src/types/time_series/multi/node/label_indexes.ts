@@ -8,37 +8,39 @@ import {
   ClientError,
   withClientErrors,
 } from "../../../../base/client_error.ts";
-import type { Clock } from "../../../../base/interfaces.ts";
 import { SLICE_MS } from "../../../../base/limits.ts";
-import {
-  ShardQueries,
-  type ShardsNode,
-  type ShardsParts,
-} from "../../../../cluster/node/shard_queries.ts";
 import type { Call } from "../../../../framework/call.ts";
-import type {
-  KeySubscription,
-  ObserverControl,
-} from "../../../../framework/services.ts";
+import type { KeySubscription } from "../../../../framework/services.ts";
 import { TYPE_TIME_SERIES } from "../../../../core/mod.ts";
 import { UnfinishedCommand } from "../../../../server/clients/unfinished_command.ts";
 import { labelsOf } from "../../settings.ts";
 import type { Matcher } from "../filter.ts";
-import type { IndexedSeries, SeriesFinder } from "../finder.ts";
+import type { IndexedSeries } from "../finder.ts";
 import { LabelIndex } from "../label_index.ts";
+import type { Server } from "../../../../server/server.ts";
 
 const INCOMPLETE =
   "ERR TSDB: the label index is incomplete, because keys could not be read or memory is short";
 const LOADING = "LOADING Redis is loading the dataset in memory";
 
-/** Parts of the server that the indexes use. */
-export interface LabelIndexesParts extends ShardsParts {
-  readonly clock: Clock;
-  readonly observers: ObserverControl;
-  readonly heapRoom: { take(bytes: number): boolean };
-  readonly persistence: { readonly isLoading: boolean };
-  readonly scripting: { readonly isBusy: boolean };
-  afterWaitingEvents(callback: () => void): void;
+/** The shards of a cluster, as queries by labels use them (decision 0081). */
+export interface SeriesShards {
+  /** Whether other nodes have some of the keys. */
+  readonly areNeeded: boolean;
+  /** Sends `name`, a scope and `args` to every shard. `onDone` replies. Throws `ClientError`. */
+  gather(
+    call: Call,
+    name: string,
+    args: readonly string[],
+    onDone: (call: Call, replies: Uint8Array[]) => void,
+  ): void;
+  /** Returns a test that gives an error unless this shard has exactly the slots of a scope. */
+  checker(
+    db: number,
+    scope: string | undefined,
+  ): (() => string | undefined) | undefined;
+  /** Tests whether this shard serves a key; undefined if it serves all that it has. */
+  keyFilter(db: number): ((key: string) => boolean) | undefined;
 }
 
 interface ObservedIndex {
@@ -47,40 +49,21 @@ interface ObservedIndex {
 }
 
 /** Answers label queries from indexes that follow the keys. */
-export class LabelIndexes implements SeriesFinder<Call> {
-  readonly #parts: LabelIndexesParts;
+export class LabelIndexes {
+  /** The cluster sets it when the server joins one. */
+  shards: SeriesShards | undefined = undefined;
+  readonly #server: Server;
   readonly #byDatabase = new Map<number, ObservedIndex>();
-  /** Present in a node of a cluster. */
-  #shards: ShardQueries | undefined = undefined;
 
-  constructor(parts: LabelIndexesParts) {
-    this.#parts = parts;
+  constructor(server: Server) {
+    this.#server = server;
   }
 
-  /** From now on queries cover all shards. The arguments are parts of the cluster node. */
-  joinCluster(
-    view: ShardsNode["view"],
-    forwarding: ShardsNode["forwarding"],
-    shard: ShardsNode["shard"],
-  ): void {
-    this.#shards = new ShardQueries(this.#parts, { view, forwarding, shard });
-  }
-
-  get spansShards(): boolean {
-    return this.#shards?.areNeeded === true;
-  }
-
-  askShards(
-    call: Call,
-    name: string,
-    args: readonly string[],
-    onDone: (call: Call, replies: Uint8Array[]) => void,
-  ): void {
-    const shards = this.#shards!;
-    const { client } = call;
-    shards.finishLater(call, () => shards.ask(client, name, args), onDone);
-  }
-
+  /**
+   * Passes the matching series of the client's database, ordered by key, to `onFound`,
+   * which replies. The client waits while the index is being built. `scope` names the
+   * slots that this shard must have. Throws `ClientError`.
+   */
   find(
     call: Call,
     filter: readonly Matcher[],
@@ -90,15 +73,15 @@ export class LabelIndexes implements SeriesFinder<Call> {
     const { db } = call;
     const { index, subscription } = this.#indexOf(db);
     const answer = (call: Call): void => {
-      const problem = this.#shards?.checker(db, scope)?.();
+      const problem = this.shards?.checker(db, scope)?.();
       if (problem !== undefined) throw new ClientError(problem);
       if (!subscription.finishBackfill()) {
         throw new ClientError(
-          this.#parts.persistence.isLoading ? LOADING : INCOMPLETE,
+          this.#server.state.isLoading ? LOADING : INCOMPLETE,
         );
       }
       const found = index.find(filter);
-      const isServed = this.#shards?.keyFilter(db);
+      const isServed = this.shards?.keyFilter(db);
       onFound(
         call,
         isServed ? found.filter(({ key }) => isServed(key)) : found,
@@ -113,7 +96,7 @@ export class LabelIndexes implements SeriesFinder<Call> {
   #indexOf(db: number): ObservedIndex {
     const known = this.#byDatabase.get(db);
     if (known !== undefined) return known;
-    const { core, heapRoom, observers } = this.#parts;
+    const { core, heapRoom, observers } = this.#server;
     const index = new LabelIndex((bytes) => heapRoom.take(bytes));
     const subscription = observers.subscribe(
       `the labels of time series in database ${db}`,
@@ -136,7 +119,7 @@ export class LabelIndexes implements SeriesFinder<Call> {
 
   /** Runs the backfill for one time slice; true if there is more. */
   #buildSlice(subscription: KeySubscription): boolean {
-    const { clock, observers } = this.#parts;
+    const { clock, observers } = this.#server;
     observers.drain();
     if (subscription.progress.isComplete) return false;
     const endMs = clock.monotonicMs() + SLICE_MS;
@@ -149,15 +132,15 @@ export class LabelIndexes implements SeriesFinder<Call> {
     command: UnfinishedCommand,
     answer: (call: Call) => void,
   ): void {
-    const parts = this.#parts;
+    const server = this.#server;
     const again = (): void => this.#buildLater(subscription, command, answer);
-    parts.afterWaitingEvents(() => {
+    server.afterWaitingEvents(() => {
       // The writes of a suspended script may yet be rolled back.
-      if (parts.scripting.isBusy) return again();
-      if (command.client.isClosed) return command.end(parts, () => {});
-      parts.turns.tick();
+      if (server.state.isScriptBusy) return again();
+      if (command.client.isClosed) return command.end(() => {});
+      server.turns.tick();
       if (this.#buildSlice(subscription)) again();
-      else command.end(parts, withClientErrors(answer));
+      else command.end(withClientErrors(answer));
     });
   }
 }

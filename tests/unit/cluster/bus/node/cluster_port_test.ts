@@ -12,6 +12,7 @@ import { DenoNetwork } from "../../../../../src/platform/deno/network.ts";
 import { ClusterPort } from "../../../../../src/cluster/bus/node/cluster_port.ts";
 import { CertificateAuthority } from "../../../../_support/certificates.ts";
 import { findFreePort } from "../../../../_support/mod.ts";
+import { OPTION_TABLE } from "../../../../../src/composition/mod.ts";
 
 const NODES = ["0".repeat(40), "1".repeat(40)];
 const files = new DenoFiles();
@@ -30,7 +31,7 @@ function makeNode(
     files,
     log: () => {},
     temporarySuffix: () => "x",
-  });
+  }, OPTION_TABLE);
   const settings = {
     ...options,
     bind: "127.0.0.1",

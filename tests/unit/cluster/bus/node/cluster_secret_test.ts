@@ -4,6 +4,7 @@ import { Config } from "../../../../../src/config/mod.ts";
 import { DenoFiles } from "../../../../../src/platform/deno/files.ts";
 import { SystemRandom } from "../../../../../src/platform/random.ts";
 import { clusterSecret } from "../../../../../src/cluster/bus/node/cluster_secret.ts";
+import { OPTION_TABLE } from "../../../../../src/composition/mod.ts";
 
 Deno.test("the secret is the configured one, or that of the store's folder, or there is none", async () => {
   const files = new DenoFiles();
@@ -12,7 +13,7 @@ Deno.test("the secret is the configured one, or that of the store's folder, or t
     files,
     log: () => {},
     temporarySuffix: () => "x",
-  });
+  }, OPTION_TABLE);
   const parts = { config, files, random };
   const folder = await Deno.makeTempDir();
   try {

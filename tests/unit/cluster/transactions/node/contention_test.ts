@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { addReplicas } from "../../node/_nodes.ts";
 import { spanning } from "./_spanning.ts";
+import { Storage } from "../../../../../src/persistence/node/storage.ts";
 
 const WORKERS = 200;
 
@@ -169,7 +170,10 @@ spanning(
     await world.run(1000);
     writer.post("MSET", b, 1, c, 1);
     await world.time.runUntil(
-      () => servers.some(({ server }) => server.ledger.prepared.size > 0),
+      () =>
+        servers.some(({ server }) =>
+          server.get(Storage).ledger.prepared.size > 0
+        ),
       1000,
     );
     node.stop();

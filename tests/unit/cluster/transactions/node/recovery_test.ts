@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { slotOfKey } from "../../../../_support/slots.ts";
 import { addReplicas } from "../../node/_nodes.ts";
 import { spanning } from "./_spanning.ts";
+import { Storage } from "../../../../../src/persistence/node/storage.ts";
 
 const DURABLE =
   "appendonly yes\nappendfsync always\ncluster-require-full-coverage no";
@@ -20,7 +21,7 @@ async function halfway(
   await client.call("MGET", keys[1], keys[2]);
   client.post("MSET", keys[1], "new", keys[2], "new");
   const holder = (kind) =>
-    shards.find(({ server }) => server.ledger[kind].size > 0);
+    shards.find(({ server }) => server.get(Storage).ledger[kind].size > 0);
   assert.ok(await world.time.runUntil(() => holder(kind) !== undefined, 1000));
   // The record reaches the disk and the replicas, but nobody has heard of it.
   await world.run(10);

@@ -12,6 +12,7 @@ import {
   type World,
 } from "../../../../_support/simulation/mod.ts";
 import { checkpoint, pipeline } from "../../../../property/_damaged_store.ts";
+import { Storage } from "../../../../../src/persistence/node/storage.ts";
 
 export const HASHES = { db: 0, prefixes: ["h:"], types: [TYPE_HASH] };
 export const MEMORY = 'save ""\nrepl-diskless-sync-delay 0\n';
@@ -45,7 +46,7 @@ export async function moveToDisk(
 ): Promise<void> {
   if (node.server!.engine === undefined) return;
   await checkpoint(world, node);
-  node.server!.engine.evictAll();
+  node.server!.get(Storage).engine!.evictAll();
 }
 
 type Test = (world: World, node: SimulatedServer) => Promise<void>;

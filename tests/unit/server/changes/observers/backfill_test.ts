@@ -23,6 +23,7 @@ import {
   onBothEngines,
   send,
 } from "./_setup.ts";
+import { Storage } from "../../../../../src/persistence/node/storage.ts";
 
 const KEYS = 1000;
 
@@ -76,7 +77,8 @@ onBothEngines(
     await send(node, "DEBUG SET-ACTIVE-EXPIRE 0");
     await moveToDisk(world, node);
     await world.run(10_000);
-    const { core: { x }, engine } = node.server!;
+    const { x } = node.server!.core;
+    const { engine } = node.server!.get(Storage);
     const counts = () => [
       ...[x.hitsCount(), x.missesCount(), x.dirtyCount(), x.databaseKeys(0)],
       ...[engine?.keys.fetches, node.server!.effects.offset],

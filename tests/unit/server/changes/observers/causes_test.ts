@@ -125,10 +125,10 @@ mirrorTest(
   "the fast lane stays open, for observed keys too",
   MEMORY,
   async (_, node) => {
-    const { dispatcher } = node.server!;
+    const { executor } = node.server!;
     let dispatched = 0;
-    const process = dispatcher.process.bind(dispatcher);
-    dispatcher.process = (...args) => (dispatched++, process(...args));
+    const process = executor.process.bind(executor);
+    executor.process = (...args) => (dispatched++, process(...args));
     await send(node, "SET a 1", "HSET h:1 f 1", "HSET g f 1");
     assert.equal(dispatched, 0);
     assert.deepEqual(heldBy(node), { "h:1": "f=1" });

@@ -41,6 +41,7 @@ import {
   onBothEngines,
   send,
 } from "./_setup.ts";
+import { Storage } from "../../../../../src/persistence/node/storage.ts";
 
 /** Enough for a state of several pieces. */
 const KEYS = 2500;
@@ -181,7 +182,7 @@ mirrorTest(
     await fillHashes(node, 50);
     await moveToDisk(world, node);
     // An older release writes checkpoints and leaves the state as it is.
-    node.server!.engine!.keys.observerState.addTo = () => {};
+    node.server!.get(Storage).engine!.keys.observerState.addTo = () => {};
     await send(node, "HSET h:1 after 1");
     await moveToDisk(world, node);
     await restart(node);
@@ -193,7 +194,7 @@ mirrorTest(
   "a state takes as many entries of the LSM store as it needs, and frees them",
   LSM,
   async (world, node) => {
-    const keys = () => node.server!.engine!.keys;
+    const keys = () => node.server!.get(Storage).engine!.keys;
     const hasEntry = (name: string) =>
       keys().store.getNow(serverKey(name)) !== null;
     await fillHashes(node, 50);

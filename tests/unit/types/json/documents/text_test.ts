@@ -9,10 +9,7 @@ import {
   typeOf,
   utf8Length,
 } from "../../../../../src/json/mod.ts";
-import {
-  calculate,
-  numberOf,
-} from "../../../../../src/json/number.ts";
+import { calculate, numberOf } from "../../../../../src/json/number.ts";
 import { parseJson } from "../../../../../src/json/parse.ts";
 import { JsonWriter } from "../../../../../src/json/serialize.ts";
 import { utf8 } from "./_space.ts";

@@ -8,6 +8,7 @@ import {
 import { startCodec } from "../../../../../_support/rdb_codec.ts";
 import { TestServer } from "../../../../commands/server_harness.ts";
 import { HeldSink } from "../../../../persistence/rdb/_sinks.ts";
+import { Storage } from "../../../../../../src/persistence/node/storage.ts";
 
 const VALUES: Readonly<Record<string, readonly string[]>> = {
   string: ["SET k value"],
@@ -55,7 +56,11 @@ async function snapshotOf({ server }: TestServer): Promise<Uint8Array> {
     header,
     position: () => undefined,
   });
-  await new BackgroundSave(server.persistence.saveParts(), stream, "none").done;
+  await new BackgroundSave(
+    server.get(Storage).snapshots.writer.saveParts(),
+    stream,
+    "none",
+  ).done;
   return sink.bytes;
 }
 

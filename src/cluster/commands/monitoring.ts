@@ -1,0 +1,120 @@
+/** The cluster's section of INFO, its metrics, and its answer to `/readyz`. */
+
+import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
+import type { ClusterNode } from "../node/cluster_node.ts";
+import { optionsOf } from "../options.ts";
+
+/** `# Cluster` */
+export function clusterLines(node: ClusterNode | undefined): string[] {
+  if (node === undefined) return ["cluster_enabled:0"];
+  const { formats, me, myShard: { replicas, inSync }, nodes } = node.view;
+  const { facts } = nodes.get(me)!;
+  return [
+    "cluster_enabled:1",
+    `cluster_shard_nodes:${replicas.length + 1}`,
+    // These could lead without any loss.
+    `cluster_shard_nodes_in_sync:${inSync.length}`,
+    `cluster_store_state:${node.health.storeState}`,
+    `cluster_node_name:${facts.nodename}`,
+    `cluster_peers:${node.neighbours.peerCheck.text}`,
+    ...node.transactions.infoLines(),
+    `cluster_node_formats:${facts.formats}`,
+    `cluster_formats:${formats}`,
+    `cluster_format_error:${node.health.formatProblem ?? ""}`,
+  ];
+}
+
+/** Why clients should be sent to another node, if there is a reason. */
+export function nodeUnreadiness(
+  { health, keeper, view }: ClusterNode,
+): string | undefined {
+  if (health.formatProblem) return health.formatProblem;
+  const { isOk, me, myShard } = view;
+  if (!isOk) return "the cluster is down";
+  if (health.isShardDown) return "this node's shard is down";
+  // A rolling restart stops the master next, and only such a node can take over.
+  if (!myShard.inSync.includes(me)) return "this node is not in sync";
+  return keeper.isRegistered
+    ? undefined
+    : "this node is not registered in the cluster store";
+}
+
+/** Adds the metrics whose names begin with `aikv_cluster_`. */
+export function addNodeMetrics(text: MetricsText, node: ClusterNode): void {
+  addShardMetrics(text, node);
+  addMemberMetrics(text, node);
+}
+
+function addShardMetrics(
+  text: MetricsText,
+  { view, health, moves, linkBytes }: ClusterNode,
+): void {
+  text.gauge(
+    "aikv_cluster_store_reachable",
+    "1 if this node can reach the cluster store.",
+    Number(health.storeState !== "unreachable"),
+  );
+  text.gauge(
+    "aikv_cluster_store_writable",
+    "1 if the cluster store accepts writes; etcd does not while over its quota.",
+    Number(health.storeState === "available"),
+  );
+  text.gauge(
+    "aikv_cluster_shard_down",
+    "1 if this node's shard cannot serve clients.",
+    Number(health.isShardDown),
+  );
+  text.gauge(
+    "aikv_cluster_shard_slots",
+    "Number of slots owned by this node's shard.",
+    view.myShard.slotCount,
+  );
+  text.gauge(
+    "aikv_cluster_link_waiting_bytes",
+    "Bytes queued for sending to other nodes.",
+    linkBytes,
+  );
+  const underWay = moves.tasks.filter(({ endedMs }) => endedMs === -1);
+  text.add(
+    "aikv_cluster_slot_moves",
+    "gauge",
+    "Number of slot migrations in progress.",
+    (["here", "elsewhere"] as const).map((direction) => ({
+      labels: labels({ direction }),
+      value: underWay.filter((move) => move.direction === direction).length,
+    })),
+  );
+}
+
+/** This node's place in its shard's in-sync set, and among the cluster's releases. */
+function addMemberMetrics(
+  text: MetricsText,
+  { server, view, health }: ClusterNode,
+): void {
+  const { formats, isMaster, me, myShard, nodes } = view;
+  text.gauge(
+    "aikv_cluster_node_master",
+    "1 if this node is the master of its shard.",
+    Number(isMaster),
+  );
+  text.gauge(
+    "aikv_cluster_node_in_sync",
+    "1 if this node is in its shard's in-sync set, and so can take over.",
+    Number(myShard.inSync.includes(me)),
+  );
+  text.gauge(
+    "aikv_cluster_min_in_sync",
+    "The value of cluster-min-in-sync.",
+    optionsOf(server).clusterMinInSync,
+  );
+  text.gauge(
+    "aikv_cluster_format_error",
+    "1 if the cluster's state has a newer format than this node reads.",
+    Number(health.formatProblem !== undefined),
+  );
+  text.gauge(
+    "aikv_cluster_formats_held_back",
+    "1 if another node does not read all the formats that this node does.",
+    Number(formats !== nodes.get(me)!.facts.formats),
+  );
+}

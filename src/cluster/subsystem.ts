@@ -1,0 +1,60 @@
+/** The server as a node of a cluster. */
+
+import type { Subsystem } from "../server/server.ts";
+import { asking, readonly, readwrite } from "./commands/redirection.ts";
+import { cluster } from "./commands/cluster.ts";
+import { clusterscan } from "./commands/scan.ts";
+import { trimslots } from "./commands/foreign_migration.ts";
+import {
+  addNodeMetrics,
+  clusterLines,
+  nodeUnreadiness,
+} from "./commands/monitoring.ts";
+import { CLUSTER_OPTIONS } from "./options.ts";
+import { Cluster } from "./node/cluster.ts";
+
+export const CLUSTER: Subsystem = {
+  commands: [asking, cluster, clusterscan, readonly, readwrite, trimslots],
+  options: [{ title: "Cluster", options: CLUSTER_OPTIONS }],
+  info: [{
+    title: "Cluster",
+    after: "Latencystats",
+    isDefault: true,
+    lines: (services) => clusterLines(services.get(Cluster).node),
+  }, {
+    // Valkey's section with the fields of CLUSTER INFO.
+    title: "Cluster Info",
+    otherNames: ["cluster_info"],
+    after: "Cluster",
+    isDefault: false,
+    isPresent: (services) => services.cluster !== undefined,
+    lines: (services) => services.get(Cluster).node!.infoLines(),
+  }],
+  metrics(text, server): void {
+    const { node } = server.get(Cluster);
+    if (node !== undefined) addNodeMetrics(text, node);
+  },
+  unreadiness(server): string | undefined {
+    const { node } = server.get(Cluster);
+    return node && nodeUnreadiness(node);
+  },
+  attach(server): void {
+    server.provide(new Cluster());
+    server.config.of(CLUSTER_OPTIONS).onChange([
+      "cluster-forward",
+      "cluster-slot-stats-enabled",
+    ], () => {
+      server.updateLane();
+      return null;
+    });
+  },
+  async open(server, platform): Promise<boolean> {
+    if (!server.config.values.clusterEnabled) return true;
+    // A standalone server does not load the code of a node.
+    const { joinConfiguredCluster } = await import("./node/open_cluster.ts");
+    return await joinConfiguredCluster(server, platform);
+  },
+  start(server): void {
+    server.get(Cluster).node?.serve();
+  },
+};

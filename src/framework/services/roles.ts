@@ -1,0 +1,105 @@
+/**
+ * Roles that a subsystem may fill. Each interface is all that the layers below the
+ * subsystem know of it. Its own commands get its full state with `Services.get`.
+ */
+
+import type { RdbForm } from "../../base/rdb_form.ts";
+import type { SlotRange } from "../../base/slot_ranges.ts";
+import type { Client } from "../client.ts";
+import type { CommandEntry } from "../entries.ts";
+import type { ScriptNaming } from "../traits.ts";
+
+/** Runs the commands that have the trait `script`. */
+export interface ScriptRunner {
+  /** The flags that the script of the command in the current frame declares. */
+  flagsOf(entry: CommandEntry): number;
+  /** Unix time as the running script sees it, which is the same all along. */
+  readonly nowMicroseconds: number;
+  /** The texts of all cached scripts and libraries. */
+  readonly codeBytes: number;
+  readonly times: {
+    /** The last measured time of the script or function that is about to be called. */
+    next(naming: ScriptNaming): number;
+    /** The same for the script that has ended, unless it has done much. */
+    readonly usual: number | undefined;
+    note(microseconds: number): void;
+    /** A command of the running script has taken so long. */
+    noteCommand(microseconds: number): void;
+  };
+  /** Counts the commands of scripts that have not been counted. */
+  settle(): void;
+}
+
+/** Sends effects to other servers, some of which may not know every command and type. */
+export interface Replicator<Call> {
+  /** Records the effects of the command that has just run, in words that all replicas know. */
+  propagate(call: Call): void;
+  /** Some replica is a Redis, which does not have all kinds of data and commands. */
+  readonly hasRedisReplicas: boolean;
+  /** Only servers that read this form of data know what is being propagated. */
+  noteForeign(form: RdbForm): void;
+  /** Disconnects the replicas that cannot hold the data that has just been written. */
+  refuseUnfit(): void;
+  /** A client's effects have just been added to the stream. */
+  noteWritten(client: Client): void;
+  /** Whether the client passes on another server's stream, as `aikv-follow` does. */
+  isRelay(client: Client): boolean;
+  /** The form, as the core numbers them, in which the client has asked for payloads. */
+  dumpFormOf(client: Client): number;
+  /** The bytes of the stream that wait for a client that is a replica. */
+  unsentBytesOf(client: Client): number | undefined;
+}
+
+/** INFO keyspace for all shards. */
+export interface WholeKeyspace {
+  readonly lines: readonly string[];
+  /** The line of the Cluster section that has this node's share. */
+  readonly ownField: string;
+}
+
+/** The events and metrics of all shards, for the clients of a forwarding port. */
+export interface EventsControl<Call> {
+  /** Holds the reply until the other nodes know what the command has subscribed to. */
+  holdUntilConfirmed(client: Client): void;
+  /** The client has set `notify-keyspace-events`: the other nodes take the same value. */
+  shareSetting(client: Client): void;
+  /** The subscribers of a shard channel on other nodes, if the client is to count them. */
+  remoteSubscribers(client: Client, name: string): number;
+  remoteShardChannels(client: Client): Iterable<string>;
+  /** Replies later, with all shards' metrics. False if the client gets this node's. */
+  gatherKeyspace(
+    call: Call,
+    reply: (call: Call, whole: WholeKeyspace) => void,
+  ): boolean;
+}
+
+/** Shares the key space with other servers. */
+export interface Sharding<Call> {
+  readonly events: EventsControl<Call>;
+  /** The slots of this node's shard. */
+  readonly ownSlots: readonly SlotRange[];
+  /** `formatProblem` says why this release cannot read the cluster's state, if it cannot. */
+  readonly health: { readonly formatProblem: string | undefined };
+  readonly routing: {
+    /** The slot of the command that was admitted last; negative if there is not exactly one. */
+    readonly slot: number;
+    /** Whether a client may name keys of several slots at once. */
+    crossesSlots(client: Client): boolean;
+  };
+  readonly forwarding: {
+    /** Whether transactions may span shards. */
+    readonly spansShards: boolean;
+    /** The script of the command in the current frame has been rolled back for this reason. */
+    takeEscaped(client: Client, entry: CommandEntry, reason: string): void;
+    /** Leaves a forwarded EVALSHA whose script is unknown here to the client's node; false if not. */
+    returnsUnknownScript(client: Client): boolean;
+  };
+  /** EXEC: applies the queued changes of the topology, which cannot wait later, and calls `run`. */
+  beginTransaction(call: Call, run: (call: Call) => void): void;
+  /** Connections to and from other nodes, and the bytes that wait to be sent on them. */
+  readonly linkCount: number;
+  readonly linkBytes: number;
+  hasNode(id: string): boolean;
+  /** Breaks the connections to another node, or those from it, for a moment. */
+  cutLinks(node: string, direction: "to" | "from"): void;
+}

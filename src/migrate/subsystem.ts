@@ -1,0 +1,30 @@
+/** MIGRATE, which hands keys over to another server. */
+
+import type { Check } from "../server/execution/admission_rule.ts";
+import type { Subsystem } from "../server/server.ts";
+import { migrate } from "./commands/migrate.ts";
+import { Migrations } from "./node/migrations.ts";
+
+export const MIGRATE: Subsystem = {
+  commands: [migrate],
+  attach(server): void {
+    const { inTransit } = server.provide(new Migrations(server));
+    const awaitsKeys: Check = (client, entry) =>
+      inTransit.holdsUp(client, entry) ? inTransit : undefined;
+    server.admission.add({
+      name: "keys in transit",
+      phase: "transfers",
+      isInForce: () => !inTransit.isEmpty,
+      closesLane: "clients",
+      load: awaitsKeys,
+      holdsWoken: awaitsKeys,
+    });
+  },
+  cron: (server) => server.get(Migrations).cron(),
+  delaysShutdown(server, retry): boolean {
+    const { inTransit } = server.get(Migrations);
+    // Keys that have arrived, but are not deleted yet, would be in both places.
+    if (!inTransit.isEmpty) inTransit.whenEmpty = retry;
+    return !inTransit.isEmpty;
+  },
+};

@@ -1,0 +1,69 @@
+/** The metrics of snapshots and of the LSM store. */
+
+import type { AofFigures, LsmStatistics } from "../mod.ts";
+
+/** Figures for INFO; times in seconds, of Unix time where they are moments. */
+export interface PersistenceFigures {
+  readonly changesSinceSave: number;
+  readonly lastSaveSeconds: number;
+  readonly lastStatus: "ok" | "err";
+  /** Saves that have failed since the last that did not. */
+  readonly failures: number;
+  /** -1: there was none. */
+  readonly lastDurationSeconds: number;
+  readonly currentDurationSeconds: number;
+  readonly keysTotal: number;
+  readonly keysDone: number;
+  /** Bytes of keys that were serialised early, because somebody was about to use them. */
+  readonly keptBytes: number;
+  readonly lastKeptBytes: number;
+  readonly lastExpiredKeys: number;
+  readonly lastLoadedKeys: number;
+  readonly loading: {
+    /** Clients are served the old data meanwhile. */
+    readonly isAside: boolean;
+    readonly startedSeconds: number;
+    readonly totalBytes: number;
+    readonly loadedBytes: number;
+    readonly usedMemoryBytes: number;
+    readonly elapsedSeconds: number;
+  } | undefined;
+}
+
+/** Figures for INFO and LSM STATS. */
+export interface LsmFigures extends MaintenanceFigures {
+  readonly store: LsmStatistics;
+  readonly checkpoints: AofFigures;
+  /** Look-ups that missed in memory and asked the store. */
+  readonly fetches: number;
+  /** Pages of large values: reads from the store, and bytes in memory and in the swap file. */
+  readonly pages: {
+    readonly fetches: number;
+    readonly cachedPages: number;
+    readonly cachedBytes: number;
+    readonly swapBytes: number;
+  };
+  /** Keys that left memory. */
+  readonly evicted: number;
+  /** Commands that waited for a checkpoint to make room. */
+  readonly stalls: number;
+  /** Of `lsm-max-disk`; all 0 without it. */
+  readonly disk: {
+    readonly limitBytes: number;
+    /** The last estimate of the live data in the files. */
+    readonly liveBytes: number;
+    readonly evictedKeys: number;
+    /** Writes that add data are refused. */
+    readonly isFull: boolean;
+  };
+}
+
+/** The state of the work that commands have asked for. */
+export interface MaintenanceFigures {
+  readonly isCompacting: boolean;
+  /** Of a scrub by command. */
+  readonly tablesToScrub: number;
+  readonly backupStatus: "none" | "running" | "ok" | "err";
+  /** Duration of the last backup; -1: there is none that has ended. */
+  readonly backupSeconds: number;
+}

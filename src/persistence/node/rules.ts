@@ -1,0 +1,150 @@
+/** The admission rules of disks, of loading and of the LSM engine. */
+
+import { FLAG_BITS } from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
+import { until } from "../../framework/wait.ts";
+import {
+  type AdmissionRule,
+  both,
+} from "../../server/execution/admission_rule.ts";
+import type { Server } from "../../server/server.ts";
+import type { Storage } from "./storage.ts";
+
+const {
+  write: WRITE,
+  denyoom: DENYOOM,
+  loading: LOADING,
+  no_async_loading: NO_ASYNC_LOADING,
+} = FLAG_BITS;
+
+const IS_LOADING = "LOADING Redis is loading the dataset in memory";
+
+/** Rules that refuse writes while the disk is full or fails. */
+export function diskRules(
+  { admission }: Server,
+  storage: Storage,
+): AdmissionRule[] {
+  return [
+    {
+      name: "disk limit",
+      phase: "disk",
+      isInForce: () => storage.engine?.diskLimit.isFull === true,
+      closesLane: "scripts",
+      sparesReads: true,
+      ...both((client, entry) =>
+        (admission.flagsOf(client, entry) & DENYOOM) !== 0
+          ? errors.OUT_OF_DISK
+          : undefined
+      ),
+      script: (_client, { flagBits }, { allowsOom, hasWritten }) =>
+        (flagBits & DENYOOM) !== 0 && !allowsOom && !hasWritten
+          ? errors.OUT_OF_DISK
+          : undefined,
+    },
+    {
+      name: "disk",
+      phase: "disk",
+      isInForce: () => storage.diskText !== undefined,
+      closesLane: "scripts",
+      ...both((client, entry) =>
+        (admission.flagsOf(client, entry) & WRITE) !== 0 ||
+          entry.traits.reportsDiskErrors
+          ? storage.diskText
+          : undefined
+      ),
+      script: (_client, { flagBits }, { hasWritten }) =>
+        (flagBits & WRITE) !== 0 && !hasWritten ? storage.diskText : undefined,
+    },
+  ];
+}
+
+/** Rules while data is loaded: in place of the old data, or beside it. */
+export function loadingRules(
+  { admission, state }: Server,
+  { snapshots }: Storage,
+): AdmissionRule[] {
+  return [
+    {
+      name: "loading",
+      phase: "loading",
+      isInForce: () => state.isLoading,
+      closesLane: "scripts",
+      client: (client, entry) =>
+        (admission.flagsOf(client, entry) & LOADING) === 0
+          ? IS_LOADING
+          : undefined,
+    },
+    {
+      name: "loading beside the data",
+      phase: "loading",
+      isInForce: () => snapshots.isLoadingAside,
+      client: (client, entry) =>
+        (admission.flagsOf(client, entry) & NO_ASYNC_LOADING) !== 0
+          ? IS_LOADING
+          : undefined,
+      script: (_client, { flagBits }) =>
+        (flagBits & NO_ASYNC_LOADING) !== 0 && (flagBits & WRITE) !== 0
+          ? IS_LOADING
+          : undefined,
+    },
+  ];
+}
+
+/** Rules that make commands wait for the LSM engine. */
+export function engineRules(
+  { admission, memoryCheck }: Server,
+  storage: Storage,
+): AdmissionRule[] {
+  const hasEngine = (): boolean => storage.engine !== undefined;
+  return [
+    {
+      name: "lsm-churn",
+      phase: "arrival",
+      isInForce: hasEngine,
+      client: () => void storage.engine!.churn(),
+    },
+    {
+      name: "write stall",
+      phase: "throttle",
+      isInForce: hasEngine,
+      client: (client, entry) =>
+        memoryCheck.isStalled &&
+          (admission.flagsOf(client, entry) & DENYOOM) !== 0
+          ? storage.engine
+          : undefined,
+    },
+    {
+      // It sends writes to the rule above.
+      name: "write throttle",
+      phase: "throttle",
+      isInForce: () => storage.engine?.throttle.isHolding === true,
+      closesLane: "clients",
+      sparesReads: true,
+    },
+    {
+      name: "keys on disk",
+      phase: "reads",
+      isInForce: hasEngine,
+      client: (client, entry) => {
+        const { prefetch } = storage.engine!;
+        if (client.queues(entry) && prefetch.isOn) {
+          prefetch.beforeQueuing(client, entry);
+        }
+        return undefined;
+      },
+      load: (client, entry) => {
+        const { prefetch } = storage.engine!;
+        if (!prefetch.isWanted) return undefined;
+        const reads = prefetch.before(client, entry);
+        return reads === undefined ? undefined : until("disk", reads);
+      },
+    },
+    {
+      // It sends all commands to the rule above.
+      name: "reads that would block kernels",
+      phase: "reads",
+      isInForce: () => storage.engine?.prefetch.closesLane === true,
+      closesLane: "scripts",
+    },
+  ];
+}

@@ -1,0 +1,53 @@
+/** Everything that a server keeps on disk, and the loading of it at the start. */
+
+import type { Server } from "../../server/server.ts";
+import { removeAbandoned, type ReplicationPosition } from "../mod.ts";
+import { AppendOnly } from "./append_only.ts";
+import type { LsmEngine } from "./lsm_engine.ts";
+import { importAtStart } from "./lsm_start.ts";
+import { ServerPersistence } from "./persistence.ts";
+import { StorageState } from "./storage_state.ts";
+import { surveyData } from "./unread_data.ts";
+
+/** The state of the persistence subsystem: snapshots, the append-only file and the LSM engine. */
+export class Storage extends StorageState<LsmEngine> {
+  readonly snapshots: ServerPersistence;
+  readonly appendOnly: AppendOnly;
+  /** Where replication stood with the data that was loaded at the start, if the files say so. */
+  loadedPosition: ReplicationPosition | undefined = undefined;
+  /** Called before a server without a log loads its RDB file. */
+  beforeSnapshotLoad: () => void = () => {};
+  readonly #server: Server;
+
+  constructor(server: Server) {
+    super(server);
+    this.#server = server;
+    this.snapshots = new ServerPersistence(server, this);
+    this.appendOnly = new AppendOnly(server, this, this.snapshots);
+  }
+
+  /** The error for writes while they cannot be kept on disk. */
+  get diskText(): string | undefined {
+    return this.snapshots.saving.writeRefusal() ??
+      this.appendOnly.writeRefusal();
+  }
+
+  /** Loads the data that there is. False if that fails, and the log says why. */
+  async load(): Promise<boolean> {
+    const server = this.#server;
+    const { appendOnly, engine, snapshots } = this;
+    removeAbandoned(server.files);
+    const reportUnread = surveyData(server, this.options);
+    if (
+      engine !== undefined &&
+      !await importAtStart(server, engine, appendOnly, snapshots.loading)
+    ) return false;
+    const hasLog = this.options.appendonly || engine !== undefined;
+    if (!hasLog) this.beforeSnapshotLoad();
+    const loader = hasLog ? appendOnly : snapshots.loading;
+    if (!await loader.loadAtStart()) return false;
+    this.loadedPosition = loader.loadedPosition;
+    reportUnread();
+    return true;
+  }
+}

@@ -1,0 +1,73 @@
+/** Snapshots, the append-only file and the LSM engine. */
+
+import type { Subsystem } from "../server/server.ts";
+import { bgrewriteaof } from "./commands/bgrewriteaof.ts";
+import { persistenceLines } from "./commands/info_durability.ts";
+import { addLsmMetrics, lsmLines } from "./commands/info_lsm.ts";
+import { lsm } from "./commands/lsm.ts";
+import { bgsave, lastsave, save } from "./commands/save.ts";
+import { openEngine } from "./node/lsm_start.ts";
+import { dropOrphanedRecords } from "./node/orphaned_records.ts";
+import { diskRules, engineRules, loadingRules } from "./node/rules.ts";
+import { Storage } from "./node/storage.ts";
+import { PERSISTENCE_OPTIONS } from "./options.ts";
+
+export const PERSISTENCE: Subsystem = {
+  commands: [bgrewriteaof, bgsave, lastsave, lsm, save],
+  options: [
+    { title: "Storage engine, RDB and AOF", options: PERSISTENCE_OPTIONS },
+  ],
+  info: [
+    {
+      title: "Persistence",
+      isDefault: true,
+      after: "Memory",
+      lines: persistenceLines,
+    },
+    {
+      title: "LSM",
+      isDefault: true,
+      after: "Latencystats",
+      isPresent: ({ engine }) => engine !== undefined,
+      lines: lsmLines,
+    },
+  ],
+  metrics: addLsmMetrics,
+  unreadiness(server): string | undefined {
+    if (server.state.isLoading) return "loading data";
+    if (server.get(Storage).diskText === undefined) return undefined;
+    return "writes are refused after a disk error";
+  },
+  attach(server): void {
+    const storage = server.provide(new Storage(server));
+    server.admission.add(
+      ...diskRules(server, storage),
+      ...loadingRules(server, storage),
+      ...engineRules(server, storage),
+    );
+    server.config.of(PERSISTENCE_OPTIONS).onChange(
+      ["save", "stop-writes-on-bgsave-error"],
+      () => {
+        server.updateLane();
+        return null;
+      },
+    );
+    server.events.on("flushedAll", () => storage.snapshots.saving.flushedAll());
+  },
+  open: openEngine,
+  load: (server) => server.get(Storage).load(),
+  start(server): void {
+    const { appendOnly, snapshots } = server.get(Storage);
+    server.lifecycle.saver = snapshots.saving;
+    // It closes the log, so checks that may refuse the exit are added in `open`.
+    server.lifecycle.beforeExit((isForced) => appendOnly.prepareExit(isForced));
+  },
+  cron(server): void {
+    const { appendOnly, ledger, snapshots } = server.get(Storage);
+    const { debug, state } = server;
+    appendOnly.cron();
+    if (debug.cronPaused || state.isScriptBusy || state.isLoading) return;
+    dropOrphanedRecords(server, ledger);
+    snapshots.saving.cron();
+  },
+};

@@ -1,0 +1,66 @@
+/** Full-text and vector search: the `FT.*` commands and their indexes. */
+
+import { Cluster } from "../cluster/node/cluster.ts";
+import type { Services } from "../framework/services.ts";
+import { Storage } from "../persistence/node/storage.ts";
+import { Replication } from "../replication/node/replication.ts";
+import type { Subsystem } from "../server/server.ts";
+import { SEARCH_MODULE } from "../types/suggestions/search_module.ts";
+import { SEARCH_OPTIONS } from "./catalog/options.ts";
+import { DEFINING_COMMANDS } from "./commands/defining/mod.ts";
+import { QUERYING_COMMANDS } from "./commands/querying/mod.ts";
+import { ftExplain, ftExplaincli } from "./commands/text/explain.ts";
+import {
+  ftShardSpellcheck,
+  ftSpellcheck,
+} from "./commands/text/spell_check.ts";
+import { INDEXED_DB } from "./node/live_index.ts";
+import { Search } from "./node/search.ts";
+
+export const SEARCH: Subsystem = {
+  commands: [
+    ...DEFINING_COMMANDS,
+    ...QUERYING_COMMANDS,
+    ftExplain,
+    ftExplaincli,
+    ftSpellcheck,
+    ftShardSpellcheck,
+  ],
+  groups: { search: "Search" },
+  aclCategories: ["search"],
+  module: SEARCH_MODULE,
+  options: [{ title: "Data types", options: SEARCH_OPTIONS }],
+  info: [{
+    title: "Search",
+    after: "JSON",
+    isDefault: false,
+    isPresent: (services, isNamed) =>
+      isNamed || services.get(Search).catalog.indexes.size > 0,
+    lines: searchLines,
+  }],
+  attach(server): void {
+    const search = server.provide(new Search(server));
+    server.get(Storage).catalog = search;
+    server.get(Replication).needsSearch = () => search.isReplicated;
+    server.access.prefixUses = (entry, args) => search.prefixUses(entry, args);
+    server.memoryRelease.heaps.push(() => search.heap);
+    server.events.on("flushed", (call, firstDb) => {
+      if (firstDb === INDEXED_DB) search.flushed(call);
+    });
+  },
+  open(server): Promise<boolean> {
+    const node = server.find(Cluster)?.node;
+    if (node !== undefined) server.get(Search).joinCluster(node);
+    return Promise.resolve(true);
+  },
+  work: (server, isTimeUp) => server.get(Search).work(isTimeUp),
+};
+
+function searchLines(services: Services): string[] {
+  const { buildingCount, catalog } = services.get(Search);
+  return [
+    `search_number_of_indexes:${catalog.indexes.size}`,
+    `search_used_memory_indexes:${services.keyspace.indexBytes}`,
+    `search_indexes_building:${buildingCount}`,
+  ];
+}

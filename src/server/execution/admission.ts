@@ -1,0 +1,217 @@
+/**
+ * The admission rules of a server, in the order in which they are checked. The fast lane
+ * checks none of them, so a rule that is in force may close it.
+ */
+
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import type { Services } from "../../framework/services.ts";
+import {
+  type AdmissionRule,
+  type LaneUser,
+  PHASES,
+  type ScriptRights,
+  type Verdict,
+} from "./admission_rule.ts";
+
+type AnyCheck = (
+  client: Client,
+  entry: CommandEntry,
+  script: ScriptRights,
+) => Verdict;
+
+/** A check of `AdmissionRule`, or a subset of one. */
+type Occasion =
+  | "client"
+  | "ordinary"
+  | "load"
+  | "holdsWoken"
+  | "woken"
+  | "exec"
+  | "script"
+  | "replayed script";
+
+/** For each user of the lane, the values of `closesLane` that concern it. */
+const CLOSED_BY: Record<LaneUser, readonly LaneUser[]> = {
+  clients: ["clients", "scripts", "master"],
+  scripts: ["scripts", "master"],
+  master: ["master"],
+};
+
+/** Runs only the checks that are in force and concern a command, which it caches. */
+export class Admission {
+  readonly #services: Services;
+  readonly #isOrdinary: (client: Client, entry: CommandEntry) => boolean;
+  readonly #rules: AdmissionRule[] = [];
+  #inForce: readonly AdmissionRule[] = [];
+  /** Those of them that close the lane, which asks whenever a client blocks or watches. */
+  #closing: readonly AdmissionRule[] = [];
+  /** Checks by command ID, made when first needed, and dropped when a rule comes or goes. */
+  #checks: Record<Occasion, AnyCheck[][]> = noChecks();
+
+  /** @param isOrdinary one test in place of all rules that have `sparesOrdinary` */
+  constructor(
+    services: Services,
+    isOrdinary: (client: Client, entry: CommandEntry) => boolean,
+  ) {
+    this.#services = services;
+    this.#isOrdinary = isOrdinary;
+  }
+
+  /** Adds rules behind the others of their phases. They apply from the next `update` on. */
+  add(...rules: readonly AdmissionRule[]): void {
+    this.#rules.push(...rules);
+    this.#rules.sort((one, other) =>
+      PHASES.indexOf(one.phase) - PHASES.indexOf(other.phase)
+    );
+  }
+
+  /** Asks the rules whether they are in force. */
+  update(): void {
+    const before = this.#inForce;
+    const now = this.#rules.filter((rule) => rule.isInForce?.() !== false);
+    const isSame = now.length === before.length &&
+      now.every((rule, index) => rule === before[index]);
+    if (isSame) return;
+    this.#inForce = now;
+    this.#closing = now.filter((rule) => rule.closesLane !== undefined);
+    this.#checks = noChecks();
+  }
+
+  /** Whether the rules in force close the fast lane, for all commands or only for writes. */
+  closesLane(user: LaneUser): "all" | "writes" | undefined {
+    let closed: "writes" | undefined = undefined;
+    for (const { closesLane, sparesReads } of this.#closing) {
+      if (!CLOSED_BY[user].includes(closesLane!)) continue;
+      if (!sparesReads) return "all";
+      closed = "writes";
+    }
+    return closed;
+  }
+
+  /** The verdict on the command in the current frame, before it runs or is queued. */
+  forClient(client: Client, entry: CommandEntry): Verdict {
+    const checks = this.#isOrdinary(client, entry)
+      ? this.#checks.ordinary[entry.id] ??= this.#checksOf("ordinary", entry)
+      : this.#checks.client[entry.id] ??= this.#checksOf("client", entry);
+    return firstVerdict(checks, client, entry, NO_SCRIPT);
+  }
+
+  /** The verdict on an admitted command that is about to run, and needs its keys now. */
+  forLoad(client: Client, entry: CommandEntry): Verdict {
+    const checks = this.#checks.load[entry.id] ??= this.#checksOf(
+      "load",
+      entry,
+    );
+    return firstVerdict(checks, client, entry, NO_SCRIPT);
+  }
+
+  /** Whether a blocked command must stay blocked for now, although its key is ready. */
+  holdsWoken(client: Client, entry: CommandEntry): boolean {
+    return this.#find("holdsWoken", client, entry, NO_SCRIPT) !== undefined;
+  }
+
+  /** The verdict on a command that has been blocked: its user may have lost permissions. */
+  forWoken(client: Client, entry: CommandEntry): Verdict {
+    return this.#find("woken", client, entry, NO_SCRIPT);
+  }
+
+  /** The error if EXEC may not run a command that was queued. */
+  forExec(client: Client, entry: CommandEntry): string | undefined {
+    const checks = this.#checks.exec[entry.id] ??= this.#checksOf(
+      "exec",
+      entry,
+    );
+    return firstVerdict(checks, client, entry, NO_SCRIPT) as string | undefined;
+  }
+
+  /** The error if the script that a client runs may not call a command. */
+  forScript(
+    client: Client,
+    entry: CommandEntry,
+    script: ScriptRights,
+  ): string | undefined {
+    const occasion = script.isReplay ? "replayed script" : "script";
+    return this.#find(occasion, client, entry, script) as string | undefined;
+  }
+
+  /** The flags of a command; for EXEC, of all that it would run; for a script, those it declares. */
+  flagsOf(client: Client, entry: CommandEntry): number {
+    if (entry.traits.runsQueue) return client.queueFlags;
+    return entry.traits.script === undefined
+      ? entry.flagBits
+      : this.#services.scripting!.flagsOf(entry);
+  }
+
+  #find(
+    occasion: Occasion,
+    client: Client,
+    entry: CommandEntry,
+    script: ScriptRights,
+  ): Verdict {
+    const checks = this.#checks[occasion][entry.id] ??= this.#checksOf(
+      occasion,
+      entry,
+    );
+    return firstVerdict(checks, client, entry, script);
+  }
+
+  #checksOf(occasion: Occasion, entry: CommandEntry): AnyCheck[] {
+    return this.#inForce
+      .filter((rule) => rule.concerns?.(entry) !== false)
+      .flatMap((rule) => checkOf(rule, occasion) ?? []);
+  }
+}
+
+function checkOf(
+  rule: AdmissionRule,
+  occasion: Occasion,
+): AnyCheck | undefined {
+  switch (occasion) {
+    case "ordinary":
+      return rule.sparesOrdinary ? undefined : rule.client;
+    case "replayed script":
+      return rule.phase === "request" ? rule.script : undefined;
+    default:
+      return rule[occasion];
+  }
+}
+
+function firstVerdict(
+  checks: readonly AnyCheck[],
+  client: Client,
+  entry: CommandEntry,
+  script: ScriptRights,
+): Verdict {
+  for (let i = 0; i < checks.length; i++) {
+    const verdict = checks[i](client, entry, script);
+    if (verdict !== undefined) return verdict;
+  }
+  return undefined;
+}
+
+/** The argument for checks that do not concern scripts. */
+const NO_SCRIPT: ScriptRights = {
+  isReplay: false,
+  isReadOnly: false,
+  allowsOom: false,
+  isOutOfMemory: false,
+  hasWritten: false,
+  db: 0,
+  crossesSlots: false,
+  slot: -1,
+  mayEscape: false,
+};
+
+function noChecks(): Record<Occasion, AnyCheck[][]> {
+  return {
+    client: [],
+    ordinary: [],
+    load: [],
+    holdsWoken: [],
+    woken: [],
+    exec: [],
+    script: [],
+    "replayed script": [],
+  };
+}

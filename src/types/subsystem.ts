@@ -1,0 +1,26 @@
+/** The options and the state of the data types. Their commands come with the registry. */
+
+import type { Subsystem } from "../server/server.ts";
+import { JSON_OPTIONS } from "./json/options.ts";
+import { DATA_TYPES } from "./registry.ts";
+import { LabelIndexes } from "./time_series/multi/node/label_indexes.ts";
+
+export const TYPES: Subsystem = {
+  commands: [],
+  options: [{
+    title: "Data types",
+    options: DATA_TYPES.flatMap(({ options }) => options),
+  }],
+  attach(server): void {
+    const { config, core, json } = server;
+    for (const type of DATA_TYPES) type.followOptions?.(config, core.x);
+    const sizeJsonCache = (): null => {
+      const { jsonCacheSize, maxmemory } = config.of(JSON_OPTIONS).values;
+      json.trees.configure(jsonCacheSize, maxmemory);
+      return null;
+    };
+    config.onChange(["maxmemory", ...JSON_OPTIONS], sizeJsonCache);
+    sizeJsonCache();
+    server.provide(new LabelIndexes(server));
+  },
+};
