@@ -3,6 +3,7 @@
 import { type Call, WRONG } from "../framework/call.ts";
 import type { RedisModule } from "../keyspace/mod.ts";
 import type { DataType } from "./data_type.ts";
+import { copyAndSendValue } from "./_copy.ts";
 
 const BF_MODULE: RedisModule = {
   name: "bf",
@@ -20,17 +21,7 @@ export const BF_MODULE_TYPE = {
   isInEveryAikv: false,
   expiringElements: undefined,
   isReplicatedAsText: false,
-  compileField: undefined,
-  sortSource: undefined,
-  copy: (call, _source, copyInCore) => {
-    // Redis refuses to copy these types, so its replicas are sent the new value.
-    call.translate();
-    return copyInCore();
-  },
-  emitNewerState: undefined,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
+  copy: copyAndSendValue,
 } as const satisfies Partial<DataType>;
 
 export const NOT_FOUND = "ERR not found";

@@ -1,7 +1,7 @@
 /**
  * The description of a data type: everything that code outside the type's folder knows
- * about it. Each type has one in its mod.ts, and registry.ts lists them. Every member but
- * `rename` is required, so a type that lacks a feature says so with `undefined`.
+ * about it. Each type has one in its mod.ts, and registry.ts lists them. A type leaves out
+ * the optional members for features that it lacks.
  *
  * The identity of a type and its support by other servers are in `TypeTraits`
  * (src/keyspace/type_traits.ts); its commands, groups and ACL categories are in
@@ -15,7 +15,6 @@ import type { Config, Option } from "../config/mod.ts";
 import type { Exports } from "../core/mod.ts";
 import type { EffectArgument } from "../effects/mod.ts";
 import type { TypeTraits } from "../keyspace/mod.ts";
-import type { FieldCompiler } from "./fields.ts";
 
 /** A data type, as the TypeScript half of the server sees it. */
 export interface DataType extends TypeTraits, CommandOwner<CommandSpec> {
@@ -25,20 +24,16 @@ export interface DataType extends TypeTraits, CommandOwner<CommandSpec> {
   /** The type's options. Its handlers read them with `config.valuesOf`. */
   readonly options: readonly Option[];
   /** Runs once at startup, to pass the options to the core with `config.follow`. */
-  readonly followOptions: ((config: Config, x: Exports) => void) | undefined;
+  readonly followOptions?: (config: Config, x: Exports) => void;
 
-  /** Reads named parts of a value for an index; undefined if values have no fields. */
-  readonly compileField: FieldCompiler | undefined;
-
-  /** Whether `SORT` finds the elements in a meaningful order; undefined if it refuses the type. */
-  readonly sortSource: "ordered" | "unordered" | undefined;
-  /**
-   * Wraps the core's part of `COPY`, which returns the new entry or 0 when out of memory.
-   * Undefined if there is nothing to add.
-   */
-  readonly copy:
-    | ((call: Call, source: number, copyInCore: () => number) => number)
-    | undefined;
+  /** Whether `SORT` finds the elements in a meaningful order; absent if it refuses the type. */
+  readonly sortSource?: "ordered" | "unordered";
+  /** Wraps the core's part of `COPY`, which returns the new entry or 0 when out of memory. */
+  readonly copy?: (
+    call: Call,
+    source: number,
+    copyInCore: () => number,
+  ) => number;
   /**
    * Wraps the core's part of `RENAME`, which returns 0 when out of memory. Only a type whose
    * values name other keys has it.
@@ -50,18 +45,21 @@ export interface DataType extends TypeTraits, CommandOwner<CommandSpec> {
   ) => number;
   /**
    * Emits commands for the state that a `RESTORE` in the form of Redis 7.0 has just left
-   * out. Undefined if that form loses nothing.
+   * out. Absent if that form loses nothing.
    */
-  readonly emitNewerState:
-    | ((call: Call, db: number, key: EffectArgument, entry: number) => void)
-    | undefined;
+  readonly emitNewerState?: (
+    call: Call,
+    db: number,
+    key: EffectArgument,
+    entry: number,
+  ) => void;
 
-  /** The `serializedlength` of `DEBUG OBJECT`; undefined for the length in a `DUMP` payload. */
-  readonly savedBytes: EntryReader<number> | undefined;
+  /** The `serializedlength` of `DEBUG OBJECT`; absent for the length in a `DUMP` payload. */
+  readonly savedBytes?: EntryReader<number>;
   /** Further fields of `DEBUG OBJECT`, each after a space. */
-  readonly debugFields: EntryReader<string> | undefined;
-  /** The bytes that `DEBUG DIGEST` hashes; undefined if the core holds and hashes the value. */
-  readonly digestBytes: EntryReader<Uint8Array> | undefined;
+  readonly debugFields?: EntryReader<string>;
+  /** The bytes that `DEBUG DIGEST` hashes; absent if the core holds and hashes the value. */
+  readonly digestBytes?: EntryReader<Uint8Array>;
 }
 
 /** Computes something from the value of an entry. */

@@ -29,9 +29,6 @@ export interface ValueStores {
  */
 export type FieldReader = (stores: ValueStores, entry: number) => FieldValue[];
 
-/** Makes the reader for a selector, a byte string: a field name or a JSONPath. Throws `FieldError`. */
-export type FieldCompiler = (selector: string) => FieldReader;
-
 /** A selector is invalid, or too expensive for a value. The message is the error for a client. */
 export class FieldError extends ClientError {
   override readonly name = "FieldError";

@@ -26,11 +26,4 @@ export const ARRAY: DataType = {
   aclCategories: ["array"],
   options: ARRAY_OPTIONS,
   followOptions: followArrayOptions,
-  compileField: undefined,
-  sortSource: undefined,
-  copy: undefined,
-  emitNewerState: undefined,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
 };

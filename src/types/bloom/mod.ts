@@ -33,5 +33,4 @@ export const BLOOM: DataType = {
   groups: { bf: "Bloom filters" },
   aclCategories: ["bloom"],
   options: BLOOM_OPTIONS,
-  followOptions: undefined,
 };

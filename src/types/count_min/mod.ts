@@ -29,5 +29,4 @@ export const COUNT_MIN: DataType = {
   groups: { cms: "Count-Min sketches" },
   aclCategories: ["cms"],
   options: [],
-  followOptions: undefined,
 };

@@ -10,7 +10,6 @@ import {
 import type { DataType } from "../data_type.ts";
 import { HASH_COMMANDS } from "./command_list.ts";
 import { hashSavedBytes } from "./debug_object.ts";
-import { compileHashField } from "./fields.ts";
 import { tellFieldExpiries } from "./newer_state.ts";
 import { followHashOptions, HASH_OPTIONS } from "./options.ts";
 
@@ -43,11 +42,6 @@ export const HASH: DataType = {
   aclCategories: ["hash"],
   options: HASH_OPTIONS,
   followOptions: followHashOptions,
-  compileField: compileHashField,
-  sortSource: undefined,
-  copy: undefined,
   emitNewerState: tellFieldExpiries,
   savedBytes: hashSavedBytes,
-  debugFields: undefined,
-  digestBytes: undefined,
 };

@@ -4,7 +4,6 @@ import { TYPE_JSON } from "../../core/mod.ts";
 import type { DataType } from "../data_type.ts";
 import { JSON_COMMANDS } from "./command_list.ts";
 import { jsonSavedBytes } from "./debug_object.ts";
-import { compileJsonField } from "./fields.ts";
 import { followJsonOptions, JSON_OPTIONS } from "./options.ts";
 
 export const JSON_DOCUMENT: DataType = {
@@ -30,17 +29,13 @@ export const JSON_DOCUMENT: DataType = {
   aclCategories: ["json"],
   options: JSON_OPTIONS,
   followOptions: followJsonOptions,
-  compileField: compileJsonField,
-  sortSource: undefined,
   copy: ({ services: { json } }, source, copyInCore) => {
     json.offer(source);
     const copy = copyInCore();
     json.withdraw();
     return copy;
   },
-  emitNewerState: undefined,
   savedBytes: jsonSavedBytes,
-  debugFields: undefined,
   // Keys of objects have no order. RedisJSON adds nothing but the type.
   digestBytes: ({ services: { json } }, entry) => json.digestText(entry),
 };

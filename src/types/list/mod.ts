@@ -31,11 +31,7 @@ export const LIST: DataType = {
   aclCategories: ["list"],
   options: LIST_OPTIONS,
   followOptions: followListOptions,
-  compileField: undefined,
   sortSource: "ordered",
-  copy: undefined,
-  emitNewerState: undefined,
   savedBytes: ({ x }, entry) => x.listSavedBytes(entry),
   debugFields: listFigures,
-  digestBytes: undefined,
 };

@@ -43,11 +43,6 @@ export const SET: DataType = {
   aclCategories: ["set"],
   options: SET_OPTIONS,
   followOptions: followSetOptions,
-  compileField: undefined,
   sortSource: "unordered",
-  copy: undefined,
-  emitNewerState: undefined,
   savedBytes: setSavedBytes,
-  debugFields: undefined,
-  digestBytes: undefined,
 };

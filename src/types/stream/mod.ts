@@ -22,11 +22,5 @@ export const STREAM: DataType = {
   aclCategories: ["stream"],
   options: STREAM_OPTIONS,
   followOptions: followStreamOptions,
-  compileField: undefined,
-  sortSource: undefined,
-  copy: undefined,
   emitNewerState: tellNewerStream,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
 };

@@ -34,15 +34,9 @@ export const STRING: DataType = {
   aclCategories: ["string", "bitmap", "hyperloglog"],
   options: STRING_OPTIONS,
   followOptions: followStringOptions,
-  compileField: undefined,
-  sortSource: undefined,
-  copy: undefined,
-  emitNewerState: undefined,
   savedBytes: (call, entry) => {
     const length = call.x.stringLength(entry) >>> 0;
     if (length > INTEGER_BYTES_MAX) return lengthSavedBytes(length) + length;
     return stringSavedBytes(call, call.x.stringView(entry), length);
   },
-  debugFields: undefined,
-  digestBytes: undefined,
 };

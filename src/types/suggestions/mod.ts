@@ -1,6 +1,7 @@
 /** Suggestion dictionaries: scored strings that complete a prefix. */
 
 import { TYPE_SUGGESTIONS } from "../../core/mod.ts";
+import { copyAndSendValue } from "../_copy.ts";
 import { SEARCH_MODULE } from "./search_module.ts";
 import type { DataType } from "../data_type.ts";
 import {
@@ -30,16 +31,5 @@ export const SUGGESTIONS: DataType = {
   groups: { suggestion: "Suggestions" },
   aclCategories: ["search"],
   options: [],
-  followOptions: undefined,
-  compileField: undefined,
-  sortSource: undefined,
-  copy: (call, _source, copyInCore) => {
-    // Redis refuses to copy a dictionary, so its replicas are sent the new value.
-    call.translate();
-    return copyInCore();
-  },
-  emitNewerState: undefined,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
+  copy: copyAndSendValue,
 };

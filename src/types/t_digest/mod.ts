@@ -36,5 +36,4 @@ export const T_DIGEST: DataType = {
   groups: { tdigest: "T-digests" },
   aclCategories: ["tdigest"],
   options: [],
-  followOptions: undefined,
 };

@@ -46,13 +46,6 @@ export const TIME_SERIES: DataType = {
   groups: { timeseries: "Time series" },
   aclCategories: ["timeseries"],
   options: TIME_SERIES_OPTIONS,
-  followOptions: undefined,
-  compileField: undefined,
-  sortSource: undefined,
   copy: copySeries,
   rename: renameSeries,
-  emitNewerState: undefined,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
 };

@@ -30,5 +30,4 @@ export const TOP_K: DataType = {
   groups: { topk: "Top-K sketches" },
   aclCategories: ["topk"],
   options: [],
-  followOptions: undefined,
 };

@@ -2,6 +2,7 @@
 
 import { TYPE_VECTOR_SET } from "../../core/mod.ts";
 import type { DataType } from "../data_type.ts";
+import { copyAndSendValue } from "../_copy.ts";
 import { VECTOR_SET_COMMANDS } from "./command_list.ts";
 
 export const VECTOR_SET: DataType = {
@@ -30,16 +31,5 @@ export const VECTOR_SET: DataType = {
   groups: { vector_set: "Vector sets" },
   aclCategories: [],
   options: [],
-  followOptions: undefined,
-  compileField: undefined,
-  sortSource: undefined,
-  copy: (call, _source, copyInCore) => {
-    // Redis refuses to copy vector sets.
-    call.translate();
-    return copyInCore();
-  },
-  emitNewerState: undefined,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
+  copy: copyAndSendValue,
 };

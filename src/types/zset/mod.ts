@@ -30,11 +30,5 @@ export const ZSET: DataType = {
   aclCategories: ["sortedset", "geo"],
   options: ZSET_OPTIONS,
   followOptions: followZsetOptions,
-  compileField: undefined,
   sortSource: "ordered",
-  copy: undefined,
-  emitNewerState: undefined,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
 };

@@ -1,16 +1,18 @@
 import { strict as assert } from "node:assert";
 import { fromText } from "../../../src/base/byte_string.ts";
-import { typeOfEntry } from "../../../src/types/derived.ts";
 import { FieldError, type FieldValue } from "../../../src/types/fields.ts";
+import { compileHashField } from "../../../src/types/hash/fields.ts";
+import { isHash } from "../../../src/types/hash/tag.ts";
+import { compileJsonField } from "../../../src/types/json/fields.ts";
 import { TestServer } from "../commands/server_harness.ts";
 
 /** Reads a field of the key `k`, whatever its type. */
 function read({ server }: TestServer, selector: string): FieldValue[] {
   const entry = server.core.tryFind(0, "k")!;
-  return typeOfEntry(server.core.x, entry).compileField!(selector)(
-    server,
-    entry,
-  );
+  const compile = isHash(server.core.x, entry)
+    ? compileHashField
+    : compileJsonField;
+  return compile(selector)(server, entry);
 }
 
 for (const entries of ["512", "0"]) {

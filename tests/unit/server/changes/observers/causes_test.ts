@@ -6,7 +6,8 @@ import {
   TYPE_JSON,
   TYPE_STREAM,
 } from "../../../../../src/core/mod.ts";
-import { typeOfEntry } from "../../../../../src/types/derived.ts";
+import { compileHashField } from "../../../../../src/types/hash/fields.ts";
+import { compileJsonField } from "../../../../../src/types/json/fields.ts";
 import { SeededRandom, testSeed } from "../../../../_support/mod.ts";
 import {
   assertMirrored,
@@ -353,8 +354,9 @@ onBothEngines(
       "titles",
       { ...HASHES, types },
       (services, entry) => {
-        const { tag, compileField } = typeOfEntry(services.core.x, entry);
-        const read = compileField!(tag === TYPE_JSON ? "$.title" : "title");
+        const read = services.core.x.entryType(entry) === TYPE_JSON
+          ? compileJsonField("$.title")
+          : compileHashField("title");
         return read(services, entry).join();
       },
     );
