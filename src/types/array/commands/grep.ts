@@ -27,6 +27,7 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { replyMark } from "../../string/commands/_values.ts";
+import { refuse } from "../../_arguments.ts";
 import { INVALID_INDEX } from "./_array.ts";
 import { compilePosix, invalid, RegexError } from "./_regex.ts";
 import { needLimit } from "./get.ts";
@@ -127,10 +128,10 @@ function readSearch(call: Call): Search | undefined {
     const word = call.argWord(i);
     const kind = KINDS.get(word);
     const hasValue = kind !== undefined || word === "limit";
-    if (hasValue && i + 1 === call.argc) return fail(call, errors.SYNTAX);
+    if (hasValue && i + 1 === call.argc) return refuse(call, errors.SYNTAX);
     if (kind !== undefined) {
       const problem = checkCondition(call, kind, ++i, conditions.length);
-      if (problem !== undefined) return fail(call, problem);
+      if (problem !== undefined) return refuse(call, problem);
       conditions.push({ kind, argument: i });
     } else if (word === "limit") {
       const value = needLimit(call, ++i);
@@ -140,15 +141,11 @@ function readSearch(call: Call): Search | undefined {
     else if (word === "nocase") flags |= GREP_IGNORE_CASE;
     else if (word === "and") flags |= GREP_ALL;
     else if (word === "or") flags &= ~GREP_ALL;
-    else return fail(call, errors.SYNTAX);
+    else return refuse(call, errors.SYNTAX);
   }
-  if (conditions.length === 0) return fail(call, errors.SYNTAX);
+  if (conditions.length === 0) return refuse(call, errors.SYNTAX);
   const regexes = compileAll(call, conditions, flags);
   return regexes && { conditions, regexes, flags, limit };
-}
-
-function fail(call: Call, error: string): undefined {
-  call.reply.error(error);
 }
 
 /** The error of one more condition, if there is one. */
@@ -186,7 +183,7 @@ function compileAll(
     return regexes;
   } catch (error) {
     if (!(error instanceof RegexError)) throw error;
-    return fail(call, error.message);
+    return refuse(call, error.message);
   }
 }
 

@@ -13,6 +13,7 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { TYPE_BLOOM } from "../../../core/mod.ts";
+import { formatG } from "../../../base/printf.ts";
 import { lookupIfOf } from "../../_bf_module.ts";
 import { decodeHeader, headerBytesOf } from "../header.ts";
 import { needFilter } from "./_filters.ts";
@@ -157,18 +158,7 @@ function debugHandler(call: Call): void {
     ...subFilters.map((sub) =>
       `bytes:${sub.bytes} bits:${sub.bytes * 8n} hashes:${sub.hashCount} ` +
       `hashwidth:${hashBits} capacity:${sub.capacity} size:${sub.count} ` +
-      `ratio:${formatRate(sub.errorRate)}`
+      `ratio:${formatG(sub.errorRate, 6)}`
     ),
   ]);
-}
-
-/** A number between 0 and 1 as C's `%g` prints it. */
-function formatRate(rate: number): string {
-  // C rounds a tie to the even digit, and JavaScript rounds it up.
-  const tie = /^(\d\.\d{4}[02468])50*(e.*)$/.exec(rate.toExponential(50));
-  const rounded = tie === null ? rate.toExponential(5) : tie[1] + tie[2];
-  const [digits, exponent] = rounded.split("e").map(Number);
-  return exponent >= -4
-    ? String(Number(rounded))
-    : `${digits}e-${String(-exponent).padStart(2, "0")}`;
 }

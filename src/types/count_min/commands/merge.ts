@@ -16,6 +16,7 @@ import {
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { indexOfWord } from "../../_bf_module.ts";
+import { countedKeys } from "../../_arguments.ts";
 import { CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
 
 /** `CMS.MERGE`. Redis does not declare the sources as keys, and so checks no permission for them. */
@@ -28,11 +29,7 @@ export const cmsMerge: CommandSpec = {
     "O(N*K) where N is the number of counters and K the number of sources",
   arity: -4,
   flags: ["write", "denyoom"],
-  keys: [keyAt(1, "RW", "update"), {
-    flags: ["RO", "access"],
-    beginSearch: { type: "index", index: 2 },
-    findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
-  }],
+  keys: [keyAt(1, "RW", "update"), countedKeys(2, "RO", "access")],
   arguments: [
     key("destination"),
     integer("numkeys"),

@@ -5,6 +5,7 @@
 
 import { roundedInteger } from "../../../framework/integers.ts";
 import type { Call } from "../../../framework/call.ts";
+import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
 import { kindOf } from "./_kinds.ts";
 
@@ -26,7 +27,6 @@ export function readConditionedFields(
   call: Call,
   countError: string,
 ): ConditionedFields | undefined {
-  const fail = (error: string) => void call.reply.error(error);
   const elements = kindOf(call).word;
   const name = elements === "fields" ? "FIELDS" : "MEMBERS";
   let fields: FieldList | undefined;
@@ -35,20 +35,21 @@ export function readConditionedFields(
     const word = call.argIs(index, elements) ? elements : call.argWord(index);
     if (CONDITIONS.includes(word)) {
       if (condition !== 0 && call.argWord(condition) !== word) {
-        return fail("ERR Multiple condition flags specified");
+        return refuse(call, "ERR Multiple condition flags specified");
       }
       condition = index;
       continue;
     }
     if (word !== elements) {
-      return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
+      return refuse(call, `ERR unknown argument: ${call.argPrinted(index)}`);
     }
     if (fields !== undefined) {
-      return fail(`ERR ${name} keyword specified multiple times`);
+      return refuse(call, `ERR ${name} keyword specified multiple times`);
     }
     const first = index + 2;
     if (first >= call.argc) {
-      return fail(
+      return refuse(
+        call,
         `ERR ${name} requires at least num${elements} and one ${
           elements.slice(0, -1)
         } argument`,
@@ -56,12 +57,14 @@ export function readConditionedFields(
     }
     const count = roundedInteger(call, index + 1) ?? 0;
     if (count < 1 || count > COUNT_MAX) {
-      return fail(countError);
+      return refuse(call, countError);
     }
-    if (count > call.argc - first) return fail("ERR wrong number of arguments");
+    if (count > call.argc - first) {
+      return refuse(call, "ERR wrong number of arguments");
+    }
     fields = { first, count, step: 1 };
     index = first + fields.count - 1;
   }
-  if (fields === undefined) return fail(`ERR missing ${name} argument`);
+  if (fields === undefined) return refuse(call, `ERR missing ${name} argument`);
   return { fields, condition };
 }

@@ -14,6 +14,7 @@ import {
   token,
   unixTime,
 } from "../../../framework/spec.ts";
+import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
 import { kindOf } from "./_kinds.ts";
 import { readFieldTime } from "./_field_time.ts";
@@ -79,7 +80,6 @@ export function readFieldOptions(
   call: Call,
   rules: FieldOptionRules,
 ): FieldOptions | undefined {
-  const fail = (error: string) => void call.reply.error(error);
   const elements = kindOf(call).word;
   let words: Set<string> | undefined;
   /** A bit for each choice that has been made. */
@@ -91,7 +91,7 @@ export function readFieldOptions(
     if (word === elements) {
       if (fields !== undefined) {
         const name = elements.toUpperCase();
-        return fail(`ERR ${name} keyword specified multiple times`);
+        return refuse(call, `ERR ${name} keyword specified multiple times`);
       }
       fields = readCountedFields(call, index + 1, rules.step);
       if (fields === undefined) return undefined;
@@ -100,23 +100,25 @@ export function readFieldOptions(
     }
     const choice = rules.choices.findIndex((one) => one.words.includes(word));
     if (choice < 0) {
-      return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
+      return refuse(call, `ERR unknown argument: ${call.argPrinted(index)}`);
     }
-    if ((made & 1 << choice) !== 0) return fail(rules.choices[choice].error);
+    if ((made & 1 << choice) !== 0) {
+      return refuse(call, rules.choices[choice].error);
+    }
     made |= 1 << choice;
     const time = TIMES[word];
     if (time === undefined) {
       (words ??= new Set()).add(word);
       continue;
     }
-    if (++index === call.argc) return fail("ERR missing expire time");
+    if (++index === call.argc) return refuse(call, "ERR missing expire time");
     const [unitMs, isRelative] = time;
     const baseMs = isRelative ? call.nowMs : 0;
     whenMs = readFieldTime(call, index, baseMs, unitMs);
     if (whenMs === undefined) return undefined;
   }
   if (fields === undefined) {
-    return fail(`ERR missing ${elements.toUpperCase()} argument`);
+    return refuse(call, `ERR missing ${elements.toUpperCase()} argument`);
   }
   return { fields, words: words ?? NO_WORDS, whenMs };
 }

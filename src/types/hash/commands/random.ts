@@ -1,9 +1,7 @@
 /** Drawing fields of hashes at random. */
 
-import { INT64_MAX } from "../../../base/int64.ts";
 import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -14,6 +12,7 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
+import { readRandomCount } from "../../_arguments.ts";
 
 /** `HRANDFIELD` */
 export const hrandfield: CommandSpec = {
@@ -39,7 +38,6 @@ export const hrandfield: CommandSpec = {
 
 /** Fields drawn between two looks at whether the reply still has room. */
 const DRAWN_AT_ONCE = 1000;
-const PAIRS_MAX = INT64_MAX / 2n;
 
 function hrandfieldHandler(call: Call): void {
   if (call.argc > 2) {
@@ -58,26 +56,9 @@ function expireAll(call: Call, entry: number): boolean {
   return call.keyspace.expireFields(call.db, entry, Infinity);
 }
 
-/** The count at argument 2; undefined if an error was replied. */
-function readCount(call: Call, hasValues: boolean): bigint | undefined {
-  const count = call.needNegatable(2);
-  const refuse = (error: string) => {
-    call.reply.error(error);
-    return undefined;
-  };
-  if (count === undefined) return undefined;
-  if (call.argc > 4 || (hasValues && !call.argIs(3, "withvalues"))) {
-    return refuse(errors.SYNTAX);
-  }
-  if (hasValues && (count < -PAIRS_MAX || count > PAIRS_MAX)) {
-    return refuse("ERR value is out of range");
-  }
-  return count;
-}
-
 function randomFields(call: Call): void {
   const hasValues = call.argc > 3;
-  const count = readCount(call, hasValues);
+  const count = readRandomCount(call, "withvalues");
   if (count === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_HASH);
   if (entry === WRONG) return;

@@ -1,13 +1,6 @@
 /** Enumerating the fields of hashes. */
 
-import { OutOfMemory } from "../../../keyspace/mod.ts";
-import {
-  ELEMENT_CURSOR_BITS,
-  readScanCursor,
-  readScanOptions,
-  SCAN_NOVALUES,
-} from "../../../framework/scan_options.ts";
-import { type Call, WRONG } from "../../../framework/call.ts";
+import { SCAN_NOVALUES } from "../../../framework/scan_options.ts";
 import {
   type CommandSpec,
   integer,
@@ -18,6 +11,15 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
+import { type ElementScan, scanElements } from "../../_scan.ts";
+
+const FIELD_SCAN: ElementScan = {
+  type: TYPE_HASH,
+  optionFlags: SCAN_NOVALUES,
+  run: (x, entry, cursor, count) => x.hashScanRun(entry, cursor, count),
+  reply: ({ x }, entry, ptr, length, hasValues) =>
+    x.hashScanReply(entry, ptr, length, hasValues),
+};
 
 /** `HSCAN` */
 export const hscan: CommandSpec = {
@@ -39,36 +41,5 @@ export const hscan: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
     token("novalues", "NOVALUES", OPTIONAL),
   ],
-  handler: hscanHandler,
+  handler: (call) => scanElements(call, FIELD_SCAN),
 };
-
-function hscanHandler(call: Call): void {
-  const { x } = call;
-  const cursor = readScanCursor(call, 2, ELEMENT_CURSOR_BITS);
-  if (cursor === undefined) return;
-  const entry = call.lookupReadOf(1, TYPE_HASH);
-  if (entry === WRONG) return;
-  if (entry === 0) {
-    call.reply.array(2);
-    call.reply.text("0");
-    call.reply.array(0);
-    return;
-  }
-  const options = readScanOptions(call, 3, SCAN_NOVALUES);
-  if (options === undefined) return;
-  const next = x.hashScanRun(entry, cursor, options.count);
-  // A field left out would break the promise of a complete scan.
-  if (x.emittedWasLost() !== 0) throw new OutOfMemory();
-  call.reply.array(2);
-  call.reply.text(String(next));
-  const { pattern } = options;
-  if (pattern === 0) x.hashScanReply(entry, 0, -1, !options.isBare);
-  else {
-    x.hashScanReply(
-      entry,
-      call.argPtr(pattern),
-      call.argLength(pattern),
-      !options.isBare,
-    );
-  }
-}

@@ -11,9 +11,11 @@ import {
   MULTIPLE,
 } from "../../../framework/spec.ts";
 import { popElements, whereArgument } from "./_lists.ts";
-import { numberedKeys, popFromFirst, readManyPop } from "./pop.ts";
+import { popFromFirst } from "./pop.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
+import { countedKeys } from "../../_arguments.ts";
+import { readMultiPop, waitToPop } from "../../_pops.ts";
 
 /** `BLPOP` */
 export const blpop: CommandSpec = {
@@ -75,7 +77,7 @@ export const blmpop: CommandSpec = {
   arity: -5,
   flags: ["write", "blocking"],
   acl: ["list"],
-  keys: [numberedKeys(2)],
+  keys: [countedKeys(2, "RW", "access", "delete")],
   arguments: [
     double("timeout"),
     integer("numkeys"),
@@ -86,20 +88,6 @@ export const blmpop: CommandSpec = {
   traits: { timeoutMs: secondsAt(1), spanning: "first pop" },
   handler: blmpopHandler,
 };
-
-/** Waits for the keys at the arguments; null, if that may not be or takes too long. */
-function wait(call: Call, keys: readonly number[], timeoutMs: number): void {
-  if (!call.canBlock) {
-    call.reply.nullArray();
-    return;
-  }
-  call.services.blocking.block(call, {
-    keys,
-    type: TYPE_LIST,
-    timeoutMs,
-    onTimeout: (reply) => reply.nullArray(),
-  });
-}
 
 function blockingPop(call: Call, isLeft: boolean): void {
   const { reply, x } = call;
@@ -116,13 +104,15 @@ function blockingPop(call: Call, isLeft: boolean): void {
     call.rewrite([isLeft ? "LPOP" : "RPOP", call.effectArg(index)]);
     return;
   }
-  wait(call, Array.from({ length: last - 1 }, (_, i) => i + 1), timeoutMs);
+  waitToPop(call, TYPE_LIST, { firstKey: 1, keyCount: last - 1 }, timeoutMs);
 }
 
 function blmpopHandler(call: Call): void {
-  const wanted = readManyPop(call, 2);
+  const wanted = readMultiPop(call, 2, "left", "right");
   if (wanted === undefined) return;
   const timeoutMs = readTimeout(call, 1);
   if (timeoutMs === undefined) return;
-  if (!popFromFirst(call, wanted)) wait(call, wanted.keys, timeoutMs);
+  if (!popFromFirst(call, wanted)) {
+    waitToPop(call, TYPE_LIST, wanted, timeoutMs);
+  }
 }

@@ -12,6 +12,7 @@ import {
 import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
+import { waitToMove } from "../../_pops.ts";
 
 /** Keys of the commands that move elements. */
 export const KEYS = [
@@ -199,14 +200,7 @@ function blockingMove(
   const source = call.lookupWriteOf(1, TYPE_LIST);
   if (source === WRONG) return false;
   if (source !== 0) return moveElement(call, source, fromLeft, toLeft);
-  if (call.canBlock) {
-    call.services.blocking.block(call, {
-      keys: [1],
-      type: TYPE_LIST,
-      isMove: true,
-      timeoutMs,
-      onTimeout: (reply) => reply.nullArray(),
-    });
-  } else call.reply.null();
+  if (call.canBlock) waitToMove(call, TYPE_LIST, timeoutMs);
+  else call.reply.null();
   return false;
 }

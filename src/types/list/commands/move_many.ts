@@ -19,6 +19,7 @@ import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
 import { KEY_ARGUMENTS, KEYS } from "./move.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
+import { readCountOption, waitToMove } from "../../_pops.ts";
 
 const HOW_MANY: ArgumentSpec = block("how-many", [
   oneOf("selector", [
@@ -111,12 +112,7 @@ function readMove(call: Call, options: number): Move | undefined {
     call.reply.error(errors.SYNTAX);
     return undefined;
   }
-  const count = call.needIntegerIn(
-    options + 1,
-    1,
-    Infinity,
-    "ERR count should be greater than 0",
-  );
+  const count = readCountOption(call, options + 1);
   return count === undefined ? undefined : { ...ends, count, isExact, isBulk };
 }
 
@@ -139,20 +135,7 @@ function blmovemHandler(call: Call): void {
   const source = call.lookupWriteOf(1, TYPE_LIST);
   if (source === WRONG) return;
   const count = movable(call, source, wanted);
-  if (count === 0) {
-    if (!call.canBlock) {
-      call.reply.nullArray();
-      return;
-    }
-    call.services.blocking.block(call, {
-      keys: [1],
-      type: TYPE_LIST,
-      isMove: true,
-      timeoutMs,
-      onTimeout: (reply) => reply.nullArray(),
-    });
-    return;
-  }
+  if (count === 0) return waitToMove(call, TYPE_LIST, timeoutMs);
   if (!moveMany(call, source, wanted, count) || areApart(call, 1, 2)) return;
   call.rewrite([
     "LMOVEM",

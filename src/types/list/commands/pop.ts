@@ -7,11 +7,12 @@ import {
   integer,
   key,
   keyAt,
-  type KeySpec,
   MULTIPLE,
 } from "../../../framework/spec.ts";
-import { popElements, readIsLeft, whereArgument } from "./_lists.ts";
+import { popElements, whereArgument } from "./_lists.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
+import { countedKeys } from "../../_arguments.ts";
+import { type MultiPop, readMultiPop } from "../../_pops.ts";
 
 /** `LPOP` */
 export const lpop: CommandSpec = {
@@ -55,15 +56,6 @@ export const rpop: CommandSpec = {
   handler: (call) => pop(call, false),
 };
 
-/** The key spec of LMPOP and BLMPOP. */
-export function numberedKeys(index: number): KeySpec {
-  return {
-    flags: ["RW", "access", "delete"],
-    beginSearch: { type: "index", index },
-    findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
-  };
-}
-
 /** `LMPOP` */
 export const lmpop: CommandSpec = {
   name: "lmpop",
@@ -76,7 +68,7 @@ export const lmpop: CommandSpec = {
   arity: -4,
   flags: ["write"],
   acl: ["list"],
-  keys: [numberedKeys(1)],
+  keys: [countedKeys(1, "RW", "access", "delete")],
   arguments: [
     integer("numkeys"),
     key("key", MULTIPLE),
@@ -115,60 +107,16 @@ function pop(call: Call, isLeft: boolean): void {
   if (taken > 0) popElements(call, entry, 1, isLeft, taken);
 }
 
-/** Request of LMPOP and BLMPOP. */
-export interface ManyPop {
-  /** Argument indexes of the keys. */
-  readonly keys: readonly number[];
-  readonly isLeft: boolean;
-  readonly count: number;
-}
-
-/** Reads `numkeys key… LEFT|RIGHT [COUNT n]`; undefined after replying an error. */
-export function readManyPop(call: Call, index: number): ManyPop | undefined {
-  const numkeys = call.needIntegerIn(
-    index,
-    1,
-    Infinity,
-    "ERR numkeys should be greater than 0",
-  );
-  if (numkeys === undefined) return undefined;
-  const where = index + numkeys + 1;
-  if (where >= call.argc) {
-    call.reply.error(errors.SYNTAX);
-    return undefined;
-  }
-  const isLeft = readIsLeft(call, where);
-  if (isLeft === undefined) return undefined;
-  let count = 1;
-  if (where + 1 < call.argc) {
-    const hasCount = call.argIs(where + 1, "count") && where + 2 < call.argc;
-    const given = hasCount
-      ? call.needIntegerIn(
-        where + 2,
-        1,
-        Infinity,
-        "ERR count should be greater than 0",
-      )
-      : undefined;
-    if (hasCount && given === undefined) return undefined;
-    if (given === undefined || where + 3 < call.argc) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
-    count = given;
-  }
-  const keys: number[] = [];
-  for (let key = index + 1; key < where; key++) keys.push(key);
-  return { keys, isLeft, count };
-}
-
 /**
  * Pops from the first of the keys that is a list. False if none is, and
  * nothing has been replied.
  */
-export function popFromFirst(call: Call, { keys, isLeft, count }: ManyPop) {
+export function popFromFirst(
+  call: Call,
+  { firstKey, keyCount, isFront: isLeft, count }: MultiPop,
+): boolean {
   const { reply, x } = call;
-  for (const index of keys) {
+  for (let index = firstKey; index < firstKey + keyCount; index++) {
     const entry = call.lookupWriteOf(index, TYPE_LIST);
     if (entry === WRONG) return true;
     if (entry === 0) continue;
@@ -188,7 +136,7 @@ export function popFromFirst(call: Call, { keys, isLeft, count }: ManyPop) {
 }
 
 function lmpopHandler(call: Call): void {
-  const wanted = readManyPop(call, 1);
+  const wanted = readMultiPop(call, 1, "left", "right");
   if (wanted === undefined) return;
   if (!popFromFirst(call, wanted)) call.reply.nullArray();
 }

@@ -13,13 +13,10 @@ import {
   OPTIONAL,
   token,
 } from "../../../framework/spec.ts";
+import { countedKeys } from "../../_arguments.ts";
 import { gather, OF_ALL_MEMBERS, OF_THE_SMALLEST } from "./_operands.ts";
 
-const COUNTED_KEYS: KeySpec = {
-  flags: ["RO", "access"],
-  beginSearch: { type: "index", index: 1 },
-  findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
-};
+const COUNTED_KEYS: KeySpec = countedKeys(1, "RO", "access");
 const LIMIT = integer("limit", { token: "LIMIT", optional: true });
 
 /** `SINTERCARD` */

@@ -1,12 +1,5 @@
 /** Walking over a set. */
 
-import { OutOfMemory } from "../../../keyspace/mod.ts";
-import {
-  ELEMENT_CURSOR_BITS,
-  readScanCursor,
-  readScanOptions,
-} from "../../../framework/scan_options.ts";
-import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
@@ -15,6 +8,17 @@ import {
   pattern,
 } from "../../../framework/spec.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
+import { type ElementScan, scanElements } from "../../_scan.ts";
+
+const MEMBER_SCAN: ElementScan = {
+  type: TYPE_SET,
+  optionFlags: 0,
+  run: (x, entry, cursor, count) => x.setScanRun(entry, cursor, count),
+  reply: ({ reply, x }, entry, ptr, length) => {
+    const mark = reply.deferred();
+    reply.deferredArray(mark, x.setScanReply(entry, ptr, length));
+  },
+};
 
 /** `SSCAN` */
 export const sscan: CommandSpec = {
@@ -35,33 +39,5 @@ export const sscan: CommandSpec = {
     pattern("pattern", { token: "MATCH", optional: true }),
     integer("count", { token: "COUNT", optional: true }),
   ],
-  handler: sscanHandler,
+  handler: (call) => scanElements(call, MEMBER_SCAN),
 };
-
-function sscanHandler(call: Call): void {
-  const { reply, x } = call;
-  const cursor = readScanCursor(call, 2, ELEMENT_CURSOR_BITS);
-  if (cursor === undefined) return;
-  const entry = call.lookupReadOf(1, TYPE_SET);
-  if (entry === WRONG) return;
-  if (entry === 0) {
-    // As Redis: what stands behind the cursor is not even read.
-    reply.array(2);
-    reply.text("0");
-    reply.array(0);
-    return;
-  }
-  const options = readScanOptions(call, 3, 0);
-  if (options === undefined) return;
-  const { pattern, count } = options;
-  const next = x.setScanRun(entry, cursor, count);
-  // A member left out would break the promise of a complete scan.
-  if (x.emittedWasLost() !== 0) throw new OutOfMemory();
-  reply.array(2);
-  reply.text(String(next));
-  const mark = reply.deferred();
-  const found = pattern === 0
-    ? x.setScanReply(entry, 0, -1)
-    : x.setScanReply(entry, call.argPtr(pattern), call.argLength(pattern));
-  reply.deferredArray(mark, found);
-}

@@ -16,6 +16,7 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { tellNewerRedis } from "../../../framework/translation.ts";
+import { refuse } from "../../_arguments.ts";
 import { findGroup, needIds } from "./_ids.ts";
 
 /** `XNACK` */
@@ -99,11 +100,6 @@ function readOptions(call: Call): NackOptions | undefined {
   }
   if (ids === 0) return refuse(call, "ERR syntax error, expected IDS keyword");
   return { firstId, ids, deliveries, force };
-}
-
-function refuse(call: Call, error: string): undefined {
-  call.reply.error(error);
-  return undefined;
 }
 
 /** IDs in one command for a script. */

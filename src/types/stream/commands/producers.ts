@@ -14,6 +14,7 @@ import {
 import { NOTHING, tellNewerRedis } from "../../../framework/translation.ts";
 import { idText, readId } from "./_ids.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
+import { refuse } from "../../_arguments.ts";
 
 /** `XCFGSET` */
 export const xcfgset: CommandSpec = {
@@ -75,25 +76,25 @@ function needStream(call: Call): number {
 /** The values of SETTINGS, 0 for those not given, or undefined after an error. */
 function readSettings(call: Call): number[] | undefined {
   const values = SETTINGS.map(() => 0);
-  const refuse = (error: string) => void call.reply.error(error);
   for (let index = 2; index < call.argc; index += 2) {
     const at = SETTINGS.findIndex(({ name }) => call.argIs(index, name));
-    if (at < 0 || index + 1 === call.argc) return refuse(errors.SYNTAX);
+    if (at < 0 || index + 1 === call.argc) return refuse(call, errors.SYNTAX);
     const { most, name, unit } = SETTINGS[at];
     if (values[at] !== 0) {
-      return refuse(`ERR ${name.toUpperCase()} specified multiple times`);
+      return refuse(call, `ERR ${name.toUpperCase()} specified multiple times`);
     }
     const value = needRounded(call, index + 1);
     if (value === undefined) return undefined;
     if (value < 1 || value > most) {
       return refuse(
+        call,
         `ERR ${name.toUpperCase()} must be between 1 and ${most} ${unit}`,
       );
     }
     values[at] = value;
   }
   if (call.argc > 2) return values;
-  return refuse("ERR At least one parameter must be specified");
+  return refuse(call, "ERR At least one parameter must be specified");
 }
 
 /** Redis 8.8 takes the command as it is; older ones have no producers. */

@@ -24,6 +24,7 @@ import {
 } from "../../../framework/spec.ts";
 import { groupOf, readCount, readId } from "./_ids.ts";
 import { blockOptionMs } from "../../../framework/blocking_timeout.ts";
+import { refuse } from "../../_arguments.ts";
 
 /** Room for the text of an ID. */
 const ID_BYTES = 48;
@@ -234,11 +235,6 @@ function readMinIdle(call: Call, index: number): bigint | undefined {
   );
   if (minIdleMs === undefined || minIdleMs >= 0n) return minIdleMs;
   return refuse(call, "ERR min-idle-time must be a positive integer");
-}
-
-function refuse(call: Call, error: string): undefined {
-  call.reply.error(error);
-  return undefined;
 }
 
 function refuseGroupOption(call: Call, option: string): undefined {

@@ -19,6 +19,7 @@ import {
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { valueBytesMax } from "../../_bf_module.ts";
+import { countedKeys } from "../../_arguments.ts";
 import { needDigest, OVERFLOW, sizeOf, TDIGEST } from "./_digests.ts";
 
 const COMPRESSION = integer("compression", {
@@ -50,11 +51,7 @@ export const tdigestMerge: CommandSpec = {
     "O(N*log(N)) for each t-digest, where N is the number of centroids",
   arity: -4,
   flags: ["write", "denyoom"],
-  keys: [keyAt(1, "RW", "update"), {
-    flags: ["RO", "access"],
-    beginSearch: { type: "index", index: 2 },
-    findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
-  }],
+  keys: [keyAt(1, "RW", "update"), countedKeys(2, "RO", "access")],
   arguments: [
     key("destination-key"),
     integer("numkeys"),

@@ -10,6 +10,7 @@ import {
   key,
   MULTIPLE,
 } from "../../../framework/spec.ts";
+import { countedKeys } from "../../_arguments.ts";
 import { aggregatorNamed } from "../aggregators.ts";
 import { findWord, integerAt } from "../arguments.ts";
 import { checkCollected } from "../multi/results.ts";
@@ -40,11 +41,7 @@ export const tsNrange: CommandSpec = {
     "O(N log N + K*R) where N is the number of samples read, K the number of keys and R the number of rows",
   arity: -5,
   flags: ["readonly"],
-  keys: [{
-    flags: ["RO", "access"],
-    beginSearch: { type: "index", index: 1 },
-    findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
-  }],
+  keys: [countedKeys(1, "RO", "access")],
   arguments: [integer("numkeys"), key("key", MULTIPLE), ...RANGE_ARGUMENTS],
   traits: { spanning: "series read" },
   handler: withClientErrors((call: Call) => joinRanges(call, false)),

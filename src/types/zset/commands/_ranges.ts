@@ -2,7 +2,6 @@
 
 import { needRounded } from "../../../framework/integers.ts";
 import type { Call } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 
 /** Elements of consecutive ranks. */
 export interface Span {
@@ -177,10 +176,4 @@ export function readCount(call: Call, index: number): number | undefined {
     Infinity,
     "ERR value is out of range, must be positive",
   );
-}
-
-/** Replies a syntax error. */
-export function refuseSyntax(call: Call): undefined {
-  call.reply.error(errors.SYNTAX);
-  return undefined;
 }

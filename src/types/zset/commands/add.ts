@@ -25,7 +25,7 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { refuseSyntax } from "./_ranges.ts";
+import { refuseSyntax } from "../../_arguments.ts";
 
 /** An option of the reply alone. */
 const CH = 32;

@@ -22,8 +22,7 @@ import {
   OPTIONAL,
   token,
 } from "../../../framework/spec.ts";
-import { countedKeys } from "./_keys.ts";
-import { refuseSyntax } from "./_ranges.ts";
+import { countedKeys, refuseSyntax } from "../../_arguments.ts";
 import { storedNothing, storedSome } from "./_store.ts";
 
 /** In the order in which the core numbers them. */

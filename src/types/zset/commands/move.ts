@@ -23,11 +23,12 @@ import {
   limited,
   type Range,
   readRange,
-  refuseSyntax,
   type Span,
   spanOf,
 } from "./_ranges.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
+import { refuseSyntax } from "../../_arguments.ts";
+import { readCountOption, waitToMove } from "../../_pops.ts";
 
 const KEYS = [keyAt(1, "RW", "access", "delete"), keyAt(2, "RW", "update")];
 
@@ -130,12 +131,7 @@ function readCount(call: Call, index: number): number | undefined {
   if (call.argc !== index + 2 || !call.argIs(index, "count")) {
     return refuseSyntax(call);
   }
-  return call.needIntegerIn(
-    index + 1,
-    1,
-    Infinity,
-    "ERR count should be greater than 0",
-  );
+  return readCountOption(call, index + 1);
 }
 
 /** Reads MIN or MAX, and the count from an argument on, which is 1 if there is none. */
@@ -177,18 +173,8 @@ function bzmoveHandler(call: Call): void {
   const source = call.lookupWriteOf(1, TYPE_ZSET);
   if (source === WRONG) return;
   if (source === 0) {
-    if (!call.canBlock || call.argText(1) === call.argText(2)) {
-      call.reply.nullArray();
-      return;
-    }
-    call.services.blocking.block(call, {
-      keys: [1],
-      type: TYPE_ZSET,
-      isMove: true,
-      timeoutMs,
-      onTimeout: (reply) => reply.nullArray(),
-    });
-    return;
+    if (call.argText(1) === call.argText(2)) return call.reply.nullArray();
+    return waitToMove(call, TYPE_ZSET, timeoutMs);
   }
   if (!moveSelected(call, source, selection) || areApart(call, 1, 2)) return;
   const indexes = call.argc === 7 ? [1, 2, 3, 5, 6] : [1, 2, 3];

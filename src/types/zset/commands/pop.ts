@@ -22,20 +22,10 @@ import {
   OPTIONAL,
   token,
 } from "../../../framework/spec.ts";
-import { countedKeys } from "./_keys.ts";
-import { readCount, refuseSyntax } from "./_ranges.ts";
+import { readCount } from "./_ranges.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
-
-/** Members taken from the first key that has any. */
-interface PopOptions {
-  readonly isMax: boolean;
-  readonly count: number;
-  /** Argument indexes of the keys. */
-  readonly firstKey: number;
-  readonly keyCount: number;
-  /** Replied as an array of key and pairs; else key, member and score. */
-  readonly isNested: boolean;
-}
+import { countedKeys, refuseSyntax } from "../../_arguments.ts";
+import { type MultiPop, readMultiPop, waitToPop } from "../../_pops.ts";
 
 /** `BZMPOP` */
 export const bzmpop: CommandSpec = {
@@ -181,16 +171,14 @@ function bzpopmaxHandler(call: Call): void {
 }
 
 function zmpopHandler(call: Call): void {
-  const options = readMultiple(call, 1);
-  if (options === undefined) return;
-  const entry = firstWithMembers(call, options);
-  if (entry !== 0 && entry !== WRONG) popFirst(call, entry, options);
-  else if (entry === 0) call.reply.nullArray();
+  const wanted = readMultiPop(call, 1, "min", "max");
+  if (wanted === undefined) return;
+  if (!popFromFirst(call, wanted, true)) call.reply.nullArray();
 }
 
 function bzmpopHandler(call: Call): void {
-  const options = readMultiple(call, 2);
-  if (options !== undefined) popOrWait(call, 1, options);
+  const wanted = readMultiPop(call, 2, "min", "max");
+  if (wanted !== undefined) popOrWait(call, 1, wanted, true);
 }
 
 /** ZPOPMIN and ZPOPMAX. */
@@ -221,13 +209,9 @@ function popOne(call: Call, isMax: boolean): void {
 
 /** BZPOPMIN and BZPOPMAX. */
 function popBlocking(call: Call, isMax: boolean): void {
-  popOrWait(call, call.argc - 1, {
-    isMax,
-    count: 1,
-    firstKey: 1,
-    keyCount: call.argc - 2,
-    isNested: false,
-  });
+  const last = call.argc - 1;
+  const wanted = { firstKey: 1, keyCount: last - 1, isFront: !isMax, count: 1 };
+  popOrWait(call, last, wanted, false);
 }
 
 /** Replies `count` members, removes them, and tells of it; how many there were. */
@@ -250,98 +234,41 @@ function take(
   return taken;
 }
 
-/** The key index of the entry last returned by `firstWithMembers`. */
-let foundKey = 0;
-
-/** The first entry of the keys, 0 if there is none, or WRONG. */
-function firstWithMembers(call: Call, options: PopOptions): number {
-  const end = options.firstKey + options.keyCount;
-  for (let i = options.firstKey; i < end; i++) {
-    const entry = call.lookupWrite(i);
-    if (entry === 0) continue;
-    if (!call.checkType(entry, TYPE_ZSET)) return WRONG;
-    foundKey = i;
-    return entry;
-  }
-  return 0;
-}
-
-/** Takes from the set at `foundKey`, and propagates what that amounts to. */
-function popFirst(call: Call, entry: number, options: PopOptions): void {
+/**
+ * Pops from the first of the keys that is a sorted set. If there is none, it returns false
+ * without a reply. With `isNested`, the key is followed by an array of pairs instead of one
+ * member and its score.
+ */
+function popFromFirst(
+  call: Call,
+  { firstKey, keyCount, isFront, count }: MultiPop,
+  isNested: boolean,
+): boolean {
   const { reply, x } = call;
-  const { isMax, count } = options;
-  const index = foundKey;
-  let taken = 1;
-  if (options.isNested) {
-    reply.array(2);
+  const flags = RANGE_SCORES |
+    (isNested ? RANGE_PAIRS : RANGE_FLAT | RANGE_BARE);
+  for (let index = firstKey; index < firstKey + keyCount; index++) {
+    const entry = call.lookupWriteOf(index, TYPE_ZSET);
+    if (entry === WRONG) return true;
+    if (entry === 0) continue;
+    reply.array(isNested ? 2 : 3);
     reply.bulk(x.argPtr(index), x.argLength(index));
-    taken = take(call, entry, index, isMax, count, RANGE_SCORES | RANGE_PAIRS);
-  } else {
-    reply.array(3);
-    reply.bulk(x.argPtr(index), x.argLength(index));
-    take(call, entry, index, isMax, 1, RANGE_SCORES | RANGE_FLAT | RANGE_BARE);
+    const taken = take(call, entry, index, !isFront, count, flags);
+    const name = isFront ? "ZPOPMIN" : "ZPOPMAX";
+    const key = call.effectArg(index);
+    call.rewrite(isNested ? [name, key, String(taken)] : [name, key]);
+    return true;
   }
-  const name = isMax ? "ZPOPMAX" : "ZPOPMIN";
-  const key = call.effectArg(index);
-  if (options.isNested) call.rewrite([name, key, String(taken)]);
-  else call.rewrite([name, key]);
+  return false;
 }
 
 function popOrWait(
   call: Call,
   timeoutIndex: number,
-  options: PopOptions,
+  wanted: MultiPop,
+  isNested: boolean,
 ): void {
   const timeoutMs = readTimeout(call, timeoutIndex);
-  if (timeoutMs === undefined) return;
-  const entry = firstWithMembers(call, options);
-  if (entry === WRONG) return;
-  if (entry !== 0) {
-    popFirst(call, entry, options);
-    return;
-  }
-  if (!call.canBlock) {
-    call.reply.nullArray();
-    return;
-  }
-  call.services.blocking.block(call, {
-    keys: Array.from(
-      { length: options.keyCount },
-      (_, i) => options.firstKey + i,
-    ),
-    type: TYPE_ZSET,
-    timeoutMs,
-    onTimeout: (reply) => reply.nullArray(),
-  });
-}
-
-/** The arguments of ZMPOP from the number of keys on; replies and returns undefined. */
-function readMultiple(call: Call, countIndex: number): PopOptions | undefined {
-  const keyCount = call.needIntegerIn(
-    countIndex,
-    1,
-    Infinity,
-    "ERR numkeys should be greater than 0",
-  );
-  if (keyCount === undefined) return undefined;
-  const where = countIndex + keyCount + 1;
-  if (where >= call.argc) return refuseSyntax(call);
-  const isMax = call.argIs(where, "max");
-  if (!isMax && !call.argIs(where, "min")) return refuseSyntax(call);
-  let count = 1;
-  if (call.argc > where + 1) {
-    const isCount = call.argc > where + 2 && call.argIs(where + 1, "count");
-    if (!isCount) return refuseSyntax(call);
-    const given = call.needIntegerIn(
-      where + 2,
-      1,
-      Infinity,
-      "ERR count should be greater than 0",
-    );
-    if (given === undefined) return undefined;
-    if (call.argc > where + 3) return refuseSyntax(call);
-    count = given;
-  }
-  const firstKey = countIndex + 1;
-  return { isMax, count, firstKey, keyCount, isNested: true };
+  if (timeoutMs === undefined || popFromFirst(call, wanted, isNested)) return;
+  waitToPop(call, TYPE_ZSET, wanted, timeoutMs);
 }

@@ -1,14 +1,8 @@
 /** Members of sorted sets in no order: drawn at random, or a few at a time. */
 
 import { RANGE_BARE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
-import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
-import {
-  ELEMENT_CURSOR_BITS,
-  readScanCursor,
-  readScanOptions,
-  SCAN_NOSCORES,
-} from "../../../framework/scan_options.ts";
+import { SCAN_NOSCORES } from "../../../framework/scan_options.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   block,
@@ -20,13 +14,11 @@ import {
   pattern,
   token,
 } from "../../../framework/spec.ts";
-import { refuseSyntax } from "./_ranges.ts";
+import { readRandomCount } from "../../_arguments.ts";
+import { type ElementScan, scanElements } from "../../_scan.ts";
 
 /** Members drawn between two looks at whether the reply still has room. */
 const DRAWN_AT_ONCE = 1000;
-
-/** Half of the largest count that Redis takes. */
-const COUNT_MAX = 2n ** 62n - 1n;
 
 /** Draws that hit a member drawn before are rare while so many times as many are left. */
 const SPARSE = 3;
@@ -53,6 +45,17 @@ export const zrandmember: CommandSpec = {
   handler: zrandmemberHandler,
 };
 
+const MEMBER_SCAN: ElementScan = {
+  type: TYPE_ZSET,
+  optionFlags: SCAN_NOSCORES,
+  run: (x, entry, cursor, count) => x.zscanRun(entry, cursor, count),
+  reply: ({ reply, x }, entry, ptr, length, hasScores) => {
+    const mark = reply.deferred();
+    const count = x.zscanReply(entry, ptr, length, hasScores);
+    reply.deferredArray(mark, count >>> 0);
+  },
+};
+
 /** `ZSCAN` */
 export const zscan: CommandSpec = {
   name: "zscan",
@@ -73,7 +76,7 @@ export const zscan: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
     token("noscores", "NOSCORES", { since: "8.0.0", optional: true }),
   ],
-  handler: zscanHandler,
+  handler: (call) => scanElements(call, MEMBER_SCAN),
 };
 
 function zrandmemberHandler(call: Call): void {
@@ -90,24 +93,15 @@ function zrandmemberHandler(call: Call): void {
       );}
     return;
   }
-  const count = call.needNegatable(2);
+  const count = readRandomCount(call, "withscores");
   if (count === undefined) return;
-  const withScores = call.argc === 4 && call.argIs(3, "withscores");
-  if (call.argc > 4 || (call.argc === 4 && !withScores)) {
-    refuseSyntax(call);
-    return;
-  }
-  if (withScores && (count > COUNT_MAX || count < -COUNT_MAX)) {
-    reply.error("ERR value is out of range");
-    return;
-  }
   const entry = call.lookupReadOf(1, TYPE_ZSET);
   if (entry === WRONG) return;
   if (entry === 0) {
     reply.array(0);
     return;
   }
-  const flags = withScores ? RANGE_SCORES : 0;
+  const flags = call.argc === 4 ? RANGE_SCORES : 0;
   if (count < 0n) {
     writeLongReply(call, () => replyDraws(call, entry, -Number(count), flags));
   } else replyDistinct(call, entry, Number(count), flags);
@@ -167,32 +161,4 @@ function replyDistinct(
     x.zrangeReply(entry, rank, 1, flags | RANGE_BARE);
     wanted--;
   }
-}
-
-function zscanHandler(call: Call): void {
-  const { reply, x } = call;
-  const cursor = readScanCursor(call, 2, ELEMENT_CURSOR_BITS);
-  if (cursor === undefined) return;
-  const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry === WRONG) return;
-  if (entry === 0) {
-    reply.array(2);
-    reply.text("0");
-    reply.array(0);
-    return;
-  }
-  const options = readScanOptions(call, 3, SCAN_NOSCORES);
-  if (options === undefined) return;
-  const next = x.zscanRun(entry, cursor, options.count);
-  // A member left out would break the promise of a complete scan.
-  if (x.emittedWasLost() !== 0) throw new OutOfMemory();
-  reply.array(2);
-  reply.text(String(next));
-  const { pattern, isBare } = options;
-  const mark = reply.deferred();
-  const [ptr, length] = pattern === 0
-    ? [0, -1]
-    : [call.argPtr(pattern), call.argLength(pattern)];
-  const count = x.zscanReply(entry, ptr, length, !isBare);
-  reply.deferredArray(mark, count >>> 0);
 }

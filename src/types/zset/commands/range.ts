@@ -15,12 +15,12 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
+import { refuseSyntax } from "../../_arguments.ts";
 import {
   limited,
   type Range,
   type RangeKind,
   readRange,
-  refuseSyntax,
   type Span,
   spanOf,
 } from "./_ranges.ts";

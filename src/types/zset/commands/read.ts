@@ -12,8 +12,9 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { type RangeKind, readRange, refuseSyntax, spanOf } from "./_ranges.ts";
+import { type RangeKind, readRange, spanOf } from "./_ranges.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
+import { refuseSyntax } from "../../_arguments.ts";
 
 /** `ZCARD` */
 export const zcard: CommandSpec = {

@@ -13,6 +13,7 @@ import {
   readUnit,
 } from "./_places.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
+import { refuse } from "../../_arguments.ts";
 
 /** How a command gives what it searches. */
 export interface SearchForm {
@@ -407,9 +408,4 @@ function store(
     : "geosearchstore";
   call.notify("zset", event, destination);
   call.reply.integer(found);
-}
-
-function refuse(call: Call, error: string): undefined {
-  call.reply.error(error);
-  return undefined;
 }

@@ -1,0 +1,42 @@
+/** Helpers for describing and reading arguments, which the commands of several types share. */
+
+import { INT64_MAX } from "../base/int64.ts";
+import type { Call } from "../framework/call.ts";
+import * as errors from "../framework/errors.ts";
+import type { KeyFlag, KeySpec } from "../framework/spec.ts";
+
+/** The most random elements that can be requested with their values, as in Redis. */
+const RANDOM_PAIRS_MAX = INT64_MAX / 2n;
+
+/** The key spec of keys that follow their number, which is at `index`. */
+export function countedKeys(index: number, ...flags: KeyFlag[]): KeySpec {
+  return {
+    flags,
+    beginSearch: { type: "index", index },
+    findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
+  };
+}
+
+/** Replies with an error and returns undefined, which is how a parser reports failure. */
+export function refuse(call: Call, error: string): undefined {
+  call.reply.error(error);
+  return undefined;
+}
+
+/** Replies with a syntax error and returns undefined. */
+export function refuseSyntax(call: Call): undefined {
+  return refuse(call, errors.SYNTAX);
+}
+
+/**
+ * Reads `count [WITHVALUES]` of `HRANDFIELD`, or the same with another lower-case `word`.
+ * Returns the count, or undefined after an error reply.
+ */
+export function readRandomCount(call: Call, word: string): bigint | undefined {
+  const count = call.needNegatable(2);
+  if (count === undefined || call.argc === 3) return count;
+  if (call.argc > 4 || !call.argIs(3, word)) return refuseSyntax(call);
+  return count < -RANDOM_PAIRS_MAX || count > RANDOM_PAIRS_MAX
+    ? refuse(call, "ERR value is out of range")
+    : count;
+}
