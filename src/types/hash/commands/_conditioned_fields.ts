@@ -7,7 +7,7 @@ import { roundedInteger } from "../../../framework/integers.ts";
 import type { Call } from "../../../framework/call.ts";
 import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
-import { kindOf } from "./_kinds.ts";
+import type { ElementKind } from "./_kinds.ts";
 
 /** Fields, and the condition on which each of them changes. */
 export interface ConditionedFields {
@@ -19,15 +19,11 @@ export interface ConditionedFields {
 const CONDITIONS = ["nx", "xx", "gt", "lt"];
 const COUNT_MAX = 2 ** 31 - 1;
 
-/**
- * Reads them from argument 3 on. Replies with an error and returns undefined if they
- * are wrong; `countError` is the one for a number of fields that is none.
- */
+/** Reads them from argument 3 on. Returns undefined after an error reply. */
 export function readConditionedFields(
   call: Call,
-  countError: string,
+  { word: elements }: ElementKind,
 ): ConditionedFields | undefined {
-  const elements = kindOf(call).word;
   const name = elements === "fields" ? "FIELDS" : "MEMBERS";
   let fields: FieldList | undefined;
   let condition = 0;
@@ -57,7 +53,11 @@ export function readConditionedFields(
     }
     const count = roundedInteger(call, index + 1) ?? 0;
     if (count < 1 || count > COUNT_MAX) {
-      return refuse(call, countError);
+      const parameter = elements === "fields" ? "numFields" : "numMembers";
+      return refuse(
+        call,
+        `ERR Parameter \`${parameter}\` should be greater than 0`,
+      );
     }
     if (count > call.argc - first) {
       return refuse(call, "ERR wrong number of arguments");

@@ -9,18 +9,13 @@ import {
   MULTIPLE,
   string,
 } from "../../../framework/spec.ts";
-import { kindOf } from "./_kinds.ts";
+import type { ElementKind } from "./_kinds.ts";
 
 /** How `COMMAND DOCS` describes it. */
 export const FIELDS_ARGUMENT: ArgumentSpec = block("fields", [
   integer("numfields"),
   string("field", MULTIPLE),
 ], { token: "FIELDS" });
-
-/** The error of HTTL and HPERSIST about a number that is none, or not positive. */
-export function noElement(call: Call): string {
-  return `ERR Number of ${kindOf(call).word} must be a positive integer`;
-}
 
 /** Fields that arguments name. */
 export interface FieldList {
@@ -42,29 +37,26 @@ export function indexesOf({ first, count, step }: FieldList): number[] {
 }
 
 /**
- * The fields after the word FIELDS (members after MEMBERS), which must be argument `index`. Replies with
- * an error and returns undefined if they are not there; `countError` is the one
- * for their number.
+ * Reads the fields after the word FIELDS, or the members after MEMBERS, which must be
+ * argument 2. Returns undefined after an error reply.
  */
 export function readFieldList(
   call: Call,
-  index: number,
-  countError: string,
+  { word }: ElementKind,
 ): FieldList | undefined {
-  const { word } = kindOf(call);
-  if (!call.argIs(index, word)) {
+  if (!call.argIs(2, word)) {
     const name = word.toUpperCase();
     call.reply.error(
       `ERR Mandatory argument ${name} is missing or not at the right position`,
     );
     return undefined;
   }
-  const count = roundedInteger(call, index + 1);
+  const count = roundedInteger(call, 3);
   if (count === undefined || count < 1) {
-    call.reply.error(countError);
+    call.reply.error(`ERR Number of ${word} must be a positive integer`);
     return undefined;
   }
-  const first = index + 2;
+  const first = 4;
   if (count !== call.argc - first) {
     call.reply.error(
       `ERR The \`num${word}\` parameter must match the number of arguments`,

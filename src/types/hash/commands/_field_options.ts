@@ -16,7 +16,7 @@ import {
 } from "../../../framework/spec.ts";
 import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
-import { kindOf } from "./_kinds.ts";
+import type { ElementKind } from "./_kinds.ts";
 import { readFieldTime } from "./_field_time.ts";
 
 /** Words of which a command takes one at most. */
@@ -28,6 +28,7 @@ export interface Choice {
 
 /** Arguments that a command takes besides its key. */
 export interface FieldOptionRules {
+  readonly kind: ElementKind;
   readonly choices: readonly Choice[];
   /** Arguments that each field has: 2 with a value. */
   readonly step: number;
@@ -80,7 +81,7 @@ export function readFieldOptions(
   call: Call,
   rules: FieldOptionRules,
 ): FieldOptions | undefined {
-  const elements = kindOf(call).word;
+  const elements = rules.kind.word;
   let words: Set<string> | undefined;
   /** A bit for each choice that has been made. */
   let made = 0;
@@ -93,7 +94,7 @@ export function readFieldOptions(
         const name = elements.toUpperCase();
         return refuse(call, `ERR ${name} keyword specified multiple times`);
       }
-      fields = readCountedFields(call, index + 1, rules.step);
+      fields = readCountedFields(call, index + 1, rules);
       if (fields === undefined) return undefined;
       index += 1 + fields.count * rules.step;
       continue;
@@ -127,7 +128,7 @@ export function readFieldOptions(
 function readCountedFields(
   call: Call,
   index: number,
-  step: number,
+  { kind, step }: FieldOptionRules,
 ): FieldList | undefined {
   if (index === call.argc) {
     call.reply.error(errors.wrongArity(call.entry.fullName));
@@ -135,7 +136,7 @@ function readCountedFields(
   }
   const count = roundedInteger(call, index) ?? 0;
   if (count < 1 || count > COUNT_MAX) {
-    call.reply.error(`ERR invalid number of ${kindOf(call).word}`);
+    call.reply.error(`ERR invalid number of ${kind.word}`);
     return undefined;
   }
   const first = index + 1;

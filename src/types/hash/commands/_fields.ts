@@ -7,7 +7,7 @@ import {
 } from "../../../framework/all_or_none.ts";
 import type { Call } from "../../../framework/call.ts";
 import { type FieldList, indexesOf } from "./_field_list.ts";
-import { kindOf } from "./_kinds.ts";
+import { type ElementKind, FIELDS } from "./_kinds.ts";
 
 export { FIELD_ABSENT, FIELD_EXPIRED, FIELD_FOUND };
 /** It was past its time, and the hash has gone with it. */
@@ -80,19 +80,25 @@ export function notifyHash(
   fields: FieldList,
 ): void {
   if (isNew) call.notify("new", "new", 1);
-  notifyFields(call, event, call.keyspace.wantsFields ? indexesOf(fields) : []);
+  notifyFields(
+    call,
+    FIELDS,
+    event,
+    call.keyspace.wantsFields ? indexesOf(fields) : [],
+  );
 }
 
 /** Tells of a change of fields, which these arguments name. */
 export function notifyFields(
   call: Call,
+  { eventClass }: ElementKind,
   event: string,
   indexes: Iterable<number>,
 ): void {
   const fields = call.keyspace.wantsFields
     ? Array.from(indexes, (index) => call.argText(index))
     : undefined;
-  call.notify(kindOf(call).eventClass, event, 1, fields);
+  call.notify(eventClass, event, 1, fields);
 }
 
 /** Those of the fields named that are there, each once; none if nobody wants to know. */

@@ -7,18 +7,20 @@ import {
 } from "../../../core/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import { deleteIfEmpty, notifyFields } from "./_fields.ts";
-import { kindOf } from "./_kinds.ts";
+import type { ElementKind } from "./_kinds.ts";
 
 /** The fields of one command; all get the same time, which is over for all or for none. */
 export class TimedFields {
   readonly #call: Call;
+  readonly #kind: ElementKind;
   readonly #whenMs: number;
   /** Arguments that name them. */
   readonly #indexes: number[] = [];
   #isOver = false;
 
-  constructor(call: Call, whenMs: number) {
+  constructor(call: Call, kind: ElementKind, whenMs: number) {
     this.#call = call;
+    this.#kind = kind;
     this.#whenMs = whenMs;
   }
 
@@ -58,12 +60,13 @@ export class TimedFields {
     const call = this.#call;
     const indexes = this.#indexes;
     if (indexes.length === 0) return;
-    const { effects, events } = kindOf(call);
-    if (!this.#isOver) return notifyFields(call, events.expire, indexes);
+    const kind = this.#kind;
+    const { effects, events } = kind;
+    if (!this.#isOver) return notifyFields(call, kind, events.expire, indexes);
     const names = indexes.map((index) => call.effectArg(index));
     call.rewrite([effects.remove, call.effectArg(1), ...names]);
     call.keyspace.stats.expiredFields += names.length;
-    notifyFields(call, events.remove, indexes);
+    notifyFields(call, kind, events.remove, indexes);
     deleteIfEmpty(call, entry);
   }
 }

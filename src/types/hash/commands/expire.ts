@@ -31,13 +31,12 @@ import {
   type FieldList,
   FIELDS_ARGUMENT,
   indexesOf,
-  noElement,
   readFieldList,
   replyNoFields,
 } from "./_field_list.ts";
 import { readFieldTime } from "./_field_time.ts";
 import { deleteIfEmpty, expireNamed, notifyFields } from "./_fields.ts";
-import { kindOf } from "./_kinds.ts";
+import { type ElementKind, FIELDS } from "./_kinds.ts";
 import { isLasting, replyLasting } from "./_lasting.ts";
 
 /** On the expiry that a field or member has. */
@@ -60,7 +59,7 @@ export const hexpire: CommandSpec = {
   acl: ["hash"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("seconds"), CONDITION, FIELDS_ARGUMENT],
-  handler: hexpireHandler,
+  handler: (call) => expireElements(call, FIELDS, call.nowMs, 1000),
 };
 
 /** `HPEXPIRE` */
@@ -76,7 +75,7 @@ export const hpexpire: CommandSpec = {
   acl: ["hash"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("milliseconds"), CONDITION, FIELDS_ARGUMENT],
-  handler: hpexpireHandler,
+  handler: (call) => expireElements(call, FIELDS, call.nowMs, 1),
 };
 
 /** `HEXPIREAT` */
@@ -97,7 +96,7 @@ export const hexpireat: CommandSpec = {
     CONDITION,
     FIELDS_ARGUMENT,
   ],
-  handler: hexpireatHandler,
+  handler: (call) => expireElements(call, FIELDS, 0, 1000),
 };
 
 /** `HPEXPIREAT` */
@@ -118,7 +117,7 @@ export const hpexpireat: CommandSpec = {
     CONDITION,
     FIELDS_ARGUMENT,
   ],
-  handler: hpexpireatHandler,
+  handler: (call) => expireElements(call, FIELDS, 0, 1),
 };
 
 /** `HPERSIST` */
@@ -133,7 +132,7 @@ export const hpersist: CommandSpec = {
   acl: ["hash"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: hpersistHandler,
+  handler: (call) => persistElements(call, FIELDS),
 };
 
 /** Conditions, as the core's `hashExpireField` takes them. */
@@ -144,60 +143,41 @@ const CONDITIONS: Readonly<Record<string, number>> = {
   lt: EXPIRE_IF_SOONER,
 };
 
-/** Request of `hexpireGeneric`. */
+/** Request of `expireElements`. */
 interface Expiry extends ConditionedFields {
   readonly whenMs: number;
   /** Bits of CONDITIONS. */
   readonly conditions: number;
 }
 
-/** `HEXPIRE` and `SEXPIRE` */
-export function hexpireHandler(call: Call): void {
-  hexpireGeneric(call, call.nowMs, 1000);
-}
-
-/** `HPEXPIRE` and `SPEXPIRE` */
-export function hpexpireHandler(call: Call): void {
-  hexpireGeneric(call, call.nowMs, 1);
-}
-
-/** `HEXPIREAT` and `SEXPIREAT` */
-export function hexpireatHandler(call: Call): void {
-  hexpireGeneric(call, 0, 1000);
-}
-
-/** `HPEXPIREAT` and `SPEXPIREAT` */
-export function hpexpireatHandler(call: Call): void {
-  hexpireGeneric(call, 0, 1);
-}
-
 function expiryOrReply(
   call: Call,
+  kind: ElementKind,
   baseMs: number,
   unitMs: number,
 ): Expiry | undefined {
   const whenMs = readFieldTime(call, 2, baseMs, unitMs);
   if (whenMs === undefined) return undefined;
-  const request = readConditionedFields(
-    call,
-    kindOf(call).word === "members"
-      ? "ERR Parameter `numMembers` should be greater than 0"
-      : "ERR Parameter `numFields` should be greater than 0",
-  );
+  const request = readConditionedFields(call, kind);
   if (request === undefined) return undefined;
   const { condition, fields } = request;
   const conditions = condition === 0 ? 0 : CONDITIONS[call.argWord(condition)];
   return { fields, condition, whenMs, conditions };
 }
 
-/** HEXPIRE and its kind: argument 2 counts `unitMs` milliseconds each from `baseMs` on. */
-function hexpireGeneric(call: Call, baseMs: number, unitMs: number): void {
-  const { effects, events, type } = kindOf(call);
+/** HEXPIRE, SEXPIRE and their variants. Argument 2 counts units of `unitMs` from `baseMs` on. */
+export function expireElements(
+  call: Call,
+  kind: ElementKind,
+  baseMs: number,
+  unitMs: number,
+): void {
+  const { effects, events, type } = kind;
   const found = call.lookupWriteOf(1, type);
   if (found === WRONG) return;
-  const expiry = expiryOrReply(call, baseMs, unitMs);
+  const expiry = expiryOrReply(call, kind, baseMs, unitMs);
   if (expiry === undefined) return;
-  const entry = allowExpiry(call, found, expiry.fields);
+  const entry = allowExpiry(call, kind, found, expiry.fields);
   if (entry === 0) return replyNoFields(call, expiry.fields);
   call.reply.array(expiry.fields.count);
   const updated: number[] = [];
@@ -215,12 +195,12 @@ function hexpireGeneric(call: Call, baseMs: number, unitMs: number): void {
   for (const index of deleted) {
     call.rewrite([effects.remove, call.effectArg(1), call.effectArg(index)]);
   }
-  if (updated.length > 0) propagate(call, expiry, updated);
+  if (updated.length > 0) propagate(call, kind, expiry, updated);
   // The time is over for all fields or for none.
-  if (updated.length > 0) notifyFields(call, events.expire, updated);
+  if (updated.length > 0) notifyFields(call, kind, events.expire, updated);
   if (deleted.length === 0) return;
   call.keyspace.stats.expiredFields += deleted.length;
-  notifyFields(call, events.remove, deleted);
+  notifyFields(call, kind, events.remove, deleted);
   deleteIfEmpty(call, entry);
 }
 
@@ -229,10 +209,15 @@ function hexpireGeneric(call: Call, baseMs: number, unitMs: number): void {
  * of the members. A field past its time that is still there gets another, as in
  * Redis; a member does not. Throws OutOfMemory.
  */
-function allowExpiry(call: Call, found: number, fields: FieldList): number {
+function allowExpiry(
+  call: Call,
+  kind: ElementKind,
+  found: number,
+  fields: FieldList,
+): number {
   const { keyspace, x } = call;
   if (found === 0) return 0;
-  if (kindOf(call).type === TYPE_HASH) {
+  if (kind.type === TYPE_HASH) {
     keyspace.need(x.hashAllowExpiry(found));
     return found;
   }
@@ -270,6 +255,7 @@ function expireField(
 /** The time goes out absolute, for the fields it was set for. */
 function propagate(
   call: Call,
+  { effects, word }: ElementKind,
   { whenMs, condition }: Expiry,
   updated: readonly number[],
 ): void {
@@ -277,7 +263,6 @@ function propagate(
   const words: EffectArgument[] = condition === 0
     ? []
     : [call.effectArg(condition)];
-  const { effects, word } = kindOf(call);
   call.rewrite([
     effects.expire,
     call.effectArg(1),
@@ -290,12 +275,12 @@ function propagate(
 }
 
 /** `HPERSIST` and `SPERSIST` */
-export function hpersistHandler(call: Call): void {
+export function persistElements(call: Call, kind: ElementKind): void {
   const { x } = call;
-  const { events, type } = kindOf(call);
+  const { events, type } = kind;
   const found = call.lookupWriteOf(1, type);
   if (found === WRONG) return;
-  const fields = readFieldList(call, 2, noElement(call));
+  const fields = readFieldList(call, kind);
   if (fields === undefined) return;
   // Replicas take nothing for past its time, and would persist it.
   const entry = expireNamed(call, found, fields);
@@ -313,5 +298,5 @@ export function hpersistHandler(call: Call): void {
   }
   if (changed.length === 0) return;
   call.addDirty(1);
-  notifyFields(call, events.persist, changed);
+  notifyFields(call, kind, events.persist, changed);
 }

@@ -10,12 +10,12 @@ import { type CommandSpec, key, keyAt } from "../../../framework/spec.ts";
 import {
   type FieldList,
   FIELDS_ARGUMENT,
-  noElement,
   readFieldList,
 } from "./_field_list.ts";
 import {
   expiryArgument,
   expiryChoice,
+  type FieldOptionRules,
   readFieldOptions,
 } from "./_field_options.ts";
 import {
@@ -29,6 +29,7 @@ import {
   takeFields,
 } from "./_fields.ts";
 import { TimedFields } from "./_timed_fields.ts";
+import { FIELDS } from "./_kinds.ts";
 
 /** `HGETDEL` */
 export const hgetdel: CommandSpec = {
@@ -64,7 +65,11 @@ export const hgetex: CommandSpec = {
   handler: hgetexHandler,
 };
 
-const HGETEX_RULES = { choices: [expiryChoice("persist")], step: 1 };
+const HGETEX_RULES: FieldOptionRules = {
+  kind: FIELDS,
+  choices: [expiryChoice("persist")],
+  step: 1,
+};
 
 function replyNoValues(call: Call, { count }: FieldList): void {
   call.reply.array(count);
@@ -75,7 +80,7 @@ function hgetdelHandler(call: Call): void {
   const { db, x } = call;
   const found = call.lookupWriteOf(1, TYPE_HASH);
   if (found === WRONG) return;
-  const fields = readFieldList(call, 2, noElement(call));
+  const fields = readFieldList(call, FIELDS);
   if (fields === undefined) return;
   const entry = expireNamed(call, found, fields);
   if (entry === 0) return replyNoValues(call, fields);
@@ -90,7 +95,7 @@ function hgetdelHandler(call: Call): void {
     const names = call.effectArgs(fields.first, fields.count);
     call.rewrite(["HDEL", call.effectArg(1), ...names]);
   }
-  notifyFields(call, "hdel", present);
+  notifyFields(call, FIELDS, "hdel", present);
   deleteIfEmpty(call, entry);
 }
 
@@ -133,7 +138,7 @@ function getAndExpire(
   fields: FieldList,
   whenMs: number,
 ): void {
-  const timed = new TimedFields(call, whenMs);
+  const timed = new TimedFields(call, FIELDS, whenMs);
   changeFields(call, entry, () => {
     if (!call.x.hashAllowExpiry(entry)) return -1;
     return replyValues(call, entry, fields, (index) => timed.add(entry, index));
@@ -168,5 +173,5 @@ function getAndPersist(call: Call, entry: number, fields: FieldList): void {
     names.length,
     ...names,
   ]);
-  notifyFields(call, "hpersist", indexes);
+  notifyFields(call, FIELDS, "hpersist", indexes);
 }

@@ -23,6 +23,7 @@ import {
   takeFields,
 } from "./_fields.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
+import { FIELDS } from "./_kinds.ts";
 
 const PAIRS = block(
   "data",
@@ -165,7 +166,7 @@ function hdelHandler(call: Call): void {
     () => call.x.hashDeleteArguments(call.db, entry),
   );
   if (deleted > 0) {
-    notifyFields(call, "hdel", present);
+    notifyFields(call, FIELDS, "hdel", present);
     deleteIfEmpty(call, entry);
   }
   call.reply.integer(deleted);

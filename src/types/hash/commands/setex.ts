@@ -17,6 +17,7 @@ import { indexesOf } from "./_field_list.ts";
 import {
   expiryArgument,
   expiryChoice,
+  type FieldOptionRules,
   type FieldOptions,
   readFieldOptions,
 } from "./_field_options.ts";
@@ -29,6 +30,7 @@ import {
 import { propagateStored } from "./_stored.ts";
 import { TimedFields } from "./_timed_fields.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
+import { FIELDS } from "./_kinds.ts";
 
 /** `HSETEX` */
 export const hsetex: CommandSpec = {
@@ -55,7 +57,8 @@ export const hsetex: CommandSpec = {
   handler: hsetexHandler,
 };
 
-const HSETEX_RULES = {
+const HSETEX_RULES: FieldOptionRules = {
+  kind: FIELDS,
   choices: [
     {
       words: ["nx", "xx"],
@@ -120,7 +123,7 @@ function store(call: Call, old: number, options: FieldOptions): void {
   const isKept = words.has("keepttl");
   const timed = whenMs === undefined
     ? undefined
-    : new TimedFields(call, whenMs);
+    : new TimedFields(call, FIELDS, whenMs);
   let entry = old;
   changeFields(call, old, () => {
     const { first, count } = fields;
@@ -139,7 +142,7 @@ function store(call: Call, old: number, options: FieldOptions): void {
 }
 
 function propagate(call: Call, entry: number, options: FieldOptions): void {
-  propagateStored(call, options, 2);
+  propagateStored(call, FIELDS, options);
   call.translate(() => {
     const { first, count } = options.fields;
     const pairs = call.effectArgs(first, 2 * count);

@@ -4,11 +4,10 @@ import { type Call, WRONG } from "../../../framework/call.ts";
 import { type CommandSpec, key, keyAt } from "../../../framework/spec.ts";
 import {
   FIELDS_ARGUMENT,
-  noElement,
   readFieldList,
   replyNoFields,
 } from "./_field_list.ts";
-import { kindOf } from "./_kinds.ts";
+import { type ElementKind, FIELDS } from "./_kinds.ts";
 import { isLasting, replyLasting } from "./_lasting.ts";
 
 /** `HTTL` */
@@ -24,7 +23,7 @@ export const httl: CommandSpec = {
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: httlHandler,
+  handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1000),
 };
 
 /** `HPTTL` */
@@ -40,7 +39,7 @@ export const hpttl: CommandSpec = {
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: hpttlHandler,
+  handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1),
 };
 
 /** `HEXPIRETIME` */
@@ -56,7 +55,7 @@ export const hexpiretime: CommandSpec = {
   acl: ["hash"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: hexpiretimeHandler,
+  handler: (call) => replyTimes(call, FIELDS, 0, 1000),
 };
 
 /** `HPEXPIRETIME` */
@@ -72,34 +71,19 @@ export const hpexpiretime: CommandSpec = {
   acl: ["hash"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: hpexpiretimeHandler,
+  handler: (call) => replyTimes(call, FIELDS, 0, 1),
 };
 
-/** `HTTL` and `STTL` */
-export function httlHandler(call: Call): void {
-  replyTimes(call, call.nowMs, 1000);
-}
-
-/** `HPTTL` and `SPTTL` */
-export function hpttlHandler(call: Call): void {
-  replyTimes(call, call.nowMs, 1);
-}
-
-/** `HEXPIRETIME` and `SEXPIRETIME` */
-export function hexpiretimeHandler(call: Call): void {
-  replyTimes(call, 0, 1000);
-}
-
-/** `HPEXPIRETIME` and `SPEXPIRETIME` */
-export function hpexpiretimeHandler(call: Call): void {
-  replyTimes(call, 0, 1);
-}
-
 /** For each field -2 if it is not there, -1 if it does not expire, or the units from `baseMs` until it does. */
-function replyTimes(call: Call, baseMs: number, unitMs: number): void {
-  const entry = call.lookupReadOf(1, kindOf(call).type);
+export function replyTimes(
+  call: Call,
+  kind: ElementKind,
+  baseMs: number,
+  unitMs: number,
+): void {
+  const entry = call.lookupReadOf(1, kind.type);
   if (entry === WRONG) return;
-  const fields = readFieldList(call, 2, noElement(call));
+  const fields = readFieldList(call, kind);
   if (fields === undefined) return;
   if (entry === 0) return replyNoFields(call, fields);
   if (isLasting(call, entry)) return replyLasting(call, entry, fields);

@@ -7,11 +7,11 @@ import { indexesOf } from "../../hash/commands/_field_list.ts";
 import {
   expiryArgument,
   expiryChoice,
+  type FieldOptionRules,
   type FieldOptions,
   readFieldOptions,
 } from "../../hash/commands/_field_options.ts";
 import { expireNamed, notifyFields } from "../../hash/commands/_fields.ts";
-import { MEMBERS_ARGUMENT } from "../../hash/commands/_kinds.ts";
 import { isLasting } from "../../hash/commands/_lasting.ts";
 import { propagateStored } from "../../hash/commands/_stored.ts";
 import { TimedFields } from "../../hash/commands/_timed_fields.ts";
@@ -23,6 +23,7 @@ import {
   OPTIONAL,
   token,
 } from "../../../framework/spec.ts";
+import { MEMBERS, MEMBERS_ARGUMENT } from "../members_kind.ts";
 
 /** `SADDEX` */
 export const saddex: CommandSpec = {
@@ -45,7 +46,8 @@ export const saddex: CommandSpec = {
   handler: saddexHandler,
 };
 
-const SADDEX_RULES = {
+const SADDEX_RULES: FieldOptionRules = {
+  kind: MEMBERS,
   choices: [
     {
       words: ["mnx", "mxx"],
@@ -86,7 +88,7 @@ function store(call: Call, old: number, options: FieldOptions): void {
   const { fields, whenMs, words } = options;
   const timed = whenMs === undefined
     ? undefined
-    : new TimedFields(call, whenMs);
+    : new TimedFields(call, MEMBERS, whenMs);
   let entry = old;
   const added = allOrNone(call, () => {
     const result = add(call, old, options);
@@ -105,13 +107,13 @@ function store(call: Call, old: number, options: FieldOptions): void {
   });
   if (!timed?.isOver) propagate(call, entry, options);
   if (old === 0) call.notify("new", "new", 1);
-  if (added > 0) notifyFields(call, "sadd", indexesOf(fields));
+  if (added > 0) notifyFields(call, MEMBERS, "sadd", indexesOf(fields));
   timed?.finish(entry);
 }
 
 /** Where no member expires, it is what all servers know. */
 function propagate(call: Call, entry: number, options: FieldOptions): void {
-  if (!isLasting(call, entry)) return propagateStored(call, options, 1);
+  if (!isLasting(call, entry)) return propagateStored(call, MEMBERS, options);
   const indexes = [...indexesOf(options.fields)];
   const members = indexes.map((index) => call.effectArg(index));
   call.rewrite(["SADD", call.effectArg(1), ...members]);

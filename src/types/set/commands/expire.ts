@@ -2,19 +2,10 @@
 
 import {
   CONDITION,
-  hexpireatHandler,
-  hexpireHandler,
-  hpersistHandler,
-  hpexpireatHandler,
-  hpexpireHandler,
+  expireElements,
+  persistElements,
 } from "../../hash/commands/expire.ts";
-import { MEMBERS_ARGUMENT } from "../../hash/commands/_kinds.ts";
-import {
-  hexpiretimeHandler,
-  hpexpiretimeHandler,
-  hpttlHandler,
-  httlHandler,
-} from "../../hash/commands/ttl.ts";
+import { replyTimes } from "../../hash/commands/ttl.ts";
 import {
   type CommandSpec,
   integer,
@@ -22,6 +13,7 @@ import {
   keyAt,
   unixTime,
 } from "../../../framework/spec.ts";
+import { MEMBERS, MEMBERS_ARGUMENT } from "../members_kind.ts";
 
 /** `SEXPIRE` */
 export const sexpire: CommandSpec = {
@@ -35,7 +27,7 @@ export const sexpire: CommandSpec = {
   acl: ["set"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("seconds"), CONDITION, MEMBERS_ARGUMENT],
-  handler: hexpireHandler,
+  handler: (call) => expireElements(call, MEMBERS, call.nowMs, 1000),
 };
 
 /** `SPEXPIRE` */
@@ -51,7 +43,7 @@ export const spexpire: CommandSpec = {
   acl: ["set"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("milliseconds"), CONDITION, MEMBERS_ARGUMENT],
-  handler: hpexpireHandler,
+  handler: (call) => expireElements(call, MEMBERS, call.nowMs, 1),
 };
 
 /** `SEXPIREAT` */
@@ -72,7 +64,7 @@ export const sexpireat: CommandSpec = {
     CONDITION,
     MEMBERS_ARGUMENT,
   ],
-  handler: hexpireatHandler,
+  handler: (call) => expireElements(call, MEMBERS, 0, 1000),
 };
 
 /** `SPEXPIREAT` */
@@ -93,7 +85,7 @@ export const spexpireat: CommandSpec = {
     CONDITION,
     MEMBERS_ARGUMENT,
   ],
-  handler: hpexpireatHandler,
+  handler: (call) => expireElements(call, MEMBERS, 0, 1),
 };
 
 /** `SPERSIST` */
@@ -108,7 +100,7 @@ export const spersist: CommandSpec = {
   acl: ["set"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), MEMBERS_ARGUMENT],
-  handler: hpersistHandler,
+  handler: (call) => persistElements(call, MEMBERS),
 };
 
 /** `STTL` */
@@ -124,7 +116,7 @@ export const sttl: CommandSpec = {
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), MEMBERS_ARGUMENT],
-  handler: httlHandler,
+  handler: (call) => replyTimes(call, MEMBERS, call.nowMs, 1000),
 };
 
 /** `SPTTL` */
@@ -140,7 +132,7 @@ export const spttl: CommandSpec = {
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), MEMBERS_ARGUMENT],
-  handler: hpttlHandler,
+  handler: (call) => replyTimes(call, MEMBERS, call.nowMs, 1),
 };
 
 /** `SEXPIRETIME` */
@@ -156,7 +148,7 @@ export const sexpiretime: CommandSpec = {
   acl: ["set"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), MEMBERS_ARGUMENT],
-  handler: hexpiretimeHandler,
+  handler: (call) => replyTimes(call, MEMBERS, 0, 1000),
 };
 
 /** `SPEXPIRETIME` */
@@ -172,5 +164,5 @@ export const spexpiretime: CommandSpec = {
   acl: ["set"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), MEMBERS_ARGUMENT],
-  handler: hpexpiretimeHandler,
+  handler: (call) => replyTimes(call, MEMBERS, 0, 1),
 };

@@ -64,8 +64,9 @@ export function parseQuery(call: Call, name: string, first: number): Query {
     case "ts.mget":
       return parseLast(call, first);
     case "ts.mrange":
+      return parseRange(call, name, first, false);
     case "ts.mrevrange":
-      return parseRange(call, name, first);
+      return parseRange(call, name, first, true);
     default:
       throw new ClientError("ERR TSDB: unknown kind of query");
   }
@@ -100,7 +101,12 @@ function parseLast(call: Call, first: number): LastQuery {
   };
 }
 
-function parseRange(call: Call, name: string, first: number): RangeQuery {
+function parseRange(
+  call: Call,
+  name: string,
+  first: number,
+  isReverse: boolean,
+): RangeQuery {
   if (call.argc < first + 3) throw wrongArity(name);
   const filterAt = indexOf(call, "filter", first + 2);
   const groupAt = indexOf(call, "groupby", first + 2);
@@ -139,7 +145,7 @@ function parseRange(call: Call, name: string, first: number): RangeQuery {
     filter,
     shown,
     options,
-    isReverse: name === "ts.mrevrange",
+    isReverse,
     excludesEmpty,
     grouping,
   };
