@@ -46,7 +46,7 @@ export const xrange: CommandSpec = {
     string("end"),
     integer("count", { token: "COUNT", optional: true }),
   ],
-  handler: xrangeHandler,
+  handler: (call) => replyRange(call, 2, 3, false),
 };
 
 /** `XREVRANGE` */
@@ -69,7 +69,7 @@ export const xrevrange: CommandSpec = {
     string("start"),
     integer("count", { token: "COUNT", optional: true }),
   ],
-  handler: xrevrangeHandler,
+  handler: (call) => replyRange(call, 3, 2, true),
 };
 
 function xlenHandler(call: Call): void {
@@ -77,14 +77,6 @@ function xlenHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_STREAM);
   if (entry === WRONG) return;
   call.reply.integer(entry === 0 ? 0 : x.streamCount(x.streamOf(entry)));
-}
-
-function xrangeHandler(call: Call): void {
-  replyRange(call, 2, 3, false);
-}
-
-function xrevrangeHandler(call: Call): void {
-  replyRange(call, 3, 2, true);
 }
 
 function replyRange(

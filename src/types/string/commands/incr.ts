@@ -35,7 +35,7 @@ export const incr: CommandSpec = {
   acl: ["string"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key")],
-  handler: incrHandler,
+  handler: (call) => add(call, 1n),
 };
 
 /** `DECR` */
@@ -51,7 +51,7 @@ export const decr: CommandSpec = {
   acl: ["string"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key")],
-  handler: decrHandler,
+  handler: (call) => add(call, -1n),
 };
 
 /** `INCRBY` */
@@ -101,14 +101,6 @@ export const incrbyfloat: CommandSpec = {
   arguments: [key("key"), double("increment")],
   handler: incrbyfloatHandler,
 };
-
-function incrHandler(call: Call): void {
-  add(call, 1n);
-}
-
-function decrHandler(call: Call): void {
-  add(call, -1n);
-}
 
 function incrbyHandler(call: Call): void {
   const increment = call.needInteger(2);

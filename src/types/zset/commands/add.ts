@@ -75,7 +75,7 @@ export const zadd: CommandSpec = {
     token("increment", "INCR", { since: "3.0.2", optional: true }),
     block("data", [double("score"), string("member")], MULTIPLE),
   ],
-  handler: zaddHandler,
+  handler: (call) => add(call, 0),
 };
 
 /** `ZINCRBY` */
@@ -90,16 +90,8 @@ export const zincrby: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), integer("increment"), string("member")],
-  handler: zincrbyHandler,
+  handler: (call) => add(call, ZSET_INCR),
 };
-
-function zaddHandler(call: Call): void {
-  add(call, 0);
-}
-
-function zincrbyHandler(call: Call): void {
-  add(call, ZSET_INCR);
-}
 
 const DIGIT_NINE = 0x39;
 

@@ -73,7 +73,7 @@ export const zdiff: CommandSpec = {
     key("key", MULTIPLE),
     token("withscores", "WITHSCORES", OPTIONAL),
   ],
-  handler: zdiffHandler,
+  handler: (call) => combine(call, { operation: COMBINE_DIFF, countIndex: 1 }),
 };
 
 /** `ZDIFFSTORE` */
@@ -93,7 +93,8 @@ export const zdiffstore: CommandSpec = {
     integer("numkeys"),
     key("key", { keySpecIndex: 1, multiple: true }),
   ],
-  handler: zdiffstoreHandler,
+  handler: (call) =>
+    combine(call, { operation: COMBINE_DIFF, countIndex: 2, isStore: true }),
 };
 
 /** `ZINTER` */
@@ -116,7 +117,7 @@ export const zinter: CommandSpec = {
     AGGREGATE,
     token("withscores", "WITHSCORES", OPTIONAL),
   ],
-  handler: zinterHandler,
+  handler: (call) => combine(call, { operation: COMBINE_INTER, countIndex: 1 }),
 };
 
 /** `ZINTERCARD` */
@@ -137,7 +138,8 @@ export const zintercard: CommandSpec = {
     key("key", MULTIPLE),
     integer("limit", { token: "LIMIT", optional: true }),
   ],
-  handler: zintercardHandler,
+  handler: (call) =>
+    combine(call, { operation: COMBINE_INTER, countIndex: 1, isCard: true }),
 };
 
 /** `ZINTERSTORE` */
@@ -160,7 +162,8 @@ export const zinterstore: CommandSpec = {
     integer("weight", { token: "WEIGHTS", optional: true, multiple: true }),
     AGGREGATE,
   ],
-  handler: zinterstoreHandler,
+  handler: (call) =>
+    combine(call, { operation: COMBINE_INTER, countIndex: 2, isStore: true }),
 };
 
 /** `ZUNION` */
@@ -183,7 +186,7 @@ export const zunion: CommandSpec = {
     AGGREGATE,
     token("withscores", "WITHSCORES", OPTIONAL),
   ],
-  handler: zunionHandler,
+  handler: (call) => combine(call, { operation: COMBINE_UNION, countIndex: 1 }),
 };
 
 /** `ZUNIONSTORE` */
@@ -206,36 +209,9 @@ export const zunionstore: CommandSpec = {
     integer("weight", { token: "WEIGHTS", optional: true, multiple: true }),
     AGGREGATE,
   ],
-  handler: zunionstoreHandler,
+  handler: (call) =>
+    combine(call, { operation: COMBINE_UNION, countIndex: 2, isStore: true }),
 };
-
-function zdiffHandler(call: Call): void {
-  combine(call, { operation: COMBINE_DIFF, countIndex: 1 });
-}
-
-function zdiffstoreHandler(call: Call): void {
-  combine(call, { operation: COMBINE_DIFF, countIndex: 2, isStore: true });
-}
-
-function zinterHandler(call: Call): void {
-  combine(call, { operation: COMBINE_INTER, countIndex: 1 });
-}
-
-function zintercardHandler(call: Call): void {
-  combine(call, { operation: COMBINE_INTER, countIndex: 1, isCard: true });
-}
-
-function zinterstoreHandler(call: Call): void {
-  combine(call, { operation: COMBINE_INTER, countIndex: 2, isStore: true });
-}
-
-function zunionHandler(call: Call): void {
-  combine(call, { operation: COMBINE_UNION, countIndex: 1 });
-}
-
-function zunionstoreHandler(call: Call): void {
-  combine(call, { operation: COMBINE_UNION, countIndex: 2, isStore: true });
-}
 
 /** The number of keys; replies an error and returns undefined. */
 function readKeyCount(call: Call, index: number): number | undefined {

@@ -70,7 +70,7 @@ export const bzpopmax: CommandSpec = {
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
-  handler: bzpopmaxHandler,
+  handler: (call) => popBlocking(call, true),
 };
 
 /** `BZPOPMIN` */
@@ -92,7 +92,7 @@ export const bzpopmin: CommandSpec = {
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
-  handler: bzpopminHandler,
+  handler: (call) => popBlocking(call, false),
 };
 
 /** `ZMPOP` */
@@ -133,7 +133,7 @@ export const zpopmax: CommandSpec = {
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [key("key"), integer("count", OPTIONAL)],
   traits: { duration: "unbounded" },
-  handler: zpopmaxHandler,
+  handler: (call) => popOne(call, true),
 };
 
 /** `ZPOPMIN` */
@@ -151,24 +151,8 @@ export const zpopmin: CommandSpec = {
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [key("key"), integer("count", OPTIONAL)],
   traits: { duration: "unbounded" },
-  handler: zpopminHandler,
+  handler: (call) => popOne(call, false),
 };
-
-function zpopminHandler(call: Call): void {
-  popOne(call, false);
-}
-
-function zpopmaxHandler(call: Call): void {
-  popOne(call, true);
-}
-
-function bzpopminHandler(call: Call): void {
-  popBlocking(call, false);
-}
-
-function bzpopmaxHandler(call: Call): void {
-  popBlocking(call, true);
-}
 
 function zmpopHandler(call: Call): void {
   const wanted = readMultiPop(call, 1, "min", "max");

@@ -73,7 +73,7 @@ export const zrange: CommandSpec = {
     }),
     token("withscores", "WITHSCORES", OPTIONAL),
   ],
-  handler: zrangeHandler,
+  handler: (call) => range(call, {}),
 };
 
 /** `ZRANGEBYLEX` */
@@ -100,7 +100,7 @@ export const zrangebylex: CommandSpec = {
       optional: true,
     }),
   ],
-  handler: zrangebylexHandler,
+  handler: (call) => range(call, { kind: "lex", isReverse: false }),
 };
 
 /** `ZRANGEBYSCORE` */
@@ -129,7 +129,7 @@ export const zrangebyscore: CommandSpec = {
       optional: true,
     }),
   ],
-  handler: zrangebyscoreHandler,
+  handler: (call) => range(call, { kind: "score", isReverse: false }),
 };
 
 /** `ZRANGESTORE` */
@@ -160,7 +160,7 @@ export const zrangestore: CommandSpec = {
       optional: true,
     }),
   ],
-  handler: zrangestoreHandler,
+  handler: (call) => range(call, { isStore: true }),
 };
 
 /** `ZREVRANGE` */
@@ -185,7 +185,7 @@ export const zrevrange: CommandSpec = {
     integer("stop"),
     token("withscores", "WITHSCORES", OPTIONAL),
   ],
-  handler: zrevrangeHandler,
+  handler: (call) => range(call, { kind: "rank", isReverse: true }),
 };
 
 /** `ZREVRANGEBYLEX` */
@@ -213,7 +213,7 @@ export const zrevrangebylex: CommandSpec = {
       optional: true,
     }),
   ],
-  handler: zrevrangebylexHandler,
+  handler: (call) => range(call, { kind: "lex", isReverse: true }),
 };
 
 /** `ZREVRANGEBYSCORE` */
@@ -243,36 +243,8 @@ export const zrevrangebyscore: CommandSpec = {
       optional: true,
     }),
   ],
-  handler: zrevrangebyscoreHandler,
+  handler: (call) => range(call, { kind: "score", isReverse: true }),
 };
-
-function zrangeHandler(call: Call): void {
-  range(call, {});
-}
-
-function zrangebylexHandler(call: Call): void {
-  range(call, { kind: "lex", isReverse: false });
-}
-
-function zrangebyscoreHandler(call: Call): void {
-  range(call, { kind: "score", isReverse: false });
-}
-
-function zrangestoreHandler(call: Call): void {
-  range(call, { isStore: true });
-}
-
-function zrevrangeHandler(call: Call): void {
-  range(call, { kind: "rank", isReverse: true });
-}
-
-function zrevrangebylexHandler(call: Call): void {
-  range(call, { kind: "lex", isReverse: true });
-}
-
-function zrevrangebyscoreHandler(call: Call): void {
-  range(call, { kind: "score", isReverse: true });
-}
 
 /** Reads the options from an argument on; replies an error and returns undefined. */
 function readOptions(

@@ -45,7 +45,7 @@ export const zcount: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), double("min"), double("max")],
-  handler: zcountHandler,
+  handler: (call) => countRange(call, "score"),
 };
 
 /** `ZLEXCOUNT` */
@@ -62,7 +62,7 @@ export const zlexcount: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("min"), string("max")],
-  handler: zlexcountHandler,
+  handler: (call) => countRange(call, "lex"),
 };
 
 /** `ZMSCORE` */
@@ -98,7 +98,7 @@ export const zrank: CommandSpec = {
     string("member"),
     token("withscore", "WITHSCORE", OPTIONAL),
   ],
-  handler: zrankHandler,
+  handler: (call) => replyRank(call, false),
 };
 
 /** `ZREVRANK` */
@@ -119,7 +119,7 @@ export const zrevrank: CommandSpec = {
     string("member"),
     token("withscore", "WITHSCORE", OPTIONAL),
   ],
-  handler: zrevrankHandler,
+  handler: (call) => replyRank(call, true),
 };
 
 /** `ZSCORE` */
@@ -143,14 +143,6 @@ function zcardHandler(call: Call): void {
   call.reply.integer(entry === 0 ? 0 : call.x.zsetCount(entry) >>> 0);
 }
 
-function zcountHandler(call: Call): void {
-  countRange(call, "score");
-}
-
-function zlexcountHandler(call: Call): void {
-  countRange(call, "lex");
-}
-
 function countRange(call: Call, kind: RangeKind): void {
   const range = readRange(call, kind, 2, 3);
   if (range === undefined) return;
@@ -168,14 +160,6 @@ function zscoreHandler(call: Call): void {
 function zmscoreHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_ZSET);
   if (entry !== WRONG) call.x.zmscoreReply(entry);
-}
-
-function zrankHandler(call: Call): void {
-  replyRank(call, false);
-}
-
-function zrevrankHandler(call: Call): void {
-  replyRank(call, true);
 }
 
 function replyRank(call: Call, isReverse: boolean): void {

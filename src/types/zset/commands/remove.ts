@@ -46,7 +46,7 @@ export const zremrangebylex: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), string("min"), string("max")],
-  handler: zremrangebylexHandler,
+  handler: (call) => removeRange(call, "lex"),
 };
 
 /** `ZREMRANGEBYRANK` */
@@ -63,7 +63,7 @@ export const zremrangebyrank: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), integer("start"), integer("stop")],
-  handler: zremrangebyrankHandler,
+  handler: (call) => removeRange(call, "rank"),
 };
 
 /** `ZREMRANGEBYSCORE` */
@@ -80,7 +80,7 @@ export const zremrangebyscore: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), double("min"), double("max")],
-  handler: zremrangebyscoreHandler,
+  handler: (call) => removeRange(call, "score"),
 };
 
 function zremHandler(call: Call): void {
@@ -94,18 +94,6 @@ function zremHandler(call: Call): void {
     call.removeIfEmpty(entry, 1, x.zsetCount(entry));
   }
   call.reply.integer(removed);
-}
-
-function zremrangebylexHandler(call: Call): void {
-  removeRange(call, "lex");
-}
-
-function zremrangebyrankHandler(call: Call): void {
-  removeRange(call, "rank");
-}
-
-function zremrangebyscoreHandler(call: Call): void {
-  removeRange(call, "score");
 }
 
 function removeRange(call: Call, kind: RangeKind): void {

@@ -1,6 +1,5 @@
 /** The older forms of searching for places. */
 
-import type { Call } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -63,7 +62,8 @@ export const georadius: CommandSpec = {
       }),
     ], OPTIONAL),
   ],
-  handler: georadiusHandler,
+  handler: (call) =>
+    search(call, { source: 1, first: 6, from: "place", mayStore: true }),
   parseKeys: storingKeys(6),
 };
 
@@ -102,7 +102,8 @@ export const georadiusRo: CommandSpec = {
     ], OPTIONAL),
     oneOf("order", [token("asc", "ASC"), token("desc", "DESC")], OPTIONAL),
   ],
-  handler: georadiusRoHandler,
+  handler: (call) =>
+    search(call, { source: 1, first: 6, from: "place", mayStore: false }),
 };
 
 /** `GEORADIUSBYMEMBER` */
@@ -152,7 +153,8 @@ export const georadiusbymember: CommandSpec = {
       }),
     ], OPTIONAL),
   ],
-  handler: georadiusbymemberHandler,
+  handler: (call) =>
+    search(call, { source: 1, first: 5, from: "member", mayStore: true }),
   parseKeys: storingKeys(5),
 };
 
@@ -190,21 +192,6 @@ export const georadiusbymemberRo: CommandSpec = {
     ], OPTIONAL),
     oneOf("order", [token("asc", "ASC"), token("desc", "DESC")], OPTIONAL),
   ],
-  handler: georadiusbymemberRoHandler,
+  handler: (call) =>
+    search(call, { source: 1, first: 5, from: "member", mayStore: false }),
 };
-
-function georadiusHandler(call: Call): void {
-  search(call, { source: 1, first: 6, from: "place", mayStore: true });
-}
-
-function georadiusRoHandler(call: Call): void {
-  search(call, { source: 1, first: 6, from: "place", mayStore: false });
-}
-
-function georadiusbymemberHandler(call: Call): void {
-  search(call, { source: 1, first: 5, from: "member", mayStore: true });
-}
-
-function georadiusbymemberRoHandler(call: Call): void {
-  search(call, { source: 1, first: 5, from: "member", mayStore: false });
-}

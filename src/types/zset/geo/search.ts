@@ -1,6 +1,5 @@
 /** Searching for places: GEOSEARCH and GEOSEARCHSTORE. */
 
-import type { Call } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -69,7 +68,8 @@ export const geosearch: CommandSpec = {
     token("withdist", "WITHDIST", OPTIONAL),
     token("withhash", "WITHHASH", OPTIONAL),
   ],
-  handler: geosearchHandler,
+  handler: (call) =>
+    search(call, { source: 1, first: 2, from: "options", mayStore: false }),
 };
 
 /** `GEOSEARCHSTORE` */
@@ -98,19 +98,12 @@ export const geosearchstore: CommandSpec = {
     ], OPTIONAL),
     token("storedist", "STOREDIST", OPTIONAL),
   ],
-  handler: geosearchstoreHandler,
+  handler: (call) =>
+    search(call, {
+      source: 2,
+      first: 3,
+      from: "options",
+      mayStore: false,
+      destination: 1,
+    }),
 };
-
-function geosearchHandler(call: Call): void {
-  search(call, { source: 1, first: 2, from: "options", mayStore: false });
-}
-
-function geosearchstoreHandler(call: Call): void {
-  search(call, {
-    source: 2,
-    first: 3,
-    from: "options",
-    mayStore: false,
-    destination: 1,
-  });
-}
