@@ -47,10 +47,8 @@ export const CONDITION = oneOf("condition", [
   token("lt", "LT"),
 ], OPTIONAL);
 
-/** `HEXPIRE` */
-export const hexpire: CommandSpec = {
-  name: "hexpire",
-  summary: "Set expiry for hash field using relative time to expire (seconds)",
+/** The metadata of the commands that set an expiry. */
+const EXPIRING = {
   since: "7.4.0",
   group: "hash",
   complexity: "O(N) where N is the number of specified fields",
@@ -58,38 +56,33 @@ export const hexpire: CommandSpec = {
   flags: ["write", "fast"],
   acl: ["hash"],
   keys: [keyAt(1, "RW", "update")],
+} as const satisfies Partial<CommandSpec>;
+
+/** `HEXPIRE` */
+export const hexpire: CommandSpec = {
+  ...EXPIRING,
+  name: "hexpire",
+  summary: "Set expiry for hash field using relative time to expire (seconds)",
   arguments: [key("key"), integer("seconds"), CONDITION, FIELDS_ARGUMENT],
   handler: (call) => expireElements(call, FIELDS, call.nowMs, 1000),
 };
 
 /** `HPEXPIRE` */
 export const hpexpire: CommandSpec = {
+  ...EXPIRING,
   name: "hpexpire",
   summary:
     "Set expiry for hash field using relative time to expire (milliseconds)",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -6,
-  flags: ["write", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("milliseconds"), CONDITION, FIELDS_ARGUMENT],
   handler: (call) => expireElements(call, FIELDS, call.nowMs, 1),
 };
 
 /** `HEXPIREAT` */
 export const hexpireat: CommandSpec = {
+  ...EXPIRING,
   name: "hexpireat",
   summary:
     "Set expiry for hash field using an absolute Unix timestamp (seconds)",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -6,
-  flags: ["write", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
     unixTime("unix-time-seconds"),
@@ -101,16 +94,10 @@ export const hexpireat: CommandSpec = {
 
 /** `HPEXPIREAT` */
 export const hpexpireat: CommandSpec = {
+  ...EXPIRING,
   name: "hpexpireat",
   summary:
     "Set expiry for hash field using an absolute Unix timestamp (milliseconds)",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -6,
-  flags: ["write", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
     unixTime("unix-time-milliseconds"),

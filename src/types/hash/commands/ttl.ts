@@ -10,67 +10,51 @@ import {
 import { type ElementKind, FIELDS } from "./_kinds.ts";
 import { isLasting, replyLasting } from "./_lasting.ts";
 
-/** `HTTL` */
-export const httl: CommandSpec = {
-  name: "httl",
-  summary: "Returns the TTL in seconds of a hash field.",
+/** The metadata of the commands that read an expiry. */
+const READING = {
   since: "7.4.0",
   group: "hash",
   complexity: "O(N) where N is the number of specified fields",
   arity: -5,
   flags: ["readonly", "fast"],
   acl: ["hash"],
-  tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), FIELDS_ARGUMENT],
+} as const satisfies Partial<CommandSpec>;
+
+/** `HTTL` */
+export const httl: CommandSpec = {
+  ...READING,
+  name: "httl",
+  summary: "Returns the TTL in seconds of a hash field.",
+  tips: ["nondeterministic_output"],
   handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1000),
 };
 
 /** `HPTTL` */
 export const hpttl: CommandSpec = {
+  ...READING,
   name: "hpttl",
   summary: "Returns the TTL in milliseconds of a hash field.",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
   tips: ["nondeterministic_output"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
   handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1),
 };
 
 /** `HEXPIRETIME` */
 export const hexpiretime: CommandSpec = {
+  ...READING,
   name: "hexpiretime",
   summary:
     "Returns the expiration time of a hash field as a Unix timestamp, in seconds.",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
   handler: (call) => replyTimes(call, FIELDS, 0, 1000),
 };
 
 /** `HPEXPIRETIME` */
 export const hpexpiretime: CommandSpec = {
+  ...READING,
   name: "hpexpiretime",
   summary:
     "Returns the expiration time of a hash field as a Unix timestamp, in msec.",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
   handler: (call) => replyTimes(call, FIELDS, 0, 1),
 };
 

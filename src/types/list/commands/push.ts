@@ -10,73 +10,57 @@ import {
 } from "../../../framework/spec.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 
-/** `LPUSH` */
-export const lpush: CommandSpec = {
-  name: "lpush",
-  summary:
-    "Prepends one or more elements to a list. Creates the key if it doesn't exist.",
-  since: "1.0.0",
+/** The metadata of all pushes. */
+const PUSHING = {
   group: "list",
   complexity:
     "O(1) for each element added, so O(N) to add N elements when the command is called with multiple arguments.",
   arity: -3,
   flags: ["write", "denyoom", "fast"],
   acl: ["list"],
-  history: [["2.4.0", "Accepts multiple `element` arguments."]],
   keys: [keyAt(1, "RW", "insert")],
   arguments: [key("key"), string("element", MULTIPLE)],
+} as const satisfies Partial<CommandSpec>;
+
+/** `LPUSH` */
+export const lpush: CommandSpec = {
+  ...PUSHING,
+  name: "lpush",
+  summary:
+    "Prepends one or more elements to a list. Creates the key if it doesn't exist.",
+  since: "1.0.0",
+  history: [["2.4.0", "Accepts multiple `element` arguments."]],
   handler: (call) => push(call, true, false),
 };
 
 /** `RPUSH` */
 export const rpush: CommandSpec = {
+  ...PUSHING,
   name: "rpush",
   summary:
     "Appends one or more elements to a list. Creates the key if it doesn't exist.",
   since: "1.0.0",
-  group: "list",
-  complexity:
-    "O(1) for each element added, so O(N) to add N elements when the command is called with multiple arguments.",
-  arity: -3,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["list"],
   history: [["2.4.0", "Accepts multiple `element` arguments."]],
-  keys: [keyAt(1, "RW", "insert")],
-  arguments: [key("key"), string("element", MULTIPLE)],
   handler: (call) => push(call, false, false),
 };
 
 /** `LPUSHX` */
 export const lpushx: CommandSpec = {
+  ...PUSHING,
   name: "lpushx",
   summary: "Prepends one or more elements to a list only when the list exists.",
   since: "2.2.0",
-  group: "list",
-  complexity:
-    "O(1) for each element added, so O(N) to add N elements when the command is called with multiple arguments.",
-  arity: -3,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["list"],
   history: [["4.0.0", "Accepts multiple `element` arguments."]],
-  keys: [keyAt(1, "RW", "insert")],
-  arguments: [key("key"), string("element", MULTIPLE)],
   handler: (call) => push(call, true, true),
 };
 
 /** `RPUSHX` */
 export const rpushx: CommandSpec = {
+  ...PUSHING,
   name: "rpushx",
   summary: "Appends an element to a list only when the list exists.",
   since: "2.2.0",
-  group: "list",
-  complexity:
-    "O(1) for each element added, so O(N) to add N elements when the command is called with multiple arguments.",
-  arity: -3,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["list"],
   history: [["4.0.0", "Accepts multiple `element` arguments."]],
-  keys: [keyAt(1, "RW", "insert")],
-  arguments: [key("key"), string("element", MULTIPLE)],
   handler: (call) => push(call, false, true),
 };
 

@@ -15,10 +15,8 @@ import {
 } from "../../../framework/spec.ts";
 import { MEMBERS, MEMBERS_ARGUMENT } from "../members_kind.ts";
 
-/** `SEXPIRE` */
-export const sexpire: CommandSpec = {
-  name: "sexpire",
-  summary: "Set expiry for set member using relative time to expire (seconds)",
+/** The metadata of the commands that set an expiry. */
+const EXPIRING = {
   since: "8.12.0",
   group: "set",
   complexity: "O(N) where N is the number of specified members",
@@ -26,38 +24,33 @@ export const sexpire: CommandSpec = {
   flags: ["write", "fast"],
   acl: ["set"],
   keys: [keyAt(1, "RW", "update")],
+} as const satisfies Partial<CommandSpec>;
+
+/** `SEXPIRE` */
+export const sexpire: CommandSpec = {
+  ...EXPIRING,
+  name: "sexpire",
+  summary: "Set expiry for set member using relative time to expire (seconds)",
   arguments: [key("key"), integer("seconds"), CONDITION, MEMBERS_ARGUMENT],
   handler: (call) => expireElements(call, MEMBERS, call.nowMs, 1000),
 };
 
 /** `SPEXPIRE` */
 export const spexpire: CommandSpec = {
+  ...EXPIRING,
   name: "spexpire",
   summary:
     "Set expiry for set member using relative time to expire (milliseconds)",
-  since: "8.12.0",
-  group: "set",
-  complexity: "O(N) where N is the number of specified members",
-  arity: -6,
-  flags: ["write", "fast"],
-  acl: ["set"],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("milliseconds"), CONDITION, MEMBERS_ARGUMENT],
   handler: (call) => expireElements(call, MEMBERS, call.nowMs, 1),
 };
 
 /** `SEXPIREAT` */
 export const sexpireat: CommandSpec = {
+  ...EXPIRING,
   name: "sexpireat",
   summary:
     "Set expiry for set member using an absolute Unix timestamp (seconds)",
-  since: "8.12.0",
-  group: "set",
-  complexity: "O(N) where N is the number of specified members",
-  arity: -6,
-  flags: ["write", "fast"],
-  acl: ["set"],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
     unixTime("unix-time-seconds"),
@@ -69,16 +62,10 @@ export const sexpireat: CommandSpec = {
 
 /** `SPEXPIREAT` */
 export const spexpireat: CommandSpec = {
+  ...EXPIRING,
   name: "spexpireat",
   summary:
     "Set expiry for set member using an absolute Unix timestamp (milliseconds)",
-  since: "8.12.0",
-  group: "set",
-  complexity: "O(N) where N is the number of specified members",
-  arity: -6,
-  flags: ["write", "fast"],
-  acl: ["set"],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
     unixTime("unix-time-milliseconds"),
@@ -103,66 +90,50 @@ export const spersist: CommandSpec = {
   handler: (call) => persistElements(call, MEMBERS),
 };
 
-/** `STTL` */
-export const sttl: CommandSpec = {
-  name: "sttl",
-  summary: "Returns the TTL in seconds of a set member.",
+/** The metadata of the commands that read an expiry. */
+const READING = {
   since: "8.12.0",
   group: "set",
   complexity: "O(N) where N is the number of specified members",
   arity: -5,
   flags: ["readonly", "fast"],
   acl: ["set"],
-  tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), MEMBERS_ARGUMENT],
+} as const satisfies Partial<CommandSpec>;
+
+/** `STTL` */
+export const sttl: CommandSpec = {
+  ...READING,
+  name: "sttl",
+  summary: "Returns the TTL in seconds of a set member.",
+  tips: ["nondeterministic_output"],
   handler: (call) => replyTimes(call, MEMBERS, call.nowMs, 1000),
 };
 
 /** `SPTTL` */
 export const spttl: CommandSpec = {
+  ...READING,
   name: "spttl",
   summary: "Returns the TTL in milliseconds of a set member.",
-  since: "8.12.0",
-  group: "set",
-  complexity: "O(N) where N is the number of specified members",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["set"],
   tips: ["nondeterministic_output"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), MEMBERS_ARGUMENT],
   handler: (call) => replyTimes(call, MEMBERS, call.nowMs, 1),
 };
 
 /** `SEXPIRETIME` */
 export const sexpiretime: CommandSpec = {
+  ...READING,
   name: "sexpiretime",
   summary:
     "Returns the expiration time of a set member as a Unix timestamp, in seconds.",
-  since: "8.12.0",
-  group: "set",
-  complexity: "O(N) where N is the number of specified members",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["set"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), MEMBERS_ARGUMENT],
   handler: (call) => replyTimes(call, MEMBERS, 0, 1000),
 };
 
 /** `SPEXPIRETIME` */
 export const spexpiretime: CommandSpec = {
+  ...READING,
   name: "spexpiretime",
   summary:
     "Returns the expiration time of a set member as a Unix timestamp, in msec.",
-  since: "8.12.0",
-  group: "set",
-  complexity: "O(N) where N is the number of specified members",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["set"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), MEMBERS_ARGUMENT],
   handler: (call) => replyTimes(call, MEMBERS, 0, 1),
 };

@@ -41,6 +41,11 @@ interface RangeOptions {
   limit: number;
 }
 
+const LIMIT = block("limit", [integer("offset"), integer("count")], {
+  token: "LIMIT",
+  optional: true,
+});
+
 /** `ZRANGE` */
 export const zrange: CommandSpec = {
   name: "zrange",
@@ -76,11 +81,8 @@ export const zrange: CommandSpec = {
   handler: (call) => range(call, {}),
 };
 
-/** `ZRANGEBYLEX` */
-export const zrangebylex: CommandSpec = {
-  name: "zrangebylex",
-  summary: "Returns members in a sorted set within a lexicographical range.",
-  since: "2.8.9",
+/** The metadata of the deprecated commands that take a range of scores or members. */
+const BY_BOUNDS = {
   group: "sorted-set",
   complexity:
     "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
@@ -89,45 +91,39 @@ export const zrangebylex: CommandSpec = {
   acl: ["sortedset"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  replacedBy: "`ZRANGE` with the `BYLEX` argument",
   keys: [keyAt(1, "RO", "access")],
+} as const satisfies Partial<CommandSpec>;
+
+/** `ZRANGEBYLEX` */
+export const zrangebylex: CommandSpec = {
+  ...BY_BOUNDS,
+  name: "zrangebylex",
+  summary: "Returns members in a sorted set within a lexicographical range.",
+  since: "2.8.9",
+  replacedBy: "`ZRANGE` with the `BYLEX` argument",
   arguments: [
     key("key"),
     string("min"),
     string("max"),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
   handler: (call) => range(call, { kind: "lex", isReverse: false }),
 };
 
 /** `ZRANGEBYSCORE` */
 export const zrangebyscore: CommandSpec = {
+  ...BY_BOUNDS,
   name: "zrangebyscore",
   summary: "Returns members in a sorted set within a range of scores.",
   since: "1.0.5",
-  group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
-  arity: -4,
-  flags: ["readonly"],
-  acl: ["sortedset"],
-  docFlags: ["deprecated"],
-  deprecatedSince: "6.2.0",
   replacedBy: "`ZRANGE` with the `BYSCORE` argument",
   history: [["2.0.0", "Added the `WITHSCORES` modifier."]],
-  keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     double("min"),
     double("max"),
     token("withscores", "WITHSCORES", { since: "2.0.0", optional: true }),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
   handler: (call) => range(call, { kind: "score", isReverse: false }),
 };
@@ -155,10 +151,7 @@ export const zrangestore: CommandSpec = {
       OPTIONAL,
     ),
     token("rev", "REV", OPTIONAL),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
   handler: (call) => range(call, { isStore: true }),
 };
@@ -190,58 +183,36 @@ export const zrevrange: CommandSpec = {
 
 /** `ZREVRANGEBYLEX` */
 export const zrevrangebylex: CommandSpec = {
+  ...BY_BOUNDS,
   name: "zrevrangebylex",
   summary:
     "Returns members in a sorted set within a lexicographical range in reverse order.",
   since: "2.8.9",
-  group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
-  arity: -4,
-  flags: ["readonly"],
-  acl: ["sortedset"],
-  docFlags: ["deprecated"],
-  deprecatedSince: "6.2.0",
   replacedBy: "`ZRANGE` with the `REV` and `BYLEX` arguments",
-  keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     string("max"),
     string("min"),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
   handler: (call) => range(call, { kind: "lex", isReverse: true }),
 };
 
 /** `ZREVRANGEBYSCORE` */
 export const zrevrangebyscore: CommandSpec = {
+  ...BY_BOUNDS,
   name: "zrevrangebyscore",
   summary:
     "Returns members in a sorted set within a range of scores in reverse order.",
   since: "2.2.0",
-  group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
-  arity: -4,
-  flags: ["readonly"],
-  acl: ["sortedset"],
-  docFlags: ["deprecated"],
-  deprecatedSince: "6.2.0",
   replacedBy: "`ZRANGE` with the `REV` and `BYSCORE` arguments",
   history: [["2.1.6", "`min` and `max` can be exclusive."]],
-  keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     double("max"),
     double("min"),
     token("withscores", "WITHSCORES", OPTIONAL),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
   handler: (call) => range(call, { kind: "score", isReverse: true }),
 };
