@@ -19,48 +19,35 @@ export function upvaluesOf(
   );
 }
 
-/** See the top of the file. */
-export interface ChunkVariables {
-  /** Those whose value changes after their declaration. */
-  readonly assigned: ReadonlySet<Variable>;
-  /** By function: the upvalues of the one around it. */
-  readonly outer: ReadonlyMap<FunctionTree, readonly Variable[]>;
+/** A function of a chunk, with the variables that it takes from the functions around it. */
+export interface FunctionScope {
+  readonly tree: FunctionTree;
+  /** The upvalues of the enclosing function. */
+  readonly outer: readonly Variable[];
+  readonly upvalues: readonly Variable[];
+  /** Its statements at any depth, without those of the functions in it. */
+  readonly statements: readonly Statement[];
 }
 
-/**
- * Looks through a chunk.
- *
- * @param hasRun its main function has ended: what that has assigned stays as it is
- */
-export function variablesOf(
-  { main, inner }: ChunkTrees,
-  hasRun: boolean,
-): ChunkVariables {
-  const assigned = new Set<Variable>();
-  const outerOf = new Map<FunctionTree, readonly Variable[]>();
+/** Lists all functions of a chunk. The main function comes first. */
+export function scopesOf({ main, inner }: ChunkTrees): FunctionScope[] {
+  const scopes: FunctionScope[] = [];
 
   function visitFunction(
     tree: FunctionTree,
     outer: readonly Variable[],
   ): void {
-    outerOf.set(tree, outer);
-    const isOver = hasRun && tree === main;
     const upvalues = upvaluesOf(tree, outer);
+    const statements: Statement[] = [];
+    scopes.push({ tree, outer, upvalues, statements });
     visitBlock(tree.body);
 
     function visitBlock(block: Block): void {
-      for (const statement of block.statements) visitStatement(statement);
-    }
-
-    function visitStatement(statement: Statement): void {
-      if (statement.kind === "assign" && !isOver) {
-        for (const target of statement.targets) {
-          if (target.kind === "local") assigned.add(target.variable);
-          if (target.kind === "upvalue") assigned.add(upvalues[target.index]);
-        }
+      for (const statement of block.statements) {
+        statements.push(statement);
+        for (const each of blocksOf(statement)) visitBlock(each);
+        for (const each of expressionsOf(statement)) visitExpression(each);
       }
-      for (const block of blocksOf(statement)) visitBlock(block);
-      for (const each of expressionsOf(statement)) visitExpression(each);
     }
 
     function visitExpression(expression: Expression): void {
@@ -72,7 +59,22 @@ export function variablesOf(
   }
 
   visitFunction(main, []);
-  return { assigned, outer: outerOf };
+  return scopes;
+}
+
+/** The variables that these functions assign after their declaration. */
+export function assignedIn(scopes: readonly FunctionScope[]): Set<Variable> {
+  const assigned = new Set<Variable>();
+  for (const { statements, upvalues } of scopes) {
+    for (const statement of statements) {
+      if (statement.kind !== "assign") continue;
+      for (const target of statement.targets) {
+        if (target.kind === "local") assigned.add(target.variable);
+        if (target.kind === "upvalue") assigned.add(upvalues[target.index]);
+      }
+    }
+  }
+  return assigned;
 }
 
 /** Blocks that a statement consists of. */
@@ -94,7 +96,7 @@ export function blocksOf(statement: Statement): readonly Block[] {
 }
 
 /** Expressions in a statement itself. */
-export function expressionsOf(statement: Statement): readonly Expression[] {
+function expressionsOf(statement: Statement): readonly Expression[] {
   switch (statement.kind) {
     case "local":
     case "return":
@@ -120,7 +122,7 @@ export function expressionsOf(statement: Statement): readonly Expression[] {
 }
 
 /** Expressions that an expression is made of. */
-export function operandsOf(expression: Expression): readonly Expression[] {
+function operandsOf(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case "index":
       return [expression.object, expression.key];

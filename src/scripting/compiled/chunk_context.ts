@@ -2,7 +2,7 @@
 
 import type { FunctionTree, Variable } from "../lua/ast.ts";
 import type { ChunkTrees, LuaClosure, Table } from "../lua/mod.ts";
-import { type ChunkVariables, variablesOf } from "./assignments.ts";
+import { assignedIn, scopesOf } from "./assignments.ts";
 import { type StaticType, unsupported } from "./code.ts";
 import type { FindName, LibraryFunction } from "./names.ts";
 import { numberVariables } from "./number_variables.ts";
@@ -40,7 +40,8 @@ export class ChunkContext {
   argumentUses = 0;
   /** Values of variables that were there before the run, by their place in the code's parameter. */
   readonly values: unknown[] = [];
-  readonly #variables: ChunkVariables;
+  readonly #outer: ReadonlyMap<FunctionTree, readonly Variable[]>;
+  readonly #assigned: ReadonlySet<Variable>;
   readonly #numbers: ReadonlySet<Variable>;
   readonly #facts = new Map<Variable, VariableFacts>();
   readonly #sites = new Map<string, string>();
@@ -50,8 +51,11 @@ export class ChunkContext {
   constructor(trees: ChunkTrees, find: FindName, hasRun = false) {
     this.trees = trees;
     this.find = find;
-    this.#variables = variablesOf(trees, hasRun);
-    this.#numbers = numberVariables(trees, find);
+    const scopes = scopesOf(trees);
+    this.#outer = new Map(scopes.map(({ tree, outer }) => [tree, outer]));
+    // The assignments of a main function that has ended change nothing any more.
+    this.#assigned = assignedIn(hasRun ? scopes.slice(1) : scopes);
+    this.#numbers = numberVariables(scopes, find);
   }
 
   /** Names that there are so far, of variables. */
@@ -82,11 +86,11 @@ export class ChunkContext {
 
   /** Upvalues of the function around this one. */
   outerOf(tree: FunctionTree): readonly Variable[] {
-    return this.#variables.outer.get(tree)!;
+    return this.#outer.get(tree)!;
   }
 
   isAssigned(variable: Variable): boolean {
-    return this.#variables.assigned.has(variable);
+    return this.#assigned.has(variable);
   }
 
   /** Calls of other functions may change it. */

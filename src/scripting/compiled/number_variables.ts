@@ -3,20 +3,8 @@
  * code that uses them has nothing to look at, and V8 keeps them in registers.
  */
 
-import type {
-  Block,
-  Expression,
-  FunctionTree,
-  Statement,
-  Variable,
-} from "../lua/ast.ts";
-import type { ChunkTrees } from "../lua/mod.ts";
-import {
-  blocksOf,
-  expressionsOf,
-  operandsOf,
-  upvaluesOf,
-} from "./assignments.ts";
+import type { Expression, Variable } from "../lua/ast.ts";
+import type { FunctionScope } from "./assignments.ts";
 import type { FindName } from "./names.ts";
 
 /** A value that a variable is given, and the upvalues of the function where that is. */
@@ -25,12 +13,12 @@ interface Given {
   readonly upvalues: readonly Variable[];
 }
 
-/** See the top of the file. */
+/** Finds the variables that are given nothing but numbers. */
 export function numberVariables(
-  trees: ChunkTrees,
+  scopes: readonly FunctionScope[],
   find: FindName,
 ): ReadonlySet<Variable> {
-  const given = givenValues(trees);
+  const given = givenValues(scopes);
   const numbers = new Set(given.keys());
   for (let before = -1; before !== numbers.size;) {
     before = numbers.size;
@@ -80,36 +68,20 @@ function pathOf(expression: Expression): string | undefined {
   return path && `${path}.${expression.key.value}`;
 }
 
-/** All that each variable is given; undefined: what that is, is not known. */
+/** The values that each variable is given. Undefined stands for one that is not known. */
 function givenValues(
-  { main, inner }: ChunkTrees,
+  scopes: readonly FunctionScope[],
 ): ReadonlyMap<Variable, readonly (Given | undefined)[]> {
   const given = new Map<Variable, (Given | undefined)[]>();
-
-  function visitFunction(
-    tree: FunctionTree,
-    outer: readonly Variable[],
-  ): void {
-    const upvalues = upvaluesOf(tree, outer);
-    for (const each of tree.parameters) give(each, undefined);
-    if (tree.argVariable !== undefined) give(tree.argVariable, undefined);
-    visitBlock(tree.body);
-
-    function give(variable: Variable, value: Expression | undefined): void {
+  for (const { tree, statements, upvalues } of scopes) {
+    const give = (variable: Variable, value: Expression | undefined): void => {
       const values = given.get(variable) ?? [];
       given.set(variable, values);
       values.push(value && { value, upvalues });
-    }
-
-    function visitBlock({ statements }: Block): void {
-      for (const statement of statements) {
-        giveIn(statement);
-        for (const block of blocksOf(statement)) visitBlock(block);
-        for (const each of expressionsOf(statement)) visitExpression(each);
-      }
-    }
-
-    function giveIn(statement: Statement): void {
+    };
+    for (const each of tree.parameters) give(each, undefined);
+    if (tree.argVariable !== undefined) give(tree.argVariable, undefined);
+    for (const statement of statements) {
       switch (statement.kind) {
         case "local":
         case "genericFor":
@@ -129,15 +101,6 @@ function givenValues(
           }
       }
     }
-
-    function visitExpression(expression: Expression): void {
-      if (expression.kind === "function") {
-        visitFunction(inner.get(expression.proto)!, upvalues);
-      }
-      for (const each of operandsOf(expression)) visitExpression(each);
-    }
   }
-
-  visitFunction(main, []);
   return given;
 }

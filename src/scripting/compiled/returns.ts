@@ -1,6 +1,7 @@
 /** Whether a function always returns exactly one value. */
 
 import type { Block, FunctionTree, Statement } from "../lua/ast.ts";
+import { blocksOf } from "./assignments.ts";
 
 /** See the top of the file. */
 export function returnsOne({ body }: FunctionTree): boolean {
@@ -27,22 +28,10 @@ function returnsOneIn({ statements }: Block): boolean {
 
 /** No `return` in the statement gives several values, or none. */
 function isOneAtMost(statement: Statement): boolean {
-  switch (statement.kind) {
-    case "return": {
-      const [value, ...others] = statement.values;
-      return value !== undefined && others.length === 0 &&
-        value.kind !== "call" && value.kind !== "vararg";
-    }
-    case "do":
-    case "while":
-    case "repeat":
-    case "numericFor":
-    case "genericFor":
-      return returnsOneIn(statement.body);
-    case "if":
-      return statement.clauses.every(({ body }) => returnsOneIn(body)) &&
-        (statement.otherwise === undefined ||
-          returnsOneIn(statement.otherwise));
+  if (statement.kind !== "return") {
+    return blocksOf(statement).every(returnsOneIn);
   }
-  return true;
+  const [value, ...others] = statement.values;
+  return value !== undefined && others.length === 0 &&
+    value.kind !== "call" && value.kind !== "vararg";
 }
