@@ -1,12 +1,12 @@
 /** Functions that scripts have only with `lua-enable-deprecated-api`: environments of functions, proxies. */
 
 import {
-  api,
   argument,
   argumentError,
   checkNumber,
   checkTable,
   globalsOf,
+  lapi,
   libraryError,
   LUA_TBOOLEAN,
   LUA_TFUNCTION,
@@ -15,10 +15,11 @@ import {
   LUA_TUSERDATA,
   type LuaFunction,
   type LuaState,
+  push,
+  pushValue,
   Table,
   type TValue,
 } from "./lua/mod.ts";
-import { push, pushCopy } from "./values.ts";
 
 /** Variants of functions share these bits. */
 const TYPE_MASK = 15;
@@ -61,7 +62,7 @@ function setfenv(state: LuaState): number {
     );
   }
   (found.value as Closure).env = env;
-  pushCopy(state, found);
+  pushValue(state, found);
   return 1;
 }
 
@@ -74,13 +75,13 @@ function newproxy(state: LuaState): number {
   if (!isNew && !isPlain && given.type !== LUA_TUSERDATA) {
     argumentError(state, 1, "boolean or proxy expected");
   }
-  api.lua_newuserdata(state, 0);
+  lapi.lua_newuserdata(state, 0);
   if (isPlain) return 1;
   if (isNew) push(state, LUA_TTABLE, new Table());
-  else if (!api.lua_getmetatable(state, 1)) {
+  else if (!lapi.lua_getmetatable(state, 1)) {
     argumentError(state, 1, "boolean or proxy expected");
   }
-  api.lua_setmetatable(state, -2);
+  lapi.lua_setmetatable(state, -2);
   return 1;
 }
 

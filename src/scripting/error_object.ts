@@ -5,15 +5,17 @@
 
 import { untilNul } from "../base/byte_string.ts";
 import {
-  api,
   describe,
+  lapi,
   LUA_TTABLE,
   type LuaState,
+  push,
   sourceAt,
   Table,
   tagged,
+  textOf,
 } from "./lua/mod.ts";
-import { push, tableWith, textOf } from "./values.ts";
+import { tableWith } from "./values.ts";
 
 const COUNTED = "ignore_error_stats_update";
 
@@ -54,7 +56,7 @@ export function pushError(
 /** Pushes an error object and throws it. */
 export function raise(state: LuaState, text: string): never {
   pushError(state, text);
-  return api.lua_error(state);
+  return lapi.lua_error(state);
 }
 
 /** The text of an error object. */

@@ -23,13 +23,14 @@ import {
   Table,
   tagged,
   TaggedValue,
+  textOf,
   type TValue,
 } from "./lua/mod.ts";
 import { functionOf, type MachineParts } from "./machine.ts";
 import { forbidMissing, protect } from "./sandbox.ts";
 import { FunctionMachine, LIBRARY_CHUNK } from "./script_machine.ts";
 import { libraryHeader, type Problem } from "./shebang.ts";
-import { fill, textOf } from "./values.ts";
+import { fill } from "./values.ts";
 
 /** Variants of functions share these bits. */
 const TYPE_MASK = 15;

@@ -9,10 +9,10 @@ import type { ScriptEnvironment, ScriptHost } from "./context.ts";
 import { DEPRECATED } from "./deprecated.ts";
 import { handleError } from "./error_object.ts";
 import {
-  api,
   type CompiledScript,
   globalsOf,
   type InterruptAction,
+  lapi,
   LUA_OK,
   LUA_TFUNCTION,
   LUA_TLCF,
@@ -22,6 +22,8 @@ import {
   type LuaState,
   newState,
   newThread,
+  push,
+  pushValue,
   resume,
   setInterrupt,
   setMemoryMeter,
@@ -31,7 +33,7 @@ import {
 } from "./lua/mod.ts";
 import { RedisApi } from "./redis_api.ts";
 import type { ReplyReader } from "./reply_to_lua.ts";
-import { fill, push, pushCopy } from "./values.ts";
+import { fill } from "./values.ts";
 
 /** Steps of scripts between two looks at the clock. */
 const INTERRUPT_EVERY = 100_000;
@@ -138,7 +140,7 @@ export class Machine {
       this.isError = true;
       this.#watch();
     } else if (this.#idle.length < THREADS_MAX) {
-      api.lua_settop(thread, 0);
+      lapi.lua_settop(thread, 0);
       this.#idle.push(thread);
     }
     this.#thread = undefined;
@@ -159,16 +161,16 @@ export class Machine {
 
   #newThread(): LuaState {
     const thread = newThread(this.state);
-    api.lua_pop(this.state, 1);
+    lapi.lua_pop(this.state, 1);
     return thread;
   }
 
   /** The bottom of a script's thread: calls it with the handler of errors below. */
   readonly #body = (thread: LuaState): number => {
     push(thread, LUA_TLCF, handleError);
-    pushCopy(thread, this.#script);
+    pushValue(thread, this.#script);
     const count = this.#pushArguments?.(thread) ?? 0;
-    const status = api.lua_pcallk(thread, count, 1, 1, null, this.#end);
+    const status = lapi.lua_pcallk(thread, count, 1, 1, null, this.#end);
     return this.#end(thread, status);
   };
 
@@ -186,8 +188,8 @@ export class Machine {
   runNow(script: TValue, ask: () => InterruptAction): TValue | undefined {
     const { state } = this;
     this.#loading = ask;
-    pushCopy(state, script);
-    const status = api.lua_pcall(state, 0, 0, 0);
+    pushValue(state, script);
+    const status = lapi.lua_pcall(state, 0, 0, 0);
     this.#loading = undefined;
     const { control } = state.l_G;
     const { nativeError } = control;
@@ -196,7 +198,7 @@ export class Machine {
     if (status === LUA_OK) return undefined;
     this.#watch();
     const { type, value } = state.stack[state.top - 1];
-    api.lua_pop(state, 1);
+    lapi.lua_pop(state, 1);
     return new TaggedValue(type, value);
   }
 }

@@ -32,6 +32,7 @@ export {
   setHeapGauge,
   spend,
   type Table,
+  textOf,
   type TValue,
   untagged,
 } from "./lua/mod.ts";
@@ -48,4 +49,4 @@ export {
 } from "./script_machine.ts";
 export { type CachedScript, ScriptCache } from "./scripts.ts";
 export { scriptHeader } from "./shebang.ts";
-export { argumentArray, push, textOf } from "./values.ts";
+export { argumentArray } from "./values.ts";

@@ -9,22 +9,24 @@ import { CommandCalls } from "./command_calls.ts";
 import type { ScriptEnvironment, ScriptHost } from "./context.ts";
 import { pushError, raise } from "./error_object.ts";
 import {
-  api,
   argument,
   argumentCount,
+  lapi,
   LUA_TNUMBER,
   LUA_TSTRING,
   LUA_TTABLE,
   type LuaFunction,
   type LuaState,
+  push,
   pushBoolean,
   suspend,
   tagged,
+  textOf,
   textToNumber,
   type TValue,
 } from "./lua/mod.ts";
 import type { ReplyReader } from "./reply_to_lua.ts";
-import { push, tableWith, textOf } from "./values.ts";
+import { tableWith } from "./values.ts";
 
 /** Bits of `redis.set_repl`. */
 const REPL_AOF = 1;
@@ -115,6 +117,12 @@ export class RedisApi {
     };
   }
 
+  /** The host of the running script. Outside a script, it raises an error that names a function. */
+  #needHost(state: LuaState, name: string): ScriptHost {
+    return this.#parts.host() ??
+      raise(state, `${name} can only be called inside a script invocation`);
+  }
+
   /** Makes the arguments those of the frame; if it cannot, pushes why. */
   #fill(state: LuaState): number {
     const count = argumentCount(state);
@@ -137,15 +145,9 @@ export class RedisApi {
   }
 
   #call(state: LuaState, isRaising: boolean): number {
-    const host = this.#parts.host();
-    if (host === undefined) {
-      raise(
-        state,
-        "redis.call/pcall can only be called inside a script invocation",
-      );
-    }
+    const host = this.#needHost(state, "redis.call/pcall");
     const count = this.#fill(state);
-    if (count === 0) return isRaising ? api.lua_error(state) : 1;
+    if (count === 0) return isRaising ? lapi.lua_error(state) : 1;
     const relay = host.relay?.(count, callSiteOf(state, isRaising));
     if (relay === "passed") return 0;
     if (relay === "awaited") {
@@ -153,7 +155,7 @@ export class RedisApi {
     }
     const value = this.#calls.run(host, count);
     state.stack[state.top++] = tagged(value);
-    return isRaising && this.#calls.isError ? api.lua_error(state) : 1;
+    return isRaising && this.#calls.isError ? lapi.lua_error(state) : 1;
   }
 
   /** `redis.log`, which is there while a library is loaded, too. */
@@ -161,7 +163,7 @@ export class RedisApi {
     const count = argumentCount(state);
     if (count < 2) raise(state, "redis.log() requires two arguments or more.");
     if (
-      api.lua_type(state, 1) !== LUA_TNUMBER && !isNumeral(argument(state, 1))
+      lapi.lua_type(state, 1) !== LUA_TNUMBER && !isNumeral(argument(state, 1))
     ) {
       raise(state, "First argument must be a number (log level).");
     }
@@ -179,13 +181,7 @@ export class RedisApi {
   }
 
   #setResp(state: LuaState): number {
-    const host = this.#parts.host();
-    if (host === undefined) {
-      raise(
-        state,
-        "redis.setresp can only be called inside a script invocation",
-      );
-    }
+    const host = this.#needHost(state, "redis.setresp");
     if (argumentCount(state) !== 1) {
       raise(state, "redis.setresp() requires one argument.");
     }
@@ -225,13 +221,7 @@ export class RedisApi {
   }
 
   #setRepl(state: LuaState): number {
-    const host = this.#parts.host();
-    if (host === undefined) {
-      raise(
-        state,
-        "redis.set_repl can only be called inside a script invocation",
-      );
-    }
+    const host = this.#needHost(state, "redis.set_repl");
     if (argumentCount(state) !== 1) {
       raise(state, "redis.set_repl() requires two arguments.");
     }
@@ -250,15 +240,9 @@ export class RedisApi {
   }
 
   #aclCheckCmd(state: LuaState): number {
-    const host = this.#parts.host();
-    if (host === undefined) {
-      raise(
-        state,
-        "redis.acl_check_cmd can only be called inside a script invocation",
-      );
-    }
+    const host = this.#needHost(state, "redis.acl_check_cmd");
     const count = this.#fill(state);
-    if (count === 0) return api.lua_error(state);
+    if (count === 0) return lapi.lua_error(state);
     this.#parts.environment.core.x.frameSetCount(count);
     const isAllowed = host.mayRun();
     if (isAllowed === undefined) {

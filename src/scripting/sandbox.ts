@@ -4,8 +4,14 @@
  */
 
 import { untilNul } from "../base/byte_string.ts";
-import { argument, libraryError, type LuaState, Table } from "./lua/mod.ts";
-import { fill, textOf } from "./values.ts";
+import {
+  argument,
+  libraryError,
+  type LuaState,
+  Table,
+  textOf,
+} from "./lua/mod.ts";
+import { fill } from "./values.ts";
 
 /** `__index` of the globals. */
 function missingGlobal(state: LuaState): number {

@@ -2,11 +2,10 @@
 
 import { CompiledScripts, type Program } from "./compiled/mod.ts";
 import type { ScriptHost } from "./context.ts";
-import { LUA_TTABLE, type Table, tagged } from "./lua/mod.ts";
+import { LUA_TTABLE, push, type Table, tagged } from "./lua/mod.ts";
 import { Machine, type MachineParts, type Outcome } from "./machine.ts";
 import type { Runnable } from "./runnable.ts";
 import { forbidMissing, protect, protectTypes } from "./sandbox.ts";
-import { push } from "./values.ts";
 
 /** Name of the code of libraries, in errors. */
 export const LIBRARY_CHUNK = "@user_function";

@@ -4,31 +4,9 @@ import type { Core } from "../core/mod.ts";
 import {
   allocate,
   latin1FromBytes,
-  LUA_TNUMBER,
-  LUA_TSTRING,
   type LuaFunction,
-  type LuaState,
-  numberToText,
   Table,
-  TaggedValue,
-  type TValue,
 } from "./lua/mod.ts";
-
-/** Pushes a value of a type. */
-export function push(state: LuaState, type: number, value: unknown): void {
-  state.stack[state.top++] = new TaggedValue(type, value);
-}
-
-/** Pushes a copy of a value. */
-export function pushCopy(state: LuaState, { type, value }: TValue): void {
-  state.stack[state.top++] = new TaggedValue(type, value);
-}
-
-/** A string or number as text; undefined of all else. */
-export function textOf({ type, value }: TValue): string | undefined {
-  if (type === LUA_TSTRING) return value as string;
-  return type === LUA_TNUMBER ? numberToText(value as number) : undefined;
-}
 
 /** Puts functions, constants and texts into a table. */
 export function fill(

@@ -1,9 +1,9 @@
 /** Runs Lua programs in Redis and in the interpreter alone, with one description of what they give. */
 
 import {
-  api,
   type CompiledScript,
   globalsOf,
+  lapi,
   latin1FromBytes,
   libraryError,
   load,
@@ -12,21 +12,20 @@ import {
   type LuaState,
   newState,
   newThread,
-  protectGlobals,
-  pushScript,
   register,
   resume,
   setInterrupt,
   Table,
   tagged,
-  toLatin1,
   untagged,
 } from "../../src/scripting/lua/mod.ts";
+import { protect, protectTypes } from "../../src/scripting/sandbox.ts";
 import {
   type Argument,
   type RespClient,
   type RespValue,
 } from "../_support/mod.ts";
+import { pushScript, toLatin1 } from "../_support/lua_stack.ts";
 
 /** The function `describe`: values with their types, tables in the order of `pairs`. */
 const DESCRIBE = `
@@ -111,7 +110,8 @@ function addProtection(state: LuaState): void {
   globals.metatable = metatable;
   globals.setNode("KEYS", new Table());
   globals.setNode("ARGV", new Table());
-  protectGlobals(state);
+  protect(globals);
+  protectTypes(state);
 }
 
 /** The interpreter, with the globals that a script finds. */
@@ -156,7 +156,7 @@ export class Interpreter {
     for (const value of values) thread.stack[thread.top++] = tagged(value);
     resume(thread, state, values.length);
     const text = toLatin1(thread, -1) ?? "nothing";
-    api.lua_settop(state, 0);
+    lapi.lua_settop(state, 0);
     return text;
   }
 
@@ -170,7 +170,7 @@ export class Interpreter {
     const bottom = thread.top - 1;
     const status = resume(thread, state, 0);
     const results = thread.stack.slice(bottom, thread.top).map(untagged);
-    api.lua_settop(state, 0);
+    lapi.lua_settop(state, 0);
     if (status !== LUA_OK) throw new Error(`${results.at(-1)}`);
     return results as LuaClosure[];
   }
@@ -184,7 +184,7 @@ export class Interpreter {
     pushScript(thread, this.#driver);
     resume(thread, state, 0);
     const text = toLatin1(thread, -1) ?? "nothing";
-    api.lua_settop(state, 0);
+    lapi.lua_settop(state, 0);
     return text;
   }
 }

@@ -1,9 +1,9 @@
 /** Functions of the interpreter's library, called from compiled code. */
 
 import {
-  api,
   callFunction,
   HeapFull,
+  lapi,
   LUA_MULTRET,
   LUA_TCCL,
   LUA_TLCF,
@@ -65,7 +65,7 @@ export class InterpreterCalls {
 
   #newThread(): LuaState {
     const thread = newThread(this.#main);
-    api.lua_pop(this.#main, 1);
+    lapi.lua_pop(this.#main, 1);
     thread.errorJmp = ERROR;
     return thread;
   }
@@ -80,7 +80,7 @@ export class InterpreterCalls {
     return (...args) => {
       const state = this.thread;
       const slot = state.top;
-      api.lua_checkstack(state, args.length + 1);
+      lapi.lua_checkstack(state, args.length + 1);
       state.stack[state.top++] = new TaggedValue(called.type, called.value);
       for (const arg of args) {
         state.stack[state.top++] = callsBack && typeof arg === "function"
@@ -116,7 +116,7 @@ export class InterpreterCalls {
         const results = many(
           runInside(run, args.map((each) => this.#fromTagged(each))),
         );
-        api.lua_checkstack(state, results.length);
+        lapi.lua_checkstack(state, results.length);
         for (const result of results) {
           state.stack[state.top++] = this.#toTagged(result);
         }

@@ -8,10 +8,12 @@ import {
   TaggedValue,
   type TValue,
 } from "./fengari.ts";
+import { newPlaces } from "./items.ts";
 import { toNumber } from "./metamethods.ts";
 import { announceText } from "./meter.ts";
 import { numberToText } from "./number_text.ts";
 import type { Table } from "./table.ts";
+import { untagged } from "./tags.ts";
 
 /** Type tags; as an enumeration of this file they are plain numbers. */
 const enum Type {
@@ -32,6 +34,16 @@ export function argumentCount(state: LuaState): number {
 export function argument(state: LuaState, index: number): TValue {
   const slot = state.ci.funcOff + index;
   return slot < state.top ? state.stack[slot] : NIL;
+}
+
+/** All arguments, without their tags. */
+export function argumentsOf(state: LuaState): unknown[] {
+  const count = argumentCount(state);
+  const values = newPlaces(count);
+  for (let index = 1; index <= count; index++) {
+    values[index - 1] = untagged(argument(state, index));
+  }
+  return values;
 }
 
 export function isNone(state: LuaState, index: number): boolean {

@@ -1,8 +1,8 @@
 /** `cmsgpack`: MessagePack as Redis's library packs and unpacks it. */
 
 import {
-  argument,
   argumentCount,
+  argumentsOf,
   checkInteger,
   checkText,
   optionalInteger,
@@ -16,21 +16,15 @@ import { Decoder } from "./cmsgpack_decode.ts";
 import { packValues } from "./cmsgpack_encode.ts";
 import { argumentError, libraryError } from "./errors.ts";
 import { ldo, type LuaState } from "./fengari.ts";
-import { newPlaces } from "./items.ts";
 import { globalsOf } from "./state.ts";
 import { Table } from "./table.ts";
-import { tagged, untagged } from "./tags.ts";
+import { tagged } from "./tags.ts";
 
 function pack(state: LuaState): number {
-  const count = argumentCount(state);
-  if (count === 0) {
+  if (argumentCount(state) === 0) {
     argumentError(state, 0, "MessagePack pack needs input.");
   }
-  const values = newPlaces(count);
-  for (let index = 1; index <= count; index++) {
-    values[index - 1] = untagged(argument(state, index));
-  }
-  pushText(state, packValues(state, values));
+  pushText(state, packValues(state, argumentsOf(state)));
   return 1;
 }
 

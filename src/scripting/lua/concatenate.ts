@@ -66,7 +66,7 @@ function tooLong(state: LuaState): never {
 }
 
 /** Joins the `total` values on top of the stack into one, from the right. */
-export function concatenateTop(state: LuaState, total: number): void {
+function concatenateTop(state: LuaState, total: number): void {
   const { stack } = state;
   for (; total > 1; total--) {
     const left = stack[state.top - 2];

@@ -6,17 +6,17 @@
  *
  * Strings are JavaScript strings of bytes (latin1.ts) in `TValue.value`, where
  * fengari has objects of its own. So of fengari's functions only those listed
- * here are to be used.
+ * here are to be used. The replacements of its modules have no more than those
+ * functions need: before you list another, see what it calls.
  */
 
 // Imports nothing itself, and so tells where the package is before anything
 // that must be prepared has been loaded.
 import "fengari/src/llimits.js";
 import { type Exports, findModules } from "./fengari_modules.ts";
-import { bytesFromLatin1, latin1FromBytes } from "./latin1.ts";
+import { latin1FromBytes } from "./latin1.ts";
 import { numberToText } from "./number_text.ts";
 
-export const LUA_TNONE = -1;
 export const LUA_TNIL = 0;
 export const LUA_TBOOLEAN = 1;
 export const LUA_TLIGHTUSERDATA = 2;
@@ -35,13 +35,8 @@ export const LUA_TCCL = 0x26;
 export const LUA_OK = 0;
 export const LUA_YIELD = 1;
 export const LUA_ERRRUN = 2;
-export const LUA_ERRSYNTAX = 3;
-export const LUA_ERRMEM = 4;
 export const LUA_ERRERR = 6;
 export const LUA_MULTRET = -1;
-export const LUA_REGISTRYINDEX = -1_001_000;
-/** Slots that a function in TypeScript can count on. */
-export const LUA_MINSTACK = 20;
 
 /** A slot of the stack, of a table or of a closure. */
 export interface TValue {
@@ -90,7 +85,6 @@ export interface CallInfo {
 export const CIST_LUA = 1 << 1;
 export const CIST_FRESH = 1 << 3;
 export const CIST_YPCALL = 1 << 4;
-export const CIST_TAIL = 1 << 5;
 export const CIST_LEQ = 1 << 7;
 
 /** State that all threads share. */
@@ -155,7 +149,6 @@ export interface LuaState {
 }
 
 interface Lapi {
-  lua_call(state: LuaState, argumentCount: number, resultCount: number): void;
   lua_callk(
     state: LuaState,
     argumentCount: number,
@@ -182,41 +175,12 @@ interface Lapi {
   lua_settop(state: LuaState, index: number): void;
   lua_pop(state: LuaState, count: number): void;
   lua_checkstack(state: LuaState, count: number): boolean;
-  lua_pushvalue(state: LuaState, index: number): void;
-  lua_pushnil(state: LuaState): void;
-  lua_pushboolean(state: LuaState, value: boolean): void;
-  lua_pushnumber(state: LuaState, value: number): void;
-  lua_pushcclosure(
-    state: LuaState,
-    run: LuaFunction,
-    upvalueCount: number,
-  ): void;
-  lua_pushlightuserdata(state: LuaState, value: unknown): void;
-  lua_pushglobaltable(state: LuaState): void;
   lua_newuserdata(state: LuaState, size: number): unknown;
   lua_type(state: LuaState, index: number): number;
-  lua_toboolean(state: LuaState, index: number): boolean;
-  lua_tonumberx(state: LuaState, index: number): number | false;
-  lua_touserdata(state: LuaState, index: number): unknown;
-  lua_createtable(
-    state: LuaState,
-    arraySize: number,
-    recordSize: number,
-  ): void;
-  lua_rawget(state: LuaState, index: number): number;
-  lua_rawgeti(state: LuaState, index: number, key: number): number;
-  lua_rawset(state: LuaState, index: number): void;
-  lua_rawseti(state: LuaState, index: number, key: number): void;
-  lua_rawlen(state: LuaState, index: number): number;
-  lua_rawequal(state: LuaState, index1: number, index2: number): number;
   lua_gettable(state: LuaState, index: number): number;
-  lua_settable(state: LuaState, index: number): void;
-  lua_next(state: LuaState, index: number): number;
   lua_getmetatable(state: LuaState, index: number): boolean;
   lua_setmetatable(state: LuaState, index: number): void;
   lua_insert(state: LuaState, index: number): void;
-  lua_remove(state: LuaState, index: number): void;
-  lua_replace(state: LuaState, index: number): void;
   lua_error(state: LuaState): never;
 }
 
@@ -228,25 +192,10 @@ interface Lstate {
 }
 
 interface Ldo {
-  adjust_top(state: LuaState, top: number): void;
   luaD_call(state: LuaState, slot: number, resultCount: number): void;
   luaD_callnoyield(state: LuaState, slot: number, resultCount: number): void;
   luaD_growstack(state: LuaState, count: number): void;
-  luaD_precall(state: LuaState, slot: number, resultCount: number): boolean;
-  luaD_poscall(
-    state: LuaState,
-    ci: CallInfo,
-    first: number,
-    count: number,
-  ): boolean;
   luaD_throw(state: LuaState, status: number): never;
-  luaD_pcall(
-    state: LuaState,
-    run: (state: LuaState, context: unknown) => void,
-    context: unknown,
-    oldTop: number,
-    handler: number,
-  ): number;
   lua_resume(
     state: LuaState,
     from: LuaState | null,
@@ -315,7 +264,7 @@ function unused(): never {
   throw new Error("this part of fengari is not in use");
 }
 
-/** fengari's API, but for what has to do with strings: see mod.ts. */
+/** The functions of fengari's API that are in use. None of them takes or returns a string. */
 export const lapi: Lapi = modules.load("lapi");
 export const lstate: Lstate = modules.load("lstate");
 export const ldo: Ldo = modules.load("ldo");
@@ -359,24 +308,9 @@ export const CClosure: new (
 /** The result of a look-up that finds nothing; never written. */
 export const NIL: TValue = lobject.luaO_nilobject;
 
-interface StringSlot extends TValue {
-  value: string;
-}
-
 Object.assign(lobject.TValue.prototype, {
-  ttisinteger: () => false,
-  setivalue(this: TValue, value: number) {
-    this.type = LUA_TNUMBER;
-    this.value = value;
-  },
   setsvalue(this: TValue, value: string) {
     this.type = LUA_TSTRING;
     this.value = value;
-  },
-  svalue(this: StringSlot) {
-    return bytesFromLatin1(this.value);
-  },
-  vslen(this: StringSlot) {
-    return this.value.length;
   },
 });

@@ -1,18 +1,10 @@
 /** Finishes instructions whose metamethod or function yielded; and fengari's view of the interpreter. */
 
-import { concatenate, concatenateTop, textOf } from "./concatenate.ts";
+import { concatenate } from "./concatenate.ts";
 import { isFalse } from "./errors.ts";
-import { CIST_LEQ, type LuaState, lvm, type TValue } from "./fengari.ts";
+import { CIST_LEQ, type LuaState, lvm } from "./fengari.ts";
 import { fillSlots } from "./frames.ts";
-import {
-  areEqual,
-  getTable,
-  isLess,
-  isLessOrEqual,
-  lengthOf,
-  setTable,
-  toNumber,
-} from "./metamethods.ts";
+import { getTable } from "./metamethods.ts";
 import { Op, WORDS } from "./opcodes.ts";
 import type { LuaClosure } from "./proto.ts";
 import { execute } from "./vm.ts";
@@ -91,20 +83,4 @@ Object.assign(lvm, {
   luaV_execute: execute,
   luaV_finishOp: finishInstruction,
   luaV_gettable: getTable,
-  settable: setTable,
-  luaV_concat: concatenateTop,
-  luaV_equalobj: (state: LuaState | null, left: TValue, right: TValue) =>
-    areEqual(state, left, right) ? 1 : 0,
-  luaV_lessthan: (state: LuaState, left: TValue, right: TValue) =>
-    isLess(state, left, right) ? 1 : 0,
-  luaV_lessequal: (state: LuaState, left: TValue, right: TValue) =>
-    isLessOrEqual(state, left, right) ? 1 : 0,
-  luaV_objlen: (state: LuaState, target: TValue, value: TValue) =>
-    lengthOf(state, value, target),
-  tonumber: (value: TValue) => toNumber(value) ?? false,
-  tointeger: (value: TValue) => {
-    const number = toNumber(value);
-    return number === undefined ? false : Math.trunc(number);
-  },
-  cvt2str: (value: TValue) => textOf(value) !== undefined,
 });

@@ -15,12 +15,6 @@ export function bytesFromLatin1(text: string): Uint8Array {
   return bytes;
 }
 
-/** Up to the first NUL, as C reads a string. */
-export function cString(text: string): string {
-  const end = text.indexOf("\0");
-  return end < 0 ? text : text.slice(0, end);
-}
-
 /** V8's own copy of a text: two of them are compared by their addresses. */
 export function interned(text: string): string {
   const names = Object.create(null);

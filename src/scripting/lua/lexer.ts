@@ -1,6 +1,6 @@
 /** Tokens of Lua 5.1, with PUC Lua's error messages. */
 
-import { cString } from "./latin1.ts";
+import { untilNul } from "../../base/byte_string.ts";
 import { textToNumber } from "./number_text.ts";
 import { chunkId } from "./chunk_id.ts";
 
@@ -116,7 +116,7 @@ export class Lexer {
       token === Token.Number;
     // A zero byte is no token to Lua 5.1: nothing is printed of it.
     if (token === 0) return this.failPlain(message);
-    const near = isText ? cString(this.#raw) : tokenText(token);
+    const near = isText ? untilNul(this.#raw) : tokenText(token);
     throw new SyntaxProblem(`${this.#where()} ${message} near '${near}'`);
   }
 

@@ -1,9 +1,9 @@
 /** Numbers to text and back, as Lua 5.1 does it with glibc. */
 
-import { cString } from "./latin1.ts";
 import { NEGATIVE_NAN, POSITIVE_NAN } from "../../base/nan.ts";
 import { announceText } from "./meter.ts";
 import { formatG } from "../../base/printf.ts";
+import { untilNul } from "../../base/byte_string.ts";
 
 const SPACES = " \\t\\n\\v\\f\\r";
 const DECIMAL = new RegExp(
@@ -50,7 +50,7 @@ export function textToNumber(text: string): number | undefined {
     const value = smallInteger(text);
     if (value >= 0) return value;
   }
-  if (text.includes("\0")) text = cString(text);
+  if (text.includes("\0")) text = untilNul(text);
   const decimal = DECIMAL.exec(text);
   if (decimal !== null) return Number(decimal[1]);
   return hexadecimal(text) ?? special(text);

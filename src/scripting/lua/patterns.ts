@@ -1,9 +1,9 @@
 /** Lua 5.1's pattern matching. A NUL ends a pattern; `%z` stands for it in one. */
 
+import { untilNul } from "../../base/byte_string.ts";
 import { libraryError } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
 import { isDue } from "./interrupt.ts";
-import { cString } from "./latin1.ts";
 import { spend } from "./meter.ts";
 
 const CAPTURES_MAX = 32;
@@ -73,7 +73,7 @@ export class Matcher {
     pattern: string,
   ) {
     this.isAnchored = false;
-    this.#pattern = cString(pattern);
+    this.#pattern = untilNul(pattern);
     this.#literal = literalStart(this.#pattern);
   }
 

@@ -10,7 +10,6 @@ import {
 import { argumentError, libraryError } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
 import { work } from "./interrupt.ts";
-import { cString } from "./latin1.ts";
 import { allocate } from "./meter.ts";
 import {
   type Conversion,
@@ -18,6 +17,7 @@ import {
   formatInteger,
   formatText,
 } from "../../base/printf.ts";
+import { untilNul } from "../../base/byte_string.ts";
 
 const FLAGS = "-+ #0";
 /** Bytes that joining one more piece to a string takes, about. */
@@ -110,7 +110,7 @@ function convert(
   switch (letter) {
     case "c": {
       const code = toInteger(checkNumber(state, index)) & 0xff;
-      return cString(
+      return untilNul(
         formatText(String.fromCharCode(code), { ...conversion, precision: -1 }),
       );
     }
@@ -143,12 +143,12 @@ function convert(
     case "s": {
       const text = checkText(state, index);
       if (!hasPoint && text.length >= LONG_BYTES) return text;
-      return formatText(cString(text), conversion);
+      return formatText(untilNul(text), conversion);
     }
   }
   return libraryError(
     state,
-    `invalid option '%${cString(letter)}' to 'format'`,
+    `invalid option '%${untilNul(letter)}' to 'format'`,
   );
 }
 

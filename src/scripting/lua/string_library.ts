@@ -1,5 +1,6 @@
 /** `string`, as Lua 5.1 has it. */
 
+import { untilNul } from "../../base/byte_string.ts";
 import {
   argument,
   argumentCount,
@@ -34,7 +35,7 @@ import {
   type LuaState,
 } from "./fengari.ts";
 import { giveWay } from "./interrupt.ts";
-import { bytesFromLatin1, cString, latin1FromBytes } from "./latin1.ts";
+import { bytesFromLatin1, latin1FromBytes } from "./latin1.ts";
 import { allocate, spend } from "./meter.ts";
 import { numberToText } from "./number_text.ts";
 import { Matcher, PAUSED } from "./patterns.ts";
@@ -183,7 +184,7 @@ function search(state: LuaState, isFind: boolean): number {
   const start = Math.min(Math.max(0, given), text.length);
   if (isFind) {
     const isPlain = !isFalse(argument(state, 4)) ||
-      !SPECIAL.test(cString(pattern));
+      !SPECIAL.test(untilNul(pattern));
     if (isPlain) return findPlain(state, text, pattern, start);
   }
   const matcher = Matcher.anchored(state, text, pattern);

@@ -1,6 +1,6 @@
 /** C's `strtoul` on a 64-bit machine, for `tonumber` with a base. */
 
-import { cString } from "./latin1.ts";
+import { untilNul } from "../../base/byte_string.ts";
 
 const PARTS = /^[ \t\n\v\f\r]*([+-]?)(\w+)[ \t\n\v\f\r]*$/;
 const MAX = 2n ** 64n - 1n;
@@ -10,7 +10,7 @@ export function stringToInteger(
   text: string,
   base: number,
 ): number | undefined {
-  const parts = PARTS.exec(cString(text));
+  const parts = PARTS.exec(untilNul(text));
   if (parts === null) return undefined;
   let digits = parts[2].toLowerCase();
   if (base === 16 && /^0x[\da-f]/.test(digits)) digits = digits.slice(2);

@@ -1,8 +1,8 @@
 /** `struct`: C structures as bytes, as Redis's copy of Roberto's library has it. */
 
+import { untilNul } from "../../base/byte_string.ts";
 import {
-  argument,
-  argumentCount,
+  argumentsOf,
   checkNumber,
   checkText,
   optionalInteger,
@@ -15,8 +15,6 @@ import {
 import { argumentError, libraryError } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
 import { work } from "./interrupt.ts";
-import { newPlaces } from "./items.ts";
-import { cString } from "./latin1.ts";
 import { allocate } from "./meter.ts";
 import { toNumber } from "./metamethods.ts";
 import { globalsOf } from "./state.ts";
@@ -28,7 +26,7 @@ import {
 } from "./struct_numbers.ts";
 import { packPlain, unpackPlain } from "./struct_plain.ts";
 import { Table } from "./table.ts";
-import { tagged, untagged } from "./tags.ts";
+import { tagged } from "./tags.ts";
 
 const INTEGER_BYTES_MAX = 32;
 const ALIGNMENT_MAX = 8;
@@ -45,7 +43,7 @@ class Format {
   readonly #text: string;
 
   constructor(readonly state: LuaState, text: string) {
-    this.#text = cString(text);
+    this.#text = untilNul(text);
   }
 
   /** The next option and its size, or `undefined` at the end. */
@@ -133,16 +131,6 @@ class Format {
     }
     argumentError(this.state, 1, `invalid format option '${option}'`);
   }
-}
-
-/** All arguments, without their tags. */
-function argumentsOf(state: LuaState): unknown[] {
-  const count = argumentCount(state);
-  const values = newPlaces(count);
-  for (let index = 1; index <= count; index++) {
-    values[index - 1] = untagged(argument(state, index));
-  }
-  return values;
 }
 
 function pack(state: LuaState): number {

@@ -8,12 +8,10 @@ import {
   LUA_TLCF,
   LUA_TLIGHTUSERDATA,
   LUA_TTHREAD,
-  type LuaState,
   TaggedValue,
   type TValue,
 } from "./fengari.ts";
-import { runError } from "./errors.ts";
-import { entry, Table } from "./table.ts";
+import { Table } from "./table.ts";
 
 /** Type tags; as an enumeration of this file they are plain numbers. */
 const enum Type {
@@ -74,29 +72,7 @@ export function keyProblem(key: unknown): string | undefined {
 Object.assign(ltable, {
   Table,
   luaH_new: () => new Table(),
-  luaH_getint: (table: Table, key: number) => tagged(table.getNumber(key)),
   luaH_getstr: (table: Table, key: string) => tagged(table.getString(key)),
-  luaH_get: (_: LuaState, table: Table, key: TValue) =>
-    tagged(table.get(untagged(key))),
-  luaH_setfrom: (state: LuaState, table: Table, key: TValue, value: TValue) => {
-    if (table.isReadOnly) runError(state, READ_ONLY);
-    const problem = keyProblem(untagged(key));
-    if (problem !== undefined) runError(state, problem);
-    table.set(key.value, untagged(value));
-  },
-  luaH_next: (state: LuaState, table: Table, slot: number) => {
-    const found = table.next(untagged(state.stack[slot]));
-    if (found === undefined) runError(state, "invalid key to 'next'");
-    if (found) {
-      put(state.stack[slot], entry.key);
-      put(state.stack[slot + 1], entry.value);
-    }
-    return found;
-  },
   luaH_setint: (table: Table, key: number, value: TValue) =>
     table.setNumber(key, untagged(value)),
-  luaH_getn: (table: Table) => table.length(),
-  invalidateTMcache: (table: Table) => {
-    table.flags = 0;
-  },
 });

@@ -1,18 +1,17 @@
 import { strict as assert } from "node:assert";
 import {
-  api,
   type InterruptAction,
+  lapi,
   load,
   LUA_OK,
   LUA_YIELD,
   type LuaState,
   newState,
   newThread,
-  pushScript,
   resume,
   setInterrupt,
-  toLatin1,
 } from "../../../../src/scripting/lua/mod.ts";
+import { pushScript, toLatin1 } from "../../../_support/lua_stack.ts";
 
 const LUA_ERRRUN = 2;
 
@@ -190,7 +189,7 @@ Deno.test("a state is usable after a kill, and another script can catch its erro
   );
   assert.equal(status, LUA_OK);
   assert.equal(toLatin1(thread, -1), "false");
-  assert.equal(api.lua_gettop(thread), 1);
+  assert.equal(lapi.lua_gettop(thread), 1);
 });
 
 Deno.test("without an interrupt nothing is asked", () => {

@@ -3,10 +3,9 @@ import {
   load,
   newState,
   newThread,
-  pushScript,
   resume,
-  toLatin1,
 } from "../../../../src/scripting/lua/mod.ts";
+import { pushScript, toLatin1 } from "../../../_support/lua_stack.ts";
 
 /** What a script gives: its result, or its error after `error: `. */
 function run(source: string): string {
