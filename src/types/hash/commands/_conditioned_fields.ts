@@ -5,8 +5,9 @@
 
 import { roundedInteger } from "../../../framework/integers.ts";
 import type { Call } from "../../../framework/call.ts";
+import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
-import { kindOf } from "./_kinds.ts";
+import type { ElementKind } from "./_kinds.ts";
 
 /** Fields, and the condition on which each of them changes. */
 export interface ConditionedFields {
@@ -18,16 +19,11 @@ export interface ConditionedFields {
 const CONDITIONS = ["nx", "xx", "gt", "lt"];
 const COUNT_MAX = 2 ** 31 - 1;
 
-/**
- * Reads them from argument 3 on. Replies with an error and returns undefined if they
- * are wrong; `countError` is the one for a number of fields that is none.
- */
+/** Reads them from argument 3 on. Returns undefined after an error reply. */
 export function readConditionedFields(
   call: Call,
-  countError: string,
+  { word: elements }: ElementKind,
 ): ConditionedFields | undefined {
-  const fail = (error: string) => void call.reply.error(error);
-  const elements = kindOf(call).word;
   const name = elements === "fields" ? "FIELDS" : "MEMBERS";
   let fields: FieldList | undefined;
   let condition = 0;
@@ -35,20 +31,21 @@ export function readConditionedFields(
     const word = call.argIs(index, elements) ? elements : call.argWord(index);
     if (CONDITIONS.includes(word)) {
       if (condition !== 0 && call.argWord(condition) !== word) {
-        return fail("ERR Multiple condition flags specified");
+        return refuse(call, "ERR Multiple condition flags specified");
       }
       condition = index;
       continue;
     }
     if (word !== elements) {
-      return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
+      return refuse(call, `ERR unknown argument: ${call.argPrinted(index)}`);
     }
     if (fields !== undefined) {
-      return fail(`ERR ${name} keyword specified multiple times`);
+      return refuse(call, `ERR ${name} keyword specified multiple times`);
     }
     const first = index + 2;
     if (first >= call.argc) {
-      return fail(
+      return refuse(
+        call,
         `ERR ${name} requires at least num${elements} and one ${
           elements.slice(0, -1)
         } argument`,
@@ -56,12 +53,18 @@ export function readConditionedFields(
     }
     const count = roundedInteger(call, index + 1) ?? 0;
     if (count < 1 || count > COUNT_MAX) {
-      return fail(countError);
+      const parameter = elements === "fields" ? "numFields" : "numMembers";
+      return refuse(
+        call,
+        `ERR Parameter \`${parameter}\` should be greater than 0`,
+      );
     }
-    if (count > call.argc - first) return fail("ERR wrong number of arguments");
+    if (count > call.argc - first) {
+      return refuse(call, "ERR wrong number of arguments");
+    }
     fields = { first, count, step: 1 };
     index = first + fields.count - 1;
   }
-  if (fields === undefined) return fail(`ERR missing ${name} argument`);
+  if (fields === undefined) return refuse(call, `ERR missing ${name} argument`);
   return { fields, condition };
 }

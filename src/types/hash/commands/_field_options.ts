@@ -14,8 +14,9 @@ import {
   token,
   unixTime,
 } from "../../../framework/spec.ts";
+import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
-import { kindOf } from "./_kinds.ts";
+import type { ElementKind } from "./_kinds.ts";
 import { readFieldTime } from "./_field_time.ts";
 
 /** Words of which a command takes one at most. */
@@ -27,6 +28,7 @@ export interface Choice {
 
 /** Arguments that a command takes besides its key. */
 export interface FieldOptionRules {
+  readonly kind: ElementKind;
   readonly choices: readonly Choice[];
   /** Arguments that each field has: 2 with a value. */
   readonly step: number;
@@ -79,8 +81,7 @@ export function readFieldOptions(
   call: Call,
   rules: FieldOptionRules,
 ): FieldOptions | undefined {
-  const fail = (error: string) => void call.reply.error(error);
-  const elements = kindOf(call).word;
+  const elements = rules.kind.word;
   let words: Set<string> | undefined;
   /** A bit for each choice that has been made. */
   let made = 0;
@@ -91,32 +92,34 @@ export function readFieldOptions(
     if (word === elements) {
       if (fields !== undefined) {
         const name = elements.toUpperCase();
-        return fail(`ERR ${name} keyword specified multiple times`);
+        return refuse(call, `ERR ${name} keyword specified multiple times`);
       }
-      fields = readCountedFields(call, index + 1, rules.step);
+      fields = readCountedFields(call, index + 1, rules);
       if (fields === undefined) return undefined;
       index += 1 + fields.count * rules.step;
       continue;
     }
     const choice = rules.choices.findIndex((one) => one.words.includes(word));
     if (choice < 0) {
-      return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
+      return refuse(call, `ERR unknown argument: ${call.argPrinted(index)}`);
     }
-    if ((made & 1 << choice) !== 0) return fail(rules.choices[choice].error);
+    if ((made & 1 << choice) !== 0) {
+      return refuse(call, rules.choices[choice].error);
+    }
     made |= 1 << choice;
     const time = TIMES[word];
     if (time === undefined) {
       (words ??= new Set()).add(word);
       continue;
     }
-    if (++index === call.argc) return fail("ERR missing expire time");
+    if (++index === call.argc) return refuse(call, "ERR missing expire time");
     const [unitMs, isRelative] = time;
     const baseMs = isRelative ? call.nowMs : 0;
     whenMs = readFieldTime(call, index, baseMs, unitMs);
     if (whenMs === undefined) return undefined;
   }
   if (fields === undefined) {
-    return fail(`ERR missing ${elements.toUpperCase()} argument`);
+    return refuse(call, `ERR missing ${elements.toUpperCase()} argument`);
   }
   return { fields, words: words ?? NO_WORDS, whenMs };
 }
@@ -125,7 +128,7 @@ export function readFieldOptions(
 function readCountedFields(
   call: Call,
   index: number,
-  step: number,
+  { kind, step }: FieldOptionRules,
 ): FieldList | undefined {
   if (index === call.argc) {
     call.reply.error(errors.wrongArity(call.entry.fullName));
@@ -133,7 +136,7 @@ function readCountedFields(
   }
   const count = roundedInteger(call, index) ?? 0;
   if (count < 1 || count > COUNT_MAX) {
-    call.reply.error(`ERR invalid number of ${kindOf(call).word}`);
+    call.reply.error(`ERR invalid number of ${kind.word}`);
     return undefined;
   }
   const first = index + 1;

@@ -4,102 +4,70 @@ import { type Call, WRONG } from "../../../framework/call.ts";
 import { type CommandSpec, key, keyAt } from "../../../framework/spec.ts";
 import {
   FIELDS_ARGUMENT,
-  noElement,
   readFieldList,
   replyNoFields,
 } from "./_field_list.ts";
-import { kindOf } from "./_kinds.ts";
+import { type ElementKind, FIELDS } from "./_kinds.ts";
 import { isLasting, replyLasting } from "./_lasting.ts";
 
-/** `HTTL` */
-export const httl: CommandSpec = {
-  name: "httl",
-  summary: "Returns the TTL in seconds of a hash field.",
+/** The metadata of the commands that read an expiry. */
+const READING = {
   since: "7.4.0",
   group: "hash",
   complexity: "O(N) where N is the number of specified fields",
   arity: -5,
   flags: ["readonly", "fast"],
   acl: ["hash"],
-  tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: httlHandler,
+} as const satisfies Partial<CommandSpec>;
+
+/** `HTTL` */
+export const httl: CommandSpec = {
+  ...READING,
+  name: "httl",
+  summary: "Returns the TTL in seconds of a hash field.",
+  tips: ["nondeterministic_output"],
+  handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1000),
 };
 
 /** `HPTTL` */
 export const hpttl: CommandSpec = {
+  ...READING,
   name: "hpttl",
   summary: "Returns the TTL in milliseconds of a hash field.",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
   tips: ["nondeterministic_output"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: hpttlHandler,
+  handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1),
 };
 
 /** `HEXPIRETIME` */
 export const hexpiretime: CommandSpec = {
+  ...READING,
   name: "hexpiretime",
   summary:
     "Returns the expiration time of a hash field as a Unix timestamp, in seconds.",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: hexpiretimeHandler,
+  handler: (call) => replyTimes(call, FIELDS, 0, 1000),
 };
 
 /** `HPEXPIRETIME` */
 export const hpexpiretime: CommandSpec = {
+  ...READING,
   name: "hpexpiretime",
   summary:
     "Returns the expiration time of a hash field as a Unix timestamp, in msec.",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: hpexpiretimeHandler,
+  handler: (call) => replyTimes(call, FIELDS, 0, 1),
 };
 
-/** `HTTL` and `STTL` */
-export function httlHandler(call: Call): void {
-  replyTimes(call, call.nowMs, 1000);
-}
-
-/** `HPTTL` and `SPTTL` */
-export function hpttlHandler(call: Call): void {
-  replyTimes(call, call.nowMs, 1);
-}
-
-/** `HEXPIRETIME` and `SEXPIRETIME` */
-export function hexpiretimeHandler(call: Call): void {
-  replyTimes(call, 0, 1000);
-}
-
-/** `HPEXPIRETIME` and `SPEXPIRETIME` */
-export function hpexpiretimeHandler(call: Call): void {
-  replyTimes(call, 0, 1);
-}
-
 /** For each field -2 if it is not there, -1 if it does not expire, or the units from `baseMs` until it does. */
-function replyTimes(call: Call, baseMs: number, unitMs: number): void {
-  const entry = call.lookupReadOf(1, kindOf(call).type);
+export function replyTimes(
+  call: Call,
+  kind: ElementKind,
+  baseMs: number,
+  unitMs: number,
+): void {
+  const entry = call.lookupReadOf(1, kind.type);
   if (entry === WRONG) return;
-  const fields = readFieldList(call, 2, noElement(call));
+  const fields = readFieldList(call, kind);
   if (fields === undefined) return;
   if (entry === 0) return replyNoFields(call, fields);
   if (isLasting(call, entry)) return replyLasting(call, entry, fields);

@@ -15,12 +15,12 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
+import { refuseSyntax } from "../../_arguments.ts";
 import {
   limited,
   type Range,
   type RangeKind,
   readRange,
-  refuseSyntax,
   type Span,
   spanOf,
 } from "./_ranges.ts";
@@ -40,6 +40,11 @@ interface RangeOptions {
   offset: number;
   limit: number;
 }
+
+const LIMIT = block("limit", [integer("offset"), integer("count")], {
+  token: "LIMIT",
+  optional: true,
+});
 
 /** `ZRANGE` */
 export const zrange: CommandSpec = {
@@ -73,14 +78,11 @@ export const zrange: CommandSpec = {
     }),
     token("withscores", "WITHSCORES", OPTIONAL),
   ],
-  handler: zrangeHandler,
+  handler: (call) => range(call, {}),
 };
 
-/** `ZRANGEBYLEX` */
-export const zrangebylex: CommandSpec = {
-  name: "zrangebylex",
-  summary: "Returns members in a sorted set within a lexicographical range.",
-  since: "2.8.9",
+/** The metadata of the deprecated commands that take a range of scores or members. */
+const BY_BOUNDS = {
   group: "sorted-set",
   complexity:
     "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
@@ -89,47 +91,41 @@ export const zrangebylex: CommandSpec = {
   acl: ["sortedset"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  replacedBy: "`ZRANGE` with the `BYLEX` argument",
   keys: [keyAt(1, "RO", "access")],
+} as const satisfies Partial<CommandSpec>;
+
+/** `ZRANGEBYLEX` */
+export const zrangebylex: CommandSpec = {
+  ...BY_BOUNDS,
+  name: "zrangebylex",
+  summary: "Returns members in a sorted set within a lexicographical range.",
+  since: "2.8.9",
+  replacedBy: "`ZRANGE` with the `BYLEX` argument",
   arguments: [
     key("key"),
     string("min"),
     string("max"),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
-  handler: zrangebylexHandler,
+  handler: (call) => range(call, { kind: "lex", isReverse: false }),
 };
 
 /** `ZRANGEBYSCORE` */
 export const zrangebyscore: CommandSpec = {
+  ...BY_BOUNDS,
   name: "zrangebyscore",
   summary: "Returns members in a sorted set within a range of scores.",
   since: "1.0.5",
-  group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
-  arity: -4,
-  flags: ["readonly"],
-  acl: ["sortedset"],
-  docFlags: ["deprecated"],
-  deprecatedSince: "6.2.0",
   replacedBy: "`ZRANGE` with the `BYSCORE` argument",
   history: [["2.0.0", "Added the `WITHSCORES` modifier."]],
-  keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     double("min"),
     double("max"),
     token("withscores", "WITHSCORES", { since: "2.0.0", optional: true }),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
-  handler: zrangebyscoreHandler,
+  handler: (call) => range(call, { kind: "score", isReverse: false }),
 };
 
 /** `ZRANGESTORE` */
@@ -155,12 +151,9 @@ export const zrangestore: CommandSpec = {
       OPTIONAL,
     ),
     token("rev", "REV", OPTIONAL),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
-  handler: zrangestoreHandler,
+  handler: (call) => range(call, { isStore: true }),
 };
 
 /** `ZREVRANGE` */
@@ -185,94 +178,44 @@ export const zrevrange: CommandSpec = {
     integer("stop"),
     token("withscores", "WITHSCORES", OPTIONAL),
   ],
-  handler: zrevrangeHandler,
+  handler: (call) => range(call, { kind: "rank", isReverse: true }),
 };
 
 /** `ZREVRANGEBYLEX` */
 export const zrevrangebylex: CommandSpec = {
+  ...BY_BOUNDS,
   name: "zrevrangebylex",
   summary:
     "Returns members in a sorted set within a lexicographical range in reverse order.",
   since: "2.8.9",
-  group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
-  arity: -4,
-  flags: ["readonly"],
-  acl: ["sortedset"],
-  docFlags: ["deprecated"],
-  deprecatedSince: "6.2.0",
   replacedBy: "`ZRANGE` with the `REV` and `BYLEX` arguments",
-  keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     string("max"),
     string("min"),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
-  handler: zrevrangebylexHandler,
+  handler: (call) => range(call, { kind: "lex", isReverse: true }),
 };
 
 /** `ZREVRANGEBYSCORE` */
 export const zrevrangebyscore: CommandSpec = {
+  ...BY_BOUNDS,
   name: "zrevrangebyscore",
   summary:
     "Returns members in a sorted set within a range of scores in reverse order.",
   since: "2.2.0",
-  group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
-  arity: -4,
-  flags: ["readonly"],
-  acl: ["sortedset"],
-  docFlags: ["deprecated"],
-  deprecatedSince: "6.2.0",
   replacedBy: "`ZRANGE` with the `REV` and `BYSCORE` arguments",
   history: [["2.1.6", "`min` and `max` can be exclusive."]],
-  keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     double("max"),
     double("min"),
     token("withscores", "WITHSCORES", OPTIONAL),
-    block("limit", [integer("offset"), integer("count")], {
-      token: "LIMIT",
-      optional: true,
-    }),
+    LIMIT,
   ],
-  handler: zrevrangebyscoreHandler,
+  handler: (call) => range(call, { kind: "score", isReverse: true }),
 };
-
-function zrangeHandler(call: Call): void {
-  range(call, {});
-}
-
-function zrangebylexHandler(call: Call): void {
-  range(call, { kind: "lex", isReverse: false });
-}
-
-function zrangebyscoreHandler(call: Call): void {
-  range(call, { kind: "score", isReverse: false });
-}
-
-function zrangestoreHandler(call: Call): void {
-  range(call, { isStore: true });
-}
-
-function zrevrangeHandler(call: Call): void {
-  range(call, { kind: "rank", isReverse: true });
-}
-
-function zrevrangebylexHandler(call: Call): void {
-  range(call, { kind: "lex", isReverse: true });
-}
-
-function zrevrangebyscoreHandler(call: Call): void {
-  range(call, { kind: "score", isReverse: true });
-}
 
 /** Reads the options from an argument on; replies an error and returns undefined. */
 function readOptions(

@@ -12,8 +12,9 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { type RangeKind, readRange, refuseSyntax, spanOf } from "./_ranges.ts";
+import { type RangeKind, readRange, spanOf } from "./_ranges.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
+import { refuseSyntax } from "../../_arguments.ts";
 
 /** `ZCARD` */
 export const zcard: CommandSpec = {
@@ -44,7 +45,7 @@ export const zcount: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), double("min"), double("max")],
-  handler: zcountHandler,
+  handler: (call) => countRange(call, "score"),
 };
 
 /** `ZLEXCOUNT` */
@@ -61,7 +62,7 @@ export const zlexcount: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("min"), string("max")],
-  handler: zlexcountHandler,
+  handler: (call) => countRange(call, "lex"),
 };
 
 /** `ZMSCORE` */
@@ -97,7 +98,7 @@ export const zrank: CommandSpec = {
     string("member"),
     token("withscore", "WITHSCORE", OPTIONAL),
   ],
-  handler: zrankHandler,
+  handler: (call) => replyRank(call, false),
 };
 
 /** `ZREVRANK` */
@@ -118,7 +119,7 @@ export const zrevrank: CommandSpec = {
     string("member"),
     token("withscore", "WITHSCORE", OPTIONAL),
   ],
-  handler: zrevrankHandler,
+  handler: (call) => replyRank(call, true),
 };
 
 /** `ZSCORE` */
@@ -142,14 +143,6 @@ function zcardHandler(call: Call): void {
   call.reply.integer(entry === 0 ? 0 : call.x.zsetCount(entry) >>> 0);
 }
 
-function zcountHandler(call: Call): void {
-  countRange(call, "score");
-}
-
-function zlexcountHandler(call: Call): void {
-  countRange(call, "lex");
-}
-
 function countRange(call: Call, kind: RangeKind): void {
   const range = readRange(call, kind, 2, 3);
   if (range === undefined) return;
@@ -167,14 +160,6 @@ function zscoreHandler(call: Call): void {
 function zmscoreHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_ZSET);
   if (entry !== WRONG) call.x.zmscoreReply(entry);
-}
-
-function zrankHandler(call: Call): void {
-  replyRank(call, false);
-}
-
-function zrevrankHandler(call: Call): void {
-  replyRank(call, true);
 }
 
 function replyRank(call: Call, isReverse: boolean): void {
