@@ -5,7 +5,7 @@
 
 import { userWithRights } from "../src/acl/mod.ts";
 import { memoryStreams } from "../src/base/memory_stream.ts";
-import { RespClient, RespError } from "../src/base/resp_client.ts";
+import { RespClient, RespError } from "../src/base/resp/client.ts";
 import { userContext } from "../src/server/execution/access.ts";
 import type { Server } from "../src/server/server.ts";
 import { type MessageEnd, type Order, STOP } from "./messages.ts";

@@ -109,4 +109,3 @@ export type {
   SavedCatalog,
 } from "./snapshots/search_catalog.ts";
 export { decodeSearchData } from "./rdb/module_data.ts";
-export { commandsOf } from "./ledger/resp.ts";

@@ -6,7 +6,7 @@
 
 import { strict as assert } from "node:assert";
 import type { Stream } from "../../src/base/interfaces.ts";
-import { RespClient as OwnClient } from "../../src/base/resp_client.ts";
+import { RespClient as OwnClient } from "../../src/base/resp/client.ts";
 import { Cluster } from "../../src/tools/follow/cluster/cluster.ts";
 import { ClusterCopy } from "../../src/tools/follow/cluster/cluster_copy.ts";
 import { DEFAULT_INTAKE } from "../../src/tools/follow/cluster/snapshot/intake.ts";

@@ -4,7 +4,7 @@
  */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import { elementsOf } from "../../base/reply_scanner.ts";
+import { elementsOf } from "../../base/resp/replies.ts";
 import type { Services } from "../../framework/services.ts";
 import { groupsReply } from "../../types/stream/commands/groups_reply.ts";
 import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";

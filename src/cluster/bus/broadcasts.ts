@@ -11,7 +11,7 @@ import {
 } from "../../base/limits.ts";
 import type { Flow, FlowEvents } from "./flow.ts";
 import { FrameError, FrameReader } from "./frame_reader.ts";
-import { frameOf } from "./frame_writer.ts";
+import { frameOf } from "../../base/resp/encoder.ts";
 import type { Links } from "./links.ts";
 
 /** Longest message: that of a bulk string, with its channel. */
@@ -229,26 +229,14 @@ class Subscribers implements FlowEvents {
   }
 
   onData(bytes: Uint8Array): void {
-    for (let taken = 0; taken < bytes.length;) {
-      const { room } = this.#reader;
-      const piece = bytes.subarray(taken, taken + room.length);
-      room.set(piece);
-      this.#reader.add(piece.length);
-      taken += piece.length;
-      this.#deliverAll();
-    }
-    this.#flow.taken(bytes.length);
-  }
-
-  #deliverAll(): void {
-    for (;;) {
-      const frame = this.#reader.next();
-      if (frame === undefined) return;
+    this.#reader.feed(bytes);
+    for (let frame; (frame = this.#reader.next()) !== undefined;) {
       const [kind, channel, message] = frame;
       const audience = kind.length === "shard".length ? "shard" : "channel";
       if (frame.length !== 3) throw new FrameError("invalid publish message");
       this.#deliver(audience, channel, message);
     }
+    this.#flow.taken(bytes.length);
   }
 
   onNote(): void {}

@@ -18,7 +18,7 @@ import {
   FLOWS_WAITING_BYTES_MAX,
 } from "../../base/limits.ts";
 import { type Frame, FrameError } from "./frame_reader.ts";
-import type { Part } from "./frame_writer.ts";
+import type { Part } from "../../base/resp/encoder.ts";
 
 const ZERO = 0x30;
 const NINE = 0x39;

@@ -4,7 +4,11 @@
  */
 
 import type { Stream } from "../../base/interfaces.ts";
-import { frameBytesMax, type Part, writeFrame } from "./frame_writer.ts";
+import {
+  frameBytesMax,
+  type Part,
+  writeFrame,
+} from "../../base/resp/encoder.ts";
 
 /** Size of a new buffer, and of the two that an idle connection keeps. */
 const BUFFER_BYTES = 4 * 1024;

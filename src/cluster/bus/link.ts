@@ -4,7 +4,7 @@ import { fromBytes } from "../../base/byte_string.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { LINK_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
 import type { Frame } from "./frame_reader.ts";
-import type { Part } from "./frame_writer.ts";
+import type { Part } from "../../base/resp/encoder.ts";
 import type { Identity, Purpose } from "./greeting.ts";
 import type { Wire, WireEvents } from "./wire.ts";
 

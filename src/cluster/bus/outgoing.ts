@@ -6,7 +6,7 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import { LINK_WAITING_BYTES_MAX } from "../../base/limits.ts";
-import type { Part } from "./frame_writer.ts";
+import type { Part } from "../../base/resp/encoder.ts";
 import type { Link } from "./link.ts";
 
 /** After a failure nobody is called for so long, the longer the more often it has failed. */

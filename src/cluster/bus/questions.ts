@@ -9,7 +9,7 @@
 
 import { fromBytes, fromText, toText } from "../../base/byte_string.ts";
 import { type Frame, FrameError } from "./frame_reader.ts";
-import type { Part } from "./frame_writer.ts";
+import type { Part } from "../../base/resp/encoder.ts";
 import type { Identity } from "./greeting.ts";
 
 /** Answers a question of another node. What it throws is told. */

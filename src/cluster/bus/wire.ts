@@ -5,7 +5,7 @@ import type { Stream } from "../../base/interfaces.ts";
 import { GREETING_BYTES_MAX } from "../../base/limits.ts";
 import { FrameOutput } from "./frame_output.ts";
 import { type Frame, FrameError, FrameReader } from "./frame_reader.ts";
-import type { Part } from "./frame_writer.ts";
+import type { Part } from "../../base/resp/encoder.ts";
 
 /** Receives what a wire carries, once its two sides know each other. */
 export interface WireEvents {
@@ -75,7 +75,7 @@ export class Wire {
       return events.onLost("connection closed during the handshake");
     }
     this.#events = events;
-    this.#reader.allow(bytesMax);
+    this.#reader.bytesMax = bytesMax;
     // Some may have come behind the last greeting.
     this.#take(0);
   }

@@ -3,7 +3,7 @@
 import { FEED_BYTES_MAX } from "../../base/limits.ts";
 import type { FlowEvents } from "../bus/flow.ts";
 import { FrameError } from "../bus/frame_reader.ts";
-import { frameOf } from "../bus/frame_writer.ts";
+import { frameOf } from "../../base/resp/encoder.ts";
 import type { Links } from "../bus/links.ts";
 import { FEED_FLOWS, FrameStream } from "./frame_stream.ts";
 import { Inbox } from "./inbox.ts";

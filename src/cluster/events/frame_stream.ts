@@ -72,16 +72,9 @@ export class FrameStream {
 
   /** Passes each frame that the bytes complete to `take`, as byte strings. */
   read(bytes: Uint8Array, take: (words: readonly string[]) => void): void {
-    const reader = this.#reader;
-    for (let start = 0; start < bytes.length;) {
-      const { room } = reader;
-      const piece = bytes.subarray(start, start + room.length);
-      room.set(piece);
-      reader.add(piece.length);
-      start += piece.length;
-      for (let frame = reader.next(); frame; frame = reader.next()) {
-        take(frame.map(fromBytes));
-      }
+    this.#reader.feed(bytes);
+    for (let frame; (frame = this.#reader.next()) !== undefined;) {
+      take(frame.map(fromBytes));
     }
   }
 }

@@ -8,12 +8,11 @@ import {
   elements,
   errorReply,
   interleave,
-  isError,
   join,
   numberOf,
 } from "./joined_replies.ts";
 import { type Group, type Plan, UNSERVED } from "./plan.ts";
-import { ReplyError } from "../../base/reply_scanner.ts";
+import { isError, ReplyError } from "../../base/resp/replies.ts";
 import { cursorOf, marksOf, placeOf, type ScanPlace } from "./scan_cursor.ts";
 
 /** A shard that has slots, and so may have data. */

@@ -5,7 +5,7 @@
 
 import { concatenated } from "../../base/byte_string.ts";
 import { GATHERED_BYTES_MAX } from "../../base/limits.ts";
-import { frameOf, type Part } from "../bus/frame_writer.ts";
+import { frameOf, type Part } from "../../base/resp/encoder.ts";
 import { errorReply } from "./joined_replies.ts";
 import { type Order, Pipeline, type PipelineParts } from "./pipeline.ts";
 

@@ -2,16 +2,8 @@
 
 import { strict as assert } from "node:assert";
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
-import { elementsOf, ReplyError } from "../../base/reply_scanner.ts";
+import { elementsOf, isError, ReplyError } from "../../base/resp/replies.ts";
 import type { Joining } from "../../framework/forwarding_policy.ts";
-
-const MINUS = 0x2d;
-const BULK_ERROR = 0x21;
-
-/** Whether a reply is an error. */
-export function isError([first]: Uint8Array): boolean {
-  return first === MINUS || first === BULK_ERROR;
-}
 
 /** The number that a reply is. */
 export function numberOf(reply: Uint8Array): number {

@@ -15,7 +15,7 @@
 import type { Clock } from "../../base/interfaces.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { UNSERVED } from "./plan.ts";
-import { ReplyError, ReplyScanner } from "../../base/reply_scanner.ts";
+import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
 import type { Persona, Session, SessionUser, WaitRest } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
 import { PATIENCE_MS, UNREACHABLE, UNSETTLED } from "./unavailable.ts";

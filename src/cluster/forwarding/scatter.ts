@@ -10,7 +10,7 @@ import { pooledBytes } from "../../base/byte_pool.ts";
 import type { ErrandParts } from "./errands.ts";
 import { errorReply } from "./joined_replies.ts";
 import { Pipeline } from "./pipeline.ts";
-import { ReplyError, ReplyScanner } from "../../base/reply_scanner.ts";
+import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
 import type { Session, SessionUser } from "./session.ts";
 
 /** The client of a {@linkcode Scatter}. */

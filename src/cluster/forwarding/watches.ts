@@ -5,7 +5,7 @@
  */
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
-import { frameOf } from "../bus/frame_writer.ts";
+import { frameOf } from "../../base/resp/encoder.ts";
 import { ErrandLost, type ErrandParts } from "./errands.ts";
 import { type Order, Pipeline } from "./pipeline.ts";
 import type { Traits } from "../../framework/traits.ts";

@@ -5,11 +5,11 @@ import { keySlot } from "../../base/key_slot.ts";
 import { PAYLOAD_CHUNK_BYTES } from "../../base/limits.ts";
 import { evenPieces, type Pieces } from "../../base/pieces.ts";
 import {
-  type RespArgument,
   type RespClient,
   RespError,
   type RespReply,
-} from "../../base/resp_client.ts";
+} from "../../base/resp/client.ts";
+import type { RespArgument } from "../../base/resp/encoder.ts";
 
 /** A list whose sender has gone expires this long after its last chunk. */
 const ABANDONED_MS = 600_000;

@@ -16,7 +16,7 @@ import {
   RespConnectionError,
   RespError,
   type RespReply,
-} from "../../base/resp_client.ts";
+} from "../../base/resp/client.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";

@@ -1,6 +1,6 @@
 /** Connections to the servers that keys are handed over to, kept for the next time. */
 
-import type { RespClient } from "../../base/resp_client.ts";
+import type { RespClient } from "../../base/resp/client.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Shipment } from "../../framework/services.ts";
 

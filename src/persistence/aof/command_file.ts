@@ -7,6 +7,7 @@
 import { toBytes } from "../../base/byte_string.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { evenPieces, type Pieces } from "../../base/pieces.ts";
+import { commandPieces } from "../../base/resp/encoder.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
@@ -44,15 +45,6 @@ export interface CommandFileOptions {
   ledger(): Uint8Array;
   /** Those that define search indexes, likewise. */
   catalog(): Uint8Array;
-}
-
-/** The command that makes a library. */
-function libraryCommand(code: Uint8Array): Uint8Array[] {
-  return [
-    toBytes(`*3\r\n$8\r\nFUNCTION\r\n$4\r\nLOAD\r\n$${code.length}\r\n`),
-    code,
-    toBytes("\r\n"),
-  ];
 }
 
 /** See the top of the file. */
@@ -94,7 +86,9 @@ export class CommandFile implements SnapshotFile {
     }
     this.#write(toBytes(SIGNATURE_LINE));
     for (const code of libraries) {
-      for (const bytes of libraryCommand(code)) this.#write(bytes);
+      for (const bytes of commandPieces(["FUNCTION", "LOAD", code])) {
+        this.#write(bytes);
+      }
     }
     for (const commands of [this.#options.ledger(), this.#options.catalog()]) {
       for (const piece of piecesOf(commands, WRITE_BYTES_MIN)) {

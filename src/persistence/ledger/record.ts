@@ -12,9 +12,14 @@
  * because a summary begins with its kind and a redo log with `*`.
  */
 
-import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { fromBytes } from "../../base/byte_string.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
-import { commandsOf, skipCommand } from "./resp.ts";
+import {
+  CANONICAL,
+  CommandParser,
+  commandsOf,
+} from "../../base/resp/commands.ts";
+import { commandPieces } from "../../base/resp/encoder.ts";
 
 /** The capability that marks a record. */
 export const LEDGER_CAPABILITY = "aikv:txn";
@@ -78,9 +83,11 @@ export function isTransactionId(text: string): boolean {
 export function isRedoLog(redo: Uint8Array): boolean {
   if (redo.length > REDO_BYTES_MAX) return false;
   if (!SELECT.test(fromBytes(redo.subarray(0, SELECT_BYTES)))) return false;
-  let at = 0;
-  while (at >= 0 && at < redo.length) at = skipCommand(redo, at);
-  return at === redo.length;
+  const parser = new CommandParser(CANONICAL);
+  while (parser.end < redo.length) {
+    if (!parser.parse(redo, parser.end, redo.length)) return false;
+  }
+  return true;
 }
 
 function listText(slots: readonly number[] | "all"): string {
@@ -182,18 +189,7 @@ export function decodeEntry(words: readonly Uint8Array[]): LedgerEntry {
 
 /** An entry as RESP, in pieces that share its redo log. */
 export function entryBytes(entry: LedgerEntry): Uint8Array[] {
-  const words = encodeEntry(entry);
-  const pieces: Uint8Array[] = [];
-  let text = `*${words.length}\r\n`;
-  for (const word of words) {
-    text += `$${word.length}\r\n`;
-    if (typeof word === "string") text += `${word}\r\n`;
-    else {
-      pieces.push(toBytes(text), word);
-      text = "\r\n";
-    }
-  }
-  return [...pieces, toBytes(text)];
+  return commandPieces(encodeEntry(entry));
 }
 
 /**

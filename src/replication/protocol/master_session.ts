@@ -3,8 +3,10 @@
  * stream. Errors are {@linkcode LinkLost}.
  */
 
-import { toBytes } from "../../base/byte_string.ts";
+import { concatenated } from "../../base/byte_string.ts";
 import type { Stream } from "../../base/interfaces.ts";
+import { frameOf, LF } from "../../base/resp/encoder.ts";
+import { writeAll } from "../../base/write_all.ts";
 import { type LinkEvents, LinkInput } from "./link_input.ts";
 import { LinkLost } from "./link_lost.ts";
 import type { Log } from "./parts.ts";
@@ -56,14 +58,14 @@ const NEEDS_LOGIN = /^-(NOAUTH|NOPERM|ERR operation not permitted)/;
 const FULL = /^\+FULLRESYNC ([^ ]{40}) (\d+)/;
 const CONTINUE = /^\+CONTINUE(?: ([^ ]{40}))?/;
 
-/** See the top of the file. */
+/** The handshake and the commands of a replica on one connection. */
 export class MasterSession {
   readonly stream: Stream;
   readonly input: LinkInput;
   readonly #log: Log;
   #isClosed = false;
-  /** Not sent yet. */
-  #output = "";
+  /** The commands that are not being sent yet. */
+  readonly #output: Uint8Array[] = [];
   #isSending = false;
 
   constructor(stream: Stream, log: Log, events: LinkEvents) {
@@ -76,36 +78,29 @@ export class MasterSession {
 
   /** Whether something is still to be sent: the master does not read. */
   get hasUnsent(): boolean {
-    return this.#output !== "";
+    return this.#output.length > 0;
   }
 
   /** Sends a command. If that fails, reading will, too. */
   command(...args: readonly string[]): void {
-    this.#send(
-      `*${args.length}\r\n` +
-        args.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join(""),
-    );
+    this.#send(frameOf(args));
   }
 
   /** Tells the master that this side is alive. */
   beat(): void {
-    if (!this.hasUnsent) this.#send("\n");
+    if (!this.hasUnsent) this.#send(Uint8Array.of(LF));
   }
 
-  #send(text: string): void {
-    this.#output += text;
+  #send(bytes: Uint8Array): void {
+    this.#output.push(bytes);
     if (!this.#isSending) this.#sendAll().catch(() => {});
   }
 
   async #sendAll(): Promise<void> {
     this.#isSending = true;
     try {
-      while (this.#output !== "" && !this.#isClosed) {
-        let bytes = toBytes(this.#output);
-        this.#output = "";
-        while (bytes.length > 0) {
-          bytes = bytes.subarray(await this.stream.write(bytes));
-        }
+      while (this.hasUnsent && !this.#isClosed) {
+        await writeAll(this.stream, concatenated(this.#output.splice(0)));
       }
     } finally {
       this.#isSending = false;

@@ -2,6 +2,7 @@
 
 import { type PrefixUse, READ } from "../../acl/mod.ts";
 import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
+import { commandsOf } from "../../base/resp/commands.ts";
 import type {
   ShardsNode,
   ShardsParts,
@@ -21,11 +22,7 @@ import { NOTHING } from "../../framework/translation.ts";
 import type { Config } from "../../config/mod.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
-import {
-  type CatalogKeeper,
-  commandsOf,
-  type SavedCatalog,
-} from "../../persistence/mod.ts";
+import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
 import { REDIS_REPLICA_WARNING } from "../../replication/protocol/mod.ts";
 import { Cursors } from "../aggregate/cursors.ts";
 import { MemoryPool } from "../aggregate/memory.ts";

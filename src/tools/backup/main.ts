@@ -9,7 +9,7 @@ import { ConnectError } from "../../base/connect_error.ts";
 import { FileError } from "../../base/file_error.ts";
 import { checkPath, pathMistake } from "../../base/typed_path.ts";
 import { randomId } from "../../base/random_id.ts";
-import { RespClient, RespConnectionError } from "../../base/resp_client.ts";
+import { RespClient, RespConnectionError } from "../../base/resp/client.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import {
   count,

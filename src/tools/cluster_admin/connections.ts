@@ -2,7 +2,7 @@
 
 import { hostOf } from "../../base/address.ts";
 import type { Stream } from "../../base/interfaces.ts";
-import { RespClient } from "../../base/resp_client.ts";
+import { RespClient } from "../../base/resp/client.ts";
 import { type Endpoint, Server } from "../follow/mod.ts";
 import type { FullNodeLine } from "../local_cluster/mod.ts";
 import { type Address, addressText } from "./address.ts";

@@ -1,7 +1,7 @@
 /** The reconciliation loop: survey the nodes, take one step towards the goal, and repeat. */
 
 import { ServerError, textOf } from "../follow/mod.ts";
-import type { RespReply } from "../../base/resp_client.ts";
+import type { RespReply } from "../../base/resp/client.ts";
 import type { FullNodeLine } from "../local_cluster/mod.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { anchorOf } from "./layout.ts";

@@ -1,7 +1,7 @@
 /** Collects what the nodes of a cluster report about themselves and each other. */
 
 import { BUS_PORT_DISTANCE, directPortOf } from "../../base/address.ts";
-import type { RespReply } from "../../base/resp_client.ts";
+import type { RespReply } from "../../base/resp/client.ts";
 import { Info, type Server, ServerError, textOf } from "../follow/mod.ts";
 import {
   countOf,

@@ -4,7 +4,7 @@ import { fromText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { ConnectTarget, Files, Stream } from "../../base/interfaces.ts";
-import { RespConnectionError, RespError } from "../../base/resp_client.ts";
+import { RespConnectionError, RespError } from "../../base/resp/client.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { pathMistake } from "../../base/typed_path.ts";
 import { type Endpoint, type TlsPaths } from "./options.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RespClient } from "../../base/resp_client.ts";
+import { RespClient } from "../../base/resp/client.ts";
 import { sleep } from "../../base/sleep.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { makeOpen, settleLogin } from "./connecting.ts";

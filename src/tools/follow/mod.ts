@@ -49,8 +49,7 @@ export {
   inverseOf,
 } from "./cluster/definitions.ts";
 export { Pipeline } from "./cluster/links/pipeline.ts";
-export { elementsOf } from "../../base/reply_scanner.ts";
-export { bulkOf, isError, lineOf } from "./cluster/links/reply.ts";
+
 export { seriesLinksOf } from "./cluster/source/series_links.ts";
 export { RdbCodec } from "./cluster/snapshot/codec.ts";
 export {

@@ -6,7 +6,7 @@ import {
   RespConnectionError,
   RespError,
   type RespReply,
-} from "../../base/resp_client.ts";
+} from "../../base/resp/client.ts";
 import { withOwnKeyspace } from "../../cluster/topology/keyspace_figures.ts";
 import type { Endpoint } from "./options.ts";
 

@@ -8,7 +8,7 @@ import {
   RespConnectionError,
   RespError,
   type RespReply,
-} from "../../base/resp_client.ts";
+} from "../../base/resp/client.ts";
 import type { LocalNode } from "./folder.ts";
 
 /** A node is not there, or says no; the message is for people. */

@@ -19,7 +19,7 @@ import {
   type SubscriptionKind,
 } from "../../../pubsub/mod.ts";
 import type { TrackingRelay } from "../../../server/changes/tracking.ts";
-import { frameOf } from "../../bus/frame_writer.ts";
+import { frameOf } from "../../../base/resp/encoder.ts";
 import type { Links } from "../../bus/links.ts";
 import { writableFormats } from "../../topology/formats.ts";
 import { UNKNOWN_FACTS } from "../../topology/node_facts.ts";

@@ -7,7 +7,7 @@ import { type EventSource, Notifications } from "../../../pubsub/mod.ts";
 import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import { FrameError } from "../../bus/frame_reader.ts";
-import { frameOf, type Part } from "../../bus/frame_writer.ts";
+import { frameOf, type Part } from "../../../base/resp/encoder.ts";
 import { FrameStream } from "../frame_stream.ts";
 import { INTEREST_KINDS, interestMaps } from "../interests.ts";
 

@@ -3,13 +3,13 @@
 import { pooledBytes } from "../../../base/byte_pool.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Request } from "../plan.ts";
-import { elementsOf } from "../../../base/reply_scanner.ts";
+import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import {
   ARRAY,
   BULK,
   writeHeader,
   writeLineEnd,
-} from "../../bus/frame_writer.ts";
+} from "../../../base/resp/encoder.ts";
 import type { CommandEntry } from "../../../framework/entries.ts";
 import { FrameArguments } from "../../../framework/frame_arguments.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
@@ -62,7 +62,7 @@ export class SavedRequest implements Request {
     this.#entry = entry;
     this.name = entry.fullName;
     this.traits = entry.traits;
-    this.command = elementsOf(bytes)!.map(bulkOf);
+    this.command = elementsOf(bytes)!.map((element) => bulkOf(element)!);
   }
 
   get length(): number {
@@ -82,15 +82,6 @@ export class SavedRequest implements Request {
   text(index: number): string {
     return fromBytes(this.command[index]);
   }
-}
-
-const CR = 0x0d;
-const LINE_END_BYTES = 2;
-
-/** The bytes in a bulk string. */
-function bulkOf(element: Uint8Array): Uint8Array {
-  const start = element.indexOf(CR) + LINE_END_BYTES;
-  return element.subarray(start, element.length - LINE_END_BYTES);
 }
 
 /** Copies of the arguments in the current frame; undefined if the machine has no room for them. */

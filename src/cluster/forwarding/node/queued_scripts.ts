@@ -7,7 +7,7 @@
 import type { Client } from "../../../framework/client.ts";
 import type { CommandEntry, CommandTable } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { frameOf } from "../../bus/frame_writer.ts";
+import { frameOf } from "../../../base/resp/encoder.ts";
 import { frameArguments, frameBytes } from "./frame_request.ts";
 import type { ReadAheadParts } from "./read_ahead.ts";
 

@@ -10,6 +10,11 @@ import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
 } from "../../../base/limits.ts";
+import {
+  CANONICAL,
+  CommandParser,
+  type Grammar,
+} from "../../../base/resp/commands.ts";
 import type { Client } from "../../../framework/client.ts";
 import {
   type CommandEntry,
@@ -38,13 +43,9 @@ export interface ReadAheadParts {
 }
 
 const SPECIAL = FLAG_BITS.blocking | FLAG_BITS.movablekeys;
-const ARRAY = 0x2a;
-const BULK = 0x24;
-const ZERO = 0x30;
-const RETURN = 13;
-const NEW_LINE = 10;
+
 /** Lengths of up to six digits are below any `proto-max-bulk-len`. */
-const DIGITS_MAX = 6;
+const PLAIN_COMMANDS: Grammar = { ...CANONICAL, digitsMax: 6 };
 const NAME_BYTES_MAX = 32;
 const NAMES_MAX = 1000;
 
@@ -78,10 +79,7 @@ export class ReadAhead {
   readonly #parts: ReadAheadParts;
   /** Commands by their names as clients have spelled them. */
   readonly #entries = new Map<string, CommandEntry | undefined>();
-  /** The position behind the header that was read last. */
-  #at = 0;
-  /** The start and the length of each argument of the command that was read last. */
-  readonly #spans: number[] = [];
+  readonly #parser = new CommandParser(PLAIN_COMMANDS);
 
   constructor(parts: ReadAheadParts) {
     this.#parts = parts;
@@ -93,15 +91,16 @@ export class ReadAhead {
     const first = lane.position >>> 0;
     const end = first + lane.left;
     const limit = Math.min(end, first + FORWARDED_BYTES_MAX);
-    const spans = this.#spans;
+    const parser = this.#parser;
+    const { spans } = parser;
     let start = first;
     // Pipelines repeat a command, whose name is then neither decoded nor looked up again.
     let entry: CommandEntry | undefined = undefined;
     let headBytes = 0;
     let previous = first;
     while (scatter.count < FORWARDED_COMMANDS_MAX) {
-      const count = this.#read(core.u8, start, limit);
-      if (count < 2) break;
+      if (!parser.parse(core.u8, start, limit) || parser.count < 2) break;
+      const { count } = parser;
       if (entry === undefined || !isSame(core.u8, previous, start, headBytes)) {
         entry = this.#entryOf(spans[0], spans[1]);
         if (entry === undefined || !isPlain(entry, count)) break;
@@ -115,13 +114,13 @@ export class ReadAhead {
       const command = {
         bytes: undefined,
         start,
-        end: this.#at,
+        end: parser.end,
         slot,
         isRepeatable,
       };
       scatter.add(node, command);
       previous = start;
-      start = this.#at;
+      start = parser.end;
       client.commandsProcessed++;
       client.lastCommand = entry;
     }
@@ -131,9 +130,10 @@ export class ReadAhead {
   #isAllowed(client: Client, entry: CommandEntry, count: number): boolean {
     if (client.user.runsEverything) return true;
     const { access, core: { x } } = this.#parts;
+    const { spans } = this.#parser;
     x.frameClear();
     for (let at = 0; at < 2 * count; at += 2) {
-      if (x.frameAppend(this.#spans[at], this.#spans[at + 1]) === 0) {
+      if (x.frameAppend(spans[at], spans[at + 1]) === 0) {
         return false;
       }
     }
@@ -149,38 +149,5 @@ export class ReadAhead {
     if (this.#entries.size >= NAMES_MAX) this.#entries.clear();
     this.#entries.set(name, entry);
     return entry;
-  }
-
-  /** The number of arguments of the complete command at `start`; negative if there is none. */
-  #read(bytes: Uint8Array, start: number, end: number): number {
-    const count = this.#header(bytes, start, end, ARRAY);
-    for (let index = 0; index < count; index++) {
-      const length = this.#header(bytes, this.#at, end, BULK);
-      const next = this.#at + length + 2;
-      if (length < 0 || next > end) return -1;
-      if (bytes[next - 2] !== RETURN || bytes[next - 1] !== NEW_LINE) return -1;
-      this.#spans[2 * index] = this.#at;
-      this.#spans[2 * index + 1] = length;
-      this.#at = next;
-    }
-    return count;
-  }
-
-  /** The number in a line that begins with `kind`; negative unless it is written canonically. */
-  #header(bytes: Uint8Array, start: number, end: number, kind: number): number {
-    if (start + 4 > end || bytes[start] !== kind) return -1;
-    let at = start + 1;
-    let value = 0;
-    for (; at <= start + DIGITS_MAX && at < end; at++) {
-      const digit = bytes[at] - ZERO;
-      if (digit < 0 || digit > 9) break;
-      value = value * 10 + digit;
-    }
-    const isCanonical = at > start + 1 &&
-      (bytes[start + 1] !== ZERO || at === start + 2);
-    const isEnded = at + 2 <= end && bytes[at] === RETURN &&
-      bytes[at + 1] === NEW_LINE;
-    this.#at = at + 2;
-    return isCanonical && isEnded ? value : -1;
   }
 }

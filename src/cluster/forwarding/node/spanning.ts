@@ -158,7 +158,7 @@ export class Spanning {
   ): Promise<Uint8Array> {
     const problem = this.#problemWith(bytes.length, 0);
     const running = state.running = problem === undefined
-      ? start(readCommands(latin1FromBytes(bytes)))
+      ? start(readCommands(latin1FromBytes(bytes), bytes))
       : failed(problem);
     try {
       return pooledLatin1(await running.reply);

@@ -1,8 +1,8 @@
 /** Complete replies of participants, as byte strings. */
 
 import { strict as assert } from "node:assert";
-
-const ZERO = 0x30;
+import { pooledLatin1 } from "../../../base/latin1.ts";
+import { CommandParser, LENIENT } from "../../../base/resp/commands.ts";
 
 export const OK = "+OK\r\n";
 
@@ -58,25 +58,22 @@ export function stringsOf(reply: string): string[] {
   return elementsOf(reply).map((element) => bulkOf(element)!);
 }
 
-/** The arguments of each command of a valid RESP stream. */
-export function readCommands(text: string): string[][] {
+/** The arguments of each command of a valid RESP stream. `bytes` is the same stream, if it is at hand. */
+export function readCommands(
+  text: string,
+  bytes: Uint8Array = pooledLatin1(text),
+): string[][] {
+  const parser = new CommandParser(LENIENT);
+  const { spans } = parser;
   const commands: string[][] = [];
-  let at = 0;
-  const readLength = (kind: string): number => {
-    if (text[at] !== kind) assert.fail("a redo log is not RESP");
-    let length = 0;
-    for (let code: number; (code = text.charCodeAt(++at)) >= ZERO;) {
-      length = length * 10 + code - ZERO;
-    }
-    at += 2;
-    return length;
-  };
-  while (at < text.length) {
+  while (parser.end < bytes.length) {
+    assert(
+      parser.parse(bytes, parser.end, bytes.length),
+      "a redo log is not RESP",
+    );
     const args: string[] = [];
-    for (let left = readLength("*"); left > 0; left--) {
-      const length = readLength("$");
-      args.push(text.slice(at, at + length));
-      at += length + 2;
+    for (let at = 0; at < 2 * parser.count; at += 2) {
+      args.push(text.slice(spans[at], spans[at] + spans[at + 1]));
     }
     commands.push(args);
   }

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { toBytes } from "../../../base/byte_string.ts";
-import { elementsOf } from "../../../base/reply_scanner.ts";
+import { elementsOf } from "../../../base/resp/replies.ts";
 import { bodyOf, isNull } from "./resp.ts";
 
 /**

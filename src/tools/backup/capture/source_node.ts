@@ -1,7 +1,7 @@
 /** The `ARCHIVE` command as a client sees it (src/replication/commands/archive.ts). */
 
 import { SLOTS } from "../../../base/key_slot.ts";
-import { RespError, type RespReply } from "../../../base/resp_client.ts";
+import { RespError, type RespReply } from "../../../base/resp/client.ts";
 import {
   type Connect,
   type Endpoint,

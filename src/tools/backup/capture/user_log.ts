@@ -1,6 +1,6 @@
 /** Archives the ACL users whenever they change. They are in no snapshot and no replication stream. */
 
-import type { RespReply } from "../../../base/resp_client.ts";
+import type { RespReply } from "../../../base/resp/client.ts";
 import { type Endpoint, ServerError, textOf } from "../../follow/mod.ts";
 import { userTimes } from "../archive/users.ts";
 import { Damage } from "../errors.ts";

@@ -4,11 +4,13 @@ import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../base/key_slot.ts";
 import {
   bulkOf,
-  type Command,
   elementsOf,
-  type Info,
   isError,
   lineOf,
+} from "../../../base/resp/replies.ts";
+import {
+  type Command,
+  type Info,
   Pipeline,
   SERIES_TYPE,
   seriesLinksOf,

@@ -77,7 +77,7 @@ export class LogFeed {
       const count = await stream.read(buffer);
       if (count === 0) break;
       total += count;
-      splitter.add(buffer.subarray(0, count));
+      splitter.feed(buffer.subarray(0, count));
       for (let command; (command = splitter.next()) !== undefined;) {
         if (command.equals(0, "auth")) {
           isAuthenticated = command.text(1) === this.password;

@@ -2,7 +2,7 @@
 
 import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import type { RunningProgram, Stream } from "../../../base/interfaces.ts";
-import { RespClient } from "../../../base/resp_client.ts";
+import { RespClient } from "../../../base/resp/client.ts";
 import { sleep } from "../../../base/sleep.ts";
 import {
   type Endpoint,

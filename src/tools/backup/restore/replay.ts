@@ -38,7 +38,7 @@ export async function definitionsAt(
 /** The length of the complete commands and transactions at the start of `bytes`. */
 function completeLength(bytes: Uint8Array<ArrayBuffer>): number {
   const splitter = new CommandSplitter();
-  splitter.add(bytes);
+  splitter.feed(bytes);
   let length = 0;
   let isInTransaction = false;
   for (let command; (command = splitter.next()) !== undefined;) {

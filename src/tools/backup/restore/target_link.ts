@@ -2,14 +2,13 @@
 
 import { fromText, toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
-import { RespClient, RespError } from "../../../base/resp_client.ts";
+import { RespClient, RespError } from "../../../base/resp/client.ts";
+import { isError, lineOf } from "../../../base/resp/replies.ts";
 import { RELAY_CAPABILITY } from "../../../replication/protocol/mod.ts";
 import {
   addressOf,
   type Command,
   type Endpoint,
-  isError,
-  lineOf,
   Pipeline,
   ServerError,
 } from "../../follow/mod.ts";

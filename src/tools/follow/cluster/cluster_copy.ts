@@ -5,7 +5,7 @@
 
 import type { Clock, Stream } from "../../../base/interfaces.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
-import type { RespReply } from "../../../base/resp_client.ts";
+import type { RespReply } from "../../../base/resp/client.ts";
 import type { RdbForm } from "../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../options.ts";
 import { type Server, ServerError, textOf } from "../server.ts";

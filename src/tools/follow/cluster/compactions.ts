@@ -3,15 +3,14 @@
 import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
 import { keySlot } from "../../../base/key_slot.ts";
-import type { Part } from "../../../cluster/bus/frame_writer.ts";
-import { elementsOf } from "../../../base/reply_scanner.ts";
+import type { Part } from "../../../base/resp/encoder.ts";
+import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import { count } from "../_words.ts";
 import type { ServerFacts } from "../facts.ts";
 import { type Found, risk } from "../finding.ts";
 import { modulesOf } from "../modules.ts";
 import type { Endpoint } from "../options.ts";
 import { type Info, ServerError } from "../server.ts";
-import { bulkOf } from "./links/reply.ts";
 import { SERIES_TYPE } from "./snapshot/payload_kind.ts";
 import { seriesLinksOf } from "./source/series_links.ts";
 import { SourceReader } from "./source/source_reader.ts";

@@ -1,6 +1,6 @@
 /** Search indexes, aliases, synonyms and dictionaries, which any node takes for its whole cluster. */
 
-import type { RespReply } from "../../../base/resp_client.ts";
+import type { RespReply } from "../../../base/resp/client.ts";
 import { type Server, ServerError, textOf } from "../server.ts";
 
 /** A command, as texts. */

@@ -1,6 +1,6 @@
 /** Libraries of functions, which every master of a cluster has. */
 
-import type { RespReply } from "../../../base/resp_client.ts";
+import type { RespReply } from "../../../base/resp/client.ts";
 import { type Server, textOf } from "../server.ts";
 
 /** Source texts by the names of the libraries. */

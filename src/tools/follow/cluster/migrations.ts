@@ -1,6 +1,6 @@
 /** Atomic slot migrations, which `CLUSTER NODES` does not show. */
 
-import type { RespReply } from "../../../base/resp_client.ts";
+import type { RespReply } from "../../../base/resp/client.ts";
 import { Info, type Server, ServerError, textOf } from "../server.ts";
 
 const ENDED = ["success", "failed", "cancelled"];

@@ -8,7 +8,7 @@
  */
 
 import type { Stream } from "../../../base/interfaces.ts";
-import { RespClient, RespError } from "../../../base/resp_client.ts";
+import { RespClient, RespError } from "../../../base/resp/client.ts";
 import type { Endpoint } from "../options.ts";
 import { type Server, ServerError, textOf } from "../server.ts";
 

@@ -4,7 +4,7 @@ import {
   FrameError,
   FrameReader,
 } from "../../../../src/cluster/bus/frame_reader.ts";
-import { frameOf } from "../../../../src/cluster/bus/frame_writer.ts";
+import { frameOf } from "../../../../src/base/resp/encoder.ts";
 import fc from "../../../_support/fast_check.ts";
 import { scaled } from "../../../_support/scale.ts";
 

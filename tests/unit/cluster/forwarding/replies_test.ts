@@ -8,7 +8,7 @@ import {
   elementsOf,
   ReplyError,
   ReplyScanner,
-} from "../../../../src/base/reply_scanner.ts";
+} from "../../../../src/base/resp/replies.ts";
 import fc from "../../../_support/fast_check.ts";
 import { RespDecoder, scaled } from "../../../_support/mod.ts";
 import type { Joining } from "../../../../src/framework/forwarding_policy.ts";

@@ -13,7 +13,7 @@ import {
   LedgerCorruption,
   type LedgerEntry,
 } from "../../../../src/persistence/ledger/record.ts";
-import { commandsOf } from "../../../../src/persistence/ledger/resp.ts";
+import { commandsOf } from "../../../../src/base/resp/commands.ts";
 import { SeededRandom, testSeed } from "../../../_support/random.ts";
 import { decided, prepared, resp } from "./_records.ts";
 

@@ -7,7 +7,7 @@ import {
   toBytes,
 } from "../../../../src/base/byte_string.ts";
 import { ledgerInHeader } from "../../../../src/persistence/mod.ts";
-import { commandsOf } from "../../../../src/persistence/ledger/resp.ts";
+import { commandsOf } from "../../../../src/base/resp/commands.ts";
 import { headerBytes } from "../../../../src/persistence/rdb/bytes.ts";
 import { Archive } from "../../../../src/tools/backup/archive/archive.ts";
 import { OWNED, windowsOf } from "../../../../src/tools/backup/archive/plan.ts";

@@ -10,7 +10,7 @@ import {
   RespConnectionError,
   RespError,
   type RespReply,
-} from "../../../../src/base/resp_client.ts";
+} from "../../../../src/base/resp/client.ts";
 import type { Endpoint } from "../../../../src/tools/follow/options.ts";
 import type { Connection } from "../../../../src/tools/follow/server.ts";
 

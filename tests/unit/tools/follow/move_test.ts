@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { RespError } from "../../../../src/base/resp_client.ts";
+import { RespError } from "../../../../src/base/resp/client.ts";
 import { EXIT, move, Screen } from "../../../../src/tools/follow/mod.ts";
 import { parseOptions } from "../../../../src/tools/follow/options.ts";
 import { FakeClock, fakePair } from "./_fake_servers.ts";

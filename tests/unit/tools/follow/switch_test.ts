@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { RespError } from "../../../../src/base/resp_client.ts";
+import { RespError } from "../../../../src/base/resp/client.ts";
 import { Server } from "../../../../src/tools/follow/server.ts";
 import {
   SwitchError,

@@ -193,7 +193,7 @@ export class LogWindow {
     const splitter = this.#splitter;
     const batches: LogEvent[] = [];
     const skipped = Math.max(0, first - segment.start.offset);
-    splitter.add(segment.stream.subarray(skipped) as Uint8Array<ArrayBuffer>);
+    splitter.feed(segment.stream.subarray(skipped));
     try {
       for (let command; (command = splitter.next()) !== undefined;) {
         this.#readCommand(command);

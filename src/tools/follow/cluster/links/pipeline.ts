@@ -5,12 +5,17 @@
  */
 
 import type { Stream } from "../../../../base/interfaces.ts";
-import { ReplyScanner } from "../../../../base/reply_scanner.ts";
+import {
+  elementsOf,
+  isError,
+  lineOf,
+  ReplyScanner,
+} from "../../../../base/resp/replies.ts";
 import {
   frameBytesMax,
   type Part,
   writeFrame,
-} from "../../../../cluster/bus/frame_writer.ts";
+} from "../../../../base/resp/encoder.ts";
 
 const BLOCK_BYTES = 256 * 1024;
 const INPUT_BYTES = 64 * 1024;
@@ -239,4 +244,16 @@ export class Pipeline {
     this.#events.onLost(reason);
     this.#makeRoom();
   }
+}
+
+/**
+ * The first error among the replies that EXEC passes on, or of EXEC itself. A
+ * transaction that has not been run is an error, too.
+ */
+export function errorWithin(reply: Uint8Array): string | undefined {
+  if (isError(reply)) return lineOf(reply);
+  const elements = elementsOf(reply);
+  if (elements === undefined) return "the transaction was not run";
+  const error = elements.find(isError);
+  return error === undefined ? undefined : lineOf(error);
 }

@@ -5,7 +5,7 @@
 
 import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
-import { elementsOf } from "../../../../base/reply_scanner.ts";
+import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
 import { dueAfter, SOON_MS, type Times } from "./dispatcher.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
 import { databaseOf, type KeyId, keyIdOf, nameOf } from "./key_id.ts";
@@ -14,7 +14,6 @@ import { brokenRuleText } from "../compactions.ts";
 import { isSeries, linkingCommands } from "../source/series_links.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
 import { type Intake, restoreCommands } from "../snapshot/intake.ts";
-import { bulkOf, lineOf } from "../links/reply.ts";
 import type { SourceReader } from "../source/source_reader.ts";
 import type { TargetNode } from "../target/target_node.ts";
 import type { Writes } from "./writes.ts";

@@ -2,8 +2,8 @@
 
 import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
-import type { Part } from "../../../../cluster/bus/frame_writer.ts";
-import { bulkOf } from "../links/reply.ts";
+import type { Part } from "../../../../base/resp/encoder.ts";
+import { bulkOf } from "../../../../base/resp/replies.ts";
 import { type SeriesLinks, seriesLinksOf } from "../source/series_links.ts";
 import type { SourceReader } from "../source/source_reader.ts";
 import type { DoubtfulKey } from "./doubts.ts";

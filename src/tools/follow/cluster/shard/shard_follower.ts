@@ -5,6 +5,7 @@
 
 import type { Stream } from "../../../../base/interfaces.ts";
 import { fromBytes } from "../../../../base/byte_string.ts";
+import { bulkOf } from "../../../../base/resp/replies.ts";
 import {
   LinkLost,
   type Position,
@@ -17,7 +18,6 @@ import type { CommandKinds } from "../source/command_kinds.ts";
 import { Copier } from "./copier.ts";
 import { Dispatcher, dueAfter, type Times } from "./dispatcher.ts";
 import { Doubts } from "./doubts.ts";
-import { bulkOf } from "../links/reply.ts";
 import { Signal } from "../links/signal.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
 import type { Intake } from "../snapshot/intake.ts";
@@ -322,7 +322,7 @@ export class ShardFollower {
       const hasCopied = await this.copier.copySome(this.#isFinal);
       const { chunk } = stream;
       if (chunk !== undefined) {
-        splitter.add(chunk);
+        splitter.feed(chunk);
         this.#dispatch(splitter, start);
         stream.release();
       } else if (stream.lostReason !== undefined) {
@@ -336,11 +336,7 @@ export class ShardFollower {
   #dispatch(splitter: CommandSplitter, { offset: start }: Position): void {
     const dispatcher = this.#dispatcher;
     let { id, offset } = this.#position!;
-    for (
-      let command = splitter.next();
-      command !== undefined;
-      command = splitter.next()
-    ) {
+    for (let command; (command = splitter.next()) !== undefined;) {
       const end = start + splitter.takenBytes;
       dispatcher.take(command, end);
       // Within a transaction nobody can go on.

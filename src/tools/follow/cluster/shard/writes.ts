@@ -4,7 +4,8 @@
  */
 
 import { strict as assert } from "node:assert";
-import type { Part } from "../../../../cluster/bus/frame_writer.ts";
+import { frameOf, type Part } from "../../../../base/resp/encoder.ts";
+import { isError, lineOf } from "../../../../base/resp/replies.ts";
 import {
   type CommandKinds,
   isAbsolute,
@@ -13,18 +14,17 @@ import {
 } from "../source/command_kinds.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
 import { databaseOf } from "./key_id.ts";
-import type { Pipeline, Request } from "../links/pipeline.ts";
-import { errorWithin, isError, lineOf } from "../links/reply.ts";
+import { errorWithin, type Pipeline, type Request } from "../links/pipeline.ts";
 import type { Signal } from "../links/signal.ts";
 import {
-  CommandSplitter,
   type StreamCommand,
+  streamCommandsOf,
 } from "../source/stream_command.ts";
 import type { Routes } from "../target/target.ts";
 import type { TargetNode } from "../target/target_node.ts";
 
-const MULTI = new TextEncoder().encode("*1\r\n$5\r\nMULTI\r\n");
-const EXEC = new TextEncoder().encode("*1\r\n$4\r\nEXEC\r\n");
+const MULTI = frameOf(["MULTI"]);
+const EXEC = frameOf(["EXEC"]);
 /** Errors that pass by themselves, or when the slot's new node is known. */
 const PASSING =
   /^(?:MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|READONLY|MASTERDOWN|BUSY|NOREPLICAS|MISCONF) /;
@@ -268,13 +268,7 @@ export class Writes {
 
   *#commandsOf({ bytes, db }: Write): Generator<RunCommand> {
     const { kinds } = this.#parts;
-    const splitter = new CommandSplitter();
-    splitter.add(bytes);
-    for (
-      let command = splitter.next();
-      command !== undefined;
-      command = splitter.next()
-    ) {
+    for (const command of streamCommandsOf(bytes)) {
       const kind = kinds.of(command);
       // MULTI and EXEC are there, too.
       if (kind.role !== "write") continue;

@@ -28,7 +28,7 @@ import {
   parseMagic,
 } from "../../../../persistence/mod.ts";
 import { importedCommands } from "../../../../search/catalog/redisearch_rdb.ts";
-import { CommandSplitter } from "../source/stream_command.ts";
+import { streamCommandsOf } from "../source/stream_command.ts";
 import {
   chunkCommands,
   type Command,
@@ -257,15 +257,11 @@ function usageOf(idleSeconds: number, frequency: number): readonly string[] {
 
 /** Splits the commands that the core has written. Their names become strings. */
 function commandsOf(data: Uint8Array<ArrayBuffer>): Command[] {
-  const splitter = new CommandSplitter();
-  splitter.add(data);
-  const commands: Command[] = [];
-  for (let next; (next = splitter.next()) !== undefined;) {
+  return streamCommandsOf(data).map((next) => {
     const command: (string | Uint8Array)[] = [next.text(0)];
     for (let at = 1; at < next.length; at++) command.push(next.argument(at));
-    commands.push(command);
-  }
-  return commands;
+    return command;
+  });
 }
 
 /** The command that exempts a key from eviction. */

@@ -1,9 +1,8 @@
 /** The compaction rules of a time series, as `TS.INFO` reports them. */
 
 import { fromBytes } from "../../../../base/byte_string.ts";
-import type { Part } from "../../../../cluster/bus/frame_writer.ts";
-import { elementsOf } from "../../../../base/reply_scanner.ts";
-import { bulkOf } from "../links/reply.ts";
+import type { Part } from "../../../../base/resp/encoder.ts";
+import { bulkOf, elementsOf } from "../../../../base/resp/replies.ts";
 import { payloadKind, SERIES_TYPE } from "../snapshot/payload_kind.ts";
 
 /** A compaction rule. Names are byte strings. */

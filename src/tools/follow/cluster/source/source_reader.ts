@@ -5,9 +5,14 @@
 
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
 import type { Stream } from "../../../../base/interfaces.ts";
-import { RespClient, RespError } from "../../../../base/resp_client.ts";
-import { elementsOf } from "../../../../base/reply_scanner.ts";
-import type { Part } from "../../../../cluster/bus/frame_writer.ts";
+import { RespClient, RespError } from "../../../../base/resp/client.ts";
+import {
+  bulkOf,
+  elementsOf,
+  isError,
+  lineOf,
+} from "../../../../base/resp/replies.ts";
+import type { Part } from "../../../../base/resp/encoder.ts";
 import {
   formCapability,
   type RdbForm,
@@ -15,8 +20,7 @@ import {
 } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../options.ts";
 import { ServerError } from "../../server.ts";
-import { Pipeline, type Request } from "../links/pipeline.ts";
-import { bulkOf, errorWithin, isError, lineOf } from "../links/reply.ts";
+import { errorWithin, Pipeline, type Request } from "../links/pipeline.ts";
 
 const SILENCE_MS_MAX = 10_000;
 

@@ -13,14 +13,18 @@ import {
   RespClient,
   RespError,
   type RespReply,
-} from "../../../../base/resp_client.ts";
-import { elementsOf } from "../../../../base/reply_scanner.ts";
+} from "../../../../base/resp/client.ts";
+import {
+  bulkOf,
+  elementsOf,
+  isError,
+  lineOf,
+} from "../../../../base/resp/replies.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../options.ts";
 import { Info, ServerError } from "../../server.ts";
 import { type Order, orderOf, ORDERS } from "../orders.ts";
 import { Pipeline, type Request } from "../links/pipeline.ts";
-import { bulkOf, isError, lineOf } from "../links/reply.ts";
 import { type Command, DEFAULT_INTAKE } from "../snapshot/intake.ts";
 
 /**

@@ -9,6 +9,6 @@ import { encodeCommand } from "../../../../_support/mod.ts";
 /** Of words with blanks between them. */
 export function commandOf(text: string): StreamCommand {
   const splitter = new CommandSplitter();
-  splitter.add(encodeCommand(text.split(" ")));
+  splitter.feed(encodeCommand(text.split(" ")));
   return splitter.next()!;
 }

@@ -23,7 +23,7 @@ function split(stream: Uint8Array<ArrayBuffer>, pieceBytes: number) {
     const piece = stream.subarray(at, at + pieceBytes);
     // As that of a socket, the buffer is used again.
     buffer.set(piece);
-    splitter.add(buffer.subarray(0, piece.length));
+    splitter.feed(buffer.subarray(0, piece.length));
     for (
       let command = splitter.next();
       command !== undefined;
@@ -54,7 +54,7 @@ Deno.test("a stream is split into its commands, in whatever pieces it comes", ()
 Deno.test("bytes count as taken only when their command is whole", () => {
   const [first, second] = COMMANDS.map(encodeCommand);
   const splitter = new CommandSplitter();
-  splitter.add(new Uint8Array([...first, ...second.subarray(0, 20)]));
+  splitter.feed(new Uint8Array([...first, ...second.subarray(0, 20)]));
   assert.equal(splitter.next()?.text(0), "SELECT");
   assert.equal(splitter.next(), undefined);
   assert.equal(splitter.takenBytes, first.length);
@@ -63,7 +63,7 @@ Deno.test("bytes count as taken only when their command is whole", () => {
 Deno.test("a stream that holds something else is given up", () => {
   for (const text of ["+OK\r\n", "*1\r\n+OK\r\n", "*x\r\n"]) {
     const splitter = new CommandSplitter();
-    splitter.add(toBytes(text));
+    splitter.feed(toBytes(text));
     assert.throws(() => splitter.next(), StreamError, text);
   }
 });

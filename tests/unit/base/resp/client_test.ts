@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { fromBytes, toBytes } from "../../../src/base/byte_string.ts";
-import type { Stream } from "../../../src/base/interfaces.ts";
+import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
+import type { Stream } from "../../../../src/base/interfaces.ts";
 import {
   RespClient,
   RespConnectionError,
   RespError,
-} from "../../../src/base/resp_client.ts";
+} from "../../../../src/base/resp/client.ts";
 
 /** The other side: says what it was given, in pieces, and notes what it hears. */
 class Script implements Stream {

@@ -7,12 +7,9 @@
  * tell any more which reply belongs to which command.
  */
 
-import { fromBytes, toBytes } from "./byte_string.ts";
-import type { Stream } from "./interfaces.ts";
-import { lengthOf, type Pieces } from "./pieces.ts";
-
-/** Argument of a command: a byte string, a number, or bytes that stay as they are until sent. */
-export type RespArgument = string | number | bigint | Uint8Array | Pieces;
+import { fromBytes } from "../byte_string.ts";
+import type { Stream } from "../interfaces.ts";
+import { commandPieces, LF, type RespArgument } from "./encoder.ts";
 
 /** Error reply: its text with the code, such as `NOAUTH Authentication required.` */
 export class RespError {
@@ -49,9 +46,8 @@ const BUFFER_BYTES = 16 * 1024;
 const REPLY_DEPTH_MAX = 8;
 /** Memory of an element of an array, besides its bytes, about. */
 const ELEMENT_BYTES = 16;
-const NEW_LINE = 10;
 
-/** See the top of the file. */
+/** A connection that sends commands and decodes their replies. Methods reject with {@linkcode RespConnectionError}. */
 export class RespClient {
   readonly stream: Stream;
   /** Time after which a connection on which nothing moves is given up. */
@@ -90,19 +86,7 @@ export class RespClient {
 
   /** Adds a command to what is to be sent, and sends what has no room in the buffer. */
   async send(...args: readonly RespArgument[]): Promise<void> {
-    let text = `*${args.length}\r\n`;
-    for (const arg of args) {
-      if (typeof arg === "object") {
-        const pieces = arg instanceof Uint8Array ? [arg] : arg;
-        await this.#put(toBytes(`${text}$${lengthOf(pieces)}\r\n`));
-        for (const piece of pieces) await this.#put(piece);
-        text = "\r\n";
-      } else {
-        const word = String(arg);
-        text += `$${word.length}\r\n${word}\r\n`;
-      }
-    }
-    await this.#put(toBytes(text));
+    for (const piece of commandPieces(args)) await this.#put(piece);
   }
 
   async #put(bytes: Uint8Array): Promise<void> {
@@ -195,7 +179,7 @@ export class RespClient {
   async #line(): Promise<string> {
     for (let from = this.#inputStart;;) {
       const end = this.#input.subarray(0, this.#inputEnd).indexOf(
-        NEW_LINE,
+        LF,
         from,
       );
       if (end >= 0) {

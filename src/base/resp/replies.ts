@@ -1,13 +1,14 @@
 /**
- * Finds where replies end in what another node sends, without understanding them.
- * They may come in any pieces. RESP2 and RESP3 as servers write them: lengths are
- * always known in advance.
+ * Finds where replies end in a stream that arrives in any pieces, and looks into complete
+ * replies without decoding all of them. It takes RESP2 and RESP3 as servers write
+ * them, in which lengths are always known in advance.
  */
 
-const RETURN = 13;
-const NEW_LINE = 10;
+import { fromBytes, toText } from "../byte_string.ts";
+import { BULK, CR, LF, LINE_END_BYTES, ZERO } from "./encoder.ts";
+
 const MINUS = 0x2d;
-const ZERO = 0x30;
+const BULK_ERROR = 0x21;
 
 /** Bytes that begin a value, by their use here. */
 const enum Kind {
@@ -42,7 +43,7 @@ export class ReplyError extends Error {
   override readonly name = "ReplyError";
 }
 
-/** See the top of the file. */
+/** Finds the ends of successive replies without copying or allocating. */
 export class ReplyScanner {
   /** Values that are still to come before the reply is complete. */
   #valuesLeft = 1;
@@ -90,7 +91,7 @@ export class ReplyScanner {
     const { length } = bytes;
     let at = start;
     if (this.#kind === Kind.Line) {
-      const end = bytes.indexOf(NEW_LINE, at);
+      const end = bytes.indexOf(LF, at);
       if (end < 0) return length;
       this.#endLine();
       return end + 1;
@@ -100,11 +101,11 @@ export class ReplyScanner {
       const digit = byte - ZERO;
       if (digit >= 0 && digit <= 9) {
         this.#number = this.#number * 10 + digit;
-      } else if (byte === NEW_LINE) {
+      } else if (byte === LF) {
         this.#endLine();
         return at + 1;
       } else if (byte === MINUS) this.#isNegative = true;
-      else if (byte !== RETURN) {
+      else if (byte !== CR) {
         throw new ReplyError("invalid length in a reply");
       }
     }
@@ -130,11 +131,26 @@ export function elementsOf(reply: Uint8Array): Uint8Array[] | undefined {
   if (KINDS[reply[0]] !== Kind.Array || reply[1] === MINUS) return undefined;
   const scanner = new ReplyScanner();
   const elements: Uint8Array[] = [];
-  for (let at = reply.indexOf(NEW_LINE) + 1; at < reply.length;) {
+  for (let at = reply.indexOf(LF) + 1; at < reply.length;) {
     const end = scanner.scan(reply, at);
     if (end < 0) throw new ReplyError("unterminated reply");
     elements.push(reply.subarray(at, end));
     at = end;
   }
   return elements;
+}
+
+export function isError(reply: Uint8Array): boolean {
+  return reply[0] === MINUS || reply[0] === BULK_ERROR;
+}
+
+/** The text of an error, a simple string or a number. */
+export function lineOf(reply: Uint8Array): string {
+  return toText(fromBytes(reply.subarray(1, -LINE_END_BYTES)));
+}
+
+/** The contents of a bulk string; undefined if it is null, or another kind of reply. */
+export function bulkOf(reply: Uint8Array): Uint8Array | undefined {
+  if (reply[0] !== BULK || reply[1] === MINUS) return undefined;
+  return reply.subarray(reply.indexOf(LF) + 1, -LINE_END_BYTES);
 }

@@ -1,4 +1,7 @@
-/** Messages of a link as bytes: see frame_reader.ts. */
+/** Encodes commands as RESP arrays of bulk strings, also called frames. */
+
+import { toBytes } from "../byte_string.ts";
+import { lengthOf, type Pieces } from "../pieces.ts";
 
 /** Bytes of `*` or `$`, the longest length, and the end of the line. */
 const HEADER_BYTES_MAX = 13;
@@ -6,9 +9,10 @@ const HEADER_BYTES_MAX = 13;
 /** `*` and `$`, which begin an array and a bulk string. */
 export const ARRAY = 0x2a;
 export const BULK = 0x24;
-const ZERO = 0x30;
-const RETURN = 13;
-const NEW_LINE = 10;
+export const ZERO = 0x30;
+export const CR = 0x0d;
+export const LF = 0x0a;
+export const LINE_END_BYTES = 2;
 
 /** Part of a message: a byte string, or bytes. */
 export type Part = string | Uint8Array;
@@ -56,13 +60,35 @@ export function writeHeader(
 }
 
 export function writeLineEnd(buffer: Uint8Array, at: number): number {
-  buffer[at] = RETURN;
-  buffer[at + 1] = NEW_LINE;
-  return at + 2;
+  buffer[at] = CR;
+  buffer[at + 1] = LF;
+  return at + LINE_END_BYTES;
 }
 
 /** A message as bytes of its own. */
-export function frameOf(parts: readonly Part[]): Uint8Array {
+export function frameOf(parts: readonly Part[]): Uint8Array<ArrayBuffer> {
   const buffer = new Uint8Array(frameBytesMax(parts));
   return buffer.subarray(0, writeFrame(buffer, 0, parts));
+}
+
+/** An argument of a command: a byte string, a number, or bytes that are not copied. */
+export type RespArgument = string | number | bigint | Uint8Array | Pieces;
+
+/** A command in pieces, among which are the bytes of its arguments themselves. */
+export function commandPieces(args: readonly RespArgument[]): Uint8Array[] {
+  const pieces: Uint8Array[] = [];
+  let text = `*${args.length}\r\n`;
+  for (const arg of args) {
+    if (typeof arg === "object") {
+      const own = arg instanceof Uint8Array ? [arg] : arg;
+      pieces.push(toBytes(`${text}$${lengthOf(own)}\r\n`));
+      for (const piece of own) pieces.push(piece);
+      text = "\r\n";
+    } else {
+      const word = String(arg);
+      text += `$${word.length}\r\n${word}\r\n`;
+    }
+  }
+  pieces.push(toBytes(text));
+  return pieces;
 }
