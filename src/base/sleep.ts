@@ -4,3 +4,15 @@
 export function sleep(durationMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, durationMs));
 }
+
+/** The result of some work, or `late` if that takes too long. The work then continues. */
+export function within<Result, Late>(
+  work: Promise<Result>,
+  limitMs: number,
+  late: Late,
+): Promise<Result | Late> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => resolve(late), limitMs);
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}

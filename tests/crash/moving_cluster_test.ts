@@ -10,9 +10,9 @@ import { RespClient as OwnClient } from "../../src/base/resp/client.ts";
 import { Cluster } from "../../src/tools/follow/cluster/cluster.ts";
 import { ClusterCopy } from "../../src/tools/follow/cluster/cluster_copy.ts";
 import { DEFAULT_INTAKE } from "../../src/tools/follow/cluster/snapshot/intake.ts";
-import type { Endpoint } from "../../src/tools/follow/options.ts";
 import { SystemClock } from "../../src/platform/clock.ts";
 import { DenoNetwork } from "../../src/platform/deno/network.ts";
+import type { Endpoint } from "../../src/tools/common/address.ts";
 import { TestCluster } from "../_support/cluster.ts";
 import {
   redisBinary,

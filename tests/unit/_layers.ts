@@ -104,17 +104,26 @@ export const MAY_IMPORT: Record<string, readonly string[]> = {
     ...CLUSTER,
     "http",
   ],
+  "tools/common": ["base", "types", "replication/protocol", "cluster/topology"],
   "tools/backup": [
+    "tools/common",
     ...["base", "config", "types", "replication/protocol"],
     ...["persistence", "cluster/topology", "tools/follow"],
   ],
   "tools/check": [...DATA, "types", "persistence"],
-  "tools/local_cluster": ["base", "config", "types", ...CLUSTER],
+  "tools/local_cluster": [
+    "base",
+    "config",
+    "types",
+    "tools/common",
+    ...CLUSTER,
+  ],
   "tools/cluster_admin": [
-    ...["base", "config", "tools/follow", "tools/local_cluster"],
+    ...["base", "config", "tools/common", "tools/local_cluster"],
     ...CLUSTER,
   ],
   "tools/follow": [
+    "tools/common",
     "base",
     "core",
     "keyspace",

@@ -1,6 +1,6 @@
 /** The commands `list` and `verify`, which only read an archive. */
 
-import { count, duration, megabytes } from "../follow/mod.ts";
+import { count, duration, megabytes } from "../common/words.ts";
 import type { Archive } from "./archive/archive.ts";
 import { gapReasons, holeText, orphanTexts } from "./archive/gaps.ts";
 import {

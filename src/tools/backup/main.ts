@@ -11,15 +11,7 @@ import { checkPath, pathMistake } from "../../base/typed_path.ts";
 import { randomId } from "../../base/random_id.ts";
 import { RespClient, RespConnectionError } from "../../base/resp/client.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
-import {
-  count,
-  makeOpen,
-  RdbProblem,
-  readPem,
-  Screen,
-  ServerError,
-  settleLogin,
-} from "../follow/mod.ts";
+import { RdbProblem } from "../follow/mod.ts";
 import { Archive } from "./archive/archive.ts";
 import { prune } from "./archive/retention.ts";
 import { backUp } from "./capture/backup.ts";
@@ -41,6 +33,10 @@ import type { S3Module } from "./storage/storage.ts";
 import { USAGE } from "./usage.ts";
 import { barText } from "./words.ts";
 import { UsageError } from "../../base/tool_options.ts";
+import { makeOpen, readPem, settleLogin } from "../common/connecting.ts";
+import { Screen, writerTo } from "../common/screen.ts";
+import { ServerError } from "../common/server.ts";
+import { count } from "../common/words.ts";
 
 /** After this long, a master that does not answer may have been replaced. */
 const SILENCE_MS_MAX = 10_000;
@@ -167,13 +163,8 @@ export async function runBackup(
   loadS3: () => Promise<S3Module>,
 ): Promise<void> {
   let isInterrupted = false;
-  const write = (text: string): void => {
-    try {
-      platform.writeStandardOutput(encoder.encode(text));
-    } catch {
-      // A backup or a restore continues when nobody reads its output.
-    }
-  };
+  // A backup or a restore continues when nobody reads its output.
+  const write = writerTo(platform.writeStandardOutput);
   if (args.length === 0 || args.includes("--help") || args.includes("-h")) {
     write(`${USAGE}\n`);
     platform.exit(args.length === 0 ? EXIT.usage : EXIT.done);

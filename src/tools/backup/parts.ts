@@ -2,7 +2,9 @@
 
 import type { Stream } from "../../base/interfaces.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
-import type { Connect, Endpoint, Screen } from "../follow/mod.ts";
+import type { Endpoint } from "../common/address.ts";
+import { type Screen, writerTo } from "../common/screen.ts";
+import type { Connect } from "../common/server.ts";
 import { Interrupted } from "./errors.ts";
 
 /** The runtime, the terminal and the ways to a server. */
@@ -21,11 +23,7 @@ export function warn(
   text: string,
 ): void {
   if (platform.terminalColumns() !== undefined) return screen.line(text);
-  try {
-    platform.writeStandardError(new TextEncoder().encode(`${text}\n`));
-  } catch {
-    // The command continues when nobody reads its output.
-  }
+  writerTo(platform.writeStandardError)(`${text}\n`);
 }
 
 /** Throws `Interrupted` after a signal. */

@@ -1,6 +1,7 @@
 /** Times, names and progress as people read them. */
 
-import { megabytes, textOf } from "../follow/mod.ts";
+import { textOf } from "../common/server.ts";
+import { megabytes } from "../common/words.ts";
 
 const BAR_COLUMNS = 24;
 const KEY_BYTES_SHOWN = 200;

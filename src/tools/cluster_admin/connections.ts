@@ -3,9 +3,9 @@
 import { hostOf } from "../../base/address.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { RespClient } from "../../base/resp/client.ts";
-import { type Endpoint, Server } from "../follow/mod.ts";
-import type { FullNodeLine } from "../local_cluster/mod.ts";
-import { type Address, addressText } from "./address.ts";
+import { type Address, addressText, type Endpoint } from "../common/address.ts";
+import type { NodeLine } from "../common/node_lines.ts";
+import { Server } from "../common/server.ts";
 
 /** How to authenticate with every node. */
 export type Login = Pick<Endpoint, "isTls" | "user" | "password">;
@@ -68,7 +68,7 @@ export class Connections {
   }
 
   /** Where to connect to a node that the user has not named. Certificates are for names. */
-  advertised({ hostname, ip, port }: FullNodeLine): Address {
+  advertised({ hostname, ip, port }: NodeLine): Address {
     return { host: this.#login.isTls && hostname || ip, port };
   }
 

@@ -1,7 +1,7 @@
 /** Finds and asks all nodes of a cluster, starting from the ones that the user has named. */
 
 import { BUS_PORT_DISTANCE } from "../../base/address.ts";
-import type { FullNodeLine } from "../local_cluster/mod.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import { anchorOf } from "./layout.ts";
 import { addressOf, AdminError, type AdminParts } from "./parts.ts";
 import {
@@ -18,12 +18,12 @@ const POLL_MS = 500;
 
 /** The nodes of a cluster, and what each has answered. */
 export class Census {
-  readonly lines: readonly FullNodeLine[];
+  readonly lines: readonly NodeLine[];
   readonly shards: readonly Shard[];
   readonly #answers: ReadonlyMap<string, Report | Silence>;
 
   constructor(
-    lines: readonly FullNodeLine[],
+    lines: readonly NodeLine[],
     answers: ReadonlyMap<string, Report | Silence>,
   ) {
     this.lines = lines;
@@ -32,27 +32,27 @@ export class Census {
   }
 
   /** The reports of those of the nodes that have answered. */
-  reportsOf(lines: readonly FullNodeLine[]): Report[] {
+  reportsOf(lines: readonly NodeLine[]): Report[] {
     return lines.flatMap((line) => this.reportOf(line) ?? []);
   }
 
-  reportOf({ id }: FullNodeLine): Report | undefined {
+  reportOf({ id }: NodeLine): Report | undefined {
     const answer = this.#answers.get(id)!;
     return isReport(answer) ? answer : undefined;
   }
 
-  silenceOf({ id }: FullNodeLine): Silence | undefined {
+  silenceOf({ id }: NodeLine): Silence | undefined {
     const answer = this.#answers.get(id)!;
     return isReport(answer) ? undefined : answer;
   }
 
-  nameOf(line: FullNodeLine): string {
+  nameOf(line: NodeLine): string {
     return this.#answers.get(line.id)!.address.name ??
       nameOf(line, this.reportsOf(this.lines));
   }
 
   /** The node that is recorded as a shard's preferred master; of several, one that runs. */
-  preferredOf({ nodes }: Shard): FullNodeLine | undefined {
+  preferredOf({ nodes }: Shard): NodeLine | undefined {
     const { members } = this.reportsOf(this.lines)
       .find((report) => report.members !== undefined) ?? {};
     const preferred = nodes.filter((line) =>
@@ -73,7 +73,7 @@ export async function takeCensus(parts: AdminParts): Promise<Census> {
   const { lines } = anchorOf(reports);
   // Two nodes may claim one address, and a connection takes one call at a time.
   const asked = new Map<string, Promise<Report | Silence>>();
-  const answerOf = async (line: FullNodeLine): Promise<Report | Silence> => {
+  const answerOf = async (line: NodeLine): Promise<Report | Silence> => {
     const known = reports.find(({ self }) => self.id === line.id);
     if (known !== undefined) return known;
     const address = addressOf(parts, line);
@@ -116,7 +116,7 @@ export async function settledCensus(parts: AdminParts): Promise<Census> {
 /** Whether a node is the one that the user means by an ID, a name, `HOST:PORT` or `HOST`. */
 export function isMeant(
   census: Census,
-  line: FullNodeLine,
+  line: NodeLine,
   text: string,
 ): boolean {
   const report = census.reportOf(line);

@@ -1,7 +1,7 @@
 /** The layout that a command wants, and the steps that lead there. */
 
-import type { FullNodeLine } from "../local_cluster/mod.ts";
-import type { Address } from "./address.ts";
+import type { Address } from "../common/address.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import type { Report } from "./survey.ts";
 
 /** A shard as it should be. */
@@ -23,11 +23,11 @@ export interface Goal {
   /** Whether a shard whose nodes are all gone may be dropped with its keys. */
   readonly acceptsDataLoss: boolean;
   /** Whether a node that is in none of `shards` is to leave the cluster. */
-  removes(node: FullNodeLine): boolean;
+  removes(node: NodeLine): boolean;
   /** ID of the node that leaves last, so that a command that names it can be run again. */
   readonly lastToLeave?: string;
   /** Whether a shard that is not among `shards` is to give its slots away. */
-  drains(nodes: readonly FullNodeLine[]): boolean;
+  drains(nodes: readonly NodeLine[]): boolean;
 }
 
 /** A command for one node. */
@@ -38,7 +38,7 @@ export interface Action {
   readonly node: Report;
   readonly command: readonly string[];
   /** Set when a node is removed. */
-  readonly removed?: FullNodeLine;
+  readonly removed?: NodeLine;
   /** Set for a slot migration. */
   readonly migration?: {
     /** Slots that remain to be moved, including these. */

@@ -1,6 +1,6 @@
 /** Matches the shards that are wanted with the shards that a cluster has. */
 
-import type { FullNodeLine } from "../local_cluster/mod.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import { nameOf, type Report, type Shard, shardsOf } from "./survey.ts";
 
 /** The reports of one round. */
@@ -72,7 +72,7 @@ export class Layout {
     return [...this.#reports.values()];
   }
 
-  reportOf({ id }: FullNodeLine): Report | undefined {
+  reportOf({ id }: NodeLine): Report | undefined {
     return this.#reports.get(id);
   }
 
@@ -80,11 +80,11 @@ export class Layout {
     return this.#shardsByNode.get(id);
   }
 
-  isListed({ id }: FullNodeLine): boolean {
+  isListed({ id }: NodeLine): boolean {
     return this.listed.some(({ self }) => self.id === id);
   }
 
-  nameOf(line: FullNodeLine): string {
+  nameOf(line: NodeLine): string {
     return nameOf(line, this.reports);
   }
 }

@@ -5,10 +5,10 @@ import { toText } from "../../base/byte_string.ts";
 import {
   type ClusterFolder,
   FolderError,
-  type FullNodeLine,
   type LocalNode,
 } from "../local_cluster/mod.ts";
-import type { Address } from "./address.ts";
+import type { Address } from "../common/address.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import type { Login } from "./connections.ts";
 
 const LOOPBACK = "127.0.0.1";
@@ -39,7 +39,7 @@ export class LocalCluster {
   }
 
   /** The local node that a line of `CLUSTER NODES` stands for, if it is one. */
-  nodeOf({ ip, busPort }: FullNodeLine): Address | undefined {
+  nodeOf({ ip, busPort }: NodeLine): Address | undefined {
     const index = this.#nodes.findIndex(({ settings }) =>
       busPort === (settings.clusterAnnounceBusPort || busPortOf(settings)) &&
       [settings.clusterAnnounceIp ?? LOOPBACK, ""].includes(ip)

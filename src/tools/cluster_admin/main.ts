@@ -11,7 +11,6 @@ import { FileError } from "../../base/file_error.ts";
 import { sleep } from "../../base/sleep.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { absolutePath } from "../../config/mod.ts";
-import { makeOpen, Screen, ServerError } from "../follow/mod.ts";
 import {
   ClusterFolder,
   ConfigurationError,
@@ -30,6 +29,9 @@ import { addShard, rebalance, removeShard } from "./resharding.ts";
 import { rotateSecret } from "./rotate_secret.ts";
 import { status } from "./status.ts";
 import { UsageError } from "../../base/tool_options.ts";
+import { makeOpen } from "../common/connecting.ts";
+import { Screen, writerTo } from "../common/screen.ts";
+import { ServerError } from "../common/server.ts";
 
 const CHANGES = {
   "apply": apply,
@@ -52,13 +54,8 @@ export async function runCluster(
   if (!isCommand(command) || args.includes("--help") || args.includes("-h")) {
     return await runLocalCluster(platform, args);
   }
-  const write = (text: string) => {
-    try {
-      platform.writeStandardOutput(encoder.encode(text));
-    } catch {
-      // A closed pipe is no reason to leave a change half done.
-    }
-  };
+  // A closed pipe is no reason to leave a change half done.
+  const write = writerTo(platform.writeStandardOutput);
   const { clock, terminalColumns: columns } = platform;
   const screen = new Screen({ columns, write }, clock);
   let isSuccess = false;

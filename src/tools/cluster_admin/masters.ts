@@ -1,6 +1,6 @@
 /** `aikv-cluster restore-masters`: returns the masters to their preferred nodes. */
 
-import type { FullNodeLine } from "../local_cluster/mod.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import { type Census, settledCensus } from "./discovery.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
 import { reconcile } from "./reconcile.ts";
@@ -14,14 +14,14 @@ import type { Shard } from "./survey.ts";
 export function chooseMasters(
   census: Census,
   shards: readonly Shard[],
-): FullNodeLine[] {
-  const runs = (line: FullNodeLine) => census.reportOf(line) !== undefined;
+): NodeLine[] {
+  const runs = (line: NodeLine) => census.reportOf(line) !== undefined;
   const preferred = shards.map((shard) => census.preferredOf(shard));
   const chosen = shards.map(({ master }, index) => {
     const line = preferred[index];
     return line !== undefined && runs(line) ? line : master;
   });
-  const load = ({ ip }: FullNodeLine) =>
+  const load = ({ ip }: NodeLine) =>
     chosen.filter((one) => one.ip === ip).length;
   // Every move lowers the sum of the squared loads, so the search ends.
   for (let hasMoved = true; hasMoved;) {

@@ -1,7 +1,11 @@
 /** The command line of the commands that administer a running cluster. */
 
-import type { TlsPaths } from "../follow/mod.ts";
-import { type Address, addressText, parseAddress } from "./address.ts";
+import {
+  type Address,
+  addressText,
+  parseAddress,
+  type TlsPaths,
+} from "../common/address.ts";
 import type { Login } from "./connections.ts";
 import { ToolOptions, UsageError, yesOrNo } from "../../base/tool_options.ts";
 

@@ -1,9 +1,9 @@
 /** The dependencies of the commands, and their error. */
 
 import type { Clock, Files } from "../../base/interfaces.ts";
-import type { Screen } from "../follow/mod.ts";
-import type { FullNodeLine } from "../local_cluster/mod.ts";
-import type { Address } from "./address.ts";
+import type { Address } from "../common/address.ts";
+import type { NodeLine } from "../common/node_lines.ts";
+import type { Screen } from "../common/screen.ts";
 import type { Connections } from "./connections.ts";
 import type { LocalCluster } from "./local.ts";
 
@@ -30,7 +30,7 @@ export class AdminError extends Error {
 /** Where to connect to a node that another one has named. */
 export function addressOf(
   { connections, local }: AdminParts,
-  line: FullNodeLine,
+  line: NodeLine,
 ): Address {
   return local?.nodeOf(line) ?? connections.advertised(line);
 }

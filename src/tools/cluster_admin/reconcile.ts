@@ -1,8 +1,7 @@
 /** The reconciliation loop: survey the nodes, take one step towards the goal, and repeat. */
 
-import { ServerError, textOf } from "../follow/mod.ts";
-import type { RespReply } from "../../base/resp/client.ts";
-import type { FullNodeLine } from "../local_cluster/mod.ts";
+import type { NodeLine } from "../common/node_lines.ts";
+import { ignoreServerError, ServerError, textsOf } from "../common/server.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { anchorOf } from "./layout.ts";
 import { addressOf, AdminError, type AdminParts } from "./parts.ts";
@@ -164,7 +163,7 @@ class Reconciler {
   }
 
   /** A local cluster must not start the node again, unless it has returned under another ID. */
-  #noteRemoval(line: FullNodeLine): void {
+  #noteRemoval(line: NodeLine): void {
     const { local } = this.#parts;
     const node = local?.nodeOf(line);
     const isWanted = this.#goal.shards.some(({ nodes }) =>
@@ -184,20 +183,20 @@ class Reconciler {
   async #pin(node: Report): Promise<void> {
     const server = this.#parts.connections.at(node.address);
     const reply = await server.call("CONFIG", "GET", FOLLOWS_SLOTS);
-    if (textOf((reply as RespReply[])[1]) === "no") return;
+    if (textsOf(reply)[1] === "no") return;
     this.#pinned.set(node.self.id, node);
     await server.call("CONFIG", "SET", FOLLOWS_SLOTS, "no");
   }
 
   async #unpin(): Promise<void> {
     for (const { address } of this.#pinned.values()) {
-      try {
-        const server = this.#parts.connections.at(address);
-        await server.call("CONFIG", "SET", FOLLOWS_SLOTS, "yes");
-      } catch (error) {
-        // A node that was stopped meanwhile starts with its configured value.
-        if (!(error instanceof ServerError)) throw error;
-      }
+      // A node that was stopped meanwhile starts with its configured value.
+      await this.#parts.connections.at(address).call(
+        "CONFIG",
+        "SET",
+        FOLLOWS_SLOTS,
+        "yes",
+      ).catch(ignoreServerError);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** `aikv-cluster replace`: puts new nodes in the place of those of one machine. */
 
-import type { FullNodeLine } from "../local_cluster/mod.ts";
-import { addressText } from "./address.ts";
+import { addressText } from "../common/address.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import { type Census, isMeant, settledCensus } from "./discovery.ts";
 import type { WantedShard } from "./goal.ts";
 import { promoteChosen } from "./masters.ts";
@@ -14,7 +14,7 @@ import type { Report, Shard } from "./survey.ts";
 /** The change to one shard. */
 interface Replacement {
   readonly shard: Shard;
-  readonly leaving: readonly FullNodeLine[];
+  readonly leaving: readonly NodeLine[];
   /** The new nodes, including those that an interrupted run has added. */
   readonly coming: Report[];
 }
@@ -28,12 +28,11 @@ export async function replace(
   const [addresses] = options.addressLists("new", parts.local?.addresses);
   const fresh = await reach(parts, addresses);
   const census = await settledCensus(parts);
-  const isNew = ({ id }: FullNodeLine) =>
-    fresh.some(({ self }) => self.id === id);
+  const isNew = ({ id }: NodeLine) => fresh.some(({ self }) => self.id === id);
   const old = findOld(census, options.text("old"), fresh)
     .filter((line) => !isNew(line));
   const plan = pairUp(census, old, fresh);
-  const isOld = ({ id }: FullNodeLine) => old.some((one) => one.id === id);
+  const isOld = ({ id }: NodeLine) => old.some((one) => one.id === id);
   const lost = plan.find(({ shard }) =>
     census.reportsOf(shard.nodes).length === 0
   );
@@ -72,7 +71,7 @@ function findOld(
   census: Census,
   list: string | undefined,
   fresh: readonly Report[],
-): FullNodeLine[] {
+): NodeLine[] {
   if (list === undefined) {
     return census.lines.filter((line) => census.reportOf(line) === undefined);
   }
@@ -91,7 +90,7 @@ function findOld(
 /** Gives each old node a new one, with the same port where there is one. */
 function pairUp(
   census: Census,
-  old: readonly FullNodeLine[],
+  old: readonly NodeLine[],
   fresh: readonly Report[],
 ): Replacement[] {
   const plan = servingShards(census).map((shard) => ({

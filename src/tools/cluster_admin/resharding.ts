@@ -1,7 +1,7 @@
 /** `aikv-cluster add-shard`, `remove-shard` and `rebalance`. */
 
-import type { FullNodeLine } from "../local_cluster/mod.ts";
-import { type Address, parseAddress } from "./address.ts";
+import { type Address, parseAddress } from "../common/address.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import { type Census, isMeant, settledCensus } from "./discovery.ts";
 import type { Goal, WantedShard } from "./goal.ts";
 import type { Options } from "./options.ts";
@@ -71,7 +71,7 @@ export async function addShard(
   const added = options.addressLists("shard", parts.local?.addresses);
   const reports = await reach(parts, added.flat());
   const census = await settledCensus(parts);
-  const isNew = ({ id }: FullNodeLine) =>
+  const isNew = ({ id }: NodeLine) =>
     reports.some(({ self }) => self.id === id);
   for (const { nodes } of census.shards) {
     const node = nodes.find(isNew);
@@ -116,7 +116,7 @@ export async function removeShard(
     );
   }
   parts.local?.checkFirstStays(staying.flatMap(({ nodes }) => nodes));
-  const leaves = ({ id }: FullNodeLine) =>
+  const leaves = ({ id }: NodeLine) =>
     shard.nodes.some((node) => node.id === id);
   await reconcile(parts, {
     ...KEEPING,
@@ -134,7 +134,7 @@ async function findNode(
   { connections }: AdminParts,
   census: Census,
   text: string,
-): Promise<FullNodeLine> {
+): Promise<NodeLine> {
   let found = census.lines.filter((line) => isMeant(census, line, text));
   if (found.length === 0 && text.includes(":")) {
     // A host name that the node does not announce.

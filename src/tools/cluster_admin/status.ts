@@ -1,7 +1,7 @@
 /** `aikv-cluster status`: a table of the nodes, followed by what is wrong and what to do. */
 
 import { rangesText } from "../../base/slot_ranges.ts";
-import { type ClientParts, statusText, tableOf } from "../local_cluster/mod.ts";
+import { type NodeAccess, statusText, tableOf } from "../local_cluster/mod.ts";
 import { type Census, takeCensus } from "./discovery.ts";
 import { diagnose, type Finding, releaseOf } from "./findings.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
@@ -11,7 +11,7 @@ const HEADINGS = ["node", "role", "slots", "keys", "memory", "release"];
 /** Prints the status, and resolves to whether there is no problem. */
 export async function status(
   parts: AdminParts,
-  connect: ClientParts["connect"],
+  connect: NodeAccess["connect"],
 ): Promise<boolean> {
   const { files, local, screen } = parts;
   if (local === undefined) {

@@ -1,14 +1,18 @@
 /** Collects what the nodes of a cluster report about themselves and each other. */
 
 import { BUS_PORT_DISTANCE, directPortOf } from "../../base/address.ts";
-import type { RespReply } from "../../base/resp/client.ts";
-import { Info, type Server, ServerError, textOf } from "../follow/mod.ts";
+import { countOf } from "../local_cluster/mod.ts";
+import { type Address, addressText } from "../common/address.ts";
+import { type NodeLine, parseNodeLines } from "../common/node_lines.ts";
 import {
-  countOf,
-  type FullNodeLine,
-  parseNodeLines,
-} from "../local_cluster/mod.ts";
-import { type Address, addressText } from "./address.ts";
+  ifRefused,
+  Info,
+  recordOf,
+  recordsOf,
+  type Server,
+  ServerError,
+  textOf,
+} from "../common/server.ts";
 import type { Connections } from "./connections.ts";
 
 /** An atomic slot migration that has not ended. */
@@ -39,9 +43,9 @@ export interface Report {
   /** Whether it was asked over TLS. */
   readonly isTls?: boolean;
   /** Its own line of `lines`. */
-  readonly self: FullNodeLine;
+  readonly self: NodeLine;
   /** The cluster as it sees it. */
-  readonly lines: readonly FullNodeLine[];
+  readonly lines: readonly NodeLine[];
   /** By ID; undefined if its release does not have the command. */
   readonly members: ReadonlyMap<string, Member> | undefined;
   readonly info: Info;
@@ -62,9 +66,9 @@ export interface Silence {
 
 /** A master and its replicas. */
 export interface Shard {
-  readonly master: FullNodeLine;
+  readonly master: NodeLine;
   /** All of its nodes, the master first. */
-  readonly nodes: readonly FullNodeLine[];
+  readonly nodes: readonly NodeLine[];
   readonly slotCount: number;
 }
 
@@ -122,23 +126,20 @@ export async function ask(
 async function directOffsetOf(
   server: Server,
   info: Info,
-  self: FullNodeLine,
+  self: NodeLine,
 ): Promise<number> {
   const port = info.number("tcp_port");
   if (self.port === port) return 0;
-  try {
-    const values = recordOf(await server.call("CONFIG", "GET", DIRECT_OFFSET));
-    const directPort = directPortOf(port, {
-      clusterEnabled: true,
-      clusterForward: true,
-      clusterDirectPortOffset: Number(values[DIRECT_OFFSET] ?? 0),
-    });
-    return directPort === self.port ? directPort - port : 0;
-  } catch (error) {
-    // A user who may not run CONFIG sees the advertised port.
-    if (error instanceof ServerError && !error.isAbsence) return 0;
-    throw error;
-  }
+  // A user who may not run CONFIG sees the advertised port.
+  const values = recordOf(
+    await server.call("CONFIG", "GET", DIRECT_OFFSET).catch(ifRefused([])),
+  );
+  const directPort = directPortOf(port, {
+    clusterEnabled: true,
+    clusterForward: true,
+    clusterDirectPortOffset: Number(values[DIRECT_OFFSET] ?? 0),
+  });
+  return directPort === self.port ? directPort - port : 0;
 }
 
 async function migrationsOf(server: Server): Promise<Migration[]> {
@@ -159,24 +160,12 @@ async function membersOf(server: Server): Promise<Map<string, Member>> {
   ]));
 }
 
-/** Converts a map, which RESP2 sends as alternating names and values. */
-export function recordOf(reply: RespReply): Record<string, string> {
-  const words = (reply as readonly RespReply[]).map(textOf);
-  return Object.fromEntries(
-    words.flatMap((name, at) => at % 2 === 0 ? [[name, words[at + 1]]] : []),
-  );
-}
-
-function recordsOf(reply: RespReply): Record<string, string>[] {
-  return (reply as readonly RespReply[]).map(recordOf);
-}
-
 export function isReport(answer: Report | Silence): answer is Report {
   return "self" in answer;
 }
 
 /** Groups nodes into shards, in the order of their first slots; those without slots last. */
-export function shardsOf(lines: readonly FullNodeLine[]): Shard[] {
+export function shardsOf(lines: readonly NodeLine[]): Shard[] {
   const start = ({ master }: Shard) =>
     master.slots[0]?.first ?? Number.MAX_SAFE_INTEGER;
   return lines.filter(({ master }) => master === undefined).map((master) => ({
@@ -199,7 +188,7 @@ export function inSyncCount({ info, self }: Report): number {
  * The address by which the user knows a node, with the ID of one that has failed.
  * @param reports those of all nodes that have answered
  */
-export function nameOf(line: FullNodeLine, reports: readonly Report[]): string {
+export function nameOf(line: NodeLine, reports: readonly Report[]): string {
   const { id, ip, busPort, isFailed } = line;
   const report = reports.find(({ self }) => self.id === id);
   if (report !== undefined) return report.name;

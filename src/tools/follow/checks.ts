@@ -1,14 +1,15 @@
 /** Whether one server can take the place of another, from what both tell of themselves. */
 
-import { count, megabytes } from "./_words.ts";
+import { count, megabytes } from "../common/words.ts";
 import { checkDatatypes, checkStreamLink } from "./datatypes.ts";
 import type { ServerFacts } from "./facts.ts";
 import { type Finding, type Found, KINDS, risk, stop } from "./finding.ts";
 import { checkDocuments } from "./json_format.ts";
-import { type Address, isLoopback } from "./link.ts";
+import { isLoopback } from "./link.ts";
 import type { MovingOptions } from "./options.ts";
-import type { Info } from "./server.ts";
+import type { Info } from "../common/server.ts";
 import { DATA_TYPES } from "../../types/registry.ts";
+import type { Address } from "../common/address.ts";
 import { checkModules } from "./modules.ts";
 
 type Check = (
@@ -181,10 +182,7 @@ export function checkKeys(to: Info, { isReplacing }: MovingOptions): Found {
 
 /** Number of the last database with keys; -1 if there are none. */
 export function highestDatabase(info: Info): number {
-  return Math.max(
-    -1,
-    ...info.lines(/^db(\d+):/gm).map(([, db]) => Number(db)),
-  );
+  return Math.max(-1, ...info.databases);
 }
 
 function checkDatabases(

@@ -1,10 +1,10 @@
 /** Kinds of data that not every server has: what a move, or the way back, does with them. */
 
 import type { RdbForm } from "../../replication/protocol/mod.ts";
-import { count } from "./_words.ts";
+import { count } from "../common/words.ts";
 import type { ServerFacts } from "./facts.ts";
 import { type Found, risk } from "./finding.ts";
-import type { Info } from "./server.ts";
+import type { Info } from "../common/server.ts";
 import { isFormAtLeast } from "../../base/rdb_form.ts";
 import { serverFor, type TypeTraits } from "../../keyspace/mod.ts";
 import { DATA_TYPES } from "../../types/registry.ts";

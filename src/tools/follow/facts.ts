@@ -1,7 +1,7 @@
 /** All that a server tells of itself before anything is changed. */
 
-import type { Info, Server } from "./server.ts";
-import { ServerError, textOf } from "./server.ts";
+import { ifRefused, type Info, type Server } from "../common/server.ts";
+import { textOf } from "../common/server.ts";
 
 export interface ServerFacts {
   readonly info: Info;
@@ -38,11 +38,7 @@ export async function factsOf(
     ...isOld ? [PSYNC] : [REPLICAOF],
     ...isOld && isSwitching ? [REPLICAOF, PAUSE] : [],
   ];
-  const refusals = new Map<string, string>();
-  for (const command of commands) {
-    const refusal = await server.refusalOf(...command);
-    if (refusal !== undefined) refusals.set(command[0], refusal);
-  }
+  const refusals = await server.refusalsOf(commands);
   return {
     info,
     settings: await server.settings(),
@@ -54,11 +50,8 @@ export async function factsOf(
 }
 
 async function sentinelsOf(server: Server): Promise<number> {
-  try {
-    const reply = await server.call("PUBSUB", "NUMSUB", SENTINEL_CHANNEL);
-    return Array.isArray(reply) ? Number(textOf(reply[1])) : 0;
-  } catch (error) {
-    if (error instanceof ServerError && !error.isAbsence) return 0;
-    throw error;
-  }
+  const reply = await server.call("PUBSUB", "NUMSUB", SENTINEL_CHANNEL).catch(
+    ifRefused(null),
+  );
+  return Array.isArray(reply) ? Number(textOf(reply[1])) : 0;
 }

@@ -3,7 +3,7 @@
 import { type Finding, KINDS } from "./finding.ts";
 import type { MovingOptions, Risk } from "./options.ts";
 import { EXIT } from "./parts.ts";
-import type { Screen } from "./screen.ts";
+import type { Screen } from "../common/screen.ts";
 
 const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
   stop: "Errors:",

@@ -1,13 +1,8 @@
 /** The way by which a replica reaches its master: addresses and log-ins. */
 
-import { addressOf, type Info, type Server, ServerError } from "./server.ts";
-import type { Endpoint, MovingOptions } from "./options.ts";
-
-/** An address as the other server reaches it. */
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-}
+import { type Address, addressText, type Endpoint } from "../common/address.ts";
+import { type Info, type Server, ServerError } from "../common/server.ts";
+import type { MovingOptions } from "./options.ts";
 
 /** Settings by their names. */
 export type Settings = ReadonlyMap<string, string>;
@@ -78,5 +73,5 @@ export function isLoopback(host: string): boolean {
 export function urlOf(endpoint: Endpoint): string {
   const { isTls, user } = endpoint;
   const login = user === "" ? "" : `${encodeURIComponent(user)}:@`;
-  return `${isTls ? "rediss" : "redis"}://${login}${addressOf(endpoint)}`;
+  return `${isTls ? "rediss" : "redis"}://${login}${addressText(endpoint)}`;
 }

@@ -8,22 +8,16 @@
 import { RespClient } from "../../base/resp/client.ts";
 import { sleep } from "../../base/sleep.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
-import { makeOpen, settleLogin } from "./connecting.ts";
-import {
-  type Connect,
-  EXIT,
-  move,
-  parseOptions,
-  Screen,
-  USAGE,
-} from "./mod.ts";
+import { makeOpen, settleLogin } from "../common/connecting.ts";
+import { EXIT, move, parseOptions, USAGE } from "./mod.ts";
 import { UsageError } from "../../base/tool_options.ts";
+import { Screen, writerTo } from "../common/screen.ts";
+import type { Connect } from "../common/server.ts";
 
 /** A server may be busy for a while: loading, or a slow command. */
 const SILENCE_MS_MAX = 10_000;
 /** INFO and CONFIG GET * are far shorter. */
 const REPLY_BYTES_MAX = 64 * 1024 * 1024;
-const encoder = new TextEncoder();
 
 /** Runs `aikv-follow` with these arguments, and exits. */
 export async function runFollow(
@@ -34,13 +28,10 @@ export async function runFollow(
   const args = commandLine.filter((arg) => arg !== "");
   let isInterrupted = false;
   // A closed pipe counts as an interrupt, which never leaves a cutover half done.
-  const write = (text: string) => {
-    try {
-      platform.writeStandardOutput(encoder.encode(text));
-    } catch {
-      isInterrupted = true;
-    }
-  };
+  const write = writerTo(
+    platform.writeStandardOutput,
+    () => isInterrupted = true,
+  );
   if (args.length === 0 || args.includes("--help") || args[0] === "-h") {
     write(`${USAGE}\n`);
     platform.exit(args.length === 0 ? EXIT.usage : EXIT.done);

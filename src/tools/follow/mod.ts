@@ -5,7 +5,8 @@
  * @module
  */
 
-import { count, megabytes } from "./_words.ts";
+import type { Address } from "../common/address.ts";
+import { count, megabytes } from "../common/words.ts";
 import { check, isFollowing } from "./checks.ts";
 import { datatypeNotes } from "./datatypes.ts";
 import { factsOf } from "./facts.ts";
@@ -16,7 +17,6 @@ import {
   useModuleFormat,
 } from "./json_format.ts";
 import {
-  type Address,
   addressOfNew,
   checkHistory,
   prepareLink,
@@ -26,18 +26,16 @@ import {
 import type { MovingOptions } from "./options.ts";
 import { EXIT, type MovingParts } from "./parts.ts";
 import { Progress, type Standing } from "./progress.ts";
-import type { Screen } from "./screen.ts";
-import { type Info, Server, ServerError } from "./server.ts";
+import type { Screen } from "../common/screen.ts";
+import { type Info, Server, ServerError } from "../common/server.ts";
 import { SwitchError, switchOver } from "./switch.ts";
 
 export { parseOptions, USAGE } from "./options.ts";
 export type { MovingOptions } from "./options.ts";
 export { EXIT } from "./parts.ts";
 export type { MovingParts } from "./parts.ts";
-export { Screen } from "./screen.ts";
-export type { Connect } from "./server.ts";
-// For aikv-backup and aikv-cluster.
-export { count, duration, megabytes } from "./_words.ts";
+
+// For aikv-backup.
 export { Cluster } from "./cluster/cluster.ts";
 export { ClusterMap, type ClusterNode } from "./cluster/cluster_map.ts";
 export {
@@ -48,7 +46,6 @@ export {
   definitionsOf,
   inverseOf,
 } from "./cluster/definitions.ts";
-export { Pipeline } from "./cluster/links/pipeline.ts";
 
 export { seriesLinksOf } from "./cluster/source/series_links.ts";
 export { RdbCodec } from "./cluster/snapshot/codec.ts";
@@ -75,9 +72,6 @@ export {
   type StreamCommand,
   StreamError,
 } from "./cluster/source/stream_command.ts";
-export { makeOpen, readPem, settleLogin } from "./connecting.ts";
-export { type Endpoint, parseEndpoint, type TlsPaths } from "./options.ts";
-export { addressOf, Info, Server, ServerError, textOf } from "./server.ts";
 
 const POLL_MS = 500;
 /** A server that was there may be gone for this long, as for a restart. */

@@ -2,7 +2,7 @@
 
 import type { TypeTraits } from "../../keyspace/mod.ts";
 import { type Found, risk } from "./finding.ts";
-import type { Info } from "./server.ts";
+import type { Info } from "../common/server.ts";
 
 /** The names of a server's modules. Valkey's scripting engine has no data, and is left out. */
 export function modulesOf(info: Info): string[] {

@@ -1,26 +1,11 @@
 /** Command line of `aikv-follow`. */
 
-import { PORT_MAX } from "../../base/address.ts";
 import { ToolOptions, UsageError } from "../../base/tool_options.ts";
-
-/** A server as its URL names it. */
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-  readonly isTls: boolean;
-  /** Empty for the default user. */
-  readonly user: string;
-  readonly password: string;
-  /** The password from the environment, if `password` may be a user's name: see `settleLogin`. */
-  readonly userPassword?: string;
-}
-
-/** Paths of PEM files, as `redis-cli` has them. */
-export interface TlsPaths {
-  readonly cacert?: string;
-  readonly cert?: string;
-  readonly key?: string;
-}
+import {
+  type Endpoint,
+  parseEndpoint,
+  type TlsPaths,
+} from "../common/address.ts";
 
 /** Names of the warnings that `--waive` takes. */
 export const RISKS = [
@@ -86,13 +71,6 @@ Exit codes: 0 in sync, cut over, or checks passed; 1 a server is unusable; 2 bad
 command line; 3 a check failed and nothing was changed; 4 the cutover did not
 happen and was rolled back; 130 interrupted before the servers were in sync`;
 
-/**
- * As `redis-cli -u` reads it: one word before the @ is the password. Providers end
- * their URLs with the database 0; any other would promise to move only that.
- */
-const URL_PATTERN =
-  /^(?:(?<scheme>rediss?):\/\/)?(?:(?:(?<user>[^:@]*):)?(?<secret>.*)@)?(?<host>\[[\da-fA-F:.]+\]|[^:/?#@\s]+)(?::(?<port>\d{1,5}))?(?:\/(?<database>\d*))?$/;
-const PORT_DEFAULT = 6379;
 const HOLD_SECONDS_DEFAULT = 10;
 const HOLD_SECONDS_MAX = 600;
 const FLAGS = ["--switch", "--check", "--until-synced", "--replace", "--force"];
@@ -146,44 +124,4 @@ function holdMs(text: string | undefined): number {
     );
   }
   return seconds * 1000;
-}
-
-/** Reads the URL of the option `name`; `password` applies if the URL has none. */
-export function parseEndpoint(
-  name: string,
-  text: string,
-  password: string | undefined,
-): Endpoint {
-  const match = URL_PATTERN.exec(text);
-  const port = Number(match?.groups?.port ?? PORT_DEFAULT);
-  if (match === null || port < 1 || port > PORT_MAX) {
-    throw new UsageError(
-      `${name} must be redis://[user:password@]host[:port], or rediss:// for TLS`,
-    );
-  }
-  const { scheme, host, user, secret, database = "" } = match.groups!;
-  if (Number(database) !== 0) {
-    throw new UsageError(
-      `${name} cannot select a database, because all databases are replicated: remove /${database}`,
-    );
-  }
-  return {
-    host: host.replace(/^\[|\]$/g, ""),
-    port,
-    isTls: scheme === "rediss",
-    user: decode(user ?? ""),
-    password: decode(secret ?? "") || password || "",
-    ...user === undefined && secret && password
-      ? { userPassword: password }
-      : {},
-  };
-}
-
-function decode(part: string): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    // A lone % stands for itself.
-    return part;
-  }
 }

@@ -1,9 +1,9 @@
 /** The parts of the world that moving is given, and the exit codes that it ends with. */
 
 import type { Clock, Stream } from "../../base/interfaces.ts";
-import type { Endpoint } from "./options.ts";
-import type { Screen } from "./screen.ts";
-import type { Connect } from "./server.ts";
+import type { Endpoint } from "../common/address.ts";
+import type { Screen } from "../common/screen.ts";
+import type { Connect } from "../common/server.ts";
 
 /** Exit codes of the program; scripts know them. */
 export const EXIT = {

@@ -15,13 +15,14 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import { count } from "./_words.ts";
-import type { Address } from "./link.ts";
-import { Info, type Server, ServerError, textOf } from "./server.ts";
+import type { Address } from "../common/address.ts";
+import { count } from "../common/words.ts";
+import { Info, type Server, ServerError, textOf } from "../common/server.ts";
 
-export interface SwitchParts {
-  readonly from: Server;
-  readonly to: Server;
+/** The old and the new side of a cutover, which are servers or clusters, and its time. */
+export interface Cutover<Side = Server> {
+  readonly from: Side;
+  readonly to: Side;
   readonly clock: Clock;
   sleep(durationMs: number): Promise<void>;
   /** The user wants to end the program. */
@@ -47,30 +48,30 @@ const PROMOTION_MS_MAX = 5000;
  * @returns for how long writes were held back, in milliseconds
  */
 export async function switchOver(
-  parts: SwitchParts,
+  cutover: Cutover,
   toAddress: Address,
   holdMs: number,
 ): Promise<number> {
-  const { from, clock } = parts;
+  const { from, clock } = cutover;
   const startMs = clock.monotonicMs();
   const deadlineMs = startMs + holdMs;
   try {
     await from.call("CLIENT", "PAUSE", String(holdMs + MARGIN_MS), "WRITE");
     for (let tries = 1;; tries++) {
-      const offset = await catchUp(parts, deadlineMs);
+      const offset = await catchUp(cutover, deadlineMs);
       if (await demote(from, toAddress, offset)) break;
       if (tries === TRIES_MAX) {
         throw new SwitchError("The old server kept writing while paused.");
       }
     }
   } catch (error) {
-    await restore(parts);
+    await restore(cutover);
     throw switchErrorOf(error);
   }
-  if (!await promote(parts)) {
-    await restore(parts);
+  if (!await promote(cutover)) {
+    await restore(cutover);
     throw new SwitchError(
-      `${parts.to.name} is not responding, so ${from.name} is the master again. ` +
+      `${cutover.to.name} is not responding, so ${from.name} is the master again. ` +
         "Keep clients away from the new server when it comes back: it may also have become a master.",
     );
   }
@@ -86,7 +87,7 @@ function switchErrorOf(error: unknown): SwitchError {
 
 /** Resolves to the end of the old server's stream once the new one has it all. */
 async function catchUp(
-  { from, to, clock, sleep, isInterrupted }: SwitchParts,
+  { from, to, clock, sleep, isInterrupted }: Cutover,
   deadlineMs: number,
 ): Promise<number> {
   while (true) {
@@ -125,7 +126,7 @@ async function demote(
 }
 
 /** Makes the new server the master; false if it does not say that it is. */
-async function promote({ to, clock, sleep }: SwitchParts): Promise<boolean> {
+async function promote({ to, clock, sleep }: Cutover): Promise<boolean> {
   const deadlineMs = clock.monotonicMs() + PROMOTION_MS_MAX;
   do {
     try {
@@ -140,7 +141,7 @@ async function promote({ to, clock, sleep }: SwitchParts): Promise<boolean> {
 }
 
 /** The old server is the master, and holds back nothing. */
-async function restore({ from }: SwitchParts): Promise<void> {
+async function restore({ from }: Cutover): Promise<void> {
   try {
     const info = await from.info();
     if (info.get("role") === "slave") {

@@ -7,8 +7,9 @@
 import { busPortOf } from "../../base/address.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { LocalNode } from "./folder.ts";
-import { type ClientParts, NodeClient } from "./node_client.ts";
-import { parseNodeLines } from "./node_lines.ts";
+import { NodeClient } from "./node_client.ts";
+import { parseNodeLines } from "../common/node_lines.ts";
+import type { NodeAccess } from "./host.ts";
 
 /**
  * Has the newcomers meet the first node, and gives each replica its master; in a new
@@ -17,7 +18,7 @@ import { parseNodeLines } from "./node_lines.ts";
  * @param replicas of each master, if the nodes can be divided so; some have one more
  */
 export async function form(
-  parts: ClientParts,
+  host: NodeAccess,
   nodes: readonly LocalNode[],
   joined: number,
   replicas: number,
@@ -25,7 +26,7 @@ export async function form(
   const clients: NodeClient[] = [];
   try {
     for (const node of nodes.slice(joined)) {
-      clients.push(await NodeClient.connect(parts, node));
+      clients.push(await NodeClient.connect(host, node));
     }
     const isNew = joined === 0;
     const { settings } = nodes[0];
@@ -39,7 +40,7 @@ export async function form(
       await master.call("CLUSTER", "PREFERRED", "YES");
     }
     for (const [index, replica] of clients.slice(masters.length).entries()) {
-      const id = await masters[index % masters.length].call("CLUSTER", "MYID");
+      const id = await masters[index % masters.length].text("CLUSTER", "MYID");
       await replica.call("CLUSTER", "REPLICATE", id);
     }
   } finally {
@@ -56,7 +57,7 @@ async function giveSlots(masters: readonly NodeClient[]): Promise<void> {
   const startOf = (index: number) =>
     Math.round(SLOT_COUNT * index / masters.length);
   for (const [index, master] of masters.entries()) {
-    const nodes = parseNodeLines(await master.call("CLUSTER", "NODES"));
+    const nodes = parseNodeLines(await master.text("CLUSTER", "NODES"));
     if (nodes.some(({ isAsked, slots }) => isAsked && slots.length > 0)) {
       continue;
     }

@@ -2,26 +2,9 @@
 
 import { FileError } from "../../base/file_error.ts";
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
-import type {
-  Clock,
-  Files,
-  ProgramEnd,
-  Programs,
-  RunningProgram,
-} from "../../base/interfaces.ts";
+import type { ProgramEnd, RunningProgram } from "../../base/interfaces.ts";
 import type { LocalNode } from "./folder.ts";
-
-/** Parts of the world that a keeper takes. */
-export interface KeeperParts {
-  readonly files: Files;
-  readonly clock: Clock;
-  readonly programs: Programs;
-  /** Path of `aikv-server`. */
-  readonly serverPath: string;
-  sleep(durationMs: number): Promise<void>;
-  /** Tells people what has happened. */
-  log(text: string): void;
-}
+import type { Host } from "./host.ts";
 
 /** Pause before a node is started again; it doubles each time. */
 const PAUSE_MS_MIN = 100;
@@ -31,17 +14,17 @@ const STEADY_MS = 60_000;
 /** The end of a log, in which the last warning stands. */
 const LOG_BYTES = 4096;
 
-/** See the top of the file. */
+/** Supervises the process of one node. */
 export class NodeKeeper {
   readonly node: LocalNode;
-  readonly #parts: KeeperParts;
+  readonly #host: Host;
   #program: RunningProgram | undefined = undefined;
   #isEnding = false;
   readonly #whenEnding: Promise<void>;
   #endPause = () => {};
 
-  constructor(parts: KeeperParts, node: LocalNode) {
-    this.#parts = parts;
+  constructor(host: Host, node: LocalNode) {
+    this.#host = host;
     this.node = node;
     this.#whenEnding = new Promise((resolve) => this.#endPause = resolve);
   }
@@ -57,7 +40,7 @@ export class NodeKeeper {
    * node from starting, with the reason: whether to give it up
    */
   async run(isHopeless: (reason: string) => boolean): Promise<void> {
-    const { clock, log, programs, serverPath, sleep } = this.#parts;
+    const { clock, log, programs, serverPath, sleep } = this.#host;
     const { name, directory, configurationPath } = this.node;
     let pauseMs = PAUSE_MS_MIN;
     while (!this.#isEnding) {
@@ -105,7 +88,7 @@ export class NodeKeeper {
 
   /** Last warning that a process wrote to the node's log. */
   #lastWarning(processId: number): string | undefined {
-    const { files } = this.#parts;
+    const { files } = this.#host;
     const { directory, settings: { logfile } } = this.node;
     const path = logfile.startsWith("/") ? logfile : `${directory}/${logfile}`;
     const sizeBytes = logfile && files.stat(path)?.sizeBytes;

@@ -19,21 +19,10 @@ import {
   USAGE,
 } from "./mod.ts";
 import { UsageError } from "../../base/tool_options.ts";
+import { writerTo } from "../common/screen.ts";
 
 const SIGINT_COPIES_MS = 500;
 const CONNECT_MS_MAX = 5000;
-const encoder = new TextEncoder();
-
-/** Nobody may be there to read any more; the nodes go on. */
-function writerTo(write: (bytes: Uint8Array) => void): (line: string) => void {
-  return (line) => {
-    try {
-      write(encoder.encode(`${line}\n`));
-    } catch {
-      // The log has it, too.
-    }
-  };
-}
 
 /** Returns a function that connects to a port of this machine. */
 export function connectLocally(
@@ -49,8 +38,11 @@ export async function runLocalCluster(
   args: readonly string[],
 ): Promise<void> {
   const { clock, files, onSignal, programs } = platform;
-  const print = writerTo(platform.writeStandardOutput);
-  const printError = writerTo(platform.writeStandardError);
+  // The nodes keep running when nobody reads the output, which the log has too.
+  const [print, printError] = [
+    platform.writeStandardOutput,
+    platform.writeStandardError,
+  ].map((write) => (line: string) => writerTo(write)(`${line}\n`));
   if (args.length === 0 || args.includes("--help") || args.includes("-h")) {
     print(USAGE);
     platform.exit(args.length === 0 ? EXIT_ENVIRONMENT : EXIT_OK);

@@ -8,22 +8,24 @@
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { lostLine, notReadyLine, readyLines } from "./announcements.ts";
 import { ClusterFolder, type LocalNode } from "./folder.ts";
+import type { Host } from "./host.ts";
 import { NodeClient, NodeError } from "./node_client.ts";
 import type { Request, StartOptions } from "./options.ts";
 import { awaitReplication } from "./replication.ts";
-import { Service, type ServiceParts } from "./service.ts";
+import { Service } from "./service.ts";
 import { awaitNodes } from "./waiting.ts";
 
 export { ConfigurationError } from "./configuration.ts";
 export { ClusterFolder, FolderError, type LocalNode } from "./folder.ts";
-export { type ClientParts, NodeError } from "./node_client.ts";
-export { type FullNodeLine, parseNodeLines } from "./node_lines.ts";
+export type { NodeAccess } from "./host.ts";
+export { NodeError } from "./node_client.ts";
+
 export { DIRECTORY, parseOptions, USAGE } from "./options.ts";
 export { countOf, takeLast } from "./shares.ts";
 export { statusText, tableOf } from "./status.ts";
 
 /** Parts of the world that the program takes. */
-export interface LocalClusterParts extends Omit<ServiceParts, "log"> {
+export interface LocalClusterParts extends Omit<Host, "log"> {
   /** Path of `aikv-cluster`. */
   readonly ownPath: string;
   /** Processors of the machine. */

@@ -1,6 +1,6 @@
 /** Connections to the nodes, which log in as the nodes do among themselves. */
 
-import { fromBytes, toText } from "../../base/byte_string.ts";
+import { toText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import type { Files, Stream } from "../../base/interfaces.ts";
 import {
@@ -9,7 +9,9 @@ import {
   RespError,
   type RespReply,
 } from "../../base/resp/client.ts";
+import { Info, textOf } from "../common/server.ts";
 import type { LocalNode } from "./folder.ts";
+import type { NodeAccess } from "./host.ts";
 
 /** A node is not there, or says no; the message is for people. */
 export class NodeError extends Error {
@@ -26,19 +28,12 @@ export class NodeError extends Error {
   }
 }
 
-/** Parts of the world that connections take. */
-export interface ClientParts {
-  readonly files: Files;
-  /** Connects to a port of this machine; rejects with `ConnectError`. */
-  connect(port: number): Promise<Stream>;
-}
-
 /** A node may be busy for a while, as with a slow command. */
 const SILENCE_MS_MAX = 10_000;
 /** The longest time that a timer takes. */
 const ANY_TIME_MS = 2 ** 31 - 1;
 
-/** See the top of the file. */
+/** One connection to a node, which is checked to be that of its directory. */
 export class NodeClient {
   readonly #node: LocalNode;
   readonly #client: RespClient;
@@ -50,7 +45,7 @@ export class NodeClient {
 
   /** Rejects with {@linkcode NodeError}, also if another server has the node's port. */
   static async connect(
-    { files, connect }: ClientParts,
+    { files, connect }: NodeAccess,
     node: LocalNode,
   ): Promise<NodeClient> {
     const { port, masteruser, masterauth } = node.settings;
@@ -70,8 +65,7 @@ export class NodeClient {
         const user = masteruser === null ? [] : [masteruser];
         await client.call("AUTH", ...user, masterauth);
       }
-      const info = await client.call("INFO", "server");
-      const path = infoField(info, "config_file");
+      const path = (await client.info("INFO", "server")).get("config_file");
       if (isSame(files, path, node.configurationPath)) return client;
       throw new NodeError(
         node,
@@ -84,8 +78,18 @@ export class NodeClient {
     }
   }
 
-  /** The reply to a command of byte strings as text, elements on lines of their own; rejects with {@linkcode NodeError} if it is an error. */
-  async call(...args: readonly (string | number)[]): Promise<string> {
+  /** The reply to a command as text. */
+  async text(...args: readonly (string | number)[]): Promise<string> {
+    return textOf(await this.call(...args));
+  }
+
+  /** The reply to INFO or CLUSTER INFO. */
+  async info(...args: readonly string[]): Promise<Info> {
+    return new Info(await this.text(...args));
+  }
+
+  /** The reply to a command of byte strings; rejects with {@linkcode NodeError} if it is an error. */
+  async call(...args: readonly (string | number)[]): Promise<RespReply> {
     let reply: RespReply;
     try {
       reply = await this.#client.call(...args);
@@ -94,7 +98,7 @@ export class NodeClient {
       const { isTimeout, message } = error;
       throw new NodeError(this.#node, `is unreachable: ${message}`, !isTimeout);
     }
-    if (!(reply instanceof RespError)) return textOf(reply);
+    if (!(reply instanceof RespError)) return reply;
     throw new NodeError(
       this.#node,
       `replied to ${args[0]} with: ${toText(reply.text)}`,
@@ -119,16 +123,6 @@ export class NodeClient {
   [Symbol.dispose](): void {
     this.close();
   }
-}
-
-/** A field of the reply to INFO; empty if it is not there. */
-export function infoField(info: string, name: string): string {
-  return new RegExp(`^${name}:(.*?)\\r?$`, "m").exec(info)?.[1] ?? "";
-}
-
-function textOf(reply: RespReply): string {
-  if (Array.isArray(reply)) return reply.map(textOf).join("\n");
-  return toText(reply instanceof Uint8Array ? fromBytes(reply) : `${reply}`);
 }
 
 /** Whether two paths lead to one file. */

@@ -1,14 +1,11 @@
 /** Checks that the replicas of the nodes' shards are connected and in sync. */
 
 import type { ConfigValues } from "../../config/mod.ts";
+import { Info } from "../common/server.ts";
 import type { LocalNode } from "./folder.ts";
-import {
-  type ClientParts,
-  infoField,
-  NodeClient,
-  NodeError,
-} from "./node_client.ts";
-import { PATIENCE_MS, POLL_MS, type WaitingParts } from "./waiting.ts";
+import type { Host, NodeAccess } from "./host.ts";
+import { NodeClient, NodeError } from "./node_client.ts";
+import { PATIENCE_MS, POLL_MS } from "./waiting.ts";
 
 /** A reason why a node's shard is not fully replicated. */
 export interface ReplicationProblem {
@@ -39,7 +36,7 @@ export function replicationProblem(
   { settings }: LocalNode,
   info: string,
 ): ReplicationProblem | undefined {
-  const text = problemText(info);
+  const text = problemText(new Info(info));
   if (text === undefined) return undefined;
   const syncing =
     /^(?:master_sync_in_progress|loading):1|state=(?:wait_bgsave|send_bulk)/m;
@@ -49,14 +46,13 @@ export function replicationProblem(
     : { text, state: "down" };
 }
 
-function problemText(info: string): string | undefined {
-  const field = (name: string) => infoField(info, name);
-  const replicas = Number(field("cluster_shard_nodes")) - 1;
-  let inSync = Number(field("cluster_shard_nodes_in_sync")) - 1;
-  if (field("role") === "master") {
+function problemText(info: Info): string | undefined {
+  const replicas = info.number("cluster_shard_nodes") - 1;
+  let inSync = info.number("cluster_shard_nodes_in_sync") - 1;
+  if (info.get("role") === "master") {
     // The in-sync set may be that of before a restart.
-    inSync = Math.min(inSync, Number(field("connected_slaves")));
-  } else if (field("master_link_status") !== "up") {
+    inSync = Math.min(inSync, info.number("connected_slaves"));
+  } else if (info.get("master_link_status") !== "up") {
     return "is not connected to its master";
   }
   return replicas > 0 && inSync < replicas
@@ -66,13 +62,13 @@ function problemText(info: string): string | undefined {
 
 /** The first problem of any node, with the node's name in its text. */
 export async function findReplicationProblem(
-  parts: ClientParts,
+  host: NodeAccess,
   nodes: readonly LocalNode[],
 ): Promise<ReplicationProblem | undefined> {
   for (const node of nodes) {
     try {
-      using client = await NodeClient.connect(parts, node);
-      const problem = replicationProblem(node, await client.call("INFO"));
+      using client = await NodeClient.connect(host, node);
+      const problem = replicationProblem(node, await client.text("INFO"));
       if (problem === undefined) continue;
       return { ...problem, text: `${node.name} ${problem.text}` };
     } catch (error) {
@@ -88,15 +84,15 @@ export async function findReplicationProblem(
  * not. It waits for as long as data are being copied, unless `isOver`.
  */
 export async function awaitReplication(
-  parts: WaitingParts,
+  host: Host,
   nodes: readonly LocalNode[],
   isOver: () => boolean,
 ): Promise<string | undefined> {
-  const { clock, log, sleep } = parts;
+  const { clock, log, sleep } = host;
   let lastMs = clock.monotonicMs();
   let loggedMs = lastMs;
   for (let downMs = 0;; await sleep(POLL_MS)) {
-    const problem = await findReplicationProblem(parts, nodes);
+    const problem = await findReplicationProblem(host, nodes);
     if (problem === undefined) return undefined;
     const nowMs = clock.monotonicMs();
     if (problem.state === "down") downMs += nowMs - lastMs;

@@ -3,23 +3,21 @@
 import { lostLine, notReadyLine, readyLines } from "./announcements.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
 import { form, masterCount } from "./forming.ts";
-import { type KeeperParts, NodeKeeper } from "./keeper.ts";
+import type { Host } from "./host.ts";
+import { NodeKeeper } from "./keeper.ts";
 import { NodeError } from "./node_client.ts";
 import { awaitReplication, findReplicationProblem } from "./replication.ts";
 import { moveShare } from "./sharing.ts";
-import { awaitNodes, type WaitingParts } from "./waiting.ts";
-
-/** Parts of the world that a service takes. */
-export type ServiceParts = KeeperParts & WaitingParts;
+import { awaitNodes } from "./waiting.ts";
 
 /** The folder is looked at so often, for nodes that were added to it. */
 const LOOK_MS = 500;
 /** Pause after a failure that may pass. */
 const RETRY_MS = 2000;
 
-/** See the top of the file. */
+/** Supervises all nodes of a directory, including those that are added to it. */
 export class Service {
-  readonly #parts: ServiceParts;
+  readonly #host: Host;
   readonly #folder: ClusterFolder;
   #keepers: NodeKeeper[] = [];
   /** Those of removed nodes, whose processes may still be ending. */
@@ -34,8 +32,8 @@ export class Service {
   #failure: string | undefined = undefined;
 
   /** The folder must be locked. */
-  constructor(parts: ServiceParts, folder: ClusterFolder) {
-    this.#parts = parts;
+  constructor(host: Host, folder: ClusterFolder) {
+    this.#host = host;
     this.#folder = folder;
     this.#whenEnded = new Promise((resolve) => this.#noteEnd = resolve);
   }
@@ -73,7 +71,7 @@ export class Service {
   /** Starts nodes that do not run yet. */
   #startNodes(nodes: readonly LocalNode[]): void {
     for (const node of nodes.slice(this.#keepers.length)) {
-      const keeper = new NodeKeeper(this.#parts, node);
+      const keeper = new NodeKeeper(this.#host, node);
       this.#keepers.push(keeper);
       this.#keep(keeper);
     }
@@ -99,10 +97,10 @@ export class Service {
       const nodes = this.#look();
       if (nodes.length > this.#keepers.length) await this.#begin(nodes);
       else if (this.#isDegraded) {
-        const problem = await findReplicationProblem(this.#parts, nodes);
+        const problem = await findReplicationProblem(this.#host, nodes);
         if (problem === undefined) this.#announce(nodes, undefined);
       }
-      await this.#parts.sleep(LOOK_MS);
+      await this.#host.sleep(LOOK_MS);
     }
     await this.#whenEnded;
   }
@@ -127,7 +125,7 @@ export class Service {
       const name = `node${number}`;
       const keeper = this.#keepers.find(({ node }) => node.name === name);
       if (keeper === undefined) continue;
-      this.#parts.log(`${name} was removed from the cluster; stopping it.`);
+      this.#host.log(`${name} was removed from the cluster; stopping it.`);
       this.#keepers = this.#keepers.filter((one) => one !== keeper);
       this.#retired.push(keeper);
       keeper.end();
@@ -136,24 +134,24 @@ export class Service {
 
   /** Starts nodes, and has them become part of the cluster. */
   async #begin(nodes: readonly LocalNode[]): Promise<void> {
-    const parts = this.#parts;
+    const host = this.#host;
     const { joined, replicas } = this.#folder.facts;
     const running = this.#keepers.length;
     const count = `${nodes.length - running}${running > 0 ? " more" : ""}`;
     const things = nodes.length - running === 1 ? "node" : "nodes";
-    parts.log(`Starting ${count} ${things} in ${this.#folder.path}`);
+    host.log(`Starting ${count} ${things} in ${this.#folder.path}`);
     this.#startNodes(nodes);
     const serve = (sign: string, onLost?: (node: LocalNode) => void) =>
-      awaitNodes(parts, nodes, sign, () => this.#isEnding, onLost);
+      awaitNodes(host, nodes, sign, () => this.#isEnding, onLost);
     if (joined < nodes.length) {
       if (!await serve("cluster_state:")) return;
-      await this.#insist(() => form(parts, nodes, joined, replicas));
+      await this.#insist(() => form(host, nodes, joined, replicas));
     }
     const onLost = (node: LocalNode) =>
-      parts.log(lostLine(node, this.#folder.path));
+      host.log(lostLine(node, this.#folder.path));
     if (!await serve("cluster_state:ok", onLost)) return;
     this.#isProven = true;
-    const problem = await awaitReplication(parts, nodes, () => this.#isEnding);
+    const problem = await awaitReplication(host, nodes, () => this.#isEnding);
     if (this.#isEnding) return;
     this.#announce(nodes, problem);
     if (joined === nodes.length) return;
@@ -167,7 +165,7 @@ export class Service {
     const lines = problem === undefined
       ? readyLines(nodes)
       : [notReadyLine(problem)];
-    for (const line of lines) this.#parts.log(line);
+    for (const line of lines) this.#host.log(line);
   }
 
   /** Gives new masters their share of the slots. */
@@ -175,16 +173,16 @@ export class Service {
     newcomers: readonly LocalNode[],
     replicas: number,
   ): Promise<void> {
-    const parts = this.#parts;
+    const host = this.#host;
     const masters = newcomers.slice(0, masterCount(newcomers.length, replicas));
-    parts.log(
+    host.log(
       `Migrating slots to ${masters.map(({ name }) => name).join(", ")}`,
     );
     for (let isLeft = true; isLeft;) {
-      await this.#insist(async () => isLeft = await moveShare(parts, masters));
+      await this.#insist(async () => isLeft = await moveShare(host, masters));
       if (this.#isEnding) return;
     }
-    parts.log("Slots are balanced across all masters.");
+    host.log("Slots are balanced across all masters.");
   }
 
   /** Does something again until it works, or the cluster ends; at first, it has to work at once. */
@@ -196,8 +194,8 @@ export class Service {
       } catch (error) {
         if (!(error instanceof NodeError)) throw error;
         if (!this.#isProven) return this.#fail(error.message);
-        this.#parts.log(`${error.message}. Retrying.`);
-        await this.#parts.sleep(RETRY_MS);
+        this.#host.log(`${error.message}. Retrying.`);
+        await this.#host.sleep(RETRY_MS);
       }
     }
   }

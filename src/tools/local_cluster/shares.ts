@@ -1,7 +1,7 @@
 /** Slots for masters that have none or few, from those that have most. */
 
 import { SLOT_COUNT, type SlotRange } from "../../base/slot_ranges.ts";
-import type { NodeLine } from "./node_lines.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 
 /** Slots that one master is to get from another. */
 export interface Share {

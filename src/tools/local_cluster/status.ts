@@ -1,20 +1,16 @@
 /** Table of the nodes of a cluster on this machine. */
 
-import { withOwnKeyspace } from "../../cluster/topology/keyspace_figures.ts";
+import { NODE_FIELD, nodeFieldsOf, nodeLineOf } from "../common/node_lines.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
-import {
-  type ClientParts,
-  infoField,
-  NodeClient,
-  NodeError,
-} from "./node_client.ts";
+import type { NodeAccess } from "./host.ts";
+import { NodeClient, NodeError } from "./node_client.ts";
 import { replicationProblem } from "./replication.ts";
 
 /** Facts that a node tells of itself. */
 interface NodeReport {
   readonly id: string;
-  /** Id of its master; `-` if it is one. */
-  readonly master: string;
+  /** The ID of its master; undefined if it is one. */
+  readonly master: string | undefined;
   readonly slots: string;
   readonly processId: string;
   readonly keys: number;
@@ -36,10 +32,10 @@ interface LocalStatus {
 
 /** Asks each node of a folder. */
 export async function statusText(
-  parts: ClientParts,
+  host: NodeAccess,
   { nodes }: ClusterFolder,
 ): Promise<LocalStatus> {
-  const reports = await Promise.all(nodes.map((node) => ask(parts, node)));
+  const reports = await Promise.all(nodes.map((node) => ask(host, node)));
   const nameOf = (id: string) =>
     nodes.find((_, index) => Object(reports[index]).id === id)?.name ?? id;
   const rows = reports.map((report, index) => {
@@ -47,7 +43,9 @@ export async function statusText(
     const start = [name, String(settings.port)];
     if (typeof report === "string") return [...start, report];
     const { processId, master, slots, keys, memory, problems } = report;
-    const role = master === "-" ? "master" : `replica of ${nameOf(master)}`;
+    const role = master === undefined
+      ? "master"
+      : `replica of ${nameOf(master)}`;
     return [
       ...start,
       ...[processId, role, slots, keys.toLocaleString("en-US"), memory],
@@ -65,27 +63,24 @@ export async function statusText(
 
 /** A node's report, or why there is none. */
 async function ask(
-  parts: ClientParts,
+  host: NodeAccess,
   node: LocalNode,
 ): Promise<NodeReport | string> {
   try {
-    using client = await NodeClient.connect(parts, node);
-    const info = withOwnKeyspace(await client.call("INFO"));
-    const cluster = await client.call("CLUSTER", "INFO");
-    const nodes = await client.call("CLUSTER", "NODES");
-    const [id, , , master, , , , , ...slots] = /^.*\bmyself\b.*$/m.exec(
-      nodes,
-    )![0].split(" ");
-    const field = (name: string) => infoField(info, name);
-    const replication = replicationProblem(node, info);
+    using client = await NodeClient.connect(host, node);
+    const info = await client.info("INFO");
+    const cluster = await client.text("CLUSTER", "INFO");
+    const nodes = await client.text("CLUSTER", "NODES");
+    const own = nodeFieldsOf(nodes).find((one) => nodeLineOf(one).isAsked)!;
+    const { id, master } = nodeLineOf(own);
+    const replication = replicationProblem(node, info.text);
     return {
       id,
       master,
-      slots: slots.join(" "),
-      processId: field("process_id"),
-      keys: [...info.matchAll(/^db\d+:keys=(\d+)/gm)]
-        .reduce((sum, [, keys]) => sum + Number(keys), 0),
-      memory: field("used_memory_human"),
+      slots: own.slice(NODE_FIELD.slots).join(" "),
+      processId: info.get("process_id"),
+      keys: info.keys,
+      memory: info.get("used_memory_human"),
       problems: [
         ...cluster.includes("cluster_state:ok") ? [] : ["cluster_state:fail"],
         ...replication === undefined ? [] : [replication.text],

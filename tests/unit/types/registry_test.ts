@@ -7,7 +7,7 @@ import { OptionTable } from "../../../src/config/mod.ts";
 import type { Core } from "../../../src/core/mod.ts";
 import { TypeTable } from "../../../src/keyspace/mod.ts";
 import { checkModules } from "../../../src/tools/follow/modules.ts";
-import { Info } from "../../../src/tools/follow/server.ts";
+import { Info } from "../../../src/tools/common/server.ts";
 import type { DataType } from "../../../src/types/data_type.ts";
 import { BUILT_IN_MODULES } from "../../../src/types/derived.ts";
 import { HASH } from "../../../src/types/hash/mod.ts";

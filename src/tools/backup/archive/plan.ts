@@ -12,7 +12,7 @@
 
 import { SLOTS } from "../../../base/key_slot.ts";
 import { parseRanges } from "../../../base/slot_ranges.ts";
-import { count } from "../../follow/mod.ts";
+import { count } from "../../common/words.ts";
 import type { Slots, SnapshotName } from "./objects.ts";
 import type { Track } from "./timeline.ts";
 

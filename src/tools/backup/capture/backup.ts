@@ -5,12 +5,9 @@
 
 import { randomId } from "../../../base/random_id.ts";
 import { sleep } from "../../../base/sleep.ts";
-import {
-  count,
-  type Endpoint,
-  megabytes,
-  ServerError,
-} from "../../follow/mod.ts";
+import type { Endpoint } from "../../common/address.ts";
+import { ServerError } from "../../common/server.ts";
+import { count, megabytes } from "../../common/words.ts";
 import type { Archive } from "../archive/archive.ts";
 import { planAt } from "../archive/plan.ts";
 import { prune } from "../archive/retention.ts";

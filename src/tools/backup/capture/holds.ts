@@ -3,7 +3,8 @@
  * so that the log continues without a gap when one of them takes over.
  */
 
-import { addressOf, type Endpoint, ServerError } from "../../follow/mod.ts";
+import { addressText, type Endpoint } from "../../common/address.ts";
+import { ignoreServerError } from "../../common/server.ts";
 import type { CaptureParts, ShardLog } from "./shard_log.ts";
 import { SourceNode } from "./source_node.ts";
 
@@ -28,16 +29,16 @@ export class Holds {
     endpoint: Endpoint,
     request: (node: SourceNode) => Promise<void>,
   ): void {
-    const address = addressOf(endpoint);
+    const address = addressText(endpoint);
     const member = this.#members.get(address) ?? {
       node: new SourceNode(endpoint, this.#parts.connect),
       pending: undefined,
     };
     this.#members.set(address, member);
-    member.pending ??= request(member.node).catch((error) => {
-      // The log reports an unusable master, and a replica may be down or a Redis.
-      if (!(error instanceof ServerError)) throw error;
-    }).finally(() => member.pending = undefined);
+    // The log reports an unusable master, and a replica may be down or a Redis.
+    member.pending ??= request(member.node).catch(ignoreServerError).finally(
+      () => member.pending = undefined,
+    );
   }
 
   /** Moves the holds forward, and reports the latest time that can be restored. */
@@ -45,7 +46,7 @@ export class Holds {
     const addresses = new Set<string>();
     for (const { shard: { master, replicas }, chain } of logs) {
       for (const endpoint of [master, ...replicas]) {
-        addresses.add(addressOf(endpoint));
+        addresses.add(addressText(endpoint));
         this.#send(endpoint, async (node) => {
           if (chain !== undefined) {
             await node.hold(this.#parts.archiveId, chain.stored.offset);

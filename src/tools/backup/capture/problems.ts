@@ -2,7 +2,7 @@
 
 import { ConnectError } from "../../../base/connect_error.ts";
 import { LinkLost } from "../../../replication/protocol/mod.ts";
-import { ServerError } from "../../follow/mod.ts";
+import { ServerError } from "../../common/server.ts";
 import { StorageError } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";
 import { timeText } from "../words.ts";

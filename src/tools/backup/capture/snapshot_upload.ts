@@ -4,19 +4,18 @@
  * SSTable that the previous snapshot has is not even read from the server.
  */
 
-import { concatenated, fromText } from "../../../base/byte_string.ts";
+import { concatenated } from "../../../base/byte_string.ts";
 import { sha256Hex } from "../../../base/sha256.ts";
 import { sleep } from "../../../base/sleep.ts";
-import { VALKEY_VERSION } from "../../../base/version.ts";
 import {
   ARCHIVE_CAPABILITY,
   LinkLost,
-  MasterSession,
+  type MasterSession,
   Transfer,
-  typeCapabilities,
 } from "../../../replication/protocol/mod.ts";
-import { DATA_TYPES } from "../../../types/registry.ts";
-import { addressOf, type Endpoint, ServerError } from "../../follow/mod.ts";
+import { addressText, type Endpoint } from "../../common/address.ts";
+import { introduce, silentSession } from "../../common/replica.ts";
+import { ServerError } from "../../common/server.ts";
 import { catalogOf } from "../archive/catalog.ts";
 import {
   CHAINS,
@@ -37,12 +36,6 @@ const WAIT_MS = 20;
 const SILENCE_MS_MAX = 60_000;
 const STORE_ATTEMPTS_MAX = 5;
 const STORE_RETRY_MS = 1000;
-const SILENT_LOG = {
-  processId: 0,
-  debug: () => {},
-  notice: () => {},
-  warning: () => {},
-};
 
 interface Taken {
   readonly position: Position;
@@ -89,7 +82,7 @@ export class SnapshotUpload {
       await this.#awaitLog(position);
       const { offset, timeMs } = position;
       const snapshot = { chain: this.#chain.name, offset, timeMs };
-      const source = addressOf(this.#master);
+      const source = addressText(this.#master);
       const header = { engine, databases, source, files };
       await this.#store(() => archive.writeSnapshot(snapshot, header));
       return snapshot;
@@ -163,10 +156,10 @@ export class SnapshotUpload {
   async #takeRdb(): Promise<Taken> {
     const { open, platform: { clock } } = this.#parts;
     let heardMs = clock.monotonicMs();
-    const session = new MasterSession(await open(this.#master), SILENT_LOG, {
-      onHeard: () => heardMs = clock.monotonicMs(),
-      onLost: () => {},
-    });
+    const session = silentSession(
+      await open(this.#master),
+      () => heardMs = clock.monotonicMs(),
+    );
     const watchdog = setInterval(() => {
       if (clock.monotonicMs() - heardMs > SILENCE_MS_MAX) session.close();
     }, SILENCE_MS_MAX / 4);
@@ -191,16 +184,7 @@ export class SnapshotUpload {
   }
 
   async #requestRdb(session: MasterSession): Promise<Omit<Position, "timeMs">> {
-    const { user, password } = this.#master;
-    await session.introduce({
-      user: fromText(user) || null,
-      password: fromText(password) || null,
-      port: 0,
-      address: null,
-      version: VALKEY_VERSION,
-      hasChannel: false,
-      types: typeCapabilities(DATA_TYPES),
-    });
+    await introduce(session, this.#master, false);
     session.command("REPLCONF", "rdb-only", "1", "capa", ARCHIVE_CAPABILITY);
     const reply = await session.reply();
     if (reply.startsWith("-")) throw new LinkLost(reply.slice(1));

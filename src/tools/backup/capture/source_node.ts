@@ -2,13 +2,14 @@
 
 import { SLOTS } from "../../../base/key_slot.ts";
 import { RespError, type RespReply } from "../../../base/resp/client.ts";
+import type { Endpoint } from "../../common/address.ts";
 import {
   type Connect,
-  type Endpoint,
   Server,
   ServerError,
   textOf,
-} from "../../follow/mod.ts";
+  textsOf,
+} from "../../common/server.ts";
 import {
   decodeMarks,
   type Definitions,
@@ -62,10 +63,6 @@ const ALL_SLOTS: Slots = {
   importing: "",
   unassigned: "",
 };
-
-function textsOf(reply: RespReply): string[] {
-  return (reply as Replies).map(textOf);
-}
 
 function positionOf(reply: RespReply): Position {
   const [id, offset, timeMs] = textsOf(reply);

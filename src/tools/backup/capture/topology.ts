@@ -4,14 +4,9 @@
  */
 
 import { SLOTS } from "../../../base/key_slot.ts";
-import {
-  addressOf,
-  ClusterMap,
-  type Connect,
-  type Endpoint,
-  ServerError,
-  textOf,
-} from "../../follow/mod.ts";
+import { addressText, type Endpoint } from "../../common/address.ts";
+import { type Connect, ServerError, textOf } from "../../common/server.ts";
+import { ClusterMap } from "../../follow/mod.ts";
 import { STANDALONE } from "../words.ts";
 import { SourceNode, type Status } from "./source_node.ts";
 
@@ -66,7 +61,9 @@ export class Topology {
 
   async #ask(endpoint: Endpoint, hops: number): Promise<readonly Shard[]> {
     const current = this.#informant?.server.endpoint;
-    if (current === undefined || addressOf(current) !== addressOf(endpoint)) {
+    if (
+      current === undefined || addressText(current) !== addressText(endpoint)
+    ) {
       this.close();
       this.#informant = new SourceNode(endpoint, this.#connect);
     }

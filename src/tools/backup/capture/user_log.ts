@@ -1,7 +1,7 @@
 /** Archives the ACL users whenever they change. They are in no snapshot and no replication stream. */
 
-import type { RespReply } from "../../../base/resp/client.ts";
-import { type Endpoint, ServerError, textOf } from "../../follow/mod.ts";
+import type { Endpoint } from "../../common/address.ts";
+import { ServerError, textsOf } from "../../common/server.ts";
 import { userTimes } from "../archive/users.ts";
 import { Damage } from "../errors.ts";
 import type { CaptureParts } from "./shard_log.ts";
@@ -64,7 +64,7 @@ export class UserLog {
   async #usersOf({ server }: SourceNode): Promise<string[]> {
     if (this.#isRefused) return [];
     try {
-      return (await server.call("ACL", "LIST") as RespReply[]).map(textOf);
+      return textsOf(await server.call("ACL", "LIST"));
     } catch (error) {
       if (
         !(error instanceof ServerError &&

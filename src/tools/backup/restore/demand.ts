@@ -5,12 +5,12 @@ import {
   PAYLOAD_COPIES_MAX,
   WHOLE_VALUE_BYTES_MAX,
 } from "../../../base/limits.ts";
+import type { Info } from "../../common/server.ts";
+import { megabytes } from "../../common/words.ts";
 import {
   clientBytesMax,
   type Command,
-  type Info,
   isStoredWhole,
-  megabytes,
   PAYLOAD_BYTES_MIN,
   payloadKind,
   type SnapshotKey,

@@ -8,13 +8,9 @@ import {
   isError,
   lineOf,
 } from "../../../base/resp/replies.ts";
-import {
-  type Command,
-  type Info,
-  Pipeline,
-  SERIES_TYPE,
-  seriesLinksOf,
-} from "../../follow/mod.ts";
+import { Pipeline } from "../../common/pipeline.ts";
+import type { Info } from "../../common/server.ts";
+import { type Command, SERIES_TYPE, seriesLinksOf } from "../../follow/mod.ts";
 import { Refusal } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";
 import { barText } from "../words.ts";
@@ -185,10 +181,7 @@ export async function takeInventory(
   );
   const info = await process.server.info("default", "search");
   const { keys } = info;
-  const pipeline = new Pipeline(await process.open(), {
-    onPush: () => {},
-    onLost: () => {},
-  });
+  const pipeline = new Pipeline(await process.open());
   const inventory: Inventory = {
     engine: engineOf(info),
     counts: new Map(),
@@ -198,9 +191,9 @@ export async function takeInventory(
   };
   let scannedKeys = 0;
   try {
-    for (const [, db] of info.lines(/^db(\d+):/gm)) {
-      inventory.counts.set(Number(db), new Map());
-      await callAll(pipeline, [["SELECT", db]], () => {});
+    for (const db of info.databases) {
+      inventory.counts.set(db, new Map());
+      await callAll(pipeline, [["SELECT", String(db)]], () => {});
       let cursor = "0";
       do {
         process.check();
@@ -214,7 +207,7 @@ export async function takeInventory(
             names = elementsOf(list)!.map((name) => bulkOf(name)!);
           },
         );
-        await addKeys(inventory, pipeline, Number(db), names);
+        await addKeys(inventory, pipeline, db, names);
         scannedKeys += names.length;
         screen.status(LABEL, `${LABEL}: ${barText(scannedKeys / keys)}`);
       } while (cursor !== "0");

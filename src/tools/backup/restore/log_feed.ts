@@ -10,7 +10,8 @@ import { ListenError } from "../../../base/listen_error.ts";
 import { randomId } from "../../../base/random_id.ts";
 import type { ToolPlatform } from "../../../base/tool_platform.ts";
 import { writeAll } from "../../../base/write_all.ts";
-import { CommandSplitter, ServerError } from "../../follow/mod.ts";
+import { ServerError } from "../../common/server.ts";
+import { CommandSplitter } from "../../follow/mod.ts";
 
 export const LOOPBACK = "127.0.0.1";
 /** The dynamic ports, of which a free one is found by trying. */

@@ -2,14 +2,13 @@
 
 import { fromText } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
+import { type Server, ServerError } from "../../common/server.ts";
 import {
   type ClusterNode,
   type Command,
   conflictsOf,
   definitionsOf,
   inverseOf,
-  type Server,
-  ServerError,
   writingCommands,
 } from "../../follow/mod.ts";
 import { SKIP } from "../archive/plan.ts";

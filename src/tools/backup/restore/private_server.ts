@@ -4,12 +4,8 @@ import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import type { RunningProgram, Stream } from "../../../base/interfaces.ts";
 import { RespClient } from "../../../base/resp/client.ts";
 import { sleep } from "../../../base/sleep.ts";
-import {
-  type Endpoint,
-  type Info,
-  Server,
-  ServerError,
-} from "../../follow/mod.ts";
+import type { Endpoint } from "../../common/address.ts";
+import { type Info, Server, ServerError } from "../../common/server.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
 import { Refusal } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";

@@ -1,6 +1,8 @@
 /** The command `restore`: stages all data locally, and only then writes to the target. */
 
-import { type Cluster, count, type Endpoint } from "../../follow/mod.ts";
+import type { Endpoint } from "../../common/address.ts";
+import { count } from "../../common/words.ts";
+import type { Cluster } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
 import { Omissions } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";

@@ -1,7 +1,7 @@
 /** Waits for the background work of a target that decides whether it has room. */
 
 import { sleep } from "../../../base/sleep.ts";
-import type { Info, Server } from "../../follow/mod.ts";
+import type { Info, Server } from "../../common/server.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 
 const LABEL = "Waiting for the target";

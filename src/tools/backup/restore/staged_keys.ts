@@ -1,12 +1,8 @@
 /** Reads the keys that a restore takes from its staged files. */
 
 import { keySlot } from "../../../base/key_slot.ts";
-import {
-  type Intake,
-  RdbCodec,
-  ServerError,
-  type SnapshotKey,
-} from "../../follow/mod.ts";
+import { ServerError } from "../../common/server.ts";
+import { type Intake, RdbCodec, type SnapshotKey } from "../../follow/mod.ts";
 import { OWNED, SECONDARY } from "../archive/plan.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { progressText } from "../words.ts";

@@ -1,18 +1,17 @@
 /** The server or cluster that is restored into, and the loading of keys. */
 
+import type { Endpoint } from "../../common/address.ts";
+import { type Server, ServerError } from "../../common/server.ts";
+import { count } from "../../common/words.ts";
 import {
   blessingOf,
   Cluster,
   type ClusterNode,
   type Command,
   copyDefinitions,
-  count,
   defineMissing,
-  type Endpoint,
   type Intake,
   intakeOf,
-  type Server,
-  ServerError,
   type SnapshotKey,
   writingCommands,
 } from "../../follow/mod.ts";

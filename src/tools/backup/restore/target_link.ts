@@ -1,17 +1,13 @@
 /** A pipelined connection to one master of the target. The first failure ends the restore. */
 
-import { fromText, toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
-import { RespClient, RespError } from "../../../base/resp/client.ts";
+import { RespClient } from "../../../base/resp/client.ts";
 import { isError, lineOf } from "../../../base/resp/replies.ts";
 import { RELAY_CAPABILITY } from "../../../replication/protocol/mod.ts";
-import {
-  addressOf,
-  type Command,
-  type Endpoint,
-  Pipeline,
-  ServerError,
-} from "../../follow/mod.ts";
+import { addressText, type Endpoint } from "../../common/address.ts";
+import { Pipeline } from "../../common/pipeline.ts";
+import { authenticate, ServerError } from "../../common/server.ts";
+import type { Command } from "../../follow/mod.ts";
 import type { BackupParts } from "../parts.ts";
 
 /** A flush of a large data set, or a stall of the LSM engine, can take minutes. */
@@ -20,6 +16,10 @@ const SILENCE_MS_MAX = 300_000;
 const TICK_MS = 250;
 const LOGIN_MS_MAX = 10_000;
 const PENDING_BYTES_MAX = 4 * 1024 * 1024;
+
+function errorIn(reply: Uint8Array | undefined): string | undefined {
+  return reply && isError(reply) ? lineOf(reply) : undefined;
+}
 
 /** Commands in order, without waiting for each reply. */
 export class TargetLink {
@@ -34,7 +34,6 @@ export class TargetLink {
   private constructor(stream: Stream, name: string) {
     this.name = name;
     const pipeline = this.#pipeline = new Pipeline(stream, {
-      onPush: () => {},
       onLost: (reason) => this.#problem ??= `cannot be reached: ${reason}`,
     });
     let [heardBytes, silentMs] = [0, 0];
@@ -52,17 +51,9 @@ export class TargetLink {
     parts: BackupParts,
     endpoint: Endpoint,
   ): Promise<TargetLink> {
-    const { user, password } = endpoint;
-    const name = addressOf(endpoint);
+    const name = addressText(endpoint);
     const client = new RespClient(await parts.open(endpoint), LOGIN_MS_MAX);
-    if (password !== "") {
-      const words = [...user === "" ? [] : [user], password].map(fromText);
-      const reply = await client.call("AUTH", ...words);
-      if (reply instanceof RespError) {
-        client.close();
-        throw new ServerError(`${name} replied: ${toText(reply.text)}`);
-      }
-    }
+    await authenticate(client, endpoint, `${name} replied: `);
     // With it, AiKv takes the commands that rebuild a large stream, as it does from a log.
     await client.call("REPLCONF", "capa", RELAY_CAPABILITY);
     return new TargetLink(client.stream, name);
@@ -83,30 +74,20 @@ export class TargetLink {
   ): void {
     this.select(db);
     const [name] = command;
-    this.#pipeline.send({
-      bytes: this.#pipeline.write(command),
-      repliesLeft: 1,
-      onReply: (reply) => {
-        const error = isError(reply) ? lineOf(reply) : undefined;
-        if (error?.startsWith("BUSYKEY")) this.existingKeys++;
-        else if (error !== undefined) {
-          this.#problem ??= `replied to ${name} with: ${error}`;
-        }
-        onReply(reply);
-      },
-      onLost: () => onReply(undefined),
+    this.#pipeline.call([command], (reply) => {
+      const error = errorIn(reply);
+      if (error?.startsWith("BUSYKEY")) this.existingKeys++;
+      else if (error !== undefined) {
+        this.#problem ??= `replied to ${name} with: ${error}`;
+      }
+      onReply(reply);
     });
   }
 
   /** The error that a command gets, if any. It does not end the restore, unless the link is lost. */
   errorOf(command: Command): Promise<string | undefined> {
     return new Promise((resolve) =>
-      this.#pipeline.send({
-        bytes: this.#pipeline.write(command),
-        repliesLeft: 1,
-        onReply: (reply) => resolve(isError(reply) ? lineOf(reply) : undefined),
-        onLost: () => resolve(undefined),
-      })
+      this.#pipeline.call([command], (reply) => resolve(errorIn(reply)))
     );
   }
 

@@ -1,6 +1,8 @@
 /** `restore --users`: gives every node of the target the ACL users of the backup. */
 
-import { type Cluster, count, ServerError } from "../../follow/mod.ts";
+import { ServerError } from "../../common/server.ts";
+import { count } from "../../common/words.ts";
+import type { Cluster } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
 import { usersAt } from "../archive/users.ts";
 import { Refusal } from "../errors.ts";

@@ -2,7 +2,7 @@
 
 import { Backoff } from "../../../base/backoff.ts";
 import { sleep } from "../../../base/sleep.ts";
-import { duration } from "../../follow/mod.ts";
+import { duration } from "../../common/words.ts";
 import { Interrupted, Refusal, StorageError } from "../errors.ts";
 import { type BackupParts, checkInterrupt, warn } from "../parts.ts";
 import { Lease, LOCKS, RENEWAL_MS } from "./lease.ts";

@@ -3,6 +3,7 @@
 import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { directoryOf } from "../../../base/path.ts";
+import { sleep } from "../../../base/sleep.ts";
 import { Refusal, StorageError } from "../errors.ts";
 import {
   type Lock,
@@ -78,7 +79,7 @@ export class DirectoryStorage implements Storage {
   get(name: string): Promise<Uint8Array | undefined> {
     return this.#guarded(async () => {
       // Signals are handled in between.
-      await new Promise((resolve) => setTimeout(resolve));
+      await sleep(0);
       try {
         return this.#files.readFile(`${this.location}/${name}`);
       } catch (error) {

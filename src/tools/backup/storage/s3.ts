@@ -10,11 +10,13 @@ import {
   type S3ServiceException,
 } from "@aws-sdk/client-s3";
 import { concatenated } from "../../../base/byte_string.ts";
+import { within } from "../../../base/sleep.ts";
 import { clientOf } from "./s3_client.ts";
 import type { Bucket, Resumable, S3Settings, StoredObject } from "./storage.ts";
 
 /** A request is abandoned after this long. Objects have at most about 8 MiB. */
 const REQUEST_MS_MAX = 60_000;
+const TIMED_OUT = Symbol();
 const PARTIAL_CONTENT = 206;
 /** The statuses for a range of an object that has been replaced. */
 const STALE_RANGE = [412, 416];
@@ -49,19 +51,11 @@ async function limited<Result>(
   request: (options: RequestOptions) => Promise<Result>,
 ): Promise<Result> {
   const controller = new AbortController();
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => {
-      reject(new Error("the request timed out"));
-      controller.abort();
-    }, REQUEST_MS_MAX);
-  });
-  try {
-    const abortSignal = controller.signal;
-    return await Promise.race([request({ abortSignal }), timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const work = request({ abortSignal: controller.signal });
+  const result = await within(work, REQUEST_MS_MAX, TIMED_OUT);
+  if (result !== TIMED_OUT) return result;
+  controller.abort();
+  throw new Error("the request timed out");
 }
 
 class S3Bucket implements Bucket {

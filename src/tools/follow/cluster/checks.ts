@@ -1,6 +1,6 @@
 /** Whether one cluster can take the place of another, from what both tell of themselves. */
 
-import { count } from "../_words.ts";
+import { count } from "../../common/words.ts";
 import {
   checkData,
   checkKeys,

@@ -1,7 +1,13 @@
 /** A cluster as it is asked about itself and told things: one connection to each node. */
 
-import type { Endpoint } from "../options.ts";
-import { type Connect, Server, ServerError, textOf } from "../server.ts";
+import { within } from "../../../base/sleep.ts";
+import type { Endpoint } from "../../common/address.ts";
+import {
+  type Connect,
+  Server,
+  ServerError,
+  textOf,
+} from "../../common/server.ts";
 import { ClusterMap, type ClusterNode } from "./cluster_map.ts";
 import { isMigrating } from "./migrations.ts";
 
@@ -131,12 +137,7 @@ export class Cluster {
         }
       });
     });
-    let timer: ReturnType<typeof setTimeout> | undefined = undefined;
-    const patience = new Promise((resolve) =>
-      timer = setTimeout(resolve, this.#patienceMs)
-    );
-    await Promise.race([Promise.all(asked), patience]);
-    clearTimeout(timer);
+    await within(Promise.all(asked), this.#patienceMs, undefined);
     // Those that come later are nobody's.
     return new Map(answers);
   }

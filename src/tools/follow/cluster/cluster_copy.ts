@@ -3,12 +3,11 @@
  * after the followers that do the work.
  */
 
-import type { Clock, Stream } from "../../../base/interfaces.ts";
+import type { Clock } from "../../../base/interfaces.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
-import type { RdbForm } from "../../../replication/protocol/mod.ts";
-import type { Endpoint } from "../options.ts";
-import { type Server, ServerError, textOf } from "../server.ts";
+import { sleep } from "../../../base/sleep.ts";
+import { ignoreServerError, type Server, textOf } from "../../common/server.ts";
 import type { Cluster } from "./cluster.ts";
 import { CommandKinds, type KeyRange } from "./source/command_kinds.ts";
 import {
@@ -19,42 +18,36 @@ import {
 } from "./definitions.ts";
 import { copyLibraries, librariesOf } from "./functions.ts";
 import type { Order } from "./orders.ts";
+import type { CopySettings } from "./shard/context.ts";
 import { Shards } from "./shards.ts";
-import { Signal } from "./links/signal.ts";
-import type { RdbCodec } from "./snapshot/codec.ts";
-import type { Intake } from "./snapshot/intake.ts";
+import { Signal } from "./signal.ts";
 import { Target } from "./target/target.ts";
 
 /** Both clusters are looked at so often, and when something is strange. */
 const PERIOD_MS = 1000;
 const PERIOD_MS_MIN = 100;
 
-/** Dependencies of {@linkcode ClusterCopy}. */
-export interface CopyParts {
+/** The clusters to copy between, and the state in which the copy begins. */
+export interface CopyOptions extends CopySettings {
   readonly clock: Clock;
-  readonly codec: RdbCodec;
-  readonly intake: Intake;
+
   readonly from: Cluster;
   readonly to: Cluster;
-  readonly isAikv: boolean;
-  /** The form in which an AiKv is asked for data that go to another kind of server. */
-  readonly form?: RdbForm;
-  /** Whether the old cluster may have other databases than the first. */
-  readonly hasDatabases: boolean;
+
   /** Number of the last database with keys in either cluster; -1 if there are none. */
   readonly highestDatabase: number;
   /** The new cluster has no keys. */
   readonly isFresh: boolean;
-  open(endpoint: Endpoint): Promise<Stream>;
+
   /** Another run of the program wants something. */
   onOrder(order: Order): void;
 }
 
-/** See the top of the file. */
+/** The followers of all shards, the target, and the definitions and functions that go with the keys. */
 export class ClusterCopy {
   readonly target: Target;
   readonly shards: Shards;
-  readonly #parts: CopyParts;
+  readonly #options: CopyOptions;
   readonly #signal = new Signal();
   #areFunctionsStale = true;
   /** Target masters that have the functions, by their ids. */
@@ -68,14 +61,13 @@ export class ClusterCopy {
   /** Search definitions that the target has refused. The keys are copied all the same. */
   readonly warnings = new Set<string>();
 
-  private constructor(parts: CopyParts, kinds: CommandKinds) {
-    this.#parts = parts;
-    const { clock, from, to, open } = parts;
-    this.target = new Target({
+  private constructor(options: CopyOptions, kinds: CommandKinds) {
+    this.#options = options;
+    const { clock, from, to, open } = options;
+    this.target = new Target(to, {
       clock,
-      cluster: to,
       open,
-      onOrder: parts.onOrder,
+      onOrder: options.onOrder,
       onExpired: (slot, id) => {
         for (const follower of this.shards.followers) {
           follower.noteExpired(slot, id);
@@ -84,28 +76,24 @@ export class ClusterCopy {
       onChange: () => this.#signal.notify(),
     });
     this.shards = new Shards(from, {
+      ...options,
       kinds,
       times: {
         monotonicMs: () => clock.monotonicMs(),
         targetMs: () => clock.nowMs(),
       },
       target: this.target,
-      codec: parts.codec,
-      intake: parts.intake,
-      isAikv: parts.isAikv,
-      form: parts.form,
-      hasDatabases: parts.hasDatabases,
+
       emptyTarget: from.isSingle ? () => emptied(to) : undefined,
       databases: new Set(
-        Array.from({ length: parts.highestDatabase + 1 }, (_, db) => db),
+        Array.from({ length: options.highestDatabase + 1 }, (_, db) => db),
       ).add(0),
-      open,
       onFunctions: () => {
         this.#areFunctionsStale = true;
         this.#signal.notify();
       },
       onDefinition: (command) => {
-        if (!parts.isAikv) this.#definitions.push(command);
+        if (!options.isAikv) this.#definitions.push(command);
         this.#signal.notify();
       },
       onConfusion: () => this.#signal.notify(),
@@ -115,25 +103,27 @@ export class ClusterCopy {
         this.#crash = error;
         this.#signal.notify();
       },
-    }, parts.isFresh);
+    }, options.isFresh);
   }
 
   /** Begins; both clusters must have been asked for their maps. */
-  static async start(parts: CopyParts): Promise<ClusterCopy> {
-    const { from } = parts;
+  static async start(options: CopyOptions): Promise<ClusterCopy> {
+    const { from } = options;
     const answers = await from.ask(from.map.masters, newerCommands);
     const newer = new Map([...answers.values()].flatMap((one) => [...one]));
-    return new ClusterCopy(parts, new CommandKinds(newer));
+    return new ClusterCopy(options, new CommandKinds(newer));
   }
 
   /** Looks after everything until it is closed. */
   async run(): Promise<void> {
-    const { from, to, clock } = this.#parts;
+    const { from, to, clock } = this.#options;
     // An index with SKIPINITIALSCAN would miss the keys that arrive before it.
     await this.#copyDefinitions();
     while (!this.#isClosed) {
       const startMs = clock.monotonicMs();
-      await Promise.all([from.refresh(), to.refresh()].map(orAbsent));
+      await Promise.all(
+        [from, to].map((one) => one.refresh().catch(ignoreServerError)),
+      );
       if (this.#isClosed) return;
       await this.target.maintain();
       this.shards.update();
@@ -143,12 +133,12 @@ export class ClusterCopy {
       if (this.#crash !== undefined) throw this.#crash;
       await this.#signal.wait(PERIOD_MS);
       const restMs = PERIOD_MS_MIN - (clock.monotonicMs() - startMs);
-      if (restMs > 0) await new Promise((wake) => setTimeout(wake, restMs));
+      if (restMs > 0) await sleep(restMs);
     }
   }
 
   async #copyFunctions(): Promise<void> {
-    const { from, to } = this.#parts;
+    const { from, to } = this.#options;
     const have = this.#haveFunctions;
     if (this.#areFunctionsStale) have.clear();
     const masters = to.map.masters.filter(({ id }) => !have.has(id));
@@ -166,7 +156,7 @@ export class ClusterCopy {
 
   /** An AiKv is asked for its search definitions. Those of a Redis come in its snapshot and stream. */
   async #copyDefinitions(): Promise<void> {
-    const { from, to, isAikv } = this.#parts;
+    const { from, to, isAikv } = this.#options;
     const [wanted] = isAikv
       ? (await from.ask(from.map.masters.slice(0, 1), definitionsOf)).values()
       : [];
@@ -188,7 +178,7 @@ export class ClusterCopy {
 
   /** Gives the target the settings back that it had. */
   async restoreTarget(): Promise<void> {
-    const { to } = this.#parts;
+    const { to } = this.#options;
     await to.ask(to.map.masters, (server) => this.target.restore(server));
   }
 
@@ -206,14 +196,6 @@ export async function emptied(cluster: Cluster): Promise<void> {
     cluster.map.masters,
     (server) => server.call("FLUSHALL", "ASYNC"),
   );
-}
-
-async function orAbsent(result: Promise<unknown>): Promise<void> {
-  try {
-    await result;
-  } catch (error) {
-    if (!(error instanceof ServerError)) throw error;
-  }
 }
 
 /** Where the keys are of a server's commands, by their names. */

@@ -5,15 +5,19 @@
  */
 
 import { SLOTS } from "../../../base/key_slot.ts";
+import type { Address } from "../../common/address.ts";
+import {
+  NODE_FIELD,
+  nodeFieldsOf,
+  type NodeLine,
+  nodeLineOf,
+} from "../../common/node_lines.ts";
 
 /** A node as others find it. */
-export interface ClusterNode {
-  /** 40 hexadecimal digits. */
-  readonly id: string;
-  readonly host: string;
-  readonly port: number;
+export interface ClusterNode extends NodeLine, Address {
   readonly isMaster: boolean;
-  /** Id of the master that it follows; empty if it is one. */
+  readonly epoch: number;
+  /** The ID of the master that it follows; empty if it is one. */
   readonly masterId: string;
 }
 
@@ -26,15 +30,7 @@ export interface NodesAnswer {
   readonly isMigrating?: boolean;
 }
 
-interface Line extends ClusterNode {
-  readonly isMyself: boolean;
-  readonly epoch: number;
-  readonly slots: readonly (readonly [first: number, last: number])[];
-  /** Slots that are moved there or away step by step. */
-  readonly moving: number;
-}
-
-/** See the top of the file. */
+/** The nodes of a cluster and the owners of its slots, merged from several answers. */
 export class ClusterMap {
   readonly nodes: ReadonlyMap<string, ClusterNode>;
   /** By slot. */
@@ -43,17 +39,27 @@ export class ClusterMap {
   readonly movingSlots: number;
 
   constructor(answers: readonly NodesAnswer[]) {
-    const lines = new Map<string, Line>();
-    for (const answer of answers) {
-      for (const line of linesOf(answer)) {
-        if (line.isMyself || !lines.has(line.id)) lines.set(line.id, line);
+    const lines = new Map<string, ClusterNode>();
+    for (const { host, text } of answers) {
+      for (const fields of nodeFieldsOf(text)) {
+        const line = nodeLineOf(fields);
+        if (!line.isAsked && lines.has(line.id)) continue;
+        lines.set(line.id, {
+          ...line,
+          host: line.ip || host,
+          isMaster: fields[NODE_FIELD.flags].split(",").includes("master"),
+          epoch: Number(fields[NODE_FIELD.epoch]),
+          masterId: line.master ?? "",
+        });
       }
     }
     this.nodes = lines;
-    const owners: (Line | undefined)[] = new Array(SLOTS).fill(undefined);
+    const owners: (ClusterNode | undefined)[] = new Array(SLOTS).fill(
+      undefined,
+    );
     for (const line of lines.values()) {
       if (!line.isMaster) continue;
-      for (const [first, last] of line.slots) {
+      for (const { first, last } of line.slots) {
         for (let slot = first; slot <= last; slot++) {
           const other = owners[slot];
           if (other === undefined || other.epoch < line.epoch) {
@@ -64,7 +70,7 @@ export class ClusterMap {
     }
     this.owners = owners;
     this.movingSlots = [...lines.values()]
-      .reduce((sum, { moving }) => sum + moving, 0) +
+      .reduce((sum, { openSlots }) => sum + openSlots.length, 0) +
       Number(answers.some(({ isMigrating }) => isMigrating));
   }
 
@@ -79,29 +85,4 @@ export class ClusterMap {
   get missingSlots(): number {
     return this.owners.filter((owner) => owner === undefined).length;
   }
-}
-
-function linesOf({ host, text }: NodesAnswer): Line[] {
-  return text.split("\n").filter((line) => line !== "").map((line) => {
-    const [id, address, flagText, master, , , epoch, , ...slots] = line.trim()
-      .split(" ");
-    const flags = flagText.split(",");
-    // 10.0.0.5:6379@16379,name.example
-    const place = /^(.*):(\d+)(?:@|$)/.exec(address.split(",")[0]);
-    return {
-      id,
-      host: place?.[1] || host,
-      port: Number(place?.[2] ?? 0),
-      isMaster: flags.includes("master"),
-      masterId: master === "-" ? "" : master,
-      isMyself: flags.includes("myself"),
-      epoch: Number(epoch),
-      slots: slots.filter((range) => !range.startsWith("["))
-        .map((range) => {
-          const [first, last = first] = range.split("-").map(Number);
-          return [first, last] as const;
-        }),
-      moving: slots.filter((range) => range.startsWith("[")).length,
-    };
-  });
 }

@@ -5,12 +5,12 @@ import type { Stream } from "../../../base/interfaces.ts";
 import { keySlot } from "../../../base/key_slot.ts";
 import type { Part } from "../../../base/resp/encoder.ts";
 import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
-import { count } from "../_words.ts";
+import type { Endpoint } from "../../common/address.ts";
+import { count } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
 import { type Found, risk } from "../finding.ts";
 import { modulesOf } from "../modules.ts";
-import type { Endpoint } from "../options.ts";
-import { type Info, ServerError } from "../server.ts";
+import { type Info, ServerError } from "../../common/server.ts";
 import { SERIES_TYPE } from "./snapshot/payload_kind.ts";
 import { seriesLinksOf } from "./source/series_links.ts";
 import { SourceReader } from "./source/source_reader.ts";
@@ -57,8 +57,8 @@ async function checkRules(
   const reader = await SourceReader.open(await open(endpoint), endpoint);
   let [total, example] = [0, ""];
   try {
-    for (const [, db] of info.lines(/^db(\d+):/gm)) {
-      for await (const [name, reply] of seriesOf(reader, Number(db))) {
+    for (const db of info.databases) {
+      for await (const [name, reply] of seriesOf(reader, db)) {
         for (const { destination } of seriesLinksOf(reply).rules) {
           if (keySlot(toBytes(destination)) === keySlot(name)) continue;
           example ||= brokenRuleText(fromBytes(name), destination);

@@ -1,7 +1,7 @@
 /** Search indexes, aliases, synonyms and dictionaries, which any node takes for its whole cluster. */
 
 import type { RespReply } from "../../../base/resp/client.ts";
-import { type Server, ServerError, textOf } from "../server.ts";
+import { type Server, ServerError, textsOf } from "../../common/server.ts";
 
 /** A command, as texts. */
 export type Definition = readonly string[];
@@ -12,7 +12,7 @@ export async function definitionsOf(
 ): Promise<Definition[] | undefined> {
   try {
     const reply = await server.call("FT._DUMP");
-    return (reply as RespReply[][]).map((words) => words.map(textOf));
+    return (reply as RespReply[][]).map(textsOf);
   } catch (error) {
     if (error instanceof ServerError && /unknown command/.test(error.message)) {
       return undefined;

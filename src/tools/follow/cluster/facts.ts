@@ -1,8 +1,8 @@
 /** All that a cluster tells of itself before anything is changed. */
 
-import { count, megabytes } from "../_words.ts";
+import { count, megabytes } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
-import { Info, type Server } from "../server.ts";
+import { Info } from "../../common/server.ts";
 import type { Cluster } from "./cluster.ts";
 import { DATA_TYPES } from "../../../types/registry.ts";
 
@@ -40,7 +40,7 @@ export async function clusterFactsOf(
     info: await server.infoWithDatatypes(),
     settings: await server.settings(),
     users: await server.users(),
-    refusals: await refusalsOf(server, commands),
+    refusals: await server.refusalsOf(commands),
   }));
   const all = [...answers.values()];
   const infos = all.map(({ info }) => info);
@@ -57,18 +57,6 @@ export async function clusterFactsOf(
     masterCount: masters.length,
     infos,
   };
-}
-
-async function refusalsOf(
-  server: Server,
-  commands: readonly (readonly string[])[],
-): Promise<ReadonlyMap<string, string>> {
-  const refusals = new Map<string, string>();
-  for (const command of commands) {
-    const refusal = await server.refusalOf(...command);
-    if (refusal !== undefined) refusals.set(command[0], refusal);
-  }
-  return refusals;
 }
 
 /** INFO of all masters as if they were one server. */

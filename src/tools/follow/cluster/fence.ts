@@ -4,7 +4,7 @@
  * they answer NOREPLICAS. Reading goes on. What the setting was before stands in it.
  */
 
-import type { Server } from "../server.ts";
+import type { Server } from "../../common/server.ts";
 
 /** No cluster has so many replicas. */
 const FENCE = 1_000_000_000;

@@ -1,7 +1,7 @@
 /** Figures of all shards of the source, as their masters and their followers have them. */
 
 import type { Clock } from "../../../base/interfaces.ts";
-import type { Info } from "../server.ts";
+import type { Info } from "../../common/server.ts";
 import type { Cluster } from "./cluster.ts";
 import type { ClusterNode } from "./cluster_map.ts";
 import type { ShardFigures } from "./progress.ts";

@@ -1,7 +1,6 @@
 /** Libraries of functions, which every master of a cluster has. */
 
-import type { RespReply } from "../../../base/resp/client.ts";
-import { type Server, textOf } from "../server.ts";
+import { recordsOf, type Server } from "../../common/server.ts";
 
 /** Source texts by the names of the libraries. */
 export type Libraries = ReadonlyMap<string, string>;
@@ -10,11 +9,7 @@ export type Libraries = ReadonlyMap<string, string>;
 export async function librariesOf(server: Server): Promise<Libraries> {
   const reply = await server.call("FUNCTION", "LIST", "WITHCODE");
   return new Map(
-    (reply as readonly (readonly RespReply[])[]).map((fields) => {
-      const valueOf = (name: string) =>
-        textOf(fields[fields.findIndex((field) => textOf(field) === name) + 1]);
-      return [valueOf("library_name"), valueOf("library_code")];
-    }),
+    recordsOf(reply).map((one) => [one.library_name, one.library_code]),
   );
 }
 

@@ -1,7 +1,12 @@
 /** Atomic slot migrations, which `CLUSTER NODES` does not show. */
 
-import type { RespReply } from "../../../base/resp/client.ts";
-import { Info, type Server, ServerError, textOf } from "../server.ts";
+import {
+  Info,
+  recordsOf,
+  type Server,
+  ServerError,
+  textOf,
+} from "../../common/server.ts";
 
 const ENDED = ["success", "failed", "cancelled"];
 
@@ -12,10 +17,7 @@ export async function isMigrating(server: Server): Promise<boolean> {
     const tasks = info.get("cluster_slot_migration_active_tasks");
     if (tasks !== "") return Number(tasks) > 0;
     const jobs = await server.call("CLUSTER", "GETSLOTMIGRATIONS");
-    return (jobs as readonly (readonly RespReply[])[]).some((job) => {
-      const fields = job.map(textOf);
-      return !ENDED.includes(fields[fields.indexOf("state") + 1]);
-    });
+    return recordsOf(jobs).some(({ state }) => !ENDED.includes(state));
   } catch (error) {
     // A server that has neither command has no such migrations.
     if (error instanceof ServerError && !error.isAbsence) return false;

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { count } from "../_words.ts";
+import { count } from "../../common/words.ts";
 import { highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
 import type { Finding } from "../finding.ts";
@@ -13,7 +13,7 @@ import { tellFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import type { MovingOptions } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
-import { Server, ServerError } from "../server.ts";
+import { Server, ServerError } from "../../common/server.ts";
 import { SwitchError } from "../switch.ts";
 import { checkClusters, checkMaps } from "./checks.ts";
 import { Cluster } from "./cluster.ts";

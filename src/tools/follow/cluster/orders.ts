@@ -9,8 +9,14 @@
 
 import type { Stream } from "../../../base/interfaces.ts";
 import { RespClient, RespError } from "../../../base/resp/client.ts";
-import type { Endpoint } from "../options.ts";
-import { type Server, ServerError, textOf } from "../server.ts";
+import type { Endpoint } from "../../common/address.ts";
+import {
+  authenticate,
+  type Server,
+  ServerError,
+  textOf,
+  textsOf,
+} from "../../common/server.ts";
 
 export const ORDERS = "aikv-follow";
 /** The other run may take this much longer than it may hold back writes. */
@@ -35,7 +41,7 @@ export function orderOf(message: string): Order | undefined {
 /** Whether another run follows. */
 export async function isFollowed(server: Server): Promise<boolean> {
   const reply = await server.call("PUBSUB", "NUMSUB", ORDERS);
-  return Number(textOf((reply as readonly Uint8Array[])[1])) > 0;
+  return Number(textsOf(reply)[1]) > 0;
 }
 
 /** Tells the other run how it goes. */
@@ -62,9 +68,7 @@ export async function giveOrder(
   const timeoutMs = order.holdMs + PATIENCE_MS;
   const listener = new RespClient(await open(endpoint), timeoutMs);
   try {
-    const { user, password } = endpoint;
-    const names = user === "" ? [] : [user];
-    if (password !== "") await listener.call("AUTH", ...names, password);
+    await authenticate(listener, endpoint);
     const reply = await listener.call("SUBSCRIBE", `${ORDERS}:${order.id}`);
     if (reply instanceof RespError) throw new ServerError(reply.text);
     await server.call("PUBLISH", ORDERS, `switch ${order.id} ${order.holdMs}`);

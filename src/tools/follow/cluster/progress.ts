@@ -1,6 +1,6 @@
 /** How far one cluster has come with being like another, for people, and whether it is. */
 
-import { count, duration, megabytes } from "../_words.ts";
+import { count, duration, megabytes } from "../../common/words.ts";
 
 /** Figures of a shard of the source and its follower at one time. */
 export interface ShardFigures {

@@ -4,7 +4,8 @@
 
 import type { Cluster } from "./cluster.ts";
 import type { ClusterMap, ClusterNode } from "./cluster_map.ts";
-import { type FollowerParts, ShardFollower } from "./shard/shard_follower.ts";
+import type { CopyContext } from "./shard/context.ts";
+import { ShardFollower } from "./shard/shard_follower.ts";
 
 interface Shard {
   readonly follower: ShardFollower;
@@ -15,7 +16,7 @@ interface Shard {
 /** See the top of the file. */
 export class Shards {
   readonly #cluster: Cluster;
-  readonly #parts: FollowerParts;
+  readonly #context: CopyContext;
   readonly #isFresh: boolean;
   #shards: Shard[] = [];
   #map: ClusterMap | undefined = undefined;
@@ -23,9 +24,9 @@ export class Shards {
   readonly #followed = new Map<string, string>();
 
   /** @param isFresh whether the target has no keys */
-  constructor(cluster: Cluster, parts: FollowerParts, isFresh: boolean) {
+  constructor(cluster: Cluster, context: CopyContext, isFresh: boolean) {
     this.#cluster = cluster;
-    this.#parts = parts;
+    this.#context = context;
     this.#isFresh = isFresh;
   }
 
@@ -78,8 +79,12 @@ export class Shards {
     if (shard === undefined) {
       // Keys of a shard that comes later may have been moved there.
       const takesSnapshot = this.#isFresh && this.#shards.length === 0;
-      const follower = new ShardFollower(this.#parts, endpoint, takesSnapshot);
-      follower.run().catch((error) => this.#parts.onCrash(error));
+      const follower = new ShardFollower(
+        this.#context,
+        endpoint,
+        takesSnapshot,
+      );
+      follower.run().catch((error) => this.#context.onCrash(error));
       return { follower, masterId: master.id };
     }
     const { host, port } = shard.follower.endpoint;

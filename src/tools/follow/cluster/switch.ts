@@ -11,25 +11,18 @@
  * Up to 3 all can be as before. Should this program die, the pause ends by itself.
  */
 
-import type { Clock } from "../../../base/interfaces.ts";
-import { count } from "../_words.ts";
-import { type Info, type Server, ServerError } from "../server.ts";
-import { SwitchError } from "../switch.ts";
+import { count } from "../../common/words.ts";
+import { type Info, type Server, ServerError } from "../../common/server.ts";
+import { type Cutover, SwitchError } from "../switch.ts";
 import type { Cluster, Crew } from "./cluster.ts";
 import type { ClusterCopy } from "./cluster_copy.ts";
 import type { ClusterNode } from "./cluster_map.ts";
 import { sumOf } from "./facts.ts";
 import { fence, unfence } from "./fence.ts";
 
-/** Dependencies of {@linkcode switchClusters}. */
-export interface ClusterSwitchParts {
-  readonly from: Cluster;
-  readonly to: Cluster;
+/** A cutover of clusters, with the copy that keeps them alike. */
+export interface ClusterCutover extends Cutover<Cluster> {
   readonly copy: ClusterCopy;
-  readonly clock: Clock;
-  sleep(durationMs: number): Promise<void>;
-  /** The user wants to end the program. */
-  isInterrupted(): boolean;
 }
 
 const POLL_MS = 5;
@@ -50,17 +43,17 @@ interface Participants {
  * @returns for how long writes were held back, in milliseconds
  */
 export async function switchClusters(
-  parts: ClusterSwitchParts,
+  cutover: ClusterCutover,
   holdMs: number,
 ): Promise<number> {
-  const { from, to } = parts;
+  const { from, to } = cutover;
   const masters = from.crewOf(from.map.masters);
   const targets = to.crewOf(to.map.masters);
   try {
     // All connections are there before anybody has to wait.
     const settings = await masters.each((server) => server.settings());
     await targets.each((server) => server.call("PING"));
-    return await hold(parts, { masters, targets, settings }, holdMs);
+    return await hold(cutover, { masters, targets, settings }, holdMs);
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     throw new SwitchError(error.message);
@@ -71,11 +64,11 @@ export async function switchClusters(
 }
 
 async function hold(
-  parts: ClusterSwitchParts,
+  cutover: ClusterCutover,
   { masters, targets, settings }: Participants,
   holdMs: number,
 ): Promise<number> {
-  const { from, copy, clock } = parts;
+  const { from, copy, clock } = cutover;
   const startMs = clock.monotonicMs();
   const pause = ["CLIENT", "PAUSE", String(holdMs + MARGIN_MS), "WRITE"];
   try {
@@ -84,7 +77,7 @@ async function hold(
       await server.call(...pause);
       return await server.info();
     });
-    await catchUp(parts, ends, startMs + holdMs);
+    await catchUp(cutover, ends, startMs + holdMs);
     compare(ends, await targets.each((server) => server.info()));
     await masters.each((server, node) => fence(server, settings.get(node)!));
   } catch (error) {
@@ -101,7 +94,7 @@ async function hold(
 
 /** Resolves when the new cluster has all that the paused masters have. */
 async function catchUp(
-  { from, copy, clock, sleep, isInterrupted }: ClusterSwitchParts,
+  { from, copy, clock, sleep, isInterrupted }: ClusterCutover,
   ends: ReadonlyMap<ClusterNode, Info>,
   deadlineMs: number,
 ): Promise<void> {

@@ -2,8 +2,8 @@ import { strict as assert } from "node:assert";
 import { Census } from "../../../../src/tools/cluster_admin/discovery.ts";
 import { diagnose } from "../../../../src/tools/cluster_admin/findings.ts";
 import type { Report } from "../../../../src/tools/cluster_admin/survey.ts";
-import { Info } from "../../../../src/tools/follow/server.ts";
-import { parseNodeLines } from "../../../../src/tools/local_cluster/node_lines.ts";
+import { Info } from "../../../../src/tools/common/server.ts";
+import { parseNodeLines } from "../../../../src/tools/common/node_lines.ts";
 
 const NODES = `a 10.0.0.1:1@2 master - 0 0 1 connected 0-8191
 b 10.0.0.2:1@2 slave a 0 0 1 connected

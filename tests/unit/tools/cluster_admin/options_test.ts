@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import {
   addressText,
   parseAddress,
-} from "../../../../src/tools/cluster_admin/address.ts";
+} from "../../../../src/tools/common/address.ts";
 import {
   type Command,
   Options,

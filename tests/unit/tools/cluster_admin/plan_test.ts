@@ -5,8 +5,8 @@ import type {
   Migration,
   Report,
 } from "../../../../src/tools/cluster_admin/survey.ts";
-import { Info } from "../../../../src/tools/follow/server.ts";
-import { parseNodeLines } from "../../../../src/tools/local_cluster/node_lines.ts";
+import { Info } from "../../../../src/tools/common/server.ts";
+import { parseNodeLines } from "../../../../src/tools/common/node_lines.ts";
 
 /** The next step in balancing two masters, of which the first owns slots 0 to `last`. */
 function stepOf(last: number, store: string, migrations: Migration[] = []) {

@@ -11,8 +11,8 @@ import {
   RespError,
   type RespReply,
 } from "../../../../src/base/resp/client.ts";
-import type { Endpoint } from "../../../../src/tools/follow/options.ts";
-import type { Connection } from "../../../../src/tools/follow/server.ts";
+import type { Endpoint } from "../../../../src/tools/common/address.ts";
+import type { Connection } from "../../../../src/tools/common/server.ts";
 
 export function endpointOf(port: number, password = ""): Endpoint {
   return { host: "127.0.0.1", port, isTls: false, user: "", password };

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { check } from "../../../../src/tools/follow/checks.ts";
 import type { ServerFacts } from "../../../../src/tools/follow/facts.ts";
 import { parseOptions } from "../../../../src/tools/follow/options.ts";
-import { Info } from "../../../../src/tools/follow/server.ts";
+import { Info } from "../../../../src/tools/common/server.ts";
 
 interface Stated {
   readonly info?: readonly string[];

@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
 import { RespError } from "../../../../src/base/resp/client.ts";
-import { EXIT, move, Screen } from "../../../../src/tools/follow/mod.ts";
+import { Screen } from "../../../../src/tools/common/screen.ts";
+import { EXIT, move } from "../../../../src/tools/follow/mod.ts";
 import { parseOptions } from "../../../../src/tools/follow/options.ts";
 import { FakeClock, fakePair } from "./_fake_servers.ts";
 

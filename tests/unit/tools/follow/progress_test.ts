@@ -3,7 +3,7 @@ import {
   Progress,
   type Standing,
 } from "../../../../src/tools/follow/progress.ts";
-import { Info } from "../../../../src/tools/follow/server.ts";
+import { Info } from "../../../../src/tools/common/server.ts";
 
 const MEGABYTE = 2 ** 20;
 

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { RespError } from "../../../../src/base/resp/client.ts";
-import { Server } from "../../../../src/tools/follow/server.ts";
+import { Server } from "../../../../src/tools/common/server.ts";
 import {
   SwitchError,
   switchOver,

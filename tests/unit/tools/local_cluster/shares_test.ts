@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseNodeLines } from "../../../../src/tools/local_cluster/node_lines.ts";
+import { parseNodeLines } from "../../../../src/tools/common/node_lines.ts";
 import { sharesFor } from "../../../../src/tools/local_cluster/shares.ts";
 
 /** `CLUSTER NODES` of masters with these slots. */

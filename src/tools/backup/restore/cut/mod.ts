@@ -7,7 +7,7 @@
  */
 
 import { SLOTS } from "../../../../base/key_slot.ts";
-import { count } from "../../../follow/mod.ts";
+import { count } from "../../../common/words.ts";
 import type { Archive } from "../../archive/archive.ts";
 import {
   maskOf,

@@ -6,17 +6,17 @@
 import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
 import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
-import { dueAfter, SOON_MS, type Times } from "./dispatcher.ts";
-import type { DoubtfulKey, Doubts } from "./doubts.ts";
+import { Info } from "../../../common/server.ts";
+import { dueAfter, SOON_MS } from "./dispatcher.ts";
+import type { DoubtfulKey } from "./doubts.ts";
 import { databaseOf, type KeyId, keyIdOf, nameOf } from "./key_id.ts";
 import { readFamily, readingOf } from "./readings.ts";
 import { brokenRuleText } from "../compactions.ts";
 import { isSeries, linkingCommands } from "../source/series_links.ts";
-import type { RdbCodec } from "../snapshot/codec.ts";
-import { type Intake, restoreCommands } from "../snapshot/intake.ts";
+import { restoreCommands } from "../snapshot/intake.ts";
 import type { SourceReader } from "../source/source_reader.ts";
 import type { TargetNode } from "../target/target_node.ts";
-import type { Writes } from "./writes.ts";
+import type { ShardContext } from "./context.ts";
 
 /** Time that a round is to take, by which the number of its keys is found. */
 const ROUND_MS = 50;
@@ -33,30 +33,17 @@ const ALL_KEYS = String(2 ** 31 - 1);
 /** Replies of keys that do not exist. */
 const NO_KEY_MS = -2;
 
-/** Dependencies of {@linkcode Copier}. */
-export interface CopierParts {
-  readonly doubts: Doubts;
-  readonly writes: Writes;
-  readonly times: Times;
-  readonly codec: RdbCodec;
-  readonly intake: Intake;
-  /** Databases that may have keys; those that turn out to have some are added. */
-  readonly databases: Set<number>;
-  /** The target reads what AiKv alone has. */
-  readonly isAikv: boolean;
-  /** The source's `DUMP` includes compaction rules, which Redis's does not. */
-  readonly dumpsRules: boolean;
+/** A shard, and the way to read its keys. */
+export interface CopierContext extends ShardContext {
   /** A connection to the master; undefined if there is none at the moment. */
   reader(): Promise<SourceReader | undefined>;
   /** The master has not given what it was asked for. */
   onRefusal(problem: string): void;
-  /** The target will differ from the source. */
-  onWarning(text: string): void;
 }
 
-/** See the top of the file. */
+/** Copies keys in rounds whose size adapts to their duration. */
 export class Copier {
-  readonly #parts: CopierParts;
+  readonly #context: CopierContext;
   #keysMax = KEYS_MIN;
   /** Bytes of a key on average, lately. */
   #keyBytes = 1024;
@@ -64,8 +51,8 @@ export class Copier {
   copiedKeys = 0;
   copiedBytes = 0;
 
-  constructor(parts: CopierParts) {
-    this.#parts = parts;
+  constructor(context: CopierContext) {
+    this.#context = context;
   }
 
   /**
@@ -73,7 +60,7 @@ export class Copier {
    * any more, so keys are copied even if they expire at any moment.
    */
   async copySome(isFinal: boolean): Promise<boolean> {
-    const { doubts, writes, times, reader } = this.#parts;
+    const { doubts, writes, times, reader } = this.#context;
     const startMs = times.monotonicMs();
     const nowMs = isFinal ? Infinity : startMs;
     if (doubts.slotCount === 0 && !doubts.isDue(nowMs)) return false;
@@ -147,7 +134,7 @@ export class Copier {
     keys: readonly DoubtfulKey[],
     isFinal: boolean,
   ): Promise<DoubtfulKey[]> {
-    const { writes, onRefusal } = this.#parts;
+    const { writes, onRefusal } = this.#context;
     return new Promise((resolve) =>
       source.read(
         databaseOf(keys[0].id),
@@ -180,7 +167,7 @@ export class Copier {
     offset: number,
     isFinal: boolean,
   ): boolean {
-    const { writes, times, doubts, codec, intake, isAikv } = this.#parts;
+    const { writes, times, doubts, codec, intake, isAikv } = this.#context;
     const name = nameOf(key.id);
     const expiryMs = Number(lineOf(expiry));
     const leftMs = expiryMs < 0 ? Infinity : expiryMs - times.targetMs();
@@ -209,8 +196,10 @@ export class Copier {
     keys: readonly DoubtfulKey[],
     isFinal: boolean,
   ): Promise<void> {
-    const { doubts, writes, dumpsRules, onWarning } = this.#parts;
-    const family = await readFamily(source, keys, this.#parts.onRefusal);
+    const { doubts, writes, isAikv, form, onWarning } = this.#context;
+    // AiKv's DUMP includes compaction rules, and Redis's does not.
+    const dumpsRules = isAikv || form !== undefined;
+    const family = await readFamily(source, keys, this.#context.onRefusal);
     if (family === undefined) {
       return keys.forEach((key) => writes.postpone(key));
     }
@@ -234,7 +223,7 @@ export class Copier {
 
   /** Lists the keys of some slots in doubt; false if there is none that can be listed. */
   async #listSlots(source: SourceReader): Promise<boolean> {
-    const { doubts, writes } = this.#parts;
+    const { doubts, writes } = this.#context;
     const slots: { slot: number; node: TargetNode }[] = [];
     if (doubts.keyCount > KEYS_MAX) return false;
     for (const slot of doubts.slots()) {
@@ -253,7 +242,7 @@ export class Copier {
     slot: number,
     node: TargetNode,
   ): Promise<void> {
-    const { doubts, databases, onRefusal } = this.#parts;
+    const { doubts, databases, onRefusal } = this.#context;
     const command = ["CLUSTER", "GETKEYSINSLOT", String(slot), ALL_KEYS];
     const numbers = [...databases];
     const there = Promise.all(numbers.map((db) => node.ask(db, command)));
@@ -265,10 +254,7 @@ export class Copier {
     const others = await there;
     if (here === undefined || others.includes(undefined)) return;
     const { results, offset } = here;
-    const info = fromBytes(bulkOf(results.at(-1)!)!);
-    const present = [...info.matchAll(/^db(\d+):/gm)].map(([, db]) =>
-      Number(db)
-    );
+    const present = new Info(fromBytes(bulkOf(results.at(-1)!)!)).databases;
     if (!present.every((db) => databases.has(db))) {
       // The next time, these are asked for as well.
       for (const db of present) databases.add(db);

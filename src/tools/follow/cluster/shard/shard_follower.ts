@@ -3,32 +3,26 @@
  * whichever node that is, and copies keys in doubt. At the beginning all are.
  */
 
-import type { Stream } from "../../../../base/interfaces.ts";
 import { fromBytes } from "../../../../base/byte_string.ts";
 import { bulkOf } from "../../../../base/resp/replies.ts";
 import {
   LinkLost,
   type Position,
-  type RdbForm,
   type Transfer,
 } from "../../../../replication/protocol/mod.ts";
-import type { Endpoint } from "../../options.ts";
-import { Info } from "../../server.ts";
-import type { CommandKinds } from "../source/command_kinds.ts";
+import type { Endpoint } from "../../../common/address.ts";
+import { Info } from "../../../common/server.ts";
 import { Copier } from "./copier.ts";
-import { Dispatcher, dueAfter, type Times } from "./dispatcher.ts";
+import { Dispatcher, dueAfter } from "./dispatcher.ts";
 import { Doubts } from "./doubts.ts";
-import { Signal } from "../links/signal.ts";
-import type { RdbCodec } from "../snapshot/codec.ts";
-import type { Intake } from "../snapshot/intake.ts";
-import type { Definition } from "../definitions.ts";
+import { Signal } from "../signal.ts";
 import { SnapshotLoader } from "../snapshot/snapshot_loader.ts";
 import type { SnapshotReader } from "../snapshot/snapshot_reader.ts";
 import { SourceReader } from "../source/source_reader.ts";
 import { SourceStream } from "../source/source_stream.ts";
 import { CommandSplitter, StreamError } from "../source/stream_command.ts";
-import type { Target } from "../target/target.ts";
 import type { TargetNode } from "../target/target_node.ts";
+import type { CopyContext } from "./context.ts";
 import { Writes } from "./writes.ts";
 
 /** Copying so many keys takes a moment. */
@@ -39,45 +33,11 @@ const IDLE_MS = 50;
 /** A master that is silent for so long is given up; it sends a PING every ten seconds. */
 const SILENCE_MS_MAX = 60_000;
 
-/** Dependencies of {@linkcode ShardFollower}. */
-export interface FollowerParts {
-  readonly kinds: CommandKinds;
-  readonly times: Times;
-  readonly target: Target;
-  readonly codec: RdbCodec;
-  readonly intake: Intake;
-  /** Whether source and target read what AiKv alone has. */
-  readonly isAikv: boolean;
-  /** The form in which an AiKv is asked for data that go to another kind of server. */
-  readonly form?: RdbForm;
-  /**
-   * Present if the source cannot list the keys of slots, as it is no cluster: deletes all
-   * keys of the target, so that a snapshot can take their place.
-   */
-  readonly emptyTarget: (() => Promise<void>) | undefined;
-  /** Databases that may have keys, at the source or the target. */
-  readonly databases: Set<number>;
-  /** Whether the source may have others than the first. */
-  readonly hasDatabases: boolean;
-  open(endpoint: Endpoint): Promise<Stream>;
-  onFunctions(): void;
-  /** The source's snapshot or stream has a search definition. */
-  onDefinition(command: Definition): void;
-  /** Slots may have moved at the source or the target. */
-  onConfusion(): void;
-  /** A follower has ended, as it should not. */
-  onCrash(error: unknown): void;
-  /** Something does not get on by itself. */
-  onProblem(problem: string): void;
-  /** The target will differ from the source. */
-  onWarning(text: string): void;
-}
-
-/** See the top of the file. */
+/** Replicates one shard into the target. */
 export class ShardFollower {
   readonly doubts = new Doubts();
   readonly copier: Copier;
-  readonly #parts: FollowerParts;
+  readonly #context: CopyContext;
   readonly #signal = new Signal();
   readonly #writes: Writes;
   readonly #dispatcher: Dispatcher;
@@ -100,26 +60,23 @@ export class ShardFollower {
   problem: string | undefined = "not connected yet";
 
   constructor(
-    parts: FollowerParts,
+    context: CopyContext,
     endpoint: Endpoint,
     takesSnapshot: boolean,
   ) {
-    this.#parts = parts;
+    this.#context = context;
     this.#endpoint = endpoint;
     this.#takesSnapshot = takesSnapshot;
-    const { kinds, times, target, onFunctions, onConfusion, onProblem } = parts;
+    const { kinds, times, target, onFunctions, onConfusion, onProblem } =
+      context;
     const { doubts } = this;
     this.#losses = target.losses;
-    const writes = new Writes({
-      doubts,
-      kinds,
-      signal: this.#signal,
-      nowMs: () => times.monotonicMs(),
-      onRefusal: (problem, isPassing) => {
-        if (isPassing) onConfusion();
-        else onProblem(problem);
-      },
-    }, target.routes);
+    const writes = new Writes(doubts, kinds, times, (problem, isPassing) => {
+      if (isPassing) onConfusion();
+      else onProblem(problem);
+      this.#signal.notify();
+    });
+    writes.routes = target.routes;
     this.#writes = writes;
     this.#dispatcher = new Dispatcher({
       kinds,
@@ -128,20 +85,14 @@ export class ShardFollower {
       times,
       onEverything: () => doubts.addAll(),
       onFunctions,
-      onDefinition: parts.onDefinition,
+      onDefinition: context.onDefinition,
       onMigration: onConfusion,
       onQuestion: () => this.acknowledge(),
     });
     this.copier = new Copier({
+      ...context,
       doubts,
       writes,
-      times,
-      codec: parts.codec,
-      intake: parts.intake,
-      databases: parts.databases,
-      isAikv: parts.isAikv,
-      dumpsRules: parts.isAikv || parts.form !== undefined,
-      onWarning: parts.onWarning,
       reader: () => this.#openReader(),
       onRefusal: (problem) => {
         if (!problem.includes("too large to serialize")) return onConfusion();
@@ -172,7 +123,7 @@ export class ShardFollower {
   noteExpired(slot: number, id: string): void {
     if (!this.doubts.owns(slot)) return;
     // Mostly the source's stream says so, too, and then all is well.
-    this.doubts.addKey(slot, id, dueAfter(this.#parts.times, 0));
+    this.doubts.addKey(slot, id, dueAfter(this.#context.times, 0));
     this.#writes.review(slot);
   }
 
@@ -189,35 +140,34 @@ export class ShardFollower {
         this.problem = error instanceof Error ? error.message : String(error);
       }
       this.#disconnect();
-      this.#parts.onConfusion();
+      this.#context.onConfusion();
       await this.#signal.wait(RETRY_MS);
     }
   }
 
   async #connect(): Promise<void> {
     await this.#adoptTarget();
-    const { emptyTarget } = this.#parts;
+    const { emptyTarget } = this.#context;
     if (emptyTarget !== undefined && this.doubts.slotCount > 0) {
       if (!this.#takesSnapshot) await emptyTarget();
       this.#takesSnapshot = true;
     }
-    const { user, password } = this.#endpoint;
+    const endpoint = this.#endpoint;
     const takesSnapshot = this.#takesSnapshot;
     const wanted = takesSnapshot
       ? "snapshot"
       : this.#position ?? await this.#presentPosition();
     const stream = new SourceStream(
-      await this.#parts.open(this.#endpoint),
+      await this.#context.open(this.#endpoint),
       this.#signal,
     );
     this.#stream = stream;
-    const { isAikv, form } = this.#parts;
-    const self = { user, password, isAikv, form };
+
     if (takesSnapshot) this.problem = "waiting for a snapshot";
-    const beginning = await stream.begin(self, wanted);
+    const beginning = await stream.begin(endpoint, this.#context, wanted);
     // Between the restart below and loading, the shard would seem to be copied.
     const reader = beginning.snapshot &&
-      await this.#parts.codec.openSnapshot(this.#parts.intake);
+      await this.#context.codec.openSnapshot(this.#context.intake);
     this.problem = undefined;
     const { position, isContinued, snapshot } = beginning;
     this.#dispatcher.reconnect(isContinued);
@@ -239,9 +189,12 @@ export class ShardFollower {
     reader: SnapshotReader,
     offset: number,
   ): Promise<void> {
-    const { times, isAikv } = this.#parts;
-    const parts = { doubts: this.doubts, writes: this.#writes, times, isAikv };
-    const loader = new SnapshotLoader(parts, reader, offset);
+    const shard = {
+      ...this.#context,
+      doubts: this.doubts,
+      writes: this.#writes,
+    };
+    const loader = new SnapshotLoader(shard, reader, offset);
     this.#loader = loader;
     try {
       for (;;) {
@@ -253,7 +206,7 @@ export class ShardFollower {
         await this.#writes.makeRoom();
       }
       loader.finish();
-      reader.definitions.forEach(this.#parts.onDefinition);
+      reader.definitions.forEach(this.#context.onDefinition);
     } catch (error) {
       this.doubts.restart(true);
       throw error;
@@ -267,7 +220,7 @@ export class ShardFollower {
   /** Where the master's stream is, if it can be joined there. */
   async #presentPosition(): Promise<Position | undefined> {
     // Nobody would say which database is selected.
-    if (this.#parts.hasDatabases) return undefined;
+    if (this.#context.hasDatabases) return undefined;
     const info = await this.#readInfo();
     return {
       id: info.get("master_replid"),
@@ -297,11 +250,11 @@ export class ShardFollower {
   async #openReader(): Promise<SourceReader | undefined> {
     if (this.#reader === undefined || this.#reader.isClosed) {
       try {
-        const stream = await this.#parts.open(this.#endpoint);
+        const stream = await this.#context.open(this.#endpoint);
         this.#reader = await SourceReader.open(
           stream,
           this.#endpoint,
-          this.#parts.form,
+          this.#context.form,
         );
       } catch {
         return undefined;
@@ -316,7 +269,9 @@ export class ShardFollower {
     const splitter = new CommandSplitter();
     while (!this.#isClosed && stream === this.#stream) {
       await this.#adoptTarget();
-      if (this.#parts.emptyTarget !== undefined && this.doubts.slotCount > 0) {
+      if (
+        this.#context.emptyTarget !== undefined && this.doubts.slotCount > 0
+      ) {
         throw new LinkLost("all keys have to be copied again");
       }
       const hasCopied = await this.copier.copySome(this.#isFinal);
@@ -349,7 +304,7 @@ export class ShardFollower {
 
   /** Takes note of what has changed at the target, when nothing is under way there. */
   async #adoptTarget(): Promise<void> {
-    const { target } = this.#parts;
+    const { target } = this.#context;
     const writes = this.#writes;
     if (writes.routes !== target.routes) {
       await writes.settle();
@@ -395,7 +350,7 @@ export class ShardFollower {
   cron(): void {
     const stream = this.#stream;
     if (stream === undefined) return;
-    const nowMs = this.#parts.times.monotonicMs();
+    const nowMs = this.#context.times.monotonicMs();
     if (stream.receivedBytes !== this.#heardBytes) {
       this.#heardBytes = stream.receivedBytes;
       this.#heardMs = nowMs;

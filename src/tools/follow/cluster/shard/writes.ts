@@ -14,14 +14,18 @@ import {
 } from "../source/command_kinds.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
 import { databaseOf } from "./key_id.ts";
-import { errorWithin, type Pipeline, type Request } from "../links/pipeline.ts";
-import type { Signal } from "../links/signal.ts";
+import {
+  errorWithin,
+  type Pipeline,
+  type Request,
+} from "../../../common/pipeline.ts";
 import {
   type StreamCommand,
   streamCommandsOf,
 } from "../source/stream_command.ts";
 import type { Routes } from "../target/target.ts";
 import type { TargetNode } from "../target/target_node.ts";
+import type { Times } from "./dispatcher.ts";
 
 const MULTI = frameOf(["MULTI"]);
 const EXEC = frameOf(["EXEC"]);
@@ -47,31 +51,34 @@ interface Section {
   open: number;
 }
 
-/** Dependencies of {@linkcode Writes}. */
-export interface WritesParts {
-  readonly doubts: Doubts;
-  readonly kinds: CommandKinds;
-  readonly signal: Signal;
-  nowMs(): number;
-  /** A node has refused something, because slots have moved or for a reason of its own. */
-  onRefusal(problem: string, isPassing: boolean): void;
-}
+/** Takes a node's refusal, because slots have moved or for a reason of its own. */
+type OnRefusal = (problem: string, isPassing: boolean) => void;
 
-/** See the top of the file. */
+/** The unanswered writes of one shard, and the offset up to which all are answered. */
 export class Writes {
   #routes: Routes = [];
   /** Nodes that have slots, with the connections to them that may be used. */
   #pipelines = new Map<TargetNode, Pipeline | undefined>();
-  readonly #parts: WritesParts;
+  readonly #doubts: Doubts;
+  readonly #kinds: CommandKinds;
+  readonly #times: Times;
+  readonly #onRefusal: OnRefusal;
   #sections: Section[] = [{ end: undefined, open: 0 }];
   #confirmedOffset = 0;
   /** Commands without an answer; copies are not among them. */
   #open = 0;
   #onAnswered: () => void = () => {};
 
-  constructor(parts: WritesParts, routes: Routes) {
-    this.#parts = parts;
-    this.routes = routes;
+  constructor(
+    doubts: Doubts,
+    kinds: CommandKinds,
+    times: Times,
+    onRefusal: OnRefusal,
+  ) {
+    this.#doubts = doubts;
+    this.#kinds = kinds;
+    this.#times = times;
+    this.#onRefusal = onRefusal;
   }
 
   get routes(): Routes {
@@ -158,7 +165,7 @@ export class Writes {
     offset: number,
     commands: readonly (readonly Part[])[],
   ): void {
-    this.#parts.doubts.settle(key, offset);
+    this.#doubts.settle(key, offset);
     if (!this.load(key, commands)) this.postpone(key);
   }
 
@@ -185,8 +192,7 @@ export class Writes {
 
   /** A key cannot be copied now. */
   postpone({ slot, id }: DoubtfulKey): void {
-    const { doubts, nowMs } = this.#parts;
-    doubts.addKey(slot, id, nowMs() + PAUSE_MS);
+    this.#doubts.addKey(slot, id, this.#times.monotonicMs() + PAUSE_MS);
   }
 
   #begin(write: Write): Write {
@@ -216,7 +222,7 @@ export class Writes {
 
   /** A write is answered; undefined: without an error. */
   end(write: Write, problem: string | undefined): void {
-    const { doubts } = this.#parts;
+    const doubts = this.#doubts;
     const section = write.section!;
     assert(section.open > 0);
     section.open--;
@@ -241,19 +247,19 @@ export class Writes {
     if (!(latest instanceof Write) || latest.writes !== this) return;
     if (latest.key !== undefined || latest.slot !== slot) return;
     for (const { uses, isAbsolute } of this.#commandsOf(latest)) {
-      if (!isAbsolute) this.#parts.doubts.confirm(uses, false);
+      if (!isAbsolute) this.#doubts.confirm(uses, false);
     }
   }
 
   #fail(write: Write, problem: string): void {
-    const { doubts, signal, onRefusal } = this.#parts;
+    const doubts = this.#doubts;
     const isPassing = problem === LOST || PASSING.test(problem);
     if (write.key !== undefined) {
       // The later commands for a large value fail because an earlier one has, or it has expired.
       const isSecondary = doubts.isCopied(write.key, Infinity) ||
         problem.endsWith("no such key");
       this.postpone(write.key);
-      onRefusal(problem, isPassing || isSecondary);
+      this.#onRefusal(problem, isPassing || isSecondary);
     } else {
       for (const { uses } of this.#commandsOf(write)) {
         for (const { slot, id, isWritten } of uses) {
@@ -261,15 +267,13 @@ export class Writes {
         }
       }
       // A copy may help, whatever it was.
-      onRefusal(problem, true);
+      this.#onRefusal(problem, true);
     }
-    signal.notify();
   }
 
   *#commandsOf({ bytes, db }: Write): Generator<RunCommand> {
-    const { kinds } = this.#parts;
     for (const command of streamCommandsOf(bytes)) {
-      const kind = kinds.of(command);
+      const kind = this.#kinds.of(command);
       // MULTI and EXEC are there, too.
       if (kind.role !== "write") continue;
       yield {

@@ -3,7 +3,7 @@
 import { PAYLOAD_CHUNK_BYTES } from "../../../../base/limits.ts";
 import type { Pieces } from "../../../../base/pieces.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
-import { type Server, ServerError } from "../../server.ts";
+import { ifRefused, type Server } from "../../../common/server.ts";
 import type { Cluster } from "../cluster.ts";
 
 export type Command = readonly (string | Uint8Array)[];
@@ -42,14 +42,11 @@ export function clientBytesMax(settings: ReadonlyMap<string, string>): number {
   return parseInt(text) * unit || Infinity;
 }
 
-async function isRelayTarget(server: Server): Promise<boolean> {
-  try {
-    await server.call("REPLCONF", "capa", RELAY_CAPABILITY);
-    return true;
-  } catch (error) {
-    if (error instanceof ServerError && !error.isAbsence) return false;
-    throw error;
-  }
+function isRelayTarget(server: Server): Promise<boolean> {
+  return server.call("REPLCONF", "capa", RELAY_CAPABILITY).then(
+    () => true,
+    ifRefused(false),
+  );
 }
 
 /** Asks the masters. Rejects with `ServerError`. */

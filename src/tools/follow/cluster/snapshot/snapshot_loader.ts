@@ -2,10 +2,9 @@
 
 import { fromBytes } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
-import { dueAfter, SOON_MS, type Times } from "../shard/dispatcher.ts";
-import type { Doubts } from "../shard/doubts.ts";
+import type { ShardContext } from "../shard/context.ts";
+import { dueAfter, SOON_MS } from "../shard/dispatcher.ts";
 import { keyIdOf } from "../shard/key_id.ts";
-import type { Writes } from "../shard/writes.ts";
 import {
   blessingOf,
   RdbProblem,
@@ -14,32 +13,23 @@ import {
   writingCommands,
 } from "./snapshot_reader.ts";
 
-/** Dependencies of {@linkcode SnapshotLoader}. */
-export interface LoaderParts {
-  readonly doubts: Doubts;
-  readonly writes: Writes;
-  readonly times: Times;
-  /** Both clusters are AiKv. */
-  readonly isAikv: boolean;
-}
-
-/** See the top of the file. */
+/** Decodes one snapshot, and counts the keys and bytes that it has passed on. */
 export class SnapshotLoader {
-  readonly #parts: LoaderParts;
+  readonly #context: ShardContext;
   /** Place in the master's stream that the snapshot is of. */
   readonly #offset: number;
   readonly #reader: SnapshotReader;
   keys = 0;
   bytes = 0;
 
-  constructor(parts: LoaderParts, reader: SnapshotReader, offset: number) {
+  constructor(context: ShardContext, reader: SnapshotReader, offset: number) {
     this.#reader = reader;
-    this.#parts = parts;
+    this.#context = context;
     this.#offset = offset;
     reader.onBlessed = (db, name) => {
       const slot = keySlot(name);
-      if (!parts.isAikv || !parts.doubts.owns(slot)) return;
-      parts.writes.load({ slot, id: keyIdOf(db, name) }, [blessingOf(name)]);
+      if (!context.isAikv || !context.doubts.owns(slot)) return;
+      context.writes.load({ slot, id: keyIdOf(db, name) }, [blessingOf(name)]);
     };
   }
 
@@ -62,7 +52,7 @@ export class SnapshotLoader {
   }
 
   #send(key: SnapshotKey): void {
-    const { doubts, writes, times } = this.#parts;
+    const { doubts, writes, times } = this.#context;
     const { db, name } = key;
     const slot = keySlot(name);
     if (!doubts.owns(slot)) return;

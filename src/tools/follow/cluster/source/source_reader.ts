@@ -18,9 +18,13 @@ import {
   type RdbForm,
   RELAY_CAPABILITY,
 } from "../../../../replication/protocol/mod.ts";
-import type { Endpoint } from "../../options.ts";
-import { ServerError } from "../../server.ts";
-import { errorWithin, Pipeline, type Request } from "../links/pipeline.ts";
+import type { Endpoint } from "../../../common/address.ts";
+import { authenticate, ServerError } from "../../../common/server.ts";
+import {
+  errorWithin,
+  Pipeline,
+  type Request,
+} from "../../../common/pipeline.ts";
 
 const SILENCE_MS_MAX = 10_000;
 
@@ -37,10 +41,7 @@ export class SourceReader {
   #db = 0;
 
   private constructor(stream: Stream) {
-    this.#pipeline = new Pipeline(stream, {
-      onPush: () => {},
-      onLost: () => {},
-    });
+    this.#pipeline = new Pipeline(stream);
   }
 
   /**
@@ -50,17 +51,13 @@ export class SourceReader {
    */
   static async open(
     stream: Stream,
-    { user, password }: Endpoint,
+    endpoint: Endpoint,
     form?: RdbForm,
   ): Promise<SourceReader> {
-    const names = user === "" ? [] : [user];
-    const commands = [
-      ...password === "" ? [] : [["AUTH", ...names, password]],
-      ...form === undefined ? [] : [["REPLCONF", "capa", formCapability(form)]],
-    ];
     const client = new RespClient(stream, SILENCE_MS_MAX);
-    for (const command of commands) {
-      const reply = await client.call(...command);
+    await authenticate(client, endpoint);
+    if (form !== undefined) {
+      const reply = await client.call("REPLCONF", "capa", formCapability(form));
       if (reply instanceof RespError) {
         client.close();
         throw new ServerError(toText(reply.text));

@@ -5,18 +5,17 @@
  */
 
 import type { Stream } from "../../../../base/interfaces.ts";
-import { VALKEY_VERSION } from "../../../../base/version.ts";
 import {
   formCapability,
   LinkLost,
-  MasterSession,
+  type MasterSession,
   type Position,
-  type RdbForm,
   Transfer,
-  typeCapabilities,
 } from "../../../../replication/protocol/mod.ts";
-import { DATA_TYPES } from "../../../../types/registry.ts";
-import type { Signal } from "../links/signal.ts";
+import type { Endpoint } from "../../../common/address.ts";
+import { introduce, silentSession } from "../../../common/replica.ts";
+import type { CopySettings } from "../shard/context.ts";
+import type { Signal } from "../signal.ts";
 
 /** The beginning of a stream. */
 export interface Beginning {
@@ -28,24 +27,7 @@ export interface Beginning {
   readonly snapshot: Transfer | undefined;
 }
 
-/** Log-in and kind of the replica that asks. */
-export interface ReplicaSelf {
-  readonly user: string;
-  readonly password: string;
-  /** It reads what AiKv alone has, such as JSON documents. */
-  readonly isAikv: boolean;
-  /** The form that it asks an AiKv for otherwise. */
-  readonly form?: RdbForm;
-}
-
-const SILENT_LOG = {
-  processId: 0,
-  debug: () => {},
-  notice: () => {},
-  warning: () => {},
-};
-
-/** See the top of the file. Methods throw `LinkLost`. */
+/** One connection on which a master sends its stream. Methods throw `LinkLost`. */
 export class SourceStream {
   readonly #session: MasterSession;
   readonly #signal: Signal;
@@ -59,30 +41,22 @@ export class SourceStream {
   /** @param signal told when `take` has something, or the stream is lost */
   constructor(stream: Stream, signal: Signal) {
     this.#signal = signal;
-    this.#session = new MasterSession(stream, SILENT_LOG, {
-      onHeard: (bytes) => this.receivedBytes += bytes,
-      onLost: () => {},
-    });
+    this.#session = silentSession(
+      stream,
+      (bytes) => this.receivedBytes += bytes,
+    );
   }
 
   /** Asks for the stream behind a position, for a snapshot, or for the stream from now on. */
   async begin(
-    self: ReplicaSelf,
+    endpoint: Endpoint,
+    { isAikv, form }: CopySettings,
     wanted: Position | "snapshot" | undefined,
   ): Promise<Beginning> {
     const session = this.#session;
-    await session.introduce({
-      user: self.user || null,
-      password: self.password || null,
-      port: 0,
-      address: null,
-      version: VALKEY_VERSION,
-      hasChannel: false,
-      isRedis: !self.isAikv,
-      types: typeCapabilities(DATA_TYPES),
-    });
-    if (self.form !== undefined) {
-      session.command("REPLCONF", "capa", formCapability(self.form));
+    await introduce(session, endpoint, !isAikv);
+    if (form !== undefined) {
+      session.command("REPLCONF", "capa", formCapability(form));
       await session.reply();
     }
     const hasSnapshot = wanted === "snapshot";

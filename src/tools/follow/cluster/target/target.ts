@@ -3,36 +3,19 @@
  * something.
  */
 
-import type { Clock, Stream } from "../../../../base/interfaces.ts";
 import { SLOTS } from "../../../../base/key_slot.ts";
-import type { Endpoint } from "../../options.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClusterMap, ClusterNode } from "../cluster_map.ts";
-import type { KeyId } from "../shard/key_id.ts";
-import { keyIdOf } from "../shard/key_id.ts";
-import { keySlot } from "../../../../base/key_slot.ts";
-import type { Order } from "../orders.ts";
-import type { Server } from "../../server.ts";
-import { TargetNode } from "./target_node.ts";
-
-/** Dependencies of {@linkcode Target}. */
-export interface TargetParts {
-  readonly clock: Clock;
-  readonly cluster: Cluster;
-  open(endpoint: Endpoint): Promise<Stream>;
-  /** A key, or fields of it, expired at the target. */
-  onExpired(slot: number, id: KeyId): void;
-  onOrder(order: Order): void;
-  /** Nodes are connected, or not any more, or have other slots. */
-  onChange(): void;
-}
+import type { Server } from "../../../common/server.ts";
+import { type TargetContext, TargetNode } from "./target_node.ts";
 
 /** Nodes by slot. Never changed: another takes its place. */
 export type Routes = readonly (TargetNode | undefined)[];
 
-/** See the top of the file. */
+/** The masters of the target by slot, and the losses of each slot. */
 export class Target {
-  readonly #parts: TargetParts;
+  readonly #cluster: Cluster;
+  readonly #context: TargetContext;
   /** By their ids. */
   readonly #nodes = new Map<string, TargetNode>();
   #routes: Routes = new Array(SLOTS).fill(undefined);
@@ -40,8 +23,9 @@ export class Target {
   /** By slot: counts the times that keys of it may have been lost. */
   #losses: Uint32Array<ArrayBuffer> = new Uint32Array(SLOTS);
 
-  constructor(parts: TargetParts) {
-    this.#parts = parts;
+  constructor(cluster: Cluster, context: TargetContext) {
+    this.#cluster = cluster;
+    this.#context = context;
   }
 
   get routes(): Routes {
@@ -58,7 +42,7 @@ export class Target {
 
   /** Takes the cluster's latest map, and looks after the connections. */
   async maintain(): Promise<void> {
-    const { map } = this.#parts.cluster;
+    const { map } = this.#cluster;
     if (map !== this.#map) this.#adopt(map);
     await Promise.all(this.nodes.map((node) => this.#maintain(node)));
   }
@@ -96,21 +80,13 @@ export class Target {
       this.#nodes.delete(id);
       node.close();
     }
-    this.#parts.onChange();
+    this.#context.onChange();
   }
 
   #nodeOf(owner: ClusterNode): TargetNode {
     let node = this.#nodes.get(owner.id);
     if (node === undefined) {
-      const { clock, cluster, open, onExpired, onOrder, onChange } =
-        this.#parts;
-      node = new TargetNode(cluster.endpointOf(owner), {
-        clock,
-        open,
-        onExpired: (db, key) => onExpired(keySlot(key), keyIdOf(db, key)),
-        onOrder,
-        onChange,
-      });
+      node = new TargetNode(this.#cluster.endpointOf(owner), this.#context);
       this.#nodes.set(owner.id, node);
     }
     return node;

@@ -9,6 +9,7 @@
 
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
 import type { Clock, Stream } from "../../../../base/interfaces.ts";
+import { keySlot } from "../../../../base/key_slot.ts";
 import {
   RespClient,
   RespError,
@@ -21,10 +22,17 @@ import {
   lineOf,
 } from "../../../../base/resp/replies.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
-import type { Endpoint } from "../../options.ts";
-import { Info, ServerError } from "../../server.ts";
+import type { Endpoint } from "../../../common/address.ts";
+import {
+  authenticate,
+  Info,
+  recordOf,
+  ServerError,
+  textOf,
+} from "../../../common/server.ts";
 import { type Order, orderOf, ORDERS } from "../orders.ts";
-import { Pipeline, type Request } from "../links/pipeline.ts";
+import { Pipeline } from "../../../common/pipeline.ts";
+import { type KeyId, keyIdOf } from "../shard/key_id.ts";
 import { type Command, DEFAULT_INTAKE } from "../snapshot/intake.ts";
 
 /**
@@ -46,21 +54,21 @@ const REPLY_BYTES_MAX = 1024 * 1024;
 const EMPTY = new Uint8Array();
 const CLIENT_NAME = "aikv-follow";
 
-/** Dependencies of {@linkcode TargetNode}. */
-export interface TargetNodeParts {
+/** The way to the nodes of a target, and the takers of their events. */
+export interface TargetContext {
   readonly clock: Clock;
   open(endpoint: Endpoint): Promise<Stream>;
   /** A key, or fields of it, expired at the node. */
-  onExpired(db: number, key: Uint8Array): void;
+  onExpired(slot: number, id: KeyId): void;
   onOrder(order: Order): void;
-  /** The node is connected, or not any more. */
+  /** Nodes are connected, or not any more, or have other slots. */
   onChange(): void;
 }
 
-/** See the top of the file. */
+/** A master of the target, with the connection to it and the settings that it had. */
 export class TargetNode {
   readonly endpoint: Endpoint;
-  readonly #parts: TargetNodeParts;
+  readonly #context: TargetContext;
   #pipeline: Pipeline | undefined = undefined;
   #isConnecting = false;
   #isClosed = false;
@@ -84,9 +92,9 @@ export class TargetNode {
   /** The reason why it cannot be reached, if so. */
   problem: string | undefined = undefined;
 
-  constructor(endpoint: Endpoint, parts: TargetNodeParts) {
+  constructor(endpoint: Endpoint, context: TargetContext) {
     this.endpoint = endpoint;
-    this.#parts = parts;
+    this.#context = context;
   }
 
   /** Present while the node can be reached. */
@@ -96,7 +104,7 @@ export class TargetNode {
 
   /** To be called now and then: connects if need be, and gives up a silent node. */
   async maintain(): Promise<void> {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#context.clock.monotonicMs();
     const pipeline = this.#pipeline;
     if (pipeline !== undefined) {
       const { receivedBytes, pendingRequests } = pipeline;
@@ -123,7 +131,7 @@ export class TargetNode {
   }
 
   async #connect(): Promise<void> {
-    const stream = await this.#parts.open(this.endpoint);
+    const stream = await this.#context.open(this.endpoint);
     const client = new RespClient(stream, SILENCE_MS_MAX, REPLY_BYTES_MAX);
     try {
       await this.#introduce(client);
@@ -137,24 +145,19 @@ export class TargetNode {
       onLost: (reason) => {
         this.#pipeline = undefined;
         this.problem = reason;
-        this.#parts.onChange();
+        this.#context.onChange();
       },
     });
     this.#db = 0;
     this.#heardBytes = 0;
-    this.#heardMs = this.#parts.clock.monotonicMs();
+    this.#heardMs = this.#context.clock.monotonicMs();
     const channels = EVENTS.map((name) => `__keyevent@*__:${name}`);
-    pipeline.send(
-      new Aside(
-        pipeline.write(["HELLO", "3"], ["SUBSCRIBE", ORDERS], [
-          "PSUBSCRIBE",
-          ...channels,
-        ]),
-        () => {},
-      ),
-    );
+    pipeline.call([["HELLO", "3"], ["SUBSCRIBE", ORDERS], [
+      "PSUBSCRIBE",
+      ...channels,
+    ]]);
     this.#pipeline = pipeline;
-    this.#parts.onChange();
+    this.#context.onChange();
   }
 
   async #introduce(client: RespClient): Promise<void> {
@@ -163,13 +166,8 @@ export class TargetNode {
       if (!(reply instanceof RespError)) return reply;
       throw new ServerError(`${args[0]}: ${toText(reply.text)}`);
     };
-    const { user, password } = this.endpoint;
-    if (password !== "") {
-      await call("AUTH", ...user === "" ? [] : [user], password);
-    }
-    const info = new Info(
-      fromBytes(await call("INFO", "server") as Uint8Array),
-    );
+    await authenticate(client, this.endpoint, "AUTH: ");
+    const info = new Info(textOf(await call("INFO", "server")));
     const runId = info.get("run_id");
     if (this.#runId !== "" && runId !== this.#runId) {
       this.restarts++;
@@ -185,12 +183,10 @@ export class TargetNode {
     await call("CLIENT", "SETNAME", CLIENT_NAME);
     // Without it, each XADD IDMP is refused for its ID, and its whole stream is copied.
     if (info.isAikv) await client.call("REPLCONF", "capa", RELAY_CAPABILITY);
-    const settings = await call("CONFIG", "GET", ...SETTINGS);
-    const texts = (settings as readonly Uint8Array[]).map(fromBytes);
-    const valueOf = (name: string) => texts[texts.indexOf(name) + 1];
-    this.#argumentBytesMax = Number(valueOf(ARGUMENT_SETTING));
-    this.#queryBytesMax = Number(valueOf(QUERY_SETTING));
-    const events = valueOf(EVENT_SETTING);
+    const settings = recordOf(await call("CONFIG", "GET", ...SETTINGS));
+    this.#argumentBytesMax = Number(settings[ARGUMENT_SETTING]);
+    this.#queryBytesMax = Number(settings[QUERY_SETTING]);
+    const events = settings[EVENT_SETTING];
     const missing = [...EVENT_CLASSES].filter((one) => !events.includes(one));
     if (missing.length === 0) return;
     this.#noteBefore(EVENT_SETTING, events);
@@ -220,7 +216,7 @@ export class TargetNode {
       ...["CONFIG", "SET", ARGUMENT_SETTING, String(2 * bytes)],
       ...[QUERY_SETTING, String(this.#queryBytesMax)],
     ];
-    pipeline.send(new Aside(pipeline.write(raising), () => {}));
+    pipeline.call([raising]);
   }
 
   #hear(message: Uint8Array): void {
@@ -228,11 +224,13 @@ export class TargetNode {
     const texts = parts.slice(0, 3).map((part) => fromBytes(part ?? EMPTY));
     if (texts[0] === "message") {
       const order = orderOf(texts[2]);
-      if (order !== undefined) this.#parts.onOrder(order);
+      if (order !== undefined) this.#context.onOrder(order);
     } else if (texts[0] === "pmessage") {
       const match = EVENT_CHANNEL.exec(texts[2]);
       if (match?.[2] === "evicted") this.evictedKeys++;
-      if (match !== null) this.#parts.onExpired(Number(match[1]), parts[3]!);
+      if (match === null) return;
+      const key = parts[3]!;
+      this.#context.onExpired(keySlot(key), keyIdOf(Number(match[1]), key));
     }
   }
 
@@ -241,15 +239,12 @@ export class TargetNode {
     const pipeline = this.#pipeline;
     if (db === this.#db || pipeline === undefined) return;
     this.#db = db;
-    const bytes = pipeline.write(["SELECT", String(db)]);
-    pipeline.send(
-      new Aside(bytes, (reply) => {
-        // Commands behind it have gone to another database.
-        if (reply !== undefined && isError(reply)) {
-          pipeline.close(lineOf(reply));
-        }
-      }),
-    );
+    pipeline.call([["SELECT", String(db)]], (reply) => {
+      // Commands behind it have gone to another database.
+      if (reply !== undefined && isError(reply)) {
+        pipeline.close(lineOf(reply));
+      }
+    });
   }
 
   /** The reply to a command in a database; undefined if it is an error, or there is none. */
@@ -261,40 +256,16 @@ export class TargetNode {
       const pipeline = this.#pipeline;
       if (pipeline === undefined) return resolve(undefined);
       this.select(db);
-      const take = (reply: Uint8Array | undefined) =>
-        resolve(
-          reply === undefined || isError(reply) ? undefined : reply.slice(),
-        );
-      pipeline.send(new Aside(pipeline.write(command), take));
+      pipeline.call(
+        [command],
+        (reply) =>
+          resolve(reply && !isError(reply) ? reply.slice() : undefined),
+      );
     });
   }
 
   close(): void {
     this.#isClosed = true;
     this.#pipeline?.close("no longer needed");
-  }
-}
-
-/** A request that is not about the source's keys. */
-class Aside implements Request {
-  repliesLeft = 1;
-  readonly bytes: Uint8Array;
-  readonly #take: (reply: Uint8Array | undefined) => void;
-
-  /** @param take given the reply, or undefined if there will be none */
-  constructor(
-    bytes: Uint8Array,
-    take: (reply: Uint8Array | undefined) => void,
-  ) {
-    this.bytes = bytes;
-    this.#take = take;
-  }
-
-  onReply(reply: Uint8Array): void {
-    this.#take(reply);
-  }
-
-  onLost(): void {
-    this.#take(undefined);
   }
 }

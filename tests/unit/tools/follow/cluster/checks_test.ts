@@ -9,7 +9,7 @@ import {
   sumOf,
 } from "../../../../../src/tools/follow/cluster/facts.ts";
 import { parseOptions } from "../../../../../src/tools/follow/options.ts";
-import { Info } from "../../../../../src/tools/follow/server.ts";
+import { Info } from "../../../../../src/tools/common/server.ts";
 
 const REDIS = "redis_version:7.0.15";
 const AIKV = "redis_version:7.4.0\r\naikv_version:1.0.0";

@@ -3,7 +3,7 @@ import {
   fence,
   unfence,
 } from "../../../../../src/tools/follow/cluster/fence.ts";
-import { Server } from "../../../../../src/tools/follow/server.ts";
+import { Server } from "../../../../../src/tools/common/server.ts";
 import { endpointOf, fakePair } from "../_fake_servers.ts";
 
 Deno.test("a server that is fenced off gets its setting back", async () => {

@@ -7,9 +7,9 @@ import type { ConnectTarget, Files, Stream } from "../../base/interfaces.ts";
 import { RespConnectionError, RespError } from "../../base/resp/client.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { pathMistake } from "../../base/typed_path.ts";
-import { type Endpoint, type TlsPaths } from "./options.ts";
 import type { Connect } from "./server.ts";
 import { UsageError } from "../../base/tool_options.ts";
+import type { Endpoint, TlsPaths } from "./address.ts";
 
 const CONNECT_MS_MAX = 5000;
 const decoder = new TextDecoder();

@@ -1,4 +1,4 @@
-/** One of the two servers, as the tool speaks to it. */
+/** The client with which all tools talk to a server, and the decoding of its usual replies. */
 
 import { fromBytes, fromText, toText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
@@ -8,7 +8,7 @@ import {
   type RespReply,
 } from "../../base/resp/client.ts";
 import { withOwnKeyspace } from "../../cluster/topology/keyspace_figures.ts";
-import type { Endpoint } from "./options.ts";
+import { addressText, type Endpoint } from "./address.ts";
 
 /** A connection to a server, as `RespClient` is one. */
 export interface Connection {
@@ -30,6 +30,36 @@ export class ServerError extends Error {
     super(message);
     this.isAbsence = isAbsence;
   }
+}
+
+/** For `catch`: makes a value of a server's error reply, and throws any other error. */
+export function ifRefused<Value>(value: Value): (error: unknown) => Value {
+  return (error) => {
+    if (error instanceof ServerError && !error.isAbsence) return value;
+    throw error;
+  };
+}
+
+/** For `catch`: ignores a server that refuses or cannot be reached, and throws any other error. */
+export function ignoreServerError(error: unknown): void {
+  if (!(error instanceof ServerError)) throw error;
+}
+
+/**
+ * Authenticates a new connection, if the endpoint has a password. If the server refuses,
+ * closes the connection and rejects with a {@linkcode ServerError} that begins with `prefix`.
+ */
+export async function authenticate(
+  connection: Connection,
+  { user, password }: Endpoint,
+  prefix = "",
+): Promise<void> {
+  if (password === "") return;
+  const words = [...user === "" ? [] : [user], password].map(fromText);
+  const reply = await connection.call("AUTH", ...words);
+  if (!(reply instanceof RespError)) return;
+  connection.close();
+  throw new ServerError(prefix + toText(reply.text));
 }
 
 /** Fields of INFO. */
@@ -60,6 +90,11 @@ export class Info {
   /** Values of all lines that a pattern matches, by its groups. */
   lines(pattern: RegExp): RegExpExecArray[] {
     return [...this.text.matchAll(pattern)];
+  }
+
+  /** The numbers of the databases that have keys. */
+  get databases(): number[] {
+    return this.lines(/^db(\d+):/gm).map(([, db]) => Number(db));
   }
 
   /** Keys of all databases. */
@@ -102,12 +137,7 @@ export class Info {
   }
 }
 
-/** `host:port`, as it is written. */
-export function addressOf({ host, port }: Endpoint): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
-/** See the top of the file. A connection that is lost is made anew by the next call. */
+/** A server that takes one call at a time. A connection that is lost is made anew by the next call. */
 export class Server {
   readonly endpoint: Endpoint;
   /** Its product, once that is known, and its address. */
@@ -125,7 +155,7 @@ export class Server {
   ) {
     this.#passwordAdvice = passwordAdvice;
     this.endpoint = endpoint;
-    this.name = addressOf(endpoint);
+    this.name = addressText(endpoint);
     this.#connect = connect;
   }
 
@@ -181,24 +211,11 @@ export class Server {
   async #connected(): Promise<Connection> {
     if (this.#connection === undefined || this.#connection.isClosed) {
       const connection = await this.#connect(this.endpoint);
-      await this.#logIn(connection);
+      const prefix = `Authentication with ${this.name} failed: `;
+      await authenticate(connection, this.endpoint, prefix);
       this.#connection = connection;
     }
     return this.#connection;
-  }
-
-  async #logIn(connection: Connection): Promise<void> {
-    const { user, password } = this.endpoint;
-    if (password === "") return;
-    const names = user === "" ? [] : [user];
-    const reply = await connection.call(
-      ...["AUTH", ...names, password].map(fromText),
-    );
-    if (!(reply instanceof RespError)) return;
-    connection.close();
-    throw new ServerError(
-      `Authentication with ${this.name} failed: ${toText(reply.text)}`,
-    );
   }
 
   #accepted(command: readonly string[], reply: RespReply): RespReply {
@@ -211,11 +228,19 @@ export class Server {
     );
   }
 
-  /**
-   * The server's reason not to carry out a command, as far as it tells beforehand;
-   * the command is not run.
-   */
-  async refusalOf(...command: readonly string[]): Promise<string | undefined> {
+  /** The server's reasons not to run these commands, by their names, as far as it tells beforehand. */
+  async refusalsOf(
+    commands: readonly (readonly string[])[],
+  ): Promise<ReadonlyMap<string, string>> {
+    const refusals = new Map<string, string>();
+    for (const command of commands) {
+      const refusal = await this.#refusalOf(command);
+      if (refusal !== undefined) refusals.set(command[0], refusal);
+    }
+    return refusals;
+  }
+
+  async #refusalOf(command: readonly string[]): Promise<string | undefined> {
     // Without arguments no server runs it, and one that does not know it says so.
     const reply = await this.#reply([command[0]]);
     if (
@@ -229,7 +254,7 @@ export class Server {
 
   async info(...sections: readonly string[]): Promise<Info> {
     const info = new Info(textOf(await this.call("INFO", ...sections)));
-    this.name = `${info.product} at ${addressOf(this.endpoint)}`;
+    this.name = `${info.product} at ${addressText(this.endpoint)}`;
     return info;
   }
 
@@ -248,29 +273,34 @@ export class Server {
 
   /** Settings by their names; none where the server does not tell. */
   async settings(): Promise<ReadonlyMap<string, string>> {
-    const texts = await this.#textsIfAllowed("CONFIG", "GET", "*");
-    return new Map(
-      texts.flatMap((name, index) =>
-        index % 2 === 0 ? [[name, texts[index + 1]]] : []
-      ),
-    );
+    const reply = await this.call("CONFIG", "GET", "*").catch(ifRefused([]));
+    return new Map(Object.entries(recordOf(reply)));
   }
 
   /** Users as `ACL LIST` has them; none where the server does not tell. */
   async users(): Promise<readonly string[]> {
-    return await this.#textsIfAllowed("ACL", "LIST");
-  }
-
-  async #textsIfAllowed(...args: readonly string[]): Promise<string[]> {
-    try {
-      return (await this.call(...args) as readonly RespReply[]).map(textOf);
-    } catch (error) {
-      if (error instanceof ServerError && !error.isAbsence) return [];
-      throw error;
-    }
+    return textsOf(await this.call("ACL", "LIST").catch(ifRefused([])));
   }
 }
 
 export function textOf(reply: RespReply): string {
   return toText(reply instanceof Uint8Array ? fromBytes(reply) : `${reply}`);
+}
+
+/** The elements of an array. */
+export function textsOf(reply: RespReply): string[] {
+  return (reply as readonly RespReply[]).map(textOf);
+}
+
+/** Converts a map, which RESP2 sends as alternating names and values. */
+export function recordOf(reply: RespReply): Record<string, string> {
+  const words = textsOf(reply);
+  return Object.fromEntries(
+    words.flatMap((name, at) => at % 2 === 0 ? [[name, words[at + 1]]] : []),
+  );
+}
+
+/** Converts an array of maps. */
+export function recordsOf(reply: RespReply): Record<string, string>[] {
+  return (reply as readonly RespReply[]).map(recordOf);
 }

@@ -1,12 +1,12 @@
 import { strict as assert } from "node:assert";
-import { fromBytes, toBytes } from "../../../../../../src/base/byte_string.ts";
-import type { Stream } from "../../../../../../src/base/interfaces.ts";
-import { memoryStreams } from "../../../../../../src/base/memory_stream.ts";
+import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
+import type { Stream } from "../../../../src/base/interfaces.ts";
+import { memoryStreams } from "../../../../src/base/memory_stream.ts";
 import {
   Pipeline,
   type Request,
-} from "../../../../../../src/tools/follow/cluster/links/pipeline.ts";
-import { sleep } from "../../../../../_support/mod.ts";
+} from "../../../../src/tools/common/pipeline.ts";
+import { sleep } from "../../../_support/mod.ts";
 
 class Recorded implements Request {
   readonly bytes: Uint8Array;

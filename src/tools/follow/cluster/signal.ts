@@ -1,6 +1,8 @@
 /** Wakes the one who waits for something to do. */
 
-/** See the top of the file. */
+import { within } from "../../../base/sleep.ts";
+
+/** An event that stays set until its one waiter has seen it. */
 export class Signal {
   #isSet = false;
   #wake: (() => void) | undefined = undefined;
@@ -14,12 +16,8 @@ export class Signal {
   /** Resolves when there is something to do, or at the latest after a while. */
   async wait(durationMs: number): Promise<void> {
     if (!this.#isSet) {
-      let timer: ReturnType<typeof setTimeout> | undefined = undefined;
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-        timer = setTimeout(resolve, durationMs);
-      });
-      clearTimeout(timer);
+      const woken = new Promise<void>((resolve) => this.#wake = resolve);
+      await within(woken, durationMs, undefined);
       this.#wake = undefined;
     }
     this.#isSet = false;

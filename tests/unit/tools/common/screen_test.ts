@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
-import { Screen } from "../../../../src/tools/follow/screen.ts";
-import { FakeClock } from "./_fake_servers.ts";
+import { Screen } from "../../../../src/tools/common/screen.ts";
+import { FakeClock } from "../follow/_fake_servers.ts";
 
 function start(columns?: number) {
   let output = "";

@@ -4,18 +4,18 @@
  * sent them can tell what may have been lost.
  */
 
-import type { Stream } from "../../../../base/interfaces.ts";
+import type { Stream } from "../../base/interfaces.ts";
 import {
   elementsOf,
   isError,
   lineOf,
   ReplyScanner,
-} from "../../../../base/resp/replies.ts";
+} from "../../base/resp/replies.ts";
 import {
   frameBytesMax,
   type Part,
   writeFrame,
-} from "../../../../base/resp/encoder.ts";
+} from "../../base/resp/encoder.ts";
 
 const BLOCK_BYTES = 256 * 1024;
 const INPUT_BYTES = 64 * 1024;
@@ -40,9 +40,9 @@ export interface Request {
 /** Events of a connection besides replies. */
 export interface PipelineEvents {
   /** A message that nobody asked for just now (RESP3), valid during the call. */
-  onPush(message: Uint8Array): void;
+  onPush?(message: Uint8Array): void;
   /** After `onLost` of all requests. */
-  onLost(reason: string): void;
+  onLost?(reason: string): void;
 }
 
 /** Bytes of a block that are to be sent. */
@@ -52,7 +52,7 @@ interface Segment {
   end: number;
 }
 
-/** See the top of the file. */
+/** Sends requests without waiting, and passes each its undecoded replies. */
 export class Pipeline {
   readonly #stream: Stream;
   readonly #events: PipelineEvents;
@@ -68,7 +68,7 @@ export class Pipeline {
   /** Bytes that have come so far: a connection on which that stands still is of no use. */
   receivedBytes = 0;
 
-  constructor(stream: Stream, events: PipelineEvents) {
+  constructor(stream: Stream, events: PipelineEvents = {}) {
     this.#stream = stream;
     this.#events = events;
     this.#receive().catch((error) =>
@@ -147,6 +147,15 @@ export class Pipeline {
     );
   }
 
+  /** Sends commands that have one reply in all. `take` gets undefined if the connection is lost. */
+  call(
+    commands: readonly (readonly Part[])[],
+    take: (reply?: Uint8Array) => void = () => {},
+  ): void {
+    const bytes = this.write(...commands);
+    this.send({ bytes, repliesLeft: 1, onReply: take, onLost: take });
+  }
+
   async #sendAll(): Promise<void> {
     while (!this.#isClosed) {
       const segment = this.#segments[0];
@@ -207,7 +216,7 @@ export class Pipeline {
   }
 
   #take(reply: Uint8Array): void {
-    if (reply[0] === PUSH) return this.#events.onPush(reply);
+    if (reply[0] === PUSH) return this.#events.onPush?.(reply);
     const request = this.#requests[this.#first];
     if (request === undefined) throw new Error("unsolicited reply");
     request.repliesLeft--;
@@ -241,7 +250,7 @@ export class Pipeline {
     this.#first = 0;
     this.#pendingBytes = 0;
     for (const request of lost) request!.onLost();
-    this.#events.onLost(reason);
+    this.#events.onLost?.(reason);
     this.#makeRoom();
   }
 }

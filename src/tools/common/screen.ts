@@ -1,4 +1,4 @@
-/** Output of the tool: lines that stay, and some at the end that tell how things stand. */
+/** Output of the tools: lines that stay, and some at the end that tell how things stand. */
 
 import type { Clock } from "../../base/interfaces.ts";
 
@@ -14,7 +14,21 @@ const LINE_MS = 5000;
 const CLEAR_LINE = "\r\x1b[K";
 const LINE_ABOVE = "\x1b[A";
 
-/** See the top of the file. */
+/** Writes texts to a standard stream. A closed pipe throws nothing, and calls `onClosed`. */
+export function writerTo(
+  write: (bytes: Uint8Array) => void,
+  onClosed: () => void = () => {},
+): (text: string) => void {
+  return (text) => {
+    try {
+      write(new TextEncoder().encode(text));
+    } catch {
+      onClosed();
+    }
+  };
+}
+
+/** Lines that stay, followed by a status that is replaced. */
 export class Screen {
   readonly #terminal: Terminal;
   readonly #clock: Clock;

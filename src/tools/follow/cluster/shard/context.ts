@@ -1,0 +1,58 @@
+/** The state that the parts of a cluster copy share. */
+
+import type { Stream } from "../../../../base/interfaces.ts";
+import type { RdbForm } from "../../../../replication/protocol/mod.ts";
+import type { Endpoint } from "../../../common/address.ts";
+import type { CommandKinds } from "../source/command_kinds.ts";
+import type { Times } from "./dispatcher.ts";
+import type { Doubts } from "./doubts.ts";
+import type { RdbCodec } from "../snapshot/codec.ts";
+import type { Intake } from "../snapshot/intake.ts";
+import type { Definition } from "../definitions.ts";
+import type { Target } from "../target/target.ts";
+import type { Writes } from "./writes.ts";
+
+/** The facts about both clusters, and the means to copy from one to the other. */
+export interface CopySettings {
+  readonly codec: RdbCodec;
+  readonly intake: Intake;
+  /** Whether source and target read what AiKv alone has. */
+  readonly isAikv: boolean;
+  /** The form in which an AiKv is asked for data that go to another kind of server. */
+  readonly form?: RdbForm;
+  /** Whether the source may have other databases than the first. */
+  readonly hasDatabases: boolean;
+  open(endpoint: Endpoint): Promise<Stream>;
+}
+
+/** The state and the callbacks that the followers of all shards share. */
+export interface CopyContext extends CopySettings {
+  readonly kinds: CommandKinds;
+  readonly times: Times;
+  readonly target: Target;
+  /**
+   * Present if the source cannot list the keys of slots, as it is no cluster: deletes all
+   * keys of the target, so that a snapshot can take their place.
+   */
+  readonly emptyTarget: (() => Promise<void>) | undefined;
+  /** Databases that may have keys, at the source or the target. */
+  readonly databases: Set<number>;
+
+  onFunctions(): void;
+  /** The source's snapshot or stream has a search definition. */
+  onDefinition(command: Definition): void;
+  /** Slots may have moved at the source or the target. */
+  onConfusion(): void;
+  /** A follower has ended, as it should not. */
+  onCrash(error: unknown): void;
+  /** Something does not get on by itself. */
+  onProblem(problem: string): void;
+  /** The target will differ from the source. */
+  onWarning(text: string): void;
+}
+
+/** That, and the state of one shard. */
+export interface ShardContext extends CopyContext {
+  readonly doubts: Doubts;
+  readonly writes: Writes;
+}
