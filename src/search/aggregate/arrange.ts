@@ -1,5 +1,6 @@
 /** `SORTBY` and `LIMIT`. */
 
+import { PriorityQueue } from "../../base/priority_queue.ts";
 import { compare } from "../expression/value.ts";
 import type { Budget } from "./memory.ts";
 import { type Row, type Rows, ROWS_PER_PAUSE } from "./rows.ts";
@@ -33,7 +34,7 @@ function* sliced(input: Rows, { offset, count }: ArrangeStep): Rows {
 /** The first `offset + count` rows in order, selected by a bounded max-heap. */
 function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
   const order = orderOf(step.keys);
-  const heap: Entry[] = [];
+  const heap = new PriorityQueue<Entry>((a, b) => order(b, a) < 0);
   let position = 0;
   for (const row of input) {
     if (row === undefined) {
@@ -48,17 +49,15 @@ function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
     const entry = { row, position: position++ };
     if (heap.length < step.offset + step.count) {
       budget.hold(row.bytes);
-      siftUp(heap, entry, order);
-    } else if (order(entry, heap[0]) < 0) {
-      budget.hold(row.bytes - heap[0].row.bytes);
-      siftDown(heap, entry, order);
+      heap.push(entry);
+    } else if (order(entry, heap.first) < 0) {
+      budget.hold(row.bytes - heap.first.row.bytes);
+      heap.replaceFirst(entry);
     }
   }
   const descending: Row[] = [];
   while (heap.length > 0) {
-    descending.push(heap[0].row);
-    const last = heap.pop()!;
-    if (heap.length > 0) siftDown(heap, last, order);
+    descending.push(heap.pop().row);
     if (heap.length % ROWS_PER_PAUSE === 1) yield;
   }
   while (descending.length > 0) {
@@ -82,28 +81,4 @@ function orderOf(keys: readonly SortKey[]): Order {
     }
     return a.position - b.position;
   };
-}
-
-/** Adds an entry. */
-function siftUp(heap: Entry[], entry: Entry, order: Order): void {
-  let at = heap.length;
-  while (at > 0 && order(heap[(at - 1) >> 1], entry) < 0) {
-    heap[at] = heap[(at - 1) >> 1];
-    at = (at - 1) >> 1;
-  }
-  heap[at] = entry;
-}
-
-/** Replaces the greatest entry. */
-function siftDown(heap: Entry[], entry: Entry, order: Order): void {
-  let at = 0;
-  for (let child = 1; child < heap.length; child = 2 * at + 1) {
-    if (child + 1 < heap.length && order(heap[child], heap[child + 1]) < 0) {
-      child++;
-    }
-    if (order(entry, heap[child]) >= 0) break;
-    heap[at] = heap[child];
-    at = child;
-  }
-  heap[at] = entry;
 }

@@ -1,6 +1,7 @@
 /** `REDUCE`: combines the samples that several series have at the same timestamp. */
 
 import { strict as assert } from "node:assert";
+import { PriorityQueue } from "../../../base/priority_queue.ts";
 import type { Samples } from "../samples.ts";
 
 /** The statistics of the values at one timestamp. The variance uses Welford's algorithm. */
@@ -85,21 +86,6 @@ function precedes(one: Cursor, other: Cursor): boolean {
     one.rank - other.rank) < 0;
 }
 
-/** Restores the order of a binary min-heap below `start`. */
-function siftDown(heap: Cursor[], start: number): void {
-  const cursor = heap[start];
-  let at = start;
-  for (let child = 2 * at + 1; child < heap.length; child = 2 * at + 1) {
-    if (child + 1 < heap.length && precedes(heap[child + 1], heap[child])) {
-      child++;
-    }
-    if (!precedes(heap[child], cursor)) break;
-    heap[at] = heap[child];
-    at = child;
-  }
-  heap[at] = cursor;
-}
-
 /** Moves a cursor to its next sample; false if there is none. */
 function advance(cursor: Cursor, sign: number): boolean {
   if (++cursor.at === cursor.samples.timestamps.length) return false;
@@ -119,31 +105,30 @@ export function reduce(
   countMax: number,
 ): Samples {
   const sign = isReverse ? -1 : 1;
-  const heap = group.map((samples, rank): Cursor => {
+  const heap = new PriorityQueue(precedes);
+  for (const [rank, samples] of group.entries()) {
     assert(samples.width === 1, "a group with several aggregators");
     const { buffer, byteOffset, length } = samples.timestamps;
     const halves = new Uint32Array(buffer, byteOffset, 2 * length);
-    return { samples, rank, at: -1, high: 0, low: 0, halves };
-  }).filter((cursor) => advance(cursor, sign));
-  for (let at = (heap.length >> 1) - 1; at >= 0; at--) siftDown(heap, at);
+    const cursor: Cursor = { samples, rank, at: -1, high: 0, low: 0, halves };
+    if (advance(cursor, sign)) heap.push(cursor);
+  }
 
   const total = group.reduce((sum, { values }) => sum + values.length, 0);
   const timestamps = new BigInt64Array(Math.min(total, countMax));
   const values = new Float64Array(timestamps.length);
   let length = 0;
   while (heap.length > 0 && length < countMax) {
-    const { high, low, samples, at } = heap[0];
+    const { high, low, samples, at } = heap.first;
     const statistics = new Statistics();
     do {
-      const cursor = heap[0];
+      const cursor = heap.first;
       statistics.add(cursor.samples.values[cursor.at]);
-      if (!advance(cursor, sign)) {
-        const last = heap.pop()!;
-        if (last === cursor) break;
-        heap[0] = last;
-      }
-      siftDown(heap, 0);
-    } while (heap[0].high === high && heap[0].low === low);
+      if (advance(cursor, sign)) heap.replaceFirst(cursor);
+      else heap.pop();
+    } while (
+      heap.length > 0 && heap.first.high === high && heap.first.low === low
+    );
     timestamps[length] = samples.timestamps[at];
     values[length++] = FORMULAS[reducer](statistics);
   }
