@@ -46,3 +46,141 @@ export function replaceAndKeepOpen(
     throw error;
   }
 }
+
+/** Creates or empties a file, and resolves when these bytes of it are on the disk. */
+export async function writeSynced(
+  files: Files,
+  path: string,
+  bytes: Uint8Array<ArrayBuffer>,
+): Promise<void> {
+  const file = files.open(path, { mode: "truncate" });
+  try {
+    await file.writeInBackground(bytes);
+    await file.syncInBackground();
+  } finally {
+    file.close();
+  }
+}
+
+/** `replaceFile` while the process continues. */
+export async function replaceFileInBackground(
+  files: Files,
+  path: string,
+  bytes: Uint8Array<ArrayBuffer>,
+  temporary?: Temporary,
+): Promise<void> {
+  const replacement = new Replacement(files, path, temporary);
+  try {
+    await replacement.syncInBackground([bytes]);
+    await replacement.renameInBackground();
+  } catch (error) {
+    replacement.discard();
+    throw error;
+  }
+  await files.syncDirectoryInBackground(directoryOf(path));
+}
+
+/** The written bytes after which an incremental sync begins (Redis: REDIS_AUTOSYNC_BYTES). */
+const SYNC_BYTES = 4 * 1024 * 1024;
+
+/**
+ * A replacement that takes several steps, or may be given up: write, sync, and rename or
+ * discard. The caller syncs the directory. Methods throw `FileError`.
+ */
+export class Replacement {
+  readonly #files: Files;
+  readonly #path: string;
+  readonly #temporary: string;
+  readonly #file: OpenFile;
+  readonly #syncsIncrementally: boolean;
+  #unsyncedBytes = 0;
+  #syncing: Promise<void> | undefined = undefined;
+  #syncError: unknown = undefined;
+  #isClosed = false;
+
+  /** @param syncsIncrementally syncs while it is written, so that the last sync is short */
+  constructor(
+    files: Files,
+    path: string,
+    { path: temporary = `${path}.new`, ...options }: Temporary = {},
+    syncsIncrementally = false,
+  ) {
+    this.#files = files;
+    this.#path = path;
+    this.#temporary = temporary;
+    this.#file = files.open(temporary, { mode: "truncate", ...options });
+    this.#syncsIncrementally = syncsIncrementally;
+  }
+
+  tryLock(): boolean {
+    return this.#file.tryLock();
+  }
+
+  write(bytes: Uint8Array): void {
+    this.#file.write(bytes);
+    this.#noteWritten(bytes.length);
+  }
+
+  async writeInBackground(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
+    await this.#file.writeInBackground(bytes);
+    this.#noteWritten(bytes.length);
+  }
+
+  #noteWritten(bytes: number): void {
+    if (!this.#syncsIncrementally || this.#isClosed) return;
+    this.#unsyncedBytes += bytes;
+    if (this.#syncError !== undefined) throw this.#syncError;
+    if (this.#syncing !== undefined || this.#unsyncedBytes < SYNC_BYTES) return;
+    this.#unsyncedBytes = 0;
+    this.#syncing = this.#file.syncInBackground()
+      .catch((error) => void (this.#syncError = error))
+      .then(() => this.#syncing = undefined);
+  }
+
+  /** Writes the last bytes, and closes the file when all are on the disk. */
+  sync(rest: Iterable<Uint8Array>): void {
+    for (const bytes of rest) this.#file.write(bytes);
+    this.#file.sync();
+    this.#close();
+  }
+
+  /** `sync` while the process continues; false if the file was discarded meanwhile. */
+  async syncInBackground(
+    rest: Iterable<Uint8Array<ArrayBuffer>>,
+  ): Promise<boolean> {
+    for (const bytes of rest) {
+      await this.writeInBackground(bytes);
+      if (this.#isClosed) return false;
+    }
+    await this.#syncing;
+    if (this.#syncError !== undefined) throw this.#syncError;
+    await this.#file.syncInBackground();
+    if (this.#isClosed) return false;
+    this.#close();
+    return true;
+  }
+
+  rename(): void {
+    this.#files.rename(this.#temporary, this.#path);
+  }
+
+  renameInBackground(): Promise<void> {
+    return this.#files.renameInBackground(this.#temporary, this.#path);
+  }
+
+  /** Removes the temporary file, and throws nothing. */
+  discard(): void {
+    try {
+      this.#close();
+      this.#files.remove(this.#temporary);
+    } catch {
+      // A file that cannot be removed now is overwritten next time.
+    }
+  }
+
+  #close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#file.close();
+  }
+}

@@ -22,7 +22,7 @@ import {
 import type { MessageLog } from "../../monitoring/log/log.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
 import type { Ids } from "./identity.ts";
-import { replaceFile } from "../../base/replace_file.ts";
+import { replaceFile, Replacement } from "../../base/replace_file.ts";
 
 /** Facts about a cluster as a node knew them last. */
 export interface Remembered {
@@ -107,20 +107,17 @@ export class ClusterCopy {
     this.#next = undefined;
     const text = next === undefined ? this.#text : textOf(next);
     if (text === this.#text) return;
-    const temporary = `${this.#path}.new`;
+    let file: Replacement | undefined;
     const overtakenCount = this.#overtakenCount;
     try {
-      const file = this.#files.open(temporary, { mode: "truncate" });
-      try {
-        file.write(new TextEncoder().encode(text));
-        await file.syncInBackground();
-      } finally {
-        file.close();
-      }
+      file = new Replacement(this.#files, this.#path);
+      file.write(new TextEncoder().encode(text));
+      await file.syncInBackground([]);
       if (overtakenCount !== this.#overtakenCount) return;
-      this.#files.rename(temporary, this.#path);
+      file.rename();
       this.#text = text;
     } catch (error) {
+      file?.discard();
       if (!(error instanceof FileError)) throw error;
       this.#warn(error);
     }

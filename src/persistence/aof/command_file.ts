@@ -5,8 +5,9 @@
  */
 
 import { toBytes } from "../../base/byte_string.ts";
-import type { Files, OpenFile } from "../../base/interfaces.ts";
+import type { Files } from "../../base/interfaces.ts";
 import { evenPieces, type Pieces } from "../../base/pieces.ts";
+import { Replacement } from "../../base/replace_file.ts";
 import { commandPieces } from "../../base/resp/encoder.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
@@ -22,8 +23,6 @@ import {
   timestampLine,
 } from "./annotation.ts";
 
-/** Written bytes after which the disk is told to begin. */
-const SYNC_BYTES = 4 * 1024 * 1024;
 /** Pending bytes that are worth a write. */
 const WRITE_BYTES_MIN = 64 * 1024;
 /** Bytes of the state of key observers for one write. */
@@ -47,13 +46,13 @@ export interface CommandFileOptions {
   catalog(): Uint8Array;
 }
 
-/** See the top of the file. */
+/** A file of commands being written. Methods throw `FileError`. */
 export class CommandFile implements SnapshotFile {
   readonly format = "commands";
   readonly #core: Core;
-  readonly #files: Files;
+
   readonly #options: CommandFileOptions;
-  readonly #file: OpenFile;
+  readonly #file: Replacement;
   /** Commands that bless keys, as it was at the point in time of the keys. */
   #blessed: Uint8Array | undefined = undefined;
   #observerState: Pieces = [];
@@ -62,19 +61,14 @@ export class CommandFile implements SnapshotFile {
   #crc = 0;
   #bytes = 0;
   readonly #copy = new CopyBuffer();
-  #unsyncedBytes = 0;
-  #syncing: Promise<void> | undefined = undefined;
-  #syncError: unknown = undefined;
-  #isClosed = false;
 
   constructor(core: Core, files: Files, options: CommandFileOptions) {
     this.#core = core;
-    this.#files = files;
+
     this.#options = options;
-    this.#file = files.open(options.temporaryPath, {
-      mode: "truncate",
-      permissions: 0o644,
-    });
+    const { path, temporaryPath, syncsIncrementally } = options;
+    const temporary = { path: temporaryPath, permissions: 0o644 };
+    this.#file = new Replacement(files, path, temporary, syncsIncrementally);
   }
 
   writeHeader(): void {
@@ -117,7 +111,6 @@ export class CommandFile implements SnapshotFile {
     this.#bytes += bytes;
     this.#file.write(snapshot.pending());
     snapshot.drop();
-    this.#noteWritten(bytes);
   }
 
   async takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
@@ -128,26 +121,6 @@ export class CommandFile implements SnapshotFile {
     const copy = this.#copy.of(snapshot.pending());
     snapshot.drop();
     await this.#file.writeInBackground(copy);
-    this.#noteWritten(bytes);
-  }
-
-  #noteWritten(bytes: number): void {
-    this.#unsyncedBytes += bytes;
-    if (this.#options.syncsIncrementally && !this.#isClosed) this.#syncSome();
-  }
-
-  /** Has the disk take what is written, one request at a time. */
-  #syncSome(): void {
-    if (this.#syncError !== undefined) throw this.#syncError;
-    if (this.#syncing !== undefined || this.#unsyncedBytes < SYNC_BYTES) return;
-    this.#unsyncedBytes = 0;
-    this.#syncing = this.#file.syncInBackground().then(
-      () => void (this.#syncing = undefined),
-      (error) => {
-        this.#syncing = undefined;
-        this.#syncError = error;
-      },
-    );
   }
 
   writeEnd(): void {
@@ -167,40 +140,15 @@ export class CommandFile implements SnapshotFile {
   }
 
   finish(): void {
-    for (const bytes of this.#rest) this.#file.write(bytes);
-    this.#file.sync();
-    this.#moveIntoPlace();
+    this.#file.sync(this.#rest);
+    this.#file.rename();
   }
 
   async finishLater(): Promise<void> {
-    for (const bytes of this.#rest) {
-      await this.#file.writeInBackground(bytes);
-      if (this.#isClosed) return;
-      this.#noteWritten(bytes.length);
-    }
-    await this.#syncing;
-    if (this.#syncError !== undefined) throw this.#syncError;
-    await this.#file.syncInBackground();
-    if (!this.#isClosed) this.#moveIntoPlace();
-  }
-
-  #moveIntoPlace(): void {
-    this.#close();
-    this.#files.rename(this.#options.temporaryPath, this.#options.path);
-  }
-
-  #close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.#file.close();
+    if (await this.#file.syncInBackground(this.#rest)) this.#file.rename();
   }
 
   discard(): void {
-    try {
-      this.#close();
-      this.#files.remove(this.#options.temporaryPath);
-    } catch {
-      // A file that cannot be removed now is overwritten next time.
-    }
+    this.#file.discard();
   }
 }

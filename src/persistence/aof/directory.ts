@@ -3,7 +3,7 @@
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
-import { replaceFile } from "../../base/replace_file.ts";
+import { replaceFile, writeSynced } from "../../base/replace_file.ts";
 
 /** Where to write lines for people. */
 export interface AofLog {
@@ -305,13 +305,7 @@ export class AofDirectory {
     path: string = this.#preparedPath,
   ): Promise<void> {
     try {
-      const file = this.files.open(path, { mode: "truncate" });
-      try {
-        await file.writeInBackground(manifest.format());
-        await file.syncInBackground();
-      } finally {
-        file.close();
-      }
+      await writeSynced(this.files, path, manifest.format());
       // The files that it names must be there before it counts.
       await this.files.syncDirectoryInBackground(
         this.#settings.appenddirname,

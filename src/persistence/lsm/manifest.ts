@@ -13,6 +13,10 @@
 import { concatenated } from "../../base/byte_string.ts";
 import { directoryOf } from "../../base/path.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
+import {
+  replaceFileInBackground,
+  writeSynced,
+} from "../../base/replace_file.ts";
 import { applyEdit, decodeEdit, type Edit, encodeEdit } from "./edit.ts";
 import { EMPTY_STATE, type State, wholeState } from "./edit.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
@@ -264,27 +268,16 @@ export async function writeWholeManifest(
   checksum: Checksum,
 ): Promise<number> {
   const bytes = wholeManifest(state, checksum);
-  await writeNewFile(files, `${directory}/${name}`, bytes);
-  const fresh = `${directory}/${CURRENT_NEW}`;
-  await writeNewFile(files, fresh, new TextEncoder().encode(`${name}\n`));
+  await writeSynced(files, `${directory}/${name}`, bytes);
+  // The manifest must be there before CURRENT names it.
   await files.syncDirectoryInBackground(directory);
-  await files.renameInBackground(fresh, `${directory}/${CURRENT}`);
-  await files.syncDirectoryInBackground(directory);
+  await replaceFileInBackground(
+    files,
+    `${directory}/${CURRENT}`,
+    new TextEncoder().encode(`${name}\n`),
+    { path: `${directory}/${CURRENT_NEW}` },
+  );
   return bytes.length;
-}
-
-async function writeNewFile(
-  files: Files,
-  path: string,
-  bytes: Uint8Array<ArrayBuffer>,
-): Promise<void> {
-  const file = files.open(path, { mode: "truncate" });
-  try {
-    await file.writeInBackground(bytes);
-    await file.syncInBackground();
-  } finally {
-    file.close();
-  }
 }
 
 /** Makes a directory that is there after a crash, unless it is there already. */

@@ -3,7 +3,8 @@
  * takes that place when all of it is on the disk.
  */
 
-import type { Files, OpenFile } from "../../base/interfaces.ts";
+import type { Files } from "../../base/interfaces.ts";
+import { Replacement } from "../../base/replace_file.ts";
 import type { Core } from "../../core/mod.ts";
 import { CopyBuffer } from "../snapshots/copy_buffer.ts";
 import type { RdbForm, Snapshot } from "../snapshots/snapshot.ts";
@@ -16,9 +17,6 @@ import {
   takePieces,
 } from "./frame.ts";
 import type { SnapshotFile } from "./save.ts";
-
-/** Written bytes after which the disk is told to begin (Redis: REDIS_AUTOSYNC_BYTES). */
-const SYNC_BYTES = 4 * 1024 * 1024;
 
 /** Dependencies of an RDB file under way. */
 export interface RdbFileOptions extends FrameOptions {
@@ -66,25 +64,26 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   readonly form: RdbForm;
   readonly #core: Core;
   readonly #files: Files;
-  readonly #options: RdbFileOptions;
-  readonly #file: OpenFile;
+  readonly #file: Replacement;
   readonly #frame: RdbFrame;
   readonly #copy = new CopyBuffer();
   /** The part of the end that is not written yet. */
   #rest: Iterable<Uint8Array<ArrayBuffer>> = [];
-  #unsyncedBytes = 0;
-  #syncing: Promise<void> | undefined = undefined;
-  #syncError: unknown = undefined;
-  #isClosed = false;
 
   /** Creates the temporary file. */
   constructor(core: Core, files: Files, options: RdbFileOptions) {
     this.#core = core;
     this.#files = files;
-    this.#options = options;
+
     this.#frame = new RdbFrame(core, options);
     this.form = options.form;
-    this.#file = files.open(options.temporaryPath, { mode: "truncate" });
+    const { path, temporaryPath, syncsIncrementally } = options;
+    this.#file = new Replacement(
+      files,
+      path,
+      { path: temporaryPath },
+      syncsIncrementally,
+    );
     try {
       this.#file.tryLock();
     } catch {
@@ -121,33 +120,12 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   add(ptr: number, length: number): void {
     this.#frame.sum(ptr, length);
     this.#file.write(this.#core.view(ptr, length));
-    this.#noteWritten(length);
   }
 
   async addLater(ptr: number, length: number): Promise<void> {
     this.#frame.sum(ptr, length);
     await this.#file.writeInBackground(
       this.#copy.of(this.#core.view(ptr, length)),
-    );
-    this.#noteWritten(length);
-  }
-
-  #noteWritten(bytes: number): void {
-    this.#unsyncedBytes += bytes;
-    if (this.#options.syncsIncrementally && !this.#isClosed) this.#syncSome();
-  }
-
-  /** Has the disk take what is written, one request at a time, so that the last one is short. */
-  #syncSome(): void {
-    if (this.#syncError !== undefined) throw this.#syncError;
-    if (this.#syncing !== undefined || this.#unsyncedBytes < SYNC_BYTES) return;
-    this.#unsyncedBytes = 0;
-    this.#syncing = this.#file.syncInBackground().then(
-      () => void (this.#syncing = undefined),
-      (error) => {
-        this.#syncing = undefined;
-        this.#syncError = error;
-      },
     );
   }
 
@@ -159,44 +137,19 @@ export class RdbFile implements SnapshotFile, RecordOutput {
 
   /** Returns when the file is on the disk and where it is to be. */
   finish(): void {
-    const { temporaryPath, path } = this.#options;
-    for (const bytes of this.#rest) this.#file.write(bytes);
-    this.#file.sync();
-    this.#close();
-    this.#files.rename(temporaryPath, path);
+    this.#file.sync(this.#rest);
+    this.#file.rename();
     this.#files.syncDirectory(".");
   }
 
   /** `finish` while the process goes on; nothing more happens once it was discarded. */
   async finishLater(): Promise<void> {
-    const { temporaryPath, path } = this.#options;
-    for (const bytes of this.#rest) {
-      await this.#file.writeInBackground(bytes);
-      if (this.#isClosed) return;
-      this.#noteWritten(bytes.length);
-    }
-    await this.#syncing;
-    if (this.#syncError !== undefined) throw this.#syncError;
-    await this.#file.syncInBackground();
-    if (this.#isClosed) return;
-    this.#close();
-    await this.#files.renameInBackground(temporaryPath, path);
+    if (!await this.#file.syncInBackground(this.#rest)) return;
+    await this.#file.renameInBackground();
     await this.#files.syncDirectoryInBackground(".");
   }
 
-  #close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.#file.close();
-  }
-
-  /** Gives the file up. */
   discard(): void {
-    try {
-      this.#close();
-      this.#files.remove(this.#options.temporaryPath);
-    } catch {
-      // A file that cannot be removed now is overwritten next time.
-    }
+    this.#file.discard();
   }
 }

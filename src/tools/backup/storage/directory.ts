@@ -3,6 +3,7 @@
 import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { directoryOf } from "../../../base/path.ts";
+import { replaceFileInBackground } from "../../../base/replace_file.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { Refusal, StorageError } from "../errors.ts";
 import {
@@ -51,28 +52,16 @@ export class DirectoryStorage implements Storage {
   }
 
   put(name: string, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
-    const files = this.#files;
     const path = `${this.location}/${name}`;
     const folder = `${this.location}/${TEMPORARY_FOLDER}`;
     const temporary = `${folder}/${++this.#temporaryCount}`;
     return this.#guarded(async () => {
       this.#makeFolder(folder);
       this.#makeFolder(directoryOf(path));
-      const file = files.open(temporary, {
-        mode: "truncate",
+      await replaceFileInBackground(this.#files, path, bytes, {
+        path: temporary,
         permissions: OWNER_ONLY,
       });
-      try {
-        await file.writeInBackground(bytes);
-        await file.syncInBackground();
-        await files.renameInBackground(temporary, path);
-      } catch (error) {
-        await files.removeInBackground(temporary).catch(() => {});
-        throw error;
-      } finally {
-        file.close();
-      }
-      await files.syncDirectoryInBackground(directoryOf(path));
     });
   }
 
