@@ -59,3 +59,25 @@ export function followLink(path: string): string {
     return path;
   }
 }
+
+const RETRY_DELAY_MS = 1;
+const sleepCell = new Int32Array(new SharedArrayBuffer(4));
+
+/**
+ * Writes all bytes to a standard stream. A pipe that another process has made non-blocking
+ * may refuse for a while. Then this waits, because a log line must not be lost.
+ */
+export function writeBlocking(
+  write: (bytes: Uint8Array) => number,
+  bytes: Uint8Array,
+): void {
+  for (let written = 0; written < bytes.length;) {
+    try {
+      written += write(bytes.subarray(written));
+    } catch (error) {
+      const { code, name } = error as Error & { code?: string };
+      if (code !== "EAGAIN" && name !== "WouldBlock") throw error;
+      Atomics.wait(sleepCell, 0, 0, RETRY_DELAY_MS);
+    }
+  }
+}

@@ -4,7 +4,7 @@
  */
 
 /** The most events that one wait reports. */
-const EVENTS_MAX = 1024;
+export const EVENTS_MAX = 1024;
 /** `struct epoll_event` in 32-bit words: it is packed on x86-64, and aligned elsewhere. */
 const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
 const DATA_WORD = EVENT_WORDS - 2;

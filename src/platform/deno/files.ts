@@ -1,10 +1,5 @@
-import {
-  closeSync,
-  fstatSync,
-  openSync,
-  read as readWithCallback,
-  readSync,
-} from "node:fs";
+/** Deno's files behind the interfaces of base. */
+
 import { FileError } from "../../base/file_error.ts";
 import type {
   CachedRead,
@@ -16,42 +11,16 @@ import type {
   PositionedFile,
   ReadableFile,
 } from "../../base/interfaces.ts";
+import {
+  attempt,
+  attemptLater,
+  DescriptorFile,
+  toFileError,
+} from "../_descriptor_file.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
 import { followLink, standardFile } from "../_standard_files.ts";
 import { AppendFile, type Descriptor } from "../append_file.ts";
 import * as streams from "./standard_streams.ts";
-
-/** Runs a Deno file operation, turning what it throws into `FileError`. */
-function attempt<T>(path: string, operation: () => T): T {
-  try {
-    return operation();
-  } catch (error) {
-    throw toFileError(path, error);
-  }
-}
-
-/** `attempt` of what takes its time. */
-async function attemptLater<T>(
-  path: string,
-  operation: () => Promise<T>,
-): Promise<T> {
-  try {
-    return await operation();
-  } catch (error) {
-    throw toFileError(path, error);
-  }
-}
-
-function toFileError(path: string, error: unknown): FileError {
-  const code = (error as { code?: unknown })?.code;
-  if (typeof code === "string") return new FileError(code, path);
-  // The sandbox refusing is, for the user, a permission that is missing.
-  if (error instanceof Deno.errors.NotCapable) {
-    return new FileError("EACCES", path);
-  }
-  const text = error instanceof Error ? error.message : String(error);
-  return new FileError("EUNKNOWN", path, text);
-}
 
 function toFileStat(info: Deno.FileInfo): FileStat {
   return {
@@ -64,7 +33,8 @@ function toFileStat(info: Deno.FileInfo): FileStat {
   };
 }
 
-class DenoDescriptor implements Descriptor {
+/** An open file of Deno's, for writing or for reading in order. */
+class DenoFile implements Descriptor, ReadableFile {
   readonly #file: Deno.FsFile;
   readonly #path: string;
 
@@ -97,24 +67,6 @@ class DenoDescriptor implements Descriptor {
     return attemptLater(this.#path, () => this.#file.syncData());
   }
 
-  stat(): FileStat {
-    return attempt(this.#path, () => toFileStat(this.#file.statSync()));
-  }
-
-  close(): void {
-    attempt(this.#path, () => this.#file.close());
-  }
-}
-
-class DenoReadableFile implements ReadableFile {
-  readonly #file: Deno.FsFile;
-  readonly #path: string;
-
-  constructor(file: Deno.FsFile, path: string) {
-    this.#file = file;
-    this.#path = path;
-  }
-
   read(bytes: Uint8Array): number {
     return attempt(this.#path, () => this.#file.readSync(bytes) ?? 0);
   }
@@ -132,80 +84,6 @@ class DenoReadableFile implements ReadableFile {
 
   close(): void {
     attempt(this.#path, () => this.#file.close());
-  }
-}
-
-/** By descriptor: only Node's calls take a position, so that reads need not wait for each other. */
-class NodePositionedFile implements PositionedFile {
-  readonly readCachedAt: PositionedFile["readCachedAt"];
-  readonly #descriptor: number;
-  readonly #path: string;
-
-  constructor(descriptor: number, path: string, cachedRead?: CachedRead) {
-    this.#descriptor = descriptor;
-    this.#path = path;
-    this.readCachedAt = cachedRead &&
-      ((bytes, offset) => cachedRead(descriptor, bytes, offset));
-  }
-
-  readAt(bytes: Uint8Array, offset: number): number {
-    return attempt(this.#path, () => {
-      let done = 0;
-      while (done < bytes.length) {
-        const more = readSync(
-          this.#descriptor,
-          bytes,
-          done,
-          bytes.length - done,
-          offset + done,
-        );
-        if (more === 0) break;
-        done += more;
-      }
-      return done;
-    });
-  }
-
-  readAtInBackground(bytes: Uint8Array, offset: number): Promise<number> {
-    return attemptLater(this.#path, async () => {
-      let done = 0;
-      while (done < bytes.length) {
-        const more = await this.#readSome(bytes, done, offset);
-        if (more === 0) break;
-        done += more;
-      }
-      return done;
-    });
-  }
-
-  #readSome(bytes: Uint8Array, from: number, offset: number): Promise<number> {
-    return new Promise((resolve, reject) =>
-      readWithCallback(
-        this.#descriptor,
-        bytes,
-        from,
-        bytes.length - from,
-        offset + from,
-        (error, count) => error === null ? resolve(count!) : reject(error),
-      )
-    );
-  }
-
-  stat(): FileStat {
-    return attempt(this.#path, () => {
-      const info = fstatSync(this.#descriptor);
-      return {
-        isFile: info.isFile(),
-        isDirectory: info.isDirectory(),
-        sizeBytes: info.size,
-        device: info.dev,
-        inode: info.ino,
-      };
-    });
-  }
-
-  close(): void {
-    attempt(this.#path, () => closeSync(this.#descriptor));
   }
 }
 
@@ -240,20 +118,17 @@ export class DenoFiles implements Files {
     return standardFile(target, streams) ??
       AppendFile.open(options, (flags) => {
         const file = attempt(path, () => Deno.openSync(path, { ...flags }));
-        return new DenoDescriptor(file, path);
+        return new DenoFile(file, path);
       });
   }
 
   openToRead(path: string): ReadableFile {
     const file = attempt(path, () => Deno.openSync(path, { read: true }));
-    return new DenoReadableFile(file, path);
+    return new DenoFile(file, path);
   }
 
   openPositioned(path: string): PositionedFile {
-    return attempt(
-      path,
-      () => new NodePositionedFile(openSync(path, "r"), path, this.#cachedRead),
-    );
+    return new DescriptorFile(path, "r", undefined, this.#cachedRead);
   }
 
   link(existing: string, name: string): void {

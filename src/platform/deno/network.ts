@@ -11,7 +11,7 @@ import type {
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import { sleep } from "../../base/sleep.ts";
+import { sleep, within } from "../../base/sleep.ts";
 import { Handshakes } from "../_handshakes.ts";
 import { connectSocket } from "../_socket_connect.ts";
 import { chainProblem } from "./_certificate_checks.ts";
@@ -252,24 +252,19 @@ export class DenoNetwork implements MachineNetwork {
       });
     }
     const connecting = connect(target);
-    let timer: ReturnType<typeof setTimeout> | undefined = undefined;
-    const timeout = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => {
+    try {
+      const conn = await within(connecting, timeoutMs, undefined);
+      if (conn === undefined) {
         // A connection that comes too late is nobody's.
         connecting.then((conn) => conn.close(), () => {});
-        reject(new ConnectError("Connection timed out"));
-      }, timeoutMs);
-    });
-    try {
-      const conn = await Promise.race([connecting, timeout]);
+        throw new ConnectError("Connection timed out");
+      }
       return this.#streamOf(conn, target.kind === "unix" ? target.path : "");
     } catch (error) {
       throw error instanceof ConnectError ? error : new ConnectError(
         reasonOf(error),
         error instanceof Deno.errors.ConnectionRefused,
       );
-    } finally {
-      clearTimeout(timer);
     }
   }
 

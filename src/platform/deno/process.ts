@@ -1,64 +1,23 @@
 /** Figures of the process and the machine. */
 
-import { homedir } from "node:os";
-import process, { cpuUsage, threadCpuUsage } from "node:process";
+import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { memoryLimitBytes } from "../_memory_limit.ts";
+import { NodeProcess } from "../_process.ts";
 
-/** Reads what the operating system tells of this process. */
-export class DenoProcess {
-  #collect: (() => void) | undefined = undefined;
+/** The metrics for which Deno has better calls of its own. */
+export class DenoProcess extends NodeProcess {
   #systemBytes: number | undefined = undefined;
 
-  residentBytes(): number {
+  override residentBytes(): number {
     return Deno.memoryUsage().rss;
   }
 
-  heapLimitBytes(): number {
-    return getHeapStatistics().heap_size_limit;
-  }
-
-  heapUsedBytes(): number {
-    return getHeapStatistics().used_heap_size;
-  }
-
-  collectGarbage(): void {
-    this.#collect ??= findCollector();
-    this.#collect();
-  }
-
-  cpuSeconds(): {
-    user: number;
-    system: number;
-    childrenUser: number;
-    childrenSystem: number;
-  } {
-    const { user, system } = cpuUsage();
-    return {
-      user: user / 1e6,
-      system: system / 1e6,
-      // AiKv starts no other programs.
-      childrenUser: 0,
-      childrenSystem: 0,
-    };
-  }
-
-  mainThreadCpuSeconds(): { user: number; system: number } {
-    const { user, system } = threadCpuUsage();
-    return { user: user / 1e6, system: system / 1e6 };
-  }
-
-  blocksRead(): number {
-    return process.resourceUsage().fsRead;
-  }
-
-  totalSystemMemoryBytes(): number {
+  override totalSystemMemoryBytes(): number {
     return this.#systemBytes ??= Deno.systemMemoryInfo().total;
   }
 
-  memoryLimitBytes(): number {
+  override memoryLimitBytes(): number {
     // The launcher reads the limit where Deno misses it.
     return memoryLimitBytes(
       this.totalSystemMemoryBytes(),
@@ -68,34 +27,9 @@ export class DenoProcess {
     );
   }
 
-  operatingSystem(): string {
+  override operatingSystem(): string {
     const name = Deno.build.os === "linux" ? "Linux" : Deno.build.os;
     return `${name} ${Deno.osRelease()} ${Deno.build.arch}`;
-  }
-
-  get multiplexing(): string {
-    const { os } = Deno.build;
-    if (os === "linux" || os === "android") return "epoll";
-    return os === "windows" ? "iocp" : "kqueue";
-  }
-
-  get id(): number {
-    return Deno.pid;
-  }
-
-  /** Home directory of the user that this runs as. */
-  get homePath(): string {
-    return homedir();
-  }
-}
-
-/** V8 shows its collector to contexts that are made after it was asked to. */
-function findCollector(): () => void {
-  try {
-    setFlagsFromString("--expose-gc");
-    return runInNewContext("gc");
-  } catch {
-    return () => {};
   }
 }
 

@@ -12,6 +12,13 @@ import type {
   PositionedFile,
   ReadableFile,
 } from "../../base/interfaces.ts";
+import {
+  attempt,
+  attemptLater,
+  DescriptorFile,
+  promised,
+  toFileStat,
+} from "../_descriptor_file.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
 import { followLink, standardFile } from "../_standard_files.ts";
 import {
@@ -22,71 +29,15 @@ import {
 import { tryLock } from "./file_lock.ts";
 import * as streams from "./standard_streams.ts";
 
-/** Runs a file operation, turning what it throws into `FileError`. */
-function attempt<T>(path: string, operation: () => T): T {
-  try {
-    return operation();
-  } catch (error) {
-    throw toFileError(path, error);
-  }
-}
-
-/** `attempt` of what takes its time. */
-async function attemptLater<T>(
-  path: string,
-  operation: () => Promise<T>,
-): Promise<T> {
-  try {
-    return await operation();
-  } catch (error) {
-    throw toFileError(path, error);
-  }
-}
-
-function toFileError(path: string, error: unknown): FileError {
-  if (error instanceof FileError) return error;
-  const { code, message } = error as { code?: unknown; message?: string };
-  return typeof code === "string" && code.startsWith("E")
-    ? new FileError(code, path)
-    : new FileError("EUNKNOWN", path, message ?? String(error));
-}
-
-function toFileStat(info: fs.Stats): FileStat {
-  return {
-    isFile: info.isFile(),
-    isDirectory: info.isDirectory(),
-    sizeBytes: info.size,
-    device: info.dev,
-    inode: info.ino,
-    modifiedMs: info.mtimeMs,
-  };
-}
-
-/** A call with a callback as a promise. */
-function promised<T>(
-  call: (done: (error: Error | null, result: T) => void) => void,
-): Promise<T> {
-  return new Promise((resolve, reject) =>
-    call((error, result) => error === null ? resolve(result) : reject(error))
-  );
-}
-
 /** An open file by its descriptor, for each way to use one. */
-class NodeFile implements Descriptor, ReadableFile, PositionedFile {
-  readonly #descriptor: number;
-  readonly #path: string;
+class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
   /** Of the next bytes that are read, for whoever does not say. */
   #offset = 0;
 
-  constructor(path: string, flags: string | number, mode?: number) {
-    this.#path = path;
-    this.#descriptor = attempt(path, () => fs.openSync(path, flags, mode));
-  }
-
   read(bytes: Uint8Array): number {
     const count = attempt(
-      this.#path,
-      () => fs.readSync(this.#descriptor, bytes, 0, bytes.length, this.#offset),
+      this.path,
+      () => fs.readSync(this.descriptor, bytes, 0, bytes.length, this.#offset),
     );
     this.#offset += count;
     return count;
@@ -96,87 +47,37 @@ class NodeFile implements Descriptor, ReadableFile, PositionedFile {
     this.#offset = offset;
   }
 
-  readAt(bytes: Uint8Array, offset: number): number {
-    return attempt(this.#path, () => {
-      let done = 0;
-      while (done < bytes.length) {
-        const rest = bytes.subarray(done);
-        const more = fs.readSync(
-          ...[this.#descriptor, rest, 0, rest.length, offset + done] as const,
-        );
-        if (more === 0) break;
-        done += more;
-      }
-      return done;
-    });
-  }
-
-  readAtInBackground(bytes: Uint8Array, offset: number): Promise<number> {
-    return attemptLater(this.#path, async () => {
-      let done = 0;
-      while (done < bytes.length) {
-        const rest = bytes.subarray(done);
-        const more = await promised<number>((tell) =>
-          fs.read(
-            ...[
-              this.#descriptor,
-              rest,
-              0,
-              rest.length,
-              offset + done,
-              tell,
-            ] as const,
-          )
-        );
-        if (more === 0) break;
-        done += more;
-      }
-      return done;
-    });
-  }
-
   write(bytes: Uint8Array): number {
-    return attempt(this.#path, () => fs.writeSync(this.#descriptor, bytes));
+    return attempt(this.path, () => fs.writeSync(this.descriptor, bytes));
   }
 
   writeInBackground(bytes: Uint8Array<ArrayBuffer>): Promise<number> {
     return attemptLater(
-      this.#path,
-      () => promised((tell) => fs.write(this.#descriptor, bytes, tell)),
+      this.path,
+      () => promised((tell) => fs.write(this.descriptor, bytes, tell)),
     );
   }
 
   truncate(bytes: number): void {
-    attempt(this.#path, () => fs.ftruncateSync(this.#descriptor, bytes));
+    attempt(this.path, () => fs.ftruncateSync(this.descriptor, bytes));
   }
 
   tryLock(): boolean {
-    return attempt(this.#path, () => tryLock(this.#descriptor, this.#path));
+    return attempt(this.path, () => tryLock(this.descriptor, this.path));
   }
 
   sync(): void {
-    attempt(this.#path, () => fs.fsyncSync(this.#descriptor));
+    attempt(this.path, () => fs.fsyncSync(this.descriptor));
   }
 
   syncInBackground(): Promise<void> {
     return attemptLater(
-      this.#path,
+      this.path,
       () =>
         promised((tell) =>
-          fs.fdatasync(this.#descriptor, (e) => tell(e, undefined))
+          fs.fdatasync(this.descriptor, (e) => tell(e, undefined))
         ),
     );
-  }
-
-  stat(): FileStat {
-    return attempt(
-      this.#path,
-      () => toFileStat(fs.fstatSync(this.#descriptor)),
-    );
-  }
-
-  close(): void {
-    attempt(this.#path, () => fs.closeSync(this.#descriptor));
   }
 }
 

@@ -4,12 +4,13 @@ import { readFileSync } from "node:fs";
 import process from "node:process";
 import type { Platform, WorkerLine } from "../../base/platform.ts";
 import { NodeHttpClient } from "../_http_client.ts";
+import { NodeProcess } from "../_process.ts";
 import { SystemClock } from "../clock.ts";
 import { SystemRandom } from "../random.ts";
 import { NodeFiles } from "./files.ts";
 import { NodeHttpServers } from "./http_server.ts";
 import { NodeNetwork } from "./network.ts";
-import { NodeProcess, onSignal, onUncaught, openFilesMax } from "./process.ts";
+import { onSignal, onUncaught, openFilesMax } from "./process.ts";
 import {
   readStandardInput,
   writeStandardError,

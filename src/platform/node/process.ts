@@ -1,101 +1,7 @@
-/** The process and its machine, as Node.js tells of them. */
+/** The limits, signals and uncaught errors of a process on Node.js. */
 
 import { readFileSync } from "node:fs";
-import os from "node:os";
 import process from "node:process";
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
-import { memoryLimitBytes } from "../_memory_limit.ts";
-import type { Platform } from "../../base/platform.ts";
-
-/** Ticks a second in which Linux counts the time of threads. */
-const TICKS_PER_SECOND = 100;
-
-/** See {@linkcode Platform.process}. */
-export class NodeProcess {
-  #collect: (() => void) | undefined = undefined;
-
-  residentBytes(): number {
-    return process.memoryUsage.rss();
-  }
-
-  heapLimitBytes(): number {
-    return getHeapStatistics().heap_size_limit;
-  }
-
-  heapUsedBytes(): number {
-    return getHeapStatistics().used_heap_size;
-  }
-
-  collectGarbage(): void {
-    this.#collect ??= findCollector();
-    this.#collect();
-  }
-
-  cpuSeconds(): ReturnType<Platform["process"]["cpuSeconds"]> {
-    const { user, system } = process.cpuUsage();
-    return {
-      user: user / 1e6,
-      system: system / 1e6,
-      childrenUser: 0,
-      childrenSystem: 0,
-    };
-  }
-
-  mainThreadCpuSeconds(): { user: number; system: number } {
-    // Of Node.js 22.19 and later.
-    const { threadCpuUsage } = process as {
-      threadCpuUsage?: typeof process.cpuUsage;
-    };
-    if (threadCpuUsage === undefined) return threadSeconds();
-    const { user, system } = threadCpuUsage();
-    return { user: user / 1e6, system: system / 1e6 };
-  }
-
-  blocksRead(): number {
-    return process.resourceUsage().fsRead;
-  }
-
-  totalSystemMemoryBytes(): number {
-    return os.totalmem();
-  }
-
-  memoryLimitBytes(): number {
-    return memoryLimitBytes(this.totalSystemMemoryBytes());
-  }
-
-  operatingSystem(): string {
-    return `${os.type()} ${os.release()} ${os.machine()}`;
-  }
-
-  get multiplexing(): string {
-    const { platform } = process;
-    if (platform === "linux" || platform === "android") return "epoll";
-    return platform === "win32" ? "iocp" : "kqueue";
-  }
-
-  get id(): number {
-    return process.pid;
-  }
-
-  get homePath(): string {
-    return os.homedir();
-  }
-}
-
-/** Time of the thread that asks; that of the process where the system does not say. */
-function threadSeconds(): { user: number; system: number } {
-  try {
-    const text = readFileSync("/proc/thread-self/stat", "latin1");
-    // The name of the program, in parentheses, may hold anything.
-    const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-    const [user, system] = fields.slice(11, 13).map(Number);
-    return { user: user / TICKS_PER_SECOND, system: system / TICKS_PER_SECOND };
-  } catch {
-    const { user, system } = process.cpuUsage();
-    return { user: user / 1e6, system: system / 1e6 };
-  }
-}
 
 /** Node.js has raised the soft limit to the hard one when it started. */
 export function openFilesMax(): number {
@@ -105,16 +11,6 @@ export function openFilesMax(): number {
     return soft === undefined ? Infinity : Number(soft);
   } catch {
     return Infinity;
-  }
-}
-
-/** V8 shows its collector to contexts that are made after it was asked to. */
-function findCollector(): () => void {
-  try {
-    setFlagsFromString("--expose-gc");
-    return runInNewContext("gc");
-  } catch {
-    return () => {};
   }
 }
 

@@ -13,7 +13,7 @@ import { setImmediate } from "node:timers";
 import type { Stream } from "../../../base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
 import { type LoopCore, loopCore } from "../_runtime_core.ts";
-import { EPOLLIN, type SocketCalls } from "../_socket_calls.ts";
+import { EPOLLIN, EVENTS_MAX, type SocketCalls } from "../_socket_calls.ts";
 import { Descriptors } from "./descriptors.ts";
 import { RuntimeLoop } from "./runtime_loop.ts";
 import { ReactorStream, type StreamHost } from "./stream.ts";
@@ -46,6 +46,8 @@ export class Reactor implements StreamHost {
   #isTimerSet = false;
   /** By descriptor. */
   readonly #streams: (ReactorStream | undefined)[] = [];
+  /** By event of this round, whether it is a link's. A stream may become one between the passes. */
+  readonly #isLinkEvent = new Uint8Array(EVENTS_MAX);
   /** Callbacks of sends, and their counts. */
   readonly #done: (Done | undefined)[] = [];
   readonly #counts: number[] = [];
@@ -211,7 +213,8 @@ export class Reactor implements StreamHost {
       if (descriptor === this.#runtime.set) this.#isRuntimeReady = true;
       // An earlier stream of this round may have closed it.
       const stream = this.#streams[descriptor];
-      if (stream?.isLink !== ofLinks) continue;
+      if (ofLinks) this.#isLinkEvent[i] = stream?.isLink ? 1 : 0;
+      if (!stream || (this.#isLinkEvent[i] === 1) !== ofLinks) continue;
       hadEvents = true;
       stream.onEvents(calls.eventsAt(i));
     }

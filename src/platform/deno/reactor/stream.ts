@@ -133,8 +133,7 @@ export class ReactorStream extends ConnStream implements Stream {
   override read(bytes: Uint8Array): Promise<number> {
     if (this.#isClosed) return Promise.reject(this.#failure());
     if (bytes.length === 0) return Promise.resolve(0);
-    // A round skips a stream that becomes a link in the middle of it.
-    if (!this.isLink) this.isLink = this.#mayHaveMore = true;
+    this.isLink = true;
     return new Promise((resolve, reject) => {
       this.#read = { bytes, resolve, reject };
       this.#watchInput();
