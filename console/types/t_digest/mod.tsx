@@ -6,6 +6,7 @@ import { Problem } from "../../screens/keys/string_value.tsx";
 import { useAction } from "../../screens/keys/use_action.ts";
 import { Fact } from "../../screens/storage/parts.tsx";
 import type { Reply } from "../../session.ts";
+import { AddForm } from "../_add_form.tsx";
 import type { KeyType, ValueProps } from "../key_type.ts";
 
 const QUANTILES = [
@@ -40,7 +41,6 @@ interface Contents {
 
 function TDigestValue({ session, name, onChange }: ValueProps) {
   const [contents, setContents] = useState<Contents>();
-  const [value, setValue] = useState("");
   const action = useAction();
   const fractions = QUANTILES.map(([, fraction]) => fraction);
   const load = async () =>
@@ -53,7 +53,7 @@ function TDigestValue({ session, name, onChange }: ValueProps) {
       ) as Reply[],
     });
   useEffect(() => void action.run(load), [session, name]);
-  const add = async () => {
+  const add = async (value: string) => {
     await session.call("TDIGEST.ADD", name, value.trim());
     onChange();
     await load();
@@ -66,25 +66,13 @@ function TDigestValue({ session, name, onChange }: ValueProps) {
         <Fact name="Observations">{formatCount(count("Observations"))}</Fact>
         <Fact name="Compression">{formatCount(count("Compression"))}</Fact>
       </dl>
-      <form
-        class="toolbar"
-        onSubmit={(event) => {
-          event.preventDefault();
-          action.run(add);
-        }}
-      >
-        <input
-          class="mono keys-search"
-          aria-label="Observation"
-          placeholder="Observation"
-          value={value}
-          onInput={(event) => setValue(event.currentTarget.value)}
-        />
-        <button type="submit" disabled={action.isRunning || session.isReadOnly}>
-          Add observation
-        </button>
-      </form>
-      <Problem text={action.problem} />
+      <AddForm
+        action={action}
+        isReadOnly={session.isReadOnly}
+        label="Observation"
+        button="Add observation"
+        onAdd={add}
+      />
       {count("Observations") > 0 && <Quantiles values={contents.values} />}
     </>
   );

@@ -6,6 +6,7 @@ import { type Argument, textOf } from "../../resp.ts";
 import { Problem } from "../../screens/keys/string_value.tsx";
 import { useAction } from "../../screens/keys/use_action.ts";
 import { Fact } from "../../screens/storage/parts.tsx";
+import { AddForm } from "../_add_form.tsx";
 import type { KeyType, ValueProps } from "../key_type.ts";
 import { SeriesPlot } from "./plot.tsx";
 import { readSeries, type Series } from "./series.ts";
@@ -36,14 +37,13 @@ function formatMs(ms: number): string {
 function TimeSeriesValue({ session, name, onChange }: ValueProps) {
   const [series, setSeries] = useState<Series>();
   const [span, setSpan] = useState("All samples");
-  const [value, setValue] = useState("");
   const action = useAction();
   const load = async () =>
     setSeries(await readSeries(session, name, SPANS_MS[span]));
   useEffect(() => void action.run(load), [session, name, span]);
-  const add = async () => {
+  const add = async (value: string, clear: () => void) => {
     await session.call("TS.ADD", name, "*", value);
-    setValue("");
+    clear();
     onChange();
     await load();
   };
@@ -64,12 +64,14 @@ function TimeSeriesValue({ session, name, onChange }: ValueProps) {
         </Fact>
         <Fact name="Labels">{labelTexts.join(", ") || "none"}</Fact>
       </dl>
-      <form
-        class="toolbar"
-        onSubmit={(event) => {
-          event.preventDefault();
-          action.run(add);
-        }}
+      <AddForm
+        action={action}
+        isReadOnly={session.isReadOnly}
+        label="New value"
+        placeholder="Value"
+        inputClass="mono"
+        button="Add sample"
+        onAdd={add}
       >
         <select
           aria-label="Range"
@@ -80,18 +82,7 @@ function TimeSeriesValue({ session, name, onChange }: ValueProps) {
             <option key={title}>{title}</option>
           ))}
         </select>
-        <input
-          class="mono"
-          aria-label="New value"
-          placeholder="Value"
-          value={value}
-          onInput={(event) => setValue(event.currentTarget.value)}
-        />
-        <button type="submit" disabled={action.isRunning || session.isReadOnly}>
-          Add sample
-        </button>
-      </form>
-      <Problem text={action.problem} />
+      </AddForm>
       {points.length > 0 && <SeriesPlot series={series} />}
     </>
   );

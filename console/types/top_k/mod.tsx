@@ -7,6 +7,7 @@ import { Problem } from "../../screens/keys/string_value.tsx";
 import { useAction } from "../../screens/keys/use_action.ts";
 import { Fact } from "../../screens/storage/parts.tsx";
 import type { Reply } from "../../session.ts";
+import { AddForm } from "../_add_form.tsx";
 import type { KeyType, ValueProps } from "../key_type.ts";
 
 const SHOWN_COUNT_MAX = 1000;
@@ -28,7 +29,6 @@ interface Contents {
 
 function TopKValue({ session, name, onChange }: ValueProps) {
   const [contents, setContents] = useState<Contents>();
-  const [item, setItem] = useState("");
   const action = useAction();
   const load = async () =>
     setContents({
@@ -36,7 +36,7 @@ function TopKValue({ session, name, onChange }: ValueProps) {
       list: await session.call("TOPK.LIST", name, "WITHCOUNT") as Reply[],
     });
   useEffect(() => void action.run(load), [session, name]);
-  const add = async () => {
+  const add = async (item: string) => {
     await session.call("TOPK.ADD", name, item);
     onChange();
     await load();
@@ -52,25 +52,13 @@ function TopKValue({ session, name, onChange }: ValueProps) {
         <Fact name="Depth">{count("depth")}</Fact>
         <Fact name="Decay">{Number(contents.info.get("decay"))}</Fact>
       </dl>
-      <form
-        class="toolbar"
-        onSubmit={(event) => {
-          event.preventDefault();
-          action.run(add);
-        }}
-      >
-        <input
-          class="mono keys-search"
-          aria-label="Item"
-          placeholder="Item"
-          value={item}
-          onInput={(event) => setItem(event.currentTarget.value)}
-        />
-        <button type="submit" disabled={action.isRunning || session.isReadOnly}>
-          Add item
-        </button>
-      </form>
-      <Problem text={action.problem} />
+      <AddForm
+        action={action}
+        isReadOnly={session.isReadOnly}
+        label="Item"
+        button="Add item"
+        onAdd={add}
+      />
       <TopItems list={contents.list} />
     </>
   );
