@@ -3,6 +3,9 @@
  * compares the reply bytes, so that the client costs as little as a client can.
  */
 
+import { within } from "../src/base/sleep.ts";
+import { writeAll } from "../src/base/write_all.ts";
+
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("latin1");
 
@@ -38,10 +41,8 @@ export class RawClient {
   }
 
   /** Writes all the bytes. */
-  async write(bytes: Uint8Array): Promise<void> {
-    for (let sent = 0; sent < bytes.length;) {
-      sent += await this.#conn.write(bytes.subarray(sent));
-    }
+  write(bytes: Uint8Array): Promise<void> {
+    return writeAll(this.#conn, bytes);
   }
 
   /** The next bytes received, valid until the next read; null at the end of the stream. */
@@ -161,10 +162,7 @@ export async function infoField(
   return match === null ? undefined : Number(match[1]);
 }
 
-/** Resolves after `durationMs` milliseconds. */
-export function sleep(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
-}
+const LATE = Symbol();
 
 /** Rejects with a sentence when the promise takes longer than the limit. */
 export async function withTimeout<T>(
@@ -172,16 +170,7 @@ export async function withTimeout<T>(
   timeoutMs: number,
   what: string,
 ): Promise<T> {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(
-      () => reject(new Error(`${what} took longer than ${timeoutMs} ms`)),
-      timeoutMs,
-    );
-  });
-  try {
-    return await Promise.race([promise, timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const result = await within(promise, timeoutMs, LATE);
+  if (result !== LATE) return result;
+  throw new Error(`${what} took longer than ${timeoutMs} ms`);
 }

@@ -1,6 +1,6 @@
 /** Servers that keep their data on disk, and how they are compared. */
 
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import { BenchServer } from "./_process.ts";
 import { inTurn } from "./_rounds.ts";
 import { formatMib, formatRate, markdownRow, median } from "./_statistics.ts";

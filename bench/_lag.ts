@@ -1,6 +1,6 @@
 /** How far a replica is behind its master, which is under half the load it can take. */
 
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import type { LagReport } from "./_lag_probe.ts";
 import { Load } from "./_load.ts";
 import type { BenchServer } from "./_process.ts";

@@ -9,7 +9,8 @@
  * @module
  */
 
-import { RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { RawClient } from "./_client.ts";
 import { percentile } from "./_statistics.ts";
 
 /** From before the master has a message until a replica's client has it, in milliseconds. */

@@ -1,6 +1,6 @@
 /** The latency that a separate client sees while the server is idle, grows or expires keys. */
 
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import { alternate, type Program, type Row } from "./_comparison.ts";
 import { loadKeys } from "./_loader.ts";
 import { Observer } from "./_observer.ts";

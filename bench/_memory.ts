@@ -1,6 +1,6 @@
 /** The memory that a string key costs, as the growth of a fresh server process. */
 
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import { alternate, type Program, type Row } from "./_comparison.ts";
 import { loadKeys } from "./_loader.ts";
 import { usedMemory } from "./_members.ts";

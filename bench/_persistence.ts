@@ -3,7 +3,8 @@
  * client and the growth of memory while a snapshot is written under load.
  */
 
-import { infoField, type RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { infoField, type RawClient } from "./_client.ts";
 import { type Program, type Row, withServers } from "./_comparison.ts";
 import { onFreshServers, probeFigures, startProbe } from "./_latency.ts";
 import { loadKeys, VALUE_BYTES } from "./_loader.ts";

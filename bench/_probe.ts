@@ -9,7 +9,8 @@
  * @module
  */
 
-import { encodeCommand, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { encodeCommand } from "./_client.ts";
 import { cpuWaitMs } from "./_process.ts";
 import { percentile } from "./_statistics.ts";
 

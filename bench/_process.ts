@@ -1,8 +1,9 @@
 /** Server processes for measurements, and what Linux knows about them. */
 
 import { fileURLToPath } from "node:url";
+import { sleep } from "../src/base/sleep.ts";
 import { ioThreadsOptions } from "../tests/_support/server.ts";
-import { RawClient, sleep } from "./_client.ts";
+import { RawClient } from "./_client.ts";
 
 const READY_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 20_000;

@@ -1,6 +1,7 @@
 /** A master with one replica, for measurements. */
 
-import { infoField, type RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { infoField, type RawClient } from "./_client.ts";
 import { BenchServer } from "./_process.ts";
 
 const POLL_MS = 20;

@@ -10,8 +10,9 @@
  * @module
  */
 
+import { sleep } from "../src/base/sleep.ts";
 import { tagsOfSlots } from "../tests/_support/slots.ts";
-import { encodeCommand, RawClient, sleep } from "./_client.ts";
+import { encodeCommand, RawClient } from "./_client.ts";
 import { cpuWaitMs } from "./_process.ts";
 import { keyOf } from "./_slot_keys.ts";
 import { percentile } from "./_statistics.ts";

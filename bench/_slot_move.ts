@@ -1,7 +1,8 @@
 /** One migration of slots between two new nodes, while clients read and write their keys. */
 
+import { sleep } from "../src/base/sleep.ts";
 import { tagsOfSlots } from "../tests/_support/slots.ts";
-import { encodeCommand, sleep } from "./_client.ts";
+import { encodeCommand } from "./_client.ts";
 import { formCluster } from "./_cluster.ts";
 import type { Program } from "./_comparison.ts";
 import { Observer } from "./_observer.ts";

@@ -1,6 +1,7 @@
 /** Robustness scenarios about connections and sizes. */
 
-import { encodeCommand, RawClient, sleep, withTimeout } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { encodeCommand, RawClient, withTimeout } from "./_client.ts";
 import { infoField } from "./_client.ts";
 import { type BenchServer, openFileLimit } from "./_process.ts";
 import { formatMib } from "./_statistics.ts";

@@ -1,7 +1,8 @@
 /** Robustness scenarios that send very many commands: fuzzed ones, and a bounded mix. */
 
+import { sleep } from "../src/base/sleep.ts";
 import { encodeCommand, infoField, type RawClient } from "./_client.ts";
-import { sleep, withTimeout } from "./_client.ts";
+import { withTimeout } from "./_client.ts";
 import type { BenchServer } from "./_process.ts";
 import { formatMib } from "./_statistics.ts";
 import {

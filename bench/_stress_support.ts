@@ -1,6 +1,7 @@
 /** What the robustness scenarios share. */
 
-import { infoField, RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { infoField, RawClient } from "./_client.ts";
 import type { BenchServer } from "./_process.ts";
 
 /** How much to do in each scenario. */

@@ -1,6 +1,6 @@
 /** twemproxy, a proxy for Redis in C, as a yardstick for forwarding. */
 
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import { type BenchServer, cpuNsOf, findFreePort } from "./_process.ts";
 
 /** A process that clients connect to. */

@@ -12,8 +12,9 @@
  */
 
 import { parseArgs } from "node:util";
+import { sleep } from "../src/base/sleep.ts";
 import { parseSegmentName } from "../src/tools/backup/archive/objects.ts";
-import { infoField, sleep } from "./_client.ts";
+import { infoField } from "./_client.ts";
 import { Load } from "./_load.ts";
 import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
 import { inTurn, Medians } from "./_rounds.ts";

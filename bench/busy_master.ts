@@ -14,7 +14,8 @@
  */
 
 import { parseArgs } from "node:util";
-import { infoField, type RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { infoField, type RawClient } from "./_client.ts";
 import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
 import { median } from "./_statistics.ts";
 

@@ -11,6 +11,7 @@
 
 import { cpuUsage } from "node:process";
 import { parseArgs } from "node:util";
+import { sleep } from "../src/base/sleep.ts";
 import { parseStoreAddress } from "../src/cluster/metadata_store/address.ts";
 import { openStore } from "../src/cluster/metadata_store/open_store.ts";
 import type { Store } from "../src/cluster/metadata_store/store.ts";
@@ -53,10 +54,6 @@ function open(): Store {
 /** The same for all processes of this machine. */
 function nowMs(): number {
   return performance.timeOrigin + performance.now();
-}
-
-function sleep(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
 }
 
 async function listen(): Promise<Report> {

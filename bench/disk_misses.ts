@@ -10,7 +10,7 @@
  */
 
 import { parseArgs } from "node:util";
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import { startLsm, untilIdle } from "./_disk_servers.ts";
 import { startProbe } from "./_latency.ts";
 import { DEFAULT_SERVER, machineFacts } from "./_process.ts";

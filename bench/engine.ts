@@ -11,7 +11,7 @@
  * killed, and started again. `--rounds=0` leaves the engine in memory out.
  */
 
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import { BenchServer, DEFAULT_SERVER, machineFacts } from "./_process.ts";
 import { type Choice, StringLoad, uniform, zipf } from "./_string_load.ts";
 

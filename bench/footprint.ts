@@ -7,7 +7,8 @@
  */
 
 import { parseArgs } from "node:util";
-import { type RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import type { RawClient } from "./_client.ts";
 import { Load } from "./_load.ts";
 import { loadKeys } from "./_loader.ts";
 import { BenchServer, DEFAULT_SERVER } from "./_process.ts";

@@ -11,7 +11,8 @@
  */
 
 import { parseArgs } from "node:util";
-import { infoField, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { infoField } from "./_client.ts";
 import {
   fillPageCache,
   measure,

@@ -11,7 +11,7 @@
  */
 
 import { parseArgs } from "node:util";
-import { sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
 import {
   collectionKey,
   collectionTypes,

@@ -13,6 +13,7 @@ import { parseArgs } from "node:util";
 import { fileURLToPath } from "node:url";
 import { toBytes } from "../src/base/byte_string.ts";
 import type { Stream } from "../src/base/interfaces.ts";
+import { sleep } from "../src/base/sleep.ts";
 import { Channel } from "../src/cluster/bus/channel.ts";
 import type { Flow, FlowEvents } from "../src/cluster/bus/flow.ts";
 import { Links } from "../src/cluster/bus/links.ts";
@@ -199,7 +200,7 @@ else {
       ...["--port", String(FIRST_PORT)],
     ],
   }).spawn();
-  await new Promise((resolve) => setTimeout(resolve, 3000));
+  await sleep(3000);
   await measureRoundTrips();
   for (const aTurn of [1, 100]) await measureRate(aTurn);
   await measureFlow();

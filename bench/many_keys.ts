@@ -15,8 +15,9 @@
  */
 
 import { parseArgs } from "node:util";
+import { sleep } from "../src/base/sleep.ts";
 import { parsePrograms, secondsSince } from "./_capacity.ts";
-import { infoField, type RawClient, sleep } from "./_client.ts";
+import { infoField, type RawClient } from "./_client.ts";
 import type { Program } from "./_comparison.ts";
 import { discardFullSync } from "./_discarding_replica.ts";
 import { startProbe } from "./_latency.ts";

@@ -16,8 +16,9 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { sleep } from "../src/base/sleep.ts";
 import { parsePrograms, parseSize, secondsSince } from "./_capacity.ts";
-import { type RawClient, sleep } from "./_client.ts";
+import type { RawClient } from "./_client.ts";
 import type { Program } from "./_comparison.ts";
 import { deviceBytesOf, fillPageCache } from "./_disk_servers.ts";
 import { BenchServer, DEFAULT_SERVER, machineFacts } from "./_process.ts";

@@ -10,7 +10,8 @@
  */
 
 import { parseArgs } from "node:util";
-import { type RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import type { RawClient } from "./_client.ts";
 import { findProgram, type Program } from "./_comparison.ts";
 import { startProbe } from "./_latency.ts";
 import { loadKeys } from "./_loader.ts";

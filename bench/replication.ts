@@ -12,7 +12,8 @@
  */
 
 import { parseArgs } from "node:util";
-import { infoField, type RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { infoField, type RawClient } from "./_client.ts";
 import { lagUnderHalfLoad } from "./_lag.ts";
 import { startProbe } from "./_latency.ts";
 import { Load } from "./_load.ts";

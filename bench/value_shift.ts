@@ -11,7 +11,8 @@
  */
 
 import { parseArgs } from "node:util";
-import { encodeCommand, infoField, type RawClient, sleep } from "./_client.ts";
+import { sleep } from "../src/base/sleep.ts";
+import { encodeCommand, infoField, type RawClient } from "./_client.ts";
 import { loadKeys } from "./_loader.ts";
 import { BenchServer, DEFAULT_SERVER, machineFacts } from "./_process.ts";
 import { formatMib, markdownRow, markdownTable } from "./_statistics.ts";

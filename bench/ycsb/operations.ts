@@ -1,6 +1,7 @@
 /** Measures the targets that are not rates: migration, failover, lag and capacity. */
 
-import { sleep, withTimeout } from "../_client.ts";
+import { sleep } from "../../src/base/sleep.ts";
+import { withTimeout } from "../_client.ts";
 import type { Program } from "../_comparison.ts";
 import { lagUnderHalfLoad } from "../_lag.ts";
 import { VALUE_BYTES } from "../_loader.ts";

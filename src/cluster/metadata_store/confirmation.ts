@@ -1,5 +1,7 @@
 /** The bound on a client's wait for a change of the cluster. */
 
+import { within } from "../../base/sleep.ts";
+
 /** The error for a change whose outcome is unknown. */
 export const UNCONFIRMED_CHANGE =
   "ERR The cluster store did not confirm the change; it may have been applied or may still be applied";
@@ -12,8 +14,5 @@ export function inTime<Result>(
   late: Result,
   limitMs: number = CONFIRM_MS_MAX,
 ): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => resolve(late), limitMs);
-    change.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
+  return within(change, limitMs, late);
 }

@@ -8,9 +8,7 @@
  * "as I have read it", and a reading says from where on to watch.
  */
 
-import type { Random } from "../../base/interfaces.ts";
 import { STORE_OPERATIONS_MAX } from "../../base/limits.ts";
-import { randomId } from "../../base/random_id.ts";
 
 /** A key that is there. Keys and values are well-formed Unicode. */
 export interface Entry {
@@ -163,34 +161,10 @@ export function assertTransaction(transaction: Transaction): void {
   }
 }
 
-const IDENTITY_KEY = "store-id";
+/** A key that no node writes. */
+const PROBE_KEY = "store-id";
 
 /** The store's revision, by a small reading. Rejects with {@linkcode StoreError}. */
 export async function probeRead(store: Store): Promise<number> {
-  return (await store.read(IDENTITY_KEY)).revision;
-}
-
-/**
- * Random name of the store, given to it by whoever asks first. Two nodes with the
- * same one use the same store, whatever address each has of it.
- */
-export async function storeIdentity(
-  store: Store,
-  random: Random,
-): Promise<string> {
-  const find = async () =>
-    (await store.read(IDENTITY_KEY)).entries.get(IDENTITY_KEY)?.value;
-  const known = await find();
-  if (known !== undefined) return known;
-  const outcome = await store.commit({
-    conditions: [{ key: IDENTITY_KEY, revision: 0 }],
-    changes: [{ key: IDENTITY_KEY, value: randomId(random) }],
-  });
-  const identity = await find();
-  if (identity !== undefined) return identity;
-  throw new StoreError(
-    outcome.kind === "done"
-      ? "the store's identity key was deleted"
-      : outcome.reason,
-  );
+  return (await store.read(PROBE_KEY)).revision;
 }

@@ -3,6 +3,7 @@
  * store is out of reach, the node goes on with what it knows.
  */
 
+import { sleep } from "../../base/sleep.ts";
 import {
   type Change,
   type Entry,
@@ -143,7 +144,7 @@ export class StoreMirror {
           );
         }
       }
-      await delay(RETRY_MS);
+      await sleep(RETRY_MS);
     }
     this.#openWatch();
   }
@@ -195,7 +196,7 @@ export class StoreMirror {
           `The cluster store did not confirm a change; retrying: ${outcome.reason}`,
         );
       }
-      await delay(RETRY_MS);
+      await sleep(RETRY_MS);
       if (!await this.#hasMoved(swaps)) continue;
       return swaps.every(({ key, value }) => this.#valueOf(key) === value);
     }
@@ -267,8 +268,4 @@ function contradicts(reading: Reading, key: string, known: Known): boolean {
   const entry = reading.entries.get(key);
   if (entry === undefined || entry.revision > known.revision) return false;
   return entry.revision < known.revision || entry.value !== known.value;
-}
-
-function delay(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
 }

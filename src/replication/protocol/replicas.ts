@@ -129,11 +129,6 @@ export class Replicas {
     return this.#links.size;
   }
 
-  /** Whether a snapshot for replicas is under way. */
-  get isSynchronizing(): boolean {
-    return this.#syncs.size > 0;
-  }
-
   // ---------------------------------------------------------------- beginning
 
   /**

@@ -9,10 +9,7 @@ import {
   foundingState,
   parseRecord,
 } from "../../../src/cluster/election/record.ts";
-import {
-  MemoryDatabase,
-  MemoryStore,
-} from "../../../src/cluster/metadata_store/memory_store.ts";
+import { MemoryDatabase, MemoryStore } from "../memory_store.ts";
 import { ShardRunner } from "../../../src/cluster/node/shard_runner.ts";
 import type { SimulatedServer, World } from "./mod.ts";
 

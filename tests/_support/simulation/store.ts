@@ -1,9 +1,6 @@
 /** The store of simulated clusters, on a machine of its own. */
 
-import {
-  MemoryDatabase,
-  MemoryStore,
-} from "../../../src/cluster/metadata_store/memory_store.ts";
+import { MemoryDatabase, MemoryStore } from "../memory_store.ts";
 import type { OpenStore } from "../../../src/cluster/metadata_store/open_store.ts";
 import { StoreTable } from "../../../src/cluster/metadata_store/table.ts";
 import type { Machine, SimulatedNetwork } from "./network.ts";

@@ -1,8 +1,5 @@
 import { strict as assert } from "node:assert";
-import {
-  MemoryDatabase,
-  MemoryStore,
-} from "../../../../src/cluster/metadata_store/memory_store.ts";
+import { MemoryDatabase, MemoryStore } from "../../../_support/memory_store.ts";
 import { testStore, until } from "./store_suite.ts";
 
 testStore("in memory", () => {

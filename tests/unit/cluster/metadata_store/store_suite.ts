@@ -1,12 +1,14 @@
 /** Tests that every store of the cluster passes, whatever is behind it. */
 
 import { strict as assert } from "node:assert";
+import type { Random } from "../../../../src/base/interfaces.ts";
+import { randomId } from "../../../../src/base/random_id.ts";
 import {
   type Commit,
   type Condition,
   type Reading,
   type Store,
-  storeIdentity,
+  StoreError,
   type Transaction,
 } from "../../../../src/cluster/metadata_store/store.ts";
 import { SystemRandom } from "../../../../src/platform/random.ts";
@@ -429,4 +431,28 @@ async function runTest(
   } finally {
     await harness.close();
   }
+}
+
+const IDENTITY_KEY = "store-id";
+
+/** A random name of the store, which whoever asks first gives it by compare-and-swap. */
+async function storeIdentity(
+  store: Store,
+  random: Random,
+): Promise<string> {
+  const find = async () =>
+    (await store.read(IDENTITY_KEY)).entries.get(IDENTITY_KEY)?.value;
+  const known = await find();
+  if (known !== undefined) return known;
+  const outcome = await store.commit({
+    conditions: [{ key: IDENTITY_KEY, revision: 0 }],
+    changes: [{ key: IDENTITY_KEY, value: randomId(random) }],
+  });
+  const identity = await find();
+  if (identity !== undefined) return identity;
+  throw new StoreError(
+    outcome.kind === "done"
+      ? "the store's identity key was deleted"
+      : outcome.reason,
+  );
 }

@@ -1,13 +1,9 @@
 /** Replies of the `TS.*` commands, as recorded from Redis 8.8 with its time series module. */
 
 import assert from "node:assert/strict";
-import { checkFacts, type Fact } from "../../commands/reply_facts.ts";
+import type { Fact } from "../../commands/reply_facts.ts";
+import { checkRecorded } from "../_bf_module.ts";
 import { TypeServer } from "../_type_server.ts";
-
-/** The servers that the tests can start do not have the module. */
-function checkRecorded(name: string, facts: readonly Fact[]): void {
-  checkFacts(name, facts, []);
-}
 
 checkRecorded("TS.CREATE and TS.ALTER check their options", [
   ["SET str x", "+OK"],

@@ -3,7 +3,8 @@
  * process that uses it, over a link that may be slow or lose what it carries.
  */
 
-import { KeptLeases } from "./kept_lease.ts";
+import { sleep } from "../../src/base/sleep.ts";
+import { KeptLeases } from "../../src/cluster/metadata_store/kept_lease.ts";
 import {
   assertTransaction,
   type Lease,
@@ -14,8 +15,11 @@ import {
   type Transaction,
   type Watch,
   type Watcher,
-} from "./store.ts";
-import { StoreTable, type TableImage } from "./table.ts";
+} from "../../src/cluster/metadata_store/store.ts";
+import {
+  StoreTable,
+  type TableImage,
+} from "../../src/cluster/metadata_store/table.ts";
 
 /** Way between a process and the database. */
 export interface MemoryLink {
@@ -125,7 +129,7 @@ export class MemoryStore implements Store {
     const deliver = (tell: () => void) => {
       last = last.then(async () => {
         while (!isClosed && !await this.#arrives("process")) {
-          await delay(RETRY_MS);
+          await sleep(RETRY_MS);
         }
         if (!isClosed) tell();
       });
@@ -195,8 +199,4 @@ export class MemoryStore implements Store {
       clearTimeout(timer);
     }
   }
-}
-
-function delay(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
 }
