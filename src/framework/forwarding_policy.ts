@@ -53,6 +53,14 @@ export function inGroups(
   return { kind: "groups", size, trailing, joining };
 }
 
+/** The traits of a write that does to each key, with `size` arguments, what it would do to it alone. */
+export function perKey(
+  size: number,
+  joining: Joining,
+): { readonly argumentsPerKey: number; readonly forwarding: Policy } {
+  return { argumentsPerKey: size, forwarding: inGroups(size, joining) };
+}
+
 export function everywhere(
   joining: Joining,
   at: "shards" | "nodes" = "shards",

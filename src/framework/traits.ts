@@ -18,6 +18,7 @@ export type SpanningStrategy =
   | "first pop"
   | "gather"
   | "list move"
+  | "member move"
   | "series read"
   | "set move"
   | "sorted set move"
@@ -40,6 +41,35 @@ export type DatabaseFinder = (
   args: ArgumentView,
   view: DatabaseView,
 ) => DatabaseReference[];
+
+/** The parts that a command other than a write to its keys plays in a replication stream. */
+export type StreamRole =
+  | "select"
+  | "multi"
+  | "exec"
+  /** Changes the whole key space. */
+  | "everything"
+  | "functions"
+  /** Belongs to a slot migration, or removes the keys of whole slots. */
+  | "slots"
+  /** Is for replicas only. */
+  | "remark"
+  /** Changes no data. */
+  | "nothing";
+
+/** The facts that a tool needs to send a command of a replication stream to another master. */
+export interface StreamTraits {
+  /** Its role, unless it writes its keys or other traits tell it. */
+  readonly role?: StreamRole;
+  /** The argument that is a Unix time in milliseconds at which data expire; 0 there means never. */
+  readonly expiryAt?: number;
+  /** The first argument that may be the option PXAT. */
+  readonly pxatFrom?: (args: ArgumentView) => number;
+  /** Whether it leaves its keys the same whatever they were before. */
+  readonly isAbsolute?: (args: ArgumentView) => boolean;
+  /** Without the option TIMESTAMP, it takes the time of the server that runs it. */
+  readonly hasTimestamp?: boolean;
+}
 
 /** Every trait of one command. */
 export interface Traits {
@@ -84,6 +114,8 @@ export interface Traits {
   readonly selectsDatabase: boolean;
   /** Whether a call with so many arguments may write to another database. */
   readonly leavesDatabase: ((argc: number) => boolean) | undefined;
+  /** It gives its second key the BLESS flag of its first, which a payload does not hold. */
+  readonly copiesBlessing: boolean;
   /** It names no key, and its subject is the whole key space. */
   readonly usesAllKeys: boolean;
   /** It removes keys that it does not name: all of its scope, or those of other nodes' slots. */
@@ -111,6 +143,7 @@ export interface Traits {
   readonly keepsCaching: boolean;
   /** It changes no data, so its error does not stop a log or a master's stream. */
   readonly mayFailInStream: boolean;
+  readonly inStream: StreamTraits;
 
   // Clusters that forward.
 
@@ -141,6 +174,7 @@ export const DEFAULT_TRAITS: Traits = {
   timeoutMs: undefined,
   selectsDatabase: false,
   leavesDatabase: undefined,
+  copiesBlessing: false,
   usesAllKeys: false,
   removes: undefined,
   followsPatterns: false,
@@ -153,6 +187,7 @@ export const DEFAULT_TRAITS: Traits = {
   inspectsKeys: false,
   keepsCaching: false,
   mayFailInStream: false,
+  inStream: {},
   forwarding: undefined,
   spanning: "gather",
   usesFieldset: false,

@@ -58,6 +58,7 @@ export const cluster: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { inStream: { role: "slots" } },
   subcommands: [
     clusterAddslots,
     clusterAddslotsrange,

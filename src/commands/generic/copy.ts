@@ -40,6 +40,7 @@ export const copy: CommandSpec = {
     token("replace", "REPLACE", OPTIONAL),
   ],
   traits: {
+    copiesBlessing: true,
     databases: withOwnDatabase(databasesAfter("db", 3)),
     leavesDatabase: (argc: number) => argc > 4,
   },

@@ -1,8 +1,13 @@
 /** Removing keys, counting them, marking them as used. */
 
 import type { Call } from "../../framework/call.ts";
-import { type CommandSpec, key, keyRange, MULTIPLE } from "../../framework/spec.ts";
-import { inGroups } from "../../framework/forwarding_policy.ts";
+import {
+  type CommandSpec,
+  key,
+  keyRange,
+  MULTIPLE,
+} from "../../framework/spec.ts";
+import { inGroups, perKey } from "../../framework/forwarding_policy.ts";
 
 /** `DEL` */
 export const del: CommandSpec = {
@@ -18,7 +23,7 @@ export const del: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RM", "delete")],
   arguments: [key("key", MULTIPLE)],
-  traits: { argumentsPerKey: 1, forwarding: inGroups(1, "sum") },
+  traits: { ...perKey(1, "sum"), inStream: { isAbsolute: () => true } },
   handler: delHandler,
 };
 
@@ -36,7 +41,7 @@ export const unlink: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RM", "delete")],
   arguments: [key("key", MULTIPLE)],
-  traits: { argumentsPerKey: 1, forwarding: inGroups(1, "sum") },
+  traits: { ...perKey(1, "sum"), inStream: { isAbsolute: () => true } },
   handler: unlinkHandler,
 };
 

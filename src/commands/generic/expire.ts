@@ -83,6 +83,7 @@ export const pexpireat: CommandSpec = {
   history: [["7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`."]],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), unixTime("unix-time-milliseconds"), CONDITION],
+  traits: { inStream: { expiryAt: 2 } },
   handler: pexpireatHandler,
 };
 

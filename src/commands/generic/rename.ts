@@ -17,6 +17,7 @@ export const rename: CommandSpec = {
   acl: ["keyspace"],
   keys: [keyAt(1, "RW", "access", "delete"), keyAt(2, "OW", "update")],
   arguments: [key("key"), key("newkey", { keySpecIndex: 1 })],
+  traits: { copiesBlessing: true },
   handler: renameHandler,
 };
 
@@ -36,6 +37,7 @@ export const renamenx: CommandSpec = {
   ]],
   keys: [keyAt(1, "RW", "access", "delete"), keyAt(2, "OW", "insert")],
   arguments: [key("key"), key("newkey", { keySpecIndex: 1 })],
+  traits: { copiesBlessing: true },
   handler: renamenxHandler,
 };
 

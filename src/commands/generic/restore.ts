@@ -47,6 +47,7 @@ const RESTORING = {
     integer("seconds", { token: "IDLETIME", since: "5.0.0", optional: true }),
     integer("frequency", { token: "FREQ", since: "5.0.0", optional: true }),
   ],
+  traits: { inStream: { expiryAt: 2 } },
   handler: restoreHandler,
 } as const;
 
@@ -93,6 +94,7 @@ export const restoreChunks: CommandSpec = {
     integer("seconds", { token: "IDLETIME", optional: true }),
     integer("frequency", { token: "FREQ", optional: true }),
   ],
+  traits: { inStream: { expiryAt: 2 } },
   handler: restoreChunksHandler,
 };
 

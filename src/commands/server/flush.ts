@@ -10,7 +10,10 @@ import {
   OPTIONAL,
   token,
 } from "../../framework/spec.ts";
-import { allDatabases, databasesAt } from "../../framework/database_positions.ts";
+import {
+  allDatabases,
+  databasesAt,
+} from "../../framework/database_positions.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
 
 const FLUSH_MODE = oneOf("flush-type", [
@@ -77,7 +80,11 @@ export const swapdb: CommandSpec = {
   flags: ["write", "fast"],
   acl: ["keyspace", "dangerous"],
   arguments: [integer("index1"), integer("index2")],
-  traits: { databases: databasesAt(1, 2), forwarding: everywhere("first") },
+  traits: {
+    inStream: { role: "everything" },
+    databases: databasesAt(1, 2),
+    forwarding: everywhere("first"),
+  },
   handler: swapdbHandler,
 };
 

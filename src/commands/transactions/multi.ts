@@ -15,7 +15,7 @@ export const multi: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
-  traits: { isNeverQueued: true },
+  traits: { inStream: { role: "multi" }, isNeverQueued: true },
   handler: multiHandler,
 };
 

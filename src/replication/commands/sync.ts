@@ -38,7 +38,7 @@ export const replconf: CommandSpec = {
   arity: -1,
   flags: ["admin", "noscript", "loading", "stale", "allow_busy"],
   docFlags: ["syscmd"],
-  traits: { mayFailInStream: true },
+  traits: { inStream: { role: "remark" }, mayFailInStream: true },
   handler: replconfHandler,
 };
 

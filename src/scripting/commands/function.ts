@@ -2,7 +2,13 @@
 
 import type { Call } from "../../framework/call.ts";
 import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
-import { type CommandSpec, oneOf, OPTIONAL, string, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../framework/spec.ts";
 import { killHandler } from "./script.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
 
@@ -162,6 +168,7 @@ export const functionCommand: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { inStream: { role: "functions" } },
   subcommands: [
     deleteLibrary,
     dump,

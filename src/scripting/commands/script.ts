@@ -2,7 +2,13 @@
 
 import type { Call } from "../../framework/call.ts";
 import { replyHelp } from "../../framework/help.ts";
-import { type CommandSpec, MULTIPLE, oneOf, string, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  MULTIPLE,
+  oneOf,
+  string,
+  token,
+} from "../../framework/spec.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
 
 const debug: CommandSpec = {
@@ -132,7 +138,7 @@ export const script: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  traits: { isLocalInTransaction: true },
+  traits: { inStream: { role: "nothing" }, isLocalInTransaction: true },
   subcommands: [debug, exists, flush, help, kill, load, show],
 };
 

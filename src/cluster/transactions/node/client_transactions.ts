@@ -97,6 +97,8 @@ export class ClientTransactions {
     this.#facts = {
       databases: parts.keyspace.databases,
       traitsOf: ({ name }) => detached.entryOf(name)!.traits,
+      countsKeys: ({ name }) =>
+        detached.entryOf(name)!.spec.keys![0].findKeys.type === "keynum",
       keysOf: ({ name, args }) => {
         const { spec, traits } = detached.entryOf(name)!;
         return traits.channels === "first" && traits.forwarding !== undefined

@@ -25,6 +25,8 @@ export interface CommandFacts {
   keysOf(statement: Statement): readonly KeyReference[];
   mayWrite(name: string): boolean;
   traitsOf(statement: Statement): Traits;
+  /** Whether the number of its keys stands before them. */
+  countsKeys(statement: Statement): boolean;
   readonly databases: number;
   slotOf(key: string): number;
 }
@@ -97,14 +99,19 @@ export class Context {
 
   /** The keys of a statement, which the next round locks. */
   lockKeys(statement: Statement, mode = this.modeOf(statement)): Key[] {
-    return this.facts.keysOf(statement).map(({ index, flags }) => {
+    const keys = this.facts.keysOf(statement);
+    // MOVE has one key and a database, and COPY has two keys and an option.
+    const { leavesDatabase } = this.facts.traitsOf(statement);
+    return keys.map(({ index, flags }) => {
       const name = statement.args[index];
       const slot = this.facts.slotOf(name);
       this.transaction.lock(slot, mode);
-      const db = databaseOf(statement, index, this.facts.databases);
+      const db = leavesDatabase && index === 2
+        ? destinationOf(statement, this.facts.databases)
+        : statement.db;
       // A slot that moves key by key leaves with one database only.
       if (
-        (db !== statement.db || statement.name === "move") &&
+        (db !== statement.db || leavesDatabase && keys.length === 1) &&
         this.transaction.map.targetOf(slot) !== NOBODY
       ) {
         throw new Retry(
@@ -183,12 +190,7 @@ export class Context {
 }
 
 /** COPY may name another database for its destination. A wrong one is its own to refuse. */
-function databaseOf(
-  { name, args, db }: Statement,
-  index: number,
-  databases: number,
-): number {
-  if (name !== "copy" || index !== 2) return db;
+function destinationOf({ args, db }: Statement, databases: number): number {
   const at = args.findLastIndex((word, at) =>
     at > 2 && word.toLowerCase() === "db"
   );

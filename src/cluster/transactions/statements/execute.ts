@@ -30,6 +30,7 @@ const STRATEGIES: Readonly<Record<SpanningStrategy, Strategy>> = {
   "first pop": popFirst,
   "gather": gather,
   "list move": moveInLists,
+  "member move": (...all) => moveInSortedSets(...all, true),
   "series read": gatherSeries,
   "set move": moveInSets,
   "sorted set move": moveInSortedSets,
@@ -135,7 +136,10 @@ function add(
   const shard = context.shardOf(keys[0]);
   const isTogether = keys.every((key) => context.shardOf(key) === shard);
   // XREAD's next attempt needs the ID of each stream.
-  if (isTogether && statement.name !== "xread") {
+  const isXread =
+    context.facts.traitsOf(statement).spanning === "stream read" &&
+    !context.facts.mayWrite(statement.name);
+  if (isTogether && !isXread) {
     batch.addWhole(statement, context.piece(statement, keys));
     return true;
   }

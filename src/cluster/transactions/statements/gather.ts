@@ -17,9 +17,6 @@ const EVALUATED = DISCARD | QUIET;
 /** Stands in for a value that the command may overwrite, but does not read. */
 const PLACEHOLDER = "\0aikv:placeholder\0";
 
-/** They give their second key the BLESS flag of their first, which a payload does not hold. */
-const COPYING = new Set(["copy", "rename", "renamenx"]);
-
 /** A key, with what the command does to it under all its names. */
 interface Operand {
   readonly key: Key;
@@ -81,7 +78,7 @@ export async function gather(
   const operands = operandsOf(keys);
   const ask = (key: Key) => (args: readonly string[]): Piece =>
     context.on(statement, key, args, QUIET);
-  const flagged = COPYING.has(statement.name) ? keys : [];
+  const flagged = context.facts.traitsOf(statement).copiesBlessing ? keys : [];
   const found = await transaction.run([
     // MEMORY USAGE also finds a key that has expired.
     ...operands.flatMap(({ key }) =>

@@ -99,7 +99,8 @@ export async function moveInLists(
   const moved = stringsOf(evaluation.seen[0]);
   if (moved.length === 0) return evaluation.outcome;
   if (!fits(evaluation, "list")) return WRONG;
-  const [from, to] = statement.name.endsWith("rpoplpush")
+  // RPOPLPUSH and its blocking form do not name the two ends.
+  const [from, to] = statement.args.length < 5
     ? ["right", "left"]
     : statement.args.slice(3, 5).map((word) => word.toLowerCase());
   await apply(
@@ -135,14 +136,15 @@ export async function moveInSets(
   return evaluation.outcome;
 }
 
-/** ZMOVE, BZMOVE and ZMOVEMEMBER. */
+/** ZMOVE and BZMOVE, or ZMOVEMEMBER if the members are named. */
 export async function moveInSortedSets(
   context: Context,
   statement: Statement,
   keys: readonly Key[],
+  isNamed = false,
 ): Promise<Outcome> {
   const [{ name: source }, { name: destination }] = keys;
-  const isNamed = statement.name === "zmovemember";
+
   // Options among them do no harm: they are at most members that stay where they are.
   const named = statement.args.slice(3);
   const scores = ["zmscore", source, ...named];

@@ -102,7 +102,9 @@ async function readAgain(
   const { transaction } = context;
   const { args, flags, name } = statement;
   const options = args.slice(0, keys[0].index - 1);
-  const read = name === "xread" ? keys.slice(0, counts.length) : keys;
+  const read = context.facts.mayWrite(name)
+    ? keys
+    : keys.slice(0, counts.length);
   const savepoint = transaction.savepoint();
   const results = await transaction.run(read.map((key, at) => {
     const id = at < counts.length

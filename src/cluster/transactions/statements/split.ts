@@ -60,6 +60,7 @@ export function piecesOf(
   keys: readonly Key[] = groups.flat(),
 ): Piece[] {
   const { args } = statement;
+  const isCounted = context.facts.countsKeys(statement);
   let [first, last] = [args.length, 0];
   for (const { index } of keys) {
     first = Math.min(first, index);
@@ -67,7 +68,7 @@ export function piecesOf(
   }
   return groups.map((group) => {
     const own = args.slice(0, first);
-    if (COUNTED.has(statement.name)) own[first - 1] = String(group.length);
+    if (isCounted) own[first - 1] = String(group.length);
     for (const { index } of group) {
       for (let at = index; at < index + size; at++) own.push(args[at]);
     }
@@ -75,9 +76,6 @@ export function piecesOf(
     return context.piece({ ...statement, args: own }, group);
   });
 }
-
-/** Commands in which the number of keys stands before them. */
-const COUNTED = new Set(["msetex", "lmpop", "blmpop", "zmpop", "bzmpop"]);
 
 function interleave(
   groups: readonly (readonly Key[])[],

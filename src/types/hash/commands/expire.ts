@@ -118,6 +118,7 @@ export const hpexpireat: CommandSpec = {
     CONDITION,
     FIELDS_ARGUMENT,
   ],
+  traits: { inStream: { expiryAt: 2 } },
   handler: hpexpireatHandler,
 };
 

@@ -52,6 +52,7 @@ export const hsetex: CommandSpec = {
       block("data", [string("field"), string("value")], MULTIPLE),
     ], { token: "FIELDS" }),
   ],
+  traits: { inStream: { pxatFrom: () => 2 } },
   handler: hsetexHandler,
 };
 

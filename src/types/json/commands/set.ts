@@ -40,7 +40,7 @@ import {
   ValueSource,
 } from "./_documents.ts";
 import { JsonError, NEW_AT_ROOT, replying } from "./_errors.ts";
-import { inGroups } from "../../../framework/forwarding_policy.ts";
+import { perKey } from "../../../framework/forwarding_policy.ts";
 
 /** `JSON.SET` */
 export const jsonSet: CommandSpec = {
@@ -81,11 +81,7 @@ export const jsonMset: CommandSpec = {
   arguments: [
     block("triplet", [key("key"), string("path"), string("value")], MULTIPLE),
   ],
-  traits: {
-    argumentsPerKey: 3,
-    forwarding: inGroups(3, "first"),
-    spanning: "all or none",
-  },
+  traits: { ...perKey(3, "first"), spanning: "all or none" },
   handler: replying(msetHandler),
 };
 

@@ -42,6 +42,7 @@ export const saddex: CommandSpec = {
     expiryArgument("keepttl"),
     MEMBERS_ARGUMENT,
   ],
+  traits: { inStream: { pxatFrom: () => 2 } },
   handler: saddexHandler,
 };
 

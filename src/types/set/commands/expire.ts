@@ -93,6 +93,7 @@ export const spexpireat: CommandSpec = {
     CONDITION,
     MEMBERS_ARGUMENT,
   ],
+  traits: { inStream: { expiryAt: 2 } },
   handler: hpexpireatHandler,
 };
 

@@ -52,7 +52,10 @@ export const msetex: CommandSpec = {
       token("keepttl", "KEEPTTL"),
     ], OPTIONAL),
   ],
-  traits: { spanning: "all or none" },
+  traits: {
+    inStream: { pxatFrom: (args) => 2 + 2 * (args.integer(1) ?? 0) },
+    spanning: "all or none",
+  },
   handler: msetexHandler,
 };
 

@@ -12,7 +12,7 @@ import {
 } from "../../../framework/spec.ts";
 import { storePairs } from "./_pairs.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
-import { inGroups } from "../../../framework/forwarding_policy.ts";
+import { inGroups, perKey } from "../../../framework/forwarding_policy.ts";
 
 /** `MGET` */
 export const mget: CommandSpec = {
@@ -45,7 +45,7 @@ export const mset: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:all_succeeded"],
   keys: [keyRange(1, -1, 2, "OW", "update")],
   arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
-  traits: { argumentsPerKey: 2, forwarding: inGroups(2, "first") },
+  traits: perKey(2, "first"),
   handler: msetHandler,
 };
 

@@ -83,7 +83,10 @@ export const set: CommandSpec = {
       token("keepttl", "KEEPTTL", { since: "6.0.0" }),
     ], OPTIONAL),
   ],
-  traits: { duration: "bounded" },
+  traits: {
+    inStream: { pxatFrom: () => 3, isAbsolute: ({ length }) => length === 3 },
+    duration: "bounded",
+  },
   handler: setHandler,
   getKeys: setKeys,
 };

@@ -81,6 +81,7 @@ const INCREMENTING = {
   ...ADDING,
   arity: -3,
   keys: [keyAt(1, "RW", "update")],
+  traits: { inStream: { hasTimestamp: true } },
   arguments: [
     key("key"),
     double("amount"),

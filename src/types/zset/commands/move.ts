@@ -112,7 +112,7 @@ export const zmovemember: CommandSpec = {
       string("member", MULTIPLE),
     ], { token: "MEMBERS" }),
   ],
-  traits: { spanning: "sorted set move" },
+  traits: { spanning: "member move" },
   handler: zmovememberHandler,
 };
 

@@ -27,8 +27,7 @@ export const SOON_MS = 1000;
 /** Time for the source to notice that a key has expired. */
 export const EXPIRY_MARGIN_MS = 100;
 const DOCUMENT = "json:";
-/** A key, a timestamp and a value. */
-const SAMPLE_WORDS = 3;
+
 /** Transactions of more bytes are not kept together. */
 const TRANSACTION_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -136,10 +135,12 @@ export class Dispatcher {
       case "nothing":
         return;
     }
-    // Its samples are independent, and a series that is copied instead may be very long.
-    if (kind.name === "ts.madd" && command.length > 1 + SAMPLE_WORDS) {
-      for (let at = 1; at < command.length; at += SAMPLE_WORDS) {
-        this.#takeWrite(command.withOnly(at, SAMPLE_WORDS), kind, offset);
+    // The samples of TS.MADD are independent, and a series that is copied instead may be very long.
+    const policy = kind.traits.forwarding;
+    const isSplit = policy?.kind === "groups" && policy.joining === "places";
+    if (isSplit && command.length > 1 + policy.size) {
+      for (let at = 1; at < command.length; at += policy.size) {
+        this.#takeWrite(command.withOnly(at, policy.size), kind, offset);
       }
     } else this.#takeWrite(command, kind, offset);
   }

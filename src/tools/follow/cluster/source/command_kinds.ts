@@ -9,29 +9,23 @@ import { keySlot } from "../../../../base/key_slot.ts";
 import { getKeys } from "../../../../framework/key_positions.ts";
 import type { CommandSpec } from "../../../../framework/spec.ts";
 import { COMMAND_TABLE } from "../../../../composition/command_table.ts";
+import {
+  DEFAULT_TRAITS,
+  type StreamRole,
+  type Traits,
+} from "../../../../framework/traits.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
 import type { StreamCommand } from "./stream_command.ts";
 
 /** Part that a command plays in the stream. */
 export type Role =
+  | StreamRole
   /** Changes keys. */
   | "write"
   /** Changes keys, and no server but the source is known to have it. */
   | "foreign"
-  | "select"
-  | "multi"
-  | "exec"
-  /** Changes the whole key space. */
-  | "everything"
-  | "functions"
   /** Changes search indexes, aliases, synonyms or dictionaries. */
-  | "definitions"
-  /** Belongs to a slot migration, or removes the keys of whole slots. */
-  | "slots"
-  /** Is for replicas only. */
-  | "remark"
-  /** Changes no data. */
-  | "nothing";
+  | "definitions";
 
 /** Places of the keys of a command that AiKv does not have, as `COMMAND` tells them. */
 export interface KeyRange {
@@ -41,14 +35,14 @@ export interface KeyRange {
   readonly keyStep: number;
 }
 
-/** See the top of the file. */
+/** The facts about all commands of one name. */
 export interface CommandKind {
   readonly role: Role;
   /** The argument that is its only key, which it writes; 0: it may have others, or none. */
   readonly onlyKey: number;
   /** Whether an expiry may be among the arguments. */
   readonly mayExpire: boolean;
-  readonly name: string;
+  readonly traits: Traits;
   readonly spec: CommandSpec | undefined;
   readonly range: KeyRange | undefined;
 }
@@ -60,42 +54,15 @@ export interface KeyUse {
   readonly isWritten: boolean;
 }
 
-const ROLES: Readonly<Record<string, Role>> = {
-  select: "select",
-  multi: "multi",
-  exec: "exec",
-  flushall: "everything",
-  flushdb: "everything",
-  swapdb: "everything",
-  function: "functions",
-  cluster: "slots",
-  trimslots: "slots",
-  replconf: "remark",
-  ping: "nothing",
-  publish: "nothing",
-  spublish: "nothing",
-  script: "nothing",
-};
-
-/** The argument with the Unix time in milliseconds, of commands that have one at a fixed place. */
-const EXPIRY_ARGUMENTS: Readonly<Record<string, number>> = {
-  "pexpireat": 2,
-  "hpexpireat": 2,
-  "spexpireat": 2,
-  "restore": 2,
-  "restore-asking": 2,
-  "restore-chunks": 2,
-};
-
-/** The first argument that may be PXAT, of commands that have their expiry behind that. */
-const EXPIRY_OPTIONS: Readonly<
-  Record<string, (command: StreamCommand) => number>
-> = {
-  set: () => 3,
-  hsetex: () => 2,
-  saddex: () => 2,
-  msetex: (command) => 2 + 2 * (command.integer(1) ?? 0),
-};
+/** The role that a command's traits give it. */
+function roleOf(traits: Traits): Role {
+  if (traits.inStream.role !== undefined) return traits.inStream.role;
+  if (traits.selectsDatabase) return "select";
+  if (traits.runsQueue) return "exec";
+  if (traits.removes === "all keys") return "everything";
+  if (traits.removes === "foreign keys") return "slots";
+  return traits.mayFailInStream ? "nothing" : "write";
+}
 
 /** Words behind which there are no options any more. */
 const DATA_WORDS = ["fields", "members"];
@@ -129,19 +96,20 @@ export class CommandKinds {
   }
 
   #kindOf(name: string, spec: CommandSpec | undefined): CommandKind {
-    const isDefinition = /^_?ft\.(?!sug)/.test(name);
-    const role = isDefinition
-      ? "definitions"
-      : ROLES[name] ?? (spec === undefined ? "foreign" : "write");
-    const entry = spec === undefined ? undefined : COMMAND_TABLE.find(name);
-    const isSingle = entry !== undefined && entry.firstKey > 0 &&
-      entry.firstKey === entry.lastKey && spec!.keys!.length === 1 &&
-      spec!.getKeys === undefined && spec!.parseKeys === undefined;
+    const entry = COMMAND_TABLE.find(name);
+    const traits = entry?.traits ?? DEFAULT_TRAITS;
+    // RediSearch also replicates commands that AiKv does not have.
+    const role = /^_?ft\.(?!sug)/.test(name) ? "definitions" : roleOf(traits);
+    const { expiryAt, pxatFrom } = traits.inStream;
+    const isSingle = spec !== undefined && entry !== undefined &&
+      entry.firstKey > 0 &&
+      entry.firstKey === entry.lastKey && spec.keys!.length === 1 &&
+      spec.getKeys === undefined && spec.parseKeys === undefined;
     return {
-      role,
+      role: role === "write" && spec === undefined ? "foreign" : role,
       onlyKey: isSingle ? entry.firstKey : 0,
-      mayExpire: name in EXPIRY_OPTIONS || name in EXPIRY_ARGUMENTS,
-      name,
+      mayExpire: (expiryAt ?? pxatFrom) !== undefined,
+      traits,
       spec,
       range: this.#newer.get(name),
     };
@@ -151,7 +119,7 @@ export class CommandKinds {
 /** The keys that a command uses, which is run in a database; undefined if nobody knows them. */
 export function keyUses(
   command: StreamCommand,
-  { name, spec, range }: CommandKind,
+  { onlyKey, traits, spec, range }: CommandKind,
   db: number,
 ): readonly KeyUse[] | undefined {
   const use = (index: number, isWritten: boolean, database = db): KeyUse => {
@@ -163,10 +131,11 @@ export function keyUses(
       ? undefined
       : rangePlaces(range, command.length).map((index) => use(index, true));
   }
-  if (name === "move") {
+  // MOVE has one key and a database, and COPY has two keys and an option.
+  if (traits.leavesDatabase && onlyKey !== 0) {
     return [use(1, true), use(1, true, command.integer(2) ?? db)];
   }
-  const to = name === "copy" ? copyDatabase(command) ?? db : db;
+  const to = traits.leavesDatabase ? copyDatabase(command) ?? db : db;
   return getKeys(spec, command).map(({ index, flags }) => {
     const isWritten = !flags.includes("RO");
     return use(index, isWritten, isWritten ? to : db);
@@ -196,9 +165,9 @@ function copyDatabase(command: StreamCommand): number | undefined {
 /** Whether a command takes its timestamp from the clock of the server that runs it. */
 export function readsClock(
   command: StreamCommand,
-  { name }: CommandKind,
+  { traits }: CommandKind,
 ): boolean {
-  if (name !== "ts.incrby" && name !== "ts.decrby") return false;
+  if (!traits.inStream.hasTimestamp) return false;
   for (let index = 3; index + 1 < command.length; index++) {
     if (command.equals(index, "labels")) break;
     if (command.equals(index, "timestamp")) {
@@ -211,20 +180,18 @@ export function readsClock(
 /** Whether a command leaves its keys the same whatever they were before. */
 export function isAbsolute(
   command: StreamCommand,
-  { name }: CommandKind,
+  { traits }: CommandKind,
 ): boolean {
-  return name === "del" || name === "unlink" ||
-    name === "set" && command.length === 3;
+  return traits.inStream.isAbsolute?.(command) ?? false;
 }
 
 /** Unix time in milliseconds at which a command has its key, or fields of it, expire. */
 export function expiryMsOf(
   command: StreamCommand,
-  { name }: CommandKind,
+  { traits }: CommandKind,
 ): number | undefined {
-  const place = name in EXPIRY_OPTIONS
-    ? expiryPlace(command, EXPIRY_OPTIONS[name](command))
-    : EXPIRY_ARGUMENTS[name];
+  const { expiryAt, pxatFrom } = traits.inStream;
+  const place = pxatFrom ? expiryPlace(command, pxatFrom(command)) : expiryAt;
   const expiryMs = place === undefined ? undefined : command.integer(place);
   // RESTORE has 0 for a key that does not expire.
   return expiryMs === 0 ? undefined : expiryMs;
