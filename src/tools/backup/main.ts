@@ -7,10 +7,15 @@
 
 import { ConnectError } from "../../base/connect_error.ts";
 import { FileError } from "../../base/file_error.ts";
-import { checkPath, pathMistake } from "../../base/typed_path.ts";
 import { randomId } from "../../base/random_id.ts";
 import { RespClient, RespConnectionError } from "../../base/resp/client.ts";
+import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
+import { checkPath, pathMistake } from "../../base/typed_path.ts";
+import { makeOpen, readPem, settleLogin } from "../common/connecting.ts";
+import { Screen, writerTo } from "../common/screen.ts";
+import { ServerError } from "../common/server.ts";
+import { count } from "../common/words.ts";
 import { RdbProblem } from "../follow/mod.ts";
 import { Archive } from "./archive/archive.ts";
 import { prune } from "./archive/retention.ts";
@@ -32,11 +37,6 @@ import { DirectoryStorage } from "./storage/directory.ts";
 import type { S3Module } from "./storage/storage.ts";
 import { USAGE } from "./usage.ts";
 import { barText } from "./words.ts";
-import { UsageError } from "../../base/tool_options.ts";
-import { makeOpen, readPem, settleLogin } from "../common/connecting.ts";
-import { Screen, writerTo } from "../common/screen.ts";
-import { ServerError } from "../common/server.ts";
-import { count } from "../common/words.ts";
 
 /** After this long, a master that does not answer may have been replaced. */
 const SILENCE_MS_MAX = 10_000;

@@ -1,13 +1,13 @@
 /** The command line of `aikv-backup`. Functions throw `UsageError`. */
 
 import { didYouMean } from "../../base/suggestion.ts";
+import { ToolOptions, UsageError } from "../../base/tool_options.ts";
 import { parseMemory } from "../../config/mod.ts";
+import { parseEndpoint, type TlsPaths } from "../common/address.ts";
 import type { BackupOptions } from "./capture/backup.ts";
 import { parsePointMs } from "./point_time.ts";
 import type { RestoreOptions, StagingOptions } from "./restore/restore.ts";
 import { REGION_DEFAULT, type S3Settings } from "./storage/storage.ts";
-import { ToolOptions, UsageError } from "../../base/tool_options.ts";
-import { parseEndpoint, type TlsPaths } from "../common/address.ts";
 
 type Environment = (name: string) => string | undefined;
 

@@ -2,13 +2,13 @@
 
 import { busPortOf } from "../../base/address.ts";
 import { toText } from "../../base/byte_string.ts";
+import type { Address } from "../common/address.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import {
   type ClusterFolder,
   FolderError,
   type LocalNode,
 } from "../local_cluster/mod.ts";
-import type { Address } from "../common/address.ts";
-import type { NodeLine } from "../common/node_lines.ts";
 import type { Login } from "./connections.ts";
 
 const LOOPBACK = "127.0.0.1";

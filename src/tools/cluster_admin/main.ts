@@ -9,15 +9,19 @@ import { fromText, toText } from "../../base/byte_string.ts";
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import { sleep } from "../../base/sleep.ts";
+import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { absolutePath } from "../../config/mod.ts";
+import { makeOpen } from "../common/connecting.ts";
+import { Screen, writerTo } from "../common/screen.ts";
+import { ServerError } from "../common/server.ts";
+import { connectLocally, runLocalCluster } from "../local_cluster/main.ts";
 import {
   ClusterFolder,
   ConfigurationError,
   DIRECTORY,
   FolderError,
 } from "../local_cluster/mod.ts";
-import { connectLocally, runLocalCluster } from "../local_cluster/main.ts";
 import { apply } from "./apply.ts";
 import { Connections } from "./connections.ts";
 import { LocalCluster } from "./local.ts";
@@ -28,10 +32,6 @@ import { replace } from "./replace.ts";
 import { addShard, rebalance, removeShard } from "./resharding.ts";
 import { rotateSecret } from "./rotate_secret.ts";
 import { status } from "./status.ts";
-import { UsageError } from "../../base/tool_options.ts";
-import { makeOpen } from "../common/connecting.ts";
-import { Screen, writerTo } from "../common/screen.ts";
-import { ServerError } from "../common/server.ts";
 
 const CHANGES = {
   "apply": apply,

@@ -1,5 +1,6 @@
 /** The command line of the commands that administer a running cluster. */
 
+import { ToolOptions, UsageError, yesOrNo } from "../../base/tool_options.ts";
 import {
   type Address,
   addressText,
@@ -7,7 +8,6 @@ import {
   type TlsPaths,
 } from "../common/address.ts";
 import type { Login } from "./connections.ts";
-import { ToolOptions, UsageError, yesOrNo } from "../../base/tool_options.ts";
 
 /** Options that say how to log in. A local cluster's directory has all that. */
 const LOGIN = ["user", "tls", "cacert", "cert", "key"];

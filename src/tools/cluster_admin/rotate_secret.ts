@@ -9,12 +9,12 @@
  */
 
 import { FileError, fileErrorText } from "../../base/file_error.ts";
+import { UsageError } from "../../base/tool_options.ts";
 import { GENERATED_SECRET, SECRET_BYTES_MIN } from "../../config/mod.ts";
+import { recordOf, type Server, ServerError } from "../common/server.ts";
 import { settledCensus } from "./discovery.ts";
 import type { Options } from "./options.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
-import { UsageError } from "../../base/tool_options.ts";
-import { recordOf, type Server, ServerError } from "../common/server.ts";
 
 /** A node, and its `cluster-secret` at the start. */
 interface Holder {

@@ -1,7 +1,6 @@
 /** Collects what the nodes of a cluster report about themselves and each other. */
 
 import { BUS_PORT_DISTANCE, directPortOf } from "../../base/address.ts";
-import { countOf } from "../local_cluster/mod.ts";
 import { type Address, addressText } from "../common/address.ts";
 import { type NodeLine, parseNodeLines } from "../common/node_lines.ts";
 import {
@@ -13,6 +12,7 @@ import {
   ServerError,
   textOf,
 } from "../common/server.ts";
+import { countOf } from "../local_cluster/mod.ts";
 import type { Connections } from "./connections.ts";
 
 /** An atomic slot migration that has not ended. */

@@ -5,11 +5,11 @@ import { ConnectError } from "../../base/connect_error.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { ConnectTarget, Files, Stream } from "../../base/interfaces.ts";
 import { RespConnectionError, RespError } from "../../base/resp/client.ts";
+import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { pathMistake } from "../../base/typed_path.ts";
-import type { Connect } from "./server.ts";
-import { UsageError } from "../../base/tool_options.ts";
 import type { Endpoint, TlsPaths } from "./address.ts";
+import type { Connect } from "./server.ts";
 
 const CONNECT_MS_MAX = 5000;
 const decoder = new TextDecoder();

@@ -6,16 +6,16 @@
 
 import type { Stream } from "../../base/interfaces.ts";
 import {
+  frameBytesMax,
+  type Part,
+  writeFrame,
+} from "../../base/resp/encoder.ts";
+import {
   elementsOf,
   isError,
   lineOf,
   ReplyScanner,
 } from "../../base/resp/replies.ts";
-import {
-  frameBytesMax,
-  type Part,
-  writeFrame,
-} from "../../base/resp/encoder.ts";
 
 const BLOCK_BYTES = 256 * 1024;
 const INPUT_BYTES = 64 * 1024;

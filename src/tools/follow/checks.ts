@@ -1,16 +1,16 @@
 /** Whether one server can take the place of another, from what both tell of themselves. */
 
+import { DATA_TYPES } from "../../types/registry.ts";
+import type { Address } from "../common/address.ts";
+import type { Info } from "../common/server.ts";
 import { count, megabytes } from "../common/words.ts";
 import { checkDatatypes, checkStreamLink } from "./datatypes.ts";
 import type { ServerFacts } from "./facts.ts";
 import { type Finding, type Found, KINDS, risk, stop } from "./finding.ts";
 import { checkDocuments } from "./json_format.ts";
 import { isLoopback } from "./link.ts";
-import type { MovingOptions } from "./options.ts";
-import type { Info } from "../common/server.ts";
-import { DATA_TYPES } from "../../types/registry.ts";
-import type { Address } from "../common/address.ts";
 import { checkModules } from "./modules.ts";
+import type { MovingOptions } from "./options.ts";
 
 type Check = (
   from: ServerFacts,

@@ -1,13 +1,13 @@
 /** Kinds of data that not every server has: what a move, or the way back, does with them. */
 
+import { isFormAtLeast } from "../../base/rdb_form.ts";
+import { serverFor, type TypeTraits } from "../../keyspace/mod.ts";
 import type { RdbForm } from "../../replication/protocol/mod.ts";
+import { DATA_TYPES } from "../../types/registry.ts";
+import type { Info } from "../common/server.ts";
 import { count } from "../common/words.ts";
 import type { ServerFacts } from "./facts.ts";
 import { type Found, risk } from "./finding.ts";
-import type { Info } from "../common/server.ts";
-import { isFormAtLeast } from "../../base/rdb_form.ts";
-import { serverFor, type TypeTraits } from "../../keyspace/mod.ts";
-import { DATA_TYPES } from "../../types/registry.ts";
 import { aikvHas, modulesOf } from "./modules.ts";
 
 interface Datatype {

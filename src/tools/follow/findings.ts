@@ -1,9 +1,9 @@
 /** Results of the checks as people read them, and whether to go on. */
 
+import type { Screen } from "../common/screen.ts";
 import { type Finding, KINDS } from "./finding.ts";
 import type { MovingOptions, Risk } from "./options.ts";
 import { EXIT } from "./parts.ts";
-import type { Screen } from "../common/screen.ts";
 
 const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
   stop: "Errors:",

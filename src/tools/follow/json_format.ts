@@ -3,10 +3,10 @@
  * module for them, and AiKv is set to write the module's values; else they become strings.
  */
 
+import type { Server } from "../common/server.ts";
 import { count } from "../common/words.ts";
 import type { ServerFacts } from "./facts.ts";
 import type { Found } from "./finding.ts";
-import type { Server } from "../common/server.ts";
 
 const SETTING = "json-export-format";
 const MODULE_FORMAT = "redisjson";

@@ -7,12 +7,12 @@
 
 import { RespClient } from "../../base/resp/client.ts";
 import { sleep } from "../../base/sleep.ts";
+import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { makeOpen, settleLogin } from "../common/connecting.ts";
-import { EXIT, move, parseOptions, USAGE } from "./mod.ts";
-import { UsageError } from "../../base/tool_options.ts";
 import { Screen, writerTo } from "../common/screen.ts";
 import type { Connect } from "../common/server.ts";
+import { EXIT, move, parseOptions, USAGE } from "./mod.ts";
 
 /** A server may be busy for a while: loading, or a slow command. */
 const SILENCE_MS_MAX = 10_000;

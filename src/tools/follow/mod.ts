@@ -6,6 +6,8 @@
  */
 
 import type { Address } from "../common/address.ts";
+import type { Screen } from "../common/screen.ts";
+import { type Info, Server, ServerError } from "../common/server.ts";
 import { count, megabytes } from "../common/words.ts";
 import { check, isFollowing } from "./checks.ts";
 import { datatypeNotes } from "./datatypes.ts";
@@ -26,8 +28,6 @@ import {
 import type { MovingOptions } from "./options.ts";
 import { EXIT, type MovingParts } from "./parts.ts";
 import { Progress, type Standing } from "./progress.ts";
-import type { Screen } from "../common/screen.ts";
-import { type Info, Server, ServerError } from "../common/server.ts";
 import { SwitchError, switchOver } from "./switch.ts";
 
 export { parseOptions, USAGE } from "./options.ts";

@@ -1,8 +1,8 @@
 /** Modules of the old server whose data the new one may be unable to load. */
 
 import type { TypeTraits } from "../../keyspace/mod.ts";
-import { type Found, risk } from "./finding.ts";
 import type { Info } from "../common/server.ts";
+import { type Found, risk } from "./finding.ts";
 
 /** The names of a server's modules. Valkey's scripting engine has no data, and is left out. */
 export function modulesOf(info: Info): string[] {

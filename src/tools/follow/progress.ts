@@ -1,7 +1,7 @@
 /** How far a server has come with following another, from what both tell now and then. */
 
-import { count, duration, megabytes } from "../common/words.ts";
 import type { Info } from "../common/server.ts";
+import { count, duration, megabytes } from "../common/words.ts";
 
 /**
  * ```

@@ -16,8 +16,8 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import type { Address } from "../common/address.ts";
-import { count } from "../common/words.ts";
 import { Info, type Server, ServerError, textOf } from "../common/server.ts";
+import { count } from "../common/words.ts";
 
 /** The old and the new side of a cutover, which are servers or clusters, and its time. */
 export interface Cutover<Side = Server> {

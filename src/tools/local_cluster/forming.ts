@@ -6,10 +6,10 @@
 
 import { busPortOf } from "../../base/address.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
-import type { LocalNode } from "./folder.ts";
-import { NodeClient } from "./node_client.ts";
 import { parseNodeLines } from "../common/node_lines.ts";
+import type { LocalNode } from "./folder.ts";
 import type { NodeAccess } from "./host.ts";
+import { NodeClient } from "./node_client.ts";
 
 /**
  * Has the newcomers meet the first node, and gives each replica its master; in a new

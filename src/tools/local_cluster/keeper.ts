@@ -1,7 +1,7 @@
 /** Process of a node: it is started, and started again when it has failed. */
 
-import { FileError } from "../../base/file_error.ts";
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
+import { FileError } from "../../base/file_error.ts";
 import type { ProgramEnd, RunningProgram } from "../../base/interfaces.ts";
 import type { LocalNode } from "./folder.ts";
 import type { Host } from "./host.ts";

@@ -8,8 +8,10 @@ import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { sleep } from "../../base/sleep.ts";
+import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { checkPath } from "../../base/typed_path.ts";
+import { writerTo } from "../common/screen.ts";
 import {
   ConfigurationError,
   FolderError,
@@ -18,8 +20,6 @@ import {
   run,
   USAGE,
 } from "./mod.ts";
-import { UsageError } from "../../base/tool_options.ts";
-import { writerTo } from "../common/screen.ts";
 
 const SIGINT_COPIES_MS = 500;
 const CONNECT_MS_MAX = 5000;

@@ -1,10 +1,10 @@
 /** Has slots with their keys move to masters that have joined a cluster. */
 
-import type { LocalNode } from "./folder.ts";
-import { NodeClient, NodeError } from "./node_client.ts";
 import { parseNodeLines } from "../common/node_lines.ts";
 import { recordsOf } from "../common/server.ts";
+import type { LocalNode } from "./folder.ts";
 import type { Host } from "./host.ts";
+import { NodeClient, NodeError } from "./node_client.ts";
 import { type Share, sharesFor } from "./shares.ts";
 
 const POLL_MS = 100;

@@ -3,13 +3,12 @@
  * after the followers that do the work.
  */
 
-import type { Clock } from "../../../base/interfaces.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
+import type { Clock } from "../../../base/interfaces.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { ignoreServerError, type Server, textOf } from "../../common/server.ts";
 import type { Cluster } from "./cluster.ts";
-import { CommandKinds, type KeyRange } from "./source/command_kinds.ts";
 import {
   copyDefinitions,
   define,
@@ -21,6 +20,7 @@ import type { Order } from "./orders.ts";
 import type { CopySettings } from "./shard/context.ts";
 import { Shards } from "./shards.ts";
 import { Signal } from "./signal.ts";
+import { CommandKinds, type KeyRange } from "./source/command_kinds.ts";
 import { Target } from "./target/target.ts";
 
 /** Both clusters are looked at so often, and when something is strange. */

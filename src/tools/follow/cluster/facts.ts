@@ -1,10 +1,10 @@
 /** All that a cluster tells of itself before anything is changed. */
 
+import { DATA_TYPES } from "../../../types/registry.ts";
+import { Info } from "../../common/server.ts";
 import { count, megabytes } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
-import { Info } from "../../common/server.ts";
 import type { Cluster } from "./cluster.ts";
-import { DATA_TYPES } from "../../../types/registry.ts";
 
 /** See the top of the file. */
 export interface ClusterFacts extends ServerFacts {

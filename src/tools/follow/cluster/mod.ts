@@ -5,6 +5,7 @@
  * @module
  */
 
+import { Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import { highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
@@ -13,13 +14,11 @@ import { tellFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import type { MovingOptions } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
-import { Server, ServerError } from "../../common/server.ts";
 import { SwitchError } from "../switch.ts";
 import { checkClusters, checkMaps } from "./checks.ts";
 import { Cluster } from "./cluster.ts";
 import { ClusterCopy, emptied } from "./cluster_copy.ts";
 import { checkCompactions } from "./compactions.ts";
-import { ClusterFigures } from "./figures.ts";
 import {
   type ClusterFacts,
   clusterFactsOf,
@@ -27,6 +26,7 @@ import {
   databasesOf,
 } from "./facts.ts";
 import { unfence, unfenced } from "./fence.ts";
+import { ClusterFigures } from "./figures.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
 import { ClusterProgress, type ShardFigures } from "./progress.ts";
 import { RdbCodec } from "./snapshot/codec.ts";

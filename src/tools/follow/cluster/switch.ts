@@ -11,8 +11,8 @@
  * Up to 3 all can be as before. Should this program die, the pause ends by itself.
  */
 
-import { count } from "../../common/words.ts";
 import { type Info, type Server, ServerError } from "../../common/server.ts";
+import { count } from "../../common/words.ts";
 import { type Cutover, SwitchError } from "../switch.ts";
 import type { Cluster, Crew } from "./cluster.ts";
 import type { ClusterCopy } from "./cluster_copy.ts";

@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { ConnectError } from "../../../../src/base/connect_error.ts";
 import { ClusterFolder } from "../../../../src/tools/local_cluster/folder.ts";
-import {
-  Service,
-  type ServiceParts,
-} from "../../../../src/tools/local_cluster/service.ts";
+import type { Host } from "../../../../src/tools/local_cluster/host.ts";
+import { Service } from "../../../../src/tools/local_cluster/service.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "./_support.ts";
 
 /** A service of two nodes that never answer. */
-function makeService(programs: FakePrograms, more: Partial<ServiceParts> = {}) {
+function makeService(programs: FakePrograms, more: Partial<Host> = {}) {
   const files = new MemoryFiles();
   const folder = new ClusterFolder(files, "/c");
   const options = { replicas: 0, isInBackground: false, directives: [] };

@@ -3,13 +3,13 @@
 import type { Stream } from "../../../../base/interfaces.ts";
 import type { RdbForm } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
-import type { CommandKinds } from "../source/command_kinds.ts";
-import type { Times } from "./dispatcher.ts";
-import type { Doubts } from "./doubts.ts";
+import type { Definition } from "../definitions.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
 import type { Intake } from "../snapshot/intake.ts";
-import type { Definition } from "../definitions.ts";
+import type { CommandKinds } from "../source/command_kinds.ts";
 import type { Target } from "../target/target.ts";
+import type { Times } from "./dispatcher.ts";
+import type { Doubts } from "./doubts.ts";
 import type { Writes } from "./writes.ts";
 
 /** The facts about both clusters, and the means to copy from one to the other. */

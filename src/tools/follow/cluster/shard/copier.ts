@@ -7,16 +7,16 @@ import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
 import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
 import { Info } from "../../../common/server.ts";
+import { brokenRuleText } from "../compactions.ts";
+import { restoreCommands } from "../snapshot/intake.ts";
+import { isSeries, linkingCommands } from "../source/series_links.ts";
+import type { SourceReader } from "../source/source_reader.ts";
+import type { TargetNode } from "../target/target_node.ts";
+import type { ShardContext } from "./context.ts";
 import { dueAfter, SOON_MS } from "./dispatcher.ts";
 import type { DoubtfulKey } from "./doubts.ts";
 import { databaseOf, type KeyId, keyIdOf, nameOf } from "./key_id.ts";
 import { readFamily, readingOf } from "./readings.ts";
-import { brokenRuleText } from "../compactions.ts";
-import { isSeries, linkingCommands } from "../source/series_links.ts";
-import { restoreCommands } from "../snapshot/intake.ts";
-import type { SourceReader } from "../source/source_reader.ts";
-import type { TargetNode } from "../target/target_node.ts";
-import type { ShardContext } from "./context.ts";
 
 /** Time that a round is to take, by which the number of its keys is found. */
 const ROUND_MS = 50;

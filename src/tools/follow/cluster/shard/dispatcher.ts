@@ -4,6 +4,7 @@
  */
 
 import { toText } from "../../../../base/byte_string.ts";
+import { keySlot } from "../../../../base/key_slot.ts";
 import type { Definition } from "../definitions.ts";
 import {
   type CommandKind,
@@ -13,11 +14,10 @@ import {
   keyUses,
   readsClock,
 } from "../source/command_kinds.ts";
-import { keySlot } from "../../../../base/key_slot.ts";
-import type { Doubts } from "./doubts.ts";
-import { keyIdOf } from "./key_id.ts";
 import { slotsInDoubt } from "../source/slot_commands.ts";
 import type { StreamCommand } from "../source/stream_command.ts";
+import type { Doubts } from "./doubts.ts";
+import { keyIdOf } from "./key_id.ts";
 
 /**
  * A key that expires earlier than this from now on could be gone when the command

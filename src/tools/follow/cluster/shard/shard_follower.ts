@@ -12,9 +12,6 @@ import {
 } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
 import { Info } from "../../../common/server.ts";
-import { Copier } from "./copier.ts";
-import { Dispatcher, dueAfter } from "./dispatcher.ts";
-import { Doubts } from "./doubts.ts";
 import { Signal } from "../signal.ts";
 import { SnapshotLoader } from "../snapshot/snapshot_loader.ts";
 import type { SnapshotReader } from "../snapshot/snapshot_reader.ts";
@@ -23,6 +20,9 @@ import { SourceStream } from "../source/source_stream.ts";
 import { CommandSplitter, StreamError } from "../source/stream_command.ts";
 import type { TargetNode } from "../target/target_node.ts";
 import type { CopyContext } from "./context.ts";
+import { Copier } from "./copier.ts";
+import { Dispatcher, dueAfter } from "./dispatcher.ts";
+import { Doubts } from "./doubts.ts";
 import { Writes } from "./writes.ts";
 
 /** Copying so many keys takes a moment. */

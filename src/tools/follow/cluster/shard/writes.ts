@@ -7,18 +7,16 @@ import { strict as assert } from "node:assert";
 import { frameOf, type Part } from "../../../../base/resp/encoder.ts";
 import { isError, lineOf } from "../../../../base/resp/replies.ts";
 import {
+  errorWithin,
+  type Pipeline,
+  type Request,
+} from "../../../common/pipeline.ts";
+import {
   type CommandKinds,
   isAbsolute,
   type KeyUse,
   keyUses,
 } from "../source/command_kinds.ts";
-import type { DoubtfulKey, Doubts } from "./doubts.ts";
-import { databaseOf } from "./key_id.ts";
-import {
-  errorWithin,
-  type Pipeline,
-  type Request,
-} from "../../../common/pipeline.ts";
 import {
   type StreamCommand,
   streamCommandsOf,
@@ -26,6 +24,8 @@ import {
 import type { Routes } from "../target/target.ts";
 import type { TargetNode } from "../target/target_node.ts";
 import type { Times } from "./dispatcher.ts";
+import type { DoubtfulKey, Doubts } from "./doubts.ts";
+import { databaseOf } from "./key_id.ts";
 
 const MULTI = frameOf(["MULTI"]);
 const EXEC = frameOf(["EXEC"]);

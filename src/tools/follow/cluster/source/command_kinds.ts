@@ -6,9 +6,9 @@
 
 import { lowerCase } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
+import { COMMAND_TABLE } from "../../../../composition/command_table.ts";
 import { getKeys } from "../../../../framework/key_positions.ts";
 import type { CommandSpec } from "../../../../framework/spec.ts";
-import { COMMAND_TABLE } from "../../../../composition/command_table.ts";
 import {
   DEFAULT_TRAITS,
   type StreamRole,

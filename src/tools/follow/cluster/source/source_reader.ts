@@ -6,25 +6,25 @@
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
 import type { Stream } from "../../../../base/interfaces.ts";
 import { RespClient, RespError } from "../../../../base/resp/client.ts";
+import type { Part } from "../../../../base/resp/encoder.ts";
 import {
   bulkOf,
   elementsOf,
   isError,
   lineOf,
 } from "../../../../base/resp/replies.ts";
-import type { Part } from "../../../../base/resp/encoder.ts";
 import {
   formCapability,
   type RdbForm,
   RELAY_CAPABILITY,
 } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
-import { authenticate, ServerError } from "../../../common/server.ts";
 import {
   errorWithin,
   Pipeline,
   type Request,
 } from "../../../common/pipeline.ts";
+import { authenticate, ServerError } from "../../../common/server.ts";
 
 const SILENCE_MS_MAX = 10_000;
 

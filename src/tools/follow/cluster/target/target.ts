@@ -4,9 +4,9 @@
  */
 
 import { SLOTS } from "../../../../base/key_slot.ts";
+import type { Server } from "../../../common/server.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClusterMap, ClusterNode } from "../cluster_map.ts";
-import type { Server } from "../../../common/server.ts";
 import { type TargetContext, TargetNode } from "./target_node.ts";
 
 /** Nodes by slot. Never changed: another takes its place. */

@@ -23,6 +23,7 @@ import {
 } from "../../../../base/resp/replies.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
+import { Pipeline } from "../../../common/pipeline.ts";
 import {
   authenticate,
   Info,
@@ -31,7 +32,6 @@ import {
   textOf,
 } from "../../../common/server.ts";
 import { type Order, orderOf, ORDERS } from "../orders.ts";
-import { Pipeline } from "../../../common/pipeline.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
 import { type Command, DEFAULT_INTAKE } from "../snapshot/intake.ts";
 
