@@ -51,7 +51,7 @@ const RESTORING = {
     integer("seconds", { token: "IDLETIME", since: "5.0.0", optional: true }),
     integer("frequency", { token: "FREQ", since: "5.0.0", optional: true }),
   ],
-  traits: { writesAnyType: true },
+  traits: { writesAnyType: true, inStream: { expiryAt: 2 } },
   handler: restoreHandler,
 } as const;
 

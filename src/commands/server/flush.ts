@@ -81,7 +81,11 @@ export const swapdb: CommandSpec = {
   flags: ["write", "fast"],
   acl: ["keyspace", "dangerous"],
   arguments: [integer("index1"), integer("index2")],
-  traits: { databases: databasesAt(1, 2), forwarding: everywhere("first") },
+  traits: {
+    inStream: { role: "everything" },
+    databases: databasesAt(1, 2),
+    forwarding: everywhere("first"),
+  },
   handler: swapdbHandler,
 };
 

@@ -15,7 +15,7 @@ import {
   RespConnectionError,
   RespError,
   type RespReply,
-} from "../../base/resp_client.ts";
+} from "../../base/resp/client.ts";
 import { EXPIRED } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";

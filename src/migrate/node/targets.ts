@@ -1,7 +1,7 @@
 /** Connections to the servers that keys are handed over to, kept for the next time. */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { RespClient } from "../../base/resp_client.ts";
+import type { RespClient } from "../../base/resp/client.ts";
 import type { Shipment } from "./shipment.ts";
 
 /** Connections kept at most, and how long without use, as in Redis. */

@@ -169,6 +169,7 @@ export const functionCommand: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { inStream: { role: "functions" } },
   subcommands: [
     deleteLibrary,
     dump,

@@ -139,7 +139,7 @@ export const script: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  traits: { isLocalInTransaction: true },
+  traits: { inStream: { role: "nothing" }, isLocalInTransaction: true },
   subcommands: [debug, exists, flush, help, kill, load, show],
 };
 

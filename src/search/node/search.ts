@@ -2,16 +2,13 @@
 
 import { type PrefixUse, READ } from "../../acl/mod.ts";
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { commandsOf } from "../../base/resp/commands.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import type { TextArguments } from "../../framework/spec.ts";
 import { NOTHING } from "../../framework/translation.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
-import {
-  type CatalogKeeper,
-  commandsOf,
-  type SavedCatalog,
-} from "../../persistence/mod.ts";
+import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
 import { REDIS_REPLICA_WARNING } from "../../replication/protocol/mod.ts";
 import { Cursors } from "../aggregate/cursors.ts";
 import { MemoryPool } from "../aggregate/memory.ts";

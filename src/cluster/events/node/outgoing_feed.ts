@@ -5,7 +5,7 @@ import { globMatches } from "../../../config/mod.ts";
 import { type EventSource, Notifications } from "../../../pubsub/mod.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import { FrameError } from "../../bus/frame_reader.ts";
-import { frameOf, type Part } from "../../bus/frame_writer.ts";
+import { frameOf, type Part } from "../../../base/resp/encoder.ts";
 import { FrameStream } from "../frame_stream.ts";
 import { INTEREST_KINDS, interestMaps } from "../interests.ts";
 import type { Server } from "../../../server/server.ts";

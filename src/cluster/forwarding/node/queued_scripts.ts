@@ -6,7 +6,7 @@
 
 import type { Client } from "../../../framework/client.ts";
 import type { CommandEntry } from "../../../framework/entries.ts";
-import { frameOf } from "../../bus/frame_writer.ts";
+import { frameOf } from "../../../base/resp/encoder.ts";
 import { frameArguments, frameBytes } from "./frame_request.ts";
 import type { Server } from "../../../server/server.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";

@@ -10,7 +10,8 @@ import { ListenError } from "../../../base/listen_error.ts";
 import { randomId } from "../../../base/random_id.ts";
 import type { ToolPlatform } from "../../../base/tool_platform.ts";
 import { writeAll } from "../../../base/write_all.ts";
-import { CommandSplitter, ServerError } from "../../follow/mod.ts";
+import { ServerError } from "../../common/server.ts";
+import { CommandSplitter } from "../../follow/mod.ts";
 
 export const LOOPBACK = "127.0.0.1";
 /** The dynamic ports, of which a free one is found by trying. */
@@ -77,7 +78,7 @@ export class LogFeed {
       const count = await stream.read(buffer);
       if (count === 0) break;
       total += count;
-      splitter.add(buffer.subarray(0, count));
+      splitter.feed(buffer.subarray(0, count));
       for (let command; (command = splitter.next()) !== undefined;) {
         if (command.equals(0, "auth")) {
           isAuthenticated = command.text(1) === this.password;

@@ -104,6 +104,7 @@ export const hpexpireat: CommandSpec = {
     CONDITION,
     FIELDS_ARGUMENT,
   ],
+  traits: { inStream: { expiryAt: 2 } },
   handler: (call) => expireElements(call, FIELDS, 0, 1),
 };
 

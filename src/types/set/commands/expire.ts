@@ -72,6 +72,7 @@ export const spexpireat: CommandSpec = {
     CONDITION,
     MEMBERS_ARGUMENT,
   ],
+  traits: { inStream: { expiryAt: 2 } },
   handler: (call) => expireElements(call, MEMBERS, 0, 1),
 };
 
