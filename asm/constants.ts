@@ -14,7 +14,7 @@ export { CAP_CHANGES, CAP_DATA, CAP_NONE } from "./base/memory";
 export { FOR_ALL, FOR_LOGS, FOR_REPLICAS } from "./keyspace/effects_log";
 
 // The fast lane, and names of commands.
-export * from "./commands/kernels";
+export { KERNEL_NONE } from "./commands/kernels";
 export {
   LANE_LOG,
   LANE_READS,

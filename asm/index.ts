@@ -2,7 +2,7 @@
  * The ABI: every export of the core, flat; those of a type are in its folder.
  * Numbers only; only a host callback throws.
  */
-import { registerKeyKernels } from "./commands/lane_keys";
+import { addGenericKernels } from "./commands/lane_keys";
 import { laneSlotsInit } from "./commands/lane_slots";
 import { databasesInit } from "./keyspace/database";
 import { emittedInit } from "./structures/dict/dict_scan";
@@ -17,7 +17,7 @@ import { undoInit } from "./keyspace/undo";
 import { rdbInit } from "./rdb/out";
 
 // This runs once, when the core is instantiated.
-registerKeyKernels();
+addGenericKernels();
 
 /**
  * Sets the key space up, by slots if it is a cluster's; false when out of memory.
@@ -402,7 +402,7 @@ export { epochsRenew } from "./keyspace/epochs";
 export * from "./types/registry";
 export { typeSetForms } from "./types/table";
 export { valueDigest } from "./types/digest";
-export { typeKernelCount, typeKernelName, typeKernelNameLength } from "./commands/type_kernels";
+export { kernelCount, kernelName, kernelNameLength } from "./commands/kernels";
 export { valuePtr } from "./keyspace/entry";
 export { undoReserve } from "./keyspace/undo";
 export {

@@ -8,7 +8,7 @@
  */
 
 import { parseArgs } from "node:util";
-import { Core, KERNELS } from "../src/core/mod.ts";
+import { Core } from "../src/core/mod.ts";
 import { commandText, fillingOf, TESTS } from "./_load.ts";
 
 const PIPELINE = 16;
@@ -37,7 +37,7 @@ class Lane {
   constructor(core: Core) {
     this.#core = core;
     const { x } = core;
-    for (const [name, kernel] of KERNELS) {
+    for (const [name, kernel] of core.kernels) {
       x.nameAdd(core.putText(name), name.length, kernel, kernel, 0);
     }
     this.#state = x.alloc(32);

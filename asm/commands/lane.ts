@@ -15,10 +15,9 @@
 import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
 import { coldOn } from "../keyspace/cold";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
-import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { parse, parseConsumed } from "../resp/parser";
 import { outputFlags, outputRecover, outputSelect, outputSelected, outputTruncate, outputWritten } from "../resp/output";
-import { replyBulk, replyPong, replySetProtocol } from "../resp/reply";
+import { replySetProtocol } from "../resp/reply";
 import {
   aheadEnd,
   aheadHas,
@@ -26,59 +25,7 @@ import {
   aheadTake,
   lookAhead,
 } from "./lane_ahead";
-import {
-  hasSeveralKeys,
-  isReading,
-  KERNEL_DECR,
-  KERNEL_DEL,
-  KERNEL_ECHO,
-  KERNEL_EXISTS,
-  KERNEL_EXPIRE,
-  KERNEL_GET,
-  KERNEL_HDEL,
-  KERNEL_HEXISTS,
-  KERNEL_HGET,
-  KERNEL_HGETALL,
-  KERNEL_HINCRBY,
-  KERNEL_HLEN,
-  KERNEL_HMGET,
-  KERNEL_HMSET,
-  KERNEL_HSET,
-  KERNEL_INCR,
-  KERNEL_INCRBY,
-  KERNEL_LLEN,
-  KERNEL_LMOVE,
-  KERNEL_LPOP,
-  KERNEL_LPUSH,
-  KERNEL_LRANGE,
-  KERNEL_LREM,
-  KERNEL_MGET,
-  KERNEL_MSET,
-  KERNEL_PEXPIRE,
-  KERNEL_PING,
-  KERNEL_PTTL,
-  KERNEL_RPOP,
-  KERNEL_RPOPLPUSH,
-  KERNEL_RPUSH,
-  KERNEL_SADD,
-  KERNEL_SCARD,
-  KERNEL_SET,
-  KERNEL_SISMEMBER,
-  KERNEL_SPOP,
-  KERNEL_SREM,
-  KERNEL_STRLEN,
-  KERNEL_TTL,
-  KERNEL_XADD,
-  KERNEL_XTRIM,
-  KERNEL_ZADD,
-  KERNEL_ZCARD,
-  KERNEL_ZPOPMAX,
-  KERNEL_ZPOPMIN,
-  KERNEL_ZRANGE,
-  KERNEL_ZRANGEBYSCORE,
-  KERNEL_ZREM,
-  KERNEL_ZSCORE,
-} from "./kernels";
+import { Kernel, kernelAt, kernelCount, KERNELS_MAX } from "./kernels";
 import {
   hasFetchedTooMuch,
   laneCommandSet,
@@ -86,59 +33,8 @@ import {
   laneHashForget,
   laneMemoryMax,
 } from "./lane_common";
-import { areOfOneSlot, isKeyServed } from "./lane_slots";
-import {
-  laneAddInteger,
-  laneGet,
-  laneIncrby,
-  laneMget,
-  laneMset,
-  laneSet,
-  laneStrlen,
-} from "../types/string/lane";
-import {
-  laneHdel,
-  laneHexists,
-  laneHget,
-  laneHgetall,
-  laneHincrby,
-  laneHlen,
-  laneHmget,
-  laneHset,
-} from "../types/hash/lane";
-import { laneDel, laneExists, laneExpire, laneTtl } from "./lane_keys";
-import {
-  laneLlen,
-  laneLmove,
-  laneLrange,
-  laneLrem,
-  lanePop,
-  lanePush,
-  laneRpoplpush,
-} from "../types/list/lane";
-import {
-  laneSadd,
-  laneScard,
-  laneSismember,
-  laneSpop,
-  laneSrem,
-} from "../types/set/lane";
-import { laneXadd, laneXtrim } from "../types/stream/lane";
-import {
-  laneZadd,
-  laneZcard,
-  laneZpop,
-  laneZrem,
-  laneZscore,
-} from "../types/zset/lane";
-import { laneZrange, laneZrangebyscore } from "../types/zset/lane_range";
+import { areKeysServed } from "./lane_slots";
 import { foundKernel, nameFind } from "./names";
-import {
-  isReadingTypeKernel,
-  KERNELS_MAX,
-  kernelsEnd,
-  runTypeKernel,
-} from "./type_kernels";
 import { tierBalance } from "../tier/balance";
 import { tierOn } from "../tier/state";
 
@@ -270,144 +166,8 @@ export function laneCallsOf(kernel: u32): u32 {
 
 export function laneReset(): void {
   laneCalls = 0;
-  memory.fill(calls, 0, kernelsEnd << 2);
+  memory.fill(calls, 0, kernelCount() + 1 << 2);
   store<u32>(report, 0);
-}
-
-/** Whether the slots of a kernel's keys let it run. */
-// @ts-ignore: decorator
-@inline
-function areSlotsServed(kernel: u32): bool {
-  if (kernel <= KERNEL_ECHO) return true;
-  if (!isKeyServed()) return false;
-  if (!hasSeveralKeys(kernel)) return true;
-  if (kernel == KERNEL_LMOVE || kernel == KERNEL_RPOPLPUSH) {
-    return areOfOneSlot(1, 3);
-  }
-  return areOfOneSlot(kernel == KERNEL_MSET ? 2 : 1, frameArgc);
-}
-
-/** Runs a kernel that leaves all data as they are. */
-function runReading(kernel: u32): bool {
-  switch (kernel) {
-    case KERNEL_PING:
-      if (frameArgc == 1) {
-        replyPong();
-        return true;
-      }
-      return laneEcho();
-    case KERNEL_ECHO:
-      return laneEcho();
-    case KERNEL_GET:
-      return laneGet();
-    case KERNEL_STRLEN:
-      return laneStrlen();
-    case KERNEL_TTL:
-      return laneTtl(1000);
-    case KERNEL_PTTL:
-      return laneTtl(1);
-    case KERNEL_LLEN:
-      return laneLlen();
-    case KERNEL_LRANGE:
-      return laneLrange();
-    case KERNEL_SISMEMBER:
-      return laneSismember();
-    case KERNEL_SCARD:
-      return laneScard();
-    case KERNEL_HGET:
-      return laneHget();
-    case KERNEL_HMGET:
-      return laneHmget();
-    case KERNEL_HGETALL:
-      return laneHgetall();
-    case KERNEL_HEXISTS:
-      return laneHexists();
-    case KERNEL_HLEN:
-      return laneHlen();
-    case KERNEL_ZSCORE:
-      return laneZscore();
-    case KERNEL_ZCARD:
-      return laneZcard();
-    case KERNEL_ZRANGE:
-      return laneZrange();
-    case KERNEL_ZRANGEBYSCORE:
-      return laneZrangebyscore();
-    case KERNEL_EXISTS:
-      return laneExists();
-    case KERNEL_MGET:
-      return laneMget();
-  }
-  return runTypeKernel(kernel);
-}
-
-/** ECHO, and PING with a message. */
-function laneEcho(): bool {
-  if (frameArgc != 2) return false;
-  replyBulk(argPtr(1), argLength(1));
-  return true;
-}
-
-/** Runs a kernel that changes data. */
-function runWriting(kernel: u32): bool {
-  switch (kernel) {
-    case KERNEL_DEL:
-      return laneDel();
-    case KERNEL_MSET:
-      return laneMset();
-    case KERNEL_LMOVE:
-      return laneLmove();
-    case KERNEL_RPOPLPUSH:
-      return laneRpoplpush();
-    case KERNEL_SET:
-      return laneSet();
-    case KERNEL_INCR:
-      return frameArgc == 2 && laneAddInteger(1);
-    case KERNEL_DECR:
-      return frameArgc == 2 && laneAddInteger(-1);
-    case KERNEL_INCRBY:
-      return laneIncrby();
-    case KERNEL_EXPIRE:
-      return laneExpire(1000);
-    case KERNEL_PEXPIRE:
-      return laneExpire(1);
-    case KERNEL_LPUSH:
-      return lanePush(true);
-    case KERNEL_RPUSH:
-      return lanePush(false);
-    case KERNEL_LPOP:
-      return lanePop(true);
-    case KERNEL_RPOP:
-      return lanePop(false);
-    case KERNEL_LREM:
-      return laneLrem();
-    case KERNEL_SADD:
-      return laneSadd();
-    case KERNEL_SREM:
-      return laneSrem();
-    case KERNEL_SPOP:
-      return laneSpop();
-    case KERNEL_HSET:
-      return laneHset(false);
-    case KERNEL_HMSET:
-      return laneHset(true);
-    case KERNEL_HINCRBY:
-      return laneHincrby();
-    case KERNEL_HDEL:
-      return laneHdel();
-    case KERNEL_ZADD:
-      return laneZadd();
-    case KERNEL_ZREM:
-      return laneZrem();
-    case KERNEL_ZPOPMIN:
-      return laneZpop(false);
-    case KERNEL_ZPOPMAX:
-      return laneZpop(true);
-    case KERNEL_XADD:
-      return laneXadd();
-    case KERNEL_XTRIM:
-      return laneXtrim();
-  }
-  return runTypeKernel(kernel);
 }
 
 /** The output's length and the counts of lookups before the running kernel, for `laneAbort`. */
@@ -418,20 +178,21 @@ let kernelMisses: f64 = 0;
 let wasOutputWhole: bool = false;
 
 /** A reply that finds no memory is left to the handler, for which keys can be demoted. */
-function runReadingAboveTier(kernel: u32): bool {
-  if (!runReading(kernel)) return false;
+function runReadingAboveTier(kernel: Kernel): bool {
+  if (!kernel.run()) return false;
   if (!wasOutputWhole || !outputRecover(kernelReplyStart)) return true;
   lookupsSet(kernelHits, kernelMisses);
   return false;
 }
 
 /** Runs a kernel; false when the handler must run instead. `laneHashForget` must follow. */
-export function laneRun(kernel: u32): bool {
-  const reads = isReading(kernel) || isReadingTypeKernel(kernel);
+export function laneRun(number: u32): bool {
+  const kernel = kernelAt(number);
+  const reads = kernel.isReading;
   const needed = reads ? LANE_READS : LANE_WRITES;
   // Servers outside a cluster pass here without a look at slots.
   if ((mode & needed) == 0) {
-    if ((mode & needed << LANE_SLOTS_SHIFT) == 0 || !areSlotsServed(kernel)) {
+    if ((mode & needed << LANE_SLOTS_SHIFT) == 0 || !areKeysServed(kernel.keys)) {
       return false;
     }
   }
@@ -441,10 +202,10 @@ export function laneRun(kernel: u32): bool {
     kernelMisses = misses;
     wasOutputWhole = outputFlags(outputSelected()) == 0;
   }
-  if (reads) return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && runReading(kernel);
+  if (reads) return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && kernel.run();
   // Kernels keep clear of the limit, but a table that doubles may not.
   memoryCap(CAP_DATA);
-  const hasRun = runWriting(kernel);
+  const hasRun = kernel.run();
   memoryCap(CAP_NONE);
   return hasRun;
 }

@@ -1,4 +1,4 @@
-/** Kernels of the fast lane for keys of any type. */
+/** Kernels of the fast lane for the commands that belong to no type. */
 import { memoryNearLimit } from "../base/memory";
 import { parsedI64, parseI64 } from "../base/number";
 import { nowMs } from "../keyspace/clock";
@@ -10,11 +10,10 @@ import {
   effectsRecording,
 } from "../keyspace/effects_log";
 import { expiryOf, isExpired, removeExpiry, setExpiry } from "../keyspace/expiry";
-import { hasSlots } from "../keyspace/key_hash";
 import { countLookup, deleteHashed } from "../keyspace/keyspace";
 import { dirtyAdd } from "../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
-import { replyInteger } from "../resp/reply";
+import { replyBulk, replyInteger, replyPong } from "../resp/reply";
 import { lookForKeys } from "./lane_ahead";
 import {
   anyExpired,
@@ -26,7 +25,7 @@ import {
   touchFound,
 } from "./lane_common";
 import { argWord, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "./lane_words";
-import { addReadingKernel, addWritingKernel } from "./type_kernels";
+import { addReadingKernel, addWritingKernel, Keys } from "./kernels";
 import { tierOn } from "../tier/state";
 
 /** Whether none of the keys at arguments `first`, `first + step`… has expired; they are near then. */
@@ -48,7 +47,7 @@ export function areLiveToWrite(step: u32): bool {
   return true;
 }
 
-export function laneExists(): bool {
+function laneExists(): bool {
   if (frameArgc < 2 || !areLive(1, 1)) return false;
   let found: i64 = 0;
   for (let i: u32 = 1; i < frameArgc; i++) {
@@ -60,7 +59,7 @@ export function laneExists(): bool {
   return true;
 }
 
-export function laneDel(): bool {
+function laneDel(): bool {
   if (frameArgc < 2 || memoryNearLimit()) return false;
   if (!areLiveToWrite(1)) return false;
   let deleted: i64 = 0;
@@ -91,7 +90,7 @@ const PEXPIREAT: u32 = <u32>memory.data<u8>(
 );
 
 /** EXPIRE and PEXPIRE, with one condition at most. */
-export function laneExpire(unitMs: i64): bool {
+function laneExpire(unitMs: i64): bool {
   if (frameArgc != 3 && frameArgc != 4) return false;
   const whenMs = timeAhead(2, unitMs);
   return whenMs != 0 && expireKey(whenMs, false);
@@ -160,7 +159,7 @@ function lanePersist(): bool {
 }
 
 /** TTL and PTTL. */
-export function laneTtl(unitMs: i64): bool {
+function laneTtl(unitMs: i64): bool {
   return laneExpiry(nowMs, unitMs);
 }
 
@@ -179,13 +178,32 @@ function laneExpiry(baseMs: i64, unitMs: i64): bool {
   return true;
 }
 
-/** Adds the kernels for keys of any type that have no number in kernels.ts. */
-export function registerKeyKernels(): void {
+/** ECHO, and PING with a message. */
+function laneEcho(): bool {
+  if (frameArgc != 2) return false;
+  replyBulk(argPtr(1), argLength(1));
+  return true;
+}
+
+function lanePing(): bool {
+  if (frameArgc != 1) return laneEcho();
+  replyPong();
+  return true;
+}
+
+export function addGenericKernels(): void {
+  addReadingKernel("ping", lanePing, Keys.None);
+  addReadingKernel("echo", laneEcho, Keys.None);
+  addReadingKernel("exists", laneExists, Keys.All);
+  addWritingKernel("del", laneDel, Keys.All);
+  addWritingKernel("unlink", laneDel, Keys.All);
+  addReadingKernel("ttl", (): bool => laneTtl(1000));
+  addReadingKernel("pttl", (): bool => laneTtl(1));
+  addWritingKernel("expire", (): bool => laneExpire(1000));
+  addWritingKernel("pexpire", (): bool => laneExpire(1));
   addWritingKernel("expireat", (): bool => laneExpireAt(1000));
   addWritingKernel("pexpireat", (): bool => laneExpireAt(1));
   addReadingKernel("expiretime", (): bool => laneExpiry(0, 1000));
   addReadingKernel("pexpiretime", (): bool => laneExpiry(0, 1));
   addWritingKernel("persist", lanePersist);
-  // In a cluster, the lane checks only the slot of the first key.
-  addWritingKernel("unlink", (): bool => (frameArgc == 2 || !hasSlots) && laneDel());
 }

@@ -8,6 +8,7 @@ import { SLOT_COUNT } from "../base/crc16";
 import { alloc } from "../base/memory";
 import { keyHash, slotOfHash } from "../keyspace/key_hash";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
+import { Keys } from "./kernels";
 import { laneKeyHash } from "./lane_common";
 
 let table: u32 = 0;
@@ -31,21 +32,21 @@ export function laneOnlySlot(slot: i32): void {
   onlySlot = slot;
 }
 
-/** Whether the key at argument 1 is of a slot that is served, and may be reached. */
+/** Whether the keys of the command in the frame are of one slot that is served, and may be reached. */
 // @ts-ignore: decorator
 @inline
-export function isKeyServed(): bool {
-  // Without a key, the kernel leaves the command to its handler.
-  if (frameArgc < 2) return true;
+export function areKeysServed(keys: Keys): bool {
+  // A kernel that lacks its key leaves the command to its handler.
+  if (keys == Keys.None || frameArgc < 2) return true;
   const slot = slotOfHash(laneKeyHash());
-  return load<u8>(table + slot) != 0 && (onlySlot < 0 || slot == <u32>onlySlot);
+  if (load<u8>(table + slot) == 0 || onlySlot >= 0 && slot != <u32>onlySlot) return false;
+  return keys == Keys.First || areOthersOfSlot(keys, slot);
 }
 
-/** Whether the keys at arguments 1, 1 + `step`… before `end` are of one slot. */
-export function areOfOneSlot(step: u32, end: u32): bool {
-  if (frameArgc < 2) return true;
-  const slot = slotOfHash(laneKeyHash());
-  for (let i: u32 = 1 + step; i < min(end, frameArgc); i += step) {
+function areOthersOfSlot(keys: Keys, slot: u32): bool {
+  const step: u32 = keys == Keys.EveryOther ? 2 : 1;
+  const end = keys == Keys.FirstTwo ? min<u32>(3, frameArgc) : frameArgc;
+  for (let i: u32 = 1 + step; i < end; i += step) {
     if (slotOfHash(keyHash(argPtr(i), argLength(i))) != slot) return false;
   }
   return true;

@@ -124,7 +124,7 @@ function slotOf(first: v128, length: u32): u32 {
 
 /**
  * Adds a name (`get`, `client|list`), or gives it another id. `kernel` is
- * KERNEL_* of lane.ts, 0 for none. False when out of memory or too long.
+ * its number in kernels.ts, 0 for none. False when out of memory or too long.
  */
 export function nameAdd(
   ptr: u32,

@@ -11,7 +11,7 @@
  *                  operation of `TypeOperations`, and a function that calls `registerType`
  *
  * That function also sets the optional operations, declares what `load` reads
- * (`registerRdbType`, `registerModule`), and adds kernels (commands/type_kernels.ts).
+ * (`registerRdbType`, `registerModule`), and adds kernels (commands/kernels.ts).
  * A class that lacks a required operation does not compile. A tag, RDB type or module name
  * that is taken traps when the core is instantiated, and an unregistered tag when it is used.
  *

@@ -17,7 +17,6 @@ export type { Exports };
 // Results, flags and sizes of the core, as its sources have them.
 export * from "../../wasm/constants.ts";
 export { type DecayingHeap, releaseDue } from "./decay.ts";
-export { KERNELS } from "./kernels.ts";
 export { LsmCore, type LsmExports, present } from "./lsm.ts";
 export { RecordSegments } from "./record_segments.ts";
 export { Reply } from "./reply.ts";

@@ -1,6 +1,6 @@
 /** Kernels of the fast lane that read arrays. They call the functions that the handlers call. */
 import { ELEMENTS_MAX, findToRead, KEY_ABSENT, KEY_OTHER } from "../../commands/lane_common";
-import { addReadingKernel } from "../../commands/type_kernels";
+import { addReadingKernel } from "../../commands/kernels";
 import { frameArgc } from "../../resp/frame";
 import { replyInteger } from "../../resp/reply";
 import { arrayIndexesAreValid } from "./commands/indexes";

@@ -2,7 +2,7 @@
 import { usableSize } from "../../base/memory";
 import { DefragCursor } from "../../base/relocation";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { RDB_MODULE_2 } from "../../rdb/layout";
 import { writeRestore } from "../../rewrite/restore";

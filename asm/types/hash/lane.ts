@@ -49,7 +49,7 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { argWord } from "../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { TYPE_HASH } from "./tag";
 
 /** `peekLive` for a command that reads: it is accessed, which counts as a hit or a miss. */
@@ -64,7 +64,7 @@ function findHashToRead(): u32 {
   return entry;
 }
 
-export function laneHget(): bool {
+function laneHget(): bool {
   if (frameArgc != 3) return false;
   const entry = findHashToRead();
   if (entry == KEY_OTHER) return false;
@@ -73,7 +73,7 @@ export function laneHget(): bool {
   return true;
 }
 
-export function laneHmget(): bool {
+function laneHmget(): bool {
   if (frameArgc < 3) return false;
   const entry = findHashToRead();
   if (entry == KEY_OTHER) return false;
@@ -83,7 +83,7 @@ export function laneHmget(): bool {
   return true;
 }
 
-export function laneHgetall(): bool {
+function laneHgetall(): bool {
   return laneAll(REPLY_FIELDS | REPLY_VALUES);
 }
 
@@ -101,7 +101,7 @@ function laneAll(what: u32): bool {
   return true;
 }
 
-export function laneHexists(): bool {
+function laneHexists(): bool {
   if (frameArgc != 3) return false;
   const entry = findHashToRead();
   if (entry == KEY_OTHER) return false;
@@ -111,7 +111,7 @@ export function laneHexists(): bool {
   return true;
 }
 
-export function laneHlen(): bool {
+function laneHlen(): bool {
   if (frameArgc != 2) return false;
   const entry = findHashToRead();
   if (entry == KEY_OTHER) return false;
@@ -123,7 +123,7 @@ export function laneHlen(): bool {
 const DOUBLING_FIELDS_MAX: u32 = 1 << 18;
 
 /** HSET and HMSET; of several fields only where none of them can fail. */
-export function laneHset(isHmset: bool): bool {
+function laneHset(isHmset: bool): bool {
   if (frameArgc < 4 || (frameArgc & 1) != 0) return false;
   if (!hasMemory() || !areShort()) return false;
   const entry = peekOf(TYPE_HASH);
@@ -141,7 +141,7 @@ export function laneHset(isHmset: bool): bool {
   return true;
 }
 
-export function laneHincrby(): bool {
+function laneHincrby(): bool {
   if (frameArgc != 4 || !hasMemory() || !areShort()) return false;
   if (!parseI64(argPtr(3), argLength(3))) return false;
   const delta = parsedI64();
@@ -165,7 +165,7 @@ export function laneHincrby(): bool {
   return true;
 }
 
-export function laneHdel(): bool {
+function laneHdel(): bool {
   if (frameArgc < 3 || memoryNearLimit()) return false;
   const entry = peekLive(TYPE_HASH);
   if (entry == KEY_OTHER) return false;
@@ -231,6 +231,15 @@ function laneHrandfield(): bool {
 }
 
 export function addHashKernels(): void {
+  addReadingKernel("hget", laneHget);
+  addWritingKernel("hset", (): bool => laneHset(false));
+  addWritingKernel("hmset", (): bool => laneHset(true));
+  addReadingKernel("hmget", laneHmget);
+  addReadingKernel("hgetall", laneHgetall);
+  addWritingKernel("hincrby", laneHincrby);
+  addWritingKernel("hdel", laneHdel);
+  addReadingKernel("hexists", laneHexists);
+  addReadingKernel("hlen", laneHlen);
   addReadingKernel("hexpiretime", (): bool => laneHttl(0, 1000));
   addReadingKernel("hpexpiretime", (): bool => laneHttl(0, 1));
   addReadingKernel("hpttl", (): bool => laneHttl(nowMs, 1));

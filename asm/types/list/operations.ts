@@ -1,5 +1,5 @@
 /** The operations of lists (types/table.ts). */
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { pagedOperations } from "../../paged/operations";
@@ -27,7 +27,21 @@ import { listWeight, pagedAppendNodes, pagedRewrite, pagedSaveFrom, pagedSavePie
 import { decodeList, listEncoding } from "./rdb_decode";
 import { encodeList } from "./rdb_encode";
 import { writeList } from "./rewrite";
-import { laneBlockingPop, laneLindex, laneLpos, laneLset, laneLtrim, lanePushx } from "./lane";
+import {
+  laneBlockingPop,
+  laneLindex,
+  laneLlen,
+  laneLmove,
+  laneLpos,
+  laneLrange,
+  laneLrem,
+  laneLset,
+  laneLtrim,
+  lanePop,
+  lanePush,
+  lanePushx,
+  laneRpoplpush,
+} from "./lane";
 import { TYPE_LIST } from "./tag";
 
 @unmanaged
@@ -108,6 +122,15 @@ export function registerList(): void {
   registerRdbType(TYPE_LIST, RDB_LIST_ZIPLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST_2);
+  addWritingKernel("lpush", (): bool => lanePush(true));
+  addWritingKernel("rpush", (): bool => lanePush(false));
+  addWritingKernel("lpop", (): bool => lanePop(true));
+  addWritingKernel("rpop", (): bool => lanePop(false));
+  addReadingKernel("llen", laneLlen);
+  addReadingKernel("lrange", laneLrange);
+  addWritingKernel("lrem", laneLrem);
+  addWritingKernel("lmove", laneLmove, Keys.FirstTwo);
+  addWritingKernel("rpoplpush", laneRpoplpush, Keys.FirstTwo);
   addReadingKernel("lindex", laneLindex);
   addWritingKernel("blpop", (): bool => laneBlockingPop(true));
   addWritingKernel("brpop", (): bool => laneBlockingPop(false));

@@ -1,5 +1,5 @@
 /** The operations of sets (types/table.ts). */
-import { addReadingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import {
   ENCODING_HASHTABLE,
@@ -18,7 +18,16 @@ import {
 } from "../../rdb/layout";
 import { loaded, registerRdbType, registerType } from "../table";
 import { setCheck } from "./check";
-import { laneSmembers, laneSmismember, laneSrandmember } from "./lane";
+import {
+  laneSadd,
+  laneScard,
+  laneSismember,
+  laneSmembers,
+  laneSmismember,
+  laneSpop,
+  laneSrandmember,
+  laneSrem,
+} from "./lane";
 import { setDefrag } from "./defrag";
 import { setDigest } from "./digest";
 import { eachBegin, eachNext } from "./each";
@@ -131,6 +140,11 @@ export function registerSet(): void {
   registerRdbType(TYPE_SET, RDB_SET_METADATA);
   registerRdbType(TYPE_SET, RDB_SET_LISTPACK_EX);
   registerRdbType(TYPE_SET, RDB_SET_TABLE_EX);
+  addWritingKernel("sadd", laneSadd);
+  addWritingKernel("srem", laneSrem);
+  addWritingKernel("spop", laneSpop);
+  addReadingKernel("scard", laneScard);
+  addReadingKernel("sismember", laneSismember);
   addReadingKernel("smembers", laneSmembers);
   addReadingKernel("smismember", laneSmismember);
   addReadingKernel("srandmember", laneSrandmember);

@@ -33,7 +33,7 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { argWord, isSign, WORD_MAXLEN } from "../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { streamAck, streamGroupFind } from "./commands/groups";
 import { streamIdReply, streamIdText } from "./commands/ids";
 import { ID_AUTOMATIC, streamAdd, streamIdsValid } from "./commands/write";
@@ -84,7 +84,7 @@ function changesNoPage(stream: u32, first: u32, fields: u32, lengthMax: i64): bo
 }
 
 /** XADD with an ID of the server's choice, without options or with `MAXLEN`. */
-export function laneXadd(): bool {
+function laneXadd(): bool {
   if (frameArgc < 5) return false;
   const lengthMax = readMaxlen();
   const idIndex: u32 = lengthMax != 0 ? afterMaxlen : 2;
@@ -133,7 +133,7 @@ function recordXadd(idIndex: u32, length: u64): void {
 }
 
 /** XTRIM with `MAXLEN`. */
-export function laneXtrim(): bool {
+function laneXtrim(): bool {
   if (memoryNearLimit()) return false;
   const lengthMax = readMaxlen();
   if (lengthMax == 0 || frameArgc != afterMaxlen) return false;
@@ -191,6 +191,8 @@ function laneXack(): bool {
 }
 
 export function addStreamKernels(): void {
+  addWritingKernel("xadd", laneXadd);
+  addWritingKernel("xtrim", laneXtrim);
   addWritingKernel("xack", laneXack);
   addReadingKernel("xlen", laneXlen);
 }

@@ -2,7 +2,7 @@
 import { bytesMove } from "../../base/bytes";
 import { alloc, usableSize } from "../../base/memory";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import {
   ENCODING_PAGED,
   ENCODING_RAW,
@@ -17,20 +17,28 @@ import { pagesInTier } from "../../paged/tier_swap";
 import { pagedCopy, pagedFreeSome, pagedUsage, pagingIsEager } from "../../paged/value";
 import { readString } from "../../rdb/input";
 import { RDB_BITMAP, RDB_STRING } from "../../rdb/layout";
+import { frameArgc } from "../../resp/frame";
 import { goOnAt, place } from "../../rewrite/progress";
 import { hllLooksRight } from "../../structures/hyperloglog";
 import { loaded, registerRdbType, registerType } from "../table";
 import { decodeBitmap } from "./decode_bitmap";
 import {
+  laneAddInteger,
   laneAppend,
   laneDecrby,
+  laneGet,
   laneGetdel,
   laneGetex,
   laneGetrange,
+  laneIncrby,
   laneIncrbyfloat,
+  laneMget,
+  laneMset,
+  laneSet,
   laneSetex,
   laneSetnx,
   laneSetrange,
+  laneStrlen,
 } from "./lane";
 import { laneBitcount, laneBitpos, laneGetbit, lanePfadd, lanePfcount, laneSetbit } from "./lane_bits";
 import {
@@ -143,6 +151,14 @@ export function registerString(): void {
   paging.create = pagedStringNew;
   paging.absorb = absorb;
   paging.savePiece = savePiece;
+  addReadingKernel("get", laneGet);
+  addWritingKernel("set", laneSet);
+  addReadingKernel("mget", laneMget, Keys.All);
+  addWritingKernel("mset", laneMset, Keys.EveryOther);
+  addWritingKernel("incr", (): bool => frameArgc == 2 && laneAddInteger(1));
+  addWritingKernel("decr", (): bool => frameArgc == 2 && laneAddInteger(-1));
+  addWritingKernel("incrby", laneIncrby);
+  addReadingKernel("strlen", laneStrlen);
   addWritingKernel("setex", (): bool => laneSetex(1000));
   addWritingKernel("psetex", (): bool => laneSetex(1));
   addWritingKernel("setnx", laneSetnx);

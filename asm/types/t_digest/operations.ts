@@ -2,7 +2,7 @@
 import { free, usableSize } from "../../base/memory";
 import { DefragCursor } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
-import { addWritingKernel } from "../../commands/type_kernels";
+import { addWritingKernel } from "../../commands/kernels";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { RDB_MODULE_2 } from "../../rdb/layout";
 import { writeRestore } from "../../rewrite/restore";

@@ -1,7 +1,7 @@
 /** The operations that every type has, for time series (types/table.ts). */
 import { DefragCursor, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { ENCODING_PAGED, valuePtr } from "../../keyspace/entry";
 import { pagedCheck } from "../../paged/check";
 import { CURSOR_BYTES } from "../../paged/cursor";

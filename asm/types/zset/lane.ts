@@ -21,7 +21,7 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { argWord, isTimeout, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import {
   RANGE_BARE,
   RANGE_FLAT,
@@ -73,7 +73,7 @@ function optionAt(index: u32): u32 {
   return word == WORD_INCR ? ADD_INCR : 0;
 }
 
-export function laneZadd(): bool {
+function laneZadd(): bool {
   let options: u32 = 0;
   let first: u32 = 2;
   // Nearly all scores begin with a digit or a sign.
@@ -105,7 +105,7 @@ function addPairs(first: u32, options: u32): bool {
   return true;
 }
 
-export function laneZrem(): bool {
+function laneZrem(): bool {
   if (frameArgc < 3 || memoryNearLimit()) return false;
   const entry = findToWrite(frameArgc > 3);
   if (entry == KEY_OTHER) return false;
@@ -119,7 +119,7 @@ export function laneZrem(): bool {
   return true;
 }
 
-export function laneZscore(): bool {
+function laneZscore(): bool {
   if (frameArgc != 3) return false;
   const entry = findToRead(TYPE_ZSET);
   if (entry == KEY_OTHER) return false;
@@ -127,7 +127,7 @@ export function laneZscore(): bool {
   return true;
 }
 
-export function laneZcard(): bool {
+function laneZcard(): bool {
   if (frameArgc != 2) return false;
   const entry = findToRead(TYPE_ZSET);
   if (entry == KEY_OTHER) return false;
@@ -164,7 +164,7 @@ function laneZrandmember(): bool {
 }
 
 /** ZPOPMIN and ZPOPMAX. */
-export function laneZpop(isMax: bool): bool {
+function laneZpop(isMax: bool): bool {
   if (frameArgc != 2 && frameArgc != 3 || memoryNearLimit()) return false;
   const hasCount = frameArgc == 3;
   if (hasCount && (!parseI64(argPtr(2), argLength(2)) || <u64>(parsedI64() - 1) >= <u64>ELEMENTS_MAX)) return false;
@@ -210,6 +210,12 @@ function laneBzpop(isMax: bool): bool {
 }
 
 export function addMemberKernels(): void {
+  addWritingKernel("zadd", laneZadd);
+  addWritingKernel("zrem", laneZrem);
+  addReadingKernel("zscore", laneZscore);
+  addReadingKernel("zcard", laneZcard);
+  addWritingKernel("zpopmax", (): bool => laneZpop(true));
+  addWritingKernel("zpopmin", (): bool => laneZpop(false));
   addWritingKernel("bzpopmax", (): bool => laneBzpop(true));
   addWritingKernel("bzpopmin", (): bool => laneBzpop(false));
   addWritingKernel("zincrby", (): bool => frameArgc == 4 && addPairs(2, ADD_INCR));

@@ -15,7 +15,7 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { argWord, WORD_LIMIT } from "../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { countLookup, deleteEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyInteger } from "../../resp/reply";
@@ -129,11 +129,11 @@ function replyRange(form: u32, hasFormOptions: bool): bool {
   return true;
 }
 
-export function laneZrange(): bool {
+function laneZrange(): bool {
   return replyRange(0, true);
 }
 
-export function laneZrangebyscore(): bool {
+function laneZrangebyscore(): bool {
   return replyRange(BY_SCORE, false);
 }
 
@@ -165,6 +165,8 @@ function removeRange(form: u32): bool {
 }
 
 export function addRangeKernels(): void {
+  addReadingKernel("zrange", laneZrange);
+  addReadingKernel("zrangebyscore", laneZrangebyscore);
   addReadingKernel("zcount", (): bool => countRange(BY_SCORE));
   addReadingKernel("zlexcount", (): bool => countRange(BY_LEX));
   addReadingKernel("zrangebylex", (): bool => replyRange(BY_LEX, false));

@@ -9,7 +9,6 @@ import type { CommandEntry, CommandTable } from "../../framework/entries.ts";
 import type { Config } from "../../config/mod.ts";
 import {
   type Core,
-  KERNEL_PING,
   LANE_READS as READS,
   LANE_SLOTS_SHIFT as SLOTS_SHIFT,
   LANE_WRITES as WRITES,
@@ -60,6 +59,7 @@ export class Lane {
   readonly #ids: Int32Array;
   /** Kernels by command id; 0 for a command without one. */
   readonly #kernels: Uint8Array;
+  readonly #pingKernel: number;
   readonly #parts: LaneParts;
   #mode = 0;
   /** The mode for clients that a replica sends to its master. */
@@ -78,6 +78,7 @@ export class Lane {
     this.#parts = parts;
     this.#core = core;
     this.#report = core.x.laneReport() >>> 2;
+    this.#pingKernel = core.kernels.get("ping")!;
     this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
     this.#kernels = new Uint8Array(table.entries.length);
     for (const entry of table.entries) {
@@ -175,7 +176,7 @@ export class Lane {
   get toldOfData(): boolean {
     const { i32 } = this.#core;
     const ranOnlyLast = i32[this.#report + 2] !== 0;
-    return !ranOnlyLast || i32[this.#report + 1] !== KERNEL_PING;
+    return !ranOnlyLast || i32[this.#report + 1] !== this.#pingKernel;
   }
 
   /** Unread bytes of the input. */

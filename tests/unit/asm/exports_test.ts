@@ -52,9 +52,8 @@ Deno.test("TypeScript calls every export of the core, or tests do and the core i
 
 Deno.test("TypeScript uses every constant of the core that is generated for it", () => {
   const inServer = countWords(wordsOf(["src"], /^$/));
-  // All kernels are taken by what their names begin with (src/core/kernels.ts).
   const unused = generatedNames("constants.ts", /^export const (\w+)/gm)
-    .filter((name) => !inServer.has(name) && !name.startsWith("KERNEL_"));
+    .filter((name) => !inServer.has(name));
   assert.deepEqual(unused, []);
 });
 

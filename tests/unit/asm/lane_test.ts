@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { KERNELS } from "../../../src/core/mod.ts";
+import { kernelsOf } from "../../../src/core/kernels.ts";
 import { SeededRandom, testSeed } from "../../_support/mod.ts";
 import { slotOfKey } from "../../_support/slots.ts";
 import { bytes } from "./_kernels.ts";
@@ -15,12 +15,15 @@ const PROTOCOL_ERROR = -2;
 const UNKNOWN = -4;
 const OUTPUT_FULL = -5;
 
+const { call: exports, memory } = new KeySpace();
+const KERNELS = kernelsOf(exports as never, memory.buffer as ArrayBuffer);
+
 /** The command of a kernel has its number as id. */
 function id(name: string): number {
   return KERNELS.get(name)!;
 }
 /** Id of a command without a kernel. */
-const OTHER = 100;
+const OTHER = 1000;
 
 /** A client whose commands go down the lane. */
 class LaneSpace extends KeySpace {

@@ -8,7 +8,7 @@ import {
   laneDb,
 } from "../../../commands/lane_common";
 import { argWord } from "../../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../../commands/kernels";
 import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../../../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import { replyInteger } from "../../../resp/reply";

@@ -69,7 +69,7 @@ function counterType(operations: Readonly<Record<string, string>>): string {
 
 const WHOLE_CORE = `${counterType(OPERATIONS)}
   import { findOf, KEY_ABSENT, KEY_OTHER, laneDb } from "./commands/lane_common";
-  import { addReadingKernel, addWritingKernel } from "./commands/type_kernels";
+  import { addReadingKernel, addWritingKernel } from "./commands/kernels";
   import { collectionNew } from "./keyspace/collection";
   import { argLength, argPtr } from "./resp/frame";
   import { replyInteger } from "./resp/reply";
