@@ -19,6 +19,7 @@
  * index of hashes, entryFieldPlace(node.entry) == index of node + 1.
  */
 import { alloc, free, resize, usableSize } from "../base/memory";
+import { sift, siftUp } from "../base/priority_queue";
 import {
   entryPlace,
   entrySetFieldPlace,
@@ -148,38 +149,25 @@ export function expiresReserve(heap: u32): bool {
   return true;
 }
 
-function siftUp(heap: u32, index: u32, whenMs: i64, entry: u32): void {
-  while (index > 0) {
-    const parent = index - 1 >> 2;
-    const at = node(heap, parent);
-    const parentWhen = nodeWhen(at);
-    if (parentWhen <= whenMs) break;
-    put(heap, index, parentWhen, load<u32>(at, 8));
-    index = parent;
+/** An index as a heap (base/priority_queue.ts). */
+@unmanaged
+class ExpiryHeap {
+  @inline get arity(): u32 {
+    return 4;
   }
-  put(heap, index, whenMs, entry);
-}
 
-function siftDown(heap: u32, index: u32, whenMs: i64, entry: u32): void {
-  const count = expiresCount(heap);
-  while (true) {
-    const first = (index << 2) + 1;
-    if (first >= count) break;
-    const end = min<u32>(first + 4, count);
-    let best = first;
-    let bestWhen = nodeWhen(node(heap, first));
-    for (let child = first + 1; child < end; child++) {
-      const childWhen = nodeWhen(node(heap, child));
-      if (childWhen < bestWhen) {
-        best = child;
-        bestWhen = childWhen;
-      }
-    }
-    if (bestWhen >= whenMs) break;
-    put(heap, index, bestWhen, load<u32>(node(heap, best), 8));
-    index = best;
+  @inline keyAt(index: u32): i64 {
+    return nodeWhen(node(changetype<u32>(this), index));
   }
-  put(heap, index, whenMs, entry);
+
+  @inline precedes(a: i64, b: i64): bool {
+    return a < b;
+  }
+
+  @inline move(to: u32, source: u32): void {
+    const at = node(changetype<u32>(this), source);
+    put(changetype<u32>(this), to, nodeWhen(at), load<u32>(at, 8));
+  }
 }
 
 /** Adds an entry by its own expiry; `expiresReserve` must have succeeded. */
@@ -191,7 +179,7 @@ export function expiresAdd(heap: u32, entry: u32): void {
 export function expiresAddAt(heap: u32, entry: u32, whenMs: i64): void {
   const index = expiresCount(heap);
   store<u32>(heap, index + 1, 4);
-  siftUp(heap, index, whenMs, entry);
+  put(heap, siftUp<ExpiryHeap, i64>(changetype<ExpiryHeap>(heap), index, whenMs), whenMs, entry);
 }
 
 /**
@@ -209,13 +197,7 @@ export function expiresRemoveAt(heap: u32, index: u32): void {
   const whenMs = nodeWhen(at);
   const moved = load<u32>(at, 8);
   store<u32>(heap, last, 4);
-  if (index != last) {
-    if (index > 0 && nodeWhen(node(heap, index - 1 >> 2)) > whenMs) {
-      siftUp(heap, index, whenMs, moved);
-    } else {
-      siftDown(heap, index, whenMs, moved);
-    }
-  }
+  if (index != last) expiresUpdateAt(heap, index, moved, whenMs);
   const room = load<u32>(heap, 8);
   if (
     room > CHUNK_NODES && last + (CHUNK_NODES << 1) <= room && !undoOpen
@@ -249,11 +231,8 @@ export function expiresUpdateAt(
   entry: u32,
   whenMs: i64,
 ): void {
-  if (index > 0 && nodeWhen(node(heap, index - 1 >> 2)) > whenMs) {
-    siftUp(heap, index, whenMs, entry);
-  } else {
-    siftDown(heap, index, whenMs, entry);
-  }
+  const hole = sift<ExpiryHeap, i64>(changetype<ExpiryHeap>(heap), index, expiresCount(heap), whenMs);
+  put(heap, hole, whenMs, entry);
 }
 
 /** After the entry moved to another block: its node follows. */

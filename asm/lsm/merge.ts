@@ -20,6 +20,7 @@ import {
   bufferTake,
 } from "../base/buffer";
 import { bytesCompare, bytesCopy } from "../base/bytes";
+import { siftDown, siftUp } from "../base/priority_queue";
 import { SUMMARY_BYTES } from "./block";
 import {
   runDeferValue,
@@ -64,6 +65,24 @@ export class Merge {
   valueBytesMax: u32;
   /** `mergeFill` gives tombstones too. */
   fillsTombstones: bool;
+
+  // These methods describe `heap` to base/priority_queue.ts.
+
+  @inline get arity(): u32 {
+    return 2;
+  }
+
+  @inline keyAt(index: u32): u32 {
+    return heapAt(this, index);
+  }
+
+  @inline precedes(a: u32, b: u32): bool {
+    return isBefore(this, a, b);
+  }
+
+  @inline move(to: u32, source: u32): void {
+    heapSet(this, to, heapAt(this, source));
+  }
 }
 
 /** Sets what `mergeFill` gives, once the tables are added. Only that much of a value may be read. */
@@ -260,8 +279,9 @@ function finishSeek(m: Merge): i32 {
     const code = runNext(runAt(m, m.sought));
     if (code != LSM_FOUND && code != LSM_END) return code;
     if (code == LSM_FOUND) {
-      store<u32>(bufferTake(m.heap, 4), m.sought);
-      siftUp(m, (bufferLength(m.heap) >> 2) - 1);
+      const last = bufferLength(m.heap) >> 2;
+      bufferTake(m.heap, 4);
+      heapSet(m, siftUp<Merge, u32>(m, last, m.sought), m.sought);
     }
     m.sought++;
   }
@@ -287,12 +307,11 @@ function leaveCurrent(m: Merge): i32 {
     const code = runNext(runAt(m, heapAt(m, 0)));
     if (code != LSM_FOUND && code != LSM_END) return code;
     m.advancing = false;
-    if (code == LSM_END) {
-      const last = (bufferLength(m.heap) >> 2) - 1;
-      heapSet(m, 0, heapAt(m, last));
-      bufferSetLength(m.heap, last << 2);
-    }
-    siftDown(m);
+    // A run that has ended gives its place to the last one.
+    const count = (bufferLength(m.heap) >> 2) - <u32>(code == LSM_END);
+    const run = heapAt(m, code == LSM_END ? count : 0);
+    bufferSetLength(m.heap, count << 2);
+    heapSet(m, siftDown<Merge, u32>(m, 0, count, run), run);
   }
   m.hasCurrent = false;
   return LSM_FOUND;
@@ -366,33 +385,4 @@ function isBefore(m: Merge, a: u32, b: u32): bool {
     runKeyLength(right),
   );
   return order < 0 || order == 0 && a < b;
-}
-
-function siftUp(m: Merge, index: u32): void {
-  const run = heapAt(m, index);
-  while (index != 0) {
-    const parent = index - 1 >> 1;
-    if (!isBefore(m, run, heapAt(m, parent))) break;
-    heapSet(m, index, heapAt(m, parent));
-    index = parent;
-  }
-  heapSet(m, index, run);
-}
-
-function siftDown(m: Merge): void {
-  const count = bufferLength(m.heap) >> 2;
-  if (count == 0) return;
-  const run = heapAt(m, 0);
-  let index: u32 = 0;
-  while (true) {
-    let child = (index << 1) + 1;
-    if (child >= count) break;
-    if (
-      child + 1 < count && isBefore(m, heapAt(m, child + 1), heapAt(m, child))
-    ) child++;
-    if (!isBefore(m, heapAt(m, child), run)) break;
-    heapSet(m, index, heapAt(m, child));
-    index = child;
-  }
-  heapSet(m, index, run);
 }

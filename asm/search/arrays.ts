@@ -1,5 +1,6 @@
 /** Arrays that are bare blocks of the allocator, which knows their capacity. */
 import { allocTable, resize, usableSize } from "../base/memory";
+import { heapify, MaxHeap, sortHeap } from "../base/priority_queue";
 
 const ARRAY_BYTES_MAX: u64 = 0xc0000000;
 
@@ -64,22 +65,7 @@ export function removeWord(array: u32, count: u32, index: u32): void {
 
 /** Heapsort of `count` unsigned words. */
 export function sortWords(array: u32, count: u32): void {
-  for (let parent = count >> 1; parent > 0; parent--) {
-    siftDown(array, count, parent - 1, wordAt(array, parent - 1));
-  }
-  for (; count > 1; count--) {
-    const last = wordAt(array, count - 1);
-    setWord(array, count - 1, wordAt(array, 0));
-    siftDown(array, count - 1, 0, last);
-  }
-}
-
-function siftDown(array: u32, count: u32, at: u32, value: u32): void {
-  for (let child: u32 = 2 * at + 1; child < count; child = 2 * at + 1) {
-    if (child + 1 < count && wordAt(array, child + 1) > wordAt(array, child)) child++;
-    if (wordAt(array, child) <= value) break;
-    setWord(array, at, wordAt(array, child));
-    at = child;
-  }
-  setWord(array, at, value);
+  const words = changetype<MaxHeap<u32>>(array);
+  heapify<MaxHeap<u32>, u32>(words, count);
+  sortHeap<MaxHeap<u32>, u32>(words, count);
 }

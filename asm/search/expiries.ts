@@ -6,6 +6,7 @@
  *   record: | Name | f64 time | u32 place in the heap | the key |
  */
 import { free } from "../base/memory";
+import { sift } from "../base/priority_queue";
 import { allocZeroed, capacityOf, grown, setWord, trimmed, wordAt } from "./arrays";
 import { Name, Names } from "./names";
 
@@ -30,19 +31,25 @@ export class Expiries {
     expiry.place = place;
   }
 
+  @inline get arity(): u32 {
+    return 2;
+  }
+
+  @inline keyAt(index: u32): f64 {
+    return this.at(index).dueMs;
+  }
+
+  @inline precedes(a: f64, b: f64): bool {
+    return a < b;
+  }
+
+  @inline move(to: u32, source: u32): void {
+    this.put(to, this.at(source));
+  }
+
   /** Fills a vacant place with a record, which is sifted up or down from there. */
   settle(place: u32, expiry: Expiry): void {
-    for (; place != 0 && this.at(place - 1 >> 1).dueMs > expiry.dueMs; place = place - 1 >> 1) {
-      this.put(place, this.at(place - 1 >> 1));
-    }
-    const count = this.names.count;
-    for (let child: u32 = 2 * place + 1; child < count; child = 2 * place + 1) {
-      if (child + 1 < count && this.at(child + 1).dueMs < this.at(child).dueMs) child++;
-      if (this.at(child).dueMs >= expiry.dueMs) break;
-      this.put(place, this.at(child));
-      place = child;
-    }
-    this.put(place, expiry);
+    this.put(sift<Expiries, f64>(this, place, this.names.count, expiry.dueMs), expiry);
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import { bytesCompare } from "../../base/bytes";
 import { free } from "../../base/memory";
+import { siftDown, siftUp } from "../../base/priority_queue";
 import { grown } from "../arrays";
 import { boxData, boxLength, boxNew, boxOf, Column } from "../column";
 
@@ -51,6 +52,18 @@ export class TopK {
   isText: bool;
   isAscending: bool;
 
+  @inline get arity(): u32 {
+    return 2;
+  }
+
+  @inline move(to: u32, source: u32): void {
+    copyHit(this.hit(to), this.hit(source));
+  }
+
+  @inline keyAt(index: u32): Hit {
+    return this.hit(index);
+  }
+
   @inline hit(index: u32): Hit {
     return changetype<Hit>(this.hits + index * offsetof<Hit>());
   }
@@ -72,7 +85,8 @@ export class TopK {
     return this.isAscending ? !this.column.mayHold(doc, -Infinity, -rank) : !this.column.mayHold(doc, rank, Infinity);
   }
 
-  private isWorse(a: Hit, b: Hit): bool {
+  /** Whether `a` is the worse hit, which belongs nearer to the root. */
+  precedes(a: Hit, b: Hit): bool {
     if (a.rank < b.rank) return true;
     if (a.rank > b.rank) return false;
     if (isNaN(a.rank) != isNaN(b.rank)) return isNaN(a.rank);
@@ -97,7 +111,7 @@ export class TopK {
     candidate.id = id;
     candidate.sequence = this.sequence++;
     if (this.isFull) {
-      if (this.isWorse(candidate, this.hit(0))) return true;
+      if (this.precedes(candidate, this.hit(0))) return true;
     } else {
       const hits = grown(this.hits, <u64>(this.count + 16 & ~15) * offsetof<Hit>());
       if (hits == 0) return false;
@@ -113,23 +127,13 @@ export class TopK {
   }
 
   private push(hit: Hit): void {
-    let at = this.count++;
-    for (; this.limit > 0 && at != 0 && this.isWorse(hit, this.hit(at - 1 >> 1)); at = at - 1 >> 1) {
-      copyHit(this.hit(at), this.hit(at - 1 >> 1));
-    }
-    copyHit(this.hit(at), hit);
+    const last = this.count++;
+    copyHit(this.hit(this.limit > 0 ? siftUp<TopK, Hit>(this, last, hit) : last), hit);
   }
 
   private replaceWorst(hit: Hit): void {
     free(this.hit(0).text);
-    let at: u32 = 0;
-    for (let child: u32 = 1; child < this.count; child = 2 * at + 1) {
-      if (child + 1 < this.count && this.isWorse(this.hit(child + 1), this.hit(child))) child++;
-      if (!this.isWorse(this.hit(child), hit)) break;
-      copyHit(this.hit(at), this.hit(child));
-      at = child;
-    }
-    copyHit(this.hit(at), hit);
+    copyHit(this.hit(siftDown<TopK, Hit>(this, 0, this.count, hit)), hit);
   }
 
   /** Removes the worst hit, or the last of a list. The result is valid until the next call. */

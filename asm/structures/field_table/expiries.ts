@@ -15,6 +15,7 @@
  * Invariant: heap order, and fieldPlace(node.field) == index of node.
  */
 import { free, usableSize } from "../../base/memory";
+import { sift, siftUp } from "../../base/priority_queue";
 import { put32, put64, undoAlloc, undoFree } from "../../keyspace/undo";
 import { fieldPlace } from "../dict/field";
 
@@ -131,57 +132,43 @@ export function heapReserve(table: u32): bool {
   return true;
 }
 
-function siftUp(table: u32, index: u32, whenMs: i64, field: u32): void {
-  while (index > 0) {
-    const parent = index - 1 >> 2;
-    const parentWhen = heapWhen(table, parent);
-    if (parentWhen <= whenMs) break;
-    place(table, index, parentWhen, heapField(table, parent));
-    index = parent;
+/** The expiries of a table as a heap (base/priority_queue.ts). */
+@unmanaged
+class FieldHeap {
+  @inline get arity(): u32 {
+    return 4;
   }
-  place(table, index, whenMs, field);
+
+  @inline keyAt(index: u32): i64 {
+    return heapWhen(changetype<u32>(this), index);
+  }
+
+  @inline precedes(a: i64, b: i64): bool {
+    return a < b;
+  }
+
+  @inline move(to: u32, source: u32): void {
+    const table = changetype<u32>(this);
+    place(table, to, heapWhen(table, source), heapField(table, source));
+  }
 }
 
-function siftDown(table: u32, index: u32, whenMs: i64, field: u32): void {
-  const count = heapCount(table);
-  while (true) {
-    const first = (index << 2) + 1;
-    if (first >= count) break;
-    const end = min<u32>(first + 4, count);
-    let best = first;
-    let bestWhen = heapWhen(table, first);
-    for (let child = first + 1; child < end; child++) {
-      const childWhen = heapWhen(table, child);
-      if (childWhen < bestWhen) {
-        best = child;
-        bestWhen = childWhen;
-      }
-    }
-    if (bestWhen >= whenMs) break;
-    place(table, index, bestWhen, heapField(table, best));
-    index = best;
-  }
-  place(table, index, whenMs, field);
-}
-
-// @ts-ignore: decorator
-@inline
-function sift(table: u32, index: u32, whenMs: i64, field: u32): void {
-  if (index > 0 && heapWhen(table, index - 1 >> 2) > whenMs) {
-    siftUp(table, index, whenMs, field);
-  } else siftDown(table, index, whenMs, field);
+/** Puts a field in the place of the node at an index, and restores the heap order. */
+function replace(table: u32, index: u32, whenMs: i64, field: u32): void {
+  const hole = sift<FieldHeap, i64>(changetype<FieldHeap>(table), index, heapCount(table), whenMs);
+  place(table, hole, whenMs, field);
 }
 
 /** Adds a volatile field; `heapReserve` must have succeeded. */
 export function heapAdd(table: u32, field: u32, whenMs: i64): void {
   const index = heapCount(table);
   put32(table + COUNT, index + 1);
-  siftUp(table, index, whenMs, field);
+  place(table, siftUp<FieldHeap, i64>(changetype<FieldHeap>(table), index, whenMs), whenMs, field);
 }
 
 /** The field expires at another time. */
 export function heapUpdate(table: u32, field: u32, whenMs: i64): void {
-  sift(table, fieldPlace(field), whenMs, field);
+  replace(table, fieldPlace(field), whenMs, field);
 }
 
 /** Takes a field out, and gives back what is left over. */
@@ -191,7 +178,7 @@ export function heapRemove(table: u32, field: u32): void {
   const whenMs = heapWhen(table, last);
   const moved = heapField(table, last);
   put32(table + COUNT, last);
-  if (index != last) sift(table, index, whenMs, moved);
+  if (index != last) replace(table, index, whenMs, moved);
   const room = load<u32>(table + ROOM);
   if (last == 0) heapRelease(table);
   else if (room > CHUNK_NODES && last + (CHUNK_NODES << 1) <= room) {

@@ -3,6 +3,9 @@
  * distance in its upper half, as bits that are in order of their values. What is
  * equally far is in order of numbers, so that all servers agree.
  */
+import { MaxHeap, replaceAt, siftUp, sortHeap } from "../../base/priority_queue";
+
+type NearHeap = MaxHeap<u64>;
 
 const SIGN: u32 = 0x80000000;
 
@@ -30,44 +33,16 @@ export function nearDistance(near: u64): f32 {
 
 /** Adds to a heap of `count`, whose greatest is the first. */
 export function heapPush(heap: u32, count: u32, value: u64): void {
-  let place = count;
-  while (place != 0) {
-    const above = place - 1 >> 1;
-    const other = load<u64>(heap + (above << 3));
-    if (other >= value) break;
-    store<u64>(heap + (place << 3), other);
-    place = above;
-  }
-  store<u64>(heap + (place << 3), value);
+  const nodes = changetype<NearHeap>(heap);
+  nodes.put(siftUp<NearHeap, u64>(nodes, count, value), value);
 }
 
 /** Puts a value in the place of the greatest. */
 export function heapReplace(heap: u32, count: u32, value: u64): void {
-  let place: u32 = 0;
-  for (;;) {
-    let below: u32 = 2 * place + 1;
-    if (below >= count) break;
-    let other = load<u64>(heap + (below << 3));
-    if (below + 1 < count) {
-      const right = load<u64>(heap + (below << 3), 8);
-      // Without a branch, because either child is as likely to be the greater.
-      const isRight = right > other;
-      other = select<u64>(right, other, isRight);
-      below += <u32>isRight;
-    }
-    if (other <= value) break;
-    store<u64>(heap + (place << 3), other);
-    place = below;
-  }
-  store<u64>(heap + (place << 3), value);
+  replaceAt<NearHeap, u64>(changetype<NearHeap>(heap), 0, count, value);
 }
 
 /** Sorts a heap, the least first. */
 export function heapSort(heap: u32, count: u32): void {
-  for (let left = count; left > 1;) {
-    const greatest = load<u64>(heap);
-    left--;
-    heapReplace(heap, left, load<u64>(heap + (left << 3)));
-    store<u64>(heap + (left << 3), greatest);
-  }
+  sortHeap<NearHeap, u64>(changetype<NearHeap>(heap), count);
 }

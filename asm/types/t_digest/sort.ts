@@ -1,4 +1,5 @@
 /** Sorting centroids in place, by mean and then by weight. The order is total, so the result is unique. */
+import { heapify, sortHeap } from "../../base/priority_queue";
 import { Centroid, centroidAt, TDigest } from "./layout";
 
 /** Up to so many centroids after a sorted prefix are inserted one by one. */
@@ -44,35 +45,43 @@ function insertionSort(digest: TDigest, sortedCount: u32): void {
   }
 }
 
-/** Puts a centroid into the max-heap that has a hole at `root`, bottom-up. */
-function sift(digest: TDigest, root: u32, end: u32, mean: f64, weight: f64): void {
-  let hole = root;
-  for (let child: u32 = 2 * hole + 1; child < end; child = 2 * hole + 1) {
-    if (child + 1 < end) child += <u32>isAscending(digest, child, child + 1);
-    move(digest, hole, child);
-    hole = child;
+/** The centroid that a heapsort has taken out of the array. */
+const taken = changetype<Centroid>(memory.data(offsetof<Centroid>(), 16));
+
+/** The centroids of a digest as a max-heap (base/priority_queue.ts). */
+@unmanaged
+class CentroidHeap {
+  @inline get arity(): u32 {
+    return 2;
   }
-  while (hole != root) {
-    const parent = (hole - 1) >> 1;
-    if (precedes(mean, weight, centroidAt(digest, parent))) break;
-    move(digest, hole, parent);
-    hole = parent;
+
+  @inline keyAt(index: u32): Centroid {
+    return centroidAt(changetype<TDigest>(this), index);
   }
-  set(digest, hole, mean, weight);
+
+  @inline precedes(a: Centroid, b: Centroid): bool {
+    return precedes(b.mean, b.weight, a);
+  }
+
+  @inline move(to: u32, source: u32): void {
+    this.put(to, this.keyAt(source));
+  }
+
+  @inline take(index: u32): Centroid {
+    v128.store(changetype<u32>(taken), v128.load(changetype<u32>(this.keyAt(index))));
+    return taken;
+  }
+
+  @inline put(index: u32, item: Centroid): void {
+    set(changetype<TDigest>(this), index, item.mean, item.weight);
+  }
 }
 
 /** Heapsort needs no memory, and no input makes it slow. */
 function heapSort(digest: TDigest): void {
-  for (let root = digest.count >> 1; root-- != 0;) {
-    const centroid = centroidAt(digest, root);
-    sift(digest, root, digest.count, centroid.mean, centroid.weight);
-  }
-  for (let end = digest.count - 1; end != 0; end--) {
-    const mean = centroidAt(digest, end).mean;
-    const weight = centroidAt(digest, end).weight;
-    move(digest, end, 0);
-    sift(digest, 0, end, mean, weight);
-  }
+  const heap = changetype<CentroidHeap>(digest);
+  heapify<CentroidHeap, Centroid>(heap, digest.count);
+  sortHeap<CentroidHeap, Centroid>(heap, digest.count);
 }
 
 /** Sorts the centroids, without undo records. It takes linear time if few are out of place. */

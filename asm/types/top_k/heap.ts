@@ -1,9 +1,10 @@
 /** The min-heap of the items with the highest counts. */
+import { siftDown } from "../../base/priority_queue";
 import { put32, put64 } from "../../keyspace/undo";
 import { itemData, itemLength, Slot, SLOT_BYTES, slotAt, TopK } from "./layout";
 
 export const NOT_IN_HEAP: i32 = -1;
-/** The undo records of `siftDown`: two for each of at most 20 levels. */
+/** The undo records of `replaceSlot`: two for each of at most 20 levels. */
 export const SIFT_RECORDS: u32 = 40;
 
 /** The index of an item's slot, or NOT_IN_HEAP. Frequent items are near the end. */
@@ -24,18 +25,35 @@ function putSlot(slot: Slot, fingerprint: u32, count: u32, item: u32): void {
   put32(changetype<u32>(slot) + <u32>offsetof<Slot>("item"), item);
 }
 
+/** The slots of a sketch as a heap, by their counts (base/priority_queue.ts). */
+@unmanaged
+class SlotHeap {
+  @inline get arity(): u32 {
+    return 2;
+  }
+
+  @inline keyAt(index: u32): u64 {
+    return <u64>slotAt(changetype<TopK>(this), index).count;
+  }
+
+  @inline precedes(a: u64, b: u64): bool {
+    return a < b;
+  }
+
+  @inline move(to: u32, source: u32): void {
+    const slot = slotAt(changetype<TopK>(this), source);
+    putSlot(slotAt(changetype<TopK>(this), to), slot.fingerprint, slot.count, slot.item);
+  }
+}
+
 /**
  * Overwrites the slot at `start`, and moves it down to its place. Ties decide which item is
  * expelled next: as in Redis, a slot passes an equal count on its first step only.
  */
-export function siftDown(sketch: TopK, start: u32, fingerprint: u32, count: u32, item: u32): void {
-  let hole = start;
-  for (let index: u32 = 2 * hole + 1; index < sketch.k; index = 2 * hole + 1) {
-    if (index + 1 < sketch.k && slotAt(sketch, index + 1).count < slotAt(sketch, index).count) index++;
-    const child = slotAt(sketch, index);
-    if (child.count > count || child.count == count && hole != start) break;
-    putSlot(slotAt(sketch, hole), child.fingerprint, child.count, child.item);
-    hole = index;
-  }
+export function replaceSlot(sketch: TopK, start: u32, fingerprint: u32, count: u32, item: u32): void {
+  const heap = changetype<SlotHeap>(sketch);
+  const childrenEnd = min<u32>(2 * start + 3, sketch.k);
+  let hole = siftDown<SlotHeap, u64>(heap, start, childrenEnd, <u64>count + 1);
+  if (hole != start) hole = siftDown<SlotHeap, u64>(heap, hole, sketch.k, <u64>count);
   putSlot(slotAt(sketch, hole), fingerprint, count, item);
 }

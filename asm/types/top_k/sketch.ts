@@ -4,7 +4,7 @@ import { murmurHash2 } from "../../base/murmur";
 import { put32, put64, UNDO_FRESH, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
 import { TOP_K_NO_MEMORY, TOP_K_NONE_EXPELLED } from "./constants";
 import { contest, seedDraws } from "./decay";
-import { findSlot, NOT_IN_HEAP, SIFT_RECORDS, siftDown } from "./heap";
+import { findSlot, NOT_IN_HEAP, replaceSlot, SIFT_RECORDS } from "./heap";
 import {
   Bucket,
   BUCKET_BYTES,
@@ -122,7 +122,7 @@ export function sketchAdd(sketch: TopK, data: u32, length: u32, increment: u32):
       itemWrite(item, data, length);
       return replaceRoot(sketch, fingerprint, count, item);
     }
-    siftDown(sketch, index, fingerprint, count, slotAt(sketch, index).item);
+    replaceSlot(sketch, index, fingerprint, count, slotAt(sketch, index).item);
   }
   free(item);
   return TOP_K_NONE_EXPELLED;
@@ -134,7 +134,7 @@ function replaceRoot(sketch: TopK, fingerprint: u32, count: u32, item: u32): u32
   if (undoOpen) undoRecord(UNDO_FRESH, 0, item, 0, 0);
   const itemBytes = sketch.itemBytes + usableSize(item) - (expelled == 0 ? 0 : usableSize(expelled));
   put64(changetype<u32>(sketch) + <u32>offsetof<TopK>("itemBytes"), itemBytes);
-  siftDown(sketch, 0, fingerprint, count, item);
+  replaceSlot(sketch, 0, fingerprint, count, item);
   return expelled;
 }
 

@@ -5,6 +5,7 @@
  *   result, 24 bytes: f64 distance in metres, f64 score, u32 `walkAt`, u32 index before sorting
  */
 import { bufferData, bufferLength, bufferReserve, bufferReset, bufferSetLength, bufferTake } from "../../../base/buffer";
+import { heapify, replaceAt, sortHeap } from "../../../base/priority_queue";
 
 const RESULT_BYTES: u32 = 24;
 /** Results beyond twice the wanted number at which they are pruned. */
@@ -89,39 +90,54 @@ function precedes(a: u32, b: u32): bool {
 
 // @ts-ignore: decorator
 @inline
-function swap(a: u32, b: u32): void {
-  const head = v128.load(a);
-  const tail = load<u64>(a, 16);
-  v128.store(a, v128.load(b));
-  store<u64>(a, load<u64>(b, 16), 16);
-  v128.store(b, head);
-  store<u64>(b, tail, 16);
+function copyResult(to: u32, source: u32): void {
+  v128.store(to, v128.load(source));
+  store<u64>(to, load<u64>(source, 16), 16);
 }
 
-function siftDown(index: u32, count: u32): void {
-  for (let child: u32 = 2 * index + 1; child < count; child = 2 * index + 1) {
-    if (child + 1 < count && precedes(resultAt(child), resultAt(child + 1))) child++;
-    if (!precedes(resultAt(index), resultAt(child))) return;
-    swap(resultAt(index), resultAt(child));
-    index = child;
+/** The result that the heapsort has taken out of the array. */
+const taken: u32 = <u32>memory.data(RESULT_BYTES, 16);
+
+/** The results as a heap of their addresses, with the worst at the root (base/priority_queue.ts). */
+@unmanaged
+class ResultHeap {
+  @inline get arity(): u32 {
+    return 2;
+  }
+
+  @inline keyAt(index: u32): u32 {
+    return resultAt(index);
+  }
+
+  @inline precedes(a: u32, b: u32): bool {
+    return precedes(b, a);
+  }
+
+  @inline move(to: u32, source: u32): void {
+    copyResult(resultAt(to), resultAt(source));
+  }
+
+  @inline take(index: u32): u32 {
+    copyResult(taken, resultAt(index));
+    return taken;
+  }
+
+  @inline put(index: u32, item: u32): void {
+    copyResult(resultAt(index), item);
   }
 }
 
-/** Puts the wanted number of best results first and in order, with a partial heapsort. */
+/** Puts the wanted number of best results first and in order, with a partial heapsort. The others are lost. */
 export function geoResultsSort(): void {
   const total = geoResultCount();
   const count = <u32>min<f64>(wanted, <f64>total);
   for (let i: u32 = 0; i < total; i++) store<u32>(resultAt(i), i, 20);
-  for (let i = count >> 1; i > 0; i--) siftDown(i - 1, count);
+  const heap = changetype<ResultHeap>(results);
+  heapify<ResultHeap, u32>(heap, count);
   for (let i = count; i < total; i++) {
-    if (!precedes(resultAt(i), resultAt(0))) continue;
-    swap(resultAt(0), resultAt(i));
-    siftDown(0, count);
+    if (precedes(resultAt(i), resultAt(0))) replaceAt<ResultHeap, u32>(heap, 0, count, resultAt(i));
   }
-  for (let end = count; end > 1; end--) {
-    swap(resultAt(0), resultAt(end - 1));
-    siftDown(0, end - 1);
-  }
+  sortHeap<ResultHeap, u32>(heap, count);
 }
 
 /** Adds a result, unless enough better ones are known; false when out of memory. */
