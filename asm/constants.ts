@@ -10,6 +10,9 @@
 // How much of the headroom allocations may take.
 export { CAP_CHANGES, CAP_DATA, CAP_NONE } from "./base/memory";
 
+// The second tier.
+export { TIER_FIRST_BYTES } from "./tier/state";
+
 // For whom effects are.
 export { FOR_ALL, FOR_LOGS, FOR_REPLICAS } from "./keyspace/effects_log";
 

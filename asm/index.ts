@@ -56,7 +56,7 @@ export {
   usableSize,
 } from "./base/memory";
 export { memoryFailAfter } from "./base/memory_faults";
-export { admitWrite } from "./keyspace/admission";
+export { admitWrite, writeMayFail } from "./keyspace/admission";
 export { memoryCheck } from "./base/_memory_check";
 export {
   memoryDecay,
@@ -250,12 +250,12 @@ export {
   expirySampleLive,
   expirySampleStale,
 } from "./keyspace/expiry_sample";
+export { keysInAllTiers, keysInMemory, volatileKeysInAllTiers } from "./keyspace/key_counts";
 export { localExpiries, noteExpiries } from "./keyspace/local_expiries";
 export { databasesCheck, valuesCheck } from "./keyspace/check";
 export {
   evictDb,
   evictMetBlessed,
-  evictSpareSecondTier,
   evictPick,
   evictReset,
 } from "./keyspace/evict";

@@ -53,7 +53,7 @@ const GROW_PAGES_MAX: u32 = 8192;
 /** Kept for rolling back, which must not run out of memory (4 MiB). */
 const RESERVE_PAGES: u32 = 64;
 /** The headroom is a sixteenth of the heap (256 MiB). */
-const HEADROOM_SHIFT: u32 = 4;
+export const HEADROOM_SHIFT: u32 = 4;
 
 export const CLASS_COUNT: u32 = 52;
 const SLAB_BYTES_MAX: u32 = 8192;

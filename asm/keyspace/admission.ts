@@ -4,11 +4,13 @@ import {
   memoryCap,
   memoryDataFree,
   memoryHeadroom,
+  memoryNearLimit,
   memoryNoteFailure,
 } from "../base/memory";
 import { argLength, frameArgc } from "../resp/frame";
 import { unpackedBytes } from "../types/json/json";
 import { effectsLength } from "./effects_log";
+import { undoOpen } from "./undo";
 
 /**
  * Share of the headroom by which the pages in use may exceed a write's cap. The cap
@@ -38,4 +40,18 @@ export function admitWrite(cap: u32, copies: u32): bool {
   }
   memoryCap(cap);
   return true;
+}
+
+/** A write of more bytes may be more than there is memory for. */
+const SAFE_BYTES_MAX: u64 = 1 << 24;
+
+/**
+ * Whether memory may run out in the middle of the write in the current frame, which stores
+ * its arguments behind the key and may convert `convertedBytes` to another encoding.
+ */
+export function writeMayFail(convertedBytes: u32): bool {
+  if (undoOpen || memoryNearLimit()) return true;
+  let bytes = <u64>convertedBytes;
+  for (let i: u32 = 2; i < frameArgc; i++) bytes += <u64>argLength(i);
+  return bytes > SAFE_BYTES_MAX;
 }

@@ -61,13 +61,8 @@ let victimDb: u32 = 0;
 let nextDb: u32 = 0;
 let metBlessed: bool = false;
 let isPromotionFailing: bool = false;
+/** Whether the pool was filled from the first tier alone. */
 let sparesSecondTier: bool = false;
-
-/** Keeps the picks that follow to the first tier, or ends that. */
-export function evictSpareSecondTier(value: bool): void {
-  sparesSecondTier = value;
-  pooled = 0;
-}
 
 /** Database of the entry the last `evictPick` returned. */
 export function evictDb(): u32 {
@@ -207,9 +202,11 @@ function pickRandom(volatileOnly: bool, loses: bool): u32 {
 /**
  * The entry to evict next, 0 when there is no candidate. `how` is EVICT_*,
  * `samples` Redis's maxmemory-samples. Slots that have to stay as they are
- * (slot_states.ts) are spared, and blessed keys.
+ * (slot_states.ts) are spared, and blessed keys. With `firstTierOnly`, so is the second tier.
  */
-export function evictPick(how: u32, volatileOnly: bool, samples: u32): u32 {
+export function evictPick(how: u32, volatileOnly: bool, samples: u32, firstTierOnly: bool): u32 {
+  if (firstTierOnly != sparesSecondTier) evictReset();
+  sparesSecondTier = firstTierOnly;
   metBlessed = isPromotionFailing = false;
   return pick(how, volatileOnly, samples, true);
 }

@@ -4,29 +4,19 @@
  */
 import { alloc, free } from "../base/memory";
 import { retiredValuesCount, retiredValuesFree } from "../types/value";
-import { coldFree, coldKeys, coldNext, coldOn } from "./cold";
-import {
-  databaseBlessed,
-  databaseCold,
-  databaseDict,
-  databaseExpires,
-  databaseKeys,
-  databaseSet,
-  databasesCount,
-  databaseSetBlessed,
-  databaseSetCold,
-  sparesForget,
-} from "./database";
+import { coldFree, coldNext, coldOn } from "./cold";
+import { databaseBlessed, databaseCold, databaseDict, databaseExpires, databaseSet, databasesCount, databaseSetBlessed, databaseSetCold, sparesForget } from "./database";
 import { keysDrain, keysFree, keysNew } from "./database_keys";
 import { dictCount } from "../structures/dict/dict";
 import { emittedAt, emittedCount } from "../structures/dict/dict_scan";
 import { entryFree } from "./entry_value";
 import { expiresFree, expiresNew } from "./expires";
+import { keysInAllTiers } from "./key_counts";
 import { observedReset, RESET_EMPTIED } from "./observed";
 import { snapshotHolds, snapshotLose } from "./snapshot";
 import { UNDO_FLUSHED, undoOpen, undoRecord, undoReserve } from "./undo";
 import { memberDictDrop } from "../types/set/mod";
-import { tierDrain, tierKeys, tierOf } from "../tier/keys";
+import { tierDrain, tierOf } from "../tier/keys";
 
 /** Detached dicts waiting to be freed: a list of 16-byte nodes. */
 let retired: u32 = 0;
@@ -118,7 +108,7 @@ export function retiredCount(): f64 {
  * keys it had, or -1 when out of memory (only while an undo log is open).
  */
 export function databaseFlush(db: u32): f64 {
-  const count = <f64>databaseKeys(db) + coldKeys(db) + tierKeys(db);
+  const count = keysInAllTiers(db);
   if (count == 0) {
     // The second tier may still have empty tables.
     while (tierDrain(databaseDict(db), 1024));

@@ -274,7 +274,7 @@ export function slotKeysRandomBelow(keys: u32, state: u32): u32 {
 }
 
 /** `slotWithKeys` whose state is below that. */
-export function nextBelow(keys: u32, slot: u32, state: u32): u32 {
+function nextBelow(keys: u32, slot: u32, state: u32): u32 {
   slot = slotWithKeys(keys, slot);
   while (slot != SLOT_COUNT && slotState(slot) >= state) {
     slot = slotWithKeys(keys, slot + 1);

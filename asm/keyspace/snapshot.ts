@@ -57,7 +57,7 @@ import {
   leaves,
 } from "./cold";
 import { coldWrite, coldWriteDeletion, coldWriteDocument } from "./cold_value";
-import { databaseDict, databaseKeys, databasesCount } from "./database";
+import { databaseDict, databasesCount } from "./database";
 import { keysScan } from "./database_keys";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
 import { emittedAt, emittedCount, emittedLost, emittedReset } from "../structures/dict/dict_scan";
@@ -76,6 +76,7 @@ import {
 } from "./entry";
 import { entryUsage } from "./entry_value";
 import { epochBegin, epochEnd, epochIsWhole } from "./epochs";
+import { keysInMemory } from "./key_counts";
 import { slotCount, slotScan, slotWithKeys } from "./slot_keys";
 import {
   documentAccess,
@@ -93,7 +94,7 @@ import {
 import { viewAdd, viewsDrop, viewsWait, viewsWritePiece } from "./snapshot_views";
 import { jsonText, jsonTextLength } from "../types/json/json";
 import { entryIsDocument } from "../types/json/tag";
-import { tableOf, tierKeys, tierOf } from "../tier/keys";
+import { tableOf, tierOf } from "../tier/keys";
 import { tierVisit, VISIT_CHANGED, VISIT_STOP, visitIsLost, visitIsStopped } from "../tier/scan";
 import { recordOpen, tierClose } from "../tier/view";
 
@@ -172,7 +173,7 @@ function isChosen(slot: u32): bool {
 
 /** Keys of a database that are to be serialised. */
 function keysWanted(db: u32): f64 {
-  const all = <f64>databaseKeys(db) + tierKeys(db);
+  const all = keysInMemory(db);
   if (chosen == 0 || all == 0) return all;
   const keys = databaseDict(db);
   let count: f64 = 0;

@@ -33,12 +33,10 @@ import { tierKeysAlive, tierOf, tierTrim } from "./keys";
 import { convertGrown, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
-import { ADMISSION_ODDS, isFirstFull, setFullness, tierOn, tierSetOn } from "./state";
+import { ADMISSION_ODDS, FIRST_SHARE, isFirstFull, setFullness, tierOn, tierSetOn } from "./state";
 import { victimsStep, victimsTakeAll } from "./victims";
 
-/** The first tier's share of the heap that data may take. The rest is for single commands and fragmentation. */
-const FIRST_SHARE: f64 = 0.8;
-/** With less of that heap in free pages, keys leave whatever their bytes; and with less still, at any cost. */
+/** With less of the heap in free pages, keys leave whatever their bytes; and with less still, at any cost. */
 const FREE_SHARE_LOW: f64 = 0.14;
 const FREE_SHARE_URGENT: f64 = 0.05;
 /** Below this share of the heap, nothing is looked at. */

@@ -9,7 +9,7 @@ import { RECORD_BYTES_MAX, TIER_OF_KEYS } from "./state";
 import { SLOT_COUNT } from "../base/crc16";
 import { allocBuffer, free } from "../base/memory";
 import { databaseDict } from "../keyspace/database";
-import { entryExpires, entryType } from "../keyspace/entry";
+import { entryExpires, entryKey, entryKeyLength, entryType } from "../keyspace/entry";
 import { expiresFree, expiresNew } from "../keyspace/expires";
 import { hasSlots, slotOfHash } from "../keyspace/key_hash";
 import { entryIsSet } from "../types/set/tag";
@@ -17,6 +17,7 @@ import { recordBlockBytes, recordFree, recordIsTimed } from "./record";
 import {
   Segment,
   segmentAdd,
+  segmentFind,
   segmentLoad,
   segmentRemove,
   segmentTrim,
@@ -143,6 +144,20 @@ export function tierAdd(keys: u32, record: u32, length: u32, hash: u64): bool {
   count(tier, table, record, length, 1);
   tableGrow(table, tier.index);
   return true;
+}
+
+/** The segment that holds the keys with a hash. Their slot must have a table. */
+// @ts-ignore: decorator
+@inline
+export function tierSegment(tier: TierKeys, hash: u64): Segment {
+  return segmentOf(tableOf(tier, hashSlotOf(hash)), hash);
+}
+
+/** Copies to `whole` the record of which `head` has the header and key, and returns its index in its segment. */
+export function tierLocate(tier: TierKeys, head: u32, hash: u64, whole: u32): u32 {
+  const index = segmentFind(tierSegment(tier, hash), entryKey(head), entryKeyLength(head), hash, whole);
+  if (index < 0) unreachable();
+  return <u32>index;
 }
 
 /** Removes the record of a slot, of which `record` is a copy, with its block. `tierTrim` should follow. */

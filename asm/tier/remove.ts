@@ -1,13 +1,10 @@
 /** Deleting a key of the second tier in place, which needs no memory in the first. */
 import { blessedLeave } from "../keyspace/blessed";
 import { databaseDict } from "../keyspace/database";
-import { entryKey, entryKeyLength } from "../keyspace/entry";
 import { touched } from "../keyspace/touched";
-import { hashSlotOf, tableOf, tierOf, tierRemove, tierTrim } from "./keys";
+import { tierLocate, tierOf, tierRemove, tierSegment, tierTrim } from "./keys";
 import { recordHash } from "./record";
-import { segmentFind } from "./segment";
 import { RECORD_BYTES_MAX } from "./state";
-import { segmentOf } from "./table";
 
 const removed: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
 
@@ -18,11 +15,9 @@ const removed: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
 export function tierDelete(db: u32, record: u32, changes: u32): void {
   const tier = tierOf(databaseDict(db));
   const hash = recordHash(record);
-  const segment = segmentOf(tableOf(tier, hashSlotOf(hash)), hash);
-  const index = segmentFind(segment, entryKey(record), entryKeyLength(record), hash, removed);
-  if (index < 0) unreachable();
+  const index = tierLocate(tier, record, hash, removed);
   touched(db, removed, changes);
   blessedLeave(db, removed);
-  tierRemove(tier, segment, <u32>index, removed);
+  tierRemove(tier, tierSegment(tier, hash), index, removed);
   tierTrim(tier, hash);
 }

@@ -1,9 +1,15 @@
 /** The state and the limits of the second tier that the rest of the core reads (docs/internals/decisions/0068-second-tier.md). */
+import { HEADROOM_SHIFT } from "../base/memory";
 
 /** Marks of entries. The LSM engine uses the same bits, and has no second tier. */
 export const MARK_RECORD: u32 = 0x8000;
 /** The reference bit of CLOCK. */
 export const MARK_REFERENCED: u32 = 0x4000;
+
+/** The first tier's share of the heap that data may take. The rest is for single commands and fragmentation. */
+export const FIRST_SHARE: f64 = 0.8;
+/** That share of a whole address space without its headroom: the usual size of the first tier. */
+export const TIER_FIRST_BYTES: f64 = FIRST_SHARE * <f64>((<u64>1 << 32) - (<u64>1 << 32 - HEADROOM_SHIFT));
 
 /** An entry with a longer key stays in the first tier. */
 export const KEY_BYTES_MAX: u32 = 16384;

@@ -1,13 +1,10 @@
 /** Reading the value of a key of the second tier without promoting it, one key at a time. */
 import { RECORD_BYTES_MAX } from "./state";
 import { databaseDict } from "../keyspace/database";
-import { entryKey, entryKeyLength } from "../keyspace/entry";
 import { undoResume, undoSuspend } from "../keyspace/undo";
-import { hashSlotOf, tableOf, tierOf } from "./keys";
+import { tierLocate, tierOf } from "./keys";
 import { isFlat, isRecord, recordHash } from "./record";
 import { entryFreeNow, recordEntry } from "./record_value";
-import { segmentFind } from "./segment";
-import { segmentOf } from "./table";
 
 const opening: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
 let opened: u32 = 0;
@@ -25,9 +22,7 @@ export function recordOpen(record: u32): u32 {
 /** `recordOpen` of what a scan has emitted, which does not promote the key. An entry is returned as it is. */
 export function tierOpen(db: u32, entry: u32): u32 {
   if (!isRecord(entry)) return entry;
-  const hash = recordHash(entry);
-  const table = tableOf(tierOf(databaseDict(db)), hashSlotOf(hash));
-  if (segmentFind(segmentOf(table, hash), entryKey(entry), entryKeyLength(entry), hash, opening) < 0) unreachable();
+  tierLocate(tierOf(databaseDict(db)), entry, recordHash(entry), opening);
   return recordOpen(opening);
 }
 

@@ -64,6 +64,13 @@ export class TypeOperations {
   saveAux: ((entry: u32, rdbType: u32) => void) | null;
   /** Optional: applies those fields to the value that was loaded after them. */
   loadAux: ((encoding: u32, value: u32) => void) | null;
+  /**
+   * Optional: whether a long value may be extracted as commands that add some elements each
+   * (rdb/extract_pieces.ts), for AiKv or for any Redis. Without it, it may for AiKv only.
+   */
+  isDivisible: ((rdbType: u32, isForAikv: bool) => bool) | null;
+  /** Optional: writes those commands for a piece that is not decoded as a value of its own. */
+  extractPiece: ((isFirst: bool) => void) | null;
   /** Optional: passes all elements to `sortAdd`; false when out of memory. */
   sortLoad: ((entry: u32) => bool) | null;
   /** Optional: the dict of the value's members, or 0, for the fast lane to prefetch from. */

@@ -25,11 +25,6 @@ export class Reply {
     this.#core = core;
   }
 
-  /** The protocol version of the replies: 2 or 3. */
-  protocol(): number {
-    return this.#core.x.replyProtocol();
-  }
-
   ok(): void {
     this.#core.x.replyOk();
   }

@@ -36,14 +36,14 @@ export function allOrNone(call: Call, change: () => number): number {
 
 /**
  * Like `allOrNone`, but without the cost of an undo log while there is ample memory
- * for the command's arguments and, if `hash` is not 0, for converting that entry's hash.
+ * for the command's arguments and for converting `convertedBytes` to another encoding.
  */
 export function allOrNoneIfScarce(
   call: Call,
   change: () => number,
-  hash: number = 0,
+  convertedBytes: number = 0,
 ): number {
-  if (call.x.hashSetMayFail(hash) !== 0) return allOrNone(call, change);
+  if (call.x.writeMayFail(convertedBytes) !== 0) return allOrNone(call, change);
   const result = change();
   if (result < 0) throw new OutOfMemory();
   return result;

@@ -1,7 +1,7 @@
 /** The limits on data that hold whatever `maxmemory` says. */
 
 import { WHOLE_VALUE_BYTES_MAX } from "../base/limits.ts";
-import type { Core } from "../core/mod.ts";
+import { type Core, TIER_FIRST_BYTES } from "../core/mod.ts";
 
 /** Eviction keeps this share of the headroom free in addition, for fragmentation. */
 const SLACK_SHARE = 0.5;
@@ -11,8 +11,6 @@ const JSON_SHARE = 0.9;
 const USUAL = { share: 0.85, reserveBytes: 160 * 2 ** 20 };
 /** The same where `maxmemory` asks for more. */
 const UTMOST = { share: 0.95, reserveBytes: 128 * 2 ** 20 };
-/** The usual size of the first tier. The rest of the heap stays free for commands. */
-const FIRST_TIER_BYTES = 3 * 2 ** 30;
 
 /** The sizes of the two tiers and of the share of V8's heap that holds edited JSON documents. */
 export class Capacity {
@@ -91,5 +89,5 @@ export function systemBytesMax(systemBytes: number, maxmemory: number): number {
 
 /** Bytes that the second tier needs so that both tiers hold `dataBytes`. */
 export function secondTierBytes(dataBytes: number): number {
-  return Math.max(0, dataBytes - FIRST_TIER_BYTES);
+  return Math.max(0, dataBytes - TIER_FIRST_BYTES);
 }

@@ -129,19 +129,22 @@ export function isEvicting(
 
 /**
  * Frees so many bytes; what was flushed but not freed yet goes before any key
- * does. Without a clock it takes as long as that needs.
+ * does. Without a clock it takes as long as that needs. With `firstTierOnly`, no key
+ * of the second tier is evicted.
  */
 export function evictBytes(
   keyspace: EvictedKeyspace,
   settings: EvictionSettings,
   bytes: number,
   monotonicMs: () => number = () => 0,
+  firstTierOnly: boolean = false,
 ): { readonly result: EvictionResult; readonly leftBytes: number } {
   const { x } = keyspace.core;
   const target = x.memoryUsed() - bytes;
   const end = monotonicMs() +
     limitMicroseconds(settings.maxmemoryEvictionTenacity) / 1000;
-  const result = evictTo(keyspace, settings, target, () => monotonicMs() > end);
+  const isTimeUp = (): boolean => monotonicMs() > end;
+  const result = evictTo(keyspace, settings, target, isTimeUp, firstTierOnly);
   return { result, leftBytes: x.memoryUsed() - target };
 }
 
@@ -167,6 +170,7 @@ function evictTo(
   settings: EvictionSettings,
   targetBytes: number,
   isTimeUp: () => boolean,
+  firstTierOnly: boolean,
 ): EvictionResult {
   const result = freeRetiredTo(keyspace, targetBytes, isTimeUp);
   if (result !== undefined) return result;
@@ -174,7 +178,7 @@ function evictTo(
     return keyspace.engine.evict(settings, isTimeUp, targetBytes);
   }
   if (!isEvicting(keyspace, settings)) return "fail";
-  return evictKeys(keyspace, settings, targetBytes, isTimeUp);
+  return evictKeys(keyspace, settings, targetBytes, isTimeUp, firstTierOnly);
 }
 
 /** Share of `maxmemory` up to which data may grow that blessed keys keep from being evicted. */
@@ -201,13 +205,19 @@ function evictKeys(
   settings: EvictionSettings,
   targetBytes: number,
   isTimeUp: () => boolean,
+  firstTierOnly: boolean,
 ): EvictionResult {
   const x = keyspace.core.x;
   const policy = settings.maxmemoryPolicy;
   const how = evictionKind(policy)!;
   const volatileOnly = policy.startsWith("volatile") ? 1 : 0;
   for (let evicted = 1;; evicted++) {
-    const entry = x.evictPick(how, volatileOnly, settings.maxmemorySamples);
+    const entry = x.evictPick(
+      how,
+      volatileOnly,
+      settings.maxmemorySamples,
+      firstTierOnly,
+    );
     if (entry === 0) return "fail";
     keyspace.evictEntry(x.evictDb(), entry, settings.lazyfreeLazyEviction);
     if (x.memoryUsed() <= targetBytes) return "ok";

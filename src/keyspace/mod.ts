@@ -149,8 +149,7 @@ export class Keyspace {
 
   /** Keys of a database, in memory or not. */
   size(db: number): number {
-    const { x } = this.core;
-    return (x.databaseKeys(db) >>> 0) + x.tierKeys(db) + x.coldKeys(db);
+    return this.core.x.keysInAllTiers(db);
   }
 
   /** The same without keys that are on their way here from another node. */
@@ -160,9 +159,7 @@ export class Keyspace {
 
   /** Of all keys, those that expire. */
   volatileSize(db: number): number {
-    const { x } = this.core;
-    return (x.databaseVolatileKeys(db) >>> 0) + x.tierVolatileKeys(db) +
-      x.coldVolatileKeys(db);
+    return this.core.x.volatileKeysInAllTiers(db);
   }
 
   /** Whether anyone hears of keyspace events. */

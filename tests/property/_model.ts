@@ -547,6 +547,7 @@ export class Workload {
       volatileOnly ? key % 4 : [0, 1, 3][key % 3],
       volatileOnly ? 1 : 0,
       5,
+      0,
     );
     const total = this.#databases.reduce((sum, model) => {
       if (!volatileOnly) return sum + model.size;

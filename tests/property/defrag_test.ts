@@ -156,7 +156,7 @@ for (const isCluster of ["no", "yes"]) {
     // The eviction pool keeps addresses from one eviction to the next.
     for (let entry = 1; entry !== 0;) {
       defragSome(node, random);
-      entry = x.evictPick(EVICT_LRU, 0, 5);
+      entry = x.evictPick(EVICT_LRU, 0, 5, 0);
       if (entry !== 0) assert.equal(x.deleteEntry(x.evictDb(), entry), 1);
     }
     checkAll(node, "after evicting");

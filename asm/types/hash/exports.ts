@@ -13,7 +13,7 @@ export {
 export {
   hashAllReply, hashDeleteArguments, hashGetArguments, hashGetReply,
   hashRandomDistinct, hashRandomMany, hashRandomReply, hashScanReply,
-  hashScanRun, hashSetArguments, hashSetMayFail, hashSetPairs, hashSumReply,
+  hashPackedBytes, hashScanRun, hashSetArguments, hashSetPairs, hashSumReply,
   hashTimesReply,
 } from "./commands/hashes";
 export { hashGetDelete } from "./commands/take";

@@ -101,6 +101,7 @@ function memberDict(encoding: u32, value: u32): u32 {
 
 export function registerHash(): void {
   const type = registerType<HashOperations>(TYPE_HASH);
+  type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_HASH;
   type.defrag = hashDefrag;
   type.hasSizeClasses = true;
   type.olderRdbType = olderHashType;

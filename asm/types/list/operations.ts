@@ -110,6 +110,8 @@ function absorb(paged: u32, entry: u32): bool {
 
 export function registerList(): void {
   const type = registerType<ListOperations>(TYPE_LIST);
+  type.isDivisible = (rdbType: u32, isForAikv: bool): bool =>
+    isForAikv || rdbType == RDB_LIST || rdbType == RDB_LIST_QUICKLIST_2;
   type.defrag = listDefrag;
   type.hasSizeClasses = true;
   type.sortLoad = sortElements;

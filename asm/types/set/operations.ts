@@ -123,6 +123,7 @@ function absorb(paged: u32, entry: u32): bool {
 
 export function registerSet(): void {
   const type = registerType<SetOperations>(TYPE_SET);
+  type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_SET;
   type.defrag = setDefrag;
   type.hasSizeClasses = true;
   type.savedFits = savedSetFits;

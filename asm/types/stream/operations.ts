@@ -14,6 +14,7 @@ import { registerRdbType, registerType } from "../table";
 import { streamCheck } from "./check";
 import { streamDefrag } from "./defrag";
 import { streamDigest } from "./digest";
+import { extractStreamPiece } from "./extract";
 import { streamOf } from "./layout";
 import { streamCopy, streamFreeSome, streamLength, streamUsage } from "./mod";
 import {
@@ -96,6 +97,9 @@ export function registerStream(): void {
   type.olderRdbType = olderStreamType;
   type.saveAux = saveAux;
   type.loadAux = loadAux;
+  // The oldest form needs its entries to work out the lag of its groups.
+  type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv && rdbType != RDB_STREAM;
+  type.extractPiece = extractStreamPiece;
   const paging = pagedOperations(TYPE_STREAM);
   paging.weight = streamWeight;
   paging.create = pagedStreamNew;

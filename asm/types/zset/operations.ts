@@ -102,6 +102,7 @@ function registerPaging(): void {
 
 export function registerZset(): void {
   const type = registerType<ZsetOperations>(TYPE_ZSET);
+  type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_ZSET_2;
   type.defrag = zsetDefrag;
   type.hasSizeClasses = true;
   type.sortLoad = sortElements;

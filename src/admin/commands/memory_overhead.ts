@@ -85,7 +85,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     const leaving = x.databaseLeavingBytes(db);
     rehashing += leaving;
     if (leaving > 0) rehashingCount++;
-    const count = (x.databaseKeys(db) >>> 0) + x.tierKeys(db);
+    const count = x.keysInMemory(db);
     keys += count;
     if (count > 0 || grown > 0) {
       const blessed = x.databaseBlessedUsage(db);

@@ -26,10 +26,6 @@ interface Parts {
   readonly clock: Clock;
 }
 
-function keysInMemory({ x }: Core, db: number): number {
-  return (x.databaseKeys(db) >>> 0) + x.tierKeys(db);
-}
-
 /** One walk over the keys of all databases. */
 class Walk {
   readonly counts = new Map<number, readonly Int32Array[]>();
@@ -49,7 +45,7 @@ class Walk {
     const { x } = this.#core;
     if (this.#address === undefined) {
       while (
-        this.#db < this.#databases && keysInMemory(this.#core, this.#db) === 0
+        this.#db < this.#databases && this.#core.x.keysInMemory(this.#db) === 0
       ) {
         this.#db++;
       }
@@ -117,7 +113,7 @@ export class KeySizes {
     const { core, keyspace } = this.#parts;
     let keys = 0;
     for (let db = 0; db < keyspace.databases; db++) {
-      keys += keysInMemory(core, db);
+      keys += core.x.keysInMemory(db);
     }
     return keys <= AT_ONCE_MAX;
   }

@@ -84,9 +84,8 @@ export function countKeys(
   db: number,
   slots: readonly number[] | undefined,
 ): { readonly keys: number; readonly volatileKeys: number } {
-  const all = (x.databaseKeys(db) >>> 0) + x.tierKeys(db) + x.coldKeys(db);
-  const volatileKeys = (x.databaseVolatileKeys(db) >>> 0) +
-    x.tierVolatileKeys(db) + x.coldVolatileKeys(db);
+  const all = x.keysInAllTiers(db);
+  const volatileKeys = x.volatileKeysInAllTiers(db);
   if (slots === undefined || all === 0) return { keys: all, volatileKeys };
   const keys = slots.reduce((sum, slot) => sum + x.slotKeys(db, slot), 0);
   return { keys, volatileKeys: Math.min(keys, volatileKeys) };

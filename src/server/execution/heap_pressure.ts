@@ -166,10 +166,7 @@ export class HeapPressure {
   ): ReturnType<typeof evictBytes> {
     const { core: { x }, config, keyspace } = this.#parts;
     const spares = x.tierIsOn() !== 0 && x.tieredBytes() < x.tierSecondMax();
-    if (spares) x.evictSpareSecondTier(true);
-    const outcome = evictBytes(keyspace, config.values, bytes, monotonicMs);
-    if (spares) x.evictSpareSecondTier(false);
-    return outcome;
+    return evictBytes(keyspace, config.values, bytes, monotonicMs, spares);
   }
 
   #retry(stepBytes: number, isLast: boolean, run: () => void): void {

@@ -4,7 +4,6 @@ import type { Call } from "../../framework/call.ts";
 import {
   type Core,
   type Exports,
-  type Reply,
   TS_POLICY_BLOCK,
   TS_POLICY_FIRST,
   TS_POLICY_LAST,
@@ -120,10 +119,10 @@ export function setLabels(
 
 /** Replies with labels: pairs in RESP2, a map in RESP3. An undefined value is null. */
 export function replyLabels(
-  reply: Reply,
+  { reply, x }: Call,
   labels: readonly (readonly [string, string | undefined])[],
 ): void {
-  const isMap = reply.protocol() === 3;
+  const isMap = x.replyProtocol() === 3;
   if (isMap) reply.map(labels.length);
   else reply.array(labels.length);
   for (const [name, value] of labels) {

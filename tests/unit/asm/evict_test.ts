@@ -17,7 +17,7 @@ function evict(
   const { call } = space;
   const gone: string[] = [];
   for (let i = 0; i < count; i++) {
-    const entry = call.evictPick(how, volatileOnly ? 1 : 0, SAMPLES);
+    const entry = call.evictPick(how, volatileOnly ? 1 : 0, SAMPLES, 0);
     if (entry === 0) break;
     gone.push(space.keyOf(entry));
     assert.equal(call.dropEntry(call.evictDb(), entry), 1);
@@ -33,8 +33,8 @@ function meanIndex(keys: string[]): number {
 Deno.test("there is nothing to evict in an empty key space", () => {
   const space = new KeySpace();
   for (const how of [LRU, LFU, TTL, RANDOM]) {
-    assert.equal(space.call.evictPick(how, 0, SAMPLES), 0);
-    assert.equal(space.call.evictPick(how, 1, SAMPLES), 0);
+    assert.equal(space.call.evictPick(how, 0, SAMPLES, 0), 0);
+    assert.equal(space.call.evictPick(how, 1, SAMPLES, 0), 0);
   }
 });
 

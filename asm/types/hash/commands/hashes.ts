@@ -1,6 +1,6 @@
 /** Hash commands that would cost their handlers several calls, and their replies. */
 import { globMatch } from "../../../base/glob";
-import { alloc, free, memoryNearLimit } from "../../../base/memory";
+import { alloc, free } from "../../../base/memory";
 import { dictRandom } from "../../../structures/dict/dict_random";
 import { dictScanSome, emittedReset } from "../../../structures/dict/dict_scan";
 import {
@@ -13,7 +13,6 @@ import {
 } from "../../../keyspace/entry";
 import { random32 } from "../../../keyspace/random";
 import { touched } from "../../../keyspace/touched";
-import { undoOpen } from "../../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import {
   replyArray,
@@ -115,18 +114,9 @@ export function hashSetPairs(
   return created;
 }
 
-/** Arguments and listpacks of more bytes may be more than there is memory for. */
-const SAFE_BYTES_MAX: u64 = 1 << 24;
-
-/** Whether memory may run out in the middle of HSET into this hash (0: a new one). */
-export function hashSetMayFail(entry: u32): bool {
-  if (undoOpen || memoryNearLimit()) return true;
-  let bytes: u64 = 0;
-  if (entry != 0 && !isLargeEncoding(entryEncoding(entry))) {
-    bytes = <u64>lpBytes(valuePtr(entry));
-  }
-  for (let i: u32 = 2; i < frameArgc; i++) bytes += <u64>argLength(i);
-  return bytes > SAFE_BYTES_MAX;
+/** Bytes that a write may have to convert to a hash table; `entry` is 0 for a new hash. */
+export function hashPackedBytes(entry: u32): u32 {
+  return entry == 0 || isLargeEncoding(entryEncoding(entry)) ? 0 : lpBytes(valuePtr(entry));
 }
 
 /**

@@ -61,7 +61,7 @@ export function changeFields(
   entry: number,
   change: () => number,
 ): number {
-  return allOrNoneIfScarce(call, change, entry);
+  return allOrNoneIfScarce(call, change, call.x.hashPackedBytes(entry));
 }
 
 /**

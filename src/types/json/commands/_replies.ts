@@ -19,7 +19,7 @@ import type { Call } from "../../../framework/call.ts";
 
 /** Whether the client, or the script that calls, speaks RESP3. */
 export function isResp3(call: Call): boolean {
-  return call.reply.protocol() === 3;
+  return call.x.replyProtocol() === 3;
 }
 
 /** Longer strings become bytes at once, not a byte string first. */

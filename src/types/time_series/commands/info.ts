@@ -42,7 +42,7 @@ function replyFields({ reply }: Call, fields: Fields): void {
 }
 
 function replyRules({ core, reply, x }: Call, links: readonly Link[]): void {
-  const isMap = reply.protocol() === 3;
+  const isMap = x.replyProtocol() === 3;
   if (isMap) reply.map(links.length);
   else reply.array(links.length);
   for (const { rule } of links) {
@@ -113,7 +113,7 @@ function infoHandler(call: Call): void {
       reply.simple(x.tsIsUncompressed(entry) ? "uncompressed" : "compressed"),
     duplicatePolicy: () =>
       policy === undefined ? reply.null() : reply.simple(policy),
-    labels: () => replyLabels(reply, labelsOf(core, entry)),
+    labels: () => replyLabels(call, labelsOf(core, entry)),
     sourceKey: () =>
       isCompaction
         ? reply.text(readText(core, x.tsSource(entry)))

@@ -21,8 +21,8 @@ interface Labelled {
   readonly labels: readonly Label[];
 }
 
-function isResp3({ reply }: Call): boolean {
-  return reply.protocol() === 3;
+function isResp3({ x }: Call): boolean {
+  return x.replyProtocol() === 3;
 }
 
 /** `TS.QUERYINDEX` */
@@ -73,7 +73,7 @@ function replyHead(
   reply.text(key);
   if (isResp3(call)) reply.array(2 + notes);
   replyLabels(
-    reply,
+    call,
     shown === "all" ? labels : shown.map((name) => selected(labels, name)),
   );
 }

@@ -289,7 +289,7 @@ Deno.test("HSET that runs out of memory half-way is taken back whole", () => {
       call.frameAppend(ptr, word === "" ? 300_000 : word.length);
     }
     call.memoryLimitPages(Math.ceil(call.memoryReserved() / 65_536) + 8);
-    assert.equal(call.hashSetMayFail(entry), 1);
+    assert.equal(call.writeMayFail(call.hashPackedBytes(entry)), 1);
     call.undoBegin();
     assert.equal(call.hashSetArguments(0, entry), -1);
     assert.equal(call.undoRollback(0), 1);
