@@ -164,12 +164,20 @@ export {
   VECTOR_F32,
   VECTOR_Q8,
 } from "./structures/hnsw/layout";
+
+// The change log.
 export {
-  OBSERVED_HEAD_BYTES,
-  OBSERVED_UNDONE,
-  RESET_NONE,
-  RESET_RESCAN,
-} from "./keyspace/observed";
+  CHANGE_EVENT_CLASS,
+  CHANGE_FIELDS_LENGTH,
+  CHANGE_IS_UNDONE,
+  CHANGE_KEY,
+  CHANGE_KEY_LENGTH,
+  CHANGE_NAME_LENGTH,
+  READER_EVENTS,
+  READER_KEYS,
+  READER_OBSERVERS,
+} from "./keyspace/change_log";
+export { RESET_NONE, RESET_RESCAN } from "./keyspace/subscriptions";
 
 // The LSM store.
 export {

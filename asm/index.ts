@@ -8,11 +8,9 @@ import { databasesInit } from "./keyspace/database";
 import { emittedInit } from "./structures/dict/dict_scan";
 import { effectsInit } from "./keyspace/effects_log";
 import { setHasSlots } from "./keyspace/key_hash";
-import { observedInit } from "./keyspace/observed";
 import { slotKeysInit } from "./keyspace/slot_keys";
 import { slotStatesInit } from "./keyspace/slot_states";
 import { subscriptionsInit } from "./keyspace/subscriptions";
-import { touchedInit } from "./keyspace/touched";
 import { undoInit } from "./keyspace/undo";
 import { rdbInit } from "./rdb/out";
 
@@ -29,8 +27,7 @@ export function coreInit(databases: u32, bySlots: bool): bool {
     return false;
   }
   return databasesInit(databases) && emittedInit() && undoInit() &&
-    touchedInit() && subscriptionsInit() && observedInit() &&
-    effectsInit() && rdbInit();
+    subscriptionsInit() && effectsInit() && rdbInit();
 }
 
 export {
@@ -270,26 +267,16 @@ export {
 export { databaseBlessedUsage } from "./commands/blessed_usage";
 export { blessedRead, blessedWrite } from "./rdb/blessed";
 export { blessedReply } from "./commands/blessed";
+export { dirtyAdd, dirtyCount, entryChanged } from "./keyspace/touched";
 export {
-  dirtyAdd,
-  dirtyCount,
-  entryChanged,
-  touchedData,
-  touchedLength,
-  touchedListen,
-  touchedLost,
-  touchedObserve,
-  touchedReset,
-} from "./keyspace/touched";
+  changeLogEvent, changeLogHasLostKeys, changeLogIsPending, changeLogListen,
+  changeLogNext, changeLogRelease, observedAppend, observedIsTentative,
+} from "./keyspace/change_log";
 export {
   subscriptionAddPrefix, subscriptionAddType, subscriptionFree,
-  subscriptionSkipElements,
-  subscriptionNew, subscriptionsLink,
+  subscriptionSkipElements, subscriptionTakeReset,
+  subscriptionNew, subscriptionsHaveResets, subscriptionsLink,
 } from "./keyspace/subscriptions";
-export {
-  observedAppend, observedBegin, observedHasResets, observedIsTentative,
-  observedNext, observedPending, observedTakeReset, observedTrim,
-} from "./keyspace/observed";
 export {
   observedAppendEmitted, observedAppendStored, observedRead, observedRelease,
 } from "./commands/observers";

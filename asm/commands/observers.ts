@@ -1,4 +1,5 @@
-/** Reading keys for key observers (keyspace/observed.ts), and finding them in a backfill. */
+/** Reading keys for key observers (keyspace/change_log.ts), and finding them in a backfill. */
+import { observedAppend } from "../keyspace/change_log";
 import { coldOn, isBuried } from "../keyspace/cold";
 import { coldDrop } from "../keyspace/cold_fetch";
 import { storedType } from "../keyspace/cold_value";
@@ -7,7 +8,6 @@ import { keysFind } from "../keyspace/database_keys";
 import { entryKey, entryKeyLength, entryType } from "../keyspace/entry";
 import { keyHash } from "../keyspace/key_hash";
 import { find } from "../keyspace/keyspace";
-import { observedAppend } from "../keyspace/observed";
 import { hasPrefixOf, Subscription } from "../keyspace/subscriptions";
 import { emittedAt, emittedCount, emittedLost } from "../structures/dict/dict_scan";
 import { storedIsCold } from "./stored_keys";

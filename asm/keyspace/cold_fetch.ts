@@ -5,6 +5,7 @@ import { problem } from "../rdb/problem";
 import { pagesBytes, pagesEvictOne } from "../paged/evict";
 import { pagedHasFrames, pagedUnload } from "../paged/value";
 import { unbless } from "./blessed";
+import { changeLogSetListening, listening } from "./change_log";
 import {
   buryKey,
   coldCount,
@@ -41,7 +42,7 @@ import { EVICT_LRU, evictDb, evictPickAny } from "./evict";
 import { setExpiry } from "./expiry";
 import { keyHash } from "./key_hash";
 import { probationAdd, probationDb, probationTake } from "./probation";
-import { dirtyAdd, touchedKey, touchedResume, touchedSuspend } from "./touched";
+import { dirtyAdd, touchedKey } from "./touched";
 import {
   UNDO_DISCARDED,
   undoOpen,
@@ -192,10 +193,11 @@ function document(db: u32, key: u32, length: u32, bytes: u32): u32 {
   const expires = (load<u8>(room, 1) & VALUE_EXPIRES) != 0;
   const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
   const whenMs = expires ? load<i64>(room, VALUE_HEAD_BYTES) : 0;
-  const listening = touchedSuspend();
+  const readers = listening;
+  changeLogSetListening(0);
   let entry = hostFetchDocument(db, key, length, room + head, bytes - head);
   if (entry != 0 && whenMs != 0) entry = setExpiry(db, entry, whenMs);
-  touchedResume(listening);
+  changeLogSetListening(readers);
   if (entry == 0) return 0;
   dirtyAdd(-1);
   entrySetLru(entry, access);

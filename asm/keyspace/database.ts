@@ -20,7 +20,7 @@ import {
   expiresOverhead,
   expiresTrim,
 } from "./expires";
-import { observedReset, RESET_RESCAN } from "./observed";
+import { RESET_RESCAN, subscriptionsReset } from "./subscriptions";
 import { UNDO_SWAPPED, undoOpen, undoRecord, undoReserve } from "./undo";
 
 const DATABASE_BYTES: u32 = 16;
@@ -158,8 +158,8 @@ export function databaseSwapRaw(a: u32, b: u32): void {
   const blessed = databaseBlessed(a);
   databaseSetBlessed(a, databaseBlessed(b));
   databaseSetBlessed(b, blessed);
-  observedReset(a, RESET_RESCAN);
-  observedReset(b, RESET_RESCAN);
+  subscriptionsReset(a, RESET_RESCAN);
+  subscriptionsReset(b, RESET_RESCAN);
 }
 
 /** Swaps two databases; false when out of memory. */

@@ -12,8 +12,8 @@ import { emittedAt, emittedCount } from "../structures/dict/dict_scan";
 import { entryFree } from "./entry_value";
 import { expiresFree, expiresNew } from "./expires";
 import { keysInAllTiers } from "./key_counts";
-import { observedReset, RESET_EMPTIED } from "./observed";
 import { snapshotHolds, snapshotLose } from "./snapshot";
+import { RESET_EMPTIED, subscriptionsReset } from "./subscriptions";
 import { UNDO_FLUSHED, undoOpen, undoRecord, undoReserve } from "./undo";
 import { memberDictDrop } from "../types/set/mod";
 import { tierDrain, tierOf } from "../tier/keys";
@@ -135,7 +135,7 @@ export function databaseFlush(db: u32): f64 {
     databaseSet(db, dict, expires);
     databaseSetCold(db, cold);
     databaseSetBlessed(db, 0);
-    observedReset(db, RESET_EMPTIED);
+    subscriptionsReset(db, RESET_EMPTIED);
     return count;
   }
   if (dict != 0) keysFree(dict);
@@ -153,6 +153,6 @@ export function databaseFlush(db: u32): f64 {
   databaseSet(db, keysNew(), expiresNew());
   coldFree(oldCold);
   databaseSetCold(db, cold);
-  observedReset(db, RESET_EMPTIED);
+  subscriptionsReset(db, RESET_EMPTIED);
   return count;
 }

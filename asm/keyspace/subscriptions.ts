@@ -8,6 +8,8 @@
  * A lookup takes O(log n) comparisons, plus the length of the chain. Before
  * it, a Bloom filter with one hash function rejects most keys that match nothing.
  *
+ * A change of a whole database needs no memory in the change log: it sets `Subscription.reset`.
+ *
  * Owner: the host, from `subscriptionNew` to `subscriptionFree`.
  */
 import {
@@ -21,6 +23,12 @@ import {
 import { bytesCompare } from "../base/bytes";
 import { alloc, free } from "../base/memory";
 
+export const RESET_NONE: u32 = 0;
+/** The database was emptied, and the log names every key that it has had since. */
+export const RESET_EMPTIED: u32 = 1;
+/** Any key of the database may have changed. */
+export const RESET_RESCAN: u32 = 2;
+
 /** Bytes of a bitmap with a bit for each type number. */
 const TYPES_BYTES: u32 = 32;
 /** Bits of the Bloom filter, a power of two. */
@@ -29,13 +37,13 @@ const FILTER_BITS: u32 = 4096;
 /** A subscription. The bitmap of its types follows it in the same block. */
 @unmanaged
 export class Subscription {
-  /** Position of its last record in the log (observed.ts); -1 before the first. */
+  /** Position of its last record in the log (change_log.ts); -1 before the first. */
   lastPosition: i64;
   id: u32;
   db: u32;
   /** The RESET_* that the host has not taken yet. */
   reset: u32;
-  /** Whether `reset` has been set since the log was trimmed. */
+  /** Whether `reset` has been set since the observers released their records. */
   wasReset: bool;
   /** Whether it leaves out the changes that `touchedElements` notes. */
   skipsElements: bool;
@@ -48,6 +56,11 @@ export class Subscription {
   @inline
   observes(type: u32): bool {
     return hasBit(this.types, type);
+  }
+
+  requestReset(kind: u32): void {
+    this.reset = kind;
+    this.wasReset = wasAnyReset = true;
   }
 }
 
@@ -86,6 +99,8 @@ const allTypes: u32 = <u32>memory.data(TYPES_BYTES);
 const filter: u32 = <u32>memory.data(FILTER_BITS >> 3);
 /** Length of the shortest prefix. If it is 0, the Bloom filter is not used. */
 let shortestLength: u32 = 0;
+/** Whether any subscription has `wasReset` set. */
+export let wasAnyReset: bool = false;
 
 export function subscriptionsInit(): bool {
   prefixes = bufferNew();
@@ -115,13 +130,13 @@ function filterBit(key: u32): u32 {
 
 // @ts-ignore: decorator
 @inline
-export function prefixesCount(): u32 {
+function prefixesCount(): u32 {
   return bufferLength(prefixes) >> 2;
 }
 
 // @ts-ignore: decorator
 @inline
-export function prefixAt(index: u32): Prefix {
+function prefixAt(index: u32): Prefix {
   return load<Prefix>(bufferData(prefixes) + (index << 2));
 }
 
@@ -175,7 +190,8 @@ export function hasPrefixOf(subscription: Subscription, key: u32, length: u32): 
 
 /**
  * A subscription to nothing; 0 when out of memory. Types and prefixes are added to it,
- * and `subscriptionsLink` follows before any key changes.
+ * and `subscriptionsLink` follows before any key changes. It begins with a reset, because it
+ * needs another scan if earlier changes are rolled back.
  */
 export function subscriptionNew(id: u32, db: u32): u32 {
   const bytes = <u32>offsetof<Subscription>() + TYPES_BYTES;
@@ -186,6 +202,7 @@ export function subscriptionNew(id: u32, db: u32): u32 {
   subscription.lastPosition = -1;
   subscription.id = id;
   subscription.db = db;
+  subscription.requestReset(RESET_RESCAN);
   return address;
 }
 
@@ -253,4 +270,43 @@ export function subscriptionFree(address: u32): void {
   bufferSetLength(prefixes, kept << 2);
   free(address);
   subscriptionsLink();
+}
+
+/** Notes a change of a whole database; `kind` is RESET_EMPTIED or RESET_RESCAN. */
+export function subscriptionsReset(db: u32, kind: u32): void {
+  for (let i: u32 = 0; i < prefixesCount(); i++) {
+    const subscription = prefixAt(i).subscription;
+    if (subscription.db == db) subscription.requestReset(kind);
+  }
+}
+
+/** Whether `subscriptionTakeReset` may have something for any subscription. */
+export function subscriptionsHaveResets(): bool {
+  return wasAnyReset;
+}
+
+/** Returns the subscription's RESET_*, and clears it. */
+export function subscriptionTakeReset(address: u32): u32 {
+  const subscription = changetype<Subscription>(address);
+  const kind = subscription.reset;
+  subscription.reset = RESET_NONE;
+  return kind;
+}
+
+/** After a rollback, the subscriptions that were reset need a scan. */
+export function subscriptionsRepeatResets(): void {
+  for (let i: u32 = 0; wasAnyReset && i < prefixesCount(); i++) {
+    const subscription = prefixAt(i).subscription;
+    if (subscription.wasReset) subscription.reset = RESET_RESCAN;
+  }
+}
+
+/** Forgets the resets, which have been taken and cannot be rolled back any more. */
+export function subscriptionsSettleResets(): void {
+  for (let i: u32 = 0; wasAnyReset && i < prefixesCount(); i++) {
+    const subscription = prefixAt(i).subscription;
+    if (INVARIANTS) if (subscription.reset != RESET_NONE) unreachable();
+    subscription.wasReset = false;
+  }
+  wasAnyReset = false;
 }

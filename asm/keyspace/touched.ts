@@ -1,61 +1,22 @@
 /**
- * The log of touched keys: while somebody listens (WATCH, client tracking,
- * blocked clients), every primitive that changes a key notes it here, and the
- * host drains the log after each command. So no command handler has to say
- * which keys it modified. The same calls feed the key observers (observed.ts).
- *
- *   record: u32 database, u32 key length, key bytes, padded to 4 bytes
+ * Every primitive calls these functions when it changes a key. The change is counted, marked
+ * for the LSM store and eviction, and recorded in the change log (change_log.ts) while somebody
+ * listens. So no command handler has to say which keys it modified.
  */
-import {
-  bufferData,
-  bufferLength,
-  bufferNew,
-  bufferReserve,
-  bufferReset,
-  bufferTake,
-} from "../base/buffer";
 import { pagingIsOn } from "../paged/value";
+import { changeLogKey, listening, observedChange, observedRemoval, READER_KEYS, READER_OBSERVERS } from "./change_log";
 import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
 import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
-import { observedChange, observedElements, observedRemoval } from "./observed";
 import { pagingNote } from "./paging_queue";
 import { mayBeObserved } from "./subscriptions";
 
-/** Bits of `listening`: this log, and that of the key observers. */
-const TOUCHED: u32 = 1;
-const OBSERVED: u32 = 2;
+/** Bits of `listening`. */
+const KEYS: u32 = 1 << READER_KEYS;
+const OBSERVED: u32 = 1 << READER_OBSERVERS;
 
-let log: u32 = 0;
-/** The logs that are kept. One word, so that a write tests for both with one branch. */
-let listening: u32 = 0;
-let lost: bool = false;
 /** Changes since start, as Redis's `server.dirty`. */
 export let dirty: f64 = 0;
-
-export function touchedInit(): bool {
-  log = bufferNew();
-  return log != 0;
-}
-
-export function touchedListen(value: bool): void {
-  listening = value ? listening | TOUCHED : listening & ~TOUCHED;
-}
-
-export function touchedObserve(value: bool): void {
-  listening = value ? listening | OBSERVED : listening & ~OBSERVED;
-}
-
-/** Stops both logs; returns the argument for `touchedResume`. */
-export function touchedSuspend(): u32 {
-  const before = listening;
-  listening = 0;
-  return before;
-}
-
-export function touchedResume(before: u32): void {
-  listening = before;
-}
 
 export function dirtyAdd(changes: f64): void {
   dirty += changes;
@@ -103,7 +64,7 @@ export function touchedBefore(db: u32, entry: u32, type: u32): void {
 // @ts-ignore: decorator
 @inline
 export function touchedForObservers(db: u32, entry: u32): void {
-  if (listening & OBSERVED) observe(db, entry, entryType(entry));
+  if (listening & OBSERVED) observe(db, entry, entryType(entry), false);
 }
 
 /** Notes a change that concerns only the store and the order of eviction. */
@@ -126,73 +87,38 @@ export function entryChanged(db: u32, entry: u32): void {
 }
 
 function noteElements(db: u32, entry: u32): void {
-  const key = entryKey(entry);
-  const length = entryKeyLength(entry);
-  const type = entryType(entry);
-  if (listening & TOUCHED) noteKey(db, key, length);
-  if (listening & OBSERVED && mayBeObserved(key, length, type, type)) observedElements(db, key, length, type);
+  note(db, entry, entryType(entry), true);
 }
 
 function noteBefore(db: u32, entry: u32, type: u32): void {
-  note(db, entry, type);
+  note(db, entry, type, false);
 }
 
 function noteOver(db: u32, entry: u32, old: u32): void {
-  note(db, entry, entryType(old));
+  note(db, entry, entryType(old), false);
 }
 
 // @ts-ignore: decorator
 @inline
-function note(db: u32, entry: u32, otherType: u32): void {
-  if (listening & TOUCHED) noteKey(db, entryKey(entry), entryKeyLength(entry));
-  if (listening & OBSERVED) observe(db, entry, otherType);
+function note(db: u32, entry: u32, otherType: u32, isOfElements: bool): void {
+  if (listening & KEYS) changeLogKey(db, entryKey(entry), entryKeyLength(entry));
+  if (listening & OBSERVED) observe(db, entry, otherType, isOfElements);
 }
 
 // @ts-ignore: decorator
 @inline
-function observe(db: u32, entry: u32, otherType: u32): void {
+function observe(db: u32, entry: u32, otherType: u32, isOfElements: bool): void {
   const key = entryKey(entry);
   const length = entryKeyLength(entry);
   const type = entryType(entry);
   if (mayBeObserved(key, length, type, otherType)) {
-    observedChange(db, key, length, type, otherType);
+    observedChange(db, key, length, type, otherType, isOfElements);
   }
 }
 
 /** Notes that a key is deleted that is not in memory. */
 export function touchedKey(db: u32, key: u32, length: u32): void {
   dirty++;
-  if (listening & TOUCHED) noteKey(db, key, length);
+  if (listening & KEYS) changeLogKey(db, key, length);
   if (listening & OBSERVED) observedRemoval(db, key, length);
-}
-
-function noteKey(db: u32, key: u32, length: u32): void {
-  const bytes = 8 + (length + 3 & ~3);
-  if (!bufferReserve(log, bytes)) {
-    // Listeners must assume that anything changed.
-    lost = true;
-    return;
-  }
-  const at = bufferTake(log, bytes);
-  store<u32>(at, db);
-  store<u32>(at, length, 4);
-  memory.copy(at + 8, key, length);
-}
-
-export function touchedData(): u32 {
-  return bufferData(log);
-}
-
-export function touchedLength(): u32 {
-  return bufferLength(log);
-}
-
-/** True once a note was lost for lack of memory; cleared by the reset. */
-export function touchedLost(): bool {
-  return lost;
-}
-
-export function touchedReset(): void {
-  bufferReset(log);
-  lost = false;
 }

@@ -19,6 +19,7 @@ import { pageCommit, pageRelease, pageUndo } from "../paged/pool";
 import { jsonCommit, jsonUndo } from "../types/json/json";
 import { valueDrop, valueFree } from "../types/value";
 import { attach, detach } from "./attach";
+import { changeLogCommit, changeLogRollback } from "./change_log";
 import { coldCount, coldFree, unbury } from "./cold";
 import {
   databaseBlessed,
@@ -52,7 +53,6 @@ import { entryFree } from "./entry_value";
 import { expiresUpdate } from "./expires";
 import { fieldExpiresReserve, fieldExpiresSchedule } from "./field_expires";
 import { blessedDrop, databaseRetire } from "./flush";
-import { observedRewind, observedSettle } from "./observed";
 import {
   UNDO_ADDED,
   UNDO_BYTES,
@@ -90,7 +90,7 @@ import {
 /** Keeps what was done: frees what only the log still held. */
 export function undoCommit(): void {
   undoClose();
-  observedSettle(false);
+  changeLogCommit();
   const end = bufferLength(undoLog);
   for (let offset: u32 = 0; offset < end; offset += UNDO_RECORD_BYTES) {
     const at = bufferData(undoLog) + offset;
@@ -291,8 +291,7 @@ export function undoRollback(mark: u32): bool {
     if (!undoOne(bufferData(undoLog) + offset)) ok = false;
   }
   memoryUseReserve(false);
-  if (mark == 0) observedSettle(true);
-  observedRewind();
+  changeLogRollback(mark == 0);
   bufferSetLength(undoLog, end);
   undoSetLatestMark(end + 1);
   if (mark == 0) bufferReset(undoLog);

@@ -4,6 +4,7 @@
  * window ends in it, not at all. While values are paged, a long value is read in
  * pieces, each of which counts as a record (load_pieces.ts).
  */
+import { observedRemoval } from "../keyspace/change_log";
 import {
   effectArgument,
   effectBegin,
@@ -22,7 +23,6 @@ import { nowMs, setAccess } from "../keyspace/clock";
 import { coldOn } from "../keyspace/cold";
 import { databaseKeys, databasesCount } from "../keyspace/database";
 import { find } from "../keyspace/keyspace";
-import { observedRemoval } from "../keyspace/observed";
 import { setExpiry } from "../keyspace/expiry";
 import { touched } from "../keyspace/touched";
 import { isBlessedField } from "./blessed";

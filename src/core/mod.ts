@@ -356,11 +356,16 @@ export class Core {
    */
   putText(text: string): number {
     const ptr = this.scratch(text.length);
-    if (ptr === 0) return 0;
+    if (ptr !== 0) this.writeText(ptr, text);
+    return ptr;
+  }
+
+  /** Writes a byte string to an address, and returns the offset behind it. */
+  writeText(ptr: number, text: string): number {
     const start = ptr >>> 0;
     const u8 = this.u8;
     for (let i = 0; i < text.length; i++) u8[start + i] = text.charCodeAt(i);
-    return ptr;
+    return start + text.length;
   }
 
   /** Puts bytes into the scratch area, as `putText`. */

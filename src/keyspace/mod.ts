@@ -13,15 +13,18 @@ import {
   LOOKUP_TOUCH,
   PAGE_CORRUPT,
   PAGE_NO_MEMORY,
+  READER_EVENTS,
 } from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
 import { Capacity } from "./capacity.ts";
+import { ChangeLog, type EventHandler, NO_FIELDS } from "./change_log.ts";
 import type { StorageEngine } from "./eviction.ts";
 import { SlotKeys } from "./slots.ts";
 import { FetchWouldBlock, StoreUnreadable } from "./unreadable.ts";
 import type { EventClass, TypeTable } from "./type_traits.ts";
 
-export type { Capacity };
+export type { Capacity, ChangeLog };
+export type { TouchedListener } from "./change_log.ts";
 export { secondTierBytes, systemBytesMax } from "./capacity.ts";
 export {
   accessKind,
@@ -49,20 +52,13 @@ const EXPIRE_BATCH = 64;
 export interface EventListener {
   /** Whether it wants to know the fields of hashes; nobody need name them otherwise. */
   readonly wantsFields?: boolean;
-  /** `fields` are those of a hash with which it happened, if that is known and wanted. */
-  event(
-    eventClass: EventClass,
-    event: string,
-    db: number,
-    key: string,
-    fields: readonly string[],
-  ): void;
+  /** Whether it has any use for a class of events; without this method, it has for all. */
+  wants?(eventClass: EventClass): boolean;
+  readonly event: EventHandler;
 }
 
 /** The type of no value at all, where there may be one that a command replaces. */
 const ABSENT = -1;
-
-const NO_FIELDS: readonly string[] = [];
 
 /** Figures for INFO. */
 export interface KeyspaceStats {
@@ -91,6 +87,7 @@ export class Keyspace {
   readonly databases: number;
   readonly types: TypeTable;
   readonly capacity: Capacity;
+  readonly changes: ChangeLog;
   /** Keys by slot; undefined without a cluster. */
   readonly slots: SlotKeys | undefined;
   readonly stats: KeyspaceStats = {
@@ -134,6 +131,7 @@ export class Keyspace {
     this.effects = effects;
     this.databases = databases;
     this.capacity = new Capacity(core);
+    this.changes = new ChangeLog(core, this.#report);
     core.fetchErrors = {
       outOfMemory: () => new OutOfMemory(),
       ofPage: pageError,
@@ -178,13 +176,26 @@ export class Keyspace {
 
   addListener(listener: EventListener): void {
     this.#listeners.add(listener);
+    this.core.x.changeLogListen(READER_EVENTS, 1);
   }
 
   removeListener(listener: EventListener): void {
     this.#listeners.delete(listener);
+    this.core.x.changeLogListen(READER_EVENTS, this.hasListeners);
   }
 
-  /** Tells listeners of an event; costs nothing without any. */
+  #isWanted(eventClass: EventClass): boolean {
+    if (this.#listeners.size === 0) return false;
+    for (const listener of this.#listeners) {
+      if (listener.wants?.(eventClass) !== false) return true;
+    }
+    return false;
+  }
+
+  /**
+   * Records an event and reports it at once, which keeps it in order with the messages that
+   * the client publishes. It costs nothing without listeners.
+   */
   notify(
     eventClass: EventClass,
     event: string,
@@ -193,16 +204,16 @@ export class Keyspace {
     keyLength: number,
     fields = NO_FIELDS,
   ): void {
-    if (this.#listeners.size === 0 || this.isQuiet) return;
-    const key = this.core.text(keyPtr, keyLength);
-    this.#report(eventClass, event, db, key, fields);
+    if (!this.#isWanted(eventClass) || this.isQuiet) return;
+    this.changes.recordEvent(eventClass, event, db, keyPtr, keyLength, fields);
+    this.changes.drainEvents();
   }
 
-  #report(...event: Parameters<EventListener["event"]>): void {
+  readonly #report: EventHandler = (...event) => {
     this.reportedClass = event[0];
     for (const listener of this.#listeners) listener.event(...event);
     this.reportedClass = undefined;
-  }
+  };
 
   /** The type that `notifyReplaced` is to be told, before the entry (0: none) is replaced. */
   typeOf(entry: number): number {
@@ -339,8 +350,7 @@ export class Keyspace {
     lazy: boolean,
     event: "expired" | "evicted",
   ): void {
-    const { core, effects } = this;
-    const x = core.x;
+    const { changes, core: { x }, effects } = this;
     const keyPtr = x.entryKey(entry);
     const keyLength = x.entryKeyLength(entry);
     const mark = effects.isRecording ? effects.mark() : 0;
@@ -348,15 +358,20 @@ export class Keyspace {
       lazy ? "UNLINK" : "DEL",
       { ptr: keyPtr, length: keyLength },
     ]);
-    const key = this.#listeners.size > 0 ? core.text(keyPtr, keyLength) : "";
+    // The event is recorded while the key exists, and reported behind its invalidation.
+    const isWanted = this.#isWanted(event);
+    if (isWanted) {
+      changes.recordEvent(event, event, db, keyPtr, keyLength, NO_FIELDS);
+    }
     this.onDrop(false);
     if (!x.dropEntry(db, entry)) {
       // Only where what happens can be undone, and no memory is left for that.
       effects.truncate(mark);
+      changes.forgetEvents();
       throw new OutOfMemory();
     }
     this.onDrop(true);
-    this.#report(event, event, db, key, NO_FIELDS);
+    if (isWanted) changes.drainEvents();
   }
 
   /**

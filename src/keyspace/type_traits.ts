@@ -7,23 +7,27 @@ import { strict as assert } from "node:assert";
 import type { RdbForm } from "../base/rdb_form.ts";
 import type { Exports } from "../core/mod.ts";
 
-/** Classes of keyspace events, as `notify-keyspace-events` names them. */
-export type EventClass =
-  | "string"
-  | "list"
-  | "set"
-  | "hash"
-  | "zset"
-  | "stream"
-  | "module"
-  | "array"
-  | "generic"
-  | "expired"
-  | "evicted"
-  | "new"
-  | "overwritten"
-  | "type_changed"
-  | "keymiss";
+/** Classes of keyspace events, as `notify-keyspace-events` names them. The change log has their indexes. */
+export const EVENT_CLASSES = [
+  "string",
+  "list",
+  "set",
+  "hash",
+  "zset",
+  "stream",
+  "module",
+  "array",
+  "generic",
+  "expired",
+  "evicted",
+  "new",
+  "overwritten",
+  "type_changed",
+  "keymiss",
+] as const;
+
+/** A class of keyspace events. */
+export type EventClass = typeof EVENT_CLASSES[number];
 
 /** A module of Redis whose data types, or some of them, AiKv has built in. */
 export interface RedisModule {

@@ -88,6 +88,10 @@ export class Notifications implements EventListener {
     return (this.#bits & FIELD_DESTINATIONS) !== 0;
   }
 
+  wants(eventClass: EventClass): boolean {
+    return (this.#bits & CLASS_BITS[eventClass]) !== 0;
+  }
+
   event(
     eventClass: EventClass,
     event: string,
@@ -95,8 +99,8 @@ export class Notifications implements EventListener {
     key: string,
     fields: readonly string[],
   ): void {
+    if (!this.wants(eventClass)) return;
     const bits = this.#bits;
-    if ((bits & CLASS_BITS[eventClass]) === 0) return;
     if ((bits & KeyspaceEvent.KEYSPACE) !== 0) {
       this.#pubsub.notify(`__keyspace@${db}__:${key}`, event);
     }

@@ -177,7 +177,7 @@ export class PubSub {
     if (known !== undefined) return known;
     const ptr = this.#core.x.alloc(Math.max(1, name.length));
     if (ptr === 0) throw new OutOfMemory();
-    this.#write(ptr, name);
+    this.#core.writeText(ptr, name);
     const pattern = {
       ptr,
       length: name.length,
@@ -488,13 +488,7 @@ export class PubSub {
       this.#text = larger;
       this.#textBytes = bytes;
     }
-    this.#write(this.#text, text);
+    this.#core.writeText(this.#text, text);
     return this.#text;
-  }
-
-  #write(ptr: number, text: string): void {
-    const { u8 } = this.#core;
-    const start = ptr >>> 0;
-    for (let i = 0; i < text.length; i++) u8[start + i] = text.charCodeAt(i);
   }
 }

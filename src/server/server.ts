@@ -23,6 +23,7 @@ import type { Core } from "../core/mod.ts";
 import { Effects } from "../effects/mod.ts";
 import { JsonDocuments } from "../json/mod.ts";
 import {
+  type ChangeLog,
   type EvictionResult,
   Keyspace,
   LocalExpiries,
@@ -40,7 +41,6 @@ import { BlockedKeys } from "./changes/blocking.ts";
 import { LabelIndexes } from "../types/time_series/multi/node/label_indexes.ts";
 import { Observers } from "./changes/observers/mod.ts";
 import { Outcomes } from "./changes/outcomes.ts";
-import { TouchedKeys } from "./changes/touched.ts";
 import { Tracking } from "./changes/tracking.ts";
 import { Watches } from "./changes/watch.ts";
 import { Arrivals } from "./clients/arrivals.ts";
@@ -177,7 +177,6 @@ export class Server implements Services, ServerFigures {
 
   // Changes of keys, and those who want to know.
   readonly outcomes = new Outcomes();
-  readonly touched: TouchedKeys;
   readonly watches: Watches;
   readonly blocking: BlockedKeys;
   readonly tracking: Tracking;
@@ -263,7 +262,7 @@ export class Server implements Services, ServerFigures {
     this.migration = new Migrations(this);
     this.search = new Search(this, parts.searchModule);
     const updateLane = () => this.updateLane();
-    this.touched = new TouchedKeys(core, () => this.lane.update());
+    this.touched.onChange = () => this.lane.update();
     const retained = this.retained = new RetainedMemory(this);
     this.watches = new Watches(core, this.touched, this.outcomes, retained.add);
     this.blocking = new BlockedKeys(this);
@@ -342,6 +341,10 @@ export class Server implements Services, ServerFigures {
   }
 
   // --------------------------------------- what commands know by other names
+
+  get touched(): ChangeLog {
+    return this.keyspace.changes;
+  }
 
   get aof(): AppendOnly {
     return this.appendOnly;

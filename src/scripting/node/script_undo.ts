@@ -7,10 +7,9 @@ import type { Lifecycle } from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
-import type { Keyspace } from "../../keyspace/mod.ts";
+import type { ChangeLog, Keyspace } from "../../keyspace/mod.ts";
 import type { PubSub } from "../../pubsub/mod.ts";
 import type { Outcomes } from "../../server/changes/outcomes.ts";
-import type { TouchedKeys } from "../../server/changes/touched.ts";
 
 /** Parts of the server that taking back a script uses. */
 export interface ScriptUndoParts {
@@ -21,7 +20,7 @@ export interface ScriptUndoParts {
   readonly lifecycle: Lifecycle;
   readonly outcomes: Outcomes;
   readonly pubsub: PubSub;
-  readonly touched: TouchedKeys;
+  readonly touched: ChangeLog;
 }
 
 /** See the top of the file. */

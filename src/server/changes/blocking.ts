@@ -14,7 +14,7 @@ import * as errors from "../../framework/errors.ts";
 import type { Blocking, BlockOptions } from "../../framework/services.ts";
 import type { Core, Reply } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
-import type { TouchedKeys, TouchedListener } from "./touched.ts";
+import type { ChangeLog, TouchedListener } from "../../keyspace/mod.ts";
 import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
 
 const UNBLOCKED = {
@@ -28,7 +28,7 @@ export interface BlockingParts {
   readonly core: Core;
   readonly clock: Clock;
   readonly outcomes: Outcomes;
-  readonly touched: TouchedKeys;
+  readonly touched: ChangeLog;
   readonly retained: { add(bytes: number): void };
   /** Runs the commands of clients that have waited. */
   readonly dispatcher: {

@@ -24,7 +24,7 @@ import type {
 } from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
-import type { TouchedKeys, TouchedListener } from "./touched.ts";
+import type { ChangeLog, TouchedListener } from "../../keyspace/mod.ts";
 
 const READONLY = FLAG_BITS.readonly;
 const MOVABLE_KEYS = FLAG_BITS.movablekeys;
@@ -65,7 +65,7 @@ export interface TrackingRelay {
 /** Parts of the server that tracking uses. */
 export interface TrackingParts {
   readonly core: Core;
-  readonly keys: TouchedKeys;
+  readonly keys: ChangeLog;
   readonly outcomes: Outcomes;
   readonly clientOf: (id: number) => Client | undefined;
   readonly onChange: () => void;

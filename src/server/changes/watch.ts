@@ -8,7 +8,7 @@ import type { Client, WatchedKey } from "../../framework/client.ts";
 import type { WatchControl } from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
-import type { TouchedKeys, TouchedListener } from "./touched.ts";
+import type { ChangeLog, TouchedListener } from "../../keyspace/mod.ts";
 
 /** The clients that watch a key, each with its own record of the key. */
 type Watchers = Map<Client, WatchedKey>;
@@ -21,7 +21,7 @@ function bytesOf(key: string): number {
 /** Watched keys and who watches them. */
 export class Watches implements WatchControl, TouchedListener {
   readonly #core: Core;
-  readonly #keys: TouchedKeys;
+  readonly #keys: ChangeLog;
   readonly #outcomes: Outcomes;
   readonly #retain: (bytes: number) => void;
   /**
@@ -34,7 +34,7 @@ export class Watches implements WatchControl, TouchedListener {
   /** `retain` counts the memory of watched keys; negative when they are released. */
   constructor(
     core: Core,
-    keys: TouchedKeys,
+    keys: ChangeLog,
     outcomes: Outcomes,
     retain: (bytes: number) => void,
   ) {

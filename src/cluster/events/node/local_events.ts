@@ -7,12 +7,13 @@
 import { toBytes } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
 import type { Call } from "../../../framework/call.ts";
-import type { EventClass, EventListener } from "../../../keyspace/mod.ts";
-import type { EventSource, PubSub } from "../../../pubsub/mod.ts";
 import type {
-  TouchedKeys,
+  ChangeLog,
+  EventClass,
+  EventListener,
   TouchedListener,
-} from "../../../server/changes/touched.ts";
+} from "../../../keyspace/mod.ts";
+import type { EventSource, PubSub } from "../../../pubsub/mod.ts";
 import type { Tracking } from "../../../server/changes/tracking.ts";
 import type { Links } from "../../bus/links.ts";
 import { SLOT_COUNT } from "../../../base/slot_ranges.ts";
@@ -28,7 +29,7 @@ import {
 export interface LocalEventsParts extends OutgoingFeedParts {
   readonly keyspace: EventSource;
   readonly pubsub: PubSub;
-  readonly touched: TouchedKeys;
+  readonly touched: ChangeLog;
   readonly tracking: Tracking;
   readonly followsMaster: boolean;
   /** `call` is the command that runs, or ran last. */

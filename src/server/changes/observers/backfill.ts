@@ -1,6 +1,6 @@
 /**
- * A backfill: a scan of one database that puts a subscription's keys into the log of
- * observed keys. It has SCAN's guarantee, so it finds every key that exists throughout;
+ * A backfill: a scan of one database that puts a subscription's keys into the change
+ * log. It has SCAN's guarantee, so it finds every key that exists throughout;
  * the others reach the log because they change.
  */
 

@@ -1,7 +1,7 @@
 /**
  * Key observers (docs/internals/decisions/0060-key-observers.md). The core logs the
- * keys that match a subscription (asm/keyspace/observed.ts). This module drains that
- * log, runs the backfills, and passes saved state to and from snapshots.
+ * keys that match a subscription (asm/keyspace/change_log.ts). This module reads
+ * them, runs the backfills, and passes saved state to and from snapshots.
  */
 
 import { OBSERVER_STATE_BYTES_MAX } from "../../../base/limits.ts";
@@ -12,7 +12,7 @@ import type {
   KeySubscription,
   ObserverControl,
 } from "../../../framework/services.ts";
-import { OBSERVED_HEAD_BYTES, OBSERVED_UNDONE } from "../../../core/mod.ts";
+import { READER_OBSERVERS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { KeyStore, ObserverStates } from "../../../persistence/mod.ts";
 import { decodeState, encodeState } from "./saved_state.ts";
@@ -76,7 +76,9 @@ export class Observers implements ObserverControl, ObserverStates {
     subscription.close();
     this.#selective.delete(subscription);
     this.#subscriptions.delete(id);
-    if (this.#subscriptions.size === 0) this.#parts.core.x.observedTrim();
+    if (this.#subscriptions.size === 0) {
+      this.#parts.core.x.changeLogRelease(READER_OBSERVERS);
+    }
     this.#updateLogging();
   }
 
@@ -86,7 +88,7 @@ export class Observers implements ObserverControl, ObserverStates {
   }
 
   #updateLogging(): void {
-    this.#parts.core.x.touchedObserve(this.#isLogging ? 1 : 0);
+    this.#parts.core.x.changeLogListen(READER_OBSERVERS, this.#isLogging);
   }
 
   // ---------------------------------------------------------------- draining
@@ -99,7 +101,10 @@ export class Observers implements ObserverControl, ObserverStates {
 
   drain(): void {
     const { core: { x }, engine } = this.#parts;
-    if (!this.#isLogging || this.#isDraining || !x.observedPending()) return;
+    if (
+      !this.#isLogging || this.#isDraining ||
+      !x.changeLogIsPending(READER_OBSERVERS)
+    ) return;
     this.#isDraining = true;
     // Observers see what is stored, whatever the time.
     const wasHeld = x.isReplaying();
@@ -114,24 +119,19 @@ export class Observers implements ObserverControl, ObserverStates {
   }
 
   #reportAll(): void {
-    const { core } = this.#parts;
-    const { x } = core;
+    const { core: { x }, keyspace: { changes } } = this.#parts;
     const subscriptions = this.#subscriptions;
-    if (x.observedHasResets()) {
+    if (x.subscriptionsHaveResets()) {
       for (const each of subscriptions.values()) each.followReset();
     }
-    for (let record: number; (record = x.observedNext()) !== 0;) {
-      const head = core.load32(record);
-      subscriptions.get(head & ~OBSERVED_UNDONE)?.report(
-        record + OBSERVED_HEAD_BYTES,
-        core.load32(record + 4),
-        (head & OBSERVED_UNDONE) !== 0,
-      );
+    while (changes.next(READER_OBSERVERS)) {
+      const { owner, keyPtr, keyLength, isUndone } = changes;
+      subscriptions.get(owner)?.report(keyPtr, keyLength, isUndone);
     }
     if (x.undoIsOpen() === 0) {
       for (const each of this.#selective) each.forgetTentative();
     }
-    x.observedTrim();
+    x.changeLogRelease(READER_OBSERVERS);
   }
 
   // ---------------------------------------------------------------- backfill
@@ -208,7 +208,7 @@ export class Observers implements ObserverControl, ObserverStates {
 
   beginLoad(): void {
     for (const each of this.#subscriptions.values()) each.suspend();
-    this.#parts.core.x.observedTrim();
+    this.#parts.core.x.changeLogRelease(READER_OBSERVERS);
     this.#loadStage = "snapshot";
     this.#updateLogging();
   }

@@ -54,7 +54,6 @@ function createFilter(core: Core, id: number, selection: KeySelection): number {
     throw new OutOfMemory();
   }
   x.subscriptionsLink();
-  x.observedBegin(address);
   return address;
 }
 
@@ -124,7 +123,7 @@ export class Subscription {
   // ----------------------------------------------------------------- changes
 
   #takeReset(): number {
-    return this.#parts.core.x.observedTakeReset(this.#address);
+    return this.#parts.core.x.subscriptionTakeReset(this.#address);
   }
 
   /** Empties the observer if its whole database has changed. */
