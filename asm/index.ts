@@ -2,22 +2,20 @@
  * The ABI: every export of the core, flat; those of a type are in its folder.
  * Numbers only; only a host callback throws.
  */
-import { registerKeyKernels } from "./commands/lane_keys";
+import { addGenericKernels } from "./commands/lane_keys";
 import { laneSlotsInit } from "./commands/lane_slots";
 import { databasesInit } from "./keyspace/database";
 import { emittedInit } from "./structures/dict/dict_scan";
 import { effectsInit } from "./keyspace/effects_log";
 import { setHasSlots } from "./keyspace/key_hash";
-import { observedInit } from "./keyspace/observed";
 import { slotKeysInit } from "./keyspace/slot_keys";
 import { slotStatesInit } from "./keyspace/slot_states";
 import { subscriptionsInit } from "./keyspace/subscriptions";
-import { touchedInit } from "./keyspace/touched";
 import { undoInit } from "./keyspace/undo";
 import { rdbInit } from "./rdb/out";
 
 // This runs once, when the core is instantiated.
-registerKeyKernels();
+addGenericKernels();
 
 /**
  * Sets the key space up, by slots if it is a cluster's; false when out of memory.
@@ -29,8 +27,7 @@ export function coreInit(databases: u32, bySlots: bool): bool {
     return false;
   }
   return databasesInit(databases) && emittedInit() && undoInit() &&
-    touchedInit() && subscriptionsInit() && observedInit() &&
-    effectsInit() && rdbInit();
+    subscriptionsInit() && effectsInit() && rdbInit();
 }
 
 export {
@@ -56,7 +53,7 @@ export {
   usableSize,
 } from "./base/memory";
 export { memoryFailAfter } from "./base/memory_faults";
-export { admitWrite } from "./keyspace/admission";
+export { admitWrite, writeMayFail } from "./keyspace/admission";
 export { memoryCheck } from "./base/_memory_check";
 export {
   memoryDecay,
@@ -250,12 +247,12 @@ export {
   expirySampleLive,
   expirySampleStale,
 } from "./keyspace/expiry_sample";
+export { keysInAllTiers, keysInMemory, volatileKeysInAllTiers } from "./keyspace/key_counts";
 export { localExpiries, noteExpiries } from "./keyspace/local_expiries";
 export { databasesCheck, valuesCheck } from "./keyspace/check";
 export {
   evictDb,
   evictMetBlessed,
-  evictSpareSecondTier,
   evictPick,
   evictReset,
 } from "./keyspace/evict";
@@ -270,26 +267,16 @@ export {
 export { databaseBlessedUsage } from "./commands/blessed_usage";
 export { blessedRead, blessedWrite } from "./rdb/blessed";
 export { blessedReply } from "./commands/blessed";
+export { dirtyAdd, dirtyCount, entryChanged } from "./keyspace/touched";
 export {
-  dirtyAdd,
-  dirtyCount,
-  entryChanged,
-  touchedData,
-  touchedLength,
-  touchedListen,
-  touchedLost,
-  touchedObserve,
-  touchedReset,
-} from "./keyspace/touched";
+  changeLogEvent, changeLogHasLostKeys, changeLogIsPending, changeLogListen,
+  changeLogNext, changeLogRelease, observedAppend, observedIsTentative,
+} from "./keyspace/change_log";
 export {
   subscriptionAddPrefix, subscriptionAddType, subscriptionFree,
-  subscriptionSkipElements,
-  subscriptionNew, subscriptionsLink,
+  subscriptionSkipElements, subscriptionTakeReset,
+  subscriptionNew, subscriptionsHaveResets, subscriptionsLink,
 } from "./keyspace/subscriptions";
-export {
-  observedAppend, observedBegin, observedHasResets, observedIsTentative,
-  observedNext, observedPending, observedTakeReset, observedTrim,
-} from "./keyspace/observed";
 export {
   observedAppendEmitted, observedAppendStored, observedRead, observedRelease,
 } from "./commands/observers";
@@ -402,7 +389,7 @@ export { epochsRenew } from "./keyspace/epochs";
 export * from "./types/registry";
 export { typeSetForms } from "./types/table";
 export { valueDigest } from "./types/digest";
-export { typeKernelCount, typeKernelName, typeKernelNameLength } from "./commands/type_kernels";
+export { kernelCount, kernelName, kernelNameLength } from "./commands/kernels";
 export { valuePtr } from "./keyspace/entry";
 export { undoReserve } from "./keyspace/undo";
 export {

@@ -17,7 +17,6 @@ export type { Exports };
 // Results, flags and sizes of the core, as its sources have them.
 export * from "../../wasm/constants.ts";
 export { type DecayingHeap, releaseDue } from "./decay.ts";
-export { KERNELS } from "./kernels.ts";
 export { LsmCore, type LsmExports, present } from "./lsm.ts";
 export { lastProblemText, problemText } from "./rdb_problems.ts";
 export { RecordSegments } from "./record_segments.ts";
@@ -358,11 +357,16 @@ export class Core {
    */
   putText(text: string): number {
     const ptr = this.scratch(text.length);
-    if (ptr === 0) return 0;
+    if (ptr !== 0) this.writeText(ptr, text);
+    return ptr;
+  }
+
+  /** Writes a byte string to an address, and returns the offset behind it. */
+  writeText(ptr: number, text: string): number {
     const start = ptr >>> 0;
     const u8 = this.u8;
     for (let i = 0; i < text.length; i++) u8[start + i] = text.charCodeAt(i);
-    return ptr;
+    return start + text.length;
   }
 
   /** The hash slot of a key, a byte string. It overwrites the scratch area. */

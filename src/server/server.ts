@@ -28,7 +28,12 @@ import type { Config } from "../config/mod.ts";
 import { type Core, FORM_AIKV } from "../core/mod.ts";
 import { Effects } from "../effects/mod.ts";
 import { JsonDocuments } from "../json/mod.ts";
-import { Keyspace, LocalExpiries, type TypeTable } from "../keyspace/mod.ts";
+import {
+  type ChangeLog,
+  Keyspace,
+  LocalExpiries,
+  type TypeTable,
+} from "../keyspace/mod.ts";
 import { BufferPeaks } from "../monitoring/stats/buffer_peaks.ts";
 import { CommandLogs } from "../monitoring/stats/command_log.ts";
 import { KeySizes } from "../monitoring/stats/key_sizes.ts";
@@ -41,7 +46,6 @@ import { Notifications, PubSub } from "../pubsub/mod.ts";
 import { BlockedKeys } from "./changes/blocking.ts";
 import { Observers } from "./changes/observers/mod.ts";
 import { Outcomes } from "./changes/outcomes.ts";
-import { TouchedKeys } from "./changes/touched.ts";
 import { Tracking } from "./changes/tracking.ts";
 import { Watches } from "./changes/watch.ts";
 import { ClientEviction } from "./clients/client_eviction.ts";
@@ -161,7 +165,7 @@ export class Server implements Services, ServerFigures {
 
   // Changes of keys, and their readers.
   readonly outcomes = new Outcomes();
-  readonly touched: TouchedKeys;
+  readonly touched: ChangeLog;
   readonly watches: Watches;
   readonly blocking: BlockedKeys;
   readonly tracking: Tracking;
@@ -251,7 +255,8 @@ export class Server implements Services, ServerFigures {
     this.heapRoom = new HeapRoom(process, clock);
     const retained = this.retained = new RetainedMemory(this, this.memoryCheck);
 
-    this.touched = new TouchedKeys(core, () => this.lane.update());
+    this.touched = this.keyspace.changes;
+    this.touched.onChange = () => this.lane.update();
     this.watches = new Watches(core, this.touched, this.outcomes, retained.add);
     this.tracking = new Tracking({
       core,

@@ -1,5 +1,5 @@
 /** The operations of sets (types/table.ts). */
-import { addReadingKernel } from "../../commands/type_kernels";
+import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import {
   ENCODING_HASHTABLE,
@@ -18,7 +18,16 @@ import {
 } from "../../rdb/layout";
 import { loaded, registerRdbType, registerType } from "../table";
 import { setCheck } from "./check";
-import { laneSmembers, laneSmismember, laneSrandmember } from "./lane";
+import {
+  laneSadd,
+  laneScard,
+  laneSismember,
+  laneSmembers,
+  laneSmismember,
+  laneSpop,
+  laneSrandmember,
+  laneSrem,
+} from "./lane";
 import { setDefrag } from "./defrag";
 import { setDigest } from "./digest";
 import { eachBegin, eachNext } from "./each";
@@ -114,6 +123,7 @@ function absorb(paged: u32, entry: u32): bool {
 
 export function registerSet(): void {
   const type = registerType<SetOperations>(TYPE_SET);
+  type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_SET;
   type.defrag = setDefrag;
   type.hasSizeClasses = true;
   type.savedFits = savedSetFits;
@@ -131,6 +141,11 @@ export function registerSet(): void {
   registerRdbType(TYPE_SET, RDB_SET_METADATA);
   registerRdbType(TYPE_SET, RDB_SET_LISTPACK_EX);
   registerRdbType(TYPE_SET, RDB_SET_TABLE_EX);
+  addWritingKernel("sadd", laneSadd);
+  addWritingKernel("srem", laneSrem);
+  addWritingKernel("spop", laneSpop);
+  addReadingKernel("scard", laneScard);
+  addReadingKernel("sismember", laneSismember);
   addReadingKernel("smembers", laneSmembers);
   addReadingKernel("smismember", laneSmismember);
   addReadingKernel("srandmember", laneSrandmember);

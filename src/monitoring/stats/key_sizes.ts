@@ -20,10 +20,6 @@ const CLASSES = 33;
 /** Of each database that has keys: by type, how many have a size of which class. */
 export type SizeCounts = ReadonlyMap<number, readonly Int32Array[]>;
 
-function keysInMemory({ x }: Core, db: number): number {
-  return (x.databaseKeys(db) >>> 0) + x.tierKeys(db);
-}
-
 /** One walk over the keys of all databases. */
 class Walk {
   readonly counts = new Map<number, readonly Int32Array[]>();
@@ -43,7 +39,7 @@ class Walk {
     const { x } = this.#core;
     if (this.#address === undefined) {
       while (
-        this.#db < this.#databases && keysInMemory(this.#core, this.#db) === 0
+        this.#db < this.#databases && this.#core.x.keysInMemory(this.#db) === 0
       ) {
         this.#db++;
       }
@@ -114,7 +110,7 @@ export class KeySizes {
   #isSmall(): boolean {
     let keys = 0;
     for (let db = 0; db < this.#databases; db++) {
-      keys += keysInMemory(this.#core, db);
+      keys += this.#core.x.keysInMemory(db);
     }
     return keys <= AT_ONCE_MAX;
   }

@@ -17,7 +17,7 @@ import type {
 } from "../../framework/services.ts";
 import type { Reply } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
-import type { TouchedKeys, TouchedListener } from "./touched.ts";
+import type { ChangeLog, TouchedListener } from "../../keyspace/mod.ts";
 import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Admission } from "../execution/admission.ts";
@@ -124,7 +124,7 @@ function nameOf(db: number, key: string): string {
 export class BlockedKeys implements Blocking, TouchedListener {
   readonly #services: Services;
   readonly #outcomes: Outcomes;
-  readonly #touched: TouchedKeys;
+  readonly #touched: ChangeLog;
   readonly #admission: Admission;
   readonly #executor: CommandLifecycle;
   /** By `db:key`, in the order in which they began to wait. */
@@ -141,7 +141,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
   constructor(
     services: Services,
     outcomes: Outcomes,
-    touched: TouchedKeys,
+    touched: ChangeLog,
     admission: Admission,
     executor: CommandLifecycle,
   ) {

@@ -8,7 +8,6 @@ import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import {
   type Core,
-  KERNEL_PING,
   LANE_READS as READS,
   LANE_SLOTS_SHIFT as SLOTS_SHIFT,
   LANE_WRITES as WRITES,
@@ -17,9 +16,9 @@ import type { CommandStats } from "../../monitoring/stats/stats.ts";
 import type { Services } from "../../framework/services.ts";
 import type { Admission } from "./admission.ts";
 import type { LaneUser } from "./admission_rule.ts";
-import type { TouchedKeys } from "../changes/touched.ts";
 import type { CommandSizes } from "./command_sizes.ts";
 import type { HotKeys } from "./hot_keys.ts";
+import type { ChangeLog } from "../../keyspace/mod.ts";
 
 /** Opens and closes the lane, and accounts for what ran in it. */
 export class Lane {
@@ -32,9 +31,10 @@ export class Lane {
   readonly #kernels: Uint8Array;
   readonly #services: Services;
   readonly #admission: Admission;
-  readonly #touched: TouchedKeys;
+  readonly #touched: ChangeLog;
   readonly #commandSizes: CommandSizes;
   readonly #hotKeys: HotKeys;
+  readonly #pingKernel: number;
   #mode = 0;
   /** The mode for clients that a replica sends to its master. */
   #redirectedMode = 0;
@@ -50,7 +50,7 @@ export class Lane {
   constructor(
     services: Services,
     admission: Admission,
-    touched: TouchedKeys,
+    touched: ChangeLog,
     commandSizes: CommandSizes,
     hotKeys: HotKeys,
   ) {
@@ -62,6 +62,7 @@ export class Lane {
     this.#hotKeys = hotKeys;
     this.#core = core;
     this.#report = core.x.laneReport() >>> 2;
+    this.#pingKernel = core.kernels.get("ping")!;
     this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
     this.#kernels = new Uint8Array(table.entries.length);
     for (const entry of table.entries) {
@@ -157,7 +158,7 @@ export class Lane {
   get toldOfData(): boolean {
     const { i32 } = this.#core;
     const ranOnlyLast = i32[this.#report + 2] !== 0;
-    return !ranOnlyLast || i32[this.#report + 1] !== KERNEL_PING;
+    return !ranOnlyLast || i32[this.#report + 1] !== this.#pingKernel;
   }
 
   /** Unread bytes of the input. */

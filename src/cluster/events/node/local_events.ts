@@ -6,8 +6,11 @@
 
 import { toBytes } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
-import type { EventClass, EventListener } from "../../../keyspace/mod.ts";
-import type { TouchedListener } from "../../../server/changes/touched.ts";
+import type {
+  EventClass,
+  EventListener,
+  TouchedListener,
+} from "../../../keyspace/mod.ts";
 import type { Links } from "../../bus/links.ts";
 import { SLOT_COUNT } from "../../../base/slot_ranges.ts";
 import type { ClusterView } from "../../topology/view.ts";
