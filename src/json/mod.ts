@@ -22,6 +22,7 @@ export {
   toInt64,
 } from "./number.ts";
 export {
+  CACHE_BYTES,
   CHARACTERS_A_STEP,
   PATH_LENGTH_MAX,
   TEXT_LENGTH_A_STEP,

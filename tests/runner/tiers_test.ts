@@ -103,7 +103,10 @@ const THROUGH_A_SERVER = {
   "src/scripting/node/": "unit/commands/scripting",
   "src/persistence/rdb/": "unit/persistence/rdb/load",
   "src/admin/otel/": "smoke/monitoring",
-  "src/cluster/queries/": "unit/types/time_series/multi/cluster",
+  "src/commands/": "unit/commands/pubsub",
+  "src/persistence/commands/": "unit/persistence/node/save",
+  "src/replication/commands/": "smoke/replication",
+  "src/cluster/commands/": "smoke/cluster",
 };
 
 Deno.test("the quick tier covers every subsystem", () => {

@@ -2,7 +2,7 @@
 
 import { type Config, option } from "../../config/mod.ts";
 import type { Exports } from "../../core/mod.ts";
-import { CACHE_BYTES } from "../../json/limits.ts";
+import { CACHE_BYTES } from "../../json/mod.ts";
 
 export const EXPORT_FORMAT = option.oneOf(
   "json-export-format",

@@ -243,6 +243,7 @@ export class TestServer {
     settings: Readonly<Record<string, string>> = {},
     files: Files = new DenoFiles(),
     build: "aikv_invariants" | "aikv" = "aikv_invariants",
+    subsystems: readonly Subsystem[] = SUBSYSTEMS,
   ): Promise<TestServer> {
     await leaveStartDirectory();
     const core = await Core.start(
@@ -252,7 +253,7 @@ export class TestServer {
       settings["cluster-enabled"] === "yes",
     );
     const tier = { "first-tier-size": chosenFirstTier() ?? "0" };
-    return new TestServer(core, { ...tier, ...settings }, files);
+    return new TestServer(core, { ...tier, ...settings }, files, subsystems);
   }
 
   connect(): TestClient {

@@ -4,28 +4,19 @@
  * the others reach the log because they change.
  */
 
-import { type Core, SCAN_NEW } from "../../../core/mod.ts";
-import { type Keyspace, OutOfMemory } from "../../../keyspace/mod.ts";
-import type { StoredKeys } from "../../../framework/services.ts";
+import { SCAN_NEW } from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import type { Services } from "../../../framework/services.ts";
 
 /** Keys that a step looks at. */
 const STEP_KEYS = 64;
 /** The most that is reported before the end, because the number of keys can change. */
 const UNFINISHED_FRACTION_MAX = 0.99;
 
-/** Parts of the server that a backfill uses. */
-export interface BackfillParts {
-  readonly core: Core;
-  readonly keyspace: Keyspace;
-  readonly engine:
-    | { readonly keys: { readonly stored: StoredKeys } }
-    | undefined;
-}
-
 /** Scans the keys in memory that the LSM store may not have, and then the store. */
 export class Backfill {
   hasSkippedBlocks = false;
-  readonly #parts: BackfillParts;
+  readonly #services: Services;
   readonly #db: number;
   /** Address of the subscription in the core. */
   readonly #address: number;
@@ -33,11 +24,11 @@ export class Backfill {
   #cursor = 0;
   #scannedKeys = 0;
 
-  constructor(parts: BackfillParts, db: number, address: number) {
-    this.#parts = parts;
+  constructor(services: Services, db: number, address: number) {
+    this.#services = services;
     this.#db = db;
     this.#address = address;
-    if (parts.keyspace.size(db) === 0) this.#leaveMemory();
+    if (services.keyspace.size(db) === 0) this.#leaveMemory();
   }
 
   get isDone(): boolean {
@@ -46,7 +37,7 @@ export class Backfill {
 
   get fraction(): number {
     if (this.isDone) return 1;
-    const keys = Math.max(1, this.#parts.keyspace.size(this.#db));
+    const keys = Math.max(1, this.#services.keyspace.size(this.#db));
     return Math.min(this.#scannedKeys / keys, UNFINISHED_FRACTION_MAX);
   }
 
@@ -57,7 +48,7 @@ export class Backfill {
   }
 
   #stepInMemory(): void {
-    const { core: { x }, engine, keyspace } = this.#parts;
+    const { core: { x }, engine, keyspace } = this.#services;
     const flags = engine === undefined ? 0 : SCAN_NEW;
     const next = x.scanRun(this.#db, this.#cursor, STEP_KEYS, flags);
     keyspace.need(x.observedAppendEmitted(this.#address));
@@ -67,12 +58,12 @@ export class Backfill {
   }
 
   #leaveMemory(): void {
-    const hasStore = this.#parts.engine?.keys.stored.has(this.#db) === true;
+    const hasStore = this.#services.engine?.keys.stored.has(this.#db) === true;
     this.#phase = hasStore ? "store" : "done";
   }
 
   #stepInStore(): void {
-    const { core: { x }, engine } = this.#parts;
+    const { core: { x }, engine } = this.#services;
     const { next, looked, isPartial } = engine!.keys.stored.visit(
       this.#db,
       this.#cursor,

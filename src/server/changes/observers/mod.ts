@@ -7,21 +7,16 @@
 import { OBSERVER_STATE_BYTES_MAX } from "../../../base/limits.ts";
 import { lengthOf, type Pieces } from "../../../base/pieces.ts";
 import type {
-  DiskEngine,
   KeyObserver,
   KeySelection,
   KeySubscription,
   ObserverControl,
+  Services,
 } from "../../../framework/services.ts";
 import { READER_OBSERVERS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { decodeState, encodeState } from "./saved_state.ts";
-import { Subscription, type SubscriptionParts } from "./subscription.ts";
-
-/** Parts of the server that the observers use. */
-export interface ObserverParts extends SubscriptionParts {
-  readonly engine: DiskEngine | undefined;
-}
+import { Subscription } from "./subscription.ts";
 
 /**
  * The stage of a load. During `snapshot` nothing is logged or reported. During `log`,
@@ -31,7 +26,7 @@ type LoadStage = "snapshot" | "log" | undefined;
 
 /** The subscriptions of a server. */
 export class Observers implements ObserverControl {
-  readonly #parts: ObserverParts;
+  readonly #services: Services;
   /** By the IDs that the log uses, which are never reused. */
   readonly #subscriptions = new Map<number, Subscription>();
   /** Those that leave out the keys that existed. */
@@ -40,8 +35,8 @@ export class Observers implements ObserverControl {
   #loadStage: LoadStage = undefined;
   #isDraining = false;
 
-  constructor(parts: ObserverParts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   subscribe(
@@ -53,7 +48,7 @@ export class Observers implements ObserverControl {
       if (other.name === name) throw new Error(`two key observers are ${name}`);
     }
     const id = ++this.#lastId;
-    const own = new Subscription(this.#parts, id, name, selection, observer);
+    const own = new Subscription(this.#services, id, name, selection, observer);
     this.#subscriptions.set(id, own);
     if (selection.skipsBackfill) this.#selective.add(own);
     if (this.#loadStage === undefined) own.resume(selection.skipsBackfill);
@@ -64,7 +59,7 @@ export class Observers implements ObserverControl {
       },
       finishBackfill: () => this.#finishBackfill(id),
       advance: (isTimeUp) =>
-        this.#advance(own, this.#parts.clock.monotonicMs(), isTimeUp),
+        this.#advance(own, this.#services.clock.monotonicMs(), isTimeUp),
       rescan: () => own.rescan(),
       close: () => this.#close(id),
     };
@@ -77,7 +72,7 @@ export class Observers implements ObserverControl {
     this.#selective.delete(subscription);
     this.#subscriptions.delete(id);
     if (this.#subscriptions.size === 0) {
-      this.#parts.core.x.changeLogRelease(READER_OBSERVERS);
+      this.#services.core.x.changeLogRelease(READER_OBSERVERS);
     }
     this.#updateLogging();
   }
@@ -88,7 +83,7 @@ export class Observers implements ObserverControl {
   }
 
   #updateLogging(): void {
-    this.#parts.core.x.changeLogListen(READER_OBSERVERS, this.#isLogging);
+    this.#services.core.x.changeLogListen(READER_OBSERVERS, this.#isLogging);
   }
 
   // ---------------------------------------------------------------- draining
@@ -96,11 +91,11 @@ export class Observers implements ObserverControl {
   /** Drains after a command or a turn, unless its changes may still be rolled back. */
   settle(): void {
     if (this.#subscriptions.size === 0) return;
-    if (this.#parts.core.x.undoIsOpen() === 0) this.drain();
+    if (this.#services.core.x.undoIsOpen() === 0) this.drain();
   }
 
   drain(): void {
-    const { core: { x }, engine } = this.#parts;
+    const { core: { x }, engine } = this.#services;
     if (
       !this.#isLogging || this.#isDraining ||
       !x.changeLogIsPending(READER_OBSERVERS)
@@ -119,7 +114,7 @@ export class Observers implements ObserverControl {
   }
 
   #reportAll(): void {
-    const { core: { x }, keyspace: { changes } } = this.#parts;
+    const { core: { x }, keyspace: { changes } } = this.#services;
     const subscriptions = this.#subscriptions;
     if (x.subscriptionsHaveResets()) {
       for (const each of subscriptions.values()) each.followReset();
@@ -139,7 +134,7 @@ export class Observers implements ObserverControl {
   /** A time slice of the cron: retries and backfills, oldest first. True while there is more. */
   work(isTimeUp: () => boolean): boolean {
     if (!this.#isLogging) return false;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#services.clock.monotonicMs();
     this.drain();
     for (const each of this.#subscriptions.values()) {
       if (this.#advance(each, nowMs, isTimeUp)) return true;
@@ -176,7 +171,7 @@ export class Observers implements ObserverControl {
   // ------------------------------------------------------ saving and loading
 
   #keyCount(): number {
-    const { keyspace } = this.#parts;
+    const { keyspace } = this.#services;
     let count = 0;
     for (let db = 0; db < keyspace.databases; db++) count += keyspace.size(db);
     return count;
@@ -201,7 +196,7 @@ export class Observers implements ObserverControl {
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
     }
-    this.#parts.log.storage.warning(
+    this.#services.log.storage.warning(
       `The state of ${each.name} is too large to save; it is rebuilt when this snapshot is loaded`,
     );
     return undefined;
@@ -210,7 +205,7 @@ export class Observers implements ObserverControl {
   /** All data is about to be loaded, or loaded again. `endLoad` follows. */
   beginLoad(): void {
     for (const each of this.#subscriptions.values()) each.suspend();
-    this.#parts.core.x.changeLogRelease(READER_OBSERVERS);
+    this.#services.core.x.changeLogRelease(READER_OBSERVERS);
     this.#loadStage = "snapshot";
     this.#updateLogging();
   }
@@ -229,7 +224,7 @@ export class Observers implements ObserverControl {
       if (identity === undefined) continue;
       const state = isOfData ? saved.states.get(identity) : undefined;
       if (state !== undefined && each.restore(state)) continue;
-      this.#parts.log.storage.notice(
+      this.#services.log.storage.notice(
         `The snapshot has no usable state of ${each.name}; rebuilding it`,
       );
     }

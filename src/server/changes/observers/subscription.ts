@@ -10,21 +10,15 @@ import type {
   KeyObserver,
   KeySelection,
   ObserverFailure,
+  Services,
 } from "../../../framework/services.ts";
 import { type Core, RESET_NONE, RESET_RESCAN } from "../../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../../keyspace/mod.ts";
-import type { Logs } from "../../../monitoring/log/log.ts";
-import { Backfill, type BackfillParts } from "./backfill.ts";
+import { Backfill } from "./backfill.ts";
 
 /** A backfill waits while this many keys have failed, so that it does not add to them. */
 const BACKFILL_FAILED_KEYS_MAX = OBSERVER_FAILED_KEYS_MAX / 16;
 const TYPE_NUMBER_MAX = 255;
-
-/** Parts of the server that a subscription uses. */
-export interface SubscriptionParts extends BackfillParts {
-  readonly clock: { monotonicMs(): number };
-  readonly log: Logs;
-}
 
 const FAILURE_TEXTS: Readonly<Record<ObserverFailure, string>> = {
   memory: "there is no memory for them",
@@ -71,7 +65,7 @@ function assertValid(selection: KeySelection, databases: number): void {
 /** Passes the keys of the log to an observer, and keeps track of those that it lacks. */
 export class Subscription {
   readonly name: string;
-  readonly #parts: SubscriptionParts;
+  readonly #services: Services;
   readonly #selection: KeySelection;
   readonly #observer: KeyObserver;
   readonly #address: number;
@@ -91,24 +85,24 @@ export class Subscription {
 
   /** The subscription begins suspended. Throws `OutOfMemory`. */
   constructor(
-    parts: SubscriptionParts,
+    services: Services,
     id: number,
     name: string,
     selection: KeySelection,
     observer: KeyObserver,
   ) {
-    assertValid(selection, parts.keyspace.databases);
+    assertValid(selection, services.keyspace.databases);
     this.name = name;
-    this.#parts = parts;
+    this.#services = services;
     this.#selection = selection;
     this.#observer = observer;
-    this.#address = createFilter(parts.core, id, selection);
+    this.#address = createFilter(services.core, id, selection);
     this.#takeReset();
   }
 
   /** Frees the filter. */
   close(): void {
-    this.#parts.core.x.subscriptionFree(this.#address);
+    this.#services.core.x.subscriptionFree(this.#address);
   }
 
   get progress(): BackfillProgress {
@@ -123,7 +117,7 @@ export class Subscription {
   // ----------------------------------------------------------------- changes
 
   #takeReset(): number {
-    return this.#parts.core.x.subscriptionTakeReset(this.#address);
+    return this.#services.core.x.subscriptionTakeReset(this.#address);
   }
 
   /** Empties the observer if its whole database has changed. */
@@ -147,13 +141,13 @@ export class Subscription {
 
   #startBackfill(): void {
     const { db } = this.#selection;
-    this.#backfill = new Backfill(this.#parts, db, this.#address);
+    this.#backfill = new Backfill(this.#services, db, this.#address);
   }
 
   /** Reads a key of the log and reports it. `isUndone`: its change was rolled back. */
   report(keyPtr: number, keyLength: number, isUndone: boolean): void {
     if (this.#isSuspended) return;
-    const { core } = this.#parts;
+    const { core } = this.#services;
     const key = core.text(keyPtr, keyLength);
     try {
       const entry = this.#staysLeftOut(key, isUndone)
@@ -175,7 +169,7 @@ export class Subscription {
       return false;
     }
     const hadKeys = this.#hadKeys;
-    if (!isUndone && !this.#parts.core.x.observedIsTentative()) {
+    if (!isUndone && !this.#services.core.x.observedIsTentative()) {
       hadKeys.delete(key);
       return false;
     }
@@ -192,7 +186,7 @@ export class Subscription {
 
   #noteFailure(failure: ObserverFailure): void {
     if (this.#failure === undefined) {
-      this.#parts.log.storage.warning(
+      this.#services.log.storage.warning(
         `Keys are missing from ${this.name}, because ${
           FAILURE_TEXTS[failure]
         }. Its queries fail until it is complete.`,
@@ -209,7 +203,7 @@ export class Subscription {
   }
 
   #retryMs(): number {
-    return this.#parts.clock.monotonicMs() + OBSERVER_RETRY_MS;
+    return this.#services.clock.monotonicMs() + OBSERVER_RETRY_MS;
   }
 
   // --------------------------------------------------------- background work
@@ -220,7 +214,7 @@ export class Subscription {
    */
   retryFailed(nowMs: number, drain: () => void): boolean {
     if (this.#failed.size === 0 || nowMs < this.#retryKeysMs) return false;
-    const { core } = this.#parts;
+    const { core } = this.#services;
     const [key] = this.#failed;
     const ptr = core.putText(key);
     if (ptr !== 0) core.x.observedAppend(this.#address, ptr, key.length);
@@ -235,7 +229,7 @@ export class Subscription {
   noteRecovery(): void {
     if (this.#failure === undefined || !this.progress.isComplete) return;
     this.#failure = undefined;
-    this.#parts.log.storage.notice(`All keys are in ${this.name} again`);
+    this.#services.log.storage.notice(`All keys are in ${this.name} again`);
   }
 
   /** Logs some keys of the backfill; a drain follows. False if it has ended or must wait. */

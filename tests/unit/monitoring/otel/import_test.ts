@@ -12,7 +12,7 @@ function* sourcesBelow(folder: string): Generator<string> {
 
 Deno.test("nothing of OpenTelemetry is loaded before somebody wants it", () => {
   const found = [...sourcesBelow(SRC)]
-    .filter((path) => !path.startsWith(`${SRC}monitoring/otel/`))
+    .filter((path) => !path.startsWith(`${SRC}admin/otel/`))
     .flatMap((path) =>
       [
         ...Deno.readTextFileSync(path).matchAll(
@@ -20,5 +20,5 @@ Deno.test("nothing of OpenTelemetry is loaded before somebody wants it", () => {
         ),
       ].map(([text]) => `${path.slice(SRC.length)}: ${text}`)
     );
-  assert.deepEqual(found, ['bin/serve.ts: import("../monitoring/otel/mod.ts"']);
+  assert.deepEqual(found, ['bin/serve.ts: import("../admin/otel/mod.ts"']);
 });
