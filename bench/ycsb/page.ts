@@ -230,8 +230,6 @@ function targetsSection(targets: readonly Target[]): string {
   );
   return `## Targets
 
-AiKv was founded with these targets.
-
 ${markdownTable([["target", "result", "basis", "verdict"], ...rows])}
 
 ${targets.map(({ goal, method }) => `- **${goal}.** ${method}`).join("\n")}`;

@@ -95,7 +95,7 @@ function clusterRate({ cluster }: Results): Target {
         `${how}, a core per node`,
       );
       return [
-        finding(aikv.perSecond, `${how}, on this machine`),
+        finding(aikv.perSecond, `${how}, on one machine`),
         { ...projected, basis: "projected" },
       ];
     }),
