@@ -2,7 +2,7 @@
  * The loop of a thread that others give work: batch after batch while there is some,
  * asleep while there is none. Batches follow each other in microtasks, during which
  * no timer fires and no socket is polled; so the loop gives way after each slice of
- * work (docs/internals/decisions/0008).
+ * work (docs/internals/decisions/0012).
  */
 
 import type { Clock } from "../base/interfaces.ts";

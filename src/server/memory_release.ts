@@ -1,6 +1,6 @@
 /**
  * Returns unused memory to the operating system
- * (docs/internals/decisions/0066-releasing-memory.md).
+ * (docs/internals/decisions/0006-allocator-without-headers.md).
  */
 
 import type { ReleasePages } from "../base/interfaces.ts";

@@ -1,5 +1,5 @@
 /**
- * Scatter-gather over the shards of a cluster (decision 0081). Each request names the
+ * Scatter-gather over the shards of a cluster (decision 0080). Each request names the
  * slots that its shard is expected to have, its scope. A shard answers only if it has
  * exactly those throughout, so the replies cover every slot once.
  */

@@ -21,7 +21,7 @@ export const FORMATS = {
   journal: 1,
   /** A shard's record. */
   record: 1,
-  /** The search catalog in the store, and the commands that query a shard (decision 0081). */
+  /** The search catalog in the store, and the commands that query a shard (decision 0080). */
   search: 1,
   /** The store's keys, and the log of a `file:` store. */
   store: 1,

@@ -1,6 +1,6 @@
 /**
  * How much of the store is live data, for the limit on disk use
- * (docs/internals/decisions/0065-disk-limit.md). It is the size of all tables minus the
+ * (docs/internals/decisions/0063-reclaiming-space.md). It is the size of all tables minus the
  * garbage that those above the last level cause (garbage.ts). Each new table is measured
  * once, and the outputs of a compaction inherit the garbage that it has not removed.
  */

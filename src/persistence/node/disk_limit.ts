@@ -1,5 +1,5 @@
 /**
- * `lsm-max-disk` (docs/internals/decisions/0065-disk-limit.md). Two figures are
+ * `lsm-max-disk` (docs/internals/decisions/0063-reclaiming-space.md). Two figures are
  * controlled separately: live data, by evicting keys or refusing writes, and the size of
  * the files, by compacting and by making writers wait for that.
  */

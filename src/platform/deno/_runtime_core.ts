@@ -1,6 +1,6 @@
 /** Inner calls of the runtime, which are used where they exist. Each use has a fallback. */
 
-/** The calls with which streams bypass `Deno.Conn` (docs/internals/decisions/0005). */
+/** The calls with which streams bypass `Deno.Conn` (docs/internals/decisions/0012). */
 export interface RuntimeCore {
   read(resource: number, bytes: Uint8Array): Promise<number>;
   write(resource: number, bytes: Uint8Array): Promise<number>;

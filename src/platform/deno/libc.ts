@@ -1,6 +1,6 @@
 /**
  * The system calls that Deno lacks, bound from libc
- * (docs/internals/decisions/0064-reads-that-do-not-block.md, 0066-releasing-memory.md,
+ * (docs/internals/decisions/0064-reads-that-do-not-block.md, 0006,
  * 0071-a-reactor.md).
  *
  * Importing this module revokes the process's FFI permission, so only an entry point

@@ -1,6 +1,6 @@
 /**
  * The catalog of a cluster: one value in the cluster store, which every node follows and
- * any node changes by compare-and-swap (decision 0081).
+ * any node changes by compare-and-swap (decision 0080).
  */
 
 import { StoreError } from "../../cluster/metadata_store/store.ts";

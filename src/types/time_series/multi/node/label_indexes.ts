@@ -23,7 +23,7 @@ const INCOMPLETE =
   "ERR TSDB: the label index is incomplete, because keys could not be read or memory is short";
 const LOADING = "LOADING Redis is loading the dataset in memory";
 
-/** The shards of a cluster, as queries by labels use them (decision 0081). */
+/** The shards of a cluster, as queries by labels use them (decision 0080). */
 export interface SeriesShards {
   /** Whether other nodes have some of the keys. */
   readonly areNeeded: boolean;
