@@ -6,7 +6,13 @@
 
 // The first imports, so that no other module runs with the FFI permission.
 import { earlyThreads } from "./platform/deno/early_threads.ts";
-import { cachedRead, releasePages, socketCalls } from "./platform/deno/libc.ts";
+import {
+  cachedRead,
+  monotonicMs,
+  releasePages,
+  socketCalls,
+} from "./platform/deno/libc.ts";
+import { SystemClock } from "./platform/clock.ts";
 import { DenoFiles } from "./platform/deno/files.ts";
 import { denoPlatform } from "./platform/deno/mod.ts";
 import { openReactor } from "./platform/deno/sockets.ts";
@@ -25,6 +31,7 @@ if (import.meta.main) {
   const { serve } = await import("./bin/serve.ts").catch(explainMissingBuild);
   await serve({
     ...denoPlatform,
+    clock: new SystemClock(monotonicMs),
     files: new DenoFiles(cachedRead),
     releasePages,
     openReactor: () => openReactor(socketCalls),

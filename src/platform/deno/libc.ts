@@ -1,5 +1,5 @@
 /**
- * The system calls that Deno lacks, bound from libc
+ * The system calls that Deno lacks or makes slowly, bound from libc
  * (docs/internals/decisions/0064-reads-that-do-not-block.md, 0006,
  * 0071-a-reactor.md).
  *
@@ -20,6 +20,9 @@ const MADV_DONTNEED = 4;
 /** A multiple of each page size that Linux uses on x86-64 and ARM64: 4, 16 and 64 KiB. */
 const WASM_PAGE_BYTES = 64 * 1024;
 
+/** The clock behind `performance.now`. */
+const CLOCK_MONOTONIC = 1;
+
 const SYMBOLS = {
   ...SOCKET_SYMBOLS,
   preadv2: {
@@ -27,6 +30,7 @@ const SYMBOLS = {
     result: "i32",
   },
   madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
+  clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
 } as const;
 
 type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
@@ -34,6 +38,7 @@ type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
 /** The bound calls; absent where they are not available. */
 interface SystemCalls {
   readonly cachedRead?: CachedRead;
+  readonly monotonicMs?: () => number;
   readonly releasePages?: ReleasePages;
   readonly socketCalls?: SocketCalls;
 }
@@ -75,12 +80,25 @@ function bindReleasePages({ madvise }: Symbols): ReleasePages {
   };
 }
 
+/** `performance.now`, with the same origin, at less than half of its cost. */
+function bindMonotonicMs({ clock_gettime }: Symbols): () => number {
+  // A little-endian `struct timespec`: i64 seconds, i64 nanoseconds.
+  const time = new Uint32Array(4);
+  const sinceBootMs = (): number => {
+    clock_gettime(CLOCK_MONOTONIC, time);
+    return time[0] * 1e3 + time[2] / 1e6;
+  };
+  const originMs = sinceBootMs() - performance.now();
+  return () => sinceBootMs() - originMs;
+}
+
 function bindAndRevoke(): SystemCalls {
   try {
     if (Deno.build.os !== "linux") return {};
     const { symbols } = Deno.dlopen(LIBRARY, SYMBOLS);
     return {
       cachedRead: bindCachedRead(symbols),
+      monotonicMs: bindMonotonicMs(symbols),
       releasePages: bindReleasePages(symbols),
       socketCalls: new SocketCalls(symbols),
     };
@@ -96,6 +114,8 @@ const calls: SystemCalls = bindAndRevoke();
 
 /** Undefined where `preadv2` is not available. */
 export const cachedRead: CachedRead | undefined = calls.cachedRead;
+/** Undefined where libc is not bound. */
+export const monotonicMs: (() => number) | undefined = calls.monotonicMs;
 /** Undefined where `madvise` is not available. */
 export const releasePages: ReleasePages | undefined = calls.releasePages;
 /** Undefined where `epoll` is not available. */

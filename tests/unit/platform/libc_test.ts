@@ -106,6 +106,22 @@ Deno.test("without the FFI permission, no pages are released", async () => {
   ]);
 });
 
+Deno.test({
+  name: "the bound clock runs as performance.now does",
+  ignore: Deno.build.os !== "linux",
+  async fn() {
+    const program = `
+      import { monotonicMs } from "${SOURCE}libc.ts";
+      const read = () => [performance.now(), monotonicMs(), performance.now()];
+      const first = read();
+      await new Promise((resolve) => setTimeout(resolve, 1100));
+      console.log(JSON.stringify(read().map((ms, i) => ms - first[2 - i])));
+    `;
+    const [least, bound, most] = await run("--allow-ffi", program);
+    assert(least - 0.01 <= bound && bound <= most + 0.01, `${bound} ms`);
+  },
+});
+
 Deno.test("only the start of I/O threads precedes the revocation of FFI, in any thread", () => {
   const importsOf = (path: string) =>
     [
