@@ -5,6 +5,7 @@ import { COMMAND_TABLE } from "../../src/composition/mod.ts";
 import { SEED_DEFAULT, SeededRandom } from "../_support/random.ts";
 import { entryOf, withoutBlocking } from "../unit/types/suite/_commands.ts";
 import { times } from "../unit/types/suite/_fixture.ts";
+import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
 import { LocalNode } from "../unit/types/suite/_node.ts";
 import { CHOICES } from "./_configuration.ts";
 import { DIALOGUES } from "./_dialogues.ts";
@@ -70,6 +71,10 @@ Deno.test("every command that is not excluded gets arguments with which it succe
       const calls = random.shuffle(topic.makers).map((make) => make(draw));
       if (!calls.some((call) => missing.has(nameOf(call)))) continue;
       node.run("RPUSH", "list:{a}0", "1");
+      // The last round may have undone it, as HIMPORT DISCARD does.
+      for (const { setUp = [] } of FIXTURES) {
+        setUp.forEach((one) => node.send(one));
+      }
       for (const command of topic.populate(draw)) node.send(command);
       for (const call of calls) {
         const replies = withoutBlocking(call).map((one) => node.send(one));
