@@ -212,17 +212,18 @@ export class Call {
   }
 
   /**
-   * Removes members past their time from a set of which a writing command makes
-   * something else. Others are sent the command, and to them all members count.
+   * `#noted` for a value of which a writing command makes something else. A set loses its
+   * expired members first: others are sent the command, and to them all members count.
    */
-  #withoutExpired(entry: number): number {
-    const { keyspace } = this;
-    const isSource = (this.entry.flagBits & FLAG_BITS.write) !== 0 &&
-      entry !== 0 &&
-      this.#typeOf(entry).expiringElements?.areRemovedBeforeWrites;
-    return isSource && keyspace.expireFields(this.db, entry, Infinity)
-      ? 0
-      : entry;
+  #asSource(index: number, entry: number): number {
+    const type = this.#typeOf(entry);
+    if (
+      type.expiringElements?.areRemovedBeforeWrites &&
+      this.keyspace.expireFields(this.db, entry, Infinity)
+    ) return 0;
+    if (this.isReplay) return this.#asMasterHas(index, entry);
+    if (type.changesUncounted) this.x.entryChanged(this.db, entry);
+    return entry;
   }
 
   #typeOf(entry: number): TypeTraits {
@@ -231,12 +232,15 @@ export class Call {
 
   /** The entry that is read at this argument, or 0. */
   lookupRead(index: number): number {
-    const entry = this.#withoutExpired(this.keyspace.lookupRead(
+    const entry = this.keyspace.lookupRead(
       this.db,
       this.core.argPtr(index),
       this.core.argLength(index),
-    ));
-    return this.isReplay ? this.#asMasterHas(index, entry) : this.#noted(entry);
+    );
+    if (entry !== 0 && (this.entry.flagBits & FLAG_BITS.write) !== 0) {
+      return this.#asSource(index, entry);
+    }
+    return this.isReplay ? this.#asMasterHas(index, entry) : entry;
   }
 
   /** The entry a writing command sees at this argument, or 0. */

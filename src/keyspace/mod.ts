@@ -235,6 +235,7 @@ export class Keyspace {
     if (old === ABSENT || this.#listeners.size === 0) return;
     const { x } = this.core;
     this.notify("overwritten", "overwritten", db, keyPtr, keyLength);
+    if (!this.#isWanted("type_changed")) return;
     if (x.entryType(x.find(db, keyPtr, keyLength)) === old) return;
     this.notify("type_changed", "type_changed", db, keyPtr, keyLength);
   }

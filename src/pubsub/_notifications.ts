@@ -51,6 +51,8 @@ function withLength(text: string): string {
 export class Notifications implements EventListener {
   readonly #keyspace: EventSource;
   readonly #pubsub: Channels;
+  /** By event and database. A name that is built anew would have to be hashed anew. */
+  readonly #eventChannels = new Map<string, string[]>();
   #bits = 0;
   #isListening = false;
 
@@ -105,9 +107,15 @@ export class Notifications implements EventListener {
       this.#pubsub.notify(`__keyspace@${db}__:${key}`, event);
     }
     if ((bits & KeyspaceEvent.KEYEVENT) !== 0) {
-      this.#pubsub.notify(`__keyevent@${db}__:${event}`, key);
+      this.#pubsub.notify(this.#eventChannel(event, db), key);
     }
     if (fields.length > 0) this.#announceFields(event, db, key, fields);
+  }
+
+  #eventChannel(event: string, db: number): string {
+    let channels = this.#eventChannels.get(event);
+    if (channels === undefined) this.#eventChannels.set(event, channels = []);
+    return channels[db] ??= `__keyevent@${db}__:${event}`;
   }
 
   #announceFields(

@@ -216,17 +216,21 @@ export class ScriptCaller implements ScriptHost {
     // The script's slot is known now, if it was not before.
     if (this.#mode === 0 && state.slot >= 0) this.#openLane();
     if ((flagBits & WRITE) !== 0) state.hasWritten = true;
-    const { effects, executor, tracking } = this.#server;
+    const { executor, tracking } = this.#server;
     const { db } = client;
-    const execute = () => executor.execute(client, entry!);
-    if (state.audience === "both") execute();
-    else effects.limit(state.audience, execute);
+    if (state.audience === "both") executor.execute(client, entry!);
+    else this.#executeFor(state.audience, entry!);
     if (tracking.isActive) tracking.remember(state.caller, entry!);
     if (client.db !== db) {
       state.db = client.db;
       this.core.x.laneMode(client.db, this.#mode);
     }
     return undefined;
+  }
+
+  #executeFor(audience: Audience | "nobody", entry: CommandEntry): void {
+    const { effects, executor } = this.#server;
+    effects.limit(audience, () => executor.execute(this.client, entry));
   }
 
   /** Whether a refusal ends the script, which is then run again in another way. */

@@ -29,7 +29,7 @@ type Occasion =
   | "woken"
   | "exec"
   | "script"
-  | "replayed script";
+  | "replayed";
 
 /** For each user of the lane, the values of `closesLane` that concern it. */
 const CLOSED_BY: Record<LaneUser, readonly LaneUser[]> = {
@@ -46,6 +46,8 @@ export class Admission {
   #inForce: readonly AdmissionRule[] = [];
   /** Those of them that close the lane, which asks whenever a client blocks or watches. */
   #closing: readonly AdmissionRule[] = [];
+  /** One of them takes part in the load stage. */
+  #loads = false;
   /** Checks by command ID, made when first needed, and dropped when a rule comes or goes. */
   #checks: Record<Occasion, AnyCheck[][]> = noChecks();
 
@@ -75,6 +77,7 @@ export class Admission {
     if (isSame) return;
     this.#inForce = now;
     this.#closing = now.filter((rule) => rule.closesLane !== undefined);
+    this.#loads = now.some((rule) => rule.load !== undefined);
     this.#checks = noChecks();
   }
 
@@ -94,11 +97,14 @@ export class Admission {
     const checks = this.#isOrdinary(client, entry)
       ? this.#checks.ordinary[entry.id] ??= this.#checksOf("ordinary", entry)
       : this.#checks.client[entry.id] ??= this.#checksOf("client", entry);
-    return firstVerdict(checks, client, entry, NO_SCRIPT);
+    return checks.length === 0
+      ? undefined
+      : firstVerdict(checks, client, entry, NO_SCRIPT);
   }
 
   /** The verdict on an admitted command that is about to run, and needs its keys now. */
   forLoad(client: Client, entry: CommandEntry): Verdict {
+    if (!this.#loads) return undefined;
     const checks = this.#checks.load[entry.id] ??= this.#checksOf(
       "load",
       entry,
@@ -108,12 +114,12 @@ export class Admission {
 
   /** Whether a blocked command must stay blocked for now, although its key is ready. */
   holdsWoken(client: Client, entry: CommandEntry): boolean {
-    return this.#find("holdsWoken", client, entry, NO_SCRIPT) !== undefined;
+    return this.#find("holdsWoken", client, entry) !== undefined;
   }
 
   /** The verdict on a command that has been blocked: its user may have lost permissions. */
   forWoken(client: Client, entry: CommandEntry): Verdict {
-    return this.#find("woken", client, entry, NO_SCRIPT);
+    return this.#find("woken", client, entry);
   }
 
   /** The error if EXEC may not run a command that was queued. */
@@ -131,8 +137,10 @@ export class Admission {
     entry: CommandEntry,
     script: ScriptRights,
   ): string | undefined {
-    const occasion = script.isReplay ? "replayed script" : "script";
-    return this.#find(occasion, client, entry, script) as string | undefined;
+    const checks = script.isReplay
+      ? this.#checks.replayed[entry.id] ??= this.#checksOf("replayed", entry)
+      : this.#checks.script[entry.id] ??= this.#checksOf("script", entry);
+    return firstVerdict(checks, client, entry, script) as string | undefined;
   }
 
   /** The flags of a command; for EXEC, of all that it would run; for a script, those it declares. */
@@ -143,17 +151,13 @@ export class Admission {
       : this.#services.scripting!.flagsOf(entry);
   }
 
-  #find(
-    occasion: Occasion,
-    client: Client,
-    entry: CommandEntry,
-    script: ScriptRights,
-  ): Verdict {
+  /** For the rare occasions: a lookup by name is slow. */
+  #find(occasion: Occasion, client: Client, entry: CommandEntry): Verdict {
     const checks = this.#checks[occasion][entry.id] ??= this.#checksOf(
       occasion,
       entry,
     );
-    return firstVerdict(checks, client, entry, script);
+    return firstVerdict(checks, client, entry, NO_SCRIPT);
   }
 
   #checksOf(occasion: Occasion, entry: CommandEntry): AnyCheck[] {
@@ -170,7 +174,7 @@ function checkOf(
   switch (occasion) {
     case "ordinary":
       return rule.sparesOrdinary ? undefined : rule.client;
-    case "replayed script":
+    case "replayed":
       return rule.phase === "request" ? rule.script : undefined;
     default:
       return rule[occasion];
@@ -212,6 +216,6 @@ function noChecks(): Record<Occasion, AnyCheck[][]> {
     woken: [],
     exec: [],
     script: [],
-    "replayed script": [],
+    replayed: [],
   };
 }

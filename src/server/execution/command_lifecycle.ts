@@ -159,26 +159,30 @@ export class CommandLifecycle implements Executor {
       return false;
     }
     if (this.#tracking.isActive) this.#tracking.limitTable();
-    if (!this.#passes(client, entry, verdict)) return false;
-    if (!client.queues(entry)) return true;
-    this.queue(client, entry);
+    if (verdict !== undefined) this.#holdBack(client, entry, verdict);
+    else if (client.queues(entry)) this.queue(client, entry);
+    else return true;
     return false;
   }
 
   /** Whether the command's keys can be used without waiting. */
   #load(client: Client, entry: CommandEntry): boolean {
-    return this.#passes(client, entry, this.#admission.forLoad(client, entry));
+    const verdict = this.#admission.forLoad(client, entry);
+    if (verdict !== undefined) this.#holdBack(client, entry, verdict);
+    return verdict === undefined;
   }
 
-  /** Carries out a verdict; true if the command goes on to the next stage. */
-  #passes(client: Client, entry: CommandEntry, verdict: Verdict): boolean {
-    if (verdict === undefined) return true;
+  /** Rejects or postpones the command. */
+  #holdBack(
+    client: Client,
+    entry: CommandEntry,
+    verdict: NonNullable<Verdict>,
+  ): void {
     if (typeof verdict === "string") {
       this.rejections.reject(client, entry, verdict);
     } else if (verdict.countsTowardsTimeout) {
       this.#postponeWithinTimeout(client, entry, verdict);
     } else this.postpone(client, entry, verdict);
-    return false;
   }
 
   /** Adds the command to the client's transaction. */
@@ -243,12 +247,32 @@ export class CommandLifecycle implements Executor {
     context: Context = client.context,
     handler: Handler = this.#handlers[entry.id],
   ): void {
-    const { call } = this;
+    const { accounting, call } = this;
+    const { kind } = context;
     const outer = call.context;
     call.context = context;
     call.become(client, entry);
     call.nowMs = this.#turns.nowMs;
-    const replyStart = this.#begin(context, client, entry);
+
+    // Prepare the reply and the effects.
+    let replyStart = 0;
+    if (kind === "request" || kind === "resumed") {
+      applyReplyMode(this.#services.core, client);
+      client.port.beginReply();
+      this.#tracking.begin(client);
+      accounting.begin();
+    } else if (kind === "stream") accounting.begin();
+    else if (kind === "transaction") {
+      this.#services.effects.beginTransaction();
+      replyStart = accounting.outputBytes;
+    }
+    if (kind === "request" || kind === "stream") client.lastCommand = entry;
+    if (kind === "request") {
+      // Earlier effects of the fast lane belong to no transaction of this command.
+      this.#turns.closeEffects(client);
+      accounting.noteRequest(client, entry);
+    }
+
     const startMs = this.#times.start(context, client, entry, replyStart);
     // Kernels know nothing of the rules for replayed commands.
     if (context !== TRANSACTION || !this.#lane.runQueued(client, entry)) {
@@ -258,48 +282,6 @@ export class CommandLifecycle implements Executor {
       this.#finishLater(context, client, entry, startMs);
     } else this.#finish(context, client, entry, startMs, replyStart);
     call.context = outer;
-  }
-
-  /** Prepares the reply and the effects. Returns where the reply begins within that of EXEC. */
-  #begin({ kind }: Context, client: Client, entry: CommandEntry): number {
-    if (kind === "script" || kind === "log") return 0;
-    if (kind === "transaction") {
-      this.#services.effects.beginTransaction();
-      return this.accounting.outputBytes;
-    }
-    if (kind !== "resumed") client.lastCommand = entry;
-    if (kind !== "stream") {
-      applyReplyMode(this.#services.core, client);
-      client.port.beginReply();
-      this.#tracking.begin(client);
-    }
-    this.accounting.begin();
-    if (kind === "request") {
-      // Earlier effects of the fast lane belong to no transaction of this command.
-      this.#turns.closeEffects(client);
-      this.accounting.noteRequest(client, entry);
-    }
-    return 0;
-  }
-
-  /** The stages after the handler. */
-  #finish(
-    context: Context,
-    client: Client,
-    entry: CommandEntry,
-    startMs: number | undefined,
-    replyStart: number,
-  ): void {
-    const { kind } = context;
-    if (kind === "log") return;
-    const replyEnd = kind === "script" ? 0 : this.accounting.outputBytes;
-    const microseconds = this.#times.took(context, entry, startMs, replyEnd);
-    // The commands of a transaction or script have made the call theirs.
-    this.call.client = client;
-    this.call.entry = entry;
-    this.#account(context, client, entry, microseconds, replyStart, replyEnd);
-    this.#publish(context, client, entry);
-    this.#reply(context, client, startMs, microseconds);
   }
 
   /** A script takes long and has been suspended. The later stages follow when it ends. */
@@ -329,17 +311,29 @@ export class CommandLifecycle implements Executor {
     client.wait.add(rest);
   }
 
-  // ------------------------------------------------------------------ account
+  // ------------------------------------------------ account, publish and reply
 
-  #account(
-    { kind }: Context,
+  /** The stages after the handler. They are one method, since calls between them would cost more than they do. */
+  #finish(
+    context: Context,
     client: Client,
     entry: CommandEntry,
-    microseconds: number,
+    startMs: number | undefined,
     replyStart: number,
-    replyEnd: number,
   ): void {
-    const { accounting } = this;
+    const { kind } = context;
+    if (kind === "log") return;
+    const { accounting, call } = this;
+    const tracking = this.#tracking;
+    const turns = this.#turns;
+    // The commands of a transaction or script have made the call theirs.
+    call.client = client;
+    call.entry = entry;
+
+    // Account. A command that blocks counts when it ends, but monitors see it when it arrives.
+    const replyEnd = kind === "script" ? 0 : accounting.outputBytes;
+    const microseconds = this.#times.took(context, entry, startMs, replyEnd);
+    let hasArrived = kind !== "resumed";
     if (kind === "transaction") {
       accounting.noteOwn(client, entry, microseconds, replyEnd - replyStart);
     } else if (kind === "script" || kind === "stream") {
@@ -347,9 +341,27 @@ export class CommandLifecycle implements Executor {
     } else if (client.wait === undefined) {
       accounting.noteWhole(client, entry, microseconds, replyEnd);
       advanceReplyMode(client);
-    } else if (client.wait.state === "postponed") return;
-    // A command that blocks counts when it ends, but monitors see it when it arrives.
-    if (kind !== "resumed") accounting.tellMonitors(client, entry);
+    } else if (client.wait.state === "postponed") hasArrived = false;
+    if (hasArrived) accounting.tellMonitors(client, entry);
+
+    // Publish. A script does so when it has succeeded, and a stream when no transaction is open.
+    if (kind === "transaction") {
+      this.#services.effects.endTransaction();
+      if (tracking.isActive) tracking.afterNested(client, entry);
+    } else if (kind === "request" || kind === "resumed") {
+      const isAtomic = (entry.flagBits & ARBITRARY_KEYS) === 0;
+      turns.closeEffects(client, isAtomic || kind === "resumed");
+      if (tracking.isActive) tracking.afterCommand(client, entry);
+      tracking.isExecuting = false;
+    }
+
+    // Reply. The turn then serves the clients that the command has unblocked.
+    if (kind === "request") {
+      client.port.endReply();
+      if (client.closesAfterCommand) client.port.closeAfterReply();
+      turns.afterCommand(startMs, microseconds);
+    } else if (kind === "resumed") client.port.endReply();
+    else if (kind === "stream") turns.exclude(startMs!, microseconds);
   }
 
   #noteError(text: string): void {
@@ -359,39 +371,6 @@ export class CommandLifecycle implements Executor {
     if (!current?.isReplica) return;
     const name = current.lastCommand?.fullName ?? "<unknown>";
     noteUnexpectedError(services, "master", "replica", text, name);
-  }
-
-  // ------------------------------------------------------------------ publish
-
-  /** A script publishes when it has succeeded, and a stream when no transaction is open. */
-  #publish({ kind }: Context, client: Client, entry: CommandEntry): void {
-    const tracking = this.#tracking;
-    if (kind === "transaction") {
-      this.#services.effects.endTransaction();
-      if (tracking.isActive) tracking.afterNested(client, entry);
-    } else if (kind === "request" || kind === "resumed") {
-      const isAtomic = (entry.flagBits & ARBITRARY_KEYS) === 0;
-      this.#turns.closeEffects(client, isAtomic || kind === "resumed");
-      if (tracking.isActive) tracking.afterCommand(client, entry);
-      tracking.isExecuting = false;
-    }
-  }
-
-  // -------------------------------------------------------------------- reply
-
-  /** Ends the reply. The turn then serves the clients that the command has unblocked. */
-  #reply(
-    { kind }: Context,
-    client: Client,
-    startMs: number | undefined,
-    microseconds: number,
-  ): void {
-    if (kind === "request") {
-      client.port.endReply();
-      if (client.closesAfterCommand) client.port.closeAfterReply();
-      this.#turns.afterCommand(startMs, microseconds);
-    } else if (kind === "resumed") client.port.endReply();
-    else if (kind === "stream") this.#turns.exclude(startMs!, microseconds);
   }
 
   /** Replies for a command whose wait has ended without a result. */

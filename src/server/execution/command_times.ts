@@ -79,12 +79,22 @@ export class CommandTimes {
     entry: CommandEntry,
     replyStart: number,
   ): number | undefined {
+    if (kind !== "request") {
+      return this.#startOther(kind, client, entry, replyStart);
+    }
+    return !this.#turns.isTimed && this.#isPredictable(entry)
+      ? undefined
+      : this.#turns.commandStartMs();
+  }
+
+  #startOther(
+    kind: Context["kind"],
+    client: Client,
+    entry: CommandEntry,
+    replyStart: number,
+  ): number | undefined {
     const turns = this.#turns;
     switch (kind) {
-      case "request":
-        return !turns.isTimed && this.#isPredictable(entry)
-          ? undefined
-          : turns.commandStartMs();
       case "script":
         if (this.#isFast(entry) && this.#isNextUntimed()) return undefined;
         break;
@@ -111,7 +121,16 @@ export class CommandTimes {
     startMs: number | undefined,
     replyEnd: number,
   ): number {
-    if (startMs === undefined) return this.#estimate(entry, replyEnd);
+    return startMs === undefined
+      ? this.#estimate(entry, replyEnd)
+      : this.#measure(kind, entry, startMs);
+  }
+
+  #measure(
+    kind: Context["kind"],
+    entry: CommandEntry,
+    startMs: number,
+  ): number {
     const { clock, scripting } = this.#services;
     const microseconds = (clock.monotonicMs() - startMs) * 1000;
     if (kind === "resumed" || kind === "stream") return microseconds;
