@@ -44,7 +44,7 @@ export const CLUSTER: Subsystem = {
       "cluster-forward",
       "cluster-slot-stats-enabled",
     ], () => {
-      server.updateLane();
+      server.updateAdmission();
       return null;
     });
   },

@@ -24,13 +24,13 @@ const LENGTH_BYTES = 4;
 export const NO_FIELDS: readonly string[] = [];
 
 /** Hears which keys have changed. */
-export interface TouchedListener {
+export interface KeyListener {
   /** A key, a byte string, has changed, or has been removed. */
-  touched(db: number, key: string): void;
+  keyChanged(db: number, key: string): void;
   /** Some changes went unrecorded: anything may have changed. */
-  everythingTouched(): void;
+  everythingChanged(): void;
   /** Everything in a database is about to be removed or swapped. */
-  databaseTouched?(db: number): void;
+  databaseChanged?(db: number): void;
   /** Keys are another node's now: nobody here hears what happens to them, missing ones included. */
   keysLeft?(hasLeft: (key: string) => boolean): void;
 }
@@ -53,7 +53,7 @@ export class ChangeLog {
   readonly #core: Core;
   readonly #onEvent: EventHandler;
   /** It is replaced when it changes, because a listener may leave during a drain. */
-  #listeners: readonly TouchedListener[] = [];
+  #listeners: readonly KeyListener[] = [];
   /** Whether listening began while the log was held, so that it lacks some of the script's changes. */
   #hasMissed = false;
   /** An event for which the log had no memory. */
@@ -99,7 +99,7 @@ export class ChangeLog {
     return this.#listeners.length > 0;
   }
 
-  add(listener: TouchedListener): void {
+  add(listener: KeyListener): void {
     const others = this.#listeners;
     if (others.includes(listener)) return;
     this.#listeners = others.length === 0 ? [listener] : [...others, listener];
@@ -109,7 +109,7 @@ export class ChangeLog {
     this.onChange();
   }
 
-  remove(listener: TouchedListener): void {
+  remove(listener: KeyListener): void {
     if (!this.#listeners.includes(listener)) return;
     this.#listeners = this.#listeners.filter((one) => one !== listener);
     if (this.isActive) return;
@@ -134,8 +134,8 @@ export class ChangeLog {
     // This comes first, because listeners may stop listening, and change keys.
     this.forget();
     for (const listener of this.#listeners) {
-      if (isLost) listener.everythingTouched();
-      for (const { db, key } of changes) listener.touched(db, key);
+      if (isLost) listener.everythingChanged();
+      for (const { db, key } of changes) listener.keyChanged(db, key);
     }
   }
 
@@ -157,8 +157,8 @@ export class ChangeLog {
   }
 
   /** Reports that everything in a database is about to go. */
-  databaseTouched(db: number): void {
-    for (const listener of this.#listeners) listener.databaseTouched?.(db);
+  databaseChanged(db: number): void {
+    for (const listener of this.#listeners) listener.databaseChanged?.(db);
   }
 
   /** Reports that keys are another node's now. */

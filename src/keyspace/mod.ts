@@ -24,7 +24,7 @@ import { FetchWouldBlock, StoreUnreadable } from "./unreadable.ts";
 import type { EventClass, TypeTable } from "./type_traits.ts";
 
 export type { Capacity, ChangeLog };
-export type { TouchedListener } from "./change_log.ts";
+export type { KeyListener } from "./change_log.ts";
 export { secondTierBytes, systemBytesMax } from "./capacity.ts";
 export {
   accessKind,

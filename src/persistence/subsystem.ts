@@ -48,7 +48,7 @@ export const PERSISTENCE: Subsystem = {
     server.config.of(PERSISTENCE_OPTIONS).onChange(
       ["save", "stop-writes-on-bgsave-error"],
       () => {
-        server.updateLane();
+        server.updateAdmission();
         return null;
       },
     );

@@ -27,7 +27,7 @@ export async function openSubsystems(
 ): Promise<boolean> {
   for (const subsystem of server.subsystems) {
     if (subsystem.open && !await subsystem.open(server, platform)) return false;
-    server.updateLane();
+    server.updateAdmission();
   }
   return true;
 }

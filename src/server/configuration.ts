@@ -38,7 +38,7 @@ export function followConfiguration(server: Server): void {
   ], () => server.hotKeys.configure());
   follow("latency-monitor-threshold", () => {
     server.latency.thresholdMs = config.values.latencyMonitorThreshold;
-    server.updateLane();
+    server.updateAdmission();
   });
   follow("rdbcompression", () => {
     x.rdbCompress(config.values.rdbcompression ? 1 : 0);
@@ -63,7 +63,7 @@ export function followConfiguration(server: Server): void {
     }
     server.state.isEvictionBehind = config.values.maxmemory > 0;
     server.clientEviction.configure();
-    server.updateLane();
+    server.updateAdmission();
   });
   follow(["maxmemory-policy", "lfu-log-factor", "lfu-decay-time"], () => {
     const { maxmemoryPolicy, lfuLogFactor, lfuDecayTime } = config.values;
@@ -76,7 +76,7 @@ export function followConfiguration(server: Server): void {
   });
   follow("maxmemory-clients", () => {
     server.clientEviction.configure();
-    server.updateLane();
+    server.updateAdmission();
   });
   follow("requirepass", () => {
     server.access.users.setDefaultPassword(config.values.requirepass);
@@ -86,7 +86,7 @@ export function followConfiguration(server: Server): void {
   });
   follow("notify-keyspace-events", () => {
     server.notifications.configure(config.values.notifyKeyspaceEvents);
-    server.updateLane();
+    server.updateAdmission();
   });
   follow("lazyfree-lazy-expire", () => {
     server.keyspace.lazyExpire = config.values.lazyfreeLazyExpire;
@@ -145,7 +145,7 @@ function followCommandLogs(server: Server, follow: Follow): void {
     "commandlog-reply-larger-than",
   ], () => {
     commandSizes.update();
-    server.updateLane();
+    server.updateAdmission();
   });
 }
 

@@ -148,7 +148,7 @@ export class Cron {
     }
     isBehind = server.memoryRelease.work(startMs, isTimeUp) || isBehind;
     server.effects.close();
-    server.settleTouched(undefined);
+    server.settleChanges(undefined);
     if (isBehind) this.#again();
   }
 

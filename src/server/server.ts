@@ -165,7 +165,7 @@ export class Server implements Services, ServerFigures {
 
   // Changes of keys, and their readers.
   readonly outcomes = new Outcomes();
-  readonly touched: ChangeLog;
+  readonly changeLog: ChangeLog;
   readonly watches: Watches;
   readonly blocking: BlockedKeys;
   readonly tracking: Tracking;
@@ -219,7 +219,7 @@ export class Server implements Services, ServerFigures {
     this.afterWaitingEvents = environment.afterWaitingEvents;
     this.compileModule = environment.compileModule;
     this.subsystems = subsystems;
-    const updateLane = (): void => this.updateLane();
+    const updateAdmission = (): void => this.updateAdmission();
 
     this.effects = new Effects(core);
     const { databases } = config.values;
@@ -255,34 +255,40 @@ export class Server implements Services, ServerFigures {
     this.heapRoom = new HeapRoom(process, clock);
     const retained = this.retained = new RetainedMemory(this, this.memoryCheck);
 
-    this.touched = this.keyspace.changes;
-    this.touched.onChange = () => this.lane.update();
-    this.watches = new Watches(core, this.touched, this.outcomes, retained.add);
+    this.changeLog = this.keyspace.changes;
+    this.changeLog.onChange = () => this.lane.update();
+    this.watches = new Watches(
+      core,
+      this.changeLog,
+      this.outcomes,
+      retained.add,
+    );
     this.tracking = new Tracking({
       core,
-      keys: this.touched,
+      keys: this.changeLog,
       outcomes: this.outcomes,
       clientOf: (id) => this.clients.get(id),
-      onChange: updateLane,
+      onChange: updateAdmission,
       keysMax: () => config.values.trackingTableMaxKeys,
       retained,
     });
     this.keyspace.onDrop = (isDone) => this.tracking.dropping(isDone);
-    const onSubscribe = () => this.notifications.update() && updateLane();
+    const onSubscribe = () => this.notifications.update() && updateAdmission();
     this.pubsub = new PubSub(core, onSubscribe, retained.add);
     this.notifications = new Notifications(this.keyspace, this.pubsub);
 
     this.admission = this.#newAdmission();
-    const { admission, commandSizes, hotKeys, pause, touched, tracking } = this;
+    const { admission, commandSizes, hotKeys, pause, changeLog, tracking } =
+      this;
     const { clientEviction, observers, outcomes } = this;
-    const lane = new Lane(this, admission, touched, commandSizes, hotKeys);
+    const lane = new Lane(this, admission, changeLog, commandSizes, hotKeys);
     this.lane = lane;
     this.turns = new Turns(this, lane, hotKeys, pause, tracking, observers);
     const executor = this.executor = this.#newExecutor();
     this.blocking = new BlockedKeys(
       this,
       outcomes,
-      touched,
+      changeLog,
       admission,
       executor,
     );
@@ -347,7 +353,7 @@ export class Server implements Services, ServerFigures {
   }
 
   #followPause(): void {
-    this.updateLane();
+    this.updateAdmission();
     if (this.pause.mode !== undefined) return;
     this.blocking.endPause();
     this.events.emit("unpaused");
@@ -400,7 +406,7 @@ export class Server implements Services, ServerFigures {
     );
   }
 
-  updateLane(): void {
+  updateAdmission(): void {
     this.#updateExpiry();
     this.admission.update();
     this.lane.update();
@@ -428,9 +434,9 @@ export class Server implements Services, ServerFigures {
     for (const one of [...this.clients.connections.values()]) one.resume();
   }
 
-  settleTouched(current: Client | undefined): void {
-    if (this.touched.isActive) {
-      this.touched.drain();
+  settleChanges(current: Client | undefined): void {
+    if (this.changeLog.isActive) {
+      this.changeLog.drain();
       if (this.blocking.isReady) this.blocking.serve(current);
     }
     this.observers.settle();

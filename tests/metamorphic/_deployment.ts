@@ -22,7 +22,7 @@ export const isMaster = ({ server }: SimulatedServer) =>
 function setLane(node: SimulatedServer, isEnabled: boolean): void {
   node.onServing = (server) => {
     server.lane.isEnabled = isEnabled;
-    server.updateLane();
+    server.updateAdmission();
   };
   node.onServing(node.server!);
 }

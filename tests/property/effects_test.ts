@@ -34,7 +34,7 @@ async function followerOf(master: TestServer) {
   };
   master.server.effects.subscribe(sink);
   replica.server.state.followsMaster = true;
-  replica.server.updateLane();
+  replica.server.updateAdmission();
   const apply = new Apply(replica.server, MASTER);
   apply.begin();
   const { core } = replica.server;

@@ -417,7 +417,7 @@ class Side {
       ...settings,
     });
     server.server.lane.isEnabled = hasLane;
-    server.server.updateLane();
+    server.server.updateAdmission();
     return new Side(server, server.connect());
   }
 

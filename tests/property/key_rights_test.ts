@@ -227,13 +227,13 @@ Deno.test("no command reads or changes a key that its user may not", async () =>
   assert.deepEqual(replies, ["+OK\r\n", "+OK\r\n"]);
   let isWatching = false;
   let changed: string | undefined;
-  server.server.touched.add({
-    touched: (_db, key) => {
+  server.server.changeLog.add({
+    keyChanged: (_db, key) => {
       // PFCOUNT keeps what it has counted in the key.
       const mayChange = !/^(ro|no):/.test(key) || key === "ro:p";
       if (isWatching && !mayChange) changed = key;
     },
-    everythingTouched: () => {},
+    everythingChanged: () => {},
   });
   const seed = testSeed();
   const random = new SeededRandom(seed);

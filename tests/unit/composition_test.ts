@@ -77,7 +77,7 @@ const GATE = {
       load: () => waiting,
     });
     config.onChange("gate-closed", () => {
-      server.updateLane();
+      server.updateAdmission();
       waiting.resumeAll();
       return null;
     });

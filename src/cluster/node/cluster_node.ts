@@ -280,7 +280,7 @@ export class ClusterNode implements LocalNode, Sharding {
   }
 
   #follow(view: ClusterView, before: ClusterView): void {
-    const { blocking, core, log, pubsub, touched, whenSettled } = this.server;
+    const { blocking, core, log, pubsub, changeLog, whenSettled } = this.server;
     this.routing.view = view;
     this.events.follow(view);
     this.health.noteEntries(this.keeper.formatProblem);
@@ -298,7 +298,7 @@ export class ClusterNode implements LocalNode, Sharding {
     this.#voluntaryMoves.follow(view, before);
     this.usage.forget((slot) => view.ownerOf(slot) === view.myShard);
     whenSettled(() => {
-      if (touched.isActive) this.#tellOfLeavers(view, before);
+      if (changeLog.isActive) this.#tellOfLeavers(view, before);
       blocking.endWhere((client, key) =>
         this.routing.blockedRefusal(client, key)
       );
@@ -328,8 +328,8 @@ export class ClusterNode implements LocalNode, Sharding {
       }
     }
     if (left.size === 0) return;
-    const { core, touched } = this.server;
-    touched.keysLeft((key) => left.has(core.slotOf(key)));
+    const { core, changeLog } = this.server;
+    changeLog.keysLeft((key) => left.has(core.slotOf(key)));
   }
 
   // ---------------------------------------------------------------- replies

@@ -210,7 +210,7 @@ export class StrayKeys {
       onEmpty?.();
     }
     effects.close(false);
-    this.#node.server.settleTouched(undefined);
+    this.#node.server.settleChanges(undefined);
     if (this.#due.length > 0) {
       this.#timer = setTimeout(() => this.#removeOn(), 0);
       return;

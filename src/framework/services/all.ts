@@ -102,14 +102,14 @@ export interface Services<Call> extends Environment<Call> {
   /** The same for a subsystem that may be absent. */
   find<State extends object>(kind: ClassOf<State>): State | undefined;
   /** To be called when an admission rule comes into force or ends, or a shortcut opens or closes. */
-  updateLane(): void;
+  updateAdmission(): void;
   /** Makes the fast lane end a turn that adds much to an output of `bytes`. */
   limitLane(bytes: number): void;
   /**
    * Publishes the keys that have changed, and serves the clients that are blocked on
    * them. `current` is the client whose turn it is, if it is anybody's.
    */
-  settleTouched(current: Client | undefined): void;
+  settleChanges(current: Client | undefined): void;
   /** Calls back when nothing can be rolled back any more: at once, unless a script is suspended. */
   readonly whenSettled: (callback: () => void) => void;
 }

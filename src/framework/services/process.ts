@@ -56,7 +56,7 @@ export interface MemoryReleaseControl {
   purge(): void;
 }
 
-/** Conditions of the whole server. Each has one writer, which calls `updateLane` after a change. */
+/** Conditions of the whole server. Each has one writer, which calls `updateAdmission` after a change. */
 export interface ServerState {
   /** Data is being loaded, and clients are answered LOADING. */
   isLoading: boolean;

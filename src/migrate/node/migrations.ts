@@ -69,7 +69,10 @@ export class Migrations {
   constructor(server: Server) {
     this.#server = server;
     this.#targets = new Targets(server.clock);
-    this.inTransit = new KeysInTransit(server.core, () => server.updateLane());
+    this.inTransit = new KeysInTransit(
+      server.core,
+      () => server.updateAdmission(),
+    );
   }
 
   /** The connections to other servers that are kept for the next time. */

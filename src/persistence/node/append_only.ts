@@ -102,7 +102,7 @@ export class AppendOnly implements CheckpointLog {
           : snapshots.isSavingInBackground,
       isInTransaction: () => server.effects.isInTransaction,
       position: () => storage.position(),
-      onProblem: () => server.updateLane(),
+      onProblem: () => server.updateAdmission(),
       onSynced: () => this.onSynced(),
       onRewriteEnd: () => storage.engine?.resumeStalled(),
       afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
@@ -134,7 +134,7 @@ export class AppendOnly implements CheckpointLog {
         return error.message;
       }
     }
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     return null;
   }
 
@@ -162,7 +162,7 @@ export class AppendOnly implements CheckpointLog {
         "Cannot restart the append-only file after loading the received data; will retry",
       );
     }
-    this.#server.updateLane();
+    this.#server.updateAdmission();
   }
 
   /**
@@ -334,11 +334,11 @@ export class AppendOnly implements CheckpointLog {
       return false;
     }
     this.#loading.noteLog(0, 0);
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     await this.#aof.writeFirstBase();
     this.#aof.open(undefined);
     this.#loading.noteLogEnd();
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     return true;
   }
 
@@ -465,7 +465,7 @@ export class AppendOnly implements CheckpointLog {
     const provenance = new Provenance(this.#log);
     const total = sizeToLoad(directory);
     this.#loading.noteLog(0, total);
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     // Nobody needs to be told of effects that come from the file.
     this.#server.effects.suspend(true);
     try {
@@ -490,7 +490,7 @@ export class AppendOnly implements CheckpointLog {
       this.#server.effects.suspend(false);
       this.#loading.noteLogEnd();
       observers.endLoad();
-      this.#server.updateLane();
+      this.#server.updateAdmission();
     }
   }
 

@@ -171,7 +171,7 @@ export class Apply implements LogRunner {
     if (this.#client.inMulti) return;
     effects.close(true);
     x.holdExpiry(0);
-    this.#server.settleTouched(undefined);
+    this.#server.settleChanges(undefined);
     tracking.broadcast();
     x.holdExpiry(1);
     x.outputSelect(0);

@@ -199,7 +199,7 @@ export class DataReplacement {
     this.#server.hotKeys.flushed();
     this.#storage.clearMetadata();
     for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
-    this.#server.settleTouched(undefined);
+    this.#server.settleChanges(undefined);
   }
 
   /** The new data take the place of the old ones, which are freed by and by. */
@@ -251,9 +251,11 @@ export class DataReplacement {
 
   /** Clients that wait for keys look at those there are now. */
   #serveWaiting(): void {
-    const { keyspace, touched } = this.#server;
-    for (let db = 0; db < keyspace.databases; db++) touched.databaseTouched(db);
-    this.#server.settleTouched(undefined);
+    const { keyspace, changeLog } = this.#server;
+    for (let db = 0; db < keyspace.databases; db++) {
+      changeLog.databaseChanged(db);
+    }
+    this.#server.settleChanges(undefined);
   }
 
   // ---------------------------------------------------------- between slices

@@ -253,7 +253,7 @@ export class DiskLimit {
       nowMs - (this.#overSinceMs ?? nowMs) > WAIT_MS_MAX;
     if (isFull !== this.isFull) {
       this.isFull = isFull;
-      this.#server.updateLane();
+      this.#server.updateAdmission();
       if (isFull) this.#warn(nowMs);
     }
     this.#throttle.setDiskPressure(

@@ -122,7 +122,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
       return null;
     });
     this.throttle = new WriteThrottle(keys.store, () => {
-      server.updateLane();
+      server.updateAdmission();
       if (!this.throttle.isHolding) this.#stalled.resumeAll();
     });
     this.#reclaimer = new Reclaimer(server, keys, storage.appendOnly);
@@ -191,7 +191,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     server.engine = engine;
     storage.engine = engine;
     server.limitLane(0);
-    server.updateLane();
+    server.updateAdmission();
     return engine;
   }
 

@@ -70,7 +70,7 @@ export async function importAtStart(
   const holdClients = (): void => {
     loading.noteLog(0, 0);
     effects.suspend(true);
-    server.updateLane();
+    server.updateAdmission();
   };
   try {
     if (keys.logStart !== undefined || appendOnly.hasBegun()) return true;

@@ -73,7 +73,7 @@ export class Prefetch {
     this.#pageFetches = [this.#pageFetches[1], this.#keys.pages.fetches];
     if (this.#wasDiskSlow()) this.#untilMs = nowMs + AHEAD_MS;
     else if (nowMs > this.#untilMs) this.#untilMs = 0;
-    if (this.closesLane || closedLane) this.#server.updateLane();
+    if (this.closesLane || closedLane) this.#server.updateAdmission();
   }
 
   /**

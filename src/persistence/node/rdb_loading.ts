@@ -148,7 +148,7 @@ export class RdbLoading {
     this.#isSpare = options.isSpare === true;
     if (!this.#isSpare) this.#server.observers.beginLoad();
     this.#loadStartSeconds = this.#nowSeconds();
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     return load;
   }
 
@@ -164,7 +164,7 @@ export class RdbLoading {
     this.#server.observers.endLoad();
     this.#progress.end();
     if (isChanged) this.#onLoaded();
-    this.#server.updateLane();
+    this.#server.updateAdmission();
   }
 
   /** The databases hold what has been loaded: the ledger, search and the observers continue from the file's state. */
@@ -247,10 +247,10 @@ export class RdbLoading {
    * count as a change.
    */
   #step(load: RdbLoad, isTimeUp: () => boolean): boolean {
-    const { core: { x }, touched } = this.#server;
+    const { core: { x }, changeLog } = this.#server;
     const dirty = x.dirtyCount();
     try {
-      return touched.unheard(() => load.step(isTimeUp));
+      return changeLog.unheard(() => load.step(isTimeUp));
     } finally {
       x.dirtyAdd(dirty - x.dirtyCount());
     }

@@ -123,7 +123,7 @@ export class RdbSaving implements Saver {
   #setStatus(status: "ok" | "err"): void {
     this.#lastStatus = status;
     this.#failures = status === "ok" ? 0 : this.#failures + 1;
-    this.#server.updateLane();
+    this.#server.updateAdmission();
   }
 
   /** Begins to save all data, while no other save runs. If that fails, the log says why. */

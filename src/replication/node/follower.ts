@@ -145,7 +145,7 @@ export class Follower implements Copy {
     this.#disconnectBlocked(address);
     this.#become(address, { takeover });
     if (wasMaster) this.onRoleChange();
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     this.#server.config.assign("replicaof", [host, String(port)]);
     this.#log.notice(`Connecting to MASTER ${host}:${port}`);
     this.#whenSettled(this.#link!, (link) => link.open());
@@ -165,7 +165,7 @@ export class Follower implements Copy {
         heldBytesMax: () =>
           values.replicaFullSyncBufferLimit ||
           values.clientOutputBufferLimit.replica.hardBytes,
-        onChange: () => server.updateLane(),
+        onChange: () => server.updateAdmission(),
       },
       address,
       { ...options, previous: this.#link },
@@ -189,7 +189,7 @@ export class Follower implements Copy {
     this.onRoleChange();
     // Nobody is to take what this server may be alone with.
     this.#replicas.disconnectAll();
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     this.#whenSettled(this.#link!, () => {});
   }
 
@@ -304,7 +304,7 @@ export class Follower implements Copy {
     this.#replicas.disconnectAll();
     server.state.followsMaster = false;
     this.onRoleChange();
-    server.updateLane();
+    server.updateAdmission();
   }
 
   /** `position` where it holds for the log, too: not while the stream is executed. */

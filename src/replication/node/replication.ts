@@ -411,7 +411,7 @@ export class Replication implements Replicator {
 
   #noteProgress(): void {
     this.#acknowledged.update();
-    this.#server.updateLane();
+    this.#server.updateAdmission();
     this.#awaitedCopies.check();
     // Not within the turn of the replica, whose connection may be closed then.
     if (this.failover !== "no-failover") {
@@ -525,6 +525,6 @@ export class Replication implements Replicator {
       this.failover !== "no-failover" || isHeldByShard,
     );
     // Replicas that are silent for too long do not count any more.
-    this.#server.updateLane();
+    this.#server.updateAdmission();
   }
 }

@@ -89,7 +89,7 @@ export function addRules(server: Server, replication: Replication): void {
     "replica-read-only",
     "replica-serve-stale-data",
   ], () => {
-    server.updateLane();
+    server.updateAdmission();
     return null;
   });
 }

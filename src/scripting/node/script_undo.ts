@@ -30,8 +30,8 @@ export class ScriptUndo {
     const server = this.#server;
     server.effects.beginTransaction();
     // Listeners hear of earlier changes now: these are not the script's.
-    server.touched.drain();
-    server.touched.isHeld = true;
+    server.changeLog.drain();
+    server.changeLog.isHeld = true;
     this.isTransactional =
       server.config.of(SCRIPTING_OPTIONS).values.luaTransactional;
     this.#isLogged = this.isTransactional || isTrial;
@@ -59,7 +59,7 @@ export class ScriptUndo {
   #end(stays: boolean): void {
     const server = this.#server;
     const { x } = server.core;
-    server.touched.isHeld = false;
+    server.changeLog.isHeld = false;
     if (this.#isLogged) {
       if (stays) x.undoCommit();
       else this.#undo();
@@ -80,7 +80,7 @@ export class ScriptUndo {
       );
     }
     server.effects.truncate(x.scriptEffectsMark());
-    server.touched.forget();
+    server.changeLog.forget();
     x.scriptDirtyRestore();
     const { stats } = server.keyspace;
     stats.expiredKeys = this.#expiredKeys;

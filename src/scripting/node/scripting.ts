@@ -469,7 +469,7 @@ export class Scripting implements ScriptRunner {
       );
     }
     this.#undo.end(!machine.isError);
-    if (run.sliceStartMs !== undefined) this.#server.updateLane();
+    if (run.sliceStartMs !== undefined) this.#server.updateAdmission();
     if (machine.isError) {
       replyScriptError(
         call.reply,
@@ -608,7 +608,7 @@ export class Scripting implements ScriptRunner {
       this.#suspension = client.park(
         new Suspension(this.#server.core, run.startMs!),
       );
-      this.#server.updateLane();
+      this.#server.updateAdmission();
     }
     this.#server.turns.tick();
     this.#server.afterWaitingEvents(() => this.#goOn(run));

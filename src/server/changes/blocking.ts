@@ -17,7 +17,7 @@ import type {
 } from "../../framework/services.ts";
 import type { Reply } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
-import type { ChangeLog, TouchedListener } from "../../keyspace/mod.ts";
+import type { ChangeLog, KeyListener } from "../../keyspace/mod.ts";
 import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Admission } from "../execution/admission.ts";
@@ -121,10 +121,10 @@ function nameOf(db: number, key: string): string {
 }
 
 /** All clients that wait for keys. */
-export class BlockedKeys implements Blocking, TouchedListener {
+export class BlockedKeys implements Blocking, KeyListener {
   readonly #services: Services;
   readonly #outcomes: Outcomes;
-  readonly #touched: ChangeLog;
+  readonly #changeLog: ChangeLog;
   readonly #admission: Admission;
   readonly #executor: CommandLifecycle;
   /** By `db:key`, in the order in which they began to wait. */
@@ -141,13 +141,13 @@ export class BlockedKeys implements Blocking, TouchedListener {
   constructor(
     services: Services,
     outcomes: Outcomes,
-    touched: ChangeLog,
+    changeLog: ChangeLog,
     admission: Admission,
     executor: CommandLifecycle,
   ) {
     this.#services = services;
     this.#outcomes = outcomes;
-    this.#touched = touched;
+    this.#changeLog = changeLog;
     this.#admission = admission;
     this.#executor = executor;
   }
@@ -222,18 +222,18 @@ export class BlockedKeys implements Blocking, TouchedListener {
     const others = this.#waiting.get(name);
     if (others === undefined) this.#waiting.set(name, new Set([one]));
     else others.add(one);
-    this.#touched.add(this);
+    this.#changeLog.add(this);
   }
 
   #delete(name: string, one: Waiting | KeyWatcher): void {
     const others = this.#waiting.get(name);
     others?.delete(one);
     if (others?.size === 0) this.#waiting.delete(name);
-    if (this.#waiting.size === 0) this.#touched.remove(this);
+    if (this.#waiting.size === 0) this.#changeLog.remove(this);
   }
 
   signal(db: number, key: string): void {
-    this.#outcomes.run(() => this.touched(db, key));
+    this.#outcomes.run(() => this.keyChanged(db, key));
   }
 
   #park(waiting: Waiting, { againMs = Infinity }: BlockOptions): void {
@@ -263,13 +263,13 @@ export class BlockedKeys implements Blocking, TouchedListener {
   #serveSoon(): void {
     const services = this.#services;
     queueMicrotask(() =>
-      services.whenSettled(() => services.settleTouched(undefined))
+      services.whenSettled(() => services.settleChanges(undefined))
     );
   }
 
   // ------------------------------------------------------------- what changes
 
-  touched(db: number, key: string): void {
+  keyChanged(db: number, key: string): void {
     const name = nameOf(db, key);
     if (this.#waiting.has(name)) this.#change(name);
   }
@@ -279,11 +279,11 @@ export class BlockedKeys implements Blocking, TouchedListener {
     this.#changed.add(name);
   }
 
-  everythingTouched(): void {
+  everythingChanged(): void {
     for (const name of this.#waiting.keys()) this.#change(name);
   }
 
-  databaseTouched(db: number): void {
+  databaseChanged(db: number): void {
     const prefix = `${db}:`;
     for (const name of this.#waiting.keys()) {
       if (name.startsWith(prefix)) this.#change(name);
@@ -316,7 +316,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
         if (one.client.wait !== one) continue;
         if (!one.isDue && !this.#mayServe(name, one)) continue;
         this.#wake(one, name);
-        this.#touched.drain();
+        this.#changeLog.drain();
       } else if (one.hasNews || hasChanged) {
         one.hasNews = true;
         if (isReserved && one.consumes || !this.#mayServe(name, one)) continue;

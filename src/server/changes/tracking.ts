@@ -24,7 +24,7 @@ import type {
 } from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
-import type { ChangeLog, TouchedListener } from "../../keyspace/mod.ts";
+import type { ChangeLog, KeyListener } from "../../keyspace/mod.ts";
 
 const READONLY = FLAG_BITS.readonly;
 const MOVABLE_KEYS = FLAG_BITS.movablekeys;
@@ -58,7 +58,7 @@ export interface TrackingRelay {
   track(client: Client, keys: readonly string[]): () => void;
   /** A client has turned tracking on, or is about to turn it off. */
   onTracking(client: Client, isOn: boolean): void;
-  onTouched(key: string, author: Client | undefined): void;
+  onKeyChanged(key: string, author: Client | undefined): void;
   onFlushed(): void;
 }
 
@@ -90,7 +90,7 @@ function keyArray(keys: readonly string[]): string {
 }
 
 /** See the top of the file. */
-export class Tracking implements TrackingControl, TouchedListener {
+export class Tracking implements TrackingControl, KeyListener {
   /** The client whose command is being looked at or run. */
   current: Client | undefined = undefined;
   /** Its command is being run: it has no reply yet. */
@@ -411,10 +411,10 @@ export class Tracking implements TrackingControl, TouchedListener {
     this.#isDropping = false;
   }
 
-  touched(_db: number, key: string): void {
+  keyChanged(_db: number, key: string): void {
     const author = this.author &&
       (this.relay?.authorOf(this.author) ?? this.author);
-    this.relay?.onTouched(key, author);
+    this.relay?.onKeyChanged(key, author);
     if (this.#audiences.size > 0) this.#collect("keys", key, author);
     this.invalidate(key, author);
   }
@@ -441,7 +441,7 @@ export class Tracking implements TrackingControl, TouchedListener {
     }
   }
 
-  everythingTouched(): void {
+  everythingChanged(): void {
     this.flushed();
   }
 

@@ -8,7 +8,7 @@ import type { Client, WatchedKey } from "../../framework/client.ts";
 import type { WatchControl } from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
-import type { ChangeLog, TouchedListener } from "../../keyspace/mod.ts";
+import type { ChangeLog, KeyListener } from "../../keyspace/mod.ts";
 
 /** The clients that watch a key, each with its own record of the key. */
 type Watchers = Map<Client, WatchedKey>;
@@ -19,7 +19,7 @@ function bytesOf(key: string): number {
 }
 
 /** Watched keys and who watches them. */
-export class Watches implements WatchControl, TouchedListener {
+export class Watches implements WatchControl, KeyListener {
   readonly #core: Core;
   readonly #keys: ChangeLog;
   readonly #outcomes: Outcomes;
@@ -98,7 +98,7 @@ export class Watches implements WatchControl, TouchedListener {
     this.#retain(bytes);
   }
 
-  touched(db: number, key: string): void {
+  keyChanged(db: number, key: string): void {
     const watchers = this.#databases[db]?.get(key);
     if (watchers === undefined) return;
     for (const [client, watched] of watchers) {
@@ -115,7 +115,7 @@ export class Watches implements WatchControl, TouchedListener {
   }
 
   /** Some changes went unrecorded: all watchers must assume the worst. */
-  everythingTouched(): void {
+  everythingChanged(): void {
     for (const watchers of this.#allWatchers()) {
       for (const client of watchers.keys()) client.isDirtyCas = true;
     }
@@ -141,7 +141,7 @@ export class Watches implements WatchControl, TouchedListener {
   }
 
   touchDatabase(db: number, replacedBy?: number): void {
-    this.#outcomes.run(() => this.#keys.databaseTouched(db));
+    this.#outcomes.run(() => this.#keys.databaseChanged(db));
     for (const watchers of this.#databases[db]?.values() ?? []) {
       for (const [client, watched] of watchers) {
         // The meaning of this depends on the keys there are now.

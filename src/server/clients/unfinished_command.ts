@@ -75,7 +75,7 @@ export class UnfinishedCommand {
     x.frameClear();
     x.free(this.#frame);
     after();
-    services.settleTouched(undefined);
+    services.settleChanges(undefined);
     if (client.isClosed) return;
     client.port.flush();
     client.port.resume();

@@ -17,7 +17,7 @@ const FAST = FLAG_BITS.fast;
 const SKIP_SLOWLOG = FLAG_BITS.skip_slowlog;
 const NOT_MONITORED = FLAG_BITS.skip_monitor | FLAG_BITS.admin;
 
-/** Measures whole commands for a subsystem, which calls `updateLane` when `isOn` changes. */
+/** Measures whole commands for a subsystem, which calls `updateAdmission` when `isOn` changes. */
 export interface CommandMeter {
   readonly isOn: boolean;
   note(

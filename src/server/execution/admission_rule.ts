@@ -83,7 +83,7 @@ export interface AdmissionRule {
   readonly phase: typeof PHASES[number];
   /** Whether the rule can concern a command at all, whatever the moment. */
   readonly concerns?: (entry: CommandEntry) => boolean;
-  /** Whether it applies now; absent if it always does. `updateLane` must follow each change. */
+  /** Whether it applies now; absent if it always does. `updateAdmission` must follow each change. */
   readonly isInForce?: () => boolean;
   /** The fast lane is closed while the rule is in force. */
   readonly closesLane?: LaneUser;

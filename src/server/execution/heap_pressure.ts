@@ -133,7 +133,7 @@ export class HeapPressure {
       );
       left = leftBytes;
       services.effects.close();
-      services.settleTouched(undefined);
+      services.settleChanges(undefined);
       if (result === "running") services.afterWaitingEvents(slice);
       else if (result === "stalled") setTimeout(slice, STALL_MS);
       else resume(result === "fail");

@@ -50,7 +50,7 @@ export class HotKeys implements HotKeysControl {
   #update(): void {
     this.isOn = this.windows.isOn || this.#session?.isActive === true;
     this.isLooking = this.#isForSession = this.#isForWindow = false;
-    this.#services.updateLane();
+    this.#services.updateAdmission();
   }
 
   /** A turn begins: whether somebody looks at it. */
@@ -81,9 +81,7 @@ export class HotKeys implements HotKeysControl {
     const bytes = requestBytes(core) + replyBytes;
     const counted = slots === undefined
       ? keys
-      : keys.filter((key) =>
-        slots.has(core.slotOf(key))
-      );
+      : keys.filter((key) => slots.has(core.slotOf(key)));
     if (counted.length > 0) this.#session!.note(counted, microseconds, bytes);
   }
 

@@ -31,7 +31,7 @@ export class Lane {
   readonly #kernels: Uint8Array;
   readonly #services: Services;
   readonly #admission: Admission;
-  readonly #touched: ChangeLog;
+  readonly #changeLog: ChangeLog;
   readonly #commandSizes: CommandSizes;
   readonly #hotKeys: HotKeys;
   readonly #pingKernel: number;
@@ -50,14 +50,14 @@ export class Lane {
   constructor(
     services: Services,
     admission: Admission,
-    touched: ChangeLog,
+    changeLog: ChangeLog,
     commandSizes: CommandSizes,
     hotKeys: HotKeys,
   ) {
     const { core, table } = services;
     this.#services = services;
     this.#admission = admission;
-    this.#touched = touched;
+    this.#changeLog = changeLog;
     this.#commandSizes = commandSizes;
     this.#hotKeys = hotKeys;
     this.#core = core;
@@ -84,7 +84,7 @@ export class Lane {
     const isSeen = !this.isEnabled || monitors.isActive || isTimed ||
       latency.thresholdMs > 0 || keyspace.hasListeners;
     const open = isSeen ? 0 : READS | WRITES;
-    const hasReaders = this.#touched.isActive;
+    const hasReaders = this.#changeLog.isActive;
     // In a cluster the lane checks whether this node serves the keys.
     const shift = cluster === undefined ? 0 : SLOTS_SHIFT;
     this.modeForMaster = hasReaders ? 0 : open & this.#modeOf("master");

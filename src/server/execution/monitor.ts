@@ -26,14 +26,14 @@ export class Monitors implements MonitorControl {
     client.isMonitor = true;
     this.#clients.add(client);
     this.isActive = true;
-    this.#services.updateLane();
+    this.#services.updateAdmission();
   }
 
   remove(client: Client): void {
     client.isMonitor = false;
     if (!this.#clients.delete(client)) return;
     this.isActive = this.#clients.size > 0;
-    this.#services.updateLane();
+    this.#services.updateAdmission();
   }
 
   /** Tells the monitors of the command in the current frame. */

@@ -163,7 +163,7 @@ export class Turns {
 
   /** After each command that ran through its handler; `startMs` is undefined if it was not timed. */
   afterCommand(startMs: number | undefined, microseconds: number): void {
-    this.#services.settleTouched(this.#services.executor.call.client);
+    this.#services.settleChanges(this.#services.executor.call.client);
     if (startMs === undefined) {
       this.#startMs = UNTIMED;
       return;

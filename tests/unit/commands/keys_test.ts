@@ -11,7 +11,7 @@ async function start(settings: Readonly<Record<string, string>> = {}) {
     event: (_class, event, db, key) => events.push(`${event} ${db} ${key}`),
   });
   // Whoever listens closes the fast lane.
-  server.server.updateLane();
+  server.server.updateAdmission();
   const client = server.connect();
   /** Runs commands beforehand and forgets what they did. */
   const given = async (...commands: string[]) => {

@@ -184,16 +184,16 @@ Deno.test("ids of clients that are gone do not pile up on a key that never chang
 
 Deno.test("the fast lane is open to writers again when nobody tracks any more", async () => {
   const server = await TestServer.start();
-  const { touched, tracking } = server.server;
-  assert.equal(touched.isActive, false);
+  const { changeLog, tracking } = server.server;
+  assert.equal(changeLog.isActive, false);
   const client = await tracker(server);
   await client.send("GET k");
-  assert.equal(touched.isActive, true);
+  assert.equal(changeLog.isActive, true);
   await client.send("CLIENT TRACKING OFF");
   // It may turn tracking on again, and still has the key.
-  assert.equal(touched.isActive, true);
+  assert.equal(changeLog.isActive, true);
   await client.hangUp();
-  assert.equal(touched.isActive, false);
+  assert.equal(changeLog.isActive, false);
   assert.equal(tracking.keyCount, 0);
 });
 

@@ -16,7 +16,7 @@ async function makePair() {
   };
   master.server.effects.subscribe(sink);
   replica.server.state.followsMaster = true;
-  replica.server.updateLane();
+  replica.server.updateAdmission();
   const apply = new Apply(replica.server, MASTER);
   apply.begin();
   /** Bytes that the last piece has left incomplete. */
@@ -110,7 +110,7 @@ Deno.test("a replica's keys past their time look absent, and stay until the mast
   pass();
   apply.end();
   replica.server.state.followsMaster = false;
-  replica.server.updateLane();
+  replica.server.updateAdmission();
   await replica.elapse(1000);
   assert.equal(await reader.send("GET k", "DBSIZE"), "$-1\r\n:0\r\n");
 });

@@ -62,7 +62,7 @@ export class TypeServer {
       events === "all" ? { event } : usualEvents(event),
     );
     // A listener closes the fast lane.
-    this.server.updateLane();
+    this.server.updateAdmission();
   }
 
   static async start(

@@ -355,12 +355,12 @@ export class ClusterEvents
       this.covers(client);
   }
 
-  onTouched(key: string, author: Client | undefined): void {
+  onKeyChanged(key: string, author: Client | undefined): void {
     this.#remoteKeys.outdate(key, author);
   }
 
   onFlushed(): void {
     this.#remoteKeys.outdateAll();
-    this.#local.everythingTouched();
+    this.#local.everythingChanged();
   }
 }

@@ -9,7 +9,7 @@ import { keySlot } from "../../../base/key_slot.ts";
 import type {
   EventClass,
   EventListener,
-  TouchedListener,
+  KeyListener,
 } from "../../../keyspace/mod.ts";
 import type { Links } from "../../bus/links.ts";
 import { SLOT_COUNT } from "../../../base/slot_ranges.ts";
@@ -24,7 +24,7 @@ export function slotOfName(name: string): number {
 }
 
 /** Listens to the key space only while a feed or a local subscriber needs it. */
-export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
+export class LocalEvents implements FeedOwner, EventListener, KeyListener {
   readonly #server: Server;
   readonly #fenceLocally: (node: string) => void;
   readonly #feeds = new Set<OutgoingFeed>();
@@ -75,10 +75,10 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
 
   onChange(feed: OutgoingFeed): void {
     if (feed.isEnded) this.#feeds.delete(feed);
-    const { touched, tracking } = this.#server;
+    const { changeLog, tracking } = this.#server;
     tracking.isObserved = [...this.#feeds].some((one) => one.isTracking);
-    if (tracking.isObserved) touched.add(this);
-    else touched.remove(this);
+    if (tracking.isObserved) changeLog.add(this);
+    else changeLog.remove(this);
   }
 
   // ----------------------------------------------------------- shard channels
@@ -112,14 +112,14 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
   addListener(listener: EventListener): void {
     this.#listeners.add(listener);
     this.#server.keyspace.addListener(this);
-    this.#server.updateLane();
+    this.#server.updateAdmission();
   }
 
   removeListener(listener: EventListener): void {
     this.#listeners.delete(listener);
     if (this.#listeners.size > 0) return;
     this.#server.keyspace.removeListener(this);
-    this.#server.updateLane();
+    this.#server.updateAdmission();
   }
 
   get wantsFields(): boolean {
@@ -162,7 +162,7 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
 
   // ----------------------------------------------------------------- tracking
 
-  touched(_db: number, key: string): void {
+  keyChanged(_db: number, key: string): void {
     const { followsMaster } = this.#server.state;
     const { tracking } = this.#server;
     const author = tracking.author?.origin?.author;
@@ -172,7 +172,7 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
     }
   }
 
-  everythingTouched(): void {
+  everythingChanged(): void {
     if (this.#server.state.followsMaster) return;
     for (const feed of this.#feeds) feed.flushed();
   }

@@ -383,7 +383,7 @@ export class Participant {
     this.#drop(branch);
     branch.redo.deliver();
     if (branch.author) this.#trials.reportChangesAs(branch.author);
-    this.#server.settleTouched(undefined);
+    this.#server.settleChanges(undefined);
     this.#server.tracking.broadcast();
   }
 

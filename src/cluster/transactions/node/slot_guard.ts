@@ -54,7 +54,7 @@ export class SlotGuard implements Hold {
     const locks: LockTable = this.locks = new LockTable({
       onSlot: (slot) => {
         slots.pin(slot, locks.isLocked(slot));
-        this.#updateLane(slot);
+        this.#updateAdmission(slot);
       },
       onAllSlots: () => {
         slots.pinAll((slot) => locks.isLocked(slot));
@@ -73,7 +73,7 @@ export class SlotGuard implements Hold {
     return this.locks.isLocked(slot) || this.#reserved.has(slot);
   }
 
-  #updateLane(slot: number): void {
+  #updateAdmission(slot: number): void {
     this.#routing.closeLane(slot, this.#isClosed(slot));
   }
 
@@ -81,13 +81,13 @@ export class SlotGuard implements Hold {
   reserve(slot: number): boolean {
     if (this.#reserved.has(slot)) return false;
     this.#reserved.add(slot);
-    this.#updateLane(slot);
+    this.#updateAdmission(slot);
     return true;
   }
 
   unreserve(slot: number): void {
     this.#reserved.delete(slot);
-    this.#updateLane(slot);
+    this.#updateAdmission(slot);
     // Blocked clients come first, in their order.
     this.#server.blocking.endPause();
     this.#behindReservations.resumeAll();

@@ -159,10 +159,10 @@ export class Trials {
 
   /** Reports the keys that the last commit changed as the writes of another node's client. */
   reportChangesAs(author: Author): void {
-    const { touched, tracking } = this.#server;
+    const { changeLog, tracking } = this.#server;
     const client = tracking.current = this.#replayer;
     client.context = { ...REDO, origin: { author, refuse: () => {} } };
-    touched.drain();
+    changeLog.drain();
     client.context = REDO;
     tracking.current = undefined;
   }

@@ -68,7 +68,7 @@ Deno.test("a write that finds a filter breaks WATCH, as in Redis, and only a new
   const test = await TestServer.start();
   const events: string[] = [];
   test.server.keyspace.addListener({ event: (_, name) => events.push(name) });
-  test.server.updateLane();
+  test.server.updateAdmission();
   const [writer, watcher] = [test.connect(), test.connect()];
   for (
     const command of [

@@ -287,7 +287,7 @@ Deno.test("the kernels reply, propagate and store as the handlers do", async () 
     const server = await TestServer.start({ "enable-debug-command": "yes" });
     // A listener closes the fast lane.
     if (!hasLane) server.server.keyspace.addListener({ event: () => {} });
-    server.server.updateLane();
+    server.server.updateAdmission();
     const client = server.connect();
     const replies = [];
     for (let i = 0; i < commands.length; i += 50) {

@@ -93,8 +93,8 @@ Deno.test("the fast lane closes only while somebody listens", async () => {
       world,
       "notify-keyspace-events KA",
     );
-    const { keyspace, touched } = servers[1].server!;
-    const listens = () => [keyspace.hasListeners, touched.isActive];
+    const { keyspace, changeLog } = servers[1].server!;
+    const listens = () => [keyspace.hasListeners, changeLog.isActive];
     await listen(servers[0], "SUBSCRIBE news");
     assert.deepEqual(listens(), [false, false]);
     const client = await listen(
