@@ -8,6 +8,8 @@ export type ClassOf<Instance> = abstract new (...args: never) => Instance;
 /** At most one instance of each class. There are few, so a search beats a hash table. */
 export class Instances<Base extends object = object> {
   readonly #all: Base[] = [];
+  /** Their classes, which are compared much faster than `instanceof` tests them. */
+  readonly #classes: unknown[] = [];
 
   get all(): readonly Base[] {
     return this.#all;
@@ -16,15 +18,16 @@ export class Instances<Base extends object = object> {
   /** Returns its argument. */
   add<Instance extends Base>(instance: Instance): Instance {
     const kind = instance.constructor;
-    assert(
-      this.#all.every((other) => other.constructor !== kind),
-      `a second instance of ${kind.name}`,
-    );
+    assert(!this.#classes.includes(kind), `a second instance of ${kind.name}`);
+    this.#classes.push(kind);
     this.#all.push(instance);
     return instance;
   }
 
   find<Instance extends Base>(kind: ClassOf<Instance>): Instance | undefined {
+    const index = this.#classes.indexOf(kind);
+    if (index >= 0) return this.#all[index] as Instance;
+    // It may be a base class.
     for (const instance of this.#all) {
       if (instance instanceof kind) return instance;
     }
