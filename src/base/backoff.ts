@@ -1,10 +1,12 @@
-/** Exponential back-off: no pause after the first failure, then one that doubles up to a limit. */
+/** Exponential back-off: by default no pause after the first failure, then one that doubles up to a limit. */
 export class Backoff {
   readonly #minMs: number;
   readonly #maxMs: number;
-  #nextMs = 0;
+  readonly #firstMs: number;
+  #nextMs: number;
 
-  constructor(minMs: number, maxMs: number) {
+  constructor(minMs: number, maxMs: number, firstMs = 0) {
+    this.#nextMs = this.#firstMs = firstMs;
     this.#minMs = minMs;
     this.#maxMs = maxMs;
   }
@@ -17,6 +19,6 @@ export class Backoff {
   }
 
   reset(): void {
-    this.#nextMs = 0;
+    this.#nextMs = this.#firstMs;
   }
 }

@@ -132,8 +132,11 @@ export function shardOf(
 
 // -------------------------------------------------------------------- as text
 
-/** The document as the store keeps it. */
-export function documentText(document: ClusterDocument): string {
+/** The document as the store keeps it. A slot journal has `further` fields. */
+export function documentText(
+  document: ClusterDocument,
+  further: Content = {},
+): string {
   const { changes, epoch, shards, owners, generations } = document;
   const { ranges } = ownedSlotsOf(owners);
   const entries = [...shards.values()].map((shard) => [shard.id, {
@@ -150,6 +153,7 @@ export function documentText(document: ClusterDocument): string {
     epoch,
     shards: Object.fromEntries(entries),
     generations: generations && rangesByGeneration(generations),
+    ...further,
   });
 }
 
@@ -190,6 +194,14 @@ export function parseDocument(
   text: string,
   before?: ClusterDocument,
 ): StoredDocument {
+  return parseWithContent(text, before).stored;
+}
+
+/** `parseDocument`, with all fields of a text that is a document. */
+export function parseWithContent(
+  text: string,
+  before?: ClusterDocument,
+): { stored: StoredDocument; content?: Content } {
   try {
     const content = objectOf(JSON.parse(text), "the document");
     if (content.format !== FORMAT) {
@@ -197,12 +209,12 @@ export function parseDocument(
     }
     if (content.mergedInto === undefined) {
       const document = documentOf(content, before?.owners);
-      return { kind: "document", document };
+      return { stored: { kind: "document", document }, content };
     }
-    return { kind: "merged", into: idOf(content.mergedInto) };
+    return { stored: { kind: "merged", into: idOf(content.mergedInto) } };
   } catch (error) {
     if (!(error instanceof Damage || error instanceof SyntaxError)) throw error;
-    return { kind: "damaged", problem: error.message };
+    return { stored: { kind: "damaged", problem: error.message } };
   }
 }
 

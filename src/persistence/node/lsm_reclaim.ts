@@ -4,6 +4,7 @@
  * cost (docs/internals/decisions/0063-reclaiming-space.md).
  */
 
+import { Backoff } from "../../base/backoff.ts";
 import type { Server } from "../../server/server.ts";
 import type { KeyStore } from "../mod.ts";
 import type { CheckpointLog } from "./storage_state.ts";
@@ -48,35 +49,24 @@ interface Started {
   readonly ingestedBytes: number;
 }
 
-/** Exponential backoff of work that fails. */
-class Backoff {
-  /** The earliest time of the next attempt, on the monotonic clock. */
-  untilMs = 0;
-  readonly #delayMsMax: number;
-  #delayMs = RETRY_MS_MIN;
-
-  constructor(delayMsMax: number) {
-    this.#delayMsMax = delayMsMax;
-  }
-
-  fail(nowMs: number): void {
-    this.untilMs = nowMs + this.#delayMs;
-    this.#delayMs = Math.min(2 * this.#delayMs, this.#delayMsMax);
-  }
-
-  reset(): void {
-    this.untilMs = 0;
-    this.#delayMs = RETRY_MS_MIN;
-  }
-}
-
 /** Starts checkpoints and compactions on a server that would not need them otherwise. */
 export class Reclaimer {
   readonly #server: Server;
   readonly #keys: KeyStore;
   readonly #log: CheckpointLog;
-  readonly #checkpointRetry = new Backoff(CHECKPOINT_RETRY_MS_MAX);
-  readonly #compactionRetry = new Backoff(COMPACTION_RETRY_MS_MAX);
+  readonly #checkpointRetry = new Backoff(
+    RETRY_MS_MIN,
+    CHECKPOINT_RETRY_MS_MAX,
+    RETRY_MS_MIN,
+  );
+  readonly #compactionRetry = new Backoff(
+    RETRY_MS_MIN,
+    COMPACTION_RETRY_MS_MAX,
+    RETRY_MS_MIN,
+  );
+  /** The earliest times of the next attempts, on the monotonic clock. */
+  #checkpointDueMs = 0;
+  #compactionDueMs = 0;
   #sample: Sample | undefined = undefined;
   #idleFromMs = 0;
   #periodEndMs = 0;
@@ -110,13 +100,14 @@ export class Reclaimer {
     if (!log.isRewriting) this.#endCheckpoint(nowMs);
     if (!this.#takeSample(nowMs) || log.isRewriting) return;
     if (!log.figures.isLastRewriteOk) {
-      if (nowMs >= this.#checkpointRetry.untilMs) {
-        this.#checkpointRetry.fail(nowMs);
+      if (nowMs >= this.#checkpointDueMs) {
+        this.#checkpointDueMs = nowMs + this.#checkpointRetry.fail();
         log.rewrite();
         return;
       }
     } else {
       this.#checkpointRetry.reset();
+      this.#checkpointDueMs = 0;
       if (this.#isAllowed && nowMs >= this.#pauseEndMs && this.hasChanges) {
         return this.#startCheckpoint(nowMs);
       }
@@ -195,14 +186,18 @@ export class Reclaimer {
       this.#isOverdue = false;
       return;
     }
-    if (nowMs < this.#compactionRetry.untilMs) return;
+    if (nowMs < this.#compactionDueMs) return;
     this.#isCompacting = true;
     store.reclaim(() => this.#isAllowed).then((outcome) => {
       this.#isCompacting = false;
       this.#isOverdue = false;
-      if (outcome === "failed") this.#compactionRetry.fail(clock.monotonicMs());
+      if (outcome === "failed") {
+        this.#compactionDueMs = clock.monotonicMs() +
+          this.#compactionRetry.fail();
+      }
       if (outcome !== "done") return;
       this.#compactionRetry.reset();
+      this.#compactionDueMs = 0;
       this.#reclaimedEpoch = epoch;
     });
   }

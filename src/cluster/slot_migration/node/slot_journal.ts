@@ -14,7 +14,7 @@ import {
   type ClusterDocument,
   type DocumentEntry,
   documentText,
-  parseDocument,
+  parseWithContent,
 } from "../../topology/document.ts";
 import {
   excerpt,
@@ -191,19 +191,17 @@ export class SlotJournal {
 
   #parse(text: string): ParsedJournal {
     if (text === this.#parsed.text) return this.#parsed;
-    const stored = parseDocument(text);
+    const { stored, content } = parseWithContent(text);
     const isOwnFormat = text !== "" && !newerFormatOf("journal", text);
     if (isOwnFormat && stored.kind === "damaged") {
       this.#server.log.cluster.warning(
         `Ignoring the corrupt slot journal in the shard's record: ${stored.problem}`,
       );
     }
-    const isValid = stored.kind === "document";
-    const leftOvers = isValid ? String(JSON.parse(text).leftOvers) : "";
     return this.#parsed = {
       text,
-      journal: isValid ? stored.document : NO_SLOTS,
-      leftOvers: new Set(parseSlots(leftOvers)),
+      journal: stored.kind === "document" ? stored.document : NO_SLOTS,
+      leftOvers: new Set(parseSlots(String(content?.leftOvers ?? ""))),
     };
   }
 
@@ -258,8 +256,7 @@ export class SlotJournal {
         if (isCopied) leftOvers.add(slot);
       }
     }
-    const text = JSON.stringify({
-      ...JSON.parse(documentText(excerpt(document, [...slots]))),
+    const text = documentText(excerpt(document, [...slots]), {
       leftOvers: slotsText([...leftOvers]),
     });
     if (text === led.record.journal) return this.#settle();
