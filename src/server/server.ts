@@ -437,13 +437,18 @@ export class Server implements Services, ServerFigures {
   settleChanges(current: Client | undefined): void {
     if (this.changeLog.isActive) {
       this.changeLog.drain();
-      if (this.blocking.isReady) this.blocking.serve(current);
+      if (this.blocking.isReady && this.isSettled) this.blocking.serve(current);
     }
     this.observers.settle();
   }
 
+  get isSettled(): boolean {
+    // With `lua-transactional no`, a script has no undo log.
+    return !this.state.isScriptBusy && this.core.x.undoIsOpen() === 0;
+  }
+
   readonly whenSettled = (callback: () => void): void => {
-    if (this.core.x.undoIsOpen() === 0) callback();
+    if (this.isSettled) callback();
     else this.afterWaitingEvents(() => this.whenSettled(callback));
   };
 }

@@ -110,6 +110,8 @@ export interface Services<Call> extends Environment<Call> {
    * them. `current` is the client whose turn it is, if it is anybody's.
    */
   settleChanges(current: Client | undefined): void;
-  /** Calls back when nothing can be rolled back any more: at once, unless a script is suspended. */
+  /** Whether others may use the data: no script is half done, and nothing can be rolled back. */
+  readonly isSettled: boolean;
+  /** Calls back when `isSettled`: at once, unless a script is suspended. */
   readonly whenSettled: (callback: () => void) => void;
 }

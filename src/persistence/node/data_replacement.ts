@@ -144,7 +144,7 @@ export class DataReplacement {
       log.storage.notice("MASTER <-> REPLICA sync: Loading DB in memory");
       await this.#loading.run(load, () => this.#pause(load));
       const { position, rest } = load;
-      while (this.#isUnsettled) await this.#settle();
+      while (!this.#server.isSettled) await this.#settle();
       this.#checkAborted();
       if (this.#isAside) this.#swap(load);
       else await this.#storage.engine?.maintenance.endReplacement();
@@ -163,7 +163,7 @@ export class DataReplacement {
   async #begin(): Promise<void> {
     const { core, log } = this.#server;
     const { appendOnly, engine } = this.#storage;
-    while (this.#isUnsettled) await this.#settle();
+    while (!this.#server.isSettled) await this.#settle();
     this.#checkAborted();
     this.#hasBegun = true;
     this.#giveUpSnapshots();
@@ -231,7 +231,7 @@ export class DataReplacement {
   async #giveUp(): Promise<void> {
     if (!this.#hasBegun) return;
     const { core, log } = this.#server;
-    while (this.#isUnsettled) await this.#settle();
+    while (!this.#server.isSettled) await this.#settle();
     if (this.#isAside) {
       core.x.sparesEnd();
       log.storage.notice(
@@ -270,7 +270,7 @@ export class DataReplacement {
         this.#source.whenReadable().then(resolve, reject);
       });
     }
-    while (this.#isUnsettled) await this.#settle();
+    while (!this.#server.isSettled) await this.#settle();
     this.#checkAborted();
   }
 
@@ -294,10 +294,6 @@ export class DataReplacement {
   }
 
   /** A script that is half done may be taken back, and must not take our keys along. */
-  get #isUnsettled(): boolean {
-    return this.#server.core.x.undoIsOpen() !== 0;
-  }
-
   #settle(): Promise<void> {
     return new Promise((resolve) => this.#server.whenSettled(resolve));
   }

@@ -285,7 +285,7 @@ export class RdbLoading {
       await this.#giveWay(delay);
       await this.#storage.engine?.makeRoom();
       // Looked at here, as somebody may have had a turn since `pause` did.
-      do await pause(); while (this.#server.core.x.undoIsOpen() !== 0);
+      do await pause(); while (!this.#server.isSettled);
       this.#server.turns.tick();
       sliceMs = clock.monotonicMs();
     }

@@ -133,8 +133,8 @@ export class MasterStream {
 
   /** Whether nothing may be executed now. */
   get #isHeldUp(): boolean {
-    const { pause, core, state } = this.#server;
-    return pause.holdsStream || core.x.undoIsOpen() !== 0 || state.isEnding;
+    const { isSettled, pause, state } = this.#server;
+    return pause.holdsStream || !isSettled || state.isEnding;
   }
 
   /** Executes what is there, as far as that may be now. */

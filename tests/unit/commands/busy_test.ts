@@ -150,3 +150,23 @@ Deno.test("a script that fills the heap is ended without a trace, and the next o
     "$4\r\ndone\r\n",
   );
 });
+
+for (const isTransactional of ["yes", "no"]) {
+  Deno.test(`a blocked client is not served within a transaction whose script is slow (lua-transactional ${isTransactional})`, async () => {
+    const test = await start({ "lua-transactional": isTransactional });
+    const [client, blocked, other] = [0, 1, 2].map(() => test.connect());
+    assert.equal(await blocked.send("BLPOP q 0"), "");
+    const script =
+      "redis.call('LPUSH', 'q', 'b') for i = 1, 3000000 do end return redis.call('LLEN', 'q')";
+    await client.sendRaw(
+      "MULTI\r\nRPUSH q a\r\n" + command("EVAL", script, "0"),
+    );
+    const begun = await client.send("EXEC");
+    assert.equal(await other.send("UNWATCH"), "+OK\r\n");
+    assert.match(await other.send("LLEN q"), BUSY);
+    assert.equal(await blocked.receive(), "");
+    assert.equal(begun + await untilReply(client), "*2\r\n:1\r\n:2\r\n");
+    assert.equal(await untilReply(blocked), command("q", "b"));
+    assert.equal(await other.send("LRANGE q 0 -1"), command("a"));
+  });
+}

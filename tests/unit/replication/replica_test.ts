@@ -55,3 +55,32 @@ Deno.test("a full sync waits for a script that goes on", async () => {
     }
   });
 });
+
+Deno.test("the master's stream waits for a slow script, also one that cannot be rolled back", async () => {
+  await simulate(async (world) => {
+    const master = await world.start("master", "repl-diskless-sync-delay 0");
+    const replica = await world.start(
+      "replica",
+      `replicaof ${master.host} ${master.port}\nlua-transactional no\nbusy-reply-threshold 1`,
+    );
+    await world.until(
+      "the replica follows",
+      async () => await replica.info("master_link_status") === "up",
+    );
+    const client = await replica.connect();
+    const script = "while not redis.call('GET', 'key') do end return 'seen'";
+    const ended = client.call("EVAL", script, 0).catch(String);
+    await world.until(
+      "the script is busy",
+      () => replica.call("PING").then(() => false, () => true),
+    );
+    await master.call("SET", "key", "value");
+    await world.run(20);
+    await replica.call("SCRIPT", "KILL");
+    assert.match(String(await ended), /Script killed by user/);
+    await world.until(
+      "the write arrives",
+      async () => await replica.call("GET", "key") === "value",
+    );
+  });
+});

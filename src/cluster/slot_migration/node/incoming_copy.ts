@@ -136,10 +136,8 @@ export class IncomingCopy implements FlowEvents {
 
   /** Whether nothing may be written now. */
   get #isHeldUp(): boolean {
-    const { core, memoryCheck, pause, state: { isEnding } } = this.#server;
-    if (pause.mode !== undefined || core.x.undoIsOpen() !== 0 || isEnding) {
-      return true;
-    }
+    const { isSettled, memoryCheck, pause, state: { isEnding } } = this.#server;
+    if (pause.mode !== undefined || !isSettled || isEnding) return true;
     memoryCheck.isExceeded();
     return memoryCheck.isStalled;
   }
