@@ -29,6 +29,12 @@ export async function openSubsystems(
     if (subsystem.open && !await subsystem.open(server, platform)) return false;
     server.updateAdmission();
   }
+  if (server.config.values.clusterEnabled && server.cluster === undefined) {
+    server.log.server.warning(
+      "cluster-enabled is set, but this build has no cluster",
+    );
+    return false;
+  }
   return true;
 }
 
