@@ -15,7 +15,7 @@ export async function stallInScript(world: World, random: SeededRandom) {
   for (const key of ["{a}long", "{b}long"]) {
     client.post("EVAL", LONG_SCRIPT, 1, key);
   }
-  await world.time.runUntil(() => node.server!.scripting.isBusy, 100);
+  await world.time.runUntil(() => node.server!.state.isScriptBusy, 100);
   node.stop();
   await world.run(random.integer(0, 3_000));
   node.goOn();

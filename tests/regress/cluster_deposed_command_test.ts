@@ -30,7 +30,7 @@ async function startShard(world: World, settings = "") {
 }
 
 const untilBusy = (world: World, { server }: SimulatedServer) =>
-  world.time.runUntil(() => server!.scripting.isBusy, 1_000);
+  world.time.runUntil(() => server!.state.isScriptBusy, 1_000);
 
 /** The former master has to end up with the data of its successor, and to lead with them. */
 async function assertRejoins(
@@ -39,7 +39,7 @@ async function assertRejoins(
   replica: SimulatedServer,
 ) {
   await untilInSync(world, replica, 2);
-  await world.until("it is idle", () => !master.server!.scripting.isBusy);
+  await world.until("it is idle", () => !master.server!.state.isScriptBusy);
   assert.equal(await master.digest(), await replica.digest());
   const requests = replica.log.filter((line) => /asks for sync/.test(line));
   assert(requests.length <= 5, `${requests.length} requests for a resync`);

@@ -105,7 +105,7 @@ Deno.test("a transaction that reaches REPLICAOF after a slow script runs whole a
     `MULTI\nSET a 1\nEVAL "for i = 1, 3e6 do end" 0\n${DEMOTE}\nCONFIG SET timeout 999\n`,
   );
   let replies = await client.send("EXEC");
-  while (server.server.scripting.isBusy) replies += await client.receive();
+  while (server.server.state.isScriptBusy) replies += await client.receive();
   assert.match(server.log.join("\n"), /Slow script/);
   // The start of the array left when the script was suspended. It is never completed.
   assert.equal(replies + await client.receive(), "*4\r\n+OK\r\n");
