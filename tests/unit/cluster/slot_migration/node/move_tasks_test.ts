@@ -7,7 +7,13 @@ function disconnectedAfter(...kinds) {
   const tasks = new MoveTasks(() => nowMs += 10);
   const move = "m";
   const ranges = [{ first: 1, last: 2 }];
-  tasks.add({ id: move, direction: "away", ranges, source: "a", target: "b" });
+  tasks.add({
+    id: move,
+    direction: "elsewhere",
+    ranges,
+    source: "a",
+    target: "b",
+  });
   for (const kind of kinds) tasks.follow({ kind, move });
   tasks.follow({ kind: "retried", move, reason: "connection lost" });
   tasks.follow({ kind: "ended", move, outcome: "moved" });
