@@ -345,8 +345,8 @@ export async function serve(
         haveThreadsReactors(runtime, config, log),
       afterWaitingEvents: reactor?.afterWaitingEvents ??
         await platform.makeYield(),
-      compileModule: (name) =>
-        new WebAssembly.Module(platform.readProgramFile(`wasm/${name}.wasm`)),
+      compileModule: (path) =>
+        new WebAssembly.Module(platform.readProgramFile(path)),
     },
     TYPE_TABLE,
     SUBSYSTEMS,

@@ -118,7 +118,7 @@ export class Server implements Services, ServerFigures {
   readonly releasePages: ReleasePages | undefined;
   readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
-  readonly compileModule: (name: string) => WebAssembly.Module;
+  readonly compileModule: (path: string) => WebAssembly.Module;
 
   readonly state: ServerState = {
     isLoading: false,

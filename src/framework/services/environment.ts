@@ -32,6 +32,6 @@ export interface Environment<Call> {
   readonly hasReactor: boolean;
   /** Calls back after the events that are waiting now have had their turn. */
   readonly afterWaitingEvents: (callback: () => void) => void;
-  /** Compiles a further module of `wasm/`, such as `aikv_search`. */
-  readonly compileModule: (name: string) => WebAssembly.Module;
+  /** Compiles a further module of the program, such as `wasm/aikv_search.wasm`. */
+  readonly compileModule: (path: string) => WebAssembly.Module;
 }

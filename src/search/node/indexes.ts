@@ -43,7 +43,7 @@ export class Indexes implements IndexHost {
     const seed = new Uint8Array(16);
     this.server.random.fill(seed);
     return this.#searchCore = new SearchCore(
-      this.server.compileModule("aikv_search"),
+      this.server.compileModule("wasm/aikv_search.wasm"),
       seed,
     );
   }

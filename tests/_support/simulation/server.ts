@@ -317,7 +317,8 @@ export class SimulatedServer implements Clock {
       core,
       config,
       table: this.#world.table ?? TABLE,
-      compileModule: moduleOf,
+      compileModule: (path) =>
+        moduleOf(path.slice("wasm/".length, -".wasm".length)),
       hasReactor: false,
       log: collectingLog((message) => this.#note(message)),
       clock: this,

@@ -9,7 +9,7 @@ const read = (path: string) => readFileSync(`${repositoryRoot}${path}`);
 /** The files that `src/` loads by path rather than by import; a computed name means its whole folder. */
 function loadedFiles(): string[] {
   const pattern =
-    /(?:readProgramFile|new URL)\(\s*["`](?:\.\.\/)*((?:src|wasm|console)\/[^"`$]*)/g;
+    /(?:readProgramFile|compileModule|new URL)\(\s*["`](?:\.\.\/)*((?:src|wasm|console)\/[^"`$]*)/g;
   const paths = readdirSync(`${repositoryRoot}src`, { recursive: true })
     .filter((name) => `${name}`.endsWith(".ts"))
     .flatMap((name) => [...`${read(`src/${name}`)}`.matchAll(pattern)])
