@@ -32,7 +32,7 @@ const READER_COUNT: u32 = 3;
 
 /** The header of a record. */
 @unmanaged
-class Change {
+export class Change {
   /** The database; for the observers the ID of the subscription, which has one database. */
   owner: u32;
   keyLength: u32;
@@ -55,7 +55,7 @@ export const CHANGE_KEY: u32 = <u32>offsetof<Change>();
 
 /** The span of the log that holds a reader's records, as offsets. All are 0 if it has none. */
 @unmanaged
-class Cursor {
+export class Cursor {
   start: u32;
   /** The records from here on are unread. */
   readAt: u32;

@@ -50,7 +50,7 @@ const taken = changetype<Centroid>(memory.data(offsetof<Centroid>(), 16));
 
 /** The centroids of a digest as a max-heap (base/priority_queue.ts). */
 @unmanaged
-class CentroidHeap {
+export class CentroidHeap {
   @inline get arity(): u32 {
     return 2;
   }

@@ -27,7 +27,7 @@ function putSlot(slot: Slot, fingerprint: u32, count: u32, item: u32): void {
 
 /** The slots of a sketch as a heap, by their counts (base/priority_queue.ts). */
 @unmanaged
-class SlotHeap {
+export class SlotHeap {
   @inline get arity(): u32 {
     return 2;
   }

@@ -100,7 +100,7 @@ const taken: u32 = <u32>memory.data(RESULT_BYTES, 16);
 
 /** The results as a heap of their addresses, with the worst at the root (base/priority_queue.ts). */
 @unmanaged
-class ResultHeap {
+export class ResultHeap {
   @inline get arity(): u32 {
     return 2;
   }
