@@ -2,13 +2,13 @@
 
 import { strict as assert } from "node:assert";
 
-/** A class, as the key of its instance. */
-export type ClassOf<Instance> = abstract new (...args: never) => Instance;
+/** A class, as the key of its instance. A base class finds nothing. */
+export type ClassOf<Instance> = new (...args: never) => Instance;
 
 /** At most one instance of each class. There are few, so a search beats a hash table. */
 export class Instances<Base extends object = object> {
   readonly #all: Base[] = [];
-  /** Their classes, which are compared much faster than `instanceof` tests them. */
+  /** Their classes, in the same order. */
   readonly #classes: unknown[] = [];
 
   get all(): readonly Base[] {
@@ -26,11 +26,6 @@ export class Instances<Base extends object = object> {
 
   find<Instance extends Base>(kind: ClassOf<Instance>): Instance | undefined {
     const index = this.#classes.indexOf(kind);
-    if (index >= 0) return this.#all[index] as Instance;
-    // It may be a base class.
-    for (const instance of this.#all) {
-      if (instance instanceof kind) return instance;
-    }
-    return undefined;
+    return index < 0 ? undefined : this.#all[index] as Instance;
   }
 }

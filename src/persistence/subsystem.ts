@@ -54,7 +54,7 @@ export const PERSISTENCE: Subsystem = {
     );
     server.events.on("flushedAll", () => storage.snapshots.saving.flushedAll());
   },
-  open: openEngine,
+  open: (server, platform) => openEngine(server, server.get(Storage), platform),
   load: (server) => server.get(Storage).load(),
   start(server): void {
     const { appendOnly, snapshots } = server.get(Storage);

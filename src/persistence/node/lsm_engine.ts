@@ -44,7 +44,7 @@ import {
   secondaryCacheBytes,
 } from "./memory_budget.ts";
 import { Prefetch } from "./prefetch.ts";
-import { StorageState } from "./storage_state.ts";
+import type { StorageState } from "./storage_state.ts";
 import { WriteThrottle } from "./write_throttle.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
@@ -143,10 +143,10 @@ export class LsmEngine implements StorageEngine, DiskEngine {
    */
   static async open(
     server: Server,
+    storage: StorageState,
     environment: LsmEnvironment,
     { seed, tablesMax }: EngineOptions,
   ): Promise<LsmEngine> {
-    const storage = server.get(StorageState);
     const { appendOnly, options: values } = storage;
     const store = await LsmStore.open(environment, values.lsmDir, {
       ...cacheLimits(values),

@@ -11,10 +11,12 @@ import { PERSISTENCE_OPTIONS } from "../options.ts";
 import type { AppendOnly } from "./append_only.ts";
 import { LsmEngine } from "./lsm_engine.ts";
 import type { RdbLoading } from "./rdb_loading.ts";
+import type { StorageState } from "./storage_state.ts";
 
 /** Opens the store, if one is configured. False if that fails, and the log says why. */
 export async function openEngine(
   server: Server,
+  storage: StorageState,
   platform: Platform,
 ): Promise<boolean> {
   const { files, clock, random } = platform;
@@ -26,7 +28,7 @@ export async function openEngine(
   const seed = new Uint8Array(8);
   random.fill(seed);
   try {
-    await LsmEngine.open(server, {
+    await LsmEngine.open(server, storage, {
       files,
       clock,
       module,

@@ -37,6 +37,7 @@ import {
 import { TYPE_TABLE } from "../../../src/types/derived.ts";
 import { PERSISTENCE } from "../../../src/persistence/subsystem.ts";
 import { CLUSTER } from "../../../src/cluster/subsystem.ts";
+import { Storage } from "../../../src/persistence/node/storage.ts";
 
 const CONFIG_FILE = "/redis.conf";
 /** Options of all servers; the secret is for those that are nodes of a cluster. */
@@ -340,7 +341,7 @@ export class SimulatedServer implements Clock {
       server.config.assign("maxmemory", ["3gb"]);
     }
     await time.outside(() =>
-      LsmEngine.open(server, {
+      LsmEngine.open(server, server.get(Storage), {
         files,
         clock: this,
         module,

@@ -6,13 +6,14 @@ import { LsmEngine } from "../../../src/persistence/node/lsm_engine.ts";
 import { LocalTables } from "../../../src/persistence/lsm/mod.ts";
 import { lsmModule } from "../persistence/lsm/_store.ts";
 import type { TestServer } from "./server_harness.ts";
+import { Storage } from "../../../src/persistence/node/storage.ts";
 
 /** Puts the store in `lsm-dir` below the databases, which must be empty. */
 export async function openEngine(
   test: TestServer,
   files: Files,
 ): Promise<LsmEngine> {
-  return await LsmEngine.open(test.server, {
+  return await LsmEngine.open(test.server, test.server.get(Storage), {
     files,
     clock: test.server.clock,
     module: lsmModule(),
