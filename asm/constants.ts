@@ -19,16 +19,38 @@ export { FOR_ALL, FOR_LOGS, FOR_REPLICAS } from "./keyspace/effects_log";
 // The fast lane, and names of commands.
 export { KERNEL_NONE } from "./commands/kernels";
 export {
+  DETOUR_CLIENT,
+  DETOUR_DECLINED,
+  DETOUR_EVENTS,
+  DETOUR_MONITORING,
+  DETOUR_NO_KERNEL,
+  DETOUR_OFF,
+  DETOUR_PERMISSIONS,
+  DETOUR_PLACE,
+  DETOUR_RULE,
+  LANE_CLIENT,
   LANE_LOG,
+  LANE_MASTER,
   LANE_READS,
-  LANE_SLOTS_SHIFT,
+  LANE_RIGHTS,
+  LANE_SCRIPT,
+  LANE_SLOTS,
+  LANE_STEPS,
+  LANE_TRANSACTIONS,
   LANE_WRITES,
+} from "./commands/lane_gate";
+export { RIGHTS_BYTES_MAX, SELECTOR_COMMANDS, SELECTOR_DATABASES, SELECTOR_PATTERNS } from "./commands/rights";
+export { SHAPE_CHANNEL, SHAPE_COUNTED, SHAPE_NO_KEYS, SHAPE_RANGE, SHAPE_STREAMS, SHAPE_UNKNOWN } from "./commands/shapes";
+export { INTEREST_KEY_BYTES, INTEREST_PREFIX_BYTES } from "./keyspace/interest";
+export {
   NEXT_ANNOTATION,
-  NEXT_LARGE_REPLY,
+  NEXT_COMMITTED,
   NEXT_NEED_MORE,
+  NEXT_NOTED,
   NEXT_OUT_OF_MEMORY,
   NEXT_OUTPUT_FULL,
   NEXT_PROTOCOL_ERROR,
+  NEXT_TRANSACTION,
   NEXT_UNKNOWN,
 } from "./commands/lane";
 export { NAME_CONTAINER, NAME_SUBCOMMAND } from "./commands/names";

@@ -312,6 +312,12 @@ export {
   effectsReset,
   effectsTruncate,
 } from "./keyspace/effects_log";
+export { interestCountKey, interestCountPrefix, interestGuard, interestRoom } from "./keyspace/interest";
+export { kernelClose, kernelIsRemoving } from "./commands/kernels";
+export { laneExpiryHeard } from "./commands/lane_common";
+export { laneDetour, laneMode } from "./commands/lane_gate";
+export { rightsAllow, rightsRoom } from "./commands/rights";
+export { shapeSet } from "./commands/shapes";
 export { nameAdd, nameContainer, nameFind } from "./commands/names";
 export {
   laneAbort,
@@ -320,7 +326,6 @@ export {
   laneLimits,
   laneReplyBytes,
   laneReplyMax,
-  laneMode,
   laneNext,
   laneReport,
   laneReset,

@@ -6,6 +6,7 @@
  * all that the handler would do or returns false having changed nothing. lane_common.ts has
  * the lookups and checks for that.
  */
+import { frameArgc } from "../resp/frame";
 
 /** The number that stands for no kernel. */
 export const KERNEL_NONE: u32 = 0;
@@ -21,6 +22,19 @@ export const enum Keys {
   All,
 }
 
+/** The index behind the last key of the command in the frame. */
+// @ts-ignore: decorator
+@inline
+export function keysEnd(keys: Keys): u32 {
+  return keys <= Keys.FirstTwo ? min<u32>(<u32>keys + 1, frameArgc) : frameArgc;
+}
+
+// @ts-ignore: decorator
+@inline
+export function keysStep(keys: Keys): u32 {
+  return keys == Keys.EveryOther ? 2 : 1;
+}
+
 /** A row of the table. */
 @unmanaged
 export class Kernel {
@@ -31,9 +45,16 @@ export class Kernel {
   keys: Keys;
   /** Whether the command leaves all data as they are. */
   isReading: bool;
+  /** Whether the command may remove a key or change its expiry, which are generic events. */
+  isRemoving: bool;
+  /** The command's ID. */
+  id: u32;
+  /** The senders, as bits of a mode (lane_gate.ts), for whom it may not run, and the DETOUR_* of that. */
+  closedFor: u32;
+  detour: u32;
 }
 
-const ROW_BYTES: u32 = 16;
+const ROW_BYTES: u32 = 32;
 const rows: u32 = <u32>memory.data(KERNELS_MAX * ROW_BYTES, 16);
 
 /** Kernels are numbered from 1 to this, in the order in which they were added. */
@@ -49,23 +70,40 @@ export function kernelAt(number: u32): Kernel {
   return changetype<Kernel>(rows + number * ROW_BYTES);
 }
 
-function add(name: string, run: () => bool, keys: Keys, isReading: bool): void {
+function add(name: string, run: () => bool, keys: Keys, isReading: bool, isRemoving: bool): void {
   if (++count == KERNELS_MAX) unreachable();
   const kernel = kernelAt(count);
   kernel.run = run;
   kernel.name = name;
   kernel.keys = keys;
   kernel.isReading = isReading;
+  kernel.isRemoving = isRemoving;
 }
 
 /** Adds the kernel of a command that changes no data. */
 export function addReadingKernel(name: string, run: () => bool, keys: Keys = Keys.First): void {
-  add(name, run, keys, true);
+  add(name, run, keys, true, false);
 }
 
 /** Adds the kernel of a command that may change data. */
 export function addWritingKernel(name: string, run: () => bool, keys: Keys = Keys.First): void {
-  add(name, run, keys, false);
+  add(name, run, keys, false, true);
+}
+
+/** The same for a command that neither removes a key nor changes its expiry. */
+export function addKeepingKernel(name: string, run: () => bool, keys: Keys = Keys.First): void {
+  add(name, run, keys, false, false);
+}
+
+/** For the host: closes a kernel for some senders, and opens it for the others. */
+export function kernelClose(number: u32, senders: u32, detour: u32): void {
+  const kernel = kernelAt(number);
+  kernel.closedFor = senders;
+  kernel.detour = detour;
+}
+
+export function kernelIsRemoving(number: u32): bool {
+  return kernelAt(number).isRemoving;
 }
 
 /** For the host: the address of a kernel's name, in UTF-16. */

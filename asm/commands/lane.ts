@@ -7,12 +7,11 @@
  * A kernel either does exactly what the handler would do, effects included, or
  * does nothing and says so (BAIL); then the handler runs. It bails on options,
  * other types, keys past their time, memory near a limit: everything that needs
- * policy. The host opens the lane (LANE_READS, LANE_WRITES) for a client only
- * while nothing else watches: no MULTI, MONITOR, slow log below a millisecond,
- * keyspace events, and so on (src/server/execution/lane.ts). Differential tests run with
- * the lane open and closed.
+ * policy. Whether it may run at all is decided by lane_gate.ts. Differential tests
+ * run with the lane open and closed.
  */
 import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
+import { hasChangedKeys } from "../keyspace/change_log";
 import { coldOn } from "../keyspace/cold";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
 import { parse, parseConsumed } from "../resp/parser";
@@ -29,21 +28,14 @@ import { Kernel, kernelAt, kernelCount, KERNELS_MAX } from "./kernels";
 import {
   hasFetchedTooMuch,
   laneCommandSet,
-  laneDbSet,
   laneHashForget,
   laneMemoryMax,
 } from "./lane_common";
-import { areKeysServed } from "./lane_slots";
+import { DETOUR_DECLINED, isOpen, LANE_LOG, LANE_STEPS, LANE_TRANSACTIONS, laneMode, mode, refuse } from "./lane_gate";
+import { beginTransaction, execKernel, multiKernel } from "./lane_transaction";
 import { foundKernel, nameFind } from "./names";
 import { tierBalance } from "../tier/balance";
 import { tierOn } from "../tier/state";
-
-export const LANE_READS: u32 = 1;
-export const LANE_WRITES: u32 = 2;
-/** The input is an append-only file: no inline commands, but annotations. */
-export const LANE_LOG: u32 = 4;
-/** LANE_READS and LANE_WRITES so far to the left: only for keys in slots that are served. */
-export const LANE_SLOTS_SHIFT: u32 = 3;
 
 /** `laneNext`: the input is used up or incomplete. */
 export const NEXT_NEED_MORE: i32 = -1;
@@ -56,17 +48,20 @@ export const NEXT_OUTPUT_FULL: i32 = -5;
 
 /** Only under LANE_LOG: the input goes on with a line that begins with `#`. */
 export const NEXT_ANNOTATION: i32 = -6;
-/** A kernel has written a reply that is to be noted; its command is in the frame. */
-export const NEXT_LARGE_REPLY: i32 = -7;
+/** The host is to hear of the command in the frame, which a kernel has run: of its reply, its changes or its time. */
+export const NEXT_NOTED: i32 = -7;
+/** A transaction has begun (lane_transaction.ts). Up to NEXT_COMMITTED, the commands are its own. */
+export const NEXT_TRANSACTION: i32 = -8;
+export const NEXT_COMMITTED: i32 = -9;
 
 let state: u32 = 0;
 let input: u32 = 0;
 let left: u32 = 0;
-let mode: u32 = 0;
+let isInTransaction: bool = false;
 let outputMax: u32 = 0x7fffffff;
 /** Bytes from which a reply is to be noted. */
 let replyMax: u32 = 0xffffffff;
-/** Bytes of the reply of NEXT_LARGE_REPLY. */
+/** Bytes of the reply of NEXT_NOTED. */
 let replyBytes: u32 = 0;
 
 /** Calls of each kernel since `laneReset`, u32 each. */
@@ -138,12 +133,6 @@ export function laneState(): u32 {
   return state;
 }
 
-/** Sets database and LANE_* of the client being served. */
-export function laneMode(database: u32, flags: u32): void {
-  laneDbSet(database);
-  mode = flags;
-}
-
 /** `bytes` of output end a turn; `maxmemory` in bytes, 0 for none. */
 export function laneLimits(bytes: u32, maxmemory: f64): void {
   outputMax = bytes;
@@ -188,21 +177,19 @@ function runReadingAboveTier(kernel: Kernel): bool {
 /** Runs a kernel; false when the handler must run instead. `laneHashForget` must follow. */
 export function laneRun(number: u32): bool {
   const kernel = kernelAt(number);
-  const reads = kernel.isReading;
-  const needed = reads ? LANE_READS : LANE_WRITES;
-  // Servers outside a cluster pass here without a look at slots.
-  if ((mode & needed) == 0) {
-    if ((mode & needed << LANE_SLOTS_SHIFT) == 0 || !areKeysServed(kernel.keys)) {
-      return false;
-    }
-  }
+  return isOpen(kernel) && (runKernel(kernel) || refuse(DETOUR_DECLINED));
+}
+
+// @ts-ignore: decorator
+@inline
+function runKernel(kernel: Kernel): bool {
   if (coldOn || tierOn) {
     kernelReplyStart = outputWritten();
     kernelHits = hits;
     kernelMisses = misses;
     wasOutputWhole = outputFlags(outputSelected()) == 0;
   }
-  if (reads) return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && kernel.run();
+  if (kernel.isReading) return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && kernel.run();
   // Kernels keep clear of the limit, but a table that doubles may not.
   memoryCap(CAP_DATA);
   const hasRun = kernel.run();
@@ -247,14 +234,35 @@ export function laneAbort(): i32 {
   outputTruncate(outputSelected(), kernelReplyStart);
   lookupsSet(kernelHits, kernelMisses);
   laneHashForget();
+  refuse(DETOUR_DECLINED);
   writeReport();
   return nameFind();
+}
+
+// @ts-ignore: decorator
+@inline
+function countCall(kernel: u32): void {
+  laneCalls++;
+  lastKernel = kernel;
+  const counter = calls + (kernel << 2);
+  store<u32>(counter, load<u32>(counter) + 1);
+}
+
+/** What comes next for a command whose kernel has not run: its ID, unless it begins or ends a transaction of the lane. */
+function afterRefusal(id: i32, kernel: u32): i32 {
+  const isEdge = isInTransaction
+    ? kernel == execKernel
+    : kernel == multiKernel && (mode & LANE_TRANSACTIONS) != 0 && beginTransaction(state, input, left);
+  if (!isEdge) return id;
+  countCall(kernel);
+  isInTransaction = !isInTransaction;
+  return isInTransaction ? NEXT_TRANSACTION : NEXT_COMMITTED;
 }
 
 function advance(): i32 {
   let written = outputWritten();
   while (left != 0) {
-    if (written > outputMax) return NEXT_OUTPUT_FULL;
+    if (written > outputMax && !isInTransaction) return NEXT_OUTPUT_FULL;
     tierBalance();
     if ((mode & LANE_LOG) != 0) {
       const first = load<u8>(input);
@@ -277,23 +285,20 @@ function advance(): i32 {
     if (argc == 0) continue;
     if (left != 0 && argc > 1) lookAhead(input, left);
     const id = nameFind();
-    const hasRun = id >= 0 && foundKernel != 0 && laneRun(foundKernel);
+    const kernel = foundKernel;
+    const hasRun = id >= 0 && kernel != 0 && laneRun(kernel);
     laneHashForget();
     if (id < 0) return NEXT_UNKNOWN;
-    if (hasRun) {
-      laneCalls++;
-      lastKernel = foundKernel;
-      const counter = calls + (foundKernel << 2);
-      store<u32>(counter, load<u32>(counter) + 1);
-      const before = written;
-      written = outputWritten();
-      if (written - before >= replyMax) {
-        replyBytes = written - before;
-        return NEXT_LARGE_REPLY;
-      }
-      continue;
+    if (!hasRun) return kernel == 0 ? id : afterRefusal(id, kernel);
+    countCall(kernel);
+    const before = written;
+    written = outputWritten();
+    // The changes of a transaction or a stream are told of when it has ended.
+    const isHeard = hasChangedKeys() && !isInTransaction && (mode & LANE_LOG) == 0;
+    if (isHeard || mode & LANE_STEPS || written - before >= replyMax) {
+      replyBytes = written - before;
+      return NEXT_NOTED;
     }
-    return id;
   }
   return NEXT_NEED_MORE;
 }

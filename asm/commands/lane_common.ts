@@ -61,6 +61,13 @@ export function laneMemoryMax(bytes: u64): void {
   memoryMax = bytes;
 }
 
+/** Whether somebody listens to generic keyspace events, such as that of an expiry being set. */
+export let isExpiryHeard: bool = false;
+
+export function laneExpiryHeard(isHeard: bool): void {
+  isExpiryHeard = isHeard;
+}
+
 /** Results of `findOf`. */
 export const KEY_ABSENT: u32 = 0;
 /** The handler's: of another type, or past its time. */

@@ -24,6 +24,7 @@ import {
   propagate,
   touchFound,
 } from "./lane_common";
+import { addTransactionKernels } from "./lane_transaction";
 import { argWord, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "./lane_words";
 import { addReadingKernel, addWritingKernel, Keys } from "./kernels";
 import { tierOn } from "../tier/state";
@@ -206,4 +207,5 @@ export function addGenericKernels(): void {
   addReadingKernel("expiretime", (): bool => laneExpiry(0, 1000));
   addReadingKernel("pexpiretime", (): bool => laneExpiry(0, 1));
   addWritingKernel("persist", lanePersist);
+  addTransactionKernels();
 }

@@ -8,7 +8,7 @@ import { SLOT_COUNT } from "../base/crc16";
 import { alloc } from "../base/memory";
 import { keyHash, slotOfHash } from "../keyspace/key_hash";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
-import { Keys } from "./kernels";
+import { Keys, keysEnd, keysStep } from "./kernels";
 import { laneKeyHash } from "./lane_common";
 
 let table: u32 = 0;
@@ -44,8 +44,8 @@ export function areKeysServed(keys: Keys): bool {
 }
 
 function areOthersOfSlot(keys: Keys, slot: u32): bool {
-  const step: u32 = keys == Keys.EveryOther ? 2 : 1;
-  const end = keys == Keys.FirstTwo ? min<u32>(3, frameArgc) : frameArgc;
+  const step = keysStep(keys);
+  const end = keysEnd(keys);
   for (let i: u32 = 1 + step; i < end; i += step) {
     if (slotOfHash(keyHash(argPtr(i), argLength(i))) != slot) return false;
   }

@@ -14,6 +14,7 @@
  */
 import { alloc } from "../base/memory";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
+import { kernelAt } from "./kernels";
 
 const SLOTS: u32 = 1024;
 const SLOT_BYTES: u32 = 32;
@@ -149,6 +150,7 @@ export function nameAdd(
   store<u16>(slot, <u16>id, 24);
   store<u8>(slot, <u8>kernel, 26);
   store<u8>(slot, <u8>flags, 27);
+  kernelAt(kernel).id = id;
   lastLength = LAST_NONE;
   return true;
 }

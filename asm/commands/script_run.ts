@@ -10,7 +10,7 @@ import { undoBegin } from "../keyspace/undo";
 import { frameBase, framePop, framePush } from "../resp/frame";
 import { outputClear, outputSelect } from "../resp/output";
 import { replySetProtocol } from "../resp/reply";
-import { laneMode } from "./lane";
+import { laneMode } from "./lane_gate";
 
 /** Figures when the script began. */
 let dirtyBefore: f64 = 0;

@@ -12,6 +12,7 @@
  */
 import { bufferData, bufferLength, bufferReserve, bufferReset, bufferSetLength, bufferTake } from "../base/buffer";
 import { bytesCompare } from "../base/bytes";
+import { isOfInterest } from "./interest";
 import {
   firstPrefixOf,
   RESET_RESCAN,
@@ -22,7 +23,7 @@ import {
 } from "./subscriptions";
 import { undoOpen } from "./undo";
 
-/** WATCH, blocked clients and tracking read every changed key. After a loss, they assume that all have changed. */
+/** WATCH, blocked clients and tracking read the changed keys of interest.ts. After a loss, they assume that all have changed. */
 export const READER_KEYS: u32 = 0;
 /** Key observers read the keys that match a subscription. A loss resets the subscription. */
 export const READER_OBSERVERS: u32 = 1;
@@ -128,9 +129,9 @@ function append(reader: u32, owner: u32, key: u32, length: u32, extraBytes: u32)
   return change;
 }
 
-/** Records a changed key for READER_KEYS. */
+/** Records a changed key for READER_KEYS, if it may be of interest. */
 export function changeLogKey(db: u32, key: u32, length: u32): void {
-  if (!append(READER_KEYS, db, key, length, 0)) hasLostKeys = true;
+  if (isOfInterest(key, length) && !append(READER_KEYS, db, key, length, 0)) hasLostKeys = true;
 }
 
 /**
@@ -235,6 +236,13 @@ export function changeLogNext(reader: u32): u32 {
 /** Whether a reader has anything to read, to release or to make up for. */
 export function changeLogIsPending(reader: u32): bool {
   return cursorOf(reader).end != 0 || (reader == READER_OBSERVERS ? wasAnyReset : reader == READER_KEYS && hasLostKeys);
+}
+
+/** `changeLogIsPending` for READER_KEYS. */
+// @ts-ignore: decorator
+@inline
+export function hasChangedKeys(): bool {
+  return cursorOf(READER_KEYS).end != 0 || hasLostKeys;
 }
 
 export function changeLogHasLostKeys(): bool {

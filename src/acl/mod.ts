@@ -17,6 +17,7 @@ export {
   type PrefixUse,
   usableKeys,
 } from "./check.ts";
+export { CHANNEL, KEY } from "./compiled.ts";
 export {
   describeChannels,
   describeCommands,

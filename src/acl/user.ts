@@ -9,6 +9,7 @@ import { READ } from "./pattern.ts";
 import { coversPrefix, overlapsPrefix } from "./prefix.ts";
 import type { RuleProblem } from "./problems.ts";
 import { Selector } from "./selector.ts";
+import { compileSelectors } from "./compiled.ts";
 
 /** Dependencies of users. */
 export interface UserContext {
@@ -35,6 +36,7 @@ export class User {
   /** Commands and keys need not be checked. */
   runsEverything = false;
   readonly #context: UserContext;
+  #compiled: Uint8Array | undefined = undefined;
 
   constructor(name: string, context: UserContext) {
     this.name = name;
@@ -64,6 +66,11 @@ export class User {
     return problem;
   }
 
+  /** Its permissions for the core; another array after each change. */
+  get compiled(): Uint8Array {
+    return this.#compiled ??= compileSelectors(this.selectors);
+  }
+
   /** The key patterns that some selector may read. */
   readablePatterns(): string[] {
     return this.selectors.flatMap(({ isAllKeys, keyPatterns }) =>
@@ -84,6 +91,7 @@ export class User {
   }
 
   #noteRestrictions(): void {
+    this.#compiled = undefined;
     const free = this.selectors.filter((selector) =>
       selector.isAllCommands && selector.isAllKeys &&
       selector.databases === undefined

@@ -58,7 +58,7 @@ export const FREE_BATCH = 256;
 /** Buckets moved at once between two looks at the clock. */
 export const RESIZE_BATCH = 64;
 
-/** Slowest clock that still opens the fast lane: below, every command is timed. */
+/** With a lower threshold of the slow log, every command is timed. */
 export const LANE_SLOWLOG_MIN_MICROSECONDS = 1000;
 
 /** Shorter commands are not worth asking for their CPU time, as in Redis. */

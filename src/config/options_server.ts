@@ -242,6 +242,12 @@ export const SERVER_OPTIONS = [
     noop: "AiKv does not fork, so huge pages do no harm.",
   }),
   bool(
+    "fast-lane",
+    true,
+    "Run the plain forms of common commands in the WASM core. With `no`, TypeScript handlers run all commands, with the same results; this is for tests and benchmarks.",
+    { since: "aikv" },
+  ),
+  bool(
     "reactor",
     true,
     "Serve plain TCP and Unix connections with one `epoll` loop, where the system and the permissions allow it. With `no`, the runtime's streams serve them.",

@@ -18,7 +18,7 @@ import {
   GENERAL_GROUPS,
   HIDDEN_FLAGS,
 } from "./metadata.ts";
-import type { TypeTraits } from "../keyspace/mod.ts";
+import type { EventClass, TypeTraits } from "../keyspace/mod.ts";
 import { DEFAULT_TRAITS, type Traits } from "./traits.ts";
 
 /** A command or subcommand with everything derived from its spec. */
@@ -56,6 +56,8 @@ export interface CommandEntry {
   readonly knownWith: RdbForm | undefined;
   /** The oldest form that has the command's data type, which its rewrites need too; undefined: all have it. */
   readonly typeForm: RdbForm | undefined;
+  /** The class of the keyspace events of the command's data type, if it has one. */
+  readonly eventClass: EventClass | undefined;
   /** Whether its keys hold strings. */
   readonly isForStrings: boolean;
   /** Whether a reply may tell of data, or of what became of them. */
@@ -63,9 +65,13 @@ export interface CommandEntry {
 }
 
 /** A data type or a subsystem, as the command table sees it. */
-export interface CommandOwner<Spec>
-  extends
-    Partial<Pick<TypeTraits, "module" | "oldestServer" | "expiringElements">> {
+export interface CommandOwner<Spec> extends
+  Partial<
+    Pick<
+      TypeTraits,
+      "eventClass" | "module" | "oldestServer" | "expiringElements"
+    >
+  > {
   /** The top-level commands. */
   readonly commands: readonly Spec[];
   /** The groups that its commands add to the general ones, with their headings in the reference. */
@@ -229,6 +235,7 @@ function newEntry(
     mayBeUnfit: mayBeUnfit(spec, owner),
     knownWith: knownWith(spec, owner),
     typeForm: owner?.oldestServer?.form,
+    eventClass: owner?.eventClass,
     isForStrings: STRING_GROUPS.includes(spec.group),
     tellsOfData: tellsOfData(spec),
   };

@@ -16,6 +16,7 @@ import {
   READER_KEYS,
 } from "../core/mod.ts";
 import { EVENT_CLASSES, type EventClass } from "./type_traits.ts";
+import { KeyInterest } from "./key_interest.ts";
 
 /** Bytes of the length before each field of an event. */
 const LENGTH_BYTES = 4;
@@ -25,6 +26,8 @@ export const NO_FIELDS: readonly string[] = [];
 
 /** Hears which keys have changed. */
 export interface KeyListener {
+  /** It counts the keys that it cares about in `ChangeLog.interest`. Otherwise it hears of all. */
+  readonly isSelective?: boolean;
   /** A key, a byte string, has changed, or has been removed. */
   keyChanged(db: number, key: string): void;
   /** Some changes went unrecorded: anything may have changed. */
@@ -46,8 +49,7 @@ export type EventHandler = (
 
 /** The log, the record that was read last, and the listeners to changed keys. */
 export class ChangeLog {
-  /** Called when there begin or cease to be listeners to changed keys. */
-  onChange: () => void = () => {};
+  readonly interest: KeyInterest;
   /** While it is set, changed keys stay in the log, because a script that may fail is running. */
   isHeld = false;
   readonly #core: Core;
@@ -64,6 +66,7 @@ export class ChangeLog {
   constructor(core: Core, onEvent: EventHandler) {
     this.#core = core;
     this.#onEvent = onEvent;
+    this.interest = new KeyInterest(core);
   }
 
   // ----------------------------------------------------------------- records
@@ -103,19 +106,19 @@ export class ChangeLog {
     const others = this.#listeners;
     if (others.includes(listener)) return;
     this.#listeners = others.length === 0 ? [listener] : [...others, listener];
+    if (!listener.isSelective) this.interest.countPrefix("", 1);
     if (others.length > 0) return;
     this.#hasMissed = this.isHeld;
     this.#core.x.changeLogListen(READER_KEYS, 1);
-    this.onChange();
   }
 
   remove(listener: KeyListener): void {
     if (!this.#listeners.includes(listener)) return;
     this.#listeners = this.#listeners.filter((one) => one !== listener);
+    if (!listener.isSelective) this.interest.countPrefix("", -1);
     if (this.isActive) return;
     this.#core.x.changeLogListen(READER_KEYS, 0);
     this.forget();
-    this.onChange();
   }
 
   /** Reports the keys that have changed since the last call. */

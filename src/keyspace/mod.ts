@@ -21,9 +21,14 @@ import { ChangeLog, type EventHandler, NO_FIELDS } from "./change_log.ts";
 import type { StorageEngine } from "./eviction.ts";
 import { SlotKeys } from "./slots.ts";
 import { FetchWouldBlock, StoreUnreadable } from "./unreadable.ts";
-import type { EventClass, TypeTable } from "./type_traits.ts";
+import {
+  EVENT_CLASSES,
+  type EventClass,
+  type TypeTable,
+} from "./type_traits.ts";
 
 export type { Capacity, ChangeLog };
+export type { KeyInterest } from "./key_interest.ts";
 export type { KeyListener } from "./change_log.ts";
 export { secondTierBytes, systemBytesMax } from "./capacity.ts";
 export {
@@ -116,6 +121,8 @@ export class Keyspace {
   /** Told before and after a key, or a field of a hash, is removed on the server's own account. */
   onDrop: (isDone: boolean) => void = () => {};
   readonly #listeners = new Set<EventListener>();
+  /** Whether some listener wants each class of events. */
+  #heard: Readonly<Record<EventClass, boolean>> = heardBy([]);
   /** Fields dropped since `afterDrop`, if somebody wants to know. */
   #droppedFields: string[] = [];
   #droppedFrom = 0;
@@ -174,22 +181,25 @@ export class Keyspace {
     return false;
   }
 
+  /** Also to be called when a listener's wants have changed. `updateAdmission` must follow. */
   addListener(listener: EventListener): void {
     this.#listeners.add(listener);
-    this.core.x.changeLogListen(READER_EVENTS, 1);
+    this.#followListeners();
   }
 
   removeListener(listener: EventListener): void {
     this.#listeners.delete(listener);
+    this.#followListeners();
+  }
+
+  #followListeners(): void {
+    this.#heard = heardBy([...this.#listeners]);
     this.core.x.changeLogListen(READER_EVENTS, this.hasListeners);
   }
 
-  #isWanted(eventClass: EventClass): boolean {
-    if (this.#listeners.size === 0) return false;
-    for (const listener of this.#listeners) {
-      if (listener.wants?.(eventClass) !== false) return true;
-    }
-    return false;
+  /** Whether anyone hears of the events of a class. */
+  isHeard(eventClass: EventClass): boolean {
+    return this.#listeners.size > 0 && this.#heard[eventClass];
   }
 
   /**
@@ -204,7 +214,7 @@ export class Keyspace {
     keyLength: number,
     fields = NO_FIELDS,
   ): void {
-    if (!this.#isWanted(eventClass) || this.isQuiet) return;
+    if (!this.isHeard(eventClass) || this.isQuiet) return;
     this.changes.recordEvent(eventClass, event, db, keyPtr, keyLength, fields);
     this.changes.drainEvents();
   }
@@ -235,7 +245,7 @@ export class Keyspace {
     if (old === ABSENT || this.#listeners.size === 0) return;
     const { x } = this.core;
     this.notify("overwritten", "overwritten", db, keyPtr, keyLength);
-    if (!this.#isWanted("type_changed")) return;
+    if (!this.isHeard("type_changed")) return;
     if (x.entryType(x.find(db, keyPtr, keyLength)) === old) return;
     this.notify("type_changed", "type_changed", db, keyPtr, keyLength);
   }
@@ -360,7 +370,7 @@ export class Keyspace {
       { ptr: keyPtr, length: keyLength },
     ]);
     // The event is recorded while the key exists, and reported behind its invalidation.
-    const isWanted = this.#isWanted(event);
+    const isWanted = this.isHeard(event);
     if (isWanted) {
       changes.recordEvent(event, event, db, keyPtr, keyLength, NO_FIELDS);
     }
@@ -388,7 +398,7 @@ export class Keyspace {
 
   #expireDue(db: number, isTimeUp: () => boolean): boolean {
     const x = this.core.x;
-    const quiet = !this.effects.isRecording && this.#listeners.size === 0;
+    const quiet = !this.effects.isRecording && !this.isHeard("expired");
     do {
       if (quiet) {
         const removed = x.expireBatch(db, EXPIRE_BATCH);
@@ -596,6 +606,16 @@ export class Keyspace {
     while (x.retiredFree(FREE_BATCH) !== 0);
     this.stats.lazyFreedKeys += lazily;
   }
+}
+
+function heardBy(
+  listeners: readonly EventListener[],
+): Record<EventClass, boolean> {
+  const heard = {} as Record<EventClass, boolean>;
+  for (const one of EVENT_CLASSES) {
+    heard[one] = listeners.some((listener) => listener.wants?.(one) !== false);
+  }
+  return heard;
 }
 
 /** Whether an error is one that a fetch throws, after which the server continues. */

@@ -15,7 +15,6 @@ export const MIGRATE: Subsystem = {
       name: "keys in transit",
       phase: "transfers",
       isInForce: () => !inTransit.isEmpty,
-      closesLane: "clients",
       load: awaitsKeys,
       holdsWoken: awaitsKeys,
     });

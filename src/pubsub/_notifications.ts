@@ -64,7 +64,7 @@ export class Notifications implements EventListener {
   /** Follows `notify-keyspace-events`, as bits. */
   configure(bits: number): void {
     this.#bits = bits;
-    this.update();
+    if (!this.update() && this.#isListening) this.#keyspace.addListener(this);
   }
 
   /**

@@ -40,6 +40,7 @@ export function followConfiguration(server: Server): void {
     server.latency.thresholdMs = config.values.latencyMonitorThreshold;
     server.updateAdmission();
   });
+  follow("fast-lane", () => server.updateAdmission());
   follow("rdbcompression", () => {
     x.rdbCompress(config.values.rdbcompression ? 1 : 0);
   });

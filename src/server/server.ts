@@ -256,7 +256,6 @@ export class Server implements Services, ServerFigures {
     const retained = this.retained = new RetainedMemory(this, this.memoryCheck);
 
     this.changeLog = this.keyspace.changes;
-    this.changeLog.onChange = () => this.lane.update();
     this.watches = new Watches(
       core,
       this.changeLog,
@@ -268,7 +267,6 @@ export class Server implements Services, ServerFigures {
       keys: this.changeLog,
       outcomes: this.outcomes,
       clientOf: (id) => this.clients.get(id),
-      onChange: updateAdmission,
       keysMax: () => config.values.trackingTableMaxKeys,
       retained,
     });
@@ -280,8 +278,8 @@ export class Server implements Services, ServerFigures {
     this.admission = this.#newAdmission();
     const { admission, commandSizes, hotKeys, pause, changeLog, tracking } =
       this;
-    const { clientEviction, observers, outcomes } = this;
-    const lane = new Lane(this, admission, changeLog, commandSizes, hotKeys);
+    const { access: { rights }, clientEviction, observers, outcomes } = this;
+    const lane = new Lane(this, admission, rights, commandSizes, hotKeys);
     this.lane = lane;
     this.turns = new Turns(this, lane, hotKeys, pause, tracking, observers);
     const executor = this.executor = this.#newExecutor();
@@ -308,7 +306,8 @@ export class Server implements Services, ServerFigures {
     const { core, table, heapRoom, memoryCheck, retained } = this;
     const heapDemand = new HeapDemand(core, table, heapRoom);
     const guards = { memoryCheck, heapDemand, retained };
-    const admission = new Admission(this, ordinaryTest(this, guards));
+    const isOrdinary = ordinaryTest(this, this.access, guards);
+    const admission = new Admission(this, isOrdinary);
     admission.add(
       ...requestRules(this, this.access),
       ...memoryRules(admission, this.clientEviction, guards),
@@ -409,7 +408,6 @@ export class Server implements Services, ServerFigures {
   updateAdmission(): void {
     this.#updateExpiry();
     this.admission.update();
-    this.lane.update();
     this.executor.update();
   }
 

@@ -53,8 +53,6 @@ const COMMAND_COUNT_DEFAULT = 1200;
 const SEQUENCE_LENGTH_DEFAULT = 60;
 const PIPELINE_STEPS_DEFAULT = 16;
 const SHRINK_TIME_LIMIT_MS = 20_000;
-/** A threshold below a millisecond has every command timed (src/server/execution/lane.ts). */
-const LANE_CLOSED = ["slowlog-log-slower-than", "999"];
 
 /** Declares one test, whose steps run the group's variants on one pair of servers. */
 export function differentialGroup(group: Group): void {
@@ -86,7 +84,8 @@ async function runVariants(
   await step("RESP2", 2);
   await step("RESP3", 3);
   if (!group.alsoWithLaneClosed) return;
-  await pair.configure(...LANE_CLOSED);
+  using client = await pair.subject.connect();
+  await client.call("CONFIG", "SET", "fast-lane", "no");
   await step("RESP2 with the fast lane closed", 2);
   await step("RESP3 with the fast lane closed", 3);
 }

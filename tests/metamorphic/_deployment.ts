@@ -21,7 +21,7 @@ export const isMaster = ({ server }: SimulatedServer) =>
 
 function setLane(node: SimulatedServer, isEnabled: boolean): void {
   node.onServing = (server) => {
-    server.lane.isEnabled = isEnabled;
+    server.config.assign("fast-lane", [isEnabled ? "yes" : "no"]);
     server.updateAdmission();
   };
   node.onServing(node.server!);

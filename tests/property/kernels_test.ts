@@ -2,7 +2,7 @@
  * The fast lane beside the handlers: two servers are sent the same generated commands,
  * and one of them never opens its lane. Replies, effects, counted changes and look-ups,
  * and in the end all data have to be the same. As many commands are called by scripts,
- * and queued in transactions.
+ * queued in transactions, sent by a restricted user, and heard of by other clients.
  */
 
 import assert from "node:assert/strict";
@@ -388,6 +388,7 @@ class Side {
   private constructor(
     readonly server: TestServer,
     readonly client: TestClient,
+    readonly listener: TestClient,
   ) {
     const { invoker } = server.server.executor;
     const invoke = invoker.invoke.bind(invoker);
@@ -414,24 +415,32 @@ class Side {
     const server = await TestServer.start({
       "stream-node-max-entries": "3",
       "enable-debug-command": "yes",
+      "fast-lane": hasLane ? "yes" : "no",
       ...settings,
     });
-    server.server.lane.isEnabled = hasLane;
-    server.server.updateAdmission();
-    return new Side(server, server.connect());
+    return new Side(server, server.connect(), server.connect());
   }
 
-  async run(commands: readonly string[]): Promise<unknown> {
+  /** @param listening commands that the other client sends first */
+  async run(
+    commands: readonly string[],
+    listening: readonly string[] = [],
+  ): Promise<unknown> {
     const { x } = this.server.server.core;
+    if (listening.length > 0) await this.listener.send(...listening);
     const replies = await this.client.send(...commands);
-    const effects = this.server.takeBatches().flatMap((batch) => batch.effects);
+    const heard = this.listener.stream.written;
+    this.listener.stream.written = "";
+    const effects = this.server.takeBatches().flatMap((batch) =>
+      batch.isTransaction ? [batch.effects] : batch.effects
+    );
     const { commandStats } = this.server.server;
     this.server.server.settle();
     const calls = commandStats.figures.map(({ calls, failedCalls }) =>
       `${calls} ${failedCalls}`
     );
     return {
-      ...{ replies: replies.split("\r\n"), effects, calls },
+      ...{ replies: replies.split("\r\n"), effects, calls, heard },
       ...{
         dirty: x.dirtyCount(),
         hits: x.hitsCount(),
@@ -441,11 +450,15 @@ class Side {
   }
 }
 
-/** @param wrap makes what is sent of a command */
+/**
+ * @param wrap makes what is sent of a command
+ * @param listen makes the commands that another client sends before each pipeline
+ */
 async function compare(
   wrap: (command: string) => string | string[],
   settings: Readonly<Record<string, string>> = {},
-): Promise<void> {
+  listen: (random: SeededRandom) => string[] = () => [],
+): Promise<string[]> {
   const random = new SeededRandom(testSeed());
   const open = await Side.start(true, settings);
   const closed = await Side.start(false, settings);
@@ -454,39 +467,94 @@ async function compare(
       { length: PIPELINE },
       () => commandOf(random),
     ).flatMap(withoutBlocking).flatMap(wrap);
-    const told = `seed ${random.seed}:\n${commands.join("\n")}`;
+    const listening = listen(random);
+    const told = [`seed ${random.seed}:`, ...listening, ...commands].join("\n");
     assert.deepEqual(
-      await open.run(commands),
-      await closed.run(commands),
+      await open.run(commands, listening),
+      await closed.run(commands, listening),
       told,
     );
     const ms = random.integer(0, 4);
     await open.server.elapse(ms);
     await closed.server.elapse(ms);
   }
-  // Time series and the types of the `bf` module have such tests of their own.
-  const names = [...open.server.server.core.kernels.keys()];
-  assert.deepEqual(
-    open.ranInLane,
-    names.filter((name) => !/^(bf|cf|cms|topk|tdigest|ts)\./.test(name)),
-  );
   assert.deepEqual(closed.ranInLane, []);
   const digest = ["DEBUG DIGEST"];
   assert.deepEqual(await open.run(digest), await closed.run(digest));
+  // Time series and the types of the `bf` module have such tests of their own.
+  return [...open.server.server.core.kernels.keys()].filter((name) =>
+    !/^(bf|cf|cms|topk|tdigest|ts)\./.test(name) &&
+    !open.ranInLane.includes(name)
+  );
+}
+
+/** Compares, and has every kernel run, except those of transactions. */
+async function compareAll(...args: Parameters<typeof compare>): Promise<void> {
+  assert.deepEqual(await compare(...args), ["multi", "exec"]);
 }
 
 Deno.test("kernels do as their handlers do", () =>
-  compare((command) => command));
+  compareAll((command) => command));
 
 // An access marked twice draws twice from the random numbers that SPOP goes by.
 Deno.test("kernels mark accesses as their handlers do", () =>
-  compare((command) => command, { "maxmemory-policy": "allkeys-lfu" }));
+  compareAll((command) => command, { "maxmemory-policy": "allkeys-lfu" }));
 
-Deno.test("kernels do as their handlers do in transactions", () =>
-  compare((command) => ["WATCH s1", "MULTI", command, "INCR n", "EXEC"]));
+Deno.test("kernels do as their handlers do in queued transactions", () =>
+  compareAll((command) => ["WATCH s1", "MULTI", command, "INCR n", "EXEC"]));
+
+Deno.test("transactions in the lane do as queued ones do", async () => {
+  const wrap = (command: string) => ["MULTI", command, "INCR n", "EXEC"];
+  assert.deepEqual(await compare(wrap), []);
+});
 
 Deno.test("kernels do as their handlers do in scripts", () =>
-  compare((command) => {
+  compareAll((command) => {
     const count = command.split(" ").length;
     return `EVAL return{${count},redis.pcall(unpack(ARGV))} 0 ${command}`;
   }));
+
+Deno.test("no keyspace event is missed for a kernel", () =>
+  compareAll((command) => command, {}, (random) => [
+    "HELLO 3",
+    "PSUBSCRIBE *",
+    `CONFIG SET notify-keyspace-events K${
+      random.pick([..."gggg$lshztaxnocm"])
+    }`,
+  ]));
+
+Deno.test("no invalidation is missed for a kernel", () =>
+  compareAll((command) => command, {}, (random) => [
+    "HELLO 3",
+    "CLIENT TRACKING OFF",
+    ...random.chance(0.5)
+      ? [`CLIENT TRACKING ON BCAST PREFIX ${random.pick([..."slehzx"])}`]
+      : [
+        "CLIENT TRACKING ON",
+        `EXISTS ${Object.values(KEYS).flat().join(" ")}`,
+      ],
+  ]));
+
+Deno.test("kernels are refused what their handlers are", async () => {
+  const rules = [
+    "~*",
+    "~s*",
+    "%R~*",
+    "%W~*",
+    "~?1",
+    "-@write",
+    "-@read",
+    "db=0",
+  ];
+  const selector = (random: SeededRandom) =>
+    `+@all ${random.pick(rules.slice(1))} ${random.pick(rules)}`;
+  const unused = await compare((command) => command, {}, (random) => [
+    "AUTH admin x",
+    "ACL SETUSER admin on nopass ~* +@all",
+    "AUTH admin x",
+    `ACL SETUSER default resetkeys alldbs clearselectors ${selector(random)} (${
+      selector(random)
+    }) +debug`,
+  ]);
+  assert(unused.length < 20, unused.join());
+});

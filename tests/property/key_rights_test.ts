@@ -266,3 +266,59 @@ Deno.test("no command reads or changes a key that its user may not", async () =>
     .filter((name) => !succeeded.has(name));
   assert.ok(never.length < 20, `never succeeded: ${never.join(", ")}`);
 });
+
+Deno.test("the core allows no call that the complete check denies", async () => {
+  const server = await TestServer.start({}, undefined, "aikv");
+  const { access, core, table } = server.server;
+  const admin = new DirectClient(server);
+  const random = new SeededRandom(testSeed());
+  const rules = [
+    ...[
+      "~ok:*",
+      "%R~ro:*",
+      "%W~wo:*",
+      "~?[ko]:s*",
+      "%R~*",
+      "~streams",
+      "&ok:*",
+    ],
+    ...["&?", "-@write", "-@read", "-@fast", "-@all", "db=0", "db=1,40"],
+  ];
+  const selector = () => [
+    "+@all",
+    "~ok:*",
+    ...random.shuffle([...rules]).slice(0, 3),
+  ];
+  let allowed = 0;
+  for (let call = 0; call < CALLS; call++) {
+    if (call % CALLS_A_ROUND === 0) {
+      const other = `(${selector().join(" ")})`;
+      const reply = admin.run(
+        "ACL",
+        "SETUSER",
+        "u",
+        "reset",
+        ...selector(),
+        other,
+      );
+      assert.equal(reply, "+OK\r\n");
+    }
+    const entry = random.pick(table.entries);
+    const { spec } = entry;
+    const words = entry.fullName.split("|").concat(
+      new CallWriter(random, table.specs[entry.id]).write(spec.arguments ?? []),
+    );
+    let ptr = core.putText(words.join(""));
+    core.x.frameClear();
+    for (const { length } of words) {
+      core.x.frameAppend(ptr, length);
+      ptr += length;
+    }
+    const [user, db] = [access.users.get("u")!, random.pick([0, 0, 1, 31, 40])];
+    if (!access.rights.allow(user, entry, db)) continue;
+    allowed++;
+    const told = `seed ${random.seed}: ${words.join(" ")}`;
+    assert.equal(access.findDenial(user, entry, 0, db), undefined, told);
+  }
+  assert(allowed > CALLS / 5, `only ${allowed} calls were allowed`);
+});

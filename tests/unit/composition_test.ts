@@ -73,7 +73,6 @@ const GATE = {
       concerns: ({ spec }) => spec.flags.includes("write"),
       isInForce: () => config.values.gateClosed,
       closesLane: "clients",
-      sparesReads: true,
       load: () => waiting,
     });
     config.onChange("gate-closed", () => {

@@ -1,7 +1,7 @@
 /** The operations that every type has, for Bloom filters (types/table.ts). */
 import { allocBuffer, free, usableSize } from "../../base/memory";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { RDB_MODULE_2 } from "../../rdb/layout";
@@ -106,5 +106,5 @@ export function registerBloom(): void {
   type.defrag = filterDefrag;
   registerModule(TYPE_BLOOM, MODULE_TYPE, VERSIONS_READ);
   addReadingKernel("bf.exists", laneBfExists);
-  addWritingKernel("bf.add", laneBfAdd);
+  addKeepingKernel("bf.add", laneBfAdd);
 }

@@ -2,7 +2,7 @@
 import { usableSize } from "../../base/memory";
 import { DefragCursor } from "../../base/relocation";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { RDB_MODULE_2 } from "../../rdb/layout";
 import { writeRestore } from "../../rewrite/restore";
@@ -85,5 +85,5 @@ export function registerCountMin(): void {
   type.defrag = sketchDefrag;
   registerModule(TYPE_COUNT_MIN, MODULE_TYPE, 1 << VERSION);
   addReadingKernel("cms.query", laneCmsQuery);
-  addWritingKernel("cms.incrby", laneCmsIncrby);
+  addKeepingKernel("cms.incrby", laneCmsIncrby);
 }

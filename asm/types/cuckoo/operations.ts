@@ -2,7 +2,7 @@
 import { usableSize } from "../../base/memory";
 import { DefragCursor, relocate, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { RDB_MODULE_2 } from "../../rdb/layout";
@@ -104,5 +104,5 @@ export function registerCuckoo(): void {
   type.defrag = filterDefrag;
   registerModule(TYPE_CUCKOO, MODULE_TYPE, VERSIONS_READ);
   addReadingKernel("cf.exists", laneCfExists);
-  addWritingKernel("cf.add", laneCfAdd);
+  addKeepingKernel("cf.add", laneCfAdd);
 }

@@ -49,7 +49,7 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { argWord } from "../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { TYPE_HASH } from "./tag";
 
 /** `peekLive` for a command that reads: it is accessed, which counts as a hit or a miss. */
@@ -232,11 +232,11 @@ function laneHrandfield(): bool {
 
 export function addHashKernels(): void {
   addReadingKernel("hget", laneHget);
-  addWritingKernel("hset", (): bool => laneHset(false));
-  addWritingKernel("hmset", (): bool => laneHset(true));
+  addKeepingKernel("hset", (): bool => laneHset(false));
+  addKeepingKernel("hmset", (): bool => laneHset(true));
   addReadingKernel("hmget", laneHmget);
   addReadingKernel("hgetall", laneHgetall);
-  addWritingKernel("hincrby", laneHincrby);
+  addKeepingKernel("hincrby", laneHincrby);
   addWritingKernel("hdel", laneHdel);
   addReadingKernel("hexists", laneHexists);
   addReadingKernel("hlen", laneHlen);
@@ -247,6 +247,6 @@ export function addHashKernels(): void {
   addReadingKernel("hkeys", (): bool => laneAll(REPLY_FIELDS));
   addReadingKernel("hvals", (): bool => laneAll(REPLY_VALUES));
   addReadingKernel("hrandfield", laneHrandfield);
-  addWritingKernel("hsetnx", laneHsetnx);
+  addKeepingKernel("hsetnx", laneHsetnx);
   addReadingKernel("hstrlen", laneHstrlen);
 }

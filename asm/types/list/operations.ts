@@ -1,5 +1,5 @@
 /** The operations of lists (types/table.ts). */
-import { addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { pagedOperations } from "../../paged/operations";
@@ -124,8 +124,8 @@ export function registerList(): void {
   registerRdbType(TYPE_LIST, RDB_LIST_ZIPLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST_2);
-  addWritingKernel("lpush", (): bool => lanePush(true));
-  addWritingKernel("rpush", (): bool => lanePush(false));
+  addKeepingKernel("lpush", (): bool => lanePush(true));
+  addKeepingKernel("rpush", (): bool => lanePush(false));
   addWritingKernel("lpop", (): bool => lanePop(true));
   addWritingKernel("rpop", (): bool => lanePop(false));
   addReadingKernel("llen", laneLlen);
@@ -137,8 +137,8 @@ export function registerList(): void {
   addWritingKernel("blpop", (): bool => laneBlockingPop(true));
   addWritingKernel("brpop", (): bool => laneBlockingPop(false));
   addReadingKernel("lpos", laneLpos);
-  addWritingKernel("lset", laneLset);
+  addKeepingKernel("lset", laneLset);
   addWritingKernel("ltrim", laneLtrim);
-  addWritingKernel("lpushx", (): bool => lanePushx(true));
-  addWritingKernel("rpushx", (): bool => lanePushx(false));
+  addKeepingKernel("lpushx", (): bool => lanePushx(true));
+  addKeepingKernel("rpushx", (): bool => lanePushx(false));
 }

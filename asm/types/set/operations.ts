@@ -1,5 +1,5 @@
 /** The operations of sets (types/table.ts). */
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import {
   ENCODING_HASHTABLE,
@@ -141,7 +141,7 @@ export function registerSet(): void {
   registerRdbType(TYPE_SET, RDB_SET_METADATA);
   registerRdbType(TYPE_SET, RDB_SET_LISTPACK_EX);
   registerRdbType(TYPE_SET, RDB_SET_TABLE_EX);
-  addWritingKernel("sadd", laneSadd);
+  addKeepingKernel("sadd", laneSadd);
   addWritingKernel("srem", laneSrem);
   addWritingKernel("spop", laneSpop);
   addReadingKernel("scard", laneScard);

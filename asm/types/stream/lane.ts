@@ -33,7 +33,7 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { argWord, isSign, WORD_MAXLEN } from "../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { streamAck, streamGroupFind } from "./commands/groups";
 import { streamIdReply, streamIdText } from "./commands/ids";
 import { ID_AUTOMATIC, streamAdd, streamIdsValid } from "./commands/write";
@@ -191,8 +191,8 @@ function laneXack(): bool {
 }
 
 export function addStreamKernels(): void {
-  addWritingKernel("xadd", laneXadd);
-  addWritingKernel("xtrim", laneXtrim);
-  addWritingKernel("xack", laneXack);
+  addKeepingKernel("xadd", laneXadd);
+  addKeepingKernel("xtrim", laneXtrim);
+  addKeepingKernel("xack", laneXack);
   addReadingKernel("xlen", laneXlen);
 }

@@ -49,6 +49,7 @@ import {
   findOf,
   findToRead,
   hasMemory,
+  isExpiryHeard,
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
@@ -148,7 +149,7 @@ function readSetOptions(): bool {
       continue;
     }
     if (word != WORD_EX && word != WORD_PX) return false;
-    if (setWhenMs != 0 || ++i == frameArgc) return false;
+    if (setWhenMs != 0 || ++i == frameArgc || isExpiryHeard) return false;
     setWhenMs = timeAhead(i, word == WORD_EX ? 1000 : 1);
     if (setWhenMs == 0) return false;
   }

@@ -2,7 +2,7 @@
 import { bytesMove } from "../../base/bytes";
 import { alloc, usableSize } from "../../base/memory";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import {
   ENCODING_PAGED,
   ENCODING_RAW,
@@ -152,28 +152,28 @@ export function registerString(): void {
   paging.absorb = absorb;
   paging.savePiece = savePiece;
   addReadingKernel("get", laneGet);
-  addWritingKernel("set", laneSet);
+  addKeepingKernel("set", laneSet);
   addReadingKernel("mget", laneMget, Keys.All);
-  addWritingKernel("mset", laneMset, Keys.EveryOther);
-  addWritingKernel("incr", (): bool => frameArgc == 2 && laneAddInteger(1));
-  addWritingKernel("decr", (): bool => frameArgc == 2 && laneAddInteger(-1));
-  addWritingKernel("incrby", laneIncrby);
+  addKeepingKernel("mset", laneMset, Keys.EveryOther);
+  addKeepingKernel("incr", (): bool => frameArgc == 2 && laneAddInteger(1));
+  addKeepingKernel("decr", (): bool => frameArgc == 2 && laneAddInteger(-1));
+  addKeepingKernel("incrby", laneIncrby);
   addReadingKernel("strlen", laneStrlen);
   addWritingKernel("setex", (): bool => laneSetex(1000));
   addWritingKernel("psetex", (): bool => laneSetex(1));
-  addWritingKernel("setnx", laneSetnx);
+  addKeepingKernel("setnx", laneSetnx);
   addWritingKernel("getdel", laneGetdel);
   addWritingKernel("getex", laneGetex);
-  addWritingKernel("append", laneAppend);
+  addKeepingKernel("append", laneAppend);
   addReadingKernel("getrange", laneGetrange);
   addReadingKernel("substr", laneGetrange);
-  addWritingKernel("setrange", laneSetrange);
-  addWritingKernel("decrby", laneDecrby);
-  addWritingKernel("incrbyfloat", laneIncrbyfloat);
+  addKeepingKernel("setrange", laneSetrange);
+  addKeepingKernel("decrby", laneDecrby);
+  addKeepingKernel("incrbyfloat", laneIncrbyfloat);
   addReadingKernel("getbit", laneGetbit);
-  addWritingKernel("setbit", laneSetbit);
+  addKeepingKernel("setbit", laneSetbit);
   addReadingKernel("bitcount", laneBitcount);
   addReadingKernel("bitpos", laneBitpos);
-  addWritingKernel("pfadd", lanePfadd);
+  addKeepingKernel("pfadd", lanePfadd);
   addReadingKernel("pfcount", lanePfcount);
 }

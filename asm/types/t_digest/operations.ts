@@ -2,7 +2,7 @@
 import { free, usableSize } from "../../base/memory";
 import { DefragCursor } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
-import { addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel } from "../../commands/kernels";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { RDB_MODULE_2 } from "../../rdb/layout";
 import { writeRestore } from "../../rewrite/restore";
@@ -83,5 +83,5 @@ export function registerTDigest(): void {
   // The caller moves the only block.
   type.defrag = (_encoding: u32, _value: u32, _cursor: DefragCursor): bool => false;
   registerModule(TYPE_T_DIGEST, MODULE_TYPE, VERSIONS_READ);
-  addWritingKernel("tdigest.add", laneTDigestAdd);
+  addKeepingKernel("tdigest.add", laneTDigestAdd);
 }

@@ -1,7 +1,7 @@
 /** The operations that every type has, for time series (types/table.ts). */
 import { DefragCursor, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix } from "../../base/sha1";
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { ENCODING_PAGED, valuePtr } from "../../keyspace/entry";
 import { pagedCheck } from "../../paged/check";
 import { CURSOR_BYTES } from "../../paged/cursor";
@@ -162,6 +162,6 @@ export function registerTimeSeries(): void {
   paged.savePiece = saveSeriesPiece;
   paged.saveRest = saveRest;
   paged.loadRest = loadRest;
-  addWritingKernel("ts.add", laneTsAdd);
+  addKeepingKernel("ts.add", laneTsAdd);
   addReadingKernel("ts.get", laneTsGet);
 }

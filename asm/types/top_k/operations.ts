@@ -2,7 +2,7 @@
 import { usableSize } from "../../base/memory";
 import { DefragCursor, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
-import { addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel } from "../../commands/kernels";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { RDB_MODULE_2 } from "../../rdb/layout";
 import { writeRestore } from "../../rewrite/restore";
@@ -128,5 +128,5 @@ export function registerTopK(): void {
   const type = registerType<TopKOperations>(TYPE_TOP_K);
   type.defrag = defragSketch;
   registerModule(TYPE_TOP_K, MODULE_TYPE, VERSIONS_READ);
-  addWritingKernel("topk.add", laneTopKAdd);
+  addKeepingKernel("topk.add", laneTopKAdd);
 }

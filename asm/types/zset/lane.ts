@@ -21,7 +21,7 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { argWord, isTimeout, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { addKeepingKernel, addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import {
   RANGE_BARE,
   RANGE_FLAT,
@@ -210,7 +210,7 @@ function laneBzpop(isMax: bool): bool {
 }
 
 export function addMemberKernels(): void {
-  addWritingKernel("zadd", laneZadd);
+  addKeepingKernel("zadd", laneZadd);
   addWritingKernel("zrem", laneZrem);
   addReadingKernel("zscore", laneZscore);
   addReadingKernel("zcard", laneZcard);
@@ -218,7 +218,7 @@ export function addMemberKernels(): void {
   addWritingKernel("zpopmin", (): bool => laneZpop(false));
   addWritingKernel("bzpopmax", (): bool => laneBzpop(true));
   addWritingKernel("bzpopmin", (): bool => laneBzpop(false));
-  addWritingKernel("zincrby", (): bool => frameArgc == 4 && addPairs(2, ADD_INCR));
+  addKeepingKernel("zincrby", (): bool => frameArgc == 4 && addPairs(2, ADD_INCR));
   addReadingKernel("zmscore", laneZmscore);
   addReadingKernel("zrandmember", laneZrandmember);
   addReadingKernel("zrank", (): bool => laneZrank(false));

@@ -19,6 +19,7 @@ import {
   commandStatsLines,
   errorStatsLines,
   latencyStatsLines,
+  pathLines,
   statsLines,
 } from "./info_stats.ts";
 
@@ -58,6 +59,7 @@ export const OWN_SECTIONS: readonly InfoSection[] = [
   { title: "Commandstats", isDefault: false, lines: commandStatsLines },
   { title: "Errorstats", isDefault: true, lines: errorStatsLines },
   { title: "Latencystats", isDefault: false, lines: latencyStatsLines },
+  { title: "Paths", isDefault: false, lines: pathLines },
   {
     title: "JSON",
     isDefault: true,

@@ -5,6 +5,17 @@ import { commandsInOrder, safeName } from "../../framework/info_text.ts";
 import { expiredStalePercent } from "../../commands/server/info_keyspace.ts";
 import { Migrations } from "../../migrate/node/migrations.ts";
 import { Replication } from "../../replication/node/replication.ts";
+import {
+  DETOUR_CLIENT,
+  DETOUR_DECLINED,
+  DETOUR_EVENTS,
+  DETOUR_MONITORING,
+  DETOUR_NO_KERNEL,
+  DETOUR_OFF,
+  DETOUR_PERMISSIONS,
+  DETOUR_PLACE,
+  DETOUR_RULE,
+} from "../../core/mod.ts";
 
 /** `# Stats` */
 export function statsLines(services: Services): string[] {
@@ -152,6 +163,31 @@ function pipelineLines({ commandStats, stats }: Services): string[] {
     `slowlog_commands_count:${count}`,
     `slowlog_commands_time_ms_max:${maxMs.toFixed(2)}`,
     `slowlog_commands_time_ms_sum:${sumMs.toFixed(2)}`,
+  ];
+}
+
+/** The reasons why a command takes the general path. */
+const DETOURS = {
+  no_kernel: DETOUR_NO_KERNEL,
+  kernel_declined: DETOUR_DECLINED,
+  client_state: DETOUR_CLIENT,
+  permissions: DETOUR_PERMISSIONS,
+  key_location: DETOUR_PLACE,
+  server_state: DETOUR_RULE,
+  keyspace_events: DETOUR_EVENTS,
+  monitoring: DETOUR_MONITORING,
+  lane_off: DETOUR_OFF,
+};
+
+/** `# Paths`: how many commands took each path, and why. */
+export function pathLines({ stats }: Services): string[] {
+  const { detours } = stats;
+  return [
+    `fast_lane_commands:${stats.laneCommands}`,
+    `general_path_commands:${detours.reduce((sum, count) => sum + count)}`,
+    ...Object.entries(DETOURS).map(([name, reason]) =>
+      `general_path_${name}:${detours[reason]}`
+    ),
   ];
 }
 

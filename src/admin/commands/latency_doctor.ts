@@ -29,6 +29,11 @@ const ADVICES: readonly Advice[] = [
       "Commands that are normally fast were slow: the process was starved of CPU time or paused for garbage collection. Reduce the load on the machine, check for noisy neighbours if it is a virtual machine, and compare with 'redis-cli --intrinsic-latency 100'.",
   },
   {
+    events: ["command-batch"],
+    text: () =>
+      "Short commands that one client sent together took long in all. Send shorter pipelines, or check whether the process is starved of CPU time or waits for a disk.",
+  },
+  {
     events: ["expire-cycle"],
     text: () =>
       "Many keys expire at the same time, or some expiring keys are large. Add random jitter to the TTLs to spread them out.",

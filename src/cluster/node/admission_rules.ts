@@ -47,7 +47,7 @@ export function routingRules(
 
 /** Rules about commands that run on this node, but may have to wait. */
 export function waitingRules(
-  { server, routing, forwarding, health, usage }: ClusterNode,
+  { server, routing, forwarding, health }: ClusterNode,
 ): AdmissionRule[] {
   const { admission, pause } = server;
   const { guard, holds } = routing;
@@ -85,13 +85,6 @@ export function waitingRules(
           : undefined,
       holdsWoken: (client, entry) =>
         guard.isAny && routing.isLocked(client, entry) ? guard : undefined,
-    },
-    {
-      // It stops no command, but the fast lane does not measure them.
-      name: "statistics per slot",
-      phase: "arrival",
-      isInForce: () => usage.isOn,
-      closesLane: "master",
     },
   ];
 }

@@ -265,7 +265,7 @@ function weigh(call: Call, by: SortPattern, isAlpha: boolean): boolean {
   const count = x.sortCount();
   const isPlain = by.fieldPtr === 0 && !by.isElement && !by.isConstant;
   // Listeners want to hear of keys that are not there.
-  const isForCore = isPlain && !call.keyspace.hasListeners;
+  const isForCore = isPlain && !call.keyspace.isHeard("keymiss");
   let isSortable = true;
   for (let place = 0; place < count; place++) {
     if (isForCore) {

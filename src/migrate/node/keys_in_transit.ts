@@ -15,6 +15,7 @@ import {
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys } from "../../framework/key_positions.ts";
 import { WaitQueue } from "../../framework/wait.ts";
+import type { KeyInterest } from "../../keyspace/mod.ts";
 
 const WRITE = FLAG_BITS.write;
 const READS_OR_WRITES = FLAG_BITS.readonly | WRITE;
@@ -34,6 +35,7 @@ export interface Load {
 /** The keys that are being migrated, and the clients that wait for them. */
 export class KeysInTransit {
   readonly #core: Core;
+  readonly #interest: KeyInterest;
   readonly #onChange: () => void;
   readonly #loads = new Set<Load>();
   readonly #waiting = new WaitQueue("migrate");
@@ -41,8 +43,9 @@ export class KeysInTransit {
   whenEmpty: (() => void) | undefined = undefined;
 
   /** `onChange` is told when there begin or cease to be any. */
-  constructor(core: Core, onChange: () => void) {
+  constructor(core: Core, interest: KeyInterest, onChange: () => void) {
     this.#core = core;
+    this.#interest = interest;
     this.#onChange = onChange;
   }
 
@@ -57,12 +60,13 @@ export class KeysInTransit {
 
   begin(load: Load): void {
     this.#loads.add(load);
+    this.#interest.countGuarded(load.keys, 1);
     if (this.#loads.size === 1) this.#onChange();
   }
 
   /** Has the clients look again whether they may go on. */
   end(load: Load): void {
-    this.#loads.delete(load);
+    if (this.#loads.delete(load)) this.#interest.countGuarded(load.keys, -1);
     if (this.isEmpty) {
       this.#onChange();
       const { whenEmpty } = this;

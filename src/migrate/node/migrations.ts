@@ -71,6 +71,7 @@ export class Migrations {
     this.#targets = new Targets(server.clock);
     this.inTransit = new KeysInTransit(
       server.core,
+      server.changeLog.interest,
       () => server.updateAdmission(),
     );
   }

@@ -2,6 +2,7 @@
 
 import { Histogram } from "./histogram.ts";
 import { Sanitizations } from "./sanitizations.ts";
+import { DETOUR_OFF } from "../../core/mod.ts";
 
 const SAMPLES = 16;
 
@@ -61,6 +62,9 @@ export class ServerStats {
   connectionsReceived = 0;
   connectionsRejected = 0;
   commandsProcessed = 0;
+  /** Commands that kernels have run, and by DETOUR_* those that handlers have. */
+  laneCommands = 0;
+  readonly detours: Float64Array = new Float64Array(DETOUR_OFF + 1);
   /** Times that commands came from a client, and how many they were. */
   pipelines = 0;
   pipelineCommands = 0;
@@ -247,6 +251,8 @@ export class ServerStats {
     this.connectionsReceived = 0;
     this.connectionsRejected = 0;
     this.commandsProcessed = 0;
+    this.laneCommands = 0;
+    this.detours.fill(0);
     this.pipelines = 0;
     this.pipelineCommands = 0;
     this.netInputBytes = 0;

@@ -6,6 +6,8 @@ import { until } from "../../framework/wait.ts";
 import {
   type AdmissionRule,
   both,
+  has,
+  mayHave,
 } from "../../server/execution/admission_rule.ts";
 import type { Server } from "../../server/server.ts";
 import type { Storage } from "./storage.ts";
@@ -29,8 +31,8 @@ export function diskRules(
       name: "disk limit",
       phase: "disk",
       isInForce: () => storage.engine?.diskLimit.isFull === true,
+      concerns: mayHave(DENYOOM),
       closesLane: "scripts",
-      sparesReads: true,
       ...both((client, entry) =>
         (admission.flagsOf(client, entry) & DENYOOM) !== 0
           ? errors.OUT_OF_DISK
@@ -45,6 +47,8 @@ export function diskRules(
       name: "disk",
       phase: "disk",
       isInForce: () => storage.diskText !== undefined,
+      concerns: (entry) =>
+        mayHave(WRITE)(entry) || entry.traits.reportsDiskErrors,
       closesLane: "scripts",
       ...both((client, entry) =>
         (admission.flagsOf(client, entry) & WRITE) !== 0 ||
@@ -118,8 +122,8 @@ export function engineRules(
       name: "write throttle",
       phase: "throttle",
       isInForce: () => storage.engine?.throttle.isHolding === true,
+      concerns: has(WRITE),
       closesLane: "clients",
-      sparesReads: true,
     },
     {
       name: "keys on disk",

@@ -3,7 +3,11 @@
 import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
-import { both, type Verdict } from "../../server/execution/admission_rule.ts";
+import {
+  both,
+  mayHave,
+  type Verdict,
+} from "../../server/execution/admission_rule.ts";
 import type { Server } from "../../server/server.ts";
 import { REPLICATION_OPTIONS } from "../options.ts";
 import type { Replication } from "./replication.ts";
@@ -41,6 +45,7 @@ export function addRules(server: Server, replication: Replication): void {
         values.minReplicasToWrite > 0 && values.minReplicasMaxLag > 0 &&
         replication.master === undefined &&
         replication.goodReplicas < values.minReplicasToWrite,
+      concerns: mayHave(WRITE),
       closesLane: "scripts",
       ...both((client, entry) =>
         writes(client, entry) ? NO_REPLICAS : undefined
@@ -52,8 +57,8 @@ export function addRules(server: Server, replication: Replication): void {
       name: "replica that only its master writes",
       phase: "role",
       isInForce: () => isReplica() && values.replicaReadOnly,
+      concerns: mayHave(WRITE),
       closesLane: "scripts",
-      sparesReads: true,
       ...both((client, entry) =>
         writes(client, entry) && !isForStore(server, entry)
           ? errors.READ_ONLY

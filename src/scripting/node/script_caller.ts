@@ -2,7 +2,7 @@
 
 import { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
-import { type Core, LANE_READS, LANE_SLOTS_SHIFT } from "../../core/mod.ts";
+import { type Core, LANE_READS, LANE_WRITES } from "../../core/mod.ts";
 import type { Audience } from "../../effects/mod.ts";
 import { type InterruptAction, type ScriptHost, spend } from "../mod.ts";
 import { ScriptTrial } from "./script_trial.ts";
@@ -153,7 +153,7 @@ export class ScriptCaller implements ScriptHost {
   #laneMode(): number {
     const { state } = this;
     let mode = this.#server.lane.modeForScript(state.caller);
-    if (state.isReadOnly) mode &= LANE_READS | LANE_READS << LANE_SLOTS_SHIFT;
+    if (state.isReadOnly) mode &= ~LANE_WRITES;
     if (state.audience !== "both") mode = 0;
     if (this.#server.cluster !== undefined) {
       const { crossesSlots, slot } = state;
@@ -199,6 +199,7 @@ export class ScriptCaller implements ScriptHost {
       const microseconds = count * this.#kernelMicroseconds;
       commandStats.record(lane.idOf(kernel), count, microseconds);
       stats.commandsProcessed += count;
+      stats.laneCommands += count;
     }
   }
 
@@ -214,7 +215,9 @@ export class ScriptCaller implements ScriptHost {
     const { state, client } = this;
     const { flagBits } = entry!;
     // The script's slot is known now, if it was not before.
-    if (this.#mode === 0 && state.slot >= 0) this.#openLane();
+    if ((this.#mode & (LANE_READS | LANE_WRITES)) === 0 && state.slot >= 0) {
+      this.#openLane();
+    }
     if ((flagBits & WRITE) !== 0) state.hasWritten = true;
     const { executor, tracking } = this.#server;
     const { db } = client;

@@ -120,8 +120,13 @@ function nameOf(db: number, key: string): string {
   return `${db}:${key}`;
 }
 
+function keyOf(name: string): string {
+  return name.slice(name.indexOf(":") + 1);
+}
+
 /** All clients that wait for keys. */
 export class BlockedKeys implements Blocking, KeyListener {
+  readonly isSelective = true;
   readonly #services: Services;
   readonly #outcomes: Outcomes;
   readonly #changeLog: ChangeLog;
@@ -220,15 +225,17 @@ export class BlockedKeys implements Blocking, KeyListener {
 
   #add(name: string, one: Waiting | KeyWatcher): void {
     const others = this.#waiting.get(name);
-    if (others === undefined) this.#waiting.set(name, new Set([one]));
-    else others.add(one);
+    if (others !== undefined) return void others.add(one);
+    this.#waiting.set(name, new Set([one]));
+    this.#changeLog.interest.countKey(keyOf(name), 1);
     this.#changeLog.add(this);
   }
 
   #delete(name: string, one: Waiting | KeyWatcher): void {
     const others = this.#waiting.get(name);
-    others?.delete(one);
-    if (others?.size === 0) this.#waiting.delete(name);
+    if (!others?.delete(one) || others.size > 0) return;
+    this.#waiting.delete(name);
+    this.#changeLog.interest.countKey(keyOf(name), -1);
     if (this.#waiting.size === 0) this.#changeLog.remove(this);
   }
 
@@ -390,8 +397,7 @@ export class BlockedKeys implements Blocking, KeyListener {
   ): void {
     for (const one of this.#clients()) {
       for (const name of one.names) {
-        const key = name.slice(name.indexOf(":") + 1);
-        const reason = reasonOf(one.client, key);
+        const reason = reasonOf(one.client, keyOf(name));
         if (reason === undefined) continue;
         if (this.findsWay(one.client)) this.#wake(one, name);
         else this.end(one, (reply) => reply.error(reason));

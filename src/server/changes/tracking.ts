@@ -68,7 +68,6 @@ export interface TrackingParts {
   readonly keys: ChangeLog;
   readonly outcomes: Outcomes;
   readonly clientOf: (id: number) => Client | undefined;
-  readonly onChange: () => void;
   /** `tracking-table-max-keys` */
   readonly keysMax: () => number;
   /** Counts memory that is kept for clients; the table may take half of its limit. */
@@ -91,6 +90,7 @@ function keyArray(keys: readonly string[]): string {
 
 /** See the top of the file. */
 export class Tracking implements TrackingControl, KeyListener {
+  readonly isSelective = true;
   /** The client whose command is being looked at or run. */
   current: Client | undefined = undefined;
   /** Its command is being run: it has no reply yet. */
@@ -177,7 +177,6 @@ export class Tracking implements TrackingControl, KeyListener {
     this.#known.add(client);
     this.#isActive = true;
     this.#parts.keys.add(this);
-    this.#parts.onChange();
   }
 
   disable(client: Client): void {
@@ -188,7 +187,9 @@ export class Tracking implements TrackingControl, KeyListener {
       const audience = this.#audiences.get(prefix);
       this.#countPrefix(client, -bytesOf(prefix));
       audience?.clients.delete(client);
-      if (audience?.clients.size === 0) this.#audiences.delete(prefix);
+      if (audience?.clients.size !== 0) continue;
+      this.#audiences.delete(prefix);
+      this.#parts.keys.interest.countPrefix(prefix, -1);
     }
     client.tracking = undefined;
     this.#clients.delete(client);
@@ -201,7 +202,6 @@ export class Tracking implements TrackingControl, KeyListener {
     this.#isActive = false;
     this.#clear();
     this.#parts.keys.remove(this);
-    this.#parts.onChange();
   }
 
   #audienceOf(prefix: string): Audience {
@@ -209,11 +209,14 @@ export class Tracking implements TrackingControl, KeyListener {
     if (audience === undefined) {
       audience = { clients: new Set(), keys: new Map(), remoteKeys: new Map() };
       this.#audiences.set(prefix, audience);
+      this.#parts.keys.interest.countPrefix(prefix, 1);
     }
     return audience;
   }
 
   #clear(): void {
+    const { interest } = this.#parts.keys;
+    for (const key of this.#table.keys()) interest.countKey(key, -1);
     this.#table.clear();
     this.#countTable(-this.#tableBytes);
     this.#itemCount = 0;
@@ -252,6 +255,12 @@ export class Tracking implements TrackingControl, KeyListener {
   /** A command has run and replied; its arguments are still there. */
   afterCommand(client: Client, entry: CommandEntry): void {
     this.afterNested(client, entry);
+    this.afterChanges(client);
+  }
+
+  /** Tells a client of its own changes, behind its reply. */
+  afterChanges(client: Client): void {
+    this.#parts.keys.drain();
     this.isExecuting = false;
     if (this.#pending.length === 0) return;
     const pending = this.#pending;
@@ -376,6 +385,7 @@ export class Tracking implements TrackingControl, KeyListener {
     if (ids === undefined) {
       ids = new Set();
       this.#table.set(key, ids);
+      this.#parts.keys.interest.countKey(key, 1);
       this.#countTable(bytesOf(key));
     }
     if (ids.has(client.id)) return;
@@ -486,6 +496,7 @@ export class Tracking implements TrackingControl, KeyListener {
     const ids = this.#table.get(key);
     if (ids === undefined) return;
     this.#table.delete(key);
+    this.#parts.keys.interest.countKey(key, -1);
     this.#itemCount -= ids.size;
     this.#countTable(-bytesOf(key) - ids.size * READER_BYTES);
     for (const id of ids) {

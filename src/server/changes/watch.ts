@@ -20,6 +20,7 @@ function bytesOf(key: string): number {
 
 /** Watched keys and who watches them. */
 export class Watches implements WatchControl, KeyListener {
+  readonly isSelective = true;
   readonly #core: Core;
   readonly #keys: ChangeLog;
   readonly #outcomes: Outcomes;
@@ -65,6 +66,7 @@ export class Watches implements WatchControl, KeyListener {
     }
     const byKey = this.#databases[db] ??= new Map<string, Watchers>();
     byKey.set(key, new Map<Client, WatchedKey>().set(client, watched));
+    this.#keys.interest.countKey(key, 1);
     if (++this.#keyCount === 1) this.#keys.add(this);
   }
 
@@ -84,6 +86,7 @@ export class Watches implements WatchControl, KeyListener {
       return;
     }
     this.#keyCount--;
+    this.#keys.interest.countKey(key, -1);
     if (byKey.size > 1) byKey.delete(key);
     else this.#databases[db] = undefined;
   }

@@ -15,11 +15,12 @@ import {
 import type { Client, QueuedCommand } from "../../framework/client.ts";
 import {
   type Core,
-  NEXT_LARGE_REPLY as LARGE_REPLY,
   NEXT_NEED_MORE as NEED_MORE,
+  NEXT_NOTED as NOTED,
   NEXT_OUT_OF_MEMORY as OUT_OF_MEMORY,
   NEXT_OUTPUT_FULL as OUTPUT_FULL,
   NEXT_PROTOCOL_ERROR as PROTOCOL_ERROR,
+  NEXT_TRANSACTION as TRANSACTION,
   NEXT_UNKNOWN as UNKNOWN_COMMAND,
   PARSER_STATE_BYTES,
 } from "../../core/mod.ts";
@@ -297,8 +298,10 @@ export class CommandLoop implements InputTaker {
     const { executor } = parts;
     for (let next = first; next !== NEED_MORE; next = this.#next()) {
       if (next >= 0) executor.process(client, next);
-      else if (next === LARGE_REPLY) {
-        executor.accounting.noteLargeReply(client, parts.lane.lastCommandId);
+      else if (next === NOTED) executor.afterKernel(client);
+      else if (next === TRANSACTION) {
+        const mode = parts.lane.modeFor(client, this.#turnBytes);
+        executor.runTransaction(client, mode);
       } else if (next === UNKNOWN_COMMAND) {
         executor.rejections.rejectUnknown(client);
       } else if (next === PROTOCOL_ERROR) {

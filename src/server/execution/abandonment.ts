@@ -56,7 +56,7 @@ export class Abandonment {
     const hasChanged = x.dirtyCount() !== this.#dirty ||
       (x.undoIsOpen() !== 0 && !this.#hasSavepoint);
     // A `keymiss` event would be published twice.
-    const hasNotified = keyspace.hasListeners &&
+    const hasNotified = keyspace.isHeard("keymiss") &&
       x.missesCount() !== this.#misses;
     return !hasChanged && !hasNotified &&
       this.#attemptsOf(this.#client!) < ATTEMPTS_MAX &&

@@ -23,7 +23,6 @@ import {
   type UserContext,
   type UserDefinition,
   Users,
-  WRITE,
 } from "../../acl/mod.ts";
 import type { CertificateNames } from "../../base/certificate_names.ts";
 import {
@@ -45,11 +44,12 @@ import {
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import type { AccessControl, Services } from "../../framework/services.ts";
-import type { KeyFlag, TextArguments } from "../../framework/spec.ts";
+import type { TextArguments } from "../../framework/spec.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Connection } from "../clients/connection.ts";
 import { replaceFile } from "../../base/replace_file.ts";
+import { CoreRights, permissionsFor } from "./core_rights.ts";
 
 /** Why a user may not run a command, without a code. */
 function reasonText(user: User, entry: CommandEntry, denial: Denial): string {
@@ -94,6 +94,7 @@ export function userContext(table: CommandTable, config: Config): UserContext {
 export class Access implements AccessControl {
   readonly users: Users;
   readonly log: AclLog;
+  readonly rights: CoreRights;
   /** Another number whenever users may have other rights. */
   version = 0;
   /** The key prefixes that a call uses without naming keys. A subsystem with indexes sets it. */
@@ -102,12 +103,11 @@ export class Access implements AccessControl {
     args: TextArguments,
   ) => readonly PrefixUse[] = () => [];
   readonly #services: Services;
-  /** Permissions that a command needs for a key, by the flags in its spec. */
-  readonly #permissions = new Map<readonly KeyFlag[], number>();
 
   constructor(services: Services) {
-    const { config, table } = services;
+    const { config, core, table } = services;
     this.#services = services;
+    this.rights = new CoreRights(core, table);
     this.users = new Users(userContext(table, config));
     this.users.beforeChange = (user, becoming) =>
       this.#endSubscriptions(user, becoming);
@@ -220,7 +220,7 @@ export class Access implements AccessControl {
     context: AclEvent["context"] = client.inMulti ? "multi" : "toplevel",
   ): Denial | undefined {
     const { user } = client;
-    if (user.isUnrestricted) return undefined;
+    if (this.rights.allow(user, entry, db)) return undefined;
     const isFromPeer = client.origin !== undefined && context === "toplevel";
     const denial = findDenial(user, this.#request(entry, 0, db, isFromPeer));
     if (denial === undefined) return undefined;
@@ -281,7 +281,7 @@ export class Access implements AccessControl {
           ? []
           : getKeys(entry.spec, args).map(({ index, flags }) => ({
             index,
-            permissions: this.#permissionsFor(flags),
+            permissions: permissionsFor(flags),
           })),
       prefixes: () => prefixes ??= this.prefixUses(entry, args),
       channels: () => getChannels(entry, args.length),
@@ -291,18 +291,6 @@ export class Access implements AccessControl {
           count: this.#services.config.values.databases,
         }),
     };
-  }
-
-  #permissionsFor(flags: readonly KeyFlag[]): number {
-    const known = this.#permissions.get(flags);
-    if (known !== undefined) return known;
-    let permissions = 0;
-    if (flags.includes("access")) permissions |= READ;
-    for (const flag of ["insert", "delete", "update"] as const) {
-      if (flags.includes(flag)) permissions |= WRITE;
-    }
-    this.#permissions.set(flags, permissions);
-    return permissions;
   }
 
   #note(

@@ -78,9 +78,13 @@ export class Accounting {
       this.#commandSizes.replyMin !== Infinity;
     const slow = config.values.slowlogLogSlowerThan;
     const slowMin = slow < 0 ? Infinity : slow;
-    this.#notedMicrosecondsMin = latency.thresholdMs !== 0
-      ? -Infinity
-      : slowMin;
+    const spikeMin = latency.thresholdMs * 1000 || Infinity;
+    this.#notedMicrosecondsMin = Math.min(slowMin, spikeMin);
+  }
+
+  /** Whether a subsystem measures every command. */
+  get isMetered(): boolean {
+    return this.#activeMeters.length > 0;
   }
 
   /** A command begins: error replies from now on are its own. */
@@ -161,11 +165,17 @@ export class Accounting {
     this.begin();
   }
 
-  /** A kernel has written a large reply; its command is in the current frame. */
-  noteLargeReply(client: Client, id: number): void {
-    const { core, table } = this.#services;
-    const bytes = core.x.laneReplyBytes() >>> 0;
-    this.#commandSizes.noteReply(client, table.entries[id], bytes);
+  /** Notes the command in the current frame, which a kernel has run and the lane counts. */
+  noteKernel(client: Client, entry: CommandEntry, microseconds: number): void {
+    const bytes = this.#services.core.x.laneReplyBytes() >>> 0;
+    this.noteRequest(client, entry);
+    if (microseconds >= this.#notedMicrosecondsMin) {
+      this.#noteTime(client, entry, microseconds, false);
+    }
+    this.#noteReply(client, entry, microseconds, bytes);
+    for (const meter of this.#activeMeters) {
+      meter.note(client, entry, microseconds, this.outputBytes - bytes);
+    }
   }
 
   /** Notes a command that has replied; its arguments are still there. */

@@ -1,6 +1,6 @@
 /**
  * The admission rules of a server, in the order in which they are checked. The fast lane
- * checks none of them, so a rule that is in force may close it.
+ * checks none of them, so a rule that is in force may close it for the commands that it concerns.
  */
 
 import type { Client } from "../../framework/client.ts";
@@ -31,21 +31,12 @@ type Occasion =
   | "script"
   | "replayed";
 
-/** For each user of the lane, the values of `closesLane` that concern it. */
-const CLOSED_BY: Record<LaneUser, readonly LaneUser[]> = {
-  clients: ["clients", "scripts", "master"],
-  scripts: ["scripts", "master"],
-  master: ["master"],
-};
-
 /** Runs only the checks that are in force and concern a command, which it caches. */
 export class Admission {
   readonly #services: Services;
   readonly #isOrdinary: (client: Client, entry: CommandEntry) => boolean;
   readonly #rules: AdmissionRule[] = [];
   #inForce: readonly AdmissionRule[] = [];
-  /** Those of them that close the lane, which asks whenever a client blocks or watches. */
-  #closing: readonly AdmissionRule[] = [];
   /** One of them takes part in the load stage. */
   #loads = false;
   /** Checks by command ID, made when first needed, and dropped when a rule comes or goes. */
@@ -76,18 +67,16 @@ export class Admission {
       now.every((rule, index) => rule === before[index]);
     if (isSame) return;
     this.#inForce = now;
-    this.#closing = now.filter((rule) => rule.closesLane !== undefined);
     this.#loads = now.some((rule) => rule.load !== undefined);
     this.#checks = noChecks();
   }
 
-  /** Whether the rules in force close the fast lane, for all commands or only for writes. */
-  closesLane(user: LaneUser): "all" | "writes" | undefined {
-    let closed: "writes" | undefined = undefined;
-    for (const { closesLane, sparesReads } of this.#closing) {
-      if (!CLOSED_BY[user].includes(closesLane!)) continue;
-      if (!sparesReads) return "all";
-      closed = "writes";
+  /** For whom the rules in force keep a command out of the fast lane. */
+  closesLane(entry: CommandEntry): LaneUser | undefined {
+    let closed: LaneUser | undefined = undefined;
+    for (const { closesLane, concerns } of this.#inForce) {
+      if (closesLane === undefined || concerns?.(entry) === false) continue;
+      if (closed !== "scripts") closed = closesLane;
     }
     return closed;
   }

@@ -74,8 +74,8 @@ export type Check<Result = Verdict> = (
   entry: CommandEntry,
 ) => Result;
 
-/** Those who use the fast lane. Closing it for one closes it for those before. */
-export type LaneUser = "clients" | "scripts" | "master";
+/** Those for whom a rule can close the fast lane. Closing it for scripts closes it for clients. */
+export type LaneUser = "clients" | "scripts";
 
 /** A rule applies on the occasions for which it has a check. */
 export interface AdmissionRule {
@@ -85,10 +85,8 @@ export interface AdmissionRule {
   readonly concerns?: (entry: CommandEntry) => boolean;
   /** Whether it applies now; absent if it always does. `updateAdmission` must follow each change. */
   readonly isInForce?: () => boolean;
-  /** The fast lane is closed while the rule is in force. */
+  /** While the rule is in force, the commands that it concerns do not run in the fast lane. */
   readonly closesLane?: LaneUser;
-  /** The lane stays open for reads. */
-  readonly sparesReads?: boolean;
   /** It never stops a client's command for which `isOrdinary` holds (core_rules.ts). */
   readonly sparesOrdinary?: boolean;
   /** A client has sent the command, which is to run or to be queued. */
@@ -117,4 +115,10 @@ export function both(check: Check): { client: Check; woken: Check } {
 /** For `concerns`: commands with any of these flags. */
 export function has(flags: number): (entry: CommandEntry) => boolean {
   return ({ flagBits }) => (flagBits & flags) !== 0;
+}
+
+/** For `concerns`: the same, and EXEC and scripts, whose flags depend on what they run. */
+export function mayHave(flags: number): (entry: CommandEntry) => boolean {
+  return ({ flagBits, traits }) =>
+    (flagBits & flags) !== 0 || traits.runsQueue || traits.script !== undefined;
 }

@@ -13,7 +13,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import type { Reply } from "../../core/mod.ts";
+import { NEXT_COMMITTED, NEXT_NOTED, type Reply } from "../../core/mod.ts";
 import { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import {
@@ -89,10 +89,11 @@ export class CommandLifecycle implements Executor {
     };
   }
 
-  /** To be called when something changes what is measured of commands. */
+  /** To be called when something changes what is measured or admitted of commands. */
   update(): void {
     this.accounting.update();
     this.#times.update();
+    this.#lane.update(this.accounting.isMetered);
   }
 
   // ------------------------------------------------------------------ arrival
@@ -108,6 +109,49 @@ export class CommandLifecycle implements Executor {
     }
     tracking.current = undefined;
     if (client.tracking !== undefined) tracking.endCaching(client, entry);
+  }
+
+  /** A kernel has run a client's command, of whose time, size or changes somebody is to hear. */
+  afterKernel(client: Client): void {
+    const entry = this.#services.table.entries[this.#lane.lastCommandId];
+    client.lastCommand = entry;
+    this.accounting.noteKernel(client, entry, this.#turns.settle());
+    this.#publishKernels(client, false);
+  }
+
+  /**
+   * The fast lane has admitted a whole transaction. It runs the commands, except those
+   * that their kernels decline.
+   */
+  runTransaction(client: Client, mode: number): void {
+    const { core, effects, table: { entries } } = this.#services;
+    this.#turns.closeEffects(client);
+    effects.beginTransaction();
+    client.port.beginReply();
+    this.#tracking.begin(client);
+    let next: number;
+    while ((next = core.laneResume(client.db, mode)) !== NEXT_COMMITTED) {
+      this.accounting.begin();
+      if (next >= 0) this.execute(client, entries[next], TRANSACTION);
+      else {
+        assert.equal(next, NEXT_NOTED);
+        const entry = entries[this.#lane.lastCommandId];
+        this.accounting.noteKernel(client, entry, 0);
+      }
+    }
+    effects.endTransaction();
+    client.port.endReply();
+    this.#publishKernels(client, true);
+  }
+
+  #publishKernels(client: Client, isTransaction: boolean): void {
+    const tracking = this.#tracking;
+    this.#turns.closeEffects(client, isTransaction);
+    tracking.current = client;
+    if (tracking.isActive) tracking.afterChanges(client);
+    tracking.isExecuting = false;
+    this.#services.settleChanges(client);
+    tracking.current = undefined;
   }
 
   /** A log or another server's stream has a command, which no rule may refuse. */
@@ -276,6 +320,7 @@ export class CommandLifecycle implements Executor {
     const startMs = this.#times.start(context, client, entry, replyStart);
     // Kernels know nothing of the rules for replayed commands.
     if (context !== TRANSACTION || !this.#lane.runQueued(client, entry)) {
+      if (kind !== "resumed" && kind !== "log") this.#lane.noteDetour(entry);
       this.invoker.invoke(call, entry, handler);
     }
     if (client.wait !== undefined && awaitsScript(context, client)) {

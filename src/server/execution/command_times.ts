@@ -63,10 +63,9 @@ export class CommandTimes {
 
   /** To be called when an option has changed. */
   update(): void {
-    const { config, latency } = this.#services;
-    const threshold = config.values.slowlogLogSlowerThan;
-    this.#isSampling = latency.thresholdMs === 0 &&
-      (threshold < 0 || threshold >= LANE_SLOWLOG_MIN_MICROSECONDS);
+    const threshold = this.#services.config.values.slowlogLogSlowerThan;
+    this.#isSampling = threshold < 0 ||
+      threshold >= LANE_SLOWLOG_MIN_MICROSECONDS;
   }
 
   /**

@@ -9,7 +9,13 @@ import type { ClientEviction } from "../clients/client_eviction.ts";
 import type { RetainedMemory } from "../clients/retained_memory.ts";
 import type { Access } from "./access.ts";
 import type { Admission } from "./admission.ts";
-import { type AdmissionRule, both, type Check, has } from "./admission_rule.ts";
+import {
+  type AdmissionRule,
+  both,
+  type Check,
+  has,
+  mayHave,
+} from "./admission_rule.ts";
 import type { HeapDemand } from "./heap_demand.ts";
 import { isArityWrong, unknownSubcommand } from "./malformed.ts";
 import type { MemoryCheck } from "./memory_check.ts";
@@ -37,11 +43,13 @@ export interface MemoryGuards {
 /** One test in place of the rules that concern every command and seldom refuse one. */
 export function ordinaryTest(
   { core }: Services,
+  { rights }: Access,
   { heapDemand, memoryCheck, retained }: MemoryGuards,
 ): Check<boolean> {
   return (client, entry) => {
     const argc = core.x.frameCount();
-    return client.isAuthenticated && client.user.isUnrestricted &&
+    return client.isAuthenticated &&
+      rights.allow(client.user, entry, client.queueDb ?? client.db) &&
       !client.isListeningOnly && !client.isMonitor && !client.isReplica &&
       !isArityWrong(entry, argc) && memoryCheck.isAmple &&
       retained.queueRefusal(client) === undefined &&
@@ -122,9 +130,7 @@ export function requestRules(
       name: "permissions of the user",
       phase: "request",
       sparesOrdinary: true,
-      ...both((client, entry) =>
-        client.user.isUnrestricted ? undefined : access.refusal(client, entry)
-      ),
+      ...both((client, entry) => access.refusal(client, entry)),
       exec: (client, entry) => access.refusalInExec(client, entry),
       script: (client, entry, script) =>
         access.refusalInScript(client, entry, script),
@@ -241,9 +247,18 @@ export function clientRules(
           : undefined,
     },
     {
+      name: "pause of writes",
+      phase: "pause",
+      isInForce: () => pause.mode === "write",
+      concerns: mayHave(WRITE | MAY_REPLICATE),
+      closesLane: "clients",
+      client: paused,
+      holdsWoken: paused,
+    },
+    {
       name: "pause",
       phase: "pause",
-      isInForce: () => pause.mode !== undefined,
+      isInForce: () => pause.mode === "all" || pause.mode === "data",
       closesLane: "clients",
       client: paused,
       holdsWoken: paused,

@@ -2,7 +2,7 @@
  * Notes which keys are hot, for HOTKEYS: by the rules of Redis while a session runs that
  * HOTKEYS START has begun, and by those of Valkey with `hotkeys-top-k`. Either may look at
  * a part of the commands only. It is turns that are drawn, not commands: in a turn that
- * nobody looks at, the fast lane runs as always.
+ * nobody looks at, the fast lane does not stop after each.
  */
 
 import { HOT_KEY_BYTES_MAX } from "../../base/limits.ts";

@@ -1,29 +1,56 @@
 /**
- * Access to the fast lane (asm/commands/lane.ts): only for clients and moments
- * where no one could tell a kernel from its handler.
+ * Access to the fast lane (asm/commands/lane_gate.ts). A feature closes only the kernels of
+ * the commands that it concerns, and a client's state only that client's.
  */
 
 import { LANE_SLOWLOG_MIN_MICROSECONDS } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
-import type { CommandEntry } from "../../framework/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import {
   type Core,
+  DETOUR_EVENTS,
+  DETOUR_MONITORING,
+  DETOUR_NO_KERNEL,
+  DETOUR_OFF,
+  DETOUR_RULE,
+  LANE_CLIENT,
+  LANE_MASTER,
   LANE_READS as READS,
-  LANE_SLOTS_SHIFT as SLOTS_SHIFT,
+  LANE_RIGHTS,
+  LANE_SCRIPT,
+  LANE_SLOTS,
+  LANE_STEPS,
+  LANE_TRANSACTIONS,
   LANE_WRITES as WRITES,
 } from "../../core/mod.ts";
+import type { EventClass } from "../../keyspace/mod.ts";
 import type { CommandStats } from "../../monitoring/stats/stats.ts";
 import type { Services } from "../../framework/services.ts";
 import type { Admission } from "./admission.ts";
 import type { LaneUser } from "./admission_rule.ts";
 import type { CommandSizes } from "./command_sizes.ts";
+import type { CoreRights } from "./core_rights.ts";
 import type { HotKeys } from "./hot_keys.ts";
-import type { ChangeLog } from "../../keyspace/mod.ts";
+
+const EVERYBODY = LANE_CLIENT | LANE_SCRIPT | LANE_MASTER;
+
+/** Those for whom an admission rule closes a kernel. */
+const SENDERS: Readonly<Record<LaneUser, number>> = {
+  clients: LANE_CLIENT,
+  scripts: LANE_CLIENT | LANE_SCRIPT,
+};
+
+/** The events that any write may raise. */
+const WRITE_EVENTS: readonly EventClass[] = [
+  "new",
+  "overwritten",
+  "type_changed",
+];
 
 /** Opens and closes the lane, and accounts for what ran in it. */
 export class Lane {
-  /** False closes it for good (tests compare both ways). */
-  isEnabled = true;
+  /** The mode for what a master sends, which nothing refuses. */
+  readonly modeForMaster: number = LANE_MASTER | READS | WRITES;
   readonly #core: Core;
   /** Command ids by kernel. */
   readonly #ids: Int32Array;
@@ -31,37 +58,37 @@ export class Lane {
   readonly #kernels: Uint8Array;
   readonly #services: Services;
   readonly #admission: Admission;
-  readonly #changeLog: ChangeLog;
+  readonly #rights: CoreRights;
   readonly #commandSizes: CommandSizes;
   readonly #hotKeys: HotKeys;
   readonly #pingKernel: number;
-  #mode = 0;
-  /** The mode for clients that a replica sends to its master. */
-  #redirectedMode = 0;
-  /** The mode for scripts, whose changes are told of when they have ended. */
-  #scriptMode = 0;
-  /** The mode for what a master sends, which nothing refuses. */
-  modeForMaster = 0;
-  /** Bytes of a turn from which somebody may look at it. */
+  /** LANE_SLOTS in a cluster. */
+  #slots = 0;
+  /** LANE_TRANSACTIONS, unless EXEC has to find out where its keys are. */
+  #transactions = 0;
+  /** Bytes of a turn from which somebody may want to hear of each of its commands. */
   #seenMin = Infinity;
-  /** Index of the core's report in a view of 32-bit words. */
+  #isAlwaysSeen = false;
+  /** Indexes of the core's report and of its last DETOUR_*, in a view of 32-bit words. */
   readonly #report: number;
+  readonly #detour: number;
 
   constructor(
     services: Services,
     admission: Admission,
-    changeLog: ChangeLog,
+    rights: CoreRights,
     commandSizes: CommandSizes,
     hotKeys: HotKeys,
   ) {
     const { core, table } = services;
     this.#services = services;
     this.#admission = admission;
-    this.#changeLog = changeLog;
+    this.#rights = rights;
     this.#commandSizes = commandSizes;
     this.#hotKeys = hotKeys;
     this.#core = core;
     this.#report = core.x.laneReport() >>> 2;
+    this.#detour = core.x.laneDetour() >>> 2;
     this.#pingKernel = core.kernels.get("ping")!;
     this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
     this.#kernels = new Uint8Array(table.entries.length);
@@ -73,40 +100,98 @@ export class Lane {
     }
   }
 
-  /** To be called whenever a condition changes. */
-  update(): void {
-    const { cluster, config, keyspace, latency, monitors, state } =
+  /**
+   * To be called whenever a condition changes.
+   *
+   * @param isMetered a subsystem measures every command
+   */
+  update(isMetered: boolean): void {
+    const { cluster, config, core: { x }, engine, keyspace, table } =
       this.#services;
-    this.#seenMin = this.#hotKeys.isOn ? 0 : this.#commandSizes.requestMin;
-    const slowMicroseconds = config.values.slowlogLogSlowerThan;
-    const isTimed = slowMicroseconds >= 0 &&
-      slowMicroseconds < LANE_SLOWLOG_MIN_MICROSECONDS;
-    const isSeen = !this.isEnabled || monitors.isActive || isTimed ||
-      latency.thresholdMs > 0 || keyspace.hasListeners;
-    const open = isSeen ? 0 : READS | WRITES;
-    const hasReaders = this.#changeLog.isActive;
-    // In a cluster the lane checks whether this node serves the keys.
-    const shift = cluster === undefined ? 0 : SLOTS_SHIFT;
-    this.modeForMaster = hasReaders ? 0 : open & this.#modeOf("master");
-    this.#scriptMode = (open & this.#modeOf("scripts")) << shift;
-    this.#mode =
-      ((hasReaders ? open & READS : open) & this.#modeOf("clients")) << shift;
-    this.#redirectedMode = state.followsMaster ? 0 : this.#mode;
+    const slow = config.values.slowlogLogSlowerThan;
+    const isTimed = slow >= 0 && slow < LANE_SLOWLOG_MIN_MICROSECONDS;
+    this.#isAlwaysSeen = isMetered || isTimed;
+    this.#seenMin = this.#isAlwaysSeen || this.#hotKeys.isOn
+      ? 0
+      : this.#commandSizes.requestMin;
+    this.#slots = cluster === undefined ? 0 : LANE_SLOTS;
+    this.#transactions = (cluster ?? engine) ? 0 : LANE_TRANSACTIONS;
+    x.laneExpiryHeard(keyspace.isHeard("generic"));
+    this.#ids.forEach((id, kernel) => {
+      if (id < 0) return;
+      x.kernelClose(kernel, ...this.#closure(table.entries[id], isTimed));
+    });
   }
 
-  /** The mode that the admission rules in force allow. */
-  #modeOf(user: LaneUser): number {
-    const closed = this.#admission.closesLane(user);
-    if (closed === "all") return 0;
-    return closed === "writes" ? READS : READS | WRITES;
+  /** For whom a command's kernel is closed, and the DETOUR_* of that. */
+  #closure(
+    entry: CommandEntry,
+    isTimed: boolean,
+  ): [senders: number, detour: number] {
+    const { config: { values }, monitors } = this.#services;
+    if (!values.fastLane) return [EVERYBODY, DETOUR_OFF];
+    if (monitors.isActive || values.slowlogLogSlowerThan === 0) {
+      return [EVERYBODY, DETOUR_MONITORING];
+    }
+    if (this.#mayBeHeard(entry)) return [EVERYBODY, DETOUR_EVENTS];
+    // Only a client's own commands can be timed one by one.
+    const untimed = isTimed ? LANE_SCRIPT | LANE_MASTER : 0;
+    const user = this.#admission.closesLane(entry);
+    return user === undefined
+      ? [untimed, DETOUR_MONITORING]
+      : [untimed | SENDERS[user], DETOUR_RULE];
+  }
+
+  /** Whether a command may raise a keyspace event that somebody listens to. Kernels raise none. */
+  #mayBeHeard({ id, eventClass, firstKey, flagBits }: CommandEntry): boolean {
+    const { core: { x }, keyspace } = this.#services;
+    if (firstKey === 0 || !keyspace.hasListeners) return false;
+    const classes: EventClass[] = ["keymiss"];
+    if ((flagBits & FLAG_BITS.write) !== 0) {
+      classes.push(eventClass ?? "generic", ...WRITE_EVENTS);
+      if (x.kernelIsRemoving(this.#kernels[id]) !== 0) classes.push("generic");
+    }
+    return classes.some((one) => keyspace.isHeard(one));
+  }
+
+  /** The mode for a client's next commands, in a turn that began with so many bytes. */
+  modeFor(client: Client, bytes: number): number {
+    const isPlain = client.isAuthenticated && !client.inMulti &&
+      client.replyMode === "on" && !client.isMonitor && !client.isReplica &&
+      !client.isListeningOnly && client.asking === undefined &&
+      client.forwarded?.isBusy !== true &&
+      !(client.followsRedirects && this.#services.state.followsMaster);
+    if (!isPlain) return LANE_CLIENT;
+    const mode = LANE_CLIENT | this.#modeOf(client);
+    if (this.isStepping(bytes)) return mode | LANE_STEPS;
+    const isWatching = client.watched.length > 0 || client.isDirtyCas;
+    return isWatching ? mode : mode | this.#transactions;
   }
 
   /** The mode for the commands of a script that a client runs. */
   modeForScript(client: Client): number {
-    return client.user.runsEverything && !client.isNoTouch &&
-        client.tracking === undefined
-      ? this.#scriptMode
-      : 0;
+    return LANE_SCRIPT | this.#modeOf(client);
+  }
+
+  /** The part of a mode that holds however the client sends its commands. */
+  #modeOf({ isNoTouch, tracking, user }: Client): number {
+    if (isNoTouch) return 0;
+    let mode = READS | WRITES | this.#slots;
+    if (tracking !== undefined) {
+      // CLIENT CACHING ends with the next command, and keys that are read are remembered.
+      if (tracking.isCachingGiven) return 0;
+      if (!tracking.isBroadcast && !tracking.isOptIn) mode &= ~READS;
+    }
+    if (user.runsEverything) return mode;
+    this.#rights.select(user);
+    return mode | LANE_RIGHTS;
+  }
+
+  /** Whether each command of a turn with so many bytes is timed and noted by itself. */
+  isStepping(bytes: number): boolean {
+    return bytes >= this.#seenMin &&
+      (this.#isAlwaysSeen || this.#hotKeys.isLooking ||
+        bytes >= this.#commandSizes.requestMin);
   }
 
   /**
@@ -117,31 +202,23 @@ export class Lane {
     const kernel = this.#kernels[entry.id];
     const hasRun = kernel !== 0 &&
       this.#core.laneRunQueued(kernel, client.db, this.modeForScript(client));
-    if (hasRun) client.knowsData ||= entry.tellsOfData;
-    return hasRun;
+    if (!hasRun) return false;
+    client.knowsData ||= entry.tellsOfData;
+    this.#services.stats.laneCommands++;
+    return true;
+  }
+
+  /** Counts why the command that the lane has just left to its handler takes the general path. */
+  noteDetour({ id }: CommandEntry): void {
+    const reason = this.#kernels[id] === 0
+      ? DETOUR_NO_KERNEL
+      : this.#core.i32[this.#detour];
+    this.#services.stats.detours[reason]++;
   }
 
   /** Id of the command that a kernel runs. */
   idOf(kernel: number): number {
     return this.#ids[kernel];
-  }
-
-  /** The mode for a client's next commands, in a turn that began with so many bytes. */
-  modeFor(client: Client, bytes: number): number {
-    if (bytes >= this.#seenMin && this.#isSeen(bytes)) return 0;
-    return client.isAuthenticated &&
-        client.user.runsEverything &&
-        !client.inMulti && client.replyMode === "on" && !client.isNoTouch &&
-        !client.isMonitor && !client.isReplica && !client.isListeningOnly &&
-        client.tracking === undefined && client.asking === undefined &&
-        client.forwarded?.isBusy !== true
-      ? client.followsRedirects ? this.#redirectedMode : this.#mode
-      : 0;
-  }
-
-  /** Whether commands of such a turn are noted, for which the lane does not look. */
-  #isSeen(bytes: number): boolean {
-    return this.#hotKeys.isLooking || bytes >= this.#commandSizes.requestMin;
   }
 
   /** How many commands ran since the last `account`. */

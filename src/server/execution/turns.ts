@@ -29,8 +29,8 @@ export class Turns {
   readonly #pause: Pause;
   readonly #tracking: Tracking;
   readonly #observers: Observers;
-  /** A turn is under way: the core has one input, which is that client's. */
-  #isRunning = false;
+  /** The client whose turn is under way: the core has one input, which is that client's. */
+  #client: Client | undefined = undefined;
   /** All that happens in the turn is timed. */
   isTimed = false;
   /** Bytes of the query with which it began, and of a command that was postponed. */
@@ -81,16 +81,16 @@ export class Turns {
    */
   begin(client: Client, bytes: number): void {
     this.tick();
-    if (this.#isRunning) {
+    if (this.#client !== undefined) {
       throw new Error("a client has its turn within another's");
     }
-    this.#isRunning = true;
+    this.#client = client;
     this.bytes = bytes;
     if (this.#hotKeys.isOn) this.#hotKeys.beginTurn();
     this.#services.engine?.churn();
     client.lastInteractionMs = this.nowMs;
     const isTimed = this.isTimed = this.#timedTurns < TIMED_TURNS_MAX ||
-      bytes > SHORT_TURN_BYTES_MAX ||
+      bytes > SHORT_TURN_BYTES_MAX || this.#lane.isStepping(bytes) ||
       (++this.#shortTurns & TIMED_ONE_IN - 1) === 0;
     if (isTimed) this.#timedTurns++;
     this.#startMs = isTimed ? this.#services.clock.monotonicMs() : UNTIMED;
@@ -115,8 +115,13 @@ export class Turns {
   /** Accounts for the commands of the fast lane. */
   end(client: Client): void {
     const lane = this.#lane;
-    this.#isRunning = false;
+    const { latency } = this.#services;
+    this.#client = undefined;
     this.#tracking.broadcast();
+    // It covers the commands that are not timed. The clock counts whole milliseconds.
+    if (latency.thresholdMs !== 0) {
+      latency.note("command-batch", this.microseconds / 1000 - 1, this.nowMs);
+    }
     if (lane.calls === 0) return;
     client.lastCommand = this.#services.table.entries[lane.lastCommandId];
     this.#accountLane(client);
@@ -139,13 +144,19 @@ export class Turns {
     replication.noteWritten(client);
   }
 
-  /** Counts what the fast lane ran so far for the client whose turn it is. */
-  settle(): void {
-    const { executor } = this.#services;
-    if (this.#lane.calls > 0) this.#accountLane(executor.call.client);
+  /**
+   * Counts what the fast lane ran so far for the client whose turn it is. Returns the
+   * microseconds that it took if it was one command, and otherwise 0.
+   */
+  settle(): number {
+    const { calls } = this.#lane;
+    if (calls === 0) return 0;
+    const client = this.#client ?? this.#services.executor.call.client;
+    const microseconds = this.#accountLane(client);
+    return calls === 1 ? microseconds : 0;
   }
 
-  #accountLane(client: Client): void {
+  #accountLane(client: Client): number {
     const lane = this.#lane;
     const { clock, stats, commandStats } = this.#services;
     client.knowsData ||= lane.toldOfData;
@@ -158,7 +169,9 @@ export class Turns {
     }
     const calls = lane.account(commandStats, microseconds);
     stats.commandsProcessed += calls;
+    stats.laneCommands += calls;
     client.commandsProcessed += calls;
+    return microseconds;
   }
 
   /** After each command that ran through its handler; `startMs` is undefined if it was not timed. */

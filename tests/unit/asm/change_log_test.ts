@@ -29,8 +29,40 @@ function notes(space: KeySpace, reader: number = READER_KEYS): string[] {
   return found;
 }
 
-Deno.test("nothing is noted until somebody listens", () => {
+/** A key space in which every key is of interest. */
+function spaceOfInterest(): KeySpace {
   const space = new KeySpace();
+  space.call.interestCountPrefix(0, 1);
+  return space;
+}
+
+Deno.test("only keys and prefixes of interest are noted", () => {
+  const space = new KeySpace();
+  const { call } = space;
+  call.changeLogListen(READER_KEYS, 1);
+  const count = (kind: "Key" | "Prefix", name: string, sign: number) => {
+    const bytes = new TextEncoder().encode(name);
+    space.view(call.interestRoom(), bytes.length).set(bytes);
+    call[`interestCount${kind}`](bytes.length, sign);
+  };
+  const noted = () => {
+    for (const key of ["", "job", "jobs", "user:1"]) space.set(0, key, "v");
+    return notes(space);
+  };
+  assert.deepEqual(noted(), []);
+  count("Key", "job", 1);
+  count("Key", "job", 1);
+  count("Prefix", "user:", 1);
+  assert.deepEqual(noted(), ["0:job", "0:user:1"]);
+  count("Key", "job", -1);
+  count("Prefix", "user:", -1);
+  assert.deepEqual(noted(), ["0:job"]);
+  count("Key", "job", -1);
+  assert.deepEqual(noted(), []);
+});
+
+Deno.test("nothing is noted until somebody listens", () => {
+  const space = spaceOfInterest();
   space.set(0, "k", "v");
   assert.deepEqual(notes(space), []);
   space.call.changeLogListen(READER_KEYS, 1);
@@ -42,7 +74,7 @@ Deno.test("nothing is noted until somebody listens", () => {
 });
 
 Deno.test("every change names its key and database", () => {
-  const space = new KeySpace();
+  const space = spaceOfInterest();
   const { call } = space;
   call.changeLogListen(READER_KEYS, 1);
   const long = "long".repeat(100);
@@ -68,7 +100,7 @@ Deno.test("every change names its key and database", () => {
 });
 
 Deno.test("reading and missing note nothing", () => {
-  const space = new KeySpace();
+  const space = spaceOfInterest();
   space.set(0, "k", "text");
   space.call.changeLogListen(READER_KEYS, 1);
   space.call.lookup(0, space.keyAt("k"), 1, 3);
@@ -80,7 +112,7 @@ Deno.test("reading and missing note nothing", () => {
 });
 
 Deno.test("changes are counted, expiry and eviction are none", () => {
-  const space = new KeySpace();
+  const space = spaceOfInterest();
   const { call } = space;
   const before = call.dirtyCount();
   space.set(0, "k", "v");
@@ -95,7 +127,7 @@ Deno.test("changes are counted, expiry and eviction are none", () => {
 });
 
 Deno.test("a note lost for lack of memory is told, and the change is made", () => {
-  const space = new KeySpace();
+  const space = spaceOfInterest();
   const { call } = space;
   space.set(0, "k", "v");
   call.changeLogListen(READER_KEYS, 1);
@@ -110,7 +142,7 @@ Deno.test("a note lost for lack of memory is told, and the change is made", () =
 
 /** A key space with all readers, whose observers have subscription 7 to strings. */
 function withAllReaders(): KeySpace {
-  const space = new KeySpace();
+  const space = spaceOfInterest();
   const { call } = space;
   const subscription = call.subscriptionNew(7, 0);
   call.subscriptionAddType(

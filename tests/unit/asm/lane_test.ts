@@ -8,8 +8,7 @@ import { encode, join } from "./resp/_harness.ts";
 
 const READS = 1;
 const WRITES = 2;
-/** Shifts the others: then slots are looked at. */
-const SLOTS_SHIFT = 3;
+const SLOTS = 8;
 const NEED_MORE = -1;
 const PROTOCOL_ERROR = -2;
 const UNKNOWN = -4;
@@ -575,7 +574,7 @@ for (const { as, hasSlots } of LAYOUTS) {
 }
 
 Deno.test("in a cluster, kernels run for keys of one slot that is served", () => {
-  const space = new LaneSpace((READS | WRITES) << SLOTS_SHIFT, true);
+  const space = new LaneSpace(READS | WRITES | SLOTS, true);
   const serve = (tag: string, isServed: number) => {
     const slot = slotOfKey(tag);
     space.view(space.call.laneSlots(), 16384)[slot] = isServed;

@@ -7,8 +7,10 @@ const BIG = "x".repeat(3000);
 
 /** A server that notes commands from 1000 bytes on, and clients that run no kernels. */
 async function start(hasLane: boolean) {
-  const test = await TestServer.start({ "busy-reply-threshold": "5" });
-  test.server.lane.isEnabled = hasLane;
+  const test = await TestServer.start({
+    "busy-reply-threshold": "5",
+    "fast-lane": hasLane ? "yes" : "no",
+  });
   const client = test.connect();
   await client.send(
     "CONFIG SET commandlog-request-larger-than 1000 commandlog-reply-larger-than 1000",

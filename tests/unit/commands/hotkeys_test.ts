@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type TestClient, TestServer } from "./server_harness.ts";
+import { LANE_STEPS } from "../../../src/core/mod.ts";
 
 async function start(settings: Readonly<Record<string, string>> = {}) {
   const test = await TestServer.start(settings);
@@ -76,10 +77,10 @@ Deno.test("kernels run as before when a session is over, by itself or not", asyn
     return lane.modeFor(connection.client, 20);
   };
   const open = mode();
-  assert.notEqual(open, 0);
+  assert.equal(open & LANE_STEPS, 0);
   await client.send("HOTKEYS START METRICS 1 CPU DURATION 2");
   await client.send("GET a");
-  assert.equal(mode(), 0);
+  assert.equal(mode() & LANE_STEPS, LANE_STEPS);
   test.nowMs += 1999;
   test.server.hotKeys.tick(test.nowMs);
   assert.deepEqual(await told(client, "tracking-active", 1), ["1"]);

@@ -8,7 +8,7 @@ import {
   laneDb,
 } from "../../../commands/lane_common";
 import { argWord } from "../../../commands/lane_words";
-import { addReadingKernel, addWritingKernel } from "../../../commands/kernels";
+import { addKeepingKernel, addReadingKernel } from "../../../commands/kernels";
 import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../../../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import { replyInteger } from "../../../resp/reply";
@@ -65,7 +65,7 @@ function lanePlaces(asHashes: bool): bool {
 }
 
 export function addGeoKernels(): void {
-  addWritingKernel("geoadd", laneGeoadd);
+  addKeepingKernel("geoadd", laneGeoadd);
   addReadingKernel("geodist", laneGeodist);
   addReadingKernel("geohash", (): bool => lanePlaces(true));
   addReadingKernel("geopos", (): bool => lanePlaces(false));

@@ -116,10 +116,17 @@ export class LocalEvents implements FeedOwner, EventListener, KeyListener {
   }
 
   removeListener(listener: EventListener): void {
+    const { keyspace } = this.#server;
     this.#listeners.delete(listener);
-    if (this.#listeners.size > 0) return;
-    this.#server.keyspace.removeListener(this);
+    if (this.#listeners.size > 0) keyspace.addListener(this);
+    else keyspace.removeListener(this);
     this.#server.updateAdmission();
+  }
+
+  wants(eventClass: EventClass): boolean {
+    return [...this.#listeners].some((one) =>
+      one.wants?.(eventClass) !== false
+    );
   }
 
   get wantsFields(): boolean {

@@ -8,7 +8,7 @@ import {
   FORM_REDIS_7_4,
   FORM_REDIS_8_8,
   LANE_READS,
-  LANE_SLOTS_SHIFT,
+  LANE_SLOTS,
   LANE_WRITES,
   NEXT_NEED_MORE,
   PROBLEM_MODULE_VALUE,
@@ -286,7 +286,7 @@ Deno.test("a type's kernels obey the lane's mode, and their calls are counted", 
 Deno.test("in a cluster a type's kernel runs only for a slot that is served", async () => {
   const counters = await Counters.start(true);
   const { core, core: { x } } = counters;
-  const mode = LANE_WRITES << LANE_SLOTS_SHIFT;
+  const mode = LANE_WRITES | LANE_SLOTS;
   assert.equal(counters.run("c.incr k", mode), undefined);
   core.u8[x.laneSlots() + x.keySlot(core.putText("k"), 1)] = 1;
   assert.equal(counters.run("c.incr k", mode), ":1");

@@ -1,0 +1,41 @@
+/** The host's side of asm/keyspace/interest.ts: tells the core whose changes it is to record. */
+
+import {
+  type Core,
+  INTEREST_KEY_BYTES,
+  INTEREST_PREFIX_BYTES,
+} from "../core/mod.ts";
+
+/** Adds something, or removes what was added. */
+export type Sign = 1 | -1;
+
+/** Counts keys and prefixes, which are byte strings, in any database. */
+export class KeyInterest {
+  readonly #core: Core;
+  /** Not the scratch area, which may hold arguments of the running command. */
+  readonly #room: number;
+
+  constructor(core: Core) {
+    this.#core = core;
+    this.#room = core.x.interestRoom();
+  }
+
+  countKey(key: string, sign: Sign): void {
+    const isLong = key.length > INTEREST_KEY_BYTES;
+    const end = isLong ? key.slice(-INTEREST_KEY_BYTES) : key;
+    this.#core.writeText(this.#room, end);
+    this.#core.x.interestCountKey(key.length, sign);
+  }
+
+  countPrefix(prefix: string, sign: Sign): void {
+    const start = prefix.slice(0, INTEREST_PREFIX_BYTES);
+    this.#core.writeText(this.#room, start);
+    this.#core.x.interestCountPrefix(start.length, sign);
+  }
+
+  /** Counts keys whose commands must pass admission, and so may not run in the fast lane. */
+  countGuarded(keys: Iterable<string>, sign: Sign): void {
+    for (const key of keys) this.countKey(key, sign);
+    this.#core.x.interestGuard(sign);
+  }
+}
