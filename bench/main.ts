@@ -1,0 +1,145 @@
+/**
+ * `deno task bench`: measures suites of workloads on AiKv and its peers, and publishes
+ * the results. `--help` has the options, and `docs/internals/benchmarks.md` the design.
+ *
+ * @module
+ */
+
+import { fileURLToPath } from "node:url";
+import { UNSUPPORTED } from "./load/libc.ts";
+import { markdownTable } from "./runner/format.ts";
+import { findPrograms } from "./runner/lineup.ts";
+import { type Options, parseOptions, USAGE } from "./runner/options.ts";
+import { chooseSuites, type Plan, plansOf } from "./runner/plan.ts";
+import { merge, readRows, type Row, saveRows } from "./runner/results.ts";
+import {
+  groupTableOf,
+  progressLine,
+  ratiosOf,
+  tablesOf,
+} from "./runner/tables.ts";
+import { verdictsOf, verdictTable } from "./runner/targets.ts";
+import { describeMachine } from "./servers/programs.ts";
+import { DEFAULT_SUITES, SUITES } from "./suites/mod.ts";
+
+const ROOT = fileURLToPath(new URL("../", import.meta.url));
+
+function fail(message: string): void {
+  console.error(`bench: ${message}`);
+  Deno.exitCode = 1;
+}
+
+/** The chart library takes a second to load, so only publishing imports it. */
+async function publishRows(rows: readonly Row[]): Promise<void> {
+  const { publish } = await import("./runner/publish.ts");
+  console.error(`Wrote ${(await publish(ROOT, SUITES, rows)).join(", ")}`);
+}
+
+function listSuites(): string {
+  return markdownTable([
+    ["suite", "rounds", "measures"],
+    ...SUITES.map(({ name, rounds, seconds, summary }) => [
+      name,
+      seconds === undefined ? `${rounds}` : `${rounds} of ${seconds} s`,
+      summary,
+    ]),
+    ["ycsb", "", "YCSB's core workloads, failover, migration and replica lag"],
+  ]);
+}
+
+/** Measures a suite, and passes on each row as soon as it is complete. */
+async function measure(
+  { suite, run, cases, deviations }: Plan,
+  onRow: (row: Row) => Promise<void>,
+): Promise<void> {
+  await using _ = run.stack;
+  const origin = {
+    suite: suite.name,
+    machine: describeMachine(),
+    rounds: run.rounds,
+    seconds: suite.seconds && !run.options.requests ? run.seconds : undefined,
+    deviations,
+  };
+  for (const { name, position, measure } of cases) {
+    try {
+      for await (const measured of measure()) {
+        const seconds = Math.round(performance.now() / 1000);
+        console.error(`[${seconds} s] ${progressLine(measured)}`);
+        await onRow({ ...origin, workload: name, position, ...measured });
+      }
+    } catch (error) {
+      // When a server has died, the cleanup fails too, and hides the first error.
+      let first = error;
+      while (first instanceof SuppressedError) first = first.suppressed;
+      fail(`${suite.name}, ${name}: ${(first as Error).message}`);
+    }
+  }
+}
+
+function print(name: string, rows: readonly Row[]): void {
+  if (rows.length === 0) return;
+  if (rows[0].group === undefined) {
+    return console.log(`\n## ${name}\n\n${tablesOf(merge([], rows))}`);
+  }
+  const ratio = (row: Row): number => ratiosOf([row])[0] ?? Number.MAX_VALUE;
+  const ranked = rows.toSorted((a, b) => ratio(a) - ratio(b));
+  console.log(`\n## ${name}\n\n${tablesOf(ranked)}\n\n${groupTableOf(rows)}`);
+}
+
+async function runSuites(names: string[], options: Options): Promise<void> {
+  const suites = chooseSuites(SUITES, DEFAULT_SUITES, names, options);
+  if (options.list) {
+    for (const { suite, cases } of plansOf(suites, options, [])) {
+      console.log(`${suite.name}:\n  ${cases.map((c) => c.name).join("\n  ")}`);
+    }
+    return;
+  }
+  if (UNSUPPORTED !== undefined) throw new Error(UNSUPPORTED);
+  if (options.prepared) console.error("Requests are always prepared.");
+  const plans = plansOf(suites, options, findPrograms(options));
+  const deviations = [...new Set(plans.flatMap((plan) => plan.deviations))];
+  if (options.write && deviations.length > 0) {
+    throw new Error(`cannot publish a run with ${deviations.join(", ")}`);
+  }
+  const isFull = suites === DEFAULT_SUITES && deviations.length === 0 &&
+    !(options.workloads ?? options.pipelines ?? options.save);
+  const shouldPublish = options.write ?? (isFull && !options["no-write"]);
+  // This finds a file that cannot be written before anything is measured.
+  if (options.save !== undefined) await saveRows(options.save, []);
+  const rows: Row[] = [];
+  for (const plan of plans) {
+    const first = rows.length;
+    await measure(plan, async (row) => {
+      rows.push(row);
+      if (options.save !== undefined) await saveRows(options.save, [row]);
+    });
+    print(plan.suite.name, rows.slice(first));
+    if (shouldPublish && rows.length > first) await publishRows(rows);
+  }
+  const verdicts = verdictsOf(rows);
+  if (verdicts.length > 0) {
+    console.log(`\n## Targets\n\n${verdictTable(verdicts)}`);
+  }
+}
+
+async function main(args: readonly string[]): Promise<void> {
+  const { suites, options } = parseOptions(args);
+  if (options.help) return console.log(USAGE);
+  if (options.list && suites.length === 0) return console.log(listSuites());
+  if (!options.report && !options.merge) {
+    return await runSuites(suites, options);
+  }
+  if (suites.length > 0 || Object.keys(options).length > 1) {
+    throw new RangeError("--report and --merge take no suite or other option");
+  }
+  const rows: Row[] = [];
+  for (const path of options.merge ?? []) {
+    const saved = await readRows(path);
+    if (saved === undefined) throw new Error(`${path} does not exist`);
+    rows.push(...saved);
+  }
+  await publishRows(rows);
+}
+
+await main(Deno.args).catch((error: Error) => fail(error.message));
+Deno.exit();

@@ -1,0 +1,120 @@
+/** Renders rows as Markdown tables. */
+
+import { markdownTable, rate, rounded } from "./format.ts";
+import {
+  type Measured,
+  medianOf,
+  type Ratio,
+  ratioOf,
+  type Row,
+  type SideResult,
+} from "./results.ts";
+import { geometricMean, spread } from "./statistics.ts";
+
+/** The headings of the figures that code refers to. */
+const HEADINGS: Readonly<Record<string, string>> = {
+  perSecond: "operations/s",
+  cpuUs: "server CPU, µs",
+  generatorUs: "generator CPU, µs",
+  p50Ms: "p50, ms",
+  p99Ms: "p99, ms",
+  p999Ms: "p99.9, ms",
+  maxMs: "max, ms",
+  stallMs: "max without CPU waits, ms",
+  startMs: "start, ms",
+  residentMib: "RSS, MiB",
+};
+
+/** A ratio with its range. */
+export function ratioText({ value, low, high }: Ratio): string {
+  const range = low === high ? "" : ` (${low.toFixed(2)}–${high.toFixed(2)})`;
+  return `${value.toFixed(2)}${range}`;
+}
+
+function ratiosText(row: Measured): string {
+  return row.sides.flatMap((side) => ratioOf(row, side) ?? [])
+    .map(ratioText).join(" / ");
+}
+
+function cell(side: SideResult, figure: string): string {
+  const values = side.figures[figure];
+  if (values === undefined) return "-";
+  if (figure !== "perSecond") return rounded(medianOf(side, figure));
+  const percent = Math.round(100 * spread(values));
+  return rate(medianOf(side, figure)) +
+    (values.length > 1 ? ` ±${percent}%` : "");
+}
+
+function figuresOf({ sides }: Measured): string[] {
+  return [...new Set(sides.flatMap(({ figures }) => Object.keys(figures)))];
+}
+
+function cells(row: Measured, figure: string): string {
+  return row.sides.map((side) => cell(side, figure)).join(" / ");
+}
+
+/** One line about a row that has just been measured. */
+export function progressLine(row: Measured): string {
+  const parts = figuresOf(row).slice(0, 3)
+    .map((figure) => `${HEADINGS[figure] ?? figure}: ${cells(row, figure)}`);
+  const pipeline = row.pipeline ? `, pipeline ${row.pipeline}` : "";
+  return [row.label + pipeline, ratiosText(row), ...parts]
+    .filter((part) => part !== "").join("; ");
+}
+
+function caption({ sides, rounds, seconds, machine }: Row): string {
+  const length = seconds === undefined ? "" : ` of ${seconds} s`;
+  const method = rounds === 1
+    ? `One round${length}`
+    : `Medians of ${rounds} rounds${length}`;
+  const titles = sides.map(({ title }) => title).join(" / ");
+  return `${titles}. ${method} on ${machine}.`;
+}
+
+function table(rows: readonly Row[]): string {
+  const figures = [...new Set(rows.flatMap(figuresOf))];
+  const columns: [string, (row: Row) => string][] = [
+    ["workload", ({ label }) => label],
+    ["pipeline", ({ pipeline }) => `${pipeline ?? ""}`],
+    ["ratio", ratiosText],
+    ...figures.map((figure): [string, (row: Row) => string] => [
+      HEADINGS[figure] ?? figure,
+      (row) => figuresOf(row).includes(figure) ? cells(row, figure) : "",
+    ]),
+  ];
+  const used = columns.filter(([, textOf]) => rows.some(textOf));
+  return markdownTable([
+    used.map(([heading]) => heading),
+    ...rows.map((row) => used.map(([, textOf]) => textOf(row))),
+  ]);
+}
+
+/** The rows of one suite: a table for each set of sides, kind of figures and origin. */
+export function tablesOf(rows: readonly Row[]): string {
+  const groups = Map.groupBy(rows, (row) => caption(row) + figuresOf(row)[0]);
+  return [...groups.values()]
+    .map((group) => `${caption(group[0])}\n\n${table(group)}`).join("\n\n");
+}
+
+/** The ratios of those rows that have one. */
+export function ratiosOf(rows: readonly Measured[]): number[] {
+  return rows.flatMap((row) => ratioOf(row)?.value ?? []);
+}
+
+/** The geometric mean of each group's ratios, the highest first. */
+export function groupTableOf(rows: readonly Row[]): string {
+  const compared = rows.filter((row) => ratioOf(row) !== undefined);
+  if (compared.length === 0) return "No peer has these commands.";
+  const meanOf = (some: readonly Row[]): number =>
+    geometricMean(ratiosOf(some));
+  const groups = [...Map.groupBy(compared, ({ group }) => group ?? "")]
+    .sort(([, a], [, b]) => meanOf(b) - meanOf(a));
+  const lines = [["all", compared] as const, ...groups].map(([name, some]) => [
+    name,
+    meanOf(some).toFixed(2),
+    Math.min(...ratiosOf(some)).toFixed(2),
+    `${ratiosOf(some).filter((ratio) => ratio < 1).length} of ${some.length}`,
+  ]);
+  const head = ["group", "geometric mean", "lowest", "forms below 1.0"];
+  return `${caption(compared[0])}\n\n${markdownTable([head, ...lines])}`;
+}

@@ -1,0 +1,128 @@
+/** The project's performance targets, held against whatever has been measured. */
+
+import { markdownTable, rounded } from "./format.ts";
+import { fasterPeer, medianOf, ratioOf, type Row } from "./results.ts";
+import { geometricMean } from "./statistics.ts";
+import { ratiosOf } from "./tables.ts";
+
+const MB_PER_MIB = 2 ** 20 / 1e6;
+
+/** One target and its result. */
+export interface Verdict {
+  /** A required target is a promise; the others are aims. */
+  readonly isRequired: boolean;
+  readonly target: string;
+  readonly value: number;
+  readonly isMet: boolean;
+}
+
+/** A verdict, or none if the value was not measured. */
+function verdict(
+  kind: "required" | "aim",
+  name: string,
+  value: number | undefined,
+  relation: "≥" | "≤",
+  bound: number,
+): Verdict[] {
+  if (value === undefined || !Number.isFinite(value)) return [];
+  return [{
+    isRequired: kind === "required",
+    target: `${name} ${relation} ${bound}`,
+    value,
+    isMet: relation === "≥" ? value >= bound : value <= bound,
+  }];
+}
+
+function settings(all: readonly Row[]): Verdict[] {
+  const rows = all.filter(({ pipeline }) => pipeline === 16);
+  const [plain] = ratiosOf(rows.filter(({ workload }) => workload === "plain"));
+  return rows.flatMap((row) => {
+    const ratio = ratioOf(row)?.value ?? NaN;
+    const name = `settings, ${row.workload}`;
+    if (row.workload === "no-lane") return verdict("aim", name, ratio, "≥", 1);
+    const share = row.workload === "plain" ? NaN : ratio / plain;
+    return [
+      ...verdict("required", name, ratio, "≥", 1.3),
+      ...verdict("required", `${name}, relative to plain`, share, "≥", 0.85),
+    ];
+  });
+}
+
+function applications(all: readonly Row[]): Verdict[] {
+  return [[16, 1, 1.5], [1, 0.95, 1.1]].flatMap(([depth, least, mean]) => {
+    const rows = all.filter(({ pipeline }) => pipeline === depth);
+    const nameOf = (row: Row): string => `${row.workload}, pipeline ${depth}`;
+    const tailOf = (row: Row): number =>
+      medianOf(row.sides[0], "p999Ms") / medianOf(fasterPeer(row), "p999Ms");
+    const meanName = `geometric mean of ${rows.length}, pipeline ${depth}`;
+    return [
+      ...rows.flatMap((row) =>
+        verdict("required", nameOf(row), ratioOf(row)?.value, "≥", least)
+      ),
+      ...verdict("aim", meanName, geometricMean(ratiosOf(rows)), "≥", mean),
+      ...rows.flatMap((row) =>
+        verdict("aim", `${nameOf(row)}, relative p99.9`, tailOf(row), "≤", 1)
+      ),
+    ];
+  });
+}
+
+function commands(rows: readonly Row[]): Verdict[] {
+  const ratios = ratiosOf(rows);
+  const name = `${ratios.length} command forms`;
+  return [
+    ...verdict("aim", `${name}, lowest`, Math.min(...ratios), "≥", 0.9),
+    ...verdict("aim", `${name}, mean`, geometricMean(ratios), "≥", 1.4),
+    ...["transactions", "scripting", "pubsub"].flatMap((group) => {
+      const some = ratiosOf(rows.filter((row) => row.group === group));
+      return verdict("aim", `${group}, mean`, geometricMean(some), "≥", 1.2);
+    }),
+  ];
+}
+
+/** AiKv's figure in a row, and that of the side with this title. */
+function pair(row: Row, title: RegExp, figure: string): [number, number] {
+  const other = row.sides.find((side) => title.test(side.title));
+  return [medianOf(row.sides[0], figure), medianOf(other, figure)];
+}
+
+function startup(rows: readonly Row[]): Verdict[] {
+  return rows.filter(({ workload }) => workload === "idle").flatMap((row) => {
+    const [ms, floorMs] = pair(row, /^Deno/, "startMs");
+    const [mib, floorMib] = pair(row, /^Deno/, "residentMib");
+    const beyondMb = (mib - floorMib) * MB_PER_MIB;
+    return [
+      ...verdict("aim", "start, relative to Deno's", ms / floorMs, "≤", 3),
+      ...verdict("aim", "idle MB beyond Deno's", beyondMb, "≤", 25),
+    ];
+  });
+}
+
+function memory(rows: readonly Row[]): Verdict[] {
+  return rows.filter(({ label }) => label.startsWith("2,000,000 "))
+    .flatMap((row) => {
+      const [ours, theirs] = pair(row, /^Redis/, "residentMib");
+      const name = `RSS with ${row.label}, relative to Redis's`;
+      return verdict("aim", name, ours / theirs, "≤", 1);
+    });
+}
+
+/** The verdicts that these rows allow, the required ones first. */
+export function verdictsOf(rows: readonly Row[]): Verdict[] {
+  const checks = { settings, applications, commands, startup, memory };
+  return Object.entries(checks)
+    .flatMap(([name, check]) => check(rows.filter((row) => row.suite === name)))
+    .sort((a, b) => Number(b.isRequired) - Number(a.isRequired));
+}
+
+export function verdictTable(verdicts: readonly Verdict[]): string {
+  return markdownTable([
+    ["kind", "target", "result", "verdict"],
+    ...verdicts.map(({ isRequired, target, value, isMet }) => [
+      isRequired ? "required" : "aim",
+      target,
+      rounded(value),
+      isMet ? "pass" : "MISS",
+    ]),
+  ]);
+}

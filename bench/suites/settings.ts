@@ -1,0 +1,67 @@
+/** Half `GET` and half `SET`, under settings that most installations have. */
+
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { KEY, keys, strings } from "../load/data.ts";
+import { type Lineup, startEach } from "../runner/lineup.ts";
+import type { Profile } from "../runner/profile.ts";
+import type { Suite } from "../runner/suite.ts";
+import { type Workload, workloadSuite } from "../runner/workload.ts";
+
+const BLOCKED: Profile = { hasBlockedClient: true };
+const USER: Profile = { user: "~key:* +@all -flushall" };
+const MONITOR: Profile = { config: { "latency-monitor-threshold": "100" } };
+const EXPIRY: Profile = { hasExpirySubscriber: true };
+
+const ROWS: readonly (readonly [string, string, Profile])[] = [
+  ["plain", "plain", {}],
+  ["blocked", "one idle client in `BLPOP`", BLOCKED],
+  ["acl", "a user with `~key:* -flushall`", USER],
+  ["latency-monitor", "`latency-monitor-threshold 100`", MONITOR],
+  ["notifications", "one subscriber to expiry notifications", EXPIRY],
+  ["all", "all four together", { ...BLOCKED, ...USER, ...MONITOR, ...EXPIRY }],
+];
+
+/** No option closes the lane, so each checkout runs its own program that does. */
+const WITHOUT_LANE: Lineup = ({ programs }, stack) =>
+  startEach(
+    programs.flatMap((program) => {
+      if (program.kind !== "aikv") return [program];
+      const main = resolve(program.path, "../../bench/servers/without_lane.ts");
+      if (existsSync(main)) return [{ ...program, env: { AIKV_MAIN: main } }];
+      if (program === programs[0]) throw new Error(`${main} does not exist`);
+      console.error(`${program.title} is left out, since it lacks ${main}`);
+      return [];
+    }),
+    stack,
+  );
+
+export const SETTINGS: Suite = workloadSuite(
+  "settings",
+  "GET and SET beside a blocked client, ACL rules, monitoring and notifications",
+  ["port", "flush"],
+  (run): Workload[] => {
+    const count = run.scaled(1_000_000);
+    const common = {
+      pipelines: [16],
+      data: [strings(count)],
+      variables: keys(count),
+      operations: [
+        { send: `GET ${KEY}`, expect: "$32" },
+        { send: `SET ${KEY} <text:32>`, expect: "+OK" },
+      ],
+    };
+    return [
+      ...ROWS.map(([name, label, profile]) => (
+        { ...common, name, label, profile }
+      )),
+      {
+        ...common,
+        name: "no-lane",
+        label: "plain, with AiKv's fast lane off",
+        lineup: WITHOUT_LANE,
+        isOptional: run.options.port !== undefined,
+      },
+    ];
+  },
+);
