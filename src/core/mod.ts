@@ -11,6 +11,7 @@ import { latin1FromBytes } from "../base/latin1.ts";
 import type { Exports } from "../../wasm/exports.d.ts";
 import { fastExports } from "./fast_exports.ts";
 import { kernelsOf } from "./kernels.ts";
+import { NameCache } from "./name_cache.ts";
 import { SecondTier } from "./second_tier.ts";
 
 export type { Exports };
@@ -76,6 +77,7 @@ function isKernelAbandonable(): boolean {
 /** A running WASM core. */
 export class Core {
   readonly tier: SecondTier = new SecondTier(this);
+  readonly names: NameCache = new NameCache(this);
   /** Set by the key space. */
   fetchErrors: FetchErrors | undefined = undefined;
   /** Set before `coldBegin`. */

@@ -77,7 +77,7 @@ export interface BlockOptions {
   readonly wakeOnDelete?: boolean;
   /**
    * Whether the command may be served from a key's entry, which has the right type. Without
-   * it, any such entry will do. It spares the clients of other nodes an attempt.
+   * it, any such entry will do. It spares an attempt in vain.
    */
   readonly isReady?: (entry: number) => boolean;
   /** The command is run again after so many milliseconds even if no key has changed. */

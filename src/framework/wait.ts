@@ -67,6 +67,8 @@ export abstract class Parkable {
   abstract readonly port: { resume(): void };
   #wait: Wait | undefined = undefined;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  /** The delay with which that timer was set. */
+  #timerMs = Infinity;
 
   /** Undefined while the client may execute commands. */
   get wait(): Wait | undefined {
@@ -80,7 +82,7 @@ export abstract class Parkable {
 
   /** Returns `wait`, for `unpark` or `resume`. */
   park<Kind extends Wait>(wait: Kind): Kind {
-    assert.equal(this.#wait?.reason, undefined, "a client is parked twice");
+    assert(this.#wait === undefined, "a client is parked twice");
     this.#wait = wait;
     this.armDeadline();
     return wait;
@@ -90,7 +92,7 @@ export abstract class Parkable {
   unpark(wait: Wait): void {
     assert(wait === this.#wait || this.isClosed, "a wait ends twice");
     this.#wait = undefined;
-    this.armDeadline();
+    if (this.isClosed) this.#clearTimer();
   }
 
   /** Ends a wait, and executes the client's next commands. Not within another's turn. */
@@ -108,22 +110,34 @@ export abstract class Parkable {
   /** The client has disconnected. */
   cancelWait(): void {
     const wait = this.#wait;
-    if (wait === undefined || wait.state === "working") return;
+    if (wait?.state === "working") return;
+    this.#clearTimer();
+    if (wait === undefined) return;
     this.unpark(wait);
     wait.cancel?.();
   }
 
-  /** Sets the timer of the deadline. To be called again when a clock has jumped. */
+  /**
+   * Has a timer fire by the deadline. To be called again when a clock has jumped. A timer costs
+   * several commands, so one that is left from an earlier wait is kept if it is early enough.
+   */
   armDeadline(): void {
-    if (this.#timer !== undefined) clearTimeout(this.#timer);
-    this.#timer = undefined;
-    const deadline = this.#wait?.deadline;
-    const leftMs = deadline?.leftMs() ?? Infinity;
-    if (deadline === undefined || leftMs === Infinity) return;
+    const leftMs = this.#wait?.deadline?.leftMs() ?? Infinity;
+    if (leftMs >= this.#timerMs) return;
+    this.#clearTimer();
+    this.#timerMs = Math.min(Math.max(0, leftMs), TIMER_MS_MAX);
     this.#timer = setTimeout(() => {
-      if (deadline.leftMs() <= 0) deadline.expire();
+      this.#clearTimer();
+      const deadline = this.#wait?.deadline;
+      if (deadline !== undefined && deadline.leftMs() <= 0) deadline.expire();
       this.armDeadline();
-    }, Math.min(Math.max(0, leftMs), TIMER_MS_MAX));
+    }, this.#timerMs);
+  }
+
+  #clearTimer(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#timerMs = Infinity;
   }
 }
 

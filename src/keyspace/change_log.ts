@@ -131,7 +131,7 @@ export class ChangeLog {
     while (this.next(READER_KEYS)) {
       changes.push({
         db: this.owner,
-        key: core.text(this.keyPtr, this.keyLength),
+        key: core.names.text(this.keyPtr, this.keyLength),
       });
     }
     // This comes first, because listeners may stop listening, and change keys.

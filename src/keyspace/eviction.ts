@@ -93,6 +93,10 @@ export function bytesOver(
   return Math.max(0, used - maxmemory);
 }
 
+/** So much more is evicted, so that the next writes run in the fast lane, if it is at most one part in so many. */
+const MARGIN_BYTES = 4096;
+const MARGIN_PARTS = 4096;
+
 /**
  * Evicts until the data fits `maxmemory` and the heaps. `running` means that the
  * time was up: the rest is done by the caller's cron, and commands may run
@@ -112,7 +116,9 @@ export function evict(
     : 0;
   const bytes = Math.max(overBytes, excessBytes);
   if (bytes <= 0) return "ok";
-  const { result } = evictBytes(keyspace, settings, bytes, monotonicMs);
+  const hasMargin = overBytes > 0 && maxmemory >= MARGIN_BYTES * MARGIN_PARTS;
+  const wanted = hasMargin ? bytes + MARGIN_BYTES : bytes;
+  const { result } = evictBytes(keyspace, settings, wanted, monotonicMs);
   if (result !== "fail") return result;
   return bytesOver(keyspace, maxmemory) === 0 || isTolerable(keyspace, settings)
     ? "ok"

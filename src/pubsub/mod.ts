@@ -10,7 +10,6 @@ import { fromBytes } from "../base/byte_string.ts";
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
 import { Envelope, type SubscriberFilter } from "./_envelope.ts";
-import { NameCache } from "./_name_cache.ts";
 import {
   type Subscriber,
   type SubscriptionKind,
@@ -76,7 +75,6 @@ export class PubSub {
     !this.#isCovered(client);
   readonly #core: Core;
   readonly #envelope: Envelope;
-  readonly #nameCache: NameCache;
   readonly #channels = new Map<string, Set<Subscriber>>();
   readonly #shardChannels = new Map<string, Set<Subscriber>>();
   readonly #patterns = new Map<string, Pattern>();
@@ -100,7 +98,6 @@ export class PubSub {
     this.#core = core;
     this.#onChange = onChange;
     this.#envelope = new Envelope(core);
-    this.#nameCache = new NameCache(core);
   }
 
   // ---------------------------------------------------------------- figures
@@ -335,7 +332,7 @@ export class PubSub {
 
   /** The name of a channel or pattern in the core's memory. */
   nameAt(ptr: number, length: number): string {
-    return this.#nameCache.text(ptr, length);
+    return this.#core.names.text(ptr, length);
   }
 
   /** How many would receive a message, counted once a subscription. */

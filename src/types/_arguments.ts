@@ -40,3 +40,10 @@ export function readRandomCount(call: Call, word: string): bigint | undefined {
     ? refuse(call, "ERR value is out of range")
     : count;
 }
+
+/** The indexes of so many arguments in a row. `Array.from` would take several times as long. */
+export function indexesFrom(first: number, count: number): number[] {
+  const indexes: number[] = [];
+  for (let i = 0; i < count; i++) indexes.push(first + i);
+  return indexes;
+}

@@ -1,7 +1,7 @@
 /** The arguments and the waits that the pops and moves of lists and sorted sets share. */
 
 import type { Call } from "../framework/call.ts";
-import { refuseSyntax } from "./_arguments.ts";
+import { indexesFrom, refuseSyntax } from "./_arguments.ts";
 
 /** Consecutive arguments that are keys. */
 export interface KeyArguments {
@@ -67,7 +67,7 @@ export function waitToPop(
 ): void {
   if (!call.canBlock) return call.reply.nullArray();
   call.services.blocking.block(call, {
-    keys: Array.from({ length: keyCount }, (_, i) => firstKey + i),
+    keys: indexesFrom(firstKey, keyCount),
     type,
     timeoutMs,
     onTimeout: (reply) => reply.nullArray(),

@@ -5,6 +5,7 @@
  * they began to wait for a key, keys in the order in which they changed.
  */
 
+import { strict as assert } from "node:assert";
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
@@ -21,6 +22,7 @@ import type { ChangeLog, KeyListener } from "../../keyspace/mod.ts";
 import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Admission } from "../execution/admission.ts";
+import { type Line, Lines, type Place } from "./lines.ts";
 
 const UNBLOCKED = {
   error: "UNBLOCKED client unblocked via CLIENT UNBLOCK",
@@ -42,6 +44,8 @@ export interface KeyWatcher {
   wake(writer: Client | undefined): boolean;
 }
 
+type Waiter = Waiting | KeyWatcher;
+
 /** A client that waits. */
 class Waiting implements Blocked, Deadline {
   readonly state = "blocked";
@@ -49,8 +53,8 @@ class Waiting implements Blocked, Deadline {
   readonly entry: CommandEntry;
   /** Its arguments, saved. */
   readonly frame: number;
-  /** `db:key` of what it waits for. */
-  readonly names: readonly string[];
+  /** Its places in the lines of its keys. Other waits, such as WAIT's, have none. */
+  readonly places: Place<Waiter>[] = [];
   readonly options: BlockOptions;
   readonly #keys: BlockedKeys;
   readonly untilMs: number;
@@ -63,7 +67,6 @@ class Waiting implements Blocked, Deadline {
     keys: BlockedKeys,
     call: Call,
     frame: number,
-    names: readonly string[],
     options: BlockOptions,
     untilMs: number,
   ) {
@@ -71,7 +74,6 @@ class Waiting implements Blocked, Deadline {
     this.client = call.client;
     this.entry = call.entry;
     this.frame = frame;
-    this.names = names;
     this.options = options;
     this.untilMs = untilMs;
   }
@@ -102,7 +104,7 @@ class Waiting implements Blocked, Deadline {
    */
   get #outlastsDemotion(): boolean {
     return this.reason === "shutdown" ||
-      (this.names.length > 0 && this.#keys.findsWay(this.client));
+      (this.places.length > 0 && this.#keys.findsWay(this.client));
   }
 
   unblock(reason: "timeout" | "error" | "demotion", text?: string): void {
@@ -116,14 +118,6 @@ class Waiting implements Blocked, Deadline {
   }
 }
 
-function nameOf(db: number, key: string): string {
-  return `${db}:${key}`;
-}
-
-function keyOf(name: string): string {
-  return name.slice(name.indexOf(":") + 1);
-}
-
 /** All clients that wait for keys. */
 export class BlockedKeys implements Blocking, KeyListener {
   readonly isSelective = true;
@@ -132,14 +126,12 @@ export class BlockedKeys implements Blocking, KeyListener {
   readonly #changeLog: ChangeLog;
   readonly #admission: Admission;
   readonly #executor: CommandLifecycle;
-  /** By `db:key`, in the order in which they began to wait. */
-  readonly #waiting = new Map<string, Set<Waiting | KeyWatcher>>();
-  /** `db:key` of what has changed and is waited for, in order. */
-  #ready = new Set<string>();
-  /** `db:key` of what has changed while whoever waits for it was held up. */
-  readonly #paused = new Set<string>();
-  /** Those of `#ready` that have changed since they were last served. */
-  readonly #changed = new Set<string>();
+  readonly #lines: Lines<Waiter>;
+  readonly #watchers = new Map<KeyWatcher, Place<Waiter>>();
+  /** The lines that are to be served, in order. */
+  #ready: Line<Waiter>[] = [];
+  /** Lines whose keys have changed while a waiter was held up. */
+  readonly #paused = new Set<Line<Waiter>>();
   /** The client whose command is being run again. */
   #woken: Waiting | undefined = undefined;
 
@@ -155,15 +147,16 @@ export class BlockedKeys implements Blocking, KeyListener {
     this.#changeLog = changeLog;
     this.#admission = admission;
     this.#executor = executor;
+    this.#lines = new Lines(changeLog.interest);
   }
 
   get keyCount(): number {
-    return this.#waiting.size;
+    return this.#lines.count;
   }
 
   get keyCountOnDelete(): number {
-    return [...this.#waiting.values()].filter((clients) =>
-      [...clients].some(({ options }) => options.wakeOnDelete)
+    return this.#lines.all().filter(({ waiters }) =>
+      waiters.some(({ options }) => options.wakeOnDelete)
     ).length;
   }
 
@@ -173,13 +166,13 @@ export class BlockedKeys implements Blocking, KeyListener {
 
   /** This node's own clients that wait for keys. */
   #clients(): Waiting[] {
-    const all = new Set([...this.#waiting.values()].flatMap((one) => [...one]));
+    const all = new Set(this.#lines.all().flatMap(({ waiters }) => waiters));
     return [...all].filter((one) => one instanceof Waiting);
   }
 
   /** Whether clients may have to be served. */
   get isReady(): boolean {
-    return this.#ready.size > 0;
+    return this.#ready.length > 0;
   }
 
   /** Whether a client's command may be run by another node, if this one has not its keys. */
@@ -200,56 +193,57 @@ export class BlockedKeys implements Blocking, KeyListener {
       call.reply.error(errors.OUT_OF_MEMORY);
       return;
     }
-    const names = options.keys.map((index) =>
-      nameOf(call.db, call.argText(index))
-    );
     const untilMs = call.client.waitsUntilMs ??
       (options.timeoutMs === 0
         ? Infinity
         : this.#services.clock.nowMs() + options.timeoutMs);
-    const waiting = new Waiting(this, call, frame, names, options, untilMs);
+    const waiting = new Waiting(this, call, frame, options, untilMs);
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
+    for (const index of options.keys) {
+      const key = call.core.names.text(
+        call.argPtr(index),
+        call.argLength(index),
+      );
+      waiting.places.push(this.#join(call.db, key, waiting));
+    }
     this.#count(waiting, 1);
-    // Other waits, such as WAIT's, have nothing to do with keys.
-    for (const name of names) this.#add(name, waiting);
     this.#park(waiting, options);
   }
 
   watch(watcher: KeyWatcher, db: number, key: string): void {
-    this.#add(nameOf(db, key), watcher);
+    assert(!this.#watchers.has(watcher), "a watcher has one key");
+    this.#watchers.set(watcher, this.#join(db, key, watcher));
   }
 
-  unwatch(watcher: KeyWatcher, db: number, key: string): void {
-    this.#delete(nameOf(db, key), watcher);
+  unwatch(watcher: KeyWatcher): void {
+    const place = this.#watchers.get(watcher);
+    this.#watchers.delete(watcher);
+    if (place !== undefined) this.#leave(place);
   }
 
-  #add(name: string, one: Waiting | KeyWatcher): void {
-    const others = this.#waiting.get(name);
-    if (others !== undefined) return void others.add(one);
-    this.#waiting.set(name, new Set([one]));
-    this.#changeLog.interest.countKey(keyOf(name), 1);
-    this.#changeLog.add(this);
+  #join(db: number, key: string, waiter: Waiter): Place<Waiter> {
+    if (this.#lines.count === 0) this.#changeLog.add(this);
+    return this.#lines.join(db, key, waiter);
   }
 
-  #delete(name: string, one: Waiting | KeyWatcher): void {
-    const others = this.#waiting.get(name);
-    if (!others?.delete(one) || others.size > 0) return;
-    this.#waiting.delete(name);
-    this.#changeLog.interest.countKey(keyOf(name), -1);
-    if (this.#waiting.size === 0) this.#changeLog.remove(this);
+  #leave(place: Place<Waiter>): void {
+    this.#lines.leave(place);
+    if (this.#lines.count === 0) this.#changeLog.remove(this);
   }
 
   signal(db: number, key: string): void {
     this.#outcomes.run(() => this.keyChanged(db, key));
   }
 
-  #park(waiting: Waiting, { againMs = Infinity }: BlockOptions): void {
-    waiting.againAtMs = this.#services.clock.nowMs() + againMs;
+  #park(waiting: Waiting, { againMs }: BlockOptions): void {
+    waiting.againAtMs = againMs === undefined
+      ? Infinity
+      : this.#services.clock.nowMs() + againMs;
     waiting.client.park(waiting);
   }
 
   msUntil(unixMs: number): number {
-    return unixMs - this.#services.clock.nowMs();
+    return unixMs === Infinity ? unixMs : unixMs - this.#services.clock.nowMs();
   }
 
   /** The timeout has passed, or the time at which the command is to run again. */
@@ -263,7 +257,7 @@ export class BlockedKeys implements Blocking, KeyListener {
   #runAgain(waiting: Waiting): void {
     waiting.againAtMs = Infinity;
     waiting.isDue = true;
-    this.#ready.add(waiting.names[0]);
+    this.#queue(waiting.places[0].line);
     this.#serveSoon();
   }
 
@@ -277,23 +271,27 @@ export class BlockedKeys implements Blocking, KeyListener {
   // ------------------------------------------------------------- what changes
 
   keyChanged(db: number, key: string): void {
-    const name = nameOf(db, key);
-    if (this.#waiting.has(name)) this.#change(name);
+    const line = this.#lines.find(db, key);
+    if (line !== undefined) this.#change(line);
   }
 
-  #change(name: string): void {
-    this.#ready.add(name);
-    this.#changed.add(name);
+  #change(line: Line<Waiter>): void {
+    line.hasChanged = true;
+    this.#queue(line);
+  }
+
+  #queue(line: Line<Waiter>): void {
+    if (!line.isReady) this.#ready.push(line);
+    line.isReady = true;
   }
 
   everythingChanged(): void {
-    for (const name of this.#waiting.keys()) this.#change(name);
+    for (const line of this.#lines.all()) this.#change(line);
   }
 
   databaseChanged(db: number): void {
-    const prefix = `${db}:`;
-    for (const name of this.#waiting.keys()) {
-      if (name.startsWith(prefix)) this.#change(name);
+    for (const line of this.#lines.all()) {
+      if (line.db === db) this.#change(line);
     }
   }
 
@@ -304,44 +302,56 @@ export class BlockedKeys implements Blocking, KeyListener {
    * is anybody's.
    */
   serve(current: Client | undefined): void {
-    while (this.#ready.size > 0) {
+    while (this.#ready.length > 0) {
       const ready = this.#ready;
-      this.#ready = new Set();
-      for (const name of ready) this.#serveKey(name, current);
+      this.#ready = [];
+      for (const line of ready) line.isReady = false;
+      for (const line of ready) this.#serveLine(line, current);
     }
     if (current !== undefined && !current.isClosed) current.port.selectOutput();
   }
 
-  #serveKey(name: string, current: Client | undefined): void {
-    const waiting = this.#waiting.get(name);
-    const hasChanged = this.#changed.delete(name);
-    if (waiting === undefined) return;
+  #serveLine(line: Line<Waiter>, current: Client | undefined): void {
+    const { hasChanged, last } = line;
+    line.hasChanged = false;
+    if (last === undefined) return;
     this.#services.turns.tick();
     let isReserved = false;
-    for (const one of [...waiting]) {
+    let isAbsent = false;
+    for (
+      let place = line.first;
+      place !== undefined && place.ticket <= last.ticket;
+      place = place.next
+    ) {
+      const one = place.waiter;
+      if (place.isLeft) continue;
       if (one instanceof Waiting) {
         if (one.client.wait !== one) continue;
-        if (!one.isDue && !this.#mayServe(name, one)) continue;
-        this.#wake(one, name);
+        if (!one.isDue) {
+          if (isAbsent && !one.options.wakeOnDelete) continue;
+          const entry = this.#services.core.tryFind(line.db, line.key);
+          isAbsent = entry === 0;
+          if (!this.#mayServe(entry, one)) continue;
+        }
+        this.#wake(one, line);
         this.#changeLog.drain();
       } else if (one.hasNews || hasChanged) {
         one.hasNews = true;
-        if (isReserved && one.consumes || !this.#mayServe(name, one)) continue;
+        if (isReserved && one.consumes) continue;
+        const entry = this.#services.core.tryFind(line.db, line.key);
+        if (!this.#mayServe(entry, one)) continue;
         one.hasNews = !one.wake(current);
         isReserved ||= one.hasNews;
       }
+      isAbsent = false;
     }
-    if (isReserved) this.#paused.add(name);
+    if (isReserved) this.#paused.add(line);
   }
 
   /** If the key cannot be read, the command is run, and replies with the error. */
-  #mayServe(name: string, one: Waiting | KeyWatcher): boolean {
+  #mayServe(entry: number | undefined, { options }: Waiter): boolean {
     const { core, core: { x } } = this.#services;
-    const { type, wakeOnDelete = false, isReady } = one.options;
-    if (wakeOnDelete && one instanceof Waiting) return true;
-    const colon = name.indexOf(":");
-    const db = Number(name.slice(0, colon));
-    const entry = core.tryFind(db, name.slice(colon + 1));
+    const { type, wakeOnDelete = false, isReady } = options;
     if (entry === undefined) return true;
     const hasType = entry !== 0 && x.isExpired(entry) === 0 &&
       x.entryType(entry) === type;
@@ -353,17 +363,17 @@ export class BlockedKeys implements Blocking, KeyListener {
   /** To be called when less holds up clients: whoever could have been served meanwhile is. */
   endPause(): void {
     if (this.#paused.size === 0) return;
-    for (const name of this.#paused) this.#ready.add(name);
+    for (const line of this.#paused) this.#queue(line);
     this.#paused.clear();
     this.#serveSoon();
   }
 
   /**
-   * Runs the command of a client that waits for `name` again. Its time is now, not
+   * Runs the command of a client that waits in a line again. Its time is now, not
    * that of the command that changed the key: what that took long to do may have
    * outlived elements meanwhile.
    */
-  #wake(waiting: Waiting, name: string): void {
+  #wake(waiting: Waiting, line: Line<Waiter>): void {
     const { core: { x }, turns } = this.#services;
     turns.tick();
     const { client, entry, frame } = waiting;
@@ -372,7 +382,7 @@ export class BlockedKeys implements Blocking, KeyListener {
     if (x.frameLoad(frame) !== 0) {
       waiting.isDue = this.#admission.holdsWoken(client, entry);
       if (waiting.isDue) {
-        this.#paused.add(name);
+        this.#paused.add(line);
         x.framePop();
         return;
       }
@@ -396,10 +406,10 @@ export class BlockedKeys implements Blocking, KeyListener {
     reasonOf: (client: Client, key: string) => string | undefined,
   ): void {
     for (const one of this.#clients()) {
-      for (const name of one.names) {
-        const reason = reasonOf(one.client, keyOf(name));
+      for (const { line } of one.places) {
+        const reason = reasonOf(one.client, line.key);
         if (reason === undefined) continue;
-        if (this.findsWay(one.client)) this.#wake(one, name);
+        if (this.findsWay(one.client)) this.#wake(one, line);
         else this.end(one, (reply) => reply.error(reason));
         break;
       }
@@ -432,9 +442,9 @@ export class BlockedKeys implements Blocking, KeyListener {
   }
 
   /** Counts the memory of the keys that a client waits for as retained, or as released. */
-  #count({ client, names }: Waiting, sign: 1 | -1): void {
-    let bytes = names.length * RETAINED_NAME_BYTES;
-    for (const name of names) bytes += name.length;
+  #count({ client, places }: Waiting, sign: 1 | -1): void {
+    let bytes = places.length * RETAINED_NAME_BYTES;
+    for (const { line } of places) bytes += line.key.length;
     client.retainedBytes += sign * bytes;
     this.#services.retained.add(sign * bytes);
   }
@@ -444,6 +454,6 @@ export class BlockedKeys implements Blocking, KeyListener {
     waiting.client.argumentBytes = 0;
     this.#services.core.x.free(waiting.frame);
     this.#count(waiting, -1);
-    for (const name of waiting.names) this.#delete(name, waiting);
+    for (const place of waiting.places) this.#leave(place);
   }
 }

@@ -142,7 +142,7 @@ export class Session {
 
   unwait(waiter: string): void {
     for (const watched of this.#watched.get(waiter)?.values() ?? []) {
-      this.#server.blocking.unwatch(watched, watched.db, watched.key);
+      this.#server.blocking.unwatch(watched);
     }
     this.#watched.delete(waiter);
     this.rest(waiter);

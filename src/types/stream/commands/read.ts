@@ -24,7 +24,7 @@ import {
 } from "../../../framework/spec.ts";
 import { groupOf, readCount, readId } from "./_ids.ts";
 import { blockOptionMs } from "../../../framework/blocking_timeout.ts";
-import { refuse } from "../../_arguments.ts";
+import { indexesFrom, refuse } from "../../_arguments.ts";
 
 /** Room for the text of an ID. */
 const ID_BYTES = 48;
@@ -279,12 +279,12 @@ function waitOrReplyNull(
     return;
   }
   call.services.blocking.block(call, {
-    keys: Array.from({ length: streams }, (_, index) => firstKey + index),
+    keys: indexesFrom(firstKey, streams),
     type: TYPE_STREAM,
     timeoutMs,
     onTimeout: (reply) => reply.nullArray(),
     wakeOnDelete: isGroup,
-    isReady: isGroup && againMs === undefined && call.client.trial !== undefined
+    isReady: isGroup && againMs === undefined
       ? groupReadiness(call.core, call.argText(options.groupIndex))
       : undefined,
     againMs,

@@ -1,9 +1,14 @@
 /**
- * Names of channels as strings. V8 takes longer to make and hash a new string than the
- * server takes for the rest of a PUBLISH, and a string that is used again knows its hash.
+ * Names that come again and again, of channels and of keys that clients wait for, as strings.
+ * V8 takes longer to make and hash a new string than the server takes for the rest of a
+ * PUBLISH, and a string that is used again knows its hash.
  */
 
-import type { Core } from "../core/mod.ts";
+/** The core, as the cache uses it. */
+interface Core {
+  readonly u8: Uint8Array;
+  text(ptr: number, length: number): string;
+}
 
 /** Slots of the cache; a power of two. */
 const SLOTS = 4096;
