@@ -287,7 +287,8 @@ async function startCore(platform: Platform, config: Config): Promise<Core> {
   const seed = new Uint8Array(24);
   platform.random.fill(seed);
   return await Core.start(
-    await WebAssembly.compile(wasm),
+    // This takes less CPU time than compiling in the background.
+    new WebAssembly.Module(wasm),
     config.values.databases,
     seed,
     config.values.clusterEnabled,

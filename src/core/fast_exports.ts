@@ -13,8 +13,12 @@ export function fastExports<Exports>(
   const entries = Object.entries(exports);
   let chain: object = Object.prototype;
   for (let at = 0; at < entries.length; at += PROPERTIES_PER_OBJECT) {
-    const part = entries.slice(at, at + PROPERTIES_PER_OBJECT);
-    chain = Object.setPrototypeOf(Object.fromEntries(part), chain);
+    // This begins as a hash table. Adding so many fast properties takes quadratic time.
+    const part: Record<string, unknown> = Object.create(null);
+    for (const [name, value] of entries.slice(at, at + PROPERTIES_PER_OBJECT)) {
+      part[name] = value;
+    }
+    chain = Object.setPrototypeOf(part, chain);
   }
   // V8 gives an object fast properties when it is used as a prototype.
   return Object.create(chain);
