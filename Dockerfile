@@ -15,6 +15,8 @@ FROM denoland/deno:debian-2.9.6 AS build
 WORKDIR /app
 COPY deno.json deno.lock ./
 COPY asm ./asm
+COPY bin ./bin
+COPY bundle ./bundle
 COPY npm ./npm
 COPY console ./console
 # The console's page reads commands and knows the options as the server does.
@@ -42,6 +44,7 @@ WORKDIR /app
 COPY deno.json LICENSE ./
 COPY bin ./bin
 COPY src ./src
+COPY --from=build /app/dist/server ./dist/server
 COPY --from=build /app/console/dist ./console/dist
 COPY --from=build /app/wasm/aikv.wasm /app/wasm/aikv_lsm.wasm /app/wasm/aikv_search.wasm /app/wasm/constants.ts ./wasm/
 COPY --from=build /app/node_modules ./node_modules
@@ -54,8 +57,8 @@ RUN ln -s aikv-server bin/redis-server && ln -s aikv-server bin/valkey-server
 ENV PATH=/app/bin:$PATH \
     DENO_DIR=/deno-dir \
     AIKV_ALLOW_WRITE=/data,/run,/tmp
-# The server's user cannot write Deno's cache, so the sources are transpiled here.
-RUN deno cache --no-lock --node-modules-dir=manual src/main.ts src/bin/*.ts \
+# The server's user cannot write Deno's cache, so the tools are transpiled here.
+RUN deno cache --no-lock --node-modules-dir=manual src/bin/*.ts \
   && aikv-server --version
 VOLUME /data
 WORKDIR /data

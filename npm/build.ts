@@ -8,11 +8,13 @@
 import { strict as assert } from "node:assert";
 import { existsSync } from "node:fs";
 import * as esbuild from "esbuild";
+import { fengariSource } from "../bundle/fengari.ts";
+import { changedMs } from "../bundle/file_times.ts";
 import manifest from "../package.json" with { type: "json" };
 
 const OUT = Deno.args[0] ?? "dist/npm";
 const INPUTS = [
-  ...["src", "npm", "wasm", "console/dist"],
+  ...["src", "npm", "bundle", "wasm", "console/dist"],
   ...["LICENSE", "deno.json", "deno.lock", "package.json"],
 ];
 /** Written last, so an interrupted build is stale. */
@@ -22,11 +24,6 @@ const TOOLS = ["aikv-backup", "aikv-check", "aikv-cluster", "aikv-follow"];
 const MODULES = `${OUT}/fengari_modules.js`;
 const SERVER = `${OUT}/server_entry.js`;
 
-/** fengari's modules that are in use, as far as they are not replaced. */
-const FENGARI = [
-  ...["defs", "lapi", "ldebug", "ldo", "lfunc", "ljstype", "llimits"],
-  ...["lobject", "lopcodes", "lstate", "ltm", "lzio"],
-];
 /** Packages of which parts are in the bundle, or in the console's. */
 const BUNDLED = [
   ...["fengari/src/llimits.js", "re2js", "json-p3"],
@@ -48,17 +45,6 @@ const COPIED = [
     `console/dist/${name}`,
   ]),
 ] as const;
-
-/** Source that gives the server fengari's modules before anything of it is loaded. */
-function modulesSource(): string {
-  const folder = import.meta.resolve("fengari/src/llimits.js");
-  const bodies = FENGARI.map((name) => {
-    const text = Deno.readTextFileSync(new URL(`${name}.js`, folder));
-    return `${name}: (module, exports, require) => {${text}\n},`;
-  });
-  return `import { bundleModules } from "../../src/scripting/lua/fengari_modules.ts";
-bundleModules({\n${bodies.join("\n")}\n});`;
-}
 
 /** Name and licence of a package. */
 function licenceOf(specifier: string): string {
@@ -97,7 +83,7 @@ async function bundle(entry: string, keepsNames = true): Promise<string> {
 }
 
 async function bundleServer(): Promise<string> {
-  Deno.writeTextFileSync(MODULES, modulesSource());
+  Deno.writeTextFileSync(MODULES, fengariSource("../.."));
   Deno.writeTextFileSync(
     SERVER,
     `import "../../npm/polyfills.ts";
@@ -148,16 +134,6 @@ function publishedManifest(): string {
     manifest;
   const text = JSON.stringify({ ...rest, type: "commonjs" }, null, 2);
   return `${text.replaceAll("dist/npm/", "")}\n`;
-}
-
-/** The time of the last change of a file, or in a folder. */
-function changedMs(path: string): number {
-  const { isDirectory, mtime } = Deno.statSync(path);
-  const entries = isDirectory ? [...Deno.readDirSync(path)] : [];
-  return Math.max(
-    mtime?.getTime() ?? Infinity,
-    ...entries.map(({ name }) => changedMs(`${path}/${name}`)),
-  );
 }
 
 function isFresh(): boolean {

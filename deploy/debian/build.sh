@@ -32,11 +32,13 @@ run_deno() {
 
 # A built checkout in /usr/lib/aikv, so each program runs with the launcher's permissions.
 put_programs() {
-  (cd "$root" && run_deno task -q --node-modules-dir=manual build-npm)
+  for task in build-server build-npm; do
+    (cd "$root" && run_deno task -q --node-modules-dir=manual "$task")
+  done
   mkdir -p "$tree/usr/lib/aikv" "$tree/usr/bin" "$tree/usr/share/nodejs"
   tar -C "$root" --exclude=.deno-path -cf - bin src node_modules deno.json \
     console/dist wasm/aikv.wasm wasm/aikv_lsm.wasm wasm/aikv_search.wasm \
-    wasm/constants.ts |
+    wasm/constants.ts dist/server/main.mjs dist/server/aikv.bundle |
     tar -C "$tree/usr/lib/aikv" -xf -
   put 755 "$(cat "$root/node_modules/.deno-path")" usr/lib/aikv/deno
   for program in "$root"/bin/*; do

@@ -29,13 +29,14 @@ export {
   type InterruptAction,
   LUA_TTABLE,
   meter,
-  setHeapGauge,
   spend,
   type Table,
   textOf,
   type TValue,
   untagged,
 } from "./lua/mod.ts";
+// Not through lua/mod.ts: a server that runs no script does not load Lua (decision 0089).
+export { setHeapGauge } from "./lua/meter.ts";
 export { ReplyWriter } from "./lua_to_reply.ts";
 export type { Program } from "./compiled/mod.ts";
 export type { MachineParts, Outcome } from "./machine.ts";

@@ -15,7 +15,7 @@ import {
 } from "./_installed.ts";
 
 const SOURCES = [
-  ...["asm", "bin", "console", "npm", "src", ".gitignore", "LICENSE"],
+  ...["asm", "bin", "bundle", "console", "npm", "src", ".gitignore", "LICENSE"],
   ...["README.md", "deno.json", "deno.lock", "package.json"],
 ];
 const TEST_PACKAGES = ["bullmq", "playwright-core", "fast-check", "redis"];
@@ -121,6 +121,7 @@ Deno.test({
       const text = await startAndInterrupt(inside(checkout), port);
       assert.match(text, /Installing \d+ packages/);
       assert.match(text, /Bundling the console/);
+      assert.match(text, /Bundling the server/);
       assert.doesNotMatch(text, /Download|╭|Compiling/);
       assert(text.includes(`connections tcp on 127.0.0.1:${port}\n`), text);
       assert(existsSync(`${checkout}/dump.rdb`), text);

@@ -45,9 +45,10 @@ function isForeign(path: string): boolean {
 }
 
 function readSources(): ReadonlyMap<string, SourceFile> {
-  const paths = ["src", "asm", "tests", "bench", "console", "npm"].flatMap(
-    listFiles,
-  )
+  const paths = ["src", "asm", "tests", "bench", "bundle", "console", "npm"]
+    .flatMap(
+      listFiles,
+    )
     .filter((path) => /\.tsx?$/.test(path));
   const known = new Set(paths);
   return new Map(paths.map((path) => {

@@ -4,11 +4,11 @@
  * and no file has been read yet, so only the command line can ask for them.
  */
 
+import { workerModule } from "./program_files.ts";
+
 /** The range of `io-threads` in which there are threads. */
 const THREADS_MIN = 2;
 const THREADS_MAX = 256;
-/** The root of the repository, or of what was compiled of it. */
-const ROOT = new URL("../../../", import.meta.url);
 
 function threadCount(args: readonly string[]): number {
   const at = args.lastIndexOf("--io-threads");
@@ -17,7 +17,7 @@ function threadCount(args: readonly string[]): number {
 }
 
 /** The module of I/O threads. It revokes its thread's permission first. */
-const IO_WORKER: URL = new URL("src/bin/io_worker.ts", ROOT);
+const IO_WORKER: URL = workerModule("io_worker");
 
 /** Threads that wait for their first message. */
 export const earlyThreads: Worker[] = Array.from(

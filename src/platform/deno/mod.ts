@@ -18,6 +18,7 @@ import {
   onUncaught,
   readProgramFile,
 } from "./process.ts";
+import { ROOT, workerModule } from "./program_files.ts";
 import { makeYield } from "./schedule.ts";
 import {
   readStandardInput,
@@ -25,9 +26,6 @@ import {
   writeStandardOutput,
 } from "./standard_streams.ts";
 import { startWorker } from "./worker_line.ts";
-
-/** The root of the repository, or of what was compiled of it. */
-const ROOT = new URL("../../../", import.meta.url);
 
 /** See {@linkcode Platform}. */
 export const denoPlatform: Platform = {
@@ -44,11 +42,11 @@ export const denoPlatform: Platform = {
       : new DenoHttpClient(trust),
   openNotifySocket,
   startTablesThread: (beginning) =>
-    startWorker(new URL("src/bin/lsm_worker.ts", ROOT), beginning),
+    startWorker(workerModule("lsm_worker"), beginning),
   startIoThread: (beginning) =>
-    startWorker(new URL("src/bin/io_worker.ts", ROOT), beginning),
+    startWorker(workerModule("io_worker"), beginning),
   startHeartbeatThread: (beginning) =>
-    startWorker(new URL("src/bin/heartbeat_worker.ts", ROOT), beginning),
+    startWorker(workerModule("heartbeat_worker"), beginning),
   makeYield,
   // The launcher knows, the runtime does not.
   openFilesMax: () =>

@@ -160,6 +160,42 @@ async function denoArguments(path: string, ...args: string[]) {
   return new TextDecoder().decode(stdout).trim();
 }
 
+Deno.test("the launcher runs the bundle, unless a checkout has changed since it was made", async () => {
+  const root = await temporaryDirectory();
+  const inputs = [
+    ...["src/deep/a.ts", "bundle/build.ts", "wasm/constants.ts"],
+    ...["deno.json", "deno.lock"],
+  ];
+  const create = (path: string): void => {
+    Deno.mkdirSync(dirname(`${root}/${path}`), { recursive: true });
+    Deno.writeTextFileSync(`${root}/${path}`, "");
+  };
+  const nowSeconds = Date.now() / 1000;
+  const touch = (path: string, hours: number): void =>
+    Deno.utimeSync(`${root}/${path}`, 0, nowSeconds + hours * 3600);
+  const program = async (): Promise<string> =>
+    (await denoArguments(`${root}/bin/aikv-server`)).split(`${root}/`).at(-1)!;
+  [...inputs, "wasm/aikv.wasm", "node_modules/fengari"].forEach(create);
+  Deno.mkdirSync(`${root}/bin`);
+  Deno.copyFileSync(LAUNCHER, `${root}/bin/aikv-server`);
+  assert.equal(await program(), "src/main.ts");
+
+  create("dist/server/aikv.bundle");
+  touch("dist/server/aikv.bundle", 1);
+  assert.equal(await program(), "dist/server/main.mjs");
+  // Removing or renaming a file changes only its folder.
+  for (const path of [...inputs, "src/deep"]) {
+    touch(path, 2);
+    assert.equal(await program(), "src/main.ts", path);
+    touch(path, 0);
+  }
+
+  // An installation has no bundle/, and its times mean nothing.
+  touch("src/deep", 2);
+  Deno.removeSync(`${root}/bundle`, { recursive: true });
+  assert.equal(await program(), "dist/server/main.mjs");
+});
+
 const permissionsIn = (text: string) => text.match(/--allow-\S+/g)!.toSorted();
 
 Deno.test("each tool has its own permissions, whatever a link to it is called", async () => {

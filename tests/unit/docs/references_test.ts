@@ -8,6 +8,7 @@ const FOLDERS = [
   "asm",
   "bench",
   "bin",
+  "bundle",
   "console",
   "deploy",
   "docs",

@@ -1,0 +1,76 @@
+/**
+ * Bundles the server into `dist/server`, with V8's code cache (decision 0089). Does
+ * nothing when no input is newer than the output.
+ */
+
+import { changedMs } from "./file_times.ts";
+import { BUNDLE, FOLDER, NEW_BUNDLE, PROGRAM } from "./output.ts";
+import { Archive, writeArchive } from "./runtime/archive.ts";
+
+/** bin/aikv-server compares the same paths with the bundle. */
+const INPUTS = ["src", "bundle", "wasm/constants.ts", "deno.json", "deno.lock"];
+/** The section with the version of Deno whose V8 has made the caches. */
+const VERSION = "deno.version";
+/** Variables that would configure the server of the warm-up. */
+const SERVER_VARIABLES = /^(AIKV_|OTEL_|NOTIFY_SOCKET|WATCHDOG_)/;
+
+function isFresh(): boolean {
+  try {
+    using archive = new Archive(BUNDLE);
+    return archive.text(VERSION) === Deno.version.deno &&
+      changedMs(BUNDLE) > Math.max(...INPUTS.map(changedMs));
+  } catch {
+    return false;
+  }
+}
+
+function freePort(): number {
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  return listener.addr.port;
+}
+
+/** Runs bundle/warm_up.ts, whose server reads and writes no data. */
+async function warmUp(): Promise<void> {
+  const inherited = Object.entries(Deno.env.toObject())
+    .filter(([name]) => !SERVER_VARIABLES.test(name));
+  const { success, stdout } = await new Deno.Command("sh", {
+    args: [
+      ...["bin/aikv-server", "--bind", "127.0.0.1", "--port", `${freePort()}`],
+      ...["--dir", "dist/server", "--save", ""],
+    ],
+    clearEnv: true,
+    env: {
+      ...Object.fromEntries(inherited),
+      AIKV_DENO: Deno.execPath(),
+      AIKV_MAIN: "bundle/warm_up.ts",
+    },
+    stderr: "inherit",
+  }).output();
+  if (success) return;
+  console.error(`${new TextDecoder().decode(stdout)}The bundle does not run.`);
+  Deno.exit(1);
+}
+
+async function build(): Promise<void> {
+  console.error("Bundling the server");
+  const started = new Date();
+  const { compileChunks, compileProgram } = await import("./compile.ts");
+  const sections = new Map(await compileChunks());
+  writeArchive(NEW_BUNDLE, sections.set(VERSION, Deno.version.deno));
+  await warmUp();
+  Deno.writeTextFileSync("dist/server/main.mjs.new", await compileProgram());
+  Deno.renameSync("dist/server/main.mjs.new", PROGRAM);
+  // A source that has changed during the build is newer than the bundle.
+  Deno.utimeSync(NEW_BUNDLE, started, started);
+  // Running servers keep the file that they have opened.
+  Deno.renameSync(NEW_BUNDLE, BUNDLE);
+}
+
+// Only the launcher, which is a shell script, runs the bundle.
+if (Deno.build.os !== "windows" && !isFresh()) {
+  Deno.mkdirSync(FOLDER, { recursive: true });
+  // A second build waits here, and then finds nothing to do.
+  using lock = Deno.createSync("dist/server.lock");
+  lock.lockSync(true);
+  if (!isFresh()) await build();
+}

@@ -1,0 +1,7 @@
+/**
+ * `deno task build`: compiles the WASM, and then the bundle, which needs it. These are one
+ * program because a task passes its arguments only to its last command.
+ */
+
+await import("../asm/build.ts");
+await import("./build.ts");

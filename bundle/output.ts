@@ -1,0 +1,8 @@
+/** The files that the bundle's build writes. */
+
+export const FOLDER: URL = new URL("../dist/server/", import.meta.url);
+/** The program that bin/aikv-server runs. */
+export const PROGRAM: URL = new URL("main.mjs", FOLDER);
+export const BUNDLE: URL = new URL("aikv.bundle", FOLDER);
+/** The bundle until it is complete. */
+export const NEW_BUNDLE: URL = new URL("aikv.bundle.new", FOLDER);
