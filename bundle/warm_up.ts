@@ -1,7 +1,7 @@
 /**
  * Adds V8's code caches to a new bundle. V8 compiles a function when it is first called,
  * so this runs a server from the bundle first. bin/aikv-server starts this program with
- * that server's options, because a cache is valid only under the same V8 flags.
+ * that server's options, because V8 may reject a cache that was made with other flags.
  */
 
 import { NEW_BUNDLE, PROGRAM } from "./output.ts";

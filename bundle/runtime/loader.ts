@@ -57,7 +57,7 @@ export class Loader {
     return module.exports;
   }
 
-  /** V8 ignores a code cache of another version or other flags, and compiles the text. */
+  /** If V8 rejects the code cache, as from another version, it compiles the text. */
   #compile(name: string): Script {
     const archive = this.#archive;
     const { Script } = process.getBuiltinModule("node:vm");
