@@ -305,6 +305,7 @@ export {
   effectStart,
   effectsCount,
   effectsData,
+  effectRemoval,
   effectsFailed,
   effectsFor,
   effectsLength,

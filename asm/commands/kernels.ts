@@ -20,13 +20,15 @@ export const enum Keys {
   FirstTwo,
   EveryOther,
   All,
+  AllButLast,
 }
 
 /** The index behind the last key of the command in the frame. */
 // @ts-ignore: decorator
 @inline
 export function keysEnd(keys: Keys): u32 {
-  return keys <= Keys.FirstTwo ? min<u32>(<u32>keys + 1, frameArgc) : frameArgc;
+  if (keys <= Keys.FirstTwo) return min<u32>(<u32>keys + 1, frameArgc);
+  return keys == Keys.AllButLast ? frameArgc - 1 : frameArgc;
 }
 
 // @ts-ignore: decorator

@@ -24,7 +24,7 @@ import {
   aheadTake,
   lookAhead,
 } from "./lane_ahead";
-import { Kernel, kernelAt, kernelCount, KERNELS_MAX } from "./kernels";
+import { Kernel, kernelAt, KERNELS_MAX } from "./kernels";
 import {
   hasFetchedTooMuch,
   laneCommandSet,
@@ -76,9 +76,11 @@ let lastKernel: u32 = 0;
  * costs nothing:
  *
  *   +0 u32 calls since `laneReset`   +4 u32 kernel that ran last
- *   +8 u32 1 if only that kernel ran +12 u32 unread bytes   +16 u32 their address
+ *   +8 u32 different kernels that ran +12 u32 unread bytes   +16 u32 their address
+ *   +20 the numbers of those kernels, a byte each
  */
-const report: u32 = <u32>memory.data(20, 4);
+const report: u32 = <u32>memory.data(20 + KERNELS_MAX, 4);
+let kernelsCalled: u32 = 0;
 
 /** Address of the report. */
 export function laneReport(): u32 {
@@ -88,11 +90,7 @@ export function laneReport(): u32 {
 function writeReport(): void {
   store<u32>(report, laneCalls);
   store<u32>(report, lastKernel, 4);
-  store<u32>(
-    report,
-    <u32>(load<u32>(calls + (lastKernel << 2)) == laneCalls),
-    8,
-  );
+  store<u32>(report, kernelsCalled, 8);
   store<u32>(report, left, 12);
   store<u32>(report, input, 16);
 }
@@ -155,7 +153,7 @@ export function laneCallsOf(kernel: u32): u32 {
 
 export function laneReset(): void {
   laneCalls = 0;
-  memory.fill(calls, 0, kernelCount() + 1 << 2);
+  while (kernelsCalled != 0) store<u32>(calls + (<u32>load<u8>(report + --kernelsCalled, 20) << 2), 0);
   store<u32>(report, 0);
 }
 
@@ -245,6 +243,7 @@ function countCall(kernel: u32): void {
   laneCalls++;
   lastKernel = kernel;
   const counter = calls + (kernel << 2);
+  if (load<u32>(counter) == 0) store<u8>(report + kernelsCalled++, kernel, 20);
   store<u32>(counter, load<u32>(counter) + 1);
 }
 

@@ -217,9 +217,9 @@ export function lookForKeys(first: u32, step: u32): void {
 }
 
 /** The most keys that `laneNoteKey` takes before `laneLookForNoted`. */
-export const NOTED_KEYS_MAX: u32 = 16;
+export const NOTED_KEYS_MAX: u32 = 32;
 /** The hashes of the keys, all of one database, and a slot to parse into. */
-const noted: u32 = <u32>memory.data(128, 8);
+const noted: u32 = <u32>memory.data(NOTED_KEYS_MAX * 8, 8);
 const notedCommand: u32 = <u32>memory.data(96, 8);
 let notedCount: u32 = 0;
 let notedDb: u32 = 0;

@@ -6,8 +6,10 @@
  *   selector: | u32 its bytes | u32 databases | bitmap of commands | pattern | … |
  *   pattern:  | u8 permissions | u8 length | bytes |
  *
- * The last bit of `databases` stands for all further ones.
+ * A pattern with PATTERN_PREFIX among its permissions stands without its final star, and
+ * has no other special character. The last bit of `databases` stands for all further ones.
  */
+import { bytesEqual } from "../base/bytes";
 import { globMatch } from "../base/glob";
 import { parsedI64, parseI64 } from "../base/number";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
@@ -18,6 +20,7 @@ export const RIGHTS_BYTES_MAX: u32 = 4096;
 export const SELECTOR_DATABASES: u32 = 4;
 export const SELECTOR_COMMANDS: u32 = 8;
 export const SELECTOR_PATTERNS: u32 = SELECTOR_COMMANDS + (COMMAND_IDS_MAX >> 3);
+export const PATTERN_PREFIX: u32 = 128;
 
 const WORD_STREAMS: u64 = 0x736d6165727473;
 
@@ -45,8 +48,11 @@ function placeOfStreams(): u32 {
 function isMatched(at: u32, end: u32, index: u32, permissions: u32): bool {
   while (at != end) {
     const length = <u32>load<u8>(at, 1);
-    const isEnough = (<u32>load<u8>(at) & permissions) == permissions;
-    if (isEnough && globMatch(at + 2, length, argPtr(index), argLength(index), false)) return true;
+    const given = <u32>load<u8>(at);
+    const isMatch = (given & permissions) == permissions && (given & PATTERN_PREFIX
+      ? argLength(index) > length && bytesEqual(at + 2, argPtr(index), length)
+      : globMatch(at + 2, length, argPtr(index), argLength(index), false));
+    if (isMatch) return true;
     at += 2 + length;
   }
   return false;

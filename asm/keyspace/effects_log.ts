@@ -118,6 +118,20 @@ export function effectFrame(db: u32): void {
   effectEnd();
 }
 
+const DEL: u32 = <u32>memory.data<u8>([0x44, 0x45, 0x4c]);
+const UNLINK: u32 = <u32>memory.data<u8>([0x55, 0x4e, 0x4c, 0x49, 0x4e, 0x4b]);
+
+/** The removal of a key by the server itself is an effect for everybody. */
+export function effectRemoval(db: u32, key: u32, length: u32, isLazy: bool): void {
+  const outer = audience;
+  audience = FOR_ALL;
+  effectBegin(db, 2);
+  effectArgument(isLazy ? UNLINK : DEL, isLazy ? 6 : 3);
+  effectArgument(key, length);
+  effectEnd();
+  audience = outer;
+}
+
 /** A command that is RESP already is an effect. */
 export function effectResp(db: u32, ptr: u32, length: u32): void {
   commandStart = bufferLength(log);

@@ -121,6 +121,7 @@ function anyElementBytes(p: u32): u32 {
   const mark = <u32>load<u8>(p);
   if (mark < 0x80) return 2;
   if (mark == INT_64) return 10;
+  if (mark - INT_16 <= INT_32 - INT_16) return mark - INT_16 + 4;
   const bytes = encodedBytes(p);
   return bytes + backBytes(bytes);
 }

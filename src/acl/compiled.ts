@@ -4,6 +4,7 @@
  */
 
 import {
+  PATTERN_PREFIX,
   RIGHTS_BYTES_MAX,
   SELECTOR_COMMANDS,
   SELECTOR_DATABASES,
@@ -38,9 +39,11 @@ export function compileSelectors(selectors: readonly Selector[]): Uint8Array {
     }
     end += SELECTOR_PATTERNS;
     for (const { text, permissions } of patternsOf(selector)) {
-      const { length } = text;
+      const [, prefix] = /^([^*?[\\]*)\*$/.exec(text) ?? [];
+      const { length } = prefix ?? text;
       if (length > PATTERN_BYTES_MAX || end + 2 + length > limit) continue;
-      bytes.set([permissions, length, ...toBytes(text)], end);
+      const kind = prefix === undefined ? 0 : PATTERN_PREFIX;
+      bytes.set([kind | permissions, length, ...toBytes(prefix ?? text)], end);
       end += 2 + length;
     }
     words.setUint32(start, end - start, true);

@@ -211,6 +211,11 @@ export class Effects {
     if (outer !== BITS.both) this.#address(outer);
   }
 
+  /** `emitForAll` of the DEL, or UNLINK, of a key that has expired or is evicted. */
+  emitRemoval(db: number, key: number, length: number, isLazy: boolean): void {
+    if (this.isRecording) this.#core.x.effectRemoval(db, key, length, isLazy);
+  }
+
   /** Whether a transaction is open: what is recorded is not complete. */
   get isInTransaction(): boolean {
     return this.#transactionDepth > 0;

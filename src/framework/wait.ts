@@ -82,7 +82,7 @@ export abstract class Parkable {
 
   /** Returns `wait`, for `unpark` or `resume`. */
   park<Kind extends Wait>(wait: Kind): Kind {
-    assert(this.#wait === undefined, "a client is parked twice");
+    if (this.#wait !== undefined) assert.fail("a client is parked twice");
     this.#wait = wait;
     this.armDeadline();
     return wait;
@@ -90,7 +90,7 @@ export abstract class Parkable {
 
   /** Ends a wait. The caller may write a reply, and then calls `port.resume`. */
   unpark(wait: Wait): void {
-    assert(wait === this.#wait || this.isClosed, "a wait ends twice");
+    if (wait !== this.#wait && !this.isClosed) assert.fail("a wait ends twice");
     this.#wait = undefined;
     if (this.isClosed) this.#clearTimer();
   }

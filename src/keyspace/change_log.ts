@@ -213,7 +213,7 @@ export class ChangeLog {
       const nameLength = core.u8[this.#record + CHANGE_NAME_LENGTH];
       this.#onEvent(
         EVENT_CLASSES[core.u8[this.#record + CHANGE_EVENT_CLASS]],
-        core.text(keyPtr + keyLength, nameLength),
+        core.names.text(keyPtr + keyLength, nameLength),
         this.owner,
         core.text(keyPtr, keyLength),
         this.#fieldsAt(keyPtr + keyLength + nameLength),

@@ -219,9 +219,11 @@ export class Keyspace {
     this.changes.drainEvents();
   }
 
-  readonly #report: EventHandler = (...event) => {
-    this.reportedClass = event[0];
-    for (const listener of this.#listeners) listener.event(...event);
+  readonly #report: EventHandler = (eventClass, event, db, key, fields) => {
+    this.reportedClass = eventClass;
+    for (const listener of this.#listeners) {
+      listener.event(eventClass, event, db, key, fields);
+    }
     this.reportedClass = undefined;
   };
 
@@ -365,10 +367,7 @@ export class Keyspace {
     const keyPtr = x.entryKey(entry);
     const keyLength = x.entryKeyLength(entry);
     const mark = effects.isRecording ? effects.mark() : 0;
-    effects.emitForAll(db, [
-      lazy ? "UNLINK" : "DEL",
-      { ptr: keyPtr, length: keyLength },
-    ]);
+    effects.emitRemoval(db, keyPtr, keyLength, lazy);
     // The event is recorded while the key exists, and reported behind its invalidation.
     const isWanted = this.isHeard(event);
     if (isWanted) {

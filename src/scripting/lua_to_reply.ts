@@ -211,8 +211,15 @@ function open(
   slots: number,
 ): Level {
   const mark = reply.deferred();
-  const start = { count: 0, key: undefined, value: undefined };
-  return { kind, table, mark, slots, ...start };
+  return {
+    kind,
+    table,
+    mark,
+    slots,
+    count: 0,
+    key: undefined,
+    value: undefined,
+  };
 }
 
 /** The next element; of a map, keys and values in turn. */

@@ -217,7 +217,10 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   lpop: (random) => [list(random), ...popCount(random)],
   rpop: (random) => [list(random), ...popCount(random)],
   blpop: (random) => [list(random), score(random)],
-  brpop: (random) => [list(random), integer(random)],
+  brpop: (random) => [
+    ...some(random, () => list(random)),
+    integer(random),
+  ],
   llen: (random) => [list(random)],
   lrange: (random) => [list(random), integer(random), integer(random)],
   lpushx: (random) => [list(random), ...some(random, () => word(random))],
@@ -375,7 +378,8 @@ function commandOf(random: SeededRandom): string {
 
 /** A command, behind one that keeps it from blocking if it could. */
 function withoutBlocking(command: string): string[] {
-  const [name, key] = command.split(" ");
+  const [name, ...args] = command.split(" ");
+  const key = args.at(-2) ?? args[0];
   if (/^b.pop$/.test(name)) return [`rpush ${key} c`, command];
   return name.startsWith("bz") ? [`zadd ${key} 1.5 c`, command] : [command];
 }

@@ -116,7 +116,7 @@ export function lanePop(atHead: bool): bool {
     return true;
   }
   if (entryIsPaged(entry)) return popPaged(entry, atHead);
-  if (!popOne(entry, atHead)) return false;
+  if (!popOne(entry, 1, atHead)) return false;
   propagate();
   return true;
 }
@@ -124,30 +124,33 @@ export function lanePop(atHead: bool): bool {
 const LPOP: u32 = <u32>memory.data<u8>([0x4c, 0x50, 0x4f, 0x50]);
 const RPOP: u32 = <u32>memory.data<u8>([0x52, 0x50, 0x4f, 0x50]);
 
-/** BLPOP and BRPOP of one list that exists and is not paged. */
+/** BLPOP and BRPOP, if the first of their keys that exists is a list that is not paged. */
 export function laneBlockingPop(atHead: bool): bool {
-  if (frameArgc != 3 || memoryNearLimit() || !isTimeout(2)) return false;
-  const entry = peekOf(TYPE_LIST);
-  if (entry <= KEY_OTHER || entryIsPaged(entry)) return false;
+  const last = frameArgc - 1;
+  if (frameArgc < 3 || frameArgc > ELEMENTS_MAX || memoryNearLimit() || !isTimeout(last)) return false;
+  let index: u32 = 0;
+  let entry: u32 = 0;
+  while (entry == 0 && ++index < last) entry = find(index);
+  if (entry == 0 || !entryIs(entry, TYPE_LIST) || isExpired(entry) || entryIsPaged(entry)) return false;
   replyArray(2);
-  replyBulk(argPtr(1), argLength(1));
-  popOne(entry, atHead);
+  replyBulk(argPtr(index), argLength(index));
+  popOne(entry, index, atHead);
   if (effectsRecording()) {
     effectBegin(laneDb, 2);
     effectArgument(atHead ? LPOP : RPOP, 4);
-    effectArgument(argPtr(1), argLength(1));
+    effectArgument(argPtr(index), argLength(index));
     effectEnd();
   }
   return true;
 }
 
-/** Replies the element at an end of a list that is not paged, and removes it. */
-function popOne(entry: u32, atHead: bool): bool {
+/** Replies the element at an end of a list that is not paged, and removes it. Its key is at `index`. */
+function popOne(entry: u32, index: u32, atHead: bool): bool {
   touch(entry);
   const length = listLengthOf(entry);
   // Memory cannot run out here, nor below.
   if (!listReply(entry, atHead ? 0 : length - 1, 1, false)) return false;
-  if (length == 1) deleteKey(laneDb, argPtr(1), argLength(1));
+  if (length == 1) deleteKey(laneDb, argPtr(index), argLength(index));
   else listDrop(laneDb, entry, atHead, 1);
   return true;
 }

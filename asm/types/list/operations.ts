@@ -134,8 +134,8 @@ export function registerList(): void {
   addWritingKernel("lmove", laneLmove, Keys.FirstTwo);
   addWritingKernel("rpoplpush", laneRpoplpush, Keys.FirstTwo);
   addReadingKernel("lindex", laneLindex);
-  addWritingKernel("blpop", (): bool => laneBlockingPop(true));
-  addWritingKernel("brpop", (): bool => laneBlockingPop(false));
+  addWritingKernel("blpop", (): bool => laneBlockingPop(true), Keys.AllButLast);
+  addWritingKernel("brpop", (): bool => laneBlockingPop(false), Keys.AllButLast);
   addReadingKernel("lpos", laneLpos);
   addKeepingKernel("lset", laneLset);
   addWritingKernel("ltrim", laneLtrim);

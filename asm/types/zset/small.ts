@@ -12,6 +12,7 @@ import { writeI64 } from "../../base/number";
 import { parsedF64, parseF64, F64_ALLOW_RANGE } from "../../base/float_parse";
 import {
   lpAppend,
+  lpBytes,
   lpCount,
   lpDeleteRange,
   lpFind,
@@ -84,9 +85,8 @@ function changed(lp: u32): bool {
   return true;
 }
 
-/** Adds a member that is not there. */
-export function smallAdd(lp: u32, ptr: u32, length: u32, score: f64): bool {
-  let at = lpFirst(lp);
+/** The first member from `at` on that comes behind one with this score; 0 if none does. */
+function placeFrom(lp: u32, at: u32, ptr: u32, length: u32, score: f64): u32 {
   while (at != 0) {
     const scoreElement = lpNext(lp, at);
     const here = scoreAt(scoreElement);
@@ -94,6 +94,16 @@ export function smallAdd(lp: u32, ptr: u32, length: u32, score: f64): bool {
     if (here == score && memberCompare(at, ptr, length) > 0) break;
     at = lpNext(lp, scoreElement);
   }
+  return at;
+}
+
+/** Adds a member that is not there. */
+export function smallAdd(lp: u32, ptr: u32, length: u32, score: f64): bool {
+  return insert(lp, placeFrom(lp, lpFirst(lp), ptr, length, score), ptr, length, score);
+}
+
+/** Inserts a member and its score before `at`, or at the end if that is 0. */
+function insert(lp: u32, at: u32, ptr: u32, length: u32, score: f64): bool {
   smallLp = lp;
   if (
     !changed(
@@ -156,11 +166,11 @@ export function smallSetScore(
     return changed(lpReplace(lp, lpNext(lp, at), scoreTextPtr, size));
   }
   // The old pair stays until the new one is in.
-  const oldRank = smallRank(lp, at);
-  if (!smallAdd(lp, ptr, length, score)) return false;
-  const first = smallFind(smallLp, ptr, length);
-  const isNew = scoreAt(lpNext(smallLp, first)) == score;
-  return smallRemoveRange(smallLp, isNew ? oldRank + 1 : oldRank, 1);
+  const isRising = score > scoreAt(lpNext(lp, at));
+  const place = placeFrom(lp, isRising ? at : lpFirst(lp), ptr, length, score);
+  const oldBytes = lpBytes(lp);
+  if (!insert(lp, place, ptr, length, score)) return false;
+  return smallRemove(smallLp, smallLp + (at - lp) + (isRising ? 0 : lpBytes(smallLp) - oldBytes));
 }
 
 /** Members whose score is less than one, or equal to it if `included`. */

@@ -169,7 +169,9 @@ export class SocketCalls {
     count: number,
   ): number {
     let view = this.#short;
-    if (count >= 0 && count <= SHORT_BYTES) {
+    if (start === 0 && count >= 0 && count <= source.length) {
+      view = source as Uint8Array<ArrayBuffer>;
+    } else if (count >= 0 && count <= SHORT_BYTES) {
       for (let i = 0; i < count; i++) view[i] = source[start + i];
     } else {
       view = source.subarray(start, start + count) as Uint8Array<ArrayBuffer>;

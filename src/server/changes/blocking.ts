@@ -194,9 +194,7 @@ export class BlockedKeys implements Blocking, KeyListener {
       return;
     }
     const untilMs = call.client.waitsUntilMs ??
-      (options.timeoutMs === 0
-        ? Infinity
-        : this.#services.clock.nowMs() + options.timeoutMs);
+      (options.timeoutMs === 0 ? Infinity : call.nowMs + options.timeoutMs);
     const waiting = new Waiting(this, call, frame, options, untilMs);
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
     for (const index of options.keys) {
@@ -315,7 +313,6 @@ export class BlockedKeys implements Blocking, KeyListener {
     const { hasChanged, last } = line;
     line.hasChanged = false;
     if (last === undefined) return;
-    this.#services.turns.tick();
     let isReserved = false;
     let isAbsent = false;
     for (

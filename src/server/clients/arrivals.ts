@@ -1,7 +1,7 @@
 /**
- * Short queries that have arrived in one round. Their turns are postponed to its end, so
- * that the core can prefetch their keys together, as it does for a pipeline
- * (asm/commands/lane_ahead.ts).
+ * Queries that have arrived in one round. Their turns are postponed until several have been
+ * read, so that no system call cools the caches between them (cohort scheduling), and so
+ * that the core can prefetch their keys together (asm/commands/lane_ahead.ts).
  */
 
 import { type Core, NOTED_KEYS_MAX } from "../../core/mod.ts";
@@ -22,11 +22,10 @@ export class Arrivals {
     this.#core = core;
   }
 
-  /** Takes a client whose query is worth a prefetch; if false, the caller runs its turn. */
-  add(arrival: Arrival, db: number, query: number, length: number): boolean {
-    if (this.#core.x.laneNoteKey(db, query, length) === 0) return false;
+  /** Takes a client whose buffer holds nothing but what has just been read. */
+  add(arrival: Arrival, db: number, query: number, length: number): void {
+    this.#core.x.laneNoteKey(db, query, length);
     this.#waiting.push(arrival);
-    return true;
   }
 
   /** Runs the turns that wait. To be called before the turn of a later query. */

@@ -199,10 +199,9 @@ export class CommandLoop implements InputTaker {
     const client = this.#client;
     if (!query.isReady || this.#isHeldUp()) {
       parts.clientEviction.afterTurn(client);
-    } else if (
-      !this.#isInRounds || query.length !== bytes ||
-      !arrivals.add(this, client.db, query.ptr, bytes)
-    ) {
+    } else if (this.#isInRounds && query.length === bytes) {
+      arrivals.add(this, client.db, query.ptr, bytes);
+    } else {
       arrivals.run();
       // One of those turns may have been this client's, or have closed or paused it.
       if (query.isReady && !this.#isHeldUp()) this.#execute();

@@ -22,9 +22,6 @@ const QUERY_BYTES_MAX = 0xfff00000;
 /** Copying fewer bytes one by one is quicker than making a view of them. */
 const LOOP_BYTES_MAX = 96;
 
-/** From this length on, a view to read into costs less than a copy. */
-const DIRECT_BYTES_MIN = 4096;
-
 /** A block larger than this grows by half rather than by what is needed. */
 const EXACT_BYTES_MAX = 64 * 1024;
 
@@ -57,6 +54,7 @@ export class QueryBuffer {
   /** The last result of `freeSpace`. */
   #offered: Uint8Array | undefined = undefined;
 
+  #offeredStart = 0;
   /** Where bytes go when there are none before them. */
   readonly #color: number;
 
@@ -77,15 +75,19 @@ export class QueryBuffer {
   }
 
   /**
-   * The space behind the unread bytes, if the last read was long and another like it
-   * fits. `append` takes bytes from there without a copy, if it is called at once.
+   * The space behind the unread bytes, if a read like the last fits. `append` takes bytes
+   * from there without a copy, if it is called at once. The view is kept while it is right.
    */
   freeSpace(): Uint8Array | undefined {
-    if (this.#lastCount < DIRECT_BYTES_MIN) return undefined;
     const used = this.#start + this.length;
     const free = Math.min(this.room - used, READ_BYTES_MAX);
-    if (free < this.#lastCount) return undefined;
-    return this.#offered = this.#core.view(this.block + used, free);
+    if (free <= this.#lastCount && free < READ_BYTES_MAX) return undefined;
+    const start = (this.block >>> 0) + used;
+    if (start !== this.#offeredStart || free !== this.#offered?.length) {
+      this.#offered = this.#core.view(start, free);
+      this.#offeredStart = start;
+    }
+    return this.#offered;
   }
 
   /** Adds `count` of `bytes` from `from` on; false when there is no memory for them. */
@@ -97,7 +99,9 @@ export class QueryBuffer {
     const { u8 } = this.#core;
     const start = (this.block >>> 0) + this.#start + this.length;
     if (bytes === this.#offered) {
-      assert(bytes.byteOffset + from === start, "the query buffer has moved");
+      if (this.#offeredStart + from !== start) {
+        assert.fail("the query buffer has moved");
+      }
     } else if (count <= LOOP_BYTES_MAX) {
       for (let i = 0; i < count; i++) u8[start + i] = bytes[from + i];
     } else {

@@ -9,7 +9,7 @@
 import { Batch } from "./batch.ts";
 
 /** So many at most: the first does not wait long for the last. */
-const WAITING_MAX = 16;
+const WAITING_MAX = 32;
 
 /** One with replies to be sent. */
 export interface Replying {

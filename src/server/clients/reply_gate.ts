@@ -16,7 +16,7 @@ import type { CommitWaits, HeldConnection } from "./connection_parts.ts";
 import type { UnflushedReplies } from "./unflushed_replies.ts";
 
 /** So many do not wait for the others whose turns are due, if that can be helped. */
-const HURRY_MIN = 8;
+const HURRY_MIN = 32;
 
 /** Holds connections until their replies may leave. */
 export class ReplyGate implements TimedConfirmations, CommitWaits {
@@ -127,10 +127,9 @@ export class ReplyGate implements TimedConfirmations, CommitWaits {
 
   /** Called by a confirmer that has got further. */
   advance(offset: number): void {
-    assert(
-      offset <= this.#stream.offset,
-      "confirmed what is not in the stream",
-    );
+    if (offset > this.#stream.offset) {
+      assert.fail("confirmed what is not in the stream");
+    }
     this.#update();
   }
 
@@ -197,7 +196,7 @@ class GateConfirmer implements Confirmer {
 
   confirm(offset: number): void {
     if (offset === this.offset) return;
-    assert(offset > this.offset, "a confirmed position went back");
+    if (offset < this.offset) assert.fail("a confirmed position went back");
     this.offset = offset;
     this.#gate.advance(offset);
   }

@@ -33,6 +33,7 @@ import {
 } from "./reply_buffers.ts";
 
 const OUTPUT_BYTES_MAX = 2 ** 32 - 1;
+const NO_BYTES = new Uint8Array();
 
 /** The connection, as its sending side sees it. */
 export interface SendingConnection extends OwnedConnection {
@@ -63,6 +64,9 @@ export class ReplySender implements HeldConnection, PushTarget {
   #sending = 0;
   #sendStart = 0;
   #sendLeft = 0;
+  /** The core's memory from the start of the last send on. The next mostly starts there, too. */
+  #view: Uint8Array = NO_BYTES;
+  #viewStart = 0;
   readonly #sent: SentBytes;
   /** It was executed for although it had not read everything. */
   #isAhead = false;
@@ -229,8 +233,16 @@ export class ReplySender implements HeldConnection, PushTarget {
     const { u8 } = this.#core;
     const start = this.#sendStart;
     const left = this.#sendLeft;
-    if (stream.send !== undefined) stream.send(u8, start, left, this.#onSent);
-    else {
+    if (stream.send !== undefined) {
+      if (start !== this.#viewStart || left > this.#view.length) {
+        this.#view = u8.subarray(
+          start,
+          start + Math.max(left, REPLY_BUFFER_BYTES),
+        );
+        this.#viewStart = start;
+      }
+      stream.send(this.#view, 0, left, this.#onSent);
+    } else {
       stream.write(this.#sent.take(u8, start, left, this.#mustCopy()))
         .then(this.#onSent, this.#onSendError);
     }

@@ -133,11 +133,10 @@ export class CommandLifecycle implements Executor {
     while ((next = core.laneResume(client.db, mode)) !== NEXT_COMMITTED) {
       this.accounting.begin();
       if (next >= 0) this.execute(client, entries[next], TRANSACTION);
-      else {
-        assert.equal(next, NEXT_NOTED);
+      else if (next === NEXT_NOTED) {
         const entry = entries[this.#lane.lastCommandId];
         this.accounting.noteKernel(client, entry, 0);
-      }
+      } else assert.fail("a transaction of the fast lane is incomplete");
     }
     effects.endTransaction();
     client.port.endReply();
@@ -319,10 +318,13 @@ export class CommandLifecycle implements Executor {
 
     const startMs = this.#times.start(context, client, entry, replyStart);
     // Kernels know nothing of the rules for replayed commands.
-    if (context !== TRANSACTION || !this.#lane.runQueued(client, entry)) {
-      if (kind !== "resumed" && kind !== "log") this.#lane.noteDetour(entry);
-      this.invoker.invoke(call, entry, handler);
+    const hasKernel = context === TRANSACTION ||
+      context === RESUMED && handler === this.#handlers[entry.id];
+    const hasRun = hasKernel && this.#lane.runQueued(client, entry);
+    if (kind !== "resumed" && kind !== "log") {
+      this.#lane.notePath(entry, hasRun);
     }
+    if (!hasRun) this.invoker.invoke(call, entry, handler);
     if (client.wait !== undefined && awaitsScript(context, client)) {
       this.#finishLater(context, client, entry, startMs);
     } else this.#finish(context, client, entry, startMs, replyStart);

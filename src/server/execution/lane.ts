@@ -195,25 +195,23 @@ export class Lane {
   }
 
   /**
-   * Runs a command of a transaction, which is in the current frame, by its kernel; false
-   * if its handler must. As in a script, its changes are told of when all has run.
+   * Runs a command that was queued or blocked, and is in the current frame, by its kernel;
+   * false if its handler must. As in a script, its changes are told of when all has run.
    */
   runQueued(client: Client, entry: CommandEntry): boolean {
     const kernel = this.#kernels[entry.id];
     const hasRun = kernel !== 0 &&
       this.#core.laneRunQueued(kernel, client.db, this.modeForScript(client));
-    if (!hasRun) return false;
-    client.knowsData ||= entry.tellsOfData;
-    this.#services.stats.laneCommands++;
-    return true;
+    if (hasRun) client.knowsData ||= entry.tellsOfData;
+    return hasRun;
   }
 
-  /** Counts why the command that the lane has just left to its handler takes the general path. */
-  noteDetour({ id }: CommandEntry): void {
-    const reason = this.#kernels[id] === 0
-      ? DETOUR_NO_KERNEL
-      : this.#core.i32[this.#detour];
-    this.#services.stats.detours[reason]++;
+  /** Counts a command that `runQueued` has run, or the reason why the lane has just left it to its handler. */
+  notePath({ id }: CommandEntry, hasRun: boolean): void {
+    const { stats } = this.#services;
+    if (hasRun) stats.laneCommands++;
+    else if (this.#kernels[id] === 0) stats.detours[DETOUR_NO_KERNEL]++;
+    else stats.detours[this.#core.i32[this.#detour]]++;
   }
 
   /** Id of the command that a kernel runs. */
@@ -234,7 +232,7 @@ export class Lane {
   /** Whether replies since the last `account` may tell of data: those of PING do not. */
   get toldOfData(): boolean {
     const { i32 } = this.#core;
-    const ranOnlyLast = i32[this.#report + 2] !== 0;
+    const ranOnlyLast = i32[this.#report + 2] <= 1;
     return !ranOnlyLast || i32[this.#report + 1] !== this.#pingKernel;
   }
 
@@ -250,17 +248,13 @@ export class Lane {
 
   /** Spreads the time a turn's kernels took over their commands. */
   account(stats: CommandStats, microseconds: number): number {
-    const { x, i32 } = this.#core;
+    const { x, i32, u8 } = this.#core;
     const total = i32[this.#report];
-    if (i32[this.#report + 2] !== 0) {
-      stats.record(this.#ids[i32[this.#report + 1]], total, microseconds);
-    } else {
-      for (let kernel = 1, left = total; left > 0; kernel++) {
-        const calls = x.laneCallsOf(kernel);
-        if (calls === 0) continue;
-        left -= calls;
-        stats.record(this.#ids[kernel], calls, microseconds * calls / total);
-      }
+    const count = i32[this.#report + 2];
+    const first = (this.#report + 5) * 4;
+    for (let at = first; at < first + count; at++) {
+      const calls = count === 1 ? total : x.laneCallsOf(u8[at]);
+      stats.record(this.#ids[u8[at]], calls, microseconds * calls / total);
     }
     x.laneReset();
     return total;

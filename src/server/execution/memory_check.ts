@@ -66,6 +66,7 @@ export class MemoryCheck {
 
   /** Evicts what `maxmemory` asks for; true if that is not enough. */
   isExceeded(): boolean {
+    if (this.isAmple) return false;
     const services = this.#services;
     const { keyspace, config, clock } = services;
     // While a script goes on or data are loaded, keys stay.

@@ -115,11 +115,11 @@ export class Turns {
   /** Accounts for the commands of the fast lane. */
   end(client: Client): void {
     const lane = this.#lane;
-    const { latency } = this.#services;
+    const { engine, latency } = this.#services;
     this.#client = undefined;
     this.#tracking.broadcast();
-    // It covers the commands that are not timed. The clock counts whole milliseconds.
-    if (latency.thresholdMs !== 0) {
+    // It covers kernels, which may be many or wait for a disk. The clock counts whole milliseconds.
+    if (latency.thresholdMs !== 0 && (this.isTimed || engine !== undefined)) {
       latency.note("command-batch", this.microseconds / 1000 - 1, this.nowMs);
     }
     if (lane.calls === 0) return;

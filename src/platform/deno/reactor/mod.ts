@@ -17,9 +17,12 @@ import { EPOLLIN, EVENTS_MAX, type SocketCalls } from "../_socket_calls.ts";
 import { Descriptors } from "./descriptors.ts";
 import { RuntimeLoop } from "./runtime_loop.ts";
 import { ReactorStream, type StreamHost } from "./stream.ts";
+import { Outgoing } from "./outgoing.ts";
 
 /** The length of a slice, and of a wait in it: timers are late by about this much. */
 const SLICE_MS = 1;
+/** Its length while clients alone keep the thread busy: timers then wait as they do. */
+const SATURATED_SLICE_MS = 4;
 /**
  * Staying awake costs a slice per millisecond, and pays only while events are frequent.
  * A leaky bucket decides: each round with events adds this much time to it.
@@ -32,13 +35,14 @@ const LINGER_MS = 8;
 /** A background wait cannot be cancelled, so it is renewed after this time. */
 const SLEEP_MS = 1000;
 
-type Done = (count: number) => void;
-
 /** See the top of the file. */
 export class Reactor implements StreamHost {
   readonly calls: SocketCalls;
   readonly set: number;
   readonly input: Uint8Array = new Uint8Array(READ_BYTES_MAX);
+  readonly outgoing: Outgoing = new Outgoing(() => {
+    if (!this.#isInSlice) queueMicrotask(this.outgoing.finish);
+  });
   readonly #runtime: RuntimeLoop;
   readonly #descriptors: Descriptors;
   /** Ends the waits of a slice. A short timeout would reprogram the hardware for each. */
@@ -48,10 +52,6 @@ export class Reactor implements StreamHost {
   readonly #streams: (ReactorStream | undefined)[] = [];
   /** By event of this round, whether it is a link's. A stream may become one between the passes. */
   readonly #isLinkEvent = new Uint8Array(EVENTS_MAX);
-  /** Callbacks of sends, and their counts. */
-  readonly #done: (Done | undefined)[] = [];
-  readonly #counts: number[] = [];
-  #doneCount = 0;
   /** Callbacks of `afterWaitingEvents`. */
   #yielded: (() => void)[] = [];
   /** Those that have waited for a pass of the runtime's loop, and need one more round. */
@@ -59,6 +59,7 @@ export class Reactor implements StreamHost {
   /** A slice is running, or will be. */
   #isAwake = false;
   #isInSlice = false;
+  #sliceMs = SLICE_MS;
   #isWaitingInBackground = false;
   #isWatchingRuntime = false;
   /** Whether the last round found events of the runtime's. */
@@ -112,22 +113,6 @@ export class Reactor implements StreamHost {
     this.calls.restore(this.#runtime.set, descriptor);
   }
 
-  later(done: Done, count: number): void {
-    const index = this.#doneCount++;
-    this.#done[index] = done;
-    this.#counts[index] = count;
-    if (index === 0 && !this.#isInSlice) queueMicrotask(this.#callDone);
-  }
-
-  readonly #callDone = (): void => {
-    for (let i = 0; i < this.#doneCount; i++) {
-      const done = this.#done[i]!;
-      this.#done[i] = undefined;
-      done(this.#counts[i]);
-    }
-    this.#doneCount = 0;
-  };
-
   /** Calls back after the reactor's and the runtime's waiting events have had their turn. */
   readonly afterWaitingEvents = (callback: () => void): void => {
     this.#yielded.push(callback);
@@ -148,18 +133,22 @@ export class Reactor implements StreamHost {
     runtime.beginSlice();
     this.#isInSlice = true;
     let nowMs = performance.now();
-    const endMs = nowMs + SLICE_MS;
+    const beginMs = nowMs;
+    this.#sliceMs = SATURATED_SLICE_MS;
     let mustReturn = runtime.hasWork;
     do {
       const yields = this.#yielded.length;
       const isDue = yields !== 0 || this.#passed.length !== 0;
       const mayWait = !mustReturn && !isDue && nowMs < this.#lingerUntilMs;
+      const startMs = nowMs;
       const hadEvents = this.#round(mayWait);
       if (isDue) this.#resume(this.#yielded.splice(0, yields));
       nowMs = performance.now();
-      if (hadEvents) this.#noteEvents(nowMs);
+      if (hadEvents) this.#noteEvents(nowMs, nowMs - startMs);
       mustReturn = this.#isRuntimeReady || runtime.hasWork;
-    } while (!mustReturn && nowMs < endMs && this.#isBusy(nowMs));
+    } while (
+      !mustReturn && nowMs < beginMs + this.#sliceMs && this.#isBusy(nowMs)
+    );
     this.#isInSlice = false;
     if (this.#isTimerSet) this.calls.setTimer(this.#timer, 0);
     this.#isTimerSet = false;
@@ -184,15 +173,18 @@ export class Reactor implements StreamHost {
       this.#passed.length !== 0;
   }
 
-  #noteEvents(nowMs: number): void {
+  #noteEvents(nowMs: number, roundMs: number): void {
     const fromMs = Math.max(this.#lingerUntilMs, nowMs - BURST_MS);
-    this.#lingerUntilMs = Math.min(fromMs + EVENT_CREDIT_MS, nowMs + LINGER_MS);
+    // Without that, rounds that are long because of the load would empty the bucket.
+    const creditMs = EVENT_CREDIT_MS + Math.max(0, roundMs - SLICE_MS);
+    this.#lingerUntilMs = Math.min(fromMs + creditMs, nowMs + LINGER_MS);
   }
 
   /** Waits once and handles the events; true if a stream had any. */
   #round(mayWait: boolean): boolean {
     const { calls, set } = this;
     let count = mayWait && this.#isTimerSet ? 0 : calls.wait(set, 0);
+    if (count === 0) this.#sliceMs = SLICE_MS;
     if (count === 0 && mayWait) {
       if (!this.#isTimerSet) calls.setTimer(this.#timer, SLICE_MS);
       this.#isTimerSet = true;
@@ -201,6 +193,7 @@ export class Reactor implements StreamHost {
     this.#isRuntimeReady = false;
     // A client is answered in the light of what other servers have sent before.
     const hadLinks = this.#dispatch(count, true);
+    if (hadLinks) this.#sliceMs = SLICE_MS;
     return this.#dispatch(count, false) || hadLinks;
   }
 
@@ -225,8 +218,8 @@ export class Reactor implements StreamHost {
   /** Runs everything that callbacks have left to be done at once. */
   #settle(): void {
     this.#runtime.runMicrotasks();
-    while (this.#doneCount !== 0) {
-      this.#callDone();
+    while (!this.outgoing.isEmpty) {
+      this.outgoing.finish();
       this.#runtime.runMicrotasks();
     }
   }

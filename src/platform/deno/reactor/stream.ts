@@ -16,8 +16,7 @@ import {
   EPOLLRDHUP,
   type SocketCalls,
 } from "../_socket_calls.ts";
-
-type Done = (count: number) => void;
+import type { Done, Outgoing, Sender } from "./outgoing.ts";
 
 /** The reactor, as its streams need it. */
 export interface StreamHost {
@@ -26,8 +25,7 @@ export interface StreamHost {
   readonly set: number;
   /** `receive` reads into this buffer, unless its reader offers another. */
   readonly input: Uint8Array;
-  /** Calls `done` soon, but not before the caller has returned. */
-  later(done: Done, count: number): void;
+  readonly outgoing: Outgoing;
   /** The stream is about to close its connection. */
   forget(descriptor: number): void;
 }
@@ -44,8 +42,10 @@ const WAITING_WRITE_BYTES = READ_BYTES_MAX;
 /** The peer's end is watched too: behind its last bytes, it causes no event of its own. */
 const READABLE = EPOLLIN | EPOLLRDHUP;
 
+const NO_BYTES = new Uint8Array();
+
 /** See the top of the file. At most one read and one write are pending. */
-export class ReactorStream extends ConnStream implements Stream {
+export class ReactorStream extends ConnStream implements Stream, Sender {
   /** Whether it is read through promises, as the links between servers are. */
   isLink = false;
   readonly #host: StreamHost;
@@ -57,6 +57,11 @@ export class ReactorStream extends ConnStream implements Stream {
   #mayHaveMore = false;
   #reader: ByteReader | undefined = undefined;
   #read: Read | undefined = undefined;
+  /** The arguments of a `send` that has not been tried; there is none without `#onSent`. */
+  #source: Uint8Array = NO_BYTES;
+  #sourceStart = 0;
+  #sourceCount = 0;
+  #onSent: Done | undefined = undefined;
   /** Callers that wait for room in the socket. */
   #writers: (() => void)[] | undefined = undefined;
   /** The kernel has reported an error or a hang-up: a call that fails does so for good. */
@@ -127,7 +132,7 @@ export class ReactorStream extends ConnStream implements Stream {
   }
 
   #tellEnd(reader: ByteReader): void {
-    this.#host.later(() => reader.take(this.#host.input, 0, 0), 0);
+    this.#host.outgoing.later(() => reader.take(this.#host.input, 0, 0), 0);
   }
 
   override read(bytes: Uint8Array): Promise<number> {
@@ -161,16 +166,34 @@ export class ReactorStream extends ConnStream implements Stream {
   // --------------------------------------------------------------- writing
 
   send(source: Uint8Array, start: number, count: number, done: Done): void {
-    const sent = this.#trySend(source, start, count);
-    if (sent >= 0) this.#host.later(done, sent);
+    this.#source = source;
+    this.#sourceStart = start;
+    this.#sourceCount = count;
+    this.#onSent = done;
+    this.#host.outgoing.add(this);
+  }
+
+  sendNow(): void {
+    const done = this.#onSent;
+    if (done === undefined) return;
+    const source = this.#source;
+    const count = this.#sourceCount;
+    this.#onSent = undefined;
+    this.#source = NO_BYTES;
+    // A view of WASM memory is detached if that has grown meanwhile, and the caller sends again.
+    const sent = source.length === 0
+      ? 0
+      : this.#trySend(source, this.#sourceStart, count);
+    if (sent >= 0) this.#host.outgoing.later(done, sent);
     else if (this.#hasEnded) {
       // The reader learns of the failure, as the end of the stream.
       this.close();
-      this.#host.later(done, count);
-    } else this.#whenWritable(() => this.#host.later(done, 0));
+      this.#host.outgoing.later(done, count);
+    } else this.#whenWritable(() => this.#host.outgoing.later(done, 0));
   }
 
   override async write(bytes: Uint8Array): Promise<number> {
+    this.sendNow();
     for (let rest = bytes;;) {
       const sent = this.#trySend(rest, 0, rest.length);
       if (sent >= 0) return sent;
@@ -202,6 +225,7 @@ export class ReactorStream extends ConnStream implements Stream {
   }
 
   override close(): void {
+    this.sendNow();
     if (this.#isClosed) return;
     this.#isClosed = this.#hasEnded = true;
     this.#watch(0);
