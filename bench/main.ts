@@ -43,7 +43,7 @@ function listSuites(): string {
       seconds === undefined ? `${rounds}` : `${rounds} of ${seconds} s`,
       summary,
     ]),
-    ["ycsb", "", "YCSB's core workloads, failover, migration and replica lag"],
+    ["ycsb", "", "YCSB, failover, migration and replica lag; runs alone"],
   ]);
 }
 
@@ -89,14 +89,14 @@ function print(name: string, rows: readonly Row[]): void {
 async function runSuites(names: string[], options: Options): Promise<void> {
   const suites = chooseSuites(SUITES, DEFAULT_SUITES, names, options);
   if (options.list) {
-    for (const { suite, cases } of plansOf(suites, options, [])) {
+    for (const { suite, cases } of await plansOf(suites, options, [])) {
       console.log(`${suite.name}:\n  ${cases.map((c) => c.name).join("\n  ")}`);
     }
     return;
   }
   if (UNSUPPORTED !== undefined) throw new Error(UNSUPPORTED);
   if (options.prepared) console.error("Requests are always prepared.");
-  const plans = plansOf(suites, options, findPrograms(options));
+  const plans = await plansOf(suites, options, findPrograms(options));
   const deviations = [...new Set(plans.flatMap((plan) => plan.deviations))];
   if (options.write && deviations.length > 0) {
     throw new Error(`cannot publish a run with ${deviations.join(", ")}`);
@@ -114,7 +114,9 @@ async function runSuites(names: string[], options: Options): Promise<void> {
       if (options.save !== undefined) await saveRows(options.save, [row]);
     });
     print(plan.suite.name, rows.slice(first));
-    if (shouldPublish && rows.length > first) await publishRows(rows);
+    if (shouldPublish && rows.length > first) {
+      await publishRows(rows.slice(first));
+    }
   }
   const verdicts = verdictsOf(rows);
   if (verdicts.length > 0) {
@@ -123,6 +125,10 @@ async function runSuites(names: string[], options: Options): Promise<void> {
 }
 
 async function main(args: readonly string[]): Promise<void> {
+  if (args[0] === "ycsb") {
+    const { runYcsb } = await import("./ycsb/command.ts");
+    return await runYcsb(args.slice(1), fail);
+  }
   const { suites, options } = parseOptions(args);
   if (options.help) return console.log(USAGE);
   if (options.list && suites.length === 0) return console.log(listSuites());

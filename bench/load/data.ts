@@ -4,7 +4,7 @@ import { Load, type LoadResult } from "./load.ts";
 import type { Command } from "./resp.ts";
 import { Generator } from "./generator.ts";
 import { Mix } from "./template.ts";
-import type { Variable, Variables } from "./traffic.ts";
+import type { Operation, Variable, Variables } from "./traffic.ts";
 
 /** The limits of one pipeline while loading. */
 const PIPELINE_MAX = 256;
@@ -12,13 +12,14 @@ const PIPELINE_BYTES = 64 * 1024;
 const CONNECTIONS = 3;
 
 /** An operation that is repeated to store data. */
-export interface Fill {
-  readonly send: string;
+export interface Fill extends Pick<Operation, "send" | "replies"> {
   readonly variables: Variables;
   /** It is sent for each combination of these variables; the last changes fastest. */
   readonly each?: readonly string[];
-  /** Without `each`, how often it is sent. */
+  /** How often it is sent, if not once for each combination. */
   readonly times?: number;
+  /** Whether the server must get the operations in order, over one connection. */
+  readonly isOrdered?: boolean;
 }
 
 /** The steps that create a data set, in order. */
@@ -46,10 +47,10 @@ export function fill(port: number, step: Fill): LoadResult {
     variables[name] = { ...variables[name], repeats };
     repeats *= variables[name].count;
   }
-  const operations = [{ send: step.send }];
+  const operations = [{ send: step.send, replies: step.replies }];
   const { bytesMax } = new Mix(operations, variables);
   using load = new Load([{ port }], { variables, operations }, {
-    connections: CONNECTIONS,
+    connections: step.isOrdered ? 1 : CONNECTIONS,
     pipeline: Math.min(PIPELINE_MAX, Math.ceil(PIPELINE_BYTES / bytesMax)),
   });
   return load.run({ operations: step.times ?? repeats });

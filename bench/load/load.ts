@@ -52,6 +52,7 @@ export class Load implements Deliveries {
   #intervalMs = 0.5;
   #nextDueMs = 0.5;
   #maxMs = 0.5;
+  #isClosedLoop = true;
   #latencies = new Histogram();
   #onRoundTrip: Hooks["onRoundTrip"];
 
@@ -94,6 +95,7 @@ export class Load implements Deliveries {
     this.#begunMax = begunBefore + operations;
     this.#endMs = startMs + seconds * 1000;
     this.#intervalMs = perSecond ? this.#pipeline * 1000 / perSecond : 0;
+    this.#isClosedLoop = limits.isClosedLoop ?? perSecond === undefined;
     this.#maxMs = 0;
     this.#latencies = new Histogram();
     this.#onRoundTrip = onRoundTrip;
@@ -154,7 +156,8 @@ export class Load implements Deliveries {
       if (sentMs < this.#nextDueMs) return;
       const sender = this.#idle.shift()!;
       sender.sentMs = sentMs;
-      sender.dueMs = this.#intervalMs > 0 ? this.#nextDueMs : sentMs;
+      if (this.#isClosedLoop) this.#nextDueMs = sentMs;
+      sender.dueMs = this.#nextDueMs;
       this.#send(sender);
     }
   }

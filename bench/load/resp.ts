@@ -13,6 +13,8 @@ const BULK = 0x24;
 const ARRAY = 0x2a;
 const MINUS = 0x2d;
 const ZERO = 0x30;
+/** The value of a digit. It is never negative, so a corrupt size cannot lead backwards. */
+const DIGIT_MASK = 0x0f;
 const LINE_END_BYTES = 2;
 const BYTES_SHOWN = 200;
 
@@ -58,7 +60,7 @@ export class Reply {
       else if (at < length && bytes[at] === MINUS) hasNull = true;
       else {
         for (; at < length && bytes[at] !== CR; at++) {
-          size = size * 10 + bytes[at] - ZERO;
+          size = size * 10 + (bytes[at] & DIGIT_MASK);
         }
         if (type === BULK) size += LINE_END_BYTES;
       }

@@ -79,7 +79,7 @@ export class Sender implements Receiver {
     if (reply.hasNull && !template.mayMiss) {
       throw reply.unexpected(template.text);
     }
-    if (++this.#replies < template.commands) return;
+    if (++this.#replies < template.replies) return;
     if (reply.hasNull) this.#onMiss(template);
     else if (!reply.startsWith(template.expected)) {
       throw reply.unexpected(template.text);

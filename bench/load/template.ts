@@ -61,7 +61,7 @@ class Source {
 export class Template {
   readonly text: string;
   readonly bytes: Bytes;
-  readonly commands: number;
+  readonly replies: number;
   /** The beginning of the last reply. */
   readonly expected: Bytes;
   readonly mayMiss: boolean;
@@ -83,7 +83,7 @@ export class Template {
     }
     this.text = send;
     this.bytes = bytesOf(operation.isInline ? `${send}\r\n` : resp);
-    this.commands = commands.length;
+    this.replies = operation.replies ?? commands.length;
     this.expected = bytesOf(expect.length > 1 ? `${expect}\r\n` : expect);
     this.onMiss = onMiss && new Template(onMiss, names, sources);
     this.mayMiss = mayMiss || onMiss !== undefined;

@@ -30,6 +30,8 @@ export interface Operation {
   readonly send: string;
   /** Whether it is one command without variables, sent as a line of text. */
   readonly isInline?: boolean;
+  /** The number of replies, if not every command has one. */
+  readonly replies?: number;
   /** Its weight in the mix; 1 by default. */
   readonly share?: number;
   /** The first line of the last reply, such as `+OK` or `*20`, or only its type. */
@@ -86,4 +88,6 @@ export interface Limits {
   readonly operations?: number;
   /** A fixed rate. Latency then counts from when an operation was due (an open loop). */
   readonly perSecond?: number;
+  /** Makes that rate a limit instead: a late operation is due when it is sent. */
+  readonly isClosedLoop?: boolean;
 }

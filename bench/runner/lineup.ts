@@ -11,11 +11,13 @@ import {
 } from "../servers/programs.ts";
 import { Server } from "../servers/server.ts";
 import type { Options } from "./options.ts";
-import type { Side } from "./results.ts";
+import type { Figures, Side } from "./results.ts";
 import type { Run } from "./suite.ts";
 
 /** The running servers of one side. */
 export interface Deployment extends Side {
+  /** Whether it has no JIT compiler, and so needs little warm-up. */
+  readonly isNative?: boolean;
   /** The CPU time of all counts. The first is set up, and gets the load by default. */
   readonly servers: readonly Server[];
   readonly targets?: readonly Target[];
@@ -23,8 +25,8 @@ export interface Deployment extends Side {
   readonly adapt?: (traffic: Traffic) => Traffic;
   /** Runs before each round, outside the measurement. */
   readonly beforeRound?: () => void | Promise<void>;
-  /** Waits for the background work that a round leaves behind, which counts as CPU time. */
-  readonly afterRound?: () => Promise<void>;
+  /** Waits for background work, which counts as CPU time. It may return further figures. */
+  readonly afterRound?: () => Promise<Figures | void>;
 }
 
 /** Starts all sides of a workload; `stack` stops them. */
@@ -37,20 +39,27 @@ function argsOf(text: string | undefined): string[] {
   return text?.split(" ").filter((word) => word !== "") ?? [];
 }
 
-function findPeers({ peers, reference, valkey }: Options): Program[] {
+function findPeers(
+  { peers, reference, valkey, modules = [] }: Options,
+): Program[] {
   const unknown = peers?.find((name) => !/^(redis|valkey|none)$/.test(name));
   if (unknown !== undefined) {
     throw new RangeError(`--peers: ${unknown} is not redis, valkey or none`);
   }
-  const found: (Program | undefined)[] = [];
-  if (peers?.includes("redis") ?? true) {
-    found.push(requireProgram("reference", reference ?? latestBinary("redis")));
-  }
-  if (peers?.includes("valkey") ?? (valkey !== undefined)) {
-    found.push(requireProgram("valkey", valkey ?? latestBinary("valkey")));
-  } else if (peers === undefined) {
-    found.push(findProgram(latestBinary("valkey")));
-  }
+  // A peer that nobody has asked for is left out if it is not installed.
+  const find = (
+    name: "redis" | "valkey",
+    option: string,
+    path?: string,
+  ): Program | undefined => {
+    if (peers !== undefined && !peers.includes(name)) return undefined;
+    return peers === undefined && path === undefined
+      ? findProgram(latestBinary(name))
+      : requireProgram(option, path ?? latestBinary(name));
+  };
+  const redis = find("redis", "reference", reference);
+  const args = modules.flatMap((path) => ["--loadmodule", path]);
+  const found = [redis && { ...redis, args }, find("valkey", "valkey", valkey)];
   return found.filter((program) => program !== undefined).map((program) =>
     program.isPeer
       ? program
@@ -78,20 +87,35 @@ export function findPrograms(options: Options): Program[] {
   return [...programs, ...peers];
 }
 
-/** One server for each program, started with these options. */
+/** One server for each program. */
 export async function startEach(
   programs: readonly Program[],
   stack: AsyncDisposableStack,
-  options: readonly string[] = [],
 ): Promise<Deployment[]> {
   const deployments: Deployment[] = [];
   for (const program of programs) {
-    const server = stack.use(await ServerProcess.start(program, options));
-    const { title, isPeer } = program;
-    deployments.push({ title, isPeer, servers: [server] });
+    const server = stack.use(await ServerProcess.start(program));
+    const { title, isPeer, kind } = program;
+    deployments.push({
+      title,
+      isPeer,
+      isNative: kind !== "aikv",
+      servers: [server],
+    });
   }
   return deployments;
 }
+
+/** The programs that have the commands of Redis's modules: AiKv, and Redis with `--modules`. */
+export function withModules({ options, programs }: Run): Program[] {
+  return programs.filter(({ kind }) =>
+    kind === "aikv" || (kind === "redis" && options.modules !== undefined)
+  );
+}
+
+/** One server for each of those. */
+export const WITH_MODULES: Lineup = (run, stack) =>
+  startEach(withModules(run), stack);
 
 /** The server on a port. Workloads delete and evict keys, so it must not have any. */
 async function attach(port: number, mayFlush: boolean): Promise<Deployment> {

@@ -40,7 +40,10 @@ const OPTIONS = {
   "expire-keys": ["N", "latency: keys that expire at once (500000)"],
   "save-keys": ["N", "persistence: keys in the snapshot (1000000)"],
   "kvrocks": ["PATH", "lsm: Kvrocks (kvrocks, if it is installed)"],
-  "modules": ["NAMES", "filters, time-series: the modules that Redis loads"],
+  "modules": [
+    "NAMES",
+    "commands, json, filters, time-series: modules for Redis",
+  ],
   "python": ["PATH", "search-vectors: an interpreter with hnswlib and numpy"],
   "lucene": ["PATH", "search-text: the class path of Lucene 8"],
   "keep": ["PATH", "search-*: a directory that keeps the indexes between runs"],

@@ -7,19 +7,17 @@ import type { Case, Run, Suite } from "./suite.ts";
 const QUICK_SECONDS = 0.5;
 const QUICK_SCALE = 0.1;
 
-/** The options of all suites that leave a run fit for publication. */
-const NEUTRAL: readonly OptionName[] = [
-  ...["list", "only", "workloads", "rounds", "server", "reference"] as const,
-  ...["valkey", "save", "write", "no-write"] as const,
-];
 const GENERAL: readonly OptionName[] = [
-  ...NEUTRAL,
-  ...["quick", "server-args", "baseline", "baseline-args", "peers"] as const,
+  ...["list", "only", "workloads", "rounds", "quick", "server"] as const,
+  ...["server-args", "save", "write", "no-write"] as const,
 ];
-/** The options of some suites that do so. */
-const ALSO_NEUTRAL: readonly OptionName[] = [
-  ...["seconds", "pipelines", "tests", "prepared", "kvrocks"] as const,
-  ...["modules", "python", "lucene", "keep"] as const,
+const BASELINE: readonly OptionName[] = ["baseline", "baseline-args"];
+const PEERS: readonly OptionName[] = ["peers", "reference", "valkey"];
+/** The options that leave a run fit for publication. */
+const NEUTRAL: readonly OptionName[] = [
+  ...["only", "workloads", "tests", "pipelines", "rounds", "seconds"] as const,
+  ...["server", "reference", "valkey", "kvrocks", "modules", "python"] as const,
+  ...["lucene", "keep", "prepared", "save", "write", "no-write"] as const,
 ];
 const PUBLISHED_PEERS = /^Redis 8\.8\.\d+,Valkey 9\.1\.\d+$/;
 
@@ -36,6 +34,15 @@ function namesOf(options: Options): OptionName[] {
   return Object.keys(options) as OptionName[];
 }
 
+function optionsOf({ takes, runs }: Suite): OptionName[] {
+  return [
+    ...GENERAL,
+    ...takes,
+    ...runs === "one build" ? [] : BASELINE,
+    ...runs === undefined ? PEERS : [],
+  ];
+}
+
 /**
  * The named suites. Without names they are the default ones, or else the suites that
  * alone take one of the options.
@@ -49,7 +56,7 @@ export function chooseSuites(
 ): readonly Suite[] {
   const unread = (suites: readonly Suite[]): OptionName[] =>
     namesOf(options).filter((name) =>
-      !GENERAL.includes(name) && !suites.some((s) => s.takes.includes(name))
+      !suites.some((suite) => optionsOf(suite).includes(name))
     );
   const named = [...new Set(names)].map((name) => {
     const suite = all.find((each) => each.name === name);
@@ -107,33 +114,33 @@ function isNamed({ name, aliases = [] }: Case, wanted: string): boolean {
 }
 
 /** @throws {RangeError} if a named workload is in none of the suites */
-export function plansOf(
+export async function plansOf(
   suites: readonly Suite[],
   options: Options,
   programs: readonly Program[],
-): Plan[] {
+): Promise<Plan[]> {
   const peers = programs.filter(({ isPeer }) => isPeer).map((p) => p.title);
-  const changes = [
-    ...namesOf(options)
-      .filter((name) => ![...NEUTRAL, ...ALSO_NEUTRAL].includes(name))
-      .map((name) => `--${name}`),
-    ...PUBLISHED_PEERS.test(peers.join())
+  const changes = (suite: Suite): string[] => [
+    ...namesOf(options).filter((name) => !NEUTRAL.includes(name)).map((name) =>
+      `--${name}`
+    ),
+    ...suite.runs !== undefined || PUBLISHED_PEERS.test(peers.join())
       ? []
       : ["other peers than Redis 8.8 and Valkey 9.1"],
   ];
-  const plans = suites.map((suite): Plan => {
+  const plans = await Promise.all(suites.map(async (suite): Promise<Plan> => {
     const run = runOf(suite, options, programs);
     const wanted = options.workloads ??
       (suite.takes.includes("tests") ? options.tests : undefined);
-    const cases = suite.cases(run)
+    const cases = (await suite.cases(run))
       .map((one, position) => ({ ...one, position }))
       .filter((one) =>
         wanted?.some((name) => isNamed(one, name)) ??
           (options.list || !one.isOptional)
       );
-    const deviations = [...shortfalls(suite, run), ...changes];
+    const deviations = [...shortfalls(suite, run), ...changes(suite)];
     return { suite, run, cases, deviations };
-  });
+  }));
   for (const name of options.workloads ?? options.tests ?? []) {
     if (plans.some(({ cases }) => cases.some((one) => isNamed(one, name)))) {
       continue;

@@ -1,6 +1,6 @@
 /** The settings of a server under a workload, and the clients that run beside the load. */
 
-import { type Generator } from "../load/generator.ts";
+import type { Generator } from "../load/generator.ts";
 import { type Command, encode, type Reply } from "../load/resp.ts";
 import type { Server } from "../servers/server.ts";
 
@@ -20,6 +20,14 @@ export interface Profile {
   readonly hasExpirySubscriber?: boolean;
   /** Whether one client sends `INFO ALL` every second, as a metrics exporter does. */
   readonly hasScraper?: boolean;
+}
+
+/** The part of a profile that decides which keys a server keeps. */
+export function memoryLimitOf({ config = {} }: Profile): Profile {
+  const entries = Object.entries(config).filter(([name]) =>
+    name.startsWith("maxmemory")
+  );
+  return { config: Object.fromEntries(entries) };
 }
 
 /**

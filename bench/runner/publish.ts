@@ -1,6 +1,7 @@
 /**
- * Renders the published results into the documentation. Each suite has a block of its own
- * in `performance.md`, which stays as it is until that suite has results.
+ * Renders the published results into the documentation. A suite's block in
+ * `performance.md` stays as it is until the suite has results. Suites without a block of
+ * their own share the block `others`.
  */
 
 import { join } from "node:path";
@@ -23,16 +24,20 @@ const DEPTHS = [
   [1, "without pipelining"],
 ] as const;
 
+function beginMarker(name: string): string {
+  return `<!-- bench:begin ${name} -->`;
+}
+
 /**
  * The document with another text in the named block.
  * @throws {Error} if it lacks the block
  */
-export function withBlock(
+function withBlock(
   document: string,
   name: string,
   text: string,
 ): string {
-  const marker = `<!-- bench:begin ${name} -->`;
+  const marker = beginMarker(name);
   const begin = document.indexOf(marker);
   const end = document.indexOf(END_MARKER, begin);
   if (begin < 0 || end < 0) throw new Error(`there is no block for ${name}`);
@@ -41,7 +46,7 @@ export function withBlock(
 }
 
 /** @throws {Error} unless every row comes from a run that can be published */
-export function checkPublishable(
+function checkPublishable(
   suites: readonly Suite[],
   rows: readonly Pick<Row, "suite" | "rounds" | "seconds" | "deviations">[],
 ): void {
@@ -130,12 +135,13 @@ function targetsOf(rows: readonly Row[]): string {
 }
 
 /** The new contents of the documents and the chart, by path. */
-export function render(
+function render(
   rows: readonly Row[],
   documents: { page: string; readme: string },
 ): Record<string, string> {
   let page = withBlock(documents.page, "targets", targetsOf(rows));
   const files: Record<string, string> = {};
+  const others: string[] = [];
   for (const [suite, some] of Map.groupBy(rows, ({ suite }) => suite)) {
     let text = some[0].group ? groupTableOf(some) : tablesOf(some);
     if (suite === "applications") {
@@ -147,9 +153,10 @@ export function render(
         headlineOf(rows),
       );
     }
-    page = withBlock(page, suite, text);
+    if (page.includes(beginMarker(suite))) page = withBlock(page, suite, text);
+    else others.push(`### The suite \`${suite}\`\n\n${text}`);
   }
-  return { ...files, [PAGE]: page };
+  return { ...files, [PAGE]: withBlock(page, "others", others.join("\n\n")) };
 }
 
 /** Merges rows into the published results of the checkout at `root`, and renders those. */

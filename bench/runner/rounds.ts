@@ -16,7 +16,7 @@ export type RowFigures = Readonly<Record<string, Figures>>;
 export async function alternate<T extends Side>(
   sides: readonly T[],
   rounds: number,
-  measure: (side: T) => Promise<RowFigures>,
+  measure: (side: T) => RowFigures | Promise<RowFigures>,
 ): Promise<Measured[]> {
   const rows = new Map<string, Map<T, Record<string, number[]>>>();
   for (let round = 0; round < rounds; round++) {

@@ -18,8 +18,10 @@ export interface Suite {
   readonly seconds?: number;
   /** The options that it reads, besides those that all suites do. */
   readonly takes: readonly OptionName[];
+  /** The servers that it runs: by default all, or only AiKv and the baseline, or only AiKv. */
+  readonly runs?: "builds" | "one build";
   /** Lists its workloads. Nothing is started before one is measured. */
-  cases(run: Run): Case[];
+  cases(run: Run): Case[] | Promise<Case[]>;
 }
 
 /** One workload of a suite. */

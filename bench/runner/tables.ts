@@ -26,7 +26,7 @@ const HEADINGS: Readonly<Record<string, string>> = {
 };
 
 /** A ratio with its range. */
-export function ratioText({ value, low, high }: Ratio): string {
+function ratioText({ value, low, high }: Ratio): string {
   const range = low === high ? "" : ` (${low.toFixed(2)}–${high.toFixed(2)})`;
   return `${value.toFixed(2)}${range}`;
 }
@@ -62,8 +62,12 @@ export function progressLine(row: Measured): string {
     .filter((part) => part !== "").join("; ");
 }
 
-function caption({ sides, rounds, seconds, machine }: Row): string {
-  const length = seconds === undefined ? "" : ` of ${seconds} s`;
+function caption(row: Row): string {
+  const { sides, seconds, machine } = row;
+  const rounds = Object.values(sides[0].figures)[0].length;
+  const isTimed = seconds !== undefined &&
+    /^(perSecond|cpuUs)$/.test(figuresOf(row)[0]);
+  const length = isTimed ? ` of ${seconds} s` : "";
   const method = rounds === 1
     ? `One round${length}`
     : `Medians of ${rounds} rounds${length}`;
@@ -116,5 +120,8 @@ export function groupTableOf(rows: readonly Row[]): string {
     `${ratiosOf(some).filter((ratio) => ratio < 1).length} of ${some.length}`,
   ]);
   const head = ["group", "geometric mean", "lowest", "forms below 1.0"];
-  return `${caption(compared[0])}\n\n${markdownTable([head, ...lines])}`;
+  const widest = compared.reduce((a, b) =>
+    b.sides.length > a.sides.length ? b : a
+  );
+  return `${caption(widest)}\n\n${markdownTable([head, ...lines])}`;
 }

@@ -4,13 +4,18 @@ import { onSeparateCores } from "../load/affinity.ts";
 import { type Data, loadData } from "../load/data.ts";
 import { cpuUsOf } from "../load/libc.ts";
 import { Load, type LoadResult } from "../load/load.ts";
-import { type Command, wordsOf } from "../load/resp.ts";
+import type { Command } from "../load/resp.ts";
 import type { Clients, Limits, Traffic } from "../load/traffic.ts";
 import { until } from "../servers/client.ts";
 import type { Server } from "../servers/server.ts";
 import { type Deployment, type Lineup, STANDALONE } from "./lineup.ts";
 import type { OptionName } from "./options.ts";
-import { applyProfile, Bystanders, type Profile } from "./profile.ts";
+import {
+  applyProfile,
+  Bystanders,
+  memoryLimitOf,
+  type Profile,
+} from "./profile.ts";
 import type { Figures, Measured } from "./results.ts";
 import { alternate, naming } from "./rounds.ts";
 import { sum } from "./statistics.ts";
@@ -23,7 +28,7 @@ const NATIVE_WARM_UP_SHARE = 0.2;
 const SETTLE_SECONDS_MAX = 300;
 
 /** The options of every suite of such workloads. */
-export const WORKLOAD_OPTIONS: readonly OptionName[] = [
+const WORKLOAD_OPTIONS: readonly OptionName[] = [
   "seconds",
   "warm-up",
   "scale",
@@ -46,7 +51,7 @@ export interface Workload extends Traffic, Pick<Case, "name" | "isOptional"> {
   /** A counter of `INFO` that must rise in every round. */
   readonly raises?: string;
   /** Is sent after each round, so that nothing grows or continues into the next. */
-  readonly reset?: Command;
+  readonly reset?: Data;
 }
 
 /** The servers of the current workload, which stay for the next if that can use them. */
@@ -149,9 +154,9 @@ async function round(
   await deployment.beforeRound?.();
   const result = await send(deployment, workload, clients, limits, isMeasured);
   await untilSettled(servers[0]);
-  await deployment.afterRound?.();
+  const more = await deployment.afterRound?.() ?? {};
   const cpuUs = sum(servers.map((server) => server.cpuUs())) - result.startUs;
-  if (workload.reset) await servers[0].call(...wordsOf(workload.reset));
+  loadData(servers[0].port, workload.reset ?? []);
   const { operations, seconds, p50Ms, p99Ms, p999Ms } = result;
   const isCache = workload.operations.some(({ onMiss }) => onMiss);
   return {
@@ -161,6 +166,7 @@ async function round(
     p50Ms,
     p99Ms,
     p999Ms,
+    ...more,
     ...isCache ? { "hits, %": 100 - 100 * result.misses / operations } : {},
   };
 }
@@ -175,9 +181,8 @@ async function measureRow(
   const perSecond = options.rate;
   const warmUp = options["warm-up"] ?? Math.min(WARM_UP_SECONDS, 4 * seconds);
   for (const side of sides) {
-    const isNative = /^(Redis|Valkey)/.test(side.title);
     // Two runs, because V8 drops some optimized code when connections first close.
-    const length = warmUp / 2 * (isNative ? NATIVE_WARM_UP_SHARE : 1);
+    const length = warmUp / 2 * (side.isNative ? NATIVE_WARM_UP_SHARE : 1);
     const limits = { seconds: length, perSecond };
     const run = () => round(side, workload, clientsOf(side), limits, false);
     await naming(side, () => run().then(run));
@@ -203,8 +208,14 @@ async function* measure(
     const [server] = side.servers;
     await naming(side, async () => {
       const { profile = {} } = workload;
+      // Several sides may share one deployment.
+      const isFirst = side === sides.find(({ servers }) =>
+        servers[0] === server
+      );
+      // The rest of the profile would only make loading slower.
+      await applyProfile(server, memoryLimitOf(profile), stack);
+      if (!hasData && isFirst) loadData(server.port, workload.data);
       handshakes.set(side, await applyProfile(server, profile, stack));
-      if (!hasData) loadData(server.port, workload.data);
       await untilSettled(server);
       await side.afterRound?.();
     });
@@ -223,7 +234,7 @@ async function* measure(
 }
 
 /** The cases of some workloads. */
-export function casesOf(run: Run, workloads: readonly Workload[]): Case[] {
+function casesOf(run: Run, workloads: readonly Workload[]): Case[] {
   const stage = new Stage(run);
   return workloads.map((workload) => ({
     name: workload.name,
@@ -238,8 +249,10 @@ export function workloadSuite(
   summary: string,
   takes: readonly OptionName[],
   workloadsOf: (run: Run) => readonly Workload[],
+  runs?: Suite["runs"],
 ): Suite {
   return {
+    runs,
     name,
     summary,
     rounds: ROUNDS,

@@ -42,6 +42,12 @@ export class Server {
     );
   }
 
+  /** @throws {Error} unless the server holds so many keys */
+  async expectKeys(count: number): Promise<void> {
+    const size = Number(await this.call("DBSIZE"));
+    if (size !== count) throw new Error(`${size} keys instead of ${count}`);
+  }
+
   /** The resident memory of the process: now, at its peak, or the part that no file backs. */
   residentBytes(field: "VmRSS" | "VmHWM" | "RssAnon" = "VmRSS"): number {
     const status = Deno.readTextFileSync(`/proc/${this.pid}/status`);

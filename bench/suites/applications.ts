@@ -130,7 +130,7 @@ function rateLimiter(run: Run): Application {
     ],
     raises: "expired_keys",
     // The remaining keys would expire during the next server's round.
-    reset: "FLUSHALL",
+    reset: ["FLUSHALL"],
   };
 }
 

@@ -2,9 +2,33 @@
 
 import type { Suite } from "../runner/suite.ts";
 import { APPLICATIONS } from "./applications.ts";
+import { BULLMQ } from "./bullmq.ts";
+import { CAPACITY } from "./capacity.ts";
+import { FORWARDING, REPLICATION } from "./cluster.ts";
+import { COMMANDS } from "./commands/mod.ts";
+import { FILTERS } from "./filters.ts";
+import { JSON_SUITE } from "./json.ts";
+import { LATENCY } from "./latency.ts";
+import { LSM } from "./lsm.ts";
+import { LSM_SCALE } from "./lsm_scale.ts";
+import { MEMBERS, MEMORY } from "./memory.ts";
+import { BACKUP, PERSISTENCE } from "./persistence.ts";
+import { DEFRAG, RELEASE } from "./release.ts";
+import { SCRIPTS } from "./scripts.ts";
+import { SEARCH_TEXT, SEARCH_VECTORS, SEARCH_WRITES } from "./search/mod.ts";
 import { SETTINGS } from "./settings.ts";
+import { FOOTPRINT, STARTUP } from "./startup.ts";
+import { THROUGHPUT } from "./throughput.ts";
+import { TIME_SERIES } from "./time_series.ts";
 
 /** The suites that run when none is named. */
 export const DEFAULT_SUITES: readonly Suite[] = [APPLICATIONS, SETTINGS];
 
-export const SUITES: readonly Suite[] = [...DEFAULT_SUITES];
+export const SUITES: readonly Suite[] = [
+  ...DEFAULT_SUITES,
+  ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY],
+  ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY],
+  ...[PERSISTENCE, BACKUP, LSM, LSM_SCALE, REPLICATION, FORWARDING],
+  ...[JSON_SUITE, FILTERS, TIME_SERIES],
+  ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_WRITES],
+];

@@ -1,11 +1,12 @@
 /** Runs the load phase and all workloads on several servers, in alternating rounds. */
 
-import process from "node:process";
-import { cpuUsOf, fillPageCache, untilIdle } from "../_disk_servers.ts";
-import type { BenchServer } from "../_process.ts";
-import { inTurn } from "../_rounds.ts";
-import { formatRate, median } from "../_statistics.ts";
-import { Generator, type RunResult } from "./generator.ts";
+import { cpuUsOf } from "../load/libc.ts";
+import { rate } from "../runner/format.ts";
+import { inTurn } from "../runner/rounds.ts";
+import { median, sum } from "../runner/statistics.ts";
+import { fillPageCache } from "../servers/disk.ts";
+import type { ServerProcess } from "../servers/process.ts";
+import { Driver, type RunResult } from "./driver.ts";
 import {
   type Comparison,
   LOAD_ROW,
@@ -31,20 +32,11 @@ const SEQUENCE: readonly (readonly [string, Workload, pipeline: number])[] = [
 const FIRST_WARM_UP_ROUNDS = 4;
 
 /** One server, or the nodes of one cluster. */
-export type Nodes = readonly BenchServer[];
-
-function ownCpuUs(): number {
-  const { user, system } = process.cpuUsage();
-  return user + system;
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}
+export type Nodes = readonly ServerProcess[];
 
 /** One side of a comparison, and its rounds of the current workload. */
 class Side {
-  readonly #generator: Generator;
+  readonly #driver: Driver;
   readonly #isOnDisk: boolean;
   #rounds: RunResult[] = [];
   #failures = { errors: 0, misses: 0, wrong: 0 };
@@ -52,7 +44,7 @@ class Side {
   #generatorUs = 0;
 
   constructor(readonly nodes: Nodes, { records, maxmemoryMib }: Plan) {
-    this.#generator = new Generator(nodes.map(({ port }) => port), records);
+    this.#driver = new Driver(nodes.map(({ port }) => port), records);
     this.#isOnDisk = maxmemoryMib !== undefined;
   }
 
@@ -60,14 +52,14 @@ class Side {
   startMeasuring(): void {
     this.#rounds = [];
     this.#generatorUs = 0;
-    this.#cpuBeforeUs = this.nodes.map(cpuUsOf);
+    this.#cpuBeforeUs = this.nodes.map((node) => node.cpuUs());
   }
 
   /** Runs one round, and waits for the compactions that it leaves behind. */
-  async round(run: (generator: Generator) => RunResult): Promise<void> {
-    const beforeUs = ownCpuUs();
-    const result = run(this.#generator);
-    this.#generatorUs += ownCpuUs() - beforeUs;
+  async round(run: (driver: Driver) => RunResult): Promise<void> {
+    const beforeUs = cpuUsOf(Deno.pid);
+    const result = run(this.#driver);
+    this.#generatorUs += cpuUsOf(Deno.pid) - beforeUs;
     this.#rounds.push(result);
     this.#failures.errors += result.outcomes.error;
     this.#failures.misses += result.outcomes.miss;
@@ -76,7 +68,9 @@ class Side {
       const reply = JSON.stringify(result.firstFailure);
       console.error(`${this.nodes[0].label} answered ${reply}`);
     }
-    if (this.#isOnDisk) await Promise.all(this.nodes.map(untilIdle));
+    if (this.#isOnDisk) {
+      await Promise.all(this.nodes.map((node) => node.untilIdle()));
+    }
   }
 
   /**
@@ -87,7 +81,7 @@ class Side {
     const rounds = this.#rounds;
     const operations = sum(rounds.map(({ outcomes }) => outcomes.ok));
     const cpuUs = this.nodes
-      .map((node, index) => cpuUsOf(node) - this.#cpuBeforeUs[index]);
+      .map((node, index) => node.cpuUs() - this.#cpuBeforeUs[index]);
     const failures = this.#failures;
     this.#failures = { errors: 0, misses: 0, wrong: 0 };
     return {
@@ -113,7 +107,7 @@ export async function compare(
   const finishRow = (name: string): void => {
     rows[name] = sides.map((side) => side.finish());
     const cells = rows[name].map(({ perSecond, cpuUs }, index) =>
-      `${titles[index]} ${formatRate(perSecond)}/s at ${cpuUs.toFixed(1)} µs`
+      `${titles[index]} ${rate(perSecond)}/s at ${cpuUs.toFixed(1)} µs`
     );
     console.log(`  ${name}: ${cells.join("; ")}`);
   };
@@ -123,8 +117,8 @@ export async function compare(
   }
   finishRow(LOAD_ROW);
   for (const [name, workload, pipeline] of SEQUENCE) {
-    const run = (generator: Generator): RunResult =>
-      generator.run(workload, { connections, pipeline }, seconds);
+    const run = (driver: Driver): RunResult =>
+      driver.run(workload, { connections, pipeline }, seconds);
     for (const side of sides) {
       if (maxmemoryMib !== undefined) fillPageCache(side.nodes[0].directory);
       const warmUps = name === SEQUENCE[0][0] ? FIRST_WARM_UP_ROUNDS : 1;
@@ -137,7 +131,7 @@ export async function compare(
     finishRow(name);
   }
   const peakMib = servers.map((nodes) =>
-    sum(nodes.map((node) => node.residentPeakBytes())) / 2 ** 20
+    sum(nodes.map((node) => node.takePeakMib()))
   );
   return { plan, titles, peakMib, rows };
 }

@@ -1,6 +1,7 @@
 /** The files of a report: `ycsb.md`, and the saved results and charts in `ycsb` beside it. */
 
 import { join } from "node:path";
+import { formatFiles } from "../runner/publish.ts";
 import { chartOf } from "./chart.ts";
 import { pageOf, ROW_NAMES } from "./page.ts";
 import { COMPARISONS, type Results } from "./results.ts";
@@ -58,8 +59,5 @@ export async function writeReport(
       await write(`ycsb/${name}.svg`, chartOf(saved[name], ROW_NAMES));
     }
   }
-  const { success, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["fmt", "--quiet", "--no-config", ...paths],
-  }).output();
-  if (!success) throw new Error(new TextDecoder().decode(stderr));
+  await formatFiles(paths);
 }

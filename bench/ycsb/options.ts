@@ -3,7 +3,7 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { latestBinary } from "../../tests/_support/latest.ts";
-import { DEFAULT_SERVER } from "../_process.ts";
+import { DEFAULT_SERVER } from "../servers/programs.ts";
 import { type PartName, PARTS } from "./results.ts";
 
 /** Each numeric option: its default, its least and greatest value, and its meaning. */
@@ -18,7 +18,7 @@ const NUMBERS = {
   "capacity-keys": [
     10_000_000,
     100_000,
-    1e10,
+    2e9,
     "keys that capacity projects from",
   ],
 } as const;

@@ -1,7 +1,6 @@
 /** Renders the YCSB report as Markdown. `deno fmt` wraps its paragraphs afterwards. */
 
-import { markdownTable } from "../_statistics.ts";
-import { count, rate, rounded } from "./format.ts";
+import { count, markdownTable, rate, rounded } from "../runner/format.ts";
 import {
   type Comparison,
   type ComparisonName,
@@ -69,7 +68,7 @@ const INTRODUCTION = `# YCSB report
 
 AiKv beside Redis, Valkey and Kvrocks under [workloads A to F](#workloads) of the
 Yahoo! Cloud Serving Benchmark (YCSB), and against its [targets](#targets).
-[Performance](performance.md) has the figures of single commands. In the charts,
+[Performance](performance.md) has application workloads and single commands. In the charts,
 bars are scaled within each workload.`;
 
 function workloadsSection(): string {
@@ -84,7 +83,7 @@ function workloadsSection(): string {
 
 A record is a hash of ${FIELD_COUNT} fields of ${FIELD_BYTES} random bytes. The
 workloads are YCSB's core workloads with its defaults, and the commands are those of
-its Redis binding. The load generator is AiKv's own, in \`bench/ycsb\`.
+its Redis binding. The clients are AiKv's own, in \`bench/ycsb\`, and run on the load generator of \`deno task bench\`.
 
 ${markdownTable([["workload", "operations", "choice of records"], ...rows])}
 

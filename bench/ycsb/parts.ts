@@ -1,14 +1,10 @@
 /** The parts of the report: the servers that each starts, and what it measures on them. */
 
-import { formCluster } from "../_cluster.ts";
-import {
-  findProgram,
-  type Program,
-  versionText,
-  withServers,
-} from "../_comparison.ts";
-import { startKvrocks, startLsm } from "../_disk_servers.ts";
-import type { Figures } from "../_rounds.ts";
+import type { Figures } from "../runner/results.ts";
+import { startKvrocks, startLsm } from "../servers/disk.ts";
+import { ServerProcess } from "../servers/process.ts";
+import { type Program, requireProgram } from "../servers/programs.ts";
+import { formCluster } from "../servers/topologies.ts";
 import { compare, type Nodes } from "./comparison.ts";
 import {
   measureCapacity,
@@ -32,25 +28,11 @@ export type Measure = () => Promise<Comparison | { figures: Figures }>;
 const KVROCKS_BUFFERS_PER_FAMILY = 2;
 const KVROCKS_FAMILIES = 3;
 
-function notFound(option: string, path: string): Error {
-  return new Error(
-    `${path} was not found; name it with --${option}, or leave its part out with --only`,
-  );
-}
-
 function programOf(
   { paths }: Options,
   option: keyof Options["paths"],
 ): Program {
-  const program = findProgram(paths[option]);
-  if (program === undefined) throw notFound(option, paths[option]);
-  return program;
-}
-
-function kvrocksOf({ paths: { kvrocks: path } }: Options): Program {
-  const version = /^kvrocks version (\S+)/.exec(versionText(path) ?? "")?.[1];
-  if (version === undefined) throw notFound("kvrocks", path);
-  return { path, title: `Kvrocks ${version}`, isAikv: false };
+  return requireProgram(option, paths[option]);
 }
 
 async function compareOnDisk(
@@ -62,28 +44,33 @@ async function compareOnDisk(
   const kvrocksMib = maxmemoryMib + RUNTIME_MIB;
   const bufferMib = kvrocksMib / 2 /
     (KVROCKS_BUFFERS_PER_FAMILY * KVROCKS_FAMILIES);
-  await using lsm = await startLsm(aikv.title, aikv.path, maxmemoryMib, [
+  await using lsm = await startLsm(aikv, maxmemoryMib, [
     ...["--appendfsync", "no"],
   ]);
-  await using peer = await startKvrocks(kvrocks.path, kvrocksMib, [
+  await using peer = await startKvrocks(kvrocks, kvrocksMib, [
     ...["--rocksdb.write_buffer_size", String(Math.ceil(bufferMib))],
     ...[
       "--rocksdb.max_write_buffer_number",
       String(KVROCKS_BUFFERS_PER_FAMILY),
     ],
   ]);
-  const comparison = await compare([[lsm], [peer]], { ...plan, maxmemoryMib });
-  return { ...comparison, titles: [aikv.title, kvrocks.title] };
+  return await compare([[lsm], [peer]], { ...plan, maxmemoryMib });
 }
 
-async function compareClusters(
+/** Compares single servers, or clusters of so many nodes. */
+async function compareInMemory(
   programs: readonly Program[],
   plan: Plan,
+  nodeCount: number,
 ): Promise<Comparison> {
   await using stack = new AsyncDisposableStack();
   const clusters: Nodes[] = [];
   for (const program of programs) {
-    clusters.push(await formCluster(stack, program, NODE_COUNT));
+    clusters.push(
+      nodeCount === 1
+        ? [stack.use(await ServerProcess.start(program))]
+        : await formCluster(stack, program, nodeCount),
+    );
   }
   return await compare(clusters, plan);
 }
@@ -110,20 +97,15 @@ export function preparePart(part: PartName, options: Options): Measure {
         programOf(options, "reference"),
         programOf(options, "valkey"),
       ];
-      return () =>
-        withServers(
-          programs,
-          [],
-          (servers) => compare(servers.map((server) => [server]), plan),
-        );
+      return () => compareInMemory(programs, plan, 1);
     }
     case "lsm": {
-      const kvrocks = kvrocksOf(options);
+      const kvrocks = programOf(options, "kvrocks");
       return () => compareOnDisk(aikv, kvrocks, plan, numbers["maxmemory-mib"]);
     }
     case "cluster": {
       const programs = [aikv, programOf(options, "reference")];
-      return () => compareClusters(programs, plan);
+      return () => compareInMemory(programs, plan, NODE_COUNT);
     }
     case "migration":
       return target(measureMigration, numbers["migration-keys"]);

@@ -1,4 +1,4 @@
-/** Finds the replies in a connection's input, and checks each against its request. */
+/** Checks each reply against its request. */
 
 import { Key, KEY_BYTES_MAX } from "./key.ts";
 import { FIELD_HEADS, STAMP_BYTES, stampByte } from "./requests.ts";
@@ -20,30 +20,6 @@ export const ADDED_REPLY = encode(":1\r\n");
 const EMPTY_REPLY = encode("*0\r\n");
 const RECORD_HEAD = encode(`*${2 * FIELD_COUNT}\r\n`);
 const FIELD_DIGIT_OFFSET = "$6\r\nfield".length;
-
-/** The end of the RESP2 reply that begins at `start`, or -1 if it is incomplete. */
-export function replyEnd(
-  bytes: Uint8Array,
-  start: number,
-  length: number,
-): number {
-  let at = start;
-  for (let awaited = 1; awaited > 0; awaited--) {
-    if (at >= length) return -1;
-    const type = bytes[at++];
-    let size = 0;
-    let isSize = true;
-    for (; at < length && bytes[at] !== CR; at++) {
-      const digit = bytes[at] - ZERO;
-      if (digit < 0 || digit > 9) isSize = false;
-      else if (size < length) size = size * 10 + digit;
-    }
-    at += LINE_END_BYTES;
-    if (isSize && type === BULK) at += size + LINE_END_BYTES;
-    else if (isSize && type === ARRAY) awaited += size;
-  }
-  return at <= length ? at : -1;
-}
 
 function hasAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {
   for (let at = 0; at < part.length; at++) {

@@ -3,7 +3,7 @@
  * indexes all keys for scans.
  */
 
-import { NOISE } from "../_string_load.ts";
+import { noise } from "../load/template.ts";
 import { Key } from "./key.ts";
 import { FIELD_BYTES, FIELD_COUNT } from "./workloads.ts";
 
@@ -94,8 +94,9 @@ export class RequestBuffer {
     for (let at = 0; at < STAMP_BYTES; at++) {
       this.bytes[this.length++] = stampByte(key, field, at);
     }
-    const from = Math.floor(Math.random() * (NOISE.length - FIELD_BYTES));
-    this.#put(NOISE, from, from + FIELD_BYTES - STAMP_BYTES);
+    const letters = noise();
+    const from = Math.floor(Math.random() * (letters.length - FIELD_BYTES));
+    this.#put(letters, from, from + FIELD_BYTES - STAMP_BYTES);
     this.#put(LINE_END);
   }
 

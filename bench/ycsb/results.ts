@@ -1,6 +1,6 @@
 /** The results of `deno task ycsb`, as they are saved between runs. */
 
-import type { Figures } from "../_rounds.ts";
+import type { Figures } from "../runner/results.ts";
 
 /** The parts that compare servers under YCSB's workloads. */
 export const COMPARISONS = ["memory", "lsm", "cluster"] as const;

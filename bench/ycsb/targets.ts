@@ -8,7 +8,7 @@ import {
   waitingInSoak,
   waitingTests,
 } from "../../tests/conformance/_waiting.ts";
-import { count, rate, rounded } from "./format.ts";
+import { count, rate, rounded } from "../runner/format.ts";
 import {
   failuresOf,
   type Measurement,
@@ -78,8 +78,8 @@ function nodeRate({ memory }: Results): Target {
     method: `The target is for \`redis-benchmark -t set,get -n 5000000 -c 500\`,
       which does not pipeline. This task does not run that command, and shows
       workload A on the memory engine in its place.
-      [Performance](performance.md#throughput-without-pipelining) has shorter runs
-      of \`redis-benchmark\` with 500 clients, beside Redis and Valkey.`,
+      \`deno task bench throughput --workloads set_c500,get_c500\` measures
+      \`SET\` and \`GET\` from 500 clients, beside Redis and Valkey.`,
   };
 }
 

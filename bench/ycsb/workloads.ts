@@ -3,7 +3,7 @@
  * `workloads/workloada` to `workloadf` and the defaults of its `CoreWorkload` define them.
  */
 
-import { Zipfian } from "../_zipfian.ts";
+import { Zipfian } from "../load/zipfian.ts";
 import { FnvHash } from "./fnv.ts";
 
 export const FIELD_COUNT = 10;

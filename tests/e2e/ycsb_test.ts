@@ -4,17 +4,15 @@ import { strict as assert } from "node:assert";
 import { latestTest } from "../_support/latest.ts";
 import { findFreePorts } from "../_support/ports.ts";
 import { repositoryRoot, startServer } from "../_support/server.ts";
+import { Driver } from "../../bench/ycsb/driver.ts";
 import { WORKLOADS } from "../../bench/ycsb/workloads.ts";
 
 const RECORDS = 300;
 const SHAPE = { connections: 4, pipeline: 3 };
 const NO_FAILURES = { error: 0, miss: 0, wrong: 0 };
 
-// The generator needs epoll, and exits where there is none.
+// The generator needs epoll.
 const isLinux = Deno.build.os === "linux";
-const { Generator } = isLinux
-  ? await import("../../bench/ycsb/generator.ts")
-  : {};
 
 function linuxTest(name: string, fn: () => Promise<void>): void {
   Deno.test({
@@ -32,8 +30,8 @@ for (const engine of ["memory", "lsm"]) {
         options: ["--storage-engine", engine],
       });
       using client = await server.connect();
-      const generator = new Generator([server.port], RECORDS);
-      assert.deepEqual(generator.load(SHAPE).outcomes, {
+      const driver = new Driver([server.port], RECORDS);
+      assert.deepEqual(driver.load(SHAPE).outcomes, {
         ok: RECORDS,
         ...NO_FAILURES,
       });
@@ -45,7 +43,7 @@ for (const engine of ["memory", "lsm"]) {
       const calls: Record<string, Record<string, number>> = {};
       for (const [name, workload] of Object.entries(WORKLOADS)) {
         await client.call("CONFIG", "RESETSTAT");
-        const { outcomes, latencies } = generator.run(
+        const { outcomes, latencies } = driver.run(
           workload,
           SHAPE,
           Infinity,
@@ -81,8 +79,8 @@ linuxTest(
   async () => {
     await using server = await startServer();
     using client = await server.connect();
-    const generator = new Generator([server.port], 1);
-    generator.load(SHAPE);
+    const driver = new Driver([server.port], 1);
+    driver.load(SHAPE);
     const key = "user6284781860667377211";
     for (
       const [outcome, ...damage] of [
@@ -92,7 +90,7 @@ linuxTest(
       ]
     ) {
       await client.call(...damage);
-      const { outcomes, latencies } = generator.run(
+      const { outcomes, latencies } = driver.run(
         WORKLOADS.F,
         SHAPE,
         Infinity,
@@ -112,7 +110,8 @@ async function runTask(
     args: [
       "run",
       "--allow-all",
-      "bench/ycsb.ts",
+      "bench/main.ts",
+      "ycsb",
       "--out",
       directory,
       ...line.split(" "),

@@ -5,13 +5,12 @@ import {
   forms,
   passCommands,
   small,
-} from "../../../bench/_command_form.ts";
+} from "../../../bench/suites/commands/form.ts";
 import {
   DATA_COMMANDS,
   FORMS,
   LEFT_OUT,
-} from "../../../bench/_command_forms.ts";
-import { rank } from "../../../bench/_command_ranking.ts";
+} from "../../../bench/suites/commands/forms.ts";
 
 const MEASURED = new Set(FORMS.flatMap(commandNames));
 
@@ -41,17 +40,4 @@ Deno.test("a form is encoded with its key, element and position", () => {
     "*1\r\n$5\r\nMULTI\r\n",
     "*4\r\n$4\r\nHSET\r\n$3\r\nk:1\r\n$3\r\nf:8\r\n$3\r\n257\r\n",
   ]);
-});
-
-Deno.test("forms are ranked against the faster peer, and those without a peer come last", () => {
-  const { forms, ...summary } = rank([
-    { name: "alone", group: "", ns: 1, peersNs: [null, null] },
-    { name: "ahead", group: "", ns: 100, peersNs: [null, 200] },
-    { name: "behind", group: "", ns: 100, peersNs: [300, 50] },
-  ]);
-  assert.deepEqual(
-    forms.map(({ name, ratio }) => [name, ratio]),
-    [["behind", 0.5], ["ahead", 2], ["alone", null]],
-  );
-  assert.deepEqual(summary, { compared: 2, behind: 1, geometricMean: 1 });
 });

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { zeta, Zipfian } from "../../../bench/_zipfian.ts";
+import { zeta, Zipfian } from "../../../bench/load/zipfian.ts";
 
 const THETA = 0.99;
 const POINTS = 100_000;

@@ -1,10 +1,10 @@
 import { strict as assert } from "node:assert";
+import { Reply } from "../../../../bench/load/resp.ts";
 import { Key } from "../../../../bench/ycsb/key.ts";
 import {
   checkExact,
   checkRecord,
   OK_REPLY,
-  replyEnd,
   ScannedKeys,
 } from "../../../../bench/ycsb/replies.ts";
 import { RequestBuffer } from "../../../../bench/ycsb/requests.ts";
@@ -16,6 +16,11 @@ const encode = (text: string) => new TextEncoder().encode(text);
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const keyOf = (record: number) => new Key().setToRecord(record);
 const nameOf = (key: Key) => decode(key.bytes.subarray(0, key.length));
+
+function replyEnd(bytes, start: number, length: number): number {
+  const reply = new Reply();
+  return reply.scan(bytes, start, length) ? reply.end : -1;
+}
 
 /** The field names and values that an insert sends. */
 function fieldsOf(key: Key): string[][] {

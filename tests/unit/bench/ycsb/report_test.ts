@@ -90,7 +90,10 @@ Deno.test("one skipped test of the cluster suite misses its target", () => {
 });
 
 Deno.test("the page shows failures and what was not measured, and closes with the targets", () => {
-  const page = pageOf({ memory: comparison({ misses: 3 }) }, SUITE);
+  const page = pageOf({ memory: comparison({ misses: 3 }) }, SUITE).replace(
+    / +/g,
+    " ",
+  );
   assert.match(
     page,
     /\| A \| AiKv \| 100k \| 1.00 \| 9.00 \| 2.00 \| \*\*0 errors, 3 misses/,

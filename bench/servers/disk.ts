@@ -1,0 +1,62 @@
+/** Servers that keep their data on disk. */
+
+import { until } from "./client.ts";
+import { ServerProcess } from "./process.ts";
+import type { Program } from "./programs.ts";
+import { MIB, type Server } from "./server.ts";
+
+const SAVE_SECONDS_MAX = 3600;
+
+/** Starts AiKv with the LSM engine. */
+export function startLsm(
+  program: Program,
+  maxmemoryMib: number,
+  options: readonly string[] = [],
+): Promise<ServerProcess> {
+  return ServerProcess.start(program, [
+    ...["--storage-engine", "lsm", "--maxmemory", `${maxmemoryMib}mb`],
+    ...options,
+  ]);
+}
+
+/** Starts Kvrocks with one worker, and half of this memory as its block cache. */
+export function startKvrocks(
+  program: Program,
+  memoryMib: number,
+  options: readonly string[] = [],
+): Promise<ServerProcess> {
+  return ServerProcess.start(program, [
+    ...["--rocksdb.block_cache_size", String(Math.ceil(memoryMib / 2))],
+    ...options,
+  ]);
+}
+
+/** Reads all files under a directory: the kernel may reclaim those of an idle server. */
+export function fillPageCache(directory: string): void {
+  const buffer = new Uint8Array(MIB);
+  for (const { name, isDirectory } of Deno.readDirSync(directory)) {
+    if (isDirectory) {
+      fillPageCache(`${directory}/${name}`);
+      continue;
+    }
+    try {
+      using file = Deno.openSync(`${directory}/${name}`);
+      while (file.readSync(buffer) !== null);
+    } catch (error) {
+      // A compaction may have removed it.
+      if (!(error instanceof Deno.errors.NotFound)) throw error;
+    }
+  }
+}
+
+/** Waits until a field of `INFO`, such as `rdb_bgsave_in_progress`, is 0. */
+export function untilZero(server: Server, field: string): Promise<void> {
+  const isZero = async (): Promise<boolean> => !(await server.info())[field];
+  return until(isZero, `${field} does not return to 0`, SAVE_SECONDS_MAX);
+}
+
+/** Writes a snapshot in the background, and waits for it. */
+export async function saveSnapshot(server: Server): Promise<void> {
+  await server.call("BGSAVE");
+  await untilZero(server, "rdb_bgsave_in_progress");
+}

@@ -1,0 +1,81 @@
+/** The suites of search. Those with a client library load it only when they run. */
+
+import type { Lineup } from "../../runner/lineup.ts";
+import { ROUNDS, type Suite } from "../../runner/suite.ts";
+import { workloadSuite } from "../../runner/workload.ts";
+import { ServerProcess } from "../../servers/process.ts";
+
+export const SEARCH_VECTORS: Suite = {
+  name: "search-vectors",
+  summary: "KNN queries and their recall, beside hnswlib",
+  rounds: ROUNDS,
+  runs: "one build",
+  takes: ["scale", "python", "keep"],
+  cases: (run) => [{
+    name: "knn",
+    async *measure() {
+      yield* await (await import("./vectors.ts")).measureVectors(run);
+    },
+  }],
+};
+
+export const SEARCH_TEXT: Suite = {
+  name: "search-text",
+  summary: "indexing and text queries, beside Lucene",
+  rounds: ROUNDS,
+  runs: "one build",
+  takes: ["scale", "lucene", "keep"],
+  cases: (run) => [{
+    name: "queries",
+    async *measure() {
+      yield* await (await import("./text.ts")).measureText(run);
+    },
+  }],
+};
+
+const CREATE_INDEX =
+  "FT.CREATE index PREFIX 1 product: SKIPINITIALSCAN SCHEMA title TEXT";
+
+/** Both sides are one server, because two processes differ by more than an index costs. */
+const WITH_AND_WITHOUT_INDEX: Lineup = async (
+  { programs: [program] },
+  stack,
+) => {
+  const server = stack.use(await ServerProcess.start(program));
+  return [true, false].map((isIndexed) => ({
+    title: isIndexed ? `${program.title} with an index` : "without",
+    isPeer: !isIndexed,
+    servers: [server],
+    async beforeRound(): Promise<void> {
+      if ((await server.call("FT._LIST")).includes("index") === isIndexed) {
+        return;
+      }
+      await server.call(
+        ...(isIndexed ? CREATE_INDEX : "FT.DROPINDEX index").split(" "),
+      );
+    },
+  }));
+};
+
+export const SEARCH_WRITES: Suite = workloadSuite(
+  "search-writes",
+  "the cost of an index for writes to keys that it does not cover",
+  [],
+  ({ scaled }) => {
+    const common = {
+      connections: 1,
+      pipelines: [1000],
+      lineup: WITH_AND_WITHOUT_INDEX,
+      data: [],
+      variables: { n: { count: scaled(1000) } },
+    };
+    return [
+      ["set", "`SET`", "SET string:<n> value"],
+      ["hset", "`HSET`", "HSET user:<n> title value"],
+      ["similar", "`HSET`, a similar prefix", "HSET products:<n> title value"],
+    ].map(([name, label, send]) => (
+      { ...common, name, label, operations: [{ send }] }
+    ));
+  },
+  "one build",
+);

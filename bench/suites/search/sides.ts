@@ -1,0 +1,131 @@
+/** The sides of the search benchmarks: a server, and a library in a process of its own. */
+
+import type { Buffer } from "node:buffer";
+import { Redis } from "ioredis";
+import type { Run } from "../../runner/suite.ts";
+import { ServerProcess, temporaryDirectory } from "../../servers/process.ts";
+import type { Program } from "../../servers/programs.ts";
+
+const PIPELINE = 50;
+
+export type Command = [string, ...(string | number | Buffer)[]];
+
+/** A server with one client. `await using` stops it. */
+export class SearchServer {
+  readonly #server: ServerProcess;
+  readonly client: Redis;
+
+  private constructor(server: ServerProcess) {
+    this.#server = server;
+    const { port } = server;
+    this.client = new Redis({ host: "127.0.0.1", port, protocol: 2 });
+  }
+
+  /** Starts a server, which loads the snapshot in `directory` if there is one. */
+  static async start(
+    program: Program,
+    directory: string,
+  ): Promise<SearchServer> {
+    return new SearchServer(
+      await ServerProcess.start(program, ["--dir", directory]),
+    );
+  }
+
+  /** Sends commands in pipelines. Returns the server's CPU time per command in microseconds. */
+  async timed(
+    commands: Iterable<Command>,
+    onReply?: (reply: unknown) => void,
+  ): Promise<number> {
+    const startUs = this.#server.cpuUs();
+    let count = 0;
+    let pipeline = this.client.pipeline();
+    const receive = async (): Promise<void> => {
+      for (const [error, reply] of await pipeline.exec() ?? []) {
+        if (error !== null) throw error;
+        onReply?.(reply);
+      }
+      pipeline = this.client.pipeline();
+    };
+    for (const [name, ...args] of commands) {
+      pipeline.call(name, ...args);
+      if (++count % PIPELINE === 0) await receive();
+    }
+    await receive();
+    return (this.#server.cpuUs() - startUs) / count;
+  }
+
+  /** The sizes that `FT.INFO` reports, in MiB. */
+  async sizesMib(index: string): Promise<Record<string, number>> {
+    const info = await this.client.call("FT.INFO", index) as unknown[];
+    return Object.fromEntries(
+      info.flatMap((name, at) =>
+        `${name}`.endsWith("_mb") ? [[name, Number(info[at + 1])]] : []
+      ),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.client.disconnect();
+    await this.#server[Symbol.asyncDispose]();
+  }
+}
+
+/** A program that answers each line of input with a line of JSON. `await using` ends it. */
+export class Peer {
+  readonly #child: Deno.ChildProcess;
+  readonly #input: WritableStreamDefaultWriter<Uint8Array>;
+  readonly #output: ReadableStreamDefaultReader<string>;
+  #received = "";
+
+  constructor(readonly program: string, args: string[]) {
+    const options = { args, stdin: "piped", stdout: "piped" } as const;
+    this.#child = new Deno.Command(program, options).spawn();
+    this.#input = this.#child.stdin.getWriter();
+    this.#output = this.#child.stdout.pipeThrough(new TextDecoderStream())
+      .getReader();
+  }
+
+  /** The next line that the program writes. */
+  async read<Answer>(): Promise<Answer> {
+    while (!this.#received.includes("\n")) {
+      const { value } = await this.#output.read();
+      if (value === undefined) throw new Error(`${this.program} has exited`);
+      this.#received += value;
+    }
+    const end = this.#received.indexOf("\n");
+    const line = this.#received.slice(0, end);
+    this.#received = this.#received.slice(end + 1);
+    return JSON.parse(line);
+  }
+
+  async ask<Answer>(line: string): Promise<Answer> {
+    await this.#input.write(new TextEncoder().encode(`${line}\n`));
+    return this.read();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#input.close();
+    await this.#child.status;
+  }
+}
+
+/** The directory of a suite's files: that of `--keep`, or a temporary one. */
+export async function workDirectory(
+  { options: { keep }, stack }: Run,
+): Promise<string> {
+  if (keep === undefined) return await temporaryDirectory(stack);
+  await Deno.mkdir(keep, { recursive: true });
+  return await Deno.realPath(keep);
+}
+
+/** The contents of a file, which `make` provides if it does not exist yet. */
+export function cachedFile(path: string, make: () => Uint8Array): Uint8Array {
+  try {
+    return Deno.readFileSync(path);
+  } catch (error) {
+    if (!(error instanceof Deno.errors.NotFound)) throw error;
+  }
+  const bytes = make();
+  Deno.writeFileSync(path, bytes);
+  return bytes;
+}

@@ -1,0 +1,116 @@
+/** The benchmark's workloads and checks against one real server. Nothing asserts speed. */
+
+import { strict as assert } from "node:assert";
+import { fill, strings } from "../../bench/load/data.ts";
+import { UNSUPPORTED } from "../../bench/load/libc.ts";
+import { Load } from "../../bench/load/load.ts";
+import type { Traffic } from "../../bench/load/traffic.ts";
+import { parseOptions } from "../../bench/runner/options.ts";
+import { plansOf } from "../../bench/runner/plan.ts";
+import { APPLICATIONS } from "../../bench/suites/applications.ts";
+import { SETTINGS } from "../../bench/suites/settings.ts";
+import { startServer } from "../_support/server.ts";
+
+const CLIENTS = { connections: 3, pipeline: 4 };
+
+/** The labels of the rows that a command line measures. */
+async function measure(line: string): Promise<string[]> {
+  const { options } = parseOptions(line.split(" "));
+  const labels: string[] = [];
+  for (
+    const { run, cases } of await plansOf([SETTINGS, APPLICATIONS], options, [])
+  ) {
+    await using _ = run.stack;
+    for (const one of cases) {
+      for await (const { label } of one.measure()) labels.push(label);
+    }
+  }
+  return labels;
+}
+
+Deno.test({
+  name:
+    "the load generator sends what a workload says, and checks what comes back" +
+    (UNSUPPORTED === undefined ? "" : ` (ignored: ${UNSUPPORTED})`),
+  ignore: UNSUPPORTED !== undefined,
+  async fn({ step }) {
+    await using server = await startServer();
+    using client = await server.connect();
+    const send = (traffic: Traffic, operations = 50) => {
+      using load = new Load([{ port: server.port }], traffic, CLIENTS);
+      return load.run({ operations });
+    };
+
+    await step("a miss is followed by a write of the same key", async () => {
+      fill(server.port, strings(20));
+      const variables = { key: { count: 50, digits: 12, repeats: 1 } };
+      const onMiss = { send: "SET key:<key> later" };
+      const result = send({
+        variables,
+        operations: [{ send: "GET key:<key>", onMiss }],
+      });
+      assert.deepEqual([result.operations, result.misses], [50, 30]);
+      assert.equal(await client.call("DBSIZE"), 50);
+    });
+
+    await step("errors, nulls and wrong replies fail a run", () => {
+      for (
+        const operation of [
+          { send: "MULTI; INCR key:000000000001; EXEC" },
+          { send: "GET missing" },
+          { send: "GET key:000000000001", expect: "$3" },
+        ]
+      ) {
+        assert.throws(
+          () => send({ operations: [operation] }),
+          /was answered with/,
+        );
+      }
+    });
+
+    await step(
+      "every stream entry is read by each group and acknowledged",
+      async () => {
+        const groups = ["one", "two"];
+        for (const group of groups) {
+          await client.call("XGROUP", "CREATE", "s", group, "$", "MKSTREAM");
+        }
+        const commands = groups.map((group) =>
+          `XREADGROUP GROUP ${group} c COUNT 3 BLOCK 0 STREAMS s >`
+        );
+        send({
+          operations: [{ send: "XADD s * f <text:9>" }],
+          consumers: { commands, fanOut: 2, messageBytes: 9, backlogMax: 10 },
+        });
+        for (const group of groups) {
+          assert.equal((await client.call("XPENDING", "s", group))[0], 0);
+        }
+        assert.match(
+          `${await client.call("XINFO", "GROUPS", "s")}`,
+          /(entries-read,50,lag,0.*){2}/,
+        );
+      },
+    );
+
+    const line =
+      `--port ${server.port} --rounds 1 --seconds 0.01 --warm-up 0.001 ` +
+      "--scale 0.001 --pipelines 2 --clients 2 --workloads";
+
+    await step("a running server is not emptied without --flush", async () => {
+      await assert.rejects(measure(`${line} plain`), /has keys/);
+      assert.equal(await client.call("DBSIZE"), 51);
+    });
+
+    await step("profiles are applied, and removed again", async () => {
+      const labels = await measure(
+        `--flush ${line} all,sessions,leaderboard,job-queue`,
+      );
+      assert.equal(labels.length, 4);
+      assert.deepEqual(await client.call("ACL", "USERS"), ["default"]);
+      assert.match(
+        `${await client.call("INFO")}`,
+        /maxmemory:0\r.*aof_enabled:0/s,
+      );
+    });
+  },
+});

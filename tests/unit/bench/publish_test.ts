@@ -1,0 +1,95 @@
+import assert from "node:assert/strict";
+import { publish } from "../../../bench/runner/publish.ts";
+import { ratioOf, type Row } from "../../../bench/runner/results.ts";
+import { verdictsOf } from "../../../bench/runner/targets.ts";
+import { SUITES } from "../../../bench/suites/mod.ts";
+import { ROOT } from "../_sources.ts";
+
+const PAGE = "docs/reference/performance.md";
+
+/** Five rounds in which Valkey is the faster peer, and AiKv has `ratio` times its median. */
+function row(
+  suite: string,
+  workload: string,
+  ratio: number,
+  pipeline = 16,
+): Row {
+  const side = (title: string, rates: number[]) => ({
+    title,
+    isPeer: title !== "AiKv",
+    figures: { perSecond: rates, p999Ms: rates.map((rate) => 1000 / rate) },
+  });
+  return {
+    ...{ suite, workload, label: workload, pipeline, position: 0 },
+    ...{ machine: "two cores", rounds: 5, seconds: 5, deviations: [] },
+    sides: [
+      side("AiKv", [900, 1000, 1000, 1000, 1100].map((rate) => rate * ratio)),
+      side("Redis", [500, 500, 500, 500, 5000]),
+      side("Valkey", [1000, 1000, 1000, 1000, 1000]),
+    ],
+  };
+}
+
+Deno.test("a ratio is relative to the peer with the higher median", () => {
+  assert.deepEqual(ratioOf(row("settings", "plain", 2)), {
+    value: 2,
+    low: 1.8,
+    high: 2.2,
+  });
+});
+
+Deno.test("targets are checked as far as they have been measured", () => {
+  const verdicts = verdictsOf([
+    row("settings", "plain", 2),
+    row("settings", "acl", 1.5),
+    row("applications", "chat", 0.96),
+    row("applications", "chat", 0.96, 1),
+  ]).filter(({ isRequired }) => isRequired);
+  assert.deepEqual(verdicts.map(({ target, isMet }) => [target, isMet]), [
+    ["settings, plain ≥ 1.3", true],
+    ["settings, acl ≥ 1.3", true],
+    ["settings, acl, relative to plain ≥ 0.85", false],
+    ["chat, pipeline 16 ≥ 1", false],
+    ["chat, pipeline 1 ≥ 0.95", true],
+  ]);
+});
+
+Deno.test("partial runs are merged into the documents, and short ones are refused", async () => {
+  await using stack = new AsyncDisposableStack();
+  const root = await Deno.makeTempDir({ prefix: "aikv-publish-" });
+  stack.defer(() => Deno.remove(root, { recursive: true }));
+  await Deno.mkdir(`${root}/docs/reference`, { recursive: true });
+  for (const name of [PAGE, "README.md"]) {
+    await Deno.copyFile(`${ROOT}/${name}`, `${root}/${name}`);
+  }
+  const read = (name: string) => Deno.readTextFileSync(`${root}/${name}`);
+  await publish(root, SUITES, [
+    row("applications", "first", 3),
+    row("applications", "second", 4),
+    row("scripts", "without a block", 1),
+  ]);
+  await publish(root, SUITES, [row("applications", "first", 1)]);
+  const page = read(PAGE);
+  assert.match(
+    page,
+    /\| first +\| 16 +\| 1\.00 \(0\.90–1\.10\) +\| 1\.00k ±10%/,
+  );
+  assert.match(page, /\| second .*### The suite `scripts`/s);
+  assert.match(read("README.md"), /2\.00× with pipelines of 16/);
+  assert.match(
+    read("docs/reference/performance/applications.svg"),
+    /^<svg.*4\.00k/s,
+  );
+  for (
+    const change of [{ rounds: 4 }, { seconds: 1 }, { deviations: ["--scale"] }]
+  ) {
+    await assert.rejects(
+      publish(root, SUITES, [{
+        ...row("applications", "first", 9),
+        ...change,
+      }]),
+      /applications cannot be published/,
+    );
+  }
+  assert.equal(read(PAGE), page);
+});
