@@ -9,7 +9,7 @@
  * bucket still holds that pointer, so a freed entry is never followed. A key of the
  * second tier is named by its hash alone, and promoted to be evicted.
  */
-import { isBlessedEntry } from "./blessed";
+import { blessedCount, isBlessedEntry } from "./blessed";
 import { frequency, idleSeconds } from "./clock";
 import {
   databaseDict,
@@ -233,7 +233,8 @@ function pick(how: u32, volatileOnly: bool, samples: u32, loses: bool): u32 {
     for (let db: u32 = 0; db < databasesCount(); db++) {
       const have = candidates(db, volatileOnly);
       const draws = min<u32>(samples, have);
-      if (!loses && !volatileOnly) {
+      if (draws == 0) continue;
+      if (!volatileOnly && (!loses || !stillOn && blessedCount(db) == 0 && secondCandidates(db, false) == 0)) {
         offerNeighbors(db, draws, how);
         continue;
       }

@@ -61,6 +61,19 @@ export function lpBytes(lp: u32): u32 {
   return load<u32>(lp);
 }
 
+/** Keeps the loads of `lpPrefetch` alive. */
+const prefetched: u32 = <u32>memory.data(4, 4);
+const CACHE_LINE_BYTES: u32 = 64;
+const PREFETCH_BYTES_MAX: u32 = 2048;
+
+/** Loads the first cache lines together, for which a walk would wait one by one. */
+export function lpPrefetch(lp: u32): void {
+  const bytes = min(lpBytes(lp), PREFETCH_BYTES_MAX);
+  let bits: u32 = 0;
+  for (let at = CACHE_LINE_BYTES; at < bytes; at += CACHE_LINE_BYTES) bits |= <u32>load<u8>(lp + at);
+  store<u32>(prefetched, bits);
+}
+
 /** Elements; O(elements) from 65535 on. */
 export function lpCount(lp: u32): u32 {
   const count = <u32>load<u16>(lp, 4);

@@ -22,9 +22,10 @@ import { sum } from "./statistics.ts";
 import { type Case, ROUNDS, type Run, SECONDS, type Suite } from "./suite.ts";
 
 const CONNECTIONS = 50;
-const WARM_UP_SECONDS = 3;
+/** On slow cores, V8 takes this long to optimize the code of a workload with few operations. */
+const WARM_UP_SECONDS = 6;
 /** A server without a JIT compiler only has to fill its caches. */
-const NATIVE_WARM_UP_SHARE = 0.2;
+const NATIVE_WARM_UP_SHARE = 0.1;
 const SETTLE_SECONDS_MAX = 300;
 
 /** The options of every suite of such workloads. */

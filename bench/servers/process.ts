@@ -66,14 +66,13 @@ export class ServerProcess extends Server {
    * @throws {Error} with the end of its log, if it exits or does not answer
    */
   static async launch(
-    { title, path, env }: Pick<Program, "title" | "path" | "env">,
+    { title, path }: Pick<Program, "title" | "path">,
     argsFor: (port: number, directory: string) => string[],
   ): Promise<ServerProcess> {
     const directory = await Deno.makeTempDir({ prefix: "aikv-bench-" });
     const port = findFreePort();
     const command = new Deno.Command(path, {
       args: argsFor(port, directory),
-      env,
       stdin: "null",
       stdout: "null",
       stderr: "inherit",

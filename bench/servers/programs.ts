@@ -17,7 +17,6 @@ export interface Program {
   readonly path: string;
   /** Arguments that every server of this program gets. */
   readonly args?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** Identifies a server by its `--version`; undefined if there is no such program. */

@@ -1,7 +1,5 @@
 /** Half `GET` and half `SET`, under settings that most installations have. */
 
-import { existsSync } from "node:fs";
-import { resolve } from "node:path";
 import { KEY, keys, strings } from "../load/data.ts";
 import { type Lineup, startEach } from "../runner/lineup.ts";
 import type { Profile } from "../runner/profile.ts";
@@ -22,17 +20,13 @@ const ROWS: readonly (readonly [string, string, Profile])[] = [
   ["all", "all four together", { ...BLOCKED, ...USER, ...MONITOR, ...EXPIRY }],
 ];
 
-/** No option closes the lane, so each checkout runs its own program that does. */
 const WITHOUT_LANE: Lineup = ({ programs }, stack) =>
   startEach(
-    programs.flatMap((program) => {
-      if (program.kind !== "aikv") return [program];
-      const main = resolve(program.path, "../../bench/servers/without_lane.ts");
-      if (existsSync(main)) return [{ ...program, env: { AIKV_MAIN: main } }];
-      if (program === programs[0]) throw new Error(`${main} does not exist`);
-      console.error(`${program.title} is left out, since it lacks ${main}`);
-      return [];
-    }),
+    programs.map((program) =>
+      program.kind === "aikv"
+        ? { ...program, args: [...program.args ?? [], "--fast-lane", "no"] }
+        : program
+    ),
     stack,
   );
 

@@ -127,19 +127,26 @@ export class ChangeLog {
     const core = this.#core;
     if (!this.#hasMissed && !core.x.changeLogIsPending(READER_KEYS)) return;
     const isLost = this.#hasMissed || core.x.changeLogHasLostKeys() !== 0;
-    const changes: { db: number; key: string }[] = [];
-    while (this.next(READER_KEYS)) {
-      changes.push({
-        db: this.owner,
-        key: core.names.text(this.keyPtr, this.keyLength),
-      });
-    }
+    const changes = this.#readKeys();
     // This comes first, because listeners may stop listening, and change keys.
     this.forget();
     for (const listener of this.#listeners) {
       if (isLost) listener.everythingChanged();
       for (const { db, key } of changes) listener.keyChanged(db, key);
     }
+  }
+
+  #readKeys(): { db: number; key: string }[] {
+    // An empty array would grow to 17 elements for the one change that most commands make.
+    if (!this.next(READER_KEYS)) return [];
+    const changes = [this.#changedKey];
+    while (this.next(READER_KEYS)) changes.push(this.#changedKey);
+    return changes;
+  }
+
+  get #changedKey(): { db: number; key: string } {
+    const key = this.#core.names.text(this.keyPtr, this.keyLength);
+    return { db: this.owner, key };
   }
 
   /** Makes changes that are not reported to these listeners. */

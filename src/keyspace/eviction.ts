@@ -94,8 +94,8 @@ export function bytesOver(
 }
 
 /** So much more is evicted, so that the next writes run in the fast lane, if it is at most one part in so many. */
-const MARGIN_BYTES = 4096;
-const MARGIN_PARTS = 4096;
+const MARGIN_BYTES = 16384;
+const MARGIN_PARTS = 1024;
 
 /**
  * Evicts until the data fits `maxmemory` and the heaps. `running` means that the

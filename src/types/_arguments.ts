@@ -43,7 +43,7 @@ export function readRandomCount(call: Call, word: string): bigint | undefined {
 
 /** The indexes of so many arguments in a row. `Array.from` would take several times as long. */
 export function indexesFrom(first: number, count: number): number[] {
-  const indexes: number[] = [];
-  for (let i = 0; i < count; i++) indexes.push(first + i);
+  const indexes = new Array<number>(count);
+  for (let i = 0; i < count; i++) indexes[i] = first + i;
   return indexes;
 }

@@ -54,7 +54,7 @@ class Waiting implements Blocked, Deadline {
   /** Its arguments, saved. */
   readonly frame: number;
   /** Its places in the lines of its keys. Other waits, such as WAIT's, have none. */
-  readonly places: Place<Waiter>[] = [];
+  readonly places: Place<Waiter>[];
   readonly options: BlockOptions;
   readonly #keys: BlockedKeys;
   readonly untilMs: number;
@@ -74,6 +74,7 @@ class Waiting implements Blocked, Deadline {
     this.client = call.client;
     this.entry = call.entry;
     this.frame = frame;
+    this.places = new Array(options.keys.length);
     this.options = options;
     this.untilMs = untilMs;
   }
@@ -197,12 +198,11 @@ export class BlockedKeys implements Blocking, KeyListener {
       (options.timeoutMs === 0 ? Infinity : call.nowMs + options.timeoutMs);
     const waiting = new Waiting(this, call, frame, options, untilMs);
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
-    for (const index of options.keys) {
-      const key = call.core.names.text(
-        call.argPtr(index),
-        call.argLength(index),
-      );
-      waiting.places.push(this.#join(call.db, key, waiting));
+    const { core: { names }, db } = call;
+    const { keys } = options;
+    for (let i = 0; i < keys.length; i++) {
+      const key = names.text(call.argPtr(keys[i]), call.argLength(keys[i]));
+      waiting.places[i] = this.#join(db, key, waiting);
     }
     this.#count(waiting, 1);
     this.#park(waiting, options);
@@ -318,10 +318,10 @@ export class BlockedKeys implements Blocking, KeyListener {
     for (
       let place = line.first;
       place !== undefined && place.ticket <= last.ticket;
-      place = place.next
+      place = line.cursor
     ) {
       const one = place.waiter;
-      if (place.isLeft) continue;
+      line.cursor = place.next;
       if (one instanceof Waiting) {
         if (one.client.wait !== one) continue;
         if (!one.isDue) {

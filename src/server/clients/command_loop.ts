@@ -113,6 +113,7 @@ export class CommandLoop implements InputTaker {
    * wait for the disk, for replicas or for another node.
    */
   takeEnd(): void {
+    this.#sender.isInputAtEnd = true;
     if (!this.#isOwed()) {
       this.#owner.close(this.#connection, "Client closed connection");
     }

@@ -99,10 +99,6 @@ export class Connection implements ClientPort, SendingConnection {
 
   // ----------------------------------------------------------------- input
 
-  get isInputAtEnd(): boolean {
-    return this.#loop.isAtEnd;
-  }
-
   restrictQuery(isStranger: boolean): void {
     this.#loop.restrictQuery(isStranger);
   }

@@ -99,10 +99,12 @@ export class Pushes {
     this.free();
   }
 
-  /** The messages that were added are being sent. */
-  noteSent(): void {
+  /** The messages that were added are being sent. Returns their bytes since the limit was looked at. */
+  noteSent(): number {
+    const bytes = this.#isFlooded ? Infinity : this.#uncheckedBytes;
     this.isUnsent = false;
     this.#uncheckedBytes = 0;
+    return bytes;
   }
 
   free(): void {

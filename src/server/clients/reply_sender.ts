@@ -38,8 +38,6 @@ const NO_BYTES = new Uint8Array();
 /** The connection, as its sending side sees it. */
 export interface SendingConnection extends OwnedConnection {
   readonly stream: Stream;
-  /** The peer has sent its last byte. */
-  readonly isInputAtEnd: boolean;
   /** Closes the connection if the peer has sent its last byte and is owed nothing. */
   closeIfEnded(): void;
   /** Continues with the client's commands. */
@@ -52,7 +50,8 @@ export class ReplySender implements HeldConnection, PushTarget {
   /** The core's output of this client; 0 if there was no memory for it. */
   readonly output: number;
   readonly pushes: Pushes;
-  readonly direct: DirectOutput;
+  /** The peer has sent its last byte. */
+  isInputAtEnd = false;
   readonly awaited = { offset: 0, ms: -Infinity };
 
   readonly #parts: ConnectionParts;
@@ -67,14 +66,17 @@ export class ReplySender implements HeldConnection, PushTarget {
   /** The core's memory from the start of the last send on. The next mostly starts there, too. */
   #view: Uint8Array = NO_BYTES;
   #viewStart = 0;
-  readonly #sent: SentBytes;
   /** It was executed for although it had not read everything. */
   #isAhead = false;
   /** Bytes that waited already when the turn of a client that does not read began. */
   #aheadBytes = 0;
   /** Too much output on its way: execution goes on when it has been sent. */
   #isStalled = false;
-  readonly #limit = new OutputLimitCheck();
+  // A message to a thousand subscribers costs a cache miss for each object of each of them.
+  // So what few clients need is made on first use.
+  #limit: OutputLimitCheck | undefined = undefined;
+  #direct: DirectOutput | undefined = undefined;
+  #sent: SentBytes | undefined = undefined;
   /** Replies wait at the reply gate, and the client's next commands for them. */
   #isHeld = false;
   /** The promises of `holdUntil` that have not resolved. */
@@ -98,15 +100,17 @@ export class ReplySender implements HeldConnection, PushTarget {
     this.#core = parts.core;
     this.#stream = stream;
     this.#replyPeak = new ReplyPeak(parts.turns.nowMs);
-    this.#sent = new SentBytes(parts.sendBuffers);
     this.pushes = new Pushes(parts.core, this);
-    this.direct = new DirectOutput(
-      stream,
-      parts.stats,
-      client,
+    this.output = parts.core.x.outputNew();
+  }
+
+  get direct(): DirectOutput {
+    return this.#direct ??= new DirectOutput(
+      this.#stream,
+      this.#parts.stats,
+      this.client,
       () => this.#sending !== 0,
     );
-    this.output = parts.core.x.outputNew();
   }
 
   /** Whether the client's commands wait until it has read its replies. */
@@ -188,7 +192,7 @@ export class ReplySender implements HeldConnection, PushTarget {
       }
       if (this.client.isClosing) this.#closeWhenDrained();
       else if (this.#isStalled) this.#unstall();
-      else this.#connection.closeIfEnded();
+      else if (this.isInputAtEnd) this.#connection.closeIfEnded();
       return;
     }
     this.#sending = block;
@@ -243,6 +247,7 @@ export class ReplySender implements HeldConnection, PushTarget {
       }
       stream.send(this.#view, 0, left, this.#onSent);
     } else {
+      this.#sent ??= new SentBytes(this.#parts.sendBuffers);
       stream.write(this.#sent.take(u8, start, left, this.#mustCopy()))
         .then(this.#onSent, this.#onSendError);
     }
@@ -270,12 +275,12 @@ export class ReplySender implements HeldConnection, PushTarget {
     }
     const waiting = this.#core.x.outputGive(this.output, this.#sending);
     this.#sending = 0;
-    this.#sent.release();
-    this.#limit.reset();
-    this.direct.repliesSent();
+    this.#sent?.release();
+    this.#limit = undefined;
+    this.#direct?.repliesSent();
     if (
       waiting !== 0 || this.client.isClosing || this.#isStalled ||
-      this.#isAhead || this.#connection.isInputAtEnd
+      this.#isAhead || this.isInputAtEnd
     ) this.flush();
     this.#parts.clientEviction.note(this.client);
   };
@@ -291,8 +296,8 @@ export class ReplySender implements HeldConnection, PushTarget {
     this.#core.x.free(this.#sending);
     this.#sending = 0;
     this.#sendLeft = 0;
-    this.direct.repliesSent();
-    this.#sent.release();
+    this.#direct?.repliesSent();
+    this.#sent?.release();
   }
 
   isBeyondHardLimit(): boolean {
@@ -306,8 +311,10 @@ export class ReplySender implements HeldConnection, PushTarget {
 
   /** Sends the messages of a turn that has ended. */
   flushPushes(): void {
-    this.pushes.noteSent();
-    if (this.client.isClosed || !this.checkOutputLimit()) return;
+    // As in Redis, what the first buffer holds does not count.
+    const isShort = this.pushes.noteSent() <= REPLY_BUFFER_BYTES &&
+      this.#sending === 0 && !this.#isHeld;
+    if (this.client.isClosed || !isShort && !this.checkOutputLimit()) return;
     this.flush();
     this.#parts.clientEviction.afterTurn(this.client);
   }
@@ -356,6 +363,7 @@ export class ReplySender implements HeldConnection, PushTarget {
     const limit = this.#owner.outputLimit(this.client);
     if (limit.hardBytes === 0 && limit.softBytes === 0) return true;
     const { nowMs } = this.#parts.turns;
+    this.#limit ??= new OutputLimitCheck();
     if (!this.#limit.isBeyond(this.outputBytes(), limit, nowMs)) return true;
     this.#owner.closeBeyondLimit(this.#connection);
     return false;
@@ -403,7 +411,8 @@ export class ReplySender implements HeldConnection, PushTarget {
   /** Memory that the output holds, in the core and outside it. */
   memoryBytes(): number {
     const x = this.#core.x;
-    return this.#sent.copyBytes + (x.outputCapacity(this.output) >>> 0) +
+    return (this.#sent?.copyBytes ?? 0) +
+      (x.outputCapacity(this.output) >>> 0) +
       blockBytes(x, this.#sending) + this.pushes.lateBytes;
   }
 
@@ -418,12 +427,12 @@ export class ReplySender implements HeldConnection, PushTarget {
   free(): void {
     const x = this.#core.x;
     this.#parts.backlog.remove(this);
-    if (this.#sent.areCopied) {
+    if (this.#sent?.areCopied) {
       x.free(this.#sending);
       this.#sending = 0;
     }
     x.outputFree(this.output);
     this.pushes.free();
-    this.direct.repliesSent();
+    this.#direct?.repliesSent();
   }
 }

@@ -27,6 +27,7 @@ type Occasion =
   | "load"
   | "holdsWoken"
   | "woken"
+  | "ordinaryWoken"
   | "exec"
   | "script"
   | "replayed";
@@ -103,12 +104,22 @@ export class Admission {
 
   /** Whether a blocked command must stay blocked for now, although its key is ready. */
   holdsWoken(client: Client, entry: CommandEntry): boolean {
-    return this.#find("holdsWoken", client, entry) !== undefined;
+    const checks = this.#checks.holdsWoken[entry.id] ??= this.#checksOf(
+      "holdsWoken",
+      entry,
+    );
+    return firstVerdict(checks, client, entry, NO_SCRIPT) !== undefined;
   }
 
   /** The verdict on a command that has been blocked: its user may have lost permissions. */
   forWoken(client: Client, entry: CommandEntry): Verdict {
-    return this.#find("woken", client, entry);
+    const checks = this.#isOrdinary(client, entry)
+      ? this.#checks.ordinaryWoken[entry.id] ??= this.#checksOf(
+        "ordinaryWoken",
+        entry,
+      )
+      : this.#checks.woken[entry.id] ??= this.#checksOf("woken", entry);
+    return firstVerdict(checks, client, entry, NO_SCRIPT);
   }
 
   /** The error if EXEC may not run a command that was queued. */
@@ -140,15 +151,6 @@ export class Admission {
       : this.#services.scripting!.flagsOf(entry);
   }
 
-  /** For the rare occasions: a lookup by name is slow. */
-  #find(occasion: Occasion, client: Client, entry: CommandEntry): Verdict {
-    const checks = this.#checks[occasion][entry.id] ??= this.#checksOf(
-      occasion,
-      entry,
-    );
-    return firstVerdict(checks, client, entry, NO_SCRIPT);
-  }
-
   #checksOf(occasion: Occasion, entry: CommandEntry): AnyCheck[] {
     return this.#inForce
       .filter((rule) => rule.concerns?.(entry) !== false)
@@ -163,6 +165,8 @@ function checkOf(
   switch (occasion) {
     case "ordinary":
       return rule.sparesOrdinary ? undefined : rule.client;
+    case "ordinaryWoken":
+      return rule.sparesOrdinary ? undefined : rule.woken;
     case "replayed":
       return rule.phase === "request" ? rule.script : undefined;
     default:
@@ -203,6 +207,7 @@ function noChecks(): Record<Occasion, AnyCheck[][]> {
     load: [],
     holdsWoken: [],
     woken: [],
+    ordinaryWoken: [],
     exec: [],
     script: [],
     replayed: [],
