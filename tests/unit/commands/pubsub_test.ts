@@ -287,7 +287,7 @@ Deno.test("expiry and eviction are told of with their own events", async () => {
     message(["pmessage", "*", "__keyevent@0__:expired", "k"]),
   );
   await other.send("SET k v", "CONFIG SET maxmemory-policy allkeys-lru");
-  await other.send("CONFIG SET maxmemory 1", "PING");
+  await other.send("CONFIG SET maxmemory 1", "DBSIZE");
   assert.equal(
     await client.receive(),
     message(["pmessage", "*", "__keyevent@0__:evicted", "k"]),

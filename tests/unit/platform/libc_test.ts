@@ -130,6 +130,10 @@ Deno.test("only the start of I/O threads precedes the revocation of FFI, in any 
       ),
     ]
       .map((found) => found[1]);
+  assert.deepEqual(importsOf("../../bin/deno_server.ts").slice(0, 2), [
+    "../platform/deno/early_threads.ts",
+    "../platform/deno/libc.ts",
+  ]);
   assert.deepEqual(importsOf("../../main.ts").slice(0, 2), [
     "./platform/deno/early_threads.ts",
     "./platform/deno/libc.ts",
@@ -138,7 +142,8 @@ Deno.test("only the start of I/O threads precedes the revocation of FFI, in any 
     importsOf("../../bin/io_worker.ts")[0],
     "../platform/deno/libc.ts",
   );
-  assert.deepEqual(importsOf("early_threads.ts"), []);
+  assert.deepEqual(importsOf("early_threads.ts"), ["./program_files.ts"]);
+  assert.deepEqual(importsOf("program_files.ts"), []);
   assert.deepEqual(importsOf("libc.ts"), ["./_socket_calls.ts"]);
   assert.deepEqual(importsOf("_socket_calls.ts"), []);
 });

@@ -16,13 +16,13 @@ Deno.test("replies are sent in order when what was read at the same time is exec
   assert.deepEqual(log, [0, 1, 2]);
 });
 
-Deno.test("no more than sixteen wait for each other", async () => {
+Deno.test("no more than 32 wait for each other", async () => {
   const replies = new Replies();
   const log: number[] = [];
-  for (const one of waiting(log, 17)) replies.add(one);
-  assert.equal(log.length, 16);
+  for (const one of waiting(log, 33)) replies.add(one);
+  assert.equal(log.length, 32);
   await Promise.resolve();
-  assert.equal(log.length, 17);
+  assert.equal(log.length, 33);
 });
 
 Deno.test("who asks for replies to be sent while they are is served, too", async () => {
