@@ -78,3 +78,17 @@ export function pooledLatin1(text: string): Uint8Array {
   writeLatin1(text, bytes, 0);
   return bytes;
 }
+
+/** Whether bytes are those of a text. Keys differ at their ends, if at all. */
+export function isTextAt(
+  text: string,
+  bytes: Uint8Array,
+  start: number,
+  length: number,
+): boolean {
+  if (text.length !== length) return false;
+  for (let i = length - 1; i >= 0; i--) {
+    if (text.charCodeAt(i) !== bytes[start + i]) return false;
+  }
+  return true;
+}

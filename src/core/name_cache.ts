@@ -4,6 +4,8 @@
  * PUBLISH, and a string that is used again knows its hash.
  */
 
+import { isTextAt } from "../base/latin1.ts";
+
 /** The core, as the cache uses it. */
 interface Core {
   readonly u8: Uint8Array;
@@ -36,12 +38,7 @@ export class NameCache {
     }
     const slot = hash & SLOTS - 1;
     const known = this.#names[slot];
-    if (known.length === length) {
-      // Names differ most often at their ends.
-      let i = length - 1;
-      while (i >= 0 && u8[start + i] === known.charCodeAt(i)) i--;
-      if (i < 0) return known;
-    }
+    if (isTextAt(known, u8, start, length)) return known;
     return this.#names[slot] = core.text(ptr, length);
   }
 }

@@ -165,6 +165,8 @@ export interface ClientPort {
   postpone(command: QueuedCommand): void;
   /** Goes on executing what was held up; not within the client's own turn. */
   resume(): void;
+  /** The same after the current turn. */
+  resumeSoon(): void;
   readonly isLoopback: boolean;
   /** For `fd=` in CLIENT LIST. */
   readonly descriptor: number;

@@ -4,7 +4,7 @@ import { lowerCase } from "../base/byte_string.ts";
 import type { ScriptFlag } from "./flags.ts";
 import { latin1FromBytes } from "./lua/mod.ts";
 import type { Runnable } from "./runnable.ts";
-import { isTextAt } from "./values.ts";
+import { isTextAt } from "../base/latin1.ts";
 
 /** Bytes a library or function takes besides its text, about. */
 const OBJECT_BYTES = 128;

@@ -7,6 +7,7 @@ import {
   type LuaFunction,
   Table,
 } from "./lua/mod.ts";
+import { isTextAt } from "../base/latin1.ts";
 
 /** Puts functions, constants and texts into a table. */
 export function fill(
@@ -62,18 +63,4 @@ export function argumentArray(
     }
   }
   return Table.fromItems(items);
-}
-
-/** Whether bytes are those of a text. Keys differ at their ends, if at all. */
-export function isTextAt(
-  text: string,
-  bytes: Uint8Array,
-  start: number,
-  length: number,
-): boolean {
-  if (text.length !== length) return false;
-  for (let i = length - 1; i >= 0; i--) {
-    if (text.charCodeAt(i) !== bytes[start + i]) return false;
-  }
-  return true;
 }

@@ -22,7 +22,7 @@ import type { ChangeLog, KeyListener } from "../../keyspace/mod.ts";
 import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Admission } from "../execution/admission.ts";
-import { type Line, Lines, type Place } from "./lines.ts";
+import { type Line, Lines, type Ticket } from "./lines.ts";
 
 const UNBLOCKED = {
   error: "UNBLOCKED client unblocked via CLIENT UNBLOCK",
@@ -53,8 +53,9 @@ class Waiting implements Blocked, Deadline {
   readonly entry: CommandEntry;
   /** Its arguments, saved. */
   readonly frame: number;
-  /** Its places in the lines of its keys. Other waits, such as WAIT's, have none. */
-  readonly places: Place<Waiter>[];
+  /** The lines of its keys. Other waits, such as WAIT's, have none. */
+  readonly lines: readonly Line<Waiter>[];
+  ticket: Ticket<Waiter> | undefined = undefined;
   readonly options: BlockOptions;
   readonly #keys: BlockedKeys;
   readonly untilMs: number;
@@ -67,6 +68,7 @@ class Waiting implements Blocked, Deadline {
     keys: BlockedKeys,
     call: Call,
     frame: number,
+    lines: readonly Line<Waiter>[],
     options: BlockOptions,
     untilMs: number,
   ) {
@@ -74,7 +76,7 @@ class Waiting implements Blocked, Deadline {
     this.client = call.client;
     this.entry = call.entry;
     this.frame = frame;
-    this.places = new Array(options.keys.length);
+    this.lines = lines;
     this.options = options;
     this.untilMs = untilMs;
   }
@@ -105,7 +107,7 @@ class Waiting implements Blocked, Deadline {
    */
   get #outlastsDemotion(): boolean {
     return this.reason === "shutdown" ||
-      (this.places.length > 0 && this.#keys.findsWay(this.client));
+      (this.lines.length > 0 && this.#keys.findsWay(this.client));
   }
 
   unblock(reason: "timeout" | "error" | "demotion", text?: string): void {
@@ -128,7 +130,7 @@ export class BlockedKeys implements Blocking, KeyListener {
   readonly #admission: Admission;
   readonly #executor: CommandLifecycle;
   readonly #lines: Lines<Waiter>;
-  readonly #watchers = new Map<KeyWatcher, Place<Waiter>>();
+  readonly #watchers = new Map<KeyWatcher, Ticket<Waiter>>();
   /** The lines that are to be served, in order. */
   #ready: Line<Waiter>[] = [];
   /** Lines whose keys have changed while a waiter was held up. */
@@ -196,36 +198,35 @@ export class BlockedKeys implements Blocking, KeyListener {
     }
     const untilMs = call.client.waitsUntilMs ??
       (options.timeoutMs === 0 ? Infinity : call.nowMs + options.timeoutMs);
-    const waiting = new Waiting(this, call, frame, options, untilMs);
+    const lines = this.#lines.ofArguments(call, options.keys);
+    const waiting = new Waiting(this, call, frame, lines, options, untilMs);
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
-    const { core: { names }, db } = call;
-    const { keys } = options;
-    for (let i = 0; i < keys.length; i++) {
-      const key = names.text(call.argPtr(keys[i]), call.argLength(keys[i]));
-      waiting.places[i] = this.#join(db, key, waiting);
-    }
+    if (lines.length > 0) waiting.ticket = this.#join(lines, waiting);
     this.#count(waiting, 1);
     this.#park(waiting, options);
   }
 
   watch(watcher: KeyWatcher, db: number, key: string): void {
     assert(!this.#watchers.has(watcher), "a watcher has one key");
-    this.#watchers.set(watcher, this.#join(db, key, watcher));
+    this.#watchers.set(watcher, this.#join([this.#lines.of(db, key)], watcher));
   }
 
   unwatch(watcher: KeyWatcher): void {
-    const place = this.#watchers.get(watcher);
+    this.#leave(this.#watchers.get(watcher));
     this.#watchers.delete(watcher);
-    if (place !== undefined) this.#leave(place);
   }
 
-  #join(db: number, key: string, waiter: Waiter): Place<Waiter> {
+  #join(lines: readonly Line<Waiter>[], waiter: Waiter): Ticket<Waiter> {
     if (this.#lines.count === 0) this.#changeLog.add(this);
-    return this.#lines.join(db, key, waiter);
+    if (waiter.options.wakeOnDelete || !(waiter instanceof Waiting)) {
+      for (const line of lines) line.wantsAbsence = true;
+    }
+    return this.#lines.join(lines, waiter);
   }
 
-  #leave(place: Place<Waiter>): void {
-    this.#lines.leave(place);
+  #leave(ticket: Ticket<Waiter> | undefined): void {
+    if (ticket === undefined) return;
+    this.#lines.leave(ticket);
     if (this.#lines.count === 0) this.#changeLog.remove(this);
   }
 
@@ -255,7 +256,8 @@ export class BlockedKeys implements Blocking, KeyListener {
   #runAgain(waiting: Waiting): void {
     waiting.againAtMs = Infinity;
     waiting.isDue = true;
-    this.#queue(waiting.places[0].line);
+    waiting.lines[0].wantsAbsence = true;
+    this.#queue(waiting.lines[0]);
     this.#serveSoon();
   }
 
@@ -300,6 +302,8 @@ export class BlockedKeys implements Blocking, KeyListener {
    * is anybody's.
    */
   serve(current: Client | undefined): void {
+    // A turn keeps its time fresh: elements may have expired during a long command.
+    if (current === undefined) this.#services.turns.tick();
     while (this.#ready.length > 0) {
       const ready = this.#ready;
       this.#ready = [];
@@ -310,24 +314,17 @@ export class BlockedKeys implements Blocking, KeyListener {
   }
 
   #serveLine(line: Line<Waiter>, current: Client | undefined): void {
-    const { hasChanged, last } = line;
+    const { hasChanged, tickets } = line;
     line.hasChanged = false;
-    if (last === undefined) return;
     let isReserved = false;
-    let isAbsent = false;
-    for (
-      let place = line.first;
-      place !== undefined && place.ticket <= last.ticket;
-      place = line.cursor
-    ) {
-      const one = place.waiter;
-      line.cursor = place.next;
+    for (let i = line.skipLeft(), end = tickets.length; i < end; i++) {
+      const one = tickets[i].waiter;
+      if (one === undefined || i > 0 && tickets[i] === tickets[i - 1]) continue;
       if (one instanceof Waiting) {
         if (one.client.wait !== one) continue;
         if (!one.isDue) {
-          if (isAbsent && !one.options.wakeOnDelete) continue;
           const entry = this.#services.core.tryFind(line.db, line.key);
-          isAbsent = entry === 0;
+          if (entry === 0 && !line.wantsAbsence) break;
           if (!this.#mayServe(entry, one)) continue;
         }
         this.#wake(one, line);
@@ -340,7 +337,6 @@ export class BlockedKeys implements Blocking, KeyListener {
         one.hasNews = !one.wake(current);
         isReserved ||= one.hasNews;
       }
-      isAbsent = false;
     }
     if (isReserved) this.#paused.add(line);
   }
@@ -365,20 +361,16 @@ export class BlockedKeys implements Blocking, KeyListener {
     this.#serveSoon();
   }
 
-  /**
-   * Runs the command of a client that waits in a line again. Its time is now, not
-   * that of the command that changed the key: what that took long to do may have
-   * outlived elements meanwhile.
-   */
+  /** Runs the command of a client that waits in a line again. */
   #wake(waiting: Waiting, line: Line<Waiter>): void {
-    const { core: { x }, turns } = this.#services;
-    turns.tick();
+    const { x } = this.#services.core;
     const { client, entry, frame } = waiting;
     // Without memory for its arguments it goes on waiting.
     if (x.framePush() === 0) return;
     if (x.frameLoad(frame) !== 0) {
       waiting.isDue = this.#admission.holdsWoken(client, entry);
       if (waiting.isDue) {
+        line.wantsAbsence = true;
         this.#paused.add(line);
         x.framePop();
         return;
@@ -402,8 +394,9 @@ export class BlockedKeys implements Blocking, KeyListener {
   endWhere(
     reasonOf: (client: Client, key: string) => string | undefined,
   ): void {
+    this.#services.turns.tick();
     for (const one of this.#clients()) {
-      for (const { line } of one.places) {
+      for (const line of one.lines) {
         const reason = reasonOf(one.client, line.key);
         if (reason === undefined) continue;
         if (this.findsWay(one.client)) this.#wake(one, line);
@@ -435,13 +428,13 @@ export class BlockedKeys implements Blocking, KeyListener {
     const { client } = waiting;
     this.forget(waiting);
     client.port.flush();
-    queueMicrotask(() => client.port.resume());
+    client.port.resumeSoon();
   }
 
   /** Counts the memory of the keys that a client waits for as retained, or as released. */
-  #count({ client, places }: Waiting, sign: 1 | -1): void {
-    let bytes = places.length * RETAINED_NAME_BYTES;
-    for (const { line } of places) bytes += line.key.length;
+  #count({ client, lines }: Waiting, sign: 1 | -1): void {
+    let bytes = lines.length * RETAINED_NAME_BYTES;
+    for (let i = 0; i < lines.length; i++) bytes += lines[i].key.length;
     client.retainedBytes += sign * bytes;
     this.#services.retained.add(sign * bytes);
   }
@@ -451,6 +444,6 @@ export class BlockedKeys implements Blocking, KeyListener {
     waiting.client.argumentBytes = 0;
     this.#services.core.x.free(waiting.frame);
     this.#count(waiting, -1);
-    for (const place of waiting.places) this.#leave(place);
+    this.#leave(waiting.ticket);
   }
 }

@@ -327,6 +327,13 @@ export class CommandLoop implements InputTaker {
     this.#input.read();
   }
 
+  /** `resume` after the current turn, unless there is nothing to go on with. */
+  resumeSoon(): void {
+    const isIdle = this.#query.length === 0 && this.#postponed === undefined &&
+      this.#input.isReading;
+    if (!isIdle) queueMicrotask(() => this.resume());
+  }
+
   postpone(command: QueuedCommand): void {
     this.#postponed = command;
     const bytes = this.#core.x.frameSavedBytes(command.frame) >>> 0;

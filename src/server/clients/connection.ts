@@ -111,6 +111,10 @@ export class Connection implements ClientPort, SendingConnection {
     this.#loop.resume();
   }
 
+  resumeSoon(): void {
+    this.#loop.resumeSoon();
+  }
+
   queryBytes(): number {
     return this.#loop.queryBytes();
   }

@@ -43,6 +43,11 @@ export class Input implements ByteReader {
     this.#afterWaitingEvents = afterWaitingEvents;
   }
 
+  /** Whether a read is pending. */
+  get isReading(): boolean {
+    return this.#isReading && !this.isAtEnd;
+  }
+
   /** Memory of the buffer. */
   get heldBytes(): number {
     return this.#buffer.bytes.length;

@@ -115,7 +115,8 @@ export class CommandLifecycle implements Executor {
   afterKernel(client: Client): void {
     const entry = this.#services.table.entries[this.#lane.lastCommandId];
     client.lastCommand = entry;
-    this.accounting.noteKernel(client, entry, this.#turns.settle());
+    const microseconds = this.#turns.isTimed ? this.#turns.settle() : 0;
+    this.accounting.noteKernel(client, entry, microseconds);
     this.#publishKernels(client, false);
   }
 

@@ -105,6 +105,9 @@ export class CommandTimes {
           replyStart <= USUAL_REPLY_BYTES_MAX && this.#maySample()
         ) return undefined;
         break;
+      case "resumed":
+        if (this.#isFast(entry) && this.#isNextUntimed()) return undefined;
+        break;
       case "stream":
         return turns.commandStartMs();
       case "log":

@@ -33,6 +33,7 @@ export const silentPort = (core: Core): ClientPort => ({
   selectOutput: () => core.x.outputSelect(0),
   postpone: () => {},
   resume: () => {},
+  resumeSoon: () => {},
   isLoopback: true,
   descriptor: -1,
 });

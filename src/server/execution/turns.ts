@@ -176,14 +176,11 @@ export class Turns {
 
   /** After each command that ran through its handler; `startMs` is undefined if it was not timed. */
   afterCommand(startMs: number | undefined, microseconds: number): void {
-    this.#services.settleChanges(this.#services.executor.call.client);
-    if (startMs === undefined) {
-      this.#startMs = UNTIMED;
-      return;
-    }
     // The time a turn sees is not to be older than a command that took long.
     if (microseconds >= SLOW_COMMAND_MS * 1000) this.tick();
-    this.exclude(startMs, microseconds);
+    if (startMs === undefined) this.#startMs = UNTIMED;
+    else this.exclude(startMs, microseconds);
+    this.#services.settleChanges(this.#services.executor.call.client);
   }
 
   /** The fast lane's commands in this turn are not to be charged with this time. */
