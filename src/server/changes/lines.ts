@@ -13,13 +13,14 @@ const EMPTY_LINES_MIN = 1024;
 const KEPT_KEY_BYTES_MAX = 256;
 /** Tickets that have left are removed when there are so many more of them than others. */
 const LEFT_TICKETS_MIN = 16;
+const NO_LINES: readonly never[] = [];
 
 /** A waiter's place in the lines of its keys. */
 export interface Ticket<Waiter> {
   /** Undefined when it has left. */
   waiter: Waiter | undefined;
-  /** A line that is here twice has the ticket twice in a row. */
-  readonly lines: readonly Line<Waiter>[];
+  /** None when it has left. A line that is here twice has the ticket twice in a row. */
+  lines: readonly Line<Waiter>[];
 }
 
 /** Those who wait for one key. */
@@ -137,6 +138,8 @@ export class Lines<Waiter> {
     if (ticket.waiter === undefined) return;
     ticket.waiter = undefined;
     const { lines } = ticket;
+    // The ticket may stay in the line of a short key, and must not keep the long ones alive.
+    ticket.lines = NO_LINES;
     for (let i = 0; i < lines.length; i++) {
       const line = lines[i];
       if (line.tickets.length > 2 * --line.count + LEFT_TICKETS_MIN) {

@@ -133,8 +133,11 @@ export class CommandLifecycle implements Executor {
     let next: number;
     while ((next = core.laneResume(client.db, mode)) !== NEXT_COMMITTED) {
       this.accounting.begin();
-      if (next >= 0) this.execute(client, entries[next], TRANSACTION);
-      else if (next === NEXT_NOTED) {
+      if (next >= 0) {
+        this.execute(client, entries[next], TRANSACTION);
+        // Closing would free the input, from which the rest is read.
+        if (client.isClosed) assert.fail("a client closed in its transaction");
+      } else if (next === NEXT_NOTED) {
         const entry = entries[this.#lane.lastCommandId];
         this.accounting.noteKernel(client, entry, 0);
       } else assert.fail("a transaction of the fast lane is incomplete");
