@@ -244,7 +244,7 @@ export const SERVER_OPTIONS = [
   bool(
     "fast-lane",
     true,
-    "Run the plain forms of common commands in the WASM core. With `no`, TypeScript handlers run all commands, with the same results; this is for tests and benchmarks.",
+    "Run the plain forms of common commands in the WASM core. With `no`, TypeScript handlers run all commands of clients, scripts and a master, with the same results; this is for tests and benchmarks.",
     { since: "aikv" },
   ),
   bool(

@@ -12,7 +12,10 @@ const PROGRAMS = [
 ] as const;
 
 async function plan(line: string, programs = PROGRAMS) {
-  const { suites, options } = parseOptions(line.split(" ").filter(Boolean));
+  const words = line.match(/(?:[^\s"]|"[^"]*")+/g) ?? [];
+  const { suites, options } = parseOptions(
+    words.map((word) => word.replaceAll('"', "")),
+  );
   const chosen = chooseSuites(SUITES, DEFAULT_SUITES, suites, options);
   return await plansOf(chosen, options, programs);
 }
