@@ -347,13 +347,13 @@ Deno.test("a pipeline runs until a command needs its handler", () => {
   assert.equal(lane.replies(), "$1\r\n2\r\n+PONG\r\n");
   assert.equal(call.laneNext(), NEED_MORE);
   assert.equal(lane.replies(), "$1\r\n2\r\n");
-  const [calls, last, isOnlyLast, left, position] = lane.report();
+  const [calls, last, kernels, left, position] = lane.report();
   assert.equal(left, 15);
   assert.equal(lane.text(position, 4), "*2\r\n");
   assert.equal(calls, 5);
   assert.equal(call.laneCallsOf(id("get")), 2, "GET ran twice");
   assert.equal(last, id("get"));
-  assert.equal(isOnlyLast, 0);
+  assert.equal(kernels, 4, "SET, INCR, GET and PING");
   call.laneReset();
   assert.equal(lane.report()[0] + call.laneCallsOf(id("get")), 0);
 });

@@ -30,9 +30,9 @@ function names(text: string): string[] {
   return text.split("\r\n").map((line) => line.split(":")[0]);
 }
 
-/** Without the section of Redis 8, which is empty here. */
-function withoutSizes(text: string): string {
-  return text.replace("\r\n# Keysizes\r\n", "");
+/** Without the section that Redis 8 added, and that of AiKv alone. */
+function withoutNewSections(text: string): string {
+  return text.replace(/\r\n# (Keysizes|Paths)\r\n/g, "");
 }
 
 async function withServer(
@@ -70,7 +70,7 @@ redisTest("INFO has Redis's sections and fields in Redis's order", async () => {
     const headings = (text: string) =>
       names(text).filter((name) => name.startsWith("#") || name === "");
     assert.deepEqual(
-      headings(withoutSizes(await infoText(client, word))),
+      headings(withoutNewSections(await infoText(client, word))),
       headings(await infoText(expecting, word)),
     );
   }
