@@ -247,7 +247,7 @@ function countCall(kernel: u32): void {
   store<u32>(counter, load<u32>(counter) + 1);
 }
 
-/** What comes next for a command whose kernel has not run: its ID, unless it begins or ends a transaction of the lane. */
+/** The next step for a command whose kernel has not run: its ID, unless it begins or ends a transaction of the lane. */
 function afterRefusal(id: i32, kernel: u32): i32 {
   const isEdge = isInTransaction
     ? kernel == execKernel

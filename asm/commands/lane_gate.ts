@@ -19,7 +19,7 @@ export const LANE_RIGHTS: u32 = 16;
 export const LANE_STEPS: u32 = 32;
 /** A transaction that has arrived whole may run without being queued. */
 export const LANE_TRANSACTIONS: u32 = 64;
-/** Who sends the commands. A kernel can be closed for each of them. */
+/** The senders of commands. A kernel can be closed for each of them. */
 export const LANE_CLIENT: u32 = 128;
 export const LANE_SCRIPT: u32 = 256;
 export const LANE_MASTER: u32 = 512;

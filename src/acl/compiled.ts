@@ -14,7 +14,7 @@ import { toBytes } from "../base/byte_string.ts";
 import { READ_WRITE } from "./pattern.ts";
 import type { Selector } from "./selector.ts";
 
-/** What a pattern is for, as permissions beside `READ` and `WRITE`. Some commands need neither of those. */
+/** The uses of a pattern, as permissions beside `READ` and `WRITE`. Some commands need neither of those. */
 export const KEY = 4;
 export const CHANNEL = 8;
 
