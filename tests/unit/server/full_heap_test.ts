@@ -186,7 +186,8 @@ Deno.test("without maxmemory, or with nothing that the policy may evict, a full 
     ]
   ) {
     await simulate(async (world) => {
-      const node = await startSmall(world, "node", 16, settings);
+      // The limit includes the core's static tables, which get the half.
+      const node = await startSmall(world, "node", 16.5, settings);
       const count = await fill(node, MIB, 100);
       assert(count > 10 && count < 16, `${count} keys with ${settings}`);
       assert.equal(await node.call("DBSIZE"), count);
