@@ -68,7 +68,7 @@ function chartOf(rows: readonly Row[]): string {
   return drawChart({
     sides: rows[0].sides.map(({ title }) => title),
     rows: labels,
-    labelsWidth: 170,
+    labelsWidth: 190,
     panels: DEPTHS.map(([depth, text]) => ({
       title: `Operations per second ${text}`,
       subtitle: "higher is better; bars are scaled within each workload",
