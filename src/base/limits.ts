@@ -59,7 +59,12 @@ export const FREE_BATCH = 256;
 export const RESIZE_BATCH = 64;
 
 /** With a lower threshold of the slow log, every command is timed. */
-export const LANE_SLOWLOG_MIN_MICROSECONDS = 1000;
+const LANE_SLOWLOG_MIN_MICROSECONDS = 1000;
+
+/** Whether a value of `slowlog-log-slower-than` is such a threshold. */
+export function timesEveryCommand(threshold: number): boolean {
+  return threshold >= 0 && threshold < LANE_SLOWLOG_MIN_MICROSECONDS;
+}
 
 /** Shorter commands are not worth asking for their CPU time, as in Redis. */
 export const CPU_MEASURED_MICROSECONDS_MIN = 10_000;

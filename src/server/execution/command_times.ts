@@ -5,9 +5,9 @@
  */
 
 import {
-  LANE_SLOWLOG_MIN_MICROSECONDS,
   SHORT_TURN_BYTES_MAX,
   TIMED_ONE_IN,
+  timesEveryCommand,
 } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
@@ -64,8 +64,7 @@ export class CommandTimes {
   /** To be called when an option has changed. */
   update(): void {
     const threshold = this.#services.config.values.slowlogLogSlowerThan;
-    this.#isSampling = threshold < 0 ||
-      threshold >= LANE_SLOWLOG_MIN_MICROSECONDS;
+    this.#isSampling = !timesEveryCommand(threshold);
   }
 
   /**

@@ -3,7 +3,7 @@
  * the commands that it concerns, and a client's state only that client's.
  */
 
-import { LANE_SLOWLOG_MIN_MICROSECONDS } from "../../base/limits.ts";
+import { timesEveryCommand } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import {
@@ -108,8 +108,7 @@ export class Lane {
   update(isMetered: boolean): void {
     const { cluster, config, core: { x }, engine, keyspace, table } =
       this.#services;
-    const slow = config.values.slowlogLogSlowerThan;
-    const isTimed = slow >= 0 && slow < LANE_SLOWLOG_MIN_MICROSECONDS;
+    const isTimed = timesEveryCommand(config.values.slowlogLogSlowerThan);
     this.#isAlwaysSeen = isMetered || isTimed;
     this.#seenMin = this.#isAlwaysSeen || this.#hotKeys.isOn
       ? 0
