@@ -103,7 +103,7 @@ export {
   frameTrim,
 } from "./resp/frame";
 export { messageAppend, messageEncode } from "./resp/message";
-export { frameLoad, frameSave, frameSavedBytes } from "./resp/saved_frame";
+export { frameLoad, frameRepeats, frameSave, frameSavedBytes } from "./resp/saved_frame";
 export {
   parse,
   parseArgumentBytes,

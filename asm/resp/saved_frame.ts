@@ -5,7 +5,7 @@
  *
  * Owner: whoever saved it; `free` gives it back.
  */
-import { bytesCopy } from "../base/bytes";
+import { bytesCopy, bytesEqual } from "../base/bytes";
 import { alloc, usableSize } from "../base/memory";
 import {
   argLength,
@@ -15,14 +15,40 @@ import {
   frameClear,
 } from "./frame";
 
+/** The last frame that `frameRepeats` has seen; no arguments if it was larger. */
+const RECENT_BYTES: u32 = 1024;
+const recent: u32 = <u32>memory.data(RECENT_BYTES, 4);
+
+function bytesToSave(): u64 {
+  let bytes: u64 = 4 + <u64>frameArgc * 8;
+  for (let i: u32 = 0; i < frameArgc; i++) bytes += <u64>argLength(i);
+  return bytes;
+}
+
 /** Copies the current frame; 0 when out of memory. */
 export function frameSave(): u32 {
-  const argc = frameArgc;
-  let bytes: u64 = 4 + <u64>argc * 8;
-  for (let i: u32 = 0; i < argc; i++) bytes += <u64>argLength(i);
+  const bytes = bytesToSave();
   if (bytes > 0xfff00000) return 0;
   const saved = alloc(<u32>bytes);
-  if (saved == 0) return 0;
+  if (saved != 0) saveTo(saved);
+  return saved;
+}
+
+/** Whether the current frame is a small one with the same arguments as at the last call. */
+export function frameRepeats(): bool {
+  let isSame = load<u32>(recent) == frameArgc;
+  for (let i: u32 = 0; isSame && i < frameArgc; i++) {
+    const pair = recent + 4 + (i << 3);
+    isSame = load<u32>(pair, 4) == argLength(i) && bytesEqual(recent + load<u32>(pair), argPtr(i), argLength(i));
+  }
+  if (isSame) return true;
+  if (bytesToSave() <= <u64>RECENT_BYTES) saveTo(recent);
+  else store<u32>(recent, 0);
+  return false;
+}
+
+function saveTo(saved: u32): void {
+  const argc = frameArgc;
   store<u32>(saved, argc);
   let offset: u32 = 4 + (argc << 3);
   for (let i: u32 = 0; i < argc; i++) {
@@ -32,7 +58,6 @@ export function frameSave(): u32 {
     bytesCopy(saved + offset, argPtr(i), length);
     offset += length;
   }
-  return saved;
 }
 
 /** Makes the saved arguments those of the current frame; false when out of memory. */

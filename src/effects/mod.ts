@@ -247,15 +247,20 @@ export class Effects {
     const isMixed = this.#isMixed;
     this.#isMixed = false;
     if (count === 0 && !hasFailed) return;
-    for (const sink of this.#sinks) {
-      if (hasFailed || (isMixed && sink.isBySlot)) sink.missed();
-    }
+    if (hasFailed || isMixed) this.#tellMissed(hasFailed);
     this.offset += x.effectsLength() >>> 0;
     const batch = this.#batch;
     batch.offset = this.offset;
     batch.isTransaction = isTransaction && count > 1;
-    for (const sink of this.#sinks) sink.append(batch);
+    const sinks = this.#sinks;
+    for (let i = 0; i < sinks.length; i++) sinks[i].append(batch);
     x.effectsReset();
+  }
+
+  #tellMissed(hasFailed: boolean): void {
+    for (const sink of this.#sinks) {
+      if (hasFailed || sink.isBySlot) sink.missed();
+    }
   }
 }
 

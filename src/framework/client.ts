@@ -200,7 +200,7 @@ export class Client extends Parkable implements Subscriber {
   db = 0;
   /** 2 or 3. */
   protocol = 2;
-  lastInteractionMs: number;
+  lastInteractionMs: number = Infinity;
   lastCommand: CommandEntry | undefined = undefined;
   /** Since it connected: commands, those of its scripts included, and bytes. */
   commandsProcessed = 0;

@@ -80,11 +80,14 @@ export abstract class Parkable {
     return this.#wait !== undefined && this.#wait.state !== "postponed";
   }
 
-  /** Returns `wait`, for `unpark` or `resume`. */
-  park<Kind extends Wait>(wait: Kind): Kind {
+  /**
+   * Returns `wait`, for `unpark` or `resume`.
+   * @param leftMs that of its deadline, if the caller knows it without reading a clock
+   */
+  park<Kind extends Wait>(wait: Kind, leftMs?: number): Kind {
     if (this.#wait !== undefined) assert.fail("a client is parked twice");
     this.#wait = wait;
-    this.armDeadline();
+    this.armDeadline(leftMs);
     return wait;
   }
 
@@ -121,8 +124,9 @@ export abstract class Parkable {
    * Has a timer fire by the deadline. To be called again when a clock has jumped. A timer costs
    * several commands, so one that is left from an earlier wait is kept if it is early enough.
    */
-  armDeadline(): void {
-    const leftMs = this.#wait?.deadline?.leftMs() ?? Infinity;
+  armDeadline(
+    leftMs: number = this.#wait?.deadline?.leftMs() ?? Infinity,
+  ): void {
     if (leftMs >= this.#timerMs) return;
     this.#clearTimer();
     this.#timerMs = Math.min(Math.max(0, leftMs), TIMER_MS_MAX);

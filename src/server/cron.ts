@@ -73,6 +73,7 @@ export class Cron {
     server.turns.tick();
     if (!server.debug.cronPaused) {
       server.tracking.limitTable();
+      server.blocking.trim();
       this.#checkClients();
       this.#sample();
     }

@@ -2,6 +2,11 @@
 
 import type { Call } from "../framework/call.ts";
 import { indexesFrom, refuseSyntax } from "./_arguments.ts";
+import type { Reply } from "../core/mod.ts";
+
+function replyNullArray(reply: Reply): void {
+  reply.nullArray();
+}
 
 /** Consecutive arguments that are keys. */
 export interface KeyArguments {
@@ -70,7 +75,7 @@ export function waitToPop(
     keys: indexesFrom(firstKey, keyCount),
     type,
     timeoutMs,
-    onTimeout: (reply) => reply.nullArray(),
+    onTimeout: replyNullArray,
   });
 }
 
@@ -82,6 +87,6 @@ export function waitToMove(call: Call, type: number, timeoutMs: number): void {
     type,
     isMove: true,
     timeoutMs,
-    onTimeout: (reply) => reply.nullArray(),
+    onTimeout: replyNullArray,
   });
 }

@@ -57,6 +57,7 @@ export {
   streamConsumerRemove,
   streamGroupCreate,
   streamGroupFind,
+  streamGroupGoOnWaiting,
   streamGroupHasNew,
   streamGroupIdleIn,
   streamGroupRead,

@@ -22,7 +22,8 @@ import type { ChangeLog, KeyListener } from "../../keyspace/mod.ts";
 import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Admission } from "../execution/admission.ts";
-import { type Line, Lines, type Ticket } from "./lines.ts";
+import { type Line, Lines, type Place } from "./lines.ts";
+import { Queue } from "../../base/queue.ts";
 
 const UNBLOCKED = {
   error: "UNBLOCKED client unblocked via CLIENT UNBLOCK",
@@ -55,10 +56,10 @@ class Waiting implements Blocked, Deadline {
   readonly frame: number;
   /** The lines of its keys. Other waits, such as WAIT's, have none. */
   readonly lines: readonly Line<Waiter>[];
-  ticket: Ticket<Waiter> | undefined = undefined;
+  place: Place<Waiter> | undefined = undefined;
   readonly options: BlockOptions;
   readonly #keys: BlockedKeys;
-  readonly untilMs: number;
+  readonly untilMs: number = Infinity;
   /** Time at which its command is run again, whatever changes. */
   againAtMs = Infinity;
   /** Its command was to be run again while it was held up. */
@@ -89,8 +90,12 @@ class Waiting implements Blocked, Deadline {
     return this;
   }
 
+  get dueMs(): number {
+    return Math.min(this.untilMs, this.againAtMs);
+  }
+
   leftMs(): number {
-    return this.#keys.msUntil(Math.min(this.untilMs, this.againAtMs));
+    return this.#keys.msUntil(this.dueMs);
   }
 
   expire(): void {
@@ -130,11 +135,13 @@ export class BlockedKeys implements Blocking, KeyListener {
   readonly #admission: Admission;
   readonly #executor: CommandLifecycle;
   readonly #lines: Lines<Waiter>;
-  readonly #watchers = new Map<KeyWatcher, Ticket<Waiter>>();
-  /** The lines that are to be served, in order. */
-  #ready: Line<Waiter>[] = [];
+  readonly #watchers = new Map<KeyWatcher, Place<Waiter>>();
+  /** The lines that are to be served, in order, unless they have ceased to be ready. */
+  readonly #ready = new Queue<Line<Waiter>>();
   /** Lines whose keys have changed while a waiter was held up. */
   readonly #paused = new Set<Line<Waiter>>();
+  /** The last result of `#linesOf`. */
+  #recent: readonly Line<Waiter>[] = [];
   /** The client whose command is being run again. */
   #woken: Waiting | undefined = undefined;
 
@@ -154,6 +161,7 @@ export class BlockedKeys implements Blocking, KeyListener {
   }
 
   get keyCount(): number {
+    this.trim();
     return this.#lines.count;
   }
 
@@ -175,7 +183,7 @@ export class BlockedKeys implements Blocking, KeyListener {
 
   /** Whether clients may have to be served. */
   get isReady(): boolean {
-    return this.#ready.length > 0;
+    return !this.#ready.isEmpty;
   }
 
   /** Whether a client's command may be run by another node, if this one has not its keys. */
@@ -198,12 +206,36 @@ export class BlockedKeys implements Blocking, KeyListener {
     }
     const untilMs = call.client.waitsUntilMs ??
       (options.timeoutMs === 0 ? Infinity : call.nowMs + options.timeoutMs);
-    const lines = this.#lines.ofArguments(call, options.keys);
+    const lines = this.#linesOf(call, options.keys);
     const waiting = new Waiting(this, call, frame, lines, options, untilMs);
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
-    if (lines.length > 0) waiting.ticket = this.#join(lines, waiting);
+    if (lines.length > 0) waiting.place = this.#join(lines, waiting);
     this.#count(waiting, 1);
     this.#park(waiting, options);
+  }
+
+  /** The lines of the keys at some arguments. The workers of a queue all send the same command. */
+  #linesOf(call: Call, indexes: readonly number[]): readonly Line<Waiter>[] {
+    const { core, db } = call;
+    if (indexes.length === 0) return [];
+    const recent = this.#recent;
+    const isSame = call.x.frameRepeats() !== 0 &&
+      recent === this.#lines.newest && recent[0].db === db;
+    return isSame
+      ? recent
+      : this.#recent = indexes.map((index) =>
+        this.#lines.of(
+          db,
+          core.names.text(call.argPtr(index), call.argLength(index)),
+        )
+      );
+  }
+
+  /** To be called by the cron: stops listening for keys that nobody has come to wait for again. */
+  trim(): void {
+    this.#lines.trim();
+    if (this.#recent !== this.#lines.newest) this.#recent = [];
+    if (this.#lines.count === 0) this.#changeLog.remove(this);
   }
 
   watch(watcher: KeyWatcher, db: number, key: string): void {
@@ -216,7 +248,7 @@ export class BlockedKeys implements Blocking, KeyListener {
     this.#watchers.delete(watcher);
   }
 
-  #join(lines: readonly Line<Waiter>[], waiter: Waiter): Ticket<Waiter> {
+  #join(lines: readonly Line<Waiter>[], waiter: Waiter): Place<Waiter> {
     if (this.#lines.count === 0) this.#changeLog.add(this);
     if (waiter.options.wakeOnDelete || !(waiter instanceof Waiting)) {
       for (const line of lines) line.wantsAbsence = true;
@@ -224,10 +256,8 @@ export class BlockedKeys implements Blocking, KeyListener {
     return this.#lines.join(lines, waiter);
   }
 
-  #leave(ticket: Ticket<Waiter> | undefined): void {
-    if (ticket === undefined) return;
-    this.#lines.leave(ticket);
-    if (this.#lines.count === 0) this.#changeLog.remove(this);
+  #leave(place: Place<Waiter> | undefined): void {
+    if (place !== undefined) this.#lines.leave(place);
   }
 
   signal(db: number, key: string): void {
@@ -235,10 +265,9 @@ export class BlockedKeys implements Blocking, KeyListener {
   }
 
   #park(waiting: Waiting, { againMs }: BlockOptions): void {
-    waiting.againAtMs = againMs === undefined
-      ? Infinity
-      : this.#services.clock.nowMs() + againMs;
-    waiting.client.park(waiting);
+    const { nowMs } = this.#services.turns;
+    waiting.againAtMs = nowMs + (againMs ?? Infinity);
+    waiting.client.park(waiting, waiting.dueMs - nowMs);
   }
 
   msUntil(unixMs: number): number {
@@ -304,41 +333,49 @@ export class BlockedKeys implements Blocking, KeyListener {
   serve(current: Client | undefined): void {
     // A turn keeps its time fresh: elements may have expired during a long command.
     if (current === undefined) this.#services.turns.tick();
-    while (this.#ready.length > 0) {
-      const ready = this.#ready;
-      this.#ready = [];
-      for (const line of ready) line.isReady = false;
-      for (const line of ready) this.#serveLine(line, current);
+    while (!this.#ready.isEmpty) {
+      const line = this.#ready.shift();
+      if (line.isReady) this.#serveLine(line, current);
     }
     if (current !== undefined && !current.isClosed) current.port.selectOutput();
   }
 
   #serveLine(line: Line<Waiter>, current: Client | undefined): void {
     const { hasChanged, tickets } = line;
-    line.hasChanged = false;
+    line.hasChanged = line.isReady = false;
     let isReserved = false;
+    walk:
     for (let i = line.skipLeft(), end = tickets.length; i < end; i++) {
-      const one = tickets[i].waiter;
-      if (one === undefined || i > 0 && tickets[i] === tickets[i - 1]) continue;
-      if (one instanceof Waiting) {
-        if (one.client.wait !== one) continue;
-        if (!one.isDue) {
+      if (i > 0 && tickets[i] === tickets[i - 1]) continue;
+      for (let place = tickets[i].first; place; place = place.next) {
+        const one = place.waiter;
+        if (one instanceof Waiting) {
+          if (!this.#offer(one, line)) break walk;
+        } else if (one !== undefined && (one.hasNews || hasChanged)) {
+          one.hasNews = true;
+          if (isReserved && one.consumes) continue;
           const entry = this.#services.core.tryFind(line.db, line.key);
-          if (entry === 0 && !line.wantsAbsence) break;
           if (!this.#mayServe(entry, one)) continue;
+          one.hasNews = !one.wake(current);
+          isReserved ||= one.hasNews;
         }
-        this.#wake(one, line);
-        this.#changeLog.drain();
-      } else if (one.hasNews || hasChanged) {
-        one.hasNews = true;
-        if (isReserved && one.consumes) continue;
-        const entry = this.#services.core.tryFind(line.db, line.key);
-        if (!this.#mayServe(entry, one)) continue;
-        one.hasNews = !one.wake(current);
-        isReserved ||= one.hasNews;
       }
     }
     if (isReserved) this.#paused.add(line);
+  }
+
+  /** Serves a client if it can be; false if nobody else in the line can. */
+  #offer(waiting: Waiting, line: Line<Waiter>): boolean {
+    if (waiting.client.wait !== waiting) return true;
+    if (!waiting.isDue) {
+      const entry = this.#services.core.tryFind(line.db, line.key);
+      // The pop that has emptied the key has queued the line again, in vain.
+      if (entry === 0 && !line.wantsAbsence) return line.isReady = false;
+      if (!this.#mayServe(entry, waiting)) return true;
+    }
+    this.#wake(waiting, line);
+    this.#changeLog.drain();
+    return true;
   }
 
   /** If the key cannot be read, the command is run, and replies with the error. */
@@ -444,6 +481,6 @@ export class BlockedKeys implements Blocking, KeyListener {
     waiting.client.argumentBytes = 0;
     this.#services.core.x.free(waiting.frame);
     this.#count(waiting, -1);
-    this.#leave(waiting.ticket);
+    this.#leave(waiting.place);
   }
 }

@@ -1,11 +1,10 @@
 /**
  * For each key, those who wait for it, in the order in which they came. Workers join and leave
- * several lines for every job, so leaving only marks a ticket (lazy deletion).
+ * several lines for every job. So those who come one after the other for the same keys share
+ * a ticket, and a ticket that ends is only marked (lazy deletion).
  */
 
 import type { KeyInterest } from "../../keyspace/mod.ts";
-import { isTextAt } from "../../base/latin1.ts";
-import type { Call } from "../../framework/call.ts";
 
 /** Empty lines are dropped when there are more than this, and more than others. */
 const EMPTY_LINES_MIN = 1024;
@@ -15,12 +14,22 @@ const KEPT_KEY_BYTES_MAX = 256;
 const LEFT_TICKETS_MIN = 16;
 const NO_LINES: readonly never[] = [];
 
-/** A waiter's place in the lines of its keys. */
+/** The position of one or more waiters in the lines of their keys. */
 export interface Ticket<Waiter> {
-  /** Undefined when it has left. */
-  waiter: Waiter | undefined;
-  /** None when it has left. A line that is here twice has the ticket twice in a row. */
+  /** The ends of a doubly linked list; undefined while it is empty. */
+  first: Place<Waiter> | undefined;
+  last: Place<Waiter> | undefined;
+  /** None when the ticket has left them. A line that is here twice has the ticket twice in a row. */
   lines: readonly Line<Waiter>[];
+}
+
+/** A waiter's place on a ticket. */
+export interface Place<Waiter> {
+  /** Undefined when it has left. `next` then stays, so that a walk can go on from here. */
+  waiter: Waiter | undefined;
+  readonly ticket: Ticket<Waiter>;
+  previous: Place<Waiter> | undefined;
+  next: Place<Waiter> | undefined;
 }
 
 /** Those who wait for one key. */
@@ -42,20 +51,24 @@ export class Line<Waiter> {
 
   /** The waiters, as a copy. */
   get waiters(): Waiter[] {
-    return this.tickets.flatMap(({ waiter }) => waiter ?? []);
+    const waiters: Waiter[] = [];
+    for (const { first } of this.tickets) {
+      for (let at = first; at; at = at.next) waiters.push(at.waiter!);
+    }
+    return waiters;
   }
 
   /** The index of the first ticket that has not left. */
   skipLeft(): number {
     const { tickets } = this;
     let { head } = this;
-    while (head < tickets.length && tickets[head].waiter === undefined) head++;
+    while (head < tickets.length && tickets[head].lines === NO_LINES) head++;
     return this.head = head;
   }
 
   compact(): void {
     this.tickets = this.tickets.slice(this.skipLeft())
-      .filter(({ waiter }) => waiter !== undefined);
+      .filter(({ lines }) => lines !== NO_LINES);
     this.head = 0;
   }
 }
@@ -65,14 +78,14 @@ export class Line<Waiter> {
  * leaves a chain of obsolete tables, which makes V8 promote all that they have held.
  */
 export class Lines<Waiter> {
-  /** The lines that are not empty. */
+  /** The lines that have tickets. */
   count = 0;
   #emptyCount = 0;
   readonly #interest: KeyInterest;
   /** By database and key. */
   readonly #databases: (Map<string, Line<Waiter>> | undefined)[] = [];
-  /** The last result of `ofArguments`: the next worker mostly waits for the same keys. */
-  #recent: readonly Line<Waiter>[] = [];
+  /** The ticket that was issued last. It stays in its lines without waiters, until `trim`. */
+  #newest: Ticket<Waiter> | undefined = undefined;
 
   constructor(interest: KeyInterest) {
     this.#interest = interest;
@@ -100,26 +113,27 @@ export class Lines<Waiter> {
     return line;
   }
 
-  /** The same for the keys at some arguments of a call. */
-  ofArguments(call: Call, indexes: readonly number[]): readonly Line<Waiter>[] {
-    const { core, db } = call;
-    const recent = this.#recent;
-    let isSame = recent.length === indexes.length;
-    for (let i = 0; isSame && i < indexes.length; i++) {
-      const start = call.argPtr(indexes[i]) >>> 0;
-      isSame = recent[i].db === db &&
-        isTextAt(recent[i].key, core.u8, start, call.argLength(indexes[i]));
-    }
-    return isSame
-      ? recent
-      : this.#recent = indexes.map((index) =>
-        this.of(db, core.names.text(call.argPtr(index), call.argLength(index)))
-      );
+  /** The lines of the newest ticket. */
+  get newest(): readonly Line<Waiter>[] {
+    return this.#newest?.lines ?? NO_LINES;
   }
 
-  /** Adds a waiter at the end of some lines. */
-  join(lines: readonly Line<Waiter>[], waiter: Waiter): Ticket<Waiter> {
-    const ticket = { waiter, lines };
+  /** Adds a waiter at the end of some lines. With `newest` itself, that takes constant time. */
+  join(lines: readonly Line<Waiter>[], waiter: Waiter): Place<Waiter> {
+    if (lines !== this.newest) {
+      const issued = this.#issue(lines);
+      this.trim();
+      this.#newest = issued;
+    }
+    const ticket = this.#newest!;
+    const place = { waiter, ticket, previous: ticket.last, next: undefined };
+    if (ticket.last === undefined) ticket.first = place;
+    else ticket.last.next = place;
+    return ticket.last = place;
+  }
+
+  #issue(lines: readonly Line<Waiter>[]): Ticket<Waiter> {
+    const ticket = { first: undefined, last: undefined, lines };
     for (let i = 0; i < lines.length; i++) {
       const line = lines[i];
       line.tickets.push(ticket);
@@ -134,9 +148,27 @@ export class Lines<Waiter> {
     this.#emptyCount -= sign;
   }
 
-  leave(ticket: Ticket<Waiter>): void {
-    if (ticket.waiter === undefined) return;
-    ticket.waiter = undefined;
+  leave(place: Place<Waiter>): void {
+    if (place.waiter === undefined) return;
+    const { ticket, previous, next } = place;
+    place.waiter = place.previous = undefined;
+    if (previous === undefined) ticket.first = next;
+    else previous.next = next;
+    if (next === undefined) ticket.last = previous;
+    else next.previous = previous;
+    const isEmpty = ticket.first === undefined;
+    if (isEmpty && ticket !== this.#newest) this.#retire(ticket);
+  }
+
+  /** Takes the newest ticket out of its lines if it has no waiters. */
+  trim(): void {
+    const ticket = this.#newest;
+    if (ticket === undefined || ticket.first !== undefined) return;
+    this.#newest = undefined;
+    this.#retire(ticket);
+  }
+
+  #retire(ticket: Ticket<Waiter>): void {
     const { lines } = ticket;
     // The ticket may stay in the line of a short key, and must not keep the long ones alive.
     ticket.lines = NO_LINES;
@@ -162,7 +194,6 @@ export class Lines<Waiter> {
   }
 
   #drop(line: Line<Waiter>): void {
-    this.#recent = [];
     this.#databases[line.db]!.delete(line.key);
     this.#emptyCount--;
   }

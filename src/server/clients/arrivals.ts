@@ -6,6 +6,7 @@
 
 import { type Core, NOTED_KEYS_MAX } from "../../core/mod.ts";
 import { Batch } from "./batch.ts";
+import type { Turns } from "../execution/turns.ts";
 
 /** A client with a complete query. */
 export interface Arrival {
@@ -16,16 +17,18 @@ export interface Arrival {
 /** The clients whose turns wait for the end of the round. */
 export class Arrivals {
   readonly #core: Core;
+  readonly #turns: Turns;
   readonly #waiting = new Batch<Arrival>(NOTED_KEYS_MAX, () => this.run());
 
-  constructor(core: Core) {
+  constructor(core: Core, turns: Turns) {
+    this.#turns = turns;
     this.#core = core;
   }
 
   /** Takes a client whose buffer holds nothing but what has just been read. */
   add(arrival: Arrival, db: number, query: number, length: number): void {
     this.#core.x.laneNoteKey(db, query, length);
-    this.#waiting.push(arrival);
+    this.#waiting.add(arrival);
   }
 
   /** Runs the turns that wait. To be called before the turn of a later query. */
@@ -33,6 +36,8 @@ export class Arrivals {
     const waiting = this.#waiting;
     if (waiting.isEmpty) return;
     this.#core.x.laneLookForNoted();
+    this.#turns.setCohort(true);
     while (!waiting.isEmpty) waiting.shift().resume();
+    this.#turns.setCohort(false);
   }
 }

@@ -38,6 +38,7 @@ const PROTECTED_MODE_ERROR =
 /** Owns the connections, and what they share. */
 export class Registry implements ClientRegistry {
   readonly replyGate: ReplyGate;
+  readonly outbox: Outbox;
   readonly #services: Services;
   readonly #shared: ConnectionParts;
   readonly #connections = new Map<number, Connection>();
@@ -62,18 +63,19 @@ export class Registry implements ClientRegistry {
     const unflushed = new UnflushedReplies(services, turns, this.#connections);
     this.replyGate = new ReplyGate(effects, clock, unflushed);
     this.#services = services;
+    this.outbox = new Outbox(services.afterWaitingEvents);
     this.#shared = {
       core,
       config,
       stats: services.stats,
-      arrivals: new Arrivals(core),
+      arrivals: new Arrivals(core, turns),
       backlog: new Backlog({
         usedBytes: () => core.x.memoryUsed(),
         maxBytes: () => capacity.effectiveLimit(config.values.maxmemory),
       }),
       clientEviction,
       loginQueries: new LoginQueries(),
-      outbox: new Outbox(),
+      outbox: this.outbox,
       replies: new Replies(),
       sendBuffers: new SendBuffers(),
       executor,

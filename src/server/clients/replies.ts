@@ -22,7 +22,7 @@ export class Replies {
 
   /** The replies are sent soon, at the latest when what has been read is executed. */
   add(one: Replying): void {
-    this.#waiting.push(one);
+    this.#waiting.add(one);
   }
 
   /** Sends what waits. To be called before anything that may take long. */

@@ -16,7 +16,7 @@ import type { CommitWaits, HeldConnection } from "./connection_parts.ts";
 import type { UnflushedReplies } from "./unflushed_replies.ts";
 
 /** So many do not wait for the others whose turns are due, if that can be helped. */
-const HURRY_MIN = 64;
+const HURRY_MIN = 256;
 
 /** Holds connections until their replies may leave. */
 export class ReplyGate implements TimedConfirmations, CommitWaits {

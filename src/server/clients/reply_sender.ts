@@ -310,13 +310,15 @@ export class ReplySender implements HeldConnection, PushTarget {
   }
 
   /** Sends the messages of a turn that has ended. */
-  flushPushes(): void {
+  flushPushes(): boolean {
     // As in Redis, what the first buffer holds does not count.
     const isShort = this.pushes.noteSent() <= REPLY_BUFFER_BYTES &&
       this.#sending === 0 && !this.#isHeld;
-    if (this.client.isClosed || !isShort && !this.checkOutputLimit()) return;
-    this.flush();
-    this.#parts.clientEviction.afterTurn(this.client);
+    if (!this.client.isClosed && (isShort || this.checkOutputLimit())) {
+      this.flush();
+      this.#parts.clientEviction.afterTurn(this.client);
+    }
+    return isShort;
   }
 
   /** Stalls the client's commands if this turn has written much; true if the turn is to end. */

@@ -199,8 +199,10 @@ export class Lane {
    */
   runQueued(client: Client, entry: CommandEntry): boolean {
     const kernel = this.#kernels[entry.id];
-    const hasRun = kernel !== 0 &&
-      this.#core.laneRunQueued(kernel, client.db, this.modeForScript(client));
+    if (kernel === 0) return false;
+    // Its permissions have just been checked.
+    const mode = this.modeForScript(client) & ~LANE_RIGHTS;
+    const hasRun = this.#core.laneRunQueued(kernel, client.db, mode);
     if (hasRun) client.knowsData ||= entry.tellsOfData;
     return hasRun;
   }

@@ -22,7 +22,8 @@ const UNTIMED = -1;
 /** Begins and ends turns, and keeps their clock. */
 export class Turns {
   /** Unix time in milliseconds of the current turn. */
-  nowMs: number;
+  // Without a number to begin with, V8 would allocate each value of such a field.
+  nowMs: number = Infinity;
   readonly #services: Services;
   readonly #lane: Lane;
   readonly #hotKeys: HotKeys;
@@ -37,6 +38,9 @@ export class Turns {
   bytes = 0;
   /** Where the time begins of what comes next, if it is known. */
   #startMs = 0;
+  #isInCohort = false;
+  /** The last turn was a short one of the same cohort, so its time will do for the next. */
+  #isFresh = false;
   #timedTurns = 0;
   #shortTurns = 0;
   /** Time of a call in the last timed turn. */
@@ -68,6 +72,13 @@ export class Turns {
     this.#pause.check(nowMs);
   }
 
+  /** The turns from here on, or up to here, are of queries that were all read before the first. */
+  setCohort(isOn: boolean): void {
+    // With the LSM engine, any command may have to wait for the disk.
+    this.#isInCohort = isOn && this.#services.engine === undefined;
+    this.#isFresh = false;
+  }
+
   /** Sets the time, also back to that which a suspended script has seen. */
   freeze(nowMs: number): void {
     this.nowMs = nowMs;
@@ -80,18 +91,19 @@ export class Turns {
    * TIMED_TURNS_MAX); the others are charged the time of the last timed one.
    */
   begin(client: Client, bytes: number): void {
-    this.tick();
+    if (this.#hotKeys.isOn) this.#hotKeys.beginTurn();
+    const isTimed = this.isTimed = this.#timedTurns < TIMED_TURNS_MAX ||
+      bytes > SHORT_TURN_BYTES_MAX || this.#lane.isStepping(bytes) ||
+      (++this.#shortTurns & TIMED_ONE_IN - 1) === 0;
+    if (isTimed || !this.#isFresh) this.tick();
+    this.#isFresh = this.#isInCohort && bytes <= SHORT_TURN_BYTES_MAX;
     if (this.#client !== undefined) {
       throw new Error("a client has its turn within another's");
     }
     this.#client = client;
     this.bytes = bytes;
-    if (this.#hotKeys.isOn) this.#hotKeys.beginTurn();
     this.#services.engine?.churn();
     client.lastInteractionMs = this.nowMs;
-    const isTimed = this.isTimed = this.#timedTurns < TIMED_TURNS_MAX ||
-      bytes > SHORT_TURN_BYTES_MAX || this.#lane.isStepping(bytes) ||
-      (++this.#shortTurns & TIMED_ONE_IN - 1) === 0;
     if (isTimed) this.#timedTurns++;
     this.#startMs = isTimed ? this.#services.clock.monotonicMs() : UNTIMED;
   }

@@ -196,6 +196,17 @@ export function streamGroupVisit(
   return true;
 }
 
+/**
+ * Does what a blocked XREADGROUP would if that is only to note that its consumer has been seen;
+ * false if it has more to do. `names` holds the group's name, and then the consumer's.
+ */
+export function streamGroupGoOnWaiting(stream: u32, names: u32, groupLength: u32, consumerLength: u32): bool {
+  const group = groupFind(stream, names, groupLength);
+  if (group == 0 || streamGroupHasNew(stream, group)) return false;
+  const consumer = consumerFind(group, names + groupLength, consumerLength);
+  return consumer != 0 && consumerSeen(consumer, nowMs, false);
+}
+
 /** The consumer was given something at `atMs`. */
 export function consumerActive(consumer: u32, atMs: i64): void {
   consumerActiveAt(consumer, laterOf(consumer + CONSUMER_ACTIVE, atMs));

@@ -1,10 +1,6 @@
 /** Reading the entries of several streams, by themselves or in a group. */
 
-import {
-  type Core,
-  IDLE_OUT_OF_MEMORY,
-  TYPE_STREAM,
-} from "../../../core/mod.ts";
+import { IDLE_OUT_OF_MEMORY, TYPE_STREAM } from "../../../core/mod.ts";
 import { readTimeoutMs } from "../../../framework/timeout.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
@@ -284,27 +280,31 @@ function waitOrReplyNull(
     timeoutMs,
     onTimeout: (reply) => reply.nullArray(),
     wakeOnDelete: isGroup,
-    isReady: isGroup && againMs === undefined
-      ? groupReadiness(call.core, call.argText(options.groupIndex))
+    isReady: isGroup && againMs === undefined && streams === 1
+      ? groupReadiness(call, options.groupIndex)
       : undefined,
     againMs,
   });
 }
 
-/** Tests whether a stream has undelivered entries for a group, or has lost the group. */
-function groupReadiness(core: Core, name: string): (entry: number) => boolean {
-  const { x } = core;
+/** Spares a consumer of one stream the run of its command, if that would only note that it is there. */
+function groupReadiness(
+  call: Call,
+  groupIndex: number,
+): (entry: number) => boolean {
+  const { core, x } = call;
+  const groupLength = call.argLength(groupIndex);
+  const names = call.argText(groupIndex) + call.argText(groupIndex + 1);
   return (entry) => {
-    if (x.framePush() === 0) return true;
-    try {
-      const ptr = core.putText(name);
-      if (ptr === 0 || x.frameAppend(ptr, name.length) === 0) return true;
-      const stream = x.streamOf(entry);
-      const group = x.streamGroupFind(stream, 0);
-      return group === 0 || x.streamGroupHasNew(stream, group) !== 0;
-    } finally {
-      x.framePop();
-    }
+    const ptr = core.putText(names);
+    const consumerLength = names.length - groupLength;
+    return ptr === 0 ||
+      !x.streamGroupGoOnWaiting(
+        x.streamOf(entry),
+        ptr,
+        groupLength,
+        consumerLength,
+      );
   };
 }
 

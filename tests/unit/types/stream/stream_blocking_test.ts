@@ -225,3 +225,25 @@ Deno.test("XREADGROUP CLAIM gives up in time although it looks again meanwhile",
   await new Promise((resolve) => setTimeout(resolve, 50));
   assert.equal(await waiting.receive(), NULL_ARRAY);
 });
+
+for (const streams of ["s >", "s t > >"]) {
+  Deno.test(`a consumer that waits in vain for ${streams} is seen, and is created again`, async () => {
+    const { server, waiting, other } = await scene(
+      ["XGROUP CREATE s g $ MKSTREAM", "XGROUP CREATE t g $ MKSTREAM"],
+      `XREADGROUP GROUP g c BLOCK 0 STREAMS ${streams}`,
+    );
+    const addAndTake = (id) =>
+      other.send("MULTI", `XADD s ${id} f v`, `XGROUP SETID s g ${id}`, "EXEC");
+    const SEEN_NOW = /\$1\r\nc\r\n.*idle\r\n:0\r\n/s;
+    server.nowMs += 5000;
+    await addAndTake("1-0");
+    assert.match(await other.send("XINFO CONSUMERS s g"), SEEN_NOW);
+    if (streams !== "s >") {
+      assert.match(await other.send("XINFO CONSUMERS t g"), SEEN_NOW);
+    }
+    await other.send("XGROUP DELCONSUMER s g c");
+    await addAndTake("2-0");
+    assert.match(await other.send("XINFO CONSUMERS s g"), SEEN_NOW);
+    assert.equal(await waiting.receive(), "");
+  });
+}

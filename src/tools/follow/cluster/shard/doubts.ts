@@ -16,6 +16,7 @@
 import { SLOTS } from "../../../../base/key_slot.ts";
 import type { KeyUse } from "../source/command_kinds.ts";
 import type { KeyId } from "./key_id.ts";
+import { Queue } from "../../../../base/queue.ts";
 
 /** A key to be copied. */
 export interface DoubtfulKey {
@@ -37,8 +38,6 @@ const TAKEN = -1;
 
 /** Keys in doubt, from which on their slots are, so that memory has a bound. */
 const KEYS_MAX = 200_000;
-/** Entries of a queue that are done with, before it is made shorter. */
-const SLACK = 4096;
 
 /** Keys of a slot that has any in doubt or ahead. */
 class Slot {
@@ -65,34 +64,6 @@ class Slot {
   get isClear(): boolean {
     return !this.isInDoubt && this.keys.size === 0 && this.ahead.size === 0 &&
       this.listedOffset < 0 && this.distrustedOffset < 0;
-  }
-}
-
-/** A queue whose front is taken off. */
-class Queue<Item> {
-  #items: Item[];
-  #start = 0;
-
-  constructor(items: Item[] = []) {
-    this.#items = items;
-  }
-
-  get first(): Item | undefined {
-    return this.#items[this.#start];
-  }
-
-  push(item: Item): void {
-    this.#items.push(item);
-  }
-
-  drop(): void {
-    if (++this.#start < SLACK || 2 * this.#start < this.#items.length) return;
-    this.#items = this.#items.slice(this.#start);
-    this.#start = 0;
-  }
-
-  *[Symbol.iterator](): Generator<Item> {
-    for (let i = this.#start; i < this.#items.length; i++) yield this.#items[i];
   }
 }
 
@@ -226,7 +197,7 @@ export class Doubts {
       key !== undefined;
       key = this.#ready.first
     ) {
-      this.#ready.drop();
+      this.#ready.shift();
       const keys = this.#slots[key.slot]?.keys;
       const dueMs = keys?.get(key.id) ?? TAKEN;
       if (dueMs === TAKEN) continue;
@@ -342,7 +313,7 @@ export class Doubts {
     const ahead = this.#ahead;
     for (let key = ahead.first; key !== undefined; key = ahead.first) {
       if (key.offset > offset) break;
-      ahead.drop();
+      ahead.shift();
       const slot = this.#slots[key.slot];
       if (slot?.ahead.get(key.id) !== key.offset) continue;
       slot.ahead.delete(key.id);
@@ -351,7 +322,7 @@ export class Doubts {
     const marks = this.#marks;
     for (let mark = marks.first; mark !== undefined; mark = marks.first) {
       if (mark.offset > offset) break;
-      marks.drop();
+      marks.shift();
       const slot = this.#slots[mark.slot];
       if (slot === undefined) continue;
       if (slot.listedOffset <= offset) slot.listedOffset = -1;
