@@ -52,6 +52,8 @@ export class Load implements Deliveries {
   #intervalMs = 0.5;
   #nextDueMs = 0.5;
   #maxMs = 0.5;
+  #elapsedMs = 0.5;
+  #begunBefore = 0;
   #isClosedLoop = true;
   #latencies = new Histogram();
   #onRoundTrip: Hooks["onRoundTrip"];
@@ -87,19 +89,24 @@ export class Load implements Deliveries {
   }
 
   /** Begins operations until a limit is reached, and waits until all have had their effect. */
-  run(limits: Limits, { onPoll, onRoundTrip }: Hooks = {}): LoadResult {
+  run(limits: Limits, hooks?: Hooks): LoadResult {
+    this.#begunBefore = this.#begun;
+    this.#maxMs = this.#elapsedMs = 0;
+    this.#latencies = new Histogram();
+    for (const sender of this.#senders) sender.misses = 0;
+    return this.extend(limits, hooks);
+  }
+
+  /** Continues the last run after a pause. The result is that of all its parts. */
+  extend(limits: Limits, { onPoll, onRoundTrip }: Hooks = {}): LoadResult {
     const { seconds = Infinity, operations = Infinity, perSecond } = limits;
     const { generator } = this;
-    const begunBefore = this.#begun;
     const startMs = this.#nextDueMs = generator.nowMs = nowMs();
-    this.#begunMax = begunBefore + operations;
+    this.#begunMax = this.#begun + operations;
     this.#endMs = startMs + seconds * 1000;
     this.#intervalMs = perSecond ? this.#pipeline * 1000 / perSecond : 0;
     this.#isClosedLoop = limits.isClosedLoop ?? perSecond === undefined;
-    this.#maxMs = 0;
-    this.#latencies = new Histogram();
     this.#onRoundTrip = onRoundTrip;
-    for (const sender of this.#senders) sender.misses = 0;
     for (this.#pump(); this.#isOpen; this.#pump()) {
       this.#poll();
       if (onPoll?.()) this.#endMs = 0;
@@ -108,13 +115,14 @@ export class Load implements Deliveries {
     if (this.#delivered > this.#begun * this.#fanOut) {
       throw new Error("more messages arrived than were sent");
     }
+    this.#elapsedMs += nowMs() - startMs;
     // A percentile is the upper end of a bucket, which may exceed the longest latency.
     const at = (percent: number): number =>
       Math.min(this.#maxMs, this.#latencies.percentile(percent) / 1000);
     return {
-      operations: this.#begun - begunBefore,
+      operations: this.#begun - this.#begunBefore,
       misses: this.#senders.reduce((sum, { misses }) => sum + misses, 0),
-      seconds: (nowMs() - startMs) / 1000,
+      seconds: this.#elapsedMs / 1000,
       p50Ms: at(50),
       p99Ms: at(99),
       p999Ms: at(99.9),

@@ -10,6 +10,7 @@ const OPTIONS = {
   "workloads": ["NAMES", "measure only these workloads"],
   "rounds": ["N", "alternating rounds (5; --list shows exceptions)"],
   "seconds": ["X", "length of a round (5)"],
+  "turn": ["X", "applications, settings: seconds of a turn in a round (0.25)"],
   "warm-up": ["X", "seconds of load on AiKv first; peers get a fifth (3)"],
   "scale": ["X", "multiply the size of the data (1)"],
   "quick": ["", "a rough answer: one short round, a tenth of the data"],
@@ -125,8 +126,9 @@ export function parseOptions(
 
 const CONFLICTS: readonly (readonly [OptionName, ...OptionName[]])[] = [
   ["port", "server", "server-args", "baseline", "peers", "reference", "valkey"],
+  ["port", "turn"],
   ["write", "no-write"],
-  ["requests", "seconds"],
+  ["requests", "seconds", "turn"],
   ["tests", "workloads"],
 ];
 const NEEDS: readonly (readonly [OptionName, OptionName])[] = [

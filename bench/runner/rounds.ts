@@ -13,15 +13,27 @@ export function inTurn<T>(sides: readonly T[], round: number): readonly T[] {
 export type RowFigures = Readonly<Record<string, Figures>>;
 
 /** Measures every side once per round. A row has the sides that returned its label. */
-export async function alternate<T extends Side>(
+export function alternate<T extends Side>(
   sides: readonly T[],
   rounds: number,
   measure: (side: T) => RowFigures | Promise<RowFigures>,
 ): Promise<Measured[]> {
+  return collect(sides, rounds, async function* (order) {
+    for (const side of order) {
+      yield [side, await naming(side, () => measure(side))];
+    }
+  });
+}
+
+/** The same for rounds that measure their sides together. */
+export async function collect<T extends Side>(
+  sides: readonly T[],
+  rounds: number,
+  measure: (order: readonly T[]) => AsyncIterable<[T, RowFigures]>,
+): Promise<Measured[]> {
   const rows = new Map<string, Map<T, Record<string, number[]>>>();
   for (let round = 0; round < rounds; round++) {
-    for (const side of inTurn(sides, round)) {
-      const measured = await naming(side, () => measure(side));
+    for await (const [side, measured] of measure(inTurn(sides, round))) {
       for (const [label, figures] of Object.entries(measured)) {
         const row = rows.get(label) ?? new Map();
         const values: Record<string, number[]> = row.get(side) ?? {};

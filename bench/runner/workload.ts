@@ -1,32 +1,24 @@
 /** Measures workloads that are data: a data set, a profile and traffic. */
 
-import { onSeparateCores } from "../load/affinity.ts";
 import { type Data, loadData } from "../load/data.ts";
-import { cpuUsOf } from "../load/libc.ts";
-import { Load, type LoadResult } from "../load/load.ts";
 import type { Command } from "../load/resp.ts";
 import type { Clients, Limits, Traffic } from "../load/traffic.ts";
-import { until } from "../servers/client.ts";
-import type { Server } from "../servers/server.ts";
 import { type Deployment, type Lineup, STANDALONE } from "./lineup.ts";
 import type { OptionName } from "./options.ts";
-import {
-  applyProfile,
-  Bystanders,
-  memoryLimitOf,
-  type Profile,
-} from "./profile.ts";
+import { applyProfile, memoryLimitOf, type Profile } from "./profile.ts";
 import type { Figures, Measured } from "./results.ts";
-import { alternate, naming } from "./rounds.ts";
-import { sum } from "./statistics.ts";
+import { alternate, collect, naming } from "./rounds.ts";
 import { type Case, ROUNDS, type Run, SECONDS, type Suite } from "./suite.ts";
+import { Trial, untilSettled } from "./trial.ts";
 
 const CONNECTIONS = 50;
 /** On slow cores, V8 takes this long to optimize the code of a workload with few operations. */
 const WARM_UP_SECONDS = 6;
 /** A server without a JIT compiler only has to fill its caches. */
 const NATIVE_WARM_UP_SHARE = 0.1;
-const SETTLE_SECONDS_MAX = 300;
+
+/** Long against a pipeline's round trip, and short against a virtual machine's changes of speed. */
+export const TURN_SECONDS = 0.25;
 
 /** The options of every suite of such workloads. */
 const WORKLOAD_OPTIONS: readonly OptionName[] = [
@@ -53,6 +45,8 @@ export interface Workload extends Traffic, Pick<Case, "name" | "isOptional"> {
   readonly raises?: string;
   /** Is sent after each round, so that nothing grows or continues into the next. */
   readonly reset?: Data;
+  /** The length of a side's turns within a round, if each side is one server of its own. */
+  readonly turnSeconds?: number;
 }
 
 /** The servers of the current workload, which stay for the next if that can use them. */
@@ -92,84 +86,54 @@ class Stage {
   }
 }
 
-/** Waits for rewrites of the log, and until the clients of the last round have gone. */
-function untilSettled(server: Server): Promise<void> {
-  const fields = [
-    "aof_rewrite_in_progress",
-    "aof_rewrite_scheduled",
-    "blocked_clients",
-    "pubsub_channels",
-  ];
-  const isSettled = async (): Promise<boolean> => {
-    const info = await server.info();
-    return fields.every((field) => !info[field]);
-  };
-  const problem = `one of ${fields.join(", ")} does not return to 0`;
-  return until(isSettled, problem, SETTLE_SECONDS_MAX);
-}
-
-/** Sends the traffic once, on new connections, and checks what the server has done. */
-async function send(
-  { servers, targets, adapt }: Deployment,
-  workload: Workload,
-  clients: Clients,
+/** Sends the traffic to one side without a break. */
+async function inOneGo(
+  side: Deployment,
+  newTrial: (side: Deployment) => Trial,
   limits: Limits,
-  isMeasured: boolean,
-): Promise<LoadResult & { generatorUs: number; startUs: number }> {
-  const [server] = servers;
-  const { profile = {}, consumers, raises } = workload;
-  const traffic = adapt?.(workload) ?? workload;
-  using load = new Load(targets ?? [{ port: server.port }], traffic, clients);
-  const bystanders = new Bystanders(load.generator, server.port, profile);
-  const blocked = Number(profile.hasBlockedClient ?? false) +
-    (consumers?.commands.filter((c) => !/^SUBSCRIBE/.test(c)).length ?? 0);
-  await until(
-    async () => ((await server.info()).blocked_clients ?? 0) >= blocked,
-    `fewer than ${blocked} clients are blocked`,
-  );
-  const before = await server.info();
-  const startUs = sum(servers.map((each) => each.cpuUs()));
-  const ownUs = cpuUsOf(Deno.pid);
-  const run = (): LoadResult =>
-    load.run(limits, { onPoll: () => bystanders.onPoll() });
-  // Threads that a server starts during the warm-up must not inherit an affinity.
-  const isPinned = isMeasured && servers.length === 1;
-  const result = isPinned ? onSeparateCores(server.pid, run) : run();
-  const generatorUs = cpuUsOf(Deno.pid) - ownUs;
-  const after = await server.info();
-  bystanders.finish(after.expired_keys - before.expired_keys);
-  if (isMeasured && raises && !(after[raises] > before[raises])) {
-    throw new Error(`${raises} did not rise during a round`);
-  }
-  return { ...result, generatorUs, startUs };
-}
-
-async function round(
-  deployment: Deployment,
-  workload: Workload,
-  clients: Clients,
-  limits: Limits,
-  isMeasured = true,
 ): Promise<Figures> {
-  const { servers } = deployment;
-  await deployment.beforeRound?.();
-  const result = await send(deployment, workload, clients, limits, isMeasured);
-  await untilSettled(servers[0]);
-  const more = await deployment.afterRound?.() ?? {};
-  const cpuUs = sum(servers.map((server) => server.cpuUs())) - result.startUs;
-  loadData(servers[0].port, workload.reset ?? []);
-  const { operations, seconds, p50Ms, p99Ms, p999Ms } = result;
-  const isCache = workload.operations.some(({ onMiss }) => onMiss);
-  return {
-    perSecond: operations / seconds,
-    cpuUs: cpuUs / operations,
-    generatorUs: result.generatorUs / operations,
-    p50Ms,
-    p99Ms,
-    p999Ms,
-    ...more,
-    ...isCache ? { "hits, %": 100 - 100 * result.misses / operations } : {},
-  };
+  await side.beforeRound?.();
+  using trial = newTrial(side);
+  await trial.begin();
+  trial.send(limits);
+  return await trial.finish();
+}
+
+/**
+ * Gives the sides many short turns, so that all meet the same changes of the machine's
+ * speed. Between its turns a server is stopped, and cannot catch up on background work.
+ */
+async function* inTurns(
+  sides: readonly Deployment[],
+  newTrial: (side: Deployment) => Trial,
+  turns: number,
+  limits: Limits,
+): AsyncIterable<[Deployment, Figures]> {
+  using stack = new DisposableStack();
+  const trials: Trial[] = [];
+  for (const side of sides) {
+    await naming(side, async () => {
+      await side.beforeRound?.();
+      const trial = stack.use(newTrial(side));
+      await trial.begin();
+      trials.push(trial);
+      stack.defer(() => trial.server.suspend(false));
+      trial.server.suspend(true);
+    });
+  }
+  for (let turn = 0; turn < turns; turn++) {
+    for (const trial of trials) {
+      await naming(trial.side, () => {
+        trial.server.suspend(false);
+        trial.send(limits);
+        trial.server.suspend(true);
+      });
+    }
+  }
+  for (const trial of trials) {
+    trial.server.suspend(false);
+    yield [trial.side, await naming(trial.side, () => trial.finish())];
+  }
 }
 
 /** Warms every side up with these clients, and measures the rounds. */
@@ -179,21 +143,35 @@ async function measureRow(
   workload: Workload,
   clientsOf: (side: Deployment) => Clients,
 ): Promise<Measured> {
-  const perSecond = options.rate;
+  const { rate: perSecond, requests: operations } = options;
+  const { label, turnSeconds = Infinity } = workload;
+  const trialsOf = (isMeasured: boolean) => (side: Deployment): Trial =>
+    new Trial(side, workload, clientsOf(side), isMeasured);
   const warmUp = options["warm-up"] ?? Math.min(WARM_UP_SECONDS, 4 * seconds);
   for (const side of sides) {
     // Two runs, because V8 drops some optimized code when connections first close.
     const length = warmUp / 2 * (side.isNative ? NATIVE_WARM_UP_SHARE : 1);
     const limits = { seconds: length, perSecond };
-    const run = () => round(side, workload, clientsOf(side), limits, false);
+    const run = () => inOneGo(side, trialsOf(false), limits);
     await naming(side, () => run().then(run));
   }
-  const limits = options.requests === undefined
+  const turns = Math.ceil(seconds / (options.turn ?? turnSeconds));
+  if (turns > 1 && sides.length > 1 && operations === undefined) {
+    const limits = { seconds: seconds / turns, perSecond };
+    const [row] = await collect(sides, rounds, async function* (order) {
+      const round = inTurns(order, trialsOf(true), turns, limits);
+      for await (const [side, figures] of round) {
+        yield [side, { [label]: figures }];
+      }
+    });
+    return row;
+  }
+  const limits = operations === undefined
     ? { seconds, perSecond }
-    : { operations: options.requests, perSecond };
-  const [row] = await alternate(sides, rounds, async (side) => ({
-    [workload.label]: await round(side, workload, clientsOf(side), limits),
-  }));
+    : { operations, perSecond };
+  const [row] = await alternate(sides, rounds, async (side) => (
+    { [label]: await inOneGo(side, trialsOf(true), limits) }
+  ));
   return row;
 }
 

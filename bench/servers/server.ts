@@ -72,6 +72,17 @@ export class Server {
     return cpuUsOf(this.pid) + childTicks * CLOCK_TICK_US;
   }
 
+  /** Stops the process and its forked children, or lets them continue. */
+  suspend(isSuspended: boolean): void {
+    const { pid } = this;
+    const signal = isSuspended ? "SIGSTOP" : "SIGCONT";
+    // Only while the parent is stopped do the IDs of its children stay theirs.
+    if (isSuspended) Deno.kill(pid, signal);
+    const children = Deno.readTextFileSync(`/proc/${pid}/task/${pid}/children`);
+    for (const child of children.match(/\d+/g) ?? []) Deno.kill(+child, signal);
+    if (!isSuspended) Deno.kill(pid, signal);
+  }
+
   /** Waits until the server has finished its background work, such as compaction. */
   async untilIdle(): Promise<void> {
     for (let waitedMs = 0; waitedMs < IDLE_WAIT_MS_MAX; waitedMs += IDLE_MS) {

@@ -8,7 +8,11 @@ import { script } from "../load/scripts.ts";
 import type { Variables } from "../load/traffic.ts";
 import type { Profile } from "../runner/profile.ts";
 import type { Run, Suite } from "../runner/suite.ts";
-import { type Workload, workloadSuite } from "../runner/workload.ts";
+import {
+  TURN_SECONDS,
+  type Workload,
+  workloadSuite,
+} from "../runner/workload.ts";
 
 type Application = Omit<Workload, "pipelines">;
 
@@ -248,8 +252,12 @@ function chat(): Application {
 export const APPLICATIONS: Suite = workloadSuite(
   "applications",
   "seven application workloads with a production profile",
-  ["port", "flush"],
+  ["port", "flush", "turn"],
   (run) =>
     [sessions, cache, rateLimiter, leaderboard, jobQueue, streams, chat]
-      .map((application) => ({ ...application(run), pipelines: [16, 1] })),
+      .map((application) => ({
+        ...application(run),
+        pipelines: [16, 1],
+        turnSeconds: TURN_SECONDS,
+      })),
 );

@@ -4,7 +4,11 @@ import { KEY, keys, strings } from "../load/data.ts";
 import { type Lineup, startEach } from "../runner/lineup.ts";
 import type { Profile } from "../runner/profile.ts";
 import type { Suite } from "../runner/suite.ts";
-import { type Workload, workloadSuite } from "../runner/workload.ts";
+import {
+  TURN_SECONDS,
+  type Workload,
+  workloadSuite,
+} from "../runner/workload.ts";
 
 const BLOCKED: Profile = { hasBlockedClient: true };
 const USER: Profile = { user: "~key:* +@all -flushall" };
@@ -33,11 +37,12 @@ const WITHOUT_LANE: Lineup = ({ programs }, stack) =>
 export const SETTINGS: Suite = workloadSuite(
   "settings",
   "GET and SET beside a blocked client, ACL rules, monitoring and notifications",
-  ["port", "flush"],
+  ["port", "flush", "turn"],
   (run): Workload[] => {
     const count = run.scaled(1_000_000);
     const common = {
       pipelines: [16],
+      turnSeconds: TURN_SECONDS,
       data: [strings(count)],
       variables: keys(count),
       operations: [

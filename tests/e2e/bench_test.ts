@@ -10,6 +10,7 @@ import { plansOf } from "../../bench/runner/plan.ts";
 import { APPLICATIONS } from "../../bench/suites/applications.ts";
 import { SETTINGS } from "../../bench/suites/settings.ts";
 import { startServer } from "../_support/server.ts";
+import { findPrograms } from "../../bench/runner/lineup.ts";
 
 const CLIENTS = { connections: 3, pipeline: 4 };
 
@@ -112,5 +113,25 @@ Deno.test({
         /maxmemory:0\r.*aof_enabled:0/s,
       );
     });
+  },
+});
+
+Deno.test({
+  name: "servers that take turns are each measured in every round" +
+    (UNSUPPORTED === undefined ? "" : ` (ignored: ${UNSUPPORTED})`),
+  ignore: UNSUPPORTED !== undefined,
+  async fn() {
+    const { options } = parseOptions(
+      ("--peers none --baseline . --rounds 2 --seconds 0.03 --turn 0.01 --warm-up 0.001 " +
+        "--pipelines 2 --workloads job-queue").split(" "),
+    );
+    const programs = findPrograms(options);
+    const [{ run, cases }] = await plansOf([APPLICATIONS], options, programs);
+    await using _ = run.stack;
+    const [{ sides }] = await Array.fromAsync(cases[0].measure());
+    assert.deepEqual(
+      sides.map(({ figures }) => figures.perSecond.map((rate) => rate > 0)),
+      [[true, true], [true, true]],
+    );
   },
 });
