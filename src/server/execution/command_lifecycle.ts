@@ -125,7 +125,8 @@ export class CommandLifecycle implements Executor {
    * that their kernels decline.
    */
   runTransaction(client: Client, mode: number): void {
-    const { core, effects, table: { entries } } = this.#services;
+    const { core, effects, table: { entries }, watches } = this.#services;
+    watches.unwatchAll(client);
     this.#turns.closeEffects(client);
     effects.beginTransaction();
     client.port.beginReply();

@@ -34,6 +34,9 @@ import type { HotKeys } from "./hot_keys.ts";
 
 const EVERYBODY = LANE_CLIENT | LANE_SCRIPT | LANE_MASTER;
 
+/** So many watched keys are looked up before each run of the lane; more send transactions to the queue. */
+const WATCHED_KEYS_MAX = 4;
+
 /** Those for whom an admission rule closes a kernel. */
 const SENDERS: Readonly<Record<LaneUser, number>> = {
   clients: LANE_CLIENT,
@@ -163,8 +166,17 @@ export class Lane {
     if (!isPlain) return LANE_CLIENT;
     const mode = LANE_CLIENT | this.#modeOf(client);
     if (this.isStepping(bytes)) return mode | LANE_STEPS;
-    const isWatching = client.watched.length > 0 || client.isDirtyCas;
-    return isWatching ? mode : mode | this.#transactions;
+    const transactions = this.#transactions;
+    return transactions !== 0 && this.#mayCommit(client)
+      ? mode | transactions
+      : mode;
+  }
+
+  /** Whether WATCH is known to let a transaction run. A change of a watched key ends the lane's run. */
+  #mayCommit(client: Client): boolean {
+    const { length } = client.watched;
+    return !client.isDirtyCas && (length === 0 ||
+      length <= WATCHED_KEYS_MAX && !this.#services.watches.anyExpired(client));
   }
 
   /** The mode for the commands of a script that a client runs. */

@@ -209,3 +209,20 @@ Deno.test("a transaction has the same replies wherever its bytes are split", asy
     );
   }
 });
+
+Deno.test("a transaction after WATCH runs in the lane only while it would commit", async () => {
+  const { test, paths, client, other, admin } = await start();
+  const transaction = ["MULTI", "SET k 2", "EXEC"];
+  const ABORTED = /\+QUEUED\r\n\*-1\r\n$/;
+  await client.send("WATCH k");
+  assert.deepEqual(await paths(...transaction), { lane: 3 });
+  assert.match(await admin.send("INFO clients"), /total_watched_keys:0\r/);
+  await client.send("WATCH k");
+  assert.match(await client.send("SET k 1", ...transaction), ABORTED);
+  await client.send("WATCH k");
+  await other.send("SET k 1 PX 10");
+  assert.match(await client.send(...transaction), ABORTED);
+  await client.send("WATCH k");
+  test.nowMs += 11;
+  assert.match(await client.send(...transaction), ABORTED);
+});
