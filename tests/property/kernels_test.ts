@@ -504,8 +504,18 @@ Deno.test("kernels do as their handlers do", () =>
 Deno.test("kernels mark accesses as their handlers do", () =>
   compareAll((command) => command, { "maxmemory-policy": "allkeys-lfu" }));
 
+// So many watched keys keep a transaction out of the lane.
 Deno.test("kernels do as their handlers do in queued transactions", () =>
-  compareAll((command) => ["WATCH s1", "MULTI", command, "INCR n", "EXEC"]));
+  compareAll((
+    command,
+  ) => ["WATCH s1 w1 w2 w3 w4", "MULTI", command, "INCR n", "EXEC"]));
+
+Deno.test("transactions in the lane abort as queued ones do", async () => {
+  const wrap = (
+    command: string,
+  ) => ["WATCH s1 l1 h1 z1", command, "MULTI", "INCR n", "EXEC"];
+  assert.deepEqual(await compare(wrap), []);
+});
 
 Deno.test("transactions in the lane do as queued ones do", async () => {
   const wrap = (command: string) => ["MULTI", command, "INCR n", "EXEC"];
