@@ -21,6 +21,7 @@ import {
 import { verdictsOf, verdictTable } from "./runner/targets.ts";
 import { describeMachine } from "./servers/programs.ts";
 import { DEFAULT_SUITES, SUITES } from "./suites/mod.ts";
+import { ServerProcess } from "./servers/process.ts";
 
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
 
@@ -147,5 +148,8 @@ async function main(args: readonly string[]): Promise<void> {
   await publishRows(rows);
 }
 
+for (const [signal, code] of [["SIGINT", 130], ["SIGTERM", 143]] as const) {
+  Deno.addSignalListener(signal, () => ServerProcess.exit(code));
+}
 await main(Deno.args).catch((error: Error) => fail(error.message));
 Deno.exit();

@@ -136,7 +136,13 @@ const NEEDS: readonly (readonly [OptionName, OptionName])[] = [
   ["baseline-args", "baseline"],
 ];
 
+/** Shorter turns would measure the stopping and starting of the servers. */
+const TURN_SECONDS_MIN = 0.01;
+
 function checkCombination(options: Options): void {
+  if ((options.turn ?? Infinity) < TURN_SECONDS_MIN) {
+    throw new RangeError(`--turn needs at least ${TURN_SECONDS_MIN} seconds`);
+  }
   for (const [name, ...others] of CONFLICTS) {
     const other = others.find((each) => each in options);
     if (name in options && other !== undefined) {

@@ -10,6 +10,7 @@ import type { Figures, Measured } from "./results.ts";
 import { alternate, collect, naming } from "./rounds.ts";
 import { type Case, ROUNDS, type Run, SECONDS, type Suite } from "./suite.ts";
 import { Trial, untilSettled } from "./trial.ts";
+import { sleep } from "../../src/base/sleep.ts";
 
 const CONNECTIONS = 50;
 /** On slow cores, V8 takes this long to optimize the code of a workload with few operations. */
@@ -122,6 +123,8 @@ async function* inTurns(
     });
   }
   for (let turn = 0; turn < turns; turn++) {
+    // A signal is heard only between tasks.
+    await sleep(0);
     for (const trial of trials) {
       await naming(trial.side, () => {
         trial.server.suspend(false);

@@ -1,5 +1,6 @@
 /** Starts and stops server processes. */
 
+import { rmSync } from "node:fs";
 import { sleep, within } from "../../src/base/sleep.ts";
 import { ioThreadsOptions } from "../../tests/_support/server.ts";
 import { allowedCores } from "../load/affinity.ts";
@@ -29,6 +30,9 @@ function baseOptions({ kind }: Program, directory: string): string[] {
       : ["--aof_rewrite_cpulist", cores, "--bgsave_cpulist", cores],
   ];
 }
+
+/** The servers that have not been disposed. */
+const live = new Set<ServerProcess>();
 
 /** A server that the benchmark has started, in a directory of its own. `await using` stops it. */
 export class ServerProcess extends Server {
@@ -78,6 +82,7 @@ export class ServerProcess extends Server {
       stderr: "inherit",
     });
     const server = new ServerProcess(title, port, directory, command);
+    live.add(server);
     try {
       await server.#spawn();
     } catch (error) {
@@ -106,7 +111,18 @@ export class ServerProcess extends Server {
       this.signal("SIGKILL");
       await this.#child.status;
     }
+    live.delete(this);
     await Deno.remove(this.directory, { recursive: true });
+  }
+
+  /** Kills all servers, stopped ones too, removes their directories, and exits. */
+  static exit(code: number): never {
+    for (const server of live) {
+      if (!server.#hasExited) server.suspend(false);
+      server.signal("SIGKILL");
+      rmSync(server.directory, { recursive: true, force: true, maxRetries: 5 });
+    }
+    Deno.exit(code);
   }
 
   async #spawn(): Promise<void> {
