@@ -54,7 +54,7 @@ export function startService(server: Server, listeners: Listeners): void {
   lifecycle.halt = (isHalted) => server.halt(isHalted);
   lifecycle.onExit(cron);
   lifecycle.onExit(listeners);
-  lifecycle.onExit(server.clients.outbox);
+  lifecycle.onExit({ close: () => server.clients.sendLastMessages() });
   cron.start();
   for (const subsystem of server.subsystems) subsystem.start?.(server);
 }

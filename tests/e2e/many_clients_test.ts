@@ -19,40 +19,42 @@ async function read(conn, expected) {
   assert.equal(new TextDecoder().decode(bytes), expected);
 }
 
-Deno.test({
-  name:
-    "10,000 idle subscribers get every message, also the last one before a shutdown" +
-    (isRefused ? " (ignored: the limit on open files is too low)" : ""),
-  ignore: isRefused,
-  async fn() {
-    await using server = await startServer({
-      options: ["--maxclients", `${CLIENTS + 10}`],
-    });
-    using admin = await server.connect();
-    using stack = new DisposableStack();
-    const subscribe = async () => {
-      const conn = stack.use(await Deno.connect({ port: server.port }));
-      await conn.write(new TextEncoder().encode("SUBSCRIBE c\r\n"));
-      await read(conn, "*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n");
-      return conn;
-    };
-    const conns = [];
-    while (conns.length < CLIENTS) {
-      conns.push(
-        ...await Promise.all(Array.from({ length: AT_ONCE }, subscribe)),
+for (const reactor of ["yes", "no"]) {
+  Deno.test({
+    name:
+      `10,000 idle subscribers get the last messages before a shutdown (reactor ${reactor})` +
+      (isRefused ? " (ignored: the limit on open files is too low)" : ""),
+    ignore: isRefused,
+    async fn() {
+      await using server = await startServer({
+        options: ["--maxclients", `${CLIENTS + 10}`, "--reactor", reactor],
+      });
+      using admin = await server.connect();
+      using stack = new DisposableStack();
+      const subscribe = async () => {
+        const conn = stack.use(await Deno.connect({ port: server.port }));
+        await conn.write(new TextEncoder().encode("SUBSCRIBE c\r\n"));
+        await read(conn, "*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n");
+        return conn;
+      };
+      const conns = [];
+      while (conns.length < CLIENTS) {
+        conns.push(
+          ...await Promise.all(Array.from({ length: AT_ONCE }, subscribe)),
+        );
+      }
+      assert.match(
+        await admin.call("INFO", "clients"),
+        /connected_clients:10001\r/,
       );
-    }
-    assert.match(
-      await admin.call("INFO", "clients"),
-      /connected_clients:10001\r/,
-    );
-    const texts = ["1", "2", "3"];
-    for (const text of texts) {
-      assert.equal(await admin.call("PUBLISH", "c", text), CLIENTS);
-    }
-    await assert.rejects(admin.call("SHUTDOWN", "NOSAVE"));
-    const messages = texts
-      .map((text) => `*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$1\r\n${text}\r\n`);
-    for (const conn of conns) await read(conn, messages.join(""));
-  },
-});
+      const texts = ["1", "2", "3"];
+      for (const text of texts) {
+        assert.equal(await admin.call("PUBLISH", "c", text), CLIENTS);
+      }
+      await assert.rejects(admin.call("SHUTDOWN", "NOSAVE"));
+      const messages = texts
+        .map((text) => `*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$1\r\n${text}\r\n`);
+      for (const conn of conns) await read(conn, messages.join(""));
+    },
+  });
+}

@@ -36,12 +36,8 @@ export class Outbox {
     RESOLVED.then(this.#flush);
   }
 
-  /** Sends all that waits, before the server exits. */
-  async close(): Promise<void> {
-    const waiting = this.#waiting;
-    if (waiting.isEmpty) return;
-    while (!waiting.isEmpty) waiting.shift().flushPushes();
-    await new Promise<void>(this.#afterWaitingEvents);
+  flushAll(): void {
+    while (!this.#waiting.isEmpty) this.#waiting.shift().flushPushes();
   }
 
   /** Runs when the round, the slice of the cron, or the timer is over. */

@@ -22,6 +22,9 @@ import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Lane } from "../execution/lane.ts";
 import type { Turns } from "../execution/turns.ts";
 
+/** An exit waits for so many passes of the event loop in which no client gets its last message. */
+const LAST_PASSES = 8;
+
 /** Clients that have not authenticated may not make the server gather replies. */
 const UNAUTHENTICATED_OUTPUT_LIMIT: OutputBufferLimit = {
   hardBytes: UNAUTHENTICATED_OUTPUT_BYTES,
@@ -38,7 +41,6 @@ const PROTECTED_MODE_ERROR =
 /** Owns the connections, and what they share. */
 export class Registry implements ClientRegistry {
   readonly replyGate: ReplyGate;
-  readonly outbox: Outbox;
   readonly #services: Services;
   readonly #shared: ConnectionParts;
   readonly #connections = new Map<number, Connection>();
@@ -63,7 +65,6 @@ export class Registry implements ClientRegistry {
     const unflushed = new UnflushedReplies(services, turns, this.#connections);
     this.replyGate = new ReplyGate(effects, clock, unflushed);
     this.#services = services;
-    this.outbox = new Outbox(services.afterWaitingEvents);
     this.#shared = {
       core,
       config,
@@ -75,7 +76,7 @@ export class Registry implements ClientRegistry {
       }),
       clientEviction,
       loginQueries: new LoginQueries(),
-      outbox: this.outbox,
+      outbox: new Outbox(services.afterWaitingEvents),
       replies: new Replies(),
       sendBuffers: new SendBuffers(),
       executor,
@@ -87,6 +88,24 @@ export class Registry implements ClientRegistry {
       limitLane: (bytes) => services.limitLane(bytes),
       afterWaitingEvents: services.afterWaitingEvents,
     };
+  }
+
+  /** Before the server exits: sends the messages that wait, as far as sockets take them at once. */
+  async sendLastMessages(): Promise<void> {
+    this.#shared.outbox.flushAll();
+    const { afterWaitingEvents } = this.#services;
+    let unsent = [...this.#connections.values()]
+      .filter(({ client }) => client.isSubscriber || client.tracking);
+    // The runtime makes only so many writes in one pass of its loop.
+    for (let idle = 0; idle < LAST_PASSES; idle++) {
+      const { length } = unsent;
+      unsent = unsent.filter((one) =>
+        !one.client.isClosed && one.outputBytes() > 0
+      );
+      if (unsent.length === 0) return;
+      if (unsent.length < length) idle = 0;
+      await new Promise<void>((resolve) => afterWaitingEvents(resolve));
+    }
   }
 
   /** By the client's id, in the order in which they came. */
