@@ -124,7 +124,7 @@ Deno.test("confirmers hurry only when many wait", () => {
   let hurries = 0;
   gate.join(() => hurries++);
   stream.offset = 110;
-  for (let i = 0; i < 63; i++) hold("");
+  for (let i = 0; i < 255; i++) hold("");
   gate.hurryIfMany();
   assert.equal(hurries, 0);
   hold("");
