@@ -200,6 +200,7 @@ export class Client extends Parkable implements Subscriber {
   db = 0;
   /** 2 or 3. */
   protocol = 2;
+  // Without a number to begin with, V8 would allocate each value of this field.
   lastInteractionMs: number = Infinity;
   lastCommand: CommandEntry | undefined = undefined;
   /** Since it connected: commands, those of its scripts included, and bytes. */

@@ -59,6 +59,7 @@ class Waiting implements Blocked, Deadline {
   place: Place<Waiter> | undefined = undefined;
   readonly options: BlockOptions;
   readonly #keys: BlockedKeys;
+  // It begins as a number for the same reason as `Turns.nowMs`.
   readonly untilMs: number = Infinity;
   /** Time at which its command is run again, whatever changes. */
   againAtMs = Infinity;
@@ -369,8 +370,11 @@ export class BlockedKeys implements Blocking, KeyListener {
     if (waiting.client.wait !== waiting) return true;
     if (!waiting.isDue) {
       const entry = this.#services.core.tryFind(line.db, line.key);
-      // The pop that has emptied the key has queued the line again, in vain.
-      if (entry === 0 && !line.wantsAbsence) return line.isReady = false;
+      if (entry === 0 && !line.wantsAbsence) {
+        // The pop that has emptied the key has queued the line again, in vain.
+        line.isReady = false;
+        return false;
+      }
       if (!this.#mayServe(entry, waiting)) return true;
     }
     this.#wake(waiting, line);
