@@ -198,6 +198,16 @@ const FACTS_OF_LATEST: readonly Fact[] = [
 /** What AiKv has from Valkey, whichever the reference is. */
 const FACTS_OF_VALKEY: readonly Fact[] = [
   {
+    name: "CLIENT LIST takes further filters, with their values, after the IDs",
+    commands: /^CLIENT LIST$/,
+    isIt: (older, _, command) =>
+      older.kind === "error" && older.text === "ERR Invalid client ID" &&
+      command.slice(4, -1).some((word) =>
+        /^(NOT-)?(ID|TYPE|USER|L?ADDR|IP|NAME|LIB-\w+|FLAGS|CAPA|DB|MAXAGE|IDLE|SKIPME)\b/i
+          .test(argumentText(word))
+      ),
+  },
+  {
     name: "BITCOUNT takes a start without an end",
     commands: /^BITCOUNT$/,
     isIt: (older, _, command) => command.length === 3 && older.kind === "error",

@@ -213,7 +213,8 @@ function readIds(
   for (; i < call.argc; i++) {
     const id = call.argInteger(i);
     const isOther = i > start && id === undefined;
-    if (isOther && (isKill || isFilterName(call.argWord(i)))) break;
+    const isFilter = isFilterName(call.argWord(i)) && i + 1 < call.argc;
+    if (isOther && (isKill || isFilter)) break;
     if (isKill && (id === undefined || id < 1n)) {
       return "ERR client-id should be greater than 0";
     }
