@@ -1,15 +1,17 @@
-// A transaction over several shards. T1 to T10 are rules of docs/internals/cluster-protocol.md.
+// A transaction over several shards. T1 to T11 are rules of docs/internals/cluster-protocol.md.
 //
 // What the other models show is taken for granted here. A shard is a log with a committed prefix, and its replies leave
 // only when that prefix covers them (shard.c). A failover keeps any longer prefix, and nothing else of the leader's state;
 // a deposed leader cannot reply any more. A migration takes the committed keys along, and nothing else (move.c).
+// With --crashes, a whole shard can also end and restart from its files: a kill keeps at least what was written to them,
+// and a loss of power what was synced, whatever had been committed.
 // Each shard has one slot. D is the decider, P and Q write, and R only reads.
 
 enum { SHARDS_MAX = 4, LOG_MAX = 6 };
 typedef unsigned char u8;
 
 typedef struct {
-  u8 log[LOG_MAX], length, committed;
+  u8 log[LOG_MAX], length, committed, written, synced;
   u8 isLocked;               // the leader holds the transaction's lock in its memory
   u8 request;                // from the coordinator, in flight
   u8 reply, replyAt;         // to the coordinator, and the length of the log that it waits for
@@ -37,6 +39,7 @@ enum { LOST = 9, D = 0 };
 enum { PROGRESS, FAULT };
 
 static int shards = 3, readers = 1, writesMax = 1;
+static enum { NEVER, KILL, POWER } crashes = NEVER;
 #define EACH(n) for (int n = 0; n < shards; n++)
 #define IS_READER(n) ((n) >= shards - readers)
 #define NAME(n) (IS_READER(n) ? 'R' : "DPQ"[n])
@@ -54,7 +57,10 @@ static int shards = 3, readers = 1, writesMax = 1;
   M(T7d, "a prepared shard waits for the coordinator") \
   M(T8, "the decider forgets a decision before every shard's commit is committed") \
   M(T9, "a slot migrates while a record names it") \
-  M(T10, "the coordinator reports an error when the decider does not answer")
+  M(T10, "the coordinator reports an error when the decider does not answer") \
+  M(T11a, "a shard votes before its record is on disk") \
+  M(T11b, "the decider tells of a decision that is not on disk") \
+  M(T11c, "a shard confirms a commit that is not on disk")
 #include "options.h"
 
 static int countIn(const Shard *x, int length, int entry) {
@@ -67,6 +73,12 @@ static bool hasCommitted(const Shard *x, int entry) { return countIn(x, x->commi
 static bool isPrepared(const Shard *x) { return has(x, PREPARED) && !has(x, COMMITTED) && !has(x, ABORTED) && !has(x, MOVED); }
 static bool isDecided(const Shard *x) { return has(x, DECIDED) && !has(x, FORGOTTEN) && !has(x, MOVED); }
 static bool blocks(const Shard *x) { return KEPT(T1) && (x->isLocked || (isPrepared(x) && KEPT(T5b))); }
+
+// How much of a log a reply may tell of. It waits for the disk only if `isDurable`.
+static int safe(const Shard *x, bool isDurable) {
+  int kept = crashes == POWER ? x->synced : x->written;
+  return isDurable && crashes && kept < x->committed ? kept : x->committed;
+}
 
 static void append(Shard *y, int entry) {
   if (y->length == LOG_MAX) { puts("the log is too short"); exit(2); }
@@ -158,7 +170,7 @@ static void recover(const State *s, int n) {       // T7, T8
     *t = *s; y->answer = NOTHING; if (isPrepared(x)) finish(y, x->answer == COMMIT);
     step(t, (Step){ PROGRESS, n }, "%c hears the outcome", NAME(n));
   }
-  if (isDecided(d) && hasCommitted(d, DECIDED) && !x->push && !x->done && !x->isConfirmed && KEPT(T7d)) {
+  if (isDecided(d) && countIn(d, safe(d, KEPT(T11b)), DECIDED) && !x->push && !x->done && !x->isConfirmed && KEPT(T7d)) {
     *t = *s; y->push = true;
     step(t, (Step){ PROGRESS, n }, "D, or the coordinator, asks %c to confirm its commit", NAME(n));
   }
@@ -180,6 +192,9 @@ static void recover(const State *s, int n) {       // T7, T8
 static void failOver(State *t, int n, int length) {
   Shard *y = &t->shard[n];
   while (y->length > length) y->log[--y->length] = NOTHING;
+  if (y->committed > length) y->committed = length;
+  if (y->written > length) y->written = length;
+  if (y->synced > length) y->synced = length;
   if (y->seen > countIn(y, length, WRITE)) y->seen = LOST;
   y->isLocked = false;
   if (y->replyAt) y->reply = y->replyAt = 0;
@@ -206,6 +221,18 @@ static void next(const State *s) {
     if (x->committed < x->length) {
       *t = *s; y->committed++;
       step(t, (Step){ PROGRESS, n }, "the replicas of %c acknowledge an entry", NAME(n));
+    }
+    if (crashes && x->written < x->length) {
+      *t = *s; y->written = x->length;
+      step(t, (Step){ PROGRESS, n }, "%c writes its log to the file", NAME(n));
+    }
+    if (crashes == POWER && x->synced < x->written) {
+      *t = *s; y->synced = x->written;
+      step(t, (Step){ PROGRESS, n }, "the disk of %c has the file", NAME(n));
+    }
+    for (int length = crashes == POWER ? x->synced : x->written; crashes && length < x->committed; length++) {
+      *t = *s; failOver(t, n, length);
+      step(t, (Step){ FAULT, n }, "%c crashes, and finds %d entries", NAME(n), length);
     }
     if (x->isLocked && !isPrepared(x)) {
       *t = *s; y->isLocked = false;
@@ -234,15 +261,16 @@ static void next(const State *s) {
 // ---------------------------------------------------------------- what must hold
 static void settle(State *t) {
   const Shard *d = &t->shard[D];
-  if (t->told == SUCCESS && !hasCommitted(d, DECIDED)) violated("an acknowledged transaction may be lost");
+  if (t->told == SUCCESS && !hasCommitted(d, DECIDED) && KEPT(T11b)) violated("an acknowledged transaction may be lost");
   if (t->told == FAILURE && has(d, DECIDED)) violated("a transaction that was reported as failed appears");
   if (t->isStale && has(d, DECIDED)) violated("a transaction commits whose reads were never current together");
   EACH(n) {
     Shard *y = &t->shard[n];
     if (y->hasOverwritten) violated("a write of another client is overwritten");
-    if (y->replyAt <= y->committed) y->replyAt = 0;
-    if (y->doneAt <= y->committed) y->doneAt = 0;
-    if (y->answerAt <= d->committed) y->answerAt = 0;
+    bool isDurable = !IS_READER(n) && (n == D ? KEPT(T11b) : KEPT(T11a));
+    if (y->replyAt <= safe(y, isDurable)) y->replyAt = 0;
+    if (y->doneAt <= safe(y, KEPT(T11c))) y->doneAt = 0;
+    if (y->answerAt <= safe(d, y->answer == COMMIT && KEPT(T11b))) y->answerAt = 0;
     if (n == D || IS_READER(n)) continue;
     if (has(y, COMMITTED) && !hasCommitted(d, DECIDED)) violated("a shard has applied what may be aborted");
     if (has(d, DECIDED) && !has(y, COMMITTED) && !blocks(y)) violated("a client can read half of the transaction");
@@ -284,6 +312,7 @@ int main(int count, char **words) {
     if (!strcmp(w, "--shards")) shards = atoi(v), i++;
     else if (!strcmp(w, "--readers")) readers = atoi(v), i++;
     else if (!strcmp(w, "--writes")) writesMax = atoi(v), i++;
+    else if (!strcmp(w, "--crashes")) crashes = strcmp(v, "kill") ? POWER : KILL, i++;
     else i += sharedOption(w, v);
   }
   int writers = shards - readers;
@@ -291,7 +320,8 @@ int main(int count, char **words) {
   State s; memset(&s, 0, sizeof s);
   EACH(n) s.shard[n].request = EXECUTE;
   if (mistake) printf("%s: %s. ", mistakes[mistake].id, mistakes[mistake].text);
-  printf("%d shards that write, %d that read, %d other writes%s%s", writers, readers, writesMax, heal ? ", always heals" : "", mistake ? "\n" : ": ");
+  printf("%d shards that write, %d that read, %d other writes%s%s%s", writers, readers, writesMax,
+         (const char *[]){ "", ", kills", ", losses of power" }[crashes], heal ? ", always heals" : "", mistake ? "\n" : ": ");
   fflush(stdout);
   return !search(&s, heal ? 0 : -1);
 }
