@@ -391,6 +391,7 @@ export {
 export {
   entryIsStill, slotStates, slotStatesChanged,
 } from "./keyspace/slot_states";
+export { slotChangedSince, slotVersionsTick, slotVersionsTouchAll } from "./keyspace/slot_versions";
 export { epochsRenew } from "./keyspace/epochs";
 export * from "./types/registry";
 export { typeSetForms } from "./types/table";

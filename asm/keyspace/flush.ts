@@ -13,6 +13,7 @@ import { entryFree } from "./entry_value";
 import { expiresFree, expiresNew } from "./expires";
 import { keysInAllTiers } from "./key_counts";
 import { snapshotHolds, snapshotLose } from "./snapshot";
+import { slotVersionsTouchAll } from "./slot_versions";
 import { RESET_EMPTIED, subscriptionsReset } from "./subscriptions";
 import { UNDO_FLUSHED, undoOpen, undoRecord, undoReserve } from "./undo";
 import { memberDictDrop } from "../types/set/mod";
@@ -108,6 +109,7 @@ export function retiredCount(): f64 {
  * keys it had, or -1 when out of memory (only while an undo log is open).
  */
 export function databaseFlush(db: u32): f64 {
+  slotVersionsTouchAll();
   const count = keysInAllTiers(db);
   if (count == 0) {
     // The second tier may still have empty tables.

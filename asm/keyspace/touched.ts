@@ -9,11 +9,13 @@ import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
 import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
 import { pagingNote } from "./paging_queue";
+import { READER_VERSIONS, slotVersionsTouch } from "./slot_versions";
 import { mayBeObserved } from "./subscriptions";
 
 /** Bits of `listening`. */
 const KEYS: u32 = 1 << READER_KEYS;
 const OBSERVED: u32 = 1 << READER_OBSERVERS;
+const VERSIONS: u32 = 1 << READER_VERSIONS;
 
 /** Changes since start, as Redis's `server.dirty`. */
 export let dirty: f64 = 0;
@@ -84,6 +86,7 @@ function changedAbovePool(db: u32, entry: u32): void {
 export function entryChanged(db: u32, entry: u32): void {
   changed(db, entry);
   touchedForObservers(db, entry);
+  if (listening & VERSIONS) slotVersionsTouch(entryKey(entry), entryKeyLength(entry));
 }
 
 function noteElements(db: u32, entry: u32): void {
@@ -103,6 +106,7 @@ function noteOver(db: u32, entry: u32, old: u32): void {
 function note(db: u32, entry: u32, otherType: u32, isOfElements: bool): void {
   if (listening & KEYS) changeLogKey(db, entryKey(entry), entryKeyLength(entry));
   if (listening & OBSERVED) observe(db, entry, otherType, isOfElements);
+  if (listening & VERSIONS) slotVersionsTouch(entryKey(entry), entryKeyLength(entry));
 }
 
 // @ts-ignore: decorator
@@ -121,4 +125,5 @@ export function touchedKey(db: u32, key: u32, length: u32): void {
   dirty++;
   if (listening & KEYS) changeLogKey(db, key, length);
   if (listening & OBSERVED) observedRemoval(db, key, length);
+  if (listening & VERSIONS) slotVersionsTouch(key, length);
 }

@@ -32,8 +32,9 @@ async function startNodes(
   stack: AsyncDisposableStack,
   program: Program,
   count: number,
+  more: readonly string[] = [],
 ): Promise<ServerProcess[]> {
-  const options = ["--cluster-enabled", "yes"];
+  const options = ["--cluster-enabled", "yes", ...more];
   if (program.kind === "aikv") {
     options.push("--cluster-store", `file:${await temporaryDirectory(stack)}`);
   }
@@ -49,8 +50,9 @@ export async function formCluster(
   stack: AsyncDisposableStack,
   program: Program,
   nodeCount: number,
+  options: readonly string[] = [],
 ): Promise<ServerProcess[]> {
-  const nodes = await startNodes(stack, program, nodeCount);
+  const nodes = await startNodes(stack, program, nodeCount, options);
   const firstSlot = (node: number): number =>
     Math.ceil(node * SLOT_COUNT / nodeCount);
   for (const [index, node] of nodes.entries()) {

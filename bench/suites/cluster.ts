@@ -1,7 +1,6 @@
 /** Synchronous replication, and forwarding between the nodes of a cluster. */
 
-import { KEY, keys } from "../load/data.ts";
-import type { Target, Variable } from "../load/traffic.ts";
+import { KEY, keys, strings } from "../load/data.ts";
 import type { Deployment, Lineup } from "../runner/lineup.ts";
 import type { Run, Suite } from "../runner/suite.ts";
 import { type Workload, workloadSuite } from "../runner/workload.ts";
@@ -12,9 +11,12 @@ import {
   nodeOfSlot,
   tags,
 } from "../servers/topologies.ts";
+import { ServerProcess } from "../servers/process.ts";
+import { measureJobs } from "./bullmq.ts";
+import type { Variable } from "../load/traffic.ts";
 
 const NODES = 3;
-const TAGS_PER_NODE = 32;
+const TAGS_PER_NODE = 1000;
 const SET = `SET ${KEY} <text:32>`;
 
 /** A shard of AiKv, whose replies wait for the replica, and peers whose clients send WAIT. */
@@ -53,82 +55,100 @@ export const REPLICATION: Suite = workloadSuite(
   }],
 );
 
-/** Sides that share one cluster. The last is the one that the others are compared with. */
-function onOneCluster(
-  targetsOf: (ports: number[]) => Record<string, Target[]>,
-): Lineup {
+/** The persistence that `aikv-cluster` sets up. */
+const LOGGED = ["--appendonly", "yes"];
+
+/** A cluster that forwards, with its clients spread over the nodes, and one server. */
+function besideOneServer(...options: string[]): Lineup {
   return async ({ programs: [program] }, stack) => {
-    const servers = await formCluster(stack, program, NODES);
-    for (const server of servers) {
-      await server.call("CONFIG", "SET", "cluster-forward", "yes");
-    }
-    const sides = Object.entries(targetsOf(servers.map(({ port }) => port)));
-    return sides.map(([title, targets], index) => (
-      { title, isPeer: index === sides.length - 1, servers, targets }
-    ));
+    const all = [...LOGGED, "--cluster-forward", "yes", ...options];
+    const nodes = await formCluster(stack, program, NODES, all);
+    const targets = nodes.map(({ port }) => ({ port }));
+    const single = stack.use(await ServerProcess.start(program, LOGGED));
+    return [
+      { title: "three nodes", isPeer: false, servers: nodes, targets },
+      { title: "one server", isPeer: true, servers: [single] },
+    ];
   };
 }
+
+const FORWARDED = besideOneServer();
+
+const tagsOf = (node: number): Variable =>
+  tags(TAGS_PER_NODE, (slot) => nodeOfSlot(slot, NODES) === node);
+
+/** Clusters of AiKv and Redis, whose clients send each key to its owner. */
+const DIRECT: Lineup = async ({ programs }, stack) => {
+  const sides: Deployment[] = [];
+  for (const program of programs.filter(({ kind }) => kind !== "valkey")) {
+    const { title, isPeer, kind } = program;
+    const servers = await formCluster(stack, program, NODES);
+    const targets = servers.map(({ port }, node) => (
+      { port, variables: { tag: tagsOf(node) } }
+    ));
+    sides.push({ title, isPeer, isNative: kind !== "aikv", servers, targets });
+  }
+  return sides;
+};
 
 function forwardingWorkloads({ scaled }: Run): Workload[] {
-  const tagsOf = Array.from(
-    { length: NODES },
-    (_, node) =>
-      tags(TAGS_PER_NODE, (slot) => nodeOfSlot(slot, NODES) === node),
-  );
-  const anywhere: Variable = {
-    ...tagsOf[0],
-    count: NODES * TAGS_PER_NODE,
-    among: tagsOf.flatMap(({ among = [] }) => among),
+  const count = scaled(100_000);
+  const { key } = keys(count);
+  const names = Array.from({ length: 10 }, (_, at) => `k${at}`);
+  const ten = (value: string): string =>
+    names.map((name) => `key:<${name}>${value}`).join(" ");
+  const forwarded = {
+    lineup: FORWARDED,
+    data: [strings(count)],
+    variables: Object.fromEntries(["key", ...names].map((name) => [name, key])),
   };
-  const variables = {
-    tag: anywhere,
-    other: tagsOf[1],
-    n: { count: scaled(1000) },
+  const reordered = {
+    ...forwarded,
+    lineup: besideOneServer("--cluster-forward-parallel", "yes"),
   };
-  const to = (port: number, tag: Variable): Target => ({
-    port,
-    variables: { tag },
-  });
-  const single = {
-    variables,
-    connections: 48,
-    pipelines: [16, 1],
-    data: [{ send: "SET {<tag>}:<n> 1", variables, each: ["tag", "n"] }],
-    lineup: onOneCluster((ports) => ({
-      "forwarded to all shards": [to(ports[0], anywhere)],
-      "to one shard": [to(ports[0], tagsOf[1])],
-      "direct": ports.map((port, node) => to(port, tagsOf[node])),
-    })),
+  const direct = {
+    lineup: DIRECT,
+    data: [],
+    variables: { tag: tagsOf(0), n: { count: scaled(30) } },
   };
-  const transfer = {
-    ...single,
-    pipelines: [1],
-    lineup: onOneCluster(([port]) => ({
-      "forwarded to two shards": [to(port, tagsOf[2])],
-      "to one shard": [to(port, tagsOf[1])],
-    })),
-  };
-  const [first, second] = ["{<other>}:<n>", "{<tag>}:<n>"];
+  const transfer = "MULTI; DECR sum:<k0>; INCR sum:<k1>; EXEC";
   const source = "redis.call('DECR',KEYS[1])return(redis.call('INCR',KEYS[2]))";
+  const script = `EVAL ${source} 2 sum:<key> hot`;
+  const [get, set] = ["GET {<tag>}:<n>", "SET {<tag>}:<n> <text:32>"];
   return ([
-    [single, "get", `GET ${second}`, "$1"],
-    [single, "set", `SET ${second} 1`, "+OK"],
+    [forwarded, "get", "`GET`", [1], `GET ${KEY}`, "$"],
+    [forwarded, "set", "`SET`", [16], SET, "+OK"],
+    [forwarded, "mget", "`MGET` of 10 keys", [1], `MGET ${ten("")}`, "*10"],
     [
-      transfer,
-      "transaction",
-      `MULTI; DECR ${first}; INCR ${second}; EXEC`,
-      "*2",
+      forwarded,
+      "mset",
+      "`MSET` of 10 keys",
+      [1],
+      `MSET ${ten(" <text:32>")}`,
+      "+OK",
     ],
-    [transfer, "script", `EVAL ${source} 2 ${first} ${second}`, ":"],
-  ] as const).map(([common, name, send, expect]) => (
-    { ...common, name, label: name, operations: [{ send, expect }] }
-  ));
+    [forwarded, "transaction", "transfer in `MULTI`", [1], transfer, "*2"],
+    [forwarded, "script", "script on a hot key", [1], script, ":"],
+    [reordered, "set-parallel", "`SET` in any order", [16], SET, "+OK"],
+    [direct, "direct-set", "direct `SET`", [16, 1], set, "+OK"],
+    [direct, "direct-get", "direct `GET`", [16, 1], get, "$"],
+  ] as const).map(([common, name, label, pipelines, send, expect]) => {
+    const operations = [{ send, expect }];
+    return { ...common, name, label, pipelines, operations, connections: 48 };
+  });
 }
 
-export const FORWARDING: Suite = workloadSuite(
+const COMMANDS: Suite = workloadSuite(
   "forwarding",
-  "commands, transactions and scripts that one of three nodes forwards",
+  "three nodes that forward beside one server, and direct clients beside Redis Cluster",
   [],
   forwardingWorkloads,
-  "one build",
 );
+
+export const FORWARDING: Suite = {
+  ...COMMANDS,
+  cases: async (run) => [
+    ...await COMMANDS.cases(run),
+    { name: "bullmq", measure: () => measureJobs(run, FORWARDED, 3) },
+  ],
+};

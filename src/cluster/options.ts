@@ -244,8 +244,14 @@ export const CLUSTER_OPTIONS = [
   ),
   option.bool(
     "cluster-forward-parallel",
+    false,
+    "Let a client's pipelined commands for different shards take effect in any order, which saves a round trip and the locks. Commands on one key stay in order, but other clients can see a later write before an earlier one.",
+    { since: "aikv" },
+  ),
+  option.bool(
+    "cluster-transaction-fsync",
     true,
-    "Run a client's pipelined commands in all shards at once. Commands on one key stay in order, but other clients can see a later write before an earlier one in another shard. With `no`, a pipeline waits whenever it changes shards.",
+    "Sync the log for each cross-shard transaction, whatever `appendfsync` says. With `no` it is only written, and a transaction can be split if all nodes of a shard lose power.",
     { since: "aikv" },
   ),
   option.string(

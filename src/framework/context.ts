@@ -13,6 +13,8 @@ export interface ClientOrigin {
   refuse(reason: string): void;
   /** The client there, if it must not be told of its own writes (NOLOOP). */
   author?: { readonly node: string; readonly id: number } | undefined;
+  /** Present while the slots of the client's commands are locked for it. */
+  locks?: object | undefined;
 }
 
 /** One of the values below, or a variant of one. */

@@ -27,7 +27,7 @@ export const SCRIPTING: Subsystem = {
       name: "script that takes long",
       phase: "busy",
       concerns: ({ flagBits }) => (flagBits & FLAG_BITS.allow_busy) === 0,
-      isInForce: () => server.state.isScriptBusy,
+      isInForce: () => scripting.busyText() !== undefined,
       closesLane: "clients",
       client: () => scripting.busyText(),
     });

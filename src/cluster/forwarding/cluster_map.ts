@@ -29,8 +29,8 @@ export interface MapSources {
   readonly inSync?: ReadonlySet<string>;
   /** For each slot that moves key by key, the place of its target in `shards`. */
   readonly targets?: ReadonlyMap<number, number>;
-  /** Every node takes part in cross-shard transactions. */
-  readonly hasTransactions?: boolean;
+  /** The version of the format `transactions` that every node reads. */
+  readonly transactions?: number;
 }
 
 /** See the top of the file. */
@@ -40,6 +40,8 @@ export class ClusterMap implements Division, NodeMap, Places {
   /** Slots that some shard has. */
   readonly slotCount: number;
   readonly spansShards: boolean;
+  /** Every node reads version 2 of the format `transactions`. */
+  readonly isCurrent: boolean;
   readonly hasOpenSlots: boolean;
   readonly #targets: ReadonlyMap<number, number> | undefined;
   readonly #shards: readonly MappedShard[];
@@ -68,7 +70,9 @@ export class ClusterMap implements Division, NodeMap, Places {
       if (owners[slot] !== NOBODY) slotCount++;
     }
     this.slotCount = slotCount;
-    this.spansShards = sources.hasTransactions === true && this.shardCount > 1;
+    const { transactions = 0 } = sources;
+    this.spansShards = transactions >= 1 && this.shardCount > 1;
+    this.isCurrent = transactions >= 2;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }
 

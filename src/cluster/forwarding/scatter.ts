@@ -1,7 +1,8 @@
 /**
  * Scatter-gather for a run of one client's pipelined commands that have one key each. Every
  * node gets its commands in one piece, all nodes work at once, and the replies are merged in
- * the order of the commands. The commands on one key stay in order, since one node gets them.
+ * the order of the commands. The commands on one key stay in order, since one node gets them;
+ * the others do so if their slots are locked (node/ordered_scatters.ts).
  *
  * A node's commands that it refuses, or whose session is lost, go through a `Pipeline`.
  */
@@ -9,7 +10,7 @@
 import { pooledBytes } from "../../base/byte_pool.ts";
 import type { ErrandParts } from "./errands.ts";
 import { errorReply } from "./joined_replies.ts";
-import { Pipeline } from "./pipeline.ts";
+import { type NodeMap, Pipeline } from "./pipeline.ts";
 import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
 import type { Session, SessionUser } from "./session.ts";
 
@@ -53,9 +54,16 @@ export interface ScatteredCommand {
   readonly isRepeatable: boolean;
 }
 
+/** The locks under which scatters run. */
+export interface ScatterLocks {
+  readonly id: string;
+  /** How many shares each node gets. */
+  readonly counts: ReadonlyMap<string, number>;
+}
+
 /** One node's commands, and its replies that have not been merged. */
 class Share implements SessionUser {
-  readonly commands: ScatteredCommand[] = [];
+  commands: ScatteredCommand[] = [];
   byteCount = 0;
   session: Session | undefined = undefined;
   /** Why it has no session. */
@@ -93,11 +101,12 @@ class Share implements SessionUser {
 
 /** See the top of the file. */
 export class Scatter {
-  /** Some command has to find another way, which may take long. */
-  isDelayed = false;
+  readonly commands: ScatteredCommand[] = [];
+  /** The runs of consecutive commands for one node. */
+  runCount = 0;
   readonly #parts: ErrandParts;
   readonly #owner: ScatterOwner;
-  readonly #shares: Share[] = [];
+  #shares: Share[] = [];
   /** The share of each command. */
   readonly #order: Share[] = [];
   #next = 0;
@@ -110,6 +119,11 @@ export class Scatter {
     this.#owner = owner;
   }
 
+  /** Some command has to find another way, which may take long. */
+  get isDelayed(): boolean {
+    return this.#shares.some(({ fallback }) => fallback?.isDelayed);
+  }
+
   get count(): number {
     return this.#order.length;
   }
@@ -118,7 +132,14 @@ export class Scatter {
     const share = this.#shareOf(node);
     share.commands.push(command);
     share.byteCount += command.end - command.start;
+    if (share !== this.#order.at(-1)) this.runCount++;
     this.#order.push(share);
+    this.commands.push(command);
+  }
+
+  /** Its share of a batch of scatters. */
+  get weight(): number {
+    return this.commands.length;
   }
 
   #shareOf(node: string): Share {
@@ -128,9 +149,8 @@ export class Scatter {
     return share;
   }
 
-  /** Copies and sends the commands. The owner hears nothing within this call. */
-  start(query: Uint8Array): void {
-    const { sessions, persona } = this.#parts;
+  /** Copies the commands out of the client's query, each node's into one piece. */
+  take(query: Uint8Array): void {
     for (const share of this.#shares) {
       const bytes = pooledBytes(share.byteCount);
       let at = 0;
@@ -141,15 +161,46 @@ export class Scatter {
         command.start = at;
         at = command.end;
       }
-      const session = share.session = sessions.take(share.node);
+    }
+  }
+
+  /** Takes a session at each node, and returns the nodes; undefined if one is missing or has lost a slot. */
+  connect(map: Pick<NodeMap, "leaderOf">): string[] | undefined {
+    const isReady = !this.#isClosed &&
+      this.#shares.every((share) =>
+        share.commands.every(({ slot }) => map.leaderOf(slot) === share.node) &&
+        (share.session = this.#parts.sessions.take(share.node)) !== undefined
+      );
+    return isReady ? this.#shares.map(({ node }) => node) : undefined;
+  }
+
+  /** Sends each node its commands. The owner hears nothing within this call. */
+  start(locks?: ScatterLocks): void {
+    const { sessions, persona } = this.#parts;
+    for (const share of this.#shares) {
+      const { node, byteCount, commands: [{ bytes }] } = share;
+      const session = share.session ??= sessions.take(node);
       if (session === undefined) {
         queueMicrotask(this.#merge);
         continue;
       }
       session.user = share;
       session.become(persona());
-      session.sendNow(bytes);
+      if (locks) session.runUnder(locks.id, locks.counts.get(node)!, byteCount);
+      session.sendNow(bytes!);
     }
+  }
+
+  /** Instead of `start`: each command waits for the replies of those for other nodes before it. */
+  startInSequence(): void {
+    for (const { session } of this.#shares) {
+      if (session !== undefined) this.#parts.sessions.give(session);
+    }
+    const share = new Share("", this.#merge);
+    share.commands = this.commands;
+    this.#shares = [share];
+    this.#order.fill(share);
+    queueMicrotask(this.#merge);
   }
 
   close(): void {
@@ -248,7 +299,6 @@ export class Scatter {
     const isHarmless = share.end === "refused" ||
       rest.every(({ isRepeatable }) => isRepeatable);
     if (!isHarmless || this.#isInReply) return void this.#fail();
-    this.isDelayed = true;
     const pipeline = new Pipeline({
       ...this.#parts,
       whenRoom: () =>

@@ -4,6 +4,7 @@
  * of it is under way, and it becomes that client by a note:
  *
  *     n <flow> as <word>…      it speaks for this client from now on
+ *     n <flow> under <word>…   its next commands run under the locks of a pipeline
  *     n <flow> unblock <how>   its command that waits is to wait no longer
  *     e <flow> refused <text>  the next command was not run, nor any behind it
  *
@@ -100,6 +101,11 @@ export class Session implements FlowEvents {
     this.#persona = persona;
     // Nothing that has not left belongs to another client.
     this.#flow.note("as", ...persona);
+  }
+
+  /** The next so many bytes are one of `count` shares for which slots are locked there (T13). */
+  runUnder(id: string, count: number, byteCount: number): void {
+    this.#flow.note("under", id, String(count), String(byteCount));
   }
 
   /** The other node knows the client by something that it has changed itself. */

@@ -47,11 +47,17 @@ export function routingRules(
 
 /** Rules about commands that run on this node, but may have to wait. */
 export function waitingRules(
-  { server, routing, forwarding, health }: ClusterNode,
+  { server, routing, forwarding, health, transactions }: ClusterNode,
 ): AdmissionRule[] {
   const { admission, pause } = server;
   const { guard, holds } = routing;
+  const { openTrial } = transactions;
   return [
+    {
+      name: "open trial of a cross-shard transaction",
+      phase: "arrival",
+      client: () => openTrial.obstacle(),
+    },
     {
       name: "forwarded commands without a reply",
       phase: "ordering",

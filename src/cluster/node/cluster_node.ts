@@ -167,7 +167,12 @@ export class ClusterNode implements LocalNode, Sharding {
       () => this.catalog?.clear(),
     );
     this.events = new ClusterEvents(server, links, view);
-    receiveStandIns(server, links, () => this.#hasData);
+    receiveStandIns(
+      server,
+      links,
+      () => this.#hasData,
+      (id) => transactions.holdOf(id),
+    );
     this.shard = new NodeShard(
       server,
       keeper,

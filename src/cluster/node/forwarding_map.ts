@@ -28,7 +28,7 @@ export function forwardingMap(view: ClusterView): ClusterMap {
     );
   return new ClusterMap({
     targets: new Map(targets),
-    hasTransactions: parseFormats(view.formats).transactions >= 1,
+    transactions: parseFormats(view.formats).transactions,
     self: view.me,
     shards,
     owners,

@@ -72,6 +72,7 @@ export class Routing {
   #far = new Uint8Array(SLOT_COUNT);
   /** By slot: 1 where the fast lane is closed for a transaction's sake. */
   readonly #closed = new Uint8Array(SLOT_COUNT);
+  #areLanesSuspended = false;
   readonly #places: Uint8Array;
   /** The locks of transactions; set before any command runs. */
   guard!: SlotGuard;
@@ -106,6 +107,7 @@ export class Routing {
   #writeLanes(): void {
     const { core } = this.#server;
     const lanes = core.view(core.x.laneSlots(), SLOT_COUNT);
+    if (this.#areLanesSuspended) return void lanes.fill(0);
     lanes.set(this.#served);
     const closed = this.#closed;
     for (
@@ -121,9 +123,16 @@ export class Routing {
   closeLane(slot: number, isClosed: boolean): void {
     const { core } = this.#server;
     this.#closed[slot] = isClosed ? 1 : 0;
+    if (this.#areLanesSuspended) return;
     core.u8[(core.x.laneSlots() >>> 0) + slot] = isClosed
       ? 0
       : this.#served[slot];
+  }
+
+  /** Sends the commands of all slots to their handlers, or ends that. */
+  suspendLanes(isSuspended: boolean): void {
+    this.#areLanesSuspended = isSuspended;
+    this.#writeLanes();
   }
 
   closeLanes(isClosed: (slot: number) => boolean): void {

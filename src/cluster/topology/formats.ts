@@ -13,10 +13,12 @@ export type Formats = Readonly<Record<string, number>>;
 export const FORMATS = {
   /** Messages between nodes. Each connection negotiates its own version. */
   bus: 1,
+  /** The entries of the catalog, and the login of nodes (decision 0091). */
+  catalog: 1,
   /** The cluster's document. Version 2 is a delta (document_delta.ts). */
   document: 2,
-  /** Feeds of events and the question for key counts (decision 0077). */
-  events: 1,
+  /** Feeds of events and the question for key counts (decision 0077). Version 2 counts all subscribers. */
+  events: 2,
   /** The slot journal in a shard's record (R29, S9 to S11). */
   journal: 1,
   /** A shard's record. */
@@ -25,8 +27,11 @@ export const FORMATS = {
   search: 1,
   /** The store's keys, and the log of a `file:` store. */
   store: 1,
-  /** The messages and records of cross-shard transactions (T1 to T10). */
-  transactions: 1,
+  /**
+   * The messages and records of cross-shard transactions. Version 2 adds reads without
+   * locks, the locks of pipelines (T12, T13), and the command that scans by slot.
+   */
+  transactions: 2,
 } as const;
 
 /** One of the formats that this release knows. */
@@ -37,6 +42,7 @@ const UNPUBLISHED: Formats = { bus: 1, document: 1, record: 1, store: 1 };
 
 const TITLES: Readonly<Record<FormatName, string>> = {
   bus: "cluster bus protocol",
+  catalog: "cluster catalog",
   document: "cluster configuration",
   events: "event feed",
   journal: "slot journal",

@@ -27,6 +27,8 @@ export interface ChannelsParts {
   readonly links: Pick<Links, "open" | "reach">;
   /** Connects to this node's own participant, without encoding. */
   connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request>;
+  /** A new mark of this node's own participant. */
+  newMark(): number;
   hasRoom(bytes: number): boolean;
   /** A key of a waiter has changed. */
   onWake(waiter: string): void;
@@ -37,6 +39,8 @@ export interface ChannelsParts {
 export class Channel implements WireEvents<Numbered<Reply>> {
   readonly node: string;
   isLost = false;
+  /** The participant's latest mark (T12). All slots have changed since 0. */
+  mark = 0;
   port!: Port<Request>;
   readonly #parts: ChannelsParts;
   readonly #takers = new TransientMap<number, ReplyTaker>();
@@ -63,6 +67,7 @@ export class Channel implements WireEvents<Numbered<Reply>> {
 
   onMessage({ number, message }: Numbered<Reply>): void {
     if (message.status === "wake") return this.#parts.onWake(message.text);
+    this.mark = Math.max(this.mark, message.seen?.mark ?? 0);
     this.#takers.take(number)?.(message);
   }
 
@@ -101,6 +106,16 @@ export class Channels {
     channel.port = port;
     this.#channels.set(node, channel);
     return channel;
+  }
+
+  /** The marks that are known now, for a read that begins (T12c). */
+  marks(): ReadonlyMap<Channel, number> {
+    const { self, newMark } = this.#parts;
+    const marks = new Map<Channel, number>();
+    for (const [node, channel] of this.#channels) {
+      marks.set(channel, node === self() ? newMark() : channel.mark);
+    }
+    return marks;
   }
 
   #open(channel: Channel): Port<Request> | undefined {

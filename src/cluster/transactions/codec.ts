@@ -74,10 +74,10 @@ export function integer(
   };
 }
 
-/** One of at most ten values, written as one digit. */
+/** One of a few values, written as one character from `0` on. */
 export function oneOf<const Value>(...values: readonly Value[]): Codec<Value> {
   return {
-    write: (value) => String(values.indexOf(value)),
+    write: (value) => String.fromCharCode(ZERO + values.indexOf(value)),
     read: (cursor) => {
       const index = cursor.text.charCodeAt(cursor.at++) - ZERO;
       if (index >= 0 && index < values.length) return values[index];

@@ -7,7 +7,7 @@ import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { PATIENCE_MS } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
 import { OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
-import type { Author } from "./messages.ts";
+import type { Author, RunKind } from "./messages.ts";
 import {
   NeededLocks,
   Transaction,
@@ -19,11 +19,15 @@ const RETRY_MS_MAX = 100;
 /** A transaction that meets other locks at each attempt then locks everything, and so ends. */
 const CONFLICTS_MAX = 8;
 const SWEEP_MS = 250;
+const COMMIT_DECAY = 0.9;
+/** A batch is stuck after this time, and that of so many commits before it. */
+const BATCH_MS = 250;
+const BATCH_COMMITS = 8;
 
 /** Dependencies of {@linkcode Coordinator}. */
 export interface CoordinatorParts {
   readonly clock: Pick<Clock, "monotonicMs">;
-  readonly channels: Pick<Channels, "to">;
+  readonly channels: Pick<Channels, "to" | "marks">;
   /** Unique among the processes of a cluster. */
   readonly idPrefix: string;
   self(): string;
@@ -32,13 +36,17 @@ export interface CoordinatorParts {
 
 /** One client's transaction, over all its attempts. */
 export class Job {
+  readonly kind: RunKind;
   readonly waiter: TransactionWaiter | undefined;
   author: Author | undefined = undefined;
   attempt: Transaction | undefined = undefined;
   untilMs = 0;
   isCancelled = false;
+  /** Only a conflict is followed by another attempt. Its owner has another way to try. */
+  isHasty = false;
 
-  constructor(waiter?: TransactionWaiter) {
+  constructor(kind: RunKind = "run", waiter?: TransactionWaiter) {
+    this.kind = kind;
     this.waiter = waiter;
   }
 
@@ -49,9 +57,9 @@ export class Job {
   }
 }
 
-const CANCELLED = "ERR The client has disconnected";
+export const CANCELLED = "ERR The client has disconnected";
 
-/** Counters for `INFO`. */
+/** Counters for `INFO`. The first two count clients' commands, however they were batched. */
 export interface CoordinatorFigures {
   committed: number;
   failed: number;
@@ -68,6 +76,8 @@ export class Coordinator {
   readonly #parts: CoordinatorParts;
   readonly #jobs = new Set<Job>();
   #lastId = 0;
+  /** The longest commit of late, which decays: a measure of the shards' disks and replicas. */
+  #commitMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(parts: CoordinatorParts) {
@@ -77,6 +87,15 @@ export class Coordinator {
   /** This node's ID. */
   get node(): string {
     return this.#parts.self();
+  }
+
+  get map(): ClusterMap {
+    return this.#parts.map();
+  }
+
+  /** How long a batch may take before its members run alone. */
+  get patienceMs(): number {
+    return BATCH_MS + BATCH_COMMITS * this.#commitMs;
   }
 
   /** An ID that no other transaction or waiter of the cluster has. */
@@ -101,6 +120,7 @@ export class Coordinator {
     for (let retries = 0;; retries++) {
       const attempt = job.attempt = new Transaction({
         id: this.newId(),
+        kind: job.kind,
         map: this.#parts.map(),
         latestMap: this.#parts.map,
         channels,
@@ -112,20 +132,25 @@ export class Coordinator {
         if (job.isCancelled) throw new Refusal(CANCELLED);
         if (retries > 0) await attempt.begin();
         const value = await body(attempt);
-        await attempt.commit();
-        this.#end(job, "committed");
+        if (attempt.hasWrites) {
+          const startMs = clock.monotonicMs();
+          await attempt.commit();
+          const tookMs = clock.monotonicMs() - startMs;
+          this.#commitMs = Math.max(tookMs, this.#commitMs * COMMIT_DECAY);
+        } else if (job.kind === "run") await attempt.commit();
+        this.#end(job);
         return value;
       } catch (error) {
         attempt.abort(error instanceof OutcomeUnknown);
         const nowMs = clock.monotonicMs();
         const isRetry = error instanceof Retry;
         if (isRetry && !error.isConflict) {
-          patientUntilMs ??= nowMs + PATIENCE_MS;
+          patientUntilMs ??= job.isHasty ? -Infinity : nowMs + PATIENCE_MS;
         }
         if (
           !isRetry || nowMs > Math.min(job.untilMs, patientUntilMs ?? Infinity)
         ) {
-          this.#end(job, "failed");
+          this.#end(job);
           if (!isRetry) throw error;
           throw new Refusal(nowMs > job.untilMs ? TOO_SLOW : error.message);
         }
@@ -138,10 +163,9 @@ export class Coordinator {
     }
   }
 
-  #end(job: Job, outcome: "committed" | "failed"): void {
+  #end(job: Job): void {
     job.attempt = undefined;
     this.#jobs.delete(job);
-    this.figures[outcome]++;
   }
 
   /** One timer for all deadlines: most transactions end long before it fires. */

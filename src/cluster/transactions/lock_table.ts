@@ -61,6 +61,9 @@ export class HeldLocks {
   readonly exclusive: Set<number> = new Set();
   whole: LockMode | undefined = undefined;
 
+  /** @param pins its keys must neither expire nor be evicted, as a redo log depends on them */
+  constructor(readonly pins: boolean = true) {}
+
   get set(): LockSet {
     const { shared, exclusive, whole } = this;
     return { shared: [...shared], exclusive: [...exclusive], whole };
@@ -80,8 +83,8 @@ export interface LockWaiter {
 
 /** Hears which slots are locked. */
 export interface LockListener {
-  /** The slot may have got its first lock, or lost its last one. */
-  onSlot(slot: number): void;
+  /** The slot may have got its first lock, or lost its last one; the same for pins if `pins`. */
+  onSlot(slot: number, pins: boolean): void;
   /** The same for all slots. */
   onAllSlots(): void;
   /** Locks have been released, and the queue has moved up. */
@@ -93,6 +96,8 @@ export class LockTable {
   readonly #held = new LockCounts();
   /** The locks that the queue asks for. */
   readonly #wanted = new LockCounts();
+  /** By slot, the locks that do not pin it. */
+  readonly #unpinning = new Int32Array(SLOT_COUNT);
   readonly #queue = new Set<LockWaiter>();
   readonly #listener: LockListener;
   #isPassDue = false;
@@ -120,9 +125,19 @@ export class LockTable {
     return shared[slot] + exclusive[slot] > 0 || this.isWhole;
   }
 
-  /** Whether an ordinary command that needs these locks has to wait. */
-  blocks(locks: LockSet): boolean {
-    return this.#held.conflicts(locks, NOTHING_HELD);
+  isWritten(slot: number): boolean {
+    return this.#held.exclusive[slot] + this.#held.wholeExclusive > 0;
+  }
+
+  isPinned(slot: number): boolean {
+    const { shared, exclusive } = this.#held;
+    return shared[slot] + exclusive[slot] > this.#unpinning[slot] ||
+      this.isWhole;
+  }
+
+  /** Whether an ordinary command that needs these locks has to wait for any but `own`. */
+  blocks(locks: LockSet, own: HeldLocks = NOTHING_HELD): boolean {
+    return this.#held.conflicts(locks, own);
   }
 
   /**
@@ -157,7 +172,7 @@ export class LockTable {
       owner.whole = added.whole;
     }
     this.#held.add(added, 1);
-    this.#tell(added);
+    this.#tell(owner, added, 1);
   }
 
   release(owner: HeldLocks): void {
@@ -167,7 +182,7 @@ export class LockTable {
     owner.whole = undefined;
     this.#held.add(locks, -1);
     assert(this.#held.anyExclusive >= 0, "a lock was released twice");
-    this.#tell(locks);
+    this.#tell(owner, locks, -1);
     this.#schedulePass();
   }
 
@@ -183,10 +198,14 @@ export class LockTable {
     this.#schedulePass();
   }
 
-  #tell({ shared, exclusive, whole }: LockSet): void {
-    if (whole !== undefined) return this.#listener.onAllSlots();
-    for (const slot of shared) this.#listener.onSlot(slot);
-    for (const slot of exclusive) this.#listener.onSlot(slot);
+  #tell({ pins }: HeldLocks, locks: LockSet, by: 1 | -1): void {
+    for (const slots of [locks.shared, locks.exclusive]) {
+      for (const slot of slots) {
+        if (!pins) this.#unpinning[slot] += by;
+        if (locks.whole === undefined) this.#listener.onSlot(slot, pins);
+      }
+    }
+    if (locks.whole !== undefined) this.#listener.onAllSlots();
   }
 
   #schedulePass(): void {

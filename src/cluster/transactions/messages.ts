@@ -1,6 +1,6 @@
 /**
  * The requests that a participant of a cross-shard transaction is sent, and its replies
- * (docs/internals/cluster-protocol.md, T1 to T10). Arguments and replies of commands are
+ * (docs/internals/cluster-protocol.md, T1 to T13). Arguments and replies of commands are
  * byte strings.
  */
 
@@ -62,9 +62,16 @@ export interface Author {
   readonly id: number;
 }
 
-/** Takes locks, then executes commands on trial. */
+/**
+ * - `run` takes locks, then executes commands on trial.
+ * - `read` executes them without locks, and tells which of their slots are stale (T12).
+ * - `hold` takes locks for the pipelined commands that proxy clients will run (T13).
+ */
+export type RunKind = "run" | "read" | "hold";
+
+/** One round of a transaction in one shard. */
 export interface RunRequest {
-  readonly kind: "run";
+  readonly kind: RunKind;
   readonly id: string;
   /** The transaction has nothing in this shard yet. */
   readonly isFirst: boolean;
@@ -85,10 +92,12 @@ export interface RunRequest {
   readonly votes: boolean;
   /** The decider's anchor. Without one, a participant that has written does not vote. */
   readonly decider: number | undefined;
+  /** For `read`: a mark that the participant had given before the read began. */
+  readonly mark?: number;
 }
 
 /** The requests after the trials. Each names a transaction, except `rest` and `unwait`. */
-export const CONTROLS = [
+const CONTROLS = [
   /** T4, T5. `anchors` has the decider's, if there is one. */
   "vote",
   /** T6. `anchors` are those of the prepared participants. */
@@ -106,6 +115,8 @@ export const CONTROLS = [
   "rest",
   /** A waiter waits no more. */
   "unwait",
+  /** Is answered as soon as the `commit` before it has been applied. */
+  "applied",
 ] as const;
 
 export interface ControlRequest {
@@ -115,6 +126,10 @@ export interface ControlRequest {
 }
 
 export type Request = RunRequest | ControlRequest;
+
+export function isRun(request: Request): request is RunRequest {
+  return "locks" in request;
+}
 
 /** How a command would wait for its keys. */
 export interface Wait {
@@ -152,6 +167,8 @@ const STATUSES = [
   "failed",
   /** No reply: a key of the waiter `text` has changed. */
   "wake",
+  /** After `read`. */
+  "seen",
 ] as const;
 
 export interface Reply {
@@ -161,6 +178,8 @@ export interface Reply {
   readonly anchor: number;
   readonly slotCount: number;
   readonly results: readonly Result[];
+  /** With `seen`: a new mark, and the slots that are locked or have changed since the old one. */
+  readonly seen?: { readonly mark: number; readonly stale: readonly number[] };
 }
 
 /** A reply without results. */
@@ -182,7 +201,7 @@ const slots = list(slot);
 const texts = list(text);
 const protocol = oneOf(2, 3);
 const whole = oneOf(undefined, "shared", "exclusive");
-const kind = oneOf("run", ...CONTROLS);
+const kind = oneOf("run", ...CONTROLS, "read", "hold");
 const status = oneOf(...STATUSES);
 
 const commands = list<Command>({
@@ -213,20 +232,21 @@ function writeRun(run: RunRequest): string {
     whole.write(locks.whole) + slots.write(run.open) + count.write(run.round) +
     maybeCount.write(run.rollBackTo) + commands.write(run.commands) +
     text.write(run.waiter) + author.write(run.author) + flag.write(run.votes) +
-    maybeSlot.write(run.decider);
+    maybeSlot.write(run.decider) +
+    (run.kind === "read" ? count.write(run.mark ?? 0) : "");
 }
 
 const request: Codec<Request> = {
   write: (one) =>
     kind.write(one.kind) + text.write(one.id) +
-    (one.kind === "run" ? writeRun(one) : slots.write(one.anchors)),
+    (isRun(one) ? writeRun(one) : slots.write(one.anchors)),
   read: (cursor) => {
     const found = kind.read(cursor);
     const id = text.read(cursor);
-    if (found !== "run") {
+    if (found !== "run" && found !== "read" && found !== "hold") {
       return { kind: found, id, anchors: slots.read(cursor) };
     }
-    return {
+    const run: RunRequest = {
       kind: found,
       id,
       isFirst: flag.read(cursor),
@@ -245,6 +265,7 @@ const request: Codec<Request> = {
       votes: flag.read(cursor),
       decider: maybeSlot.read(cursor),
     };
+    return found === "read" ? { ...run, mark: count.read(cursor) } : run;
   },
 };
 
@@ -272,14 +293,20 @@ const results = list<Result>({
 const reply: Codec<Reply> = {
   write: (one) =>
     status.write(one.status) + text.write(one.text) + slot.write(one.anchor) +
-    count.write(one.slotCount) + results.write(one.results),
-  read: (cursor) => ({
-    status: status.read(cursor),
-    text: text.read(cursor),
-    anchor: slot.read(cursor),
-    slotCount: count.read(cursor),
-    results: results.read(cursor),
-  }),
+    count.write(one.slotCount) + results.write(one.results) +
+    (one.seen ? count.write(one.seen.mark) + slots.write(one.seen.stale) : ""),
+  read: (cursor) => {
+    const found: Reply = {
+      status: status.read(cursor),
+      text: text.read(cursor),
+      anchor: slot.read(cursor),
+      slotCount: count.read(cursor),
+      results: results.read(cursor),
+    };
+    if (found.status !== "seen") return found;
+    const seen = { mark: count.read(cursor), stale: slots.read(cursor) };
+    return { ...found, seen };
+  },
 };
 
 function numbered<Message>(codec: Codec<Message>): Codec<Numbered<Message>> {

@@ -24,6 +24,9 @@ export interface RedoEntry {
   readonly messages: readonly HeldMessage[];
 }
 
+const ENTRY_MS = 3e-3;
+const BYTE_MS = 2e-6;
+
 /** Slots whose effects depend on each other, with those effects in order. */
 interface Group {
   readonly slots: number[];
@@ -45,6 +48,11 @@ export class RedoLog {
 
   get isEmpty(): boolean {
     return this.#entries.length === 0;
+  }
+
+  /** An estimate of the time that replaying all effects takes. */
+  get replayMs(): number {
+    return this.#entries.length * ENTRY_MS + this.#effects.length * BYTE_MS;
   }
 
   add(entry: RedoEntry): void {

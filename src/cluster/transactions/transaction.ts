@@ -24,6 +24,7 @@ import type {
   Reply,
   Request,
   Result,
+  RunKind,
   RunRequest,
 } from "./messages.ts";
 
@@ -51,10 +52,11 @@ export interface TransactionWaiter {
 /** Dependencies of a {@linkcode Transaction}. */
 export interface TransactionParts {
   readonly id: string;
+  readonly kind: RunKind;
   readonly map: ClusterMap;
   /** The present map, which is newer than `map` after a change of the cluster. */
   latestMap(): ClusterMap;
-  readonly channels: Pick<Channels, "to">;
+  readonly channels: Pick<Channels, "to" | "marks">;
   readonly needed: NeededLocks;
   readonly waiter: TransactionWaiter | undefined;
   readonly author: Author | undefined;
@@ -90,8 +92,12 @@ const ARGUMENT_BYTES = 8;
 
 /** See the top of the file. */
 export class Transaction {
+  readonly id: string;
   readonly map: ClusterMap;
+  /** Of a `read`: the slots whose values may not have been current when it began (T12). */
+  readonly staleSlots: number[] = [];
   readonly #parts: TransactionParts;
+  readonly #marks: ReadonlyMap<Channel, number> | undefined;
   /** In the order of the shards' IDs. */
   readonly #branches: Branch[] = [];
   #whole: LockMode | undefined = undefined;
@@ -105,7 +111,9 @@ export class Transaction {
 
   constructor(parts: TransactionParts) {
     this.#parts = parts;
+    this.id = parts.id;
     this.map = parts.map;
+    this.#marks = parts.kind === "read" ? parts.channels.marks() : undefined;
   }
 
   /** Asks again for what earlier attempts have needed. */
@@ -119,6 +127,7 @@ export class Transaction {
   lock(slot: number, mode: LockMode): void {
     const owner = this.map.ownerOf(slot);
     if (owner === NOBODY) throw new Retry(UNSERVED);
+    if (this.#marks !== undefined) return;
     if (!lockIn(this.#branch(owner), slot, mode)) return;
     const { slots } = this.#parts.needed;
     if (slots.get(slot) !== "exclusive") slots.set(slot, mode);
@@ -174,7 +183,7 @@ export class Transaction {
     });
     if (this.#sentBytes > TRANSACTION_BYTES_MAX) throw new Refusal(TOO_LARGE);
     const working = this.#branches.filter(({ hasWork }) => hasWork);
-    const inOrder = this.#mayWait(working);
+    const inOrder = this.#marks === undefined ? this.#mayWait(working) : [];
     if (inOrder.length < working.length) {
       await this.#runIn(working.slice(0, working.length - inOrder.length));
     }
@@ -212,6 +221,7 @@ export class Transaction {
       branch.anchor = reply.anchor;
       branch.slotCount = reply.slotCount;
       branch.results = reply.results;
+      for (const slot of reply.seen?.stale ?? []) this.staleSlots.push(slot);
       for (const one of reply.results) this.#receivedBytes += one.reply.length;
       return this.#receivedBytes > TRANSACTION_BYTES_MAX
         ? new Refusal(TOO_LARGE)
@@ -221,7 +231,7 @@ export class Transaction {
 
   /** Takes a branch's work into a request, and connects the branch. */
   #request(branch: Branch, mayWait: boolean, votes: boolean): RunRequest {
-    const { id, map, waiter, author } = this.#parts;
+    const { id, kind, map, waiter, author } = this.#parts;
     const { shared, exclusive, whole, commands, rollBackTo } = branch;
     const isFirst = branch.channel === undefined;
     if (isFirst) {
@@ -233,7 +243,7 @@ export class Transaction {
     branch.commands = [];
     branch.whole = branch.rollBackTo = undefined;
     return {
-      kind: "run",
+      kind,
       id,
       isFirst,
       mayWait,
@@ -248,6 +258,7 @@ export class Transaction {
       author,
       votes,
       decider: votes ? this.#decider?.anchor : undefined,
+      mark: this.#marks?.get(branch.channel!) ?? 0,
     };
   }
 
@@ -365,29 +376,42 @@ export class Transaction {
 
   /**
    * Tells the prepared participants, so that the client's next command finds every part.
-   * If one does not confirm, the decider tells it again (T7d).
+   * Their confirmations wait for their disks, and the client need not (T11c). If one does
+   * not confirm, the decider tells it again (T7d).
    */
   #complete(decider: Branch, prepared: readonly Branch[]): Promise<unknown> {
-    const { id } = this.#parts;
+    const { id, map } = this.#parts;
     return new Promise((resolve) => {
       this.#interrupt = resolve;
-      let left = prepared.length;
+      let unconfirmed = prepared.length;
+      let unapplied = prepared.length;
       for (const { channel, anchor } of prepared) {
         channel!.ask({ kind: "commit", id, anchors: [anchor] }, (reply) => {
           if (reply?.status !== "committed") return resolve(undefined);
-          if (--left > 0) return;
+          if (--unconfirmed > 0) return;
           decider.channel!.tell("forget", id);
           resolve(undefined);
         });
+        if (!map.isCurrent) continue;
+        channel!.ask({ kind: "applied", id, anchors: [] }, () => {
+          if (--unapplied === 0) resolve(undefined);
+        });
       }
     });
+  }
+
+  /** Releases the locks of a `hold` at the leaders that will run no share under them. */
+  releaseExcept(isUsed: (node: string) => boolean): void {
+    for (const { channel } of this.#branches) {
+      if (channel && !isUsed(channel.node)) channel.tell("abort", this.id);
+    }
   }
 
   /** Releases everything after a failure. If it is in doubt, participants ask the decider. */
   abort(isInDoubt: boolean): void {
     this.#phase = "over";
     for (const { channel, status } of this.#branches) {
-      if (status === "released") continue;
+      if (status === "released" || this.#marks !== undefined) continue;
       channel?.tell(isInDoubt ? "doubt" : "abort", this.#parts.id);
     }
   }

@@ -61,6 +61,8 @@ export class IncrFile {
     const mode = "append";
     const file = files.open(path, { mode, permissions: 0o644 });
     const result = new IncrFile(core, path, file, file.stat().sizeBytes);
+    // A process that was killed may have left bytes that the disk does not have.
+    if (result.#size > 0) result.sync();
     if (unchecked !== undefined) {
       result.#uncheckedBytes = unchecked.bytes;
       result.#crc = unchecked.crc;

@@ -21,6 +21,7 @@ import { positionLine, SIGNATURE_LINE, timestampLine } from "./annotation.ts";
 import { Backlog } from "./backlog.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
+import { type DiskDemand, DiskWaits } from "./disk_waits.ts";
 
 /** At most one line of the log so often about writes that fail. */
 const ERROR_LOG_MS = 30_000;
@@ -34,6 +35,8 @@ const SYNC_INTERVAL_MS = 900;
  * thread wait, while commands go on, costs more than that.
  */
 const SYNC_AT_ONCE_MS_MAX = 1;
+/** Writes do not wait for a sync on demand if the last was this quick: a kill would lose them. */
+const BRIEF_SYNC_MS_MAX = 10;
 
 /** The options it obeys; read whenever they matter. */
 export interface WriterSettings {
@@ -79,6 +82,7 @@ export class AofWriter implements Sink {
   readonly #parts: WriterParts;
   readonly #feed: Feed;
   readonly #backlog = new Backlog();
+  readonly #waits = new DiskWaits();
   #file: IncrFile | undefined = undefined;
   #isPieceScheduled = false;
   #isCommitScheduled = false;
@@ -91,8 +95,9 @@ export class AofWriter implements Sink {
   /** The same behind the last that was written, and the last that the disk has. */
   #writtenOffset = 0;
   #syncedOffset = 0;
-  /** Duration of the last sync under `always`. */
+  /** Duration of the last sync under `always`, or on demand. */
   #syncMs = Infinity;
+  #isSyncBrief = false;
   /** Errors of the last write, and of the last sync. */
   #error: FileError | undefined = undefined;
   #syncError: FileError | undefined = undefined;
@@ -181,7 +186,7 @@ export class AofWriter implements Sink {
 
   readonly #commit = (): void => {
     this.#isCommitScheduled = false;
-    if (this.#file === undefined) return;
+    if (this.#file === undefined) return this.#serveWaits(false);
     if (this.#parts.settings.appendfsync !== "always") {
       // If this fails, writes are refused from now on; those before are answered.
       this.flush(false);
@@ -190,6 +195,7 @@ export class AofWriter implements Sink {
       this.#endHold?.();
       this.#commitNow(this.#file);
     }
+    this.#serveWaits(false);
   };
 
   /**
@@ -271,7 +277,8 @@ export class AofWriter implements Sink {
     if (this.#file === undefined || this.#feed.length === 0) return true;
     const { clock, log, settings } = this.#parts;
     const isSyncing = settings.appendfsync === "everysec" &&
-      (this.#file.isSyncing || this.#endHold !== undefined);
+      (this.#file.isSyncing && !this.#isSyncBrief ||
+        this.#endHold !== undefined);
     if (!isForced && (isSyncing || this.#backlog.isLong)) {
       const nowMs = clock.monotonicMs();
       if (this.#postponedSinceMs === 0) this.#postponedSinceMs = nowMs;
@@ -436,6 +443,37 @@ export class AofWriter implements Sink {
       this.#lastSyncMs = nowMs;
       this.#syncInBackground(file);
     }
+    this.#serveWaits(true);
+  }
+
+  /** Calls back when all that has been appended is as safe as demanded, whatever `appendfsync` says. */
+  whenKept(demand: DiskDemand, callback: () => void): void {
+    this.#waits.add(this.#offset, demand, callback);
+    this.scheduleCommit();
+  }
+
+  /** Ends the waits that are over, and starts one sync for all the others (group commit). */
+  #serveWaits(isCron: boolean): void {
+    const waits = this.#waits;
+    if (waits.isEmpty) return;
+    const isWritten = this.#file === undefined || this.#feed.length === 0;
+    waits.release(
+      isWritten ? Infinity : this.#writtenOffset,
+      isWritten && this.isSynced ? Infinity : this.#syncedOffset,
+    );
+    const file = this.#file;
+    if (
+      file === undefined || file.isSyncing || this.#feed.length > 0 ||
+      this.error !== undefined || !waits.needsSync(isCron)
+    ) return;
+    const { clock } = this.#parts;
+    const startMs = clock.monotonicMs();
+    this.#lastSyncMs = clock.nowMs();
+    this.#isSyncBrief = this.#syncMs < BRIEF_SYNC_MS_MAX;
+    this.#syncInBackground(file).then(() => {
+      this.#isSyncBrief = false;
+      this.#syncMs = clock.monotonicMs() - startMs;
+    });
   }
 
   #syncInBackground(file: IncrFile): Promise<void> {
@@ -464,6 +502,7 @@ export class AofWriter implements Sink {
 
   #noteOnDisk(offset: number): void {
     this.#syncedOffset = Math.max(this.#syncedOffset, offset);
+    if (!this.#waits.isEmpty) this.scheduleCommit();
     this.#parts.onSynced();
   }
 
@@ -584,6 +623,7 @@ export class AofWriter implements Sink {
     this.#feed.unselect();
     this.#confirmer?.leave();
     this.#confirmer = undefined;
+    if (!this.#waits.isEmpty) this.scheduleCommit();
     try {
       file?.close();
       return true;

@@ -31,6 +31,7 @@ import type { LsmEngine } from "./lsm_engine.ts";
 import type { ServerPersistence } from "./persistence.ts";
 import type { RdbLoading } from "./rdb_loading.ts";
 import type { CheckpointLog, StorageState } from "./storage_state.ts";
+import type { DiskDemand } from "../aof/disk_waits.ts";
 
 /** Between two tries to begin the file anew. */
 const RESUME_INTERVAL_MS = 1_000;
@@ -203,6 +204,12 @@ export class AppendOnly implements CheckpointLog {
   hasSynced(position: number): boolean {
     const { isEstablished, writer } = this.#aof;
     return isEstablished && writer.hasSynced(position);
+  }
+
+  /** Calls back when the effects so far are as safe as demanded; at once if no log is kept. */
+  whenKept(demand: DiskDemand, callback: () => void): void {
+    if (this.#aof.isOn) this.#aof.writer.whenKept(demand, callback);
+    else callback();
   }
 
   /** Has the disk take what there is now; resolves also if that fails, or nothing is kept. */

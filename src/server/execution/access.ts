@@ -222,6 +222,11 @@ export class Access implements AccessControl {
     const { user } = client;
     if (this.rights.allow(user, entry, db)) return undefined;
     const isFromPeer = client.origin !== undefined && context === "toplevel";
+    // Such a command is a step of the other node's own, or that node has checked it.
+    const isStep = isFromPeer
+      ? !hasKeys(entry.spec) && entry.spec.partOf === undefined
+      : client.origin !== undefined && entry.traits.watch === "ends";
+    if (isStep) return undefined;
     const denial = findDenial(user, this.#request(entry, 0, db, isFromPeer));
     if (denial === undefined) return undefined;
     const { reason, index, prefix } = denial;

@@ -185,9 +185,13 @@ export class Lane {
   }
 
   /** The part of a mode that holds however the client sends its commands. */
-  #modeOf({ isNoTouch, tracking, user }: Client): number {
+  #modeOf({ context, isNoTouch, tracking, user }: Client): number {
     if (isNoTouch) return 0;
     let mode = READS | WRITES | this.#slots;
+    // The slots that are locked for a client are closed only to the others.
+    if (context.origin?.locks && !this.#services.state.isScriptBusy) {
+      mode &= ~LANE_SLOTS;
+    }
     if (tracking !== undefined) {
       // CLIENT CACHING ends with the next command, and keys that are read are remembered.
       if (tracking.isCachingGiven) return 0;

@@ -64,6 +64,11 @@ export class Turns {
     services.core.x.setClock(this.nowMs);
   }
 
+  /** The client whose turn is under way. */
+  get client(): Client | undefined {
+    return this.#client;
+  }
+
   /** Reads the clock: a turn, and so a command, sees one time. */
   tick(): void {
     const nowMs = this.#services.clock.nowMs();

@@ -11,6 +11,7 @@ import type { Running } from "../../transactions/node/client_transactions.ts";
 import type { Client, ForwardedCommands } from "../../../framework/client.ts";
 import type { Blocked, Wait } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
+import { Queue } from "../../../base/queue.ts";
 
 /** More bytes of replies do not wait for others. */
 const GATHERED_BYTES_MAX = 16 * 1024;
@@ -30,8 +31,10 @@ export class ClientCommands implements ForwardedCommands {
   errands: Errands | undefined = undefined;
   /** Pipelined commands that several nodes are running. */
   scatter: Scatter | undefined = undefined;
-  /** A cross-shard transaction that is under way. */
+  /** A cross-shard transaction that is under way; of pipelined ones, the last. */
   running: Running | undefined = undefined;
+  /** The replies of those that are pipelined, in order. */
+  readonly #pipelined = new Queue<{ text: string | undefined }>();
   /** Keys that are watched besides those of the pipeline and of this node. */
   watches: RemoteWatches | undefined = undefined;
   readonly #server: Server;
@@ -70,6 +73,29 @@ export class ClientCommands implements ForwardedCommands {
       : !this.scatter.isDelayed;
     return isSoon && !this.client.isBlocked &&
       this.client.port.outputBytes() <= GATHERED_BYTES_MAX;
+  }
+
+  /** Whether the client's next command would overtake a transaction. */
+  get hasPipelined(): boolean {
+    return !this.#pipelined.isEmpty;
+  }
+
+  /** Takes a transaction that the client does not wait for; returns the taker of its reply. */
+  addPipelined(running: Running): (text: string) => void {
+    const replies = this.#pipelined;
+    const reply: { text: string | undefined } = { text: undefined };
+    this.running = running;
+    replies.push(reply);
+    return (text) => {
+      reply.text = text;
+      while (replies.first?.text !== undefined) {
+        const next = replies.shift()!.text!;
+        if (!this.client.isClosed && next !== "") this.writeText(next);
+      }
+      if (replies.isEmpty) this.running = undefined;
+      if (!this.client.isClosed) this.client.port.flush();
+      this.goOn();
+    };
   }
 
   /** Begins a scatter, which the caller fills and starts. */

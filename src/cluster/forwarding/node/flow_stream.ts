@@ -16,6 +16,8 @@ export class FlowStream implements Stream, FlowEvents {
   readonly isLoopback = false;
   /** Told what the other node says about the client. */
   onNote: (words: readonly string[]) => void = () => {};
+  /** Called when the client has been given so many bytes, and with 0 when it sends some. */
+  onProgress: ((byteCount: number) => void) | undefined = undefined;
   /** Called when the other node has ended the flow, or the link is lost. */
   onAbandoned: () => void = () => {};
   /** Why the last command was not run, if it was not. */
@@ -61,6 +63,7 @@ export class FlowStream implements Stream, FlowEvents {
     }
     this.#flow.taken(piece.length);
     reader.take(piece, 0, piece.length);
+    this.onProgress?.(piece.length);
   }
 
   send(
@@ -75,6 +78,7 @@ export class FlowStream implements Stream, FlowEvents {
     const sent = flow.isEnded
       ? count
       : flow.offer(source.subarray(start, start + count));
+    this.onProgress?.(0);
     if (sent > 0) queueMicrotask(() => done(sent));
     else this.#onRoom = done;
   }

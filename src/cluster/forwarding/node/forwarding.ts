@@ -58,6 +58,7 @@ import type { Routing } from "../../node/routing.ts";
 import { optionsOf } from "../../options.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
+import { OrderedScatters } from "./ordered_scatters.ts";
 
 const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
   FLAG_BITS;
@@ -78,6 +79,7 @@ export class Forwarding implements Hold {
   readonly #transactions: Transactions;
   readonly #spanning: Spanning;
   readonly #readAhead: ReadAhead;
+  readonly #scatters: OrderedScatters;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
   /** The verdict on a command that other nodes run. */
@@ -100,6 +102,7 @@ export class Forwarding implements Hold {
   ) {
     this.#transactions = transactions;
     this.#readAhead = new ReadAhead(server);
+    this.#scatters = new OrderedScatters(server, transactions.coordinator);
     this.#spanning = new Spanning(server, transactions.clients, afterFlush);
     this.#server = server;
     this.#routing = routing;
@@ -136,6 +139,7 @@ export class Forwarding implements Hold {
   }
 
   close(): void {
+    this.#scatters.close();
     this.#sessions.close();
   }
 
@@ -325,6 +329,13 @@ export class Forwarding implements Hold {
   #take(client: Client, entry: CommandEntry): boolean {
     const state = this.#stateOf(client);
     if (this.#isDraining || state.scatter !== undefined) return false;
+    if (state.hasPipelined) {
+      const follows = this.#plan.kind === "spanning" &&
+        entry.traits.watch === undefined &&
+        this.#spanning.mayFollow(state, entry);
+      if (follows) this.#spanning.command(state, entry, true);
+      return follows;
+    }
     if (client.inMulti) {
       if (!entry.traits.runsQueue) {
         this.#server.executor.queue(client, entry);
@@ -348,15 +359,15 @@ export class Forwarding implements Hold {
     if (state.isBusy) return false;
     if (this.#plan.kind !== "spanning") this.#runDivided(state, entry);
     else if (entry.traits.watch !== "begins") {
-      this.#spanning.command(state, entry);
+      this.#spanning.command(state, entry, true);
     } else this.#spanning.watch(state, entry, this.#errandParts(client));
     return true;
   }
 
-  /** Whether the command in the current frame begins a pipeline that can run in parallel. */
+  /** Whether the command in the current frame begins a pipeline that can be scattered. */
   #mayScatter(client: Client, entry: CommandEntry, slot: number): boolean {
     const { core, lane } = this.#server;
-    return lane.left > 0 && optionsOf(this.#server).clusterForwardParallel &&
+    return lane.left > 0 &&
       client.replyMode === "on" && client.tracking === undefined &&
       !client.isReadOnly && client.waitsUntilMs === undefined &&
       hasOneKey(entry, core.x.frameCount()) &&
@@ -376,7 +387,9 @@ export class Forwarding implements Hold {
     const command = { bytes, start: 0, end: bytes.length, slot, isRepeatable };
     scatter.add(this.#map!.leaderOf(slot)!, command);
     this.#readAhead.fill(scatter, client, this.#map!);
-    scatter.start(core.u8);
+    scatter.take(core.u8);
+    if (optionsOf(this.#server).clusterForwardParallel) scatter.start();
+    else this.#scatters.start(scatter);
   }
 
   #exec(state: ClientCommands, entry: CommandEntry): boolean {
@@ -401,7 +414,7 @@ export class Forwarding implements Hold {
     if (reason === SCRIPT_LOCKED) {
       this.#server.executor.postpone(client, entry, this.#transactions.guard);
     } else if (client.origin !== undefined) client.origin.refuse(reason);
-    else this.#spanning.command(this.#stateOf(client), entry);
+    else this.#spanning.command(this.#stateOf(client), entry, false);
   }
 
   /** Leaves a forwarded EVALSHA whose script is unknown here to the client's node; false if not. */

@@ -9,7 +9,6 @@ import { OutcomeUnknown, TOO_LARGE } from "../../transactions/errors.ts";
 import { NO_TOUCH, type Statement } from "../../transactions/messages.ts";
 import type {
   ClientTransactions,
-  Queued,
   Running,
   Watched,
 } from "../../transactions/node/client_transactions.ts";
@@ -24,6 +23,7 @@ import type { ClientCommands } from "./client_commands.ts";
 import { frameTexts } from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
 import type { Server } from "../../../server/server.ts";
+import type { Queued } from "../../transactions/node/batches.ts";
 
 /** Bytes of the JavaScript heap for an argument, besides three copies of its own. */
 const ARGUMENT_BYTES = 200;
@@ -47,29 +47,48 @@ export class Spanning {
     this.#afterFlush = afterFlush;
   }
 
-  /** Runs the command in the current frame; the client waits meanwhile. */
-  command(state: ClientCommands, entry: CommandEntry): void {
+  /** Whether a command may follow the client's transactions that are under way. */
+  mayFollow({ client, running }: ClientCommands, entry: CommandEntry): boolean {
+    const kind = this.#transactions.kindOf(client, entry);
+    return running?.member?.takes(kind) === true;
+  }
+
+  /**
+   * Runs the command in the current frame.
+   * @param isPipelined the client need not wait, if its next commands can share the batch
+   */
+  command(
+    state: ClientCommands,
+    entry: CommandEntry,
+    isPipelined: boolean,
+  ): void {
+    const running = this.#start(state, entry);
+    if (isPipelined && (running.member !== undefined || state.hasPipelined)) {
+      const { client } = state;
+      const isHeard = this.#server.executor.noteForwarded(client, entry);
+      const take = state.addPipelined(running);
+      running.reply.then(
+        (reply) => take(isHeard ? reply : ""),
+        (error) => lose(client, error),
+      );
+    } else this.#reply(state, entry, running);
+  }
+
+  #start({ client, running }: ClientCommands, entry: CommandEntry): Running {
     const { clock, core } = this.#server;
-    const { client, client: { waitsUntilMs } } = state;
+    const { waitsUntilMs } = client;
     const problem = this.#sizeProblem();
-    if (problem !== undefined) {
-      return this.#reply(state, entry, failed(problem));
-    }
+    if (problem !== undefined) return failed(problem, running);
     const statement = statementOf(client, entry, frameTexts(core), client.db);
     const refusal = this.#transactions.refusal(client, statement, entry);
+    if (refusal !== undefined) return failed(refusal, running);
     const untilMs = waitsUntilMs === undefined
       ? undefined
       : clock.monotonicMs() + waitsUntilMs - clock.nowMs();
-    this.#reply(
-      state,
+    return this.#withFlush(
       entry,
-      refusal === undefined
-        ? this.#withFlush(
-          entry,
-          statement.db,
-          this.#transactions.command(client, statement, untilMs),
-        )
-        : failed(refusal),
+      statement.db,
+      this.#transactions.command(client, statement, untilMs, running?.member),
     );
   }
 
@@ -245,10 +264,7 @@ export class Spanning {
       state.endWait();
     }, (error) => {
       state.running = undefined;
-      const isUnknown = error instanceof OutcomeUnknown ||
-        error instanceof ErrandLost;
-      if (!isUnknown) throw error;
-      client.port.close();
+      lose(client, error);
     });
   }
 }
@@ -263,7 +279,16 @@ function statementOf(
   return { name: fullName, args, db, protocol: protocol === 3 ? 3 : 2, flags };
 }
 
-function failed(text: string): Running {
+/** @param before the transaction that it follows, which the client must still be able to cancel */
+function failed(text: string, before?: Running): Running {
   const reply = Promise.resolve(errorReply(text));
-  return { reply, unblock: () => {}, cancel: () => {} };
+  return { unblock: () => {}, cancel: () => {}, ...before, reply };
+}
+
+/** Closes a client whose command has an unknown outcome. */
+function lose({ port }: Client, error: unknown): void {
+  const isUnknown = error instanceof OutcomeUnknown ||
+    error instanceof ErrandLost;
+  if (!isUnknown) throw error;
+  port.close();
 }

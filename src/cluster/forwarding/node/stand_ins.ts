@@ -13,6 +13,10 @@ import { frameBytes } from "./frame_request.ts";
 import { authorIdOf, PersonaReader } from "./personas.ts";
 import { forwardedFrom } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
+import type {
+  PipelineHold,
+  Share,
+} from "../../transactions/node/pipeline_holds.ts";
 
 /** A client of whom nothing has been said yet: it may do nothing. */
 const NOBODY: Persona = ["nobody", "0", "2", "", "", "-@all"];
@@ -27,6 +31,7 @@ export function receiveStandIns(
   server: Server,
   links: Links,
   isReady: () => boolean,
+  holdOf: (id: string) => PipelineHold | undefined,
 ): void {
   const reader = new PersonaReader(
     server.access.users.context,
@@ -36,7 +41,7 @@ export function receiveStandIns(
     COMMAND_FLOWS,
     (flow, _words, { address, node }) =>
       isReady()
-        ? accept(server, reader, flow, address, node)
+        ? accept(server, reader, holdOf, flow, address, node)
         : refuse(flow, address, LOADING),
   );
 }
@@ -51,6 +56,7 @@ function refuse(flow: Flow, address: string, reason: string): FlowEvents {
 function accept(
   server: Server,
   reader: PersonaReader,
+  holdOf: (id: string) => PipelineHold | undefined,
   flow: Flow,
   address: string,
   node: string,
@@ -71,7 +77,11 @@ function accept(
     stream.onAbandoned = () => client.port.close();
     stream.onNote = ([kind, ...words]) => {
       if (kind === "unblock") unblock(server, client, words[0]);
-      else if (kind !== "as" || !reader.apply(client, words)) {
+      else if (kind === "under") {
+        const [id, count, missingBytes] = words;
+        const share = { client, missingBytes: Number(missingBytes) };
+        runUnder(stream, holdOf(id), share, Number(count));
+      } else if (kind !== "as" || !reader.apply(client, words)) {
         stream.refusal =
           "ERR The node that serves the keys does not recognize the forwarded client";
         stream.close();
@@ -83,6 +93,28 @@ function accept(
   });
   if (isTaken) stream.refusal = undefined;
   return stream;
+}
+
+/** Lets a share of a pipeline pass the locks that were taken for it, unless they are lost. */
+function runUnder(
+  stream: FlowStream,
+  hold: PipelineHold | undefined,
+  share: Share,
+  count: number,
+): void {
+  if (hold === undefined) return;
+  const { client } = share;
+  hold.enter(share, count);
+  stream.onProgress = (byteCount) => {
+    if (byteCount === 0) queueMicrotask(() => hold.check());
+    else {
+      share.missingBytes -= byteCount;
+      // The request for the next locks may be right behind, in the same read.
+      client.port.resume();
+      hold.check();
+    }
+    if (client.origin!.locks === undefined) stream.onProgress = undefined;
+  };
 }
 
 /** How the command in the current frame goes on elsewhere, if it has waited for keys. */

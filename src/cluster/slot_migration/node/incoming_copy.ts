@@ -54,8 +54,6 @@ export class IncomingCopy implements FlowEvents {
   #marks: Mark[] = [];
   /** The slots have no old keys any more. */
   #isReady = false;
-  /** Present when all keys have come; resolves when the disk has them. */
-  #settled: Promise<void> | undefined = undefined;
   #isScheduled = false;
   #isClosed = false;
 
@@ -213,8 +211,8 @@ export class IncomingCopy implements FlowEvents {
       position = this.#marks.shift()!.position;
     }
     if (position === undefined) return;
-    this.#settled ??= this.#server.get(Storage).appendOnly.settle();
-    this.#settled.then(() => {
+    // The source will delete its keys, so no tail of them may be lost here (T11).
+    this.#server.get(Storage).appendOnly.whenKept("synced", () => {
       if (!this.#isClosed) this.#events.onReceived(position);
     });
   }

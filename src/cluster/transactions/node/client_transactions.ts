@@ -1,4 +1,4 @@
-/** Runs a client's command, or the commands of its EXEC, as one cross-shard transaction. */
+/** Runs a client's command, or the commands of its EXEC, as a cross-shard transaction or a part of one. */
 
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
@@ -23,6 +23,14 @@ import { RelayedScript } from "./relayed_script.ts";
 import { context as executionContext } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
 import { SCRIPTING_OPTIONS } from "../../../scripting/options.ts";
+import {
+  Batches,
+  type Member,
+  type Queued,
+  type Replies,
+  type Unit,
+} from "./batches.ts";
+import { KeyPrefixes } from "../key_prefixes.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -33,9 +41,6 @@ export interface Watched {
   isUnchanged(leaderOf: (slot: number) => string | undefined): Promise<boolean>;
 }
 
-/** A command of an EXEC; a string is the error that it gets instead of being run. */
-export type Queued = Statement | string;
-
 /** A transaction under way for a client. */
 export interface Running {
   /** RESP. Rejects with `OutcomeUnknown`. */
@@ -44,11 +49,12 @@ export interface Running {
   unblock(reason: "timeout" | "error"): void;
   /** The client has gone. */
   cancel(): void;
+  /** Present if it is batched, so that the client's next commands may follow it. */
+  readonly member?: Member | undefined;
 }
 
 /** One attempt's state. */
 interface Attempt {
-  readonly client: Client;
   readonly job: Job;
   readonly context: Context;
   /** The messages that its scripts have published. */
@@ -61,10 +67,15 @@ class WatchBroken extends Refusal {}
 /** A keyless command runs as its client, but its reply is captured and it cannot block. */
 const AFTER_COMMIT = executionContext("script");
 
+/** A batch begins no further script after so long. */
+const BATCH_SCRIPTS_MS = 25;
+
 const UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
 /** Coordinates the cross-shard transactions of this node's clients, and builds their replies. */
 export class ClientTransactions {
+  readonly prefixes: KeyPrefixes = new KeyPrefixes();
+  readonly #batches: Batches;
   readonly #server: Server;
   readonly #detached: DetachedExecutor;
   readonly #coordinator: Coordinator;
@@ -84,6 +95,7 @@ export class ClientTransactions {
     this.#detached = detached;
     this.#coordinator = coordinator;
     this.#waiters = waiters;
+    this.#batches = new Batches(server, coordinator, this.#runUnits);
     this.#facts = {
       databases: server.keyspace.databases,
       traitsOf: ({ name }) => detached.entryOf(name)!.traits,
@@ -112,26 +124,97 @@ export class ClientTransactions {
     return `ERR ${option.toUpperCase()} option of SORT denied due to insufficient ACL permissions.`;
   }
 
+  close(): void {
+    this.#batches.close();
+  }
+
+  /** The kind of batch that a client's command can be part of, if any. */
+  kindOf(
+    client: Client,
+    { flagBits, traits }: CommandEntry,
+  ): Member["kind"] | undefined {
+    const isApart = client.tracking !== undefined || traits.usesAllKeys ||
+      (flagBits & FLAG_BITS.blocking) !== 0;
+    if (isApart) return undefined;
+    const { hasOpenSlots, isCurrent } = this.#coordinator.map;
+    const mayLock = (flagBits & CHANGES) !== 0 || traits.followsPatterns ||
+      traits.script !== undefined;
+    return isCurrent && !hasOpenSlots && !mayLock ? "read" : "run";
+  }
+
   /**
    * Runs one command.
    * @param untilMs when its wait ends, on the monotonic clock, if it has waited before
+   * @param after the client's commands that it follows, which must take its kind
    */
-  command(client: Client, statement: Statement, untilMs?: number): Running {
-    const { flagBits } = this.#detached.entryOf(statement.name)!;
+  command(
+    client: Client,
+    statement: Statement,
+    untilMs?: number,
+    after?: Member,
+  ): Running {
+    const entry = this.#detached.entryOf(statement.name)!;
     // Without keys it is malformed, and its handler on this node says how.
-    if ((flagBits & FLAG_BITS.blocking) !== 0 && this.#isRelayed(statement)) {
+    if (
+      (entry.flagBits & FLAG_BITS.blocking) !== 0 && this.#isRelayed(statement)
+    ) {
       return this.#blocking(client, statement, untilMs);
     }
-    const job = new Job();
-    const reply = this.#run(client, job, async (attempt) => {
-      const [reply] = await this.#sequence(attempt, [statement], true);
-      return reply;
-    }).then(
-      (reply) => reply ?? this.#runHere(client, statement),
-      (error) => this.#errorOf(error),
+    const kind = this.kindOf(client, entry);
+    const { replies, cancel, member } = this.#submit(
+      { client, queue: [statement] },
+      after ?? (kind && this.#batches.join(kind)),
     );
-    return { reply, unblock: () => {}, cancel: () => job.cancel() };
+    const reply = replies.then(
+      ([reply]) => this.#counted(reply) ?? this.#runHere(client, statement),
+      (error) => this.#failure(error),
+    );
+    return { reply, unblock: ignore, cancel, member };
   }
+
+  /** Has a unit run with the others of a member's batch, or else in a transaction of its own. */
+  #submit(
+    unit: Unit,
+    member: Member | undefined,
+  ): Pick<Running, "cancel" | "member"> & { replies: Promise<Replies> } {
+    this.#notePrefix(unit.queue);
+    if (member !== undefined) {
+      const replies = member.add(unit, unit.queue.some(this.#isScript));
+      return { replies, cancel: () => member.cancel(), member };
+    }
+    const job = this.#jobOf(unit.client);
+    const replies = this.#runUnits(job, [unit]).then(([one]) => one as Replies);
+    return { replies, cancel: () => job.cancel() };
+  }
+
+  /** Counts the first key, which stands for the others. */
+  #notePrefix(queue: readonly Queued[]): void {
+    for (const one of queue) {
+      if (typeof one === "string") continue;
+      const at = this.#detached.entryOf(one.name)!.firstKey ||
+        this.#facts.keysOf(one)[0]?.index;
+      if (at < one.args.length) return this.prefixes.note(one.args[at]);
+    }
+  }
+
+  readonly #runUnits = (
+    job: Job,
+    units: readonly Unit[],
+  ): Promise<(Replies | "stale")[]> =>
+    this.#run(job, async (attempt) => {
+      const all = await this.#sequence(attempt, units, job.kind === "run");
+      const { staleSlots } = attempt.context.transaction;
+      if (staleSlots.length === 0) return all;
+      const stale = new Set(staleSlots);
+      const isStale = (one: Queued): boolean =>
+        typeof one !== "string" &&
+        this.#facts.keysOf(one).some(({ index }) =>
+          stale.has(this.#facts.slotOf(one.args[index]))
+        );
+      return all.map((one, at) =>
+        units[at].queue.some(isStale) ? "stale" : one
+      );
+    });
 
   /**
    * Runs the commands of an EXEC. Those without keys run on this node, after the commit.
@@ -143,36 +226,67 @@ export class ClientTransactions {
     watched: Watched | undefined,
     onEnd: () => void,
   ): Running {
-    const job = new Job();
-    const nullReply = client.protocol === 3 ? "_\r\n" : "*-1\r\n";
+    const unit = { client, queue };
+    const { replies, cancel } = watched === undefined
+      ? this.#submit(unit, this.#memberFor(unit))
+      : this.#runWatched(unit, watched);
+    const reply = replies.finally(onEnd).then(async (replies) => {
+      let whole = `*${queue.length}\r\n`;
+      for (const [at, reply] of this.#counted(replies).entries()) {
+        whole += reply ?? await this.#runHere(client, queue[at] as Statement);
+      }
+      return whole;
+    }, (error) => this.#failure(error, client.protocol));
+    return { reply, unblock: ignore, cancel };
+  }
+
+  #memberFor({ client, queue }: Unit): Member | undefined {
+    let kind: Member["kind"] = "read";
+    for (const one of queue) {
+      if (typeof one === "string") continue;
+      const own = this.kindOf(client, this.#detached.entryOf(one.name)!);
+      if (own === undefined) return undefined;
+      if (own === "run") kind = own;
+    }
+    return this.#batches.join(kind);
+  }
+
+  #runWatched(
+    unit: Unit,
+    watched: Watched,
+  ): Pick<Running, "cancel"> & { replies: Promise<Replies> } {
+    const job = this.#jobOf(unit.client);
     let isChecked = false;
-    const reply = this.#run(client, job, async (attempt) => {
+    this.#notePrefix(unit.queue);
+    const replies = this.#run(job, async (attempt) => {
       const { transaction } = attempt.context;
       if (isChecked) throw new WatchBroken();
-      for (const slot of watched?.slots ?? []) transaction.lock(slot, "shared");
-      const replies = await this.#sequence(
-        attempt,
-        queue,
-        watched === undefined,
-      );
-      if (watched === undefined) return replies;
+      for (const slot of watched.slots) transaction.lock(slot, "shared");
+      const [replies] = await this.#sequence(attempt, [unit], false);
       await transaction.run([]);
       isChecked = true;
       const leaderOf = (slot: number) => transaction.map.leaderOf(slot);
       if (await transaction.race(watched.isUnchanged(leaderOf))) return replies;
       throw new WatchBroken();
-    }).finally(onEnd).then(async (replies) => {
-      let whole = `*${queue.length}\r\n`;
-      for (const [at, reply] of replies.entries()) {
-        whole += reply ?? await this.#runHere(client, queue[at] as Statement);
-      }
-      return whole;
-    }, (error) => {
-      return error instanceof WatchBroken
-        ? nullReply
-        : this.#errorOf(error, true);
     });
-    return { reply, unblock: () => {}, cancel: () => job.cancel() };
+    return { replies, cancel: () => job.cancel() };
+  }
+
+  #counted<Value>(value: Value): Value {
+    this.#coordinator.figures.committed++;
+    return value;
+  }
+
+  /**
+   * The reply to a transaction that has failed.
+   * @param protocol that of the client, if the transaction is an EXEC
+   */
+  #failure(error: unknown, protocol?: number): string {
+    this.#coordinator.figures.failed++;
+    if (error instanceof WatchBroken) {
+      return protocol === 3 ? "_\r\n" : "*-1\r\n";
+    }
+    return this.#errorOf(error, protocol !== undefined);
   }
 
   #errorOf(error: unknown, isExec = false): string {
@@ -186,18 +300,22 @@ export class ClientTransactions {
     return errorReply(whole);
   }
 
-  async #run<Value>(
-    client: Client,
-    job: Job,
-    body: (attempt: Attempt) => Promise<Value>,
-  ): Promise<Value> {
+  #jobOf(client: Client, waiter?: Waiter): Job {
+    const job = new Job("run", waiter);
     if (client.tracking?.isNoLoop) {
       job.author = { node: this.#coordinator.node, id: client.id };
     }
+    return job;
+  }
+
+  async #run<Value>(
+    job: Job,
+    body: (attempt: Attempt) => Promise<Value>,
+  ): Promise<Value> {
     let messages: (() => void)[] = [];
     const value = await this.#coordinator.run(job, (transaction) => {
       const context = new Context(transaction, this.#facts);
-      return body({ client, job, context, messages: messages = [] });
+      return body({ job, context, messages: messages = [] });
     });
     if (messages.length > 0) {
       await new Promise<void>(this.#server.whenSettled);
@@ -211,45 +329,63 @@ export class ClientTransactions {
     this.#facts.traitsOf(statement).usesAllKeys ||
     this.#facts.keysOf(statement).length > 0;
 
-  /** The replies of statements, in order; undefined for one that is left to this node. */
+  readonly #isScript = (one: Queued): boolean =>
+    typeof one !== "string" && this.#facts.traitsOf(one).script !== undefined;
+
+  /** Runs units in order, and resolves to their replies. Scripts may leave the last ones no time. */
   async #sequence(
     attempt: Attempt,
-    queue: readonly Queued[],
+    units: readonly Unit[],
     isLast: boolean,
-  ): Promise<(string | undefined)[]> {
-    const replies: (string | undefined)[] = queue.map(() => undefined);
-    let places: number[] = [];
+  ): Promise<Replies[]> {
+    const { clock, random } = this.#server;
+    const { context } = attempt;
+    const all: Replies[] = [];
+    const statements: Statement[] = [];
+    const places: [Replies, number][] = [];
     const flush = async (isEnd: boolean): Promise<void> => {
-      const statements = places.map((at) => queue[at] as Statement);
-      const { context } = attempt;
-      const outcomes = await execute(
-        context,
-        statements,
-        this.#server.random,
-        isEnd,
+      const some = statements.splice(0);
+      const outcomes = await execute(context, some, random, isEnd);
+      places.splice(0).forEach(([replies, at], index) =>
+        replies[at] = outcomes[index].reply
       );
-      places.forEach((at, index) => replies[at] = outcomes[index].reply);
-      places = [];
     };
-    const isScript = (one: Queued): boolean =>
-      typeof one !== "string" && this.#facts.traitsOf(one).script !== undefined;
+    const hasScripts = units.some(({ queue }) => queue.some(this.#isScript));
     // All declared keys are locked at once, in order (T2).
-    for (const one of queue.some(isScript) ? queue : []) {
-      if (typeof one !== "string") attempt.context.lockKeys(one);
+    for (const { queue } of hasScripts ? units : []) {
+      for (const one of queue) {
+        if (typeof one !== "string") context.lockKeys(one);
+      }
     }
-    for (const [at, one] of queue.entries()) {
-      if (typeof one === "string") replies[at] = errorReply(one);
-      else if (isScript(one)) {
-        await flush(false);
-        replies[at] = await this.#script(attempt, one);
-      } else if (this.#isRelayed(one)) places.push(at);
+    let untilMs = Infinity;
+    for (const { client, queue } of units) {
+      if (hasScripts && all.length > 0) {
+        const nowMs = clock.monotonicMs();
+        // The first unit's time includes the wait for the locks.
+        untilMs = Math.min(untilMs, nowMs + BATCH_SCRIPTS_MS);
+        if (nowMs > untilMs) break;
+      }
+      const replies: Replies = queue.map(() => undefined);
+      all.push(replies);
+      for (let at = 0; at < queue.length; at++) {
+        const one = queue[at];
+        if (typeof one === "string") replies[at] = errorReply(one);
+        else if (hasScripts && this.#isScript(one)) {
+          if (statements.length > 0) await flush(false);
+          replies[at] = await this.#script(attempt, client, one);
+        } else if (this.#isRelayed(one)) {
+          statements.push(one);
+          places.push([replies, at]);
+        }
+      }
     }
     await flush(isLast);
-    return replies;
+    return all;
   }
 
   async #script(
-    { client, context, job, messages }: Attempt,
+    { context, job, messages }: Attempt,
+    client: Client,
     statement: Statement,
   ): Promise<string> {
     const { config, random } = this.#server;
@@ -323,7 +459,8 @@ export class ClientTransactions {
 
   #blocking(client: Client, statement: Statement, untilMs?: number): Running {
     const waiter = new Waiter(this.#coordinator.newId(), this.#server.clock);
-    const job = new Job(waiter);
+    const job = this.#jobOf(client, waiter);
+    this.#notePrefix([statement]);
     const flags = statement.flags | MAY_BLOCK;
     this.#waiters.add(waiter);
     const reply = this.#serve(
@@ -333,7 +470,7 @@ export class ClientTransactions {
       { ...statement, flags },
       untilMs,
     )
-      .catch((error) => this.#errorOf(error))
+      .catch((error) => this.#failure(error))
       .finally(() => this.#waiters.remove(waiter));
     const cancel = (): void => {
       job.cancel();
@@ -362,7 +499,7 @@ export class ClientTransactions {
     for (;;) {
       let outcome: Outcome;
       try {
-        outcome = await this.#run(client, job, attempt);
+        outcome = this.#counted(await this.#run(job, attempt));
       } catch (error) {
         // A wait for locks may last as long as the wait for elements.
         const isSlow = error instanceof Refusal && error.message === TOO_SLOW;
@@ -386,3 +523,5 @@ export class ClientTransactions {
     }
   }
 }
+
+function ignore(): void {}

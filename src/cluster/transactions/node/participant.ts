@@ -1,6 +1,6 @@
 /**
  * A shard's leader as a participant of cross-shard transactions: it locks, tries commands,
- * votes, decides and commits (T1 and T4 to T8). `Resolver` finishes what coordinators leave.
+ * votes, decides and commits (T1, T4 to T8 and T11 to T13). `Resolver` finishes what coordinators leave.
  */
 
 import { strict as assert } from "node:assert";
@@ -16,6 +16,7 @@ import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
 import {
   type Author,
   type ControlRequest,
+  isRun,
   type Numbered,
   type Reply,
   type Request,
@@ -23,19 +24,24 @@ import {
   statusReply,
 } from "../messages.ts";
 import { RedoLog } from "../redo_log.ts";
-import type { Session } from "./session.ts";
+import { type Session, whenKept } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
-import { selectOf, type Trials, type Workspace } from "./trials.ts";
+import { selectOf, slotsOf, type Trials, type Workspace } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
+import { PipelineHold } from "./pipeline_holds.ts";
+import type { DiskDemand } from "../../../persistence/aof/disk_waits.ts";
 
 /** A transaction's part in this shard. */
 export class Branch implements Workspace {
-  readonly locks: HeldLocks = new HeldLocks();
+  readonly locks: HeldLocks;
   readonly redo: RedoLog = new RedoLog();
   nowMs = 0;
   mayHaveWritten = false;
+  replayedBytes = 0;
+  /** Present if the locks are those of pipelines. */
+  hold: PipelineHold | undefined = undefined;
   anchor = -1;
   /** Its request that waits for locks. */
   waiting: { readonly place: LockWaiter; readonly number: number } | undefined =
@@ -50,7 +56,10 @@ export class Branch implements Workspace {
     readonly id: string,
     readonly session: Session | undefined,
     readonly untilMs: number,
-  ) {}
+    isHold: boolean = false,
+  ) {
+    this.locks = new HeldLocks(!isHold);
+  }
 
   get hasWrites(): boolean {
     return this.mayHaveWritten && !this.redo.isEmpty;
@@ -62,6 +71,11 @@ const NOT_SERVING =
 /** The redo log of a branch that has only published messages. */
 const NO_EFFECTS = selectOf(0);
 const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
+
+/** A vote with a record, and a decision, wait for the disk (T11). */
+function demandOf(status: Reply["status"]): DiskDemand | undefined {
+  return status === "prepared" || status === "committed" ? "synced" : undefined;
+}
 
 /** Serves the requests of coordinators, and keeps a branch for each transaction in this shard. */
 export class Participant {
@@ -113,6 +127,7 @@ export class Participant {
     if (epoch === this.#epoch) return;
     this.#epoch = epoch;
     this.#finished = [];
+    this.#server.core.x.slotVersionsTouchAll();
     for (const branch of this.#branches.values()) this.#drop(branch);
     if (epoch === undefined) return;
     for (const { id, anchor, slots } of this.#ledger.prepared.values()) {
@@ -131,20 +146,37 @@ export class Participant {
 
   /** Whether data may be read now, or changed too (R19). */
   isServing(writes: boolean): boolean {
+    return !this.#server.state.isScriptBusy && this.#mayServe(writes);
+  }
+
+  #mayServe(writes: boolean): boolean {
     const { pause: { mode }, state } = this.#server;
-    return this.isLeading && !state.isEnding && !state.isScriptBusy &&
-      !state.isLoading &&
+    return this.isLeading && !state.isEnding && !state.isLoading &&
       (mode === undefined || (mode === "write" && !writes));
   }
 
+  /** A request finds no trial open but that of its own transaction. */
   #need(writes: boolean): void {
-    if (!this.isServing(writes)) throw new Retry(NOT_SERVING);
+    const isOpen = this.#trials.open.redo !== undefined;
+    if (isOpen ? this.#mayServe(writes) : this.isServing(writes)) return;
+    throw new Retry(NOT_SERVING);
   }
 
-  receive(session: Session, { number, message }: Numbered<Request>): void {
+  receive(session: Session, request: Numbered<Request>): void {
+    const { open } = this.#trials;
+    const isOwn = open.redo !== undefined &&
+      open.redo === this.#branches.get(request.message.id)?.redo;
+    if (isOwn || !open.delays) return this.#serve(session, request);
+    open.defer(() => {
+      if (!session.isEnded) this.#serve(session, request);
+    });
+  }
+
+  #serve(session: Session, { number, message }: Numbered<Request>): void {
     this.#attempt(session, number, message.id, () => {
-      if (message.kind === "run") this.#lock(session, number, message);
-      else this.#control(session, number, message);
+      if (!isRun(message)) this.#control(session, number, message);
+      else if (message.kind === "read") this.#read(session, number, message);
+      else this.#lock(session, number, message);
     });
   }
 
@@ -181,13 +213,41 @@ export class Participant {
 
   // ------------------------------------------------------------------- trials
 
+  /** T12. */
+  #read(session: Session, number: number, request: RunRequest): void {
+    const { clock, core: { x } } = this.#server;
+    const { commands, mark = 0, round } = request;
+    const shared = slotsOf(commands);
+    if (shared === "all") throw new Refusal("ERR A read needs keys");
+    this.#need(false);
+    this.#checks.check({ shared, exclusive: [], whole: undefined }, []);
+    const stale = shared.filter((slot) =>
+      this.#locks.isWritten(slot) || x.slotChangedSince(slot, mark) !== 0
+    );
+    const workspace: Workspace = {
+      redo: new RedoLog(),
+      nowMs: clock.nowMs(),
+      mayHaveWritten: false,
+      replayedBytes: 0,
+    };
+    const results = this.#trials.run(workspace, round, commands, () => {});
+    if (stale.length === 0) workspace.redo.deliver("keymiss");
+    const seen = { mark: x.slotVersionsTick(), stale };
+    session.replyCommitted(number, { ...statusReply("seen"), results, seen });
+  }
+
   #lock(session: Session, number: number, request: RunRequest): void {
     const { id, isFirst, locks: wanted } = request;
     this.#need(wanted.exclusive.length > 0 || wanted.whole === "exclusive");
-    this.#checks.check(request);
+    this.#checks.check(wanted, request.open);
     if (isFirst && !this.#branches.has(id)) {
       const untilMs = this.#server.clock.monotonicMs() + TRANSACTION_MS_MAX;
-      this.#branches.set(id, new Branch(id, session, untilMs));
+      const isHold = request.kind === "hold";
+      const added = new Branch(id, session, untilMs, isHold);
+      if (isHold) {
+        added.hold = new PipelineHold(added.locks, () => this.#drop(added));
+      }
+      this.#branches.set(id, added);
       this.#onChange();
     }
     const branch = this.#running(session, id);
@@ -210,8 +270,9 @@ export class Participant {
     }
     branch.waiting = undefined;
     this.#attempt(branch.session!, number, branch.id, () => {
+      this.#trials.open.close();
       this.#need(false);
-      this.#checks.check(request);
+      this.#checks.check(request.locks, request.open);
       this.#try(branch.session!, number, branch, request);
     });
   }
@@ -231,7 +292,10 @@ export class Participant {
       branch.anchor = this.#checks.anchorFor(request);
       branch.nowMs = this.#server.clock.nowMs();
     }
-    if (rollBackTo !== undefined) branch.redo.rollBackTo(rollBackTo);
+    if (rollBackTo !== undefined) {
+      this.#trials.open.close();
+      branch.redo.rollBackTo(rollBackTo);
+    }
     const results = commands.length === 0 ? [] : this.#trials.run(
       branch,
       round,
@@ -250,8 +314,8 @@ export class Participant {
       slotCount: this.#routing.view.myShard.slotCount,
       results,
     };
-    if (isVoting) session.replyCommitted(number, reply);
-    else session.reply(number, reply);
+    if (!isVoting) session.reply(number, reply);
+    else session.replyCommitted(number, reply, demandOf(reply.status));
   }
 
   // ---------------------------------------------------------- two-phase commit
@@ -261,19 +325,24 @@ export class Participant {
     number: number,
     { kind, id, anchors }: ControlRequest,
   ): void {
-    const answer = (status: Reply["status"]): void =>
-      session.replyCommitted(number, statusReply(status));
+    const answer = (status: Reply["status"], demand = demandOf(status)): void =>
+      session.replyCommitted(number, statusReply(status), demand);
+    this.#trials.open.close();
     switch (kind) {
       case "vote":
         return answer(this.#vote(this.#running(session, id), anchors[0]));
       case "decide":
         this.#decide(this.#running(session, id), anchors);
-        return answer("committed");
+        if (anchors.length > 0) return answer("committed");
+        // The only shard that writes loses all of the transaction, or nothing.
+        return session.replyCommitted(number, statusReply("committed"));
       case "commit":
         if (!this.finish(id, "committed")) throw new Retry(NOT_SERVING);
         // No record means that it is applied only in the shard that had the record.
         this.#needAnchor(anchors);
-        return answer("committed");
+        return answer("committed", "synced later");
+      case "applied":
+        return session.reply(number, statusReply("released"));
       case "outcome":
         return answer(this.#outcome(id, anchors));
       case "abort":
@@ -297,6 +366,7 @@ export class Participant {
   /** T4, T5. */
   #vote(branch: Branch, decider: number | undefined): Reply["status"] {
     const { effects } = this.#server;
+    this.#trials.open.close();
     this.#need(branch.hasWrites);
     if (!branch.hasWrites) {
       this.#drop(branch);
@@ -322,6 +392,12 @@ export class Participant {
       if (participants.length === 0) return;
       this.#ledger.decide({ id, anchor, participants });
     });
+    if (participants.length === 0) this.#drop(branch);
+    else {
+      // Until the decision is on disk, no part of it may leave with a migration (T11b).
+      this.#branches.take(id);
+      whenKept(this.#server, "synced", () => this.#release(branch));
+    }
     this.#publish(branch);
   }
 
@@ -374,13 +450,13 @@ export class Participant {
       branch.hasWarned = true;
       return false;
     }
+    this.#drop(branch);
     this.#publish(branch);
     return true;
   }
 
   /** A transaction has been applied: subscribers, watchers and blocked clients hear of it. */
   #publish(branch: Branch): void {
-    this.#drop(branch);
     branch.redo.deliver();
     if (branch.author) this.#trials.reportChangesAs(branch.author);
     this.#server.settleChanges(undefined);
@@ -389,14 +465,21 @@ export class Participant {
 
   #drop(branch: Branch): void {
     const { session, waiting } = branch;
+    const { open } = this.#trials;
+    if (open.redo === branch.redo) open.close();
+    branch.hold?.end();
     this.#branches.take(branch.id);
     if (waiting !== undefined) {
       this.#locks.cancel(waiting.place);
       session!.reply(waiting.number, statusReply("retry", TOO_SLOW));
     }
+    this.#release(branch);
+  }
+
+  #release({ locks }: Branch): void {
     // Blocked clients are served before the next transaction gets the locks.
     this.#server.blocking.endPause();
-    this.#locks.release(branch.locks);
+    this.#locks.release(locks);
   }
 
   /** Nothing more is to be expected of a transaction's coordinator. */
@@ -434,6 +517,7 @@ export class Participant {
     for (const branch of this.#branches.values()) {
       if (branch.state === "committed") this.finish(branch.id, "committed");
       else if (nowMs > branch.untilMs) this.#doubt(branch);
+      else branch.hold?.check();
     }
     this.flushFinished();
   }

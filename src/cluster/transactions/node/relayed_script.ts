@@ -117,7 +117,7 @@ export class RelayedScript implements ScriptHost {
 
   /** Runs EVAL, FCALL or a related command. Throws what the transaction throws. */
   async run(statement: Statement): Promise<ScriptResult> {
-    while (this.#server.state.isScriptBusy) await this.#giveWay();
+    while (this.#isBusy) await this.#giveWay();
     const found = this.#find(statement);
     if (typeof found === "string") return { reply: found, hasFailed: false };
     const { script, machine, given } = found;
@@ -145,8 +145,13 @@ export class RelayedScript implements ScriptHost {
       if (this.#server.clock.monotonicMs() > this.#sliceEndMs) {
         await this.#giveWay();
       }
-      while (this.#server.state.isScriptBusy) await this.#giveWay();
+      while (this.#isBusy) await this.#giveWay();
     }
+  }
+
+  /** Whether a script of this node's own is suspended. */
+  get #isBusy(): boolean {
+    return this.#server.get(Scripting).running !== undefined;
   }
 
   async #giveWay(): Promise<void> {

@@ -10,6 +10,7 @@ import type { Participant } from "./participant.ts";
 import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { Server } from "../../../server/server.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
+import { whenKept } from "./session.ts";
 
 /** A coordinator has this long to complete a decision, and a question to be answered. */
 const PATIENCE_MS = 1000;
@@ -65,16 +66,21 @@ export class Resolver {
     } else this.#dueMs.delete(id);
   }
 
-  /** Only a decision that is committed may be told (T7c). */
+  /** Only a decision that is committed, and on disk, may be told (T7c, T11b). */
   #repeat({ id, participants }: DecidedRecord): void {
-    this.#server.replyGate.whenCommitted(async () => {
+    const server = this.#server;
+    const tell = async (): Promise<void> => {
       const statuses = await Promise.all(
         participants.map((anchor) => this.#ask("commit", id, anchor)),
       );
       if (statuses.every((status) => status === "committed")) {
         this.#participant.forget(id);
       }
-    }, () => {});
+    };
+    server.replyGate.whenCommitted(
+      () => whenKept(server, "synced", tell),
+      () => {},
+    );
   }
 
   #ask(

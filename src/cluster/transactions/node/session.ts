@@ -8,6 +8,9 @@ import { type Reply, statusReply } from "../messages.ts";
 import type { SlotGuard } from "./slot_guard.ts";
 import type { KeyUse } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
+import type { DiskDemand } from "../../../persistence/aof/disk_waits.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
+import { optionsOf } from "../../options.ts";
 
 /** A woken client that has not come for its element in this time loses its reservation. */
 const RESERVATION_MS = 200;
@@ -31,6 +34,17 @@ export interface SessionOwner {
   /** A reservation has begun, which needs `sweep`. */
   onChange(): void;
   onEnd(session: Session): void;
+}
+
+/** Calls back when a restart would find the records that the ledger has now (T11). */
+export function whenKept(
+  server: Server,
+  demand: DiskDemand,
+  callback: () => void,
+): void {
+  const isSynced = optionsOf(server).clusterTransactionFsync;
+  server.get(Storage).appendOnly
+    .whenKept(isSynced ? demand : "written", callback);
 }
 
 /** Sends one coordinator its replies, and wakes its blocked clients. */
@@ -60,9 +74,16 @@ export class Session {
     if (!this.isEnded) this.port.send({ number, message });
   }
 
-  /** A vote or an outcome waits for the committed offset and the lease (R10, R11). */
-  replyCommitted(number: number, message: Reply): void {
-    const release = (): void => this.reply(number, message);
+  /**
+   * A vote or an outcome waits for the committed offset and the lease (R10, R11).
+   * @param demand it also waits for this node's log (T11)
+   */
+  replyCommitted(number: number, message: Reply, demand?: DiskDemand): void {
+    let left = demand === undefined ? 1 : 2;
+    const release = (): void => {
+      if (--left === 0) this.reply(number, message);
+    };
+    if (demand !== undefined) whenKept(this.#server, demand, release);
     this.#server.replyGate.whenCommitted(release, this.close);
   }
 

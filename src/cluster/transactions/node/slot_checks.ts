@@ -2,7 +2,7 @@
 
 import { UNSETTLED } from "../../forwarding/unavailable.ts";
 import { Retry } from "../errors.ts";
-import type { RunRequest } from "../messages.ts";
+import type { LockSet, RunRequest } from "../messages.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Migrations } from "../../../migrate/node/migrations.ts";
@@ -71,7 +71,10 @@ export class SlotChecks {
   }
 
   /** Throws `Retry` unless the request's locks may be taken here. */
-  check({ locks: { shared, exclusive, whole }, open }: RunRequest): void {
+  check(
+    { shared, exclusive, whole }: LockSet,
+    open: readonly number[],
+  ): void {
     const { holds } = this.#routing;
     const view = this.#routing.view;
     if (!view.isOk) throw new Retry("CLUSTERDOWN The cluster is down");

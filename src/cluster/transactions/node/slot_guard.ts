@@ -9,7 +9,7 @@
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
-import { LockTable } from "../lock_table.ts";
+import { type HeldLocks, LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
 import { type Postponed, WaitQueue } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
@@ -52,12 +52,12 @@ export class SlotGuard implements Hold {
     this.#isInDoubt = isInDoubt;
     const slots = server.keyspace.slots!;
     const locks: LockTable = this.locks = new LockTable({
-      onSlot: (slot) => {
-        slots.pin(slot, locks.isLocked(slot));
+      onSlot: (slot, pins) => {
+        if (pins) slots.pin(slot, locks.isPinned(slot));
         this.#updateAdmission(slot);
       },
       onAllSlots: () => {
-        slots.pinAll((slot) => locks.isLocked(slot));
+        slots.pinAll((slot) => locks.isPinned(slot));
         routing.closeLanes((slot) => this.#isClosed(slot));
       },
       onReleased,
@@ -104,6 +104,7 @@ export class SlotGuard implements Hold {
     flags: number,
     slots: readonly number[],
   ): boolean {
+    if (client.origin?.locks !== undefined) return false;
     if (this.isLocked(client, entry, flags, slots)) return true;
     this.#wanted = undefined;
     return this.#reserved.size > 0 && usesData(entry) &&
@@ -134,7 +135,11 @@ export class SlotGuard implements Hold {
         ? "shared"
         : undefined,
     };
-    return this.locks.blocks(this.#wanted);
+    // A client that a pipeline's command wakes is served before the next, as on one server.
+    const own = this.#server.turns.client?.origin?.locks as
+      | HeldLocks
+      | undefined;
+    return this.locks.blocks(this.#wanted, own);
   }
 
   /** The error for a command that is held up, if it has waited long enough. */

@@ -30,6 +30,8 @@ import { Trials } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
+import type { OpenTrial } from "./open_trial.ts";
+import type { PipelineHold } from "./pipeline_holds.ts";
 
 const SWEEP_MS = 50;
 /** A change of the cluster waits so long for the locks of its slots. */
@@ -41,10 +43,11 @@ export class Transactions {
   readonly guard: SlotGuard;
   readonly clients: ClientTransactions;
   readonly channels: Channels;
+  readonly coordinator: Coordinator;
+  readonly openTrial: OpenTrial;
   readonly #server: Server;
   readonly #routing: Routing;
   readonly #onDrained: () => void;
-  readonly #coordinator: Coordinator;
   readonly #checks: SlotChecks;
   readonly #participant: Participant;
   readonly #resolver: Resolver;
@@ -70,12 +73,13 @@ export class Transactions {
       self: () => routing.view.me,
       links,
       connectLocally: (events) => this.#connectLocally(events),
+      newMark: () => server.core.x.slotVersionsTick(),
       hasRoom: (bytes) => server.heapRoom.take(bytes),
       onWake: (waiter) => waiters.wake(waiter),
       onLost: (channel) => waiters.noteLost(channel),
     });
     const idPrefix = randomId(server.random).slice(0, 16);
-    this.#coordinator = new Coordinator({
+    this.coordinator = new Coordinator({
       clock: server.clock,
       channels,
       idPrefix,
@@ -85,7 +89,7 @@ export class Transactions {
     this.clients = new ClientTransactions(
       server,
       detached,
-      this.#coordinator,
+      this.coordinator,
       waiters,
     );
     this.guard = new SlotGuard(
@@ -95,12 +99,18 @@ export class Transactions {
       onChange,
     );
     this.#checks = new SlotChecks(server, routing);
+    const trials = new Trials(
+      server,
+      detached,
+      (isSuspended) => routing.suspendLanes(isSuspended),
+    );
+    this.openTrial = trials.open;
     const participant = this.#participant = new Participant(
       server,
       routing,
       this.guard.locks,
       this.#checks,
-      new Trials(server, detached),
+      trials,
       onChange,
     );
     this.#resolver = new Resolver(server, participant, channels, map);
@@ -190,6 +200,11 @@ export class Transactions {
     return true;
   }
 
+  /** The locks that a coordinator has taken here for pipelines, unless they are lost. */
+  holdOf(id: string): PipelineHold | undefined {
+    return this.#participant.branches.get(id)?.hold;
+  }
+
   get isWholeLocked(): boolean {
     return this.guard.locks.isWhole;
   }
@@ -236,7 +251,7 @@ export class Transactions {
 
   /** The lines for `INFO cluster`. */
   infoLines(): string[] {
-    const { committed, failed, retried } = this.#coordinator.figures;
+    const { committed, failed, retried } = this.coordinator.figures;
     const { prepared, decided } = this.#server.get(Storage).ledger;
     return [
       `cluster_transactions_committed:${committed}`,
@@ -252,7 +267,9 @@ export class Transactions {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    this.#coordinator.close();
+    this.openTrial.close();
+    this.clients.close();
+    this.coordinator.close();
     this.channels.close();
     for (const session of [...this.#sessions]) session.close();
   }

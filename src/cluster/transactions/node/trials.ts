@@ -1,7 +1,7 @@
 /**
  * A participant's access to its data. A trial executes commands under the undo log, keeps
  * their effects and rolls them back; a commit replays those effects for good. Both happen
- * between turns, so nobody else sees a trial.
+ * between turns, so nobody else sees a trial, even one that stays open (open_trial.ts).
  */
 
 import { lowerCase } from "../../../base/byte_string.ts";
@@ -35,6 +35,8 @@ import { isError, lineOf, readCommands } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
 import { type Context, context } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
+import { OpenTrial } from "./open_trial.ts";
+import { Savepoint } from "../../../server/execution/savepoint.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -56,7 +58,12 @@ export interface Workspace {
   readonly nowMs: number;
   /** It has run a command that may write. Otherwise its effects are only expiry. */
   mayHaveWritten: boolean;
+  /** The effects that its trials have replayed since one last stayed open. */
+  replayedBytes: number;
 }
+
+/** Replaying less is cheaper than keeping a trial open. */
+const OPEN_BYTES_MIN = 256;
 
 /** A blocking command reads an element, pops it, or moves it to another key. */
 export type KeyUse = "read" | "pop" | "move";
@@ -71,19 +78,30 @@ export type KeyRegistrar = (
 
 /** Tries the commands of transactions on this shard, and commits their effects. */
 export class Trials {
+  readonly open: OpenTrial;
   readonly #server: Server;
   readonly #detached: DetachedExecutor;
   readonly #undo: ScriptUndo;
+  readonly #savepoint: Savepoint;
   readonly #client: Client;
   readonly #replayer: Client;
   #messages: HeldMessage[] = [];
+  /** As of the beginning of the trial. */
+  #isOutOfMemory = false;
   #wait: Wait | undefined = undefined;
   #register: KeyRegistrar = () => {};
 
-  constructor(server: Server, detached: DetachedExecutor) {
+  constructor(
+    server: Server,
+    detached: DetachedExecutor,
+    suspendLanes: (isSuspended: boolean) => void,
+  ) {
     this.#server = server;
     this.#detached = detached;
     this.#undo = new ScriptUndo(server);
+    this.#savepoint = new Savepoint(server, server.outcomes);
+    const rollBack = (): void => this.#undo.takeBack();
+    this.open = new OpenTrial(server, { rollBack, suspendLanes });
     // The coordinator has checked the permissions.
     const user = almighty(server.table, server.config);
     const newClient = (): Client =>
@@ -115,33 +133,66 @@ export class Trials {
     register: KeyRegistrar,
   ): Result[] {
     const { keyspace, memoryCheck, pubsub, turns } = this.#server;
-    const isOutOfMemory = !memoryCheck.isAmple && memoryCheck.isExceeded();
-    const earlier = workspace.redo.effectsFor(commands);
+    const { open } = this;
+    const { redo } = workspace;
+    let staysOpen = open.redo === redo;
+    let earlier = "";
+    if (!staysOpen) {
+      open.close();
+      this.#isOutOfMemory = !memoryCheck.isAmple && memoryCheck.isExceeded();
+      earlier = redo.effectsFor(commands);
+      workspace.replayedBytes += earlier.length;
+      staysOpen = workspace.replayedBytes >=
+        Math.max(OPEN_BYTES_MIN, redo.effects.length);
+      if (staysOpen) [earlier, workspace.replayedBytes] = [redo.effects, 0];
+      this.#begin();
+    }
     const slots = slotsOf(commands);
     this.#register = register;
     turns.freeze(workspace.nowMs);
     // Keys expire in a trial, so that its effects say so.
     keyspace.slots!.suspendPins(slots);
+    let isSound = false;
     try {
-      return this.#logged(false, (call) => {
+      return this.#inFrame((call) => {
         this.#replay(call, earlier, true);
         pubsub.hold = this.#hold;
-        let bytesLeft = TRANSACTION_BYTES_MAX;
-        return commands.map((command) => {
-          const { statement } = command;
-          const entry = this.#admit(statement, isOutOfMemory);
-          const first = call.x.effectsCount();
-          const reply = this.#execute(entry, statement, bytesLeft);
-          bytesLeft -= reply.length;
-          const hasEffects = call.x.effectsCount() > first;
-          this.#keep(workspace, round, command, entry, first);
-          return { reply, hasEffects, wait: this.#wait };
-        });
+        const discards = staysOpen && commands.some(isDiscarded);
+        const [{ length }, dirty] = [redo.effects, call.x.dirtyCount()];
+        if (discards) this.#savepoint.set();
+        const results = this.#executeAll(call, workspace, round, commands);
+        if (discards) this.#savepoint.rollBack(dirty);
+        // Otherwise the rollback has undone effects that the redo log has.
+        isSound = !discards || redo.effects.length === length;
+        return results;
       });
     } finally {
+      pubsub.hold = undefined;
+      if (staysOpen && isSound) open.keep(redo);
+      else if (open.redo === redo) open.close();
+      else this.#undo.takeBack();
       keyspace.slots!.resumePins(slots);
       turns.tick();
     }
+  }
+
+  #executeAll(
+    { x }: Call,
+    workspace: Workspace,
+    round: number,
+    commands: readonly Command[],
+  ): Result[] {
+    let bytesLeft = TRANSACTION_BYTES_MAX;
+    return commands.map((command) => {
+      const { statement } = command;
+      const entry = this.#admit(statement);
+      const first = x.effectsCount();
+      const reply = this.#execute(entry, statement, bytesLeft);
+      bytesLeft -= reply.length;
+      const hasEffects = x.effectsCount() > first;
+      this.#keep(workspace, round, command, entry, first);
+      return { reply, hasEffects, wait: this.#wait };
+    });
   }
 
   /**
@@ -152,7 +203,14 @@ export class Trials {
   commit(effects: string, isQuiet: boolean, record: () => void): void {
     const server = this.#server;
     server.turns.tick();
-    this.#logged(true, (call) => this.#replay(call, effects, isQuiet));
+    this.#begin();
+    try {
+      this.#inFrame((call) => this.#replay(call, effects, isQuiet));
+    } catch (error) {
+      this.#undo.takeBack();
+      throw error;
+    }
+    this.#undo.end(true);
     record();
     server.effects.close(true);
   }
@@ -167,27 +225,25 @@ export class Trials {
     tracking.current = undefined;
   }
 
-  /** Runs work under the undo log, which is rolled back unless it `stays` and succeeds. */
-  #logged<Value>(stays: boolean, work: (call: Call) => Value): Value {
-    const { core: { x }, effects, keyspace } = this.#server;
+  /** Opens the undo log. */
+  #begin(): void {
+    const { core: { x }, effects } = this.#server;
     effects.close();
     x.scriptMark(this.#undo.begin(true));
-    let isDone = false;
+  }
+
+  #inFrame<Value>(work: (call: Call) => Value): Value {
     try {
-      const value = this.#detached.inFrame(work);
-      isDone = true;
-      return value;
+      return this.#detached.inFrame(work);
     } catch (error) {
       throw error instanceof OutOfMemory ? new Refusal(OUT_OF_MEMORY) : error;
     } finally {
-      keyspace.isQuiet = false;
-      if (stays && isDone) this.#undo.end(true);
-      else this.#undo.takeBack();
+      this.#server.keyspace.isQuiet = false;
     }
   }
 
   /** Loads a statement into the frame, unless the server's state refuses it. */
-  #admit(statement: Statement, isOutOfMemory: boolean): CommandEntry {
+  #admit(statement: Statement): CommandEntry {
     const { config, memoryCheck, admission } = this.#server;
     const { name, args, db, protocol, flags } = statement;
     const entry = this.#detached.entryOf(name);
@@ -209,7 +265,7 @@ export class Trials {
       isReadOnly: false,
       // Copies of other shards' keys do not stay.
       allowsOom: (flags & (ALLOWS_OOM | DISCARD)) !== 0,
-      isOutOfMemory,
+      isOutOfMemory: this.#isOutOfMemory,
       hasWritten: false,
       db,
       crossesSlots: true,
@@ -261,16 +317,17 @@ export class Trials {
   #keep(
     workspace: Workspace,
     round: number,
-    { statement, slots }: Command,
+    command: Command,
     entry: CommandEntry,
     first: number,
   ): void {
-    const isDiscarded = (statement.flags & DISCARD) !== 0;
+    const { slots } = command;
+    const isKept = !isDiscarded(command);
     const bytesMax = TRANSACTION_BYTES_MAX - workspace.redo.effects.length;
-    const effects = isDiscarded ? "" : this.#effectsFrom(first, bytesMax);
-    const messages = isDiscarded
-      ? this.#messages.filter(({ eventClass }) => eventClass !== "expired")
-      : this.#messages;
+    const effects = isKept ? this.#effectsFrom(first, bytesMax) : "";
+    const messages = isKept
+      ? this.#messages
+      : this.#messages.filter(({ eventClass }) => eventClass !== "expired");
     if (effects === "" && messages.length === 0) return;
     workspace.mayHaveWritten ||= (entry.flagBits & CHANGES) !== 0;
     workspace.redo.add({ round, slots, effects, messages });
@@ -332,11 +389,20 @@ export class Trials {
   }
 }
 
-function slotsOf(commands: readonly Command[]): readonly number[] | "all" {
-  if (commands.some(({ slots }) => slots.length === 0)) return "all";
-  return commands.length === 1
-    ? commands[0].slots
-    : commands.flatMap(({ slots }) => slots);
+function isDiscarded({ statement }: Command): boolean {
+  return (statement.flags & DISCARD) !== 0;
+}
+
+/** The slots of commands, possibly repeated. */
+export function slotsOf(
+  commands: readonly Command[],
+): readonly number[] | "all" {
+  const all: number[] = [];
+  for (const { slots } of commands) {
+    if (slots.length === 0) return "all";
+    for (const slot of slots) all.push(slot);
+  }
+  return all;
 }
 
 /** `SELECT` as RESP. */

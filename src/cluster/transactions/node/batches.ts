@@ -1,0 +1,183 @@
+/** Gathers clients' cross-shard commands and EXECs into transactions that run many at once. */
+
+import type { Client } from "../../../framework/client.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import type { Server } from "../../../server/server.ts";
+import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
+import { CANCELLED, type Coordinator, Job } from "../coordinator.ts";
+import { OutcomeUnknown, Refusal } from "../errors.ts";
+import type { Statement } from "../messages.ts";
+
+/** A command of an EXEC; a string is the error that it gets instead of being run. */
+export type Queued = Statement | string;
+
+/** The replies of queued commands; undefined for one that is left to the client's node. */
+export type Replies = (string | undefined)[];
+
+/** What one client's command or EXEC runs. */
+export interface Unit {
+  readonly client: Client;
+  readonly queue: readonly Queued[];
+}
+
+/** Runs units in one transaction, and resolves to the replies of the first so many. */
+export type UnitRunner = (
+  job: Job,
+  units: readonly Unit[],
+) => Promise<(Replies | "stale")[]>;
+
+interface PendingUnit extends Unit {
+  readonly weight: number;
+  readonly resolve: (replies: Replies) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** A read that has been stale so often takes locks. */
+const READS_MAX = 3;
+const UNIT_WEIGHT = 8;
+/** A script weighs more, because its calls take rounds of their own. */
+const SCRIPT_WEIGHT = 64;
+const BYTES_PER_WEIGHT = 256;
+
+/** One client's consecutive units, which run in order. */
+export class Member {
+  readonly units: PendingUnit[] = [];
+  weight = 0;
+  readCount = 0;
+  /** The job that has run it last. Until there is one, it takes more units. */
+  job: Job | undefined = undefined;
+  isCancelled = false;
+
+  constructor(readonly kind: "read" | "run") {}
+
+  /** Whether the client's next command, of this kind, may follow without waiting. */
+  takes(kind: Member["kind"] | undefined): boolean {
+    return kind === this.kind && this.job === undefined &&
+      this.weight < BATCH_WEIGHT_MAX;
+  }
+
+  /** Rejects with `Refusal`, `OutOfMemory` and `OutcomeUnknown`. */
+  add({ client, queue }: Unit, isScript: boolean): Promise<Replies> {
+    let bytes = 0;
+    for (const one of queue) {
+      if (typeof one === "string") continue;
+      for (const { length } of one.args) bytes += length + UNIT_WEIGHT;
+    }
+    const weight = (isScript ? SCRIPT_WEIGHT : UNIT_WEIGHT) +
+      Math.floor(bytes / BYTES_PER_WEIGHT);
+    this.weight += weight;
+    return new Promise((resolve, reject) =>
+      this.units.push({ client, queue, weight, resolve, reject })
+    );
+  }
+
+  /** The client has gone. The others of its batch run again without it. */
+  cancel(): void {
+    this.isCancelled = true;
+    if (this.units.length > 0) this.job?.cancel();
+  }
+
+  /** Takes the first unit away. */
+  shift(): PendingUnit {
+    const unit = this.units.shift()!;
+    this.weight -= unit.weight;
+    return unit;
+  }
+
+  fail(error: unknown): void {
+    while (this.units.length > 0) this.shift().reject(error);
+  }
+}
+
+/** Has reads run without locks first (T12), and everything else in batches that lock. */
+export class Batches {
+  readonly #run: UnitRunner;
+  readonly #reads: Batcher<Member>;
+  readonly #writes: Batcher<Member>;
+
+  constructor({ clock }: Server, coordinator: Coordinator, run: UnitRunner) {
+    const parts = {
+      monotonicMs: () => clock.monotonicMs(),
+      patienceMs: () => coordinator.patienceMs,
+      later: (callback: () => void) => queueMicrotask(callback),
+      together: (members: Member[], job: Job) => this.#together(members, job),
+    };
+    this.#run = run;
+    this.#reads = new Batcher({
+      ...parts,
+      kind: "read",
+      alone: (member) => this.#writes.add(member),
+    });
+    this.#writes = new Batcher({
+      ...parts,
+      kind: "run",
+      alone: (member) => this.#alone(member),
+    });
+  }
+
+  /** A new member, to which the caller adds a unit at once. */
+  join(kind: Member["kind"]): Member {
+    const member = new Member(kind);
+    (kind === "read" ? this.#reads : this.#writes).add(member);
+    return member;
+  }
+
+  close(): void {
+    this.#reads.close();
+    this.#writes.close();
+  }
+
+  async #together(members: Member[], job: Job): Promise<Member[]> {
+    const units: PendingUnit[] = [];
+    for (const member of members) {
+      member.job = job;
+      if (member.isCancelled) member.fail(new Refusal(CANCELLED));
+      for (const unit of member.units) units.push(unit);
+    }
+    if (units.length === 0) return [];
+    // A second try would end as the first.
+    if (units.length === 1 && job.kind === "run") job.isHasty = false;
+    let results: (Replies | "stale")[];
+    try {
+      results = await this.#run(job, units);
+    } catch (error) {
+      const isFinal = error instanceof OutcomeUnknown ||
+        !job.isHasty && isFailure(error);
+      if (!isFinal) throw error;
+      for (const member of members) member.fail(error);
+      return [];
+    }
+    let at = 0;
+    return members.filter((member) => {
+      const end = at + member.units.length;
+      for (; at < end; at++) {
+        const replies = results[at];
+        if (replies === undefined || replies === "stale") break;
+        member.shift().resolve(replies);
+      }
+      at = end;
+      if (member.units.length === 0) return false;
+      if (job.kind === "run" || ++member.readCount < READS_MAX) return true;
+      this.#writes.add(member);
+      return false;
+    });
+  }
+
+  async #alone(member: Member): Promise<void> {
+    while (member.units.length > 0) {
+      if (member.isCancelled) return member.fail(new Refusal(CANCELLED));
+      try {
+        const job = member.job = new Job();
+        const [replies] = await this.#run(job, [member.units[0]]);
+        member.shift().resolve(replies as Replies);
+      } catch (error) {
+        if (isFailure(error)) member.shift().reject(error);
+        else member.fail(error);
+      }
+    }
+  }
+}
+
+function isFailure(error: unknown): boolean {
+  return error instanceof Refusal || error instanceof OutOfMemory;
+}
