@@ -23,12 +23,13 @@ export {
   describeCommands,
   describeDatabases,
   describeKeys,
+  describeUser,
   userFlags,
 } from "./describe.ts";
 export { parseAclFile } from "./file.ts";
 export { type AclEvent, AclLog, type AclLogEntry } from "./log.ts";
 export { hasSpace, type Pattern, READ, WRITE } from "./pattern.ts";
-export { rightsOf, userWithRights } from "./rights.ts";
+export { rightsOf, userOfRules, userWithRights } from "./rights.ts";
 export type { Selector } from "./selector.ts";
 export { User, type UserContext } from "./user.ts";
 export {

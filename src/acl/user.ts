@@ -29,6 +29,11 @@ export class User {
   skipsSanitizing = false;
   /** Hashes. */
   passwords: string[] = [];
+  /**
+   * Those that another node of the cluster has removed. Removing one again here is no
+   * error, so that a script can still make the same change on each node in turn.
+   */
+  retiredPasswords: readonly string[] = [];
   /** The first is the root, which the rules outside parentheses make. */
   selectors: Selector[];
   /** Nothing it does need be checked. */
@@ -55,6 +60,7 @@ export class User {
     this.isPasswordFree = other.isPasswordFree;
     this.skipsSanitizing = other.skipsSanitizing;
     this.passwords = [...other.passwords];
+    this.retiredPasswords = other.retiredPasswords;
     this.selectors = other.selectors.map((selector) => selector.copy());
     this.#noteRestrictions();
   }
@@ -169,8 +175,10 @@ export class User {
   #removePassword(hash: string): RuleProblem | undefined {
     if (!isPasswordHash(hash)) return "badHash";
     const index = this.passwords.indexOf(hash);
-    if (index < 0) return "noSuchPassword";
-    this.passwords.splice(index, 1);
+    const retired = this.retiredPasswords;
+    if (index < 0 && !retired.includes(hash)) return "noSuchPassword";
+    if (index >= 0) this.passwords.splice(index, 1);
+    this.retiredPasswords = retired.filter((one) => one !== hash);
     return undefined;
   }
 

@@ -80,13 +80,19 @@ export class Users {
         }`;
       }
     }
-    if (known === undefined) this.#byName.set(name, staged);
+    this.put(staged);
+    return undefined;
+  }
+
+  /** Adds a user, or has the one of its name become it. */
+  put(user: User): void {
+    const known = this.#byName.get(user.name);
+    if (known === undefined) this.#byName.set(user.name, user);
     else {
-      this.beforeChange(known, staged);
-      known.become(staged);
+      this.beforeChange(known, user);
+      known.become(user);
     }
     this.onChange();
-    return undefined;
   }
 
   /** The user that was removed, if there was one; never the default one. */

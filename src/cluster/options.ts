@@ -254,6 +254,13 @@ export const CLUSTER_OPTIONS = [
     "Sync the log for each cross-shard transaction, whatever `appendfsync` says. With `no` it is only written, and a transaction can be split if all nodes of a shard lose power.",
     { since: "aikv" },
   ),
+  option.number(
+    "cluster-shared-port",
+    0n,
+    [0n, 65535n],
+    "With `cluster-forward`, a port on which all nodes of one machine listen together. Linux spreads its connections over them. 0 disables it.",
+    { since: "aikv" },
+  ),
   option.string(
     "cluster-secret",
     null,

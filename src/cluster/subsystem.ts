@@ -54,6 +54,10 @@ export const CLUSTER: Subsystem = {
     const { joinConfiguredCluster } = await import("./node/open_cluster.ts");
     return await joinConfiguredCluster(server, platform);
   },
+  cron(server): void {
+    server.get(Cluster).node?.cron();
+  },
+
   start(server): void {
     server.get(Cluster).node?.serve();
   },

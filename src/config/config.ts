@@ -19,6 +19,7 @@ import {
   type OptionValues,
 } from "./options.ts";
 import { rewriteFile } from "./rewrite.ts";
+import { formatKeyspaceEvents } from "./keyspace_events.ts";
 
 /** Circumstances of a `CONFIG SET`: the client, and the moment. */
 export interface SetRequest {
@@ -269,6 +270,13 @@ export class Config<Own extends Option = never> {
   /** The value of an option as `CONFIG GET` shows it. */
   text(option: Option): string {
     return formatRawValue(option, this.#raw.get(option));
+  }
+
+  /** The same in the form that sets it again: `CONFIG GET` leaves out some classes of events. */
+  exactText(option: Option): string {
+    return option.name === "notify-keyspace-events"
+      ? formatKeyspaceEvents(this.#raw.get(option) as number, true)
+      : this.text(option);
   }
 
   /** The value of an option as it is kept. */

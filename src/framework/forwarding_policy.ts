@@ -37,6 +37,8 @@ export type Policy =
     readonly kind: "everywhere";
     readonly at: "shards" | "nodes";
     readonly joining: Joining;
+    /** It changes code that the catalog holds, so running it in one place may be enough. */
+    readonly changesCode?: true;
   }
   /** Its first argument belongs to a slot as a key does, such as a shard channel. */
   | { readonly kind: "channel" }
@@ -66,4 +68,9 @@ export function everywhere(
   at: "shards" | "nodes" = "shards",
 ): Policy {
   return { kind: "everywhere", at, joining };
+}
+
+/** The policy of a command that changes functions, which shards have, or scripts, which nodes have. */
+export function changingCode(at: "shards" | "nodes"): Policy {
+  return { kind: "everywhere", at, joining: "first", changesCode: true };
 }

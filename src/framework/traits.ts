@@ -151,6 +151,11 @@ export interface Traits {
 
   // Clusters that forward.
 
+  /**
+   * Every command without keys says what it concerns on a forwarding port: the client's
+   * node, which includes the connection, or the whole cluster.
+   */
+  readonly scope: "node" | "cluster" | undefined;
   /** By default it runs in the shard of its keys, and without keys on the client's node. */
   readonly forwarding: Policy | undefined;
   readonly spanning: SpanningStrategy;
@@ -205,6 +210,7 @@ export const DEFAULT_TRAITS: Traits = {
   keepsCaching: false,
   mayFailInStream: false,
   inStream: {},
+  scope: undefined,
   forwarding: undefined,
   spanning: "gather",
   fieldset: undefined,

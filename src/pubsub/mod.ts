@@ -119,9 +119,11 @@ export class PubSub {
     return this.#shardChannels.size;
   }
 
-  /** Names of all channels of a kind. */
-  names(kind: "channels" | "shardChannels"): Iterable<string> {
-    return this.#subscribersByName(kind).keys();
+  /** Names of all channels of a kind, or of all patterns. */
+  names(kind: SubscriptionKind): Iterable<string> {
+    return kind === "patterns"
+      ? this.#patterns.keys()
+      : this.#subscribersByName(kind).keys();
   }
 
   /** How many are subscribed to a channel. */

@@ -34,6 +34,8 @@ function bytesOf({ name, code, functions }: Library): number {
 
 /** See the top of the file. */
 export class Libraries {
+  /** Grows with each change. */
+  changeCount = 0;
   readonly #libraries = new Map<string, Library>();
   /** By name in lower case: FCALL does not mind the case. */
   readonly #functions = new Map<string, LibraryFunction>();
@@ -85,6 +87,7 @@ export class Libraries {
   delete(name: string): boolean {
     const library = this.#libraries.get(name);
     if (library === undefined) return false;
+    this.changeCount++;
     this.#last = undefined;
     this.#libraries.delete(name);
     this.#bytes -= bytesOf(library);
@@ -95,6 +98,7 @@ export class Libraries {
   }
 
   clear(): void {
+    this.changeCount++;
     this.#last = undefined;
     this.#libraries.clear();
     this.#functions.clear();
@@ -119,6 +123,7 @@ export class Libraries {
   }
 
   #link(library: Library): void {
+    this.changeCount++;
     this.#libraries.set(library.name, library);
     this.#bytes += bytesOf(library);
     for (const [name, one] of library.functions) {

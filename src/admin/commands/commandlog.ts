@@ -81,6 +81,7 @@ export const commandlog: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [commandlogGet, commandlogHelp, commandlogLen, commandlogReset],
 };
 

@@ -1,6 +1,5 @@
 /** Reading and changing the configuration. */
 
-import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyHelp } from "../../framework/help.ts";
@@ -12,6 +11,7 @@ import {
 } from "../../framework/spec.ts";
 import { sensitiveValues } from "../../framework/secrets.ts";
 import { Storage } from "../../persistence/node/storage.ts";
+import { replyWhenShared } from "../../framework/shared_settings.ts";
 
 const configGet: CommandSpec = {
   name: "get",
@@ -78,7 +78,11 @@ const configSet: CommandSpec = {
     "Added the ability to set multiple parameters in one call.",
   ]],
   arguments: [block("data", [string("parameter"), string("value")], MULTIPLE)],
-  traits: { keeps: { what: "settings", from: 2 }, secrets: sensitiveValues },
+  traits: {
+    scope: "cluster",
+    keeps: { what: "settings", from: 2 },
+    secrets: sensitiveValues,
+  },
   handler: configSetHandler,
 };
 
@@ -91,6 +95,7 @@ export const config: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [
     configGet,
     configHelp,
@@ -126,10 +131,7 @@ function configSetHandler(call: Call): void {
   const { settling } = config;
   if (settling !== undefined) call.client.port.holdReplies(settling);
   if (problem !== null) return call.reply.error(problem);
-  if (pairs.some(([name]) => lowerCase(name) === "notify-keyspace-events")) {
-    call.services.cluster?.events.shareSetting(call.client);
-  }
-  call.reply.ok();
+  replyWhenShared(call, { options: pairs.map(([name]) => name) });
 }
 
 function configResetstatHandler(call: Call): void {
@@ -156,9 +158,12 @@ function configResetstatHandler(call: Call): void {
 }
 
 function configRewriteHandler(call: Call): void {
-  const problem = call.services.config.rewrite();
-  if (problem === null) call.reply.ok();
-  else call.reply.error(problem);
+  const { cluster, config } = call.services;
+  const problem = config.rewrite();
+  if (problem !== null) return call.reply.error(problem);
+  cluster?.settings.noteSaved("options");
+  if (config.values.aclfile === "") cluster?.settings.noteSaved("users");
+  call.reply.ok();
 }
 
 function configHelpHandler(call: Call): void {

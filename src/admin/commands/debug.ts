@@ -29,6 +29,7 @@ export const debug: CommandSpec = {
   flags: ["admin", "noscript", "loading", "stale"],
   docFlags: ["syscmd"],
   traits: {
+    scope: "node",
     enabledBy: "enable-debug-command",
     inspectsKeys: true,
     awaitsTransfers: true,

@@ -110,6 +110,7 @@ export const hotkeys: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [
     hotkeysGet,
     hotkeysHelp,

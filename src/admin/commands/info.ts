@@ -40,6 +40,7 @@ export const info: CommandSpec = {
   ],
   history: [["7.0.0", "Added support for taking multiple section arguments."]],
   arguments: [string("section", { optional: true, multiple: true })],
+  traits: { scope: "node" },
   handler: infoHandler,
 };
 

@@ -127,6 +127,7 @@ export const latency: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [
     latencyDoctor,
     latencyGraph,

@@ -111,7 +111,7 @@ export const memory: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  traits: { inspectsKeys: true },
+  traits: { scope: "node", inspectsKeys: true },
   subcommands: [
     memoryDoctor,
     memoryHelp,

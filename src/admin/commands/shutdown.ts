@@ -45,7 +45,7 @@ export const shutdown: CommandSpec = {
     token("failover", "FAILOVER", { since: "9.0.0", optional: true }),
     token("abort", "ABORT", { since: "7.0.0", optional: true }),
   ],
-  traits: { awaitsTransfers: true },
+  traits: { scope: "node", awaitsTransfers: true },
   handler: shutdownHandler,
 };
 

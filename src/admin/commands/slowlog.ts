@@ -71,6 +71,7 @@ export const slowlog: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [slowlogGet, slowlogHelp, slowlogLen, slowlogReset],
 };
 

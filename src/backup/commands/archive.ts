@@ -235,6 +235,7 @@ export const archive: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [
     subcommand(
       "begin",

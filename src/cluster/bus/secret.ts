@@ -21,7 +21,7 @@ export function keptSecret(
   random: Random,
 ): Uint8Array {
   const path = `${folder}/${FILE_NAME}`;
-  const known = read(files, path);
+  const known = readSecret(files, folder);
   if (known !== undefined) return known;
   // Whole under another name first: others may look at any moment, or make one, too.
   const temporary = `${path}.${randomId(random)}`;
@@ -43,9 +43,13 @@ export function keptSecret(
   return files.readFile(path);
 }
 
-function read(files: Files, path: string): Uint8Array | undefined {
+/** The same, if there is one. */
+export function readSecret(
+  files: Files,
+  folder: string,
+): Uint8Array | undefined {
   try {
-    return files.readFile(path);
+    return files.readFile(`${folder}/${FILE_NAME}`);
   } catch (error) {
     if (error instanceof FileError && error.code === "ENOENT") return undefined;
     throw error;

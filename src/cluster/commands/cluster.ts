@@ -48,6 +48,8 @@ import {
   clusterSlaves,
   clusterSlots,
 } from "./views.ts";
+import { clusterHotprefixes } from "./hot_prefixes.ts";
+import { clusterScanstep } from "./scan_step.ts";
 
 /** `CLUSTER` */
 export const cluster: CommandSpec = {
@@ -58,7 +60,7 @@ export const cluster: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  traits: { inStream: { role: "slots" } },
+  traits: { scope: "node", inStream: { role: "slots" } },
   subcommands: [
     clusterAddslots,
     clusterAddslotsrange,
@@ -75,6 +77,7 @@ export const cluster: CommandSpec = {
     clusterGetkeysinslot,
     clusterGetslotmigrations,
     clusterHelp,
+    clusterHotprefixes,
     clusterInfo,
     clusterKeyslot,
     clusterLinks,
@@ -90,6 +93,7 @@ export const cluster: CommandSpec = {
     clusterReplicate,
     clusterReset,
     clusterSaveconfig,
+    clusterScanstep,
     clusterSetConfigEpoch,
     clusterSetslot,
     clusterShards,

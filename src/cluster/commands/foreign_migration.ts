@@ -57,7 +57,7 @@ export const trimslots: CommandSpec = {
       block("slots", [integer("startslot"), integer("endslot")], MULTIPLE),
     ], { token: "RANGES" }),
   ],
-  traits: { removes: "foreign keys" },
+  traits: { scope: "node", removes: "foreign keys" },
   handler(call) {
     if (!call.isReplay) return trimForClient(call);
     const slots = readSlots(call);

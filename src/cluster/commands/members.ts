@@ -38,6 +38,7 @@ export const clusterMeet: CommandSpec = {
     integer("port"),
     integer("cluster-bus-port", { since: "4.0.0", optional: true }),
   ],
+  traits: { scope: "cluster" },
   handler: inCluster(meetHandler),
 };
 
@@ -52,6 +53,7 @@ export const clusterForget: ChangeSpec = {
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [string("node-id")],
   clusterRequest: (call) => ({ kind: "forget", node: call.argPrinted(2) }),
+  traits: { scope: "cluster" },
   handler: changeHandler,
 };
 
@@ -96,6 +98,7 @@ export const clusterReplicate: ChangeSpec = {
     ]),
   ],
   clusterRequest: readReplicate,
+  traits: { scope: "cluster" },
   handler: changeHandler,
 };
 
@@ -115,6 +118,7 @@ export const clusterFailover: CommandSpec = {
       OPTIONAL,
     ),
   ],
+  traits: { scope: "cluster" },
   handler: inCluster(failoverHandler),
 };
 

@@ -69,7 +69,7 @@ export const clusterMigrateslots: CommandSpec = {
       string("node-id"),
     ], MULTIPLE),
   ],
-  traits: { databases: allDatabases },
+  traits: { scope: "cluster", databases: allDatabases },
   handler: inCluster(migrateslotsHandler),
 };
 

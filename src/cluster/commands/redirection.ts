@@ -28,6 +28,7 @@ export const asking: CommandSpec = {
   arity: 1,
   flags: ["fast"],
   acl: ["connection"],
+  traits: { scope: "node" },
   handler: inCluster(({ canBlock, client, reply }) => {
     // Within EXEC it is for the scripts behind it.
     client.asking = canBlock ? "next" : "now";
@@ -46,6 +47,7 @@ export const readonly: CommandSpec = {
   arity: 1,
   flags: ["loading", "stale", "fast"],
   acl: ["connection"],
+  traits: { scope: "node" },
   handler: readsFromReplicas(true),
 };
 
@@ -60,5 +62,6 @@ export const readwrite: CommandSpec = {
   arity: 1,
   flags: ["loading", "stale", "fast"],
   acl: ["connection"],
+  traits: { scope: "node" },
   handler: readsFromReplicas(false),
 };

@@ -42,7 +42,7 @@ export const clusterscan: CommandSpec = {
     string("type", { token: "TYPE", optional: true }),
     integer("slot", { token: "SLOT", optional: true }),
   ],
-  traits: { forwarding: { kind: "channel" } },
+  traits: { scope: "cluster", forwarding: { kind: "channel" } },
   handler: inCluster(clusterscanHandler),
 };
 
@@ -112,35 +112,50 @@ function clusterscanHandler(call: Call, cluster: ClusterNode): void {
 /** Goes through slots of this node, one after another, until enough keys have been looked at. */
 function scan(
   call: Call,
-  { view, keys }: ClusterNode,
+  node: ClusterNode,
   cursor: Cursor,
   count: number,
   filter: ReturnType<typeof filterOf>,
   only: number | undefined,
 ): void {
-  const { core, db, x } = call;
+  const { view } = node;
   const found: Uint8Array[] = [];
   let { slot, place } = cursor;
   let left = count;
   while (left > 0 && view.ownerOf(slot) === view.myShard) {
-    const keysThere = keys.count(db, slot);
-    if (keysThere > 0) {
-      const step = stepThrough(call, place, left, { ...filter, slot });
-      for (let i = 0; i < step.kept; i++) {
-        const entry = x.emittedAt(i);
-        found.push(core.bytes(x.entryKey(entry), x.entryKeyLength(entry)));
-      }
-      for (const name of step.names) found.push(name);
-      left -= Math.min(step.looked, keysThere);
-      place = step.next;
-      if (place !== 0) break;
-    }
+    const step = scanSlot(call, node, slot, place, left, filter, found);
+    left -= step.looked;
+    place = step.next;
+    if (place !== 0) break;
     if (only !== undefined || ++slot === SLOT_COUNT) {
       return replyFound(call, undefined, found);
     }
-    place = 0;
   }
   replyFound(call, { slot, place }, found);
+}
+
+const EMPTY = { looked: 0, next: 0 };
+
+/** Adds keys of one slot from a place on to `found`. The next place is 0 at the slot's end. */
+export function scanSlot(
+  call: Call,
+  { keys }: ClusterNode,
+  slot: number,
+  place: number,
+  count: number,
+  filter: ReturnType<typeof filterOf>,
+  found: Uint8Array[],
+): { readonly looked: number; readonly next: number } {
+  const { core, db, x } = call;
+  const keysThere = keys.count(db, slot);
+  if (keysThere === 0) return EMPTY;
+  const step = stepThrough(call, place, count, { ...filter, slot });
+  for (let i = 0; i < step.kept; i++) {
+    const entry = x.emittedAt(i);
+    found.push(core.bytes(x.entryKey(entry), x.entryKeyLength(entry)));
+  }
+  for (const name of step.names) found.push(name);
+  return { looked: Math.min(step.looked, keysThere), next: step.next };
 }
 
 function replyFound(

@@ -31,6 +31,7 @@ export const clusterAddslots: ChangeSpec = {
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [integer("slot", MULTIPLE)],
   clusterRequest: (call) => readSlots(call, "add slots"),
+  traits: { scope: "cluster" },
   handler: changeHandler,
 };
 
@@ -48,6 +49,7 @@ export const clusterAddslotsrange: ChangeSpec = {
     block("range", [integer("start-slot"), integer("end-slot")], MULTIPLE),
   ],
   clusterRequest: (call) => readRanges(call, "add slots"),
+  traits: { scope: "cluster" },
   handler: changeHandler,
 };
 
@@ -62,6 +64,7 @@ export const clusterDelslots: ChangeSpec = {
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [integer("slot", MULTIPLE)],
   clusterRequest: (call) => readSlots(call, "delete slots"),
+  traits: { scope: "cluster" },
   handler: changeHandler,
 };
 
@@ -79,6 +82,7 @@ export const clusterDelslotsrange: ChangeSpec = {
     block("range", [integer("start-slot"), integer("end-slot")], MULTIPLE),
   ],
   clusterRequest: (call) => readRanges(call, "delete slots"),
+  traits: { scope: "cluster" },
   handler: changeHandler,
 };
 
@@ -116,6 +120,7 @@ export const clusterSetslot: ChangeSpec = {
   ],
   clusterRequest: readSetslot,
   // Valkey replicates the command; it is about Valkey's cluster, and changes no keys.
+  traits: { scope: "cluster" },
   handler: (call) => call.isReplay ? call.reply.ok() : setslotHandler(call),
 };
 

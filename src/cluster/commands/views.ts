@@ -24,6 +24,7 @@ export const clusterSlots: CommandSpec = {
     "7.0.0",
     "Added additional networking metadata field.",
   ]],
+  traits: { scope: "cluster" },
   handler: readyHandler("slots"),
 };
 
@@ -37,6 +38,7 @@ export const clusterShards: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   tips: ["nondeterministic_output"],
+  traits: { scope: "cluster" },
   handler: readyHandler("shards"),
 };
 
@@ -50,6 +52,7 @@ export const clusterNodes: CommandSpec = {
   arity: 2,
   flags: ["stale"],
   tips: ["nondeterministic_output"],
+  traits: { scope: "cluster" },
   handler: readyHandler("nodes"),
 };
 
@@ -63,6 +66,7 @@ export const clusterInfo: CommandSpec = {
   arity: 2,
   flags: ["stale"],
   tips: ["nondeterministic_output"],
+  traits: { scope: "cluster" },
   handler: readyHandler("info"),
 };
 
@@ -89,6 +93,7 @@ export const clusterMembers: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   tips: ["nondeterministic_output"],
+  traits: { scope: "cluster" },
   handler: readyHandler("members"),
 };
 
@@ -207,6 +212,8 @@ const HELP = [
   "    Return the number of keys in <slot>.",
   "GETKEYSINSLOT <slot> <count>",
   "    Return key names stored by current node in a slot.",
+  "HOTPREFIXES [<count>]",
+  "    Return the key prefixes that cause most cross-shard transactions.",
   "INFO",
   "    Return information about the cluster.",
   "KEYSLOT <key>",

@@ -1,15 +1,27 @@
 /** The channels, patterns and prefixes for which a node needs the events of others. */
 
-/** The name spaces of interests. Prefixes are those of `CLIENT TRACKING BCAST`. */
+/**
+ * The name spaces of interests. Prefixes are those of `CLIENT TRACKING BCAST`. The last two ask
+ * for nothing, since `PUBLISH` reaches every node anyway; they let the others count subscribers.
+ */
 export const INTEREST_KINDS = [
   "channels",
   "patterns",
   "shardChannels",
   "prefixes",
+  "countedChannels",
+  "countedPatterns",
 ] as const;
 
 /** One of {@linkcode INTEREST_KINDS}. */
 export type InterestKind = typeof INTEREST_KINDS[number];
+
+/** The interests that count the subscribers of each kind. */
+export const COUNTED = {
+  channels: "countedChannels",
+  patterns: "countedPatterns",
+  shardChannels: "shardChannels",
+} as const;
 
 /** The channels of all keyspace notifications begin with one of these. */
 const NOTIFICATION_PREFIXES = ["__key", "__subkey"];
@@ -33,5 +45,7 @@ export function interestMaps<T>(): Record<InterestKind, Map<string, T>> {
     patterns: new Map(),
     shardChannels: new Map(),
     prefixes: new Map(),
+    countedChannels: new Map(),
+    countedPatterns: new Map(),
   };
 }

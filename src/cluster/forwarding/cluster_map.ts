@@ -60,9 +60,10 @@ export class ClusterMap implements Division, NodeMap, Places {
     this.#gone = gone;
     this.#inSync = inSync;
     this.own = shards.findIndex(({ leader }) => leader === self);
-    this.#places = shards.flatMap(({ id }, index) => {
+    this.#places = shards.flatMap(({ id, leader = "" }, index) => {
       const slot = owners.indexOf(index);
-      return slot < 0 ? [] : [{ id, slot }];
+      const distance = leader === self ? 0 : gone.has(leader) ? 2 : 1;
+      return slot < 0 ? [] : [{ id, slot, distance }];
     });
     this.shardCount = this.#places.length;
     let slotCount = 0;
@@ -117,6 +118,14 @@ export class ClusterMap implements Division, NodeMap, Places {
 
   shards(): readonly ShardPlace[] {
     return this.#places;
+  }
+
+  scannerOf(slot: number, isTarget: boolean): number | string | undefined {
+    if (this.ownerOf(slot) === NOBODY) return undefined;
+    const target = isTarget ? this.targetOf(slot) : NOBODY;
+    if (target === NOBODY) return slot;
+    const { id, leader } = this.#shards[target];
+    return this.#places.find((place) => place.id === id)?.slot ?? leader;
   }
 
   replicas(): readonly string[] {

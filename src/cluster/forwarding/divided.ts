@@ -14,16 +14,26 @@ import {
 import { type Group, type Plan, UNSERVED } from "./plan.ts";
 import { isError, ReplyError } from "../../base/resp/replies.ts";
 import { cursorOf, marksOf, placeOf, type ScanPlace } from "./scan_cursor.ts";
+import { listKeys, scanSlots, type SlotPlaces } from "./slot_scan.ts";
 
 /** A shard that has slots, and so may have data. */
 export interface ShardPlace {
   readonly id: string;
   /** One of its slots. */
   readonly slot: number;
+  /** 0 if this node leads it, and 2 if its leader has gone. */
+  readonly distance?: number;
+}
+
+/** The cluster's catalog, for the commands that change functions and scripts. */
+export interface CodeCatalog {
+  readonly isOn: boolean;
+  /** Records a command that has succeeded in one shard; false if the others must still run it. */
+  record(command: readonly Uint8Array[], reply: Uint8Array): Promise<boolean>;
 }
 
 /** The cluster as it is known at the moment. */
-export interface Places {
+export interface Places extends Partial<SlotPlaces> {
   shards(): readonly ShardPlace[];
   /** Nodes that lead no shard. */
   replicas(): readonly string[];
@@ -50,9 +60,20 @@ export async function runDivided(
   places: Places,
   errands: Pick<Errands, "run">,
   random: Random,
+  catalog?: CodeCatalog,
 ): Promise<Uint8Array> {
   if (places.shards().length === 0) return NO_SHARDS;
+  const { plan } = command;
   try {
+    if (plan.kind === "everywhere" && plan.changesCode && catalog?.isOn) {
+      return await changeCode(
+        command.command,
+        plan.at,
+        places,
+        errands,
+        catalog,
+      );
+    }
     return await run(command, places, errands, random);
   } catch (error) {
     // Such as from a node of another version.
@@ -82,15 +103,15 @@ async function run(
         : join(replies, plan.joining);
     }
     case "everywhere":
-      if (plan.at === "nodes") {
-        // They are told, but not waited for: one may be down.
-        for (const node of places.replicas()) {
-          errands.run(node, command).catch(() => {});
-        }
+      if (plan.joining === "elements" && hasSlots(places)) {
+        return await listKeys(command, places, errands);
       }
+      if (plan.at === "nodes") tellReplicas(places, errands, command);
       return join(await runInAll(places, errands, command), plan.joining);
     case "scan":
-      return await scan(command, places, errands);
+      return hasSlots(places)
+        ? await scanSlots(command, places, errands)
+        : await scan(command, places, errands);
     case "random":
       return await randomKey(command, places, errands, random);
   }
@@ -121,6 +142,40 @@ async function runPart(
     : join(replies, joining);
 }
 
+function hasSlots(places: Places): places is Places & SlotPlaces {
+  return places.isCurrent === true;
+}
+
+/** They are not waited for: one may be down. */
+function tellReplicas(
+  places: Places,
+  errands: Pick<Errands, "run">,
+  command: readonly Uint8Array[],
+): void {
+  for (const node of places.replicas()) {
+    errands.run(node, command).catch(() => {});
+  }
+}
+
+/** The nearest shard checks and runs the command, and the catalog takes it to the others. */
+async function changeCode(
+  command: readonly Uint8Array[],
+  at: "shards" | "nodes",
+  places: Places,
+  errands: Pick<Errands, "run">,
+  catalog: CodeCatalog,
+): Promise<Uint8Array> {
+  const [first, ...others] = places.shards()
+    .toSorted(({ distance: a = 1 }, { distance: b = 1 }) => a - b);
+  const reply = await errands.run(first.slot, command);
+  if (isError(reply) || await catalog.record(command, reply)) return reply;
+  if (at === "nodes") tellReplicas(places, errands, command);
+  const replies = await Promise.all(
+    others.map(({ slot }) => errands.run(slot, command)),
+  );
+  return join([reply, ...replies], "first");
+}
+
 function runInAll(
   places: Places,
   errands: Pick<Errands, "run">,
@@ -131,7 +186,7 @@ function runInAll(
   );
 }
 
-/** One step of a scan, in the shard that the cursor names. */
+/** One step of a scan, in the shard that the cursor names, while some node cannot scan by slot. */
 async function scan(
   [name, cursor, ...options]: readonly Uint8Array[],
   places: Places,

@@ -1,6 +1,6 @@
 /**
- * Cursors of a SCAN through all shards: one after another, in the order of their
- * marks. A mark is made of the shard's id, so it stays the same whatever becomes of
+ * Cursors of a SCAN while some node cannot scan by slot (slot_cursor.ts): one shard after
+ * another, in the order of their marks. A mark is made of the shard's id, so it stays the same whatever becomes of
  * the others.
  *
  *     cursor = cursor within the shard · 2^16 + the shard's mark

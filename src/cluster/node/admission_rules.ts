@@ -6,6 +6,62 @@ import {
 } from "../../server/execution/admission_rule.ts";
 import type { ClusterNode } from "./cluster_node.ts";
 import { DOWN } from "./routing.ts";
+import { WaitQueue } from "../../framework/wait.ts";
+import { DEFAULT_USER } from "../../acl/mod.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+
+const BEHIND = "CLUSTERDOWN This node has not read the cluster's users yet";
+
+/** Rules about the cluster's catalog (decision 0091). */
+export function catalogRules(
+  { server, catalog, routing, settings, shard }: ClusterNode,
+): AdmissionRule[] {
+  const { access, core } = server;
+  const callers = new WaitQueue("work");
+  catalog.onReady = () => {
+    if (!catalog.isBehind || !shard.isLeading) callers.resumeAll();
+  };
+  return [
+    {
+      // A script that sets the password on each node in turn finds it set on all but the first.
+      name: "login by the password that is being set",
+      phase: "arrival",
+      concerns: ({ traits }) => traits.keeps?.what === "settings",
+      client: (client) => {
+        const args = new FrameArguments(core, 0);
+        const isRepeated = access.mustLogIn(client) && args.length === 4 &&
+          args.equals(1, "set") && args.equals(2, "requirepass") &&
+          settings.covers(client);
+        if (isRepeated) access.logIn(client, DEFAULT_USER, args.text(3));
+        return undefined;
+      },
+    },
+    {
+      // Without the store, its own shard serves nothing, so only forwarding could reveal data.
+      name: "catalog that has not been read",
+      phase: "routing",
+      concerns: ({ traits, firstKey, spec }) =>
+        firstKey > 0 || spec.keys !== undefined ||
+        traits.scope === "cluster" && spec.group !== "cluster",
+      client: (client) =>
+        !catalog.isCaughtUp && routing.view.nodes.size > 1 &&
+          routing.seesOneServer(client)
+          ? BEHIND
+          : undefined,
+    },
+    {
+      name: "functions that a new leader has not loaded",
+      phase: "throttle",
+      concerns: ({ traits }) => traits.script === "function",
+      client: () => {
+        const isBehind = catalog.isBehind && shard.isLeading &&
+          server.pause.mode === undefined;
+        if (isBehind) catalog.resume();
+        return isBehind ? callers : undefined;
+      },
+    },
+  ];
+}
 
 /** Rules about the node that serves a command's keys. */
 export function routingRules(

@@ -49,6 +49,11 @@ import type { SlotRange } from "../../base/slot_ranges.ts";
 import type { Sharding } from "../../framework/services.ts";
 import { CLUSTER_OPTIONS } from "../options.ts";
 import { REPLICATION_OPTIONS } from "../../replication/options.ts";
+import { Catalog } from "../catalog/node/catalog.ts";
+import { SharedCode } from "../catalog/node/shared_code.ts";
+import { SharedSettings } from "../catalog/node/shared_settings.ts";
+import { SharedPort } from "./shared_port.ts";
+import { NodeLogin } from "../bus/node/node_login.ts";
 
 /** Options that a view follows from, what this node publishes of itself, or its shard. */
 const FOLLOWED_OPTIONS = [
@@ -70,14 +75,6 @@ const FOLLOWED_OPTIONS = [
 const ALONE =
   "ERR This cluster command is not allowed in a transaction or script";
 
-/** Definitions that a higher subsystem keeps in the cluster store, such as search indexes. */
-export interface SharedCatalog {
-  /** The cluster store has changed. */
-  follow(): void;
-  /** A client has flushed database 0 in all shards. Resolves when the catalog is empty too. */
-  clear(): Promise<void>;
-}
-
 /** Creates the components of a node, each from those before it, and passes them each new view. */
 export class ClusterNode implements LocalNode, Sharding {
   readonly server: Server;
@@ -95,8 +92,11 @@ export class ClusterNode implements LocalNode, Sharding {
   readonly moves: NodeMoves;
   readonly strayKeys: StrayKeys;
   readonly queries: ShardQueries = new ShardQueries(this);
-  /** Search sets it when it opens. */
-  catalog: SharedCatalog | undefined = undefined;
+  readonly catalog: Catalog;
+  readonly settings: SharedSettings;
+  readonly sharedPort: SharedPort;
+  readonly #code: SharedCode;
+  readonly #login: NodeLogin;
   readonly #documents: DeltaStore;
   readonly #compactor: StoreCompactor;
   readonly #offsets: CopyOffsets;
@@ -132,6 +132,7 @@ export class ClusterNode implements LocalNode, Sharding {
         this.#offsets.forget(node);
         this.#replies = this.#newReplies(this.view);
         if (!this.links.isLinked(node)) this.shard.doubt(node);
+        else this.catalog.askForEntries(node);
       },
       onBusy: (busy) => {
         this.health.noteBusy();
@@ -159,12 +160,30 @@ export class ClusterNode implements LocalNode, Sharding {
       () => this.moves.noteDrained(),
     );
     routing.guard = transactions.guard;
+    const mayWrite = (): boolean =>
+      this.shard.isLeading && server.pause.mode === undefined &&
+      !server.state.isLoading && !server.state.isEnding;
+    const catalog = this.catalog = new Catalog(server, keeper, links, mayWrite);
+    this.settings = new SharedSettings(server, {
+      catalog,
+      seesOneServer: (client) => routing.seesOneServer(client),
+      shareEventClasses: (client) => this.events.shareSetting(client),
+    });
+    this.#code = new SharedCode(server, {
+      catalog,
+      links,
+      mayWrite,
+      isStoreWritable: () => health.storeState === "available",
+    });
+    this.#login = new NodeLogin(server, secrets);
+    this.sharedPort = new SharedPort(server);
     this.forwarding = new Forwarding(
       server,
       routing,
       links,
       transactions,
-      () => this.catalog?.clear(),
+      () => catalog.document?.clear(),
+      this.#code,
     );
     this.events = new ClusterEvents(server, links, view);
     receiveStandIns(
@@ -184,6 +203,7 @@ export class ClusterNode implements LocalNode, Sharding {
       {
         onLead: () => {
           transactions.lead(this.shard.leadingEpoch);
+          catalog.noteLead();
           this.journal.follow();
           this.moves.noteLead();
         },
@@ -220,6 +240,7 @@ export class ClusterNode implements LocalNode, Sharding {
       this.keeper.update();
       return null;
     });
+    this.catalog.start();
     this.#reach(this.view);
     this.#compactor.start();
     return this.keeper.start();
@@ -235,6 +256,27 @@ export class ClusterNode implements LocalNode, Sharding {
     this.#hasData = true;
     this.shard.start();
     this.strayKeys.adopt();
+    this.#updateSharedPort();
+  }
+
+  cron(): void {
+    this.catalog.resume();
+    this.#code.cron();
+    this.#updateSharedPort();
+  }
+
+  /** A node that has not joined, or has left, has no slots in its view. */
+  #updateSharedPort(): void {
+    this.sharedPort.update(
+      this.#hasData && this.catalog.isCaughtUp && !this.server.state.isEnding &&
+        this.view.shards.some(({ slotCount }) => slotCount > 0),
+    );
+  }
+
+  get login(): Sharding["login"] {
+    return this.catalog.isOn && this.catalog.entriesOf("users").length > 0
+      ? this.#login.credentials
+      : undefined;
   }
 
   /** SHUTDOWN SAFE: false while slots would be left without a master, unless forced. */
@@ -249,6 +291,7 @@ export class ClusterNode implements LocalNode, Sharding {
   }
 
   async close(): Promise<void> {
+    this.catalog.close();
     this.transactions.close();
     this.journal.close();
     this.moves.close();
@@ -261,7 +304,7 @@ export class ClusterNode implements LocalNode, Sharding {
     await Promise.all([this.keeper.close(), this.#documents.close()]);
     this.forwarding.close();
     this.events.close();
-    await this.neighbours.close();
+    await Promise.all([this.neighbours.close(), this.sharedPort.close()]);
     this.keeper.identity.close();
   }
 
@@ -296,7 +339,9 @@ export class ClusterNode implements LocalNode, Sharding {
     this.moves.follow(view);
     this.#reach(view);
     this.transactions.follow(before);
-    this.catalog?.follow();
+    this.catalog.follow();
+    this.#code.follow(view, before);
+    this.#updateSharedPort();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);
     this.strayKeys.follow(view, before);

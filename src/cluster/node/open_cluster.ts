@@ -12,7 +12,7 @@ import { clusterSecrets } from "../bus/node/cluster_secret.ts";
 import { ClusterNode } from "./cluster_node.ts";
 import { Identity, IdentityError } from "./identity.ts";
 import { ProcessLocks } from "./process_locks.ts";
-import { routingRules, waitingRules } from "./admission_rules.ts";
+import { catalogRules, routingRules, waitingRules } from "./admission_rules.ts";
 import type { Platform } from "../../base/platform.ts";
 import type { StartHeartbeatThread } from "../bus/node/heartbeat_thread.ts";
 import type { Server } from "../../server/server.ts";
@@ -56,11 +56,19 @@ export async function joinCluster(
   node.neighbours.heartbeats.open(startHeartbeatThread);
   server.cluster = server.get(Cluster).node = node;
   server.get(LabelIndexes).shards = node.queries;
-  admission.add(...routingRules(node), ...waitingRules(node));
+  admission.add(
+    ...catalogRules(node),
+    ...routingRules(node),
+    ...waitingRules(node),
+  );
   executor.accounting.meters.push(node.usage);
   clients.onClose((client) => node.forwarding.remove(client));
   events.on("portsChanged", () => node.keeper.update());
   events.on("statisticsReset", () => node.usage.forget(() => false));
+  events.on(
+    "statisticsReset",
+    () => node.transactions.clients.prefixes.clear(),
+  );
   events.on("replicaKilled", () => node.shard.noteKilledReplica());
   lifecycle.beforeExit((isForced, isSafe) =>
     !isSafe || node.allowsSafeShutdown(isForced)

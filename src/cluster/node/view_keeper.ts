@@ -48,6 +48,8 @@ export class ViewKeeper {
   readonly identity: Identity;
   readonly mirror: StoreMirror;
   readonly membership: Membership;
+  /** Hears of all keys that change in the store, before any view does. */
+  onKeys: (keys: readonly string[]) => void = () => {};
   readonly #server: Server;
   /** The cluster bus keeps its port when the one for clients changes. */
   readonly #busPort: number;
@@ -170,6 +172,7 @@ export class ViewKeeper {
   }
 
   #onChange(keys: readonly string[], isOthers: boolean): void {
+    this.onKeys(keys);
     if (this.#newerFormats.note(this.mirror, keys)) return this.#take();
     const { cluster, node } = this.identity.ids;
     const { document: { shards }, myShard, shardsByNode } = this.#view;

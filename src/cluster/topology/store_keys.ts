@@ -10,6 +10,8 @@ export const leftOversKey = (shard: string) => `left-overs/${shard}`;
 export const importsPrefix = (shard: string) => `imports/${shard}/`;
 /** The definitions of a cluster's search indexes (src/search/node/cluster_catalog.ts). */
 export const searchKey = (cluster: string) => `search/${cluster}`;
+/** The entries of a cluster's catalog (src/cluster/catalog/entries.ts). */
+export const catalogPrefix = (cluster: string) => `catalog/${cluster}/`;
 /** Facts that a node publishes of itself. */
 export const nodeKey = (node: string) => `${NODE_PREFIX}${node}`;
 /** Present as long as the node keeps a lease alive; holds the formats that it reads. */

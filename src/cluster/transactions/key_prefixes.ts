@@ -1,5 +1,8 @@
 /** The key prefixes that cause most cross-shard transactions, by the Space-Saving algorithm. */
 
+/** Asks a node for its counts. */
+export const PREFIXES_QUESTION = "key-prefixes";
+
 const COUNTERS = 128;
 const PREFIX_BYTES_MAX = 64;
 const COLON = 0x3a;

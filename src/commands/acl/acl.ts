@@ -35,6 +35,7 @@ export const acl: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: ["sentinel"],
+  traits: { scope: "node" },
   subcommands: [
     aclCat,
     aclDeluser,

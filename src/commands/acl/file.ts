@@ -2,6 +2,7 @@
 
 import type { Call } from "../../framework/call.ts";
 import type { CommandSpec } from "../../framework/spec.ts";
+import { replyWhenShared } from "../../framework/shared_settings.ts";
 
 const NO_FILE =
   "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users in the Redis configuration.";
@@ -15,6 +16,7 @@ export const aclLoad: CommandSpec = {
   complexity: "O(N). Where N is the number of configured users.",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
+  traits: { scope: "cluster" },
   handler: aclLoadHandler,
 };
 
@@ -40,15 +42,24 @@ function hasFile(call: Call): boolean {
 
 function aclLoadHandler(call: Call): void {
   if (!hasFile(call)) return;
-  const problem = call.services.access.loadFile(call.client);
-  if (problem === undefined) call.reply.ok();
-  else call.reply.error(`ERR ${problem}`);
+  const { access } = call.services;
+  const before = access.users.lines();
+  const problem = access.loadFile(call.client);
+  if (problem !== undefined) return call.reply.error(`ERR ${problem}`);
+  // A line that only one side has is that of a user who has changed.
+  const changed = new Set(before).symmetricDifference(
+    new Set(access.users.lines()),
+  );
+  const users = [...changed].map((line) => line.split(" ")[1]);
+  replyWhenShared(call, { users });
 }
 
 function aclSaveHandler(call: Call): void {
   if (!hasFile(call)) return;
-  if (call.services.access.saveFile()) call.reply.ok();
-  else {
+  if (call.services.access.saveFile()) {
+    call.services.cluster?.settings.noteSaved("users");
+    call.reply.ok();
+  } else {
     call.reply.error(
       "ERR There was an error trying to save the ACLs. Please check the server logs for more information",
     );

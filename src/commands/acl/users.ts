@@ -14,6 +14,7 @@ import type { Reply } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import { type CommandSpec, MULTIPLE, string } from "../../framework/spec.ts";
 import { secretsFrom } from "../../framework/secrets.ts";
+import { replyWhenShared } from "../../framework/shared_settings.ts";
 
 /** `ACL DELUSER` */
 export const aclDeluser: CommandSpec = {
@@ -26,7 +27,7 @@ export const aclDeluser: CommandSpec = {
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
   arguments: [string("username", MULTIPLE)],
-  traits: { secrets: secretsFrom(2) },
+  traits: { scope: "cluster", secrets: secretsFrom(2) },
   handler: aclDeluserHandler,
 };
 
@@ -82,7 +83,11 @@ export const aclSetuser: CommandSpec = {
     string("username"),
     string("rule", { optional: true, multiple: true }),
   ],
-  traits: { keeps: { what: "settings", from: 2 }, secrets: secretsFrom(2) },
+  traits: {
+    scope: "cluster",
+    keeps: { what: "settings", from: 2 },
+    secrets: secretsFrom(2),
+  },
   handler: aclSetuserHandler,
 };
 
@@ -119,7 +124,7 @@ function aclSetuserHandler(call: Call): void {
   const rules: string[] = [];
   for (let i = 3; i < call.argc; i++) rules.push(call.argText(i));
   const problem = call.services.access.users.set(name, rules);
-  if (problem === undefined) call.reply.ok();
+  if (problem === undefined) replyWhenShared(call, { users: [name], rules });
   else call.reply.error(`ERR ${problem}`);
 }
 
@@ -129,13 +134,15 @@ function aclDeluserHandler(call: Call): void {
     call.reply.error("ERR The 'default' user cannot be removed");
     return;
   }
-  let deleted = 0;
-  for (let i = 2; i < call.argc; i++) {
-    if (call.services.access.deleteUser(call.argText(i), call.client)) {
-      deleted++;
-    }
-  }
-  call.reply.integer(deleted);
+  const { access } = call.services;
+  const users: string[] = [];
+  for (let i = 2; i < call.argc; i++) users.push(call.argText(i));
+  const deleted = users.filter((name) => access.deleteUser(name, call.client));
+  replyWhenShared(
+    call,
+    { users },
+    ({ reply }) => reply.integer(deleted.length),
+  );
 }
 
 function aclGetuserHandler(call: Call): void {

@@ -41,7 +41,7 @@ export const auth: CommandSpec = {
     string("username", { since: "6.0.0", optional: true }),
     string("password"),
   ],
-  traits: { secrets: secretsFrom(1) },
+  traits: { scope: "node", secrets: secretsFrom(1) },
   handler: authHandler,
 };
 
@@ -78,6 +78,7 @@ export const hello: CommandSpec = {
     ], OPTIONAL),
   ],
   traits: {
+    scope: "node",
     keeps: { what: "names", from: 1 },
     secrets: secretOptions(2, { auth: 2 }),
   },
@@ -94,7 +95,7 @@ export const reset: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "no_auth", "allow_busy"],
   acl: ["connection"],
-  traits: { isNeverQueued: true, isForSubscribers: true },
+  traits: { scope: "node", isNeverQueued: true, isForSubscribers: true },
   handler: resetHandler,
 };
 
@@ -111,7 +112,7 @@ export const quit: CommandSpec = {
   replacedBy: "just closing the connection",
   deprecatedSince: "7.2.0",
   docFlags: ["deprecated"],
-  traits: { isNeverQueued: true, isForSubscribers: true },
+  traits: { scope: "node", isNeverQueued: true, isForSubscribers: true },
   handler: quitHandler,
 };
 

@@ -37,7 +37,7 @@ export const client: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: ["sentinel"],
-  traits: { keepsCaching: true },
+  traits: { scope: "node", keepsCaching: true },
   subcommands: [
     clientCaching,
     clientCapa,

@@ -27,6 +27,7 @@ export const ping: CommandSpec = {
   tips: ["request_policy:all_shards", "response_policy:all_succeeded"],
   arguments: [string("message", OPTIONAL)],
   traits: {
+    scope: "node",
     isForSubscribers: true,
     reportsDiskErrors: true,
     mayFailInStream: true,
@@ -46,7 +47,7 @@ export const echo: CommandSpec = {
   flags: ["loading", "stale", "fast"],
   acl: ["connection"],
   arguments: [string("message")],
-  traits: { runsAnywhere: true },
+  traits: { scope: "node", runsAnywhere: true },
   handler: echoHandler,
 };
 
@@ -62,6 +63,7 @@ export const select: CommandSpec = {
   acl: ["connection"],
   arguments: [integer("index")],
   traits: {
+    scope: "node",
     databases: databasesAt(1),
     selectsDatabase: true,
     runsAnywhere: true,

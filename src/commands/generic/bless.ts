@@ -96,6 +96,7 @@ export const bless: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [blessClear, blessGet, blessHelp, blessScan, blessSet],
 };
 

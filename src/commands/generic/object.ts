@@ -89,7 +89,7 @@ export const object: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  traits: { inspectsKeys: true },
+  traits: { scope: "node", inspectsKeys: true },
   subcommands: [
     objectEncoding,
     objectFreq,

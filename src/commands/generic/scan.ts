@@ -42,7 +42,7 @@ export const scan: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
     string("type", { token: "TYPE", since: "6.0.0", optional: true }),
   ],
-  traits: { forwarding: { kind: "scan" }, usesAllKeys: true },
+  traits: { scope: "cluster", forwarding: { kind: "scan" }, usesAllKeys: true },
   handler: scanHandler,
 };
 
@@ -59,7 +59,11 @@ export const keys: CommandSpec = {
   acl: ["keyspace", "dangerous"],
   tips: ["request_policy:all_shards", "nondeterministic_output_order"],
   arguments: [pattern("pattern")],
-  traits: { forwarding: everywhere("elements"), usesAllKeys: true },
+  traits: {
+    scope: "cluster",
+    forwarding: everywhere("elements"),
+    usesAllKeys: true,
+  },
   handler: keysHandler,
 };
 
@@ -78,7 +82,11 @@ export const randomkey: CommandSpec = {
     "response_policy:special",
     "nondeterministic_output",
   ],
-  traits: { forwarding: { kind: "random" }, usesAllKeys: true },
+  traits: {
+    scope: "cluster",
+    forwarding: { kind: "random" },
+    usesAllKeys: true,
+  },
   handler: randomkeyHandler,
 };
 

@@ -15,6 +15,7 @@ export const publish: CommandSpec = {
   flags: ["pubsub", "loading", "stale", "fast", "may_replicate", "sentinel"],
   arguments: [string("channel"), string("message")],
   traits: {
+    scope: "cluster",
     duration: "per subscriber",
     channels: "first",
     mayFailInStream: true,
@@ -36,6 +37,7 @@ export const spublish: CommandSpec = {
   keys: [keyAt(1, "not_key")],
   arguments: [string("shardchannel"), string("message")],
   traits: {
+    scope: "cluster",
     shardChannels: "publishes",
     duration: "per subscriber",
     channels: "first",
@@ -66,11 +68,11 @@ function send(call: Call, audience: "channel" | "shard"): void {
   if (!pubsub.spread(audience, channel, channelLength, message, length)) {
     call.forceReplication();
   }
-  const remote = audience === "shard" && cluster !== undefined
-    ? cluster.events.remoteSubscribers(
-      call.client,
-      pubsub.nameAt(channel, channelLength),
-    )
-    : 0;
+  const name = (): string => pubsub.nameAt(channel, channelLength);
+  const remote = cluster === undefined
+    ? 0
+    : audience === "channel"
+    ? cluster.events.remoteReceivers(call.client, name)
+    : cluster.events.remoteSubscribers(call.client, "shardChannels", name());
   call.reply.integer(receivers + remote);
 }

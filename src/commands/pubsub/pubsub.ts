@@ -9,6 +9,7 @@ import {
   pattern,
   string,
 } from "../../framework/spec.ts";
+import type { SubscriptionKind } from "../../pubsub/mod.ts";
 
 const FLAGS: readonly CommandFlag[] = ["pubsub", "loading", "stale"];
 const ANY_NUMBER = { optional: true, multiple: true };
@@ -34,6 +35,7 @@ const help: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
+  traits: { scope: "node" },
   handler: (call) => replyHelp(call, HELP),
 };
 
@@ -46,7 +48,7 @@ const numpat: CommandSpec = {
   arity: 2,
   flags: FLAGS,
   traits: { duration: "bounded" },
-  handler: (call) => call.reply.integer(call.services.pubsub.patternCount),
+  handler: numpatHandler,
 };
 
 const numsub: CommandSpec = {
@@ -99,6 +101,7 @@ export const pubsub: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "cluster" },
   subcommands: [channels, help, numpat, numsub, shardchannels, shardnumsub],
 };
 
@@ -140,15 +143,24 @@ function replyNames(call: Call, kind: "channels" | "shardChannels"): void {
   reply.deferredArray(mark, count);
 }
 
-/** The channels of this node; for shard channels, also those that the client sees elsewhere. */
+/** The names that are subscribed to on this node, and those that the client sees elsewhere. */
 function namesOf(
   { client, services: { cluster, pubsub } }: Call,
-  kind: "channels" | "shardChannels",
+  kind: SubscriptionKind,
 ): Iterable<string> {
   const names = pubsub.names(kind);
-  return kind === "channels" || cluster === undefined
+  return cluster === undefined
     ? names
-    : new Set([...names, ...cluster.events.remoteShardChannels(client)]);
+    : new Set([...names, ...cluster.events.remoteNames(client, kind)]);
+}
+
+function numpatHandler(call: Call): void {
+  const { cluster, pubsub } = call.services;
+  call.reply.integer(
+    cluster === undefined
+      ? pubsub.patternCount
+      : [...namesOf(call, "patterns")].length,
+  );
 }
 
 function replyCounts(call: Call, kind: "channels" | "shardChannels"): void {
@@ -157,9 +169,8 @@ function replyCounts(call: Call, kind: "channels" | "shardChannels"): void {
   for (let i = 2; i < call.argc; i++) {
     const name = services.pubsub.nameAt(call.argPtr(i), call.argLength(i));
     reply.bulk(call.argPtr(i), call.argLength(i));
-    const remote = kind === "shardChannels"
-      ? services.cluster?.events.remoteSubscribers(call.client, name) ?? 0
-      : 0;
+    const remote =
+      services.cluster?.events.remoteSubscribers(call.client, kind, name) ?? 0;
     reply.integer(services.pubsub.subscriberCount(kind, name) + remote);
   }
 }

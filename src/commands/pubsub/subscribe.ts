@@ -33,6 +33,7 @@ export const subscribe: CommandSpec = {
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", MULTIPLE)],
   traits: {
+    scope: "cluster",
     isForSubscribers: true,
     keeps: { what: "names", from: 1 },
     duration: "bounded",
@@ -51,7 +52,7 @@ export const unsubscribe: CommandSpec = {
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", ANY_NUMBER)],
-  traits: { isForSubscribers: true, duration: "bounded" },
+  traits: { scope: "cluster", isForSubscribers: true, duration: "bounded" },
   handler: (call) => end(call, "channels"),
 };
 
@@ -67,6 +68,7 @@ export const psubscribe: CommandSpec = {
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", MULTIPLE)],
   traits: {
+    scope: "cluster",
     isForSubscribers: true,
     keeps: { what: "names", from: 1 },
     duration: "bounded",
@@ -86,7 +88,7 @@ export const punsubscribe: CommandSpec = {
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", ANY_NUMBER)],
-  traits: { isForSubscribers: true, duration: "bounded" },
+  traits: { scope: "cluster", isForSubscribers: true, duration: "bounded" },
   handler: (call) => end(call, "patterns"),
 };
 
@@ -102,6 +104,7 @@ export const ssubscribe: CommandSpec = {
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", MULTIPLE)],
   traits: {
+    scope: "cluster",
     shardChannels: "subscribes",
     isForSubscribers: true,
     keeps: { what: "names", from: 1 },
@@ -124,6 +127,7 @@ export const sunsubscribe: CommandSpec = {
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", ANY_NUMBER)],
   traits: {
+    scope: "cluster",
     shardChannels: "unsubscribes",
     isForSubscribers: true,
     duration: "bounded",

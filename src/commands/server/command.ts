@@ -68,6 +68,7 @@ export const command: CommandSpec = {
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],
   tips: ["nondeterministic_output_order"],
+  traits: { scope: "node" },
   subcommands: [
     commandCount,
     commandDocs,

@@ -39,6 +39,7 @@ export const flushall: CommandSpec = {
   history: RENAME_HISTORY,
   arguments: [FLUSH_MODE],
   traits: {
+    scope: "cluster",
     databases: allDatabases,
     forwarding: everywhere("first"),
     usesAllKeys: true,
@@ -62,6 +63,7 @@ export const flushdb: CommandSpec = {
   history: RENAME_HISTORY,
   arguments: [FLUSH_MODE],
   traits: {
+    scope: "cluster",
     forwarding: everywhere("first"),
     usesAllKeys: true,
     removes: "all keys",
@@ -82,6 +84,7 @@ export const swapdb: CommandSpec = {
   acl: ["keyspace", "dangerous"],
   arguments: [integer("index1"), integer("index2")],
   traits: {
+    scope: "cluster",
     inStream: { role: "everything" },
     databases: databasesAt(1, 2),
     forwarding: everywhere("first"),
@@ -100,7 +103,11 @@ export const dbsize: CommandSpec = {
   flags: ["readonly", "fast"],
   acl: ["keyspace"],
   tips: ["request_policy:all_shards", "response_policy:agg_sum"],
-  traits: { forwarding: everywhere("sum"), usesAllKeys: true },
+  traits: {
+    scope: "cluster",
+    forwarding: everywhere("sum"),
+    usesAllKeys: true,
+  },
   handler: dbsizeHandler,
 };
 

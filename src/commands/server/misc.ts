@@ -14,7 +14,7 @@ export const time: CommandSpec = {
   arity: 1,
   flags: ["loading", "stale", "fast"],
   tips: ["nondeterministic_output"],
-  traits: { runsAnywhere: true },
+  traits: { scope: "node", runsAnywhere: true },
   handler: timeHandler,
 };
 
@@ -27,7 +27,7 @@ export const lolwut: CommandSpec = {
   arity: -1,
   flags: ["readonly", "fast"],
   arguments: [integer("version", { token: "VERSION", optional: true })],
-  traits: { runsAnywhere: true },
+  traits: { scope: "node", runsAnywhere: true },
   handler: lolwutHandler,
 };
 

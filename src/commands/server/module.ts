@@ -94,6 +94,7 @@ export const module: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [moduleHelp, moduleList, moduleLoad, moduleLoadex, moduleUnload],
 };
 

@@ -14,7 +14,7 @@ export const multi: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
-  traits: { inStream: { role: "multi" }, isNeverQueued: true },
+  traits: { scope: "node", inStream: { role: "multi" }, isNeverQueued: true },
   handler: multiHandler,
 };
 
@@ -28,7 +28,7 @@ export const exec: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "skip_slowlog"],
   acl: ["transaction"],
-  traits: { isNeverQueued: true, runsQueue: true },
+  traits: { scope: "node", isNeverQueued: true, runsQueue: true },
   handler: execHandler,
 };
 
@@ -42,7 +42,7 @@ export const discard: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
-  traits: { isNeverQueued: true },
+  traits: { scope: "node", isNeverQueued: true },
   handler: discardHandler,
 };
 

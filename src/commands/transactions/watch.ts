@@ -39,7 +39,7 @@ export const unwatch: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
-  traits: { watch: "ends" },
+  traits: { scope: "node", watch: "ends" },
   handler: unwatchHandler,
 };
 

@@ -34,7 +34,7 @@ export interface PubSubControl {
     messageLength: number,
   ): boolean;
   /** Names of the channels that somebody is subscribed to. */
-  names(kind: "channels" | "shardChannels"): Iterable<string>;
+  names(kind: SubscriptionKind): Iterable<string>;
   /** The name of a channel or pattern in the core's memory. */
   nameAt(ptr: number, length: number): string;
   subscriberCount(kind: "channels" | "shardChannels", name: string): number;

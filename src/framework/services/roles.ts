@@ -8,6 +8,7 @@ import type { SlotRange } from "../../base/slot_ranges.ts";
 import type { Client } from "../client.ts";
 import type { CommandEntry } from "../entries.ts";
 import type { ScriptNaming } from "../traits.ts";
+import type { SubscriptionKind } from "../../pubsub/mod.ts";
 
 /** Runs the commands that have the trait `script`. */
 export interface ScriptRunner {
@@ -61,11 +62,16 @@ export interface WholeKeyspace {
 export interface EventsControl<Call> {
   /** Holds the reply until the other nodes know what the command has subscribed to. */
   holdUntilConfirmed(client: Client): void;
-  /** The client has set `notify-keyspace-events`: the other nodes take the same value. */
-  shareSetting(client: Client): void;
-  /** The subscribers of a shard channel on other nodes, if the client is to count them. */
-  remoteSubscribers(client: Client, name: string): number;
-  remoteShardChannels(client: Client): Iterable<string>;
+  /** The subscribers of a name on other nodes, if the client is to count them. */
+  remoteSubscribers(
+    client: Client,
+    kind: SubscriptionKind,
+    name: string,
+  ): number;
+  /** The names that have such subscribers, possibly repeated. */
+  remoteNames(client: Client, kind: SubscriptionKind): Iterable<string>;
+  /** How many of them a message reaches, by its channel and by patterns. */
+  remoteReceivers(client: Client, channel: () => string): number;
   /** Replies later, with all shards' metrics. False if the client gets this node's. */
   gatherKeyspace(
     call: Call,
@@ -73,8 +79,29 @@ export interface EventsControl<Call> {
   ): boolean;
 }
 
+/** The users and options that a command has changed on this node. */
+export interface SettingsChange {
+  readonly users?: readonly string[];
+  /** The arguments of ACL SETUSER, if that made the change. */
+  readonly rules?: readonly string[];
+  readonly options?: readonly string[];
+}
+
+/** The settings that all nodes have in common, for the clients of a forwarding port. */
+export interface SettingsControl<Call> {
+  /** Has the other nodes take a change, if it concerns them, and then replies. */
+  share(call: Call, change: SettingsChange, reply: (call: Call) => void): void;
+  /** This node has written them to its files. */
+  noteSaved(part: "users" | "options"): void;
+}
+
 /** Shares the key space with other servers. */
 export interface Sharding<Call> {
+  readonly settings: SettingsControl<Call>;
+  /** The user and password for other nodes, if `masterauth` may be out of date. */
+  readonly login:
+    | { readonly user: string; readonly password: string }
+    | undefined;
   readonly events: EventsControl<Call>;
   /** The slots of this node's shard. */
   readonly ownSlots: readonly SlotRange[];

@@ -13,6 +13,7 @@ export const bgrewriteaof: CommandSpec = {
   complexity: "O(1)",
   arity: 1,
   flags: ["admin", "noscript", "no_async_loading"],
+  traits: { scope: "node" },
   handler: bgrewriteaofHandler,
 };
 

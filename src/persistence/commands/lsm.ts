@@ -113,6 +113,7 @@ export const lsm: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [
     subcommand(
       "backup",

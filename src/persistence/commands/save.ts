@@ -14,6 +14,7 @@ export const save: CommandSpec = {
   complexity: "O(N) where N is the total number of keys in all databases",
   arity: 1,
   flags: ["admin", "noscript", "no_async_loading", "no_multi"],
+  traits: { scope: "node" },
   handler: saveHandler,
 };
 
@@ -34,6 +35,7 @@ export const bgsave: CommandSpec = {
     token("schedule", "SCHEDULE", { since: "3.2.2", optional: true }),
     token("cancel", "CANCEL", { since: "8.1.0", optional: true }),
   ],
+  traits: { scope: "node" },
   handler: bgsaveHandler,
 };
 
@@ -48,6 +50,7 @@ export const lastsave: CommandSpec = {
   flags: ["loading", "stale", "fast"],
   acl: ["admin", "dangerous"],
   tips: ["nondeterministic_output"],
+  traits: { scope: "node" },
   handler: lastsaveHandler,
 };
 

@@ -32,7 +32,7 @@ export const failover: CommandSpec = {
     token("abort", "ABORT", OPTIONAL),
     integer("milliseconds", { token: "TIMEOUT", optional: true }),
   ],
-  traits: { awaitsTransfers: true },
+  traits: { scope: "node", awaitsTransfers: true },
   handler: failoverHandler,
 };
 

@@ -30,7 +30,7 @@ export const replicaof: CommandSpec = {
       block("no-one", [token("no", "NO"), token("one", "ONE")]),
     ]),
   ],
-  traits: { awaitsTransfers: true },
+  traits: { scope: "node", awaitsTransfers: true },
   handler: replicaofHandler,
 };
 
@@ -53,7 +53,7 @@ export const slaveof: CommandSpec = {
       block("no-one", [token("no", "NO"), token("one", "ONE")]),
     ]),
   ],
-  traits: { awaitsTransfers: true },
+  traits: { scope: "node", awaitsTransfers: true },
   handler: replicaofHandler,
 };
 

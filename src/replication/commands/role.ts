@@ -15,6 +15,7 @@ export const role: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "sentinel"],
   acl: ["admin", "dangerous"],
+  traits: { scope: "node" },
   handler: roleHandler,
 };
 

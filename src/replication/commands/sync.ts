@@ -14,6 +14,7 @@ export const psync: CommandSpec = {
   arity: -3,
   flags: ["admin", "noscript", "no_async_loading", "no_multi"],
   arguments: [string("replicationid"), integer("offset")],
+  traits: { scope: "node" },
   handler: psyncHandler,
 };
 
@@ -25,6 +26,7 @@ export const sync: CommandSpec = {
   group: "server",
   arity: 1,
   flags: ["admin", "noscript", "no_async_loading", "no_multi"],
+  traits: { scope: "node" },
   handler: (call) => synchronize(call, () => ({ kind: "sync" })),
 };
 
@@ -38,7 +40,11 @@ export const replconf: CommandSpec = {
   arity: -1,
   flags: ["admin", "noscript", "loading", "stale", "allow_busy"],
   docFlags: ["syscmd"],
-  traits: { inStream: { role: "remark" }, mayFailInStream: true },
+  traits: {
+    scope: "node",
+    inStream: { role: "remark" },
+    mayFailInStream: true,
+  },
   handler: replconfHandler,
 };
 

@@ -24,7 +24,11 @@ export const wait: CommandSpec = {
   acl: ["connection"],
   tips: ["request_policy:all_shards", "response_policy:agg_min"],
   arguments: [integer("numreplicas"), integer("timeout")],
-  traits: { forwarding: everywhere("least"), isLocalInTransaction: true },
+  traits: {
+    scope: "cluster",
+    forwarding: everywhere("least"),
+    isLocalInTransaction: true,
+  },
   handler: waitHandler,
 };
 
@@ -42,6 +46,7 @@ export const waitaof: CommandSpec = {
   tips: ["request_policy:all_shards", "response_policy:agg_min"],
   arguments: [integer("numlocal"), integer("numreplicas"), integer("timeout")],
   traits: {
+    scope: "cluster",
     forwarding: everywhere("least of each"),
     isLocalInTransaction: true,
   },

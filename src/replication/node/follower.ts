@@ -243,6 +243,7 @@ export class Follower implements Copy {
     return {
       user: values.masteruser,
       password: values.masterauth,
+      ...this.#server.cluster?.login,
       port: values.replicaAnnouncePort ||
         (values.tlsReplication && values.tlsPort) || values.port,
       address: values.replicaAnnounceIp,

@@ -10,7 +10,7 @@ import {
   token,
 } from "../../framework/spec.ts";
 import { killHandler } from "./script.ts";
-import { everywhere } from "../../framework/forwarding_policy.ts";
+import { changingCode, everywhere } from "../../framework/forwarding_policy.ts";
 import { Scripting } from "../node/scripting.ts";
 
 const TO_ALL = ["request_policy:all_shards", "response_policy:all_succeeded"];
@@ -26,7 +26,7 @@ const deleteLibrary: CommandSpec = {
   acl: ["scripting"],
   tips: TO_ALL,
   arguments: [string("library-name")],
-  traits: { forwarding: everywhere("first") },
+  traits: { scope: "cluster", forwarding: changingCode("shards") },
   handler: deleteHandler,
 };
 
@@ -59,7 +59,7 @@ const flush: CommandSpec = {
       OPTIONAL,
     ),
   ],
-  traits: { forwarding: everywhere("first") },
+  traits: { scope: "cluster", forwarding: changingCode("shards") },
   handler: flushHandler,
 };
 
@@ -85,7 +85,7 @@ const kill: CommandSpec = {
   flags: ["noscript", "allow_busy"],
   acl: ["scripting"],
   tips: ["request_policy:all_shards", "response_policy:one_succeeded"],
-  traits: { forwarding: everywhere("any") },
+  traits: { scope: "cluster", forwarding: everywhere("any") },
   handler: (call) => killHandler(call, false),
 };
 
@@ -117,7 +117,11 @@ const load: CommandSpec = {
   acl: ["scripting"],
   tips: TO_ALL,
   arguments: [token("replace", "REPLACE", OPTIONAL), string("function-code")],
-  traits: { keeps: { what: "code", from: 2 }, forwarding: everywhere("first") },
+  traits: {
+    scope: "cluster",
+    keeps: { what: "code", from: 2 },
+    forwarding: changingCode("shards"),
+  },
   handler: loadHandler,
 };
 
@@ -139,7 +143,11 @@ const restore: CommandSpec = {
       token("replace", "REPLACE"),
     ], OPTIONAL),
   ],
-  traits: { keeps: { what: "code", from: 2 }, forwarding: everywhere("first") },
+  traits: {
+    scope: "cluster",
+    keeps: { what: "code", from: 2 },
+    forwarding: changingCode("shards"),
+  },
   handler: restoreHandler,
 };
 
@@ -169,7 +177,7 @@ export const functionCommand: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  traits: { inStream: { role: "functions" } },
+  traits: { scope: "node", inStream: { role: "functions" } },
   subcommands: [
     deleteLibrary,
     dump,

@@ -9,7 +9,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
-import { everywhere } from "../../framework/forwarding_policy.ts";
+import { changingCode, everywhere } from "../../framework/forwarding_policy.ts";
 import { Scripting } from "../node/scripting.ts";
 
 const debug: CommandSpec = {
@@ -45,7 +45,11 @@ const exists: CommandSpec = {
   tips: ["request_policy:all_shards", "response_policy:agg_logical_and"],
   arguments: [string("sha1", MULTIPLE)],
   // EVALSHA works in every shard if the client's node has the script.
-  traits: { forwarding: everywhere("least of each"), isLocalIfSpanning: true },
+  traits: {
+    scope: "cluster",
+    forwarding: everywhere("least of each"),
+    isLocalIfSpanning: true,
+  },
   handler: existsHandler,
 };
 
@@ -69,7 +73,7 @@ const flush: CommandSpec = {
       optional: true,
     }),
   ],
-  traits: { forwarding: everywhere("first", "nodes") },
+  traits: { scope: "cluster", forwarding: changingCode("nodes") },
   handler: flushHandler,
 };
 
@@ -95,7 +99,7 @@ const kill: CommandSpec = {
   flags: ["noscript", "allow_busy"],
   acl: ["scripting"],
   tips: ["request_policy:all_shards", "response_policy:one_succeeded"],
-  traits: { forwarding: everywhere("any") },
+  traits: { scope: "cluster", forwarding: everywhere("any") },
   handler: (call) => killHandler(call, true),
 };
 
@@ -111,8 +115,9 @@ const load: CommandSpec = {
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
   arguments: [string("script")],
   traits: {
+    scope: "cluster",
     keeps: { what: "code", from: 2 },
-    forwarding: everywhere("first", "nodes"),
+    forwarding: changingCode("nodes"),
   },
   handler: loadHandler,
 };
@@ -139,7 +144,11 @@ export const script: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  traits: { inStream: { role: "nothing" }, isLocalInTransaction: true },
+  traits: {
+    scope: "node",
+    inStream: { role: "nothing" },
+    isLocalInTransaction: true,
+  },
   subcommands: [debug, exists, flush, help, kill, load, show],
 };
 

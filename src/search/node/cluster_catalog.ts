@@ -1,14 +1,10 @@
 /**
- * The catalog of a cluster: one value in the cluster store, which every node follows and
- * any node changes by compare-and-swap (decision 0080).
+ * The search definitions of a cluster: a document of the cluster's catalog, with its own key
+ * and format (decisions 0080 and 0091).
  */
 
 import { StoreError } from "../../cluster/metadata_store/store.ts";
-import {
-  memberOf,
-  newerFormatOf,
-  writableFormats,
-} from "../../cluster/topology/formats.ts";
+import { memberOf, newerFormatOf } from "../../cluster/topology/formats.ts";
 import { searchKey } from "../../cluster/topology/store_keys.ts";
 import type { Call } from "../../framework/call.ts";
 import {
@@ -25,18 +21,16 @@ import { SearchError } from "../model/errors.ts";
 import { CatalogHistory } from "./catalog_history.ts";
 import type { Indexes } from "./indexes.ts";
 import { withinCheckedPrefixes } from "./prefix_uses.ts";
-import type {
-  ClusterNode,
-  SharedCatalog,
-} from "../../cluster/node/cluster_node.ts";
+import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
 import { deleteKeysInShards } from "./delete_keys.ts";
 import type { Server } from "../../server/server.ts";
+import { within } from "../../base/sleep.ts";
+import type { CatalogDocument } from "../../cluster/catalog/node/catalog.ts";
+import { formatsOf } from "../../cluster/catalog/node/catalog_store.ts";
 
 const FORMAT = 1;
 /** Asks a node to read the store now. */
 const QUESTION = "search-catalog";
-/** A change waits so long for the other nodes, which otherwise learn of it from the store. */
-const NODES_MS_MAX = 1000;
 /** A client waits so long for the store. */
 const STORE_MS_MAX = 30_000;
 
@@ -52,17 +46,6 @@ export interface CatalogChange {
   onDone?(call: Call, before: Catalog, after: Catalog): void;
 }
 
-/** Resolves as `work` does, or to undefined after a time. */
-function within<Result>(
-  durationMs: number,
-  work: Promise<Result>,
-): Promise<Result | undefined> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => resolve(undefined), durationMs);
-    work.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
-}
-
 function isCommands(value: unknown): value is Command[] {
   return Array.isArray(value) &&
     value.every((one) =>
@@ -72,7 +55,7 @@ function isCommands(value: unknown): value is Command[] {
 }
 
 /** Keeps this node's catalog in step with the store. */
-export class ClusterCatalog implements SharedCatalog {
+export class ClusterCatalog implements CatalogDocument {
   readonly history: CatalogHistory = new CatalogHistory();
   readonly #server: Server;
   readonly #node: ClusterNode;
@@ -181,26 +164,20 @@ export class ClusterCatalog implements SharedCatalog {
 
   /** The format gate of decision 0075. */
   get #isGateOpen(): boolean {
-    const nodes = [...this.#node.view.nodes.values()];
-    return writableFormats(nodes.map(({ facts }) => facts.formats)).search >=
-      FORMAT;
+    return formatsOf(this.#node.view).search >= FORMAT;
   }
 
   /** Resolves to the catalog before and after. Rejects with `SearchError`. */
   async #update(
     edit: (catalog: Catalog) => Catalog,
   ): Promise<[Catalog, Catalog]> {
-    const result = await within(STORE_MS_MAX, this.#swap(edit));
+    const result = await within(this.#swap(edit), STORE_MS_MAX, undefined);
     if (result === undefined) {
       throw new SearchError(
         "ERR The cluster store did not confirm the change; it may have been applied or may still be applied",
       );
     }
-    const { links, view: { nodes, me } } = this.#node;
-    const asked = [...nodes.keys()]
-      .filter((node) => node !== me && links.isLinked(node))
-      .map((node) => links.ask(node, QUESTION, ""));
-    await within(NODES_MS_MAX, Promise.allSettled(asked));
+    await this.#node.catalog.store.confirm(QUESTION, "");
     await this.#whenAdopted();
     return result;
   }
@@ -208,21 +185,20 @@ export class ClusterCatalog implements SharedCatalog {
   async #swap(
     edit: (catalog: Catalog) => Catalog,
   ): Promise<[Catalog, Catalog]> {
-    const { mirror } = this.#node.keeper;
+    const { catalog, keeper } = this.#node;
+    let result!: [Catalog, Catalog];
     try {
-      await mirror.refresh();
-      for (;;) {
-        const key = this.#key;
+      await keeper.mirror.refresh();
+      await catalog.store.update(() => {
         const before = this.#current();
         const after = edit(before);
         checkSize(before, after, CLUSTER_CATALOG_BYTES_MAX);
+        result = [before, after];
         const commands = catalogCommands(after);
         const value = JSON.stringify({ format: FORMAT, commands });
-        const revision = mirror.revisionOf(key);
-        if (await mirror.swap([{ key, revision, value }])) {
-          return [before, after];
-        }
-      }
+        return [{ key: this.#key, value }];
+      });
+      return result;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       throw new SearchError(

@@ -57,7 +57,10 @@ export class Search implements CatalogKeeper {
   /** From now on the catalog is the cluster's. */
   joinCluster(node: ClusterNode): void {
     this.#shards = node.queries;
-    node.catalog = this.#shared = new ClusterCatalog(node, this.#indexes);
+    node.catalog.document = this.#shared = new ClusterCatalog(
+      node,
+      this.#indexes,
+    );
     this.#shared.follow();
   }
 

@@ -150,6 +150,11 @@ export class Registry implements ClientRegistry {
     this.#closeHooks.push(forget);
   }
 
+  /** Leaves out so many client IDs. */
+  skipIds(count: number): void {
+    this.#nextId += count;
+  }
+
   /** Makes known somebody whom this server has connected to, such as its master. */
   adopt(make: (id: number) => Client): Client {
     const client = make(this.#nextId++);

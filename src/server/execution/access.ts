@@ -10,8 +10,10 @@ import {
   allowsChannel,
   Catalogue,
   channelsThatRemain,
+  DEFAULT_USER,
   type Denial,
   findDenial,
+  hasSpace,
   loadWarnings,
   mayUseAllKeys,
   parseAclFile,
@@ -22,6 +24,7 @@ import {
   type User,
   type UserContext,
   type UserDefinition,
+  userOfRules,
   Users,
 } from "../../acl/mod.ts";
 import type { CertificateNames } from "../../base/certificate_names.ts";
@@ -50,6 +53,9 @@ import type { Core } from "../../core/mod.ts";
 import type { Connection } from "../clients/connection.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 import { CoreRights, permissionsFor } from "./core_rights.ts";
+
+/** A user remembers so many passwords that other nodes have removed. */
+const RETIRED_MAX = 16;
 
 /** Why a user may not run a command, without a code. */
 function reasonText(user: User, entry: CommandEntry, denial: Denial): string {
@@ -102,7 +108,12 @@ export class Access implements AccessControl {
     entry: CommandEntry,
     args: TextArguments,
   ) => readonly PrefixUse[] = () => [];
+  /** Finds a user that is not listed, by its name and password. A cluster sets it, for its nodes. */
+  unlistedUser: (name: string, password: string) => User | undefined = () =>
+    undefined;
   readonly #services: Services;
+  /** Users are being changed by no client's command. */
+  #isAdopting = false;
 
   constructor(services: Services) {
     const { config, core, table } = services;
@@ -122,8 +133,11 @@ export class Access implements AccessControl {
   // -------------------------------------------------------------- logging in
 
   logIn(client: Client, name: string, password: string): boolean {
-    const user = this.users.get(name);
-    if (user === undefined || !user.accepts(password)) {
+    const listed = this.users.get(name);
+    const user = listed?.accepts(password)
+      ? listed
+      : this.unlistedUser(name, password);
+    if (user === undefined) {
       this.#note(
         client,
         "auth",
@@ -335,21 +349,41 @@ export class Access implements AccessControl {
 
   // --------------------------------------------------------- users that change
 
-  deleteUser(name: string, asking: Client): boolean {
+  deleteUser(name: string, asking?: Client): boolean {
     const user = this.users.remove(name);
     if (user === undefined) return false;
     this.#disconnect(user, asking);
     return true;
   }
 
+  /** Takes a user as another node has described it, or its deletion; returns the problem, if any. */
+  adoptUser(name: string, description: string | null): string | undefined {
+    if (description === null) return void this.deleteUser(name);
+    const user = userOfRules(name, description, this.users.context);
+    if (typeof user === "string") {
+      // A revocation must not fail for a rule that this node does not know.
+      if (name !== DEFAULT_USER) this.deleteUser(name);
+      return user;
+    }
+    const known = this.users.get(name);
+    user.retiredPasswords = [
+      ...known?.retiredPasswords ?? [],
+      ...known?.passwords ?? [],
+    ].filter((hash) => !user.passwords.includes(hash)).slice(-RETIRED_MAX);
+    this.#isAdopting = true;
+    this.users.put(user);
+    this.#isAdopting = false;
+    return undefined;
+  }
+
   /** Closes the connections of a user; whoever asks for it gets its reply first. */
-  #disconnect(user: User, asking: Client): void {
+  #disconnect(user: User, asking?: Client): void {
     for (const client of this.#services.clients.accepted()) {
       if (client.user === user) this.#disconnectClient(client, asking);
     }
   }
 
-  #disconnectClient(client: Client, asking: Client): void {
+  #disconnectClient(client: Client, asking?: Client): void {
     client.user = this.users.default;
     this.#authenticate(client, false);
     if (client === asking) client.closesAfterCommand = true;
@@ -360,8 +394,9 @@ export class Access implements AccessControl {
   #endSubscriptions(user: User, becoming: User): void {
     const left = channelsThatRemain(user, becoming);
     if (left === undefined) return;
-    // Only commands change users while there are clients.
-    const asking = this.#services.executor.call.client;
+    const asking = this.#isAdopting
+      ? undefined
+      : this.#services.executor.call.client;
     for (const client of this.#services.clients.accepted()) {
       if (client.user !== user || mayListen(client, left)) continue;
       // A client that takes its own rights away is told first.
@@ -380,7 +415,7 @@ export class Access implements AccessControl {
     for (const client of this.#services.clients.accepted()) {
       const former = client.user;
       // Of another node, which knows its users itself.
-      if (client.origin !== undefined) continue;
+      if (client.origin !== undefined || hasSpace(former.name)) continue;
       const user = this.users.get(former.name);
       if (user === former) continue;
       if (user === undefined) {

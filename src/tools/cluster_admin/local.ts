@@ -32,8 +32,8 @@ export class LocalCluster {
 
   /** The credentials with which the nodes authenticate to each other. */
   get login(): Login {
-    const [{ settings: { masteruser, masterauth } }] = this.#nodes;
-    const [user, password] = [masteruser, masterauth]
+    const login = this.folder.loginOf(this.#nodes[0]);
+    const [user, password] = [login.user, login.password]
       .map((bytes) => toText(bytes ?? ""));
     return { isTls: false, user, password };
   }

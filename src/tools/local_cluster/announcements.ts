@@ -7,10 +7,13 @@ import { PROTECTED_MODE, refusesAnnouncedAddress } from "./replication.ts";
 /** Says how to connect, and which clients cannot. */
 export function readyLines(nodes: readonly LocalNode[]): string[] {
   const [{ settings }] = nodes;
-  const { port, clusterForward } = settings;
+  const { port, clusterForward, clusterSharedPort } = settings;
   const lines = clusterForward
     ? [
       `Ready. Connect to any node: redis-cli -p ${port}`,
+      ...clusterSharedPort === 0 || nodes.length === 1 ? [] : [
+        `To use all cores, give applications port ${clusterSharedPort}, which the nodes share.`,
+      ],
       directPortsLine(nodes),
     ]
     : [`Ready. Connect with a cluster-aware client: redis-cli -c -p ${port}`];

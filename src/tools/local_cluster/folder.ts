@@ -27,6 +27,7 @@ import {
 } from "./configuration.ts";
 import type { StartOptions } from "./options.ts";
 import { replaceFile } from "../../base/replace_file.ts";
+import { loginOf } from "./login.ts";
 
 /** Folder that cannot be used as it was asked to; the message says why. */
 export class FolderError extends Error {
@@ -61,6 +62,9 @@ const NEW_LINE = 10;
 const PRIVATE = 0o600;
 /** Of a new folder. One that is in use keeps the ports that its clients know. */
 export const DIRECT_PORT_OFFSET = 5000;
+/** The shared port of a new folder is so far above the first node's, clear of the bus ports. */
+const SHARED_PORT_OFFSET = 15_000;
+const PORT_MAX = 65535;
 const FIRST_CONFIGURATION =
   `# Settings of one node of a cluster. "aikv-cluster start --OPTION VALUE" changes an
 # option for all nodes, and an edit or CONFIG REWRITE for this one.
@@ -123,6 +127,10 @@ export class ClusterFolder {
         settings: readConfiguration(this.#files, text),
       };
     });
+  }
+
+  loginOf(node: LocalNode): ReturnType<typeof loginOf> {
+    return loginOf(this.#files, node);
   }
 
   #directoryOf(index: number): string {
@@ -191,7 +199,7 @@ export class ClusterFolder {
    * @param cores number of nodes if nobody says another
    */
   configure(options: StartOptions, cores: number): void {
-    const { directives } = options;
+    const directives = this.#withSharedPort(options.directives);
     // Before there is a file that no node can start with.
     check(readConfiguration(this.#files, withDirectives("", directives)));
     const facts = this.isUsed
@@ -202,6 +210,24 @@ export class ClusterFolder {
       this.#configureNode(index, directives);
     }
     this.#keepFacts(facts);
+  }
+
+  /** The shared port follows `--port`, or two clusters might share their clients. */
+  #withSharedPort(directives: readonly Directive[]): readonly Directive[] {
+    const has = (option: string): boolean =>
+      directives.some(([name]) => name === option);
+    const { clusterSharedPort, port } = readConfiguration(
+      this.#files,
+      withDirectives("", directives),
+    );
+    const isWanted = !this.isUsed ||
+      has("port") && this.nodes[0].settings.clusterSharedPort !== 0;
+    if (!isWanted || has("cluster-shared-port") || clusterSharedPort !== 0) {
+      return directives;
+    }
+    const shared = port + SHARED_PORT_OFFSET;
+    const value = String(shared > PORT_MAX ? 0 : shared);
+    return [...directives, ["cluster-shared-port", value]];
   }
 
   #configureNode(index: number, directives: readonly Directive[]): void {
@@ -352,9 +378,10 @@ function changedFacts(
   return { ...facts, nodes };
 }
 
-/** Ports count up from node to node. */
+/** Ports count up from node to node, except the one that they share. */
 function forNode([name, ...args]: Directive, index: number): Directive {
-  const isPort = /(?:^|-)port$/.test(name) && Number(args[0]) > 0;
+  const isPort = /(?:^|-)port$/.test(name) && Number(args[0]) > 0 &&
+    name !== "cluster-shared-port";
   return isPort ? [name, String(Number(args[0]) + index)] : [name, ...args];
 }
 

@@ -12,6 +12,7 @@ import {
 import { Info, textOf } from "../common/server.ts";
 import type { LocalNode } from "./folder.ts";
 import type { NodeAccess } from "./host.ts";
+import { loginOf } from "./login.ts";
 
 /** A node is not there, or says no; the message is for people. */
 export class NodeError extends Error {
@@ -48,7 +49,7 @@ export class NodeClient {
     { files, connect }: NodeAccess,
     node: LocalNode,
   ): Promise<NodeClient> {
-    const { port, masteruser, masterauth } = node.settings;
+    const { port } = node.settings;
     let stream: Stream;
     try {
       stream = await connect(port);
@@ -61,9 +62,9 @@ export class NodeClient {
       new RespClient(stream, SILENCE_MS_MAX),
     );
     try {
-      if (masterauth !== null) {
-        const user = masteruser === null ? [] : [masteruser];
-        await client.call("AUTH", ...user, masterauth);
+      const { user, password } = loginOf(files, node);
+      if (password !== null) {
+        await client.call("AUTH", ...user === null ? [] : [user], password);
       }
       const path = (await client.info("INFO", "server")).get("config_file");
       if (isSame(files, path, node.configurationPath)) return client;

@@ -46,7 +46,8 @@ can. Nodes that crash are restarted.
   --replicas R      replicas per master, counted in --nodes (default 0)
   --port PORT       port of the first node; the others count up (default 6379).
                     Cluster-aware clients are redirected to ports 5000 higher
-                    (--cluster-direct-port-offset)
+                    (--cluster-direct-port-offset). All nodes share the port
+                    15000 higher (--cluster-shared-port)
   --forward no      redirect clients instead of forwarding their commands, as
                     Redis Cluster does
   --daemonize yes   return once the cluster is ready, and leave it running

@@ -323,3 +323,11 @@ Deno.test("BITFIELD only reads its key if it only gets", () => {
   assert.deepEqual(flagsOf("BITFIELD k GET u8 0 SET u8 0 1"), writing);
   assert.deepEqual(flagsOf("BITFIELD k GET u8"), writing);
 });
+
+Deno.test("every command without keys says whether it concerns the node or the cluster", () => {
+  const silent = COMMAND_TABLE.entries.filter((entry) =>
+    entry.subcommands.length === 0 && !hasKeys(entry.spec) &&
+    entry.traits.scope === undefined
+  );
+  assert.deepEqual(silent.map((entry) => entry.fullName), []);
+});

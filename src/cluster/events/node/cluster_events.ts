@@ -22,6 +22,7 @@ import type { ClusterView } from "../../topology/view.ts";
 import { Feed, type FeedParts } from "../feed.ts";
 import { Inbox } from "../inbox.ts";
 import {
+  COUNTED,
   INTEREST_KINDS,
   type InterestKind,
   interestMaps,
@@ -63,6 +64,8 @@ export class ClusterEvents
   #others: readonly string[] = [];
   /** Forwarding is on, and every node reads the format `events`. */
   #isOn = false;
+  /** They also read version 2, which has the counted interests. */
+  #isCounting = false;
   #isClosed = false;
 
   constructor(server: Server, links: Links, view: ClusterView) {
@@ -123,10 +126,16 @@ export class ClusterEvents
       id !== view.me && facts !== UNKNOWN_FACTS
     );
     this.#others = others.map(({ id }) => id);
-    const isOn = config.values.clusterForward &&
-      writableFormats(others.map(({ facts }) => facts.formats)).events >= 1;
-    if (isOn === this.#isOn) return;
+    const version = !config.values.clusterForward
+      ? 0
+      : writableFormats(others.map(({ facts }) => facts.formats)).events;
+    const isOn = version >= 1;
+    if (isOn === this.#isOn && version >= 2 === this.#isCounting) return;
+    // An older node must not be sent the counted interests, not even their end.
+    this.#interests.countedChannels.clear();
+    this.#interests.countedPatterns.clear();
     this.#isOn = isOn;
+    this.#isCounting = version >= 2;
     this.#remoteKeys.flush();
     this.#recollect();
     if (isOn) return;
@@ -154,6 +163,9 @@ export class ClusterEvents
     const isLocal = isAdded && kind !== "shardChannels" &&
       !(this.#notifications.isConfigured && mayHearNotifications(kind, name));
     if (!isLocal) this.#setInterest(client, kind, name, isAdded);
+    if (this.#isCounting && kind !== "shardChannels") {
+      this.#setInterest(client, COUNTED[kind], name, isAdded, true);
+    }
   }
 
   onTracking(client: Client, isOn: boolean): void {
@@ -171,11 +183,12 @@ export class ClusterEvents
     kind: InterestKind,
     name: string,
     isAdded: boolean,
+    isForAnyClient = false,
   ): void {
     const byName = this.#interests[kind];
     let clients = byName.get(name);
     if (isAdded) {
-      if (!this.covers(client)) return;
+      if (!isForAnyClient && !this.covers(client)) return;
       byName.set(
         name,
         clients = (clients ?? new Set<Subscriber>()).add(client),
@@ -303,9 +316,12 @@ export class ClusterEvents
   holdUntilConfirmed(client: Client): void {
     if (this.#lastChanger !== client) return;
     this.#lastChanger = undefined;
-    if (this.#confirming) client.port.holdReplies(this.#confirming);
+    if (this.#confirming && this.covers(client)) {
+      client.port.holdReplies(this.#confirming);
+    }
   }
 
+  /** The client has set `notify-keyspace-events`, and some node has no catalog. */
   shareSetting(client: Client): void {
     if (!this.covers(client)) return;
     const { config } = this.#server;
@@ -316,13 +332,26 @@ export class ClusterEvents
     client.port.holdReplies(Promise.all(waits).then(() => {}));
   }
 
-  remoteSubscribers(client: Client, name: string): number {
-    const isCounted = client.origin !== undefined || this.covers(client);
-    return isCounted ? this.#local.subscriberCount(name) : 0;
+  #counts(client: Client): boolean {
+    return client.origin !== undefined || this.covers(client);
   }
 
-  remoteShardChannels(client: Client): Iterable<string> {
-    return this.covers(client) ? this.#local.shardChannels() : [];
+  remoteSubscribers(
+    client: Client,
+    kind: SubscriptionKind,
+    name: string,
+  ): number {
+    return this.#counts(client)
+      ? this.#local.subscriberCount(COUNTED[kind], name)
+      : 0;
+  }
+
+  remoteNames(client: Client, kind: SubscriptionKind): Iterable<string> {
+    return this.covers(client) ? this.#local.names(COUNTED[kind]) : [];
+  }
+
+  remoteReceivers(client: Client, channel: () => string): number {
+    return this.#counts(client) ? this.#local.receiverCount(channel) : 0;
   }
 
   gatherKeyspace(

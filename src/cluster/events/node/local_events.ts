@@ -17,6 +17,8 @@ import type { ClusterView } from "../../topology/view.ts";
 import { FEED_FLOWS } from "../frame_stream.ts";
 import { type FeedOwner, OutgoingFeed } from "./outgoing_feed.ts";
 import type { Server } from "../../../server/server.ts";
+import type { InterestKind } from "../interests.ts";
+import { globMatches } from "../../../config/mod.ts";
 
 /** The slot of a byte string. */
 export function slotOfName(name: string): number {
@@ -91,20 +93,31 @@ export class LocalEvents implements FeedOwner, EventListener, KeyListener {
     }
   }
 
-  /** The number of a shard channel's subscribers on other nodes. */
-  subscriberCount(name: string): number {
+  /** The number of a name's subscribers on other nodes. */
+  subscriberCount(kind: InterestKind, name: string): number {
     let count = 0;
     for (const { interests } of this.#feeds) {
-      count += interests.shardChannels.get(name) ?? 0;
+      count += interests[kind].get(name) ?? 0;
     }
     return count;
   }
 
-  /** The shard channels that have subscribers on other nodes, possibly repeated. */
-  *shardChannels(): Iterable<string> {
+  /** The names that have subscribers on other nodes, possibly repeated. */
+  *names(kind: InterestKind): Iterable<string> {
+    for (const { interests } of this.#feeds) yield* interests[kind].keys();
+  }
+
+  /** The subscribers on other nodes that a message of `PUBLISH` reaches. */
+  receiverCount(channel: () => string): number {
+    if (this.#feeds.size === 0) return 0;
+    const name = channel();
+    let count = this.subscriberCount("countedChannels", name);
     for (const { interests } of this.#feeds) {
-      yield* interests.shardChannels.keys();
+      for (const [pattern, subscribers] of interests.countedPatterns) {
+        if (globMatches(pattern, name)) count += subscribers;
+      }
     }
+    return count;
   }
 
   // ------------------------------------------------------------ notifications

@@ -1,6 +1,6 @@
-/** Applies a forwarding client's `CONFIG SET notify-keyspace-events` on the other nodes. */
+/** Applies a forwarding client's `CONFIG SET notify-keyspace-events` on other nodes, while some have no catalog. */
 
-import { type Config, formatKeyspaceEvents } from "../../../config/mod.ts";
+import type { Config } from "../../../config/mod.ts";
 import type { FlowEvents } from "../../bus/flow.ts";
 import type { Links } from "../../bus/links.ts";
 
@@ -37,11 +37,7 @@ export function sendSetting(
       resolve();
     };
     links.reach(node).then(() => {
-      // The form of CONFIG GET leaves out `n` behind `A`.
-      const value = formatKeyspaceEvents(
-        config.values.notifyKeyspaceEvents,
-        true,
-      );
+      const value = config.exactText(config.table.find(SETTING)!.option);
       if (!links.open(node, SETTING_FLOWS, [value], untilEnd(end))) end();
     }, end);
   });

@@ -10,7 +10,11 @@ import {
   FORWARDED_COMMANDS_MAX,
 } from "../../../base/limits.ts";
 import type { ClusterMap } from "../cluster_map.ts";
-import { type DividedCommand, runDivided } from "../divided.ts";
+import {
+  type CodeCatalog,
+  type DividedCommand,
+  runDivided,
+} from "../divided.ts";
 import { ErrandLost, type ErrandParts, Errands } from "../errands.ts";
 import type { Order } from "../pipeline.ts";
 import {
@@ -79,6 +83,7 @@ export class Forwarding implements Hold {
   readonly #transactions: Transactions;
   readonly #spanning: Spanning;
   readonly #readAhead: ReadAhead;
+  readonly #catalog: CodeCatalog;
   readonly #scatters: OrderedScatters;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
@@ -99,7 +104,9 @@ export class Forwarding implements Hold {
     links: Links,
     transactions: Transactions,
     afterFlush: AfterFlush,
+    catalog: CodeCatalog,
   ) {
+    this.#catalog = catalog;
     this.#transactions = transactions;
     this.#readAhead = new ReadAhead(server);
     this.#scatters = new OrderedScatters(server, transactions.coordinator);
@@ -258,9 +265,13 @@ export class Forwarding implements Hold {
     return true;
   }
 
-  /** Whether this node has all there is. */
-  #isAlone({ own, shardCount }: ClusterMap): boolean {
-    return shardCount === 1 && own >= 0;
+  /** Whether this node has all there is. Code and cursors must outlast that. */
+  #isAlone({ isCurrent, own, shardCount }: ClusterMap): boolean {
+    const found = this.#plan;
+    const lasts = found.kind === "scan"
+      ? isCurrent
+      : found.kind === "everywhere" && found.changesCode && this.#catalog.isOn;
+    return shardCount === 1 && own >= 0 && !lasts;
   }
 
   #stateOf(client: Client): ClientCommands {
@@ -572,7 +583,13 @@ export class Forwarding implements Hold {
     const isRepeatable = (entry.flagBits & READONLY) !== 0;
     const errands = new Errands(this.#errandParts(state.client), isRepeatable);
     state.errands = errands;
-    const reply = await runDivided(command, this.#map!, errands, random);
+    const reply = await runDivided(
+      command,
+      this.#map!,
+      errands,
+      random,
+      this.#catalog,
+    );
     state.errands = undefined;
     return reply;
   }

@@ -32,6 +32,7 @@ import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import type { OpenTrial } from "./open_trial.ts";
 import type { PipelineHold } from "./pipeline_holds.ts";
+import { PREFIXES_QUESTION } from "../key_prefixes.ts";
 
 const SWEEP_MS = 50;
 /** A change of the cluster waits so long for the locks of its slots. */
@@ -114,6 +115,10 @@ export class Transactions {
       onChange,
     );
     this.#resolver = new Resolver(server, participant, channels, map);
+    links.answer(
+      PREFIXES_QUESTION,
+      () => JSON.stringify(this.clients.prefixes.counts()),
+    );
     links.accept(TRANSACTION_FLOWS, (flow, _words, peer) => {
       const session = this.#newSession(peer.node);
       const wire = new Wire(REPLY, REQUEST, {

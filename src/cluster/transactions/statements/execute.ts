@@ -17,6 +17,8 @@ import { moveInLists, moveInSets, moveInSortedSets } from "./moves.ts";
 import { popFirst, readStreams } from "./pops.ts";
 import { type Split, splitPlainly, writeAllOrNone } from "./split.ts";
 import type { SpanningStrategy } from "../../../framework/traits.ts";
+import { Retry } from "../errors.ts";
+import { UNSETTLED } from "../../forwarding/unavailable.ts";
 
 /** Runs a statement whose keys are in several shards, in rounds of its own. */
 type Strategy = (
@@ -162,13 +164,17 @@ async function runEverywhere(
     const args = words.map((word) =>
       typeof word === "string" ? word : fromBytes(word)
     );
-    // RANDOMKEY asks for the shards' sizes first.
-    const name = args[0] === statement.args[0] ? statement.name : "dbsize";
+    // RANDOMKEY asks for the shards' sizes first, and SCAN for a step.
+    const name = args[0] === statement.args[0]
+      ? statement.name
+      : args[0] === "cluster"
+      ? "cluster|scanstep"
+      : "dbsize";
+    // The target of a migration that has no slots yet is not locked.
+    if (typeof slot === "string") throw new Retry(UNSETTLED);
     const command = { statement: { ...statement, name, args }, slots: [] };
     const reply = turn
-      .then(() =>
-        transaction.run([{ shard: map.ownerOf(Number(slot)), command }])
-      )
+      .then(() => transaction.run([{ shard: map.ownerOf(slot), command }]))
       .then(([{ reply }]) => toBytes(reply));
     turn = reply;
     return reply;

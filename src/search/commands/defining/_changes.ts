@@ -29,17 +29,20 @@ export function applying(change: Change): Handler {
 /** The traits of a command that adds to the catalog. */
 export const ADDING = {
   group: "search",
+  traits: { scope: "cluster" },
   flags: ["write", "denyoom"],
 } as const satisfies Partial<CommandSpec>;
 
 /** The traits of one that removes from it. */
 export const REMOVING = {
   group: "search",
+  traits: { scope: "cluster" },
   flags: ["write"],
 } as const satisfies Partial<CommandSpec>;
 
 /** The traits of one that reads it. */
 export const READING = {
   group: "search",
+  traits: { scope: "cluster" },
   flags: ["readonly"],
 } as const satisfies Partial<CommandSpec>;

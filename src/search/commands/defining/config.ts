@@ -10,9 +10,11 @@ import {
 } from "../../../config/mod.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../../catalog/options.ts";
 import { Search } from "../../node/search.ts";
+import { replyWhenShared } from "../../../framework/shared_settings.ts";
 
 const TRAITS = {
   group: "search",
+  traits: { scope: "cluster" },
   since: "1.0.0",
   complexity: "O(1)",
   acl: ["admin"],
@@ -86,6 +88,6 @@ function setHandler(call: Call): void {
     isLocalClient: client.port.isLoopback,
     isLoading: state.isLoading,
   });
-  if (problem === null) reply.ok();
+  if (problem === null) replyWhenShared(call, { options: [name] });
   else reply.error(problem);
 }

@@ -16,6 +16,7 @@ import { Search } from "../../node/search.ts";
 
 const TRAITS = {
   group: "search",
+  traits: { scope: "node" },
   since: "1.1.0",
   flags: ["readonly"],
   indexUse: () => "query" as const,

@@ -83,6 +83,7 @@ const PIPELINE = [
 
 const TRAITS = {
   group: "search",
+  traits: { scope: "cluster" },
   complexity: "O(N)",
   flags: ["readonly"],
   indexUse: () => "query" as const,

@@ -17,6 +17,7 @@ import { Search } from "../../node/search.ts";
 
 const EXPLAINING = {
   group: "search",
+  traits: { scope: "cluster" },
   since: "1.0.0",
   complexity: "O(N) where N is the length of the query",
   arity: -3,

@@ -40,6 +40,7 @@ const COMMON_OPTION = /^(?:dialect|params|timeout)$/i;
 
 const TRAITS = {
   group: "search",
+  traits: { scope: "cluster" },
   complexity:
     "O(N) where N is the number of words in the index and dictionaries",
   flags: ["readonly"],

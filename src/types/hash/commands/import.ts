@@ -39,6 +39,7 @@ export const himport: CommandSpec = {
   summary: "A container for commands that create hashes from fieldsets.",
   complexity: "Depends on subcommand.",
   arity: -2,
+  traits: { scope: "node" },
   subcommands: [{
     ...COMMON,
     name: "discard",

@@ -136,6 +136,7 @@ export const xgroup: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [
     xgroupCreate,
     xgroupCreateconsumer,

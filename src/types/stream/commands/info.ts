@@ -102,6 +102,7 @@ export const xinfo: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { scope: "node" },
   subcommands: [xinfoConsumers, xinfoGroups, xinfoHelp, xinfoStream],
 };
 

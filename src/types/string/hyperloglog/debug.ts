@@ -40,6 +40,7 @@ export const pfselftest: CommandSpec = {
   flags: ["admin"],
   acl: ["hyperloglog"],
   docFlags: ["syscmd"],
+  traits: { scope: "node" },
   handler: pfselftestHandler,
 };
 

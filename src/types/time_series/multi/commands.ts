@@ -18,6 +18,7 @@ import { REDUCERS } from "./reduce.ts";
 const QUERYING = {
   since: "1.0.0",
   group: "timeseries",
+  traits: { scope: "cluster" },
   flags: ["readonly"],
   handler: withClientErrors(queryHandler),
 } as const;

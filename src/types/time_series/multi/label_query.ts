@@ -31,6 +31,7 @@ export const tsQuerylabels: CommandSpec = {
   complexity: "O(N log N) where N is the number of matching series",
   arity: -2,
   flags: ["readonly"],
+  traits: { scope: "cluster" },
   arguments: [
     oneOf("subtype", [
       token("labels", "LABELS"),

@@ -157,7 +157,7 @@ Deno.test("no slot journal is written while a node does not publish that it read
     await world.run(1000);
     assert.equal(
       await first.info("cluster_formats"),
-      "bus=1,document=1,events=0,journal=0,record=1,search=0,store=1,transactions=0",
+      "bus=1,catalog=0,document=1,events=0,journal=0,record=1,search=0,store=1,transactions=0",
     );
     await first.call("CLUSTER", "DELSLOTS", 1);
     assert(!hasJournal());

@@ -1,6 +1,5 @@
 /** Clusters of simulated servers that forward commands to each other. */
 
-import { marksOf } from "../../../../../src/cluster/forwarding/scan_cursor.ts";
 import { ReplyError } from "../../../../_support/mod.ts";
 import type {
   SimulatedClient,
@@ -62,12 +61,6 @@ export class ForwardingCluster {
     );
     const ids = await Promise.all(servers.map(nodeIdOf));
     return new ForwardingCluster(world, servers, ids);
-  }
-
-  /** Marks of the shards in cursors of a scan, in their order. */
-  marks(): number[] {
-    const { shards } = this.servers[0].server!.cluster!.view;
-    return [...marksOf(shards.map(({ id }) => id)).keys()];
   }
 
   /**

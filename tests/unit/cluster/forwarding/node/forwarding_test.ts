@@ -121,10 +121,8 @@ Deno.test("a scan goes through all shards, and gives every key once", async () =
     await client.call("FLUSHALL");
     assert.deepEqual(cluster.servers.map(keyCount), [0, 0, 0]);
     assert.equal(await client.call("RANDOMKEY"), null);
-    assert.deepEqual(await client.call("SCAN", "0", "MATCH", "*"), [
-      String(cluster.marks()[1]),
-      [],
-    ]);
+    const [, none] = await client.call("SCAN", "0", "MATCH", "*") as unknown[];
+    assert.deepEqual(none, []);
   });
 });
 
@@ -308,7 +306,8 @@ Deno.test("a client waits for keys elsewhere until it is served, out of time, to
 
 Deno.test("rights are those of the client's node: neither more nor less", async () => {
   await simulate(async (world) => {
-    const cluster = await ForwardingCluster.start(world, 2);
+    const settings = "cluster-direct-port 7000";
+    const cluster = await ForwardingCluster.start(world, 2, settings);
     const [one, two] = cluster.servers;
     const mine = cluster.key(1, 0);
     const others = cluster.key(1, 1);
@@ -316,7 +315,13 @@ Deno.test("rights are those of the client's node: neither more nor less", async 
       ...["ACL", "SETUSER", "app", "on", ">pw", `~${mine}`, "+@all", "-incrby"],
     );
     // The same name means nobody there.
-    await two.call("ACL", "SETUSER", "app", "off", "-@all");
+    await (await two.connect(7000)).call(
+      "ACL",
+      "SETUSER",
+      "app",
+      "off",
+      "-@all",
+    );
     const client = await one.connect();
     await client.call("AUTH", "app", "pw");
     const script = "return redis.pcall(ARGV[1], ARGV[2], 'x')";
@@ -343,9 +348,10 @@ Deno.test("rights are those of the client's node: neither more nor less", async 
       await run("INCRBY", mine),
       /no permissions to run the 'incrby'/,
     );
-    await one.call("ACL", "SETUSER", "app", "+incrby");
+    const direct = await one.connect(7000);
+    await direct.call("ACL", "SETUSER", "app", "+incrby");
     assert.match(await run("INCRBY", mine), /not an integer/);
-    await one.call("ACL", "SETUSER", "app", "resetkeys");
+    await direct.call("ACL", "SETUSER", "app", "resetkeys");
     assert.match(await run("APPEND", mine), /NOPERM/);
   });
 });
@@ -357,7 +363,7 @@ Deno.test("messages reach the subscribers of all nodes, also from a transaction 
     for (const server of cluster.servers) clients.push(await server.connect());
     for (const client of clients) await client.call("SUBSCRIBE", "news");
     const sender = await cluster.servers[0].connect();
-    assert.equal(await sender.call("PUBLISH", "news", "1"), 1);
+    assert.equal(await sender.call("PUBLISH", "news", "1"), 3);
     await pipeline(
       sender,
       "MULTI",
@@ -415,5 +421,40 @@ Deno.test("when a node dies, reads find the next one, and nobody hears a guess a
       /^-CLUSTERDOWN /,
     );
     assert.ok(world.time.nowMs - lateMs < 50, "nobody waits for it any more");
+  });
+});
+
+Deno.test("PUBSUB counts the subscribers of all nodes, and on a direct port those of one", async () => {
+  await simulate(async (world) => {
+    const { servers } = await ForwardingCluster.start(
+      world,
+      3,
+      "cluster-direct-port 7000",
+    );
+    const clients = [];
+    for (const server of [servers[0], servers[1], servers[1]]) {
+      clients.push(await server.connect());
+      await clients.at(-1).call("SUBSCRIBE", "room");
+      await clients.at(-1).call("PSUBSCRIBE", "r*");
+    }
+    const questions = [
+      "PUBSUB NUMSUB room",
+      "PUBSUB CHANNELS",
+      "PUBSUB NUMPAT",
+      "PUBLISH room 1",
+    ];
+    const answersAt = async (port) =>
+      pipeline(await servers[2].connect(port), ...questions);
+    assert.deepEqual(await answersAt(6379), [["room", 3], ["room"], 1, 6]);
+    assert.deepEqual(await answersAt(7000), [["room", 0], [], 0, 0]);
+    clients[0].close();
+    await world.run(200);
+    assert.deepEqual(await answersAt(6379), [["room", 2], ["room"], 1, 4]);
+    servers[1].kill();
+    await world.run(7000);
+    assert.deepEqual(await servers[2].call("PUBSUB", "NUMSUB", "room"), [
+      "room",
+      0,
+    ]);
   });
 });

@@ -16,6 +16,8 @@ function test(name: string, run, settings = "") {
       const keys = [1, 2, 0].map((index) => cluster.key(index));
       const client = await servers[0].connect();
       for (const key of keys) await client.call("EXISTS", key);
+      // This opens the connections of transactions, too.
+      await client.call("DEL", ...keys);
       /** Sends the commands in one piece, and returns their replies. */
       const together = async (...lines: string[]) => {
         client.postBytes(
@@ -33,7 +35,7 @@ function test(name: string, run, settings = "") {
   });
 }
 
-for (const [option, tripsMin, tripsMax] of [["yes", 1, 2], ["no", 100, 105]]) {
+for (const [option, tripsMin, tripsMax] of [["yes", 1, 2], ["no", 2, 4]]) {
   test(
     `with cluster-forward-parallel ${option}, a pipeline takes at most ${tripsMax} round trips`,
     async ({ world, servers, keys, together }) => {
@@ -158,5 +160,20 @@ test("a damaged pipeline gets the answers that the parser gives", async ({ world
       await answer(text, false),
       JSON.stringify(text),
     );
+  }
+});
+
+test("by default, nobody sees a later write of a pipeline without an earlier one", async ({ world, servers, keys: [data, jobs], together }) => {
+  world.network.setQuality(servers[0].machine, servers[1].machine, {
+    bytesPerMs: 5000,
+  });
+  const worker = await servers[2].connect();
+  for (let job = 0; job < 10; job++) {
+    const value = `${job}`.repeat(job % 2 === 0 ? 200_000 : 5000);
+    const taken = worker.call("BLPOP", jobs, 0).then(() =>
+      worker.call("GET", data)
+    );
+    await together(`SET ${data} ${value}`, `LPUSH ${jobs} ${job}`);
+    assert.ok(await taken === value, `job ${job} came before its data`);
   }
 });

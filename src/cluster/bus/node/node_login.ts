@@ -1,0 +1,40 @@
+/** Lets other nodes log in to this one's client port, and this one to theirs (../node_login.ts). */
+
+import { userWithRights } from "../../../acl/mod.ts";
+import { FileError } from "../../../base/file_error.ts";
+import { equalsDigest } from "../../../base/sha256.ts";
+import type { Server } from "../../../server/server.ts";
+import type { Secrets } from "../greeting.ts";
+import { NODE_USER, nodePassword } from "../node_login.ts";
+
+/** Accepts the passwords of both secrets, and presents that of the first. */
+export class NodeLogin {
+  readonly #secrets: Secrets;
+
+  constructor({ access }: Server, secrets: Secrets) {
+    this.#secrets = secrets;
+    access.unlistedUser = (name, password) => {
+      const isRight = name === NODE_USER &&
+        this.#passwords().some((one) => equalsDigest(one, password));
+      return isRight
+        ? userWithRights(NODE_USER, "", access.users.context)
+        : undefined;
+    };
+  }
+
+  get credentials(): { user: string; password: string } | undefined {
+    const [password] = this.#passwords();
+    return password === undefined ? undefined : { user: NODE_USER, password };
+  }
+
+  /** None while the secret's file cannot be read. */
+  #passwords(): string[] {
+    try {
+      return [this.#secrets.secret(), this.#secrets.alternateSecret?.()]
+        .flatMap((secret) => secret === undefined ? [] : nodePassword(secret));
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      return [];
+    }
+  }
+}

@@ -1,0 +1,117 @@
+/** The state of a server that each part of the catalog stands for. */
+
+import { describeUser, userOfRules } from "../../../acl/mod.ts";
+import { fromBytes, toBytes } from "../../../base/byte_string.ts";
+import { Scripting } from "../../../scripting/node/scripting.ts";
+import type { Server } from "../../../server/server.ts";
+import type { PartName } from "../entries.ts";
+import { scopeOf } from "../option_scopes.ts";
+
+/** Reads and changes the items of one part on this node. Values are null for what is absent. */
+export interface Part {
+  valueOf(name: string): string | null;
+  /** Returns what is wrong with the value, if anything. */
+  apply(name: string, value: string | null): string | undefined;
+  /** For a part that configuration files define: the names of its items. */
+  readonly names?: () => string[];
+  /** A value that an earlier release may have written, in this one's words. */
+  readonly normalize?: (name: string, value: string) => string;
+}
+
+function users({ access, config }: Server): Part {
+  const { users } = access;
+  return {
+    names: () => users.all().map(({ name }) => name),
+    valueOf(name) {
+      const user = users.get(name);
+      return user === undefined ? null : describeUser(user);
+    },
+    normalize(name, value) {
+      const user = userOfRules(name, value, users.context);
+      return typeof user === "string" ? value : describeUser(user);
+    },
+    apply(name, value) {
+      const problem = access.adoptUser(name, value);
+      const { requirepass } = config.values;
+      // Only the hash of another node's password is known, and the old one is void.
+      if (requirepass !== null && !users.default.accepts(requirepass)) {
+        config.assign("requirepass", [""]);
+      }
+      return problem;
+    },
+  };
+}
+
+function options({ config }: Server): Part {
+  const { table } = config;
+  const optionOf = (name: string) => {
+    const option = table.find(name)?.option;
+    return option && scopeOf(table, option) !== "node" ? option : undefined;
+  };
+  return {
+    names: () => table.options.map(({ name }) => name).filter(optionOf),
+    valueOf(name) {
+      const option = optionOf(name);
+      return option === undefined ? null : config.exactText(option);
+    },
+    apply(name, value) {
+      if (optionOf(name) === undefined || value === null) {
+        return "this release does not share that option";
+      }
+      const request = { isLocalClient: false, isLoading: false };
+      return config.set([[name, value]], request) ?? undefined;
+    },
+  };
+}
+
+/** Libraries are data of a shard, so its leader changes them with effects. */
+function functions(server: Server): Part {
+  const { core, effects } = server;
+  const scripting = server.get(Scripting);
+  return {
+    valueOf(name) {
+      const library = scripting.libraries.get(name);
+      return library === undefined ? null : fromBytes(library.code);
+    },
+    apply(name, value) {
+      if (value === null) scripting.libraries.delete(name);
+      else {
+        const problem = scripting.loadSaved(toBytes(value), true);
+        if (problem !== undefined) return problem;
+      }
+      core.x.dirtyAdd(1);
+      if (!effects.isRecording) return undefined;
+      const words = value === null
+        ? ["DELETE", name]
+        : ["LOAD", "REPLACE", toBytes(value)];
+      effects.emitForAll(0, ["FUNCTION", ...words]);
+      effects.close();
+      return undefined;
+    },
+  };
+}
+
+/** Entries only add to the cache. `SCRIPT FLUSH` is sent to each node. */
+function scripts(server: Server): Part {
+  const { core } = server;
+  return {
+    // EVAL may have cached the script, but not for good.
+    valueOf: () => null,
+    apply(_name, value) {
+      if (value === null) return undefined;
+      const ptr = core.putText(value);
+      if (ptr === 0) return "out of memory";
+      const script = server.get(Scripting).load(ptr, value.length, true);
+      return typeof script === "string" ? script : undefined;
+    },
+  };
+}
+
+export function partsOf(server: Server): Readonly<Record<PartName, Part>> {
+  return {
+    users: users(server),
+    options: options(server),
+    functions: functions(server),
+    scripts: scripts(server),
+  };
+}

@@ -1,0 +1,121 @@
+/** Takes the changes that forwarding clients make of users and options to the catalog. */
+
+import { DEFAULT_USER, describeUser, userOfRules } from "../../../acl/mod.ts";
+import { within } from "../../../base/sleep.ts";
+import { lowerCase } from "../../../base/byte_string.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { Client } from "../../../framework/client.ts";
+import type {
+  SettingsChange,
+  SettingsControl,
+} from "../../../framework/services/roles.ts";
+import { UnfinishedCommand } from "../../../server/clients/unfinished_command.ts";
+import type { Server } from "../../../server/server.ts";
+import { optionsOf } from "../../options.ts";
+import { scopeOf } from "../option_scopes.ts";
+import { Catalog, type Change } from "./catalog.ts";
+
+/** A client waits so long for the store and the other nodes. */
+const WAIT_MS_MAX = 15_000;
+const UNSTORED =
+  "ERR The change holds on this node, but the cluster store has not confirmed it. The other nodes get it when the store does";
+const TOO_LARGE =
+  "ERR The change holds on this node only: the user is too large for the cluster's catalog";
+
+/** Dependencies of {@linkcode SharedSettings}. */
+export interface SharedSettingsParts {
+  readonly catalog: Catalog;
+  /** Whether a client sees the cluster as one server. */
+  seesOneServer(client: Client): boolean;
+  /** Shares `notify-keyspace-events` with nodes that have no catalog. */
+  shareEventClasses(client: Client): void;
+}
+
+/** See the top of the file. The handler has made each change on this node already. */
+export class SharedSettings implements SettingsControl<Call> {
+  readonly #server: Server;
+  readonly #parts: SharedSettingsParts;
+
+  constructor(server: Server, parts: SharedSettingsParts) {
+    this.#server = server;
+    this.#parts = parts;
+  }
+
+  covers(client: Client): boolean {
+    return this.#parts.catalog.isOn && this.#parts.seesOneServer(client) &&
+      !this.#server.replication.isRelay(client);
+  }
+
+  noteSaved(part: "users" | "options"): void {
+    this.#parts.catalog.noteSaved(part);
+  }
+
+  share(call: Call, change: SettingsChange, reply: (call: Call) => void): void {
+    const { client } = call;
+    const changes = this.covers(client) ? this.#changesOf(client, change) : [];
+    if (changes.length === 0) {
+      const isOfEvents = change.options?.some((name) =>
+        lowerCase(name) === "notify-keyspace-events"
+      );
+      if (isOfEvents) this.#parts.shareEventClasses(client);
+      return reply(call);
+    }
+    if (!changes.every(Catalog.fits)) return call.reply.error(TOO_LARGE);
+    const problem = within(
+      this.#parts.catalog.publish(changes).then((silent) =>
+        silent &&
+        `ERR The change is stored, but node ${silent} has not confirmed it`
+      ),
+      WAIT_MS_MAX,
+      UNSTORED,
+    );
+    if (call.canBlock && !client.closesAfterCommand) {
+      return UnfinishedCommand.replyAfter(call, async () => {
+        const text = await problem;
+        return text === undefined ? reply : ({ reply }) => reply.error(text);
+      });
+    }
+    // The reply cannot be changed any more, so a failure is an unknown outcome (R12).
+    client.port.holdReplies(problem.then((text) => {
+      if (text !== undefined) client.port.close();
+    }));
+    reply(call);
+  }
+
+  #changesOf(client: Client, change: SettingsChange): Change[] {
+    const { access: { users }, config } = this.#server;
+    const { parts } = this.#parts.catalog;
+    const { clusterSharedPort } = optionsOf(this.#server);
+    const isShared = client.localAddress.endsWith(`:${clusterSharedPort}`);
+    const changes: Change[] = [];
+    const addUser = (name: string, rules?: readonly string[]): void => {
+      const redo = rules && ((value: string | null) => {
+        const user = userOfRules(name, value ?? "", users.context, rules);
+        return typeof user === "string" ? value : describeUser(user);
+      });
+      const value = parts.users.valueOf(name);
+      changes.push({ part: "users", name, value, redo });
+    };
+    for (const name of new Set(change.users)) addUser(name, change.rules);
+    const options = change.options?.map((one) =>
+      config.table.find(one)!.option
+    );
+    for (const option of new Set(options)) {
+      const { name } = option;
+      const scope = scopeOf(config.table, option);
+      if (name === "requirepass") {
+        // The option may be unchanged here, where only the password's hash was known.
+        const password = config.values.requirepass;
+        users.setDefaultPassword(password);
+        addUser(DEFAULT_USER, [
+          "resetpass",
+          password ? `>${password}` : "nopass",
+        ]);
+      } else if (scope === "cluster" || scope === "machine" && isShared) {
+        const value = parts.options.valueOf(name);
+        changes.push({ part: "options", name, value });
+      }
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,103 @@
+/** SCAN and KEYS over all shards, which miss no key whichever slots move meanwhile. */
+
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { bulkOf, isError } from "../../base/resp/replies.ts";
+import { sleep } from "../../base/sleep.ts";
+import { SLOT_COUNT } from "../../core/mod.ts";
+import type { Errands } from "./errands.ts";
+import { arrayOf, elements, errorReply, join } from "./joined_replies.ts";
+import {
+  isAtTarget,
+  readSlotCursor,
+  slotCursorText,
+  startOf,
+} from "./slot_cursor.ts";
+import { PATIENCE_MS, UNSETTLED } from "./unavailable.ts";
+
+/** The owners of slots, as they are known at the moment. */
+export interface SlotPlaces {
+  /** Every node has `CLUSTER SCANSTEP`. */
+  readonly isCurrent: boolean;
+  readonly hasOpenSlots: boolean;
+  /** Slots that some shard has. */
+  readonly slotCount: number;
+  shards(): readonly { readonly slot: number }[];
+  /** The target of an errand to a slot's owner, or to where it is moving; undefined without an owner. */
+  scannerOf(slot: number, isTarget: boolean): number | string | undefined;
+}
+
+const STEP = ["cluster", "scanstep"].map(toBytes);
+const END = arrayOf([toBytes("$1\r\n0\r\n"), arrayOf([])]);
+const KEYS_AT_ONCE = "10000";
+const RETRY_MS = 10;
+
+/** One step of a scan, at the node that has the cursor's slot. */
+export function scanSlots(
+  [, text, ...options]: readonly Uint8Array[],
+  places: SlotPlaces,
+  errands: Pick<Errands, "run">,
+): Promise<Uint8Array> {
+  let cursor = readSlotCursor(fromBytes(text));
+  if (cursor === undefined) {
+    return Promise.resolve(errorReply("ERR invalid cursor"));
+  }
+  for (; cursor.slot < SLOT_COUNT; cursor = startOf(cursor.slot + 1)) {
+    const target = places.scannerOf(cursor.slot, isAtTarget(cursor));
+    if (target === undefined) continue;
+    const words = [...STEP, toBytes(slotCursorText(cursor)), ...options];
+    return errands.run(target, words);
+  }
+  return Promise.resolve(END);
+}
+
+/** Asks all shards at once, and scans instead if a slot may have moved between their answers. */
+export async function listKeys(
+  command: readonly Uint8Array[],
+  places: SlotPlaces,
+  errands: Pick<Errands, "run">,
+): Promise<Uint8Array> {
+  const askAll = (words: readonly Uint8Array[]): Promise<Uint8Array[]> =>
+    Promise.all(places.shards().map(({ slot }) => errands.run(slot, words)));
+  const before = await askAll(STEP);
+  const error = before.find(isError);
+  if (error !== undefined) return error;
+  const stamps = before.map((one) => fromBytes(bulkOf(one)!).split(" "));
+  const isAgreed = stamps.every(([, sum]) => sum === stamps[0][1]) &&
+    stamps.reduce((all, [count]) => all + Number(count), 0) ===
+      places.slotCount;
+  if (isAgreed && !places.hasOpenSlots) {
+    const replies = await askAll(command);
+    const after = await askAll(STEP);
+    if (String(after) === String(before)) return join(replies, "elements");
+  }
+  return await scanKeys(command[1], places, errands);
+}
+
+async function scanKeys(
+  pattern: Uint8Array,
+  places: SlotPlaces,
+  errands: Pick<Errands, "run">,
+): Promise<Uint8Array> {
+  const options = [
+    toBytes("MATCH"),
+    pattern,
+    ...["COUNT", KEYS_AT_ONCE].map(toBytes),
+  ];
+  const keys = new Map<string, Uint8Array>();
+  let cursor = "0";
+  let stalledMs = 0;
+  do {
+    const words = [STEP[1], toBytes(cursor), ...options];
+    const reply = await scanSlots(words, places, errands);
+    if (isError(reply)) return reply;
+    const [next, found] = elements(reply);
+    for (const key of elements(found)) keys.set(fromBytes(key), key);
+    const before = cursor;
+    cursor = fromBytes(bulkOf(next)!);
+    // The nodes disagree about the slot's owner.
+    stalledMs = cursor === before && cursor !== "0" ? stalledMs + RETRY_MS : 0;
+    if (stalledMs > PATIENCE_MS) return errorReply(UNSETTLED);
+    if (stalledMs > 0) await sleep(RETRY_MS);
+  } while (cursor !== "0");
+  return arrayOf([...keys.values()]);
+}

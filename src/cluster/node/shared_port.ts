@@ -1,0 +1,58 @@
+/** `cluster-shared-port`: the nodes of one machine listen on it together, and the kernel spreads its connections (SO_REUSEPORT). */
+
+import { hostsOf } from "../../server/clients/listen_targets.ts";
+import { SocketSet } from "../../server/clients/socket_set.ts";
+import type { Server } from "../../server/server.ts";
+import { optionsOf } from "../options.ts";
+
+/** Client IDs begin at a random number below this, so that two nodes hardly share one. */
+const FIRST_ID_MAX = 2 ** 29;
+
+/** Listens only while this node can serve any client of the cluster. */
+export class SharedPort {
+  readonly #server: Server;
+  readonly #sockets: SocketSet;
+  /** The port and addresses that were last asked for. A failure is not repeated. */
+  #wanted = "";
+
+  constructor(server: Server) {
+    const { clients, config, log, random } = server;
+    this.#server = server;
+    this.#sockets = new SocketSet(server, {
+      onStream: (stream) => void clients.accept(stream),
+      keepAlive: () => config.values.tcpKeepalive > 0,
+      onFailure: (error) =>
+        log.cluster.warning(
+          `Stopped listening on the shared port: ${error.message}`,
+        ),
+      onRefused: () => {},
+    });
+    // A client may name its other connection by ID, which may have come to another node.
+    if (optionsOf(server).clusterSharedPort === 0) return;
+    clients.skipIds(Math.floor(random.fraction() * FIRST_ID_MAX));
+  }
+
+  update(isServing: boolean): void {
+    const { bind, clusterForward, clusterSharedPort: port, tcpBacklog } =
+      optionsOf(this.#server);
+    const isWanted = isServing && clusterForward && port !== 0;
+    const wanted = isWanted ? `${port} ${bind}` : "";
+    if (wanted === this.#wanted) return;
+    this.#wanted = wanted;
+    const common = { port, backlog: tcpBacklog, isShared: true };
+    const targets = (isWanted ? hostsOf(bind) : [])
+      .map((host) => ({ kind: "tcp" as const, host, ...common }));
+    if (this.#sockets.reopen(targets)) return;
+    this.#server.log.cluster.warning(
+      `Cannot listen on the shared port ${port}. This node serves its own port only`,
+    );
+  }
+
+  get isListening(): boolean {
+    return this.#sockets.count > 0;
+  }
+
+  close(): Promise<void> {
+    return this.#sockets.close();
+  }
+}

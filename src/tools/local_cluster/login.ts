@@ -1,0 +1,26 @@
+/** The credentials with which `aikv-cluster` logs in to the nodes of its directory. */
+
+import { toBytes } from "../../base/byte_string.ts";
+import type { Files } from "../../base/interfaces.ts";
+import { NODE_USER, nodePassword } from "../../cluster/bus/node_login.ts";
+import { readSecret } from "../../cluster/bus/secret.ts";
+import type { NodeSettings } from "./configuration.ts";
+
+/**
+ * Those of the nodes among themselves, as byte strings. Once a node has a copy of the
+ * catalog, its configuration may no longer have the password.
+ */
+export function loginOf(
+  files: Files,
+  { directory, settings }: { directory: string; settings: NodeSettings },
+): { readonly user: string | null; readonly password: string | null } {
+  const { clusterConfigFile, clusterSecret, clusterStore } = settings;
+  const hasCatalog = files.stat(`${directory}/${clusterConfigFile}.catalog`);
+  const secret = hasCatalog &&
+    (clusterSecret
+      ? toBytes(clusterSecret)
+      : readSecret(files, clusterStore.slice("file:".length)));
+  return secret
+    ? { user: NODE_USER, password: nodePassword(secret) }
+    : { user: settings.masteruser, password: settings.masterauth };
+}

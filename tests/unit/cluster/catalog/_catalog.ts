@@ -1,0 +1,55 @@
+/** A simulated cluster of three shards with direct ports, to which nodes can be added. */
+
+import { simulate } from "../../../_support/simulation/mod.ts";
+import { ForwardingCluster } from "../forwarding/node/_cluster.ts";
+import { startNode, untilAgreed } from "../node/_nodes.ts";
+
+export const DIRECT_PORT = 7000;
+
+export function inCluster(name: string, run, more = "") {
+  Deno.test(name, async () => {
+    await simulate(async (world) => {
+      const settings = `cluster-direct-port ${DIRECT_PORT}\n${more}`;
+      const cluster = await ForwardingCluster.start(world, 3, settings);
+      const { servers } = cluster;
+      /** Starts a node without slots, and has it join. */
+      const join = async (name = "added") => {
+        const node = await startNode(
+          world,
+          name,
+          `cluster-forward yes\n${settings}`,
+        );
+        await node.call("CLUSTER", "MEET", servers[0].host, 6379);
+        await world.until(
+          "the node has joined",
+          () => node.server.cluster.view.nodes.size > 3,
+        );
+        await world.run(500);
+        return node;
+      };
+      /** Resolves when a node has imported the slots. */
+      const give = async (node, first, last) => {
+        await node.call("CLUSTER", "MIGRATION", "IMPORT", first, last);
+        await world.until("the slots have moved", () => {
+          const { view } = node.server.cluster;
+          return view.ownerOf(first) === view.myShard &&
+            view.ownerOf(last) === view.myShard;
+        });
+      };
+      await untilAgreed(world, servers);
+      await run({ world, cluster, servers, join, give });
+    });
+  });
+}
+
+/** Runs commands on a new connection, and gives the last reply; an error is its text. */
+export async function ask(node, lines: string[], port = undefined) {
+  const client = await node.connect(port);
+  let reply;
+  for (const line of lines) {
+    client.post(...line.split(" "));
+    reply = await client.reply();
+  }
+  client.close();
+  return reply instanceof Error ? `-${reply.message}` : reply;
+}

@@ -1,0 +1,135 @@
+/** The round trips of cross-shard commands, and the prefixes that cause them. */
+
+import { strict as assert } from "node:assert";
+import { pipeline } from "../../forwarding/node/_cluster.ts";
+import { spanning } from "./_spanning.ts";
+
+const LATENCY_MS = 10;
+
+/** The round trips from the first node to the others that an action takes. */
+async function tripsOf({ world, servers, keys, client }, action) {
+  await client.call("DEL", ...keys.map((key) => `{${key}}unused`));
+  for (const { machine } of servers.slice(1)) {
+    world.network.setQuality(servers[0].machine, machine, {
+      latencyMs: LATENCY_MS,
+    });
+  }
+  await world.run(200);
+  const startMs = world.time.nowMs;
+  await action();
+  return Math.floor((world.time.nowMs - startMs) / (2 * LATENCY_MS));
+}
+
+spanning(
+  "MGET over the client's shard and another takes one round trip",
+  async (test) => {
+    const { client, keys } = test;
+    assert.equal(
+      await tripsOf(test, () => client.call("MGET", keys[0], keys[1])),
+      1,
+    );
+  },
+);
+
+spanning("MGET over three shards takes one round trip", async (test) => {
+  const { client, keys } = test;
+  assert.equal(await tripsOf(test, () => client.call("MGET", ...keys)), 1);
+});
+
+spanning(
+  "the transactions of many clients share their round trips",
+  async (test) => {
+    const { servers, keys } = test;
+    const clients = [];
+    for (let at = 0; at < 50; at++) clients.push(await servers[0].connect());
+    const trips = await tripsOf(
+      test,
+      () =>
+        Promise.all(clients.map((client) =>
+          pipeline(
+            client,
+            "MULTI",
+            `INCR ${keys[1]}`,
+            `DECR ${keys[2]}`,
+            "EXEC",
+          )
+        )),
+    );
+    assert.ok(trips <= 8, `${trips} round trips`);
+    assert.deepEqual(await test.client.call("MGET", keys[1], keys[2]), [
+      "50",
+      "-50",
+    ]);
+  },
+);
+
+spanning(
+  "a script's work grows linearly with its calls",
+  async ({ servers, keys, client }) => {
+    const move =
+      "for i = 1, ARGV[1] do redis.call('RPUSH', KEYS[2], redis.call('LPOP', KEYS[1])) end";
+    await client.call("RPUSH", keys[1], ...Array(2000).fill("x"));
+    await client.call("EVAL", move, 2, keys[1], keys[2], 2000);
+    assert.equal(await client.call("LLEN", keys[2]), 2000);
+    const calls = /^calls=(\d+)/.exec(await servers[1].info("cmdstat_lpop"))[1];
+    assert.ok(calls <= 3 * 2000, `LPOP ran ${calls} times`);
+  },
+);
+
+spanning(
+  "HOTPREFIXES counts the cross-shard transactions of all nodes",
+  async ({ servers }) => {
+    const mset = (node, prefix) =>
+      node.call(
+        "MSET",
+        ...[..."abcdefgh"].flatMap((end) => [`${prefix}:${end}`, 1]),
+      );
+    for (const node of servers) await mset(node, "bull:mail");
+    await mset(servers[0], "session");
+    await mset(servers[0], "{tagged}");
+    const [first, second, ...rest] =
+      (await servers[2].call("CLUSTER", "HOTPREFIXES"))
+        .filter((one) => typeof one === "string");
+    assert.match(first, /^bull:/);
+    assert.match(second, /^session:/);
+    assert.deepEqual(rest, []);
+    await assert.rejects(
+      servers[0].call("CLUSTER", "HOTPREFIXES", 0),
+      /greater than 0/,
+    );
+  },
+);
+
+spanning(
+  "a user without UNWATCH can watch keys of other shards",
+  async ({ world, servers, keys, client }) => {
+    await client.call(
+      "ACL",
+      "SETUSER",
+      "app",
+      "on",
+      "nopass",
+      "~*",
+      "+@all",
+      "-unwatch",
+      "-discard",
+    );
+    await client.call("AUTH", "app", "any");
+    const startMs = world.time.nowMs;
+    for (const watched of [keys.slice(1, 2), keys]) {
+      const replies = await pipeline(
+        client,
+        ...[
+          `WATCH ${watched.join(" ")}`,
+          "MULTI",
+          `DEL ${keys[1]}`,
+          `DEL ${keys[2]}`,
+          "EXEC",
+        ],
+      );
+      assert.deepEqual(replies.at(-1), [0, 0]);
+      assert.equal(await servers[1].call("GET", keys[1]), null);
+    }
+    assert.ok(world.time.nowMs - startMs < 1000);
+  },
+);
