@@ -97,6 +97,8 @@ export function subjectSettings(configuration: Configuration): string {
     ...["expire", "server-del", "user-del", "user-flush"]
       .map((name) => `lazyfree-lazy-${name} ${word(freesLazily)}`),
     ...thresholds(configuration),
-    configuration.shards > 0 ? "cluster-forward yes" : "",
+    configuration.shards > 0
+      ? "cluster-forward yes\ncluster-allow-replica-migration no"
+      : "",
   ].join("\n");
 }

@@ -5,6 +5,7 @@ import { limitHeap } from "../_support/simulation/small_heap.ts";
 import {
   addReplicas,
   startCluster,
+  startNode,
   untilAgreed,
   untilInSync,
 } from "../unit/cluster/node/_nodes.ts";
@@ -34,8 +35,9 @@ export class Deployment {
   private constructor(
     readonly world: World,
     /** The nodes of each shard. A single server and its replica are one shard. */
-    readonly shards: readonly SimulatedServer[][],
+    readonly shards: SimulatedServer[][],
     readonly isCluster: boolean,
+    readonly configuration: Configuration,
   ) {}
 
   static async reference(world: World, configuration: Configuration) {
@@ -44,7 +46,7 @@ export class Deployment {
       referenceSettings(configuration),
     );
     setLane(node, false);
-    return new Deployment(world, [[node]], false);
+    return new Deployment(world, [[node]], false, configuration);
   }
 
   static async subject(world: World, configuration: Configuration) {
@@ -53,23 +55,39 @@ export class Deployment {
     const masters = isCluster
       ? await startCluster(world, configuration.shards, settings)
       : [await world.start("first", settings)];
-    const shards = masters.map((master) => [master]);
-    for (const shard of configuration.hasReplicas ? shards : []) {
-      const [master] = shard;
-      if (isCluster) {
-        shard.push(...await addReplicas(world, master, 1, settings));
-      } else {
-        shard.push(await world.start("second", settings));
-        await shard[1].call("REPLICAOF", master.host, master.port);
-      }
+    const deployment = new Deployment(world, [], isCluster, configuration);
+    for (const master of masters) await deployment.#addShardOf(master);
+    await deployment.settle();
+    return deployment;
+  }
+
+  async #addShardOf(master: SimulatedServer): Promise<void> {
+    const { world, configuration } = this;
+    const settings = subjectSettings(configuration);
+    const shard = [master];
+    if (configuration.hasReplicas && this.isCluster) {
+      shard.push(...await addReplicas(world, master, 1, settings));
+    } else if (configuration.hasReplicas) {
+      shard.push(await world.start("second", settings));
+      await shard[1].call("REPLICAOF", master.host, master.port);
     }
-    for (const node of shards.flat()) {
+    for (const node of shard) {
       setLane(node, configuration.hasLane);
       if (configuration.hasSmallHeap) limitHeap(node, SMALL_HEAP_MIB);
     }
-    const deployment = new Deployment(world, shards, isCluster);
-    await deployment.settle();
-    return deployment;
+    this.shards.push(shard);
+  }
+
+  /** Adds a shard without slots to a cluster, and returns its master. */
+  async addShard(): Promise<SimulatedServer> {
+    const { world, configuration, masters: [{ host, port }] } = this;
+    const name = `added${world.servers.length}`;
+    const master = await startNode(world, name, subjectSettings(configuration));
+    await master.call("CLUSTER", "MEET", host, port);
+    await untilAgreed(world, [...this.nodes, master]);
+    await this.#addShardOf(master);
+    await this.settle();
+    return master;
   }
 
   get nodes(): SimulatedServer[] {

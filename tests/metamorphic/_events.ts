@@ -3,7 +3,7 @@
 import type { SeededRandom } from "../_support/random.ts";
 import type { SimulatedServer } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
-import { shutDown } from "../unit/cluster/node/_nodes.ts";
+import { nodeIdOf, shutDown } from "../unit/cluster/node/_nodes.ts";
 import { restore, startBackup } from "./_backup.ts";
 import type { Configuration } from "./_configuration.ts";
 import { type Deployment, isMaster } from "./_deployment.ts";
@@ -35,6 +35,35 @@ async function inBackground(node: SimulatedServer, ...command: string[]) {
   await node.call(...command).catch((error) => {
     if (!/in progress|^LOADING/.test(error.message)) throw error;
   });
+}
+
+/** Starts to import ranges of slots, which have one owner. */
+async function importSlots(
+  subject: Deployment,
+  target: SimulatedServer,
+  ranges: readonly { first: number; last: number }[],
+) {
+  if (ranges.length === 0) return;
+  const ends = ranges.flatMap(({ first, last }) => [first, last]);
+  await target.call("CLUSTER", "MIGRATION", "IMPORT", ...ends);
+  subject.pending.set(
+    "the slots have migrated",
+    () => ends.every((slot) => owns(target, slot)),
+  );
+}
+
+function owns({ server }: SimulatedServer, slot: number): boolean {
+  const { view } = server!.cluster!;
+  return view.ownerOf(slot) === view.myShard;
+}
+
+/** Starts to move all slots of a shard to another, and returns the shard. */
+async function drain(subject: Deployment, random: SeededRandom) {
+  await subject.settle();
+  const [source, target] = random.shuffle(subject.shards);
+  const { slots } = source[0].server!.cluster!.view.myShard;
+  await importSlots(subject, target.find(isMaster)!, slots);
+  return source;
 }
 
 export const EVENTS: Readonly<Record<string, Event>> = {
@@ -116,11 +145,40 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     async run(subject, random) {
       await subject.settle();
       const slot = slotOfKey(random.pick(TAGS));
-      const owns = ({ server }: SimulatedServer) =>
-        server!.cluster!.view.ownerOf(slot) === server!.cluster!.view.myShard;
-      const target = random.pick(subject.masters.filter((one) => !owns(one)));
-      await target.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
-      subject.pending.set("the slot has migrated", () => owns(target));
+      const others = subject.masters.filter((one) => !owns(one, slot));
+      await importSlots(subject, random.pick(others), [{
+        first: slot,
+        last: slot,
+      }]);
+    },
+  },
+  "add a shard": {
+    suits: ({ shards }) => shards > 0,
+    async run(subject, random) {
+      await subject.settle();
+      const slot = slotOfKey(random.pick(TAGS));
+      const { slots } = subject.masters[0].server!.cluster!.view.ownerOf(slot)!;
+      const range = slots.find(({ last }) => last >= slot)!;
+      await importSlots(subject, await subject.addShard(), [range]);
+    },
+  },
+  "drain a shard": {
+    suits: ({ shards }) => shards > 0,
+    run: async (subject, random) => void await drain(subject, random),
+  },
+  "remove a shard": {
+    suits: ({ shards }) => shards > 0,
+    disconnects: true,
+    async run(subject, random) {
+      if (subject.shards.length === 2) await subject.addShard();
+      const shard = await drain(subject, random);
+      await subject.settle();
+      subject.shards.splice(subject.shards.indexOf(shard), 1);
+      for (const node of shard.toSorted((a, b) => isMaster(a) - isMaster(b))) {
+        const id = await nodeIdOf(node);
+        await subject.masters[0].call("CLUSTER", "FORGET", id);
+        node.kill();
+      }
     },
   },
   "backup": { run: startBackup },

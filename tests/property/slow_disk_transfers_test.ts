@@ -59,8 +59,11 @@ for (const [name, rounds, settings] of CASES) {
       };
       for (let round = 0; round < scaled(rounds); round++) {
         let isOver = false;
+        const entries = new Map();
         const working = Array.from({ length: CLIENTS }, async () => {
-          const client = await random.pick(servers).connect();
+          const entry = random.pick(servers);
+          const client = await entry.connect();
+          entries.set(client, entry);
           try {
             while (!isOver) {
               const reply = (await pipeline(client, ...transaction())).at(-1);
@@ -85,6 +88,10 @@ for (const [name, rounds, settings] of CASES) {
           else victim.cutPower();
         }
         isOver = true;
+        // Nobody tells the clients of a machine without power.
+        for (const [client, entry] of entries) {
+          if (victims.includes(entry)) client.close();
+        }
         for (const victim of victims) {
           await victim.start();
           slowDown(victim);

@@ -39,6 +39,8 @@ export class ClusterMap implements Division, NodeMap, Places {
   readonly shardCount: number;
   /** Slots that some shard has. */
   readonly slotCount: number;
+  /** This node leads the only shard that has slots. */
+  readonly isAlone: boolean;
   readonly spansShards: boolean;
   /** Every node reads version 2 of the format `transactions`. */
   readonly isCurrent: boolean;
@@ -72,7 +74,9 @@ export class ClusterMap implements Division, NodeMap, Places {
     }
     this.slotCount = slotCount;
     const { transactions = 0 } = sources;
-    this.spansShards = transactions >= 1 && this.shardCount > 1;
+    this.isAlone = this.shardCount === 1 && this.#places[0].distance === 0;
+    this.spansShards = transactions >= 1 && this.shardCount > 0 &&
+      !this.isAlone;
     this.isCurrent = transactions >= 2;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }

@@ -248,7 +248,8 @@ export class TransactionPlan {
       case "everywhere":
       case "scan":
       case "random": {
-        if (division.shardCount <= 1) return undefined;
+        const isElsewhere = division.spansShards && traits.usesAllKeys;
+        if (division.shardCount <= 1 && !isElsewhere) return undefined;
         const refusal =
           `ERR '${name}' runs on all shards and is not allowed in a transaction`;
         const isPossible = traits.usesAllKeys || traits.isLocalInTransaction;

@@ -39,6 +39,8 @@ export interface LoadParts {
   flushAll(): void;
   /** Is given each annotation, after the commands before it have run. */
   onAnnotation(line: string): void;
+  /** Whether AiKv has written the part that is being read. */
+  isSigned(): boolean;
 }
 
 /** Result of loading a log. */
@@ -327,11 +329,13 @@ class Loader {
     );
   }
 
+  /** A torn value may contain commands, as a prepared transaction does, but no checksum follows it. */
   #hasCommands(name: string, offset: number): boolean {
     const { core, directory } = this.#parts;
     const { files } = directory;
     const surveyor = new Surveyor(core, files, directory.path(name), () => {});
-    return surveyor.survey(offset).commands > 0;
+    const { commands, unverified } = surveyor.survey(offset);
+    return commands > 0 && (unverified.length > 0 || !this.#parts.isSigned());
   }
 
   #fail(message: string): never {

@@ -35,6 +35,8 @@ const KEY_BYTES_MAX = 128;
 /** Follows the signatures of one log while it is loaded. */
 export class Provenance implements UnsignedLog {
   isFirstRelease = false;
+  /** A signature has been read, so each write since ends with a checksum. */
+  isSigned = false;
   readonly #log: AofLog;
   #isInDoubt = true;
   readonly #reported = new Set<string>();
@@ -83,6 +85,7 @@ export class Provenance implements UnsignedLog {
   #follow(signature: Signature | undefined): void {
     if (signature === undefined) return;
     this.#isInDoubt = false;
+    this.isSigned = true;
     const { version, semantics } = signature;
     if (semantics <= SEMANTICS || this.#hasMetNewer) return;
     this.#hasMetNewer = true;

@@ -532,6 +532,7 @@ export class AppendOnly implements CheckpointLog {
         if (this.#hasStore && directory !== this.#other) this.#returnToStore();
         this.#beginObservers(directory);
       },
+      isSigned: () => provenance.isSigned,
       onAnnotation: (line) => {
         provenance.readAnnotation(line);
         followProvenance();

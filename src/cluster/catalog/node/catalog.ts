@@ -326,12 +326,16 @@ export class Catalog {
 
   // ---------------------------------------------------------------- other nodes
 
-  /** A node that cannot read the store takes the users and options of another. */
+  /** A node that cannot read the store takes the users and options of one that has caught up. */
   async askForEntries(node: string): Promise<void> {
-    for (let from = 0; !this.isCaughtUp;) {
+    for (let from = 0; !this.isCaughtUp && !this.#isClosed;) {
       const text = await this.#links.ask(node, ENTRIES, String(from))
         .catch(() => undefined);
       if (text === undefined) return;
+      if (text === "") {
+        await sleep(RETRY_MS);
+        continue;
+      }
       const [cluster, ...texts]: string[] = JSON.parse(text);
       if (cluster !== this.#cluster) return;
       for (const entry of texts.flatMap((one) => parseEntry(one) ?? [])) {
@@ -344,6 +348,7 @@ export class Catalog {
   }
 
   #entriesFrom(position: number): string {
+    if (!this.isCaughtUp) return "";
     const all = [...this.entriesOf("users"), ...this.entriesOf("options")];
     const texts = all.slice(position).map(entryText);
     return JSON.stringify([this.#cluster, ...firstBatch(texts, (one) => one)]);

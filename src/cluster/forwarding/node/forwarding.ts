@@ -127,7 +127,7 @@ export class Forwarding implements Hold {
     return this.#map!;
   }
 
-  /** Whether there are several shards, and a transaction may use them all. */
+  /** Whether other nodes have slots, and a transaction may use them all. */
   get spansShards(): boolean {
     return this.#map?.spansShards === true;
   }
@@ -266,12 +266,12 @@ export class Forwarding implements Hold {
   }
 
   /** Whether this node has all there is. Code and cursors must outlast that. */
-  #isAlone({ isCurrent, own, shardCount }: ClusterMap): boolean {
+  #isAlone({ isAlone, isCurrent }: ClusterMap): boolean {
     const found = this.#plan;
     const lasts = found.kind === "scan"
       ? isCurrent
       : found.kind === "everywhere" && found.changesCode && this.#catalog.isOn;
-    return shardCount === 1 && own >= 0 && !lasts;
+    return isAlone && !lasts;
   }
 
   #stateOf(client: Client): ClientCommands {

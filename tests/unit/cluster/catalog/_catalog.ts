@@ -9,7 +9,9 @@ export const DIRECT_PORT = 7000;
 export function inCluster(name: string, run, more = "") {
   Deno.test(name, async () => {
     await simulate(async (world) => {
-      const settings = `cluster-direct-port ${DIRECT_PORT}\n${more}`;
+      const settings = `cluster-direct-port-offset ${
+        DIRECT_PORT - 6379
+      }\n${more}`;
       const cluster = await ForwardingCluster.start(world, 3, settings);
       const { servers } = cluster;
       /** Starts a node without slots, and has it join. */

@@ -36,8 +36,8 @@ inCluster(
     servers[2].kill();
     assert.equal(await ask(servers[0], ["ACL DELUSER app"]), 1);
     servers[1].kill();
-    for (const node of servers.slice(1)) {
-      await node.start();
+    for (const node of servers.slice(1)) await node.start();
+    for (const node of servers) {
       await world.until(
         "it serves",
         async () => await ask(node, ["DBSIZE"]) === 0,

@@ -602,6 +602,17 @@ Deno.test("a wrong length does not cut off the commands that it swallows", async
   assert.deepEqual(files.contents.get(INCR), damaged);
 });
 
+Deno.test("a torn value is cut off although it contains commands", async () => {
+  const { client, files } = await started();
+  await client.send("SET k 1");
+  const command = "*2\r\n$4\r\nINCR\r\n$1\r\nk\r\n";
+  const torn = `*3\r\n$3\r\nSET\r\n$1\r\nl\r\n$999\r\n${command.repeat(3)}`;
+  const text = new TextDecoder().decode(files.contents.get(INCR)!);
+  files.put(INCR, new TextEncoder().encode(text + torn));
+  const other = await started({}, files);
+  assert.equal(await other.client.send("MGET k l"), "*2\r\n$1\r\n1\r\n$-1\r\n");
+});
+
 Deno.test("zeros in place of what was written are no hole", async () => {
   const { files, bytes, end } = await checked();
   const inValue = bytes.slice();

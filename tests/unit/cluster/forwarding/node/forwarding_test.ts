@@ -306,7 +306,7 @@ Deno.test("a client waits for keys elsewhere until it is served, out of time, to
 
 Deno.test("rights are those of the client's node: neither more nor less", async () => {
   await simulate(async (world) => {
-    const settings = "cluster-direct-port 7000";
+    const settings = "cluster-direct-port-offset 621";
     const cluster = await ForwardingCluster.start(world, 2, settings);
     const [one, two] = cluster.servers;
     const mine = cluster.key(1, 0);
@@ -429,7 +429,7 @@ Deno.test("PUBSUB counts the subscribers of all nodes, and on a direct port thos
     const { servers } = await ForwardingCluster.start(
       world,
       3,
-      "cluster-direct-port 7000",
+      "cluster-direct-port-offset 621",
     );
     const clients = [];
     for (const server of [servers[0], servers[1], servers[1]]) {

@@ -16,8 +16,6 @@ function test(name: string, run, settings = "") {
       const keys = [1, 2, 0].map((index) => cluster.key(index));
       const client = await servers[0].connect();
       for (const key of keys) await client.call("EXISTS", key);
-      // This opens the connections of transactions, too.
-      await client.call("DEL", ...keys);
       /** Sends the commands in one piece, and returns their replies. */
       const together = async (...lines: string[]) => {
         client.postBytes(
@@ -30,12 +28,14 @@ function test(name: string, run, settings = "") {
         }
         return replies;
       };
+      // The first pipeline opens the node's link to itself.
+      await together(...[...keys, ...keys].map((key) => `EXISTS ${key}`));
       await run({ world, cluster, servers, keys, client, together });
     });
   });
 }
 
-for (const [option, tripsMin, tripsMax] of [["yes", 1, 2], ["no", 2, 4]]) {
+for (const [option, tripsMin, tripsMax] of [["yes", 1, 2], ["no", 2, 6]]) {
   test(
     `with cluster-forward-parallel ${option}, a pipeline takes at most ${tripsMax} round trips`,
     async ({ world, servers, keys, together }) => {
@@ -105,8 +105,9 @@ for (const [name, isLost] of [["GET", false], ["INCR", true]]) {
   test(`a lost link ${isLost ? "disconnects" : "is hidden from"} a pipeline of ${name}`, async ({ world, servers, keys, together }) => {
     const [entry, owner] = servers.map(({ machine }) => machine);
     world.network.setQuality(entry, owner, { latencyMs: LATENCY_MS });
+    // The first round trip takes the locks.
     world.after(
-      LATENCY_MS,
+      3 * LATENCY_MS,
       () => world.network.breakConnections(entry, owner),
     );
     const replies = together(

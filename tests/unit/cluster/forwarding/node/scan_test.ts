@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { slotOfKey } from "../../../../_support/slots.ts";
-import { inCluster } from "../../catalog/_catalog.ts";
+import { ask, inCluster } from "../../catalog/_catalog.ts";
 import { addReplicas, untilLeads } from "../../node/_nodes.ts";
 
 const KEYS = [
@@ -39,7 +39,7 @@ for (const [engine, settings] of Object.entries(ENGINES)) {
       await fill(servers[0]);
       await assertScanIsWhole(servers.slice(0, 2), async (_, step) => {
         if (step === 3) await give(servers[0], 10923, 16383);
-        if (step === 10) await give(await join(), 0, 8000);
+        if (step === 10) await give(await join(), 0, 4000);
       });
     },
     settings,
@@ -110,4 +110,21 @@ inCluster(
     }
     await moving;
   },
+);
+
+inCluster(
+  "a master without slots answers for the only shard that has some",
+  async ({ servers, give }) => {
+    await give(servers[0], 5462, 10922);
+    await give(servers[0], 10923, 16383);
+    await fill(servers[1]);
+    assert.equal(await servers[1].call("DBSIZE"), KEYS.length);
+    assert.deepEqual(await ask(servers[1], ["MULTI", "DBSIZE", "EXEC"]), [
+      KEYS.length,
+    ]);
+    await assertScanIsWhole(servers, () => {});
+    await servers[1].call("FLUSHALL");
+    assert.equal(await servers[0].call("DBSIZE"), 0);
+  },
+  "cluster-allow-replica-migration no",
 );

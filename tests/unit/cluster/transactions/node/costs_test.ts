@@ -8,7 +8,8 @@ const LATENCY_MS = 10;
 
 /** The round trips from the first node to the others that an action takes. */
 async function tripsOf({ world, servers, keys, client }, action) {
-  await client.call("DEL", ...keys.map((key) => `{${key}}unused`));
+  // A read takes a second round if a slot has changed since the node last heard of its shard.
+  for (const _ of ["link", "mark"]) await client.call("MGET", ...keys);
   for (const { machine } of servers.slice(1)) {
     world.network.setQuality(servers[0].machine, machine, {
       latencyMs: LATENCY_MS,
