@@ -24,6 +24,8 @@ export class TestCluster implements AsyncDisposable {
   readonly nodes: TestServer[] = [];
   readonly #options: ClusterOptions;
   readonly #store: string;
+  /** Processes that have been replaced, whose directories are still in use. */
+  readonly #former: TestServer[] = [];
 
   private constructor(options: ClusterOptions, store: string) {
     this.#options = options;
@@ -68,21 +70,38 @@ export class TestCluster implements AsyncDisposable {
 
   /** Starts another node, which is alone. */
   async add(): Promise<TestServer> {
-    const { binary = aikvBinary(), options = [] } = this.#options;
+    const node = await this.#launch(this.#options.binary ?? aikvBinary());
+    this.nodes.push(node);
+    return node;
+  }
+
+  /** Shuts a node down, and starts the server under test with its port and files. */
+  async upgrade(node: TestServer): Promise<void> {
+    node.signal("SIGTERM");
+    await node.waitForExit(SETTLE_MS_MAX);
+    this.#former.push(node);
+    this.nodes[this.nodes.indexOf(node)] = await this.#launch(
+      aikvBinary(),
+      node,
+    );
+  }
+
+  #launch(binary: string, former?: TestServer): Promise<TestServer> {
+    const { environment, options = [] } = this.#options;
     const isAikv = this.#options.isAikv ?? binary === aikvBinary();
-    const node = await startServer({
+    return startServer({
       binary,
-      environment: this.#options.environment,
+      environment,
+      port: former?.port,
       options: [
         ...["--cluster-enabled", "yes", "--cluster-node-timeout", "5000"],
         ...isAikv
           ? ["--cluster-store", `file:${this.#store}`, ...PATIENT_FAILOVER]
           : [],
+        ...former ? ["--dir", former.directory] : [],
         ...options,
       ],
     });
-    this.nodes.push(node);
-    return node;
   }
 
   /** Gives each master a replica; resolves when all of them are in sync. */
@@ -142,11 +161,16 @@ export class TestCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.stop()));
+    await Promise.all(this.#former.map((node) => node.stop()));
     await Deno.remove(this.#store, { recursive: true });
   }
 }
 
-async function untilInSync(node: TestServer, count: number): Promise<void> {
+/** Resolves when so many nodes of a shard are in sync. */
+export async function untilInSync(
+  node: TestServer,
+  count: number,
+): Promise<void> {
   const deadlineMs = performance.now() + SETTLE_MS_MAX;
   using client = await node.connect();
   for (;;) {

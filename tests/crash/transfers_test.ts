@@ -8,18 +8,11 @@
  * `AIKV_TEST_SEED` repeats the choices.
  */
 
-import {
-  ConnectionClosedError,
-  type RespClient,
-  scaled,
-  SeededRandom,
-  sleep,
-  testSeed,
-  toPlain,
-} from "../_support/mod.ts";
+import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { Namespaces } from "../_support/namespaces.ts";
 import { slotOfKey } from "../_support/slots.ts";
-import { Bank, type Connection } from "../property/_bank.ts";
+import { Bank } from "../property/_bank.ts";
+import { connectionOf, work } from "./_bank_clients.ts";
 import { NetworkedNodes, networkTest, PORT } from "./_networked_nodes.ts";
 
 const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
@@ -30,25 +23,9 @@ const NODES = SHARDS.flat();
 const SLOT_COUNT = 16384;
 const ACCOUNTS = 5;
 const CLIENTS = 4;
-const OPERATIONS_PER_CONNECTION = 10;
-const THINK_MS_MAX = 40;
 /** Some partitions end before a failover, and some after it. */
 const PARTITION_MS_MAX = 2000;
 const OPTIONS = ["--cluster-forward", "yes", "--appendonly", "yes"];
-
-/** What a client gets from a node that is not running, or that closes the connection. */
-const DISCONNECTIONS = [
-  ConnectionClosedError,
-  Deno.errors.BrokenPipe,
-  Deno.errors.ConnectionRefused,
-  Deno.errors.ConnectionReset,
-  Deno.errors.NotFound,
-];
-
-function connectionOf(client: RespClient): Connection {
-  return async (commands) =>
-    (await client.pipeline(commands)).map(({ value }) => toPlain(value));
-}
 
 /** Three shards, each with a replica. */
 class Cluster extends NetworkedNodes {
@@ -132,27 +109,6 @@ class Cluster extends NetworkedNodes {
   }
 }
 
-/** Transfers and reads at random nodes until the signal is aborted. */
-async function work(
-  cluster: Cluster,
-  bank: Bank,
-  random: SeededRandom,
-  signal: AbortSignal,
-): Promise<void> {
-  while (!signal.aborted) {
-    try {
-      using client = await cluster.connect(random.pick(NODES));
-      for (let left = OPERATIONS_PER_CONNECTION; left > 0; left--) {
-        await bank.act(connectionOf(client), random);
-        await sleep(random.integer(0, THINK_MS_MAX));
-      }
-    } catch (error) {
-      if (!DISCONNECTIONS.some((type) => error instanceof type)) throw error;
-      await sleep(THINK_MS_MAX);
-    }
-  }
-}
-
 /** Migrates a slot during one fault, and waits until the cluster has recovered. */
 async function disturb(
   cluster: Cluster,
@@ -210,7 +166,13 @@ async function transferThroughFaults(): Promise<void> {
     await cluster.start();
     tasks = Array.from(
       { length: CLIENTS },
-      () => work(cluster, bank, random.fork(), end.signal),
+      () =>
+        work(
+          (one) => cluster.connect(one.pick(NODES)),
+          bank,
+          random.fork(),
+          end.signal,
+        ),
     );
     tasks.push(disturbAll());
     await Promise.all(tasks);

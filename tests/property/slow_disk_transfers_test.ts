@@ -1,6 +1,8 @@
 /**
  * Cross-shard transactions in a cluster without replicas, whose disks are slow and sync once a
  * second. Nodes are killed or lose power, and no transaction is found in some shards only.
+ *
+ * The soak tier makes 300 rounds of faults.
  */
 
 import { strict as assert } from "node:assert";
@@ -15,20 +17,20 @@ import { inWorlds } from "./_worlds.ts";
 const CLIENTS = 4;
 const TOKENS = 20;
 const CASES = [
-  ["logs", 200, "appendonly yes\nappendfsync everysec"],
-  ["logs that are never synced", 50, "appendonly yes\nappendfsync no"],
-  ["LSM stores", 50, "storage-engine lsm\nappendfsync everysec"],
+  ["logs", 60, "appendonly yes\nappendfsync everysec"],
+  ["logs that are never synced", 20, "appendonly yes\nappendfsync no"],
+  ["LSM stores", 20, "storage-engine lsm\nappendfsync everysec"],
 ] as const;
 const SCRIPT = "redis.call('INCR',ARGV[1]);return(redis.call('DECR',ARGV[2]))";
 
 for (const [name, rounds, settings] of CASES) {
-  Deno.test(`${rounds} crashes on slow disks split no transaction (${name})`, async () => {
+  Deno.test(`crashes on slow disks split no transaction (${name})`, async () => {
     await inWorlds(async (world) => {
       const random = world.random.fork();
       const cluster = await ForwardingCluster.start(
         world,
         3,
-        `save ""\n${settings}`,
+        `save ""\nauto-aof-rewrite-min-size 32kb\n${settings}`,
       );
       const { servers } = cluster;
       // Two of each kind in a shard, so that some transactions stay within it.

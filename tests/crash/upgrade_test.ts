@@ -1,0 +1,73 @@
+/**
+ * A rolling upgrade of three shards with a replica each, under cross-shard transfers. It starts
+ * from the built checkout that `AIKV_TEST_EARLIER_RELEASE` names, or else from this release.
+ */
+
+import { strict as assert } from "node:assert";
+import { TestCluster, untilInSync } from "../_support/cluster.ts";
+import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { Bank } from "../property/_bank.ts";
+import { connectionOf, work } from "./_bank_clients.ts";
+
+const EARLIER = Deno.env.get("AIKV_TEST_EARLIER_RELEASE");
+const CLIENTS = 4;
+const TRANSFERS_PER_STEP = 20;
+const LIBRARY =
+  "#!lua name=one\nredis.register_function('one', function() return 1 end)";
+
+async function logsIn(node) {
+  using client = await node.connect();
+  return await client.call("AUTH", "app", "secret").then(
+    () => true,
+    () => false,
+  );
+}
+
+Deno.test("a rolling upgrade under load keeps transactions, users and functions", async () => {
+  const random = new SeededRandom(testSeed());
+  await using cluster = await TestCluster.create(3, {
+    binary: EARLIER && `${EARLIER}/bin/aikv-server`,
+    isAikv: true,
+    options: [
+      ...["--cluster-forward", "yes", "--appendonly", "yes"],
+      ..."--user app on >secret ~* +@all".split(" "),
+    ],
+  });
+  await cluster.addReplicas();
+  const { nodes } = cluster;
+  {
+    using client = await nodes[0].connect();
+    await client.call("FUNCTION", "LOAD", LIBRARY);
+  }
+  const bank = new Bank(5);
+  const end = new AbortController();
+  const connect = (one) => one.pick(nodes).connect();
+  const upgrade = async () => {
+    for (const node of random.shuffle(nodes)) {
+      const at = nodes.indexOf(node);
+      await cluster.upgrade(node);
+      await untilInSync(nodes[at], 2);
+      await cluster.settle();
+      const wanted = bank.transfers + TRANSFERS_PER_STEP;
+      while (bank.transfers < wanted && !end.signal.aborted) await sleep(50);
+      for (const one of nodes) assert.ok(await logsIn(one));
+    }
+  };
+  const tasks = [
+    upgrade(),
+    ...Array.from(
+      { length: CLIENTS },
+      () => work(connect, bank, random.fork(), end.signal),
+    ),
+  ].map((task) => task.finally(() => end.abort()));
+  await Promise.allSettled(tasks);
+  await Promise.all(tasks);
+
+  using client = await nodes[0].connect();
+  await bank.verify(connectionOf(client));
+  for (const key of bank.keys) {
+    assert.equal(await client.call("FCALL", "one", 1, key), 1);
+  }
+  assert.equal(await client.call("ACL", "DELUSER", "app"), 1);
+  for (const node of nodes) assert.ok(!await logsIn(node));
+});
