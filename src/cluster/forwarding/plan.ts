@@ -115,6 +115,20 @@ export function plan(request: Request, division: Division): Plan {
   return policy.kind === "everywhere" ? policy : { kind: policy.kind };
 }
 
+/** As `plan`, for a client whose commands over several shards are transactions. */
+export function planAtomically(request: Request, division: Division): Plan {
+  const policy = request.traits.forwarding;
+  if (!division.spansShards || policy?.kind !== "groups") {
+    return plan(request, division);
+  }
+  const end = request.length - policy.trailing;
+  const owner = end > 1 ? division.ownerOf(request.slot(1)) : NOBODY;
+  for (let key = 1 + policy.size; key < end; key += policy.size) {
+    if (division.ownerOf(request.slot(key)) !== owner) return SPANNING;
+  }
+  return plan(request, division);
+}
+
 /** One shard must have all keys. */
 function planWhole(
   request: Request,

@@ -21,6 +21,7 @@ import {
   type Plan,
   plan,
   planApart,
+  planAtomically,
   SPANNING,
   TransactionPlan,
 } from "../plan.ts";
@@ -207,7 +208,10 @@ export class Forwarding implements Hold {
       return this.#elsewhere;
     }
     if (refusal === undefined && this.#routing.hasPassedKeys) return undefined;
-    this.#plan = plan(new FrameRequest(this.#server.core, entry), map);
+    this.#plan = planAtomically(
+      new FrameRequest(this.#server.core, entry),
+      map,
+    );
     switch (this.#plan.kind) {
       case "here":
         observeOpening(client, entry.fullName, this.#server.lane.calls);
@@ -215,8 +219,6 @@ export class Forwarding implements Hold {
       case "refused":
         return this.#plan.text;
       case "parts":
-        if (map.spansShards) this.#plan = SPANNING;
-        return this.#elsewhere;
       case "whole":
       case "spanning":
         return this.#elsewhere;

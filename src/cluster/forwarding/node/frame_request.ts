@@ -95,11 +95,26 @@ export function frameArguments(core: Core): Uint8Array[] | undefined {
   );
 }
 
+const SLICED_BYTES_MAX = 4096;
+
 /** The arguments in the current frame as byte strings. */
 export function frameTexts(core: Core): string[] {
+  const count = core.x.frameCount();
+  const start = core.argPtr(0) >>> 0;
+  const end = (core.argPtr(count - 1) >>> 0) + core.argLength(count - 1);
+  // Arguments usually lie in the query, and one string is much cheaper than many.
+  const whole = end > start && end - start <= SLICED_BYTES_MAX
+    ? core.text(start, end - start)
+    : "";
   const texts: string[] = [];
-  for (let at = 0, count = core.x.frameCount(); at < count; at++) {
-    texts.push(core.text(core.argPtr(at), core.argLength(at)));
+  for (let at = 0; at < count; at++) {
+    const from = (core.argPtr(at) >>> 0) - start;
+    const to = from + core.argLength(at);
+    texts.push(
+      from >= 0 && to >= from && to <= whole.length
+        ? whole.slice(from, to)
+        : core.text(core.argPtr(at), core.argLength(at)),
+    );
   }
   return texts;
 }

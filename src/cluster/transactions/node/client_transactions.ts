@@ -31,6 +31,7 @@ import {
   type Unit,
 } from "./batches.ts";
 import { KeyPrefixes } from "../key_prefixes.ts";
+import { coalesce } from "../statements/coalesce.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -344,8 +345,11 @@ export class ClientTransactions {
     const statements: Statement[] = [];
     const places: [Replies, number][] = [];
     const flush = async (isEnd: boolean): Promise<void> => {
-      const some = statements.splice(0);
-      const outcomes = await execute(context, some, random, isEnd);
+      const { statements: some, outcomesOf } = coalesce(
+        this.#facts,
+        statements.splice(0),
+      );
+      const outcomes = outcomesOf(await execute(context, some, random, isEnd));
       places.splice(0).forEach(([replies, at], index) =>
         replies[at] = outcomes[index].reply
       );

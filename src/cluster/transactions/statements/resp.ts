@@ -46,7 +46,7 @@ export function elementsOf(reply: string): string[] {
     if (reply[at] === "$" && reply[at + 1] !== "-") {
       end += Number(reply.slice(at + 1, end - 2)) + 2;
     }
-    assert(end > at, "an element of a reply has no end");
+    if (!(end > at)) assert.fail("an element of a reply has no end");
     elements.push(reply.slice(at, end));
     at = end;
   }
@@ -67,10 +67,9 @@ export function readCommands(
   const { spans } = parser;
   const commands: string[][] = [];
   while (parser.end < bytes.length) {
-    assert(
-      parser.parse(bytes, parser.end, bytes.length),
-      "a redo log is not RESP",
-    );
+    if (!parser.parse(bytes, parser.end, bytes.length)) {
+      assert.fail("a redo log is not RESP");
+    }
     const args: string[] = [];
     for (let at = 0; at < 2 * parser.count; at += 2) {
       args.push(text.slice(spans[at], spans[at] + spans[at + 1]));
