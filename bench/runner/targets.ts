@@ -86,6 +86,23 @@ function pair(row: Row, title: RegExp, figure: string): [number, number] {
   return [medianOf(row.sides[0], figure), medianOf(other, figure)];
 }
 
+/** CPU time as a multiple of one server's or, for direct clients, of Redis Cluster's. */
+function forwarding(rows: readonly Row[]): Verdict[] {
+  const bounds = { mget: 5, mset: 8, bullmq: 4, direct: 1 };
+  return Object.entries(bounds).flatMap(([name, bound]) =>
+    rows.filter(({ workload, sides }) =>
+      workload.startsWith(name) && sides.length > 1
+    ).flatMap((row) => {
+      const [own, other] = row.sides.map((side) => medianOf(side, "cpuUs"));
+      const depth = row.pipeline === undefined
+        ? ""
+        : `, pipeline ${row.pipeline}`;
+      const target = `${row.workload}${depth}, relative CPU time`;
+      return verdict("aim", target, own / other, "≤", bound);
+    })
+  );
+}
+
 function startup(rows: readonly Row[]): Verdict[] {
   return rows.filter(({ workload }) => workload === "idle").flatMap((row) => {
     const [ms, floorMs] = pair(row, /^Deno/, "startMs");
@@ -109,7 +126,14 @@ function memory(rows: readonly Row[]): Verdict[] {
 
 /** The verdicts that these rows allow, the required ones first. */
 export function verdictsOf(rows: readonly Row[]): Verdict[] {
-  const checks = { settings, applications, commands, startup, memory };
+  const checks = {
+    settings,
+    applications,
+    commands,
+    forwarding,
+    startup,
+    memory,
+  };
   return Object.entries(checks)
     .flatMap(([name, check]) => check(rows.filter((row) => row.suite === name)))
     .sort((a, b) => Number(b.isRequired) - Number(a.isRequired));
