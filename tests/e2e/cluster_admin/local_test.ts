@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { PASSWORD, withCluster } from "../_local_cluster.ts";
 import { fails, Load, succeeds, until } from "./_admin.ts";
+import { RespClient } from "../../_support/mod.ts";
 
 Deno.test("a local cluster grows, shrinks and changes its generated secret, and restarts as it was left", async () => {
   await withCluster(["--nodes", "2"], async (clients, folder) => {
@@ -82,5 +83,37 @@ Deno.test("start names a node that has lost its files, and replace takes it back
     await succeeds(["restore-masters", ...folder]);
     assert.match(await succeeds(["status", ...folder]), /replica of node1/);
     assert.equal(await clients.call("GET", "key"), "kept");
+  });
+});
+
+Deno.test("the shared port reaches every node, and a new password outlasts growth and a restart", async () => {
+  await withCluster(["--nodes", "2"], async (clients, folder) => {
+    const shared = clients.port + 15_000;
+    const nodesReached = async (password) => {
+      const ids = new Set();
+      for (let count = 0; count < 100; count++) {
+        using client = await RespClient.connect({ port: shared });
+        await client.call("AUTH", password);
+        ids.add(await client.call("CLUSTER", "MYID"));
+      }
+      return ids.size;
+    };
+    await until(
+      "both nodes listen",
+      async () => await nodesReached(PASSWORD) === 2,
+    );
+    await clients.call("CONFIG", "SET", "requirepass", "another");
+    await succeeds(["add-shard", ...folder]);
+    await until(
+      "the new node listens",
+      async () => await nodesReached("another") === 3,
+    );
+    await succeeds(["stop", ...folder]);
+    await succeeds(["start", ...folder, "--daemonize", "yes"]);
+    await until(
+      "all nodes listen",
+      async () => await nodesReached("another") === 3,
+    );
+    await assert.rejects(nodesReached(PASSWORD), /WRONGPASS/);
   });
 });

@@ -228,3 +228,35 @@ inCluster(
     assert.deepEqual(await everywhere(servers, logsIn), [true, true, true]);
   },
 );
+
+inCluster(
+  "a script that replaces a password on each node in turn works",
+  async ({ servers }) => {
+    await ask(servers[0], [APP]);
+    for (const node of servers) {
+      assert.equal(await ask(node, ["ACL SETUSER app >other <hunter2"]), "OK");
+    }
+    assert.deepEqual(await everywhere(servers, logsIn), [false, false, false]);
+  },
+);
+
+inCluster(
+  "an edit of a node's file overrides the entry",
+  async ({ world, servers }) => {
+    await ask(servers[0], ["CONFIG SET timeout 77"]);
+    servers[1].kill();
+    const text = new TextDecoder().decode(
+      servers[1].files.readFile("/redis.conf"),
+    );
+    servers[1].files.put(
+      "/redis.conf",
+      new TextEncoder().encode(`${text}\ntimeout 88\n`),
+    );
+    await servers[1].start();
+    await world.until(
+      "the edit has spread",
+      async () =>
+        (await servers[2].call("CONFIG", "GET", "timeout"))[1] === "88",
+    );
+  },
+);

@@ -33,6 +33,17 @@ const MESSAGES = [
       decider: 0,
     },
   }],
+  [REQUEST, {
+    ...{ kind: "read", id: "a-2", isFirst: true, mayWait: false, open: [] },
+    locks: { shared: [], exclusive: [], whole: undefined },
+    commands: [{ statement, slots: [8] }],
+    ...{ round: 1, rollBackTo: undefined, waiter: "", author: undefined },
+    ...{ votes: false, decider: undefined, mark: 2 ** 40 },
+  }],
+  [REPLY, {
+    ...{ status: "seen", text: "", anchor: 0, slotCount: 0, results: [] },
+    seen: { mark: 2 ** 40, stale: [8, 16383] },
+  }],
   [REPLY, {
     ...{ status: "written", text: "", anchor: 5, slotCount: 16384 },
     results: [{
