@@ -97,7 +97,7 @@ function forwarding(rows: readonly Row[]): Verdict[] {
       const depth = row.pipeline === undefined
         ? ""
         : `, pipeline ${row.pipeline}`;
-      const target = `${row.workload}${depth}, relative CPU time`;
+      const target = `${row.label}${depth}, relative CPU time`;
       return verdict("aim", target, own / other, "≤", bound);
     })
   );

@@ -34,7 +34,7 @@ export class KeyPrefixes {
     if (counter !== undefined) return void counter.count++;
     let count = 0;
     if (this.#counters.size === COUNTERS) {
-      const [name, least] = this.#counters.entries()
+      const [name, least] = [...this.#counters]
         .reduce((one, other) => other[1].count < one[1].count ? other : one);
       this.#counters.delete(name);
       ({ count } = least);

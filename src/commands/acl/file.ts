@@ -43,14 +43,14 @@ function hasFile(call: Call): boolean {
 function aclLoadHandler(call: Call): void {
   if (!hasFile(call)) return;
   const { access } = call.services;
-  const before = access.users.lines();
+  const before = new Set(access.users.lines());
   const problem = access.loadFile(call.client);
   if (problem !== undefined) return call.reply.error(`ERR ${problem}`);
   // A line that only one side has is that of a user who has changed.
-  const changed = new Set(before).symmetricDifference(
-    new Set(access.users.lines()),
-  );
-  const users = [...changed].map((line) => line.split(" ")[1]);
+  const after = new Set(access.users.lines());
+  const users = [...before, ...after]
+    .filter((line) => before.has(line) !== after.has(line))
+    .map((line) => line.split(" ")[1]);
   replyWhenShared(call, { users });
 }
 
