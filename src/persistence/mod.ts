@@ -106,3 +106,4 @@ export type {
   SavedCatalog,
 } from "./snapshots/search_catalog.ts";
 export { decodeSearchData } from "./rdb/module_data.ts";
+export type { DiskDemand } from "./aof/disk_waits.ts";

@@ -1,7 +1,7 @@
 /** Which options a `CONFIG SET` on a forwarding port changes for the whole cluster. */
 
-import type { Option } from "../../config/option_types.ts";
 import type { OptionTable } from "../../config/options.ts";
+import type { Option } from "../../config/mod.ts";
 
 /**
  * - `cluster`: it changes what commands do, so all nodes take it.

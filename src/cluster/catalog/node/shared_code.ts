@@ -5,13 +5,13 @@ import { LINK_MESSAGE_BYTES_MAX } from "../../../base/limits.ts";
 import { bulkOf } from "../../../base/resp/replies.ts";
 import { within } from "../../../base/sleep.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
-import { decodePayload } from "../../../scripting/payload.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
 import type { CodeCatalog } from "../../forwarding/divided.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import type { Item } from "../entries.ts";
 import { Catalog } from "./catalog.ts";
+import { decodePayload } from "../../../scripting/mod.ts";
 
 /** Every node mirrors the whole store, so the code of each part is bounded. */
 const PART_BYTES_MAX = 4 * 1024 * 1024;

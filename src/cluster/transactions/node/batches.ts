@@ -14,7 +14,7 @@ export type Queued = Statement | string;
 /** The replies of queued commands; undefined for one that is left to the client's node. */
 export type Replies = (string | undefined)[];
 
-/** What one client's command or EXEC runs. */
+/** The statements of one client's command or EXEC. */
 export interface Unit {
   readonly client: Client;
   readonly queue: readonly Queued[];

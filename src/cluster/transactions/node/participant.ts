@@ -31,7 +31,7 @@ import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import { PipelineHold } from "./pipeline_holds.ts";
-import type { DiskDemand } from "../../../persistence/aof/disk_waits.ts";
+import type { DiskDemand } from "../../../persistence/mod.ts";
 
 /** A transaction's part in this shard. */
 export class Branch implements Workspace {

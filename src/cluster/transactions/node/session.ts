@@ -8,9 +8,9 @@ import { type Reply, statusReply } from "../messages.ts";
 import type { SlotGuard } from "./slot_guard.ts";
 import type { KeyUse } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
-import type { DiskDemand } from "../../../persistence/aof/disk_waits.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import { optionsOf } from "../../options.ts";
+import type { DiskDemand } from "../../../persistence/mod.ts";
 
 /** A woken client that has not come for its element in this time loses its reservation. */
 const RESERVATION_MS = 200;

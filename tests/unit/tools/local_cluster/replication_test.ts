@@ -65,7 +65,10 @@ Deno.test("the wait for replication ends with a reason", async () => {
 Deno.test("a start names the direct ports, and warns of clients that are not served", () => {
   const after = (...directives: Directive[]) =>
     readyLines(nodesWith(...directives)).slice(1).join("\n");
-  assert.match(after(), /^Cluster-aware .* ports 11379 to 11380\.$/);
+  assert.match(
+    after(),
+    /^To use all cores, .* port 21379, .*\nCluster-aware .* ports 11379 to 11380\.$/,
+  );
   assert.match(after(["port", "65000"]), /ports 60000 to 60001\.$/);
   assert.equal(after(["cluster-forward", "no"]), "");
   assert.match(after(["cluster-direct-port-offset", "0"]), /once per master/);
