@@ -4,7 +4,7 @@ import type { ConfigEnvironment } from "./environment.ts";
 import type { Option } from "./option_types.ts";
 import { type RawValue, rewriteRawValue } from "./option_value.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
-import { splitArguments } from "./split_arguments.ts";
+import { quoteArgument, splitArguments } from "./split_arguments.ts";
 import { replaceFile } from "../base/replace_file.ts";
 
 /** The configuration, as `CONFIG REWRITE` reads it. */
@@ -129,7 +129,13 @@ export function rewriteContent(
   if (config.values.aclfile !== "") state.markProcessed("user");
   else if (config.userLines) {
     state.markProcessed("user");
-    for (const line of config.userLines()) state.write("user", line, true);
+    for (const line of config.userLines()) {
+      // A name or pattern with a quote in it could not be read back.
+      const quoted = line.split(" ").map((word) =>
+        /["']/.test(word) ? quoteArgument(word) : word
+      );
+      state.write("user", quoted.join(" "), true);
+    }
   }
   state.markProcessed("loadmodule");
   for (const line of config.moduleLines) state.write("loadmodule", line, true);

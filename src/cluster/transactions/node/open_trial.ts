@@ -16,7 +16,7 @@ const WAIT_FACTOR = 4;
 /** A shorter wait is not worth parking anybody. */
 const WAIT_MS_MIN = 1;
 /** The longest that background work waits, unless clients wait longer. */
-const IDLE_MS = 5;
+const IDLE_MS = 50;
 
 /** Dependencies of an {@linkcode OpenTrial}. */
 export interface OpenTrialParts {
@@ -34,6 +34,7 @@ export class OpenTrial {
   readonly #clients = new WaitQueue("lock");
   #callbacks: (() => void)[] = [];
   #untilMs = 0;
+  #isAwaited = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(server: Server, parts: OpenTrialParts) {
@@ -44,11 +45,12 @@ export class OpenTrial {
   /** A round has ended, and its trial is to stay. */
   keep(redo: RedoLog): void {
     if (this.redo === redo) {
-      if (this.#clients.size + this.#callbacks.length > 0) this.obstacle();
+      if (this.#isAwaited) this.obstacle();
       return;
     }
     const waitMs = WAIT_FACTOR * redo.replayMs;
     this.redo = redo;
+    this.#isAwaited = false;
     this.#untilMs = waitMs < WAIT_MS_MIN
       ? 0
       : this.#server.clock.monotonicMs() + waitMs;
@@ -60,9 +62,14 @@ export class OpenTrial {
   /** Somebody needs the data: undefined if they can be used now. */
   obstacle(): WaitQueue | undefined {
     if (this.redo === undefined) return undefined;
-    if (this.#server.clock.monotonicMs() < this.#untilMs) return this.#clients;
-    this.close();
-    return undefined;
+    const leftMs = this.#untilMs - this.#server.clock.monotonicMs();
+    if (leftMs <= 0) return void this.close();
+    if (!this.#isAwaited) {
+      this.#isAwaited = true;
+      clearTimeout(this.#timer);
+      this.#timer = setTimeout(this.close, Math.ceil(leftMs));
+    }
+    return this.#clients;
   }
 
   /** Whether a request of another transaction must be given to `defer`. */

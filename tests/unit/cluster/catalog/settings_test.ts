@@ -260,3 +260,15 @@ inCluster(
     );
   },
 );
+
+inCluster(
+  "a user with quotes in its name and rules can be rewritten and read back",
+  async ({ servers: [node] }) => {
+    await node.call("ACL", "SETUSER", "o'brien", "on", '~a"b', "(+get ~c'd)");
+    const before = await node.call("ACL", "LIST");
+    await node.call("CONFIG", "REWRITE");
+    node.kill();
+    await node.start();
+    assert.deepEqual(await node.call("ACL", "LIST"), before);
+  },
+);

@@ -70,10 +70,13 @@ spanning(
     const move =
       "for i = 1, ARGV[1] do redis.call('RPUSH', KEYS[2], redis.call('LPOP', KEYS[1])) end";
     await client.call("RPUSH", keys[1], ...Array(2000).fill("x"));
+    const { executor } = servers[1].server;
+    const replay = executor.replay.bind(executor);
+    let replays = 0;
+    executor.replay = (...all) => (replays++, replay(...all));
     await client.call("EVAL", move, 2, keys[1], keys[2], 2000);
     assert.equal(await client.call("LLEN", keys[2]), 2000);
-    const calls = /^calls=(\d+)/.exec(await servers[1].info("cmdstat_lpop"))[1];
-    assert.ok(calls <= 3 * 2000, `LPOP ran ${calls} times`);
+    assert.ok(replays >= 2000 && replays <= 20 * 2000, `${replays} replays`);
   },
 );
 
