@@ -13,7 +13,7 @@ import { inCluster } from "./_in_cluster.ts";
 export const clusterHotprefixes: CommandSpec = {
   name: "hotprefixes",
   summary: "Returns the key prefixes that cause most cross-shard transactions.",
-  since: "8.0.0",
+  since: "0.4.0",
   group: "cluster",
   complexity: "O(N) where N is the number of nodes",
   arity: -2,

@@ -23,7 +23,7 @@ import { scanSlot } from "./scan.ts";
 export const clusterScanstep: CommandSpec = {
   name: "scanstep",
   summary: "An internal command that runs one shard's step of a scan.",
-  since: "8.0.0",
+  since: "0.4.0",
   group: "cluster",
   complexity: "O(N) where N is the number of elements returned.",
   arity: -2,
