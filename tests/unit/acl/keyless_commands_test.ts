@@ -63,7 +63,7 @@ const OTHERS = list(`
   client setinfo lib-name x, client setname x, client tracking on bcast, client trackinginfo
   cluster countkeysinslot 0, cluster getkeysinslot 0 9, cluster info, cluster keyslot b:1
   cluster links, cluster members, cluster myid, cluster myshardid, cluster nodes
-  cluster shards, cluster slot-stats orderby key-count, cluster slots
+  cluster shards, cluster slot-stats orderby key-count, cluster slots, cluster scanstep 0
   command, command count, command docs get, command info get, command list
   command getkeys get b:1, command getkeysandflags get b:1
   function delete x, function dump, function flush, function kill, function list

@@ -128,3 +128,23 @@ inCluster(
   },
   "cluster-allow-replica-migration no",
 );
+
+inCluster("a scan needs no permission but its own", async ({ servers }) => {
+  await fill(servers[0]);
+  for (const name of ["scan", "keys"]) {
+    await servers[0].call(
+      "ACL",
+      "SETUSER",
+      name,
+      "on",
+      "nopass",
+      "~*",
+      `+${name}`,
+    );
+  }
+  await servers[1].call("AUTH", "scan", "any");
+  await assertScanIsWhole([servers[1]], () => {});
+  await servers[1].call("AUTH", "keys", "any");
+  assert.equal((await servers[1].call("KEYS", "*")).length, KEYS.length);
+  await assert.rejects(servers[1].call("SCAN", 0), /NOPERM/);
+});
