@@ -66,7 +66,11 @@ for (const { settings, isStoreAway } of CASES) {
       // It was executed: neither OK nor an error would be true.
       assert.ok(executed.outcome instanceof ConnectionClosedError);
       for (const [index, { outcome }] of held.entries()) {
-        assert.match(String(outcome), /CLUSTERDOWN/, COMMANDS[index][0]);
+        assert.match(
+          String(outcome),
+          /CLUSTERDOWN/,
+          `${COMMANDS[index][0]}: ${outcome}`,
+        );
       }
       await assert.rejects(master.call("GET", "a"), /CLUSTERDOWN/);
       const info = await clusterInfoOf(master);

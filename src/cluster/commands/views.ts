@@ -212,8 +212,6 @@ const HELP = [
   "    Return the number of keys in <slot>.",
   "GETKEYSINSLOT <slot> <count>",
   "    Return key names stored by current node in a slot.",
-  "HOTPREFIXES [<count>]",
-  "    Return the key prefixes that cause most cross-shard transactions.",
   "INFO",
   "    Return information about the cluster.",
   "KEYSLOT <key>",

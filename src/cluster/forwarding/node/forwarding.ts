@@ -223,7 +223,7 @@ export class Forwarding implements Hold {
       case "spanning":
         return this.#elsewhere;
     }
-    return isClusterTool(client) || this.#isAlone(map)
+    return isClusterTool(client) || this.#isAlone(client, map)
       ? undefined
       : this.#elsewhere;
   }
@@ -267,11 +267,11 @@ export class Forwarding implements Hold {
     return true;
   }
 
-  /** Whether this node has all there is. Code and cursors must outlast that. */
-  #isAlone({ isAlone, isCurrent }: ClusterMap): boolean {
+  /** Whether this node has all there is. Code and cursors must outlast that, but a paused scan waits here. */
+  #isAlone(client: Client, { isAlone, isCurrent }: ClusterMap): boolean {
     const found = this.#plan;
     const lasts = found.kind === "scan"
-      ? isCurrent
+      ? isCurrent && !this.#server.pause.holdsUp(client, READONLY)
       : found.kind === "everywhere" && found.changesCode && this.#catalog.isOn;
     return isAlone && !lasts;
   }
