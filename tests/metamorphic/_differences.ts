@@ -23,6 +23,12 @@ export const DIFFERENCES: Readonly<Record<string, (use: Use) => boolean>> = {
     /^Z.*LEX/.test(text) && / [[(]/.test(text),
   "SORT leaves ties in the order of a set": ({ text, topics }) =>
     /^SORT.* BY (nosort|#|.* ALPHA)/.test(text) && topics.includes("set"),
+  "deliveries of one millisecond are claimed by ID once a stream has been on disk":
+    (
+      { text, engine, memory },
+    ) =>
+      engine === "lsm" && memory !== "ample" &&
+      /^XREADGROUP .* CLAIM /.test(text),
   "BLESS SCAN covers one node": ({ text, shards }) =>
     shards > 0 && /^BLESS SCAN/.test(text),
   "a merge with a wrong number of keys fails on the client's node": (
