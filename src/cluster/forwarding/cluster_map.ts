@@ -133,8 +133,7 @@ export class ClusterMap implements Division, NodeMap, Places {
   }
 
   replicas(): readonly string[] {
-    return this.#shards.flatMap(({ nodes, leader }) =>
-      nodes.filter((node) => node !== leader)
-    );
+    const leaders = this.#places.map(({ slot }) => this.leaderOf(slot));
+    return [...this.#nodes].filter((node) => !leaders.includes(node));
   }
 }

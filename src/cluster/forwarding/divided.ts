@@ -35,7 +35,7 @@ export interface CodeCatalog {
 /** The cluster as it is known at the moment. */
 export interface Places extends Partial<SlotPlaces> {
   shards(): readonly ShardPlace[];
-  /** Nodes that lead no shard. */
+  /** Nodes that lead no shard with slots. */
   replicas(): readonly string[];
 }
 

@@ -246,7 +246,7 @@ export class SlotMover {
   /** Tells how long the log is: later writes stand behind that. */
   #tellLog(): void {
     const { shard: { offset }, server } = this.#node;
-    const safeOffset = this.#safeLog.measure();
+    const safeOffset = this.#safeLog.measure(this.#copies.length > 0);
     if (offset === this.#offset && safeOffset === this.#safeOffset) return;
     this.#offset = offset;
     this.#safeOffset = safeOffset;

@@ -112,3 +112,14 @@ inCluster(
     }
   },
 );
+
+inCluster(
+  "SCRIPT FLUSH reaches a master without slots",
+  async ({ world, servers, join }) => {
+    const node = await join();
+    const sha = await servers[0].call("SCRIPT", "LOAD", "return 2");
+    await servers[0].call("SCRIPT", "FLUSH");
+    await world.run(100);
+    await assert.rejects(node.call("EVALSHA", sha, 0), /NOSCRIPT/);
+  },
+);
