@@ -70,7 +70,7 @@ for (const [name, rounds, settings] of CASES) {
             while (!isOver) {
               const reply = (await pipeline(client, ...transaction())).at(-1);
               if (!/^-[A-Z]/.test(`${reply}`)) done++;
-              await world.run(random.pick([0, 20]));
+              await world.run(random.pick([5, 50]));
             }
           } catch (error) {
             if (/no reply within/.test(`${error}`)) throw error;
