@@ -6,7 +6,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import { scaled } from "../_support/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import {
   ForwardingCluster,
@@ -15,15 +14,16 @@ import {
 import { inWorlds } from "./_worlds.ts";
 
 const CLIENTS = 4;
+const ROUNDS_PER_WORLD = 20;
 const TOKENS = 20;
 const CASES = [
-  ["logs", 60, "appendonly yes\nappendfsync everysec"],
-  ["logs that are never synced", 20, "appendonly yes\nappendfsync no"],
-  ["LSM stores", 20, "storage-engine lsm\nappendfsync everysec"],
+  ["logs", 3, "appendonly yes\nappendfsync everysec"],
+  ["logs that are never synced", 1, "appendonly yes\nappendfsync no"],
+  ["LSM stores", 1, "storage-engine lsm\nappendfsync everysec"],
 ] as const;
 const SCRIPT = "redis.call('INCR',ARGV[1]);return(redis.call('DECR',ARGV[2]))";
 
-for (const [name, rounds, settings] of CASES) {
+for (const [name, worlds, settings] of CASES) {
   Deno.test(`crashes on slow disks split no transaction (${name})`, async () => {
     await inWorlds(async (world) => {
       const random = world.random.fork();
@@ -59,7 +59,7 @@ for (const [name, rounds, settings] of CASES) {
           [`MSET ${copies.map((key) => `${key} ${done}`).join(" ")}`],
         ]);
       };
-      for (let round = 0; round < scaled(rounds); round++) {
+      for (let round = 0; round < ROUNDS_PER_WORLD; round++) {
         let isOver = false;
         const entries = new Map();
         const working = Array.from({ length: CLIENTS }, async () => {
@@ -121,7 +121,7 @@ for (const [name, rounds, settings] of CASES) {
         assert.equal(new Set(values).size, 1, `MSET left ${values} ${where}`);
         assert.deepEqual(held.flat().sort((a, b) => a - b), tokens, where);
       }
-      assert.ok(done > scaled(rounds), `only ${done} transactions were done`);
-    });
+      assert.ok(done > ROUNDS_PER_WORLD, `only ${done} transactions were done`);
+    }, worlds);
   });
 }
