@@ -48,10 +48,6 @@ export class SharedPort {
     );
   }
 
-  get isListening(): boolean {
-    return this.#sockets.count > 0;
-  }
-
   close(): Promise<void> {
     return this.#sockets.close();
   }

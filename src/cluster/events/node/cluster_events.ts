@@ -62,10 +62,8 @@ export class ClusterEvents
   #view: ClusterView;
   /** The other nodes that have published their facts. */
   #others: readonly string[] = [];
-  /** Forwarding is on, and every node reads the format `events`. */
-  #isOn = false;
-  /** They also read version 2, which has the counted interests. */
-  #isCounting = false;
+  /** The version of the format `events` in use; 0 without forwarding. Version 2 has the counted interests. */
+  #version = 0;
   #isClosed = false;
 
   constructor(server: Server, links: Links, view: ClusterView) {
@@ -129,16 +127,14 @@ export class ClusterEvents
     const version = !config.values.clusterForward
       ? 0
       : writableFormats(others.map(({ facts }) => facts.formats)).events;
-    const isOn = version >= 1;
-    if (isOn === this.#isOn && version >= 2 === this.#isCounting) return;
+    if (version === this.#version) return;
     // An older node must not be sent the counted interests, not even their end.
     this.#interests.countedChannels.clear();
     this.#interests.countedPatterns.clear();
-    this.#isOn = isOn;
-    this.#isCounting = version >= 2;
+    this.#version = version;
     this.#remoteKeys.flush();
     this.#recollect();
-    if (isOn) return;
+    if (version >= 1) return;
     pubsub.endShardChannels((name) =>
       view.ownerOf(slotOfName(name)) !== view.myShard
     );
@@ -147,7 +143,7 @@ export class ClusterEvents
   /** `aikv-follow` is not covered: it needs each node's events in order with its replies. */
   covers(subscriber: Subscriber): boolean {
     const client = subscriber as Client;
-    return this.#isOn && !client.isDirect && !isClusterTool(client) &&
+    return this.#version >= 1 && !client.isDirect && !isClusterTool(client) &&
       client.origin === undefined &&
       !this.#server.replication.isRelay(client);
   }
@@ -163,7 +159,7 @@ export class ClusterEvents
     const isLocal = isAdded && kind !== "shardChannels" &&
       !(this.#notifications.isConfigured && mayHearNotifications(kind, name));
     if (!isLocal) this.#setInterest(client, kind, name, isAdded);
-    if (this.#isCounting && kind !== "shardChannels") {
+    if (this.#version >= 2 && kind !== "shardChannels") {
       this.#setInterest(client, COUNTED[kind], name, isAdded, true);
     }
   }
@@ -270,7 +266,7 @@ export class ClusterEvents
   }
 
   #updateFeeds(): void {
-    const isNeeded = this.#isOn && !this.#isClosed &&
+    const isNeeded = this.#version >= 1 && !this.#isClosed &&
       (this.#isWanted || this.#confirming !== undefined);
     const nodes = new Set(isNeeded ? this.#others : []);
     for (const [node, feed] of this.#feeds) {
