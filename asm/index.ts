@@ -210,7 +210,7 @@ export {
 export { dictResizing } from "./structures/dict/dict";
 export { emittedAt, emittedReset, emittedTotal, emittedWasLost } from "./structures/dict/dict_scan";
 export {
-  entryAnyEncoding as entryEncoding,
+  entryEncoding,
   entryFlags,
   entryKey,
   entryKeyLength,
@@ -466,7 +466,10 @@ export {
   restoreDocument,
   restoreDrop,
   restoreIsDocument,
-  restoreIsPaged,
+  payloadPartsId,
+  restorePartsAdd,
+  restorePartsBegin,
+  restorePartsEnd,
   restoreStore,
 } from "./rdb/payload";
 export { rdbCompress } from "./rdb/out";
@@ -479,6 +482,8 @@ export {
   loadConsumed,
   loadDatabase,
   loadedDocument,
+  loadedPages,
+  loadPages,
   loadedExpired,
   loadedKeys,
   loadEnd,
@@ -512,3 +517,6 @@ export {
 export { rdbVerified, rdbVerifiedReset } from "./rdb/packs";
 export { undoRelease } from "./keyspace/undo_apply";
 export * from "./tier/exports";
+export { flatBytesMax } from "./paged/flat";
+export { scratchFreeAll } from "./paged/scratch";
+export { undoResume, undoSuspend } from "./keyspace/undo";

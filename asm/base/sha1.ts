@@ -113,17 +113,32 @@ function mixBlock(ptr: u32): void {
   mixSchedule();
 }
 
-/** Leaves the SHA-1 of bytes in the state. */
-function hash(ptr: u32, length: u32): void {
+/** Bytes of the current input so far. Those behind its last whole block are in `tail`. */
+let inputBytes: u64 = 0;
+
+/** Begins an input, which `digestFeed` gives in parts. */
+export function digestOpen(): void {
   start();
-  let at: u32 = 0;
+  inputBytes = 0;
+}
+
+export function digestFeed(ptr: u32, length: u32): void {
+  const have = <u32> inputBytes & 63;
+  inputBytes += length;
+  let at = min<u32>(64 - have & 63, length);
+  memory.copy(tail + have, ptr, at);
+  if (have + at === 64) mixBlock(tail);
   for (; length - at >= 64; at += 64) mixBlock(ptr + at);
-  const rest = length - at;
+  memory.copy(tail, ptr + at, length - at);
+}
+
+/** Leaves the SHA-1 of the input in the state. */
+function finish(): void {
+  const rest = <u32> inputBytes & 63;
   const end: u32 = rest < 56 ? 64 : 128;
-  memory.fill(tail, 0, end);
-  memory.copy(tail, ptr + at, rest);
+  memory.fill(tail + rest, 0, end - rest);
   store<u8>(tail + rest, 0x80);
-  store<u64>(tail + end - 8, bswap<u64>(<u64> length << 3));
+  store<u64>(tail + end - 8, bswap<u64>(inputBytes << 3));
   mixBlock(tail);
   if (end === 128) mixBlock(tail + 64);
 }
@@ -143,7 +158,13 @@ export function digestClear(digest: u32): void {
 
 /** Adds bytes whose place among the others does not matter. */
 export function digestXor(digest: u32, ptr: u32, length: u32): void {
-  hash(ptr, length);
+  digestOpen();
+  digestFeed(ptr, length);
+  xorInput(digest);
+}
+
+function xorInput(digest: u32): void {
+  finish();
   const at = digests + digest * DIGEST_BYTES;
   state0 ^= load<u32>(at);
   state1 ^= load<u32>(at, 4);
@@ -155,7 +176,14 @@ export function digestXor(digest: u32, ptr: u32, length: u32): void {
 
 /** Adds bytes after what was added before. */
 export function digestMix(digest: u32, ptr: u32, length: u32): void {
-  digestXor(digest, ptr, length);
+  digestOpen();
+  digestFeed(ptr, length);
+  digestMixInput(digest);
+}
+
+/** `digestMix` of the bytes that were fed since `digestOpen`. */
+export function digestMixInput(digest: u32): void {
+  xorInput(digest);
   const at = digests + digest * DIGEST_BYTES;
   memory.copy(schedule, at, DIGEST_BYTES);
   memory.fill(schedule + DIGEST_BYTES, 0, 64 - DIGEST_BYTES);

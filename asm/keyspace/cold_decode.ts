@@ -1,11 +1,11 @@
 /** Entries of values in the form of the LSM store (cold_value.ts). */
 import { alloc, free } from "../base/memory";
+import { pagedLoadHead, pagedUnload, pagingResume, pagingSuspend } from "../paged/value";
 import { decodedEntry, decodeValue } from "../rdb/decode";
-import { readActiveTimes } from "../types/stream/rdb_decode";
 import { inputBegin, inputEnd, inputPause, inputResume } from "../rdb/input";
 import { RDB_MODULE_2, RDB_STRING } from "../rdb/layout";
 import { PROBLEM_LENGTH, problemNote, problemReset } from "../rdb/problem";
-import { pagedLoadHead, pagedUnload, pagingResume, pagingSuspend } from "../paged/value";
+import { readActiveTimes } from "../types/stream/rdb_decode";
 import { NO_TYPE } from "../types/table";
 import { valueFree } from "../types/value";
 import { MODULE_ID_BYTES, storedType, VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "./cold_value";
@@ -18,6 +18,7 @@ import {
   entryNew,
   entrySetWhen,
   INLINE_VALUE_BYTES_MAX,
+  entryShape,
   STRING_TAG,
   valuePtr,
 } from "./entry";
@@ -100,7 +101,7 @@ function pagedEntry(
   inputEnd();
   inputResume(place);
   if (paged == 0) return 0;
-  const entry = entryNew(key, length, <u32>tag | ENCODING_PAGED << 4, expires ? ENTRY_EXPIRES : 0, 8);
+  const entry = entryNew(key, length, entryShape(<u32>tag, ENCODING_PAGED), expires ? ENTRY_EXPIRES : 0, 8);
   if (entry == 0) {
     pagedUnload(paged);
     valueFree(<u32>tag, ENCODING_PAGED, paged);

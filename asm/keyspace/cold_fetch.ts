@@ -1,27 +1,18 @@
 /** Keys on their way from the store into memory, and out of it. */
 import { alloc, free, memoryUsed, usableSize } from "../base/memory";
-import { RDB_JSON } from "../rdb/layout";
-import { problem } from "../rdb/problem";
 import { pagesBytes, pagesEvictOne } from "../paged/evict";
 import { pagedHasFrames, pagedUnload } from "../paged/value";
+import { problem } from "../rdb/problem";
+import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
+import { attach, takeOut } from "./attach";
 import { unbless } from "./blessed";
 import { changeLogSetListening, listening } from "./change_log";
-import {
-  buryKey,
-  coldCount,
-  coldSetEstimated,
-  isBuried,
-  isDirty,
-  isStored,
-  spaceOf,
-} from "./cold";
+import { buryKey, coldCount, coldSetEstimated, isBuried, isDirty, isStored, spaceOf } from "./cold";
 import { accessNote, accessRecall } from "./cold_access";
 import { entryOfStored } from "./cold_decode";
-import { KEY_HEAD_BYTES, keyHead, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./cold_value";
+import { KEY_HEAD_BYTES, keyHead, storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./cold_value";
 import { databaseCold, databaseDict } from "./database";
-import { attach, takeOut } from "./attach";
 import { keysFind, keysScan } from "./database_keys";
-import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import {
   ENTRY_INLINE,
   entryExpires,
@@ -36,21 +27,14 @@ import {
   STRING_TAG,
   valuePtr,
 } from "./entry";
-import { fieldExpiresWhen } from "./field_expires";
 import { entryFree } from "./entry_value";
 import { EVICT_LRU, evictDb, evictPickAny } from "./evict";
 import { setExpiry } from "./expiry";
+import { fieldExpiresWhen } from "./field_expires";
 import { keyHash } from "./key_hash";
 import { probationAdd, probationDb, probationTake } from "./probation";
 import { dirtyAdd, touchedKey } from "./touched";
-import {
-  UNDO_DISCARDED,
-  undoOpen,
-  undoRecord,
-  undoReserve,
-  undoResume,
-  undoSuspend,
-} from "./undo";
+import { UNDO_DISCARDED, undoOpen, undoRecord, undoReserve, undoResume, undoSuspend } from "./undo";
 
 /**
  * Looks a key of the store up, holding everything up; the length of its value,
@@ -174,7 +158,7 @@ export function arriveFrom(
 
 /** Puts the value in `room` into the database; 0 if that cannot be. */
 function arrive(db: u32, key: u32, length: u32, bytes: u32): u32 {
-  if (<u32>load<u8>(room) == RDB_JSON) return document(db, key, length, bytes);
+  if (storedIsDocument(room)) return document(db, key, length, bytes);
   const entry = entryOfStored(key, length, room, bytes);
   if (entry == 0) return 0;
   entrySetLru(entry, accessRecall(db, key, length, load<u32>(room, 1) >> 8));

@@ -97,6 +97,11 @@ export function storedType(stored: u32): i32 {
   return typeOfModuleName(bswap<u64>(load<u64>(id, 1)));
 }
 
+/** Whether a value as the store has it is the text of a whole document. */
+export function storedIsDocument(stored: u32): bool {
+  return <u32>load<u8>(stored) == RDB_JSON && (load<u8>(stored, 1) & VALUE_PAGED) == 0;
+}
+
 /** Begins a record: its lengths are written by `recordEnd`. */
 function recordBegin(): u32 {
   const start = rdbOutLength();

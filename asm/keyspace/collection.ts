@@ -4,14 +4,7 @@
  * a whole.
  */
 import { accessNew, usesLfu } from "./clock";
-import {
-  ENCODING_INT,
-  entryBody,
-  entryEncoding,
-  entryLru,
-  entryNew,
-  entryType,
-} from "./entry";
+import { ENCODING_INT, entryBody, entryEncoding, entryLru, entryNew, entryType, entryShape } from "./entry";
 import { find, insertUntouched, replace } from "./keyspace";
 import { touched, touchedOver } from "./touched";
 import { undoReserve } from "./undo";
@@ -28,7 +21,7 @@ function newEntry(
   old: u32,
 ): u32 {
   const access = old != 0 && usesLfu() ? entryLru(old) : accessNew();
-  const meta = type | encoding << 4 | access << 8;
+  const meta = entryShape(type, encoding) | access << 8;
   const entry = entryNew(key, keyLength, meta, 0, 8);
   if (entry == 0) return 0;
   store<u32>(entryBody(entry), ptr);
@@ -65,7 +58,7 @@ function insertOwned(db: u32, entry: u32, changes: u32): u32 {
   const encoding = entryEncoding(entry);
   store<u8>(entry, <u8>(ENCODING_INT << 4));
   if (!insertUntouched(db, entry)) return 0;
-  store<u8>(entry, <u8>(type | encoding << 4));
+  store<u8>(entry, <u8>entryShape(type, encoding));
   store<u32>(body, ptr);
   touched(db, entry, changes);
   return entry;

@@ -16,9 +16,9 @@
  *              u32 pointer, u32 length       a longer string
  *              u32 pointer, u32 of the type's own    any other type
  *
- * A type's tag is 0 to 14, and strings have 0. Type bits of 15 are an escape: the whole
- * low byte is the tag (0x0f, 0x1f, … 0xff), of a type that has one encoding. So
- * `tag | encoding << 4` is the low byte in both cases.
+ * A type's tag is 0 to 14, and strings have 0. Type bits of 15 are an escape: the low seven
+ * bits are the tag (0x0f, 0x1f, … 0x7f) of a type that has one encoding, and the eighth says
+ * whether the value is paged.
  *
  * Owner: the dict of its database, or the undo log while one is open. A
  * 16-byte key with a 32-byte value takes 56 bytes.
@@ -27,6 +27,8 @@ import { alloc } from "../base/memory";
 
 /** The type bits of an entry whose encoding bits are part of its tag. */
 const TAG_ESCAPE: u32 = 15;
+const ESCAPED_TAG: u32 = 0x7f;
+const ESCAPED_PAGED: u32 = 0x80;
 
 /** Encodings that several types use. The other numbers are in the types' `tag.ts`. */
 export const ENCODING_RAW: u32 = 0;
@@ -67,19 +69,29 @@ export function tagIsEscaped(tag: u32): bool {
   return (tag & 15) == TAG_ESCAPE;
 }
 
+/** There are 15 plain tags and 8 escaped ones. */
+export const TAG_COUNT: u32 = 23;
+
+/** The place of a tag in a table of TAG_COUNT rows. */
+// @ts-ignore: decorator
+@inline
+export function tagIndex(tag: u32): u32 {
+  return (tag & 15) + (tag >> 4 & 7);
+}
+
 /** The tag of the entry's type. */
 // @ts-ignore: decorator
 @inline
 export function entryType(entry: u32): u32 {
   const low = <u32>load<u8>(entry);
-  return tagIsEscaped(low) ? low : low & 15;
+  return low & (tagIsEscaped(low) ? ESCAPED_TAG : 15);
 }
 
 /** Whether the entry has this tag: one mask and one comparison if the tag is a constant. */
 // @ts-ignore: decorator
 @inline
 export function entryIs(entry: u32, tag: u32): bool {
-  return (load<u32>(entry) & (tagIsEscaped(tag) ? 255 : 15)) == tag;
+  return (load<u32>(entry) & (tagIsEscaped(tag) ? ESCAPED_TAG : 15)) == tag;
 }
 
 /** The tag of strings, whose values are part of the layout above. */
@@ -91,25 +103,26 @@ export function entryIsString(entry: u32): bool {
   return entryIs(entry, STRING_TAG);
 }
 
-/** The encoding bits, which mean nothing as an encoding if the tag is escaped. */
+/** The low byte of an entry with a tag and an encoding. */
+// @ts-ignore: decorator
+@inline
+export function entryShape(tag: u32, encoding: u32): u32 {
+  return tag | encoding << 4 & (tagIsEscaped(tag) ? ESCAPED_PAGED : 255);
+}
+
 // @ts-ignore: decorator
 @inline
 export function entryEncoding(entry: u32): u32 {
-  return load<u32>(entry) >> 4 & 15;
+  const low = <u32>load<u8>(entry);
+  if (!tagIsEscaped(low)) return low >> 4;
+  return low & ESCAPED_PAGED ? ENCODING_PAGED : ENCODING_RAW;
 }
 
-/** Whether the value of an entry of any type is paged. */
 // @ts-ignore: decorator
 @inline
 export function entryIsPaged(entry: u32): bool {
-  return <u32>load<u8>(entry) - (ENCODING_PAGED << 4) < TAG_ESCAPE;
-}
-
-/** The encoding of an entry of any type: ENCODING_RAW if the tag is escaped. */
-// @ts-ignore: decorator
-@inline
-export function entryAnyEncoding(entry: u32): u32 {
-  return tagIsEscaped(load<u32>(entry)) ? ENCODING_RAW : entryEncoding(entry);
+  const low = <u32>load<u8>(entry);
+  return low >= (tagIsEscaped(low) ? ESCAPED_PAGED : ENCODING_PAGED << 4);
 }
 
 // @ts-ignore: decorator

@@ -3,6 +3,7 @@
  * from entry.ts, as the types themselves build on the layout of an entry.
  */
 import { free, usableSize } from "../base/memory";
+import { entryOperations } from "../types/table";
 import { valueDrop } from "../types/value";
 import {
   ENCODING_INT,
@@ -13,10 +14,10 @@ import {
   entryIsPaged,
   entryIsString,
   entryType,
+  entryShape,
   valuePtr,
 } from "./entry";
 import { put32, put8, undoResume, undoSuspend, undoValueDefer, undoValueFresh } from "./undo";
-import { entryOperations } from "../types/table";
 
 /** Whether the value of a string is in a block of its own. */
 // @ts-ignore: decorator
@@ -77,7 +78,7 @@ export function setValue(entry: u32, ptr: u32): void {
 
 /** How the value is encoded now; `undoReserve` must have succeeded. */
 export function setEncoding(entry: u32, encoding: u32): void {
-  put8(entry, entryType(entry) | encoding << 4);
+  put8(entry, entryShape(entryType(entry), encoding));
 }
 
 /**

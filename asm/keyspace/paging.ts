@@ -1,15 +1,34 @@
 /** The conversion of large values to paged ones. */
 import { bufferData, bufferLength, bufferReset, bufferSetLength } from "../base/buffer";
+import { hostPageFailed, PAGE_NO_MEMORY } from "../paged/host";
 import { pagedOperations } from "../paged/operations";
 import { pagedPlaced, pagedWorkBegin } from "../paged/value";
 import { markChanged } from "./cold";
 import { databaseDict, databasesCount } from "./database";
 import { keysLocate } from "./database_keys";
-import { ENCODING_PAGED, entryBody, entryType } from "./entry";
-import { entryFreeValue } from "./entry_value";
+import { ENCODING_PAGED, entryBody, entryType, newMarks, entryShape } from "./entry";
+import { entryFreeValue, replaceValue } from "./entry_value";
 import { pagingQueue, QUEUED_BYTES, wantsPaging } from "./paging_queue";
 import { snapshotKeep, snapshotOn } from "./snapshot";
-import { undoOpen } from "./undo";
+import { undoOpen, undoReserve, undoResume, undoSuspend } from "./undo";
+
+function pagedFormOf(entry: u32): u32 {
+  const operations = pagedOperations(entryType(entry));
+  const paged = operations.create();
+  if (!operations.absorb(paged, entry)) unreachable();
+  return paged;
+}
+
+/** Pages a value within a command that is about to make it large. If it throws, the entry is unchanged. */
+export function entryToPagesNow(entry: u32): void {
+  if (!undoReserve(4)) hostPageFailed(PAGE_NO_MEMORY);
+  const wasOpen = undoSuspend();
+  const paged = pagedFormOf(entry);
+  undoResume(wasOpen);
+  replaceValue(entry, ENCODING_PAGED, paged);
+  pagedPlaced(paged);
+  if (newMarks != 0) markChanged(entry, entry);
+}
 
 /**
  * Replaces the value of an entry with a paged one of the same contents. It records
@@ -17,11 +36,9 @@ import { undoOpen } from "./undo";
  */
 export function entryToPages(entry: u32): void {
   const tag = entryType(entry);
-  const operations = pagedOperations(tag);
-  const paged = operations.create();
-  if (!operations.absorb(paged, entry)) unreachable();
+  const paged = pagedFormOf(entry);
   entryFreeValue(entry);
-  store<u8>(entry, <u8>(tag | ENCODING_PAGED << 4));
+  store<u8>(entry, <u8>entryShape(tag, ENCODING_PAGED));
   store<u32>(entryBody(entry), paged);
   pagedPlaced(paged);
 }

@@ -1,19 +1,50 @@
 /** The invariants of a paged value's trees, for tests. It reads all of their pages. */
-import { ANY_COUNT, CURSOR_BYTES, cursorName, cursorNameLength, cursorNext, cursorNumber, treeEdge, treePage, treeSeek } from "./cursor";
+import {
+  ANY_COUNT,
+  CURSOR_BYTES,
+  cursorName,
+  cursorNameLength,
+  cursorNext,
+  cursorNumber,
+  treeEdge,
+  treePage,
+  treeSeek,
+} from "./cursor";
 import { operationBegin } from "./evict";
 import { frameBlock, frameLength } from "./frame";
-import { pagedTree, treeHeight, treeIsCounted, treeKeyBytes, treeLength, treeRoot, TREES } from "./layout";
-import { childCount, childPage, keyCompare, pageCount, pageIsSound, pageLevel, recordAt, recordName, recordNameLength, recordNumber } from "./page";
+import {
+  pagedTree,
+  TREE_REPEATS,
+  treeFlags,
+  treeHeight,
+  treeIsCounted,
+  treeKeyBytes,
+  treeLength,
+  treeRoot,
+  TREES,
+} from "./layout";
+import {
+  childCount,
+  childPage,
+  keyCompare,
+  pageCount,
+  pageIsSound,
+  pageLevel,
+  recordAt,
+  recordName,
+  recordNameLength,
+  recordNumber,
+} from "./page";
 
 const walk: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 const probe: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 
-function isOrdered(page: u32, keyBytes: u32): bool {
+function isOrdered(page: u32, keyBytes: u32, repeats: bool): bool {
   for (let i: u32 = pageLevel(page) == 0 ? 1 : 2; i < pageCount(page) && keyBytes != 0; i++) {
     const record = recordAt(page, i);
     const number = recordNumber(record, keyBytes);
     const name = recordName(record, keyBytes);
-    if (keyCompare(recordAt(page, i - 1), keyBytes, number, name, recordNameLength(record, keyBytes)) >= 0) return false;
+    if (keyCompare(recordAt(page, i - 1), keyBytes, number, name, recordNameLength(record, keyBytes)) >= <i32>repeats) return false;
   }
   return true;
 }
@@ -28,7 +59,7 @@ function countBelow(tree: u32, number: u64, level: u32): i64 {
   const frame = read(tree, number, level);
   const page = frameBlock(frame);
   const keyBytes = treeKeyBytes(tree);
-  if (!pageIsSound(page, frameLength(frame), keyBytes) || pageLevel(page) != level || !isOrdered(page, keyBytes)) return -1;
+  if (!pageIsSound(page, frameLength(frame), keyBytes) || pageLevel(page) != level || !isOrdered(page, keyBytes, (treeFlags(tree) & TREE_REPEATS) != 0)) return -1;
   const count = pageCount(page);
   if (level == 0) return <i64>count;
   let sum: i64 = 0;

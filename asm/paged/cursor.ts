@@ -223,9 +223,14 @@ export function cursorSettle(cursor: u32): bool {
   return leaf != 0 && (pathIndex(cursor, 0) < pageCount(leaf) || changeLeaf(cursor, false));
 }
 
+/** Moves from a record to the gap behind it, in the same leaf. */
+export function cursorToGapAfter(cursor: u32): void {
+  pathSetIndex(cursor, 0, pathIndex(cursor, 0) + 1);
+}
+
 /** Moves from a record to the next; false, and to the gap at the end, after the last. */
 export function cursorNext(cursor: u32): bool {
-  pathSetIndex(cursor, 0, pathIndex(cursor, 0) + 1);
+  cursorToGapAfter(cursor);
   return cursorSettle(cursor);
 }
 

@@ -18,6 +18,7 @@
  * In a frozen view (frozen.ts), +108 is the head of the live value, and +120 is 1 once
  * that has been freed.
  */
+import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../keyspace/entry";
 
 export const HEAD_BYTES: u32 = 128;
 export const STORED_BYTES: u32 = 104;
@@ -48,6 +49,8 @@ export const TREE_SECOND: u32 = 2;
 /** Keys begin with a number of 32 or 64 bits. Without either, records have no keys. */
 export const TREE_KEY_32: u32 = 4;
 export const TREE_KEY_64: u32 = 8;
+/** Neighbors may have the same key. They are found by rank, and added with `cursorToGapAfter`. */
+export const TREE_REPEATS: u32 = 16;
 
 export const HEIGHT_MAX: u32 = 48;
 export const RECORDS_MAX: u32 = 0x7fffffff;
@@ -73,6 +76,20 @@ export function pagedTree(paged: u32, index: u32): u32 {
 @inline
 export function pagedOwn(paged: u32): u32 {
   return paged + HEAD_OWN;
+}
+
+/** The `rest` of a paged value, or a whole value itself, for a type that has one layout for both. */
+// @ts-ignore: decorator
+@inline
+export function restOf(encoding: u32, value: u32): u32 {
+  return encoding == ENCODING_PAGED ? pagedRest(value) : value;
+}
+
+/** `restOf` the value of an entry. */
+// @ts-ignore: decorator
+@inline
+export function entryRest(entry: u32): u32 {
+  return entryIsPaged(entry) ? pagedRest(valuePtr(entry)) : valuePtr(entry);
 }
 
 /** A pointer to what the type keeps in memory beside the pages, or 0 (operations.ts). */

@@ -1,9 +1,11 @@
 /**
  * The operations with which a type's large values are paged, beside its branches for
- * ENCODING_PAGED in the table of types (types/table.ts). Only plain tags can have it.
+ * ENCODING_PAGED in the table of types (types/table.ts).
  */
+import { TAG_COUNT, tagIndex } from "../keyspace/entry";
+import { Loading } from "../rdb/module_loading";
 
-/** A row of the table. A type that is never paged has none. */
+/** A row of the table. */
 @unmanaged
 export class PagedOperations {
   /**
@@ -26,26 +28,31 @@ export class PagedOperations {
 
   /** Optional: reads the pages that a change of an element would. The score may be NaN. */
   probe: ((paged: u32, name: u32, length: u32, score: f64) => void) | null;
+  /**
+   * For a module's type: reads the next part of a value (rdb/module_loading.ts); true while more
+   * remain. After PROBLEM_SHORT, it must be possible to read the same part again.
+   */
+  loadPart: ((loading: Loading) => bool) | null;
   /** Optional: writes the `rest` of a head for the store (rdb/out.ts), without reading pages. */
   saveRest: ((paged: u32) => void) | null;
   /** Optional: reads that back (rdb/input.ts), and returns the `rest`, or 0 after a problem. */
   loadRest: ((paged: u32) => u32) | null;
 }
 
-const ROW_BYTES: u32 = 32;
-const rows: u32 = <u32>memory.data(16 * ROW_BYTES, 8);
+const ROW_BYTES: u32 = 64;
+const rows: u32 = <u32>memory.data(TAG_COUNT * ROW_BYTES, 8);
 
-/** The row of a plain tag, which a type fills when it is registered. */
+/** The row of a tag, which a type fills when it is registered. */
 // @ts-ignore: decorator
 @inline
 export function pagedOperations(tag: u32): PagedOperations {
   if (offsetof<PagedOperations>() > ROW_BYTES) ERROR("a row is too small");
-  return changetype<PagedOperations>(rows + (tag & 15) * ROW_BYTES);
+  return changetype<PagedOperations>(rows + tagIndex(tag) * ROW_BYTES);
 }
 
 /** Whether values of a type can be paged. */
 // @ts-ignore: decorator
 @inline
 export function isPageable(tag: u32): bool {
-  return load<u32>(rows + (tag & 15) * ROW_BYTES) != 0;
+  return load<u32>(rows + tagIndex(tag) * ROW_BYTES) != 0;
 }

@@ -3,25 +3,15 @@
  * byte whatever their source. What is not sound is a problem (problem.ts), and
  * leaves nothing behind.
  */
-import { ENTRY_EXPIRES, entryBody, entryNew } from "../keyspace/entry";
+import { ENTRY_EXPIRES, entryBody, entryNew, entryShape } from "../keyspace/entry";
 import { undoResume, undoSuspend } from "../keyspace/undo";
+import { isDocumentTag } from "../types/json/tag";
+import { NO_TYPE, operationsOf, typeOfModule, typeOfRdbType } from "../types/table";
 import { valueFree } from "../types/value";
 import { readLength } from "./input";
 import { RDB_MODULE, RDB_MODULE_2 } from "./layout";
-import {
-  problem,
-  PROBLEM_MODULE_VALUE,
-  PROBLEM_TYPE,
-  problemNoteAbout,
-} from "./problem";
-import { isDocumentTag } from "../types/json/tag";
-import {
-  NO_TYPE,
-  operationsOf,
-  typeOfModuleName,
-  typeOfRdbType,
-} from "../types/table";
 import { moduleVersion } from "./module_id";
+import { problem, PROBLEM_MODULE_VALUE, PROBLEM_TYPE, problemNoteAbout } from "./problem";
 
 /** The value last decoded, nobody's yet: a string, or a document's text, is the input's (`textPtr`). */
 export let decodedType: u32 = 0;
@@ -49,12 +39,8 @@ export function decodeValue(rdbType: u32): bool {
 
 function decodeModuleValue(rdbType: u32): bool {
   const id = readLength();
-  const type = rdbType == RDB_MODULE_2 ? typeOfModuleName(id) : NO_TYPE;
-  const version = moduleVersion(id);
-  const versions = type == NO_TYPE ? 0 : operationsOf(<u32>type).moduleVersions;
-  if (version < 32 && (versions >> version & 1) != 0) {
-    return decodeAs(<u32>type, rdbType, version);
-  }
+  const type = rdbType == RDB_MODULE_2 ? typeOfModule(id) : NO_TYPE;
+  if (type != NO_TYPE) return decodeAs(<u32>type, rdbType, moduleVersion(id));
   problemNoteAbout(PROBLEM_MODULE_VALUE, id);
   return false;
 }
@@ -62,10 +48,21 @@ function decodeModuleValue(rdbType: u32): bool {
 // @ts-ignore: decorator
 @inline
 function decodeAs(type: u32, rdbType: u32, version: u32): bool {
-  decodedType = type;
+  decodedBegin(type);
   const wasOpen = undoSuspend();
   const result = operationsOf(type).load(rdbType, version);
   undoResume(wasOpen);
+  return decodedEnd(result);
+}
+
+/** A value of a type is decoded next. */
+export function decodedBegin(type: u32): void {
+  decodedType = type;
+  decodedPtr = 0;
+}
+
+/** Takes the result of the type's `load`; false if there is a problem. */
+export function decodedEnd(result: u64): bool {
   decodedPtr = <u32>result;
   decodedEncoding = <u32>(result >> 32);
   return problem == 0;
@@ -101,7 +98,7 @@ export function decodedEntry(key: u32, keyLength: u32, expires: bool): u32 {
   const entry = entryNew(
     key,
     keyLength,
-    decodedType | decodedEncoding << 4,
+    entryShape(decodedType, decodedEncoding),
     expires ? ENTRY_EXPIRES : 0,
     8,
   );

@@ -4,43 +4,26 @@
  * window ends in it, not at all. While values are paged, a long value is read in
  * pieces, each of which counts as a record (load_pieces.ts).
  */
-import { observedRemoval } from "../keyspace/change_log";
-import {
-  effectArgument,
-  effectBegin,
-  effectEnd,
-  effectsRecording,
-} from "../keyspace/effects_log";
-import {
-  alloc,
-  free,
-  memoryBufferMax,
-  usableSize,
-  usedBytes,
-} from "../base/memory";
+import { alloc, free, memoryBufferMax, usableSize, usedBytes } from "../base/memory";
 import { bless } from "../keyspace/blessed";
+import { observedRemoval } from "../keyspace/change_log";
 import { nowMs, setAccess } from "../keyspace/clock";
 import { coldOn } from "../keyspace/cold";
 import { databaseKeys, databasesCount } from "../keyspace/database";
-import { find } from "../keyspace/keyspace";
+import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../keyspace/effects_log";
+import { valuePtr } from "../keyspace/entry";
 import { setExpiry } from "../keyspace/expiry";
+import { find } from "../keyspace/keyspace";
 import { touched } from "../keyspace/touched";
-import { isBlessedField } from "./blessed";
-import {
-  forgetConsumerTimes,
-  keepConsumerTimes,
-} from "../types/stream/rdb_consumer_times";
-import {
-  decodedDrop,
-  decodedIsDocument,
-  decodedTakeAux,
-  decodeValue,
-  isValueType,
-} from "./decode";
-import { decodedStore } from "./decode_store";
-import { takeRecounted } from "../types/stream/rdb_decode";
-import { isValkeyFile, numberFrom, VALKEY_SLOT_IMPORT } from "./dialect";
+import { tierBalance, tierExpectNothing, tierLoaded } from "../tier/balance";
+import { tierOn } from "../tier/state";
 import { readTemplate, templatesDrop } from "../types/hash/rdb_templates";
+import { forgetConsumerTimes, keepConsumerTimes } from "../types/stream/rdb_consumer_times";
+import { takeRecounted } from "../types/stream/rdb_decode";
+import { isBlessedField } from "./blessed";
+import { decodedDrop, decodedIsDocument, decodedTakeAux, decodeValue, isValueType } from "./decode";
+import { decodedStore } from "./decode_store";
+import { isValkeyFile, numberFrom, VALKEY_SLOT_IMPORT } from "./dialect";
 import {
   at,
   inputBegin,
@@ -57,8 +40,6 @@ import {
   textLength,
   textPtr,
 } from "./input";
-import { piecesAbandon, piecesClose, piecesOpen, piecesRead, piecesStore, piecesUnread, wholeBytesMax } from "./load_pieces";
-import { isDivisible, measureReset } from "./measure";
 import {
   OPCODE_AUX,
   OPCODE_EOF,
@@ -77,7 +58,21 @@ import {
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
   OPCODE_SLOT_NUMBER,
+  RDB_MODULE_2,
 } from "./layout";
+import {
+  partsStore,
+  piecesAbandon,
+  piecesAreOfDocument,
+  piecesAreParts,
+  piecesClose,
+  piecesOpen,
+  piecesRead,
+  piecesStore,
+  piecesUnread,
+  wholeBytesMax,
+} from "./load_pieces";
+import { isDivisible, measureReset } from "./measure";
 import { NO_CLASS, skipKeyMetadata, skipModuleAux } from "./module_data";
 import {
   problem,
@@ -93,8 +88,6 @@ import {
   problemNoteAbout,
   problemReset,
 } from "./problem";
-import { tierBalance, tierExpectNothing, tierLoaded } from "../tier/balance";
-import { tierOn } from "../tier/state";
 
 /** Results of `loadStep`. */
 export const LOAD_MORE: u32 = 0;
@@ -118,6 +111,8 @@ export const LOAD_FUNCTION_PARTS: u32 = 9;
 
 /** The stream at `loadName…` is loaded, but was not as the file said. */
 export const LOAD_RECOUNTED: u32 = 10;
+/** A piece of the text of a document at `rdbText…`, which the host is to add to `loadPages`. */
+export const LOAD_DOCUMENT_PIECE: u32 = 11;
 
 /** Results of `readRecord` alone: the name of a key follows, of `keyType` or blessed. */
 export const RECORD_KEY: u32 = 254;
@@ -143,6 +138,8 @@ let isSkipped: bool = false;
 let parts: u32 = 0;
 let partsLength: u32 = 0;
 let moduleType: u64 = 0;
+/** The entry of LOAD_DOCUMENT_PIECE. */
+let documentEntry: u32 = 0;
 
 /** The key being read, or the name of an AUX field: what follows may overwrite where it stood. */
 let name: u32 = 0;
@@ -336,11 +333,13 @@ function readKey(type: u32): u32 {
   if (coldOn || tierOn) {
     // Whatever the key holds is fetched now, as that reads, too.
     const place = inputPause();
-    const isTaken = find(db, name, nameLength) != 0 && !mayReplace;
+    const isThere = find(db, name, nameLength) != 0;
     inputResume(place);
-    if (!isSegmented && isDivisible(type) && piecesOpen(type, wholeBytesMax())) {
+    // A module's value that has expired is loaded, and then removed.
+    const mayDivide = !isSegmented && isDivisible(type) && !(type == RDB_MODULE_2 && isDropped() && isThere);
+    if (mayDivide && piecesOpen(type, wholeBytesMax())) {
       isSkipped = isDropped();
-      if (isTaken && !isSkipped) problemNote(PROBLEM_KEY_DUPLICATE);
+      if (isThere && !mayReplace && !isSkipped) problemNote(PROBLEM_KEY_DUPLICATE);
       return LOAD_MORE;
     }
     if (problem != 0) return LOAD_BAD;
@@ -373,12 +372,29 @@ function readKey(type: u32): u32 {
 
 /** Adds the next piece to the value of the key. The host has its turn after each. */
 function readPiece(): u32 {
-  if (!piecesRead()) return LOAD_BAD;
-  const entry = isSkipped ? 0 : piecesStore(db, name, nameLength);
+  let entry: u32 = 0;
+  if (piecesAreParts()) entry = partsStore(db, name, nameLength);
+  else if (piecesRead() && !isSkipped) entry = piecesStore(db, name, nameLength);
   if (problem != 0) return LOAD_BAD;
-  if (piecesUnread != 0) return LOAD_BUSY;
-  if (isSkipped) noteExpired();
-  else if (entry != 0) {
+  documentEntry = entry;
+  if (piecesAreOfDocument() && !isSkipped) return LOAD_DOCUMENT_PIECE;
+  return piecesUnread != 0 ? LOAD_BUSY : endPieces(entry);
+}
+
+export function loadPages(): u32 {
+  return valuePtr(documentEntry);
+}
+
+/** The host has added the last piece of a document; false when out of memory. */
+export function loadedPages(): bool {
+  return endPieces(documentEntry) != LOAD_BAD;
+}
+
+function endPieces(entry: u32): u32 {
+  if (isSkipped) {
+    piecesAbandon(db, name, nameLength);
+    noteExpired();
+  } else if (entry != 0) {
     touched(db, entry, 0);
     if (!loadedDocument(entry)) {
       problemNote(PROBLEM_MEMORY);

@@ -2,12 +2,12 @@
  * Loading a long value into pages, piece by piece, so that neither its record nor
  * the value has to fit in memory. A piece is a run of elements. It is framed as a short
  * value of the same RDB type, validated by that type's decoder, and added to a paged value.
- * A stream's nodes are read straight into it, and its trailer is the last piece.
+ * A stream's nodes are read straight into it, and its trailer is the last piece. So are
+ * the parts of a module's value (module_loading.ts).
  *
  * The key exists from the first piece on, because a checkpoint keeps only pages that a key
  * owns. It gets its expiry with the last piece (load.ts).
  */
-import { lzfContinue } from "../base/lzf";
 import { alloc, free, memoryBufferMax } from "../base/memory";
 import { collectionStore } from "../keyspace/collection";
 import {
@@ -26,10 +26,11 @@ import { changed } from "../keyspace/touched";
 import { pagedRest, RECORDS_MAX } from "../paged/layout";
 import { pagedOperations } from "../paged/operations";
 import { pagingBytes, pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
-import { readNodes, readTrailer, takeRecounted } from "../types/stream/rdb_decode";
+import { jsonPagingBytes } from "../types/json/paged";
 import { forgetConsumerTimes, takeConsumerTimes } from "../types/stream/rdb_consumer_times";
+import { readNodes, readTrailer, takeRecounted } from "../types/stream/rdb_decode";
 import { UNEDITED_BYTES_MIN } from "../types/string/paged";
-import { typeOfRdbType } from "../types/table";
+import { typeOfModule, typeOfRdbType } from "../types/table";
 import { valueFree } from "../types/value";
 import { decodedEntry, decodeValue } from "./decode";
 import {
@@ -39,24 +40,36 @@ import {
   inputLeft,
   inputPause,
   inputResume,
-  readByte,
   readLength,
-  readRaw,
+  textLength,
+  textPtr,
+  textSet,
   wantedEnd,
 } from "./input";
-import { RDB_ARRAY, RDB_STRING, STRING_LZF } from "./layout";
+import { RDB_ARRAY, RDB_JSON, RDB_MODULE_2, RDB_STRING } from "./layout";
 import { hasTrailer, measure, measureNothing, measureTrailer, passElement, passPrefix } from "./measure";
+import { expectMemory } from "./module_checks";
+import { moduleVersion } from "./module_id";
+import {
+  fileLoading,
+  hasParts,
+  loadingClose,
+  loadingIntoPages,
+  loadingOpen,
+  loadingStep,
+  moduleValueExceeds,
+} from "./module_loading";
 import {
   problem,
   PROBLEM_EMPTY,
   PROBLEM_LENGTH,
-  PROBLEM_LZF,
   PROBLEM_MEMORY,
   PROBLEM_PIECES,
   PROBLEM_SHORT,
   problemNote,
   problemReset,
 } from "./problem";
+import { textClose, textNext, textOpen, TextPieces } from "./text_pieces";
 
 /** Values up to this size are decoded in one go; with `lsm-churn`, an eighth of it. */
 const WHOLE_BYTES: u32 = 128 * 1024;
@@ -65,9 +78,6 @@ const PIECE_BYTES: u32 = 64 * 1024;
 const PIECE_ELEMENTS: u32 = 64;
 /** The longest string, as in input.ts. */
 const STRING_BYTES_MAX: u64 = 0xffe00000;
-/** How far back LZF refers, and the most that one of its instructions writes. */
-const LZF_HISTORY_BYTES: u32 = 8192;
-const LZF_RUN_MAX: u32 = 264;
 /** A count as a length of 32 bits. */
 const COUNT_BYTES: u32 = 5;
 
@@ -80,10 +90,7 @@ let isStored: bool = false;
 const header: u32 = <u32>memory.data(32, 8);
 let headerBytes: u32 = 0;
 let countOffset: u32 = 0;
-/** Of a compressed string: its unread bytes, and a block that ends with the latest output. */
-let packedUnread: u64 = 0;
-let history: u32 = 0;
-let historyBytes: u32 = 0;
+const text: TextPieces = changetype<TextPieces>(memory.data(offsetof<TextPieces>(), 8));
 /** The piece that was read last, as an entry in no database; 0 if it is empty, or a stream's. */
 export let piece: u32 = 0;
 /** A collection's piece in the input, and its elements; a trailer has none. */
@@ -136,19 +143,28 @@ function beginCollection(bytesMax: u64): u64 {
   return passed < count && count <= <u64>RECORDS_MAX ? count + <u64>hasTrailer(rdbType) : 0;
 }
 
+function isText(): bool {
+  return rdbType == RDB_STRING || piecesAreOfDocument();
+}
+
+/** Whether the pieces are the text of a document, which the host adds to the value that `piecesStore` makes. */
+export function piecesAreOfDocument(): bool {
+  return rdbType == RDB_JSON;
+}
+
 /** Reads the lengths of a string; its bytes if it is long, else 0. */
 function beginString(bytesMax: u64): u64 {
-  const place = inputPause();
-  const first = readByte();
-  const isCompressed = first == (0xc0 | STRING_LZF);
-  if (first >= 0xc0 && !isCompressed) return 0;
-  if (!isCompressed) inputResume(place);
-  packedUnread = isCompressed ? readLength() : 0;
-  historyBytes = 0;
-  const length = readLength();
-  if (isCompressed && packedUnread == 0) return 0;
-  const gains = length >= <u64>UNEDITED_BYTES_MIN || pagingIsEager();
+  const length = textOpen(text);
+  const gains = piecesAreOfDocument() ? <f64>length >= jsonPagingBytes() : length >= <u64>UNEDITED_BYTES_MIN || pagingIsEager();
   return gains && length > bytesMax && length <= STRING_BYTES_MAX ? length : 0;
+}
+
+/** Reads a module's ID; 1 if the value that follows is long and has parts, else 0. */
+function beginModule(bytesMax: u64): u64 {
+  const id = readLength();
+  if (!hasParts(typeOfModule(id)) || !moduleValueExceeds(bytesMax)) return 0;
+  loadingOpen(fileLoading, <u32>typeOfModule(id), moduleVersion(id));
+  return 1;
 }
 
 /**
@@ -160,7 +176,11 @@ export function piecesOpen(type: u32, bytesMax: u64): bool {
   rdbType = type;
   isStored = false;
   takeRecounted();
-  const unread = type == RDB_STRING ? beginString(bytesMax) : beginCollection(bytesMax);
+  const unread = isText()
+    ? beginString(bytesMax)
+    : type == RDB_MODULE_2
+    ? beginModule(bytesMax)
+    : beginCollection(bytesMax);
   piecesUnread = problem == 0 ? unread : 0;
   if (piecesUnread != 0) return true;
   // The decoder reports what is corrupt.
@@ -172,48 +192,13 @@ export function piecesOpen(type: u32, bytesMax: u64): bool {
 // --------------------------------------------------------------------- reading
 
 /** Makes the piece a string whose bytes belong to somebody else. */
-function textPiece(ptr: u32, length: u32): void {
-  piecesUnread -= <u64>length;
+function readText(): void {
+  if (!textNext(text)) return;
+  piecesUnread = text.unread;
   piece = entryNew(0, 0, STRING_TAG | ENCODING_RAW << 4, 0, 8);
   if (piece == 0) return problemNote(PROBLEM_MEMORY);
-  store<u32>(entryBody(piece), ptr);
-  store<u32>(entryBody(piece), length, 4);
-}
-
-function readText(): void {
-  const length = <u32>min<u64>(piecesUnread, min<u32>(PIECE_BYTES, max<u32>(inputLeft(), 1)));
-  const ptr = readRaw(length);
-  if (problem == 0) textPiece(ptr, length);
-}
-
-/** Decompresses the next complete instructions of LZF. */
-function readCompressedText(): void {
-  const room = LZF_HISTORY_BYTES + PIECE_BYTES + LZF_RUN_MAX;
-  if (history == 0) history = alloc(room);
-  if (history == 0) return problemNote(PROBLEM_MEMORY);
-  const start = at;
-  let packed: u32 = 0;
-  for (let bytes: u32 = 0; bytes < PIECE_BYTES && <u64>packed < packedUnread;) {
-    const control = readByte();
-    const kind = control >> 5;
-    const operands = readRaw(kind == 0 ? control + 1 : kind == 7 ? 2 : 1);
-    if (problem != 0) break;
-    bytes += kind == 0 ? control + 1 : kind + 2 + (kind == 7 ? <u32>load<u8>(operands) : 0);
-    packed = at - start;
-  }
-  if (packed == 0) return;
-  problemReset();
-  inputBegin(start + packed, at + inputLeft() - start - packed);
-  const kept = min<u32>(historyBytes, LZF_HISTORY_BYTES);
-  memory.copy(history, history + historyBytes - kept, kept);
-  historyBytes = lzfContinue(start, packed, history, room, kept);
-  const length = <u64>historyBytes - <u64>kept;
-  if (
-    historyBytes == 0 || <u64>packed > packedUnread || length > piecesUnread ||
-    (<u64>packed == packedUnread) != (length == piecesUnread)
-  ) return problemNote(PROBLEM_LZF);
-  packedUnread -= <u64>packed;
-  textPiece(history + kept, <u32>length);
+  store<u32>(entryBody(piece), textPtr);
+  store<u32>(entryBody(piece), textLength, 4);
 }
 
 /** Decodes `count` elements as a value that is not paged. */
@@ -274,15 +259,14 @@ export function piecesRead(): bool {
     passTrailer();
     return problem == 0;
   }
-  if (rdbType != RDB_STRING) readElements();
-  else if (packedUnread != 0) readCompressedText();
+  if (!isText()) readElements();
   else readText();
   if (problem == PROBLEM_SHORT) measureNothing(<f64>(wantedEnd - <u64>start));
   return problem == 0;
 }
 
 function pieceFree(): void {
-  if (piece != 0 && rdbType != RDB_STRING) entryFreeValue(piece);
+  if (piece != 0 && !isText()) entryFreeValue(piece);
   free(piece);
   piece = 0;
 }
@@ -315,7 +299,7 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
     if (isStored) changed(db, entry);
     const paged = isStored ? valuePtr(entry) : operations.create();
     if (isStream) addToStream(pagedRest(paged));
-    else if (!operations.absorb(paged, piece)) problemNote(PROBLEM_PIECES);
+    else if (!piecesAreOfDocument() && !operations.absorb(paged, piece)) problemNote(PROBLEM_PIECES);
     if (!isStored) {
       entry = collectionStore(db, key, keyLength, tag, ENCODING_PAGED, paged);
       isStored = entry != 0;
@@ -325,6 +309,44 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
     else problemNote(PROBLEM_MEMORY);
   }
   inputResume(place);
+  if (isText()) textSet(load<u32>(entryBody(piece)), load<u32>(entryBody(piece), 4));
+  return problem == 0 ? entry : 0;
+}
+
+/** Whether the value is a module's, for which `partsStore` takes the place of `piecesRead` and `piecesStore`. */
+export function piecesAreParts(): bool {
+  return rdbType == RDB_MODULE_2;
+}
+
+/** Reads the next parts into the value of a key, and returns its entry; 0 if there is a problem. */
+export function partsStore(db: u32, key: u32, keyLength: u32): u32 {
+  const loading = fileLoading;
+  const place = inputPause();
+  let entry = isStored ? find(db, key, keyLength) : 0;
+  inputResume(place);
+  if (!isStored) loadingIntoPages(loading);
+  else if (entry == 0 || !entryIsPaged(entry)) problemNote(PROBLEM_PIECES);
+  else {
+    changed(db, entry);
+    loading.pages = valuePtr(entry);
+    loading.value = pagedRest(loading.pages);
+  }
+  if (problem != 0) return 0;
+  const start = at;
+  const first = loading.index;
+  while (loadingStep(loading) && loading.text.unread == 0 && loading.index - first < PIECE_ELEMENTS);
+  if (problem == PROBLEM_SHORT) {
+    if (at == start && loading.index == first) measureNothing(<f64>(wantedEnd - <u64>start));
+    else problemReset();
+  }
+  if (!isStored) {
+    const behind = inputPause();
+    entry = problem == 0 ? collectionStore(db, key, keyLength, loading.tag, ENCODING_PAGED, loading.pages) : 0;
+    inputResume(behind);
+    isStored = expectMemory(entry != 0);
+    if (!isStored) valueFree(loading.tag, ENCODING_PAGED, loading.pages);
+  }
+  if (loading.isDone) piecesUnread = 0;
   return problem == 0 ? entry : 0;
 }
 
@@ -332,8 +354,8 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
 export function piecesClose(): void {
   pieceFree();
   forgetConsumerTimes();
-  free(history);
-  history = 0;
+  textClose(text);
+  loadingClose(fileLoading);
   piecesUnread = 0;
   isStored = false;
 }

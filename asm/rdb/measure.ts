@@ -9,7 +9,7 @@
  *   S string   L length   1 4 8 so many bytes   D score as text
  *   (…) as often as a length in front says   ? another record, to which this belongs
  *   # a length that says how often […]   O 0, or 1 and a length   E an array's element
- *   M what a module has written, up to its end
+ *   I the ID of a module's type   M what a module has written, up to its end
  *   T the ID of a hash template, whose number of fields says how often […]
  *   N the inline field names of a hash, whose number says how often […]
  */
@@ -18,10 +18,10 @@ import { undoOpen } from "../keyspace/undo";
 import { isPageable } from "../paged/operations";
 import { tierExpect } from "../tier/balance";
 import { pagingIsStarted } from "../tier/paging";
-import { NO_TYPE, typeOfRdbType } from "../types/table";
+import { passInlineNames, templateFieldCount } from "../types/hash/rdb_templates";
+import { NO_TYPE, typeOfModule, typeOfRdbType } from "../types/table";
 import { SCORE_NAN } from "../types/zset/rdb_decode";
 import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
-import { passInlineNames, templateFieldCount } from "../types/hash/rdb_templates";
 import {
   at,
   expandedBytes,
@@ -70,9 +70,9 @@ import {
   RDB_MODULE_2,
   RDB_SET,
   RDB_SET_INTSET,
-  RDB_SET_METADATA,
   RDB_SET_LISTPACK,
   RDB_SET_LISTPACK_EX,
+  RDB_SET_METADATA,
   RDB_SET_TABLE_EX,
   RDB_STREAM,
   RDB_STREAM_2,
@@ -86,6 +86,7 @@ import {
   RDB_ZSET_ZIPLIST,
 } from "./layout";
 import { skipModulePart } from "./module_data";
+import { hasParts } from "./module_loading";
 import { problem, PROBLEM_SHORT, problemReset } from "./problem";
 
 const START = "?";
@@ -111,6 +112,8 @@ let depth: u32 = 0;
 /** The record's type, the count of its elements, and its bytes so far, decompressed. */
 let rdbType: u32 = NO_RDB_TYPE;
 let elementCount: u64 = 0;
+/** The ID that `I` has found. */
+let moduleType: u64 = 0;
 let passedBytes: f64 = 0;
 /** `expandedBytes` at the end of what is measured. */
 let expandedAtMeasured: u64 = 0;
@@ -127,6 +130,7 @@ export function measureReset(): void {
   wanted = 0;
   depth = 0;
   rdbType = NO_RDB_TYPE;
+  moduleType = 0;
   passedBytes = 0;
   isCut = false;
   isLastPiece = false;
@@ -216,7 +220,7 @@ function patternOf(opcode: u32): string {
     case RDB_ARRAY:
       return "S#O[LE]";
     case RDB_MODULE_2:
-      return "SLM";
+      return "SIM";
   }
   return "";
 }
@@ -302,6 +306,7 @@ function step(): void {
   if (symbol == 0x23) repetitions = readLength();
   else if (symbol == 0x54) repetitions = templateFieldCount(readLength());
   else if (symbol == 0x4e) repetitions = passInlineNames();
+  else if (symbol == 0x49) moduleType = readLength();
   else if (symbol == 0x4f) passOptional();
   else if (symbol == 0x4d) {
     if (skipModulePart()) return;
@@ -349,6 +354,7 @@ export function loadIsWhole(ptr: u32, length: u32): bool {
   const mayDivide = !isCut && isDivisible(rdbType);
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
+  if (rdbType == RDB_MODULE_2) return !isShort || mayDivide && hasParts(typeOfModule(moduleType));
   return !isShort || mayDivide && next > 0 && (pattern.length == 2 || next <= elementEnd(pattern));
 }
 
@@ -405,10 +411,10 @@ function elementEnd(shape: string): i32 {
   return index;
 }
 
-/** Whether a long value of an RDB type is loaded in pieces. A string is, only above the LSM store. */
+/** Whether a long value of an RDB type may be loaded in pieces. A string or a document is, only above the LSM store. */
 export function isDivisible(type: u32): bool {
   if (!coldOn && !pagingIsStarted() || undoOpen) return false;
-  return type == RDB_STRING ? coldOn : hasElements(type);
+  return type == RDB_STRING || type == RDB_JSON ? coldOn : type == RDB_MODULE_2 || hasElements(type);
 }
 
 /** Whether an RDB type is a count and the elements of a value that can be paged. */
@@ -421,7 +427,7 @@ export function hasElements(type: u32): bool {
 
 /** Whether more follows the elements, as it does in a stream. */
 export function hasTrailer(type: u32): bool {
-  return type != RDB_STRING && elementEnd(patternOf(type)) + 1 < patternOf(type).length;
+  return patternOf(type).length > 2 && elementEnd(patternOf(type)) + 1 < patternOf(type).length;
 }
 
 /** Passes over what stands between a collection's key and its count. */

@@ -5,26 +5,45 @@
  *
  * A checksum of 0 is none, as in a file: Redis writes such when it migrates slots.
  */
+import {
+  BUFFER_BYTES,
+  bufferData,
+  bufferFree,
+  bufferLength,
+  bufferReserve,
+  bufferSetLength,
+  bufferTake,
+} from "../base/buffer";
 import { crc64 } from "../base/crc64";
 import { accessNew, setAccess } from "../keyspace/clock";
-import { ENCODING_PAGED, entrySetLru } from "../keyspace/entry";
+import { entrySetLru } from "../keyspace/entry";
 import { setExpiry } from "../keyspace/expiry";
-import { decodedDrop, decodedEncoding, decodedIsDocument, decodeValue, isValueType } from "./decode";
-import { decodedStore } from "./decode_store";
-import { inputBegin, inputBeginPaged, inputEnd, readByte } from "./input";
-import { canMeasure, measurePayload } from "./measure";
-import { numberFrom } from "./dialect";
+import { undoResume, undoSuspend } from "../keyspace/undo";
+import { pagingBytes } from "../paged/value";
 import { isTemplateReference } from "../types/hash/rdb_templates";
+import { typeOfModule } from "../types/table";
 import {
-  OPCODE_KEY_META,
-  RDB_VERSION_MAX,
-  RDB_VERSION_VALKEY,
-  RDB_VERSION_VALKEY_MAX,
-} from "./layout";
+  decodedBegin,
+  decodedDrop,
+  decodedEnd,
+  decodedIsDocument,
+  decodedType,
+  decodeValue,
+  isValueType,
+} from "./decode";
+import { decodedStore } from "./decode_store";
+import { numberFrom } from "./dialect";
+import { at, inputBegin, inputBeginPaged, inputEnd, inputLeft, readByte } from "./input";
+import { OPCODE_KEY_META, RDB_MODULE_2, RDB_VERSION_MAX, RDB_VERSION_VALKEY, RDB_VERSION_VALKEY_MAX } from "./layout";
+import { canMeasure, measurePayload } from "./measure";
+import { expectMemory } from "./module_checks";
 import { NO_CLASS, skipKeyMetadata } from "./module_data";
+import { moduleVersion } from "./module_id";
+import { hasParts, loadingEnd, loadingIntoPages, loadingOpen, loadingStep, payloadLoading } from "./module_loading";
 import {
   problem,
   PROBLEM_KEY_META,
+  PROBLEM_SHORT,
   PROBLEM_TEMPLATE,
   problemNote,
   problemNoteAbout,
@@ -94,14 +113,54 @@ function decodeInput(isValkey: bool): bool {
   return false;
 }
 
+// A long value of a module is decoded into pages while its payload passes by.
+
+/** The bytes that have arrived, and are not decoded yet. */
+const arrived: u32 = <u32>memory.data(BUFFER_BYTES, 8);
+/** The type's byte, and the module's ID. */
+const PARTS_HEAD_BYTES: u32 = 10;
+
+/** The module ID of a payload that begins with these bytes, if it is decoded in parts; else 0. */
+export function payloadPartsId(ptr: u32, length: u32): u64 {
+  if (pagingBytes == Infinity || length < PARTS_HEAD_BYTES || load<u16>(ptr) != (0x8100 | RDB_MODULE_2)) return 0;
+  const id = bswap<u64>(load<u64>(ptr, 2));
+  return hasParts(typeOfModule(id)) ? id : 0;
+}
+
+/** Begins to decode it. `restorePartsEnd` must follow, unless a page throws. */
+export function restorePartsBegin(id: u64): void {
+  problemReset();
+  bufferFree(arrived);
+  decodedBegin(<u32>typeOfModule(id));
+  loadingOpen(payloadLoading, decodedType, moduleVersion(id));
+  const wasOpen = undoSuspend();
+  loadingIntoPages(payloadLoading);
+  undoResume(wasOpen);
+}
+
+/** Decodes what it can with the next bytes, which follow the ID and do not include the footer. */
+export function restorePartsAdd(ptr: u32, length: u32): void {
+  if (payloadLoading.isDone || problem != 0 || !expectMemory(bufferReserve(arrived, length))) return;
+  memory.copy(bufferTake(arrived, length), ptr, length);
+  inputBegin(bufferData(arrived), bufferLength(arrived));
+  const wasOpen = undoSuspend();
+  while (loadingStep(payloadLoading));
+  undoResume(wasOpen);
+  if (problem == PROBLEM_SHORT) problemReset();
+  if (at != bufferData(arrived)) memory.copy(bufferData(arrived), at, inputLeft());
+  bufferSetLength(arrived, inputLeft());
+}
+
+/** Ends as `restoreDecode` does. */
+export function restorePartsEnd(): bool {
+  if (!payloadLoading.isDone) problemNote(PROBLEM_SHORT);
+  bufferFree(arrived);
+  return decodedEnd(loadingEnd(payloadLoading));
+}
+
 /** Whether what was decoded is a document. */
 export function restoreIsDocument(): bool {
   return decodedIsDocument();
-}
-
-/** Whether what was decoded is in pages. */
-export function restoreIsPaged(): bool {
-  return decodedEncoding == ENCODING_PAGED;
 }
 
 /** The value is not wanted. */

@@ -77,7 +77,7 @@ export function storedRecord(
   if (tag == NO_TYPE) return false;
   const operations = operationsOf(<u32>tag);
   if (!fits(operations, type, value + head, form)) return false;
-  if (typeInForm(operations, type, form) != type) {
+  if (type != RDB_JSON && typeInForm(operations, type, form) != type) {
     const entry = entryOfStored(key, keyLength, value, valueLength);
     if (entry == 0) outFail();
     else {

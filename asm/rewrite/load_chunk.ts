@@ -3,6 +3,9 @@
  * through the arrays as if they were laid end to end, and a chunk lies within one of them.
  * The iterator of a chunk is one more than the offset of its end.
  */
+import { flatView } from "../paged/flat";
+import { SAVING_SLOT, scratchFree } from "../paged/scratch";
+import { replyBulk } from "../resp/reply";
 import { bulk, bulkInteger, bulkKey, bulkWord, command } from "./out";
 import { goOnAt, part, place } from "./progress";
 
@@ -12,12 +15,9 @@ export const HEADER_ITERATOR: i64 = 1;
 export const SCAN_CHUNK_BYTES_MAX: u32 = 16 * 1024 * 1024;
 
 const REWRITE_CHUNK_BYTES_MAX: u32 = 256 * 1024;
-const PART_HEADER: u32 = 0;
-const PART_CHUNKS: u32 = 1;
-
 /** Whether the header of the filter is still to be written. */
 export function isHeaderNext(): bool {
-  return part == PART_HEADER;
+  return part == 0;
 }
 
 /** Writes one command, such as `BF.LOADCHUNK`. */
@@ -36,13 +36,26 @@ function isZero(data: u32, length: u32): bool {
   return i == length;
 }
 
+/** The offset of the next chunk. The progress has its upper half, plus one, as the part. */
+export function chunkOffset(): u64 {
+  return part == 0 ? 0 : <u64>(part - 1) << 32 | place;
+}
+
 /**
- * Writes the chunk at the offset `place`, unless it is all zeros, and advances `place`.
- * The chunk starts at `data`, where `available` bytes of an array remain.
+ * Writes the chunk at `chunkOffset`, unless it is all zeros, and advances that. The chunk
+ * starts at a place (paged/flat.ts) where `available` bytes of an array remain.
  */
-export function writeNextChunk(name: string, entry: u32, data: u32, available: u32): void {
+export function writeNextChunk(name: string, entry: u32, pages: u32, at: u64, available: u32): void {
   const length = min<u32>(available, REWRITE_CHUNK_BYTES_MAX);
-  const end = place + length;
+  const end = chunkOffset() + length;
+  const data = flatView(pages, at, length, SAVING_SLOT);
   if (!isZero(data, length)) writeChunk(name, entry, HEADER_ITERATOR + <i64>end, data, length);
-  goOnAt(PART_CHUNKS, end);
+  scratchFree(SAVING_SLOT);
+  goOnAt(1 + <u32>(end >> 32), <u32>end);
+}
+
+/** Replies with the bytes of a chunk of `SCANDUMP`. */
+export function replyChunk(pages: u32, at: u64, length: u32): void {
+  replyBulk(flatView(pages, at, length, 0), length);
+  scratchFree(0);
 }

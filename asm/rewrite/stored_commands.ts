@@ -1,8 +1,7 @@
 /** Keys of the LSM store as the commands that make them again. */
 import { entryOfStored } from "../keyspace/cold_decode";
-import { VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../keyspace/cold_value";
+import { storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../keyspace/cold_value";
 import { entryFree } from "../keyspace/entry_value";
-import { RDB_JSON } from "../rdb/layout";
 import { problemReset } from "../rdb/problem";
 import { commandsText, commandsWrite } from "./record";
 
@@ -19,7 +18,7 @@ export function storedCommands(
   valueLength: u32,
 ): bool {
   problemReset();
-  if (load<u8>(value) == RDB_JSON) {
+  if (storedIsDocument(value)) {
     const expires = (load<u8>(value, 1) & VALUE_EXPIRES) != 0;
     const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
     const whenMs = expires ? load<i64>(value, VALUE_HEAD_BYTES) : 0;

@@ -14,9 +14,9 @@ import { snapshotIsWithin } from "../keyspace/snapshot";
 import { pagesSetBudget } from "../paged/evict";
 import { framesInit, framesTrim } from "../paged/frame";
 import { isPageable, pagedOperations } from "../paged/operations";
+import { scratchFreeAll } from "../paged/scratch";
 import { pagesInTier, tierSwapConfigure } from "../paged/tier_swap";
 import { pagedAbort, pagedWorkBegin, pagesConfigure, pagingBytes } from "../paged/value";
-import { stringCopiesFree } from "../types/string/paged";
 import { retiredValuesCount, retiredValuesFree } from "../types/value";
 import { tierSetOn } from "./state";
 
@@ -67,7 +67,7 @@ export function pagingStop(): void {
 /** For the cron: gives back the memory that paged values have left. */
 export function pagingTidy(): void {
   if (!pagesInTier) return;
-  stringCopiesFree();
+  scratchFreeAll();
   framesTrim();
 }
 

@@ -20,8 +20,8 @@
  * leave shared walks and views alone (rdb/out.ts).
  */
 import { DefragCursor } from "../base/relocation";
-import { entryType, tagIsEscaped } from "../keyspace/entry";
-import { MODULE_VERSION_BITS, moduleId } from "../rdb/module_id";
+import { entryType, TAG_COUNT, tagIndex, tagIsEscaped } from "../keyspace/entry";
+import { MODULE_VERSION_BITS, moduleId, moduleVersion } from "../rdb/module_id";
 
 /** The result of a search for a type that found none. */
 export const NO_TYPE: i32 = -1;
@@ -96,10 +96,8 @@ export class TypeOperations {
   tagPlusOne: u32;
 }
 
-/** There are 15 plain tags and 16 escaped ones. */
-const ROW_COUNT: u32 = 31;
 const ROW_BYTES: u32 = 128;
-const rows: u32 = <u32>memory.data(ROW_COUNT * ROW_BYTES, 64);
+const rows: u32 = <u32>memory.data(TAG_COUNT * ROW_BYTES, 64);
 
 /** RDB types are below this, including Valkey's own (rdb/dialect.ts). */
 const RDB_TYPE_COUNT: u32 = 512;
@@ -115,7 +113,7 @@ function rowAt(index: u32): TypeOperations {
 // @ts-ignore: decorator
 @inline
 function rowOf(tag: u32): TypeOperations {
-  return rowAt((tag & 15) + (tag >> 4 & 15));
+  return rowAt(tagIndex(tag));
 }
 
 /** The operations of a registered type. */
@@ -146,7 +144,7 @@ export function registerType<T>(tag: u32): TypeOperations {
   if (offsetof<TypeOperations>() > ROW_BYTES) ERROR("a row is too small");
   if (offsetof<T>() != 0) ERROR("a class of operations has no fields");
   const row = rowOf(tag);
-  const isTag = tag < 15 || tag < 256 && tagIsEscaped(tag);
+  const isTag = tag < 15 || tag < 128 && tagIsEscaped(tag);
   if (!isTag || row.tagPlusOne != 0) unreachable();
   row.tagPlusOne = tag + 1;
   row.length = (encoding: u32, value: u32): u32 =>
@@ -200,10 +198,17 @@ export function registerModule(tag: u32, name: string, versions: u32): void {
 /** The tag of the type with the name in a module ID, whatever the version, or NO_TYPE. */
 export function typeOfModuleName(id: u64): i32 {
   const name = id >> MODULE_VERSION_BITS << MODULE_VERSION_BITS;
-  for (let index: u32 = 0; index < ROW_COUNT && name != 0; index++) {
+  for (let index: u32 = 0; index < TAG_COUNT && name != 0; index++) {
     if (rowAt(index).moduleId == name) return <i32>rowAt(index).tagPlusOne - 1;
   }
   return NO_TYPE;
+}
+
+/** The tag of the type that reads the values of a module ID with its version, or NO_TYPE. */
+export function typeOfModule(id: u64): i32 {
+  const tag = typeOfModuleName(id);
+  const version = moduleVersion(id);
+  return tag != NO_TYPE && version < 32 && (operationsOf(<u32>tag).moduleVersions >> version & 1) != 0 ? tag : NO_TYPE;
 }
 
 /** For the host: `forms` has a bit for each FORM_* whose reader has the type. At first all do. */

@@ -11,7 +11,7 @@
  *   +0 u32 next   +4 u32 type << 8 | encoding   +8 u32 value
  */
 import { alloc, free } from "../base/memory";
-import { ENCODING_PAGED, tagIsEscaped } from "../keyspace/entry";
+import { ENCODING_PAGED } from "../keyspace/entry";
 import { pagedPlaced } from "../paged/value";
 import { operationsOf } from "./table";
 
@@ -30,7 +30,7 @@ export function valueFree(type: u32, encoding: u32, ptr: u32): void {
 
 /** Frees a value now if it is small, else a slice at a time. */
 export function valueDrop(type: u32, encoding: u32, ptr: u32): void {
-  if (encoding == ENCODING_PAGED && !tagIsEscaped(type)) pagedPlaced(ptr);
+  if (encoding == ENCODING_PAGED) pagedPlaced(ptr);
   if (operationsOf(type).freeIfSmall(encoding, ptr, FREE_AT_ONCE_MAX)) return;
   valueRetire(type, encoding, ptr);
 }

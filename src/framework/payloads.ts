@@ -34,7 +34,7 @@ export function serialize(
 ): number {
   const { core, json, keyspace } = services;
   const { x } = core;
-  if (!json.holds(entry)) {
+  if (!json.holdsWhole(entry)) {
     if (isTooLarge(services, entry, bytesMax)) throw new OutOfMemory();
     try {
       return keyspace.need(x.dump(entry, form));
@@ -56,7 +56,7 @@ export function serializeOutside(
 ): Pieces {
   const { core, json, keyspace } = services;
   const { spill, x } = core;
-  if (json.holds(entry)) {
+  if (json.holdsWhole(entry)) {
     const length = serialize(services, entry);
     const payload = copyOf(core, x.dumpData(), length);
     x.dumpDone();

@@ -21,6 +21,11 @@ import {
   utf8Length,
 } from "./value.ts";
 
+/** A document as commands see it. */
+export interface Rooted {
+  root: JsonValue;
+}
+
 /** The tree of a JSON value under a key, and its state in the `TreeCache`. */
 export class JsonDocument implements LruMember<JsonDocument> {
   root: JsonValue;
@@ -68,26 +73,28 @@ const SPLICE_MAX = 1024;
  * in time that does not depend on the document's size (inserting into an array
  * moves what is behind), and how many bytes it adds.
  */
-export class JsonEdit {
-  readonly document: JsonDocument;
+export class JsonEdit<Document extends Rooted = Rooted> {
+  readonly document: Document;
   readonly work: JsonWork;
   /** Bytes the document takes more. */
   bytes = 0;
   /** Bytes of what was removed, which is kept as long as it can be put back. */
   keptBytes = 0;
+  /** Changes that have no entry in `#undos`. */
+  protected changes = 0;
   /** Bytes the document may take more. */
   readonly #bytesMax: number;
   readonly #undos: (() => void)[] = [];
   readonly #sparse = new Set<JsonObject>();
 
-  constructor(document: JsonDocument, work: JsonWork, bytesMax: number) {
+  constructor(document: Document, work: JsonWork, bytesMax: number) {
     this.document = document;
     this.work = work;
     this.#bytesMax = bytesMax;
   }
 
   get isEmpty(): boolean {
-    return this.#undos.length === 0;
+    return this.#undos.length + this.changes === 0;
   }
 
   /** Takes everything back. */
@@ -111,6 +118,14 @@ export class JsonEdit {
    */
   reserve(places: number, valuesBytes: number): void {
     if (places * valuesBytes > this.work.bytesLeft) throw new JsonTooLarge();
+  }
+
+  /** Hears of each array or object before it changes. */
+  protected willChange(_container: JsonArray | JsonObject): void {}
+
+  /** The bytes that a value adds to the document's tree. */
+  protected bytesOf(value: JsonValue): number {
+    return valueBytes(value);
   }
 
   /** Counts a change before it is made. @throws JsonTooLarge, JsonLimitError */
@@ -168,7 +183,7 @@ export class JsonEdit {
   #replaceRoot(value: JsonValue): void {
     const { document } = this;
     const old = document.root;
-    this.#count(valueBytes(value), valueBytes(old));
+    this.#count(this.bytesOf(value), this.bytesOf(old));
     document.root = value;
     this.#undos.push(() => document.root = old);
   }
@@ -179,7 +194,8 @@ export class JsonEdit {
     old: JsonValue,
     value: JsonValue,
   ): void {
-    this.#count(valueBytes(value), valueBytes(old));
+    this.#count(this.bytesOf(value), this.bytesOf(old));
+    this.willChange(container);
     if (Array.isArray(container)) {
       container[key as number] = value;
       this.#undos.push(() => container[key as number] = old);
@@ -200,7 +216,8 @@ export class JsonEdit {
   ): void {
     checkDepth(depth + 1, value);
     if (object.size >= OBJECT_SIZE_MAX) throw new JsonTooLarge();
-    this.#count(keyBytes(object.size, key) + valueBytes(value), 0);
+    this.#count(keyBytes(object.size, key) + this.bytesOf(value), 0);
+    this.willChange(object);
     object.set(key, value);
     this.#undos.push(() => object.remove(key));
   }
@@ -209,7 +226,8 @@ export class JsonEdit {
   removeKey(object: JsonObject, key: string): boolean {
     const value = object.get(key);
     if (value === undefined) return false;
-    this.#count(0, keyBytes(object.size - 1, key) + valueBytes(value));
+    this.#count(0, keyBytes(object.size - 1, key) + this.bytesOf(value));
+    this.willChange(object);
     const slot = object.remove(key);
     this.#sparse.add(object);
     this.#undos.push(() => object.restore(slot, key, value));
@@ -228,28 +246,42 @@ export class JsonEdit {
     if (array.length + values.length > ARRAY_LENGTH_MAX) {
       throw new JsonTooLarge();
     }
-    let bytes = slotsBytes(values.length);
-    for (const value of values) {
-      checkDepth(depth + 1, value);
-      bytes += valueBytes(value);
-    }
-    this.#count(bytes, 0);
-    this.#countMoved(array.length - index);
-    insertAll(array, index, values);
-    const count = values.length;
-    this.#undos.push(() => removeRange(array, index, count));
+    for (const value of values) checkDepth(depth + 1, value);
+    this.splice(array, index, 0, values);
   }
 
-  /** Removes elements and returns them. */
-  remove(array: JsonArray, index: number, count: number): readonly JsonValue[] {
-    if (count === 0) return [];
-    let bytes = slotsBytes(count);
-    for (let i = index; i < index + count; i++) bytes += valueBytes(array[i]);
-    this.#count(0, bytes);
+  remove(array: JsonArray, index: number, count: number): void {
+    if (count > 0) this.splice(array, index, count, []);
+  }
+
+  /** Removes an element and returns it. */
+  take(array: JsonArray, index: number): JsonValue {
+    const value = array[index];
+    this.remove(array, index, 1);
+    return value;
+  }
+
+  /** Replaces `count` elements with values. */
+  protected splice(
+    array: JsonArray,
+    index: number,
+    count: number,
+    values: readonly JsonValue[],
+  ): void {
+    const { length } = values;
+    let added = slotsBytes(length);
+    for (const value of values) added += this.bytesOf(value);
+    let gone = slotsBytes(count);
+    for (let i = index; i < index + count; i++) gone += this.bytesOf(array[i]);
+    this.#count(added, gone);
     this.#countMoved(array.length - index);
+    this.willChange(array);
     const removed = removeRange(array, index, count);
-    this.#undos.push(() => insertAll(array, index, removed));
-    return removed;
+    insertAll(array, index, values);
+    this.#undos.push(() => {
+      removeRange(array, index, length);
+      insertAll(array, index, removed);
+    });
   }
 
   /**
@@ -370,6 +402,7 @@ function insertAll(
   index: number,
   values: readonly JsonValue[],
 ): void {
+  if (values.length === 0) return;
   if (index === array.length) { for (const value of values) array.push(value); }
   else if (values.length <= SPLICE_MAX) array.splice(index, 0, ...values);
   else {
@@ -384,6 +417,7 @@ function removeRange(
   index: number,
   count: number,
 ): JsonValue[] {
+  if (count === 0) return [];
   if (count === 1 && index === array.length - 1) return [array.pop()!];
   return array.splice(index, count);
 }
@@ -398,4 +432,19 @@ export function concatenate(text: string, more: string): string {
       utf8Length(text) + utf8Length(more) > STRING_LENGTH_MAX
   ) throw new JsonTooLarge();
   return text + more;
+}
+
+/**
+ * RedisJSON's order of places whose arrays change: what is within before what
+ * it is in, later elements before earlier ones, members by name.
+ */
+export function fromWithin(left: JsonLocation, right: JsonLocation): number {
+  const common = Math.min(left.length, right.length);
+  for (let i = 0; i < common; i++) {
+    const [one, other] = [left[i], right[i]];
+    if (one === other) continue;
+    if (typeof one === "number") return Number(other) - one;
+    return one < other ? -1 : 1;
+  }
+  return right.length - left.length;
 }

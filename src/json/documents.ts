@@ -10,7 +10,7 @@
 import { type Core, SCAN_FIRST_TIER, TYPE_JSON } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
 import { parseCbor } from "./cbor.ts";
-import { type JsonDocument, JsonEdit } from "./document.ts";
+import { type JsonDocument, JsonEdit, type Rooted } from "./document.ts";
 import {
   DOCUMENT_DEPTH_MAX,
   STRING_LENGTH_MAX,
@@ -24,12 +24,13 @@ import {
   parseJsonPrefix,
   type ParseLimits,
 } from "./parse.ts";
-import { JsonSyntaxError, JsonTooLarge, JsonUnstorable } from "./problems.ts";
+import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
 import { COMPACT, JsonWriter } from "./serialize.ts";
-import { DOCUMENT_BYTES, valueBytes } from "./size.ts";
+import { valueBytes } from "./size.ts";
 import { TreeCache } from "./tree_cache.ts";
 import { cloneValue, type JsonValue } from "./value.ts";
 import { JsonWork } from "./work.ts";
+import { PagedDocuments, type PieceLoader } from "./paged/documents.ts";
 
 /** Memory a command may take besides that of documents, as a share of theirs. */
 const WORK_SHARE = 0.25;
@@ -46,6 +47,8 @@ export interface NewDocument {
   readonly root: JsonValue;
   /** Its canonical text, if it came as that. A view of the core must be used at once. */
   readonly text?: Uint8Array | undefined;
+  /** A valid text that is long enough to be paged. Reading `root` parses it. */
+  readonly longText?: Uint8Array;
 }
 
 /** Encodings in which a whole document is stored. */
@@ -57,8 +60,7 @@ export class JsonDocuments {
   /** Budget that is left to the running command. */
   readonly work: JsonWork;
   readonly trees: TreeCache;
-  /** The size that the running command may give a document, in memory and as text. */
-  #documentBytesMax = Infinity;
+  readonly paged: PagedDocuments;
   /** For texts of snapshots, which may be written in the midst of another text. */
   readonly #snapshotWriter = new JsonWriter(TEXT_BYTES_MAX);
   readonly #core: Core;
@@ -66,7 +68,7 @@ export class JsonDocuments {
   readonly #bytesMax: number;
   readonly #nowMs: (() => number) | undefined;
   /** Edits recorded in the core's undo log, in order. */
-  readonly #undoable: JsonEdit[] = [];
+  readonly #undoable: JsonEdit<JsonDocument>[] = [];
 
   /** Bytes of what those edits have removed. */
   #keptBytes = 0;
@@ -83,13 +85,13 @@ export class JsonDocuments {
     this.#nowMs = nowMs;
     this.work = new JsonWork(bytesMax, nowMs);
     this.trees = new TreeCache(core, bytesMax);
+    this.paged = new PagedDocuments(core, this.work);
   }
 
   /** Another command begins that may use documents. */
-  begin(isReplay: boolean, documentBytesMax = Infinity): void {
+  begin(isReplay: boolean): void {
     this.settle();
     this.trees.trim();
-    this.#documentBytesMax = documentBytesMax;
     this.work.begin(isReplay, this.#workBytes);
   }
 
@@ -143,7 +145,7 @@ export class JsonDocuments {
       do {
         cursor = x.scanRun(db, cursor, SCAN_COUNT, SCAN_FIRST_TIER);
         for (let i = 0; i < x.emittedTotal(); i++) {
-          if (this.holds(x.emittedAt(i))) yield x.emittedAt(i);
+          if (this.holdsWhole(x.emittedAt(i))) yield x.emittedAt(i);
         }
       } while (cursor !== 0);
     }
@@ -257,7 +259,22 @@ export class JsonDocuments {
 
   /** `parse` or `parseReplayed` of a whole document. */
   parseDocument(bytes: Uint8Array, isReplay: boolean): NewDocument {
-    return parseWhole(bytes, this.#limits(isReplay), isReplay);
+    const limits = this.#limits(isReplay);
+    return this.#long(bytes, limits) ?? parseWhole(bytes, limits, isReplay);
+  }
+
+  /** The document of a text that is valid and is to be paged, without its tree. */
+  #long(bytes: Uint8Array, limits: ParseLimits): NewDocument | undefined {
+    const { paged } = this;
+    if (bytes.length < paged.textBytesMin) return undefined;
+    if (!paged.isValid(bytes, limits.depthMax)) return undefined;
+    const longText = bytes.slice();
+    return {
+      longText,
+      get root(): JsonValue {
+        return parseWhole(longText, limits, false).root;
+      },
+    };
   }
 
   /** A stored document; undefined if the bytes are none. @throws OutOfMemory */
@@ -268,7 +285,7 @@ export class JsonDocuments {
     const limits = this.#limits(true);
     try {
       return encoding === "json"
-        ? parseWhole(bytes, limits, false)
+        ? this.#long(bytes, limits) ?? parseWhole(bytes, limits, false)
         : { root: orOutOfMemory(() => parseCbor(bytes, limits)) };
     } catch (error) {
       if (error instanceof JsonSyntaxError) return undefined;
@@ -281,15 +298,31 @@ export class JsonDocuments {
     return this.#core.x.entryType(entry) === TYPE_JSON;
   }
 
+  /** Whether it is one that is not paged, so that the core cannot write it alone. */
+  holdsWhole(entry: number): boolean {
+    return this.holds(entry) && !this.paged.holds(entry);
+  }
+
+  /** The bytes that the tree of an entry takes, or would take. */
+  #treeBytes(entry: number): number {
+    return this.paged.holds(entry)
+      ? this.paged.textLength(entry) * TEXT_BYTES_PER_BYTE
+      : this.#core.x.jsonBytes(entry);
+  }
+
   /** A budget for reading one entry's document, apart from that of the running command. */
   newWork(entry: number): JsonWork {
     const work = new JsonWork(this.#workBytes, this.#nowMs);
-    work.allow({ lookedAtBy: -1 }, this.#core.x.jsonBytes(entry));
+    work.allow({ lookedAtBy: -1 }, this.#treeBytes(entry));
     return work;
   }
 
   /** The tree of an entry of type TYPE_JSON. */
-  of(entry: number): JsonDocument {
+  of(entry: number): Rooted {
+    return this.paged.holds(entry) ? this.paged.of(entry) : this.#expand(entry);
+  }
+
+  #expand(entry: number): JsonDocument {
     this.settle();
     const document = this.trees.of(entry);
     this.work.allow(document, document.bytes);
@@ -298,7 +331,7 @@ export class JsonDocuments {
 
   /** Whether the document of an entry has no tree. */
   isPacked(entry: number): boolean {
-    return this.#core.x.jsonHandle(entry) === 0;
+    return this.paged.holds(entry) || this.#core.x.jsonHandle(entry) === 0;
   }
 
   #create({ root, text }: NewDocument): number {
@@ -309,6 +342,21 @@ export class JsonDocuments {
     return document.block;
   }
 
+  /** The head of a new document if it is to be paged; else 0. */
+  #page(document: NewDocument): number {
+    const { paged } = this;
+    if (paged.textBytesMin === Infinity) return 0;
+    if (document.longText) return paged.build(document.longText);
+    const { root, text } = document;
+    if (text !== undefined || valueBytes(root) < paged.treeBytesMin) return 0;
+    return this.#pageTree(root);
+  }
+
+  #pageTree(root: JsonValue): number {
+    const writer = new JsonWriter(TEXT_BYTES_MAX);
+    return this.paged.build(orOutOfMemory(() => writer.write(root)));
+  }
+
   /** The key holds a new document, whatever it held before. Returns its entry. */
   store(
     db: number,
@@ -316,10 +364,30 @@ export class JsonDocuments {
     keyLength: number,
     document: NewDocument,
   ): number {
-    const block = this.#create(document);
-    const entry = this.#core.x.jsonStore(db, keyPtr, keyLength, block);
+    const { x } = this.#core;
+    const head = this.#page(document);
+    const entry = head === 0
+      ? x.jsonStore(db, keyPtr, keyLength, this.#create(document))
+      : x.jsonPagesStore(db, keyPtr, keyLength, head);
     if (entry === 0) throw new OutOfMemory();
     return entry;
+  }
+
+  /** `storeText` of a document that the LSM store has whole, and that stays so. 0 if that fails. */
+  storeFetched(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    text: Uint8Array,
+  ): number {
+    try {
+      const block = this.#create(parseWhole(text, this.#limits(true), false));
+      return this.#core.x.jsonStore(db, keyPtr, keyLength, block);
+    } catch (error) {
+      if (error instanceof JsonSyntaxError) return 0;
+      if (error instanceof OutOfMemory) return 0;
+      throw error;
+    }
   }
 
   /**
@@ -339,13 +407,23 @@ export class JsonDocuments {
       : this.store(db, keyPtr, keyLength, document);
   }
 
+  /** A loader for the text of a long document in a file. */
+  pieceLoader(): PieceLoader {
+    return this.paged.loader();
+  }
+
   /** Replaces the whole value of an entry's document, without expanding the old one. */
   replace(db: number, entry: number, document: NewDocument): void {
+    const head = this.#page(document);
+    if (head !== 0) {
+      const isReplaced = this.#core.x.jsonPagesReplace(db, entry, head, 1);
+      if (isReplaced === 0) throw new OutOfMemory();
+      return;
+    }
     if (!this.isPacked(entry)) {
       this.edit(db, entry, (edit) => edit.replaceAt([], document.root));
       return;
     }
-    if (!this.fits(document.root)) throw new JsonUnstorable();
     const block = this.#create(document);
     if (this.#core.x.jsonReplace(db, entry, block) === 0) {
       throw new OutOfMemory();
@@ -357,7 +435,8 @@ export class JsonDocuments {
    * it throws. Counts as one change if there was any.
    */
   edit<T>(db: number, entry: number, change: (edit: JsonEdit) => T): T {
-    const document = this.of(entry);
+    if (this.paged.holds(entry)) return this.paged.edit(db, entry, change);
+    const document = this.#expand(entry);
     const room = this.#room;
     if (room === 0) this.#checkOverdraft(entry);
     const edit = new JsonEdit(document, this.work, room);
@@ -380,7 +459,19 @@ export class JsonDocuments {
       this.#undoable.push(edit);
       this.#keptBytes += edit.keptBytes;
     } else edit.settle();
+    if (document.bytes >= this.paged.treeBytesMin) {
+      this.#convert(db, entry, document);
+    }
     return result;
+  }
+
+  /** Pages a document that an edit has left large. If that fails, it stays whole until its next edit. */
+  #convert(db: number, entry: number, { root }: JsonDocument): void {
+    try {
+      this.#core.x.jsonPagesReplace(db, entry, this.#pageTree(root), 0);
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+    }
   }
 
   /** An edit keeps a tree that could have been dropped, even if it adds nothing. @throws OutOfMemory */
@@ -391,15 +482,12 @@ export class JsonDocuments {
     ) throw new OutOfMemory();
   }
 
-  /** @throws JsonUnstorable or JsonTooLarge if an edit adds to its document, now of `bytes`, and the text exceeds the limit. */
+  /** @throws JsonTooLarge if an edit adds to its document, now of `bytes`, and the text exceeds the limit. */
   #checkSize(
-    { document, bytes: grown, keptBytes }: JsonEdit,
+    { document, bytes: grown, keptBytes }: JsonEdit<JsonDocument>,
     bytes: number,
   ): void {
-    const limit = Math.min(
-      this.#documentBytesMax,
-      this.work.isReplay ? Infinity : TEXT_BYTES_MAX,
-    );
+    const limit = this.work.isReplay ? Infinity : TEXT_BYTES_MAX;
     const added = grown + keptBytes;
     const bound = document.textBytesMax + TEXT_BYTES_PER_BYTE * added;
     document.textBytesMax = Infinity;
@@ -407,20 +495,8 @@ export class JsonDocuments {
     const textBytes = bound <= limit || added <= 0
       ? bound
       : this.#textBytes(document.root);
-    if (textBytes > limit && added > 0) {
-      throw limit === TEXT_BYTES_MAX
-        ? new JsonTooLarge()
-        : new JsonUnstorable();
-    }
+    if (textBytes > limit && added > 0) throw new JsonTooLarge();
     document.textBytesMax = textBytes;
-  }
-
-  /** Whether the text of a new document is within a size. */
-  fits(root: JsonValue, limit: number = this.#documentBytesMax): boolean {
-    if (limit === Infinity) return true;
-    const bytes = DOCUMENT_BYTES + valueBytes(root);
-    return bytes * TEXT_BYTES_PER_BYTE <= limit ||
-      this.#textBytes(root) <= limit;
   }
 
   #textBytes(root: JsonValue): number {
@@ -441,8 +517,8 @@ export class JsonDocuments {
    */
   offer(entry: number): void {
     const { x } = this.#core;
-    if (x.jsonText(entry) !== 0) return;
-    const { root, bytes } = this.of(entry);
+    if (this.paged.holds(entry) || x.jsonText(entry) !== 0) return;
+    const { root, bytes } = this.#expand(entry);
     if (bytes > Math.max(this.#room, this.trees.packableBytesMax)) {
       throw new OutOfMemory();
     }
@@ -455,7 +531,7 @@ export class JsonDocuments {
 
   /** A writer for all of a document. The shared one stops at the length of a string. */
   #writerFor(entry: number): JsonWriter {
-    const bytesMax = this.#core.x.jsonBytes(entry) * TEXT_BYTES_PER_BYTE;
+    const bytesMax = this.#treeBytes(entry) * TEXT_BYTES_PER_BYTE;
     return bytesMax > STRING_LENGTH_MAX
       ? new JsonWriter(TEXT_BYTES_MAX)
       : this.writer;
@@ -463,6 +539,7 @@ export class JsonDocuments {
 
   /** The text of an entry's document; valid until the next text is written. @throws OutOfMemory */
   text(entry: number, writer: JsonWriter = this.#writerFor(entry)): Uint8Array {
+    if (this.paged.holds(entry)) return this.paged.text(entry);
     const core = this.#core;
     const text = core.x.jsonText(entry);
     if (text !== 0) {
@@ -504,7 +581,7 @@ export class JsonDocuments {
    * @throws OutOfMemory
    */
   digestText(entry: number): Uint8Array {
-    const root = this.isPacked(entry)
+    const root = this.holdsWhole(entry) && this.isPacked(entry)
       ? this.trees.parse(entry)
       : this.of(entry).root;
     return orOutOfMemory(() => this.#writerFor(entry).writeSorted(root));

@@ -2,9 +2,10 @@
 
 export {
   concatenate,
-  type JsonDocument,
+  fromWithin,
   JsonEdit,
   type JsonLocation,
+  type Rooted as JsonDocument,
 } from "./document.ts";
 export { JsonDocuments, type NewDocument } from "./documents.ts";
 export {
@@ -41,7 +42,6 @@ export {
   JsonPathError,
   JsonSyntaxError,
   JsonTooLarge,
-  JsonUnstorable,
 } from "./problems.ts";
 export { isSame } from "./same.ts";
 export { COMPACT, type JsonFormat, type JsonWriter } from "./serialize.ts";

@@ -9,13 +9,6 @@ export class JsonPathError extends Error {}
 /** A command would take too long or too much memory; the message is the error reply. */
 export class JsonLimitError extends Error {}
 
-/** A document would exceed the size that the storage engine allows. */
-export class JsonUnstorable extends Error {
-  constructor() {
-    super("JSON document too large to store");
-  }
-}
-
 /** A document would become larger than may be; replied as running out of memory. */
 export class JsonTooLarge extends Error {
   constructor() {

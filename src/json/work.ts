@@ -27,6 +27,7 @@ export class JsonWork {
   #stepsLeft = PATH_STEPS_MAX;
   #bytesLeft: number;
   #placesLeft = PLACES_MAX;
+  #parsedBytes = 0;
   #levelsLeft = PATH_LEVELS_MAX;
   /** Tells the documents of this command from those of others. */
   #number = 0;
@@ -55,6 +56,7 @@ export class JsonWork {
     this.#bytesLeft = bytesMax;
     this.#placesLeft = isReplay ? Infinity : PLACES_MAX;
     this.#levelsLeft = PATH_LEVELS_MAX;
+    this.#parsedBytes = 0;
     this.#number++;
   }
 
@@ -63,6 +65,11 @@ export class JsonWork {
     if (document.lookedAtBy === this.#number) return;
     document.lookedAtBy = this.#number;
     this.#stepsLeft += bytes / BYTES_A_STEP;
+  }
+
+  /** A fragment of a paged document has become a tree, which stays if the next place is found in it. */
+  noteParsed(bytes: number): void {
+    this.#parsedBytes = bytes;
   }
 
   /** Takes steps: one is about looking at one place. @throws JsonLimitError */
@@ -75,6 +82,8 @@ export class JsonWork {
 
   /** A place is found, which takes so much memory. @throws JsonLimitError */
   find(bytes: number): void {
+    bytes += this.#parsedBytes;
+    this.#parsedBytes = 0;
     this.#placesLeft--;
     if (this.#placesLeft < 0) this.#refusePlaces();
     this.hold(bytes);

@@ -36,14 +36,13 @@ const OVERDRAFT_BYTES = 64 * 1024;
 /**
  * The size that a value of `sizeBytes` may reach; 0 stands for a new one. A few bytes of
  * arguments can ask for gigabytes, so the limits are checked before anything is allocated
- * or evicted. Replayed writes have been accepted already.
+ * or evicted. Replayed writes have been accepted already, and the LSM engine pages a large value.
  */
 export function valueBytesMax(call: Call, sizeBytes: number): number {
-  if (call.isReplay) return Infinity;
   const { x, services: { config, engine } } = call;
+  if (call.isReplay || engine !== undefined) return Infinity;
   const { maxmemory, maxmemoryPolicy } = config.values;
-  const { heapBytesMax, wholeValueBytesMax } = call.keyspace.capacity;
-  if (engine !== undefined) return Math.min(heapBytesMax, wholeValueBytesMax);
+  const { heapBytesMax } = call.keyspace.capacity;
   if (maxmemory === 0) return heapBytesMax;
   const taken = maxmemoryPolicy === "noeviction" ? x.memoryUsed() : sizeBytes;
   const free = Math.max(maxmemory - taken, 0) + OVERDRAFT_BYTES;

@@ -38,7 +38,7 @@ export function isPaged(
 ): boolean {
   const { core } = server!;
   const entry = core.tryFind(0, key)! >>> 0;
-  return entry !== 0 && core.u8[entry] >> 4 === ENCODING_PAGED;
+  return entry !== 0 && core.x.entryEncoding(entry) === ENCODING_PAGED;
 }
 
 /** Leaves all keys and pages on disk only. */

@@ -1,17 +1,7 @@
 /** Verifies the invariants of a graph: for tests. */
 import { alloc, free } from "../../base/memory";
-import {
-  Graph,
-  isMarked,
-  linkAt,
-  linksOf,
-  linksRoom,
-  markNode,
-  marksClear,
-  nodeAt,
-  NO_NODE,
-} from "./layout";
-import { isLinked } from "./links";
+import { Graph, isMarked, linkAt, linksOf, linksRoom, markNode, marksClear, NO_NODE, nodeAt } from "./layout";
+import { isLinked, linksCount } from "./links";
 
 /** Problems of a graph. The numbers below these are left to its owner. */
 const CHECK_ROOM: u32 = 4;
@@ -23,12 +13,11 @@ const CHECK_PARTS: u32 = 9;
 
 function checkLinks(graph: Graph, number: u32, layer: u32): u32 {
   const count = graph.count;
-  const links = linksOf(graph, number, layer);
-  const linked = load<u32>(links);
+  const linked = linksCount(graph, number, layer);
   if (linked > linksRoom(graph, layer)) return CHECK_ROOM;
   marksClear(graph);
   for (let i: u32 = 0; i < linked; i++) {
-    const to = linkAt(links, i);
+    const to = linkAt(linksOf(graph, number, layer), i);
     if (to >= count || to == number || nodeAt(graph, to).level < layer) {
       return CHECK_LINK;
     }
@@ -65,7 +54,7 @@ function reachable(graph: Graph, from: u32, layer: u32): u32 {
 export function graphCheck(graph: Graph): u32 {
   const count = graph.count;
   const entry = graph.entry;
-  if (count > graph.room) return CHECK_ROOM;
+  if (count > graph.room && graph.pages == 0) return CHECK_ROOM;
   if (count == 0) return entry == NO_NODE ? 0 : CHECK_ENTRY;
   if (entry >= count) return CHECK_ENTRY;
   const top = nodeAt(graph, entry).level;

@@ -2,45 +2,46 @@
  * Putting nodes into a graph and taking them out. A change that returns false has run
  * out of memory half-way, and the undo log must roll it back.
  */
-import { alloc, free, memoryUseReserve, reserveOpen } from "../../base/memory";
-import { undoBytes, undoIsOpen, undoReserve } from "../../keyspace/undo";
+import { alloc, memoryUseReserve, reserveOpen } from "../../base/memory";
+import { undoIsOpen, undoReserve } from "../../keyspace/undo";
 import {
   Graph,
   isMarked,
   LEVEL_MAX,
   linkAt,
-  linksRoom,
   linksOf,
+  linksRoom,
   markNode,
   marksClear,
-  nodeAt,
   NO_NODE,
+  nodeAt,
+  workHold,
 } from "./layout";
 import {
   hasRoom,
   isLinked,
   link,
+  linkParts,
   linksBegin,
   linksCount,
   linksFail,
-  linkParts,
   makeRoom,
   splice,
   unlink,
 } from "./links";
 import { heapPush, heapSort, nearNode, nearOf } from "./near";
-import { nodeNew, nodeRemove, putField } from "./nodes";
+import { nodeNew, nodeRemove, nodeToChange, putField } from "./nodes";
 import {
   descend,
   foundAt,
   foundDistance,
   Search,
+  SEARCH_DONE,
   searchBeginAt,
   searchEnd,
   searchLayer,
   searchRun,
   searchScratch,
-  SEARCH_DONE,
 } from "./search";
 import { distanceBetween, Vector, vectorIsStored, vectorStore } from "./vector";
 
@@ -80,10 +81,9 @@ export function graphReplace(
   vector: Vector,
   ef: u32,
 ): bool {
-  const node = nodeAt(graph, number);
-  if (vectorIsStored(graph, node, vector)) return true;
-  if (!unlinkNode(graph, number) || !undoReserve(1)) return false;
-  if (!undoBytes(changetype<u32>(node), graph.nodeBytes)) return false;
+  if (vectorIsStored(graph, nodeAt(graph, number), vector)) return true;
+  const node = unlinkNode(graph, number) ? nodeToChange(graph, number) : null;
+  if (!node) return false;
   vectorStore(graph, node, vector);
   return linkNode(graph, number, ef);
 }
@@ -314,7 +314,7 @@ function leaveLayer(graph: Graph, number: u32, layer: u32): void {
   if (count == 0) return;
   const pairsBytes = count * PAIRS_A_NODE << 3;
   const othersBytes = <u32>offsetof<Others>() + count * OTHER_BYTES;
-  const block = mustAlloc(pairsBytes + othersBytes);
+  const block = workHold(graph, mustAlloc(pairsBytes + othersBytes));
   if (block == 0) return linksFail(graph);
   const others = changetype<Others>(block + pairsBytes);
   others.count = count;
@@ -326,7 +326,7 @@ function leaveLayer(graph: Graph, number: u32, layer: u32): void {
     unlink(graph, number, otherAt(others, i), layer);
   }
   if (!graph.linksFailed) reconnect(graph, others, layer, block);
-  free(block);
+  workHold(graph, 0);
 }
 
 /** Where searches begin when they cannot begin at this node: in the highest layer it shares. */
@@ -418,31 +418,21 @@ function mendLayer(graph: Graph, layer: u32, reached: u32, queue: u32): bool {
   return true;
 }
 
-/** Searches begin at one of the highest nodes. */
-function chooseEntry(graph: Graph): void {
-  let highest: u32 = 0;
-  for (let i: u32 = 1; i < graph.count; i++) {
-    if (nodeAt(graph, i).level > nodeAt(graph, highest).level) highest = i;
-  }
-  graph.entry = highest;
-}
-
 /**
- * Completes a graph that was loaded with `nodeNew` and `link` and is not empty: chooses
- * its entry and joins what is apart. False when out of memory. No undo log may be open.
+ * Completes a graph that was loaded, is not empty, and has one of its highest nodes as its
+ * entry: joins what is apart. False when out of memory. No undo log may be open.
  */
 export function graphMend(graph: Graph): bool {
   const count = graph.count;
   const queueBytes = count << 2;
-  const block = alloc(queueBytes + count);
+  const block = workHold(graph, alloc(queueBytes + count));
   if (block == 0) return false;
-  chooseEntry(graph);
   linksBegin(graph);
   let isDone = true;
   const top = nodeAt(graph, graph.entry).level;
   for (let layer = top + 1; layer-- > 0 && isDone;) {
     isDone = mendLayer(graph, layer, block + queueBytes, block);
   }
-  free(block);
+  workHold(graph, 0);
   return isDone;
 }

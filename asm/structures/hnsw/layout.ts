@@ -13,6 +13,7 @@
  *             +24 u32 nodeBytes       +28 u32 vectorBytes
  *             +32 u16 vectorOffset    +34 u16 m
  *             +36 u8  quantisation    +37 u8  chunkBits      +38 u8  linksFailed
+ *             +40 u32 pages           +44 u32 work           +48 u32 search
  *   a node    +0  u32 item            +4  u32 layers         +8  u32 level
  *             +12 f32 length          +16 f32 range
  *             +20 links of layer 0, with room for 2 M
@@ -24,13 +25,17 @@
  * The owner provides the GRAPH_BYTES of a graph, and owns the items. The graph owns
  * its chunks, layers and marks. Changes go through the undo log.
  *
+ * The nodes of a paged graph are in pages instead of chunks (paged.ts). A module that has
+ * no pages leaves that file out.
+ *
  * Graphs share no state, so an operation on one may run while a search of another
  * is suspended. One graph has one set of marks, and so one traversal at a time.
  *
  * Invariants (check.ts): links go both ways, and every layer is connected.
  */
 
-import { usableSize } from "../../base/memory";
+import { free, usableSize } from "../../base/memory";
+import { put32 } from "../../keyspace/undo";
 
 @unmanaged
 export class Graph {
@@ -59,6 +64,11 @@ export class Graph {
   chunkBits: u8;
   /** Whether memory has run out during the current change of links (links.ts). */
   linksFailed: bool;
+  /** The head of a paged graph, or 0. */
+  pages: u32;
+  /** A block, and the search of a paged graph, that are in use. They stay here if a page throws. */
+  work: u32;
+  search: u32;
 }
 
 @unmanaged
@@ -104,6 +114,7 @@ export function plainBytes(graph: Graph): u32 {
 // @ts-ignore: decorator
 @inline
 export function nodeAt(graph: Graph, number: u32): Node {
+  if (isDefined(pagedNodeAt)) if (graph.pages != 0) return pagedNodeAt(graph, number);
   const bits = <u32>graph.chunkBits;
   const chunk = number >> bits;
   return changetype<Node>(
@@ -130,10 +141,33 @@ export function layerBytes(graph: Graph): u32 {
 // @ts-ignore: decorator
 @inline
 export function linksOf(graph: Graph, number: u32, layer: u32): u32 {
+  if (isDefined(pagedLinksOf)) if (graph.pages != 0) return pagedLinksOf(graph, number, layer, false);
   const node = nodeAt(graph, number);
   return layer == 0
     ? changetype<u32>(node) + NODE_LINKS
     : node.layers + (layer - 1) * layerBytes(graph);
+}
+
+/** `linksOf`, to be changed with `putLink`. */
+// @ts-ignore: decorator
+@inline
+export function linksToChange(graph: Graph, number: u32, layer: u32): u32 {
+  if (isDefined(pagedLinksOf)) if (graph.pages != 0) return pagedLinksOf(graph, number, layer, true);
+  return linksOf(graph, number, layer);
+}
+
+/** Changes a link or a count. The undo log has a page as a whole. */
+// @ts-ignore: decorator
+@inline
+export function putLink(graph: Graph, address: u32, value: u32): void {
+  if (graph.pages != 0) store<u32>(address, value);
+  else put32(address, value);
+}
+
+/** Makes a block, or 0, the graph's `work`, and frees the one before. */
+export function workHold(graph: Graph, block: u32): u32 {
+  free(graph.work);
+  return graph.work = block;
 }
 
 /** Links that a node may have in a layer. */

@@ -6,16 +6,18 @@
  * Where memory for the undo log runs out, that is noted, and nothing changes any
  * more: whoever began takes all back.
  */
-import { put32, undoReserve } from "../../keyspace/undo";
+import { undoReserve } from "../../keyspace/undo";
 import {
   Graph,
   isMarked,
   linkAt,
   linksOf,
   linksRoom,
+  linksToChange,
   markNode,
   marksClear,
   NO_NODE,
+  putLink,
 } from "./layout";
 import { heapPush, heapSort, nearDistance, nearNode, nearOf } from "./near";
 import { distanceBetween } from "./vector";
@@ -69,20 +71,20 @@ export function isLinked(graph: Graph, number: u32, to: u32, layer: u32): bool {
 }
 
 function addHalf(graph: Graph, number: u32, to: u32, layer: u32): void {
-  const links = linksOf(graph, number, layer);
+  const links = linksToChange(graph, number, layer);
   const count = load<u32>(links);
   if (INVARIANTS) if (count >= linksRoom(graph, layer)) unreachable();
-  put32(links + 4 + (count << 2), to);
-  put32(links, count + 1);
+  putLink(graph, links + 4 + (count << 2), to);
+  putLink(graph, links, count + 1);
 }
 
 function dropHalf(graph: Graph, number: u32, to: u32, layer: u32): void {
-  const links = linksOf(graph, number, layer);
+  const links = linksToChange(graph, number, layer);
   const last = load<u32>(links) - 1;
   const place = placeOf(links, to);
   if (INVARIANTS) if (place > last) unreachable();
-  if (place != last) put32(links + 4 + (place << 2), linkAt(links, last));
-  put32(links, last);
+  if (place != last) putLink(graph, links + 4 + (place << 2), linkAt(links, last));
+  putLink(graph, links, last);
 }
 
 /** Links two nodes that are not, and have room. */
@@ -104,8 +106,8 @@ export function renumber(graph: Graph, number: u32, to: u32, layer: u32): void {
   const count = load<u32>(links);
   for (let i: u32 = 0; i < count; i++) {
     if (!reserve(graph, 1)) return;
-    const others = linksOf(graph, linkAt(links, i), layer);
-    put32(others + 4 + (placeOf(others, number) << 2), to);
+    const others = linksToChange(graph, linkAt(links, i), layer);
+    putLink(graph, others + 4 + (placeOf(others, number) << 2), to);
   }
 }
 

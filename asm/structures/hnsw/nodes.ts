@@ -1,12 +1,6 @@
 /** The memory of a graph: chunks of nodes, of which the first grows, and a mark for each node. */
 import { alloc, free, usableSize } from "../../base/memory";
-import {
-  put32,
-  undoAlloc,
-  undoBytes,
-  undoFree,
-  undoReserve,
-} from "../../keyspace/undo";
+import { put32, undoAlloc, undoBytes, undoFree, undoReserve } from "../../keyspace/undo";
 import {
   DIMENSION_MAX,
   Graph,
@@ -14,9 +8,10 @@ import {
   layerBytes,
   M_MAX,
   M_MIN,
-  nodeAt,
-  NODE_LINKS,
   NO_NODE,
+  Node,
+  NODE_LINKS,
+  nodeAt,
   plainBytes,
   VECTOR_BIN,
 } from "./layout";
@@ -49,13 +44,14 @@ function chunkSlot(graph: Graph, number: u32): u32 {
 
 /**
  * Makes an empty graph in GRAPH_BYTES of its owner's memory; false when out of memory.
- * The undo log does not record this.
+ * No undo log may be open if it has `pages`, and none records this.
  */
 export function graphInit(
   graph: Graph,
   dimension: u32,
   quantisation: u32,
   m: u32,
+  pages: u32 = 0,
 ): bool {
   if (dimension == 0 || dimension > DIMENSION_MAX) unreachable();
   if (quantisation > VECTOR_BIN || m < M_MIN || m > M_MAX) unreachable();
@@ -70,6 +66,10 @@ export function graphInit(
   graph.nodeBytes = nodeBytes;
   if (nodeBytes < CHUNK_BYTES_MAX) {
     graph.chunkBits = <u8>(31 - clz(CHUNK_BYTES_MAX / nodeBytes));
+  }
+  if (pages != 0) {
+    graph.pages = pages;
+    return markRoom(graph, 0);
   }
   const chunks = alloc(4);
   const chunk = alloc(nodeBytes);
@@ -91,9 +91,9 @@ export function graphInit(
 // ------------------------------------------------------- growing and shrinking
 
 /** The marks have room for so many nodes; false when out of memory. */
-function markRoom(graph: Graph, room: u32): bool {
+export function markRoom(graph: Graph, room: u32): bool {
   const old = graph.marks;
-  if (usableSize(old) >= room + 4) return true;
+  if (old != 0 && usableSize(old) >= room + 4) return true;
   const marks = undoAlloc(room + (room >> 2) + 4);
   if (marks == 0) return false;
   memory.fill(marks, 0, usableSize(marks));
@@ -155,6 +155,7 @@ function nodeRoom(graph: Graph): bool {
  * memory.
  */
 export function nodeNew(graph: Graph, item: u32, level: u32): bool {
+  if (isDefined(pagedNodeNew)) if (graph.pages != 0) return pagedNodeNew(graph, item, level);
   if (!nodeRoom(graph) || !undoReserve(RECORDS)) return false;
   let layers: u32 = 0;
   if (level != 0) {
@@ -170,6 +171,13 @@ export function nodeNew(graph: Graph, item: u32, level: u32): bool {
   store<u32>(changetype<u32>(node), 0, NODE_LINKS);
   putField(graph, offsetof<Graph>("count"), graph.count + 1);
   return true;
+}
+
+/** A node that the caller changes directly; null when out of memory for undoing that. */
+export function nodeToChange(graph: Graph, number: u32): Node | null {
+  if (isDefined(pagedNodeToChange)) if (graph.pages != 0) return pagedNodeToChange(graph, number);
+  const node = nodeAt(graph, number);
+  return undoReserve(1) && undoBytes(changetype<u32>(node), graph.nodeBytes) ? node : null;
 }
 
 /** Gives chunks back that hold nothing, but for one. */
@@ -191,21 +199,22 @@ function giveBack(graph: Graph): void {
  */
 export function nodeRemove(graph: Graph, number: u32): bool {
   const last = graph.count - 1;
-  const node = nodeAt(graph, number);
-  if (!undoReserve(RECORDS)) return false;
-  undoFree(node.layers);
-  if (number != last) {
-    const moved = nodeAt(graph, last);
-    linksBegin(graph);
-    for (let layer = moved.level + 1; layer-- > 0;) {
-      renumber(graph, last, number, layer);
-    }
-    if (graph.linksFailed || !undoReserve(RECORDS)) return false;
-    if (!undoBytes(changetype<u32>(node), graph.nodeBytes)) return false;
-    memory.copy(changetype<u32>(node), changetype<u32>(moved), graph.nodeBytes);
-    if (graph.entry == last) putField(graph, offsetof<Graph>("entry"), number);
+  linksBegin(graph);
+  for (let layer = nodeAt(graph, last).level + 1; number != last && layer-- > 0;) {
+    renumber(graph, last, number, layer);
   }
+  if (graph.linksFailed || !undoReserve(RECORDS)) return false;
+  if (graph.entry == last) putField(graph, offsetof<Graph>("entry"), number);
   putField(graph, offsetof<Graph>("count"), last);
+  if (isDefined(pagedNodeMove)) {
+    if (graph.pages != 0) return pagedNodeMove(graph, last, number);
+  }
+  undoFree(nodeAt(graph, number).layers);
+  if (number != last) {
+    const node = nodeToChange(graph, number);
+    if (!node) return false;
+    memory.copy(changetype<u32>(node), changetype<u32>(nodeAt(graph, last)), graph.nodeBytes);
+  }
   giveBack(graph);
   return true;
 }
@@ -271,4 +280,5 @@ export function graphFree(graph: Graph): void {
   }
   free(graph.chunks);
   free(graph.marks);
+  free(graph.work);
 }

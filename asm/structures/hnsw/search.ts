@@ -92,6 +92,7 @@ export function searchBegin(
   queryRange: f32,
   foundMax: u32,
 ): Search | null {
+  searchAbandon(graph);
   const foundOffset = QUERY_OFFSET +
     (isDefined(ownQueryBytes) ? ownQueryBytes(graph) : graph.vectorBytes);
   const block = alloc(foundOffset + (foundMax << 3));
@@ -105,6 +106,7 @@ export function searchBegin(
   if (isDefined(ownQueryWrite)) ownQueryWrite(graph, query, block + QUERY_OFFSET);
   else memory.copy(block + QUERY_OFFSET, query, graph.vectorBytes);
   const search = changetype<Search>(block);
+  if (graph.pages != 0) graph.search = block;
   search.graph = graph;
   search.queryRange = queryRange;
   search.found = block + foundOffset;
@@ -124,7 +126,13 @@ export function searchBeginAt(
   return searchBegin(graph, vectorOf(graph, node), node.range, foundMax);
 }
 
+/** Frees the search of a paged graph that a page has thrown out of. */
+export function searchAbandon(graph: Graph): void {
+  if (graph.search != 0) searchEnd(changetype<Search>(graph.search));
+}
+
 export function searchEnd(search: Search): void {
+  if (search.graph.pages != 0) search.graph.search = 0;
   free(search.open);
   free(changetype<u32>(search));
 }

@@ -7,8 +7,9 @@
  * by `2 ** 64 % modulus`.
  */
 import { murmurHash2, murmurHash64A } from "../../base/murmur";
-import { put8, undoOpen } from "../../keyspace/undo";
-import { bitsOf, FLAG_HASH_64, SubFilter } from "./layout";
+import { undoOpen } from "../../keyspace/undo";
+import { flatLoad, flatPut } from "../../paged/flat";
+import { bitsOf, Filter, FLAG_HASH_64, SubFilter } from "./layout";
 
 const SEED_64: u64 = 0xc6a4a7935bd1e995;
 const SEED_32: u32 = 0x9747b28c;
@@ -39,14 +40,16 @@ function addModulo(a: u64, b: u64, modulus: u64): u64 {
 }
 
 /** Whether all bits of an item are set. */
-export function hasBits(sub: SubFilter, first: u64, second: u64): bool {
+export function hasBits(filter: Filter, sub: SubFilter, first: u64, second: u64): bool {
+  const pages = filter.pages;
+  const bits = bitsOf(filter, sub);
   const modulus = sub.modulus;
   const step = second % modulus;
   const overflowStep = addModulo(step, modulus - sub.overflow, modulus);
   let position = first % modulus;
   let sum = first;
   for (let left = sub.hashCount; left != 0; left--) {
-    const byte = <u32>load<u8>(bitsOf(sub) + <u32>(position >> 3));
+    const byte = <u32>flatLoad<u8>(pages, bits + (position >> 3));
     if ((byte >> (<u32>position & 7) & 1) == 0) return false;
     sum += second;
     position = addModulo(position, select<u64>(overflowStep, step, sum < second), modulus);
@@ -55,7 +58,10 @@ export function hasBits(sub: SubFilter, first: u64, second: u64): bool {
 }
 
 /** Sets all bits of an item; true if any was clear. Each such bit takes a reserved undo record. */
-export function setBits(sub: SubFilter, first: u64, second: u64): bool {
+export function setBits(filter: Filter, sub: SubFilter, first: u64, second: u64): bool {
+  const pages = filter.pages;
+  const bits = bitsOf(filter, sub);
+  const isDirect = pages == 0 && !undoOpen;
   const modulus = sub.modulus;
   const step = second % modulus;
   const overflowStep = addModulo(step, modulus - sub.overflow, modulus);
@@ -63,12 +69,12 @@ export function setBits(sub: SubFilter, first: u64, second: u64): bool {
   let sum = first;
   let changed: u32 = 0;
   for (let left = sub.hashCount; left != 0; left--) {
-    const address = bitsOf(sub) + <u32>(position >> 3);
-    const before = <u32>load<u8>(address);
+    const at = bits + (position >> 3);
+    const before = <u32>flatLoad<u8>(pages, at);
     const after = before | 1 << (<u32>position & 7);
     // Without an undo log, no branch depends on the byte, so cache misses overlap.
-    if (!undoOpen) store<u8>(address, <u8>after);
-    else if (after != before) put8(address, after);
+    if (isDirect) store<u8>(<u32>at, <u8>after);
+    else if (after != before) flatPut<u8>(pages, at, <u8>after);
     changed |= before ^ after;
     sum += second;
     position = addModulo(position, select<u64>(overflowStep, step, sum < second), modulus);

@@ -1,6 +1,7 @@
 /** Building a filter, adding items to it and looking them up. */
 import { alloc, free } from "../../base/memory";
 import { put32, put64, undoAlloc, undoReserve } from "../../keyspace/undo";
+import { FIRST_PLACE } from "../../paged/flat";
 import { firstHash, hasBits, secondHash, setBits } from "./bits";
 import {
   BLOOM_DONE,
@@ -34,7 +35,7 @@ export function bloomTotal(): u32 {
 }
 
 /** A filter that has no sub-filter yet; null when out of memory. */
-export function filterNew(flags: u32, expansion: u32): Filter | null {
+export function filterNew(flags: u32, expansion: u32, pages: u32): Filter | null {
   const filter = changetype<Filter | null>(alloc(<u32>offsetof<Filter>()));
   if (!filter) return null;
   filter.oldest = null;
@@ -42,6 +43,7 @@ export function filterNew(flags: u32, expansion: u32): Filter | null {
   filter.subFilterCount = 0;
   filter.flags = flags;
   filter.expansion = expansion;
+  filter.pages = pages;
   total++;
   return filter;
 }
@@ -57,21 +59,19 @@ export function filterFree(filter: Filter): void {
   total--;
 }
 
-/**
- * Appends a sub-filter with the parameters of a valid draft, and a copy of the bits at
- * `source`, or no bits set if that is 0. False when out of memory.
- */
-export function append(filter: Filter, draft: SubFilter, source: u32): bool {
+/** Appends a sub-filter with the parameters of a valid draft, and no bits set. False when out of memory. */
+export function append(filter: Filter, draft: SubFilter): bool {
   if (!undoReserve(APPEND_RECORDS)) return false;
-  const block = undoAlloc(SUB_FILTER_BYTES + draft.bytes);
+  const block = undoAlloc(SUB_FILTER_BYTES + (filter.pages == 0 ? draft.bytes : 8));
   if (block == 0) return false;
   memory.copy(block, changetype<u32>(draft), SUB_FILTER_BYTES);
   const sub = changetype<SubFilter>(block);
   sub.next = null;
   sub.modulus = sub.exponent != 0 ? <u64>1 << <u64>sub.exponent : <u64>sub.bytes << 3;
   sub.overflow = (0 - sub.modulus) % sub.modulus;
-  if (source == 0) memory.fill(bitsOf(sub), 0, sub.bytes);
-  else memory.copy(bitsOf(sub), source, sub.bytes);
+  const last = filter.newest;
+  if (filter.pages == 0) memory.fill(block + SUB_FILTER_BYTES, 0, sub.bytes);
+  else store<u64>(block, last ? bitsOf(filter, last) + last.bytes : FIRST_PLACE, SUB_FILTER_BYTES);
   const address = changetype<u32>(filter);
   const link = filter.newest
     ? changetype<u32>(filter.newest) + <u32>offsetof<SubFilter>("next")
@@ -89,7 +89,7 @@ export function grow(filter: Filter, capacity: f64, errorRate: f64, sizeMax: f64
   const result = plan(draft, capacity, errorRate, filter.flags);
   if (result != BLOOM_DONE) return result;
   if (sizeOf(filter) + <f64>(SUB_FILTER_BYTES + draft.bytes) > sizeMax) return BLOOM_TOO_LARGE;
-  return append(filter, draft, 0) ? BLOOM_DONE : BLOOM_NO_MEMORY;
+  return append(filter, draft) ? BLOOM_DONE : BLOOM_NO_MEMORY;
 }
 
 // @ts-ignore: decorator
@@ -103,7 +103,7 @@ export function newestOf(filter: Filter): SubFilter {
 @inline
 function olderHave(filter: Filter, first: u64, second: u64): bool {
   for (let sub = filter.oldest; sub != filter.newest; sub = nextOf(sub)) {
-    if (hasBits(changetype<SubFilter>(sub), first, second)) return true;
+    if (hasBits(filter, changetype<SubFilter>(sub), first, second)) return true;
   }
   return false;
 }
@@ -112,7 +112,7 @@ function olderHave(filter: Filter, first: u64, second: u64): bool {
 export function filterHas(filter: Filter, item: u32, length: u32): bool {
   const first = firstHash(filter.flags, item, length);
   const second = secondHash(filter.flags, item, length, first);
-  return hasBits(newestOf(filter), first, second) || olderHave(filter, first, second);
+  return hasBits(filter, newestOf(filter), first, second) || olderHave(filter, first, second);
 }
 
 /** Adds an item; a full filter grows, to at most `sizeMax` bytes. Returns BLOOM_*. */
@@ -122,7 +122,7 @@ export function filterAdd(filter: Filter, item: u32, length: u32, sizeMax: f64):
   if (olderHave(filter, first, second)) return BLOOM_PRESENT;
   let sub = newestOf(filter);
   if (sub.count >= sub.capacity) {
-    if (hasBits(sub, first, second)) return BLOOM_PRESENT;
+    if (hasBits(filter, sub, first, second)) return BLOOM_PRESENT;
     if ((filter.flags & FLAG_NONSCALING) != 0) return BLOOM_FULL;
     if (!undoReserve(APPEND_RECORDS + HASH_COUNT_MAX + 1)) return BLOOM_NO_MEMORY;
     const capacity = <f64>sub.capacity * <f64>filter.expansion;
@@ -131,7 +131,7 @@ export function filterAdd(filter: Filter, item: u32, length: u32, sizeMax: f64):
     sub = newestOf(filter);
   }
   if (!undoReserve(sub.hashCount + 1)) return BLOOM_NO_MEMORY;
-  if (!setBits(sub, first, second)) return BLOOM_PRESENT;
+  if (!setBits(filter, sub, first, second)) return BLOOM_PRESENT;
   put64(changetype<u32>(sub) + <u32>offsetof<SubFilter>("count"), sub.count + 1);
   return BLOOM_DONE;
 }

@@ -7,10 +7,10 @@
  *   (one for each      +32 f64 bits per item   +40 u32 hash count   +44 u64 capacity
  *   sub-filter)        +52 u8 exponent
  */
+import { flatBytesMax } from "../../paged/flat";
 import { BLOOM_BAD_HEADER, BLOOM_DONE, BLOOM_TOO_LARGE } from "./constants";
 import { append, filterFree, filterNew } from "./filter";
 import {
-  BIT_ARRAY_BYTES_MAX,
   Filter,
   FILTER_SIZE_BYTES,
   FLAGS_ALL,
@@ -65,7 +65,7 @@ function readRecord(draft: SubFilter, record: u32): i32 {
   const bytes = load<u64>(record);
   const bits = load<u64>(record, RECORD_BITS);
   if (bits >> 3 != bytes || (bits & 7) != 0) return BLOOM_BAD_HEADER;
-  if (bytes > <u64>BIT_ARRAY_BYTES_MAX) return BLOOM_TOO_LARGE;
+  if (<f64>bytes > flatBytesMax()) return BLOOM_TOO_LARGE;
   draft.bytes = <u32>bytes;
   draft.count = load<u64>(record, RECORD_COUNT);
   draft.errorRate = load<f64>(record, RECORD_ERROR_RATE);
@@ -75,6 +75,9 @@ function readRecord(draft: SubFilter, record: u32): i32 {
   draft.exponent = <u32>load<u8>(record, RECORD_EXPONENT);
   return isValid(draft) ? BLOOM_DONE : BLOOM_BAD_HEADER;
 }
+
+/** The size of the filter that `checkHeader` has accepted. */
+export let checkedSize: f64 = 0;
 
 /** BLOOM_DONE if a header describes a valid filter of at most `sizeMax` bytes; else what is wrong. */
 export function checkHeader(header: u32, length: u32, sizeMax: f64): i32 {
@@ -95,17 +98,18 @@ export function checkHeader(header: u32, length: u32, sizeMax: f64): i32 {
     size += <f64>(SUB_FILTER_BYTES + draft.bytes);
   }
   if (count != load<u64>(header)) return BLOOM_BAD_HEADER;
+  checkedSize = size;
   return size > sizeMax ? BLOOM_TOO_LARGE : BLOOM_DONE;
 }
 
 /** The filter of a checked header, with no bits set; null when out of memory. No undo log may be open. */
-export function filterFromHeader(header: u32, length: u32): Filter | null {
-  const filter = filterNew(load<u32>(header, HEAD_FLAGS), load<u32>(header, HEAD_EXPANSION));
+export function filterFromHeader(header: u32, length: u32, pages: u32): Filter | null {
+  const filter = filterNew(load<u32>(header, HEAD_FLAGS), load<u32>(header, HEAD_EXPANSION), pages);
   if (!filter) return null;
   const draft = sharedDraft();
   for (let offset = HEAD_BYTES; offset < length; offset += RECORD_BYTES) {
     readRecord(draft, header + offset);
-    if (!append(filter, draft, 0)) {
+    if (!append(filter, draft)) {
       filterFree(filter);
       return null;
     }

@@ -10,6 +10,7 @@ import {
   touchFound,
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
+import { entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyBoolean } from "../../resp/reply";
@@ -21,11 +22,11 @@ import { TYPE_BLOOM } from "./tag";
 /** A size limit that lets no filter grow. */
 const NO_GROWTH: f64 = 0;
 
-/** BF.ADD to a filter that exists and does not have to grow. */
+/** BF.ADD to a whole filter that exists and does not have to grow. */
 export function laneBfAdd(): bool {
   if (frameArgc != 3 || argLength(2) > VALUE_BYTES_MAX || !hasMemory()) return false;
   const entry = peekOf(TYPE_BLOOM);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
   const result = filterAdd(filterOf(entry), argPtr(2), argLength(2), NO_GROWTH);
   if (result < 0) return false;
   touchFound(entry);

@@ -9,13 +9,14 @@
  *   newest ----------> | null | ... | bits .................... |
  *
  * The entry of a key owns the filter, and the filter its sub-filters. Bit `p` is the
- * mask `1 << p % 8` of byte `p / 8`.
+ * mask `1 << p % 8` of byte `p / 8`. In a paged filter, a sub-filter is followed by the u64
+ * place of its bits (paged/flat.ts).
  *
  * Complexity: a lookup reads at most `hashCount` bits of each sub-filter.
  * Invariants: a filter has 1 to SUB_FILTERS_MAX sub-filters, each of which `isValid`.
  * Only counts, bits and the end of the list ever change.
  */
-import { valuePtr } from "../../keyspace/entry";
+import { entryRest } from "../../paged/layout";
 
 /** Flag: sizes are not rounded up to a power of two. */
 export const FLAG_EXACT_SIZE: u32 = 1;
@@ -31,8 +32,6 @@ export const FLAGS_ALL: u32 = 15;
 export const SUB_FILTERS_MAX: u32 = 1100;
 /** The hash count for the smallest error rate that a double can hold. */
 export const HASH_COUNT_MAX: u32 = 1075;
-/** The largest bit array, 1.5 GiB: the heap must have space to load it (base/memory.ts). */
-export const BIT_ARRAY_BYTES_MAX: u32 = 3 << 29;
 /** The largest capacity or count of a sub-filter. Their sums fit a signed 64-bit reply. */
 export const ITEMS_MAX: u64 = 1 << 52;
 
@@ -72,12 +71,14 @@ export class Filter {
   flags: u32;
   /** The factor by which the capacity of each sub-filter exceeds that of the one before. */
   expansion: u32;
+  /** The head of a paged filter, or 0. */
+  pages: u32;
 }
 
 // @ts-ignore: decorator
 @inline
 export function filterOf(entry: u32): Filter {
-  return changetype<Filter>(valuePtr(entry));
+  return changetype<Filter>(entryRest(entry));
 }
 
 /** The step of a loop over sub-filters, in which the compiler does not know that `sub` is not null. */
@@ -87,11 +88,19 @@ export function nextOf(sub: SubFilter | null): SubFilter | null {
   return changetype<SubFilter>(sub).next;
 }
 
-/** The address of a sub-filter's bit array. */
+/** The place of a sub-filter's bit array. */
 // @ts-ignore: decorator
 @inline
-export function bitsOf(sub: SubFilter): u32 {
-  return changetype<u32>(sub) + SUB_FILTER_BYTES;
+export function bitsOf(filter: Filter, sub: SubFilter): u64 {
+  const behind = changetype<u32>(sub) + SUB_FILTER_BYTES;
+  return filter.pages == 0 ? <u64>behind : load<u64>(behind);
+}
+
+/** The sub-filter at an index, the oldest first. */
+export function subFilterAt(filter: Filter, index: u32): SubFilter {
+  let sub = filter.oldest;
+  for (; index != 0; index--) sub = nextOf(sub);
+  return changetype<SubFilter>(sub);
 }
 
 /** The number of items that have been added. */

@@ -1,27 +1,11 @@
 /** Filters as module values of the type `MBbloom--` (docs/internals/formats/rdb.md). */
-import { textLength, textPtr } from "../../rdb/input";
-import { expect, readUnsigned, readUnsigned32 } from "../../rdb/module_checks";
-import {
-  putModuleDouble,
-  putModuleEnd,
-  putModuleId,
-  putModuleString,
-  putModuleUnsigned,
-  readModuleDouble,
-  readModuleEnd,
-  readModuleString,
-} from "../../rdb/module_value";
-import { problem, PROBLEM_MEMORY, PROBLEM_MODULE_CORRUPT, problemNote } from "../../rdb/problem";
-import { append, filterFree, filterNew, newestOf } from "./filter";
-import {
-  BIT_ARRAY_BYTES_MAX,
-  bitsOf,
-  Filter,
-  FLAGS_ALL,
-  itemCount,
-  nextOf,
-  SUB_FILTERS_MAX,
-} from "./layout";
+import { FLAT_BYTES_MAX } from "../../paged/flat";
+import { expect, expectMemory, readAtMost, readDouble, readUnsigned, readUnsigned32 } from "../../rdb/module_checks";
+import { expectArray, Loading, loadingAdopt } from "../../rdb/module_loading";
+import { putModuleDouble, putModuleEnd, putModuleId, putModuleUnsigned, readModuleEnd } from "../../rdb/module_value";
+import { PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
+import { append, filterNew, newestOf } from "./filter";
+import { bitsOf, Filter, FLAGS_ALL, itemCount, ITEMS_MAX, SUB_FILTERS_MAX, subFilterAt } from "./layout";
 import { isValid, sharedDraft } from "./sizing";
 
 export const MODULE_TYPE: string = "MBbloom--";
@@ -36,64 +20,60 @@ const VERSION_WITH_EXPANSION: u32 = 4;
 /** The expansion of a filter whose encoding has none. */
 const IMPLIED_EXPANSION: u32 = 2;
 
-export function saveFilter(filter: Filter): void {
-  putModuleId(MODULE_TYPE, VERSION);
-  putModuleUnsigned(itemCount(filter));
-  putModuleUnsigned(filter.subFilterCount);
-  putModuleUnsigned(filter.flags);
-  putModuleUnsigned(filter.expansion);
-  for (let sub = filter.oldest; sub; sub = nextOf(sub)) {
-    putModuleUnsigned(sub.capacity);
-    putModuleDouble(sub.errorRate);
-    putModuleUnsigned(sub.hashCount);
-    putModuleDouble(sub.bitsPerItem);
-    putModuleUnsigned(<u64>sub.bytes << 3);
-    putModuleUnsigned(sub.exponent);
-    putModuleString(bitsOf(sub), sub.bytes);
-    putModuleUnsigned(sub.count);
-  }
-  putModuleEnd();
+/** Writes what stands before the bits of a sub-filter, or behind the last. */
+export function saveBeforeBits(filter: Filter, index: u32): void {
+  if (index == 0) {
+    putModuleId(MODULE_TYPE, VERSION);
+    putModuleUnsigned(itemCount(filter));
+    putModuleUnsigned(filter.subFilterCount);
+    putModuleUnsigned(filter.flags);
+    putModuleUnsigned(filter.expansion);
+  } else putModuleUnsigned(subFilterAt(filter, index - 1).count);
+  if (index == filter.subFilterCount) return putModuleEnd();
+  const sub = subFilterAt(filter, index);
+  putModuleUnsigned(sub.capacity);
+  putModuleDouble(sub.errorRate);
+  putModuleUnsigned(sub.hashCount);
+  putModuleDouble(sub.bitsPerItem);
+  putModuleUnsigned(<u64>sub.bytes << 3);
+  putModuleUnsigned(sub.exponent);
 }
 
-function loadSubFilter(filter: Filter, version: u32): void {
+/** Reads a sub-filter up to its bits into the shared draft; false if there is a problem. */
+function readDraft(loading: Loading): bool {
   const draft = sharedDraft();
   draft.capacity = readUnsigned();
-  draft.errorRate = readModuleDouble(PROBLEM_MODULE_CORRUPT);
+  draft.errorRate = readDouble();
   draft.hashCount = readUnsigned32();
-  draft.bitsPerItem = readModuleDouble(PROBLEM_MODULE_CORRUPT);
-  const hasBits = version >= VERSION_WITH_BITS;
-  const bits = hasBits ? <f64>readUnsigned() : trunc(<f64>draft.capacity * draft.bitsPerItem);
+  draft.bitsPerItem = readDouble();
+  const hasBits = loading.version >= VERSION_WITH_BITS;
+  const bytes = (hasBits ? <f64>readUnsigned() : trunc(<f64>draft.capacity * draft.bitsPerItem)) / 8;
   draft.exponent = hasBits ? readUnsigned32() : 0;
-  if (!readModuleString(PROBLEM_MODULE_CORRUPT)) return;
-  draft.bytes = textLength;
+  if (!expect(bytes >= 1 && bytes <= <f64>FLAT_BYTES_MAX && bytes == trunc(bytes))) return false;
+  draft.bytes = <u32>bytes;
   draft.count = 0;
-  expect(bits == <f64>textLength * 8 && isValid(draft));
-  if (problem != 0) return;
-  if (textLength > BIT_ARRAY_BYTES_MAX || !append(filter, draft, textPtr)) {
-    return problemNote(PROBLEM_MEMORY);
-  }
-  const sub = newestOf(filter);
-  sub.count = readUnsigned();
-  expect(isValid(sub));
+  return expect(isValid(draft)) && expectArray(loading, draft.bytes);
 }
 
-/** Reads what follows the module ID; null if there is a problem. No undo log may be open. */
-export function loadFilter(version: u32): Filter | null {
-  // The total count is the sum of the counts of the sub-filters.
-  readUnsigned();
-  const subFilters = readUnsigned32();
-  const flags = version >= VERSION_WITH_FLAGS ? readUnsigned32() : 0;
-  const expansion = version >= VERSION_WITH_EXPANSION ? readUnsigned32() : IMPLIED_EXPANSION;
-  expect(subFilters != 0 && subFilters <= SUB_FILTERS_MAX && flags <= FLAGS_ALL);
-  if (problem != 0) return null;
-  const filter = filterNew(flags, expansion);
-  if (!filter) {
-    problemNote(PROBLEM_MEMORY);
-    return null;
+/** A part ends where the bits of a sub-filter begin. */
+export function loadFilterPart(loading: Loading): bool {
+  const version = loading.version;
+  if (loading.index == 0) {
+    // The total count is the sum of the counts of the sub-filters.
+    readUnsigned();
+    loading.remaining = readAtMost(SUB_FILTERS_MAX);
+    const flags = version >= VERSION_WITH_FLAGS ? <u32>readAtMost(FLAGS_ALL) : 0;
+    const expansion = version >= VERSION_WITH_EXPANSION ? readUnsigned32() : IMPLIED_EXPANSION;
+    if (!expect(loading.remaining != 0) || !readDraft(loading)) return false;
+    if (!loadingAdopt(loading, changetype<u32>(filterNew(flags, expansion, loading.pages)))) return false;
+  } else {
+    newestOf(changetype<Filter>(loading.value)).count = readAtMost(ITEMS_MAX);
+    if (loading.remaining == 0) readModuleEnd(PROBLEM_MODULE_CORRUPT);
+    if (loading.remaining == 0 || !readDraft(loading)) return false;
   }
-  for (let i: u32 = 0; i < subFilters && problem == 0; i++) loadSubFilter(filter, version);
-  readModuleEnd(PROBLEM_MODULE_CORRUPT);
-  if (problem == 0) return filter;
-  filterFree(filter);
-  return null;
+  const filter = changetype<Filter>(loading.value);
+  if (!expectMemory(append(filter, sharedDraft()))) return false;
+  loading.arrayAt = bitsOf(filter, newestOf(filter));
+  loading.remaining--;
+  return true;
 }

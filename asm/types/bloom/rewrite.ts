@@ -1,15 +1,14 @@
 /** Filters as `BF.LOADCHUNK` commands: the header, then each chunk in which a bit is set. */
 import { allocBuffer, free } from "../../base/memory";
 import { outFail } from "../../rdb/out";
-import { HEADER_ITERATOR, isHeaderNext, writeChunk, writeNextChunk } from "../../rewrite/load_chunk";
-import { place } from "../../rewrite/progress";
+import { chunkOffset, HEADER_ITERATOR, isHeaderNext, writeChunk, writeNextChunk } from "../../rewrite/load_chunk";
 import { locate, locatedBytes } from "./chunks";
 import { headerBytes, writeHeader } from "./header";
 import { filterOf } from "./layout";
 
 const COMMAND: string = "BF.LOADCHUNK";
 
-/** Writes the next piece of a filter; true while there are more. `place` is an offset. */
+/** Writes the next piece of a filter; true while there are more. */
 export function rewriteFilter(entry: u32): bool {
   const filter = filterOf(entry);
   if (isHeaderNext()) {
@@ -22,7 +21,7 @@ export function rewriteFilter(entry: u32): bool {
     writeChunk(COMMAND, entry, HEADER_ITERATOR, header, headerBytes(filter));
     free(header);
   }
-  const data = locate(filter, place);
-  writeNextChunk(COMMAND, entry, data, locatedBytes);
-  return locate(filter, place) != 0;
+  const data = locate(filter, chunkOffset());
+  writeNextChunk(COMMAND, entry, filter.pages, data, locatedBytes);
+  return locate(filter, chunkOffset()) != 0;
 }

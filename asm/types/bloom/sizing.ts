@@ -2,15 +2,9 @@
  * The parameters of a sub-filter, computed or loaded, before it is allocated. The
  * arithmetic must give Redis's results to the last bit: a filter cannot be resized.
  */
+import { flatBytesMax } from "../../paged/flat";
 import { BLOOM_DONE, BLOOM_IMPOSSIBLE, BLOOM_TOO_LARGE } from "./constants";
-import {
-  BIT_ARRAY_BYTES_MAX,
-  FLAG_CAPACITY_IS_EXPONENT,
-  FLAG_EXACT_SIZE,
-  HASH_COUNT_MAX,
-  ITEMS_MAX,
-  SubFilter,
-} from "./layout";
+import { FLAG_CAPACITY_IS_EXPONENT, FLAG_EXACT_SIZE, HASH_COUNT_MAX, ITEMS_MAX, SubFilter } from "./layout";
 
 /** ln 2 and its square, to the 15 digits that Redis uses. Exact values give other hash counts. */
 const LN_2: f64 = 0.693147180559945;
@@ -53,7 +47,7 @@ export function plan(draft: SubFilter, capacity: f64, errorRate: f64, flags: u32
     bits = rounded;
   }
   const bytes = ceil(max<f64>(1, trunc(bits)) / 64) * 8;
-  if (bytes > <f64>BIT_ARRAY_BYTES_MAX) return BLOOM_TOO_LARGE;
+  if (bytes > flatBytesMax()) return BLOOM_TOO_LARGE;
   draft.bytes = <u32>bytes;
   draft.hashCount = <u32>hashCountFor(bitsPerItem);
   draft.capacity = <u64>capacity;

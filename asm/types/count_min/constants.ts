@@ -1,8 +1,9 @@
 /** The type tag, the limits, and the results of the primitives. After a negative result nothing has changed. */
 export { TYPE_COUNT_MIN } from "./tag";
 
-/** The most counters, 500 MiB: a rewrite is one `RESTORE`, whose payload must be a valid argument. */
+/** The most counters of a new sketch with the memory engine, 500 MiB, and of any: the longest flat array. */
 export const COUNT_MIN_COUNTERS_MAX: u32 = 125 << 20;
+export const COUNT_MIN_PAGED_COUNTERS_MAX: u32 = 0x3ff80000;
 /** The most rows, which bounds the time and the undo records that one item takes. */
 export const COUNT_MIN_DEPTH_MAX: u32 = 65536;
 export const COUNT_MIN_COUNTER_BYTES: u32 = 4;

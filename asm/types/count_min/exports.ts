@@ -1,19 +1,12 @@
 /** The primitives of the `CMS.*` commands. A write ends with `countMinTouch`. */
-import { collectionNew } from "../../keyspace/collection";
-import { ENCODING_RAW } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoReserve } from "../../keyspace/undo";
+import { flatPagesFor } from "../../paged/flat";
 import { argLength, argPtr } from "../../resp/frame";
-import { COUNT_MIN_NO_MEMORY } from "./constants";
+import { flatStore } from "../flat_type";
+import { COUNT_MIN_COUNTER_BYTES, COUNT_MIN_NO_MEMORY } from "./constants";
 import { sketchMerge } from "./merge";
-import {
-  incrementRecords,
-  sketchFree,
-  sketchIncrement,
-  sketchNew,
-  sketchOf,
-  sketchQuery,
-} from "./sketch";
+import { incrementRecords, sketchIncrement, sketchNew, sketchOf, sketchQuery } from "./sketch";
 import { TYPE_COUNT_MIN } from "./tag";
 
 export { countMinTotal } from "./sketch";
@@ -23,12 +16,8 @@ export { countMinTotal } from "./sketch";
  * entry, or 0 when out of memory.
  */
 export function countMinCreate(db: u32, width: u32, depth: u32): u32 {
-  const sketch = sketchNew(width, depth, 0, 0);
-  if (!sketch) return 0;
-  const value = changetype<u32>(sketch);
-  const entry = collectionNew(db, argPtr(1), argLength(1), TYPE_COUNT_MIN, ENCODING_RAW, value);
-  if (entry == 0) sketchFree(sketch);
-  return entry;
+  const pages = flatPagesFor(TYPE_COUNT_MIN, <f64>width * <f64>depth * <f64>COUNT_MIN_COUNTER_BYTES);
+  return flatStore(db, TYPE_COUNT_MIN, pages, changetype<u32>(sketchNew(width, depth, 0, pages)));
 }
 
 /** Adds to the count of the item at an argument. Returns its estimate, or COUNT_MIN_NO_MEMORY. */

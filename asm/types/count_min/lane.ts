@@ -11,19 +11,13 @@ import {
   propagate,
   touchFound,
 } from "../../commands/lane_common";
+import { entryIsPaged } from "../../keyspace/entry";
 import { countLookup } from "../../keyspace/keyspace";
 import { touched } from "../../keyspace/touched";
 import { undoReserve } from "../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyInteger } from "../../resp/reply";
-import {
-  COUNTER_MAX,
-  incrementRecords,
-  sketchIncrement,
-  sketchOf,
-  sketchQuery,
-  upperBound,
-} from "./sketch";
+import { COUNTER_MAX, incrementRecords, sketchIncrement, sketchOf, sketchQuery, upperBound } from "./sketch";
 import { TYPE_COUNT_MIN } from "./tag";
 
 /** The most rows of a sketch that a kernel takes. */
@@ -34,7 +28,7 @@ function peekSketch(): u32 {
   if (frameArgc > ELEMENTS_MAX || !areShort()) return 0;
   const entry = peekOf(TYPE_COUNT_MIN);
   if (entry == KEY_ABSENT || entry == KEY_OTHER) return 0;
-  return sketchOf(entry).depth <= DEPTH_MAX ? entry : 0;
+  return sketchOf(entry).depth <= DEPTH_MAX && !entryIsPaged(entry) ? entry : 0;
 }
 
 /** CMS.INCRBY by which no estimate can reach the largest value of a counter. */

@@ -1,7 +1,7 @@
 /** Replacing a sketch with a weighted sum of sketches of its dimensions, which may include itself. */
 import { put64, undoBytes, undoReserve } from "../../keyspace/undo";
+import { flatPeek, flatWrite } from "../../paged/flat";
 import {
-  COUNT_MIN_COUNTER_BYTES,
   COUNT_MIN_DONE,
   COUNT_MIN_NO_MEMORY,
   COUNT_MIN_OVERFLOW,
@@ -37,11 +37,14 @@ function accumulate<T>(values: u32, count: u32, weight: i64): bool {
   return true;
 }
 
-/** Sets SUMS to the weighted sums of `count` numbers at an offset in each source; false if i64 overflows. */
-function sumBatch<T>(terms: u32, end: u32, offset: u32, count: u32): bool {
+/** Sets SUMS to the weighted sums of `count` counters from the `first` on, or for u64 of the total counts; false if i64 overflows. */
+function sumBatch<T>(terms: u32, end: u32, first: u32, count: u32): bool {
   memory.fill(SUMS, 0, count << 3);
   for (let term = terms; term != end; term += COUNT_MIN_TERM_BYTES) {
-    const values = changetype<u32>(sourceOf(term)) + offset;
+    const source = sourceOf(term);
+    const values = sizeof<T>() == 8
+      ? changetype<u32>(source) + <u32>offsetof<Sketch>("count")
+      : flatPeek(source.pages, countersOf(source) + <u64>(first << 2), count << 2);
     if (!accumulate<T>(values, count, load<i64>(term, COUNT_MIN_TERM_WEIGHT))) return false;
   }
   return true;
@@ -52,13 +55,16 @@ function sumCounters(target: Sketch, terms: u32, end: u32, isStored: bool): bool
   const total = target.width * target.depth;
   for (let first: u32 = 0; first < total; first += BATCH_COUNTERS) {
     const count = min<u32>(total - first, BATCH_COUNTERS);
-    const counters = countersOf(target) + first * COUNT_MIN_COUNTER_BYTES;
-    if (!sumBatch<u32>(terms, end, counters - changetype<u32>(target), count)) return false;
+    if (!sumBatch<u32>(terms, end, first, count)) return false;
     for (let i: u32 = 0; i < count; i++) {
       const sum = load<u64>(SUMS + (i << 3));
       if (sum > <u64>COUNTER_MAX) return false;
-      if (isStored) store<u32>(counters + i * COUNT_MIN_COUNTER_BYTES, <u32>sum);
+      store<u32>(SUMS + (i << 2), <u32>sum);
     }
+    if (!isStored) continue;
+    const at = countersOf(target) + <u64>(first << 2);
+    if (target.pages == 0) memory.copy(<u32>at, SUMS, count << 2);
+    else flatWrite(target.pages, at, SUMS, count << 2);
   }
   return true;
 }
@@ -70,10 +76,10 @@ export function sketchMerge(target: Sketch, terms: u32, termCount: u32): i32 {
     if (sourceOf(term).width != target.width || sourceOf(term).depth != target.depth) unreachable();
   }
   const countOffset = <u32>offsetof<Sketch>("count");
-  if (!sumBatch<u64>(terms, end, countOffset, 1)) return COUNT_MIN_OVERFLOW;
+  if (!sumBatch<u64>(terms, end, 0, 1)) return COUNT_MIN_OVERFLOW;
   const count = load<i64>(SUMS);
   if (count < 0 || !sumCounters(target, terms, end, false)) return COUNT_MIN_OVERFLOW;
-  if (!undoReserve(2) || !undoBytes(countersOf(target), counterBytes(target))) {
+  if (!undoReserve(2) || target.pages == 0 && !undoBytes(<u32>countersOf(target), counterBytes(target))) {
     return COUNT_MIN_NO_MEMORY;
   }
   sumCounters(target, terms, end, true);

@@ -1,23 +1,17 @@
-/** The operations that every type has, for Count-Min sketches (types/table.ts). */
+/** The operations of Count-Min sketches (types/flat_type.ts). */
 import { usableSize } from "../../base/memory";
 import { DefragCursor } from "../../base/relocation";
-import { digestMix } from "../../base/sha1";
+import { digestFeed, digestMixInput, digestOpen } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
-import { ENCODING_RAW } from "../../keyspace/entry";
-import { RDB_MODULE_2 } from "../../rdb/layout";
-import { writeRestore } from "../../rewrite/restore";
-import { loaded, registerModule, registerType } from "../table";
+import { flatFeed } from "../../paged/flat";
+import { Loading } from "../../rdb/module_loading";
+import { putModuleEnd } from "../../rdb/module_value";
+import { writePayload } from "../../rewrite/restore";
+import { registerFlatType } from "../flat_type";
+import { registerModule } from "../table";
 import { laneCmsIncrby, laneCmsQuery } from "./lane";
-import { loadSketch, MODULE_TYPE, saveSketch, VERSION } from "./rdb";
-import {
-  areValid,
-  blockBytes,
-  countersOf,
-  Sketch,
-  sketchFree,
-  sketchNew,
-  sketchOf,
-} from "./sketch";
+import { loadSketchPart, MODULE_TYPE, saveBeforeCounters, VERSION } from "./rdb";
+import { areValid, blockBytes, counterBytes, countersOf, Sketch, sketchFree, sketchNew, sketchOf } from "./sketch";
 import { TYPE_COUNT_MIN } from "./tag";
 
 /** Results of `check`. */
@@ -26,52 +20,70 @@ const CHECK_BLOCK: u32 = 2;
 
 @unmanaged
 export class CountMinOperations {
-  /** A sketch is freed as one block. */
-  length(_encoding: u32, _value: u32): u32 {
+  tag(): u32 {
+    return TYPE_COUNT_MIN;
+  }
+
+  pages(value: u32): u32 {
+    return changetype<Sketch>(value).pages;
+  }
+
+  arrayCount(_value: u32): u32 {
     return 1;
   }
 
-  memory(_encoding: u32, value: u32): f64 {
+  arrayAt(value: u32, _index: u32): u64 {
+    return countersOf(changetype<Sketch>(value));
+  }
+
+  arrayBytes(value: u32, _index: u32): u32 {
+    return counterBytes(changetype<Sketch>(value));
+  }
+
+  shell(value: u32, pages: u32): u32 {
+    const sketch = changetype<Sketch>(value);
+    return changetype<u32>(sketchNew(sketch.width, sketch.depth, sketch.count, pages));
+  }
+
+  saveBefore(value: u32, index: u32): void {
+    if (index == 0) saveBeforeCounters(changetype<Sketch>(value));
+    else putModuleEnd();
+  }
+
+  loadPart(loading: Loading): bool {
+    return loadSketchPart(loading);
+  }
+
+  length(_value: u32): u32 {
+    return 1;
+  }
+
+  memory(value: u32): f64 {
     return <f64>usableSize(value);
   }
 
-  copy(_encoding: u32, value: u32): u32 {
-    const sketch = changetype<Sketch>(value);
-    return changetype<u32>(sketchNew(sketch.width, sketch.depth, sketch.count, countersOf(sketch)));
-  }
-
-  freeSome(_encoding: u32, value: u32, _limit: u32): bool {
+  freeSome(value: u32, _limit: u32): bool {
     sketchFree(changetype<Sketch>(value));
     return false;
   }
 
-  rdbType(_entry: u32): u32 {
-    return RDB_MODULE_2;
-  }
-
-  save(entry: u32, _rdbType: u32): void {
-    saveSketch(sketchOf(entry));
-  }
-
-  load(_rdbType: u32, _version: u32): u64 {
-    return loaded(ENCODING_RAW, changetype<u32>(loadSketch()));
-  }
-
   rewrite(entry: u32): bool {
-    writeRestore(entry);
-    return false;
+    return writePayload(entry, <f64>counterBytes(sketchOf(entry)));
   }
 
-  digest(digest: u32, entry: u32): bool {
-    const sketch = sketchOf(entry);
-    digestMix(digest, changetype<u32>(sketch), blockBytes(sketch));
+  digest(digest: u32, value: u32): bool {
+    const sketch = changetype<Sketch>(value);
+    digestOpen();
+    digestFeed(value, <u32>offsetof<Sketch>("pages"));
+    flatFeed(sketch.pages, countersOf(sketch), counterBytes(sketch));
+    digestMixInput(digest);
     return true;
   }
 
-  check(_db: u32, entry: u32): u32 {
-    const sketch = sketchOf(entry);
+  check(value: u32): u32 {
+    const sketch = changetype<Sketch>(value);
     if (!areValid(sketch.width, sketch.depth)) return CHECK_DIMENSIONS;
-    return usableSize(changetype<u32>(sketch)) < blockBytes(sketch) ? CHECK_BLOCK : 0;
+    return usableSize(value) < blockBytes(sketch) ? CHECK_BLOCK : 0;
   }
 }
 
@@ -81,7 +93,7 @@ function sketchDefrag(_encoding: u32, _value: u32, _cursor: DefragCursor): bool 
 }
 
 export function registerCountMin(): void {
-  const type = registerType<CountMinOperations>(TYPE_COUNT_MIN);
+  const type = registerFlatType<CountMinOperations>();
   type.defrag = sketchDefrag;
   registerModule(TYPE_COUNT_MIN, MODULE_TYPE, 1 << VERSION);
   addReadingKernel("cms.query", laneCmsQuery);

@@ -1,17 +1,19 @@
 /**
  * A Count-Min sketch (Cormode and Muthukrishnan, "An Improved Data Stream Summary", 2005):
  * `depth` rows of `width` counters. An item has one counter in each row, and the smallest of
- * them is the estimate of its count. The sketch is one block, which the entry of a key owns:
+ * them is the estimate of its count. A whole sketch is one block, which the entry of a key
+ * owns. The counters of a paged one are a flat array (paged/flat.ts).
  *
- *   | Sketch, 16 bytes | row 0: u32 u32 ... | row 1: u32 u32 ... | ...
+ *   | Sketch, 20 bytes | row 0: u32 u32 ... | row 1: u32 u32 ... | ...
  *
  * Complexity: an update or a query hashes the item once for each row.
  * Invariants: the dimensions are valid (`areValid`) and never change. A counter saturates.
  */
 import { alloc, free } from "../../base/memory";
 import { murmurHash2 } from "../../base/murmur";
-import { valuePtr } from "../../keyspace/entry";
-import { put32, put64 } from "../../keyspace/undo";
+import { put64 } from "../../keyspace/undo";
+import { FIRST_PLACE, flatLoad, flatPut } from "../../paged/flat";
+import { entryRest } from "../../paged/layout";
 import { COUNT_MIN_COUNTER_BYTES, COUNT_MIN_COUNTERS_MAX, COUNT_MIN_DEPTH_MAX } from "./constants";
 
 /** The value of a saturated counter. */
@@ -23,6 +25,8 @@ export class Sketch {
   count: u64;
   width: u32;
   depth: u32;
+  /** The head of a paged sketch, or 0. */
+  pages: u32;
 }
 
 let total: u32 = 0;
@@ -35,14 +39,14 @@ export function countMinTotal(): u32 {
 // @ts-ignore: decorator
 @inline
 export function sketchOf(entry: u32): Sketch {
-  return changetype<Sketch>(valuePtr(entry));
+  return changetype<Sketch>(entryRest(entry));
 }
 
-/** The address of the first counter. */
+/** The place of the first counter. */
 // @ts-ignore: decorator
 @inline
-export function countersOf(sketch: Sketch): u32 {
-  return changetype<u32>(sketch) + <u32>offsetof<Sketch>();
+export function countersOf(sketch: Sketch): u64 {
+  return sketch.pages == 0 ? <u64>changetype<u32>(sketch) + offsetof<Sketch>() : FIRST_PLACE;
 }
 
 /** The length of all counters. */
@@ -52,7 +56,7 @@ export function counterBytes(sketch: Sketch): u32 {
 
 /** The length of the sketch's block. */
 export function blockBytes(sketch: Sketch): u32 {
-  return <u32>offsetof<Sketch>() + counterBytes(sketch);
+  return <u32>offsetof<Sketch>() + (sketch.pages == 0 ? counterBytes(sketch) : 0);
 }
 
 export function areValid(width: u32, depth: u32): bool {
@@ -60,20 +64,17 @@ export function areValid(width: u32, depth: u32): bool {
     <u64>width * <u64>depth <= <u64>COUNT_MIN_COUNTERS_MAX;
 }
 
-/**
- * A sketch of valid dimensions, with a copy of the counters at `source`, or zeros if that
- * is 0. Null when out of memory.
- */
-export function sketchNew(width: u32, depth: u32, count: u64, source: u32): Sketch | null {
+/** A sketch of valid dimensions whose counters are zeros, for a head or 0. Null when out of memory. */
+export function sketchNew(width: u32, depth: u32, count: u64, pages: u32): Sketch | null {
   if (!areValid(width, depth)) unreachable();
-  const bytes = width * depth * COUNT_MIN_COUNTER_BYTES;
+  const bytes = pages == 0 ? width * depth * COUNT_MIN_COUNTER_BYTES : 0;
   const sketch = changetype<Sketch | null>(alloc(<u32>offsetof<Sketch>() + bytes));
   if (!sketch) return null;
   sketch.count = count;
   sketch.width = width;
   sketch.depth = depth;
-  if (source == 0) memory.fill(countersOf(sketch), 0, bytes);
-  else memory.copy(countersOf(sketch), source, bytes);
+  sketch.pages = pages;
+  memory.fill(changetype<u32>(sketch) + offsetof<Sketch>(), 0, bytes);
   total++;
   return sketch;
 }
@@ -83,24 +84,24 @@ export function sketchFree(sketch: Sketch): void {
   total--;
 }
 
-/** The address of an item's counter in a row, whose index is the seed of the hash. */
+/** The place of an item's counter in a row, whose index is the seed of the hash. */
 // @ts-ignore: decorator
 @inline
-function counterAt(sketch: Sketch, row: u32, item: u32, length: u32): u32 {
+function counterAt(sketch: Sketch, row: u32, item: u32, length: u32): u64 {
   const column = murmurHash2(item, length, row) % sketch.width;
-  return countersOf(sketch) + (row * sketch.width + column) * COUNT_MIN_COUNTER_BYTES;
+  return countersOf(sketch) + <u64>((row * sketch.width + column) * COUNT_MIN_COUNTER_BYTES);
 }
 
 /** A bound on an item's estimate that takes one hash: its counter in the first row. */
 export function upperBound(sketch: Sketch, item: u32, length: u32): u32 {
-  return load<u32>(counterAt(sketch, 0, item, length));
+  return flatLoad<u32>(sketch.pages, counterAt(sketch, 0, item, length));
 }
 
 /** The estimate of an item's count. */
 export function sketchQuery(sketch: Sketch, item: u32, length: u32): u32 {
   let estimate = COUNTER_MAX;
   for (let row: u32 = 0; row < sketch.depth; row++) {
-    estimate = min<u32>(estimate, load<u32>(counterAt(sketch, row, item, length)));
+    estimate = min<u32>(estimate, flatLoad<u32>(sketch.pages, counterAt(sketch, row, item, length)));
   }
   return estimate;
 }
@@ -117,8 +118,8 @@ export function sketchIncrement(sketch: Sketch, item: u32, length: u32, incremen
   let estimate = COUNTER_MAX;
   for (let row: u32 = 0; row < sketch.depth; row++) {
     const counter = counterAt(sketch, row, item, length);
-    const sum = <u32>min<u64>(<u64>load<u32>(counter) + increment, <u64>COUNTER_MAX);
-    put32(counter, sum);
+    const sum = <u32>min<u64>(<u64>flatLoad<u32>(sketch.pages, counter) + increment, <u64>COUNTER_MAX);
+    flatPut<u32>(sketch.pages, counter, sum);
     estimate = min<u32>(estimate, sum);
   }
   put64(changetype<u32>(sketch) + <u32>offsetof<Sketch>("count"), sketch.count + increment);

@@ -4,6 +4,7 @@
  * to the size of a sub-filter.
  */
 import { murmurHash64A } from "../../base/murmur";
+import { flatPeek } from "../../paged/flat";
 import { bucketsOf, Filter, slotsOf } from "./layout";
 
 export const EMPTY: u32 = 0;
@@ -30,19 +31,20 @@ export function otherPosition(position: u32, fingerprint: u32): u32 {
   return position ^ fingerprint * FINGERPRINT_FACTOR;
 }
 
-/** The address of the bucket at a position in a sub-filter. */
+/** The place of the bucket at a position in a sub-filter. */
 // @ts-ignore: decorator
 @inline
-export function bucketAt(filter: Filter, sub: u32, position: u32): u32 {
-  return slotsOf(filter, sub) + (position & bucketsOf(filter, sub) - 1) * filter.bucketSize;
+export function bucketAt(filter: Filter, sub: u32, position: u32): u64 {
+  return slotsOf(filter, sub) + <u64>((position & bucketsOf(filter, sub) - 1) * filter.bucketSize);
 }
 
-/** The address of the first slot of a bucket that holds `wanted`, or 0. */
+/** The place of the first slot of a bucket that holds `wanted`, or 0. */
 // @ts-ignore: decorator
 @inline
-export function findInBucket(filter: Filter, bucket: u32, wanted: u32): u32 {
-  for (let slot = bucket, end = bucket + filter.bucketSize; slot != end; slot++) {
-    if (<u32>load<u8>(slot) == wanted) return slot;
+export function findInBucket(filter: Filter, bucket: u64, wanted: u32): u64 {
+  const slots = flatPeek(filter.pages, bucket, filter.bucketSize);
+  for (let i: u32 = 0; i < filter.bucketSize; i++) {
+    if (<u32>load<u8>(slots + i) == wanted) return bucket + i;
   }
   return 0;
 }
@@ -54,14 +56,14 @@ export function findInSubFilter(
   position: u32,
   fingerprint: u32,
   wanted: u32,
-): u32 {
+): u64 {
   const slot = findInBucket(filter, bucketAt(filter, sub, position), wanted);
   if (slot != 0) return slot;
   return findInBucket(filter, bucketAt(filter, sub, otherPosition(position, fingerprint)), wanted);
 }
 
 /** `findInSubFilter` of all sub-filters, the newest first. */
-export function findSlot(filter: Filter, position: u32, fingerprint: u32, wanted: u32): u32 {
+export function findSlot(filter: Filter, position: u32, fingerprint: u32, wanted: u32): u64 {
   for (let sub = filter.subFilterCount; sub != 0; sub--) {
     const slot = findInSubFilter(filter, sub - 1, position, fingerprint, wanted);
     if (slot != 0) return slot;
@@ -69,16 +71,17 @@ export function findSlot(filter: Filter, position: u32, fingerprint: u32, wanted
   return 0;
 }
 
-/** The address of a slot with the fingerprint of an item, or 0 if the item is absent. */
-export function findItem(filter: Filter, hash: u64): u32 {
+/** The place of a slot with the fingerprint of an item, or 0 if the item is absent. */
+export function findItem(filter: Filter, hash: u64): u64 {
   const fingerprint = fingerprintOf(hash);
   return findSlot(filter, <u32>hash, fingerprint, fingerprint);
 }
 
-function countInBucket(filter: Filter, bucket: u32, fingerprint: u32): u32 {
+function countInBucket(filter: Filter, bucket: u64, fingerprint: u32): u32 {
+  const slots = flatPeek(filter.pages, bucket, filter.bucketSize);
   let count: u32 = 0;
   for (let i: u32 = 0; i < filter.bucketSize; i++) {
-    count += <u32>(<u32>load<u8>(bucket + i) == fingerprint);
+    count += <u32>(<u32>load<u8>(slots + i) == fingerprint);
   }
   return count;
 }

@@ -1,17 +1,16 @@
 /** Finding the chunks of a dump (rewrite/load_chunk.ts) in the sub-filters, and rewriting a filter. */
-import { HEADER_ITERATOR, isHeaderNext, writeChunk, writeNextChunk } from "../../rewrite/load_chunk";
-import { place } from "../../rewrite/progress";
+import { chunkOffset, HEADER_ITERATOR, isHeaderNext, writeChunk, writeNextChunk } from "../../rewrite/load_chunk";
 import { CUCKOO_HEADER_BYTES } from "./constants";
 import { headerOf } from "./header";
 import { bytesOf, Filter, filterOf, slotsOf } from "./layout";
 
 const COMMAND: string = "CF.LOADCHUNK";
 
-/** Bytes from the address that `locate` has returned to the end of its sub-filter. */
+/** Bytes from the place that `locate` has returned to the end of its sub-filter. */
 export let locatedBytes: u32 = 0;
 
-/** The address of the slot at an offset; 0 if the filter has no such slot. */
-export function locate(filter: Filter, offset: u64): u32 {
+/** The place of the slot at an offset; 0 if the filter has no such slot. */
+export function locate(filter: Filter, offset: u64): u64 {
   let sub: u32 = 0;
   if (filter.expansion == 1) {
     // There may be thousands of sub-filters, but they have one length.
@@ -23,7 +22,7 @@ export function locate(filter: Filter, offset: u64): u32 {
     const bytes = bytesOf(filter, sub);
     if (offset < <u64>bytes) {
       locatedBytes = bytes - <u32>offset;
-      return slotsOf(filter, sub) + <u32>offset;
+      return slotsOf(filter, sub) + offset;
     }
     offset -= <u64>bytes;
   }
@@ -31,13 +30,13 @@ export function locate(filter: Filter, offset: u64): u32 {
   return 0;
 }
 
-/** Writes the next piece of a filter; true while there are more. `place` is an offset. */
+/** Writes the next piece of a filter; true while there are more. */
 export function rewriteFilter(entry: u32): bool {
   const filter = filterOf(entry);
   if (isHeaderNext()) {
     writeChunk(COMMAND, entry, HEADER_ITERATOR, headerOf(filter), CUCKOO_HEADER_BYTES);
   }
-  const data = locate(filter, place);
-  writeNextChunk(COMMAND, entry, data, locatedBytes);
-  return locate(filter, place) != 0;
+  const data = locate(filter, chunkOffset());
+  writeNextChunk(COMMAND, entry, filter.pages, data, locatedBytes);
+  return locate(filter, chunkOffset()) != 0;
 }

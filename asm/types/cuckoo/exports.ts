@@ -2,13 +2,16 @@
  * The primitives of the `CF.*` commands. Those that can fail return CUCKOO_*. `sizeMax`
  * is the size in bytes that the filter may reach. A write ends with `cuckooTouch`.
  */
-import { collectionNew } from "../../keyspace/collection";
-import { ENCODING_RAW } from "../../keyspace/entry";
+import { entryIsPaged } from "../../keyspace/entry";
+import { entryToPagesNow } from "../../keyspace/paging";
 import { touched } from "../../keyspace/touched";
-import { putBytes, undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
+import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { flatBytesMax, flatPagesFor, flatWrite } from "../../paged/flat";
+import { pagingBytes } from "../../paged/value";
 import { argLength, argPtr } from "../../resp/frame";
-import { replyBulk, replyInteger, replyNull } from "../../resp/reply";
-import { HEADER_ITERATOR, SCAN_CHUNK_BYTES_MAX } from "../../rewrite/load_chunk";
+import { replyInteger, replyNull } from "../../resp/reply";
+import { HEADER_ITERATOR, replyChunk, SCAN_CHUNK_BYTES_MAX } from "../../rewrite/load_chunk";
+import { flatStore } from "../flat_type";
 import { countItem, findItem, hashOf } from "./buckets";
 import { locate, locatedBytes } from "./chunks";
 import {
@@ -20,7 +23,7 @@ import {
   CUCKOO_UNCHANGED,
 } from "./constants";
 import { filterCompact, filterDelete } from "./deletion";
-import { filterFree, filterLike } from "./filter";
+import { filterLike } from "./filter";
 import { headerOf, readHeader } from "./header";
 import { filterAdd } from "./insertion";
 import { areValid, Filter, filterOf, fits, sharedDraft, sizeWith } from "./layout";
@@ -37,17 +40,12 @@ function hashAt(argument: u32): u64 {
 function storeNew(db: u32, draft: Filter, subFilters: u64, sizeMax: f64): i32 {
   if (!areValid(draft, subFilters)) return CUCKOO_INVALID;
   const count = <u32>subFilters;
-  if (!fits(draft, count - 1) || sizeWith(draft, count) > sizeMax) return CUCKOO_TOO_LARGE;
+  if (!fits(draft, count - 1, flatBytesMax()) || sizeWith(draft, count) > sizeMax) return CUCKOO_TOO_LARGE;
+  const pages = flatPagesFor(TYPE_CUCKOO, sizeWith(draft, count));
   const wasOpen = undoSuspend();
-  const filter = filterLike(draft, count, false);
+  const filter = filterLike(draft, count, pages);
   undoResume(wasOpen);
-  if (!filter) return CUCKOO_NO_MEMORY;
-  const value = changetype<u32>(filter);
-  if (collectionNew(db, argPtr(1), argLength(1), TYPE_CUCKOO, ENCODING_RAW, value) != 0) {
-    return CUCKOO_DONE;
-  }
-  filterFree(filter);
-  return CUCKOO_NO_MEMORY;
+  return flatStore(db, TYPE_CUCKOO, pages, changetype<u32>(filter)) != 0 ? CUCKOO_DONE : CUCKOO_NO_MEMORY;
 }
 
 /** The next power of two; 0 stays 0. */
@@ -87,13 +85,18 @@ export function cuckooLoadChunk(entry: u32, iterator: i64, argument: u32): i32 {
   if (length == 0 || iterator < HEADER_ITERATOR + <i64>length) return CUCKOO_INVALID;
   const target = locate(filterOf(entry), <u64>(iterator - HEADER_ITERATOR - <i64>length));
   if (length > locatedBytes) return CUCKOO_INVALID;
-  return undoReserve(1) && putBytes(target, argPtr(argument), length) ? CUCKOO_DONE : CUCKOO_NO_MEMORY;
+  return flatWrite(filterOf(entry).pages, target, argPtr(argument), length) ? CUCKOO_DONE : CUCKOO_NO_MEMORY;
 }
 
 /** Adds the item at an argument; with `isIfAbsent`, only if the filter does not have it. */
 export function cuckooAdd(entry: u32, argument: u32, isIfAbsent: bool, sizeMax: f64): i32 {
   const hash = hashAt(argument);
   if (isIfAbsent && findItem(filterOf(entry), hash) != 0) return CUCKOO_UNCHANGED;
+  if (!entryIsPaged(entry) && pagingBytes < sizeMax) {
+    const result = filterAdd(filterOf(entry), hash, pagingBytes);
+    if (result != CUCKOO_TOO_LARGE) return result;
+    entryToPagesNow(entry);
+  }
   return filterAdd(filterOf(entry), hash, sizeMax);
 }
 
@@ -143,12 +146,12 @@ export function cuckooHeader(entry: u32): u32 {
 export function cuckooChunkReply(entry: u32, iterator: i64): void {
   const filter = filterOf(entry);
   const isHeader = iterator == 0;
-  const data = isHeader ? headerOf(filter) : locate(filter, <u64>(iterator - HEADER_ITERATOR));
+  const data = isHeader ? <u64>headerOf(filter) : locate(filter, <u64>(iterator - HEADER_ITERATOR));
   if (data == 0 || filter.itemCount == 0) {
     replyInteger(0);
     return replyNull();
   }
   const length = isHeader ? CUCKOO_HEADER_BYTES : min<u32>(locatedBytes, SCAN_CHUNK_BYTES_MAX);
   replyInteger(isHeader ? HEADER_ITERATOR : iterator + <i64>length);
-  replyBulk(data, length);
+  replyChunk(isHeader ? 0 : filter.pages, data, length);
 }

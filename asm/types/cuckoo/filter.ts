@@ -14,7 +14,7 @@ export function cuckooTotal(): u32 {
 }
 
 /** A filter with the parameters and counts of a draft, and no sub-filter yet; null when out of memory. */
-export function filterNew(draft: Filter): Filter | null {
+export function filterNew(draft: Filter, pages: u32): Filter | null {
   const block = alloc(<u32>offsetof<Filter>());
   if (block == 0) return null;
   memory.copy(block, changetype<u32>(draft), offsetof<Filter>());
@@ -22,12 +22,13 @@ export function filterNew(draft: Filter): Filter | null {
   filter.directory = 0;
   filter.directoryCapacity = 0;
   filter.subFilterCount = 0;
+  filter.pages = pages;
   total++;
   return filter;
 }
 
 export function filterFree(filter: Filter): void {
-  for (let sub: u32 = 0; sub < filter.subFilterCount; sub++) free(slotsOf(filter, sub));
+  for (let sub: u32 = 0; sub < filter.subFilterCount && filter.pages == 0; sub++) free(<u32>slotsOf(filter, sub));
   if (filter.directory != 0) free(filter.directory);
   free(changetype<u32>(filter));
   total--;
@@ -48,41 +49,40 @@ function growDirectory(filter: Filter): bool {
   return true;
 }
 
-/**
- * Appends a sub-filter, which must fit. It is a copy of the slots at `source`, or empty if
- * that is 0. False when out of memory.
- */
-export function append(filter: Filter, source: u32): bool {
-  const sub = filter.subFilterCount;
-  if (!undoReserve(APPEND_RECORDS)) return false;
+function allocateSlots(filter: Filter, sub: u32): bool {
   if (sub == filter.directoryCapacity && !growDirectory(filter)) return false;
-  const bytes = bytesOf(filter, sub);
-  const slots = undoAlloc(bytes);
+  const slots = undoAlloc(bytesOf(filter, sub));
   if (slots == 0) return false;
-  if (source == 0) memory.fill(slots, 0, bytes);
-  else memory.copy(slots, source, bytes);
+  memory.fill(slots, 0, bytesOf(filter, sub));
   put32(directorySlot(filter, sub), slots);
+  return true;
+}
+
+/** Appends an empty sub-filter, which must fit. False when out of memory. */
+export function append(filter: Filter): bool {
+  const sub = filter.subFilterCount;
+  if (!undoReserve(APPEND_RECORDS) || filter.pages == 0 && !allocateSlots(filter, sub)) return false;
   setSubFilterCount(filter, sub + 1);
   return true;
 }
 
-/** Frees the newest sub-filter; false when out of memory. */
+/** Frees the newest sub-filter, which is empty; false when out of memory. */
 export function removeNewest(filter: Filter): bool {
   if (!undoReserve(2)) return false;
-  undoFree(slotsOf(filter, filter.subFilterCount - 1));
+  if (filter.pages == 0) undoFree(<u32>slotsOf(filter, filter.subFilterCount - 1));
   setSubFilterCount(filter, filter.subFilterCount - 1);
   return true;
 }
 
 /**
- * A filter like `model` with so many sub-filters, which are copies of the model's or empty.
+ * A filter like `model` with so many empty sub-filters, and a head or 0.
  * Null when out of memory. No undo log may be open.
  */
-export function filterLike(model: Filter, subFilters: u32, isCopy: bool): Filter | null {
-  const filter = filterNew(model);
+export function filterLike(model: Filter, subFilters: u32, pages: u32): Filter | null {
+  const filter = filterNew(model, pages);
   if (!filter) return null;
   for (let sub: u32 = 0; sub < subFilters; sub++) {
-    if (append(filter, isCopy ? slotsOf(model, sub) : 0)) continue;
+    if (append(filter)) continue;
     filterFree(filter);
     return null;
   }

@@ -3,7 +3,8 @@
  * the newest, which moves to its other bucket, and so on. The victims are taken in turn, not
  * at random, so every replica ends up with the same slots.
  */
-import { put64, put8, undoOpen, undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
+import { put64, undoOpen, undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
+import { flatBytesMax, flatLoad, flatPut } from "../../paged/flat";
 import { bucketAt, EMPTY, findInBucket, findSlot, fingerprintOf, otherPosition } from "./buckets";
 import { CUCKOO_DONE, CUCKOO_FULL, CUCKOO_NO_MEMORY, CUCKOO_TOO_LARGE } from "./constants";
 import { append, APPEND_RECORDS } from "./filter";
@@ -27,15 +28,15 @@ const CHAIN: u32 = <u32>memory.data(offsetof<Chain>(), 4);
 /** Exchanges the chain's fingerprint with the victim of its current step. */
 function exchange(filter: Filter, chain: Chain): void {
   const bucket = bucketAt(filter, filter.subFilterCount - 1, chain.position);
-  const slot = bucket + chain.length % filter.bucketSize;
-  const victim = <u32>load<u8>(slot);
-  put8(slot, chain.fingerprint);
+  const slot = bucket + <u64>(chain.length % filter.bucketSize);
+  const victim = <u32>flatLoad<u8>(filter.pages, slot);
+  flatPut<u8>(filter.pages, slot, <u8>chain.fingerprint);
   chain.fingerprint = victim;
 }
 
 /** Displaces fingerprints until one has an empty slot, and returns that; 0 at the limit of iterations. */
-function extend(filter: Filter, chain: Chain): u32 {
-  let slot: u32 = 0;
+function extend(filter: Filter, chain: Chain): u64 {
+  let slot: u64 = 0;
   for (; slot == 0 && chain.length < filter.iterationsMax; chain.length++) {
     exchange(filter, chain);
     chain.position = otherPosition(chain.position, chain.fingerprint);
@@ -53,8 +54,8 @@ function unwind(filter: Filter, chain: Chain): void {
   }
 }
 
-function insertAt(filter: Filter, slot: u32, fingerprint: u32): i32 {
-  put8(slot, fingerprint);
+function insertAt(filter: Filter, slot: u64, fingerprint: u32): i32 {
+  flatPut<u8>(filter.pages, slot, <u8>fingerprint);
   put64(changetype<u32>(filter) + <u32>offsetof<Filter>("itemCount"), filter.itemCount + 1);
   return CUCKOO_DONE;
 }
@@ -65,6 +66,13 @@ function insertByDisplacing(filter: Filter, position: u32, fingerprint: u32): i3
   chain.fingerprint = fingerprint;
   chain.position = position;
   chain.length = 0;
+  if (filter.pages != 0) {
+    // A page may throw, so every step is logged.
+    const slot = extend(filter, chain);
+    if (slot != 0) return insertAt(filter, slot, chain.fingerprint);
+    unwind(filter, chain);
+    return CUCKOO_FULL;
+  }
   // The chain is tried without undo records, so that one which fails leaves none.
   const wasOpen = undoSuspend();
   const slot = extend(filter, chain);
@@ -92,7 +100,7 @@ export function filterAdd(filter: Filter, hash: u64, sizeMax: f64): i32 {
   const result = insertByDisplacing(filter, position, fingerprint);
   const sub = filter.subFilterCount;
   if (result != CUCKOO_FULL || sub == subFiltersMax(filter)) return result;
-  if (!fits(filter, sub) || sizeWith(filter, sub + 1) > sizeMax) return CUCKOO_TOO_LARGE;
-  if (!append(filter, 0)) return CUCKOO_NO_MEMORY;
+  if (!fits(filter, sub, flatBytesMax()) || sizeWith(filter, sub + 1) > sizeMax) return CUCKOO_TOO_LARGE;
+  if (!append(filter)) return CUCKOO_NO_MEMORY;
   return insertAt(filter, bucketAt(filter, sub, position), fingerprint);
 }

@@ -10,6 +10,7 @@ import {
   touchFound,
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
+import { entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyBoolean } from "../../resp/reply";
@@ -29,11 +30,11 @@ export function cuckooSetExpansionsMax(count: u32): void {
   expansionsMax = count;
 }
 
-/** CF.ADD to a filter that exists and does not have to grow. */
+/** CF.ADD to a whole filter that exists and does not have to grow. */
 export function laneCfAdd(): bool {
   if (frameArgc != 3 || argLength(2) > VALUE_BYTES_MAX || !hasMemory()) return false;
   const entry = peekOf(TYPE_CUCKOO);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
   const filter = filterOf(entry);
   if (filter.subFilterCount >= expansionsMax) return false;
   if (filterAdd(filter, hashOf(argPtr(2), argLength(2)), NO_GROWTH) != CUCKOO_DONE) return false;

@@ -8,23 +8,22 @@
  *                  | 1 | ------> | bucket | bucket | bucket | bucket |
  *                  |   |
  *
- * The entry of a key owns the filter, and the filter its directory and sub-filters.
+ * The entry of a key owns the filter, and the filter its directory and sub-filters. A paged
+ * filter has no directory, and its sub-filters are flat arrays (paged/flat.ts).
  *
  * Complexity: a lookup reads two buckets of each sub-filter.
  * Invariants: the parameters are valid (`areValid`). Sub-filter `i` has
  * `bucketCount * expansion ** i` buckets, a power of two. So an item's buckets in an
  * older sub-filter follow from those in a newer one, which compaction relies on.
  */
-import { valuePtr } from "../../keyspace/entry";
+import { FIRST_PLACE } from "../../paged/flat";
+import { entryRest } from "../../paged/layout";
 import {
   CUCKOO_BUCKET_SIZE_MAX,
   CUCKOO_EXPANSION_MAX,
   CUCKOO_ITERATIONS_MAX,
   CUCKOO_SUB_FILTERS_MAX,
 } from "./constants";
-
-/** The largest sub-filter, 1.5 GiB: the heap must have space to load it (base/memory.ts). */
-export const SUB_FILTER_BYTES_MAX: u32 = 3 << 29;
 
 /** The bytes that `CF.INFO` counts for a filter and for each sub-filter, besides the slots. */
 const FILTER_SIZE_BYTES: f64 = 40;
@@ -49,6 +48,8 @@ export class Filter {
   iterationsMax: u32;
   /** The factor by which each sub-filter exceeds the one before; 0 if the filter does not grow. */
   expansion: u32;
+  /** The head of a paged filter, or 0. */
+  pages: u32;
 }
 
 const DRAFT: u32 = <u32>memory.data(offsetof<Filter>(), 8);
@@ -61,7 +62,7 @@ export function sharedDraft(): Filter {
 // @ts-ignore: decorator
 @inline
 export function filterOf(entry: u32): Filter {
-  return changetype<Filter>(valuePtr(entry));
+  return changetype<Filter>(entryRest(entry));
 }
 
 /** The place in the directory that holds the address of a sub-filter. */
@@ -71,11 +72,11 @@ export function directorySlot(filter: Filter, sub: u32): u32 {
   return filter.directory + (sub << 2);
 }
 
-/** The address of a sub-filter's first slot. */
+/** The place of a sub-filter's first slot. */
 // @ts-ignore: decorator
 @inline
-export function slotsOf(filter: Filter, sub: u32): u32 {
-  return load<u32>(directorySlot(filter, sub));
+export function slotsOf(filter: Filter, sub: u32): u64 {
+  return filter.pages == 0 ? <u64>load<u32>(directorySlot(filter, sub)) : FIRST_PLACE + slotsBefore(filter, sub);
 }
 
 /** The number of buckets of a sub-filter that `fits`. */
@@ -91,22 +92,23 @@ export function bytesOf(filter: Filter, sub: u32): u32 {
   return bucketsOf(filter, sub) * filter.bucketSize;
 }
 
-/** Whether a sub-filter would have at most SUB_FILTER_BYTES_MAX bytes. */
-export function fits(filter: Filter, sub: u32): bool {
+/** Whether a sub-filter would have at most so many bytes. */
+export function fits(filter: Filter, sub: u32, bytesMax: f64): bool {
   const bucketBits = <u32>ctz<u64>(filter.bucketCount) + sub * ctz<u32>(filter.expansion);
-  return bucketBits < 32 &&
-    <u64>filter.bucketSize << <u64>bucketBits <= <u64>SUB_FILTER_BYTES_MAX;
+  return bucketBits < 32 && <f64>(<u64>filter.bucketSize << <u64>bucketBits) <= bytesMax;
+}
+
+/** The slots of the first sub-filters, all of which fit. Their lengths are a geometric series. */
+function slotsBefore(filter: Filter, subFilters: u32): u64 {
+  const first = <u64>bytesOf(filter, 0);
+  const factor = <u64>filter.expansion;
+  if (factor <= 1 || subFilters == 0) return first * subFilters;
+  return (<u64>bytesOf(filter, subFilters - 1) * factor - first) / (factor - 1);
 }
 
 /** The size with so many sub-filters, all of which fit, as `CF.INFO` reports it. */
 export function sizeWith(filter: Filter, subFilters: u32): f64 {
-  const first = <f64>bytesOf(filter, 0);
-  const factor = <f64>filter.expansion;
-  // The lengths are a geometric series.
-  const slots = factor <= 1
-    ? first * <f64>subFilters
-    : (<f64>bytesOf(filter, subFilters - 1) * factor - first) / (factor - 1);
-  return FILTER_SIZE_BYTES + SUB_FILTER_SIZE_BYTES * <f64>subFilters + slots;
+  return FILTER_SIZE_BYTES + SUB_FILTER_SIZE_BYTES * <f64>subFilters + <f64>slotsBefore(filter, subFilters);
 }
 
 /** Whether a filter can have these parameters and so many sub-filters, whatever their size. */

@@ -1,19 +1,19 @@
-/** The operations that every type has, for cuckoo filters (types/table.ts). */
+/** The operations of cuckoo filters (types/flat_type.ts). */
 import { usableSize } from "../../base/memory";
 import { DefragCursor, relocate, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
-import { ENCODING_RAW } from "../../keyspace/entry";
-import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { RDB_MODULE_2 } from "../../rdb/layout";
-import { loaded, registerModule, registerType } from "../table";
+import { FLAT_BYTES_MAX, flatDigest } from "../../paged/flat";
+import { Loading } from "../../rdb/module_loading";
+import { registerFlatType } from "../flat_type";
+import { registerModule } from "../table";
 import { rewriteFilter } from "./chunks";
 import { CUCKOO_HEADER_BYTES } from "./constants";
 import { filterFree, filterLike } from "./filter";
 import { headerOf } from "./header";
 import { laneCfAdd, laneCfExists } from "./lane";
-import { areValid, bytesOf, directorySlot, Filter, filterOf, fits, slotsOf } from "./layout";
-import { loadFilter, MODULE_TYPE, saveFilter, VERSIONS_READ } from "./rdb";
+import { areValid, bytesOf, directorySlot, Filter, fits, slotsOf } from "./layout";
+import { loadFilterPart, MODULE_TYPE, saveBeforeSlots, VERSIONS_READ } from "./rdb";
 import { TYPE_CUCKOO } from "./tag";
 
 /** Results of `check`. */
@@ -23,66 +23,80 @@ const CHECK_BLOCK: u32 = 3;
 
 @unmanaged
 export class CuckooOperations {
-  /** The work of freeing a filter depends on its sub-filters, not on its items. */
-  length(_encoding: u32, value: u32): u32 {
+  tag(): u32 {
+    return TYPE_CUCKOO;
+  }
+
+  pages(value: u32): u32 {
+    return changetype<Filter>(value).pages;
+  }
+
+  arrayCount(value: u32): u32 {
     return changetype<Filter>(value).subFilterCount;
   }
 
-  memory(_encoding: u32, value: u32): f64 {
+  arrayAt(value: u32, index: u32): u64 {
+    return slotsOf(changetype<Filter>(value), index);
+  }
+
+  arrayBytes(value: u32, index: u32): u32 {
+    return bytesOf(changetype<Filter>(value), index);
+  }
+
+  shell(value: u32, pages: u32): u32 {
     const filter = changetype<Filter>(value);
+    return changetype<u32>(filterLike(filter, filter.subFilterCount, pages));
+  }
+
+  saveBefore(value: u32, index: u32): void {
+    saveBeforeSlots(changetype<Filter>(value), index);
+  }
+
+  loadPart(loading: Loading): bool {
+    return loadFilterPart(loading);
+  }
+
+  length(value: u32): u32 {
+    return changetype<Filter>(value).subFilterCount;
+  }
+
+  memory(value: u32): f64 {
+    const filter = changetype<Filter>(value);
+    if (filter.pages != 0) return <f64>usableSize(value);
     let bytes = <f64>usableSize(value) + <f64>usableSize(filter.directory);
     for (let sub: u32 = 0; sub < filter.subFilterCount; sub++) {
-      bytes += <f64>usableSize(slotsOf(filter, sub));
+      bytes += <f64>usableSize(<u32>slotsOf(filter, sub));
     }
     return bytes;
   }
 
-  copy(_encoding: u32, value: u32): u32 {
-    const filter = changetype<Filter>(value);
-    const wasOpen = undoSuspend();
-    const copy = filterLike(filter, filter.subFilterCount, true);
-    undoResume(wasOpen);
-    return changetype<u32>(copy);
-  }
-
-  freeSome(_encoding: u32, value: u32, _limit: u32): bool {
+  freeSome(value: u32, _limit: u32): bool {
     filterFree(changetype<Filter>(value));
     return false;
-  }
-
-  rdbType(_entry: u32): u32 {
-    return RDB_MODULE_2;
-  }
-
-  save(entry: u32, _rdbType: u32): void {
-    saveFilter(filterOf(entry));
-  }
-
-  load(_rdbType: u32, version: u32): u64 {
-    return loaded(ENCODING_RAW, changetype<u32>(loadFilter(version)));
   }
 
   rewrite(entry: u32): bool {
     return rewriteFilter(entry);
   }
 
-  digest(digest: u32, entry: u32): bool {
-    const filter = filterOf(entry);
+  digest(digest: u32, value: u32): bool {
+    const filter = changetype<Filter>(value);
     digestMix(digest, headerOf(filter), CUCKOO_HEADER_BYTES);
     for (let sub: u32 = 0; sub < filter.subFilterCount; sub++) {
-      digestMix(digest, slotsOf(filter, sub), bytesOf(filter, sub));
+      flatDigest(digest, filter.pages, slotsOf(filter, sub), bytesOf(filter, sub));
     }
     return true;
   }
 
-  check(_db: u32, entry: u32): u32 {
-    const filter = filterOf(entry);
+  check(value: u32): u32 {
+    const filter = changetype<Filter>(value);
     const count = filter.subFilterCount;
-    if (!areValid(filter, count) || !fits(filter, count - 1)) return CHECK_PARAMETERS;
+    if (!areValid(filter, count) || !fits(filter, count - 1, <f64>FLAT_BYTES_MAX)) return CHECK_PARAMETERS;
+    if (filter.pages != 0) return 0;
     const capacity = filter.directoryCapacity;
     if (count > capacity || usableSize(filter.directory) < capacity << 2) return CHECK_DIRECTORY;
     for (let sub: u32 = 0; sub < count; sub++) {
-      if (usableSize(slotsOf(filter, sub)) < bytesOf(filter, sub)) return CHECK_BLOCK;
+      if (usableSize(<u32>slotsOf(filter, sub)) < bytesOf(filter, sub)) return CHECK_BLOCK;
     }
     return 0;
   }
@@ -100,7 +114,7 @@ function filterDefrag(_encoding: u32, value: u32, cursor: DefragCursor): bool {
 }
 
 export function registerCuckoo(): void {
-  const type = registerType<CuckooOperations>(TYPE_CUCKOO);
+  const type = registerFlatType<CuckooOperations>();
   type.defrag = filterDefrag;
   registerModule(TYPE_CUCKOO, MODULE_TYPE, VERSIONS_READ);
   addReadingKernel("cf.exists", laneCfExists);

@@ -1,16 +1,10 @@
 /** Filters as module values of the type `MBbloomCF` (docs/internals/formats/rdb.md). */
-import { textLength, textPtr } from "../../rdb/input";
-import { expect, readUnsigned, readUnsigned32 } from "../../rdb/module_checks";
-import {
-  putModuleEnd,
-  putModuleId,
-  putModuleString,
-  putModuleUnsigned,
-  readModuleEnd,
-  readModuleString,
-} from "../../rdb/module_value";
-import { problem, PROBLEM_MEMORY, PROBLEM_MODULE_CORRUPT, problemNote } from "../../rdb/problem";
-import { append, filterFree, filterNew } from "./filter";
+import { FLAT_BYTES_MAX } from "../../paged/flat";
+import { expect, expectMemory, readUnsigned, readUnsigned32 } from "../../rdb/module_checks";
+import { expectArray, Loading, loadingAdopt } from "../../rdb/module_loading";
+import { putModuleEnd, putModuleId, putModuleUnsigned, readModuleEnd } from "../../rdb/module_value";
+import { PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
+import { append, filterNew } from "./filter";
 import { areValid, bucketsOf, bytesOf, Filter, fits, sharedDraft, slotsOf } from "./layout";
 
 export const MODULE_TYPE: string = "MBbloomCF";
@@ -23,34 +17,24 @@ const IMPLIED_BUCKET_SIZE: u32 = 2;
 const IMPLIED_ITERATIONS: u32 = 20;
 const IMPLIED_EXPANSION: u32 = 1;
 
-export function saveFilter(filter: Filter): void {
-  putModuleId(MODULE_TYPE, VERSION);
-  putModuleUnsigned(filter.subFilterCount);
-  putModuleUnsigned(filter.bucketCount);
-  putModuleUnsigned(filter.itemCount);
-  putModuleUnsigned(filter.deletionCount);
-  putModuleUnsigned(filter.bucketSize);
-  putModuleUnsigned(filter.iterationsMax);
-  putModuleUnsigned(filter.expansion);
-  for (let sub: u32 = 0; sub < filter.subFilterCount; sub++) {
-    putModuleUnsigned(bucketsOf(filter, sub));
-    putModuleString(slotsOf(filter, sub), bytesOf(filter, sub));
+/** Writes what stands before the slots of a sub-filter, or behind the last. */
+export function saveBeforeSlots(filter: Filter, sub: u32): void {
+  if (sub == 0) {
+    putModuleId(MODULE_TYPE, VERSION);
+    putModuleUnsigned(filter.subFilterCount);
+    putModuleUnsigned(filter.bucketCount);
+    putModuleUnsigned(filter.itemCount);
+    putModuleUnsigned(filter.deletionCount);
+    putModuleUnsigned(filter.bucketSize);
+    putModuleUnsigned(filter.iterationsMax);
+    putModuleUnsigned(filter.expansion);
   }
-  putModuleEnd();
+  if (sub == filter.subFilterCount) putModuleEnd();
+  else putModuleUnsigned(bucketsOf(filter, sub));
 }
 
-function loadSubFilter(filter: Filter, isCurrent: bool): void {
-  const sub = filter.subFilterCount;
-  if (isCurrent) expect(readUnsigned() == <u64>bucketsOf(filter, sub));
-  if (!readModuleString(PROBLEM_MODULE_CORRUPT)) return;
-  expect(textLength == bytesOf(filter, sub));
-  if (problem == 0 && !append(filter, textPtr)) problemNote(PROBLEM_MEMORY);
-}
-
-/** Reads what follows the module ID; null if there is a problem. No undo log may be open. */
-export function loadFilter(version: u32): Filter | null {
-  const isCurrent = version == VERSION;
-  const draft = sharedDraft();
+function readParameters(loading: Loading, draft: Filter): bool {
+  const isCurrent = loading.version == VERSION;
   const subFilters = readUnsigned32();
   draft.bucketCount = readUnsigned();
   draft.itemCount = readUnsigned();
@@ -58,16 +42,25 @@ export function loadFilter(version: u32): Filter | null {
   draft.bucketSize = isCurrent ? readUnsigned32() : IMPLIED_BUCKET_SIZE;
   draft.iterationsMax = isCurrent ? readUnsigned32() : IMPLIED_ITERATIONS;
   draft.expansion = isCurrent ? readUnsigned32() : IMPLIED_EXPANSION;
-  expect(areValid(draft, subFilters) && fits(draft, subFilters - 1));
-  if (problem != 0) return null;
-  const filter = filterNew(draft);
-  if (!filter) {
-    problemNote(PROBLEM_MEMORY);
-    return null;
+  loading.remaining = subFilters;
+  return expect(areValid(draft, subFilters) && fits(draft, subFilters - 1, <f64>FLAT_BYTES_MAX));
+}
+
+/** A part ends where the slots of a sub-filter begin. */
+export function loadFilterPart(loading: Loading): bool {
+  const sub = loading.index;
+  const model = sub == 0 ? sharedDraft() : changetype<Filter>(loading.value);
+  if (sub == 0 && !readParameters(loading, model)) return false;
+  if (loading.remaining == 0) {
+    readModuleEnd(PROBLEM_MODULE_CORRUPT);
+    return false;
   }
-  for (let i: u32 = 0; i < subFilters && problem == 0; i++) loadSubFilter(filter, isCurrent);
-  readModuleEnd(PROBLEM_MODULE_CORRUPT);
-  if (problem == 0) return filter;
-  filterFree(filter);
-  return null;
+  if (loading.version == VERSION) expect(readUnsigned() == <u64>bucketsOf(model, sub));
+  if (!expectArray(loading, bytesOf(model, sub))) return false;
+  if (sub == 0 && !loadingAdopt(loading, changetype<u32>(filterNew(model, loading.pages)))) return false;
+  const filter = changetype<Filter>(loading.value);
+  if (!expectMemory(append(filter))) return false;
+  loading.arrayAt = slotsOf(filter, sub);
+  loading.remaining--;
+  return true;
 }

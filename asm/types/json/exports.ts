@@ -25,3 +25,23 @@ export {
 } from "./json";
 export { jsonEdited, jsonPending, jsonReplace, jsonStore } from "./json_edit";
 export { decodedIsCbor } from "./rdb_decode";
+export {
+  jsonFindRank,
+  jsonFirstRank,
+  jsonFragmentBytes,
+  jsonInsertElement,
+  jsonMemberAt,
+  jsonMemberLength,
+  jsonPages,
+  jsonPagesDrop,
+  jsonPagesNew,
+  jsonPagesReplace,
+  jsonPagesStore,
+  jsonPagesTextLength,
+  jsonPagesTouch,
+  jsonPagingBytes,
+  jsonPutMember,
+  jsonRemoveMembers,
+  jsonReplaceMember,
+} from "./paged";
+export { jsonPagesText } from "./paged_text";

@@ -1,8 +1,14 @@
 /** The operations of JSON documents (types/table.ts). */
-import { ENCODING_RAW } from "../../keyspace/entry";
+import { ENCODING_PAGED, ENCODING_RAW, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { pagedTree, treeLength } from "../../paged/layout";
+import { pagedOperations } from "../../paged/operations";
+import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
 import { RDB_JSON } from "../../rdb/layout";
+import { documentType, FORM_AIKV } from "../../rdb/record";
 import { loaded, registerModule, registerRdbType, registerType } from "../table";
 import { jsonBytes, jsonCopy, jsonFree, jsonHandle, jsonText, jsonUsage } from "./json";
+import { jsonPagesNew } from "./paged";
+import { pagedDocumentCheck, rewritePaged, savePaged, savePiece, visitsFree } from "./paged_text";
 import { decodeDocument } from "./rdb_decode";
 import {
   JSON_MODULE,
@@ -15,30 +21,35 @@ import { TYPE_JSON } from "./tag";
 
 @unmanaged
 export class JsonOperations {
-  length(_encoding: u32, _value: u32): u32 {
-    return 0;
+  length(encoding: u32, value: u32): u32 {
+    return encoding == ENCODING_PAGED ? treeLength(pagedTree(value, 0)) : 0;
   }
 
-  memory(_encoding: u32, value: u32): f64 {
-    return jsonUsage(value);
+  memory(encoding: u32, value: u32): f64 {
+    return encoding == ENCODING_PAGED ? pagedUsage(value) : jsonUsage(value);
   }
 
-  copy(_encoding: u32, value: u32): u32 {
-    return jsonCopy(value);
+  copy(encoding: u32, value: u32): u32 {
+    return encoding == ENCODING_PAGED ? pagedCopy(value) : jsonCopy(value);
   }
 
-  freeSome(_encoding: u32, value: u32, _limit: u32): bool {
+  freeSome(encoding: u32, value: u32, limit: u32): bool {
+    if (encoding == ENCODING_PAGED) {
+      visitsFree(value);
+      return pagedFreeSome(value, limit);
+    }
     jsonFree(value);
     return false;
   }
 
-  rdbType(_entry: u32): u32 {
-    return RDB_JSON;
+  rdbType(entry: u32): u32 {
+    return entryIsPaged(entry) ? documentType(FORM_AIKV) : RDB_JSON;
   }
 
-  /** Callers pass the text to `putDocument`, because the host may have to supply it. */
-  save(_entry: u32, _rdbType: u32): void {
-    unreachable();
+  /** Callers pass the text of a whole document to `putDocument`, because the host may have to supply it. */
+  save(entry: u32, rdbType: u32): void {
+    if (!entryIsPaged(entry)) unreachable();
+    savePaged(valuePtr(entry), rdbType);
   }
 
   load(rdbType: u32, version: u32): u64 {
@@ -46,9 +57,9 @@ export class JsonOperations {
     return loaded(ENCODING_RAW, 0);
   }
 
-  /** Callers pass the text to `commandsText`. */
-  rewrite(_entry: u32): bool {
-    return unreachable();
+  /** Callers pass the text of a whole document to `commandsText`. */
+  rewrite(entry: u32): bool {
+    return entryIsPaged(entry) ? rewritePaged(entry) : unreachable();
   }
 
   /** The host adds the tree. */
@@ -57,12 +68,18 @@ export class JsonOperations {
   }
 
   check(_db: u32, entry: u32): u32 {
+    if (entryIsPaged(entry)) return pagedDocumentCheck(valuePtr(entry));
     return (jsonHandle(entry) != 0 || jsonText(entry) != 0) && jsonBytes(entry) >= 0 ? 0 : 1;
   }
 }
 
 export function registerJson(): void {
-  registerType<JsonOperations>(TYPE_JSON);
+  registerType<JsonOperations>(TYPE_JSON).olderRdbType = (_rdbType: u32, form: u32): u32 => documentType(form);
+  const paged = pagedOperations(TYPE_JSON);
+  // The host converts documents, because it has the parser.
+  paged.weight = (_entry: u32): f64 => 0;
+  paged.create = jsonPagesNew;
+  paged.savePiece = savePiece;
   registerRdbType(TYPE_JSON, RDB_JSON);
   const versions = 1 << JSON_VERSION_TREE | 1 << JSON_VERSION_INDEXED |
     1 << JSON_VERSION_TEXT | 1 << JSON_VERSION_CBOR;

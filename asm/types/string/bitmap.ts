@@ -5,16 +5,9 @@
  * Positions and counts of bits need more than 32 bits, so they are f64s.
  */
 import { entryBody } from "../../keyspace/entry";
-import { spanPtr } from "./paged";
+import { spanPtr } from "../../paged/bytes";
 import { stringLength, stringSpan } from "./string";
-import {
-  stringEdited,
-  stringRoom,
-  stringSave,
-  stringSetPadded,
-  writesToPages,
-  writeToPages,
-} from "./string_edit";
+import { stringEdited, stringRoom, stringSave, stringSetPadded, writesToPages, writeToPages } from "./string_edit";
 
 /** Vectors of byte counts that can be added before a byte overflows. */
 const VECTORS_PER_FOLD: u32 = 31;

@@ -5,7 +5,8 @@
 import { alloc, free } from "../../base/memory";
 import { ENCODING_PAGED, ENCODING_RAW } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { growsIntoPages, pagedStringNew, pagedWrite, spanPtr } from "./paged";
+import { spanPtr } from "../../paged/bytes";
+import { growsIntoPages, pagedStringNew, pagedWrite } from "./paged";
 import { stringLength, stringSpan } from "./string";
 import { stringSetData } from "./string_edit";
 

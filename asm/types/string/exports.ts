@@ -12,7 +12,6 @@ export {
 } from "./string";
 export { stringAppend, stringSetPadded, stringSetRange } from "./string_edit";
 export { stringRangeReply, stringReply, stringSumReply } from "./commands/strings";
-export { stringCopiesFree } from "./paged";
 export { stringDigest, stringIs } from "./string_compare";
 export {
   bitmapCount,

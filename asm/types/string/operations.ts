@@ -1,17 +1,11 @@
 /** The operations of strings (types/table.ts). Their `value` is the entry, or the head of a paged one. */
 import { bytesMove } from "../../base/bytes";
 import { alloc, usableSize } from "../../base/memory";
-import { digestMix } from "../../base/sha1";
+import { digestFeed, digestMixInput, digestOpen } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
-import {
-  ENCODING_PAGED,
-  ENCODING_RAW,
-  entryBody,
-  entryBodyBytes,
-  entryIsPaged,
-  valuePtr,
-} from "../../keyspace/entry";
-import { entryFreeValue, isLongString } from "../../keyspace/entry_value";
+import { ENCODING_PAGED, ENCODING_RAW, entryBody, entryBodyBytes, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { entryFreeValue, entryLength, isLongString } from "../../keyspace/entry_value";
+import { pagedBytesCheck, pagedFeed, pagedSaveBytes } from "../../paged/bytes";
 import { pagedOperations } from "../../paged/operations";
 import { pagesInTier } from "../../paged/tier_swap";
 import { pagedCopy, pagedFreeSome, pagedUsage, pagingIsEager } from "../../paged/value";
@@ -41,15 +35,8 @@ import {
   laneStrlen,
 } from "./lane";
 import { laneBitcount, laneBitpos, laneGetbit, lanePfadd, lanePfcount, laneSetbit } from "./lane_bits";
-import {
-  pagedStringCheck,
-  pagedStringLength,
-  pagedStringNew,
-  pagedWrite,
-  stringCopiesFree,
-  UNEDITED_BYTES_MIN,
-} from "./paged";
-import { pagedRewrite, pagedSaveFrom } from "./paged_save";
+import { pagedStringLength, pagedStringNew, pagedWrite, UNEDITED_BYTES_MIN } from "./paged";
+import { pagedRewrite } from "./paged_rewrite";
 import { encodeString } from "./rdb_encode";
 import { writeString } from "./rewrite";
 import { stringLength, stringView, stringViewLength } from "./string";
@@ -89,7 +76,7 @@ export class StringOperations {
   save(entry: u32, _rdbType: u32): void {
     if (!entryIsPaged(entry)) return encodeString(entry);
     let offset: u32 = 0;
-    do offset = pagedSaveFrom(valuePtr(entry), offset);
+    do offset = pagedSaveBytes(valuePtr(entry), 0, entryLength(entry), offset);
     while (offset != 0);
   }
 
@@ -104,15 +91,16 @@ export class StringOperations {
   }
 
   digest(digest: u32, entry: u32): bool {
-    const text = stringView(entry);
-    digestMix(digest, text, stringViewLength());
-    if (entryIsPaged(entry)) stringCopiesFree();
+    digestOpen();
+    if (entryIsPaged(entry)) pagedFeed(valuePtr(entry), 0, entryLength(entry));
+    else digestFeed(stringView(entry), stringViewLength());
+    digestMixInput(digest);
     return true;
   }
 
   /** The bytes fit the block that holds them. */
   check(_db: u32, entry: u32): u32 {
-    if (entryIsPaged(entry)) return pagedStringCheck(valuePtr(entry));
+    if (entryIsPaged(entry)) return pagedBytesCheck(valuePtr(entry), entryLength(entry));
     const isLong = isLongString(entry);
     const block = isLong ? valuePtr(entry) : entry;
     const bytes = isLong
@@ -137,7 +125,7 @@ function absorb(paged: u32, entry: u32): bool {
 }
 
 function savePiece(entry: u32, _rdbType: u32): bool {
-  goOnAt(0, pagedSaveFrom(valuePtr(entry), place));
+  goOnAt(0, pagedSaveBytes(valuePtr(entry), 0, entryLength(entry), place));
   return place != 0;
 }
 

@@ -39,43 +39,24 @@ import {
   valuePtr,
 } from "../../keyspace/entry";
 import { entryFreeValue } from "../../keyspace/entry_value";
-import {
-  expiresRemove,
-  expiresReserve,
-  expiresUpdate,
-} from "../../keyspace/expires";
-import { find, insert, replace } from "../../keyspace/keyspace";
+import { expiresRemove, expiresReserve, expiresUpdate } from "../../keyspace/expires";
 import { fieldExpiresLeave } from "../../keyspace/field_expires";
+import { find, insert, replace } from "../../keyspace/keyspace";
 import { expiryGiven } from "../../keyspace/local_expiries";
-import {
-  changed,
-  dirtyAdd,
-  touched,
-  touchedBefore,
-  touchedOver,
-} from "../../keyspace/touched";
-import {
-  UNDO_INT,
-  undoOpen,
-  undoRecord,
-  undoReserve,
-  undoResume,
-  undoSuspend,
-} from "../../keyspace/undo";
+import { snapshotOn } from "../../keyspace/snapshot";
+import { changed, dirtyAdd, touched, touchedBefore, touchedOver } from "../../keyspace/touched";
+import { UNDO_INT, undoOpen, undoRecord, undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
+import { pagedRead, pagedSpan, spanSet } from "../../paged/bytes";
 import { valueFree } from "../value";
 import {
   growsIntoPages,
   pagedFlatten,
-  pagedRead,
-  pagedSpan,
   pagedStringLength,
   pagedStringNew,
   pagedWrite,
-  spanSet,
   UNEDITED_BYTES_MIN,
 } from "./paged";
 import { TYPE_STRING } from "./tag";
-import { snapshotOn } from "../../keyspace/snapshot";
 
 /** Where the last `stringView` found the bytes. */
 export let viewPtr: u32 = 0;

@@ -2,7 +2,8 @@
 import { bytesEqual } from "../../base/bytes";
 import { xxh3 } from "../../base/xxh3";
 import { entryIsPaged } from "../../keyspace/entry";
-import { spanPtr, stringCopiesFree } from "./paged";
+import { spanPtr } from "../../paged/bytes";
+import { scratchFreeAll } from "../../paged/scratch";
 import { stringLength, stringSpan, stringView, viewLength, viewPtr } from "./string";
 
 function areZeros(ptr: u32, length: u32): bool {
@@ -24,6 +25,6 @@ export function stringIs(entry: u32, ptr: u32, length: u32): bool {
 export function stringDigest(entry: u32): u64 {
   stringView(entry);
   const digest = xxh3(viewPtr, viewLength);
-  if (entryIsPaged(entry)) stringCopiesFree();
+  if (entryIsPaged(entry)) scratchFreeAll();
   return digest;
 }

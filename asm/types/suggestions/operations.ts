@@ -1,57 +1,85 @@
 /** The operations that every type has, for suggestion dictionaries (types/table.ts). */
 import { DefragCursor } from "../../base/relocation";
-import { ENCODING_RAW, valuePtr } from "../../keyspace/entry";
+import { digestClear, digestMix, digestXorDigest } from "../../base/sha1";
+import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { pagedCheck } from "../../paged/check";
+import { pagedRest } from "../../paged/layout";
+import { pagedOperations } from "../../paged/operations";
+import { pagedCopy, pagedUsage } from "../../paged/value";
 import { RDB_MODULE_2 } from "../../rdb/layout";
+import { loadInParts } from "../../rdb/module_loading";
 import { bulk, bulkDouble, bulkKey, bulkWord, command } from "../../rewrite/out";
 import { goOnAt, place } from "../../rewrite/progress";
-import { leafAfter, leafElement, nodeCount, treeFirst } from "../../structures/btree";
-import { loaded, registerModule, registerType } from "../table";
+import { DIGEST_ELEMENT } from "../digest";
+import { registerModule, registerType } from "../table";
 import { zsetCheck } from "../zset/check";
 import { zsetDefrag } from "../zset/defrag";
-import { zsetDigest } from "../zset/digest";
-import { largeLength, largeRoot, largeUsage } from "../zset/large";
+import { largeUsage, largeWeight } from "../zset/large";
 import { zsetCopy } from "../zset/mod";
 import { ENCODING_SKIPLIST } from "../zset/tag";
 import {
   adopt,
+  adoptPaged,
+  dictionaryAdd,
   dictionaryFreeSome,
+  dictionaryLength,
+  pagedDictionaryFreeSome,
+  pagedDictionaryNew,
   suggestionPayload,
   suggestionPayloadLength,
   suggestionScore,
   suggestionText,
   suggestionTextLength,
 } from "./dictionary";
-import { loadDictionary, MODULE_TYPE, saveDictionary, VERSIONS_READ } from "./rdb";
+import { loadDictionaryPart, MODULE_TYPE, savePieceAt, VERSIONS_READ } from "./rdb";
 import { TYPE_SUGGESTIONS } from "./tag";
+import { walkAll, walkPiece } from "./walk";
 
-function writeAdd(entry: u32, element: u32): void {
-  const payloadLength = suggestionPayloadLength(element);
+function writeAdd(member: u64, entry: u32): void {
+  const payloadLength = suggestionPayloadLength(member);
   command(payloadLength == 0 ? 4 : 6);
   bulkWord("FT.SUGADD");
   bulkKey(entry);
-  bulk(suggestionText(element), suggestionTextLength(element));
-  bulkDouble(<f64>suggestionScore(element));
+  bulk(suggestionText(member), suggestionTextLength(member));
+  bulkDouble(<f64>suggestionScore(member));
   if (payloadLength == 0) return;
   bulkWord("PAYLOAD");
-  bulk(suggestionPayload(element), payloadLength);
+  bulk(suggestionPayload(member), payloadLength);
+}
+
+const SCORE_TEXT: u32 = <u32>memory.data<u8>([0x30]);
+
+/** Adds a member to a digest as that of a sorted set. */
+function digestMember(member: u64, digest: u32): void {
+  digestClear(DIGEST_ELEMENT);
+  digestMix(DIGEST_ELEMENT, <u32>member, <u32>(member >> 32));
+  digestMix(DIGEST_ELEMENT, SCORE_TEXT, 1);
+  digestXorDigest(digest, DIGEST_ELEMENT);
+}
+
+function absorb(paged: u32, entry: u32): bool {
+  walkAll(entry, (member: u64, paged: u32): void => {
+    dictionaryAdd(ENCODING_PAGED, paged, member);
+  }, paged);
+  return true;
 }
 
 @unmanaged
 export class SuggestionsOperations {
-  length(_encoding: u32, value: u32): u32 {
-    return largeLength(value);
+  length(encoding: u32, value: u32): u32 {
+    return dictionaryLength(encoding, value);
   }
 
-  memory(_encoding: u32, value: u32): f64 {
-    return largeUsage(value);
+  memory(encoding: u32, value: u32): f64 {
+    return encoding == ENCODING_PAGED ? pagedUsage(value) : largeUsage(value);
   }
 
-  copy(_encoding: u32, value: u32): u32 {
-    return adopt(zsetCopy(ENCODING_SKIPLIST, value));
+  copy(encoding: u32, value: u32): u32 {
+    return encoding == ENCODING_PAGED ? adoptPaged(pagedCopy(value)) : adopt(zsetCopy(ENCODING_SKIPLIST, value));
   }
 
-  freeSome(_encoding: u32, value: u32, limit: u32): bool {
-    return dictionaryFreeSome(value, limit);
+  freeSome(encoding: u32, value: u32, limit: u32): bool {
+    return encoding == ENCODING_PAGED ? pagedDictionaryFreeSome(value, limit) : dictionaryFreeSome(value, limit);
   }
 
   rdbType(_entry: u32): u32 {
@@ -59,28 +87,25 @@ export class SuggestionsOperations {
   }
 
   save(entry: u32, _rdbType: u32): void {
-    saveDictionary(valuePtr(entry));
+    for (let next = savePieceAt(entry, 0); next != 0;) next = savePieceAt(entry, next);
   }
 
   load(_rdbType: u32, version: u32): u64 {
-    return loaded(ENCODING_RAW, loadDictionary(version));
+    return loadInParts(TYPE_SUGGESTIONS, version);
   }
 
-  /** A piece is one leaf of the tree, and `place` the next. */
   rewrite(entry: u32): bool {
-    const leaf = place == 0 ? treeFirst(largeRoot(valuePtr(entry))) : place;
-    for (let i: u32 = 0; i < nodeCount(leaf); i++) writeAdd(entry, leafElement(leaf, i));
-    goOnAt(0, leafAfter(leaf));
+    goOnAt(0, walkPiece(entry, place, writeAdd, entry));
     return place != 0;
   }
 
   digest(digest: u32, entry: u32): bool {
-    zsetDigest(digest, entry);
+    walkAll(entry, digestMember, digest);
     return true;
   }
 
   check(_db: u32, entry: u32): u32 {
-    return zsetCheck(entry) ? 0 : 1;
+    return entryIsPaged(entry) ? pagedCheck(valuePtr(entry)) : zsetCheck(entry) ? 0 : 1;
   }
 }
 
@@ -91,4 +116,14 @@ function defrag(_encoding: u32, value: u32, cursor: DefragCursor): bool {
 export function registerSuggestions(): void {
   registerType<SuggestionsOperations>(TYPE_SUGGESTIONS).defrag = defrag;
   registerModule(TYPE_SUGGESTIONS, MODULE_TYPE, VERSIONS_READ);
+  const paged = pagedOperations(TYPE_SUGGESTIONS);
+  paged.weight = (entry: u32): f64 => largeWeight(valuePtr(entry));
+  paged.create = pagedDictionaryNew;
+  paged.absorb = absorb;
+  paged.savePiece = (entry: u32, _rdbType: u32): bool => {
+    goOnAt(0, savePieceAt(entry, place));
+    return place != 0;
+  };
+  paged.loadPart = loadDictionaryPart;
+  paged.loadRest = (paged: u32): u32 => pagedRest(adoptPaged(paged));
 }

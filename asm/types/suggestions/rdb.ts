@@ -1,6 +1,9 @@
 /** Dictionaries as module values of the type `trietype0` (docs/internals/formats/rdb.md). */
 import { bytesCopy, bytesIndexOf } from "../../base/bytes";
+import { ENCODING_PAGED, ENCODING_RAW, entryEncoding, valuePtr } from "../../keyspace/entry";
 import { textLength, textPtr } from "../../rdb/input";
+import { expectMemory, readUnsigned } from "../../rdb/module_checks";
+import { Loading, loadingAdopt } from "../../rdb/module_loading";
 import {
   putModuleDouble,
   putModuleEnd,
@@ -10,23 +13,23 @@ import {
   readModuleDouble,
   readModuleEnd,
   readModuleString,
-  readModuleUnsigned,
 } from "../../rdb/module_value";
-import { problem, PROBLEM_EMPTY, PROBLEM_MEMORY, PROBLEM_MODULE_CORRUPT, problemNote } from "../../rdb/problem";
-import { leafAfter, leafElement, nodeCount, treeFirst } from "../../structures/btree";
-import { largeLength, largeRoot } from "../zset/large";
+import { problem, PROBLEM_EMPTY, PROBLEM_MODULE_CORRUPT, problemNote } from "../../rdb/problem";
 import { SUGGESTION_BYTES_MAX } from "./constants";
 import {
   dictionaryAdd,
   dictionaryFind,
-  dictionaryFree,
+  dictionaryLength,
   dictionaryNew,
+  memberFree,
+  memberNew,
   suggestionPayload,
   suggestionPayloadLength,
   suggestionScore,
   suggestionText,
   suggestionTextLength,
 } from "./dictionary";
+import { walkPiece } from "./walk";
 
 export const MODULE_TYPE: string = "trietype0";
 /** The encoding version that is written. Version 0 has no payloads. */
@@ -37,21 +40,24 @@ export const VERSIONS_READ: u32 = (2 << VERSION) - 1;
 /** Holds a text while its payload is read. */
 const TEXT: u32 = <u32>memory.data(SUGGESTION_BYTES_MAX, 16);
 
-export function saveDictionary(dictionary: u32): void {
-  putModuleId(MODULE_TYPE, VERSION);
-  putModuleUnsigned(largeLength(dictionary));
-  for (let leaf = treeFirst(largeRoot(dictionary)); leaf != 0; leaf = leafAfter(leaf)) {
-    for (let i: u32 = 0; i < nodeCount(leaf); i++) {
-      const element = leafElement(leaf, i);
-      putModuleString(suggestionText(element), suggestionTextLength(element) + 1);
-      putModuleDouble(<f64>suggestionScore(element));
-      putModuleString(suggestionPayload(element), suggestionPayloadLength(element) + 1);
-    }
-  }
-  putModuleEnd();
+function saveMember(member: u64, _context: u32): void {
+  putModuleString(suggestionText(member), suggestionTextLength(member) + 1);
+  putModuleDouble(<f64>suggestionScore(member));
+  putModuleString(suggestionPayload(member), suggestionPayloadLength(member) + 1);
 }
 
-function loadSuggestion(dictionary: u32, version: u32): void {
+/** Writes the piece at a place (walk.ts), and returns the next. */
+export function savePieceAt(entry: u32, from: u32): u32 {
+  if (from == 0) {
+    putModuleId(MODULE_TYPE, VERSION);
+    putModuleUnsigned(dictionaryLength(entryEncoding(entry), valuePtr(entry)));
+  }
+  const next = walkPiece(entry, from, saveMember, 0);
+  if (next == 0) putModuleEnd();
+  return next;
+}
+
+function loadSuggestion(encoding: u32, dictionary: u32, version: u32): void {
   if (!readModuleString(PROBLEM_MODULE_CORRUPT)) return;
   const length = bytesIndexOf(textPtr, textLength, 0);
   if (length == 0 || length > SUGGESTION_BYTES_MAX || length + 1 != textLength) {
@@ -61,26 +67,29 @@ function loadSuggestion(dictionary: u32, version: u32): void {
   const score = <f32>readModuleDouble(PROBLEM_MODULE_CORRUPT);
   if (version > 0) readModuleString(PROBLEM_MODULE_CORRUPT);
   if (problem != 0) return;
-  if (isNaN(score) || textLength == 0 || dictionaryFind(dictionary, TEXT, length) != 0) {
+  if (isNaN(score) || textLength == 0 || dictionaryFind(encoding, dictionary, TEXT, length) != 0) {
     return problemNote(PROBLEM_MODULE_CORRUPT);
   }
   const payloadLength = version > 0 ? textLength - 1 : 0;
-  if (!dictionaryAdd(dictionary, TEXT, length, score, textPtr, payloadLength)) problemNote(PROBLEM_MEMORY);
+  const member = memberNew(TEXT, length, score, textPtr, payloadLength);
+  expectMemory(member != 0 && dictionaryAdd(encoding, dictionary, member));
+  memberFree();
 }
 
-/** Reads what follows the module ID; 0 if there is a problem. No undo log may be open. */
-export function loadDictionary(version: u32): u32 {
-  const count = readModuleUnsigned(PROBLEM_MODULE_CORRUPT);
-  const dictionary = dictionaryNew();
-  if (dictionary == 0) {
-    problemNote(PROBLEM_MEMORY);
-    return 0;
+/** The parts are the count, each suggestion, and the end. */
+export function loadDictionaryPart(loading: Loading): bool {
+  const isPaged = loading.pages != 0;
+  if (loading.index == 0) {
+    loading.remaining = readUnsigned();
+    return isPaged || problem == 0 && loadingAdopt(loading, dictionaryNew());
   }
-  for (let i: u64 = 0; i < count && problem == 0; i++) loadSuggestion(dictionary, version);
-  readModuleEnd(PROBLEM_MODULE_CORRUPT);
-  // RediSearch 2 keeps the key of a dictionary that has been emptied.
-  if (count == 0) problemNote(PROBLEM_EMPTY);
-  if (problem == 0) return dictionary;
-  dictionaryFree(dictionary);
-  return 0;
+  if (loading.remaining == 0) {
+    readModuleEnd(PROBLEM_MODULE_CORRUPT);
+    // RediSearch 2 keeps the key of a dictionary that has been emptied.
+    if (loading.index == 1) problemNote(PROBLEM_EMPTY);
+    return false;
+  }
+  loadSuggestion(isPaged ? ENCODING_PAGED : ENCODING_RAW, isPaged ? loading.pages : loading.value, loading.version);
+  if (problem == 0) loading.remaining--;
+  return true;
 }

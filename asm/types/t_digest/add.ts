@@ -11,6 +11,7 @@ import {
   propagate,
   touchFound,
 } from "../../commands/lane_common";
+import { entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoBytes, undoReserve } from "../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
@@ -30,7 +31,7 @@ const FIRST_VALUE: u32 = 2;
 
 /** Records the header and the first centroids in the undo log; false when out of memory. */
 export function remember(digest: TDigest, centroids: u32): bool {
-  return undoReserve(1) && undoBytes(changetype<u32>(digest), bytesFor(centroids));
+  return undoReserve(1) && undoBytes(changetype<u32>(digest), bytesFor(digest.pages == 0 ? centroids : 0));
 }
 
 /** Adds all values of the current command, or none. Returns T_DIGEST_*. */
@@ -55,7 +56,7 @@ export function tDigestAdd(db: u32, entry: u32): i32 {
 export function laneTDigestAdd(): bool {
   if (frameArgc <= FIRST_VALUE || frameArgc > ELEMENTS_MAX || !areShort() || !hasMemory()) return false;
   const entry = peekOf(TYPE_T_DIGEST);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
   if (tDigestAdd(laneDb, entry) != T_DIGEST_DONE) return false;
   touchFound(entry);
   propagate();

@@ -1,6 +1,8 @@
 /** Building, compressing and merging digests. Nothing here writes undo records. */
 import { alloc, allocBuffer, free } from "../../base/memory";
-import { bytesFor, capacityOf, Centroid, centroidAt, TDigest } from "./layout";
+import { pagedOverwrite, pagedRead } from "../../paged/bytes";
+import { SAVING_SLOT, scratchFree, scratchTake } from "../../paged/scratch";
+import { bytesFor, capacityOf, Centroid, CENTROID_BYTES, centroidAt, HEADER_BYTES, TDigest } from "./layout";
 import { sortCentroids } from "./sort";
 
 let total: u32 = 0;
@@ -10,11 +12,12 @@ export function tDigestTotal(): u32 {
   return total;
 }
 
-/** An empty digest; null when out of memory. */
-export function digestNew(compression: u32): TDigest | null {
-  const digest = changetype<TDigest | null>(alloc(bytesFor(capacityOf(compression))));
+/** An empty digest for a head or 0; null when out of memory. */
+export function digestNew(compression: u32, pages: u32 = 0): TDigest | null {
+  const digest = changetype<TDigest | null>(alloc(bytesFor(pages == 0 ? capacityOf(compression) : 0)));
   if (!digest) return null;
   digest.compression = compression;
+  digest.pages = pages;
   clear(digest);
   total++;
   return digest;
@@ -35,11 +38,31 @@ export function clear(digest: TDigest): void {
   digest.compressions = 0;
 }
 
+/** A whole digest itself, or a whole copy of a paged one in SAVING_SLOT (paged/scratch.ts). */
+export function wholeOf(digest: TDigest): TDigest {
+  if (digest.pages == 0) return digest;
+  const block = scratchTake(SAVING_SLOT, bytesFor(digest.count));
+  memory.copy(block, changetype<u32>(digest), HEADER_BYTES);
+  changetype<TDigest>(block).pages = 0;
+  pagedRead(digest.pages, 0, digest.count * CENTROID_BYTES, block + HEADER_BYTES);
+  return changetype<TDigest>(block);
+}
+
+/** Gives a paged digest the header and the centroids of a whole one. */
+export function pageOut(digest: TDigest, whole: TDigest): void {
+  const pages = digest.pages;
+  memory.copy(changetype<u32>(digest), changetype<u32>(whole), HEADER_BYTES);
+  digest.pages = pages;
+  pagedOverwrite(pages, 0, changetype<u32>(whole) + HEADER_BYTES, whole.count * CENTROID_BYTES);
+}
+
 /** A sorted copy without spare capacity, which the caller passes to `free`; null when out of memory. */
 export function sortedCopy(digest: TDigest): TDigest | null {
+  const whole = wholeOf(digest);
   const block = allocBuffer(bytesFor(digest.count));
+  if (block != 0) memory.copy(block, changetype<u32>(whole), bytesFor(digest.count));
+  if (whole != digest) scratchFree(SAVING_SLOT);
   if (block == 0) return null;
-  memory.copy(block, changetype<u32>(digest), bytesFor(digest.count));
   sortCentroids(changetype<TDigest>(block));
   return changetype<TDigest>(block);
 }
@@ -89,6 +112,12 @@ export function hasSpaceFor(digest: TDigest, centroids: u32): bool {
 
 /** Sorts the centroids and joins as many as the compression allows. */
 export function compress(digest: TDigest): void {
+  if (digest.pages != 0) {
+    const whole = wholeOf(digest);
+    compress(whole);
+    pageOut(digest, whole);
+    return scratchFree(SAVING_SLOT);
+  }
   const weight = digest.weight;
   if (digest.count > 1) {
     sortCentroids(digest);
@@ -104,13 +133,18 @@ export function compress(digest: TDigest): void {
   digest.compressions++;
 }
 
+/** A centroid on its way into pages. */
+const appended: Centroid = changetype<Centroid>(memory.data(CENTROID_BYTES, 8));
+
 /** Appends a centroid, after a compression if the array is full. */
 export function append(digest: TDigest, mean: f64, weight: f64): void {
   if (!hasSpaceFor(digest, 1)) compress(digest);
-  const centroid = centroidAt(digest, digest.count++);
+  const centroid = digest.pages == 0 ? centroidAt(digest, digest.count) : appended;
   // Adding 0 turns -0 into 0.
   centroid.mean = mean + 0;
   centroid.weight = weight;
+  if (digest.pages != 0) pagedOverwrite(digest.pages, digest.count * CENTROID_BYTES, changetype<u32>(centroid), CENTROID_BYTES);
+  digest.count++;
   digest.weight += weight;
   digest.min = min(digest.min, centroid.mean);
   digest.max = max(digest.max, centroid.mean);

@@ -1,7 +1,7 @@
 /** The primitives of the `TDIGEST.*` commands. Those that can fail return T_DIGEST_*. */
 import { free } from "../../base/memory";
 import { collectionStore } from "../../keyspace/collection";
-import { ENCODING_RAW } from "../../keyspace/entry";
+import { ENCODING_RAW, entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoOpen } from "../../keyspace/undo";
 import { argLength, argPtr } from "../../resp/frame";
@@ -49,7 +49,7 @@ export function tDigestReset(db: u32, entry: u32): i32 {
 /** A compressed copy of an entry's digest for `tDigestSummaryFree`; 0 when out of memory. */
 export function tDigestSummary(entry: u32): u32 {
   // Sorting in place speeds up the next read, but an undo log relies on the order.
-  if (!undoOpen) sortCentroids(tDigestOf(entry));
+  if (!undoOpen && !entryIsPaged(entry)) sortCentroids(tDigestOf(entry));
   const copy = sortedCopy(tDigestOf(entry));
   if (copy) compress(copy);
   return changetype<u32>(copy);

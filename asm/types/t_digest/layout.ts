@@ -8,6 +8,9 @@
  *             |<--- `count` centroids --->|
  *             |<------------ `capacityOf` ---------------->|
  *
+ * The `rest` of a paged digest is the header, and its bytes (paged/bytes.ts) are the centroids.
+ * An addition writes one centroid; all else works on a copy, as reads do anyway.
+ *
  * No estimate and no later compression depends on the order of the centroids, or on
  * `mergedCount` and `mergedWeight` (decision 0083).
  *
@@ -15,7 +18,7 @@
  * Invariants: means are finite and never -0; weights are whole numbers from 1 on, and
  * `weight` is their sum, at most WEIGHT_MAX.
  */
-import { valuePtr } from "../../keyspace/entry";
+import { entryRest } from "../../paged/layout";
 
 /** The most observations, 2 ** 53 - 1: RDB holds weights as doubles. */
 export const WEIGHT_MAX: f64 = 9007199254740991;
@@ -39,6 +42,8 @@ export class TDigest {
   count: u32;
   /** The number of centroids after the last compression or load, for `TDIGEST.INFO`. */
   mergedCount: u32;
+  /** The head of a paged digest, or 0. */
+  pages: u32;
   /** The sum of their weights. */
   mergedWeight: f64;
   /** The number of observations. */
@@ -53,7 +58,7 @@ export class TDigest {
 // @ts-ignore: decorator
 @inline
 export function tDigestOf(entry: u32): TDigest {
-  return changetype<TDigest>(valuePtr(entry));
+  return changetype<TDigest>(entryRest(entry));
 }
 
 // @ts-ignore: decorator

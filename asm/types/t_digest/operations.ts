@@ -3,13 +3,23 @@ import { free, usableSize } from "../../base/memory";
 import { DefragCursor } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
 import { addKeepingKernel } from "../../commands/kernels";
-import { ENCODING_RAW } from "../../keyspace/entry";
+import { ENCODING_PAGED, ENCODING_RAW } from "../../keyspace/entry";
+import { pagedBytesNew } from "../../paged/bytes";
+import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
+import { HEAD_REST, pagedRest, restOf } from "../../paged/layout";
+import { pagedOperations } from "../../paged/operations";
+import { SAVING_SLOT, scratchFree } from "../../paged/scratch";
+import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
+import { readRaw } from "../../rdb/input";
 import { RDB_MODULE_2 } from "../../rdb/layout";
+import { expect, expectMemory } from "../../rdb/module_checks";
+import { putRaw } from "../../rdb/out";
 import { writeRestore } from "../../rewrite/restore";
 import { loaded, registerModule, registerType } from "../table";
 import { laneTDigestAdd } from "./add";
-import { digestFree, digestNew, sortedCopy } from "./digest";
-import { bytesFor, capacityOf, isValid, TDigest, tDigestOf } from "./layout";
+import { T_DIGEST_COMPRESSION_MAX } from "./constants";
+import { digestFree, digestNew, pageOut, sortedCopy, wholeOf } from "./digest";
+import { bytesFor, capacityOf, HEADER_BYTES, isValid, TDigest, tDigestOf } from "./layout";
 import { loadDigest, MODULE_TYPE, saveDigest, VERSIONS_READ } from "./rdb";
 import { TYPE_T_DIGEST } from "./tag";
 
@@ -18,6 +28,33 @@ const CHECK_BLOCK: u32 = 1;
 const CHECK_COUNTS: u32 = 2;
 const CHECK_CENTROIDS: u32 = 3;
 
+/** A read sorts all centroids, so a digest stays whole for longer than other values. */
+const WEIGHT_SHARE: f64 = 1.0 / 16;
+
+/** Gives a head a `rest` with the header of a digest; 0 when out of memory. */
+function restLike(paged: u32, digest: TDigest): u32 {
+  const rest = changetype<u32>(digestNew(digest.compression, paged));
+  store<u32>(paged, rest, HEAD_REST);
+  if (rest == 0) return 0;
+  memory.copy(rest, changetype<u32>(digest), HEADER_BYTES);
+  changetype<TDigest>(rest).pages = paged;
+  return rest;
+}
+
+function absorb(paged: u32, entry: u32): bool {
+  if (restLike(paged, tDigestOf(entry)) == 0) hostPageFailed(PAGE_NO_MEMORY);
+  pageOut(changetype<TDigest>(pagedRest(paged)), tDigestOf(entry));
+  return true;
+}
+
+/** The stored `rest` is the header as it is in memory. Its `pages` mean nothing. */
+function loadRest(paged: u32): u32 {
+  const header = changetype<TDigest>(readRaw(HEADER_BYTES));
+  if (!expect(header.compression - 1 < T_DIGEST_COMPRESSION_MAX && header.count <= capacityOf(header.compression))) return 0;
+  expectMemory(restLike(paged, header) != 0);
+  return pagedRest(paged);
+}
+
 @unmanaged
 export class TDigestOperations {
   /** A digest is one block. */
@@ -25,20 +62,27 @@ export class TDigestOperations {
     return 1;
   }
 
-  memory(_encoding: u32, value: u32): f64 {
-    return <f64>usableSize(value);
+  memory(encoding: u32, value: u32): f64 {
+    return encoding == ENCODING_PAGED ? pagedUsage(value) : <f64>usableSize(value);
   }
 
-  copy(_encoding: u32, value: u32): u32 {
+  copy(encoding: u32, value: u32): u32 {
+    if (encoding == ENCODING_PAGED) {
+      const paged = pagedCopy(value);
+      if (restLike(paged, changetype<TDigest>(pagedRest(value))) == 0) hostPageFailed(PAGE_NO_MEMORY);
+      return paged;
+    }
     const digest = changetype<TDigest>(value);
     const copy = changetype<u32>(digestNew(digest.compression));
     if (copy != 0) memory.copy(copy, value, bytesFor(digest.count));
     return copy;
   }
 
-  freeSome(_encoding: u32, value: u32, _limit: u32): bool {
-    digestFree(changetype<TDigest>(value));
-    return false;
+  freeSome(encoding: u32, value: u32, limit: u32): bool {
+    if (restOf(encoding, value) != 0) digestFree(changetype<TDigest>(restOf(encoding, value)));
+    if (encoding != ENCODING_PAGED) return false;
+    store<u32>(value, 0, HEAD_REST);
+    return pagedFreeSome(value, limit);
   }
 
   rdbType(_entry: u32): u32 {
@@ -72,9 +116,11 @@ export class TDigestOperations {
   check(_db: u32, entry: u32): u32 {
     const digest = tDigestOf(entry);
     const capacity = capacityOf(digest.compression);
-    if (usableSize(changetype<u32>(digest)) < bytesFor(capacity)) return CHECK_BLOCK;
+    if (digest.pages == 0 && usableSize(changetype<u32>(digest)) < bytesFor(capacity)) return CHECK_BLOCK;
     if (digest.count > capacity || digest.mergedCount > digest.count) return CHECK_COUNTS;
-    return isValid(digest) ? 0 : CHECK_CENTROIDS;
+    const code = isValid(wholeOf(digest)) ? 0 : CHECK_CENTROIDS;
+    scratchFree(SAVING_SLOT);
+    return code;
   }
 }
 
@@ -83,5 +129,15 @@ export function registerTDigest(): void {
   // The caller moves the only block.
   type.defrag = (_encoding: u32, _value: u32, _cursor: DefragCursor): bool => false;
   registerModule(TYPE_T_DIGEST, MODULE_TYPE, VERSIONS_READ);
+  const paged = pagedOperations(TYPE_T_DIGEST);
+  paged.weight = (entry: u32): f64 => <f64>bytesFor(tDigestOf(entry).count) * WEIGHT_SHARE;
+  paged.create = (): u32 => pagedBytesNew(TYPE_T_DIGEST);
+  paged.absorb = absorb;
+  paged.savePiece = (entry: u32, _rdbType: u32): bool => {
+    saveDigest(tDigestOf(entry));
+    return false;
+  };
+  paged.saveRest = (paged: u32): void => putRaw(pagedRest(paged), HEADER_BYTES);
+  paged.loadRest = loadRest;
   addKeepingKernel("tdigest.add", laneTDigestAdd);
 }

@@ -8,6 +8,7 @@ import { CURSOR_BYTES } from "../../paged/cursor";
 import { pagedOperations } from "../../paged/operations";
 import { pagedUsage } from "../../paged/value";
 import { RDB_MODULE_2 } from "../../rdb/layout";
+import { loadInParts } from "../../rdb/module_loading";
 import { idDefrag, treeCheck } from "../../structures/id_tree";
 import { registerModule, registerType } from "../table";
 import { NO_TIME } from "./accumulator";
@@ -16,7 +17,7 @@ import { chunkIsValid } from "./decoder";
 import { laneTsAdd, laneTsGet } from "./lane";
 import { nextRule, Rule, Series, seriesOf, seriesOfValue, TEXT_HEADER_BYTES, textBytes } from "./layout";
 import { pagedSeriesAbsorb, pagedSeriesCopy, pagedSeriesFreeSome, pagedSeriesNew } from "./paged";
-import { loadValue } from "./rdb_decode";
+import { loadSeriesPart } from "./rdb_decode";
 import { MODULE_TYPE, VERSIONS_READ } from "./rdb_fields";
 import { scan } from "./scan";
 import { chunkAfter, sealedCount } from "./sealed";
@@ -127,7 +128,7 @@ export class TimeSeriesOperations {
   }
 
   load(_rdbType: u32, version: u32): u64 {
-    return loadValue(version);
+    return loadInParts(TYPE_TIME_SERIES, version);
   }
 
   rewrite(entry: u32): bool {
@@ -160,6 +161,7 @@ export function registerTimeSeries(): void {
   paged.create = pagedSeriesNew;
   paged.absorb = pagedSeriesAbsorb;
   paged.savePiece = saveSeriesPiece;
+  paged.loadPart = loadSeriesPart;
   paged.saveRest = saveRest;
   paged.loadRest = loadRest;
   addKeepingKernel("ts.add", laneTsAdd);

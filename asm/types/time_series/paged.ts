@@ -36,11 +36,6 @@ export function pagedSeriesNew(): u32 {
   return adopt(headNew(), seriesNew());
 }
 
-/** Gives a series without sealed chunks a head, which owns it. */
-export function giveHead(series: Series): void {
-  adopt(headNew(), series);
-}
-
 /** Copies a whole series into an empty paged one. */
 export function pagedSeriesAbsorb(paged: u32, entry: u32): bool {
   const from = valuePtr(entry);

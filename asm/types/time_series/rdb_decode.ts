@@ -1,18 +1,34 @@
 /** Time series from module values of the type `TSDB-TYPE`. Every chunk is decoded to validate it. */
 import { attempt } from "../../base/attempt";
 import { alloc, free, resize, usableSize } from "../../base/memory";
-import { ENCODING_PAGED, ENCODING_RAW } from "../../keyspace/entry";
-import { pagingBytes } from "../../paged/value";
 import { textLength, textPtr } from "../../rdb/input";
-import { expect, expectMemory, readAtMost, readDouble, readFlag, readText, readTime, readUnsigned } from "../../rdb/module_checks";
+import {
+  expect,
+  expectMemory,
+  readAtMost,
+  readDouble,
+  readFlag,
+  readText,
+  readTime,
+  readUnsigned,
+} from "../../rdb/module_checks";
+import { Loading, loadingAdopt } from "../../rdb/module_loading";
 import { readModuleEnd } from "../../rdb/module_value";
 import { problem, PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
-import { loaded } from "../table";
-import { Chunk, CHUNK_DATA_BYTES_MAX, CHUNK_HEADER_BYTES, chunkData, chunkNew, dataBytes, NO_WINDOW, SAMPLE_BITS, SAMPLE_BYTES } from "./chunk";
+import {
+  Chunk,
+  CHUNK_DATA_BYTES_MAX,
+  CHUNK_HEADER_BYTES,
+  chunkData,
+  chunkNew,
+  dataBytes,
+  NO_WINDOW,
+  SAMPLE_BITS,
+  SAMPLE_BYTES,
+} from "./chunk";
 import { TS_CHUNK_BYTES_MAX, TS_CHUNK_BYTES_MIN, TS_POLICY_SUM, TS_RULES_MAX } from "./constants";
 import { chunkIsValid, timestampAt, valueBitsAt } from "./decoder";
 import { Series, TEXT_HEADER_BYTES, textBytes, textEnd } from "./layout";
-import { giveHead, pagedSeriesFreeSome } from "./paged";
 import { OPTION_UNCOMPRESSED, VERSION_WITH_IGNORE } from "./rdb_fields";
 import { loadRule } from "./rdb_rules";
 import { seal, sealInPages } from "./sealed";
@@ -106,6 +122,16 @@ function readChunk(isUncompressed: bool): Chunk | null {
   return null;
 }
 
+/** Makes a chunk the tail, and seals the one before. */
+function appendChunk(series: Series, chunk: Chunk): void {
+  const tail = series.tail;
+  if (tail && !(expect(tail.last < chunk.first) && expectMemory(sealTail(series, tail)))) {
+    return free(changetype<u32>(chunk));
+  }
+  series.tail = chunk;
+  series.sampleCount += <u64>chunk.count;
+}
+
 /** Seals the tail; false, and it stays, when out of memory. */
 function sealTail(series: Series, tail: Chunk): bool {
   if (series.pages == 0) return seal(series, tail);
@@ -115,46 +141,23 @@ function sealTail(series: Series, tail: Chunk): bool {
   return true;
 }
 
-function loadChunks(series: Series, count: u64): void {
-  for (; count != 0 && problem == 0; count--) {
-    const chunk = readChunk(series.isUncompressed);
-    if (!chunk) continue;
-    const tail = series.tail;
-    if (tail && !(expect(tail.last < chunk.first) && expectMemory(sealTail(series, tail)))) {
-      return free(changetype<u32>(chunk));
-    }
-    series.tail = chunk;
-    series.sampleCount += <u64>chunk.count;
+/** The parts are what precedes the chunks, each chunk, and the end. */
+export function loadSeriesPart(loading: Loading): bool {
+  if (loading.index == 0) {
+    if (loading.value != 0) seriesFree(changetype<Series>(loading.value));
+    if (!loadingAdopt(loading, changetype<u32>(seriesNew()))) return false;
+    changetype<Series>(loading.value).pages = loading.pages;
+    loadHead(changetype<Series>(loading.value), loading.version);
+    loading.remaining = readAtMost(u32.MAX_VALUE);
+    return true;
   }
-}
-
-/**
- * Reads what follows the module ID; null if there is a problem. If `mayPage`, a long series
- * goes straight into pages. No undo log may be open.
- */
-export function loadSeries(version: u32, mayPage: bool): Series | null {
-  const series = changetype<Series>(seriesNew());
-  if (changetype<u32>(series) == 0) {
-    expectMemory(false);
-    return null;
+  if (loading.remaining == 0) {
+    readModuleEnd(PROBLEM_MODULE_CORRUPT);
+    return false;
   }
-  loadHead(series, version);
-  const count = readAtMost(u32.MAX_VALUE);
-  if (mayPage && count > 1 && <f64>(count - 1) * <f64>series.chunkSize >= pagingBytes) {
-    expectMemory(attempt((series: u32, _: u32): void => giveHead(changetype<Series>(series)), changetype<u32>(series), 0));
-  }
-  loadChunks(series, count);
-  readModuleEnd(PROBLEM_MODULE_CORRUPT);
-  if (problem == 0) return series;
-  const pages = series.pages;
-  if (pages == 0) seriesFree(series);
-  else while (pagedSeriesFreeSome(pages, u32.MAX_VALUE));
-  return null;
-}
-
-/** A series as the result of `load` (types/table.ts). */
-export function loadValue(version: u32): u64 {
-  const series = loadSeries(version, true);
-  if (series && series.pages != 0) return loaded(ENCODING_PAGED, series.pages);
-  return loaded(ENCODING_RAW, changetype<u32>(series));
+  const series = changetype<Series>(loading.value);
+  const chunk = readChunk(series.isUncompressed);
+  if (chunk) appendChunk(series, chunk);
+  if (problem == 0) loading.remaining--;
+  return true;
 }

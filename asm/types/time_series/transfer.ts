@@ -12,6 +12,7 @@ import { CURSOR_BYTES } from "../../paged/cursor";
 import { pagedRest } from "../../paged/layout";
 import { readLength } from "../../rdb/input";
 import { expect } from "../../rdb/module_checks";
+import { loadRestInParts } from "../../rdb/module_loading";
 import { putModuleId } from "../../rdb/module_value";
 import { outFail, putLength } from "../../rdb/out";
 import { bulk, bulkKey, bulkWord, command } from "../../rewrite/out";
@@ -20,10 +21,10 @@ import { writeRestore } from "../../rewrite/restore";
 import { NO_TIME } from "./accumulator";
 import { chunkBytes, writeRecord } from "./chunk";
 import { Series, seriesOf } from "./layout";
-import { loadSeries } from "./rdb_decode";
 import { savePieceAfter, saveUnsealed } from "./rdb_encode";
 import { MODULE_TYPE, VERSION } from "./rdb_fields";
 import { chunkAfter } from "./sealed";
+import { TYPE_TIME_SERIES } from "./tag";
 
 /** A series in memory with more bytes than this is rewritten chunk by chunk. */
 const WHOLE_BYTES_MAX: u64 = 4 * 1024 * 1024;
@@ -92,7 +93,7 @@ export function saveRest(paged: u32): void {
 export function loadRest(paged: u32): u32 {
   const version = readLength();
   const sampleCount = readLength();
-  const series = expect(version == VERSION) ? loadSeries(VERSION, false) : null;
+  const series = changetype<Series | null>(expect(version == VERSION) ? loadRestInParts(TYPE_TIME_SERIES, VERSION, 0) : 0);
   if (series) {
     series.sampleCount = sampleCount;
     series.pages = paged;

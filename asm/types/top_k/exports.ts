@@ -1,28 +1,26 @@
 /** The primitives of the `TOPK.*` commands. */
-import { collectionStore } from "../../keyspace/collection";
-import { ENCODING_RAW } from "../../keyspace/entry";
-import { touched } from "../../keyspace/touched";
+import { dirtyAdd, touched } from "../../keyspace/touched";
 import { undoFree } from "../../keyspace/undo";
+import { flatPagesFor } from "../../paged/flat";
 import { argLength, argPtr } from "../../resp/frame";
+import { flatStore } from "../flat_type";
 import { bytesFor, itemData, itemLength, slotAt, topKOf } from "./layout";
-import { sketchAdd, sketchCount, sketchFree, sketchHas, sketchNew } from "./sketch";
+import { sketchAdd, sketchCount, sketchHas, sketchNew } from "./sketch";
 import { TYPE_TOP_K } from "./tag";
 
 export { topKTotal } from "./sketch";
 
 /** Creates an empty sketch under the absent key at argument 1; false when out of memory. */
 export function topKCreate(db: u32, k: u32, width: u32, depth: u32, decay: f64): bool {
-  const sketch = sketchNew(k, width, depth, decay);
-  if (!sketch) return false;
-  const value = changetype<u32>(sketch);
-  if (collectionStore(db, argPtr(1), argLength(1), TYPE_TOP_K, ENCODING_RAW, value) != 0) return true;
-  sketchFree(sketch);
-  return false;
+  const pages = flatPagesFor(TYPE_TOP_K, topKBytes(k, width, depth));
+  const entry = flatStore(db, TYPE_TOP_K, pages, changetype<u32>(sketchNew(k, width, depth, decay, pages)));
+  if (entry != 0) dirtyAdd(1);
+  return entry != 0;
 }
 
 /** The size of an empty sketch with dimensions within the limits. */
-export function topKBytes(k: u32, width: u32, depth: u32): u32 {
-  return bytesFor(k, width, depth);
+export function topKBytes(k: u32, width: u32, depth: u32): f64 {
+  return <f64>bytesFor(k, width, depth);
 }
 
 /** Counts the item at an argument. Returns TOP_K_*, or an item for `topKItemFree`. `topKTouch` must follow. */
@@ -83,8 +81,8 @@ export function topKDecay(entry: u32): f64 {
   return topKOf(entry).decay;
 }
 
-/** The size of a sketch with its items. */
+/** The size of a sketch with its items, and without what is in pages. */
 export function topKSize(entry: u32): f64 {
   const sketch = topKOf(entry);
-  return <f64>(sketch.itemBytes + bytesFor(sketch.k, sketch.width, sketch.depth));
+  return <f64>(sketch.itemBytes + bytesFor(sketch.k, sketch.width, sketch.pages == 0 ? sketch.depth : 0));
 }

@@ -1,13 +1,6 @@
 /** Kernels of the fast lane for Top-K sketches. */
-import {
-  hasMemory,
-  KEY_ABSENT,
-  KEY_OTHER,
-  laneDb,
-  peekOf,
-  propagate,
-  touchFound,
-} from "../../commands/lane_common";
+import { hasMemory, KEY_ABSENT, KEY_OTHER, laneDb, peekOf, propagate, touchFound } from "../../commands/lane_common";
+import { entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoFree } from "../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
@@ -25,7 +18,7 @@ const SKETCH_BYTES_MAX: u64 = 64 << 20;
 export function laneTopKAdd(): bool {
   if (frameArgc != 3 || argLength(2) > ITEM_BYTES_MAX || !hasMemory()) return false;
   const entry = peekOf(TYPE_TOP_K);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
   const sketch = topKOf(entry);
   if (sketch.itemBytes + bytesFor(sketch.k, sketch.width, sketch.depth) > SKETCH_BYTES_MAX) return false;
   const expelled = sketchAdd(sketch, argPtr(2), argLength(2), 1);

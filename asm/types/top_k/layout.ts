@@ -4,18 +4,22 @@
  * `k` items with the highest counts.
  *
  *   one block, owned by the entry of a key
- *   | TopK | depth * width Buckets, row by row | k Slots |
- *                                                  |
- *                  a block that the slot owns      +--> | u32 length | bytes | 0 |
+ *   | TopK | k Slots | depth * width Buckets, row by row |
+ *                 |
+ *                 +--> | u32 length | bytes | 0 |   a block that the slot owns
+ *
+ * The buckets of a paged sketch are a flat array (paged/flat.ts).
  *
  * Complexity: an addition takes O(depth), and O(k) more if the item belongs in the heap.
  * Invariants: the dimensions are within the limits of constants.ts. A slot without an item
  * is all zeros. As in Redis, a count that falls is not sifted up, so the heap order can be
  * violated below the root.
  */
-import { valuePtr } from "../../keyspace/entry";
+import { FIRST_PLACE } from "../../paged/flat";
+import { entryRest } from "../../paged/layout";
 
 export const HEADER_BYTES: u32 = <u32>offsetof<TopK>();
+/** A bucket is a u32 fingerprint and a u32 count, as in RDB. It is free while its count is 0. */
 export const BUCKET_BYTES: u32 = 8;
 export const SLOT_BYTES: u32 = 12;
 const ITEM_HEADER_BYTES: u32 = 4;
@@ -34,13 +38,8 @@ export class TopK {
   logDecay: f64;
   /** The sum of the sizes of the items' blocks. */
   itemBytes: u64;
-}
-
-/** A counter, laid out as in RDB. It is free while its count is 0. */
-@unmanaged
-export class Bucket {
-  fingerprint: u32;
-  count: u32;
+  /** The head of a paged sketch, or 0. */
+  pages: u32;
 }
 
 /** A place in the heap. */
@@ -55,13 +54,13 @@ export class Slot {
 // @ts-ignore: decorator
 @inline
 export function topKOf(entry: u32): TopK {
-  return changetype<TopK>(valuePtr(entry));
+  return changetype<TopK>(entryRest(entry));
 }
 
 // @ts-ignore: decorator
 @inline
-export function bucketsOf(sketch: TopK): u32 {
-  return changetype<u32>(sketch) + HEADER_BYTES;
+export function bucketsOf(sketch: TopK): u64 {
+  return sketch.pages == 0 ? <u64>changetype<u32>(slotAt(sketch, sketch.k)) : FIRST_PLACE;
 }
 
 // @ts-ignore: decorator
@@ -73,10 +72,10 @@ export function bucketBytesOf(sketch: TopK): u32 {
 // @ts-ignore: decorator
 @inline
 export function slotAt(sketch: TopK, index: u32): Slot {
-  return changetype<Slot>(bucketsOf(sketch) + bucketBytesOf(sketch) + index * SLOT_BYTES);
+  return changetype<Slot>(changetype<u32>(sketch) + HEADER_BYTES + index * SLOT_BYTES);
 }
 
-/** The size of a sketch without its items. */
+/** The size of a sketch's block. A paged one has no rows in it. */
 export function bytesFor(k: u32, width: u32, depth: u32): u32 {
   return HEADER_BYTES + width * depth * BUCKET_BYTES + k * SLOT_BYTES;
 }

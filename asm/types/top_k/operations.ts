@@ -1,12 +1,13 @@
-/** The operations that every type has, for Top-K sketches (types/table.ts). */
+/** The operations of Top-K sketches (types/flat_type.ts). */
 import { usableSize } from "../../base/memory";
 import { DefragCursor, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
 import { addKeepingKernel } from "../../commands/kernels";
-import { ENCODING_RAW } from "../../keyspace/entry";
-import { RDB_MODULE_2 } from "../../rdb/layout";
-import { writeRestore } from "../../rewrite/restore";
-import { loaded, registerModule, registerType } from "../table";
+import { flatDigest } from "../../paged/flat";
+import { Loading } from "../../rdb/module_loading";
+import { writePayload } from "../../rewrite/restore";
+import { registerFlatType } from "../flat_type";
+import { registerModule } from "../table";
 import { laneTopKAdd } from "./lane";
 import {
   bucketBytesOf,
@@ -20,7 +21,7 @@ import {
   TopK,
   topKOf,
 } from "./layout";
-import { loadSketch, MODULE_TYPE, saveSketch, VERSIONS_READ } from "./rdb";
+import { loadSketchPart, MODULE_TYPE, saveBeforeBuckets, saveHeap, VERSIONS_READ } from "./rdb";
 import { fillSlot, sketchFree, sketchFreeSome, sketchNew } from "./sketch";
 import { TYPE_TOP_K } from "./tag";
 
@@ -29,12 +30,11 @@ const CHECK_BLOCK: u32 = 1;
 const CHECK_SLOT: u32 = 2;
 const CHECK_ITEM_BYTES: u32 = 3;
 
-/** A copy that shares nothing with the sketch; null when out of memory. */
-function copySketch(sketch: TopK): TopK | null {
-  const copy = sketchNew(sketch.k, sketch.width, sketch.depth, sketch.decay);
+/** A copy of all but the buckets, for a head or 0; null when out of memory. */
+function copySketch(sketch: TopK, pages: u32): TopK | null {
+  const copy = sketchNew(sketch.k, sketch.width, sketch.depth, sketch.decay, pages);
   if (!copy) return null;
   copy.draws = sketch.draws;
-  memory.copy(bucketsOf(copy), bucketsOf(sketch), bucketBytesOf(sketch));
   for (let i: u32 = 0; i < sketch.k; i++) {
     const source = slotAt(sketch, i);
     const slot = slotAt(copy, i);
@@ -59,43 +59,59 @@ function defragSketch(_encoding: u32, value: u32, cursor: DefragCursor): bool {
 
 @unmanaged
 export class TopKOperations {
-  length(_encoding: u32, value: u32): u32 {
+  tag(): u32 {
+    return TYPE_TOP_K;
+  }
+
+  pages(value: u32): u32 {
+    return changetype<TopK>(value).pages;
+  }
+
+  arrayCount(_value: u32): u32 {
+    return 1;
+  }
+
+  arrayAt(value: u32, _index: u32): u64 {
+    return bucketsOf(changetype<TopK>(value));
+  }
+
+  arrayBytes(value: u32, _index: u32): u32 {
+    return bucketBytesOf(changetype<TopK>(value));
+  }
+
+  shell(value: u32, pages: u32): u32 {
+    return changetype<u32>(copySketch(changetype<TopK>(value), pages));
+  }
+
+  saveBefore(value: u32, index: u32): void {
+    if (index == 0) saveBeforeBuckets(changetype<TopK>(value));
+    else saveHeap(changetype<TopK>(value));
+  }
+
+  loadPart(loading: Loading): bool {
+    return loadSketchPart(loading);
+  }
+
+  length(value: u32): u32 {
     return changetype<TopK>(value).k;
   }
 
-  memory(_encoding: u32, value: u32): f64 {
+  memory(value: u32): f64 {
     return <f64>(changetype<TopK>(value).itemBytes + usableSize(value));
   }
 
-  copy(_encoding: u32, value: u32): u32 {
-    return changetype<u32>(copySketch(changetype<TopK>(value)));
-  }
-
-  freeSome(_encoding: u32, value: u32, limit: u32): bool {
+  freeSome(value: u32, limit: u32): bool {
     return sketchFreeSome(changetype<TopK>(value), limit);
   }
 
-  rdbType(_entry: u32): u32 {
-    return RDB_MODULE_2;
-  }
-
-  save(entry: u32, _rdbType: u32): void {
-    saveSketch(topKOf(entry));
-  }
-
-  load(_rdbType: u32, _version: u32): u64 {
-    return loaded(ENCODING_RAW, changetype<u32>(loadSketch()));
-  }
-
   rewrite(entry: u32): bool {
-    writeRestore(entry);
-    return false;
+    return writePayload(entry, <f64>(topKOf(entry).itemBytes + bucketBytesOf(topKOf(entry))));
   }
 
-  digest(digest: u32, entry: u32): bool {
-    const sketch = topKOf(entry);
+  digest(digest: u32, value: u32): bool {
+    const sketch = changetype<TopK>(value);
     digestMix(digest, changetype<u32>(sketch), <u32>offsetof<TopK>("logDecay"));
-    digestMix(digest, bucketsOf(sketch), bucketBytesOf(sketch));
+    flatDigest(digest, sketch.pages, bucketsOf(sketch), bucketBytesOf(sketch));
     for (let i: u32 = 0; i < sketch.k; i++) {
       const slot = slotAt(sketch, i);
       if (slot.item == 0) continue;
@@ -106,9 +122,9 @@ export class TopKOperations {
     return true;
   }
 
-  check(_db: u32, entry: u32): u32 {
-    const sketch = topKOf(entry);
-    const bytes = bytesFor(sketch.k, sketch.width, sketch.depth);
+  check(value: u32): u32 {
+    const sketch = changetype<TopK>(value);
+    const bytes = bytesFor(sketch.k, sketch.width, sketch.pages == 0 ? sketch.depth : 0);
     if (usableSize(changetype<u32>(sketch)) < bytes) return CHECK_BLOCK;
     let itemBytes: u64 = 0;
     for (let i: u32 = 0; i < sketch.k; i++) {
@@ -125,7 +141,7 @@ export class TopKOperations {
 }
 
 export function registerTopK(): void {
-  const type = registerType<TopKOperations>(TYPE_TOP_K);
+  const type = registerFlatType<TopKOperations>();
   type.defrag = defragSketch;
   registerModule(TYPE_TOP_K, MODULE_TYPE, VERSIONS_READ);
   addKeepingKernel("topk.add", laneTopKAdd);

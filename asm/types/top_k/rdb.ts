@@ -1,22 +1,21 @@
 /** Sketches as module values of the type `TopK-TYPE` (docs/internals/formats/rdb.md). */
 import { allocBuffer, free } from "../../base/memory";
 import { textLength, textPtr } from "../../rdb/input";
-import { expect, readUnsigned } from "../../rdb/module_checks";
+import { expect, expectMemory, readDouble, readText, readUnsigned } from "../../rdb/module_checks";
+import { expectArray, Loading, loadingAdopt } from "../../rdb/module_loading";
 import {
   putModuleDouble,
   putModuleEnd,
   putModuleId,
   putModuleString,
   putModuleUnsigned,
-  readModuleDouble,
   readModuleEnd,
-  readModuleString,
 } from "../../rdb/module_value";
 import { outFail } from "../../rdb/out";
-import { problem, PROBLEM_MEMORY, PROBLEM_MODULE_CORRUPT, problemNote } from "../../rdb/problem";
-import { TOP_K_BUCKETS_MAX, TOP_K_DEPTH_MAX, TOP_K_ITEMS_MAX } from "./constants";
-import { BUCKET_BYTES, bucketBytesOf, bucketsOf, itemData, itemLength, slotAt, TopK } from "./layout";
-import { fillSlot, sketchFree, sketchNew } from "./sketch";
+import { PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
+import { TOP_K_DEPTH_MAX, TOP_K_ITEMS_MAX, TOP_K_PAGED_BUCKETS_MAX } from "./constants";
+import { BUCKET_BYTES, bucketsOf, itemData, itemLength, Slot, slotAt, TopK } from "./layout";
+import { fillSlot, sketchNew } from "./sketch";
 
 export const MODULE_TYPE: string = "TopK-TYPE";
 const VERSION: u32 = 0;
@@ -61,13 +60,15 @@ function saveSlots(sketch: TopK): void {
   free(slots);
 }
 
-export function saveSketch(sketch: TopK): void {
+export function saveBeforeBuckets(sketch: TopK): void {
   putModuleId(MODULE_TYPE, VERSION);
   putModuleUnsigned(sketch.k);
   putModuleUnsigned(sketch.width);
   putModuleUnsigned(sketch.depth);
   putModuleDouble(sketch.decay);
-  putModuleString(bucketsOf(sketch), bucketBytesOf(sketch));
+}
+
+export function saveHeap(sketch: TopK): void {
   saveSlots(sketch);
   for (let i: u32 = 0; i < sketch.k; i++) {
     const item = slotAt(sketch, i).item;
@@ -84,48 +85,44 @@ function readDimension(limit: u32): u32 {
   return <u32>value;
 }
 
-/** Reads a string that must have a length; false if there is a problem. */
-function readArray(bytes: u32): bool {
-  if (readModuleString(PROBLEM_MODULE_CORRUPT)) expect(textLength == bytes);
-  return problem == 0;
+function loadHead(loading: Loading): void {
+  const k = readDimension(TOP_K_ITEMS_MAX);
+  const width = readDimension(TOP_K_PAGED_BUCKETS_MAX);
+  const depth = readDimension(TOP_K_DEPTH_MAX);
+  const decay = readDouble();
+  expect(decay > 0 && decay <= 1 && <u64>width * <u64>depth <= <u64>TOP_K_PAGED_BUCKETS_MAX);
+  if (!expectArray(loading, width * depth * BUCKET_BYTES)) return;
+  if (!loadingAdopt(loading, changetype<u32>(sketchNew(k, width, depth, decay, loading.pages)))) return;
+  loading.arrayAt = bucketsOf(changetype<TopK>(loading.value));
 }
 
-function loadHeap(sketch: TopK): void {
-  if (!readArray(sketch.k * SAVED_SLOT_BYTES)) return;
+function loadSlots(sketch: TopK): void {
+  if (!readText() || !expect(textLength == sketch.k * SAVED_SLOT_BYTES)) return;
   sketch.draws = savedSlotAt(textPtr, 0).draws;
   for (let i: u32 = 0; i < sketch.k; i++) {
     slotAt(sketch, i).fingerprint = savedSlotAt(textPtr, i).fingerprint;
     slotAt(sketch, i).count = savedSlotAt(textPtr, i).count;
   }
-  for (let i: u32 = 0; i < sketch.k; i++) {
-    if (!readModuleString(PROBLEM_MODULE_CORRUPT)) return;
-    expect(textLength != 0 && load<u8>(textPtr + textLength - 1) == 0);
-    if (problem != 0) return;
-    // The saved length is ignored, because Redis cuts an item at its first zero byte.
-    const length = textLength - 1;
-    const slot = slotAt(sketch, i);
-    const isFree = length == 0 && slot.fingerprint == 0 && slot.count == 0;
-    if (!isFree && !fillSlot(sketch, slot, textPtr, length)) return problemNote(PROBLEM_MEMORY);
-  }
-  readModuleEnd(PROBLEM_MODULE_CORRUPT);
 }
 
-/** Reads what follows the module ID; null if there is a problem. */
-export function loadSketch(): TopK | null {
-  const k = readDimension(TOP_K_ITEMS_MAX);
-  const width = readDimension(TOP_K_BUCKETS_MAX);
-  const depth = readDimension(TOP_K_DEPTH_MAX);
-  const decay = readModuleDouble(PROBLEM_MODULE_CORRUPT);
-  expect(decay > 0 && decay <= 1 && <u64>width * <u64>depth <= <u64>TOP_K_BUCKETS_MAX);
-  if (problem != 0 || !readArray(width * depth * BUCKET_BYTES)) return null;
-  const sketch = sketchNew(k, width, depth, decay);
-  if (!sketch) {
-    problemNote(PROBLEM_MEMORY);
-    return null;
+function loadItem(sketch: TopK, slot: Slot): void {
+  if (!readText() || !expect(textLength != 0 && load<u8>(textPtr + textLength - 1) == 0)) return;
+  // The saved length is ignored, because Redis cuts an item at its first zero byte.
+  const length = textLength - 1;
+  const isFree = length == 0 && slot.fingerprint == 0 && slot.count == 0;
+  if (!isFree) expectMemory(fillSlot(sketch, slot, textPtr, length));
+}
+
+/** The parts are what stands before the buckets, the slots, each item, and the end. */
+export function loadSketchPart(loading: Loading): bool {
+  const sketch = changetype<TopK>(loading.value);
+  const index = loading.index;
+  if (index == 0) loadHead(loading);
+  else if (index == 1) loadSlots(sketch);
+  else if (index - 2 < sketch.k) loadItem(sketch, slotAt(sketch, index - 2));
+  else {
+    readModuleEnd(PROBLEM_MODULE_CORRUPT);
+    return false;
   }
-  memory.copy(bucketsOf(sketch), textPtr, textLength);
-  loadHeap(sketch);
-  if (problem == 0) return sketch;
-  sketchFree(sketch);
-  return null;
+  return true;
 }

@@ -2,20 +2,11 @@
 import { alloc, free, usableSize } from "../../base/memory";
 import { murmurHash2 } from "../../base/murmur";
 import { put32, put64, UNDO_FRESH, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
+import { flatLoad, flatPut } from "../../paged/flat";
 import { TOP_K_NO_MEMORY, TOP_K_NONE_EXPELLED } from "./constants";
 import { contest, seedDraws } from "./decay";
 import { findSlot, NOT_IN_HEAP, replaceSlot, SIFT_RECORDS } from "./heap";
-import {
-  Bucket,
-  BUCKET_BYTES,
-  bucketsOf,
-  bytesFor,
-  itemBytesFor,
-  itemWrite,
-  Slot,
-  slotAt,
-  TopK,
-} from "./layout";
+import { BUCKET_BYTES, bucketsOf, bytesFor, itemBytesFor, itemWrite, Slot, slotAt, TopK } from "./layout";
 
 /** The seed of the hash that is an item's fingerprint. The seed for a row is its index. */
 const FINGERPRINT_SEED: u32 = 1919;
@@ -29,17 +20,19 @@ export function topKTotal(): u32 {
   return total;
 }
 
-/** An empty sketch with dimensions within the limits; null when out of memory. */
-export function sketchNew(k: u32, width: u32, depth: u32, decay: f64): TopK | null {
-  const block = alloc(bytesFor(k, width, depth));
+/** An empty sketch with dimensions within the limits, for a head or 0; null when out of memory. */
+export function sketchNew(k: u32, width: u32, depth: u32, decay: f64, pages: u32): TopK | null {
+  const bytes = bytesFor(k, width, pages == 0 ? depth : 0);
+  const block = alloc(bytes);
   if (block == 0) return null;
-  memory.fill(block, 0, bytesFor(k, width, depth));
+  memory.fill(block, 0, bytes);
   const sketch = changetype<TopK>(block);
   sketch.k = k;
   sketch.width = width;
   sketch.depth = depth;
   sketch.decay = decay;
   sketch.logDecay = NativeMath.log(decay);
+  sketch.pages = pages;
   total++;
   return sketch;
 }
@@ -59,6 +52,8 @@ export function sketchFree(sketch: TopK): void {
 
 /** Gives a slot of a sketch that no key holds yet its item; false when out of memory. */
 export function fillSlot(sketch: TopK, slot: Slot, data: u32, length: u32): bool {
+  if (slot.item != 0) sketch.itemBytes -= usableSize(slot.item);
+  free(slot.item);
   slot.item = alloc(itemBytesFor(length));
   if (slot.item == 0) return false;
   itemWrite(slot.item, data, length);
@@ -68,15 +63,15 @@ export function fillSlot(sketch: TopK, slot: Slot, data: u32, length: u32): bool
 
 // @ts-ignore: decorator
 @inline
-function bucketFor(sketch: TopK, row: u32, data: u32, length: u32): Bucket {
+function bucketFor(sketch: TopK, row: u32, data: u32, length: u32): u64 {
   const column = murmurHash2(data, length, row) % sketch.width;
-  return changetype<Bucket>(bucketsOf(sketch) + (row * sketch.width + column) * BUCKET_BYTES);
+  return bucketsOf(sketch) + <u64>((row * sketch.width + column) * BUCKET_BYTES);
 }
 
 // @ts-ignore: decorator
 @inline
-function putBucket(bucket: Bucket, fingerprint: u32, count: u32): void {
-  put64(changetype<u32>(bucket), <u64>count << 32 | <u64>fingerprint);
+function putBucket(sketch: TopK, at: u64, fingerprint: u32, count: u32): void {
+  flatPut<u64>(sketch.pages, at, <u64>count << 32 | <u64>fingerprint);
 }
 
 /** Counts an item in every row, and returns its highest count. Counts saturate. */
@@ -85,20 +80,22 @@ function countInRows(sketch: TopK, fingerprint: u32, data: u32, length: u32, inc
   let hasCollided = false;
   seedDraws(sketch, fingerprint);
   for (let row: u32 = 0; row < sketch.depth; row++) {
-    const bucket = bucketFor(sketch, row, data, length);
+    const at = bucketFor(sketch, row, data, length);
+    const bucket = flatLoad<u64>(sketch.pages, at);
+    const had = <u32>(bucket >> 32);
     let count: u32;
-    if (bucket.count == 0 || bucket.fingerprint == fingerprint) {
-      count = bucket.count + min(increment, u32.MAX_VALUE - bucket.count);
+    if (had == 0 || <u32>bucket == fingerprint) {
+      count = had + min(increment, u32.MAX_VALUE - had);
     } else {
       hasCollided = true;
-      const outcome = contest(sketch, bucket.count, increment);
+      const outcome = contest(sketch, had, increment);
       if (outcome > 0) {
-        if (<u32>outcome != bucket.count) putBucket(bucket, bucket.fingerprint, <u32>outcome);
+        if (<u32>outcome != had) putBucket(sketch, at, <u32>bucket, <u32>outcome);
         continue;
       }
       count = <u32>-outcome;
     }
-    putBucket(bucket, fingerprint, count);
+    putBucket(sketch, at, fingerprint, count);
     highest = max(highest, count);
   }
   if (hasCollided) put32(changetype<u32>(sketch) + <u32>offsetof<TopK>("draws"), sketch.draws + 1);
@@ -111,11 +108,12 @@ function countInRows(sketch: TopK, fingerprint: u32, data: u32, length: u32, inc
  */
 export function sketchAdd(sketch: TopK, data: u32, length: u32, increment: u32): u32 {
   if (!undoReserve(sketch.depth + SIFT_RECORDS + OTHER_RECORDS)) return TOP_K_NO_MEMORY;
-  // The block is allocated in advance, so that nothing can fail after the first change.
+  const fingerprint = murmurHash2(data, length, FINGERPRINT_SEED);
+  // Pages may throw, and are rolled back. A whole sketch cannot fail after its first change.
+  let count = sketch.pages != 0 ? countInRows(sketch, fingerprint, data, length, increment) : 0;
   const item = alloc(itemBytesFor(length));
   if (item == 0) return TOP_K_NO_MEMORY;
-  const fingerprint = murmurHash2(data, length, FINGERPRINT_SEED);
-  const count = countInRows(sketch, fingerprint, data, length, increment);
+  if (sketch.pages == 0) count = countInRows(sketch, fingerprint, data, length, increment);
   if (count >= slotAt(sketch, 0).count) {
     const index = findSlot(sketch, fingerprint, data, length);
     if (index == NOT_IN_HEAP) {
@@ -147,8 +145,8 @@ export function sketchCount(sketch: TopK, data: u32, length: u32): u32 {
   const fingerprint = murmurHash2(data, length, FINGERPRINT_SEED);
   let highest: u32 = 0;
   for (let row: u32 = 0; row < sketch.depth; row++) {
-    const bucket = bucketFor(sketch, row, data, length);
-    if (bucket.fingerprint == fingerprint) highest = max(highest, bucket.count);
+    const bucket = flatLoad<u64>(sketch.pages, bucketFor(sketch, row, data, length));
+    if (<u32>bucket == fingerprint) highest = max(highest, <u32>(bucket >> 32));
   }
   const isStale = highest != 0 && highest < slotAt(sketch, 0).count &&
     findSlot(sketch, fingerprint, data, length) != NOT_IN_HEAP;

@@ -16,7 +16,6 @@ export {
   vectorSetAttributesCount,
   vectorSetAttributesReply,
   vectorSetCount,
-  vectorSetDataBytes,
   vectorSetDimension,
   vectorSetHas,
   vectorSetInputDimension,

@@ -1,21 +1,9 @@
 /** Values of type vectorset: what values of every type have to offer (types/table.ts). */
 import { alloc, free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import {
-  leafAfter,
-  leafElement,
-  nodeCount,
-  treeBytes,
-  treeFirst,
-  treeFreeInner,
-} from "../../structures/btree";
+import { leafAfter, leafElement, nodeCount, treeBytes, treeFirst, treeFreeInner } from "../../structures/btree";
 import { NO_NODE, nodeAt } from "../../structures/hnsw/layout";
-import {
-  graphBytes,
-  graphCopy,
-  graphFree,
-  graphFreeLast,
-} from "../../structures/hnsw/nodes";
+import { graphBytes, graphCopy, graphFreeLast } from "../../structures/hnsw/nodes";
 import {
   ELEMENT_ATTRIBUTES,
   graphOf,
@@ -28,14 +16,10 @@ import {
   setCount,
 } from "./layout";
 import { nameAdd } from "./names";
-import { setGone, setNew } from "./vector_set";
+import { isPaged, setFree, setNew } from "./vector_set";
 
 /** Of a large set, so many elements stand for all when it is measured. */
 const MEASURED_MAX: u32 = 256;
-
-export function vectorSetLength(ptr: u32): u32 {
-  return setCount(ptr);
-}
 
 /** Bytes of all blocks; about, if there are many elements. */
 export function vectorSetUsage(set: u32): f64 {
@@ -103,25 +87,25 @@ function copyMatrix(set: u32, copy: u32): bool {
   return block != 0;
 }
 
+/** A set with the settings of another and no nodes, for a head or 0; 0 when out of memory. */
+export function setLike(set: u32, pages: u32): u32 {
+  const graph = graphOf(set);
+  const copy = setNew(graph.dimension, graph.quantisation, graph.m, load<u32>(set, SET_INPUT), pages);
+  if (copy == 0) return 0;
+  store<u32>(copy, load<u32>(set, SET_ATTRIBUTES), SET_ATTRIBUTES);
+  store<u64>(copy, load<u64>(set, SET_TEXT_BYTES), SET_TEXT_BYTES);
+  if (copyMatrix(set, copy)) return copy;
+  vectorSetFreeSome(copy, NO_NODE);
+  return 0;
+}
+
 /** A deep copy; 0 when out of memory. */
 export function vectorSetCopy(set: u32): u32 {
   const wasOpen = undoSuspend();
-  let copy = setNew(
-    graphOf(set).dimension,
-    graphOf(set).quantisation,
-    graphOf(set).m,
-    load<u32>(set, SET_INPUT),
-  );
-  if (copy != 0) {
-    store<u32>(copy, load<u32>(set, SET_ATTRIBUTES), SET_ATTRIBUTES);
-    store<u32>(copy, load<u32>(set, SET_TEXT_BYTES), SET_TEXT_BYTES);
-    if (
-      !copyMatrix(set, copy) || !graphCopy(graphOf(set), graphOf(copy)) ||
-      !copyElements(set, copy)
-    ) {
-      while (vectorSetFreeSome(copy, NO_NODE));
-      copy = 0;
-    }
+  let copy = setLike(set, 0);
+  if (copy != 0 && !(graphCopy(graphOf(set), graphOf(copy)) && copyElements(set, copy))) {
+    while (vectorSetFreeSome(copy, NO_NODE));
+    copy = 0;
   }
   undoResume(wasOpen);
   return copy;
@@ -137,6 +121,10 @@ function freeElement(element: u32): void {
 /** Frees about `limit` elements; true while more remain. */
 export function vectorSetFreeSome(set: u32, limit: u32): bool {
   const graph = graphOf(set);
+  if (isPaged(set)) {
+    setFree(set);
+    return false;
+  }
   const left = graph.count - min<u32>(graph.count, limit);
   while (graph.count > left) freeElement(graphFreeLast(graph));
   if (left != 0) return true;
@@ -160,9 +148,6 @@ function freeNames(set: u32, limit: u32): bool {
   // The root is the leaf itself, unless there are inner nodes.
   if (root != leaf) treeFreeInner(root);
   free(leaf);
-  graphFree(graphOf(set));
-  free(load<u32>(set, SET_MATRIX));
-  free(set);
-  setGone();
+  setFree(set);
   return false;
 }

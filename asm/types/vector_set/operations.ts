@@ -1,40 +1,45 @@
 /** The operations of vector sets (types/table.ts). */
-import { ENCODING_RAW, valuePtr } from "../../keyspace/entry";
+import { ENCODING_PAGED, entryEncoding, valuePtr } from "../../keyspace/entry";
+import { entryRest, pagedTree, treeLength } from "../../paged/layout";
+import { pagedOperations } from "../../paged/operations";
 import { RDB_MODULE_2 } from "../../rdb/layout";
-import { loaded, registerModule, registerType } from "../table";
+import { loadInParts } from "../../rdb/module_loading";
+import { writePayload } from "../../rewrite/restore";
+import { registerModule, registerType } from "../table";
 import { vectorSetCheck } from "./check";
 import { vectorSetDigest } from "./commands/digest";
+import { setCount } from "./layout";
+import { vectorSetCopy, vectorSetFreeSome, vectorSetUsage } from "./mod";
 import {
-  vectorSetCopy,
-  vectorSetFreeSome,
-  vectorSetLength,
-  vectorSetUsage,
-} from "./mod";
-import { decodeVectorSet } from "./rdb_decode";
-import {
-  encodeVectorSet,
-  VECTOR_SET_MODULE,
-  VECTOR_SET_VERSION,
-} from "./rdb_encode";
-import { rewriteVectorSet } from "./rewrite";
+  loadRest,
+  pagedSetAbsorb,
+  pagedSetCopy,
+  pagedSetFreeSome,
+  pagedSetNew,
+  pagedSetUsage,
+  saveRest,
+  vectorSetWeight,
+} from "./paged";
+import { loadSetPart } from "./rdb_decode";
+import { encodePiece, encodeVectorSet, VECTOR_SET_MODULE, VECTOR_SET_VERSION } from "./rdb_encode";
 import { TYPE_VECTOR_SET } from "./tag";
 
 @unmanaged
 export class VectorSetOperations {
-  length(_encoding: u32, value: u32): u32 {
-    return vectorSetLength(value);
+  length(encoding: u32, value: u32): u32 {
+    return encoding == ENCODING_PAGED ? treeLength(pagedTree(value, 0)) : setCount(value);
   }
 
-  memory(_encoding: u32, value: u32): f64 {
-    return vectorSetUsage(value);
+  memory(encoding: u32, value: u32): f64 {
+    return encoding == ENCODING_PAGED ? pagedSetUsage(value) : vectorSetUsage(value);
   }
 
-  copy(_encoding: u32, value: u32): u32 {
-    return vectorSetCopy(value);
+  copy(encoding: u32, value: u32): u32 {
+    return encoding == ENCODING_PAGED ? pagedSetCopy(value) : vectorSetCopy(value);
   }
 
-  freeSome(_encoding: u32, value: u32, limit: u32): bool {
-    return vectorSetFreeSome(value, limit);
+  freeSome(encoding: u32, value: u32, limit: u32): bool {
+    return encoding == ENCODING_PAGED ? pagedSetFreeSome(value, limit) : vectorSetFreeSome(value, limit);
   }
 
   rdbType(_entry: u32): u32 {
@@ -42,15 +47,16 @@ export class VectorSetOperations {
   }
 
   save(entry: u32, _rdbType: u32): void {
-    encodeVectorSet(valuePtr(entry));
+    encodeVectorSet(entryRest(entry));
   }
 
-  load(_rdbType: u32, _version: u32): u64 {
-    return loaded(ENCODING_RAW, decodeVectorSet());
+  load(_rdbType: u32, version: u32): u64 {
+    return loadInParts(TYPE_VECTOR_SET, version);
   }
 
+  /** The payload has the graph, which takes hundreds of times as long to rebuild. */
   rewrite(entry: u32): bool {
-    return rewriteVectorSet(entry);
+    return writePayload(entry, this.memory(entryEncoding(entry), valuePtr(entry)));
   }
 
   digest(digest: u32, entry: u32): bool {
@@ -59,11 +65,19 @@ export class VectorSetOperations {
   }
 
   check(_db: u32, entry: u32): u32 {
-    return vectorSetCheck(valuePtr(entry));
+    return vectorSetCheck(entryRest(entry));
   }
 }
 
 export function registerVectorSet(): void {
   registerType<VectorSetOperations>(TYPE_VECTOR_SET);
   registerModule(TYPE_VECTOR_SET, VECTOR_SET_MODULE, 1 << VECTOR_SET_VERSION);
+  const paged = pagedOperations(TYPE_VECTOR_SET);
+  paged.weight = vectorSetWeight;
+  paged.create = pagedSetNew;
+  paged.absorb = pagedSetAbsorb;
+  paged.savePiece = encodePiece;
+  paged.loadPart = loadSetPart;
+  paged.saveRest = saveRest;
+  paged.loadRest = loadRest;
 }

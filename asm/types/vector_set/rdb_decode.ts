@@ -1,64 +1,69 @@
 /**
- * Vector sets from RDB: the value of a module, as Redis 8 writes it. The value is read
- * twice: first elements and vectors, then the links, when all nodes are known.
+ * Vector sets from RDB: the value of a module, as Redis 8 writes it. Nodes are appended in the
+ * order of the file, with the IDs of the file in their links. Later parts turn those into
+ * numbers, node by node, so a paged set is read and written in order.
+ *
+ * The `buffer` of a loading has a `Progress`. Unless each node's ID is its number plus one,
+ * as in AiKv's files, a u64 for each node follows: its key << 32 | its number. The key of an
+ * ID is the lower half of one less.
  */
-import { alloc, free } from "../../base/memory";
-import {
-  bufferData,
-  bufferDelete,
-  bufferNew,
-  bufferReserve,
-  bufferTake,
-} from "../../base/buffer";
+import { bufferData, bufferNew, bufferReserve, bufferTake } from "../../base/buffer";
+import { alloc } from "../../base/memory";
 import { siphash } from "../../base/siphash";
+import { RECORDS_MAX } from "../../paged/layout";
+import { inputPause, inputResume, textLength, textPtr } from "../../rdb/input";
+import { expectMemory } from "../../rdb/module_checks";
+import { Loading, loadingAdopt } from "../../rdb/module_loading";
+import { passModuleString, readModuleEnd, readModuleString, readModuleUnsigned } from "../../rdb/module_value";
+import { problem, PROBLEM_EMPTY, PROBLEM_MEMORY, PROBLEM_VECTORS, problemNote } from "../../rdb/problem";
 import { graphMend } from "../../structures/hnsw/graph";
 import {
+  currentMark,
   DIMENSION_MAX,
   Graph,
   isMarked,
   LEVEL_MAX,
+  linkAt,
+  linksOf,
+  linksRoom,
+  linksToChange,
   M_MAX,
   M_MIN,
   markNode,
   marksClear,
   NO_NODE,
+  Node,
   nodeAt,
   plainBytes,
   VECTOR_BIN,
   vectorOf,
 } from "../../structures/hnsw/layout";
-import { hasRoom, link, linksBegin } from "../../structures/hnsw/links";
-import { nodeNew } from "../../structures/hnsw/nodes";
+import { linksCount } from "../../structures/hnsw/links";
+import { heapPush, heapSort } from "../../structures/hnsw/near";
+import { nodeToChange } from "../../structures/hnsw/nodes";
 import { matrixValue } from "./given";
 import { graphOf, SET_MATRIX, setCount } from "./layout";
-import { vectorSetFreeSome } from "./mod";
-import { setAttributes, setFind, setName, setNew } from "./vector_set";
-import {
-  inputPause,
-  inputResume,
-  left,
-  textLength,
-  textPtr,
-} from "../../rdb/input";
-import {
-  problem,
-  PROBLEM_EMPTY,
-  PROBLEM_MEMORY,
-  PROBLEM_VECTORS,
-  problemNote,
-} from "../../rdb/problem";
-import {
-  passModuleString,
-  readModuleEnd,
-  readModuleString,
-  readModuleUnsigned,
-} from "../../rdb/module_value";
 import { VECTORS_HAVE_ATTRIBUTES, VECTORS_HAVE_MATRIX } from "./rdb_encode";
+import { setAppend, setAttributes, setFind, setNew } from "./vector_set";
 
 /** The M of sets in files that do not tell it. */
 const M_USUAL: u32 = 16;
-/** Bytes that a node takes in a file at the least. */
-const NODE_BYTES_MIN: u64 = 16;
+/** Marks the number of a node that had more links than it has room for here, as a few may in Redis. */
+const TRUNCATED: u32 = 1 << 31;
+
+@unmanaged
+class Progress {
+  /** The sum of the hashes of all links, which count as negative in one direction. */
+  balance: u64;
+  /** The next node of a pass over the links. */
+  next: u32;
+  hasAttributes: bool;
+  hasKeys: bool;
+  hasTruncated: bool;
+  isTranslated: bool;
+}
+
+const PROGRESS_BYTES: u32 = 16;
 
 // ----------------------------------------------------------------- its pieces
 
@@ -82,19 +87,20 @@ function readUpTo(most: u64): u32 {
   return 0;
 }
 
-let hasAttributes: bool = false;
+/** The count and the flags of the set that `readSet` has read. */
+export let statedCount: u32 = 0;
+let statedFlags: u32 = 0;
 
-/** A set without elements, of which there are `expected`; 0 if there is a problem. */
-function readSet(): u32 {
+/** A set without elements, for a head or 0; 0 if there is a problem. */
+export function readSet(pages: u32): u32 {
   const components = readUpTo(DIMENSION_MAX);
-  expected = readUpTo(<u64>left() / NODE_BYTES_MIN);
+  statedCount = readUpTo(RECORDS_MAX);
   const settings = readUpTo(0xffffff);
-  const flags = <u32>readUnsigned();
+  statedFlags = <u32>readUnsigned();
   const by = settings & 0xff;
   const m = settings >> 8 == 0 ? M_USUAL : settings >> 8;
-  hasAttributes = (flags & VECTORS_HAVE_ATTRIBUTES) != 0;
   let input: u32 = 0;
-  if (flags & VECTORS_HAVE_MATRIX) {
+  if (statedFlags & VECTORS_HAVE_MATRIX) {
     input = readUpTo(DIMENSION_MAX);
     if (input < components || !readText()) problemNote(PROBLEM_VECTORS);
     else if (<u64>textLength != <u64>input * components << 2) {
@@ -104,15 +110,12 @@ function readSet(): u32 {
   if (components == 0 || by > VECTOR_BIN || m < M_MIN || m > M_MAX) {
     problemNote(PROBLEM_VECTORS);
   }
-  if (problem == 0 && expected == 0) problemNote(PROBLEM_EMPTY);
   if (problem != 0) return 0;
-  const set = setNew(components, by, m, input);
+  const set = setNew(components, by, m, input, pages);
   if (set == 0) problemNote(PROBLEM_MEMORY);
   else if (input != 0) keepMatrix(set, components, input);
   return set;
 }
-
-let expected: u32 = 0;
 
 /** Keeps the matrix at `textPtr`, unless it is the usual one. */
 function keepMatrix(set: u32, rows: u32, columns: u32): void {
@@ -131,187 +134,204 @@ function keepMatrix(set: u32, rows: u32, columns: u32): void {
 
 // ----------------------------------------------------------- elements and nodes
 
-/** IDs of the nodes, u64 each. */
-let ids: u32 = 0;
-
-/** An element without a node; 0 if there is a problem. */
-function readElement(set: u32): u32 {
-  if (!readText()) return 0;
-  if (setFind(set, textPtr, textLength) != 0) problemNote(PROBLEM_VECTORS);
-  if (problem != 0) return 0;
-  const element = setName(set, textPtr, textLength);
-  if (element == 0) problemNote(PROBLEM_MEMORY);
-  return element;
+function progressOf(loading: Loading): Progress {
+  return changetype<Progress>(bufferData(loading.buffer));
 }
 
-/** Reads a node, passing over its links; the element is in the set already. */
-function readNode(set: u32, element: u32): void {
-  const graph = graphOf(set);
-  const attributesAt = inputPause();
-  if (hasAttributes) passText();
-  if (!readText()) return;
-  const bytes = plainBytes(graph);
-  if (textLength != bytes) return problemNote(PROBLEM_VECTORS);
-  const vector = textPtr;
-  let params = readUpTo(left());
-  const id = readUnsigned();
-  const level = <u32>readUnsigned() & 0xff;
-  if (params < 3 || level > LEVEL_MAX) return problemNote(PROBLEM_VECTORS);
-  for (params -= 3; params != 0 && problem == 0; params--) readUnsigned();
-  const form = readUnsigned();
-  if (problem != 0) return;
-  if (!bufferReserve(ids, 8) || !nodeNew(graph, element, level)) {
-    return problemNote(PROBLEM_MEMORY);
-  }
-  store<u64>(bufferTake(ids, 8), id);
-  const node = nodeAt(graph, setCount(set) - 1);
-  memory.copy(vectorOf(graph, node), vector, bytes);
-  memory.fill(vectorOf(graph, node) + bytes, 0, graph.vectorBytes - bytes);
-  node.length = reinterpret<f32>(<u32>form);
-  node.range = reinterpret<f32>(<u32>(form >> 32));
-  if (hasAttributes) readAttributes(set, element, attributesAt);
+function loadHead(loading: Loading): void {
+  const set = readSet(loading.pages);
+  if (set == 0) return;
+  loadingAdopt(loading, set);
+  if (statedCount == 0) return problemNote(PROBLEM_EMPTY);
+  loading.remaining = statedCount;
+  loading.buffer = bufferNew();
+  if (!expectMemory(loading.buffer != 0 && bufferReserve(loading.buffer, PROGRESS_BYTES))) return;
+  memory.fill(bufferTake(loading.buffer, PROGRESS_BYTES), 0, PROGRESS_BYTES);
+  progressOf(loading).hasAttributes = (statedFlags & VECTORS_HAVE_ATTRIBUTES) != 0;
 }
 
-function readAttributes(set: u32, element: u32, from: u64): void {
-  const behind = inputPause();
-  inputResume(from);
-  if (readText() && !setAttributes(set, element, textPtr, textLength)) {
-    problemNote(PROBLEM_MEMORY);
-  }
-  inputResume(behind);
-}
-
-// ------------------------------------------------------------------------ links
-
-/** Numbers of nodes by the hash of their ID, NO_NODE where there is none. */
-let table: u32 = 0;
-let tableMask: u32 = 0;
-
-const KEY: u32 = <u32>memory.data(24, 16);
-
-function hashOf(a: u64, b: u64, c: u64): u64 {
-  store<u64>(KEY, a);
-  store<u64>(KEY, b, 8);
-  store<u64>(KEY, c, 16);
-  return siphash(KEY, 24);
-}
-
-// @ts-ignore: decorator
-@inline
-function idOf(number: u32): u64 {
-  return load<u64>(bufferData(ids) + (number << 3));
-}
-
-/** Place of an ID in the table, or of none where it would stand. */
-function placeOf(id: u64): u32 {
-  let place = <u32>hashOf(id, 0, 0) & tableMask;
-  for (;;) {
-    const number = load<u32>(table + (place << 2));
-    if (number == NO_NODE || idOf(number) == id) break;
-    place = place + 1 & tableMask;
-  }
-  return place;
-}
-
-/** Makes the table of IDs; false if there is a problem. */
-function indexIds(count: u32): bool {
-  const size: u32 = 2 << (32 - clz(count));
-  table = alloc(size << 2);
-  if (table == 0) {
-    problemNote(PROBLEM_MEMORY);
-    return false;
-  }
-  memory.fill(table, 0xff, size << 2);
-  tableMask = size - 1;
-  for (let i: u32 = 0; i < count; i++) {
-    const at = table + (placeOf(idOf(i)) << 2);
-    if (load<u32>(at) != NO_NODE) {
-      problemNote(PROBLEM_VECTORS);
-      return false;
-    }
-    store<u32>(at, i);
-  }
-  return true;
-}
-
-/** Hashes of all links, both ways: nothing is left if each goes both ways. */
-let balance: u64 = 0;
-
-/** Links a node to one that comes before it, or notes that the other will. */
-function readLink(graph: Graph, number: u32, layer: u32): void {
-  const id = readUnsigned();
-  if (problem != 0) return;
-  const other = load<u32>(table + (placeOf(id) << 2));
-  if (
-    other == NO_NODE || other == number || isMarked(graph, other) ||
-    nodeAt(graph, other).level < layer
-  ) return problemNote(PROBLEM_VECTORS);
-  markNode(graph, other);
-  balance ^= hashOf(min<u32>(number, other), max<u32>(number, other), layer + 1);
-  // A few nodes may have more links in Redis than they have room for here.
-  if (other < number && hasRoom(graph, number, layer) && hasRoom(graph, other, layer)) {
-    link(graph, number, other, layer);
-  }
-}
-
-function readLinks(graph: Graph, number: u32): void {
+/** Passes over an element, and returns its level. */
+function passElement(hasAttributes: bool): u32 {
   passText();
   if (hasAttributes) passText();
   passText();
-  let params = <u32>readUnsigned() - 3;
+  let params = readUpTo(u32.MAX_VALUE);
   readUnsigned();
+  const level = <u32>readUnsigned() & 0xff;
+  if (params < 3 || level > LEVEL_MAX) problemNote(PROBLEM_VECTORS);
+  for (; params > 2 && problem == 0; params--) readUnsigned();
+  return level;
+}
+
+/** Notes the key of a node, whose number may be TRUNCATED. */
+function noteKey(loading: Loading, key: u32, number: u32): void {
+  if (key == number && !progressOf(loading).hasKeys) return;
+  const own = number & ~TRUNCATED;
+  const first = progressOf(loading).hasKeys ? own : 0;
+  if (!expectMemory(own < 1 << 28 && bufferReserve(loading.buffer, own + 1 - first << 3))) return;
+  progressOf(loading).hasKeys = true;
+  for (let i = first; i <= own; i++) {
+    bufferTake(loading.buffer, 8);
+    heapPush(bufferData(loading.buffer) + PROGRESS_BYTES, i, i == own ? <u64>key << 32 | number : <u64>i << 32 | i);
+  }
+}
+
+const LINK: u32 = <u32>memory.data(12, 4);
+
+function linkHash(from: u32, to: u32, layer: u32): u64 {
+  store<u32>(LINK, min(from, to));
+  store<u32>(LINK, max(from, to), 4);
+  store<u32>(LINK, layer, 8);
+  return from < to ? siphash(LINK, 12) : 0 - siphash(LINK, 12);
+}
+
+/** Reads the ID and the links of a node, and what its vector was before it was brought to form. */
+function readNode(loading: Loading, graph: Graph, number: u32): void {
+  const progress = progressOf(loading);
+  let params = <u32>readUnsigned() - 3;
+  const key = <u32>readUnsigned() - 1;
   const head = <u32>readUnsigned();
-  const level = head & 0xff;
   // From version 1 on, a layer ends with its longest link.
   const tail: u32 = head >> 24 == 0 ? 0 : 1;
-  for (let layer: u32 = 0; layer <= level && problem == 0; layer++) {
+  let mark: u32 = 0;
+  for (let layer: u32 = 0; layer <= (head & 0xff) && problem == 0; layer++) {
     const linked = readUpTo(params);
     readUnsigned();
-    if (linked + 2 + tail > params) return problemNote(PROBLEM_VECTORS);
+    if (<u64>linked + 2 + tail > <u64>params) return problemNote(PROBLEM_VECTORS);
     params -= linked + 2 + tail;
-    marksClear(graph);
-    for (let i: u32 = 0; i < linked && problem == 0; i++) {
-      readLink(graph, number, layer);
+    const kept = min(linked, linksRoom(graph, layer));
+    if (kept != linked) mark = TRUNCATED;
+    const links = linksToChange(graph, number, layer);
+    store<u32>(links, kept);
+    for (let i: u32 = 0; i < linked; i++) {
+      const to = <u32>readUnsigned() - 1;
+      if (to == key) return problemNote(PROBLEM_VECTORS);
+      progress.balance += linkHash(key, to, layer);
+      if (i < kept) store<u32>(links + (i << 2), to, 4);
     }
     if (tail != 0) readUnsigned();
   }
   if (params != 0) problemNote(PROBLEM_VECTORS);
-  readUnsigned();
+  const form = readUnsigned();
+  const node = changetype<Node>(nodeToChange(graph, number));
+  node.length = reinterpret<f32>(<u32>form);
+  node.range = reinterpret<f32>(<u32>(form >> 32));
+  if (mark != 0) progress.hasTruncated = true;
+  noteKey(loading, key, number | mark);
 }
 
-function readAll(set: u32): void {
+function loadElement(loading: Loading, set: u32): void {
   const graph = graphOf(set);
+  const hasAttributes = progressOf(loading).hasAttributes;
   const start = inputPause();
-  for (let i: u32 = 0; i < expected && problem == 0; i++) {
-    const element = readElement(set);
-    if (element != 0) readNode(set, element);
-    // Elements are freed with their nodes.
-    if (setCount(set) == i) free(element);
-  }
-  if (problem != 0 || !indexIds(expected)) return;
-  inputResume(start);
-  balance = 0;
-  linksBegin(graph);
-  for (let i: u32 = 0; i < expected && problem == 0; i++) readLinks(graph, i);
-  readModuleEnd(PROBLEM_VECTORS);
-  if (balance != 0) problemNote(PROBLEM_VECTORS);
+  const level = passElement(hasAttributes);
   if (problem != 0) return;
-  if (!graphMend(graph)) problemNote(PROBLEM_MEMORY);
+  inputResume(start);
+  if (!readText()) return;
+  if (setFind(set, textPtr, textLength) != NO_NODE) return problemNote(PROBLEM_VECTORS);
+  const number = graph.count;
+  if (!expectMemory(setAppend(set, textPtr, textLength, level))) return;
+  if (hasAttributes && readText()) expectMemory(setAttributes(set, number, textPtr, textLength));
+  if (!readText()) return;
+  if (textLength != plainBytes(graph)) return problemNote(PROBLEM_VECTORS);
+  const vector = vectorOf(graph, changetype<Node>(nodeToChange(graph, number)));
+  memory.copy(vector, textPtr, textLength);
+  memory.fill(vector + textLength, 0, graph.vectorBytes - textLength);
+  readNode(loading, graph, number);
+  if (number == 0 || level > loading.own) {
+    graph.entry = number;
+    loading.own = level;
+  }
+  loading.remaining--;
 }
 
-/** A vector set, behind the ID of its type; 0 if there is a problem. No undo log may be open. */
-export function decodeVectorSet(): u32 {
-  const set = readSet();
-  if (set == 0) return 0;
-  ids = bufferNew();
-  table = 0;
-  if (ids == 0) problemNote(PROBLEM_MEMORY);
-  else {
-    if (problem == 0) readAll(set);
-    bufferDelete(ids);
+// ------------------------------------------------------------------------ links
+
+/** Ends the input, and sorts the keys. */
+function loadEnd(loading: Loading, count: u32): void {
+  readModuleEnd(PROBLEM_VECTORS);
+  if (progressOf(loading).balance != 0) problemNote(PROBLEM_VECTORS);
+  if (problem != 0 || !progressOf(loading).hasKeys) return;
+  const keys = bufferData(loading.buffer) + PROGRESS_BYTES;
+  heapSort(keys, count);
+  for (let i: u32 = 1; i < count; i++) {
+    if (load<u32>(keys + (i << 3), 4) == load<u32>(keys + (i - 1 << 3), 4)) return problemNote(PROBLEM_VECTORS);
   }
-  free(table);
-  if (problem == 0) return set;
-  while (vectorSetFreeSome(set, NO_NODE));
-  return 0;
+}
+
+/** The number of the node with a key, which may be TRUNCATED; NO_NODE if there is none. */
+function numberOf(loading: Loading, count: u32, key: u32): u32 {
+  if (!progressOf(loading).hasKeys) return key < count ? key : NO_NODE;
+  const keys = bufferData(loading.buffer) + PROGRESS_BYTES;
+  for (let low: u32 = 0, high = count; low < high;) {
+    const middle = low + high >> 1;
+    const found = load<u32>(keys + (middle << 3), 4);
+    if (found == key) return load<u32>(keys + (middle << 3));
+    if (found < key) low = middle + 1;
+    else high = middle;
+  }
+  return NO_NODE;
+}
+
+/** Turns the keys in the links of a layer into numbers, which must be distinct. */
+function translate(loading: Loading, graph: Graph, number: u32, layer: u32): void {
+  const hasKeys = progressOf(loading).hasKeys;
+  const links = hasKeys ? linksToChange(graph, number, layer) : linksOf(graph, number, layer);
+  for (let i: u32 = 0; i < load<u32>(links); i++) {
+    const to = numberOf(loading, graph.count, linkAt(links, i));
+    if (to == NO_NODE || isMarked(graph, to & ~TRUNCATED)) return problemNote(PROBLEM_VECTORS);
+    markNode(graph, to & ~TRUNCATED);
+    if (hasKeys) store<u32>(links + (i << 2), to, 4);
+  }
+  // Clearing all marks would take time in proportion to the graph.
+  for (let i: u32 = 0; i < load<u32>(links); i++) store<u8>(graph.marks + (linkAt(links, i) & ~TRUNCATED), 0, 4);
+}
+
+function linksBack(graph: Graph, from: u32, to: u32, layer: u32): bool {
+  const links = linksOf(graph, from, layer);
+  for (let i: u32 = 0; i < load<u32>(links); i++) {
+    if ((linkAt(links, i) & ~TRUNCATED) == to) return true;
+  }
+  return false;
+}
+
+/** Drops the links of a layer whose other half a TRUNCATED node has lost. */
+function prune(graph: Graph, number: u32, layer: u32): void {
+  for (let i = linksCount(graph, number, layer); i-- > 0;) {
+    const to = linkAt(linksOf(graph, number, layer), i);
+    if (to < TRUNCATED) continue;
+    const isKept = linksBack(graph, to - TRUNCATED, number, layer);
+    const links = linksToChange(graph, number, layer);
+    if (!isKept) store<u32>(links, load<u32>(links) - 1);
+    store<u32>(links + (i << 2), isKept ? to - TRUNCATED : linkAt(links, load<u32>(links)), 4);
+  }
+}
+
+/** Takes the next node of a pass over the links; true while more remain. */
+function linkNext(loading: Loading, graph: Graph): bool {
+  const progress = progressOf(loading);
+  if (currentMark(graph) == 0) marksClear(graph);
+  for (let layer = nodeAt(graph, progress.next).level + 1; layer-- > 0 && problem == 0;) {
+    if (progress.isTranslated) prune(graph, progress.next, layer);
+    else translate(loading, graph, progress.next, layer);
+  }
+  if (++progress.next < graph.count || problem != 0) return true;
+  if (progress.hasTruncated && !progress.isTranslated) {
+    progress.isTranslated = true;
+    progress.next = 0;
+    return true;
+  }
+  // AiKv's graphs are connected, and checking that reads a paged one at random.
+  if (progress.hasKeys || graph.pages == 0) expectMemory(graphMend(graph));
+  return false;
+}
+
+/** The parts are the head, each element, the end, and each node of the passes over the links. */
+export function loadSetPart(loading: Loading): bool {
+  const set = loading.value;
+  if (loading.index == 0) loadHead(loading);
+  else if (loading.remaining != 0) loadElement(loading, set);
+  else if (loading.index == setCount(set) + 1) loadEnd(loading, setCount(set));
+  else return linkNext(loading, graphOf(set));
+  return true;
 }

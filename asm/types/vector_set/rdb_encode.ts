@@ -3,34 +3,15 @@
  * (docs/internals/formats/rdb.md), but for what its nodes know of their longest links, which it
  * works out itself.
  */
-import {
-  Graph,
-  linkAt,
-  linksOf,
-  linksRoom,
-  nodeAt,
-  plainBytes,
-  vectorOf,
-} from "../../structures/hnsw/layout";
-import { matrixValue } from "./given";
-import {
-  ELEMENT_ATTRIBUTES,
-  graphOf,
-  SET_ATTRIBUTES,
-  SET_INPUT,
-  SET_MATRIX,
-  setCount,
-} from "./layout";
-import { elementName, elementNameLength } from "./names";
+import { entryRest } from "../../paged/layout";
 import { MODULE_STRING } from "../../rdb/layout";
-import { putLength, putRaw } from "../../rdb/out";
-import {
-  putModuleBytes,
-  putModuleEnd,
-  putModuleId,
-  putModuleString,
-  putModuleUnsigned,
-} from "../../rdb/module_value";
+import { putModuleBytes, putModuleEnd, putModuleId, putModuleString, putModuleUnsigned } from "../../rdb/module_value";
+import { putLength, putRaw, rdbOutLength } from "../../rdb/out";
+import { goOnAt, PIECE_BYTES, place } from "../../rewrite/progress";
+import { Graph, linkAt, linksOf, linksRoom, nodeAt, plainBytes, vectorOf } from "../../structures/hnsw/layout";
+import { matrixValue } from "./given";
+import { graphOf, SET_ATTRIBUTES, SET_INPUT, SET_MATRIX, setCount } from "./layout";
+import { attributesAt, nameAt, shownLength } from "./vector_set";
 
 /** The name of the module type, and the version of its encoding. */
 export const VECTOR_SET_MODULE: string = "vectorset";
@@ -62,6 +43,7 @@ function putMatrix(set: u32, input: u32): void {
 function putNode(graph: Graph, number: u32): void {
   const node = nodeAt(graph, number);
   const level = node.level;
+  const form = <u64>reinterpret<u32>(node.range) << 32 | <u64>reinterpret<u32>(node.length);
   let count: u32 = 3 + 2 * (level + 1);
   for (let layer: u32 = 0; layer <= level; layer++) {
     count += load<u32>(linksOf(graph, number, layer));
@@ -76,15 +58,26 @@ function putNode(graph: Graph, number: u32): void {
     putModuleUnsigned(linksRoom(graph, layer));
     for (let i: u32 = 0; i < linked; i++) putModuleUnsigned(linkAt(links, i) + 1);
   }
-  putModuleUnsigned(
-    <u64>reinterpret<u32>(node.range) << 32 | <u64>reinterpret<u32>(node.length),
-  );
+  putModuleUnsigned(form);
 }
 
 export function encodeVectorSet(set: u32): void {
   encodeHead(set);
   for (let i: u32 = 0; i < setCount(set); i++) encodeElement(set, i);
   putModuleEnd();
+}
+
+/** Writes the next piece, from the element `place` on; true while more remain. */
+export function encodePiece(entry: u32, _rdbType: u32): bool {
+  const set = entryRest(entry);
+  const start = rdbOutLength();
+  let next = place;
+  if (next == 0) encodeHead(set);
+  do encodeElement(set, next++);
+  while (next < setCount(set) && rdbOutLength() - start < PIECE_BYTES);
+  goOnAt(0, next);
+  if (next == setCount(set)) putModuleEnd();
+  return next < setCount(set);
 }
 
 /** Writes what stands before the elements. */
@@ -105,16 +98,10 @@ export function encodeHead(set: u32): void {
 }
 
 /** Writes the element of a node. */
-export function encodeElement(set: u32, number: u32): void {
+function encodeElement(set: u32, number: u32): void {
   const graph = graphOf(set);
-  const node = nodeAt(graph, number);
-  const element = node.item;
-  putModuleString(elementName(element), elementNameLength(element));
-  if (load<u32>(set, SET_ATTRIBUTES) != 0) {
-    const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
-    if (attributes == 0) putModuleString(0, 0);
-    else putModuleString(attributes + 4, load<u32>(attributes));
-  }
-  putModuleBytes(vectorOf(graph, node), plainBytes(graph));
+  putModuleString(nameAt(set, number), shownLength);
+  if (load<u32>(set, SET_ATTRIBUTES) != 0) putModuleString(attributesAt(set, number), shownLength);
+  putModuleBytes(vectorOf(graph, nodeAt(graph, number)), plainBytes(graph));
   putNode(graph, number);
 }

@@ -1,15 +1,13 @@
 /** Making a vector set, finding, adding and removing its elements. */
 import { alloc, free } from "../../base/memory";
 import { xxh64 } from "../../base/xxh64";
-import { put32, undoAlloc, undoFree, undoReserve } from "../../keyspace/undo";
-import { treeNew, TREE_RECORDS } from "../../structures/btree";
-import {
-  graphAdd,
-  graphRemove,
-  graphReplace,
-} from "../../structures/hnsw/graph";
-import { nodeAt } from "../../structures/hnsw/layout";
-import { graphInit } from "../../structures/hnsw/nodes";
+import { put32, put64, undoAlloc, undoFree, undoReserve } from "../../keyspace/undo";
+import { TREE_RECORDS, treeNew } from "../../structures/btree";
+import { graphAdd, graphRemove, graphReplace } from "../../structures/hnsw/graph";
+import { NO_NODE, nodeAt } from "../../structures/hnsw/layout";
+import { graphFree, graphInit, nodeNew } from "../../structures/hnsw/nodes";
+import { ownersBytes, ownersLength, ownersResize } from "../../structures/hnsw/paged";
+import { searchAbandon } from "../../structures/hnsw/search";
 import { givenEncoded } from "./given";
 import {
   ELEMENT_ATTRIBUTES,
@@ -17,12 +15,14 @@ import {
   SET_ATTRIBUTES,
   SET_BYTES,
   SET_INPUT,
+  SET_MATRIX,
   SET_NAMES,
   SET_TEXT_BYTES,
   SET_UID,
   setCount,
 } from "./layout";
-import { elementNameLength, elementNew, nameAdd, nameFind, nameRemove } from "./names";
+import { elementName, elementNameLength, elementNew, nameAdd, nameFind, nameRemove } from "./names";
+import { pagedNameFind, pagedNameLast, pagedNameRemove, pagedNameRenumber } from "./paged_names";
 
 const RECORDS: u32 = 16;
 
@@ -35,28 +35,35 @@ export function vectorSetTotal(): u32 {
   return sets;
 }
 
-/** A set has been freed. */
-export function setGone(): void {
+/** Frees what a set has besides its elements and names. */
+export function setFree(set: u32): void {
+  const graph = graphOf(set);
+  searchAbandon(graph);
+  graph.count = 0;
+  graphFree(graph);
+  free(load<u32>(set, SET_MATRIX));
+  free(set);
   sets--;
 }
 
 /**
  * A set of nothing; 0 when out of memory. `input` is how many components vectors have
- * before they are projected to `dimension`, or 0.
+ * before they are projected to `dimension`, or 0. `pages` is the head whose `rest` it becomes, or 0.
  */
 export function setNew(
   dimension: u32,
   quantisation: u32,
   m: u32,
   input: u32,
+  pages: u32,
 ): u32 {
   const set = alloc(SET_BYTES);
   if (set == 0) return 0;
   memory.fill(set, 0, SET_BYTES);
   store<u32>(set, input, SET_INPUT);
   store<u32>(set, ++lastUid, SET_UID);
-  const names = treeNew();
-  if (names == 0 || !graphInit(graphOf(set), dimension, quantisation, m)) {
+  const names = pages == 0 ? treeNew() : 0;
+  if (names == 0 && pages == 0 || !graphInit(graphOf(set), dimension, quantisation, m, pages)) {
     free(names);
     free(set);
     return 0;
@@ -66,94 +73,127 @@ export function setNew(
   return set;
 }
 
-/** The element of a name; 0 if there is none. */
-export function setFind(set: u32, ptr: u32, length: u32): u32 {
-  return nameFind(load<u32>(set, SET_NAMES), ptr, length);
+// @ts-ignore: decorator
+@inline
+export function isPaged(set: u32): bool {
+  return graphOf(set).pages != 0;
 }
 
-/**
- * An element for the node that is made next, in the tree of names; 0 when out of
- * memory: nothing changed, unless an undo log is open.
- */
-export function setName(set: u32, ptr: u32, length: u32): u32 {
-  if (!undoReserve(TREE_RECORDS + RECORDS)) return 0;
+/** The number of the node that has a name; NO_NODE if there is none. */
+export function setFind(set: u32, ptr: u32, length: u32): u32 {
+  if (isPaged(set)) return pagedNameFind(set, ptr, length);
+  const element = nameFind(load<u32>(set, SET_NAMES), ptr, length);
+  return element == 0 ? NO_NODE : load<u32>(element);
+}
+
+/** The length of the bytes that `nameAt` or `attributesAt` has returned. They hold until the next such call. */
+export let shownLength: u32 = 0;
+
+export function nameAt(set: u32, number: u32): u32 {
+  const item = nodeAt(graphOf(set), number).item;
+  shownLength = isPaged(set) ? item : elementNameLength(item);
+  return isPaged(set) ? ownersBytes(graphOf(set), number) : elementName(item);
+}
+
+/** The attributes of a node, of which there are none if `shownLength` is 0. */
+export function attributesAt(set: u32, number: u32): u32 {
+  const item = nodeAt(graphOf(set), number).item;
+  if (isPaged(set)) {
+    const bytes = ownersBytes(graphOf(set), number);
+    shownLength = ownersLength - item;
+    return bytes + item;
+  }
+  const block = load<u32>(item, ELEMENT_ATTRIBUTES);
+  shownLength = block == 0 ? 0 : load<u32>(block);
+  return block + 4;
+}
+
+function countText(set: u32, change: i32): void {
+  put64(set + SET_TEXT_BYTES, load<u64>(set, SET_TEXT_BYTES) + <u64><i64>change);
+}
+
+/** The item for the node that is made next, of a name that is not there; NO_NODE when out of memory. */
+function itemNew(set: u32, ptr: u32, length: u32): u32 {
+  if (isPaged(set)) return length;
+  if (!undoReserve(TREE_RECORDS + RECORDS)) return NO_NODE;
   const element = elementNew(ptr, length, setCount(set));
-  if (element == 0) return 0;
-  if (nameAdd(set + SET_NAMES, element)) {
+  if (element != 0 && nameAdd(set + SET_NAMES, element)) {
     countText(set, <i32>length);
     return element;
   }
   undoFree(element);
-  return 0;
+  return NO_NODE;
 }
 
-function countText(set: u32, change: i32): void {
-  put32(set + SET_TEXT_BYTES, load<u32>(set, SET_TEXT_BYTES) + change);
+/** Appends a node without vector or links, for a name that is not there. False when out of memory: the set can only be freed then. */
+export function setAppend(set: u32, ptr: u32, length: u32, level: u32): bool {
+  const item = itemNew(set, ptr, length);
+  if (item == NO_NODE) return false;
+  const isAdded = nodeNew(graphOf(set), item, level);
+  // Elements are freed with their nodes.
+  if (!isPaged(set) && !isAdded) free(item);
+  if (isPaged(set) && isAdded) pagedNameLast(set, ptr, length);
+  return isAdded;
 }
 
 /**
- * Adds an element with the vector given, which is not there; 0 when out of memory:
- * an undo log must be open then.
+ * Adds an element with the vector given, which is not there, as the last node. False when
+ * out of memory: an undo log must be open then.
  */
-export function setAdd(set: u32, ptr: u32, length: u32, ef: u32): u32 {
+export function setAdd(set: u32, ptr: u32, length: u32, ef: u32): bool {
   const graph = graphOf(set);
-  const element = setName(set, ptr, length);
-  if (element == 0) return 0;
+  const item = itemNew(set, ptr, length);
   // The level follows from the name, so that replicas and replayed logs make the
   // same graph.
-  const hash = xxh64(ptr, length, 0);
-  return graphAdd(graph, element, hash, givenEncoded(graph), ef) ? element : 0;
+  if (item == NO_NODE || !graphAdd(graph, item, xxh64(ptr, length, 0), givenEncoded(graph), ef)) return false;
+  if (isPaged(set)) pagedNameLast(set, ptr, length);
+  return true;
 }
 
-/** Gives an element the vector given; false when out of memory, as `setAdd`. */
-export function setReplace(set: u32, element: u32, ef: u32): bool {
+/** Gives a node the vector given; false when out of memory, as `setAdd`. */
+export function setReplace(set: u32, number: u32, ef: u32): bool {
   const graph = graphOf(set);
-  return graphReplace(graph, load<u32>(element), givenEncoded(graph), ef);
+  return graphReplace(graph, number, givenEncoded(graph), ef);
 }
 
-/** Removes an element; false when out of memory, which is only so while an undo log is open. */
-export function setRemove(set: u32, element: u32): bool {
+/** Removes an element; false when out of memory, which is only so while an undo log is open or with pages. */
+export function setRemove(set: u32, number: u32): bool {
   const graph = graphOf(set);
-  const number = load<u32>(element);
+  if (!setAttributes(set, number, 0, 0)) return false;
+  const element = nodeAt(graph, number).item;
+  if (isPaged(set)) pagedNameRemove(set, nameAt(set, number), shownLength);
   if (!graphRemove(graph, number)) return false;
+  if (isPaged(set)) {
+    if (number < graph.count) pagedNameRenumber(set, nameAt(set, number), shownLength, number);
+    return true;
+  }
   if (!undoReserve(TREE_RECORDS + RECORDS)) return false;
   if (number < graph.count) put32(nodeAt(graph, number).item, number);
-  if (!nameRemove(set + SET_NAMES, element)) return false;
-  if (!undoReserve(RECORDS)) return false;
-  dropAttributes(set, element);
+  if (!nameRemove(set + SET_NAMES, element) || !undoReserve(RECORDS)) return false;
   countText(set, -<i32>elementNameLength(element));
   undoFree(element);
   return true;
 }
 
-function dropAttributes(set: u32, element: u32): void {
-  const old = load<u32>(element, ELEMENT_ATTRIBUTES);
-  if (old == 0) return;
-  countText(set, -load<i32>(old));
-  undoFree(old);
-  put32(element + ELEMENT_ATTRIBUTES, 0);
-  put32(set + SET_ATTRIBUTES, load<u32>(set, SET_ATTRIBUTES) - 1);
-}
-
-/** Gives an element attributes, or none if they are empty; false when out of memory. */
-export function setAttributes(
-  set: u32,
-  element: u32,
-  ptr: u32,
-  length: u32,
-): bool {
+/** Gives a node attributes, or none if they are empty; false when out of memory. */
+export function setAttributes(set: u32, number: u32, ptr: u32, length: u32): bool {
+  const old = attributesAt(set, number);
+  const had = shownLength;
+  if (had == 0 && length == 0) return true;
   if (!undoReserve(RECORDS)) return false;
-  let block: u32 = 0;
-  if (length != 0) {
-    block = undoAlloc(4 + length);
-    if (block == 0) return false;
-    store<u32>(block, length);
-    memory.copy(block + 4, ptr, length);
+  const item = nodeAt(graphOf(set), number).item;
+  if (isPaged(set)) memory.copy(ownersResize(graphOf(set), number, item + length) + item, ptr, length);
+  else {
+    const block = length == 0 ? 0 : undoAlloc(4 + length);
+    if (length != 0) {
+      if (block == 0) return false;
+      store<u32>(block, length);
+      memory.copy(block + 4, ptr, length);
+    }
+    if (had != 0) undoFree(old - 4);
+    put32(item + ELEMENT_ATTRIBUTES, block);
+    countText(set, <i32>(length - had));
   }
-  dropAttributes(set, element);
-  if (block == 0) return true;
-  put32(element + ELEMENT_ATTRIBUTES, block);
-  countText(set, <i32>length);
-  put32(set + SET_ATTRIBUTES, load<u32>(set, SET_ATTRIBUTES) + 1);
+  put32(set + SET_ATTRIBUTES, load<u32>(set, SET_ATTRIBUTES) + <u32>(length != 0) - <u32>(had != 0));
   return true;
 }

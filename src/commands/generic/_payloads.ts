@@ -14,6 +14,8 @@ import type { Call } from "../../framework/call.ts";
 
 const VERSION_BYTES = 2;
 const FOOTER_BYTES = VERSION_BYTES + 8;
+/** The byte of a module's RDB type, and its ID. */
+const PARTS_HEAD_BYTES = 10;
 /** The memory that JavaScript takes for a chunk besides its bytes, about. */
 const CHUNK_OVERHEAD_BYTES = 256;
 /** The most chunks of a payload, which bounds their share of JavaScript's heap. */
@@ -22,7 +24,6 @@ const CHUNKS_MAX = 1_000_000;
 /** A serialized value. */
 export interface Payload {
   readonly length: number;
-  readonly rdbType: number;
   /** Whether its version is known and its checksum is right. */
   readonly isSound: boolean;
   /** Does what the core's `restoreDecode` does. */
@@ -31,13 +32,12 @@ export interface Payload {
 
 /** The payload in an argument. */
 export function argumentPayload(call: Call, index: number): Payload {
-  const { core, services, x } = call;
+  const { services, x } = call;
   const ptr = call.argPtr(index);
   const length = call.argLength(index);
   const checks = services.debug.skipsChecksums ? 0 : 1;
   return {
     length,
-    rdbType: core.u8[ptr >>> 0],
     isSound: x.payloadIsSound(ptr, length, checks) !== 0,
     decode: () => x.restoreDecode(ptr, length) !== 0,
   };
@@ -57,6 +57,10 @@ export function withListPayload(
   if (x.listLengthOf(list) > CHUNKS_MAX) {
     return call.reply.error(`ERR a payload has at most ${CHUNKS_MAX} chunks`);
   }
+  x.listWalk(list);
+  if (x.listWalkNext() < 0) throw new OutOfMemory();
+  const id = x.payloadPartsId(x.listWalkPtr(), x.listWalkLength());
+  if (id !== 0n) return use(payloadInParts(call, list, id));
   const chunks: Uint8Array[] = [];
   let spareBytes = call.isReplay ? Infinity : capacity.spareBytes;
   let checksum = 0n;
@@ -74,9 +78,48 @@ export function withListPayload(
   }
 }
 
+/** @param residue the CRC-64 of the whole payload, which is 0 if it ends with that of the rest */
+function isSoundFooter(
+  call: Call,
+  footer: Uint8Array,
+  residue: bigint,
+): boolean {
+  const isUnchecked = call.services.debug.skipsChecksums ||
+    footer.subarray(VERSION_BYTES).every((byte) => byte === 0);
+  const ptr = call.keyspace.need(call.core.putBytes(footer));
+  return call.x.payloadIsSound(ptr, FOOTER_BYTES, 0) !== 0 &&
+    (isUnchecked || residue === 0n);
+}
+
+/** The payload of a module's value that is decoded into pages, one chunk of the list at a time. */
+function payloadInParts(call: Call, list: number, id: bigint): Payload {
+  const { core, x } = call;
+  const footer = new Uint8Array(FOOTER_BYTES);
+  let length = 0;
+  let residue = 0n;
+  eachElement(call, list, (ptr, bytes) => {
+    length += bytes;
+    residue = x.crc64(residue, ptr, bytes);
+    const last = core.view(ptr, bytes).subarray(-FOOTER_BYTES);
+    footer.copyWithin(0, last.length).set(last, FOOTER_BYTES - last.length);
+  });
+  const decode = (): boolean => {
+    let offset = 0;
+    x.restorePartsBegin(id);
+    eachElement(call, list, (ptr, bytes) => {
+      const skipped = offset === 0 ? PARTS_HEAD_BYTES : 0;
+      const taken = Math.min(bytes, length - FOOTER_BYTES - offset) - skipped;
+      if (taken > 0) x.restorePartsAdd(ptr + skipped, taken);
+      offset += bytes;
+    });
+    return x.restorePartsEnd() !== 0;
+  };
+  return { length, isSound: isSoundFooter(call, footer, residue), decode };
+}
+
 class ChunkedPayload implements Payload {
   readonly length: number;
-  readonly rdbType: number = 0;
+  readonly #rdbType: number = 0;
   readonly isSound: boolean = false;
   readonly segments: RecordSegments;
   readonly #call: Call;
@@ -87,27 +130,22 @@ class ChunkedPayload implements Payload {
 
   /** @param residue the CRC-64 of all chunks, which is 0 if they end with that of the rest */
   constructor(call: Call, chunks: Pieces, residue: bigint) {
-    const { core, keyspace, services, x } = this.#call = call;
+    const { core } = this.#call = call;
     this.length = lengthOf(chunks);
     this.segments = new RecordSegments(core);
     if (this.length <= FOOTER_BYTES) return;
     const reader = new PieceReader(chunks);
     this.#body = reader.take(this.length - FOOTER_BYTES)!;
-    this.rdbType = chunks[0][0];
+    this.#rdbType = chunks[0][0];
     const footer = reader.bytes(FOOTER_BYTES)!;
-    const fields = new DataView(footer.buffer);
-    this.#version = fields.getUint16(0, true);
-    const isUnchecked = services.debug.skipsChecksums ||
-      fields.getBigUint64(VERSION_BYTES) === 0n;
-    const ptr = keyspace.need(core.putBytes(footer));
-    this.isSound = x.payloadIsSound(ptr, FOOTER_BYTES, 0) !== 0 &&
-      (isUnchecked || residue === 0n);
+    this.#version = new DataView(footer.buffer).getUint16(0, true);
+    this.isSound = isSoundFooter(call, footer, residue);
   }
 
   decode(): boolean {
     const { x } = this.#call;
     const reader = new PieceReader(this.#body);
-    const isDivisible = x.payloadMeasure(this.rdbType, this.#version) !== 0;
+    const isDivisible = x.payloadMeasure(this.#rdbType, this.#version) !== 0;
     let length = this.#fill(reader, isDivisible ? 0 : Infinity);
     while (isDivisible) {
       const cut = x.measureSegment(this.#window, length) >>> 0;

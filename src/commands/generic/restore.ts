@@ -1,17 +1,12 @@
 /** Values from the bytes of DUMP: RESTORE and related commands. */
 
 import { toText } from "../../base/byte_string.ts";
-import {
-  lastProblemText,
-  PROBLEM_MEMORY,
-  RDB_MODULE_2,
-} from "../../core/mod.ts";
+import { lastProblemText, PROBLEM_MEMORY } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { JsonValue } from "../../json/mod.ts";
+import type { NewDocument } from "../../json/mod.ts";
 import { checkList } from "../../types/list/elements.ts";
 import { allOrNone, allOrNoneIfScarce } from "../../framework/all_or_none.ts";
 import { bigNowMs, needRounded } from "../../framework/integers.ts";
-import { wholeValueBytesMax } from "../../framework/whole_values.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import {
@@ -203,10 +198,6 @@ function restoreFrom(
     call.services.stats.sanitizations.add(call.x.rdbVerified() - verified);
   }
   if (decoded === undefined) return;
-  if (!isStorable(call, payload, decoded)) {
-    call.x.restoreDrop();
-    return reply.error(errors.WHOLE_VALUE_TOO_LARGE);
-  }
   const whenMs = ttl === 0n || options.isAbsolute
     ? ttl
     : BigInt.asIntN(64, ttl + bigNowMs(call));
@@ -247,18 +238,8 @@ function countsAsClientPayload({ client, isReplay, services }: Call): boolean {
 
 /** Contents of a payload: a document, or what the core keeps for `restoreStore`. */
 type Decoded =
-  | { readonly root: JsonValue }
+  | NewDocument
   | "value";
-
-/** Whether the engine can store the contents. Vector sets and Bloom filters are module types. */
-function isStorable(call: Call, payload: Payload, decoded: Decoded): boolean {
-  const limit = wholeValueBytesMax(call);
-  if (decoded === "value") {
-    return payload.length <= limit || payload.rdbType !== RDB_MODULE_2 ||
-      call.x.restoreIsPaged() !== 0;
-  }
-  return call.services.json.fits(decoded.root, limit);
-}
 
 /** Stores the contents of a payload. Out of memory, it returns false or throws `OutOfMemory`. */
 function store(
@@ -316,7 +297,9 @@ function parse(call: Call): Decoded | undefined {
     const encoding = x.decodedIsCbor() === 0 ? "json" : "cbor";
     const document = services.json.tryParseOwn(text, encoding);
     // The text is a view, which would not outlast the allocations before `store`.
-    if (document !== undefined) return { root: document.root };
+    if (document !== undefined) {
+      return document.longText ? document : { root: document.root };
+    }
     x.documentRefuse();
     return undefined;
   } finally {

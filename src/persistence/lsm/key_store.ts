@@ -20,7 +20,6 @@ import {
   StoreUnreadable,
 } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
-import type { Documents } from "../snapshots/snapshot.ts";
 import { Checkpoint } from "./checkpoint.ts";
 import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption } from "./errors.ts";
@@ -47,6 +46,7 @@ import type { LedgerEntry } from "../ledger/mod.ts";
 import type { SwapFile } from "./swap_file.ts";
 import { Victims } from "./victims.ts";
 import type { Version } from "./versions.ts";
+import type { JsonDocuments } from "../../json/mod.ts";
 
 const LIBRARIES = serverKey("libraries");
 const CATALOG = serverKey("search");
@@ -63,7 +63,7 @@ export interface KeyStoreParts {
   readonly store: LsmStore;
   readonly swap: SwapFile;
   readonly keyspace: Keyspace;
-  readonly documents: Documents;
+  readonly documents: Pick<JsonDocuments, "storeFetched">;
   /** Code of each library of functions. */
   savedLibraries(): Uint8Array[];
   /** The commands that define search indexes. */
@@ -338,15 +338,9 @@ export class KeyStore implements ColdStore {
     textLength: number,
   ): number {
     const text = this.#core.bytes(textPtr, textLength);
-    const { documents } = this.#parts;
-    try {
-      return documents.storeText(db, keyPtr, keyLength, text) ?? 0;
-    } catch (error) {
-      // Nothing may be thrown through the core, which would be left fetching:
-      // it says itself what is wrong (`fetchFailed`).
-      if (error instanceof OutOfMemory) return 0;
-      throw error;
-    }
+    // Nothing may be thrown through the core, which would be left fetching:
+    // it says itself what is wrong (`fetchFailed`).
+    return this.#parts.documents.storeFetched(db, keyPtr, keyLength, text);
   }
 
   fetchFailed(problem: number): never {

@@ -106,7 +106,7 @@ export class PageStore implements PageHost {
   /** Frees what checkpoints have made needless; true while more remains. */
   cron(isTimeUp: () => boolean): boolean {
     const { x } = this.#parts.core;
-    x.stringCopiesFree();
+    x.scratchFreeAll();
     while (x.pagesTidy(TIDY_STEP) !== 0) if (isTimeUp()) return true;
     this.swap.retry();
     if (this.swap.bytes > 0 && x.pagesSwapped() === 0) this.swap.clear();

@@ -224,7 +224,7 @@ export class LsmMaintenance {
     const { x } = core;
     let text = 0;
     let length = 0;
-    if (json.holds(entry)) {
+    if (json.holdsWhole(entry)) {
       const bytes = json.text(entry);
       text = core.putBytes(bytes);
       length = bytes.length;

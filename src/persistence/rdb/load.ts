@@ -14,6 +14,7 @@ import {
   LOAD_BAD,
   LOAD_BUSY,
   LOAD_DOCUMENT,
+  LOAD_DOCUMENT_PIECE,
   LOAD_EMPTY,
   LOAD_END,
   LOAD_FUNCTION,
@@ -138,6 +139,8 @@ export class RdbLoad {
   #version = 0;
   #crc = 0n;
   #emptyKeys = 0;
+  /** The loader of the document whose text is arriving in pieces. */
+  #loadPiece: ReturnType<NonNullable<Documents["pieceLoader"]>> | undefined;
   #recounted = 0;
   #usedMemoryBytes = 0;
   #isAofBase = false;
@@ -341,8 +344,10 @@ export class RdbLoad {
       const key = name === "" ? undefined : name;
       throw new RdbError(lastProblemText(core), this.#offset, key);
     }
-    if (result === LOAD_DOCUMENT) this.#storeDocument(name);
-    else if (result === LOAD_AUX && name === OBSERVER_STATE_AUX) {
+    if (result === LOAD_DOCUMENT) this.#addDocument(name, this.#storeWhole);
+    else if (result === LOAD_DOCUMENT_PIECE) {
+      this.#addDocument(name, this.#storePiece);
+    } else if (result === LOAD_AUX && name === OBSERVER_STATE_AUX) {
       if (!this.#options.keepsObserverState) return;
       this.#observerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_AUX && name === LEDGER_AUX) {
@@ -391,21 +396,38 @@ export class RdbLoad {
     throw this.#error(`Failed creating the library: ${problem}`);
   }
 
-  #storeDocument(name: string): void {
+  /** False if the text is no JSON. Throws `OutOfMemory`. */
+  readonly #storeWhole = (text: Uint8Array): boolean => {
+    const { x } = this.#core;
+    const entry = this.#options.documents.storeText(
+      x.loadDatabase(),
+      x.loadName(),
+      x.loadNameLength(),
+      text,
+      x.decodedIsCbor() === 0 ? "json" : "cbor",
+    );
+    if (entry === undefined) return false;
+    if (x.loadedDocument(entry) === 0) throw new OutOfMemory();
+    return true;
+  };
+
+  readonly #storePiece = (text: Uint8Array): boolean => {
+    const { x } = this.#core;
+    const isLast = x.loadIsWithinValue() === 0;
+    const load = this.#loadPiece ?? this.#options.documents.pieceLoader!();
+    this.#loadPiece = isLast ? undefined : load;
+    if (!load(x.loadPages(), text, isLast)) return false;
+    if (isLast && x.loadedPages() === 0) throw new OutOfMemory();
+    return true;
+  };
+
+  #addDocument(name: string, store: (text: Uint8Array) => boolean): void {
     const { x } = this.#core;
     let problem = PROBLEM_MEMORY;
     try {
-      const entry = this.#options.documents.storeText(
-        x.loadDatabase(),
-        x.loadName(),
-        x.loadNameLength(),
-        this.#core.view(x.rdbText(), x.rdbTextLength()),
-        x.decodedIsCbor() === 0 ? "json" : "cbor",
-      );
-      if (entry === undefined) {
-        x.documentRefuse();
-        problem = x.rdbProblem();
-      } else if (x.loadedDocument(entry) !== 0) return;
+      if (store(this.#core.view(x.rdbText(), x.rdbTextLength()))) return;
+      x.documentRefuse();
+      problem = x.rdbProblem();
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
     }

@@ -73,6 +73,8 @@ export interface Documents {
     text: Uint8Array,
     encoding?: "json" | "cbor",
   ): number | undefined;
+  /** With the LSM engine: adds pieces of one text to a paged document; false if it is no JSON. */
+  pieceLoader?(): (head: number, piece: Uint8Array, isLast: boolean) => boolean;
 }
 
 /**

@@ -56,11 +56,7 @@ export {
   intakeOf,
   PAYLOAD_BYTES_MIN,
 } from "./cluster/snapshot/intake.ts";
-export {
-  isStoredWhole,
-  payloadKind,
-  SERIES_TYPE,
-} from "./cluster/snapshot/payload_kind.ts";
+export { payloadKind, SERIES_TYPE } from "./cluster/snapshot/payload_kind.ts";
 export {
   blessingOf,
   RdbProblem,

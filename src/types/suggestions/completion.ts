@@ -11,8 +11,7 @@ import { foldCase } from "../../base/words.ts";
 const EXACT_SCORE = 2 ** 31;
 
 export interface Completion {
-  /** The suggestion in the core. It is valid until the dictionary changes. */
-  readonly element: number;
+  readonly rank: number;
   readonly score: number;
 }
 
@@ -84,8 +83,8 @@ export function complete(
     best.sort((a, b) => b.score - a.score || 0).splice(count);
     if (best.length === count) least = best[count - 1].score;
   };
-  const offer = (element: number, score: number): void => {
-    if (best.push({ element, score }) >= 2 * count) keepBest();
+  const offer = (rank: number, score: number): void => {
+    if (best.push({ rank, score }) >= 2 * count) keepBest();
   };
   for (let rank = 0; rank < x.suggestionsCount(entry);) {
     const first = x.suggestionAt(entry, rank);
@@ -97,8 +96,7 @@ export function complete(
     const end = start === undefined ? rank + 1 : rankBehind(core, entry, start);
     const factor = Math.exp(-2 * distance);
     if (distance === 0 && text === start) {
-      offer(first, EXACT_SCORE);
-      rank++;
+      offer(rank++, EXACT_SCORE);
     }
     while (distance <= distanceMax) {
       rank = x.suggestionNextRelevant(
@@ -109,8 +107,8 @@ export function complete(
         least / factor,
       );
       if (rank === end) break;
-      const element = x.suggestionAt(entry, rank++);
-      offer(element, x.suggestionRelevance(element, prefix.length) * factor);
+      const member = x.suggestionAt(entry, rank);
+      offer(rank++, x.suggestionRelevance(member, prefix.length) * factor);
     }
     rank = end;
   }

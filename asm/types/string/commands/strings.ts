@@ -1,7 +1,7 @@
 /** Replies of string commands that would cost their handlers several calls. */
 import { entryIsPaged, valuePtr } from "../../../keyspace/entry";
+import { pagedRead } from "../../../paged/bytes";
 import { replyBulk, replyBulkRoom, replyInteger } from "../../../resp/reply";
-import { pagedRead } from "../paged";
 import { stringLength, stringSum, stringView, viewLength, viewPtr } from "../string";
 
 /** Replies with the string an entry holds. */

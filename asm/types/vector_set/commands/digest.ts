@@ -1,10 +1,10 @@
 /** Vector sets in the fingerprints of DEBUG DIGEST: elements have no order, links do not count. */
 import { writeU64 } from "../../../base/number";
 import { digestClear, digestMix, digestXorDigest } from "../../../base/sha1";
-import { valuePtr } from "../../../keyspace/entry";
+import { entryRest } from "../../../paged/layout";
 import { nodeAt, plainBytes, vectorOf } from "../../../structures/hnsw/layout";
-import { ELEMENT_ATTRIBUTES, graphOf, setCount } from "../layout";
-import { elementName, elementNameLength } from "../names";
+import { graphOf, setCount } from "../layout";
+import { attributesAt, nameAt, shownLength } from "../vector_set";
 
 const TEXT: u32 = <u32>memory.data(24, 16);
 /** Digests of an element and of the whole set. */
@@ -17,7 +17,7 @@ function mixNumber(value: u32): void {
 
 /** Adds an entry's vector set to a digest. */
 export function vectorSetDigest(digest: u32, entry: u32): void {
-  const set = valuePtr(entry);
+  const set = entryRest(entry);
   const count = setCount(set);
   const graph = graphOf(set);
   digestClear(SET);
@@ -26,15 +26,11 @@ export function vectorSetDigest(digest: u32, entry: u32): void {
   mixNumber(graph.dimension);
   digestXorDigest(SET, ELEMENT);
   for (let i: u32 = 0; i < count; i++) {
-    const node = nodeAt(graph, i);
-    const element = node.item;
     digestClear(ELEMENT);
-    digestMix(ELEMENT, vectorOf(graph, node), plainBytes(graph));
-    digestMix(ELEMENT, elementName(element), elementNameLength(element));
-    const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
-    if (attributes != 0) {
-      digestMix(ELEMENT, attributes + 4, load<u32>(attributes));
-    }
+    digestMix(ELEMENT, vectorOf(graph, nodeAt(graph, i)), plainBytes(graph));
+    digestMix(ELEMENT, nameAt(set, i), shownLength);
+    const attributes = attributesAt(set, i);
+    if (shownLength != 0) digestMix(ELEMENT, attributes, shownLength);
     digestXorDigest(SET, ELEMENT);
   }
   digestXorDigest(digest, SET);

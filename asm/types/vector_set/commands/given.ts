@@ -1,17 +1,11 @@
 /** Vectors in the arguments of a command: one at a time, which the next calls are about. */
+import { lowerByte } from "../../../base/bytes";
 import { parsedF64, parseF64 } from "../../../base/float_parse";
 import { parsedI64, parseI64 } from "../../../base/number";
-import { lowerByte } from "../../../base/bytes";
-import { valuePtr } from "../../../keyspace/entry";
+import { entryRest } from "../../../paged/layout";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
-import { DIMENSION_MAX } from "../../../structures/hnsw/layout";
-import {
-  given,
-  givenDimension,
-  giveNode,
-  givenRoom,
-  projectGiven,
-} from "../given";
+import { DIMENSION_MAX, NO_NODE } from "../../../structures/hnsw/layout";
+import { given, givenDimension, giveNode, givenRoom, projectGiven } from "../given";
 import { graphOf, SET_MATRIX } from "../layout";
 import { setFind } from "../vector_set";
 
@@ -61,14 +55,14 @@ export function vectorDimension(): u32 {
 
 /** The vector given becomes that of an element: 1, 0 if there is none of that name, -1 when out of memory. */
 export function vectorOfElement(entry: u32, argument: u32): i32 {
-  const set = valuePtr(entry);
-  const element = setFind(set, argPtr(argument), argLength(argument));
-  if (element == 0) return 0;
-  return giveNode(graphOf(set), load<u32>(element)) ? 1 : -1;
+  const set = entryRest(entry);
+  const number = setFind(set, argPtr(argument), argLength(argument));
+  if (number == NO_NODE) return 0;
+  return giveNode(graphOf(set), number) ? 1 : -1;
 }
 
 /** The vector given is projected to as many components as the entry's set keeps. */
 export function vectorProject(entry: u32): void {
-  const set = valuePtr(entry);
+  const set = entryRest(entry);
   projectGiven(graphOf(set).dimension, load<u32>(set, SET_MATRIX));
 }

@@ -1,16 +1,10 @@
 /** Replies of commands that read vector sets, and their figures. */
-import { valuePtr } from "../../../keyspace/entry";
 import { random32 } from "../../../keyspace/random";
+import { entryRest } from "../../../paged/layout";
 import { argLength, argPtr } from "../../../resp/frame";
 import { outputFlags, outputSelected } from "../../../resp/output";
-import {
-  replyArray,
-  replyBulk,
-  replyDouble,
-  replyMap,
-  replyNull,
-  replySimple,
-} from "../../../resp/reply";
+import { replyArray, replyBulk, replyDouble, replyMap, replyNull, replySimple } from "../../../resp/reply";
+import { foundIndex, foundLeaf, leafAfter, leafElement, nodeCount, treeSelect } from "../../../structures/btree";
 import {
   Graph,
   isMarked,
@@ -18,6 +12,7 @@ import {
   linksOf,
   markNode,
   marksClear,
+  NO_NODE,
   Node,
   nodeAt,
   plainBytes,
@@ -26,30 +21,10 @@ import {
   vectorOf,
 } from "../../../structures/hnsw/layout";
 import { componentAt, distanceBetween } from "../../../structures/hnsw/vector";
-import {
-  ELEMENT_ATTRIBUTES,
-  graphOf,
-  SET_ATTRIBUTES,
-  SET_TEXT_BYTES,
-  SET_INPUT,
-  SET_NAMES,
-  SET_UID,
-  setCount,
-} from "../layout";
-import {
-  elementName,
-  elementNameLength,
-  namesBefore,
-} from "../names";
-import { setFind } from "../vector_set";
-import {
-  foundIndex,
-  foundLeaf,
-  leafAfter,
-  leafElement,
-  nodeCount,
-  treeSelect,
-} from "../../../structures/btree";
+import { graphOf, SET_ATTRIBUTES, SET_INPUT, SET_NAMES, SET_UID, setCount } from "../layout";
+import { elementName, elementNameLength, namesBefore } from "../names";
+import { pagedNamesBefore, pagedNamesReply } from "../paged_names";
+import { attributesAt, isPaged, nameAt, setFind, shownLength } from "../vector_set";
 
 const F32: u32 = <u32>memory.data<u8>([0x66, 0x33, 0x32]);
 const INT8: u32 = <u32>memory.data<u8>([0x69, 0x6e, 0x74, 0x38]);
@@ -63,89 +38,74 @@ const PLUS: u32 = 0x2b;
 
 /** Elements. */
 export function vectorSetCount(entry: u32): u32 {
-  return setCount(valuePtr(entry));
+  return setCount(entryRest(entry));
 }
 
 /** Components of the vectors that are kept. */
 export function vectorSetDimension(entry: u32): u32 {
-  return graphOf(valuePtr(entry)).dimension;
+  return graphOf(entryRest(entry)).dimension;
 }
 
 /** Components of vectors before they are projected; 0 if they are not. */
 export function vectorSetInputDimension(entry: u32): u32 {
-  return load<u32>(valuePtr(entry), SET_INPUT);
+  return load<u32>(entryRest(entry), SET_INPUT);
 }
 
 export function vectorSetQuantisation(entry: u32): u32 {
-  return graphOf(valuePtr(entry)).quantisation;
+  return graphOf(entryRest(entry)).quantisation;
 }
 
 export function vectorSetM(entry: u32): u32 {
-  return graphOf(valuePtr(entry)).m;
+  return graphOf(entryRest(entry)).m;
 }
 
 /** The highest layer. */
 export function vectorSetLevel(entry: u32): u32 {
-  const graph = graphOf(valuePtr(entry));
+  const graph = graphOf(entryRest(entry));
   return nodeAt(graph, graph.entry).level;
-}
-
-/** Bytes of an element besides its vector, links, name and attributes. */
-const ELEMENT_BYTES: u32 = 32;
-
-/**
- * The size of a set in constant time: its vectors, the room for their links on the lowest
- * level, names, attributes and the matrix of a projection.
- */
-export function vectorSetDataBytes(entry: u32): f64 {
-  const set = valuePtr(entry);
-  const graph = graphOf(set);
-  const elementBytes = plainBytes(graph) + (<u32>graph.m << 3) + ELEMENT_BYTES;
-  return <f64>graph.count * <f64>elementBytes + <f64>load<u32>(set, SET_TEXT_BYTES) +
-    4 * <f64>load<u32>(set, SET_INPUT) * <f64>graph.dimension;
 }
 
 /** Elements with attributes. */
 export function vectorSetAttributesCount(entry: u32): u32 {
-  return load<u32>(valuePtr(entry), SET_ATTRIBUTES);
+  return load<u32>(entryRest(entry), SET_ATTRIBUTES);
 }
 
 export function vectorSetUid(entry: u32): u32 {
-  return load<u32>(valuePtr(entry), SET_UID);
+  return load<u32>(entryRest(entry), SET_UID);
 }
 
 /** The greatest ID of a node: here they are numbered without gaps, from 1 on. */
 export function vectorSetLastId(entry: u32): u32 {
-  return setCount(valuePtr(entry));
+  return setCount(entryRest(entry));
 }
 
 // --------------------------------------------------------------------- replies
 
-/** The element whose name is an argument; 0 if there is none. */
-function elementAt(entry: u32, argument: u32): u32 {
-  return setFind(valuePtr(entry), argPtr(argument), argLength(argument));
+/** The node whose name is an argument; NO_NODE if there is none. */
+function numberAt(entry: u32, argument: u32): u32 {
+  return setFind(entryRest(entry), argPtr(argument), argLength(argument));
 }
 
 export function vectorSetHas(entry: u32, argument: u32): bool {
-  return elementAt(entry, argument) != 0;
+  return numberAt(entry, argument) != NO_NODE;
 }
 
 // @ts-ignore: decorator
 @inline
-export function replyName(element: u32): void {
-  replyBulk(elementName(element), elementNameLength(element));
+export function replyName(set: u32, number: u32): void {
+  replyBulk(nameAt(set, number), shownLength);
 }
 
 /** Replies the attributes of an element, or null. */
-export function replyAttributes(element: u32): void {
-  const block = element == 0 ? 0 : load<u32>(element, ELEMENT_ATTRIBUTES);
-  if (block == 0) replyNull();
-  else replyBulk(block + 4, load<u32>(block));
+export function replyAttributes(set: u32, number: u32): void {
+  const attributes = number == NO_NODE ? 0 : attributesAt(set, number);
+  if (number == NO_NODE || shownLength == 0) replyNull();
+  else replyBulk(attributes, shownLength);
 }
 
 /** VGETATTR */
 export function vectorSetAttributesReply(entry: u32, argument: u32): void {
-  replyAttributes(elementAt(entry, argument));
+  replyAttributes(entryRest(entry), numberAt(entry, argument));
 }
 
 /** VEMB: the vector as it was given, as far as it is known; or, if `raw`, as it is kept. */
@@ -154,12 +114,12 @@ export function vectorSetVectorReply(
   argument: u32,
   raw: bool,
 ): void {
-  const graph = graphOf(valuePtr(entry));
-  const element = elementAt(entry, argument);
-  if (element == 0) replyNull();
-  else if (raw) replyRaw(graph, nodeAt(graph, load<u32>(element)));
+  const graph = graphOf(entryRest(entry));
+  const number = numberAt(entry, argument);
+  if (number == NO_NODE) replyNull();
+  else if (raw) replyRaw(graph, nodeAt(graph, number));
   else {
-    const node = nodeAt(graph, load<u32>(element));
+    const node = nodeAt(graph, number);
     replyArray(graph.dimension);
     for (let i: u32 = 0; i < graph.dimension; i++) {
       replyDouble(<f64>componentAt(graph, node, i));
@@ -190,10 +150,9 @@ export function vectorSetLinksReply(
   argument: u32,
   withScores: bool,
 ): void {
-  const graph = graphOf(valuePtr(entry));
-  const element = elementAt(entry, argument);
-  if (element == 0) return replyNull();
-  const number = load<u32>(element);
+  const graph = graphOf(entryRest(entry));
+  const number = numberAt(entry, argument);
+  if (number == NO_NODE) return replyNull();
   const node = nodeAt(graph, number);
   replyArray(node.level + 1);
   for (let layer = node.level + 1; layer-- > 0;) {
@@ -203,7 +162,7 @@ export function vectorSetLinksReply(
     else replyArray(count);
     for (let i: u32 = 0; i < count; i++) {
       const other = linkAt(links, i);
-      replyName(nodeAt(graph, other).item);
+      replyName(entryRest(entry), other);
       if (withScores) {
         replyDouble(<f64><f32>scoreOf(distanceBetween(graph, number, other)));
       }
@@ -213,9 +172,8 @@ export function vectorSetLinksReply(
 
 /** VRANDMEMBER without a count. */
 export function vectorSetRandomReply(entry: u32): void {
-  const set = valuePtr(entry);
-  const graph = graphOf(set);
-  replyName(nodeAt(graph, random32() % setCount(set)).item);
+  const set = entryRest(entry);
+  replyName(set, random32() % setCount(set));
 }
 
 /** Draws between two looks at whether the reply still has room. */
@@ -223,7 +181,7 @@ const DRAWS_AT_ONCE: u32 = 1024;
 
 /** VRANDMEMBER with a count: different elements, or any as often as one says if it is negative. */
 export function vectorSetRandomManyReply(entry: u32, wanted: f64): void {
-  const set = valuePtr(entry);
+  const set = entryRest(entry);
   const count = setCount(set);
   if (wanted < 0) {
     const repeated = <u32>-wanted;
@@ -240,23 +198,23 @@ export function vectorSetRandomManyReply(entry: u32, wanted: f64): void {
   const graph = graphOf(set);
   let left = wanted < <f64>count ? <u32>wanted : count;
   replyArray(left);
-  if (left > count >> 2) return replySample(graph, count, left);
+  if (left > count >> 2) return replySample(set, count, left);
   marksClear(graph);
   while (left != 0) {
     const number = random32() % count;
     if (isMarked(graph, number)) continue;
     markNode(graph, number);
-    replyName(nodeAt(graph, number).item);
+    replyName(set, number);
     left--;
   }
 }
 
 /** Replies so many of all nodes, each as likely as the others. */
-function replySample(graph: Graph, count: u32, wanted: u32): void {
+function replySample(set: u32, count: u32, wanted: u32): void {
   let left = wanted;
   for (let number: u32 = 0; left != 0; number++) {
     if (random32() % (count - number) >= left) continue;
-    replyName(nodeAt(graph, number).item);
+    replyName(set, number);
     left--;
   }
 }
@@ -271,16 +229,16 @@ export function vectorSetRangeReply(
   end: u32,
   limit: f64,
 ): void {
-  const root = load<u32>(valuePtr(entry), SET_NAMES);
-  const total = setCount(valuePtr(entry));
+  const set = entryRest(entry);
   // Both bounds become counts of the names before them, so that no name need be compared.
-  const from = boundAt(root, start, total, true);
-  const to = boundAt(root, end, total, false);
+  const from = boundAt(set, start, true);
+  const to = boundAt(set, end, false);
   let count = to > from ? to - from : 0;
   if (limit >= 0 && limit < <f64>count) count = <u32>limit;
   replyArray(count);
   if (count == 0) return;
-  treeSelect(root, from);
+  if (isPaged(set)) return pagedNamesReply(set, from, count);
+  treeSelect(load<u32>(set, SET_NAMES), from);
   let leaf = foundLeaf;
   let index = foundIndex;
   for (; count != 0; count--) {
@@ -288,17 +246,19 @@ export function vectorSetRangeReply(
       leaf = leafAfter(leaf);
       index = 0;
     }
-    replyName(leafElement(leaf, index++));
+    const element = leafElement(leaf, index++);
+    replyBulk(elementName(element), elementNameLength(element));
   }
 }
 
 /** How many names are before the range, or before its end. */
-function boundAt(root: u32, argument: u32, total: u32, isStart: bool): u32 {
+function boundAt(set: u32, argument: u32, isStart: bool): u32 {
   const ptr = argPtr(argument);
   const length = argLength(argument);
   const first = <u32>load<u8>(ptr);
   if (first == MINUS) return 0;
-  if (first == PLUS) return total;
+  if (first == PLUS) return setCount(set);
   const isOpen = first == OPEN;
-  return namesBefore(root, ptr + 1, length - 1, isStart == isOpen);
+  if (isPaged(set)) return pagedNamesBefore(set, ptr + 1, length - 1, isStart == isOpen);
+  return namesBefore(load<u32>(set, SET_NAMES), ptr + 1, length - 1, isStart == isOpen);
 }

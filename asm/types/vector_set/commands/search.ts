@@ -1,5 +1,5 @@
 /** VSIM: searching what is nearest to the vector given; filters are the host's. */
-import { valuePtr } from "../../../keyspace/entry";
+import { entryRest } from "../../../paged/layout";
 import {
   replyArray,
   replyDeferred,
@@ -8,7 +8,7 @@ import {
   replyDouble,
   replyProtocol,
 } from "../../../resp/reply";
-import { nodeAt } from "../../../structures/hnsw/layout";
+import { nearNode } from "../../../structures/hnsw/near";
 import {
   descend,
   foundAt,
@@ -24,7 +24,8 @@ import {
   searchRun,
 } from "../../../structures/hnsw/search";
 import { givenEncoded } from "../given";
-import { ELEMENT_ATTRIBUTES, graphOf } from "../layout";
+import { graphOf } from "../layout";
+import { attributesAt, shownLength } from "../vector_set";
 import { replyAttributes, replyName, scoreOf } from "./reply";
 
 /** Nodes that a search keeps, unless the command says so. */
@@ -48,7 +49,7 @@ export function vectorSearchBegin(
   filterEf: f64,
   exact: bool,
 ): u32 {
-  const graph = graphOf(valuePtr(entry));
+  const graph = graphOf(entryRest(entry));
   const asked = Math.max(count, ef == 0 ? <f64>EF : ef);
   const most = exact ? count : Math.ceil(asked * MORE);
   const kept = <u32>Math.min(most, <f64>graph.count);
@@ -61,9 +62,9 @@ export function vectorSearchBegin(
   return changetype<u32>(search);
 }
 
-/** The attributes of the element that a search asks about; 0 if it has none. */
-function askedAttributes(search: u32): u32 {
-  return load<u32>(changetype<Search>(search).askedItem, ELEMENT_ATTRIBUTES);
+/** The attributes of the element that a search asks about, as `attributesAt`. A set begins with its graph. */
+export function vectorSearchTextPtr(search: u32): u32 {
+  return attributesAt(changetype<u32>(changetype<Search>(search).graph), nearNode(changetype<Search>(search).asked));
 }
 
 /** Goes on: SEARCH_DONE, SEARCH_ASK, or SEARCH_OUT_OF_MEMORY. */
@@ -71,17 +72,13 @@ export function vectorSearchRun(search: u32): u32 {
   let state: u32;
   // An element without attributes meets no condition, so the host is not asked.
   do state = searchRun(changetype<Search>(search));
-  while (state == SEARCH_ASK && askedAttributes(search) == 0);
+  while (state == SEARCH_ASK && vectorSearchTextLength(search) == 0);
   return state;
 }
 
-/** The attributes that the host is asked about. */
-export function vectorSearchTextPtr(search: u32): u32 {
-  return askedAttributes(search) + 4;
-}
-
 export function vectorSearchTextLength(search: u32): u32 {
-  return load<u32>(askedAttributes(search));
+  vectorSearchTextPtr(search);
+  return shownLength;
 }
 
 /** The node that the host was asked about meets the conditions. */
@@ -98,17 +95,18 @@ export function vectorSearchReply(
   withAttributes: bool,
 ): void {
   const search = changetype<Search>(ptr);
+  const set = changetype<u32>(search.graph);
   const isMap = replyProtocol() == 3 && (withScores || withAttributes);
   const handle = replyDeferred();
   let replied: u32 = 0;
   for (; replied < search.foundCount && <f64>replied < count; replied++) {
     const distance = foundDistance(search, replied);
     if (distance / 2 > <f32>epsilon) break;
-    const element = nodeAt(search.graph, foundAt(search, replied)).item;
-    replyName(element);
+    const number = foundAt(search, replied);
+    replyName(set, number);
     if (isMap && withScores && withAttributes) replyArray(2);
     if (withScores) replyDouble(scoreOf(distance));
-    if (withAttributes) replyAttributes(element);
+    if (withAttributes) replyAttributes(set, number);
   }
   if (isMap) replyDeferredMap(handle, replied);
   else {

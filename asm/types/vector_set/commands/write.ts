@@ -3,19 +3,15 @@
  * must be open to take back what they have done; removing needs none.
  */
 import { collectionNew } from "../../../keyspace/collection";
-import { ENCODING_RAW, valuePtr } from "../../../keyspace/entry";
+import { ENCODING_RAW } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
+import { entryRest } from "../../../paged/layout";
 import { argLength, argPtr } from "../../../resp/frame";
+import { NO_NODE } from "../../../structures/hnsw/layout";
+import { setCount } from "../layout";
 import { vectorSetFreeSome } from "../mod";
-import {
-  setAdd,
-  setAttributes,
-  setFind,
-  setNew,
-  setRemove,
-  setReplace,
-} from "../vector_set";
 import { TYPE_VECTOR_SET } from "../tag";
+import { setAdd, setAttributes, setFind, setNew, setRemove, setReplace } from "../vector_set";
 
 const FAILED: i32 = -1;
 
@@ -29,7 +25,7 @@ export function vectorSetCreate(
   m: u32,
   input: u32,
 ): u32 {
-  const set = setNew(dimension, quantisation, m, input);
+  const set = setNew(dimension, quantisation, m, input, 0);
   if (set == 0) return 0;
   const entry = collectionNew(
     db,
@@ -54,17 +50,16 @@ export function vectorSetAdd(
   ef: u32,
   attributes: u32,
 ): i32 {
-  const set = valuePtr(entry);
+  const set = entryRest(entry);
   const ptr = argPtr(argument);
   const length = argLength(argument);
-  let element = setFind(set, ptr, length);
-  const isNew = element == 0;
-  if (isNew) element = setAdd(set, ptr, length, ef);
-  else if (!setReplace(set, element, ef)) return FAILED;
-  if (element == 0) return FAILED;
+  const found = setFind(set, ptr, length);
+  const isNew = found == NO_NODE;
+  const number = isNew ? setCount(set) : found;
+  if (!(isNew ? setAdd(set, ptr, length, ef) : setReplace(set, number, ef))) return FAILED;
   if (
     attributes != 0 &&
-    !setAttributes(set, element, argPtr(attributes), argLength(attributes))
+    !setAttributes(set, number, argPtr(attributes), argLength(attributes))
   ) return FAILED;
   touched(db, entry, 1);
   return isNew ? 1 : 0;
@@ -72,10 +67,10 @@ export function vectorSetAdd(
 
 /** VREM: 1 if there was an element of that name, else 0; -1 when out of memory for undoing it. */
 export function vectorSetRemove(db: u32, entry: u32, argument: u32): i32 {
-  const set = valuePtr(entry);
-  const element = setFind(set, argPtr(argument), argLength(argument));
-  if (element == 0) return 0;
-  if (!setRemove(set, element)) return FAILED;
+  const set = entryRest(entry);
+  const number = setFind(set, argPtr(argument), argLength(argument));
+  if (number == NO_NODE) return 0;
+  if (!setRemove(set, number)) return FAILED;
   touched(db, entry, 1);
   return 1;
 }
@@ -87,10 +82,10 @@ export function vectorSetPutAttributes(
   argument: u32,
   attributes: u32,
 ): i32 {
-  const set = valuePtr(entry);
-  const element = setFind(set, argPtr(argument), argLength(argument));
-  if (element == 0) return 0;
-  if (!setAttributes(set, element, argPtr(attributes), argLength(attributes))) {
+  const set = entryRest(entry);
+  const number = setFind(set, argPtr(argument), argLength(argument));
+  if (number == NO_NODE) return 0;
+  if (!setAttributes(set, number, argPtr(attributes), argLength(attributes))) {
     return FAILED;
   }
   touched(db, entry, 1);

@@ -1,16 +1,11 @@
 /** The demands that the keys of a restore make on one master, and whether it meets them. */
 
-import { concatenated } from "../../../base/byte_string.ts";
-import {
-  PAYLOAD_COPIES_MAX,
-  WHOLE_VALUE_BYTES_MAX,
-} from "../../../base/limits.ts";
+import { PAYLOAD_COPIES_MAX } from "../../../base/limits.ts";
 import type { Info } from "../../common/server.ts";
 import { megabytes } from "../../common/words.ts";
 import {
   clientBytesMax,
   type Command,
-  isStoredWhole,
   PAYLOAD_BYTES_MIN,
   payloadKind,
   type SnapshotKey,
@@ -58,25 +53,12 @@ export class Demand {
   readonly #argument = new Peak();
   readonly #command = new Peak();
   readonly #chunked = new Peak();
-  /** Of the values that the LSM engine stores whole. */
-  readonly #whole = new Peak();
-  #isStoredWhole = false;
 
   /** Adds a key, or a piece of one, with the commands that write it. */
   add(key: SnapshotKey, commands: readonly Command[]): void {
     const { db, name, payload, chunkedBytes } = key;
     this.databases.add(db);
     for (const command of commands) this.#addCommand(name, command);
-    if (key.isFirst) {
-      // The first chunk may be no more than the RDB type.
-      const head = chunkedBytes === 0 ? payload : concatenated(
-        key.commands.slice(0, 2).map(([, , chunk]) => chunk as Uint8Array),
-      );
-      this.#isStoredWhole = head !== undefined && isStoredWhole(head);
-    }
-    if (this.#isStoredWhole) {
-      this.#whole.note(payload?.length ?? chunkedBytes, name);
-    }
     this.#chunked.note(chunkedBytes, name);
     if (payload === undefined) return;
     const kind = payloadKind(payload);
@@ -129,16 +111,6 @@ export class Demand {
         `needs a maxmemory-clients of ${
           settingText(queryBytes + SLACK_BYTES)
         } for the key ${this.#command.key}.`,
-      );
-    }
-    const { bytes, key } = this.#whole;
-    if (engineOf(info) === "lsm" && bytes > WHOLE_VALUE_BYTES_MAX) {
-      problems.push(
-        `cannot store the key ${key} of ${
-          megabytes(bytes)
-        }: the LSM engine's limit for its type is ${
-          megabytes(WHOLE_VALUE_BYTES_MAX)
-        }.`,
       );
     }
     return problems;

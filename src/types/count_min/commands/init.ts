@@ -12,6 +12,7 @@ import {
   COUNT_MIN_COUNTER_BYTES,
   COUNT_MIN_COUNTERS_MAX,
   COUNT_MIN_DEPTH_MAX,
+  COUNT_MIN_PAGED_COUNTERS_MAX,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { valueBytesMax } from "../../_bf_module.ts";
@@ -64,7 +65,11 @@ function initHandler(
   const counters = width * depth;
   if (counters >= 2n ** 64n) return reply.error(INVALID_ARGUMENTS);
   if (
-    counters > COUNT_MIN_COUNTERS_MAX || depth > COUNT_MIN_DEPTH_MAX ||
+    counters >
+      (call.services.engine
+        ? COUNT_MIN_PAGED_COUNTERS_MAX
+        : COUNT_MIN_COUNTERS_MAX) ||
+    depth > COUNT_MIN_DEPTH_MAX ||
     Number(counters) * COUNT_MIN_COUNTER_BYTES > valueBytesMax(call, 0)
   ) {
     // A replay must not continue without the sketch.

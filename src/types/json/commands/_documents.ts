@@ -181,18 +181,3 @@ export function changeEach<V extends JsonValue, R>(
   }
   return results;
 }
-
-/**
- * RedisJSON's order of places whose arrays change: what is within before what
- * it is in, later elements before earlier ones, members by name.
- */
-export function fromWithin(left: JsonLocation, right: JsonLocation): number {
-  const common = Math.min(left.length, right.length);
-  for (let i = 0; i < common; i++) {
-    const [one, other] = [left[i], right[i]];
-    if (one === other) continue;
-    if (typeof one === "number") return Number(other) - one;
-    return one < other ? -1 : 1;
-  }
-  return right.length - left.length;
-}

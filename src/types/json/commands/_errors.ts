@@ -1,12 +1,10 @@
 /** Errors of RedisJSON, in its words. */
 
-import { wholeValueBytesMax } from "../../../framework/whole_values.ts";
 import {
   JsonLimitError,
   JsonPathError,
   JsonSyntaxError,
   JsonTooLarge,
-  JsonUnstorable,
 } from "../../../json/mod.ts";
 import { fromText } from "../../../base/byte_string.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
@@ -52,7 +50,7 @@ export function wrongValueType(expected: string, found: string): JsonError {
 export function replying(handler: Handler): Handler {
   return (call) => {
     const { x, services: { json } } = call;
-    json.begin(call.isReplay, wholeValueBytesMax(call));
+    json.begin(call.isReplay);
     if (call.isReplay) json.work.ambiguity = ambiguityOf(call, 1);
     const output = x.outputSelected();
     const mark = output !== 0 ? x.outputLength(output) : 0;
@@ -74,7 +72,6 @@ function messageOf(error: unknown): string {
     error instanceof JsonError || error instanceof JsonPathError ||
     error instanceof JsonSyntaxError || error instanceof JsonLimitError
   ) return error.message;
-  if (error instanceof JsonUnstorable) return errors.WHOLE_VALUE_TOO_LARGE;
   // Not thrown on: of a command that only reads, nobody expects it.
   if (error instanceof JsonTooLarge || error instanceof OutOfMemory) {
     return errors.OUT_OF_MEMORY;

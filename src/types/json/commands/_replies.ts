@@ -52,14 +52,18 @@ export function replyPacked(
   { isLegacy }: JsonPath,
 ): boolean {
   const { core, x } = call;
-  const text = x.jsonText(entry) >>> 0;
-  if (text === 0) return false;
-  const length = x.jsonTextLength(text);
+  const pages = x.jsonPages(entry);
+  const text = pages === 0 ? x.jsonText(entry) >>> 0 : 0;
+  if (pages === 0 && text === 0) return false;
+  const length = pages === 0
+    ? x.jsonTextLength(text)
+    : x.jsonPagesTextLength(pages);
   const bracketBytes = isLegacy ? 0 : 1;
   checkReply(call, length + 2 * bracketBytes);
   const ptr = x.replyBulkRoom(length + 2 * bracketBytes) >>> 0;
   if (ptr === 0) return true;
-  core.u8.copyWithin(ptr + bracketBytes, text, text + length);
+  if (pages !== 0) x.jsonPagesText(pages, ptr + bracketBytes);
+  else core.u8.copyWithin(ptr + bracketBytes, text, text + length);
   if (!isLegacy) {
     core.u8[ptr] = OPEN_BRACKET;
     core.u8[ptr + 1 + length] = CLOSE_BRACKET;

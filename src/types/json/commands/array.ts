@@ -1,6 +1,7 @@
 /** Changing arrays in documents. */
 
 import {
+  fromWithin,
   type JsonArray,
   type JsonEdit,
   type JsonPath,
@@ -21,7 +22,6 @@ import {
 import {
   changeEach,
   type ChangeOptions,
-  fromWithin,
   needDocumentEntry,
   pathAt,
   shortText,
@@ -236,7 +236,7 @@ function pop(edit: JsonEdit, array: JsonArray, index: number): Popped | null {
   const place = index < 0
     ? Math.max(0, array.length + index)
     : Math.min(index, array.length - 1);
-  return { value: edit.remove(array, place, 1)[0] };
+  return { value: edit.take(array, place) };
 }
 
 interface Popped {

@@ -8,7 +8,6 @@ import {
   type JsonLocation,
   JsonObject,
   type JsonPath,
-  JsonUnstorable,
   type JsonValue,
   type JsonWork,
   keysTo,
@@ -209,7 +208,6 @@ function applyUpdates(
 
 function storeNew(call: Call, index: number, document: NewDocument): void {
   const { services: { json }, db } = call;
-  if (!json.fits(document.root)) throw new JsonUnstorable();
   json.store(db, call.argPtr(index), call.argLength(index), document);
 }
 
@@ -260,9 +258,8 @@ function setHandler(call: Call): void {
   const document = isStoredAsText
     ? documentAt(call, 3)
     : { root: valueAt(call, 3) };
-  const value = document.root;
   if (floatFormat !== undefined) {
-    roundValue(call, value, floatFormat, condition);
+    roundValue(call, document.root, floatFormat, condition);
   }
   if (entry === 0) {
     if (condition === "xx") return replyStored(call, false);
@@ -285,7 +282,7 @@ function setHandler(call: Call): void {
     return applyUpdates(
       edit,
       updates,
-      new ValueSource([value]),
+      new ValueSource([document.root]),
       (location, each) => edit.replaceAt(location, each),
     );
   });

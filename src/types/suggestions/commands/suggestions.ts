@@ -1,9 +1,7 @@
 /** `FT.SUGADD`, `FT.SUGDEL`, `FT.SUGGET` and `FT.SUGLEN`. */
 
 import { allOrNone } from "../../../framework/all_or_none.ts";
-import { wholeValueBytesMax } from "../../../framework/whole_values.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -128,7 +126,7 @@ function addHandler(call: Call): void {
   if (typeof addition === "string") return reply.error(addition);
   const found = call.lookupWriteOf(1, TYPE_SUGGESTIONS);
   if (found === WRONG) return;
-  const old = found && x.suggestionFind(found);
+  const old = found === 0 ? 0n : x.suggestionFind(found);
   const { isIncrement, payloadIndex } = addition;
   const score = old && isIncrement
     ? addition.score + x.suggestionScore(old)
@@ -136,16 +134,13 @@ function addHandler(call: Call): void {
   if (Number.isNaN(score)) return reply.error(INVALID_SCORE);
   const [payload, payloadLength] = payloadIndex
     ? [call.argPtr(payloadIndex), call.argLength(payloadIndex)]
-    : [old && x.suggestionPayload(old), old && x.suggestionPayloadLength(old)];
-  const growth = payloadLength - (old && x.suggestionPayloadLength(old));
-  const size = (found && x.suggestionsSize(found)) + growth;
-  if (size > wholeValueBytesMax(call)) {
-    return reply.error(errors.WHOLE_VALUE_TOO_LARGE);
-  }
+    : old
+    ? [x.suggestionPayload(old), x.suggestionPayloadLength(old)]
+    : [0, 0];
   const count = allOrNone(call, () => {
     const entry = found || x.suggestionsCreate(db);
-    const isDone = entry && (!old || x.suggestionRemove(db, entry, old)) &&
-      x.suggestionAdd(db, entry, score, payload, payloadLength);
+    const isDone = entry &&
+      x.suggestionPut(db, entry, score, payload, payloadLength);
     return isDone ? x.suggestionsCount(entry) : -1;
   });
   if (found === 0) call.notify("new", "new", 1);
@@ -156,10 +151,11 @@ function deleteHandler(call: Call): void {
   const { x, db } = call;
   const entry = call.lookupWriteOf(1, TYPE_SUGGESTIONS);
   if (entry === WRONG) return;
-  const element = entry && x.suggestionFind(entry);
-  if (element === 0) return call.reply.integer(0);
+  if (entry === 0 || x.suggestionFind(entry) === 0n) {
+    return call.reply.integer(0);
+  }
   if (x.suggestionsCount(entry) === 1) call.removeIfEmpty(entry, 1, 0);
-  else allOrNone(call, () => x.suggestionRemove(db, entry, element) ? 0 : -1);
+  else allOrNone(call, () => x.suggestionRemove(db, entry) ? 0 : -1);
   call.reply.integer(1);
 }
 
@@ -189,12 +185,13 @@ function getHandler(call: Call): void {
       !flags.trim || index === 0 || score >= best.score * TRIM_SHARE
     );
   reply.array(found.length * (1 + flags.withscores + flags.withpayloads));
-  for (const { element, score } of found) {
-    reply.bulk(x.suggestionText(element), x.suggestionTextLength(element));
+  for (const { rank, score } of found) {
+    const member = x.suggestionAt(entry, rank);
+    reply.bulk(x.suggestionText(member), x.suggestionTextLength(member));
     if (flags.withscores) reply.double(Math.fround(score));
     if (!flags.withpayloads) continue;
-    const length = x.suggestionPayloadLength(element);
+    const length = x.suggestionPayloadLength(member);
     if (length === 0) reply.null();
-    else reply.bulk(x.suggestionPayload(element), length);
+    else reply.bulk(x.suggestionPayload(member), length);
   }
 }

@@ -12,7 +12,6 @@ import {
   MULTIPLE,
   string,
 } from "../../../framework/spec.ts";
-import { wholeValueBytesMax } from "../../../framework/whole_values.ts";
 import { TOP_K_NO_MEMORY, TOP_K_NONE_EXPELLED } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { needSketchToWrite, TOPK } from "./_sketches.ts";
@@ -91,10 +90,10 @@ function incrbyHandler(call: Call): void {
   if (hasError) reply.error(BAD_INCREMENT);
 }
 
-/** Whether the storage engine could hold the sketch with all of the items; if not, replies an error. */
+/** Whether the LSM engine, which stores a sketch's items together, could hold all of these too; if not, replies an error. */
 function checkSize(call: Call, entry: number, step: number): boolean {
-  const bytesMax = wholeValueBytesMax(call);
-  if (bytesMax === Infinity) return true;
+  if (call.services.engine === undefined || call.isReplay) return true;
+  const bytesMax = call.keyspace.capacity.wholeValueBytesMax;
   let bytes = call.x.topKSize(entry);
   for (let i = FIRST_ITEM; i < call.argc; i += step) bytes += call.argLength(i);
   if (bytes > bytesMax) call.reply.error(errors.WHOLE_VALUE_TOO_LARGE);

@@ -15,6 +15,7 @@ import {
   TOP_K_BUCKETS_MAX,
   TOP_K_DEPTH_MAX,
   TOP_K_ITEMS_MAX,
+  TOP_K_PAGED_BUCKETS_MAX,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { valueBytesMax } from "../../_bf_module.ts";
@@ -64,7 +65,8 @@ function reserveHandler(call: Call): void {
   const { decay, depth, k, width } = parameters;
   if (
     k > TOP_K_ITEMS_MAX || depth > TOP_K_DEPTH_MAX ||
-    width * depth > TOP_K_BUCKETS_MAX ||
+    width * depth >
+      (call.services.engine ? TOP_K_PAGED_BUCKETS_MAX : TOP_K_BUCKETS_MAX) ||
     x.topKBytes(k, width, depth) > valueBytesMax(call, 0)
   ) {
     // A replay must not continue without the sketch.

@@ -27,7 +27,7 @@ import {
   readVector,
   replyMismatch,
 } from "./_given.ts";
-import { grow } from "./_growth.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
 
 /** `VADD` */
 export const vadd: CommandSpec = {
@@ -99,13 +99,12 @@ function vaddHandler(call: Call): void {
   const found = call.lookupWriteOf(1, TYPE_VECTOR_SET);
   if (found === WRONG) return;
   if (found !== 0 && !suits(call, found, reduced, options)) return;
-  const added = grow(call, found, () => {
+  const added = allOrNone(call, () => {
     const entry = found === 0 ? create(call, reduced, options) : found;
     if (entry === 0) return -1;
     const { candidates, attributes } = options;
     return x.vectorSetAdd(call.db, entry, element, candidates, attributes);
   });
-  if (added === undefined) return;
   if (found === 0) call.notify("new", "new", 1);
   reply.boolean(added === 1);
 }

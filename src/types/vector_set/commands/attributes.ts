@@ -8,7 +8,7 @@ import {
   string,
 } from "../../../framework/spec.ts";
 import { TYPE_VECTOR_SET } from "../../../core/mod.ts";
-import { grow } from "./_growth.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
 
 /** `VSETATTR` */
 export const vsetattr: CommandSpec = {
@@ -44,8 +44,8 @@ function vsetattrHandler(call: Call): void {
   if (entry === WRONG) return;
   const found = entry === 0
     ? 0
-    : grow(call, entry, () => x.vectorSetPutAttributes(db, entry, 2, 3));
-  if (found !== undefined) reply.boolean(found > 0);
+    : allOrNone(call, () => x.vectorSetPutAttributes(db, entry, 2, 3));
+  reply.boolean(found > 0);
 }
 
 function vgetattrHandler(call: Call): void {

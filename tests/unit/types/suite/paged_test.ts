@@ -1,4 +1,4 @@
-/** Values of every type when the LSM engine stores them in pages, as far as the type can be. */
+/** Values of every type when the LSM engine stores them in pages. */
 
 import assert from "node:assert/strict";
 import { StoreUnreadable } from "../../../../src/keyspace/mod.ts";
@@ -20,16 +20,6 @@ import { script } from "./_script.ts";
 import { nodeOf, pipeline, populate, simulateEachType } from "./_simulated.ts";
 import { Storage } from "../../../../src/persistence/node/storage.ts";
 
-const STAY_WHOLE = [
-  "json",
-  "vector_set",
-  "bloom",
-  "suggestions",
-  "cuckoo",
-  "count_min",
-  "top_k",
-  "t_digest",
-];
 const FAILURE = "ERR the page is unreadable";
 
 /** A server with the samples of a type, of which the large ones are paged. */
@@ -41,7 +31,7 @@ async function start(world: World, fixture: Fixture): Promise<SimulatedServer> {
   const hasPages = fixture.samples.some((_, i) =>
     isPaged(server, sampleKey(i))
   );
-  assert.equal(hasPages, !STAY_WHOLE.includes(fixture.folder), "paged samples");
+  assert.ok(hasPages, "no sample is paged");
   return server;
 }
 
@@ -116,7 +106,6 @@ simulateEachType(
     const keys = fixture.samples.map((_, i) => sampleKey(i)).filter((key) =>
       isPaged(server, key)
     );
-    if (STAY_WHOLE.includes(fixture.folder)) return;
     let refusals = 0;
     const commands = [
       ...readsOf(fixture, random.pick(keys)),

@@ -1,7 +1,7 @@
 /** The type of the value in a `DUMP` payload, by its first bytes. */
 
 import { moduleTypeName } from "../../../../base/rdb_names.ts";
-import { RDB_JSON, RDB_MODULE_2 } from "../../../../core/mod.ts";
+import { RDB_MODULE_2 } from "../../../../core/mod.ts";
 
 export const SERIES_TYPE = "TSDB-TYPE";
 
@@ -13,10 +13,4 @@ export function payloadKind(payload: Uint8Array): string {
   if (payload[0] !== RDB_MODULE_2) return String(payload[0]);
   const view = new DataView(payload.buffer, payload.byteOffset);
   return moduleTypeName(view.getBigUint64(MODULE_ID_OFFSET));
-}
-
-/** Whether the LSM engine keeps such a value in one entry, and not in pages. */
-export function isStoredWhole(payload: Uint8Array): boolean {
-  return payload[0] === RDB_JSON ||
-    payload[0] === RDB_MODULE_2 && payloadKind(payload) !== SERIES_TYPE;
 }

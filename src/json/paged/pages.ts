@@ -1,0 +1,163 @@
+/** The records of one paged document (asm/types/json/paged.ts), as texts. */
+
+import {
+  JSON_ARRAY,
+  JSON_FRAGMENT,
+  JSON_MEMBER_HEAD_BYTES,
+  JSON_OBJECT,
+} from "../../../wasm/constants.ts";
+import type { Core } from "../../core/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import { DOCUMENT_DEPTH_MAX } from "../limits.ts";
+import { type MemberSink, type MemberValue, TextSplitter } from "./splitter.ts";
+
+/** The container whose only member is the root. */
+export const TOP = 0;
+
+const NUMBER_BYTES = 8;
+/** The splitter copies its input, so a long text is given to it in pieces. */
+const PIECE_BYTES = 256 * 1024;
+
+/** A record. Its views of the core must be used at once. */
+export interface Member {
+  /** The key as JSON; empty in an array. */
+  readonly key: Uint8Array;
+  /** The text of a fragment, or the number of a container. */
+  readonly value: Uint8Array | number;
+  readonly isObject: boolean;
+}
+
+/** Gives all of a text, which is no view of the core, to a splitter. */
+export function splitAll(splitter: TextSplitter, text: Uint8Array): void {
+  for (let at = 0; at < text.length; at += PIECE_BYTES) {
+    splitter.push(text.subarray(at, at + PIECE_BYTES));
+  }
+  splitter.end();
+}
+
+/** Every method may throw as a page does. */
+export class DocumentPages {
+  /** The address of the head, which holds for one command. */
+  head: number;
+  /** Counts the changes that can move ranks. */
+  version = 0;
+  readonly #core: Core;
+
+  constructor(core: Core, head: number) {
+    this.#core = core;
+    this.head = head;
+  }
+
+  get textLength(): number {
+    return this.#core.x.jsonPagesTextLength(this.head);
+  }
+
+  firstRank(container: number): number {
+    return this.#core.x.jsonFirstRank(this.head, container) >>> 0;
+  }
+
+  /** The rank of an object's member, or -1. */
+  findRank(container: number, key: Uint8Array): number {
+    const ptr = this.#core.putBytes(key);
+    if (ptr === 0) throw new OutOfMemory();
+    return this.#core.x.jsonFindRank(this.head, container, ptr, key.length);
+  }
+
+  memberAt(rank: number): Member {
+    const core = this.#core;
+    const start = core.x.jsonMemberAt(this.head, rank) >>> 0;
+    const end = start + (core.x.jsonMemberLength() >>> 0);
+    const { dataView, u8 } = core;
+    const keyStart = start + JSON_MEMBER_HEAD_BYTES;
+    const keyEnd = keyStart + dataView.getUint32(start + 1, true);
+    return {
+      key: u8.subarray(keyStart, keyEnd),
+      value: u8[start] === JSON_FRAGMENT
+        ? u8.subarray(keyEnd, end)
+        : dataView.getFloat64(keyEnd, true),
+      isObject: u8[start] === JSON_OBJECT,
+    };
+  }
+
+  /** A splitter that adds a value to an array at an index. */
+  inserting(container: number, index: number): TextSplitter {
+    return this.#splitter(this.#arraySink(container, index));
+  }
+
+  /** A splitter that adds or replaces the value of an object's key. */
+  putting(container: number, key: Uint8Array): TextSplitter {
+    const sink = this.#objectSink(container);
+    return this.#splitter((_, value) => sink(key, value));
+  }
+
+  /** A splitter that replaces the element of an array at a rank. */
+  replacing(rank: number): TextSplitter {
+    const { x } = this.#core;
+    return this.#splitter(
+      this.#sink((ptr, bytes) =>
+        x.jsonReplaceMember(this.head, rank, ptr, bytes)
+      ),
+    );
+  }
+
+  remove(rank: number, count: number): void {
+    this.version++;
+    this.#core.x.jsonRemoveMembers(this.head, rank, count);
+  }
+
+  #splitter(sink: MemberSink): TextSplitter {
+    const fragmentBytes = this.#core.x.jsonFragmentBytes();
+    return new TextSplitter(sink, fragmentBytes, DOCUMENT_DEPTH_MAX);
+  }
+
+  #arraySink(container: number, index: number): MemberSink {
+    const { x } = this.#core;
+    return this.#sink((ptr, bytes) =>
+      x.jsonInsertElement(this.head, container, index++, ptr, bytes)
+    );
+  }
+
+  #objectSink(container: number): MemberSink {
+    const { x } = this.#core;
+    return this.#sink((ptr, bytes) =>
+      x.jsonPutMember(this.head, container, ptr, bytes)
+    );
+  }
+
+  /** @param write stores a record, and returns the number of the container that it is */
+  #sink(write: (ptr: number, bytes: number) => number): MemberSink {
+    return (key, value) => {
+      const core = this.#core;
+      const bytes = JSON_MEMBER_HEAD_BYTES + (key?.length ?? 0) +
+        (typeof value === "string" ? NUMBER_BYTES : value.length);
+      const ptr = core.x.alloc(bytes) >>> 0;
+      if (ptr === 0) throw new OutOfMemory();
+      this.version++;
+      try {
+        writeMember(core, ptr, key, value);
+        const container = write(ptr, bytes);
+        if (value === "array") return this.#arraySink(container, 0);
+        return value === "object" ? this.#objectSink(container) : undefined;
+      } finally {
+        core.x.free(ptr);
+      }
+    };
+  }
+}
+
+function writeMember(
+  { dataView, u8 }: Core,
+  ptr: number,
+  key: Uint8Array | undefined,
+  value: MemberValue,
+): void {
+  const keyBytes = key?.length ?? 0;
+  dataView.setUint32(ptr + 1, keyBytes, true);
+  if (key !== undefined) u8.set(key, ptr + JSON_MEMBER_HEAD_BYTES);
+  if (typeof value === "string") {
+    u8[ptr] = value === "array" ? JSON_ARRAY : JSON_OBJECT;
+  } else {
+    u8[ptr] = JSON_FRAGMENT;
+    u8.set(value, ptr + JSON_MEMBER_HEAD_BYTES + keyBytes);
+  }
+}
