@@ -520,3 +520,5 @@ export * from "./tier/exports";
 export { flatBytesMax } from "./paged/flat";
 export { scratchFreeAll } from "./paged/scratch";
 export { undoResume, undoSuspend } from "./keyspace/undo";
+export { coldDropSurplus } from "./keyspace/cold_fetch";
+export { memoryIsOverBudget } from "./paged/evict";

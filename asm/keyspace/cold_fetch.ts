@@ -1,4 +1,5 @@
 /** Keys on their way from the store into memory, and out of it. */
+import { bufferData, bufferFree, bufferLength } from "../base/buffer";
 import { alloc, free, memoryUsed, usableSize } from "../base/memory";
 import { pagesBytes, pagesEvictOne } from "../paged/evict";
 import { pagedHasFrames, pagedUnload } from "../paged/value";
@@ -7,12 +8,14 @@ import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_s
 import { attach, takeOut } from "./attach";
 import { unbless } from "./blessed";
 import { changeLogSetListening, listening } from "./change_log";
+import { nowMs } from "./clock";
 import { buryKey, coldCount, coldSetEstimated, isBuried, isDirty, isStored, spaceOf } from "./cold";
 import { accessNote, accessRecall } from "./cold_access";
 import { entryOfStored } from "./cold_decode";
+import { surplus, SURPLUS_BYTES, surplusNote } from "./cold_surplus";
 import { KEY_HEAD_BYTES, keyHead, storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./cold_value";
 import { databaseCold, databaseDict } from "./database";
-import { keysFind, keysScan } from "./database_keys";
+import { keysFind, keysLocate, keysScan } from "./database_keys";
 import {
   ENTRY_INLINE,
   entryExpires,
@@ -34,7 +37,7 @@ import { fieldExpiresWhen } from "./field_expires";
 import { keyHash } from "./key_hash";
 import { probationAdd, probationDb, probationTake } from "./probation";
 import { dirtyAdd, touchedKey } from "./touched";
-import { UNDO_DISCARDED, undoOpen, undoRecord, undoReserve, undoResume, undoSuspend } from "./undo";
+import { UNDO_DISCARDED, undoOpen, undoPlace, undoRecord, undoReserve, undoResume, undoSuspend } from "./undo";
 
 /**
  * Looks a key of the store up, holding everything up; the length of its value,
@@ -131,6 +134,7 @@ export function fetch(db: u32, key: u32, length: u32): bool {
   coldCount(cold, key, length, -1, entryExpires(entry));
   // A paged value would take its cached pages with it.
   if (!entryIsPaged(entry)) probationAdd(db, entry, keyHash(key, length));
+  surplusNote(db, entry, keyHash(key, length));
   if (usableSize(room) > KEEP_BYTES) {
     free(room);
     room = 0;
@@ -324,4 +328,20 @@ export function coldDrop(db: u32, entry: u32): void {
   takeOut(db, entry);
   if (entryIsPaged(entry)) pagedUnload(valuePtr(entry));
   entryFree(entry);
+}
+
+/** Takes the keys of cold_surplus.ts out of memory that are unchanged. The caller must hold no entry. */
+export function coldDropSurplus(): void {
+  if (bufferLength(surplus) == 0) return;
+  const wasOpen = undoSuspend();
+  for (let offset: u32 = 0; offset < bufferLength(surplus); offset += SURPLUS_BYTES) {
+    const at = bufferData(surplus) + offset;
+    const entry = load<u32>(at, 8);
+    const db = load<u32>(at, 12);
+    // A later record of the undo log may refer to a value that no write has marked.
+    if (load<u32>(at, 16) != undoPlace() || !keysLocate(databaseDict(db), entry, load<u64>(at))) continue;
+    if (mayLeave(entry, <f64>nowMs)) coldDrop(db, entry);
+  }
+  undoResume(wasOpen);
+  bufferFree(surplus);
 }

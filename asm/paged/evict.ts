@@ -53,6 +53,11 @@ export function pagesSetBudget(bytesMax: f64, kept: f64): void {
   keptBytes = <u64>kept;
 }
 
+/** Whether even a running command must give memory back. */
+export function memoryIsOverBudget(): bool {
+  return usedBytes() > commandBytesMax;
+}
+
 /** Bytes of memory that the pool takes. */
 export function pagesBytes(): f64 {
   return <f64>(blockBytes + <u64>frameCount * FRAME_BYTES);
@@ -188,7 +193,7 @@ function makeRoomAboveTier(): void {
 /** Called before a command brings a page into memory, or makes one. */
 export function pagesMakeRoom(): void {
   if (pagesInTier) return makeRoomAboveTier();
-  while (usedBytes() > commandBytesMax && blockBytes > keptBytes) {
+  while (memoryIsOverBudget() && blockBytes > keptBytes) {
     const dirtyBytes = <u64>max<i64>(changedBytes - parkedBytes, 0);
     // Clean pages that the command needs again and again stay while many are dirty.
     if (dirtyBytes > blockBytes - (blockBytes >> 2) && swapOne(CHANGED)) continue;

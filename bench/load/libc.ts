@@ -9,6 +9,7 @@ const AFFINITY = {
 } as const;
 
 const SYMBOLS = {
+  posix_fadvise: { parameters: ["i32", "i64", "i64", "i32"], result: "i32" },
   socket: { parameters: ["i32", "i32", "i32"], result: "i32" },
   setsockopt: {
     parameters: ["i32", "i32", "i32", "buffer", "u32"],

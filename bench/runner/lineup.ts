@@ -25,6 +25,8 @@ export interface Deployment extends Side {
   readonly adapt?: (traffic: Traffic) => Traffic;
   /** Runs before each round, outside the measurement. */
   readonly beforeRound?: () => void | Promise<void>;
+  /** Runs before each turn of a round, outside the measurement. */
+  readonly beforeTurn?: () => void;
   /** Waits for background work, which counts as CPU time. It may return further figures. */
   readonly afterRound?: () => Promise<Figures | void>;
 }

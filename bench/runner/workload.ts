@@ -127,6 +127,7 @@ async function* inTurns(
     await sleep(0);
     for (const trial of trials) {
       await naming(trial.side, () => {
+        trial.side.beforeTurn?.();
         trial.server.suspend(false);
         trial.send(limits);
         trial.server.suspend(true);

@@ -1,5 +1,7 @@
 /** Servers that keep their data on disk. */
 
+import { closeSync, existsSync, openSync, readdirSync } from "node:fs";
+import { libc } from "../load/libc.ts";
 import { until } from "./client.ts";
 import { ServerProcess } from "./process.ts";
 import type { Program } from "./programs.ts";
@@ -47,6 +49,32 @@ export function fillPageCache(directory: string): void {
       if (!(error instanceof Deno.errors.NotFound)) throw error;
     }
   }
+}
+
+const POSIX_FADV_DONTNEED = 4;
+
+/** The SSTables under a directory. */
+function tablesIn(directory: string): string[] {
+  return readdirSync(directory, { encoding: "utf8", recursive: true })
+    .filter((name) => name.endsWith(".sst"))
+    .map((name) => `${directory}/${name}`);
+}
+
+/** Takes the SSTables under a directory out of the page cache. */
+export function dropPageCache(directory: string): void {
+  for (const path of tablesIn(directory)) {
+    // A compaction may have removed it.
+    if (!existsSync(path)) continue;
+    const descriptor = openSync(path, "r");
+    libc.posix_fadvise(descriptor, 0n, 0n, POSIX_FADV_DONTNEED);
+    closeSync(descriptor);
+  }
+}
+
+/** The bytes that a process has read from devices. */
+export function deviceBytesOf(pid: number): number {
+  const text = Deno.readTextFileSync(`/proc/${pid}/io`);
+  return Number(/^read_bytes: (\d+)/m.exec(text)![1]);
 }
 
 /** Waits until a field of `INFO`, such as `rdb_bgsave_in_progress`, is 0. */

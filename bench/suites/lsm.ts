@@ -4,13 +4,26 @@ import { type Data, KEY, keys, strings } from "../load/data.ts";
 import type { Operation, Variables } from "../load/traffic.ts";
 import type { Deployment, Lineup } from "../runner/lineup.ts";
 import type { Run, Suite } from "../runner/suite.ts";
-import { type Workload, workloadSuite } from "../runner/workload.ts";
-import { fillPageCache, startKvrocks, startLsm } from "../servers/disk.ts";
+import {
+  TURN_SECONDS,
+  type Workload,
+  workloadSuite,
+} from "../runner/workload.ts";
+import {
+  deviceBytesOf,
+  dropPageCache,
+  fillPageCache,
+  startKvrocks,
+  startLsm,
+} from "../servers/disk.ts";
 import { ServerProcess } from "../servers/process.ts";
 import { findProgram, requireProgram } from "../servers/programs.ts";
 import { MIB } from "../servers/server.ts";
+import type { Figures } from "../runner/results.ts";
+import { type RowFigures, scenario } from "../runner/rounds.ts";
 
 const CONNECTIONS = 16;
+const DEVICE_CONNECTIONS = 50;
 const MAXMEMORY_MIB_MIN = 32;
 const ELEMENTS = 20_000;
 const ELEMENT_BYTES = 100;
@@ -35,7 +48,37 @@ function onDisk(
   };
 }
 
-function besideKvrocks(maxmemoryMib: number): Lineup {
+/** With short turns, the page cache never holds more than a small part of the data. */
+function onDevice(
+  title: string,
+  isPeer: boolean,
+  server: ServerProcess,
+): Deployment {
+  let [startBytes, startCommands] = [0, 0];
+  const commands = async (): Promise<number> =>
+    (await server.info()).total_commands_processed;
+  return {
+    title,
+    isPeer,
+    servers: [server],
+    async beforeRound(): Promise<void> {
+      startCommands = await commands();
+      startBytes = deviceBytesOf(server.pid);
+    },
+    beforeTurn: () => dropPageCache(server.directory),
+    async afterRound(): Promise<Figures> {
+      const bytes = deviceBytesOf(server.pid) - startBytes;
+      const count = await commands() - startCommands;
+      await server.untilIdle();
+      return { "device bytes per command": bytes / count };
+    },
+  };
+}
+
+function besideKvrocks(
+  maxmemoryMib: number,
+  deploy: typeof onDisk = onDisk,
+): Lineup {
   return async ({ options, programs }, stack) => {
     const kvrocks = options.kvrocks === undefined
       ? findProgram("kvrocks")
@@ -43,11 +86,11 @@ function besideKvrocks(maxmemoryMib: number): Lineup {
     const sides: Deployment[] = [];
     for (const program of programs.filter(({ kind }) => kind === "aikv")) {
       const server = stack.use(await startLsm(program, maxmemoryMib));
-      sides.push(onDisk(program.title, program.isPeer, server));
+      sides.push(deploy(program.title, program.isPeer, server));
     }
     if (kvrocks === undefined) return sides;
     const server = stack.use(await startKvrocks(kvrocks, maxmemoryMib));
-    return [...sides, onDisk(kvrocks.title, true, server)];
+    return [...sides, deploy(kvrocks.title, true, server)];
   };
 }
 
@@ -62,12 +105,12 @@ const BESIDE_MEMORY_ENGINE: Lineup = async ({ programs: [program] }, stack) => {
   ];
 };
 
-function stringWorkloads({ scaled }: Run): Workload[] {
+function stringWorkloads({ scaled }: Run, deploy?: typeof onDisk): Workload[] {
   const count = scaled(4_000_000);
   const common = {
     connections: CONNECTIONS,
     pipelines: [16, 1],
-    lineup: besideKvrocks(Math.max(MAXMEMORY_MIB_MIN, scaled(512))),
+    lineup: besideKvrocks(Math.max(MAXMEMORY_MIB_MIN, scaled(512)), deploy),
     data: [strings(count, halfNoise(400))],
   };
   const get = { send: `GET ${KEY}`, expect: "$400" };
@@ -162,3 +205,87 @@ export const LSM: Suite = workloadSuite(
   ],
   "builds",
 );
+
+/** Documents of 2 MB, of which each command reads or changes one member. */
+function jsonWorkloads(dataMib: number, lineup: Lineup): Workload[] {
+  const variables: Variables = {
+    c: { count: Math.ceil(dataMib / 2), digits: 6 },
+    n: { count: ELEMENTS, digits: 10 },
+  };
+  const members = Array.from(
+    { length: ELEMENTS },
+    (_, n) =>
+      `"m${String(n).padStart(10, "0")}":"${
+        (n * 2654435761).toString(36).repeat(9)
+      }"`,
+  );
+  const send = `JSON.SET c:<c> $ {${members.join()}}`;
+  const data: Data = [{ send, variables, each: ["c"] }];
+  return Object.entries({
+    "json-get": { send: "JSON.GET c:<c> $.m<n>", expect: "$" },
+    "json-set": { send: 'JSON.SET c:<c> $.m<n> "<n>"', expect: "+OK" },
+  }).map(([name, operation]) => ({
+    name,
+    label: name,
+    pipelines: [1],
+    lineup,
+    data,
+    variables,
+    operations: [operation],
+  }));
+}
+
+/** The limit of the device: `fio`'s random reads of 4 KiB, past the page cache. */
+async function measureDevice(seconds: number): Promise<RowFigures> {
+  const directory = await Deno.makeTempDir({ prefix: "aikv-bench-" });
+  const rows: Record<string, Figures> = {};
+  try {
+    for (const depth of [1, DEVICE_CONNECTIONS]) {
+      const args = [
+        ...["--name=reads", `--directory=${directory}`, "--size=1g"],
+        ...["--rw=randread", "--bs=4k", "--direct=1", "--ioengine=libaio"],
+        ...[`--iodepth=${depth}`, `--runtime=${Math.ceil(seconds)}`],
+        ...["--time_based", "--output-format=json"],
+      ];
+      const { stdout } = await new Deno.Command("fio", { args }).output();
+      const [job] = JSON.parse(new TextDecoder().decode(stdout)).jobs;
+      rows[`random reads, ${depth} at a time`] = { "reads/s": job.read.iops };
+    }
+    return rows;
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+}
+
+const ON_DEVICE: Suite = workloadSuite(
+  "lsm-device",
+  "the LSM engine beside Kvrocks, with the files out of the page cache; needs fio",
+  ["kvrocks"],
+  (run) => {
+    const lineup = besideKvrocks(MAXMEMORY_MIB_MIN, onDevice);
+    return [
+      stringWorkloads(run, onDevice)[0],
+      ...collectionWorkloads(run.scaled(320), lineup, "")
+        .map((workload) => ({ ...workload, pipelines: [1] })),
+      ...jsonWorkloads(run.scaled(320), lineup),
+    ].map((workload) => ({
+      ...workload,
+      connections: DEVICE_CONNECTIONS,
+      turnSeconds: TURN_SECONDS,
+    }));
+  },
+  "builds",
+);
+
+export const LSM_DEVICE: Suite = {
+  ...ON_DEVICE,
+  cases: async (run) => [
+    scenario(
+      "fio",
+      [{ title: "fio", isPeer: true }],
+      1,
+      () => measureDevice(run.seconds),
+    ),
+    ...await ON_DEVICE.cases(run),
+  ],
+};

@@ -8,7 +8,12 @@ import { count } from "../runner/format.ts";
 import type { Figures } from "../runner/results.ts";
 import { type RowFigures, scenario } from "../runner/rounds.ts";
 import { type Run, SECONDS, type Suite } from "../runner/suite.ts";
-import { fillPageCache, startLsm, untilZero } from "../servers/disk.ts";
+import {
+  dropPageCache,
+  fillPageCache,
+  startLsm,
+  untilZero,
+} from "../servers/disk.ts";
 import type { Program } from "../servers/programs.ts";
 import type { Server } from "../servers/server.ts";
 import { replicate } from "../servers/topologies.ts";
@@ -141,7 +146,7 @@ async function measureGrowth(
   return rows;
 }
 
-/** One client reads keys that are not in the page cache, from which GNU `dd` drops them. */
+/** One client reads keys that are not in the page cache. */
 async function measureMisses(
   { scaled, seconds }: Run,
   program: Program,
@@ -150,12 +155,7 @@ async function measureMisses(
   await using server = await startLsm(program, 64);
   fill(server.port, strings(size, halfNoise(400)));
   await server.untilIdle();
-  const directory = `${server.directory}/lsm`;
-  for (const { name } of Deno.readDirSync(directory)) {
-    if (!name.endsWith(".sst")) continue;
-    const args = [`if=${directory}/${name}`, "iflag=nocache", "count=0"];
-    await new Deno.Command("dd", { args }).output();
-  }
+  dropPageCache(server.directory);
   let reads = 0;
   // In a longer run, most reads would find their blocks in the page cache again.
   const length = Math.min(1, seconds);

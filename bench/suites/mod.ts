@@ -9,8 +9,9 @@ import { COMMANDS } from "./commands/mod.ts";
 import { FILTERS } from "./filters.ts";
 import { JSON_SUITE } from "./json.ts";
 import { LATENCY } from "./latency.ts";
-import { LSM } from "./lsm.ts";
+import { LSM, LSM_DEVICE } from "./lsm.ts";
 import { LSM_SCALE } from "./lsm_scale.ts";
+import { LSM_TYPES } from "./lsm_types.ts";
 import { MEMBERS, MEMORY } from "./memory.ts";
 import { BACKUP, PERSISTENCE } from "./persistence.ts";
 import { DEFRAG, RELEASE } from "./release.ts";
@@ -28,7 +29,16 @@ export const SUITES: readonly Suite[] = [
   ...DEFAULT_SUITES,
   ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY],
   ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY],
-  ...[PERSISTENCE, BACKUP, LSM, LSM_SCALE, REPLICATION, FORWARDING],
+  ...[
+    PERSISTENCE,
+    BACKUP,
+    LSM,
+    LSM_DEVICE,
+    LSM_SCALE,
+    LSM_TYPES,
+    REPLICATION,
+    FORWARDING,
+  ],
   ...[JSON_SUITE, FILTERS, TIME_SERIES],
   ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_WRITES],
 ];

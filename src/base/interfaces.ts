@@ -35,12 +35,10 @@ export interface PositionedFile {
   close(): void;
 }
 
-/** {@linkcode PositionedFile.readCachedAt} on a file descriptor. */
+/** Prepares a file descriptor for reads at random, and returns its {@linkcode PositionedFile.readCachedAt}. */
 export type CachedRead = (
   descriptor: number,
-  bytes: Uint8Array,
-  offset: number,
-) => boolean;
+) => (bytes: Uint8Array, offset: number) => boolean;
 
 /**
  * Returns the memory of whole WASM pages to the operating system. They stay usable, but
@@ -108,6 +106,8 @@ export interface DirectoryWatch {
 
 /** Synchronous access to the file system. Every method throws `FileError`. */
 export interface Files {
+  /** Whether a `readCachedAt` that fails has begun to bring its bytes into the page cache. */
+  readonly missesStartReads?: boolean;
   readFile(path: string): Uint8Array;
   /** Names in a directory, unsorted, without `.` and `..`. */
   readDirectory(path: string): string[];

@@ -116,6 +116,10 @@ export class Keyspace {
   /** Memory of the replication backlog, and of search indexes. */
   backlogBytes = 0;
   indexBytes = 0;
+  /** Memory of the label indexes of time series. */
+  labelBytes = 0;
+  /** Memory that running search queries and their cursors hold, and what the LSM engine can spare for them. */
+  readonly queries = { usedBytes: 0, bytesMax: Infinity };
   /** Where data are that are not in memory; undefined where all are. */
   engine: StorageEngine | undefined = undefined;
   /** Told before and after a key, or a field of a hash, is removed on the server's own account. */
@@ -149,7 +153,7 @@ export class Keyspace {
 
   /** Memory that counts for `maxmemory` although it is not the core's. */
   get outsideBytes(): number {
-    return this.backlogBytes + this.indexBytes;
+    return this.backlogBytes + this.indexBytes + this.labelBytes;
   }
 
   /** Keys of a database, in memory or not. */

@@ -75,8 +75,9 @@ export class DescriptorFile implements PositionedFile {
     const descriptor = attempt(path, () => fs.openSync(path, flags, mode));
     this.descriptor = descriptor;
     this.path = path;
+    let read: PositionedFile["readCachedAt"];
     this.readCachedAt = cachedRead &&
-      ((bytes, offset) => cachedRead(descriptor, bytes, offset));
+      ((bytes, offset) => (read ??= cachedRead(descriptor))(bytes, offset));
   }
 
   readAt(bytes: Uint8Array, offset: number): number {

@@ -14,7 +14,7 @@ import {
   type JsonValue,
 } from "../value.ts";
 import type { JsonWork } from "../work.ts";
-import { type DocumentPages, type Member, splitAll, TOP } from "./pages.ts";
+import { type DocumentPages, type Member, TOP } from "./pages.ts";
 
 const LIMITS = { depthMax: DOCUMENT_DEPTH_MAX, bytesMax: Infinity };
 const writer = new JsonWriter(Infinity);
@@ -77,17 +77,16 @@ export class Container {
 
   set(key: string | number, value: JsonValue): void {
     const { pages } = this.#document;
-    const splitter = typeof key === "string"
+    const sink = typeof key === "string"
       ? pages.putting(this.#number, textOf(key))
       : pages.replacing(this.rankOf(key));
-    splitAll(splitter, textOf(value));
+    pages.write(sink, textOf(value));
   }
 
   insert(index: number, values: readonly JsonValue[]): void {
-    for (const value of values) {
-      const text = textOf(value);
-      splitAll(this.#document.pages.inserting(this.#number, index++), text);
-    }
+    const { pages } = this.#document;
+    const sink = pages.inserting(this.#number, index);
+    for (const value of values) pages.write(sink, textOf(value));
   }
 
   remove(key: string | number, count: number): void {

@@ -80,7 +80,8 @@ export class PagedDocuments {
     const head = x.jsonPagesNew();
     const wasOpen = x.undoSuspend();
     try {
-      splitAll(new DocumentPages(this.#core, head).inserting(TOP, 0), text);
+      const pages = new DocumentPages(this.#core, head);
+      splitAll(pages.splitter(pages.inserting(TOP, 0)), text);
       return head;
     } catch (error) {
       x.jsonPagesDrop(head);
@@ -93,7 +94,7 @@ export class PagedDocuments {
   /** A loader for one document of a file. Its head may leave memory between two pieces. */
   loader(): PieceLoader {
     const pages = new DocumentPages(this.#core, 0);
-    const splitter = pages.inserting(TOP, 0);
+    const splitter = pages.splitter(pages.inserting(TOP, 0));
     return (head, piece, isLast) =>
       isJson(() => {
         pages.head = head;

@@ -79,24 +79,23 @@ export class DocumentPages {
     };
   }
 
-  /** A splitter that adds a value to an array at an index. */
-  inserting(container: number, index: number): TextSplitter {
-    return this.#splitter(this.#arraySink(container, index));
+  /** Gives a sink the value of a canonical text, which is no view of the core. */
+  write(sink: MemberSink, text: Uint8Array): void {
+    if (text.length <= this.#core.x.jsonFragmentBytes()) sink(undefined, text);
+    else splitAll(this.splitter(sink), text);
   }
 
-  /** A splitter that adds or replaces the value of an object's key. */
-  putting(container: number, key: Uint8Array): TextSplitter {
+  /** A sink that adds or replaces the value of an object's key. */
+  putting(container: number, key: Uint8Array): MemberSink {
     const sink = this.#objectSink(container);
-    return this.#splitter((_, value) => sink(key, value));
+    return (_, value) => sink(key, value);
   }
 
-  /** A splitter that replaces the element of an array at a rank. */
-  replacing(rank: number): TextSplitter {
+  /** A sink that replaces the element of an array at a rank. */
+  replacing(rank: number): MemberSink {
     const { x } = this.#core;
-    return this.#splitter(
-      this.#sink((ptr, bytes) =>
-        x.jsonReplaceMember(this.head, rank, ptr, bytes)
-      ),
+    return this.#sink((ptr, bytes) =>
+      x.jsonReplaceMember(this.head, rank, ptr, bytes)
     );
   }
 
@@ -105,12 +104,13 @@ export class DocumentPages {
     this.#core.x.jsonRemoveMembers(this.head, rank, count);
   }
 
-  #splitter(sink: MemberSink): TextSplitter {
+  splitter(sink: MemberSink): TextSplitter {
     const fragmentBytes = this.#core.x.jsonFragmentBytes();
     return new TextSplitter(sink, fragmentBytes, DOCUMENT_DEPTH_MAX);
   }
 
-  #arraySink(container: number, index: number): MemberSink {
+  /** A sink that adds values to an array from an index on. */
+  inserting(container: number, index: number): MemberSink {
     const { x } = this.#core;
     return this.#sink((ptr, bytes) =>
       x.jsonInsertElement(this.head, container, index++, ptr, bytes)
@@ -136,7 +136,7 @@ export class DocumentPages {
       try {
         writeMember(core, ptr, key, value);
         const container = write(ptr, bytes);
-        if (value === "array") return this.#arraySink(container, 0);
+        if (value === "array") return this.inserting(container, 0);
         return value === "object" ? this.#objectSink(container) : undefined;
       } finally {
         core.x.free(ptr);

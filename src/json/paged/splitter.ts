@@ -78,13 +78,12 @@ export class TextSplitter {
     this.#append(piece);
     const bytes = this.#bytes;
     while (this.#at < this.#length) {
-      const at = this.#at++;
-      const byte = bytes[at];
       if (this.#isInString) {
-        if (byte === BACKSLASH) this.#at++;
-        else if (byte === QUOTE) this.#isInString = false;
+        this.#passString();
         continue;
       }
+      const at = this.#at++;
+      const byte = bytes[at];
       if (this.#depth > 0 && at - this.#opening > this.#fragmentBytes) {
         this.#enter();
       } else if (byte === QUOTE) this.#isInString = true;
@@ -97,6 +96,18 @@ export class TextSplitter {
       else if (byte === COMMA) this.#endMember(at);
       else if (byte === COLON && this.#colon === NOWHERE) this.#colon = at;
     }
+  }
+
+  /** Goes to the end of a string, or of the bytes. */
+  #passString(): void {
+    const bytes = this.#bytes;
+    const length = this.#length;
+    let at = this.#at;
+    while (at < length && bytes[at] !== QUOTE) {
+      at += bytes[at] === BACKSLASH ? 2 : 1;
+    }
+    this.#isInString = at >= length;
+    this.#at = this.#isInString ? at : at + 1;
   }
 
   /** The text is complete. */

@@ -7,12 +7,15 @@ import { isReadFailure, LsmCorruption } from "./errors.ts";
 import { tableName } from "./names.ts";
 import type { Counters } from "./statistics.ts";
 import type { Version, Versions } from "./versions.ts";
+import type { MissQueue } from "./miss_queue.ts";
 
 /** Called before a lookup makes a read that is known to wait for a device. It may throw. */
 export type OnMiss = (key: Uint8Array) => void;
 
 /** The lookups of one store. */
 export class Lookups {
+  /** Without it, each miss is read by a background thread. */
+  missQueue: MissQueue | undefined = undefined;
   readonly #core: LsmCore;
   readonly #versions: Versions;
   readonly #blocks: BlockFiles;
@@ -123,20 +126,44 @@ export class Lookups {
   ): Promise<void> | undefined {
     const { x } = this.#core;
     const op = this.#beginLookup(version.ptr, key);
+    if (this.#advance(op)) return void x.lookupFree(op);
+    const copy = key.slice();
+    this.#versions.hold(version);
+    const end = (): void => {
+      x.lookupFree(op);
+      this.#versions.release(version);
+    };
+    const miss = {
+      advance: (): boolean => {
+        const isDone = this.#advance(op);
+        if (isDone) end();
+        return isDone;
+      },
+      handOver: (): Promise<void> => {
+        const read = this.get(copy, version).then(() => {}, () => {});
+        end();
+        return read;
+      },
+    };
+    const queue = this.#blocks.detectsMisses ? this.missQueue : undefined;
+    return queue?.add(miss) ?? miss.handOver();
+  }
+
+  /** Runs a lookup as far as no read waits; true if it has ended or failed. */
+  #advance(op: number): boolean {
+    const { x } = this.#core;
     try {
       for (let pinned = 0;;) {
         const code = x.lookupRun(op);
         x.cacheUnpin(pinned);
-        if (code !== NEED) return undefined;
+        if (code !== NEED) return true;
         pinned = this.#blocks.loadNeededCached();
-        if (pinned === 0) break;
+        if (pinned === 0) return false;
       }
     } catch (error) {
       if (!isReadFailure(error)) throw error;
-    } finally {
-      x.lookupFree(op);
+      return true;
     }
-    return this.get(key.slice(), version).then(() => {}, () => {});
   }
 
   #beginLookup(version: number, key: Uint8Array): number {

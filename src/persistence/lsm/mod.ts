@@ -37,3 +37,4 @@ export type { TableWorker } from "./table_worker.ts";
 export type { Victim, VictimPolicy } from "./victims.ts";
 export { SwapFile } from "./swap_file.ts";
 export { CURRENT } from "./names.ts";
+export { MissQueue } from "./miss_queue.ts";

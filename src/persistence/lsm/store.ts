@@ -39,6 +39,7 @@ import {
 } from "./table_info.ts";
 import type { TableWorker } from "./table_worker.ts";
 import type { Version } from "./versions.ts";
+import type { MissQueue } from "./miss_queue.ts";
 
 /** Dependencies of a store. */
 export interface LsmEnvironment {
@@ -286,6 +287,11 @@ export class LsmStore {
   /** See {@linkcode Lookups.warm}. */
   warm(key: Uint8Array, version?: Version): Promise<void> | undefined {
     return this.#lookups.warm(key, version);
+  }
+
+  /** Lets `warm` poll for its reads, in place of background threads. */
+  pollMisses(queue: MissQueue): void {
+    this.#lookups.missQueue = queue;
   }
 
   /** Whether `visitNow` knows that a read will wait for a device. */
@@ -667,6 +673,7 @@ export class LsmStore {
   /** Stops the work in the background and lets the directory go. Scans must be closed. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
+    this.#lookups.missQueue?.handOverAll();
     this.#isClosed = true;
     this.#tables.close();
     await this.#compactor.close();

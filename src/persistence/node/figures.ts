@@ -1,6 +1,7 @@
 /** The metrics of snapshots and of the LSM store. */
 
 import type { AofFigures, LsmStatistics } from "../mod.ts";
+import type { Budget } from "./memory_budget.ts";
 
 /** Figures for INFO; times in seconds, of Unix time where they are moments. */
 export interface PersistenceFigures {
@@ -37,6 +38,7 @@ export interface LsmFigures extends MaintenanceFigures {
   /** Look-ups that missed in memory and asked the store. */
   readonly fetches: number;
   /** Pages of large values: reads from the store, and bytes in memory and in the swap file. */
+  readonly budget: Budget;
   readonly pages: {
     readonly fetches: number;
     readonly cachedPages: number;

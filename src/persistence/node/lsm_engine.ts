@@ -39,13 +39,14 @@ import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Reclaimer } from "./lsm_reclaim.ts";
 import {
   batchBytes,
+  type Budget,
   cacheLimits,
-  dataBytes,
-  secondaryCacheBytes,
+  divide,
 } from "./memory_budget.ts";
 import { Prefetch } from "./prefetch.ts";
 import type { StorageState } from "./storage_state.ts";
 import { WriteThrottle } from "./write_throttle.ts";
+import { MissQueue } from "../lsm/mod.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;
@@ -156,6 +157,14 @@ export class LsmEngine implements StorageEngine, DiskEngine {
       ...LEVEL_0,
     });
     store.followMerges((done) => server.trace.follow("compaction", done));
+    if (environment.files.missesStartReads) {
+      store.pollMisses(
+        new MissQueue(
+          server.afterWaitingEvents,
+          () => server.clock.monotonicMs(),
+        ),
+      );
+    }
     const { core, keyspace, json, log } = server;
     logProblems(store, log);
     const keys = new KeyStore({
@@ -195,22 +204,28 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     return engine;
   }
 
+  #budget(): Budget {
+    const { core: { x }, keyspace } = this.#server;
+    return divide(
+      this.#storage.options,
+      this.keys.store.memoryBytes,
+      keyspace.capacity.heapBytesMax,
+      {
+        searchIndexes: keyspace.indexBytes,
+        labelIndexes: keyspace.labelBytes,
+        queries: keyspace.queries.usedBytes,
+        jsonTrees: x.jsonTreeBytes() - x.jsonTotalBytes(),
+      },
+    );
+  }
+
   /** Divides `maxmemory`, which is for everything that the process has in memory. */
   #shareMemory(): void {
-    const { capacity, indexBytes } = this.#server.keyspace;
-    const values = this.#storage.options;
     const { store } = this.keys;
-    store.limitCache(cacheLimits(values));
-    store.secondaryCache.limitBytes = secondaryCacheBytes(
-      values,
-      store.memoryBytes,
-    );
-    const memoryMax = dataBytes(
-      values,
-      store.memoryBytes,
-      capacity.heapBytesMax,
-      indexBytes,
-    );
+    store.limitCache(cacheLimits(this.#storage.options));
+    const { data: memoryMax, queriesMax, secondaryCache } = this.#budget();
+    store.secondaryCache.limitBytes = secondaryCache;
+    this.#server.keyspace.queries.bytesMax = queriesMax;
     if (memoryMax === this.memoryMax) return;
     this.memoryMax = memoryMax;
     this.#server.limitLane(0);
@@ -298,6 +313,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     const { x } = this.#server.core;
     return {
       ...this.maintenance.figures(),
+      budget: this.#budget(),
       evicted: this.#evicted,
       stalls: this.#stalls,
       disk: this.diskLimit.figures,

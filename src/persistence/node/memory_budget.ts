@@ -1,4 +1,4 @@
-/** How the LSM engine divides `maxmemory` among keys, the block caches and write buffers. */
+/** How the LSM engine divides `maxmemory` among everything that holds memory. */
 
 const MIB = 1024 * 1024;
 /** Memory that Deno takes with an empty data set, and garbage. */
@@ -10,6 +10,10 @@ const ALLOCATED_SHARE = 0.9;
 /** Data get this share of a small `maxmemory`, up to so many bytes, whatever else needs. */
 const DATA_SHARE_MIN = 1 / 2;
 const DATA_SHARE_BYTES_MAX = 192 * MIB;
+/** Indexes, queries and trees take from the memory for data, but leave this share of it. */
+const DATA_KEPT_SHARE = 1 / 4;
+/** Queries may hold so much whatever else needs memory. */
+const QUERY_BYTES_MIN = 32 * MIB;
 /** One gathers here, one is sorted in the worker, and becomes a table there. */
 const BATCHES_ON_THE_WAY = 3;
 /** Share of `maxmemory` that may gather in memory for a table, and its bounds. */
@@ -82,24 +86,58 @@ export function secondaryCacheBytes(
   return Math.max(0, Math.floor(settings.maxmemory - taken));
 }
 
+/** The bytes of the holders that take what they need. */
+export interface Holders {
+  readonly searchIndexes: number;
+  readonly labelIndexes: number;
+  readonly queries: number;
+  /** Trees of JSON documents that have only been read. Edited ones count as data. */
+  readonly jsonTrees: number;
+}
+
+/** The shares of `maxmemory`. */
+export interface Budget extends Holders {
+  readonly runtime: number;
+  readonly blockCache: number;
+  readonly secondaryCache: number;
+  readonly writeBuffers: number;
+  /** The limit of the core's heap: keys, pages and the buffers of clients. */
+  readonly data: number;
+  /** The limit of `queries`. */
+  readonly queriesMax: number;
+}
+
 /**
- * The limit of the core's heap: what the runtime, the block cache and batches leave.
+ * Divides `maxmemory`. Data get what the others leave.
  *
  * @param storeBytes memory that the store's reading instance uses
  * @param heapBytesMax the most that the core's heap can hold
- * @param indexBytes memory of search indexes
  */
-export function dataBytes(
+export function divide(
   settings: BudgetSettings,
   storeBytes: number,
   heapBytesMax: number,
-  indexBytes = 0,
-): number {
+  holders: Holders,
+): Budget {
   const { maxmemory } = settings;
-  const taken = overheadBytes(settings, storeBytes) + indexBytes;
-  const least = Math.min(maxmemory * DATA_SHARE_MIN, DATA_SHARE_BYTES_MAX);
-  return Math.min(
-    Math.max(least, (maxmemory - taken) * ALLOCATED_SHARE),
-    heapBytesMax * ALLOCATED_SHARE,
+  const shared = Math.max(
+    Math.min(maxmemory * DATA_SHARE_MIN, DATA_SHARE_BYTES_MAX),
+    (maxmemory - overheadBytes(settings, storeBytes)) * ALLOCATED_SHARE,
   );
+  const heapBytes = heapBytesMax * ALLOCATED_SHARE;
+  const least = Math.min(shared * DATA_KEPT_SHARE, DATA_SHARE_BYTES_MAX);
+  const lasting = holders.searchIndexes + holders.labelIndexes;
+  const held = lasting + holders.queries + holders.jsonTrees;
+  return {
+    ...holders,
+    runtime: PROCESS_BYTES,
+    blockCache: Math.max(storeBytes, cacheLimits(settings).cacheBytes),
+    secondaryCache: Math.max(
+      0,
+      secondaryCacheBytes(settings, storeBytes) - held,
+    ),
+    writeBuffers: BATCHES_ON_THE_WAY * batchBytes(maxmemory),
+    data: Math.min(Math.max(least, shared - held), heapBytes),
+    queriesMax: Math.floor(Math.max(QUERY_BYTES_MIN, shared - least - lasting)),
+  };
 }

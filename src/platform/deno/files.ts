@@ -89,10 +89,12 @@ class DenoFile implements Descriptor, ReadableFile {
 
 /** The real file system. */
 export class DenoFiles implements Files {
+  readonly missesStartReads: boolean;
   readonly #cachedRead: CachedRead | undefined;
 
   constructor(cachedRead?: CachedRead) {
     this.#cachedRead = cachedRead;
+    this.missesStartReads = cachedRead !== undefined;
   }
 
   readFile(path: string): Uint8Array {

@@ -14,6 +14,8 @@ import { SOCKET_SYMBOLS, SocketCalls } from "./_socket_calls.ts";
 const LIBRARY = "libc.so.6";
 /** The flag with which `preadv2` fails instead of waiting for a device. */
 const RWF_NOWAIT = 8;
+/** The advice with which a read brings no more than its own bytes into the page cache. */
+const POSIX_FADV_RANDOM = 1;
 const BUFFER_BYTES = 64 * 1024;
 /** The advice with which `madvise` frees pages at once. */
 const MADV_DONTNEED = 4;
@@ -29,6 +31,7 @@ const SYMBOLS = {
     parameters: ["i32", "buffer", "i32", "i64", "i32"],
     result: "i32",
   },
+  posix_fadvise: { parameters: ["i32", "i64", "i64", "i32"], result: "i32" },
   madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
   clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
 } as const;
@@ -44,23 +47,37 @@ interface SystemCalls {
 }
 
 /** The kernel writes only to a private buffer, whose address is taken here, once. */
-function bindCachedRead({ preadv2 }: Symbols): CachedRead {
+function bindCachedRead({ posix_fadvise, preadv2 }: Symbols): CachedRead {
   const buffer = new Uint8Array(BUFFER_BYTES);
   // A little-endian `struct iovec`: u64 address, u64 length.
   const vector = new Uint32Array(4);
   new BigUint64Array(vector.buffer)[0] = Deno.UnsafePointer.value(
     Deno.UnsafePointer.of(buffer),
   );
-  return (descriptor, bytes, offset) => {
+  const read = (
+    descriptor: number,
+    bytes: Uint8Array,
+    offset: number,
+  ): boolean => {
     for (let done = 0; done < bytes.length;) {
       vector[2] = Math.min(bytes.length - done, BUFFER_BYTES);
-      const at = BigInt(offset + done);
-      const count = preadv2(descriptor, vector, 1, at, RWF_NOWAIT);
+      // The runtime also takes a number, which is not allocated.
+      const count = preadv2(
+        descriptor,
+        vector,
+        1,
+        (offset + done) as unknown as bigint,
+        RWF_NOWAIT,
+      );
       if (count <= 0) return false;
       bytes.set(buffer.subarray(0, count), done);
       done += count;
     }
     return true;
+  };
+  return (descriptor) => {
+    posix_fadvise(descriptor, 0n, 0n, POSIX_FADV_RANDOM);
+    return (bytes, offset) => read(descriptor, bytes, offset);
   };
 }
 

@@ -16,14 +16,36 @@ export function queryTooLarge(): SearchError {
   );
 }
 
+/** The place of the pool in the server's memory budget. */
+export interface PoolAccount {
+  usedBytes: number;
+  readonly bytesMax: number;
+}
+
 /** The memory that the queries of a server share. */
 export class MemoryPool {
-  usedBytes = 0;
+  readonly #account: PoolAccount;
   readonly #takeHeap: (bytes: number) => boolean;
 
   /** `takeHeap` announces an allocation, and returns whether the heap has room for it. */
-  constructor(takeHeap: (bytes: number) => boolean) {
+  constructor(
+    takeHeap: (bytes: number) => boolean,
+    account: PoolAccount = { usedBytes: 0, bytesMax: Infinity },
+  ) {
     this.#takeHeap = takeHeap;
+    this.#account = account;
+  }
+
+  get usedBytes(): number {
+    return this.#account.usedBytes;
+  }
+
+  set usedBytes(bytes: number) {
+    this.#account.usedBytes = bytes;
+  }
+
+  get bytesMax(): number {
+    return Math.min(POOL_BYTES_MAX, this.#account.bytesMax);
   }
 
   /** Announces memory that is not held for long. Throws `SearchError` if the heap is too full. */
@@ -48,9 +70,9 @@ export class Budget {
     this.#usedBytes += bytes;
     this.#pool.usedBytes += bytes;
     if (this.#usedBytes > QUERY_BYTES_MAX) throw queryTooLarge();
-    if (this.#pool.usedBytes > POOL_BYTES_MAX) {
+    if (this.#pool.usedBytes > this.#pool.bytesMax) {
       throw new SearchError(
-        `Queries and cursors together need more than ${POOL_BYTES_MAX} bytes of memory`,
+        `Queries and cursors together need more than ${this.#pool.bytesMax} bytes of memory`,
       );
     }
     this.reserve(bytes);

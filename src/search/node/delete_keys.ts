@@ -6,10 +6,69 @@ import { fromBytes } from "../../base/byte_string.ts";
 import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
 import type { LiveIndex } from "./live_index.ts";
 import type { Client } from "../../framework/client.ts";
+import { sleep } from "../../base/sleep.ts";
+import { isFetchFailure } from "../../keyspace/mod.ts";
+import type { Services } from "../../framework/services.ts";
 
 /** `DEL` commands that are under way at once in a cluster, and the keys of each. */
 const DELETIONS_MAX = 16;
 const DELETED_KEYS_MAX = 1000;
+
+/** A standalone server deletes more keys than this while other clients are served. */
+const AT_ONCE_MAX = 1000;
+const SLICE_MS = 1;
+const PAUSED_MS = 10;
+
+/** Whether `deleteKeysInSlices` is to run before the index is dropped. */
+export function hasManyKeys(call: Call, index: LiveIndex): boolean {
+  return call.canBlock && !call.isReplay &&
+    index.engine.documentCount > AT_ONCE_MAX;
+}
+
+/**
+ * Deletes the keys that an index has now, each as a write of its own. It ends early if the
+ * server becomes a replica, or once `exists` is false.
+ */
+export async function deleteKeysInSlices(
+  services: Services,
+  db: number,
+  index: LiveIndex,
+  exists: () => boolean,
+): Promise<void> {
+  const { clock, core, effects, keyspace, state } = services;
+  const keys = index.engine.keys();
+  for (let hasMore = true; hasMore;) {
+    await new Promise<void>((resolve) => services.afterWaitingEvents(resolve));
+    if (state.followsMaster || !exists()) return;
+    if (!services.isSettled || services.pause.mode !== undefined) {
+      await sleep(PAUSED_MS);
+      continue;
+    }
+    services.turns.tick();
+    const endMs = clock.monotonicMs() + SLICE_MS;
+    try {
+      for (
+        let count = 0;
+        count < AT_ONCE_MAX && clock.monotonicMs() < endMs;
+        count++
+      ) {
+        const { value: key, done } = keys.next();
+        if (done) return;
+        const ptr = keyspace.need(core.putText(key));
+        if (keyspace.delete(db, ptr, key.length)) {
+          effects.emit(db, ["DEL", key]);
+        }
+        effects.close();
+      }
+    } catch (error) {
+      // The command meets the same failure, and reports it.
+      if (!isFetchFailure(error)) throw error;
+      hasMore = false;
+    } finally {
+      services.settleChanges(undefined);
+    }
+  }
+}
 
 /** Deletes the keys of an index, each with an effect of its own: a replica's index may lack some. */
 export function deleteKeys(call: Call, index: LiveIndex): void {

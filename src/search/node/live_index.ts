@@ -150,6 +150,7 @@ export class LiveIndex implements KeyObserver {
     const { core } = this.#host.server;
     const ptr = core.putText(key);
     if (ptr === 0) throw new OutOfMemory();
+    core.x.coldDropSurplus();
     const entry = core.x.lookup(INDEXED_DB, ptr, key.length, 0);
     if (entry === 0 || entry === EXPIRED) return 0;
     return core.x.entryType(entry) === this.#reader.type ? entry : 0;

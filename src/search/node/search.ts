@@ -1,5 +1,6 @@
 /** Search in a running server (decision 0080). */
 
+import * as errors from "../../framework/errors.ts";
 import { type PrefixUse, READ } from "../../acl/mod.ts";
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { commandsOf } from "../../base/resp/commands.ts";
@@ -25,7 +26,7 @@ import { importedCommands } from "../catalog/redisearch_rdb.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Work } from "../model/work.ts";
 import { type CatalogChange, ClusterCatalog } from "./cluster_catalog.ts";
-import { deleteKeys } from "./delete_keys.ts";
+import { deleteKeys, deleteKeysInSlices, hasManyKeys } from "./delete_keys.ts";
 import { Indexes } from "./indexes.ts";
 import { INDEXED_DB, type LiveIndex } from "./live_index.ts";
 import { prefixFinder } from "./prefix_uses.ts";
@@ -35,14 +36,14 @@ import type { Server } from "../../server/server.ts";
 import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
 import type { ShardQueries } from "../../cluster/node/shard_queries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
+import { withClientErrors } from "../../base/client_error.ts";
 
 /** The indexes and dictionaries of a server. All names and keys are byte strings. */
 export class Search implements CatalogKeeper {
   readonly cursors: Cursors<Call> = new Cursors();
   /** The memory of running queries and of cursors. */
-  readonly memory: MemoryPool = new MemoryPool((bytes) =>
-    this.#server.heapRoom.take(bytes)
-  );
+  readonly memory: MemoryPool;
   readonly #server: Server;
   readonly #indexes: Indexes;
   /** Both are present in a node of a cluster. */
@@ -51,6 +52,10 @@ export class Search implements CatalogKeeper {
 
   constructor(server: Server) {
     this.#server = server;
+    this.memory = new MemoryPool(
+      (bytes) => server.heapRoom.take(bytes),
+      server.keyspace.queries,
+    );
     this.#indexes = new Indexes(server);
   }
 
@@ -198,6 +203,26 @@ export class Search implements CatalogKeeper {
     }
     // A cluster's catalog is that of its store, whatever a node's log says.
     if (this.#shared?.isKnown) return call.reply.ok();
+    const name = change.deletesKeysOf;
+    const index = name === undefined ? undefined : this.#indexes.find(name);
+    if (index === undefined || !hasManyKeys(call, index)) {
+      return this.#changeNow(call, change);
+    }
+    const exists = (): boolean => this.#indexes.find(name!) === index;
+    const { db, services } = call;
+    UnfinishedCommand.replyAfter(call, async () => {
+      await deleteKeysInSlices(services, db, index, exists);
+      return (later) => {
+        if (services.state.followsMaster) later.reply.error(errors.READ_ONLY);
+        else if (!exists()) later.reply.ok();
+        else {withClientErrors((last: Call) => this.#changeNow(last, change))(
+            later,
+          );}
+      };
+    });
+  }
+
+  #changeNow(call: Call, change: CatalogChange): void {
     const before = this.catalog;
     const after = change.edit(before);
     if (!call.isReplay) checkSize(before, after, CATALOG_BYTES_MAX);

@@ -130,6 +130,7 @@ export class Invoker {
     }
     if (failure !== undefined) this.#replyFailure(call, failure, output, mark);
     propagate(call, hasChanged);
+    if ((backing & DISK) !== 0) x.coldDropSurplus();
   }
 
   #backing(): number {

@@ -30,10 +30,10 @@ export class MemoryCheck {
   get isAllowed(): boolean {
     const services = this.#services;
     const { maxmemory, replicaIgnoreMaxmemory } = services.config.values;
+    // A store loses no keys by that, and nothing is propagated.
+    if (services.engine !== undefined) return true;
     return maxmemory !== 0 && services.pause.mode === undefined &&
-      // A store loses no keys by that.
-      !(services.state.followsMaster && replicaIgnoreMaxmemory &&
-        services.engine === undefined);
+      !(services.state.followsMaster && replicaIgnoreMaxmemory);
   }
 
   /** Whether keys can be evicted at this moment, by the policy too. */

@@ -105,8 +105,9 @@ function visible(
   return found;
 }
 
-/** The entry of a series, or 0 if it is gone. */
+/** The entry of a series, or 0 if it is gone. It holds until the next is looked up. */
 function lookup({ core, db, keyspace, x }: Call, key: string): number {
+  x.coldDropSurplus();
   const entry = keyspace.lookupRead(
     db,
     keyspace.need(core.putText(key)),

@@ -23,16 +23,30 @@ interface PostingList {
   readonly members: Set<IndexedSeries>;
 }
 
+function bytesOf(key: string, labels: readonly Label[]): number {
+  let bytes = SERIES_BYTES + key.length;
+  for (const [name, value] of labels) {
+    bytes += LABEL_BYTES + name.length + value.length;
+  }
+  return bytes;
+}
+
 /** The labels of the series in one database. */
 export class LabelIndex {
   readonly #series = new Map<string, IndexedSeries>();
   /** By the label's name, and then by its value. */
   readonly #lists = new Map<string, Map<string, PostingList>>();
   readonly #takeHeap: (bytes: number) => boolean;
+  readonly #onResize: (change: number) => void;
   #labelCount = 0;
+  #bytes = 0;
 
-  /** `takeHeap` returns whether V8's heap has room for so many bytes. */
-  constructor(takeHeap: (bytes: number) => boolean) {
+  /** `takeHeap` returns whether V8's heap has room for so many bytes. `onResize` hears of the bytes that the index gains or loses. */
+  constructor(
+    takeHeap: (bytes: number) => boolean,
+    onResize: (change: number) => void = () => {},
+  ) {
+    this.#onResize = onResize;
     this.#takeHeap = takeHeap;
   }
 
@@ -40,10 +54,7 @@ export class LabelIndex {
   set(key: string, labels: readonly Label[], mayExpire: boolean): void {
     this.delete(key);
     if (labels.length === 0) return;
-    let bytes = SERIES_BYTES + key.length;
-    for (const [name, value] of labels) {
-      bytes += LABEL_BYTES + name.length + value.length;
-    }
+    const bytes = bytesOf(key, labels);
     if (
       this.#labelCount + labels.length > INDEXED_LABELS_MAX ||
       !this.#takeHeap(bytes)
@@ -55,6 +66,12 @@ export class LabelIndex {
     for (const { members } of lists) members.add(series);
     this.#series.set(key, series);
     this.#labelCount += labels.length;
+    this.#resize(bytes);
+  }
+
+  #resize(change: number): void {
+    this.#bytes += change;
+    this.#onResize(change);
   }
 
   #listOf(label: Label): PostingList {
@@ -73,6 +90,7 @@ export class LabelIndex {
     if (series === undefined) return;
     this.#series.delete(key);
     this.#labelCount -= series.labels.length;
+    this.#resize(-bytesOf(key, series.labels));
     for (const [name, value] of series.labels) {
       // The list is gone if the series has the same label twice.
       const byValue = this.#lists.get(name);
@@ -87,6 +105,7 @@ export class LabelIndex {
     this.#series.clear();
     this.#lists.clear();
     this.#labelCount = 0;
+    this.#resize(-this.#bytes);
   }
 
   /** The series that satisfy all matchers, ordered by key. Without matchers, all that have a label. */

@@ -88,6 +88,7 @@ export const fixture: Fixture = {
   samples: SAMPLES,
   writes: WRITES,
   large: (key, { fill }) => fill((text) => ["ARINSERT", key, text]),
+  touches: (key) => ({ write: `ARSET ${key} 7 new`, read: `ARGET ${key} 100` }),
   reads: (key) => [
     `ARGET ${key} 1`,
     `ARMGET ${key} 1 2`,

@@ -77,6 +77,10 @@ export const fixture: Fixture = {
     key,
     ...times(5000, String),
   ]],
+  touches: (key) => ({
+    write: `BF.ADD ${key} new`,
+    read: `BF.EXISTS ${key} 7`,
+  }),
   reads: (key) => [
     `BF.EXISTS ${key} m0`,
     `BF.MEXISTS ${key} m1 absent`,

@@ -54,6 +54,10 @@ export const fixture: Fixture = {
     key,
     ...times(5000, String),
   ]],
+  touches: (key) => ({
+    write: `CMS.INCRBY ${key} new 1`,
+    read: `CMS.QUERY ${key} 8`,
+  }),
   reads: (key) => [`CMS.QUERY ${key} m0 absent`, `CMS.INFO ${key}`],
   wrongTypeError: /^WRONGTYPE|^CMS: key already exists$/,
   show: (

@@ -73,6 +73,10 @@ export const fixture: Fixture = {
     "ITEMS",
     ...times(5000, String),
   ]],
+  touches: (key) => ({
+    write: `CF.ADD ${key} new`,
+    read: `CF.EXISTS ${key} 7`,
+  }),
   reads: (key) => [
     `CF.EXISTS ${key} m0`,
     `CF.MEXISTS ${key} m1 absent`,

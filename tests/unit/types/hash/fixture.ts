@@ -117,6 +117,7 @@ export const fixture: Fixture = {
       text,
       i,
     ) => ["HSETEX", key, "PXAT", FAR_MS, "FIELDS", "1", `f${i}`, text]),
+  touches: (key) => ({ write: `HSET ${key} new 1`, read: `HGET ${key} f100` }),
   reads: (key) => [
     `HGET ${key} m1`,
     `HMGET ${key} m1 m2`,

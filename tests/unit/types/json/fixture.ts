@@ -103,6 +103,10 @@ export const fixture: Fixture = {
     yield ["JSON.SET", key, "$", "[]"];
     yield* fill((text) => ["JSON.ARRAPPEND", key, "$", `"${text}"`]);
   },
+  touches: (key) => ({
+    write: `JSON.ARRINSERT ${key} $ 7 1`,
+    read: `JSON.STRLEN ${key} $[100]`,
+  }),
   reads: (key) => [
     `JSON.GET ${key}`,
     `JSON.MGET ${key} ${key} $.a`,

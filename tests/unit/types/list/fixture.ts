@@ -88,6 +88,7 @@ export const fixture: Fixture = {
   writes: WRITES,
   extraWrites: EXTRA_WRITES,
   large: (key, { fill }) => fill((text) => ["RPUSH", key, text]),
+  touches: (key) => ({ write: `LSET ${key} 7 new`, read: `LINDEX ${key} 100` }),
   reads: (key) => [
     `LRANGE ${key} 0 -1`,
     `LINDEX ${key} -1`,

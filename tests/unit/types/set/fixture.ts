@@ -103,6 +103,10 @@ export const fixture: Fixture = {
     yield* fill((text, i) => ["SADD", key, text, `m${i}`]);
     yield ["SPEXPIREAT", key, FAR_MS, "MEMBERS", "1", "m1"];
   },
+  touches: (key) => ({
+    write: `SADD ${key} new`,
+    read: `SISMEMBER ${key} m100`,
+  }),
   reads: (key) => [
     `SMEMBERS ${key}`,
     `SCARD ${key}`,

@@ -192,6 +192,10 @@ export const fixture: Fixture = {
     yield ["XREADGROUP", "GROUP", "g", "c", "COUNT", "3", "STREAMS", key, ">"];
     yield ["XDEL", key, "1-1"];
   },
+  touches: (key) => ({
+    write: `XADD ${key} * f new`,
+    read: `XRANGE ${key} 100 100`,
+  }),
   reads: (key) => [
     `XLEN ${key}`,
     `XRANGE ${key} - +`,

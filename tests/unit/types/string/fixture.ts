@@ -138,6 +138,10 @@ export const fixture: Fixture = {
   writes: WRITES,
   extraWrites: EXTRA_WRITES,
   large: (key, { fill }) => fill((text) => ["APPEND", key, text]),
+  touches: (key) => ({
+    write: `SETRANGE ${key} 1000000 new`,
+    read: `GETRANGE ${key} 2000000 2000010`,
+  }),
   reads: (key) => [
     `GET ${key}`,
     `MGET ${key} ${key}`,

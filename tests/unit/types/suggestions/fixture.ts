@@ -25,6 +25,10 @@ export const fixture: Fixture = {
   ],
   large: (key, { fill }) =>
     fill((text, i) => ["FT.SUGADD", key, `s${i}`, "1", "PAYLOAD", text]),
+  touches: (key) => ({
+    write: `FT.SUGADD ${key} new 1`,
+    read: `FT.SUGGET ${key} s100 MAX 1`,
+  }),
   reads: (key) => [`FT.SUGGET ${key} m FUZZY`, `FT.SUGLEN ${key}`],
   show: (run, key) =>
     run("FT.SUGGET", key, "", "MAX", "100000", "WITHSCORES", "WITHPAYLOADS"),

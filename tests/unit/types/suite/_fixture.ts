@@ -48,6 +48,10 @@ export interface Fixture {
   readonly extraWrites?: readonly Maker[];
   /** Commands that create a value of at least `size.bytes`, or the largest that the type allows. */
   readonly large: (key: string, size: Size) => Iterable<Command>;
+  /** A small write to the large value, and a small read of it, with spaces between words. */
+  readonly touches: (
+    key: string,
+  ) => { readonly write: string; readonly read: string };
   /** Commands that give a connection the state that some writes need. */
   readonly setUp?: readonly Command[];
   /** A valid call of every other command that takes a key, with spaces between words. */

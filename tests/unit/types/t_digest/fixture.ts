@@ -66,6 +66,10 @@ export const fixture: Fixture = {
       ...times(5000, (j) => `${i + j / 7}`),
     ]),
   ],
+  touches: (key) => ({
+    write: `TDIGEST.ADD ${key} 1.5`,
+    read: `TDIGEST.MAX ${key}`,
+  }),
   reads: (key) => [
     ...["QUANTILE", "CDF", "RANK", "REVRANK", "BYRANK", "BYREVRANK"].map((
       name,

@@ -106,6 +106,10 @@ export const fixture: Fixture = {
       yield ["EVAL", script, "1", key, `${first}`];
     }
   },
+  touches: (key) => ({
+    write: `TS.ADD ${key} 777 1 ON_DUPLICATE LAST`,
+    read: `TS.RANGE ${key} 9000 9010`,
+  }),
   reads: (key) => [
     `TS.GET ${key}`,
     `TS.INFO ${key} DEBUG`,

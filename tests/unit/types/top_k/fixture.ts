@@ -59,6 +59,10 @@ export const fixture: Fixture = {
     "4",
     "0.9",
   ], ["TOPK.ADD", key, ...times(5000, String)]],
+  touches: (key) => ({
+    write: `TOPK.ADD ${key} new`,
+    read: `TOPK.COUNT ${key} 7`,
+  }),
   reads: (key) => [
     `TOPK.QUERY ${key} m0 absent`,
     `TOPK.COUNT ${key} m0 absent`,

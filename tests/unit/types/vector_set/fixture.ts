@@ -106,6 +106,10 @@ export const fixture: Fixture = {
       "SETATTR",
       `{"a":"${text}"}`,
     ]),
+  touches: (key) => ({
+    write: `VADD ${key} VALUES 2 1 1 new EF 4`,
+    read: `VEMB ${key} e7`,
+  }),
   reads: (key) => [
     `VCARD ${key}`,
     `VDIM ${key}`,

@@ -126,6 +126,10 @@ export const fixture: Fixture = {
   writes: WRITES,
   extraWrites: EXTRA_WRITES,
   large: (key, { fill }) => fill((text, i) => ["ZADD", key, `${i / 3}`, text]),
+  touches: (key) => ({
+    write: `ZADD ${key} 7 new`,
+    read: `ZRANGE ${key} 100 100`,
+  }),
   reads: (key) => [
     `ZCARD ${key}`,
     `ZCOUNT ${key} -inf +inf`,

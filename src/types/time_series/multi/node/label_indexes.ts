@@ -96,8 +96,11 @@ export class LabelIndexes {
   #indexOf(db: number): ObservedIndex {
     const known = this.#byDatabase.get(db);
     if (known !== undefined) return known;
-    const { core, heapRoom, observers } = this.#server;
-    const index = new LabelIndex((bytes) => heapRoom.take(bytes));
+    const { core, heapRoom, keyspace, observers } = this.#server;
+    const index = new LabelIndex(
+      (bytes) => heapRoom.take(bytes),
+      (change) => keyspace.labelBytes += change,
+    );
     const subscription = observers.subscribe(
       `the labels of time series in database ${db}`,
       { db, prefixes: [""], types: [TYPE_TIME_SERIES], skipsElements: true },
