@@ -3,7 +3,7 @@
  * ENCODING_PAGED in the table of types (types/table.ts).
  */
 import { TAG_COUNT, tagIndex } from "../keyspace/entry";
-import { Loading } from "../rdb/module_loading";
+import { Loading } from "../rdb/loading";
 
 /** A row of the table. */
 @unmanaged

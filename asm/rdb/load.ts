@@ -70,8 +70,8 @@ import {
   piecesRead,
   piecesStore,
   piecesUnread,
-  wholeBytesMax,
 } from "./load_pieces";
+import { wholeBytesMax } from "./module_loading";
 import { isDivisible, measureReset } from "./measure";
 import { NO_CLASS, skipKeyMetadata, skipModuleAux } from "./module_data";
 import {

@@ -8,7 +8,7 @@
  * The key exists from the first piece on, because a checkpoint keeps only pages that a key
  * owns. It gets its expiry with the last piece (load.ts).
  */
-import { alloc, free, memoryBufferMax } from "../base/memory";
+import { alloc, free } from "../base/memory";
 import { collectionStore } from "../keyspace/collection";
 import {
   ENCODING_PAGED,
@@ -25,7 +25,7 @@ import { dropEntry, find } from "../keyspace/keyspace";
 import { changed } from "../keyspace/touched";
 import { pagedRest, RECORDS_MAX } from "../paged/layout";
 import { pagedOperations } from "../paged/operations";
-import { pagingBytes, pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
+import { pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
 import { jsonPagingBytes } from "../types/json/paged";
 import { forgetConsumerTimes, takeConsumerTimes } from "../types/stream/rdb_consumer_times";
 import { readNodes, readTrailer, takeRecounted } from "../types/stream/rdb_decode";
@@ -71,8 +71,6 @@ import {
 } from "./problem";
 import { textClose, textNext, textOpen, TextPieces } from "./text_pieces";
 
-/** Values up to this size are decoded in one go; with `lsm-churn`, an eighth of it. */
-const WHOLE_BYTES: u32 = 128 * 1024;
 /** A piece ends with the element that takes it to one of these limits. */
 const PIECE_BYTES: u32 = 64 * 1024;
 const PIECE_ELEMENTS: u32 = 64;
@@ -99,12 +97,6 @@ let spanBytes: u32 = 0;
 let spanCount: u32 = 0;
 /** Bytes of the elements that `passElements` has passed over, decompressed. */
 let passedBytes: u64 = 0;
-
-/** The size above which a value that is being loaded is long. */
-export function wholeBytesMax(): u64 {
-  const bytes = pagingIsEager() ? <f64>(WHOLE_BYTES >> 3) : max<f64>(pagingBytes, WHOLE_BYTES);
-  return <u64>min<f64>(bytes, memoryBufferMax() >> 1);
-}
 
 /** Passes over complete elements, until one of the limits is reached; how many. */
 function passElements(countMax: u64, bytesMax: u64): u64 {

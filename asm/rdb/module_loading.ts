@@ -5,11 +5,12 @@
  */
 import { attempt } from "../base/attempt";
 import { bufferDelete } from "../base/buffer";
+import { memoryBufferMax } from "../base/memory";
 import { ENCODING_PAGED, ENCODING_RAW } from "../keyspace/entry";
 import { flatWrite } from "../paged/flat";
 import { HEAD_REST, pagedRest } from "../paged/layout";
 import { pagedOperations } from "../paged/operations";
-import { pagingBytes } from "../paged/value";
+import { pagingBytes, pagingIsEager } from "../paged/value";
 import { loaded, NO_TYPE } from "../types/table";
 import { valueFree } from "../types/value";
 import {
@@ -25,41 +26,26 @@ import {
   wantedEnd,
 } from "./input";
 import { MODULE_STRING } from "./layout";
-import { wholeBytesMax } from "./load_pieces";
+import { Loading } from "./loading";
 import { expect, expectMemory } from "./module_checks";
 import { skipModulePart } from "./module_data";
 import { problem, PROBLEM_SHORT, problemReset } from "./problem";
 import { textClose, textExpectWhole, textNext, textOpen, TextPieces } from "./text_pieces";
-/** A value that is being read. */
-@unmanaged
-export class Loading {
-  /** A number that the type counts down, such as its elements to come. */
-  remaining: u64;
-  /** The place (paged/flat.ts) for the next bytes of the array that `expectArray` has opened. */
-  arrayAt: u64;
-  tag: u32;
-  version: u32;
-  /** The number of parts that have been read. */
-  index: u32;
-  /** The head of the value; 0 if it is to be whole. */
-  pages: u32;
-  /** The whole value, or the head's `rest`. The type sets it. */
-  value: u32;
-  /** The type's own: a word, and a buffer that `loadingClose` frees. */
-  own: u32;
-  buffer: u32;
-  text: TextPieces;
-  /** False for a stored head, whose arrays are in its pages. */
-  hasArrays: bool;
-  isDone: bool;
-}
 
+/** Values up to this size are decoded in one go; with `lsm-churn`, an eighth of it. */
+const WHOLE_BYTES: u32 = 128 * 1024;
 const STATE_BYTES: u32 = 64;
 const INSTANCE_BYTES: u32 = 128;
 
 /** The reader of the value in a file, and that of all others. Heads are fetched between two pieces of a file. */
 export const fileLoading: Loading = changetype<Loading>(memory.data(INSTANCE_BYTES, 8));
 export const payloadLoading: Loading = changetype<Loading>(memory.data(INSTANCE_BYTES, 8));
+
+/** The size above which a value that is being loaded is long. */
+export function wholeBytesMax(): u64 {
+  const bytes = pagingIsEager() ? <f64>(WHOLE_BYTES >> 3) : max<f64>(pagingBytes, WHOLE_BYTES);
+  return <u64>min<f64>(bytes, memoryBufferMax() >> 1);
+}
 
 /** Whether the values of a tag, which may be NO_TYPE, are read in parts. */
 export function hasParts(tag: i32): bool {

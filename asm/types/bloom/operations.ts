@@ -3,7 +3,7 @@ import { allocBuffer, free, usableSize } from "../../base/memory";
 import { digestMix } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { flatDigest } from "../../paged/flat";
-import { Loading } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
 import { registerFlatType } from "../flat_type";
 import { registerModule } from "../table";
 import { filterDefrag } from "./defrag";

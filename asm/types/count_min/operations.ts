@@ -4,7 +4,7 @@ import { DefragCursor } from "../../base/relocation";
 import { digestFeed, digestMixInput, digestOpen } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { flatFeed } from "../../paged/flat";
-import { Loading } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
 import { putModuleEnd } from "../../rdb/module_value";
 import { writePayload } from "../../rewrite/restore";
 import { registerFlatType } from "../flat_type";

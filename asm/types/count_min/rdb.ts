@@ -1,6 +1,7 @@
 /** Sketches as module values of the type `CMSk-TYPE` (docs/internals/formats/rdb.md). */
 import { expect, readUnsigned, readUnsigned32 } from "../../rdb/module_checks";
-import { expectArray, Loading, loadingAdopt } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
+import { expectArray, loadingAdopt } from "../../rdb/module_loading";
 import { putModuleId, putModuleUnsigned, readModuleEnd } from "../../rdb/module_value";
 import { PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
 import { COUNT_MIN_COUNTER_BYTES } from "./constants";

@@ -14,7 +14,7 @@ import { murmurHash2 } from "../../base/murmur";
 import { put64 } from "../../keyspace/undo";
 import { FIRST_PLACE, flatLoad, flatPut } from "../../paged/flat";
 import { entryRest } from "../../paged/layout";
-import { COUNT_MIN_COUNTER_BYTES, COUNT_MIN_COUNTERS_MAX, COUNT_MIN_DEPTH_MAX } from "./constants";
+import { COUNT_MIN_COUNTER_BYTES, COUNT_MIN_DEPTH_MAX, COUNT_MIN_PAGED_COUNTERS_MAX } from "./constants";
 
 /** The value of a saturated counter. */
 export const COUNTER_MAX: u32 = u32.MAX_VALUE;
@@ -61,7 +61,7 @@ export function blockBytes(sketch: Sketch): u32 {
 
 export function areValid(width: u32, depth: u32): bool {
   return width != 0 && depth != 0 && depth <= COUNT_MIN_DEPTH_MAX &&
-    <u64>width * <u64>depth <= <u64>COUNT_MIN_COUNTERS_MAX;
+    <u64>width * <u64>depth <= <u64>COUNT_MIN_PAGED_COUNTERS_MAX;
 }
 
 /** A sketch of valid dimensions whose counters are zeros, for a head or 0. Null when out of memory. */

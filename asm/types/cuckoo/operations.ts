@@ -4,7 +4,7 @@ import { DefragCursor, relocate, relocateAt, workIsOver } from "../../base/reloc
 import { digestMix } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
 import { FLAT_BYTES_MAX, flatDigest } from "../../paged/flat";
-import { Loading } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
 import { registerFlatType } from "../flat_type";
 import { registerModule } from "../table";
 import { rewriteFilter } from "./chunks";

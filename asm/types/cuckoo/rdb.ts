@@ -1,7 +1,8 @@
 /** Filters as module values of the type `MBbloomCF` (docs/internals/formats/rdb.md). */
 import { FLAT_BYTES_MAX } from "../../paged/flat";
 import { expect, expectMemory, readUnsigned, readUnsigned32 } from "../../rdb/module_checks";
-import { expectArray, Loading, loadingAdopt } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
+import { expectArray, loadingAdopt } from "../../rdb/module_loading";
 import { putModuleEnd, putModuleId, putModuleUnsigned, readModuleEnd } from "../../rdb/module_value";
 import { PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
 import { append, filterNew } from "./filter";

@@ -3,7 +3,8 @@ import { bytesCopy, bytesIndexOf } from "../../base/bytes";
 import { ENCODING_PAGED, ENCODING_RAW, entryEncoding, valuePtr } from "../../keyspace/entry";
 import { textLength, textPtr } from "../../rdb/input";
 import { expectMemory, readUnsigned } from "../../rdb/module_checks";
-import { Loading, loadingAdopt } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
+import { loadingAdopt } from "../../rdb/module_loading";
 import {
   putModuleDouble,
   putModuleEnd,

@@ -12,7 +12,8 @@ import {
   readTime,
   readUnsigned,
 } from "../../rdb/module_checks";
-import { Loading, loadingAdopt } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
+import { loadingAdopt } from "../../rdb/module_loading";
 import { readModuleEnd } from "../../rdb/module_value";
 import { problem, PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
 import {

@@ -4,7 +4,7 @@ import { DefragCursor, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
 import { addKeepingKernel } from "../../commands/kernels";
 import { flatDigest } from "../../paged/flat";
-import { Loading } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
 import { writePayload } from "../../rewrite/restore";
 import { registerFlatType } from "../flat_type";
 import { registerModule } from "../table";

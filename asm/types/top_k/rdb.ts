@@ -2,7 +2,8 @@
 import { allocBuffer, free } from "../../base/memory";
 import { textLength, textPtr } from "../../rdb/input";
 import { expect, expectMemory, readDouble, readText, readUnsigned } from "../../rdb/module_checks";
-import { expectArray, Loading, loadingAdopt } from "../../rdb/module_loading";
+import { Loading } from "../../rdb/loading";
+import { expectArray, loadingAdopt } from "../../rdb/module_loading";
 import {
   putModuleDouble,
   putModuleEnd,

@@ -46,7 +46,7 @@ function checkNames(set: u32): u32 {
 
 function checkPagedNames(set: u32): u32 {
   const pages = graphOf(set).pages;
-  if (treeLength(pagedTree(pages, 0)) != setCount(set) || treeLength(pagedTree(pages, 1)) != setCount(set)) return CHECK_COUNT;
+  if (treeLength(pagedTree(pages, 0)) != setCount(set) + load<u32>(set, SET_ATTRIBUTES) || treeLength(pagedTree(pages, 1)) != setCount(set)) return CHECK_COUNT;
   let attributes: u32 = 0;
   for (let number: u32 = 0; number < setCount(set); number++) {
     if (setFind(set, nameAt(set, number), shownLength) != number) return CHECK_NAMES;

@@ -1,6 +1,6 @@
 /**
- * Paged vector sets as a whole. The first tree has the nodes (structures/hnsw/paged.ts), and
- * the second the names (paged_names.ts). The `rest` is a set without either.
+ * Paged vector sets as a whole. The first tree has the nodes (paged_nodes.ts) and
+ * their attributes (paged_attributes.ts), and the second the names (paged_names.ts). The `rest` is a set without either.
  */
 import { usableSize } from "../../base/memory";
 import { valuePtr } from "../../keyspace/entry";
@@ -14,11 +14,12 @@ import { putLength } from "../../rdb/out";
 import { leafAfter, leafElement, nodeCount, treeFirst } from "../../structures/btree";
 import { nodeAt } from "../../structures/hnsw/layout";
 import { markRoom } from "../../structures/hnsw/nodes";
-import { ownersResize, pagedGraphInit, pagedNodeCopy } from "../../structures/hnsw/paged";
+import { ownersBytes, pagedGraphInit, pagedNodeCopy } from "./paged_nodes";
 import { typeOfModule } from "../table";
 import { graphOf, SET_ATTRIBUTES, SET_NAMES, SET_TEXT_BYTES, setCount } from "./layout";
 import { setLike } from "./mod";
 import { elementName, elementNameLength } from "./names";
+import { pagedAttributesPut } from "./paged_attributes";
 import { pagedNameAdd, pagedNamesInit } from "./paged_names";
 import { readSet, statedCount } from "./rdb_decode";
 import { encodeHead } from "./rdb_encode";
@@ -59,9 +60,8 @@ export function pagedSetAbsorb(paged: u32, entry: u32): bool {
     const length = shownLength;
     const attributes = attributesAt(set, number);
     if (!pagedNodeCopy(graphOf(rest), nodeAt(graphOf(set), number), length)) hostPageFailed(PAGE_NO_MEMORY);
-    const bytes = ownersResize(graphOf(rest), number, length + shownLength);
-    memory.copy(bytes, name, length);
-    memory.copy(bytes + length, attributes, shownLength);
+    memory.copy(ownersBytes(graphOf(rest), number, true), name, length);
+    pagedAttributesPut(rest, number, attributes, shownLength);
   }
   for (let leaf = treeFirst(load<u32>(set, SET_NAMES)); leaf != 0; leaf = leafAfter(leaf)) {
     for (let i: u32 = 0; i < nodeCount(leaf); i++) {
@@ -98,7 +98,7 @@ export function saveRest(paged: u32): void {
 }
 
 export function loadRest(paged: u32): u32 {
-  const count = treeLength(pagedTree(paged, 0));
+  const count = treeLength(pagedTree(paged, 1));
   const set = expect(typeOfModule(readLength()) == <i32>TYPE_VECTOR_SET) ? readSet(paged) : 0;
   if (set == 0) return 0;
   const graph = graphOf(set);

@@ -1,6 +1,6 @@
 /**
  * The names of a paged vector set, in the second tree of its head. A node also has its name,
- * and then its attributes, as the owner's bytes of its record (structures/hnsw/paged.ts).
+ * as the owner's bytes of its record (paged_nodes.ts).
  *
  *   record   key: u32 0, the name   value: u32 number of the node
  */
@@ -22,7 +22,7 @@ import { treeRemove } from "../../paged/remove";
 import { treeInit } from "../../paged/value";
 import { replyBulk } from "../../resp/reply";
 import { NO_NODE } from "../../structures/hnsw/layout";
-import { ownersResize } from "../../structures/hnsw/paged";
+import { ownersBytes } from "./paged_nodes";
 import { graphOf, setCount } from "./layout";
 const LEAF_SHIFT: u32 = 10;
 const INNER_SHIFT: u32 = 11;
@@ -50,7 +50,7 @@ export function pagedNameAdd(set: u32, ptr: u32, length: u32, number: u32): void
 
 /** Gives the last node, which has just been made, its name. */
 export function pagedNameLast(set: u32, ptr: u32, length: u32): void {
-  memory.copy(ownersResize(graphOf(set), setCount(set) - 1, length), ptr, length);
+  memory.copy(ownersBytes(graphOf(set), setCount(set) - 1, true), ptr, length);
   pagedNameAdd(set, ptr, length, setCount(set) - 1);
 }
 

@@ -6,7 +6,7 @@ import { TREE_RECORDS, treeNew } from "../../structures/btree";
 import { graphAdd, graphRemove, graphReplace } from "../../structures/hnsw/graph";
 import { NO_NODE, nodeAt } from "../../structures/hnsw/layout";
 import { graphFree, graphInit, nodeNew } from "../../structures/hnsw/nodes";
-import { ownersBytes, ownersLength, ownersResize } from "../../structures/hnsw/paged";
+import { ownersBytes } from "./paged_nodes";
 import { searchAbandon } from "../../structures/hnsw/search";
 import { givenEncoded } from "./given";
 import {
@@ -22,6 +22,7 @@ import {
   setCount,
 } from "./layout";
 import { elementName, elementNameLength, elementNew, nameAdd, nameFind, nameRemove } from "./names";
+import { pagedAttributes, pagedAttributesMove, pagedAttributesPut } from "./paged_attributes";
 import { pagedNameFind, pagedNameLast, pagedNameRemove, pagedNameRenumber } from "./paged_names";
 
 const RECORDS: u32 = 16;
@@ -92,18 +93,17 @@ export let shownLength: u32 = 0;
 export function nameAt(set: u32, number: u32): u32 {
   const item = nodeAt(graphOf(set), number).item;
   shownLength = isPaged(set) ? item : elementNameLength(item);
-  return isPaged(set) ? ownersBytes(graphOf(set), number) : elementName(item);
+  return isPaged(set) ? ownersBytes(graphOf(set), number, false) : elementName(item);
 }
 
 /** The attributes of a node, of which there are none if `shownLength` is 0. */
 export function attributesAt(set: u32, number: u32): u32 {
-  const item = nodeAt(graphOf(set), number).item;
   if (isPaged(set)) {
-    const bytes = ownersBytes(graphOf(set), number);
-    shownLength = ownersLength - item;
-    return bytes + item;
+    const attributes = pagedAttributes(set, number);
+    shownLength = <u32>(attributes >> 32);
+    return <u32>attributes;
   }
-  const block = load<u32>(item, ELEMENT_ATTRIBUTES);
+  const block = load<u32>(nodeAt(graphOf(set), number).item, ELEMENT_ATTRIBUTES);
   shownLength = block == 0 ? 0 : load<u32>(block);
   return block + 4;
 }
@@ -164,7 +164,9 @@ export function setRemove(set: u32, number: u32): bool {
   if (isPaged(set)) pagedNameRemove(set, nameAt(set, number), shownLength);
   if (!graphRemove(graph, number)) return false;
   if (isPaged(set)) {
-    if (number < graph.count) pagedNameRenumber(set, nameAt(set, number), shownLength, number);
+    if (number == graph.count) return true;
+    pagedNameRenumber(set, nameAt(set, number), shownLength, number);
+    pagedAttributesMove(set, graph.count, number);
     return true;
   }
   if (!undoReserve(TREE_RECORDS + RECORDS)) return false;
@@ -181,8 +183,7 @@ export function setAttributes(set: u32, number: u32, ptr: u32, length: u32): boo
   const had = shownLength;
   if (had == 0 && length == 0) return true;
   if (!undoReserve(RECORDS)) return false;
-  const item = nodeAt(graphOf(set), number).item;
-  if (isPaged(set)) memory.copy(ownersResize(graphOf(set), number, item + length) + item, ptr, length);
+  if (isPaged(set)) pagedAttributesPut(set, number, ptr, length);
   else {
     const block = length == 0 ? 0 : undoAlloc(4 + length);
     if (length != 0) {
@@ -191,7 +192,7 @@ export function setAttributes(set: u32, number: u32, ptr: u32, length: u32): boo
       memory.copy(block + 4, ptr, length);
     }
     if (had != 0) undoFree(old - 4);
-    put32(item + ELEMENT_ATTRIBUTES, block);
+    put32(nodeAt(graphOf(set), number).item + ELEMENT_ATTRIBUTES, block);
     countText(set, <i32>(length - had));
   }
   put32(set + SET_ATTRIBUTES, load<u32>(set, SET_ATTRIBUTES) + <u32>(length != 0) - <u32>(had != 0));

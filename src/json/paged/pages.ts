@@ -5,7 +5,7 @@ import {
   JSON_FRAGMENT,
   JSON_MEMBER_HEAD_BYTES,
   JSON_OBJECT,
-} from "../../../wasm/constants.ts";
+} from "../../core/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { DOCUMENT_DEPTH_MAX } from "../limits.ts";

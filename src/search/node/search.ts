@@ -210,14 +210,15 @@ export class Search implements CatalogKeeper {
     }
     const exists = (): boolean => this.#indexes.find(name!) === index;
     const { db, services } = call;
+    const finish = withClientErrors((last: Call) =>
+      this.#changeNow(last, change)
+    );
     UnfinishedCommand.replyAfter(call, async () => {
       await deleteKeysInSlices(services, db, index, exists);
       return (later) => {
         if (services.state.followsMaster) later.reply.error(errors.READ_ONLY);
         else if (!exists()) later.reply.ok();
-        else {withClientErrors((last: Call) => this.#changeNow(last, change))(
-            later,
-          );}
+        else finish(later);
       };
     });
   }

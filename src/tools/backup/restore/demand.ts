@@ -89,7 +89,6 @@ export class Demand {
 
   /** The limits of a server that certainly refuse a key. Each text continues its name. */
   exceededLimits(
-    info: Info,
     settings: ReadonlyMap<string, string>,
   ): string[] {
     const limits = [

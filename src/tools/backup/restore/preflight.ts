@@ -127,7 +127,7 @@ class Preflight {
     const info = await server.info();
     const about = (text: string): string => `${server.name} ${text}`;
     const settings = await server.settings();
-    const exceeded = demand.exceededLimits(info, settings);
+    const exceeded = demand.exceededLimits(settings);
     this.problems.push(...exceeded.map(about));
     this.doubts.push(...demand.shortages(info).map(about));
     if (settings.size === 0 && isReplacing) {

@@ -4,11 +4,12 @@ import { strict as assert } from "node:assert";
 import {
   batchBytes,
   cacheLimits,
-  dataBytes,
+  divide,
   secondaryCacheBytes,
 } from "../../../../src/persistence/node/memory_budget.ts";
 
 const MIB = 1024 * 1024;
+const NOTHING = { searchIndexes: 0, labelIndexes: 0, queries: 0, jsonTrees: 0 };
 
 Deno.test("the block cache follows maxmemory unless its size is set", () => {
   const sizesMib = [1, 384, 768, 2048, 8192, 100_000].map((mib) =>
@@ -24,7 +25,7 @@ Deno.test("the block cache follows maxmemory unless its size is set", () => {
 Deno.test("keys leave room for a block cache that fills later", () => {
   for (const mib of [1024, 3072, 8192]) {
     const settings = { maxmemory: mib * MIB, lsmBlockCacheSize: 0 };
-    const total = dataBytes(settings, 0, Infinity) +
+    const total = divide(settings, 0, Infinity, NOTHING).data +
       cacheLimits(settings).cacheBytes + 3 * batchBytes(settings.maxmemory);
     assert.ok(total <= settings.maxmemory, `${mib} MiB`);
   }
@@ -43,4 +44,28 @@ Deno.test("the secondary cache takes what the heaps cannot, and nothing up to 4 
   assert.equal(sizeMib(4096, 0, 1), 0);
   assert.equal(sizeMib(8192, 600), 3272);
   assert.equal(sizeMib(8192, 0, 3072), 800);
+});
+
+Deno.test("every holder takes its bytes from the data, which keep a least share", () => {
+  const settings = { maxmemory: 2048 * MIB, lsmBlockCacheSize: 0 };
+  const dataWith = (held) =>
+    divide(settings, 0, Infinity, { ...NOTHING, ...held }).data;
+  for (const holder of Object.keys(NOTHING)) {
+    assert.equal(dataWith({}) - dataWith({ [holder]: 100 * MIB }), 100 * MIB);
+    assert.equal(dataWith({ [holder]: 8192 * MIB }), 192 * MIB);
+  }
+});
+
+Deno.test("the shares fit in maxmemory when queries hold all that they may", () => {
+  for (const mib of [512, 2048, 8192, 32_768]) {
+    const settings = { maxmemory: mib * MIB, lsmBlockCacheSize: 0 };
+    const share = (held) => divide(settings, 0, 3584 * MIB, held);
+    const held = { ...NOTHING, searchIndexes: 40 * MIB };
+    const { queriesMax: _, ...shares } = share({
+      ...held,
+      queries: share(held).queriesMax,
+    });
+    const total = Object.values(shares).reduce((sum, bytes) => sum + bytes);
+    assert.ok(total <= settings.maxmemory, `${mib} MiB: ${total / MIB}`);
+  }
 });

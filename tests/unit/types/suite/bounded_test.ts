@@ -18,19 +18,53 @@ maxmemory 8mb
 enable-debug-command yes
 repl-diskless-sync-delay 0
 `;
-/** The heap never shrinks, so its size is its peak. */
-const HEAP_BYTES_MAX = 28 * MIB;
-const PAGES_MAX = 100;
+/** The memory for data, dirty pages that wait for a checkpoint, and the buffers of a file. */
+const HEAP_BYTES_MAX = 20 * MIB;
+const PAGES_MAX = 200;
 const CHECKPOINT_BYTES_MAX = 1e6;
 const CHUNK_BYTES = 50_000;
 
-function assertSmallHeap({ server }, when) {
-  const bytes = server.core.u8.length;
-  assert.ok(bytes <= HEAP_BYTES_MAX, `a heap of ${bytes} bytes ${when}`);
+/** Starts a server whose `peakBytes` are sampled whenever it moves a page, or loads or saves a piece. */
+async function startWatched(world, name, config = CONFIG) {
+  const server = await world.start(name, config);
+  const { core: { x } } = server.server;
+  server.peakBytes = 0;
+  server.segmentBytes = 0;
+  const watch = (owner, method, see = () => {}) => {
+    const call = owner[method];
+    Object.defineProperty(owner, method, {
+      value: (...args) => {
+        const result = call.apply(owner, args);
+        server.peakBytes = Math.max(server.peakBytes, x.memoryUsed());
+        see(result);
+        return result;
+      },
+    });
+  };
+  const { pages } = server.server.get(Storage).engine.keys;
+  for (const method of ["fetchPage", "swapOut"]) watch(pages, method);
+  for (const method of ["loadStep", "snapshotStep", "storedViewWrite"]) {
+    watch(x, method);
+  }
+  watch(x, "loadCutSegment", (length) => server.segmentBytes += length);
+  return server;
 }
 
-async function startWithValue(world, fixture, bytes = VALUE_BYTES) {
-  const server = await world.start("master", CONFIG);
+function assertSmallHeap({ peakBytes, segmentBytes }, when) {
+  assert.ok(
+    peakBytes > 0 && peakBytes <= HEAP_BYTES_MAX,
+    `a heap of ${peakBytes} bytes ${when}`,
+  );
+  assert.equal(segmentBytes, 0, `bytes of the value outside the heap ${when}`);
+}
+
+async function startWithValue(
+  world,
+  fixture,
+  bytes = VALUE_BYTES,
+  config = CONFIG,
+) {
+  const server = await startWatched(world, "master", config);
   for (const command of largeValue(fixture, "k", bytes)) {
     await server.call(...command);
   }
@@ -78,25 +112,12 @@ simulateEachType(
       `${write} has written ${bytes} bytes`,
     );
 
-    const replica = await world.start("replica", CONFIG);
-    const { x } = replica.server.core;
-    const { loadCutSegment } = x;
-    let segmentBytes = 0;
-    Object.defineProperty(x, "loadCutSegment", {
-      value: (least) => {
-        const length = loadCutSegment(least);
-        segmentBytes += length;
-        return length;
-      },
-    });
+    const replica = await startWatched(world, "replica");
     await replica.call("REPLICAOF", master.host, String(master.port));
-    await world.until(
-      "the replica is in sync",
-      () => replica.server.replication.isLinkUp === true,
-    );
+    await master.call("SET", "other", "1");
+    assert.equal(await master.call("WAIT", 1, 60_000), 1);
     assertSmallHeap(master, "after a full sync");
     assertSmallHeap(replica, "on the replica");
-    assert.equal(segmentBytes, 0, "bytes of the value outside the heap");
 
     const digest = await digestOf(master);
     assert.deepEqual(await digestOf(replica), digest);
@@ -109,8 +130,12 @@ simulateEachType(
 simulateEachType(
   "a paged value is restored from a payload, and from its chunks",
   async (world, fixture) => {
-    const server = await startWithValue(world, fixture, 2 * MIB);
-    await server.call("CONFIG", "SET", "maxmemory", "64mb");
+    const server = await startWithValue(
+      world,
+      fixture,
+      2 * MIB,
+      `${CONFIG}maxmemory 64mb\n`,
+    );
     const node = nodeOf(server);
     const payload = node.run("DUMP", "k");
     for (let at = 0; at < payload.length; at += CHUNK_BYTES) {

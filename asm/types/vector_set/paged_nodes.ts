@@ -3,21 +3,23 @@
  *
  *   record   the node, as in a chunk | links of each layer from 1 on | the owner's bytes
  *
- * `Node.item` is the number of bytes that the owner has at first, and `Node.layers` is 0.
+ * `Node.item` is the number of the owner's bytes, and `Node.layers` is 0.
  * The links that were read last stay valid until others are. A node stays valid for the
- * next few reads (paged/cursor.ts). Adding, resizing or removing a record ends both.
+ * next few reads (paged/cursor.ts). Adding or removing a record ends both.
+ *
+ * The global functions are the hooks of structures/hnsw, which the search module leaves undefined.
  */
 import { allocBuffer } from "../../base/memory";
 import { undoReserve } from "../../keyspace/undo";
 import { CURSOR_BYTES, cursorValue, cursorValueLength, treeSeek } from "../../paged/cursor";
 import { hostPageFailed, PAGE_CORRUPT } from "../../paged/host";
-import { treeUpdate } from "../../paged/insert";
+import { treeInsert, treeUpdate } from "../../paged/insert";
 import { pagedTree, TREE_KEY_32 } from "../../paged/layout";
 import { treeRemove } from "../../paged/remove";
 import { treeInit } from "../../paged/value";
-import { treeInsert } from "../../paged/insert";
-import { Graph, layerBytes, LEVEL_MAX, linksRoom, Node, NODE_LINKS, workHold } from "./layout";
-import { markRoom, putField } from "./nodes";
+import { Graph, layerBytes, LEVEL_MAX, linksRoom, Node, NODE_LINKS, workHold } from "../../structures/hnsw/layout";
+import { markRoom, putField } from "../../structures/hnsw/nodes";
+
 const LEAF_SHIFT: u32 = 12;
 const INNER_SHIFT: u32 = 11;
 
@@ -100,20 +102,10 @@ export function pagedNodeMove(graph: Graph, last: u32, number: u32): bool {
   return true;
 }
 
-/** The length of the bytes that `ownersBytes` has returned. */
-export let ownersLength: u32 = 0;
-
 /** The address of the owner's bytes of a node. */
-export function ownersBytes(graph: Graph, number: u32): u32 {
-  const node = seek(nodeCursor, graph, number);
-  ownersLength = cursorValueLength(nodeCursor) - ownersOffset(graph, node.level);
+export function ownersBytes(graph: Graph, number: u32, isForChange: bool): u32 {
+  const node = isForChange ? pagedNodeToChange(graph, number) : pagedNodeAt(graph, number);
   return changetype<u32>(node) + ownersOffset(graph, node.level);
-}
-
-/** Makes the owner's bytes writable, with a length of at least `Node.item`. Those that were there stay. */
-export function ownersResize(graph: Graph, number: u32, length: u32): u32 {
-  const offset = ownersOffset(graph, seek(changeCursor, graph, number).level);
-  return treeUpdate(changeCursor, offset + length) + offset;
 }
 
 /** Appends a copy of a whole graph's node with its links; false when out of memory. */
