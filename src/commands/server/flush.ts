@@ -15,6 +15,13 @@ import {
   databasesAt,
 } from "../../framework/database_positions.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
+import { FREE_BATCH } from "../../base/limits.ts";
+import type { Services } from "../../framework/services.ts";
+import type { Keyspace } from "../../keyspace/mod.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
+
+/** Freeing so many batches takes about a millisecond. */
+const BATCHES_PER_SLICE = 32;
 
 const FLUSH_MODE = oneOf("flush-type", [
   token("async", "ASYNC", { since: "4.0.0" }),
@@ -139,13 +146,36 @@ function flush(call: Call, isAll: boolean): void {
   services.events.emit("flushed", call, first);
   // As in Redis 7.4, a client's own flush counts as one in the background.
   const isCounted = call.canBlock && !call.isReplay;
-  if (!isAsync) {
+  // In a cluster a failover could undo the flush before a late reply.
+  const mayWait = isCounted && services.cluster === undefined;
+  if (!isAsync && !mayWait) {
     keyspace.freeAllRetired(isCounted ? x.retiredCount() : retiredBefore);
   }
   // Replicas may have keys that are not here.
   call.forceEffect();
-  call.reply.ok();
+  if (!isAsync && mayWait && freeSlice(keyspace)) {
+    UnfinishedCommand.replyAfter(call, async () => {
+      await freeInSlices(services);
+      return ({ reply }) => reply.ok();
+    });
+  } else call.reply.ok();
   if (isAll) services.events.emit("flushedAll");
+}
+
+/** True if there is more to free. */
+function freeSlice(keyspace: Keyspace): boolean {
+  for (let left = BATCHES_PER_SLICE; left > 0; left--) {
+    if (!keyspace.freeRetired(FREE_BATCH)) return false;
+  }
+  return true;
+}
+
+/** Frees what was flushed while other clients are served. During a long script or a load, it leaves the rest to the cron. */
+async function freeInSlices(services: Services): Promise<void> {
+  const { keyspace, state } = services;
+  do await new Promise<void>((resolve) =>
+    services.afterWaitingEvents(resolve)
+  ); while (!state.isScriptBusy && !state.isLoading && freeSlice(keyspace));
 }
 
 function swapdbHandler(call: Call): void {
