@@ -12,7 +12,7 @@ const PIPELINE_BYTES = 64 * 1024;
 const CONNECTIONS = 3;
 
 /** An operation that is repeated to store data. */
-export interface Fill extends Pick<Operation, "send" | "replies"> {
+export interface Fill extends Pick<Operation, "send" | "replies" | "mayMiss"> {
   readonly variables: Variables;
   /** It is sent for each combination of these variables; the last changes fastest. */
   readonly each?: readonly string[];
@@ -47,7 +47,8 @@ export function fill(port: number, step: Fill): LoadResult {
     variables[name] = { ...variables[name], repeats };
     repeats *= variables[name].count;
   }
-  const operations = [{ send: step.send, replies: step.replies }];
+  const { send, replies, mayMiss } = step;
+  const operations = [{ send, replies, mayMiss }];
   const { bytesMax } = new Mix(operations, variables);
   using load = new Load([{ port }], { variables, operations }, {
     connections: step.isOrdered ? 1 : CONNECTIONS,

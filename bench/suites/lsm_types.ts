@@ -144,7 +144,7 @@ const SHAPES: Readonly<Record<string, readonly [Shape, Shape]>> = {
   "time-series": [{
     create: () => "TS.CREATE k ENCODING UNCOMPRESSED",
     write: `TS.MADD ${
-      Array.from({ length: 100 }, (_, i) => `k 1<n>${100 + i} <n>`).join(" ")
+      Array.from({ length: 100 }, (_, i) => `k 1<n>${100 + i} 1<n>`).join(" ")
     }`,
     bytes: 1600,
     read: ["TS.RANGE k 1<n>100 1<n>100", "*1"],
@@ -195,7 +195,9 @@ async function measure(
     const [command, ...args] = shape.create?.(bytes).split(" ") ?? ["PING"];
     await server.call(command, ...args);
     const { write: send, isOrdered } = shape;
-    fill(server.port, { send, variables, each: ["n"], isOrdered });
+    // `TOPK.ADD` replies with a null if it expels no item.
+    const mayMiss = true;
+    fill(server.port, { send, variables, each: ["n"], isOrdered, mayMiss });
     readBack(server, shape.read, variables, seconds);
   });
   await phase("save", () => saveSnapshot(server));

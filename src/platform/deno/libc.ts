@@ -16,6 +16,11 @@ const LIBRARY = "libc.so.6";
 const RWF_NOWAIT = 8;
 /** The advice with which a read brings no more than its own bytes into the page cache. */
 const POSIX_FADV_RANDOM = 1;
+/** The advice with which the kernel starts to read a range. */
+const POSIX_FADV_WILLNEED = 3;
+/** A miss that begins this close behind the last is sequential, and so many bytes are read ahead. */
+const SEQUENTIAL_GAP_BYTES = 16 * 1024;
+const READAHEAD_BYTES = 256 * 1024;
 const BUFFER_BYTES = 64 * 1024;
 /** The advice with which `madvise` frees pages at once. */
 const MADV_DONTNEED = 4;
@@ -77,7 +82,22 @@ function bindCachedRead({ posix_fadvise, preadv2 }: Symbols): CachedRead {
   };
   return (descriptor) => {
     posix_fadvise(descriptor, 0n, 0n, POSIX_FADV_RANDOM);
-    return (bytes, offset) => read(descriptor, bytes, offset);
+    let requestedEnd = -Infinity;
+    return (bytes, offset) => {
+      if (read(descriptor, bytes, offset)) return true;
+      const end = offset + bytes.length;
+      const isOnItsWay = end <= requestedEnd &&
+        end > requestedEnd - READAHEAD_BYTES;
+      if (isOnItsWay) return false;
+      const isSequential = end > requestedEnd &&
+        offset <= requestedEnd + SEQUENTIAL_GAP_BYTES;
+      requestedEnd = isSequential ? end + READAHEAD_BYTES : end;
+      if (isSequential) {
+        const length = BigInt(READAHEAD_BYTES);
+        posix_fadvise(descriptor, BigInt(end), length, POSIX_FADV_WILLNEED);
+      }
+      return false;
+    };
   };
 }
 
