@@ -82,6 +82,7 @@ export function vectorsLoadNode(index: u32, from: u32, availableBytes: u32): u32
   if (!reserveId(field, saved.id) || !nodeNew(field, saved.id, saved.level)) return 0;
   memory.copy(codeOf(field, number), from + CODE_OFFSET, field.vectorBytes);
   enlist(field, number, 0);
+  if (field.efConstruction != 0 && (number == 0 || saved.level > nodeAt(field, field.entry).level)) field.entry = number;
   field.addedCount++;
   field.layersBytes += saved.level * layerBytes(field);
   linksBegin(field);

@@ -25,8 +25,8 @@
  * The owner provides the GRAPH_BYTES of a graph, and owns the items. The graph owns
  * its chunks, layers and marks. Changes go through the undo log.
  *
- * The nodes of a paged graph are in pages instead of chunks (paged.ts). A module that has
- * no pages leaves that file out.
+ * The nodes of a paged graph are in pages instead of chunks. Its owner defines the global
+ * functions `pagedNode…` and `pagedLinksOf`, which a module without pages lacks.
  *
  * Graphs share no state, so an operation on one may run while a search of another
  * is suspended. One graph has one set of marks, and so one traversal at a time.

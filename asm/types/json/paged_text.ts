@@ -26,7 +26,7 @@ const COMPRESSED_BYTES_MAX: f64 = 256 * 1024;
 const COMMAND_BYTES_MAX: f64 = 64 * 1024 * 1024;
 
 @unmanaged
-class Visit {
+export class Visit {
   container: u64;
   /** The rank of the first member. */
   first: u32;
