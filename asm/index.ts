@@ -517,7 +517,6 @@ export {
 export { rdbVerified, rdbVerifiedReset } from "./rdb/packs";
 export { undoRelease } from "./keyspace/undo_apply";
 export * from "./tier/exports";
-export { flatBytesMax } from "./paged/flat";
 export { scratchFreeAll } from "./paged/scratch";
 export { undoResume, undoSuspend } from "./keyspace/undo";
 export { coldDropSurplus } from "./keyspace/cold_fetch";

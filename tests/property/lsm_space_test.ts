@@ -232,13 +232,35 @@ Deno.test("a trickle of changes to a value that is stored whole is checkpointed 
     const server = await world.start("a", LSM);
     skipScrubs(server);
     const text = Buffer.from(noise(world, 6 * 1024 * 1024)).toString("base64");
-    await server.call("JSON.SET", "big", "$", JSON.stringify([text]));
+    await server.call("TOPK.RESERVE", "big", 10);
+    await server.call("TOPK.ADD", "big", text);
     for (let i = 0; i < 60; i++) {
-      await server.call("JSON.ARRAPPEND", "big", "$", 1);
+      await server.call("TOPK.ADD", "big", "small");
       await world.run(10_000);
     }
     // At 64 KiB per second, one takes 128 of these 600 seconds.
     assert.ok(await metric(server, "checkpoints") <= 6);
+  }));
+
+Deno.test("checkpoints of appends beside a long string of a document do not rewrite it", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    skipScrubs(server);
+    const text = Buffer.from(noise(world, 6 * 1024 * 1024)).toString("base64");
+    await server.call("JSON.SET", "big", "$", JSON.stringify([text]));
+    await world.run(MINUTE_MS);
+    const touched = async () =>
+      await metric(server, "file_bytes") +
+      await metric(server, "compacted_bytes");
+    const before = await touched();
+    for (let i = 0; i < 60; i++) {
+      await server.call("JSON.ARRAPPEND", "big", "$", 1);
+      await world.run(10_000);
+    }
+    const written = await touched() - before;
+    assert.ok(await metric(server, "checkpoints") > 10);
+    // Compaction copies it once, when it merges the small tables with its own.
+    assert.ok(before > 6e6 && written < before + 1e6, `${before}, ${written}`);
   }));
 
 Deno.test("a busy server reclaims nothing for ten minutes, and then does", () =>

@@ -17,8 +17,8 @@ import {
 import { repositoryRoot } from "../../../_support/server.ts";
 import { encode } from "../resp/_harness.ts";
 
-/** An escaped tag whose high bits are also the encoding of a set with expiring members. */
-const TAG = 0xaf;
+/** An escaped tag, whose high bits would be an encoding if it were a plain one. */
+const TAG = 0x3f;
 const ENCODING_RAW = 0;
 const ENTRY_FILE = "asm/counter.ts";
 
@@ -191,14 +191,14 @@ Deno.test("an invalid or taken tag, RDB type or module name traps, as does an un
   const counters = await Counters.start();
   const traps = (run: () => void) =>
     assert.throws(run, WebAssembly.RuntimeError);
-  for (const tag of [TAG, TYPE_VECTOR_SET, 0x1e, 0x10f]) {
+  for (const tag of [TAG, TYPE_VECTOR_SET, 0x1e, 0xff, 0x10f]) {
     traps(() => counters.call("register", tag));
   }
   traps(() => counters.call("claimRdbType", 0));
-  traps(() => counters.core.x.typeSetForms(0xff, 1));
-  counters.call("register", 0xff);
-  counters.core.x.typeSetForms(0xff, 1);
-  traps(() => counters.call("claimVectorSets", 0xff));
+  traps(() => counters.core.x.typeSetForms(0x0f, 1));
+  counters.call("register", 0x0f);
+  counters.core.x.typeSetForms(0x0f, 1);
+  traps(() => counters.call("claimVectorSets", 0x0f));
 });
 
 Deno.test("a value with an escaped tag is checked, rolled back and freed", async () => {
