@@ -1,4 +1,5 @@
 /** Kernels of the fast lane for the commands that belong to no type. */
+import { bytesEqual } from "../base/bytes";
 import { memoryNearLimit } from "../base/memory";
 import { parsedI64, parseI64 } from "../base/number";
 import { nowMs } from "../keyspace/clock";
@@ -60,9 +61,23 @@ function laneExists(): bool {
   return true;
 }
 
+/** More keys are not compared with each other. */
+const COMPARED_KEYS_MAX: u32 = 32;
+
+function mayRepeatKey(): bool {
+  if (frameArgc > COMPARED_KEYS_MAX + 1) return true;
+  for (let i: u32 = 2; i < frameArgc; i++) {
+    for (let j: u32 = 1; j < i; j++) {
+      if (argLength(i) == argLength(j) && bytesEqual(argPtr(i), argPtr(j), argLength(i))) return true;
+    }
+  }
+  return false;
+}
+
 function laneDel(): bool {
   if (frameArgc < 2 || memoryNearLimit()) return false;
-  if (!areLiveToWrite(1)) return false;
+  // A key that comes again would be sought in the store after its deletion, when it is too late to give up.
+  if (coldOn && mayRepeatKey() || !areLiveToWrite(1)) return false;
   let deleted: i64 = 0;
   for (let i: u32 = 1; i < frameArgc; i++) {
     const key = argPtr(i);

@@ -84,8 +84,8 @@ export class Core {
   cold: ColdStore | undefined = undefined;
   /** Set while a client's command runs: whether a fetch may abandon it instead of blocking. */
   isAbandonable: (() => boolean) | undefined = undefined;
-  /** Whether a kernel runs for a script or a transaction. */
-  isInNestedKernel = false;
+  /** With a store, while a kernel runs for a script or a transaction: the count of changes before it. */
+  dirtyBeforeKernel: number | undefined = undefined;
   /** Set during a snapshot: takes the core's RDB output so far, and these bytes behind it. */
   spill: ((ptr: number, length: number) => void) | undefined = undefined;
   /** Set while a long record is loaded: gives the address of one of its segments. */
@@ -268,26 +268,26 @@ export class Core {
 
   /** `laneRunQueued`, through which no failed fetch escapes. */
   laneRunQueued(kernel: number, db: number, mode: number): boolean {
-    this.isInNestedKernel = true;
+    if (this.cold !== undefined) this.dirtyBeforeKernel = this.x.dirtyCount();
     try {
       return this.x.laneRunQueued(kernel, db, mode) !== 0;
     } catch (error) {
       this.abortKernel(error);
       return false;
     } finally {
-      this.isInNestedKernel = false;
+      this.dirtyBeforeKernel = undefined;
     }
   }
 
   /** `scriptCall`, through which no failed fetch escapes. */
   scriptCall(count: number): number {
-    this.isInNestedKernel = true;
+    if (this.cold !== undefined) this.dirtyBeforeKernel = this.x.dirtyCount();
     try {
       return this.x.scriptCall(count);
     } catch (error) {
       return this.abortKernel(error);
     } finally {
-      this.isInNestedKernel = false;
+      this.dirtyBeforeKernel = undefined;
     }
   }
 

@@ -15,13 +15,12 @@ import {
   databasesAt,
 } from "../../framework/database_positions.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
-import { FREE_BATCH } from "../../base/limits.ts";
+import { FREE_BATCH, SLICE_MS } from "../../base/limits.ts";
 import type { Services } from "../../framework/services.ts";
-import type { Keyspace } from "../../keyspace/mod.ts";
 import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 
-/** Freeing so many batches takes about a millisecond. */
-const BATCHES_PER_SLICE = 32;
+/** A step of freeing may be as short as one small value, so the clock is read once in so many. */
+const CLOCK_STEPS = 32;
 
 const FLUSH_MODE = oneOf("flush-type", [
   token("async", "ASYNC", { since: "4.0.0" }),
@@ -153,7 +152,7 @@ function flush(call: Call, isAll: boolean): void {
   }
   // Replicas may have keys that are not here.
   call.forceEffect();
-  if (!isAsync && mayWait && freeSlice(keyspace)) {
+  if (!isAsync && mayWait && freeSlice(services)) {
     UnfinishedCommand.replyAfter(call, async () => {
       await freeInSlices(services);
       return ({ reply }) => reply.ok();
@@ -163,19 +162,20 @@ function flush(call: Call, isAll: boolean): void {
 }
 
 /** True if there is more to free. */
-function freeSlice(keyspace: Keyspace): boolean {
-  for (let left = BATCHES_PER_SLICE; left > 0; left--) {
-    if (!keyspace.freeRetired(FREE_BATCH)) return false;
+function freeSlice({ clock, keyspace }: Services): boolean {
+  const endMs = clock.monotonicMs() + SLICE_MS;
+  for (let steps = 1; keyspace.freeRetired(FREE_BATCH); steps++) {
+    if (steps % CLOCK_STEPS === 0 && clock.monotonicMs() >= endMs) return true;
   }
-  return true;
+  return false;
 }
 
 /** Frees what was flushed while other clients are served. During a long script or a load, it leaves the rest to the cron. */
 async function freeInSlices(services: Services): Promise<void> {
-  const { keyspace, state } = services;
+  const { state } = services;
   do await new Promise<void>((resolve) =>
     services.afterWaitingEvents(resolve)
-  ); while (!state.isScriptBusy && !state.isLoading && freeSlice(keyspace));
+  ); while (!state.isScriptBusy && !state.isLoading && freeSlice(services));
 }
 
 function swapdbHandler(call: Call): void {

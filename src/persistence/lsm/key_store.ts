@@ -271,7 +271,11 @@ export class KeyStore implements ColdStore {
     const core = this.#core;
     const { monotonicMs } = this.#parts;
     // The command's handler runs instead, after which the key is dropped again.
-    if (core.isInNestedKernel && core.x.memoryIsOverBudget()) throw WOULD_BLOCK;
+    const { dirtyBeforeKernel, x } = core;
+    if (
+      dirtyBeforeKernel !== undefined && dirtyBeforeKernel === x.dirtyCount() &&
+      x.memoryIsOverBudget()
+    ) throw WOULD_BLOCK;
     const isTimed = !this.store.detectsMisses;
     const startMs = isTimed ? monotonicMs() : 0;
     const { fileReads } = this.store;

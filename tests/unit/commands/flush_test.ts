@@ -11,9 +11,14 @@ appendonly yes
 appendfsync always`;
 
 /** The most keys that one call of the command, or one later round of events, has freed. */
-function watchFreeing({ server }) {
+function watchFreeing(world, { server }) {
   const seen = { most: 0 };
   const { keyspace, afterWaitingEvents } = server;
+  const { freeRetired } = keyspace;
+  keyspace.freeRetired = (limit) => {
+    world.time.spend(0.05);
+    return freeRetired.call(keyspace, limit);
+  };
   let before = keyspace.stats.lazyFreedKeys;
   seen.note = () => {
     seen.most = Math.max(seen.most, keyspace.stats.lazyFreedKeys - before);
@@ -32,7 +37,7 @@ for (const command of ["FLUSHALL", "FLUSHDB"]) {
       const server = await world.start("a", CONFIG);
       await server.call("DEBUG", "POPULATE", KEYS);
       await server.call("SET", "logged", "1");
-      const seen = watchFreeing(server);
+      const seen = watchFreeing(world, server);
       const client = await server.connect();
       client.post(command);
       client.post("INFO", "memory");

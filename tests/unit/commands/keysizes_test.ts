@@ -171,8 +171,6 @@ Deno.test("INFO tells how old the counts of many keys are", async () => {
   await test.elapse(3000);
   const counted = "db0_distrib_strings_sizes:2=30000";
   assert.deepEqual(await sizes(client), ["keysizes_age_seconds:3", counted]);
-  // A flush of so many keys replies after some rounds of events.
-  let replies = await client.send("FLUSHALL", "SET k x");
-  while (replies !== "+OK\r\n+OK\r\n") replies += await client.receive();
+  await client.send("FLUSHALL", "SET k x");
   assert.deepEqual(await sizes(client), ["db0_distrib_strings_sizes:1=1"]);
 });
