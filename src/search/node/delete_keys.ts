@@ -6,6 +6,7 @@ import { fromBytes } from "../../base/byte_string.ts";
 import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
 import type { LiveIndex } from "./live_index.ts";
 import type { Client } from "../../framework/client.ts";
+import { SLICE_MS } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
 import type { Services } from "../../framework/services.ts";
@@ -16,7 +17,6 @@ const DELETED_KEYS_MAX = 1000;
 
 /** A standalone server deletes more keys than this while other clients are served. */
 const AT_ONCE_MAX = 1000;
-const SLICE_MS = 1;
 const PAUSED_MS = 10;
 
 /** Whether `deleteKeysInSlices` is to run before the index is dropped. */
@@ -37,7 +37,7 @@ export async function deleteKeysInSlices(
 ): Promise<void> {
   const { clock, core, effects, keyspace, state } = services;
   const keys = index.engine.keys();
-  for (let hasMore = true; hasMore;) {
+  for (;;) {
     await new Promise<void>((resolve) => services.afterWaitingEvents(resolve));
     if (state.followsMaster || !exists()) return;
     if (!services.isSettled || services.pause.mode !== undefined) {
@@ -63,7 +63,7 @@ export async function deleteKeysInSlices(
     } catch (error) {
       // The command meets the same failure, and reports it.
       if (!isFetchFailure(error)) throw error;
-      hasMore = false;
+      return;
     } finally {
       services.settleChanges(undefined);
     }
