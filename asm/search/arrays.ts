@@ -14,12 +14,6 @@ export function grown(array: u32, bytes: u64): u32 {
   return bytes > ARRAY_BYTES_MAX ? 0 : resize(array, <u32>(bytes + (bytes >> 3)));
 }
 
-/** The array cut down to `bytes`, or as it was if out of memory. */
-export function trimmed(array: u32, bytes: u32): u32 {
-  const smaller = capacityOf(array) > bytes ? resize(array, bytes) : 0;
-  return smaller == 0 ? array : smaller;
-}
-
 /** A block of zeroes; 0 if out of memory. */
 export function allocZeroed(bytes: u32): u32 {
   const block = allocTable(bytes);
@@ -56,11 +50,6 @@ export function insertWord(array: u32, count: u32, index: u32, value: u32): void
   const at = array + (index << 2);
   memory.copy(at + 4, at, count - index << 2);
   store<u32>(at, value);
-}
-
-export function removeWord(array: u32, count: u32, index: u32): void {
-  const at = array + (index << 2);
-  memory.copy(at, at + 4, count - index - 1 << 2);
 }
 
 /** Heapsort of `count` unsigned words. */

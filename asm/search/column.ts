@@ -1,15 +1,16 @@
 /**
  * One value per document number, for numbers, points and sortable text.
  *
- *   cell, 8 bytes: an f64, or a NaN whose low half is 0 (absent) or points to a box
+ *   cell, 8 bytes: an f64, or a NaN whose low half is 0 (absent) or refers to a box
  *   box:           u32 bytes, then several f64 or a text
  *   zone:          the least and the greatest f64 of a window (a zone map)
  *
- * The column owns its boxes. Cells from `limit` on are absent.
+ * A mutable column owns its boxes. Cells from `limit` on are absent.
  * A box makes its window's zone unbounded.
  */
-import { allocTable, free, usableSize } from "../base/memory";
-import { capacityOf, grown, trimmed } from "./arrays";
+import { allocTable, free } from "../base/memory";
+import { grown } from "./arrays";
+import { Pages } from "./pages";
 import { WINDOW, WINDOW_SHIFT } from "./window";
 
 export const ABSENT: u64 = 0x7ff8_0001_0000_0000;
@@ -24,8 +25,8 @@ export function isNumber(cell: u64): bool {
 /** The box of a cell, or 0. */
 // @ts-ignore: decorator
 @inline
-export function boxOf(cell: u64): u32 {
-  return isNumber(cell) ? 0 : <u32>cell;
+export function boxOf(pages: Pages, cell: u64): u32 {
+  return isNumber(cell) || cell == ABSENT ? 0 : pages.at(<u32>cell);
 }
 
 // @ts-ignore: decorator
@@ -40,6 +41,12 @@ export function boxData(box: u32): u32 {
   return box + 4;
 }
 
+// @ts-ignore: decorator
+@inline
+export function boxEnd(box: u32): u32 {
+  return boxData(box) + boxLength(box);
+}
+
 /** A box with a copy of the bytes; 0 if out of memory. */
 export function boxNew(data: u32, length: u32): u32 {
   const box = allocTable(4 + length);
@@ -49,40 +56,71 @@ export function boxNew(data: u32, length: u32): u32 {
   return box;
 }
 
+/** Bytes of the zones of the documents below a limit. */
+export function zoneBytes(limit: u32): u32 {
+  return (limit + WINDOW - 1 >> WINDOW_SHIFT) * ZONE_BYTES;
+}
+
+/** Includes a cell in its zone. The cells must come in order, from that of number 0. */
+export function widenZone(zones: u32, doc: u32, cell: u64): void {
+  const zone = zones + (doc >> WINDOW_SHIFT) * ZONE_BYTES;
+  if ((doc & WINDOW - 1) == 0) v128.store(zone, f64x2(Infinity, -Infinity));
+  const value = reinterpret<f64>(cell);
+  if (value < load<f64>(zone)) store<f64>(zone, value);
+  if (value > load<f64>(zone, 8)) store<f64>(zone, value, 8);
+  if (!isNumber(cell) && cell != ABSENT) v128.store(zone, f64x2(-Infinity, Infinity));
+}
+
+/** Its methods take the pages of its segment. */
 @unmanaged
 export class Column {
+  /** An array, and a reference. */
   cells: u32;
   zones: u32;
   limit: u32;
-  boxBytes: u32;
+  boxCount: u32;
 
-  @inline cell(doc: u32): u64 {
-    return doc < this.limit ? load<u64>(this.cells + (doc << 3)) : ABSENT;
+  /** The address of a cell below the limit. The rest of its window follows it. */
+  @inline cellAt(pages: Pages, doc: u32): u32 {
+    return pages.item(this.cells, doc, 8);
+  }
+
+  @inline cell(pages: Pages, doc: u32): u64 {
+    return doc < this.limit ? load<u64>(this.cellAt(pages, doc)) : ABSENT;
+  }
+
+  /** The box of a document, or 0. */
+  box(pages: Pages, doc: u32): u32 {
+    return boxOf(pages, this.cell(pages, doc));
   }
 
   /** The number of a document, or the first of several; NaN if it has none. */
-  firstNumber(doc: u32): f64 {
-    const cell = this.cell(doc);
-    return boxOf(cell) == 0 ? reinterpret<f64>(cell) : load<f64>(boxData(boxOf(cell)));
+  firstNumber(pages: Pages, doc: u32): f64 {
+    const cell = this.cell(pages, doc);
+    const box = boxOf(pages, cell);
+    return box == 0 ? reinterpret<f64>(cell) : load<f64>(boxData(box));
   }
 
   /** Whether the window of a document may have a value between the two. */
-  mayHold(doc: u32, least: f64, greatest: f64): bool {
+  mayHold(pages: Pages, doc: u32, least: f64, greatest: f64): bool {
     if (doc >= this.limit) return false;
-    const zone = this.zones + (doc >> WINDOW_SHIFT) * ZONE_BYTES;
+    const zone = pages.at(this.zones) + (doc >> WINDOW_SHIFT) * ZONE_BYTES;
     return load<f64>(zone) <= greatest && load<f64>(zone, 8) >= least;
   }
 
-  /** Sets the cell of a document from `limit` on; false if out of memory. */
+  /** Sets the cell of a document from `limit` on in a mutable column; false if out of memory. */
   append(doc: u32, cell: u64): bool {
     const cells = grown(this.cells, <u64>(doc + 1) << 3);
     if (cells == 0) return false;
     this.cells = cells;
-    const zones = grown(this.zones, ((doc >> WINDOW_SHIFT) + 1) * ZONE_BYTES);
+    const zones = grown(this.zones, zoneBytes(doc + 1));
     if (zones == 0) return false;
     this.zones = zones;
-    while (this.limit < doc) this.push(ABSENT);
-    this.push(cell);
+    for (; this.limit <= doc; this.limit++) {
+      const next = this.limit == doc ? cell : ABSENT;
+      store<u64>(cells + (this.limit << 3), next);
+      widenZone(zones, this.limit, next);
+    }
     return true;
   }
 
@@ -92,41 +130,13 @@ export class Column {
       free(box);
       return false;
     }
-    this.boxBytes += usableSize(box);
+    this.boxCount++;
     return true;
   }
 
-  /** Adds a cell for which there is room. */
-  @inline push(cell: u64): void {
-    const doc = this.limit++;
-    store<u64>(this.cells + (doc << 3), cell);
-    const zone = this.zones + (doc >> WINDOW_SHIFT) * ZONE_BYTES;
-    if ((doc & WINDOW - 1) == 0) v128.store(zone, f64x2(Infinity, -Infinity));
-    const value = reinterpret<f64>(cell);
-    if (value < load<f64>(zone)) store<f64>(zone, value);
-    if (value > load<f64>(zone, 8)) store<f64>(zone, value, 8);
-    if (boxOf(cell) != 0) v128.store(zone, f64x2(-Infinity, Infinity));
-  }
-
-  /** Frees the box of a document that has been removed. */
-  release(doc: u32): void {
-    const box = boxOf(this.cell(doc));
-    if (box == 0) return;
-    this.boxBytes -= usableSize(box);
-    free(box);
-    store<u64>(this.cells + (doc << 3), ABSENT);
-  }
-
-  trim(): void {
-    this.cells = trimmed(this.cells, this.limit << 3);
-  }
-
-  get bytes(): u32 {
-    return capacityOf(this.cells) + capacityOf(this.zones) + this.boxBytes;
-  }
-
-  free(): void {
-    for (let doc: u32 = 0; this.boxBytes != 0; doc++) this.release(doc);
+  /** Frees a mutable column. */
+  free(pages: Pages): void {
+    if (this.boxCount != 0) for (let doc: u32 = 0; doc < this.limit; doc++) free(this.box(pages, doc));
     free(this.cells);
     free(this.zones);
   }

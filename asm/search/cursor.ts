@@ -1,46 +1,32 @@
 /**
  * Reads a posting list (`postings.ts`) one block at a time. The tail counts as the last
- * block. A cursor is valid until its index changes.
+ * block. A cursor is valid until the `version` of `pages.ts` changes.
  */
 import { varintRead, varintValue } from "../lsm/varint";
-import { CACHE_LINE_BYTES, setWord, touch, wordAt } from "./arrays";
-import { Renumbering } from "./numbering";
+import { setWord, wordAt } from "./arrays";
+import { addEffort } from "./effort";
+import { Pages } from "./pages";
 import { Block, BLOCK_POSTINGS, COUNT_SHIFT, HAS_MASK, HAS_SURPLUS, Term, unpack } from "./postings";
 
-/** The size of a cursor with its two arrays. */
-export const CURSOR_BYTES: u32 = offsetof<Cursor>() + (2 * BLOCK_POSTINGS + 1 << 2);
+/** The size of a cursor with its two arrays and its `room`. */
+export const CURSOR_BYTES: u32 = offsetof<Cursor>() + (2 * BLOCK_POSTINGS + 1 << 2) + offsetof<Term>();
 
 export const NO_BLOCK: u32 = u32.MAX_VALUE;
 
-/** A cursor that advances by at most so many blocks prefetches the next ones. */
-const PREFETCH_STEP_MAX: u32 = 3;
-const PREFETCH_BLOCKS: u32 = 8;
+/** A cursor for any function that is done with it before it calls another that uses it. */
+export const sharedCursor = changetype<Cursor>(memory.data(CURSOR_BYTES, 8));
 
-/** Postings and positions read since the caller last reset it, which is a measure of time. */
-export let effort: u32 = 0;
-
+/** Reads a valid varint. */
 // @ts-ignore: decorator
 @inline
-export function addEffort(amount: u32): void {
-  effort += amount;
-}
-
-export function resetEffort(): void {
-  effort = 0;
-}
-
-/** Reads a varint of a valid tail. */
-// @ts-ignore: decorator
-@inline
-function nextVarint(at: u32): u32 {
+export function nextVarint(at: u32): u32 {
   return varintRead(at, u32.MAX_VALUE);
 }
 
 @unmanaged
 export class Cursor {
   term: Term;
-  /** Null unless the list stores new numbers. */
-  renumbering: Renumbering;
+  pages: Pages;
   /** The index of the loaded block, and the block itself, which is null for the tail. */
   index: u32;
   block: Block;
@@ -48,8 +34,6 @@ export class Cursor {
   count: u32;
   /** The posting at which `seek` has stopped. */
   at: u32;
-  /** The blocks before this one have been prefetched or skipped. */
-  prefetchedEnd: u32;
   hasStarts: bool;
   /** The fields of the tail's posting that `parse` has read. */
   surplus: u32;
@@ -66,15 +50,19 @@ export class Cursor {
     return this.docs + (BLOCK_POSTINGS << 2);
   }
 
+  /** Room for the view of a sealed list. */
+  @inline get room(): Term {
+    return changetype<Term>(this.starts + (BLOCK_POSTINGS + 1 << 2));
+  }
+
   @inline doc(posting: u32): u32 {
     return wordAt(this.docs, posting);
   }
 
-  open(term: Term, renumbering: Renumbering): void {
+  open(pages: Pages, term: Term): void {
     this.term = term;
-    this.renumbering = renumbering;
+    this.pages = pages;
     this.index = NO_BLOCK;
-    this.prefetchedEnd = 0;
     this.count = 0;
     this.at = 0;
   }
@@ -82,8 +70,7 @@ export class Cursor {
   /** The last document of a block, or for the tail that of the list. */
   @inline lastOf(index: u32): u32 {
     const term = this.term;
-    const last = index < term.blockCount ? term.skip(index).last : term.last;
-    return this.renumbering ? this.renumbering.toOld(last) : last;
+    return index < term.blockCount ? term.skip(index).last : term.last;
   }
 
   /** The first block that ends at `doc` or later, or else the tail. */
@@ -111,26 +98,11 @@ export class Cursor {
   load(index: u32): void {
     this.at = 0;
     if (index == this.index) return;
-    if (index >= this.prefetchedEnd && index - this.index <= PREFETCH_STEP_MAX) this.prefetch(index);
     this.index = index;
     const previous = index == 0 ? 0 : this.term.skip(index - 1).last;
-    if (index < this.term.blockCount) this.loadBlock(this.term.skip(index).block, previous);
+    if (index < this.term.blockCount) this.loadBlock(changetype<Block>(this.pages.at(this.term.skip(index).block)), previous);
     else this.loadTail(previous);
-    effort += this.count;
-    const renumbering = this.renumbering;
-    if (!renumbering) return;
-    for (let i: u32 = 0; i < this.count; i++) setWord(this.docs, i, renumbering.toOld(this.doc(i)));
-  }
-
-  /** Each block is an allocation of its own, which the processor's prefetcher cannot foresee. */
-  private prefetch(index: u32): void {
-    this.prefetchedEnd = min(index + PREFETCH_BLOCKS, this.term.blockCount);
-    for (; index < this.prefetchedEnd; index++) {
-      const skip = this.term.skip(index);
-      touch(changetype<u32>(skip.block));
-      touch(changetype<u32>(skip.block) + min<u32>(CACHE_LINE_BYTES, skip.bytes - 4));
-      touch(changetype<u32>(skip.block) + min<u32>(2 * CACHE_LINE_BYTES, skip.bytes - 4));
-    }
+    addEffort(this.count);
   }
 
   private loadBlock(block: Block, doc: u32): void {

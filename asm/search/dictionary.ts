@@ -1,16 +1,16 @@
 /**
- * The terms of an index, by hash and in byte order. The order is a two-level sorted
+ * The terms of the mutable segment, by hash and in byte order. The order is a two-level sorted
  * array: a list of chunks, each with up to 255 terms.
  *
  *   chunks: | chunk | chunk | ... |      chunk: | count | term | term | ... |
  *
  * No chunk is empty. A *place* is a chunk's index times 256 plus a slot in it, and is
- * valid until a term is added or removed. The first two bytes of a term name its
- * namespace, such as a tag field, which only TypeScript interprets.
+ * valid until a term is added. The first two bytes of a term name its
+ * namespace, such as a tag field.
  */
 import { bytesCompare } from "../base/bytes";
 import { allocTable, free } from "../base/memory";
-import { allocZeroed, grown, insertWord, removeWord, touch, wordAt } from "./arrays";
+import { allocZeroed, grown, insertWord, touch, wordAt } from "./arrays";
 import { hashOf, Names } from "./names";
 import { Term } from "./postings";
 
@@ -49,10 +49,10 @@ export class Chunk {
 /** Whether a term sorts before the text, or with `includesExtensions` starts with it. */
 // @ts-ignore: decorator
 @inline
-function isBefore(term: Term, text: u32, length: u32, includesExtensions: bool): bool {
+export function isBefore(term: u32, termLength: u32, text: u32, length: u32, includesExtensions: bool): bool {
   return includesExtensions
-    ? bytesCompare(term.text, min(term.length, length), text, length) <= 0
-    : bytesCompare(term.text, term.length, text, length) < 0;
+    ? bytesCompare(term, min(termLength, length), text, length) <= 0
+    : bytesCompare(term, termLength, text, length) < 0;
 }
 
 @unmanaged
@@ -106,13 +106,6 @@ export class Dictionary {
     return (slot == chunk.count ? place | CHUNK_TERMS : place) + 1;
   }
 
-  /** The number of terms before a place. */
-  rank(place: u32): u32 {
-    let count = place & CHUNK_TERMS;
-    for (let i: u32 = 0; i < place >> SLOT_BITS; i++) count += this.chunk(i).count;
-    return count;
-  }
-
   /** The place of the first term that is not `isBefore` the text. */
   seek(text: u32, length: u32, skipsExtensions: bool = false): u32 {
     let low: u32 = 0;
@@ -120,7 +113,8 @@ export class Dictionary {
     while (low < high) {
       const middle = low + high >> 1;
       const chunk = this.chunk(middle);
-      if (isBefore(chunk.term(chunk.count - 1), text, length, skipsExtensions)) low = middle + 1;
+      const term = chunk.term(chunk.count - 1);
+      if (isBefore(term.text, term.length, text, length, skipsExtensions)) low = middle + 1;
       else high = middle;
     }
     const place = low << SLOT_BITS;
@@ -128,7 +122,8 @@ export class Dictionary {
     const chunk = this.chunk(low);
     for (low = 0, high = chunk.count - 1; low < high;) {
       const middle = low + high >> 1;
-      if (isBefore(chunk.term(middle), text, length, skipsExtensions)) low = middle + 1;
+      const term = chunk.term(middle);
+      if (isBefore(term.text, term.length, text, length, skipsExtensions)) low = middle + 1;
       else high = middle;
     }
     return place + low;
@@ -173,26 +168,5 @@ export class Dictionary {
     changetype<Chunk>(chunk).count = 0;
     insertWord(chunks, this.chunkCount++, index, chunk);
     return true;
-  }
-
-  /** Frees the term at a place, and returns the place of the next. */
-  remove(place: u32): u32 {
-    const index = place >> SLOT_BITS;
-    let slot = place & CHUNK_TERMS;
-    const chunk = this.chunk(index);
-    const term = chunk.term(slot);
-    term.clear();
-    this.names.remove(changetype<u32>(term));
-    removeWord(chunk.terms, chunk.count--, slot);
-    const isAtEnd = slot == chunk.count;
-    const merges = index != 0 && this.chunk(index - 1).count + chunk.count <= CHUNK_TERMS >> 1;
-    if (!merges && chunk.count != 0) return isAtEnd ? index + 1 << SLOT_BITS : place;
-    if (merges) {
-      slot += this.chunk(index - 1).count;
-      chunk.moveTo(this.chunk(index - 1), 0);
-    }
-    free(changetype<u32>(chunk));
-    removeWord(this.chunks, this.chunkCount--, index);
-    return isAtEnd ? index << SLOT_BITS : (index - 1 << SLOT_BITS) + slot;
   }
 }

@@ -1,12 +1,13 @@
 /**
- * The ABI of the search module: every export, flat. Only numbers cross it, and a function
- * that runs out of memory says so in its result. The module has a memory of its own, so
- * indexes take nothing from the 4 GiB of the key space.
+ * The ABI of the search module: every export, flat. Only numbers cross it. A function that
+ * runs out of memory says so in its result, or has the host throw (`needed` in `pages.ts`).
+ * The module has a memory of its own, so indexes take nothing from the 4 GiB of the key space.
  */
 export {
   alloc,
   free,
   memoryCap,
+  memoryDataMax,
   memoryInit,
   memoryLimitPages,
   memoryUsed,
@@ -17,23 +18,31 @@ export { memoryFailAfter } from "../base/memory_faults";
 export { setHashSeed } from "../base/siphash";
 export * from "./vector/exports";
 export { crc32c } from "../base/crc32c";
+export { checksumArea } from "./reader";
 export { geoEncode } from "../types/zset/geo/hash";
-export { indexFree, indexInput, indexNew } from "./search_index";
-export { indexCollect } from "./collector";
-export { documentRemove, putAbort, putBegin, putBox, putEnd, putNumber, putTokens } from "./indexer";
-export {
-  expiriesCount,
-  expiriesFree,
-  expiriesHas,
-  expiriesKey,
-  expiriesKeyLength,
-  expiriesNew,
-  expiriesRemove,
-  expiriesSet,
-  expiriesTime,
-} from "./expiries";
+export * from "./check";
+export { putAbort, putBegin, putBox, putEnd, putNumber, putTokens } from "./indexer";
 export * from "./inspect";
-export { indexLoad, indexSave } from "./state";
+export { documentFind } from "./keys";
+export {
+  liveCount,
+  liveHas,
+  liveHold,
+  liveLimit,
+  liveRelease,
+  liveSaved,
+  liveSavedBytes,
+  liveTotalLength,
+  liveTotalSize,
+} from "./live";
+export * from "./merge/documents";
+export { mergeAdd, mergeFree, mergeNew, mergeRemovals, mergeSeal } from "./merge/state";
+export * from "./merge/terms";
+export * from "./merge/vectors";
+export { pageAddress, pageBytes, pageRoom, pagesCachedBytes, pagesCount, pagesReserve, pagesTrim } from "./pages";
+export { documentRemove, segmentFree, segmentMakeMutable, segmentNew } from "./segment";
+export { endVersion1, loadVersion1 } from "./version_1";
+export { workspaceFree, workspaceInput, workspaceNew } from "./workspace";
 export {
   planAddChild,
   planCircle,

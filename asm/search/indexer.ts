@@ -1,6 +1,6 @@
 /**
- * Adds and removes documents. The host calls `putBegin`, then `putTokens`, `putNumber` and
- * `putBox` in any order, then `putEnd`. It calls `putAbort` instead when one of them
+ * Adds documents to the mutable segment. The host calls `putBegin`, then `putTokens`, `putNumber`
+ * and `putBox` in any order, then `putEnd`. It calls `putAbort` instead when one of them
  * reports that memory has run out. The document becomes live only in `putEnd`, so the
  * parts of a failed one are ordinary garbage.
  *
@@ -8,14 +8,13 @@
  */
 import { usedBytes } from "../base/memory";
 import { setWord, touch, wordAt } from "./arrays";
-import { indexCollect } from "./collector";
+import { boxNew } from "./column";
 import { hashOf } from "./names";
+import { invalidateCursors, needed } from "./pages";
 import { Term } from "./postings";
 import { Posting, postingsAppend } from "./postings_writer";
-import { SearchIndex } from "./search_index";
-
-/** Postings that the collector rewrites for each that is added or removed. */
-const COLLECTION_PACE: u32 = 16;
+import { NAMESPACE_BYTES, normOf, Segment } from "./segment";
+import { Workspace } from "./workspace";
 
 /**
  * An occurrence of a term as the host writes it, followed by the term and padding to four
@@ -59,7 +58,8 @@ export class Group {
 /** The document being added. */
 @unmanaged
 export class Draft {
-  index: SearchIndex;
+  workspace: Workspace;
+  segment: Segment;
   doc: u32;
   slotBits: u32;
   groups: u32;
@@ -75,27 +75,27 @@ export class Draft {
 const draft = changetype<Draft>(memory.data(offsetof<Draft>(), 4));
 const posting = changetype<Posting>(memory.data(offsetof<Posting>(), 4));
 
-/** Begins a document with at most so many tokens; false if out of memory, with nothing to abort. */
-export function putBegin(handle: u32, tokenCount: u32): bool {
-  const index = changetype<SearchIndex>(handle);
+/** Begins a document with at most so many tokens, and returns its number. If it throws, there is nothing to abort. */
+export function putBegin(handle: u32, segment: u32, tokenCount: u32): u32 {
+  const workspace = draft.workspace = changetype<Workspace>(handle);
   const slotBits = 33 - clz(tokenCount | 1);
   const slotBytes = <u64>4 << slotBits;
   const tokenBytes = <u64>tokenCount * (offsetof<Group>() + offsetof<Token>() + 4);
-  if (!index.reserveScratch(slotBytes + tokenBytes) || !index.documents.addNumber()) return false;
-  index.version++;
-  memory.fill(index.scratch, 0, <u32>slotBytes);
-  draft.index = index;
-  draft.doc = index.documents.limit - 1;
+  needed(<u32>workspace.reserveScratch(slotBytes + tokenBytes));
+  invalidateCursors();
+  memory.fill(workspace.scratch, 0, <u32>slotBytes);
+  draft.segment = changetype<Segment>(segment);
+  draft.doc = draft.segment.addNumber();
   draft.slotBits = slotBits;
-  draft.groups = index.scratch + <u32>slotBytes;
+  draft.groups = workspace.scratch + <u32>slotBytes;
   draft.groupCount = 0;
   draft.nextToken = draft.groups + tokenCount * offsetof<Group>();
   draft.positions = draft.nextToken + tokenCount * offsetof<Token>();
-  return true;
+  return draft.doc;
 }
 
 function groupOf(term: Term): Group {
-  const slots = draft.index.scratch;
+  const slots = draft.workspace.scratch;
   let slot = changetype<u32>(term) * 0x9e3779b1 >> 32 - draft.slotBits;
   while (wordAt(slots, slot) != 0) {
     const group = changetype<Group>(wordAt(slots, slot));
@@ -113,10 +113,10 @@ function groupOf(term: Term): Group {
 
 /** Adds the `Occurrence`s in the first bytes of the input. */
 export function putTokens(bytes: u32): bool {
-  const index = draft.index;
-  const names = index.dictionary.names;
-  const first = changetype<Occurrence>(index.input);
-  const end = changetype<Occurrence>(index.input + bytes);
+  const input = draft.workspace.input;
+  const names = draft.segment.dictionary.names;
+  const first = changetype<Occurrence>(input);
+  const end = changetype<Occurrence>(input + bytes);
   // Most of the time goes to cache misses, so each level of the lookups is loaded for all at once.
   for (let each = first; each != end; each = each.next) each.hash = hashOf(each.text, each.length);
   for (let each = first; each != end; each = each.next) touch(names.bucketOf(each.hash));
@@ -129,7 +129,7 @@ export function putTokens(bytes: u32): bool {
   const usedBefore = usedBytes();
   let each = first;
   while (each != end && addToken(each)) each = each.next;
-  index.postingBytes += usedBytes() - usedBefore;
+  draft.segment.postingBytes += <u32>(usedBytes() - usedBefore);
   return each == end;
 }
 
@@ -142,7 +142,7 @@ function touchTerm(term: Term): void {
 }
 
 function addToken(occurrence: Occurrence): bool {
-  const term = draft.index.dictionary.intern(occurrence.text, occurrence.length, occurrence.hash);
+  const term = draft.segment.dictionary.intern(occurrence.text, occurrence.length, occurrence.hash);
   if (!term) return false;
   const group = groupOf(term);
   group.mask |= occurrence.mask;
@@ -159,17 +159,23 @@ function addToken(occurrence: Occurrence): bool {
 
 /** Sets the document's cell in a column, once at most, to a number other than NaN. */
 export function putNumber(column: u32, value: f64): bool {
-  return draft.index.documents.column(column).append(draft.doc, reinterpret<u64>(value));
+  const usedBefore = usedBytes();
+  const isPut = draft.segment.column(column).append(draft.doc, reinterpret<u64>(value));
+  draft.segment.columnBytes += <u32>(usedBytes() - usedBefore);
+  return isPut;
 }
 
 /** Sets the document's cell in a column, once at most, to the bytes in the input. */
 export function putBox(column: u32, length: u32): bool {
-  return draft.index.documents.column(column).appendBox(draft.doc, draft.index.input, length);
+  const usedBefore = usedBytes();
+  const isPut = draft.segment.column(column).appendBox(draft.doc, draft.workspace.input, length);
+  draft.segment.columnBytes += <u32>(usedBytes() - usedBefore);
+  return isPut;
 }
 
-/** Makes the document the value of the key in the input. Returns its id, or 0 if out of memory. */
-export function putEnd(keyLength: u32, documentLength: u32): u32 {
-  const index = draft.index;
+/** Makes the document live. The input has the term of its key, which has no live document. */
+export function putEnd(keyLength: u32, documentLength: u32): bool {
+  const segment = draft.segment;
   const usedBefore = usedBytes();
   let frequencyMax: u32 = 0;
   let appended: u32 = 0;
@@ -178,24 +184,32 @@ export function putEnd(keyLength: u32, documentLength: u32): u32 {
   for (; appended < draft.groupCount && append(draft.group(appended)); appended++) {
     frequencyMax = max(frequencyMax, draft.group(appended).frequency);
   }
-  index.postingCount += appended;
-  index.postingBytes += usedBytes() - usedBefore;
-  if (appended < draft.groupCount) return 0;
-  const key = index.documents.intern(index.input, keyLength);
-  if (!key) return 0;
-  const sizeBefore = <u32>key.size;
-  index.documents.retire(key);
-  index.documents.publish(key, draft.doc, documentLength, appended + 1, frequencyMax);
-  index.releaseScratch();
-  indexCollect(changetype<u32>(index), max<u32>(sizeBefore, key.size) * COLLECTION_PACE, false);
-  return key.id;
+  segment.postingCount += appended;
+  segment.postingBytes += <u32>(usedBytes() - usedBefore);
+  if (appended < draft.groupCount || !addKey(segment, draft.doc, draft.workspace.input, keyLength)) return false;
+  segment.publish(draft.doc, documentLength, normOf(appended + 1, frequencyMax));
+  draft.workspace.releaseScratch();
+  return true;
+}
+
+/** Gives a document the key with this term, of which it must be the last; false if out of memory. */
+export function addKey(segment: Segment, doc: u32, text: u32, length: u32): bool {
+  const usedBefore = usedBytes();
+  const box = boxNew(text + NAMESPACE_BYTES, length - NAMESPACE_BYTES);
+  const term = segment.dictionary.intern(text, length);
+  setWord(segment.keys, doc, box);
+  posting.doc = doc;
+  posting.frequency = posting.mask = 1;
+  posting.documentLength = posting.positionCount = 0;
+  const isAdded = box != 0 && changetype<u32>(term) != 0 && postingsAppend(term, posting);
+  segment.documentBytes += <u32>(usedBytes() - usedBefore);
+  return isAdded;
 }
 
 function append(group: Group): bool {
   let token = group.lastToken;
   for (let i = group.tokenCount; i != 0; token = token.previous) setWord(draft.positions, --i, token.position);
-  const renumbering = draft.index.renumberingOf(group.term);
-  posting.doc = renumbering ? renumbering.toNew(draft.doc) : draft.doc;
+  posting.doc = draft.doc;
   posting.frequency = max<u32>(group.frequency, 1);
   posting.mask = group.mask;
   posting.positionCount = group.tokenCount;
@@ -204,18 +218,6 @@ function append(group: Group): bool {
 }
 
 export function putAbort(): void {
-  const size = draft.groupCount + 1;
-  draft.index.documents.discard(draft.doc, size);
-  draft.index.releaseScratch();
-  indexCollect(changetype<u32>(draft.index), size * COLLECTION_PACE, false);
-}
-
-/** Removes the document with an id that is in use. It never fails. */
-export function documentRemove(handle: u32, id: u32): void {
-  const index = changetype<SearchIndex>(handle);
-  const key = index.documents.key(id);
-  const size = <u32>key.size;
-  index.version++;
-  index.documents.remove(key);
-  indexCollect(handle, size * COLLECTION_PACE, false);
+  draft.segment.totalSize += draft.groupCount + 1;
+  draft.workspace.releaseScratch();
 }

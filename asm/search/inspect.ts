@@ -1,16 +1,19 @@
-/** Reads the keys, terms, values and statistics of an index for the host. */
+/** Reads the keys, terms, values and statistics of a segment for the host. */
 import { bytesEqual } from "../base/bytes";
-import { wordAt } from "./arrays";
-import { boxData, boxLength, boxOf } from "./column";
-import { addEffort, effort, resetEffort } from "./cursor";
-import { Key } from "./documents";
+import { boxData, boxLength } from "./column";
+import { sharedCursor } from "./cursor";
+import { addEffort, effort, resetEffort, STEP_EFFORT } from "./effort";
+import { Live } from "./live";
 import { compareFuzzy, IS_NEAR, matchesWildcard, splitCharacters } from "./patterns";
-import { Term } from "./postings";
-import { SearchIndex } from "./search_index";
+import { Segment } from "./segment";
+import { isWord, SKETCH_BYTES, sketchAdd } from "./sketch";
+import { findTerm, TermReader } from "./terms";
+import { Workspace } from "./workspace";
 
-/** The effort of visiting a term, and the effort after which `termScan` pauses. */
+/** The effort of visiting a term. */
 const TERM_EFFORT: u32 = 16;
-const SCAN_EFFORT_MAX: u32 = 300_000;
+/** A longer list's share of garbage is estimated from this many of its blocks. */
+const COUNTED_BLOCKS_MAX: u32 = 32;
 
 /** The length of the last text that a function here has returned. */
 let lastLength: u32 = 0;
@@ -20,70 +23,60 @@ export function returnedLength(): u32 {
   return lastLength;
 }
 
-/** The id of the key in the input, or 0. */
-export function documentFind(handle: u32, length: u32): u32 {
-  const index = changetype<SearchIndex>(handle);
-  const key = changetype<Key>(index.documents.keys.find(index.input, length));
-  return key ? key.id : 0;
+function returnBox(box: u32): u32 {
+  lastLength = boxLength(box);
+  return box == 0 ? 0 : boxData(box);
 }
 
-/** The address of an id's key, or 0 if the id is not in use. */
-export function documentKey(handle: u32, id: u32): u32 {
-  const key = changetype<SearchIndex>(handle).documents.key(id);
-  if (!key) return 0;
-  lastLength = key.length;
-  return key.text;
+/** The address of the key of a document that is or has been live. */
+export function documentKey(handle: u32, doc: u32): u32 {
+  return returnBox(changetype<Segment>(handle).keyOf(doc));
 }
 
 /** The first number of a document in a column, or NaN. */
-export function documentNumberIn(handle: u32, id: u32, column: u32): f64 {
-  const documents = changetype<SearchIndex>(handle).documents;
-  return documents.column(column).firstNumber(wordAt(documents.numbers, id));
+export function documentNumberIn(handle: u32, doc: u32, column: u32): f64 {
+  const segment = changetype<Segment>(handle);
+  return segment.column(column).firstNumber(segment, doc);
 }
 
 /** The address of a document's text in a column, or 0. */
-export function documentTextIn(handle: u32, id: u32, column: u32): u32 {
-  const documents = changetype<SearchIndex>(handle).documents;
-  const box = boxOf(documents.column(column).cell(wordAt(documents.numbers, id)));
-  if (box == 0) return 0;
-  lastLength = boxLength(box);
-  return boxData(box);
+export function documentTextIn(handle: u32, doc: u32, column: u32): u32 {
+  const segment = changetype<Segment>(handle);
+  return returnBox(segment.column(column).box(segment, doc));
 }
 
-/** The term in the input, or 0. Like the result of `termScan`, it is valid until the index changes. */
-export function termFind(handle: u32, length: u32): u32 {
-  const index = changetype<SearchIndex>(handle);
-  return index.dictionary.names.find(index.input, length);
+function hasAll(segment: Segment, live: Live): bool {
+  return live.count == segment.limit - 1;
 }
 
-export function termText(term: u32): u32 {
-  lastLength = changetype<Term>(term).length;
-  return changetype<Term>(term).text;
-}
-
-/** The number of live documents with a term. With garbage, it is extrapolated from `blockCountMax` blocks. */
-export function termDocumentCount(handle: u32, record: u32, blockCountMax: u32): u32 {
-  const index = changetype<SearchIndex>(handle);
-  const term = changetype<Term>(record);
-  if (term.count == 0 || !index.documents.hasGarbage) return term.count;
-  const cursor = index.borrowCursor(term);
-  let seen: u32 = 0;
-  let live: u32 = 0;
-  for (let block: u32 = 0; block <= term.blockCount; block += term.blockCount / blockCountMax + 1) {
+/** The number of the documents of a live set that have a term. With garbage, it may be extrapolated. */
+export function termDocumentCount(handle: u32, liveHandle: u32, text: u32, length: u32): u32 {
+  const segment = changetype<Segment>(handle);
+  const live = changetype<Live>(liveHandle);
+  const cursor = sharedCursor;
+  const term = findTerm(segment, text, length, cursor.room);
+  if (!term) return 0;
+  if (term.count == 0 || hasAll(segment, live)) return term.count;
+  cursor.open(segment, term);
+  let seenCount: u32 = 0;
+  let liveCount: u32 = 0;
+  for (let block: u32 = 0; block <= term.blockCount; block += term.blockCount / COUNTED_BLOCKS_MAX + 1) {
     cursor.load(block);
-    seen += cursor.count;
-    for (let i: u32 = 0; i < cursor.count; i++) live += <u32>index.documents.isLive(cursor.doc(i));
+    seenCount += cursor.count;
+    for (let i: u32 = 0; i < cursor.count; i++) liveCount += <u32>live.has(cursor.doc(i));
   }
-  return <u32>(<u64>term.count * live / seen);
+  return <u32>(<u64>term.count * liveCount / seenCount);
 }
 
-function hasLiveDocument(index: SearchIndex, term: Term): bool {
-  if (!index.documents.hasGarbage) return term.count != 0;
-  const cursor = index.borrowCursor(term);
+function hasLiveDocument(reader: TermReader, live: Live): bool {
+  if (hasAll(reader.segment, live)) return true;
+  const cursor = sharedCursor;
+  const term = reader.term(cursor.room);
+  cursor.open(reader.segment, term);
   // The newest documents are the most likely to be live.
   for (let block = <i32>term.blockCount; block >= 0; block--) {
     cursor.load(block);
-    for (let i: u32 = 0; i < cursor.count; i++) if (index.documents.isLive(cursor.doc(i))) return true;
+    for (let i: u32 = 0; i < cursor.count; i++) if (live.has(cursor.doc(i))) return true;
   }
   return false;
 }
@@ -94,92 +87,114 @@ function hasLiveDocument(index: SearchIndex, term: Term): bool {
  *   input: | start, whose first `prefixLength` bytes all terms must have | pattern | room |
  *
  * The pattern applies to the rest of a term. It is a wildcard if `distance` is negative,
- * and otherwise needs four bytes of room for each of its own. The result is 0 at the
- * end. If `termScanIsPaused`, it is not a match but the term at which to continue.
+ * and otherwise needs four bytes of room for each of its own. The result is the term's
+ * address, or 0 at the end. If `termScanIsPaused`, it is not a match but the term
+ * at which to continue.
  */
-export function termScan(handle: u32, startLength: u32, prefixLength: u32, patternLength: u32, distance: i32): u32 {
-  const index = changetype<SearchIndex>(handle);
-  const dictionary = index.dictionary;
-  const pattern = index.input + startLength;
+export function termScan(
+  handle: u32,
+  segment: u32,
+  live: u32,
+  startLength: u32,
+  prefixLength: u32,
+  patternLength: u32,
+  distance: i32,
+): u32 {
+  const reader = changetype<Workspace>(handle);
+  const pattern = reader.input + startLength;
   const patternEnd = pattern + patternLength;
   const characterCount = distance < 0 ? 0 : splitCharacters(pattern, patternEnd, patternEnd);
-  let place = dictionary.seek(index.input, startLength);
-  while (true) {
-    const term = dictionary.termAt(place);
-    if (!term || !startsWith(term, index.input, prefixLength)) return 0;
-    isPaused = effort > SCAN_EFFORT_MAX;
+  reader.segment = changetype<Segment>(segment);
+  reader.seek(reader.input, startLength);
+  for (let isFirst = true; startsWith(reader, reader.input, prefixLength); isFirst = false) {
+    lastLength = reader.length;
+    isPaused = effort > STEP_EFFORT && !isFirst;
     if (isPaused) {
       resetEffort();
-      return changetype<u32>(term);
+      return reader.text;
     }
     addEffort(TERM_EFFORT);
-    const rest = term.text + prefixLength;
-    const end = term.text + term.length;
+    const rest = reader.text + prefixLength;
+    const end = reader.text + reader.length;
     const result = distance >= 0
       ? compareFuzzy(rest, end, patternEnd, characterCount, distance)
       : <i32>matchesWildcard(rest, end, pattern, patternEnd) - 1;
-    if (result == IS_NEAR && hasLiveDocument(index, term)) return changetype<u32>(term);
-    place = dictionary.next(place);
-    const following = dictionary.termAt(place);
-    if (result <= 0 || !following) continue;
-    if (startsWith(following, term.text, prefixLength + result)) {
-      place = dictionary.seek(term.text, prefixLength + result, true);
-      addEffort(16 * TERM_EFFORT);
-    }
+    if (result == IS_NEAR && hasLiveDocument(reader, changetype<Live>(live))) return reader.text;
+    if (result > 0) skipPrefix(reader, prefixLength + result);
+    else reader.next();
   }
+  return 0;
+}
+
+/** Skips the terms that share so many bytes with the current one. A few steps cost less than a search. */
+function skipPrefix(reader: Workspace, length: u32): void {
+  const prefix = reader.keep(reader.text, length);
+  for (let left = 16; left != 0; left--) {
+    reader.next();
+    addEffort(4);
+    if (!startsWith(reader, prefix, length)) return;
+  }
+  reader.seek(prefix, length, true);
+  addEffort(16 * TERM_EFFORT);
 }
 
 export function termScanIsPaused(): bool {
   return isPaused;
 }
 
-function startsWith(term: Term, prefix: u32, length: u32): bool {
-  return term.length >= length && bytesEqual(term.text, prefix, length);
+function startsWith(reader: TermReader, prefix: u32, length: u32): bool {
+  return reader.text != 0 && reader.length >= length && bytesEqual(reader.text, prefix, length);
 }
 
-/** The number of terms, garbage included, that start with the text in the input. */
-export function termCountWithPrefix(handle: u32, length: u32): u32 {
-  const index = changetype<SearchIndex>(handle);
-  const dictionary = index.dictionary;
-  return dictionary.rank(dictionary.seek(index.input, length, true)) -
-    dictionary.rank(dictionary.seek(index.input, length));
+/** The address of the hashes in the sketch of a segment's words. It also updates `segmentWordCount`. */
+export function segmentSketch(handle: u32): u32 {
+  const segment = changetype<Segment>(handle);
+  if (segment.isSealed) return returnBox(segment.at(segment.sketch));
+  const sketch = <u32>memory.data(SKETCH_BYTES, 4);
+  const dictionary = segment.dictionary;
+  store<u32>(sketch, segment.wordCount = 0);
+  for (let place: u32 = 0; dictionary.termAt(place); place = dictionary.next(place)) {
+    const term = dictionary.termAt(place);
+    if (!isWord(term.text)) break;
+    sketchAdd(sketch, term.text, term.length);
+    segment.wordCount++;
+  }
+  return returnBox(sketch);
 }
 
-export function indexDocumentCount(handle: u32): u32 {
-  return changetype<SearchIndex>(handle).documents.keys.count;
+/** The current live set, which the next change may free unless it is held. */
+export function segmentLive(handle: u32): u32 {
+  return changetype<u32>(changetype<Segment>(handle).live);
 }
 
-export function indexIdLimit(handle: u32): u32 {
-  return changetype<SearchIndex>(handle).documents.idLimit;
+export function segmentHeaderBytes(handle: u32): u32 {
+  return changetype<Segment>(handle).headerBytes;
 }
 
-export function indexNumberLimit(handle: u32): u32 {
-  return changetype<SearchIndex>(handle).documents.limit;
+export function segmentWordCount(handle: u32): f64 {
+  return <f64>changetype<Segment>(handle).wordCount;
 }
 
-export function indexTotalLength(handle: u32): f64 {
-  return <f64>changetype<SearchIndex>(handle).documents.totalLength;
+export function segmentPostingCount(handle: u32): f64 {
+  return <f64>changetype<Segment>(handle).postingCount;
 }
 
-export function indexPostingCount(handle: u32): f64 {
-  return <f64>changetype<SearchIndex>(handle).postingCount;
+export function segmentTotalSize(handle: u32): f64 {
+  return <f64>changetype<Segment>(handle).totalSize;
 }
 
-export function indexCollectionCount(handle: u32): f64 {
-  return changetype<SearchIndex>(handle).collectionCount;
+export function segmentPostingBytes(handle: u32): f64 {
+  return <f64>changetype<Segment>(handle).postingBytes;
 }
 
-export function indexPostingBytes(handle: u32): f64 {
-  return <f64>changetype<SearchIndex>(handle).postingBytes;
+export function segmentDocumentBytes(handle: u32): f64 {
+  return <f64>changetype<Segment>(handle).documentBytes;
 }
 
-export function indexDocumentBytes(handle: u32): f64 {
-  return changetype<SearchIndex>(handle).documents.bytes;
+export function segmentColumnBytes(handle: u32): f64 {
+  return <f64>changetype<Segment>(handle).columnBytes;
 }
 
-export function indexColumnBytes(handle: u32): f64 {
-  const documents = changetype<SearchIndex>(handle).documents;
-  let bytes: f64 = 0;
-  for (let i: u32 = 0; i < documents.columnCount; i++) bytes += documents.column(i).bytes;
-  return bytes;
+export function segmentVectorBytes(handle: u32): f64 {
+  return <f64>changetype<Segment>(handle).vectorBytes;
 }

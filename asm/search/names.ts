@@ -1,5 +1,5 @@
 /**
- * A hash table of records by name, for keys and for terms. It uses linear hashing
+ * A hash table of records by name, for terms. It uses linear hashing
  * (Litwin, 1980) with chains, so it grows by one bucket at a time and never stalls.
  *
  *   record: | Name | the owner's fields | the bytes of the name, at `textOffset` |

@@ -1,6 +1,6 @@
 /** Matches terms against wildcards and within an edit distance. Both count UTF-8 characters. */
 import { setWord, wordAt } from "./arrays";
-import { addEffort } from "./cursor";
+import { addEffort } from "./effort";
 
 const STAR: u32 = 0x2a;
 const QUESTION_MARK: u32 = 0x3f;

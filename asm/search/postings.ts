@@ -63,7 +63,8 @@ export class Block {
 @unmanaged
 export class Skip {
   last: u32;
-  block: Block;
+  /** A reference (`pages.ts`). */
+  block: u32;
   bytes: u32;
   /** The highest frequency. The highest value stands for any. */
   frequencyMax: u16;
@@ -71,7 +72,7 @@ export class Skip {
   sparsityMin: u16;
 }
 
-/** A record of the dictionary. It owns its skips, blocks and tail. */
+/** A record of the mutable dictionary, which owns its skips, blocks and tail, or a view of a sealed list. */
 @unmanaged
 export class Term extends Name {
   /** The number of postings, garbage included. */
@@ -92,25 +93,20 @@ export class Term extends Name {
     return this.count >> BLOCK_SHIFT;
   }
 
+  @inline get tailCount(): u32 {
+    return this.count & BLOCK_POSTINGS - 1;
+  }
+
   @inline skip(index: u32): Skip {
     return changetype<Skip>(this.skips + index * offsetof<Skip>());
   }
 
   /** Frees the postings, and leaves an empty list. */
   clear(): void {
-    for (let i: u32 = 0; i < this.blockCount; i++) free(changetype<u32>(this.skip(i).block));
+    for (let i: u32 = 0; i < this.blockCount; i++) free(this.skip(i).block);
     free(this.skips);
     free(this.tail);
     memory.fill(changetype<u32>(this) + offsetof<Name>(), 0, offsetof<Term>() - offsetof<Name>());
-  }
-
-  /** Replaces the postings with those of another list, which is left empty. */
-  take(other: Term): void {
-    const source = changetype<u32>(other) + offsetof<Name>();
-    const bytes = offsetof<Term>() - offsetof<Name>();
-    this.clear();
-    memory.copy(changetype<u32>(this) + offsetof<Name>(), source, bytes);
-    memory.fill(source, 0, bytes);
   }
 }
 

@@ -1,9 +1,10 @@
 /** Appends to a posting list (`postings.ts`). */
+import { bytesCopy } from "../base/bytes";
 import { free, resize } from "../base/memory";
 import { VARINT_BYTES_MAX, varintRead, varintValue, varintWrite } from "../lsm/varint";
 import { allocZeroed, capacityOf, grown, setWord, wordAt } from "./arrays";
 import { Cursor, CURSOR_BYTES } from "./cursor";
-import { Renumbering } from "./numbering";
+import { Pages } from "./pages";
 import {
   Block,
   BLOCK_POSTINGS,
@@ -28,6 +29,7 @@ export class Posting {
   positions: u32;
 }
 
+const copied = changetype<Posting>(memory.data(offsetof<Posting>(), 4));
 const tailCursor = changetype<Cursor>(memory.data(CURSOR_BYTES, 8));
 const GAPS = <u32>memory.data(BLOCK_POSTINGS << 2, 4);
 const SURPLUSES = <u32>memory.data(BLOCK_POSTINGS << 2, 4);
@@ -76,6 +78,34 @@ export function postingsAppend(term: Term, posting: Posting): bool {
   }
   term.count++;
   term.last = posting.doc;
+  return true;
+}
+
+/** `postingsAppend` for a posting that a cursor has loaded, with room for its positions. */
+export function postingsAppendFrom(term: Term, cursor: Cursor, at: u32, doc: u32, length: u32, room: u32): bool {
+  copied.doc = doc;
+  copied.documentLength = length;
+  copied.frequency = cursor.frequencyAt(at);
+  copied.mask = cursor.maskAt(at);
+  copied.positionCount = cursor.positionCountAt(at);
+  cursor.readPositions(at, copied.positions = room);
+  return postingsAppend(term, copied);
+}
+
+/** Appends the tail of another list, with `shift` added to its numbers. The two tails must not fill a block. */
+export function postingsAppendTail(term: Term, source: Term, shift: u32): bool {
+  if (source.tailBytes == 0) return true;
+  if (!reserveTail(term, <u64>source.tailBytes + VARINT_BYTES_MAX)) return false;
+  const rest = varintRead(source.tail, u32.MAX_VALUE);
+  const restBytes = source.tail + source.tailBytes - rest;
+  const previous = source.blockCount == 0 ? 0 : source.skip(source.blockCount - 1).last;
+  const at = varintWrite(term.tail + term.tailBytes, previous + varintValue + shift - term.last);
+  bytesCopy(at, rest, restBytes);
+  if (term.tailBytes == 0 || source.sparsityMin < term.sparsityMin) term.sparsityMin = source.sparsityMin;
+  term.frequencyMax = max(term.frequencyMax, source.frequencyMax);
+  term.tailBytes = at + restBytes - term.tail;
+  term.count += source.tailCount;
+  term.last = source.last + shift;
   return true;
 }
 
@@ -136,7 +166,7 @@ function sealTail(term: Term, last: u32): bool {
   if (skips == 0) return false;
   term.skips = skips;
 
-  tailCursor.open(term, changetype<Renumbering>(0));
+  tailCursor.open(changetype<Pages>(0), term);
   tailCursor.load(index);
   let previous = index == 0 ? 0 : term.skip(index - 1).last;
   let positionCount: u64 = 0;
@@ -178,7 +208,7 @@ function sealTail(term: Term, last: u32): bool {
 
   const skip = term.skip(index);
   skip.last = last;
-  skip.block = block;
+  skip.block = changetype<u32>(block);
   skip.bytes = <u32>bytes;
   skip.frequencyMax = term.frequencyMax;
   skip.sparsityMin = term.sparsityMin;

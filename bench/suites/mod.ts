@@ -16,7 +16,12 @@ import { MEMBERS, MEMORY } from "./memory.ts";
 import { BACKUP, PERSISTENCE } from "./persistence.ts";
 import { DEFRAG, RELEASE } from "./release.ts";
 import { SCRIPTS } from "./scripts.ts";
-import { SEARCH_TEXT, SEARCH_VECTORS, SEARCH_WRITES } from "./search/mod.ts";
+import {
+  LSM_SEARCH,
+  SEARCH_TEXT,
+  SEARCH_VECTORS,
+  SEARCH_WRITES,
+} from "./search/mod.ts";
 import { SETTINGS } from "./settings.ts";
 import { FOOTPRINT, STARTUP } from "./startup.ts";
 import { THROUGHPUT } from "./throughput.ts";
@@ -36,6 +41,7 @@ export const SUITES: readonly Suite[] = [
     LSM_DEVICE,
     LSM_SCALE,
     LSM_TYPES,
+    LSM_SEARCH,
     REPLICATION,
     FORWARDING,
   ],

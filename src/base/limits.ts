@@ -239,5 +239,3 @@ export const DATABASES_MAX = 40_000_000;
 export const OBSERVER_FAILED_KEYS_MAX = 16 * 1024;
 /** Pause before a key observer's failed keys, or its backfill, are tried again. */
 export const OBSERVER_RETRY_MS = 1000;
-/** The saved state of one key observer, whose length is written in 32 bits. */
-export const OBSERVER_STATE_BYTES_MAX = 2 ** 32 - 1;

@@ -5,8 +5,31 @@ import { concatenated } from "./byte_string.ts";
 /** A byte string. Where one piece ends and the next begins has no meaning. */
 export type Pieces = readonly Uint8Array[];
 
-export function lengthOf(pieces: Pieces): number {
+/** A byte string whose pieces are made as they are taken, once. */
+export interface LazyPieces extends Iterable<Uint8Array> {
+  readonly byteCount: number;
+  /** Frees their source, whether all were taken or not. It may be called again. */
+  release(): void;
+}
+
+export function lengthOf(pieces: Pieces | LazyPieces): number {
+  if ("byteCount" in pieces) return pieces.byteCount;
   return pieces.reduce((sum, { length }) => sum + length, 0);
+}
+
+/** One byte string after another. */
+export function joinPieces(
+  parts: readonly (Pieces | LazyPieces)[],
+): LazyPieces {
+  return {
+    byteCount: parts.reduce((sum, part) => sum + lengthOf(part), 0),
+    *[Symbol.iterator]() {
+      for (const part of parts) yield* part;
+    },
+    release() {
+      for (const part of parts) if ("release" in part) part.release();
+    },
+  };
 }
 
 /** Copies a byte string to an offset of an array. */
@@ -25,38 +48,52 @@ export function writePieces(
 export class PieceReader {
   /** The bytes that have not been read. */
   remainingBytes: number;
-  readonly #pieces: Pieces;
-  #index = 0;
-  #offset = 0;
+  readonly #pieces: Iterator<Uint8Array>;
+  /** Views that come before the next piece, the last first. */
+  readonly #unread: Uint8Array[] = [];
 
-  constructor(pieces: Pieces) {
-    this.#pieces = pieces;
+  constructor(pieces: Pieces | LazyPieces) {
+    this.#pieces = pieces[Symbol.iterator]();
     this.remainingBytes = lengthOf(pieces);
+  }
+
+  /** Views of the next bytes, until only so many remain. */
+  *#viewsDownTo(remainingBytes: number): Generator<Uint8Array> {
+    while (this.remainingBytes > remainingBytes) {
+      const length = this.remainingBytes - remainingBytes;
+      const piece: Uint8Array = this.#unread.pop() ?? this.#pieces.next().value;
+      if (piece.length > length) this.#unread.push(piece.subarray(length));
+      this.remainingBytes -= Math.min(length, piece.length);
+      yield piece.subarray(0, length);
+    }
   }
 
   /** Views of the next bytes; undefined if there are fewer. */
   take(length: number): Uint8Array[] | undefined {
     if (!(length <= this.remainingBytes)) return undefined;
-    this.remainingBytes -= length;
-    const views: Uint8Array[] = [];
-    while (length > 0) {
-      const piece = this.#pieces[this.#index];
-      const view = piece.subarray(this.#offset, this.#offset + length);
-      views.push(view);
-      length -= view.length;
-      this.#offset += view.length;
-      if (this.#offset < piece.length) break;
-      this.#index++;
-      this.#offset = 0;
-    }
-    return views;
+    return [...this.#viewsDownTo(this.remainingBytes - length)];
+  }
+
+  /** `take` for bytes that are too many to hold. Its `release` skips the rest, and must come before other reads. */
+  takeLazily(byteCount: number): LazyPieces | undefined {
+    if (!(byteCount <= this.remainingBytes)) return undefined;
+    const end = this.remainingBytes - byteCount;
+    return {
+      byteCount,
+      [Symbol.iterator]: () => this.#viewsDownTo(end),
+      release: () => {
+        for (const _ of this.#viewsDownTo(end));
+      },
+    };
   }
 
   /** Like `take`, but the bytes remain to be read. */
   peek(length: number): Uint8Array[] | undefined {
-    const before = [this.remainingBytes, this.#index, this.#offset];
     const views = this.take(length);
-    [this.remainingBytes, this.#index, this.#offset] = before;
+    for (const view of views?.toReversed() ?? []) {
+      this.#unread.push(view);
+      this.remainingBytes += view.length;
+    }
     return views;
   }
 
@@ -83,7 +120,7 @@ export function u32Bytes(value: number, isLittleEndian = false): Uint8Array {
 
 /** Copies a byte string into pieces of `pieceBytes`, and a shorter last one. */
 export function* evenPieces(
-  pieces: Pieces,
+  pieces: Pieces | LazyPieces,
   pieceBytes: number,
 ): Generator<Uint8Array> {
   const reader = new PieceReader(pieces);

@@ -22,7 +22,7 @@ export { LsmCore, type LsmExports, present } from "./lsm.ts";
 export { lastProblemText, problemText } from "./rdb_problems.ts";
 export { RecordSegments } from "./record_segments.ts";
 export { Reply } from "./reply.ts";
-export { SearchCore } from "./search.ts";
+export { SearchCore, type SearchPages } from "./search.ts";
 
 /** Bytes of the area for text on its way into the core. */
 const SCRATCH_BYTES = 64 * 1024;

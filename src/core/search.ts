@@ -1,11 +1,20 @@
 /** Loads the search module (`asm/search`) and keeps views of its memory. Pointers are as in `mod.ts`. */
 
+import { SEARCH_CHECKSUM_BYTES } from "../../wasm/constants.ts";
 import type { Exports } from "../../wasm/search_exports.d.ts";
 import { latin1FromBytes } from "../base/latin1.ts";
+import type { Pieces } from "../base/pieces.ts";
 
 /** Pages of 64 KiB. The memory grows as needed. */
 const INITIAL_PAGES = 64;
 const MAXIMUM_PAGES = 65536;
+
+/** The host's side of `asm/search/pages.ts`. Its methods may throw through the module. */
+export interface SearchPages {
+  fetch(segment: number, number: number): void;
+  store(segment: number, number: number, page: Uint8Array): void;
+  outOfMemory(): never;
+}
 
 /** The instance of the search module, which all indexes of a server share. */
 export class SearchCore {
@@ -16,10 +25,9 @@ export class SearchCore {
   u32!: Uint32Array<ArrayBuffer>;
   f64!: Float64Array<ArrayBuffer>;
   /** Answers the module's question whether the running query may return a document. */
-  accepts: (id: number) => boolean = () => true;
-  /** Receives a view of the next bytes of the index that is being saved. */
-  write: (bytes: Uint8Array) => void = () => {};
-  /** Supplies the next piece of the index that is being loaded, and returns its length. */
+  accepts: ((id: number) => boolean) | undefined = undefined;
+  pages!: SearchPages;
+  /** Supplies the next piece of a state of version 1, and returns its length. */
   read: () => number = () => 0;
 
   readonly #memory = new WebAssembly.Memory({
@@ -38,10 +46,13 @@ export class SearchCore {
       env: { memory: this.#memory, abort: () => {} },
       host: {
         grown: () => this.#refreshViews(),
-        accepts: (id: number) => this.accepts(id),
+        accepts: (id: number) => this.accepts!(id >>> 0),
         read: () => this.read(),
-        write: (ptr: number, length: number) =>
-          this.write(this.view(ptr, length)),
+        fetchPage: (segment: number, number: number) =>
+          this.pages.fetch(segment, number),
+        storePage: (segment: number, at: number, ptr: number, bytes: number) =>
+          this.pages.store(segment, at, this.view(ptr, bytes)),
+        outOfMemory: () => this.pages.outOfMemory(),
       },
     });
     this.x = instance.exports as unknown as Exports;
@@ -61,6 +72,20 @@ export class SearchCore {
   /** Bytes allocated by all indexes and running queries. O(1). */
   get usedBytes(): number {
     return this.x.memoryUsed();
+  }
+
+  /** The CRC-32C of a byte string. It allocates nothing. */
+  checksumOf(pieces: Pieces): number {
+    const area = this.x.checksumArea();
+    let crc = 0;
+    for (const bytes of pieces) {
+      for (let at = 0; at < bytes.length; at += SEARCH_CHECKSUM_BYTES) {
+        const step = bytes.subarray(at, at + SEARCH_CHECKSUM_BYTES);
+        this.u8.set(step, area);
+        crc = this.x.crc32c(crc, area, step.length);
+      }
+    }
+    return crc >>> 0;
   }
 
   /** A view of bytes; valid until the module is called again. */

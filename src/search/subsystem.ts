@@ -57,10 +57,13 @@ export const SEARCH: Subsystem = {
 };
 
 function searchLines(services: Services): string[] {
-  const { buildingCount, catalog } = services.get(Search);
+  const { buildingCount, catalog, segmentFigures } = services.get(Search);
   return [
     `search_number_of_indexes:${catalog.indexes.size}`,
     `search_used_memory_indexes:${services.keyspace.indexBytes}`,
     `search_indexes_building:${buildingCount}`,
+    `search_segments:${segmentFigures.segments}`,
+    `search_merges_running:${segmentFigures.merges}`,
+    `search_page_fetches:${segmentFigures.fetches}`,
   ];
 }

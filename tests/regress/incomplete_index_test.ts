@@ -3,7 +3,7 @@
 import { strict as assert } from "node:assert";
 import { FileError } from "../../src/base/file_error.ts";
 import { OBSERVER_FAILED_KEYS_MAX } from "../../src/base/limits.ts";
-import { CAP_DATA, type SearchCore } from "../../src/core/mod.ts";
+import { CAP_DATA, CAP_NONE, type SearchCore } from "../../src/core/mod.ts";
 import {
   simulate,
   type SimulatedServer,
@@ -24,6 +24,7 @@ import {
   LSM,
   moveToDisk,
 } from "../unit/server/changes/observers/_setup.ts";
+import type { Pool } from "../../src/search/engine/mod.ts";
 import { Search } from "../../src/search/node/search.ts";
 
 const NO_MEMORY = /^OOM The index is incomplete/;
@@ -52,12 +53,19 @@ const statusOf = async (node: SimulatedServer) =>
 const tagsOf = (n: number) =>
   Array.from({ length: 100 }, (_, at) => `${n}.${at}`.padEnd(200, "x")).join();
 
+/** Makes the module small, and keeps all segments in it. */
+function limitMemory(node: SimulatedServer, pageCount: number): void {
+  const { x, pages } = node.server!.get(Search).heap as SearchCore;
+  x.memoryLimitPages(pageCount);
+  Object.assign(pages as Pool, { newFile: () => undefined }).configure();
+}
+
 /** Writes documents until the index of `full` has reached a lowered limit; returns their number. */
 async function overfill(
   writer: SimulatedServer,
   full = writer,
 ): Promise<number> {
-  moduleOf(full).memoryLimitPages(128);
+  limitMemory(full, 128);
   let count = 0;
   while (await statusOf(full) === "OK") {
     await run(writer, `HSET h:${count} g`, tagsOf(count++));
@@ -71,6 +79,7 @@ function exhaust(node: SimulatedServer): () => void {
   x.memoryLimitPages(128);
   x.memoryCap(CAP_DATA);
   for (let bytes = 65536; bytes > 0; bytes -= 8) while (x.alloc(bytes) !== 0);
+  x.memoryCap(CAP_NONE);
   return () => x.memoryLimitPages(65536);
 }
 
@@ -213,7 +222,7 @@ serverTest(
       server,
       "FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 8192 DISTANCE_METRIC L2",
     );
-    moduleOf(server).memoryLimitPages(64);
+    limitMemory(server, 128);
     const vectorOf = (n: number) => `${n}`.padEnd(4, "A").repeat(8192);
     const nearest = () =>
       server.call(

@@ -1,6 +1,5 @@
 /** The host's say in which documents a query returns. */
-import { wordAt } from "../arrays";
-import { addEffort } from "../cursor";
+import { addEffort } from "../effort";
 import { Query } from "./plan";
 
 // @ts-ignore: declared by the host
@@ -13,5 +12,5 @@ const HOST_EFFORT: u32 = 100;
 /** Whether the running query may return the live document with this number. */
 export function isAccepted(query: Query, doc: u32): bool {
   addEffort(HOST_EFFORT);
-  return hostAccepts(wordAt(query.index.documents.ids, doc));
+  return hostAccepts(query.firstId + doc);
 }

@@ -5,7 +5,9 @@
 import { touch } from "../arrays";
 import { boxData, boxLength, boxOf, isNumber } from "../column";
 import { PLAN_ALL, PLAN_AND, PLAN_EXPANSION, PLAN_NOT, PLAN_OPTIONAL, PLAN_OR } from "../constants";
-import { addEffort, Cursor } from "../cursor";
+import { Cursor } from "../cursor";
+import { addEffort } from "../effort";
+import { Segment } from "../segment";
 import {
   clearBit,
   LISTED,
@@ -59,7 +61,7 @@ function evaluate(query: Query, node: Node, candidates: u32): bool {
     case PLAN_SET:
       return windowAnd(node.bits, candidates, changetype<SetNode>(node).docs + (query.base >> 3));
     default:
-      return matchColumn(changetype<RangeNode>(node), query.base, candidates);
+      return matchColumn(query.segment, changetype<RangeNode>(node), query.base, candidates);
   }
 }
 
@@ -159,23 +161,23 @@ function markPostings(cursor: Cursor, bits: u32, base: u32, end: u32, fieldMask:
   cursor.at = min(at, count - 1);
 }
 
-function matchColumn(node: RangeNode, base: u32, candidates: u32): bool {
-  const column = node.column;
+function matchColumn(segment: Segment, node: RangeNode, base: u32, candidates: u32): bool {
+  const column = segment.column(node.column);
   const isCircle = node.kind == PLAN_CIRCLE;
-  if (!column.mayHold(base, node.least, isCircle ? Infinity : node.greatest)) return false;
-  const comparesInBulk = !isCircle && column.boxBytes == 0;
+  if (!column.mayHold(segment, base, node.least, isCircle ? Infinity : node.greatest)) return false;
+  const comparesInBulk = !isCircle && column.boxCount == 0;
   if (comparesInBulk && base + WINDOW <= column.limit && windowCount(candidates) <= SPARSE_CANDIDATES) {
-    return probeColumn(node, base, candidates);
+    return probeColumn(node, column.cellAt(segment, base), candidates);
   }
   let any: u64 = 0;
   for (let at: u32 = 0; at < WINDOW_BYTES; at += 8) {
     const first = base + (at << 3);
     let word = load<u64>(candidates + at);
     if (comparesInBulk && popcnt(word) >= DENSE_CANDIDATES && first + 64 <= column.limit) {
-      word &= compareCells(column.cells + (first << 3), node.least, node.greatest);
+      word &= compareCells(column.cellAt(segment, first), node.least, node.greatest);
     } else {
       for (let rest = word; rest != 0; rest &= rest - 1) {
-        word ^= <u64>!cellMatches(node, column.cell(first + <u32>ctz(rest))) << ctz(rest);
+        word ^= <u64>!cellMatches(segment, node, column.cell(segment, first + <u32>ctz(rest))) << ctz(rest);
       }
     }
     store<u64>(node.bits + at, word);
@@ -186,8 +188,7 @@ function matchColumn(node: RangeNode, base: u32, candidates: u32): bool {
 }
 
 /** Compares the cells of a few candidates in a loop without branches, so that their cache misses overlap. */
-function probeColumn(node: RangeNode, base: u32, candidates: u32): bool {
-  const cells = node.column.cells + (base << 3);
+function probeColumn(node: RangeNode, cells: u32, candidates: u32): bool {
   const least = node.least;
   const greatest = node.greatest;
   const end = windowList(candidates);
@@ -221,8 +222,8 @@ function compareCells(cells: u32, least: f64, greatest: f64): u64 {
 
 // @ts-ignore: decorator
 @inline
-function cellMatches(node: RangeNode, cell: u64): bool {
-  return isNumber(cell) ? valueMatches(node, reinterpret<f64>(cell)) : boxMatches(node, boxOf(cell));
+function cellMatches(segment: Segment, node: RangeNode, cell: u64): bool {
+  return isNumber(cell) ? valueMatches(node, reinterpret<f64>(cell)) : boxMatches(node, boxOf(segment, cell));
 }
 
 function boxMatches(node: RangeNode, box: u32): bool {

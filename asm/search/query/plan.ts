@@ -3,16 +3,20 @@
  *
  *   node: | Node or a subclass | of a term: its Cursor, then its text | of a set: its ids |
  *
- * The query owns its nodes. They refer to the index only through cursors and bitmaps of
- * numbers, which `bindNodes` renews when the index has changed.
+ * The query owns its nodes. It evaluates one segment at a time, to which the nodes refer only
+ * through the cursors and bitmaps that `bindNodes` renews. A document's *id* is its number plus
+ * the `firstId` that the host has given its segment for this query.
  */
 import { free } from "../../base/memory";
 import { allocZeroed, grown, wordAt } from "../arrays";
-import { Column } from "../column";
 import { PLAN_AND, PLAN_EXPANSION, PLAN_OR } from "../constants";
 import { Cursor, CURSOR_BYTES } from "../cursor";
-import { Scan, SearchIndex } from "../search_index";
+import { Live } from "../live";
+import { version } from "../pages";
+import { Segment } from "../segment";
+import { findTerm } from "../terms";
 import { bitmapBytes, hasBit, setBit, WINDOW, WINDOW_BYTES } from "../window";
+import { Workspace } from "../workspace";
 import { latitudeBound } from "./geo";
 import { TopK } from "./top_k";
 
@@ -81,7 +85,7 @@ export class TermNode extends Node {
 export class RangeNode extends Node {
   least: f64;
   greatest: f64;
-  column: Column;
+  column: u32;
 }
 
 /** The points within a radius. The range is that of the latitude bits of their geohashes. */
@@ -104,11 +108,21 @@ export class SetNode extends Node {
 }
 
 @unmanaged
-export class Query extends Scan {
-  index: SearchIndex;
+export class Query {
+  workspace: Workspace;
+  segment: Segment;
+  /** The documents of the segment that the query sees. The host holds both. */
+  live: Live;
+  firstId: u32;
+  /** The documents below this number have been evaluated. */
+  position: u32;
+  /** The documents of all segments. */
+  documentCount: u32;
+  /** A bitmap in which the segment's matches are marked, or 0. */
+  marks: u32;
   root: Node;
   nodes: Node;
-  /** The version of the index to which the nodes are bound. */
+  /** The `version` at which the nodes were bound to the segment; 0 if they are not. */
   version: u64;
   averageLength: f64;
   /** The weight of a document's length in the denominator of BM25STD. */
@@ -129,7 +143,7 @@ export class Query extends Scan {
   /** The most documents to evaluate at once. */
   span: u32;
   matchCount: u32;
-  /** Whether the host is asked about every match, or only about those from `startLimit` on. */
+  /** Whether the host is asked about every match. */
   asksHost: bool;
   isOutOfMemory: bool;
   /** The memory was refused because one document has too many positions to compare. */
@@ -148,7 +162,7 @@ function newNode(handle: u32, kind: u32, weight: f64, bytes: u32): u32 {
   node.weight = weight;
   node.bits = address + bitsOffset;
   node.slop = -1;
-  node.estimate = kind == PLAN_OR || kind == PLAN_EXPANSION ? 0 : query.index.documents.keys.count;
+  node.estimate = kind == PLAN_OR || kind == PLAN_EXPANSION ? 0 : query.documentCount;
   node.nextInQuery = query.nodes;
   query.nodes = node;
   return address;
@@ -194,7 +208,7 @@ export function planTerm(query: u32, weight: f64, length: u32, fieldMask: u32, e
   node.fieldMask = fieldMask;
   node.textLength = length;
   node.estimate = estimate;
-  memory.copy(node.text, changetype<Query>(query).index.input, length);
+  memory.copy(node.text, changetype<Query>(query).workspace.input, length);
   return address;
 }
 
@@ -202,7 +216,7 @@ export function planRange(query: u32, weight: f64, column: u32, least: f64, grea
   const address = newNode(query, PLAN_RANGE, weight, offsetof<CircleNode>());
   if (address == 0) return 0;
   const node = changetype<RangeNode>(address);
-  node.column = changetype<Query>(query).index.documents.column(column);
+  node.column = column;
   node.least = least;
   node.greatest = greatest;
   return address;
@@ -226,43 +240,41 @@ export function planSet(query: u32, idCount: u32): u32 {
   const node = changetype<SetNode>(address);
   node.idCount = idCount;
   node.estimate = idCount;
-  memory.copy(node.ids, changetype<Query>(query).index.input, idCount << 2);
+  memory.copy(node.ids, changetype<Query>(query).workspace.input, idCount << 2);
   return address;
 }
 
-/** Points the nodes at the index as it is now; false if out of memory. */
+/** Points the nodes at the segment as it is now; false if out of memory. */
 export function bindNodes(query: Query): bool {
-  const index = query.index;
   let matchCount: u64 = 1;
   for (let node = query.nodes; node; node = node.nextInQuery) {
     matchCount += node.estimate;
-    if (node.kind == PLAN_TERM) bindTerm(index, changetype<TermNode>(node));
-    else if (node.kind == PLAN_SET && !bindSet(index, changetype<SetNode>(node))) return false;
+    if (node.kind == PLAN_TERM) bindTerm(query.segment, changetype<TermNode>(node));
+    else if (node.kind == PLAN_SET && query.version == 0 && !bindSet(query, changetype<SetNode>(node))) return false;
   }
-  const span = SPAN_MATCHES * index.documents.limit / matchCount;
+  const span = SPAN_MATCHES * query.documentCount / matchCount;
   query.span = <u32>min<u64>(max<u64>(span, SPAN_MIN), WINDOW);
-  query.version = index.version;
+  query.version = version;
   return true;
 }
 
-function bindTerm(index: SearchIndex, node: TermNode): void {
-  const term = index.dictionary.find(node.text, node.textLength);
+function bindTerm(segment: Segment, node: TermNode): void {
+  const term = findTerm(segment, node.text, node.textLength, node.cursor.room);
   node.nextDoc = term ? 0 : u32.MAX_VALUE;
   if (!term) return;
-  node.cursor.open(term, index.renumberingOf(term));
-  node.probesMax = <u32>(<u64>term.count * (WINDOW / PROBE_POSTINGS) / index.documents.limit);
+  node.cursor.open(segment, term);
+  node.probesMax = <u32>(<u64>term.count * (WINDOW / PROBE_POSTINGS) / segment.limit);
 }
 
-function bindSet(index: SearchIndex, node: SetNode): bool {
-  const documents = index.documents;
-  const bytes = bitmapBytes(documents.limit);
+function bindSet(query: Query, node: SetNode): bool {
+  const bytes = bitmapBytes(query.live.limit);
   const docs = grown(node.docs, bytes);
   if (docs == 0) return false;
   node.docs = docs;
   memory.fill(docs, 0, bytes);
   for (let i: u32 = 0; i < node.idCount; i++) {
-    const id = wordAt(node.ids, i);
-    if (documents.key(id)) setBit(docs, wordAt(documents.numbers, id));
+    const doc = wordAt(node.ids, i) - query.firstId;
+    if (doc < query.live.limit) setBit(docs, doc);
   }
   return true;
 }

@@ -7,7 +7,8 @@
  */
 import { sortWords, wordAt } from "../arrays";
 import { PLAN_AND, PLAN_NOT, PLAN_OR } from "../constants";
-import { addEffort, Cursor } from "../cursor";
+import { Cursor } from "../cursor";
+import { addEffort } from "../effort";
 import { unpack } from "../postings";
 import { LISTED, setBitIf, windowClear, windowList } from "../window";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
@@ -35,7 +36,7 @@ function gather(query: Query, node: Node, offset: u32, end: u32): u32 {
   cursor.seek(query.base + offset);
   const count = cursor.positionCountAt(cursor.at);
   if (!reserve(query, <u64>end + (<u64>count << 2))) return end;
-  cursor.readPositions(cursor.at, query.index.scratch + end);
+  cursor.readPositions(cursor.at, query.workspace.scratch + end);
   addEffort(8 + count);
   return end + (count << 2);
 }
@@ -51,15 +52,15 @@ function gatherChildren(query: Query, node: Node, offset: u32, end: u32): u32 {
     end = gather(query, child, offset, end);
     if (previousEnd != start && end != previousEnd) isSorted = false;
   }
-  if (!isSorted) sortWords(query.index.scratch + start, end - start >> 2);
+  if (!isSorted) sortWords(query.workspace.scratch + start, end - start >> 2);
   return end;
 }
 
 // @ts-ignore: decorator
 @inline
 function reserve(query: Query, bytes: u64): bool {
-  if (bytes <= <u64>query.index.scratchBytes) return true;
-  if (bytes <= POSITION_BYTES_MAX && query.index.reserveScratch(bytes)) return true;
+  if (bytes <= <u64>query.workspace.scratchBytes) return true;
+  if (bytes <= POSITION_BYTES_MAX && query.workspace.reserveScratch(bytes)) return true;
   query.isOutOfMemory = true;
   if (bytes > POSITION_BYTES_MAX) query.hasTooManyPositions = true;
   return false;
@@ -75,7 +76,7 @@ function gatherRuns(query: Query, node: Node, offset: u32): u32 {
     const start = end;
     end = gather(query, child, offset, end);
     if (end == start) continue;
-    const run = runAt(query.index.scratch, count++);
+    const run = runAt(query.workspace.scratch, count++);
     run.at = start;
     run.end = end;
   }
@@ -87,7 +88,7 @@ export function isWithinSlop(query: Query, node: Node, offset: u32): bool {
   const count = gatherRuns(query, node, offset);
   if (count < 2) return true;
   const spanMax = <u64>node.slop + count - 1;
-  const scratch = query.index.scratch;
+  const scratch = query.workspace.scratch;
   return node.isInOrder ? hasOrderedSpan(scratch, count, spanMax) : hasSpan(scratch, count, spanMax);
 }
 
@@ -201,7 +202,7 @@ export function distancePenalty(query: Query, offset: u32): f64 {
   for (let child = root.firstChild; child; child = child.nextSibling) matchCount += <u32>child.has(offset);
   if (matchCount < 2) return 1;
   const count = gatherRuns(query, root, offset);
-  const scratch = query.index.scratch;
+  const scratch = query.workspace.scratch;
   let sum: f64 = 0;
   for (let i: u32 = 1; i < count; i++) {
     const distance = <f64>leastDistance(scratch, runAt(scratch, i - 1), runAt(scratch, i));

@@ -1,26 +1,30 @@
-/** Runs a query in steps of about a millisecond, between which its index may change. */
+/** Runs a query over one segment after another, in steps of about a millisecond. */
 import { free } from "../../base/memory";
-import { allocZeroed, setWord, wordAt } from "../arrays";
+import { allocZeroed } from "../arrays";
 import { SEARCH_DONE, SEARCH_MORE, SEARCH_OUT_OF_MEMORY, SEARCH_TOO_MANY_POSITIONS } from "../constants";
-import { addEffort, effort, resetEffort } from "../cursor";
-import { Scan, SearchIndex } from "../search_index";
-import { clearBit, nextBit, WINDOW, WINDOW_BYTES, windowCopy, windowCount } from "../window";
+import { addEffort, effort, resetEffort, STEP_EFFORT } from "../effort";
+import { Live } from "../live";
+import { needed, version } from "../pages";
+import { Segment } from "../segment";
+import { bitmapBytes, clearBit, nextBit, WINDOW, WINDOW_BYTES, windowCopy, windowCount, windowOr } from "../window";
+import { Workspace } from "../workspace";
 import { isAccepted } from "./host";
 import { matchNode } from "./match";
 import { bindNodes, freeNodes, Node, Query } from "./plan";
-import { scoreWindow, setAverageLength, takeScore } from "./score";
+import { clearSums, scoreWindow, setAverageLength, takeScore } from "./score";
 import { collectBlock, findSingleTerm } from "./single_term";
 import { Hit, TopK } from "./top_k";
 
-const STEP_EFFORT_MAX: u32 = 250_000;
 /** A step of a query without a limit ends when it has this many hits. */
 const BATCH_HITS: u32 = 1024;
 
 const CANDIDATES = <u32>memory.data(WINDOW_BYTES, 16);
 
-/** A query for the best `limit` hits, or if that is negative for all; 0 if out of memory. */
-export function queryNew(handle: u32, scorer: u32, limit: i32, asksHost: bool): u32 {
-  const index = changetype<SearchIndex>(handle);
+/** Still true at the next step if a page has thrown out of one. */
+let isStepping = false;
+
+/** A query for the best `limit` hits among `count` documents, or if that is negative for all; 0 if out of memory. */
+export function queryNew(workspace: u32, scorer: u32, limit: i32, asksHost: bool, count: u32, totalLength: f64): u32 {
   const address = allocZeroed(offsetof<Query>());
   const hits = changetype<TopK>(allocZeroed(offsetof<TopK>()));
   if (address == 0 || !hits) {
@@ -31,24 +35,18 @@ export function queryNew(handle: u32, scorer: u32, limit: i32, asksHost: bool): 
   hits.limit = limit;
   hits.isAscending = true;
   const query = changetype<Query>(address);
-  const documents = index.documents;
-  query.index = index;
+  query.workspace = changetype<Workspace>(workspace);
   query.hits = hits;
   query.scorer = scorer;
   query.asksHost = asksHost;
-  query.version = u64.MAX_VALUE;
-  query.startLimit = documents.limit;
-  setAverageLength(query, <f64>documents.totalLength / max<u32>(documents.keys.count, 1));
-  query.nextScan = index.scans;
-  index.scans = query;
+  query.documentCount = count;
+  setAverageLength(query, totalLength / max<u32>(count, 1));
   return address;
 }
 
 export function queryFree(handle: u32): void {
   const query = changetype<Query>(handle);
-  let link = changetype<u32>(query.index) + offsetof<SearchIndex>("scans");
-  while (load<u32>(link) != handle) link = load<u32>(link) + offsetof<Scan>("nextScan");
-  store<Scan>(link, query.nextScan);
+  free(query.marks);
   freeNodes(query);
   query.hits.free();
   free(handle);
@@ -56,28 +54,42 @@ export function queryFree(handle: u32): void {
 
 export function querySortBy(handle: u32, column: u32, isText: bool, isAscending: bool): void {
   const query = changetype<Query>(handle);
-  query.hits.column = query.index.documents.column(column);
+  query.hits.column = column;
   query.hits.isText = isText;
   query.hits.isAscending = isAscending;
 }
 
-/** Whether the query has evaluated the current version of the document with an id. */
-export function queryHasPassed(handle: u32, id: u32): bool {
+/** Makes the next steps evaluate the documents of a live set. Hits and their count carry over. */
+export function queryEnter(handle: u32, segment: u32, live: u32, firstId: u32): void {
   const query = changetype<Query>(handle);
-  return wordAt(query.index.documents.numbers, id) < query.position;
+  query.segment = changetype<Segment>(segment);
+  query.live = changetype<Live>(live);
+  query.firstId = firstId;
+  query.position = 0;
+  query.version = 0;
+  free(query.marks);
+  query.marks = 0;
+}
+
+/** Returns a bitmap in which the steps mark the matches of the segment that has just been entered. */
+export function queryMarks(handle: u32): u32 {
+  const query = changetype<Query>(handle);
+  return query.marks = needed(allocZeroed(bitmapBytes(query.live.limit)));
 }
 
 /** Evaluates further windows. Returns SEARCH_DONE, SEARCH_MORE or the reason for a failure. */
 export function queryStep(handle: u32, root: u32): u32 {
   const query = changetype<Query>(handle);
-  const documents = query.index.documents;
+  const limit = query.live.limit;
   query.root = changetype<Node>(root);
-  if (query.version != query.index.version) {
+  if (query.version != version) {
     if (!bindNodes(query)) return SEARCH_OUT_OF_MEMORY;
     findSingleTerm(query);
   }
+  if (isStepping) clearSums();
+  isStepping = true;
   resetEffort();
-  while (query.position < documents.limit && effort < STEP_EFFORT_MAX && !query.isOutOfMemory) {
+  while (query.position < limit && effort < STEP_EFFORT && !query.isOutOfMemory) {
     if (query.hits.limit < 0 && query.hits.count >= BATCH_HITS) break;
     if (query.singleTerm) {
       collectBlock(query);
@@ -86,19 +98,19 @@ export function queryStep(handle: u32, root: u32): u32 {
     query.base = query.position & ~(WINDOW - 1);
     query.end = min(query.base + WINDOW, query.position + query.span);
     if (matchWindow(query)) collectWindow(query);
-    query.position = min(query.end, documents.limit);
+    query.position = min(query.end, limit);
   }
   resetEffort();
-  query.index.releaseScratch();
+  isStepping = false;
+  query.workspace.releaseScratch();
   if (query.hasTooManyPositions) return SEARCH_TOO_MANY_POSITIONS;
   if (query.isOutOfMemory) return SEARCH_OUT_OF_MEMORY;
-  return query.position < documents.limit ? SEARCH_MORE : SEARCH_DONE;
+  return query.position < limit ? SEARCH_MORE : SEARCH_DONE;
 }
 
 function matchWindow(query: Query): bool {
-  const documents = query.index.documents;
   const base = query.base;
-  let candidates = documents.live + (base >> 3);
+  let candidates = query.live.bits + (base >> 3);
   if (query.end - query.position != WINDOW) {
     windowCopy(CANDIDATES, candidates);
     candidates = CANDIDATES;
@@ -107,8 +119,8 @@ function matchWindow(query: Query): bool {
   }
   if (!matchNode(query, query.root, candidates)) return false;
   const bits = query.root.bits;
-  const firstAsked = query.asksHost ? 0 : max(query.startLimit, base) - base;
-  for (let offset = nextBit(bits, firstAsked); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
+  if (!query.asksHost) return true;
+  for (let offset = nextBit(bits, 0); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
     if (!isAccepted(query, base + offset)) clearBit(bits, offset);
   }
   return true;
@@ -119,7 +131,8 @@ function collectWindow(query: Query): void {
   const bits = query.root.bits;
   const count = windowCount(bits);
   query.matchCount += count;
-  if (hits.rejectsWindow(query.base)) return;
+  if (query.marks != 0) windowOr(query.marks + (query.base >> 3), bits);
+  if (hits.rejectsWindow(query.segment, query.base)) return;
   let threshold = hits.threshold;
   addEffort(count);
   for (let words = scoreWindow(query, threshold); words != 0; words &= words - 1) {
@@ -129,7 +142,7 @@ function collectWindow(query: Query): void {
       const score = takeScore(query, offset, threshold);
       if (score <= threshold) continue;
       const doc = query.base + offset;
-      if (!hits.offer(doc, wordAt(query.index.documents.ids, doc), score)) query.isOutOfMemory = true;
+      if (!hits.offer(query.segment, doc, query.firstId + doc, score)) query.isOutOfMemory = true;
       threshold = hits.threshold;
       addEffort(4);
     }
@@ -144,17 +157,6 @@ export function queryMatchCount(handle: u32): u32 {
 export function queryPopHit(handle: u32): u32 {
   const hits = changetype<Query>(handle).hits;
   return hits.count == 0 ? 0 : changetype<u32>(hits.pop());
-}
-
-/** Removes all hits of a query without a limit, and writes their ids as words. */
-export function queryTakeIds(handle: u32, target: u32): void {
-  const hits = changetype<Query>(handle).hits;
-  for (let i: u32 = 0; i < hits.count; i++) setWord(target, i, hits.hit(i).id);
-  hits.count = 0;
-}
-
-export function queryHitCount(handle: u32): u32 {
-  return changetype<Query>(handle).hits.count;
 }
 
 export function hitId(hit: u32): u32 {

@@ -5,7 +5,7 @@
  * blocks in which no document can beat the worst hit so far (block-max pruning, Ding and
  * Suel, 2011). A document in a skipped block gets too low a score, but loses either way.
  */
-import { touch, wordAt } from "../arrays";
+import { touch } from "../arrays";
 import {
   PLAN_AND,
   PLAN_EXPANSION,
@@ -18,7 +18,7 @@ import {
   SCORER_NONE,
   SCORER_TFIDF,
 } from "../constants";
-import { addEffort } from "../cursor";
+import { addEffort } from "../effort";
 import { SPARSITY_SCALE, Term } from "../postings";
 import { hasBit, LISTED, nextBit, WINDOW, windowAnd, windowAndNot, windowCount, windowList, windowOr } from "../window";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
@@ -39,12 +39,16 @@ const SPARSE_MATCHES: u32 = 256;
 /** The sums of the leaves' scores by offset in the window. All are 0 between windows. */
 const SUMS = <u32>memory.data(WINDOW << 3, 8);
 
+export function clearSums(): void {
+  memory.fill(SUMS, 0, WINDOW << 3);
+}
+
 /** The score of a leaf of weight 1. */
 // @ts-ignore: decorator
 @inline
 export function leafScore(query: Query, frequency: f64, doc: u32): f64 {
   if (query.scorer == SCORER_BM25STD) {
-    const length = <f64>wordAt(query.index.documents.lengths, doc);
+    const length = <f64>query.segment.lengthOf(doc);
     return frequency * K1_PLUS_1 / (frequency + K1 * (1 - B) + query.lengthFactor * length);
   }
   if (query.scorer != SCORER_BM25) return frequency;
@@ -102,7 +106,7 @@ export function scoreWindow(query: Query, threshold: f64): u64 {
   query.scoredWords = threshold >= 0 ? 0 : u64.MAX_VALUE;
   if (scorer == SCORER_BM25STD && threshold >= 0) {
     const bound = boundNode(query, query.root, 1) * BOUND_MARGIN;
-    const scoreMax = query.index.documents.scoreMax;
+    const scoreMax = query.segment.scoreMax;
     if (bound * scoreMax <= threshold) return 0;
     excess = bound - threshold / scoreMax;
     if (!keepRequired(query.root, query.root.bits, excess)) return 0;
@@ -178,7 +182,7 @@ function addSparseScores(query: Query, node: TermNode, factor: f64, boundMin: f6
     store<u32>(kept, offset);
     kept += <u32>!isSkipped << 2;
   }
-  const lengths = query.index.documents.lengths + (base << 2);
+  const lengths = kept == LISTED ? 0 : query.segment.item(query.segment.lengths, base, 4);
   for (let at = LISTED; at < kept; at += 4) touch(lengths + (load<u32>(at) << 2));
   for (let at = LISTED; at < kept; at += 4) {
     const offset = load<u32>(at);
@@ -218,7 +222,7 @@ export function takeScore(query: Query, offset: u32, threshold: f64): f64 {
   const sum = load<f64>(SUMS + (offset << 3));
   store<f64>(SUMS + (offset << 3), 0);
   return query.scorer == SCORER_BM25STD
-    ? sum * query.index.documents.score(query.base + offset)
+    ? sum * query.segment.score(query.base + offset)
     : otherScore(query, offset, sum, threshold);
 }
 
@@ -226,14 +230,12 @@ function otherScore(query: Query, offset: u32, sum: f64, threshold: f64): f64 {
   const scorer = query.scorer;
   if (scorer == SCORER_NONE) return 0;
   if (scorer == SCORER_DISMAX) return dismax(query, query.root, offset);
-  const documents = query.index.documents;
+  const segment = query.segment;
   const doc = query.base + offset;
-  if (scorer == SCORER_DOCSCORE) return documents.score(doc);
-  let score = sum * documents.score(doc);
+  if (scorer == SCORER_DOCSCORE) return segment.score(doc);
+  let score = sum * segment.score(doc);
   if (scorer != SCORER_BM25) {
-    const norm = scorer == SCORER_TFIDF
-      ? <u32>documents.key(wordAt(documents.ids, doc)).frequencyMax
-      : wordAt(documents.lengths, doc);
+    const norm = scorer == SCORER_TFIDF ? segment.frequencyMaxOf(doc) : segment.lengthOf(doc);
     score = norm == 0 ? 0 : score / norm;
   }
   return score > threshold ? score / distancePenalty(query, offset) : score;

@@ -3,9 +3,10 @@
  * A rare term then costs nothing for the documents between its postings. A block that cannot
  * have a hit is counted without being decoded, unless some of its postings may not match.
  */
-import { touch, wordAt } from "../arrays";
+import { touch } from "../arrays";
 import { PLAN_AND, PLAN_EXPANSION, PLAN_OR, SCORER_BM25STD, SCORER_NONE } from "../constants";
-import { addEffort, NO_BLOCK } from "../cursor";
+import { NO_BLOCK } from "../cursor";
+import { addEffort } from "../effort";
 import { BLOCK_POSTINGS } from "../postings";
 import { isAccepted } from "./host";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
@@ -23,7 +24,7 @@ export class Contender {
 
 const CONTENDERS = <u32>memory.data(BLOCK_POSTINGS * offsetof<Contender>(), 4);
 
-/** Whether a node that has just been bound matches nothing, because the index lacks its terms. */
+/** Whether a node that has just been bound matches nothing, because the segment lacks its terms. */
 function isAbsent(node: Node): bool {
   if (node.kind == PLAN_TERM) return changetype<TermNode>(node).nextDoc == u32.MAX_VALUE;
   if (node.kind != PLAN_OR && node.kind != PLAN_EXPANSION) return false;
@@ -49,7 +50,7 @@ function onlyChild(node: Node): Node {
 export function findSingleTerm(query: Query): void {
   query.singleTerm = changetype<TermNode>(0);
   query.nextBlock = NO_BLOCK;
-  if (query.hits.column || query.scorer != SCORER_BM25STD && query.scorer != SCORER_NONE) return;
+  if (query.hits.column != 0 || query.marks != 0 || query.scorer != SCORER_BM25STD && query.scorer != SCORER_NONE) return;
   let factor: f64 = query.scorer == SCORER_NONE ? 0 : 1;
   for (let node = query.root; node; node = onlyChild(node)) {
     if (factor != 0) factor *= node.weight;
@@ -64,17 +65,17 @@ export function collectBlock(query: Query): void {
   const node = query.singleTerm;
   const cursor = node.cursor;
   const term = cursor.term;
-  const documents = query.index.documents;
+  const live = query.live;
   const first = max<u32>(query.position, 1);
   if (term.count == 0 || first > cursor.lastOf(term.blockCount)) {
-    query.position = documents.limit;
+    query.position = live.limit;
     return;
   }
   const block = query.nextBlock == NO_BLOCK ? cursor.blockOf(first) : query.nextBlock;
   const last = cursor.lastOf(block);
   const frequencyMin = leastFrequency(query, block);
-  const matchesAll = !documents.hasGarbage && node.fieldMask == u32.MAX_VALUE && !query.asksHost &&
-    last < query.startLimit && first == (block == 0 ? 1 : cursor.lastOf(block - 1) + 1);
+  const matchesAll = !live.hasGarbage && node.fieldMask == u32.MAX_VALUE && !query.asksHost &&
+    last < live.limit && first == (block == 0 ? 1 : cursor.lastOf(block - 1) + 1);
   query.position = last + 1;
   query.nextBlock = block + 1;
   addEffort(8);
@@ -103,7 +104,7 @@ function leastFrequency(query: Query, block: u32): u32 {
   const threshold = query.hits.threshold;
   if (!(threshold >= 0)) return 0;
   const term = query.singleTerm.cursor.term;
-  const factor = query.singleFactor * query.index.documents.scoreMax * BOUND_MARGIN;
+  const factor = query.singleFactor * query.segment.scoreMax * BOUND_MARGIN;
   if (factor * blockBound(query, term, block) <= threshold) return u32.MAX_VALUE;
   let frequency: u32 = 1;
   while (frequency < FREQUENCY_TRIED_MAX && factor * frequencyBound(query, term, block, frequency) <= threshold) {
@@ -117,23 +118,24 @@ function leastFrequency(query: Query, block: u32): u32 {
 function isMatch(query: Query, posting: u32): bool {
   const node = query.singleTerm;
   const doc = node.cursor.doc(posting);
-  return query.index.documents.isLive(doc) &&
+  return query.live.has(doc) &&
     (node.fieldMask == u32.MAX_VALUE || (node.cursor.maskAt(posting) & node.fieldMask) != 0) &&
-    (!query.asksHost && doc < query.startLimit || isAccepted(query, doc));
+    (!query.asksHost || isAccepted(query, doc));
 }
 
 /** Scores the contenders up to an address, and offers them to the query's hits. */
 function offerAll(query: Query, end: u32): void {
-  const documents = query.index.documents;
+  const segment = query.segment;
   const factor = query.singleFactor;
-  const words = factor == 0 ? documents.ids : documents.lengths;
-  for (let at = CONTENDERS; at < end; at += offsetof<Contender>()) touch(words + (changetype<Contender>(at).doc << 2));
+  for (let at = CONTENDERS; at < end && factor != 0; at += offsetof<Contender>()) {
+    touch(segment.item(segment.lengths, changetype<Contender>(at).doc, 4));
+  }
   let threshold = query.hits.threshold;
   for (let at = CONTENDERS; at < end; at += offsetof<Contender>()) {
     const doc = changetype<Contender>(at).doc;
-    const score = factor == 0 ? 0 : factor * leafScore(query, changetype<Contender>(at).frequency, doc) * documents.score(doc);
+    const score = factor == 0 ? 0 : factor * leafScore(query, changetype<Contender>(at).frequency, doc) * segment.score(doc);
     if (score <= threshold) continue;
-    if (!query.hits.offer(doc, wordAt(documents.ids, doc), score)) query.isOutOfMemory = true;
+    if (!query.hits.offer(segment, doc, query.firstId + doc, score)) query.isOutOfMemory = true;
     threshold = query.hits.threshold;
     addEffort(4);
   }

@@ -6,7 +6,8 @@ import { bytesCompare } from "../../base/bytes";
 import { free } from "../../base/memory";
 import { siftDown, siftUp } from "../../base/priority_queue";
 import { grown } from "../arrays";
-import { boxData, boxLength, boxNew, boxOf, Column } from "../column";
+import { boxData, boxLength, boxNew } from "../column";
+import { Segment } from "../segment";
 
 /** Bytes of a sort text that fit in a rank exactly. */
 const RANK_BYTES: u32 = 6;
@@ -47,8 +48,8 @@ export class TopK {
   /** The most hits to keep; negative for the list of all. */
   limit: i32;
   sequence: u32;
-  /** The column to sort by; null for descending scores. */
-  column: Column;
+  /** The column to sort by; 0 for descending scores. */
+  column: u32;
   isText: bool;
   isAscending: bool;
 
@@ -78,11 +79,12 @@ export class TopK {
   }
 
   /** Whether the zone map rules out every document in the window of this number. */
-  rejectsWindow(doc: u32): bool {
+  rejectsWindow(segment: Segment, doc: u32): bool {
     if (this.limit == 0) return true;
     if (!this.isFull || !this.column || this.isText || isNaN(this.hit(0).rank)) return false;
     const rank = this.hit(0).rank;
-    return this.isAscending ? !this.column.mayHold(doc, -Infinity, -rank) : !this.column.mayHold(doc, rank, Infinity);
+    const column = segment.column(this.column);
+    return this.isAscending ? !column.mayHold(segment, doc, -Infinity, -rank) : !column.mayHold(segment, doc, rank, Infinity);
   }
 
   /** Whether `a` is the worse hit, which belongs nearer to the root. */
@@ -97,12 +99,13 @@ export class TopK {
   }
 
   /** Keeps a document if it is among the best so far; false if out of memory. */
-  offer(doc: u32, id: u32, score: f64): bool {
+  offer(segment: Segment, doc: u32, id: u32, score: f64): bool {
     candidate.rank = score;
     candidate.text = 0;
     if (this.column) {
-      const box = this.isText ? boxOf(this.column.cell(doc)) : 0;
-      const value = box != 0 ? prefixRank(box) : this.isText ? NaN : this.column.firstNumber(doc);
+      const column = segment.column(this.column);
+      const box = this.isText ? column.box(segment, doc) : 0;
+      const value = box != 0 ? prefixRank(box) : this.isText ? NaN : column.firstNumber(segment, doc);
       candidate.rank = this.isAscending ? -value : value;
       candidate.text = box;
     }

@@ -1,22 +1,22 @@
-/** Creates and frees a field's index, and adds and removes the vectors of documents. */
+/** Creates and frees a field's index, and adds the vectors of documents. */
 import { alloc, free, resize, usableSize } from "../../base/memory";
 import { graphAdd, graphRemove } from "../../structures/hnsw/graph";
 import {
-  layerBytes,
   M_MIN,
   nodeAt,
   NO_NODE,
   VECTOR_Q8,
 } from "../../structures/hnsw/layout";
 import {
-  graphBytes,
   graphFree,
   graphFreeLast,
   graphInit,
+  markRoom,
   nodeNew,
-  nodeRemove,
 } from "../../structures/hnsw/nodes";
-import { Vector, vectorStore } from "../../structures/hnsw/vector";
+import { searchAbandon } from "../../structures/hnsw/search";
+import { Vector } from "../../structures/hnsw/vector";
+import { Segment } from "../segment";
 import { codeBytes, encode } from "./code";
 import { padded, widen } from "./exact";
 import {
@@ -27,6 +27,7 @@ import {
   firstSlot,
   INPUT,
   nextSlot,
+  nodePageShift,
   scratchAt,
   VECTOR,
 } from "./layout";
@@ -34,20 +35,21 @@ import {
 const ID_MAX: u32 = (1 << 30) - 1;
 const ADDED = changetype<Vector>(memory.data(offsetof<Vector>(), 4));
 
-/** An empty index, which is FLAT if `efConstruction` is 0; 0 when out of memory. */
+/** An empty index, unlinked if `efConstruction` is 0, and mutable if `segment` is; 0 when out of memory. */
 export function vectorsNew(
   dimension: u32,
   component: u32,
   metric: u32,
   m: u32,
   efConstruction: u32,
+  segment: u32,
 ): u32 {
   const block = alloc(<u32>offsetof<Field>());
   const scratch = alloc(CODE * (padded(dimension) << 3) + 3 * codeBytes(dimension));
   const field = changetype<Field>(block);
   if (block != 0 && scratch != 0) {
     memory.fill(block, 0, offsetof<Field>());
-    if (graphInit(field, codeBytes(dimension), VECTOR_Q8, max(m, M_MIN))) {
+    if (graphInit(field, codeBytes(dimension), VECTOR_Q8, max(m, M_MIN), segment)) {
       field.components = dimension;
       field.component = component;
       field.metric = metric;
@@ -61,8 +63,29 @@ export function vectorsNew(
   return 0;
 }
 
+export function vectorsAreLinked(segment: u32, fieldIndex: u32): bool {
+  return changetype<Segment>(segment).vectors(fieldIndex).entry != NO_NODE;
+}
+
+/** Makes a new index one of the vector fields of its sealed segment; false when out of memory. */
+export function vectorsOpen(index: u32, fieldIndex: u32): bool {
+  const field = changetype<Field>(index);
+  const segment = changetype<Segment>(field.pages);
+  const sealed = segment.vectors(fieldIndex);
+  field.count = sealed.count;
+  field.documentCount = sealed.documentCount;
+  field.entry = sealed.entry;
+  field.nodes = sealed.nodes;
+  field.firsts = sealed.firsts;
+  field.idCount = sealed.count == 0 ? 0 : segment.limit;
+  field.chunkBits = <u8>nodePageShift(field);
+  return field.efConstruction == 0 || markRoom(field, field.count);
+}
+
 export function vectorsFree(index: u32): void {
   const field = changetype<Field>(index);
+  searchAbandon(field);
+  if (field.pages != 0) field.count = field.firsts = 0;
   while (field.count != 0) graphFreeLast(field);
   graphFree(field);
   free(field.firsts);
@@ -74,19 +97,22 @@ export function vectorsCount(index: u32): u32 {
   return changetype<Field>(index).count;
 }
 
-export function vectorsBytes(index: u32): f64 {
-  const field = changetype<Field>(index);
-  return graphBytes(field) + <f64>field.layersBytes + <f64>field.idCount * 4 +
-    <f64>usableSize(field.scratch);
+export function vectorsDocumentCount(index: u32): u32 {
+  return changetype<Field>(index).documentCount;
+}
+
+export function vectorsNodeBytes(index: u32): u32 {
+  return changetype<Field>(index).nodeBytes;
+}
+
+/** Roughly the effort (`../effort.ts`) of adding a vector with so many candidates. */
+export function vectorsInsertionEffort(index: u32, ef: u32): u32 {
+  return (1 + (ef << 2)) * (16 + (changetype<Field>(index).vectorBytes >> 3));
 }
 
 /** The address where TypeScript writes the components of a vector. */
 export function vectorsInput(index: u32): u32 {
   return scratchAt(changetype<Field>(index), INPUT);
-}
-
-export function vectorsHas(index: u32, id: u32): bool {
-  return firstNode(changetype<Field>(index), id) != NO_NODE;
 }
 
 /** Makes room in `firsts` for a document; false when out of memory. */
@@ -102,34 +128,28 @@ export function reserveId(field: Field, id: u32): bool {
   return true;
 }
 
-/** The address of the word with a document's node at a position, up to their count. */
-function slotAt(field: Field, id: u32, position: u32): u32 {
-  let slot = firstSlot(field, id);
-  for (let i: u32 = 0; i < position; i++) slot = nextSlot(field, load<u32>(slot));
-  return slot;
+/** Puts the newest node at the front of its document's list. */
+function enlist(field: Field, id: u32): void {
+  if (id != 0 && firstNode(field, id) == NO_NODE) field.documentCount++;
+  store<u32>(nextSlot(field, field.count - 1), firstNode(field, id));
+  store<u32>(firstSlot(field, id), field.count - 1);
+  field.addedCount++;
 }
 
-/** Puts a node into the list of its document, at a position. */
-export function enlist(field: Field, number: u32, position: u32): void {
-  const slot = slotAt(field, nodeAt(field, number).item, position);
-  store<u32>(nextSlot(field, number), load<u32>(slot));
-  store<u32>(slot, number);
-}
-
-/** Removes a node that is in no list. The last node gets its number. */
-function removeNode(field: Field, number: u32): void {
+/**
+ * Removes the newest of the linked nodes that were added for document 0. The last node gets
+ * its number. False when out of memory.
+ */
+export function removeOrphan(field: Field): bool {
+  const number = firstNode(field, 0);
   const last = field.count - 1;
+  store<u32>(firstSlot(field, 0), load<u32>(nextSlot(field, number)));
   if (number != last) {
     let slot = firstSlot(field, nodeAt(field, last).item);
     while (load<u32>(slot) != last) slot = nextSlot(field, load<u32>(slot));
     store<u32>(slot, number);
   }
-  field.layersBytes -= nodeAt(field, number).level * layerBytes(field);
-  const isRemoved = field.efConstruction == 0
-    ? nodeRemove(field, number)
-    : graphRemove(field, number);
-  // Without an undo log a removal takes what it needs from the allocator's reserve.
-  if (!isRemoved) unreachable();
+  return graphRemove(field, number);
 }
 
 /** SplitMix64, so that the same writes build the same graph. */
@@ -140,62 +160,28 @@ function levelHash(seed: u32): u64 {
   return bits ^ bits >> 31;
 }
 
-/** Adds a node that is in no list yet; NO_NODE when out of memory. */
-function addNode(field: Field, id: u32, code: u32): u32 {
-  const number = field.count;
-  const ef = field.efConstruction;
-  ADDED.data = code;
-  const isAdded = ef == 0
-    ? nodeNew(field, id, 0)
-    : graphAdd(field, id, levelHash(field.addedCount++), ADDED, ef);
-  if (field.count == number) return NO_NODE;
-  field.layersBytes += nodeAt(field, number).level * layerBytes(field);
-  if (ef == 0) vectorStore(field, nodeAt(field, number), ADDED);
-  if (isAdded) return number;
-  removeNode(field, number);
-  return NO_NODE;
-}
-
-/** Takes a node with this code out of a list, from a slot on; NO_NODE if there is none. */
-function takeEqual(field: Field, from: u32, code: u32): u32 {
-  for (let slot = from; load<u32>(slot) != NO_NODE;) {
-    const number = load<u32>(slot);
-    const next = nextSlot(field, number);
-    if (memory.compare(codeOf(field, number), code, field.vectorBytes) == 0) {
-      store<u32>(slot, load<u32>(next));
-      return number;
-    }
-    slot = next;
-  }
-  return NO_NODE;
-}
-
-/**
- * Inserts the vector in the input among those of a document. If one at or after that
- * position has the same code, its node is used. False when out of memory.
- */
-export function vectorsPut(index: u32, id: u32, position: u32): bool {
-  const field = changetype<Field>(index);
-  if (!reserveId(field, id)) return false;
-  const vector = scratchAt(field, VECTOR);
-  const code = scratchAt(field, CODE);
-  widen(field.component, field.components, scratchAt(field, INPUT), vector);
-  encode(field, vector, code);
-  let number = takeEqual(field, slotAt(field, id, position), code);
-  if (number == NO_NODE) number = addNode(field, id, code);
-  if (number == NO_NODE) return false;
-  enlist(field, number, position);
+/** Adds a node of a document without linking it; false when out of memory. */
+export function addUnlinked(field: Field, id: u32, level: u32, code: u32): bool {
+  if (!reserveId(field, id) || !nodeNew(field, id, level)) return false;
+  memory.copy(codeOf(field, field.count - 1), code, field.vectorBytes);
+  enlist(field, id);
   return true;
 }
 
-/** Removes the vectors of a document, except the first `keptCount`. */
-export function vectorsTrim(index: u32, id: u32, keptCount: u32): void {
+/** Adds a node of a document. False when out of memory, after which a linked index can only be freed. */
+export function addCode(field: Field, id: u32, code: u32): bool {
+  if (field.efConstruction == 0) return addUnlinked(field, id, 0, code);
+  ADDED.data = code;
+  if (!reserveId(field, id) || !graphAdd(field, id, levelHash(field.addedCount), ADDED, field.efConstruction)) return false;
+  enlist(field, id);
+  return true;
+}
+
+/** `addCode` for the vector in the input. */
+export function vectorsPut(index: u32, id: u32): bool {
   const field = changetype<Field>(index);
-  while (firstNode(field, id) != NO_NODE) {
-    const slot = slotAt(field, id, keptCount);
-    const number = load<u32>(slot);
-    if (number == NO_NODE) return;
-    store<u32>(slot, load<u32>(nextSlot(field, number)));
-    removeNode(field, number);
-  }
+  const vector = scratchAt(field, VECTOR);
+  widen(field.component, field.components, scratchAt(field, INPUT), vector);
+  encode(field, vector, scratchAt(field, CODE));
+  return addCode(field, id, scratchAt(field, CODE));
 }

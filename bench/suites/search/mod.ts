@@ -1,9 +1,11 @@
 /** The suites of search. Those with a client library load it only when they run. */
 
 import type { Lineup } from "../../runner/lineup.ts";
+import { scenario } from "../../runner/rounds.ts";
 import { ROUNDS, type Suite } from "../../runner/suite.ts";
 import { workloadSuite } from "../../runner/workload.ts";
 import { ServerProcess } from "../../servers/process.ts";
+import type { Program } from "../../servers/programs.ts";
 
 export const SEARCH_VECTORS: Suite = {
   name: "search-vectors",
@@ -31,6 +33,30 @@ export const SEARCH_TEXT: Suite = {
       yield* await (await import("./text.ts")).measureText(run);
     },
   }],
+};
+
+const SHAPES = {
+  text: { textBytes: 2000, dimension: 0 },
+  vectors: { textBytes: 200, dimension: 1536 },
+};
+
+export const LSM_SEARCH: Suite = {
+  name: "lsm-search",
+  summary:
+    "an index over 5 GB of documents, under 512 MiB; needs 30 GB of disk",
+  rounds: 1,
+  runs: "one build",
+  takes: ["scale"],
+  cases: (run) =>
+    Object.entries(SHAPES).map(([name, shape]) =>
+      scenario(
+        name,
+        run.programs.slice(0, 1),
+        run.rounds,
+        async (side: Program) =>
+          (await import("./on_disk.ts")).measureOnDisk(run, side, name, shape),
+      )
+    ),
 };
 
 const CREATE_INDEX =

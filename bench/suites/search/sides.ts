@@ -10,33 +10,22 @@ const PIPELINE = 50;
 
 export type Command = [string, ...(string | number | Buffer)[]];
 
-/** A server with one client. `await using` stops it. */
-export class SearchServer {
-  readonly #server: ServerProcess;
+/** A connection to a server. `using` closes it. */
+export class SearchClient {
   readonly client: Redis;
 
-  private constructor(server: ServerProcess) {
-    this.#server = server;
+  constructor(readonly server: ServerProcess) {
     const { port } = server;
     this.client = new Redis({ host: "127.0.0.1", port, protocol: 2 });
-  }
-
-  /** Starts a server, which loads the snapshot in `directory` if there is one. */
-  static async start(
-    program: Program,
-    directory: string,
-  ): Promise<SearchServer> {
-    return new SearchServer(
-      await ServerProcess.start(program, ["--dir", directory]),
-    );
   }
 
   /** Sends commands in pipelines. Returns the server's CPU time per command in microseconds. */
   async timed(
     commands: Iterable<Command>,
     onReply?: (reply: unknown) => void,
+    depth = PIPELINE,
   ): Promise<number> {
-    const startUs = this.#server.cpuUs();
+    const startUs = this.server.cpuUs();
     let count = 0;
     let pipeline = this.client.pipeline();
     const receive = async (): Promise<void> => {
@@ -48,10 +37,10 @@ export class SearchServer {
     };
     for (const [name, ...args] of commands) {
       pipeline.call(name, ...args);
-      if (++count % PIPELINE === 0) await receive();
+      if (++count % depth === 0) await receive();
     }
     await receive();
-    return (this.#server.cpuUs() - startUs) / count;
+    return (this.server.cpuUs() - startUs) / count;
   }
 
   /** The sizes that `FT.INFO` reports, in MiB. */
@@ -64,9 +53,26 @@ export class SearchServer {
     );
   }
 
+  [Symbol.dispose](): void {
+    this.client.disconnect();
+  }
+}
+
+/** A server with one client. `await using` stops it. */
+export class SearchServer extends SearchClient {
+  /** Starts a server, which loads the snapshot in `directory` if there is one. */
+  static async start(
+    program: Program,
+    directory: string,
+  ): Promise<SearchServer> {
+    return new SearchServer(
+      await ServerProcess.start(program, ["--dir", directory]),
+    );
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.client.disconnect();
-    await this.#server[Symbol.asyncDispose]();
+    await this.server[Symbol.asyncDispose]();
   }
 }
 

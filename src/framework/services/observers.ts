@@ -3,7 +3,7 @@
  * (docs/internals/decisions/0060-key-observers.md).
  */
 
-import type { Pieces } from "../../base/pieces.ts";
+import type { LazyPieces, Pieces } from "../../base/pieces.ts";
 
 /** The keys that a subscription covers. */
 export interface KeySelection {
@@ -25,8 +25,8 @@ export interface KeyObserver {
    * if the key does not exist or has a type that is not observed.
    *
    * Keys and fields are shown as stored: expired ones until they are removed, and also
-   * those of a slot that is still being imported. If the method throws `OutOfMemory`,
-   * the key is reported again later. Any other exception ends the server.
+   * those of a slot that is still being imported. If the method throws `OutOfMemory` or
+   * `StoreUnreadable`, the key is reported again later. Any other exception ends the server.
    */
   changed(key: string, entry: number): void;
   /** Whether it holds anything of a key. With `skipsBackfill`, a rollback then adds no old key. */
@@ -37,14 +37,17 @@ export interface KeyObserver {
   readonly state?: ObserverState;
 }
 
+/** The state in a checkpoint of the LSM engine may refer to its page files. That in a snapshot has all its data. */
+export type StateTarget = "snapshot" | "checkpoint";
+
 /** An observer's data as bytes, which snapshots keep beside the keys. */
 export interface ObserverState {
   /** The format, and whatever else the data depends on. State of another version is not loaded. */
   readonly version: string;
   /** The data as it is at this moment. May throw `OutOfMemory`. */
-  save(): Pieces;
-  /** Fills the empty observer; false if the bytes are invalid. May throw `OutOfMemory`. */
-  load(bytes: Pieces): boolean;
+  save(target: StateTarget): Pieces | LazyPieces;
+  /** Fills the empty observer; false if the bytes are invalid. May throw `OutOfMemory` and `StoreUnreadable`. */
+  load(bytes: LazyPieces): boolean;
 }
 
 /** The reason why an observer lacks keys: no memory, or a failed read of the LSM store. */

@@ -1,5 +1,6 @@
 /** The role of a storage engine, which keeps on disk the keys that are not in memory. */
 
+import type { PageFiles } from "../../base/page_file.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
 import type { Client } from "../client.ts";
 import type { CommandEntry } from "../entries.ts";
@@ -66,7 +67,10 @@ export interface StoredKeys {
 export interface DiskEngine<Call> {
   /** The part of `maxmemory` that is left for data. */
   readonly memoryMax: number;
+  /** The part of `maxmemory` that search indexes keep within. */
+  readonly indexBytesMax: number;
   readonly keys: {
+    readonly pageFiles: PageFiles;
     readonly stored: StoredKeys;
     readonly store: { readonly lookups: number; readonly heap: DecayingHeap };
     /** Runs `read`, whose fetches are not counted as those of clients. */

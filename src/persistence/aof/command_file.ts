@@ -6,7 +6,7 @@
 
 import { toBytes } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { evenPieces, type Pieces } from "../../base/pieces.ts";
+import { evenPieces, joinPieces, type LazyPieces } from "../../base/pieces.ts";
 import { Replacement } from "../../base/replace_file.ts";
 import { commandPieces } from "../../base/resp/encoder.ts";
 import type { Core } from "../../core/mod.ts";
@@ -39,7 +39,7 @@ export interface CommandFileOptions {
   /** Code of libraries of functions. */
   readonly libraries: readonly Uint8Array[];
   /** The state of key observers, asked at the point in time of the keys. */
-  observerState(): Pieces;
+  observerState(): LazyPieces;
   /** The commands that recreate the ledger of transactions, asked at the same time. */
   ledger(): Uint8Array;
   /** Those that define search indexes, likewise. */
@@ -55,7 +55,7 @@ export class CommandFile implements SnapshotFile {
   readonly #file: Replacement;
   /** Commands that bless keys, as it was at the point in time of the keys. */
   #blessed: Uint8Array | undefined = undefined;
-  #observerState: Pieces = [];
+  #observerState: LazyPieces = joinPieces([]);
   /** The part of the end that `finish` or `finishLater` has yet to write. */
   #rest: Iterable<Uint8Array<ArrayBuffer>> = [];
   #crc = 0;
@@ -136,6 +136,7 @@ export class CommandFile implements SnapshotFile {
       this.#count(lines);
       yield lines;
     }
+    this.#observerState.release();
     yield toBytes(checksumLine({ crc: this.#crc, bytes: this.#bytes }));
   }
 
@@ -149,6 +150,7 @@ export class CommandFile implements SnapshotFile {
   }
 
   discard(): void {
+    this.#observerState.release();
     this.#file.discard();
   }
 }

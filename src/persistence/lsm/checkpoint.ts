@@ -7,6 +7,7 @@
 import type { Core } from "../../core/mod.ts";
 import type { Snapshot } from "../snapshots/snapshot.ts";
 import { encodeMark, type Mark } from "./mark.ts";
+import type { FileChanges, StoredPageFiles } from "./page_files.ts";
 import type { Batch } from "./store.ts";
 
 /** Pending bytes that are worth a chunk. */
@@ -15,6 +16,8 @@ const CHUNK_BYTES_MIN = 256 * 1024;
 /** Dependencies of a checkpoint. */
 export interface CheckpointParts {
   readonly core: Core;
+  readonly pageFiles: StoredPageFiles;
+  readonly afterWaitingEvents: (callback: () => void) => void;
   /** Begins the batch. */
   begin(): Batch;
   /** The mark that the store keeps for this moment. */
@@ -37,6 +40,8 @@ export class Checkpoint {
   readonly #parts: CheckpointParts;
   readonly #batch: Batch;
   #mark: Mark | undefined = undefined;
+  #files: FileChanges | undefined = undefined;
+  #isDiscarded = false;
   #isOver = false;
 
   constructor(parts: CheckpointParts) {
@@ -47,6 +52,7 @@ export class Checkpoint {
   writeHeader(): void {
     const mark = this.#parts.mark();
     this.#mark = { ...mark, ...this.#parts.addServer(this.#batch) };
+    this.#files = this.#parts.pageFiles.changesOf(this.#batch);
   }
 
   takePending(snapshot: Snapshot, all: boolean): void {
@@ -70,7 +76,13 @@ export class Checkpoint {
   async finishLater(): Promise<void> {
     const mark = this.#mark!;
     await this.#parts.whenLogNamed;
+    for (const _ of this.#isDiscarded ? [] : this.#files!.steps) {
+      await this.#batch.ready();
+      await new Promise<void>(this.#parts.afterWaitingEvents);
+      if (this.#isDiscarded) return;
+    }
     await this.#batch.commit(encodeMark(mark));
+    if (!this.#isDiscarded) this.#files!.stored();
     await new Promise<void>((resolve) => {
       this.#parts.whenSettled(() => {
         this.#settle(true);
@@ -88,6 +100,7 @@ export class Checkpoint {
 
   discard(): void {
     if (this.#isOver) return;
+    this.#isDiscarded = true;
     // If it is on its way into the store already, it may arrive there: then what
     // is in memory is written once more.
     this.#batch.abandon().catch(() => {});

@@ -5,7 +5,7 @@
  */
 
 import { FileError } from "../../base/file_error.ts";
-import type { Pieces } from "../../base/pieces.ts";
+import type { LazyPieces } from "../../base/pieces.ts";
 import {
   type ColdStore,
   type Core,
@@ -29,6 +29,7 @@ import type { OnMiss } from "./lookups.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
+import type { StoredPageFiles } from "./page_files.ts";
 import { type PageReader, PageStore } from "./page_store.ts";
 import type { Entry } from "./scan.ts";
 import { SlotCounts } from "./slot_counts.ts";
@@ -62,6 +63,7 @@ export interface KeyStoreParts {
   readonly core: Core;
   readonly store: LsmStore;
   readonly swap: SwapFile;
+  readonly pageFiles: StoredPageFiles;
   readonly keyspace: Keyspace;
   readonly documents: Pick<JsonDocuments, "storeFetched">;
   /** Code of each library of functions. */
@@ -69,7 +71,7 @@ export interface KeyStoreParts {
   /** The commands that define search indexes. */
   savedCatalog(): Uint8Array;
   /** The state of key observers at this moment. */
-  observerState(): Pieces;
+  observerState(): LazyPieces;
   /** The ledger of transactions at this moment. */
   savedLedger(): Uint8Array;
   /** Number of the log's file that is being written. */
@@ -77,6 +79,7 @@ export interface KeyStoreParts {
   /** Resolves when a restart would find that file; rejects if it never will. */
   whenLogNamed(): Promise<void>;
   readonly whenSettled: (callback: () => void) => void;
+  readonly afterWaitingEvents: (callback: () => void) => void;
   warn(message: string): void;
   monotonicMs(): number;
 }
@@ -96,6 +99,7 @@ export class KeyStore implements ColdStore {
   /** For commands that look at all keys. */
   readonly stored: StoredKeys;
   readonly pages: PageStore;
+  readonly pageFiles: StoredPageFiles;
   readonly observerState: StoredObserverState;
   readonly victims: Victims;
   readonly collector: PageCollector;
@@ -147,6 +151,7 @@ export class KeyStore implements ColdStore {
     this.#parts = parts;
     this.#core = core;
     this.store = store;
+    this.pageFiles = parts.pageFiles;
     this.stored = new StoredKeys(
       core,
       store,
@@ -360,10 +365,12 @@ export class KeyStore implements ColdStore {
 
   /** Begins to write what has changed, as it is now; `BackgroundSave` does the rest. */
   checkpoint(): Checkpoint {
-    const { core, whenSettled } = this.#parts;
+    const { afterWaitingEvents, core, pageFiles, whenSettled } = this.#parts;
     let waiters: CheckpointWaiter[] = [];
     const checkpoint = new Checkpoint({
       core,
+      pageFiles,
+      afterWaitingEvents,
       whenSettled,
       begin: () => this.store.beginBatch(this.store.epoch + 1),
       mark: () => this.#mark(),

@@ -4,8 +4,6 @@ export const CURRENT = "CURRENT";
 export const CURRENT_NEW = "CURRENT.new";
 export const LOCK = "LOCK";
 export const SWAP = "SWAP";
-/** A swap file that is being removed. */
-export const SWAP_OLD = "SWAP.old";
 /** Behind the name of a table that no version holds but that may hold data. */
 export const ASIDE = ".aside";
 

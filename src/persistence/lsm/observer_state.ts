@@ -8,7 +8,11 @@
 
 import { concatenated } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
-import { PieceReader, type Pieces } from "../../base/pieces.ts";
+import {
+  type LazyPieces,
+  PieceReader,
+  type Pieces,
+} from "../../base/pieces.ts";
 import { LsmCorruption } from "./errors.ts";
 import { serverKey } from "./spaces.ts";
 import type { Batch, LsmStore } from "./store.ts";
@@ -31,7 +35,7 @@ export class StoredObserverState {
   }
 
   /** Adds a state, which may be empty, to the batch that is open. */
-  addTo(batch: Batch, state: Pieces): void {
+  addTo(batch: Batch, state: Pieces | LazyPieces): void {
     const head = new Uint8Array(EPOCH_BYTES);
     new DataView(head.buffer).setBigUint64(0, BigInt(this.#store.epoch + 1));
     const reader = new PieceReader(state);

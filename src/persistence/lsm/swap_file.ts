@@ -1,12 +1,11 @@
 /**
- * The file that takes dirty pages while one command changes more of them than memory
- * holds (asm/paged/swap.ts). It only grows, and is removed when no page is left in it.
+ * A file for pages on their way to the store: those of a command that changes more than memory
+ * holds (asm/paged/swap.ts), or those of new page files. It only grows until it is cleared.
  */
 
 import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile, PositionedFile } from "../../base/interfaces.ts";
 import { removeIfThere } from "./manifest.ts";
-import { SWAP, SWAP_OLD } from "./names.ts";
 
 /** Pages gather in a buffer of this size before they are written. */
 const BUFFER_BYTES = 256 * 1024;
@@ -33,12 +32,12 @@ export class SwapFile {
   /** Removes the files that a crash may have left. */
   constructor(
     files: Files,
-    directory: string,
+    path: string,
     warn: (error: FileError) => void,
   ) {
     this.#files = files;
-    this.#path = `${directory}/${SWAP}`;
-    this.#oldPath = `${directory}/${SWAP_OLD}`;
+    this.#path = path;
+    this.#oldPath = `${path}.old`;
     this.#warn = warn;
     this.#attempt(() => {
       removeIfThere(files, this.#path);

@@ -46,7 +46,8 @@ import {
 import { Prefetch } from "./prefetch.ts";
 import type { StorageState } from "./storage_state.ts";
 import { WriteThrottle } from "./write_throttle.ts";
-import { MissQueue } from "../lsm/mod.ts";
+import { MissQueue, StoredPageFiles } from "../lsm/mod.ts";
+import { SWAP } from "../lsm/names.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;
@@ -101,6 +102,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
   /** Clients whose command waits until there is room. */
   readonly #stalled = new WaitQueue("memory");
   memoryMax = 0;
+  indexBytesMax = 0;
   #evicted = 0;
   #stalls = 0;
   /** Earliest start of a checkpoint after one that failed, on the monotonic clock. */
@@ -167,25 +169,28 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     }
     const { core, keyspace, json, log } = server;
     logProblems(store, log);
+    const { files } = environment;
+    const onSwapFailure = ({ message }: Error): void =>
+      log.storage.warning(`The swap file of the LSM store failed: ${message}`);
     const keys = new KeyStore({
       core,
       store,
-      swap: new SwapFile(
-        environment.files,
+      swap: new SwapFile(files, `${values.lsmDir}/${SWAP}`, onSwapFailure),
+      pageFiles: new StoredPageFiles(
+        store,
+        files,
         values.lsmDir,
-        ({ message }) =>
-          log.storage.warning(
-            `The swap file of the LSM store failed: ${message}`,
-          ),
+        onSwapFailure,
       ),
       keyspace,
       documents: json,
       savedLibraries: () => storage.scripting.savedLibraries(),
-      observerState: () => server.observers.save(),
+      observerState: () => server.observers.save("checkpoint"),
       savedCatalog: () => storage.catalog.save(),
       savedLedger: () => storage.ledger.save(),
       logSequence: () => appendOnly.logSequence,
       whenLogNamed: () => appendOnly.whenLogNamed,
+      afterWaitingEvents: server.afterWaitingEvents,
       whenSettled: server.whenSettled,
       warn: (message) => log.storage.warning(message),
       monotonicMs: () => server.clock.monotonicMs(),
@@ -223,7 +228,9 @@ export class LsmEngine implements StorageEngine, DiskEngine {
   #shareMemory(): void {
     const { store } = this.keys;
     store.limitCache(cacheLimits(this.#storage.options));
-    const { data: memoryMax, queriesMax, secondaryCache } = this.#budget();
+    const { data: memoryMax, queriesMax, searchIndexesMax, secondaryCache } =
+      this.#budget();
+    this.indexBytesMax = searchIndexesMax;
     store.secondaryCache.limitBytes = secondaryCache;
     this.#server.keyspace.queries.bytesMax = queriesMax;
     if (memoryMax === this.memoryMax) return;
@@ -281,6 +288,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     this.prefetch.cron(server.turns.nowMs);
     this.#shareMemory();
     this.#configurePages();
+    this.keys.pageFiles.cron();
     this.maintenance.cron();
     this.#reclaimer.cron();
     const isCollecting = this.keys.collector.run(isTimeUp);
@@ -291,6 +299,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     if (
       lsmChurn || this.keys.collector.needsCheckpoint ||
       appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
+      this.keys.pageFiles.newBytes > maxmemory ||
       x.pagesChangedBytes() > this.memoryMax * DIRTY_PAGES_SHARE ||
       x.coldGravesBytes() >
         Math.min(maxmemory * GRAVES_SHARE, this.memoryMax * GRAVES_DATA_SHARE)
@@ -323,7 +332,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
         fetches: keys.pages.fetches,
         cachedPages: x.pagesCount() >>> 0,
         cachedBytes: x.pagesBytes(),
-        swapBytes: keys.pages.swap.bytes,
+        swapBytes: keys.pages.swap.bytes + keys.pageFiles.swapBytes,
       },
       checkpoints: this.#storage.appendOnly.figures,
     };

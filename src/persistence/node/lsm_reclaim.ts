@@ -122,7 +122,7 @@ export class Reclaimer {
   /** Whether a checkpoint would change the store. */
   get hasChanges(): boolean {
     return this.#log.loggedOffset !== this.#checkpointOffset ||
-      this.#keys.hasGarbageToDelete;
+      this.#keys.hasGarbageToDelete || this.#keys.pageFiles.hasChanges;
   }
 
   /** Samples the load if that is due, and returns whether it was. */
@@ -156,7 +156,8 @@ export class Reclaimer {
     this.#started = {
       atMs: nowMs,
       logBytes: this.#log.figures.currentBytes,
-      pageBytes: this.#server.core.x.pagesChangedBytes(),
+      pageBytes: this.#server.core.x.pagesChangedBytes() +
+        this.#keys.pageFiles.swapBytes,
       ingestedBytes: this.#keys.store.statistics.ingestedBytes,
     };
     this.#log.rewrite();

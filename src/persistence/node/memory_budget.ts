@@ -12,6 +12,8 @@ const DATA_SHARE_MIN = 1 / 2;
 const DATA_SHARE_BYTES_MAX = 192 * MIB;
 /** Indexes, queries and trees take from the memory for data, but leave this share of it. */
 const DATA_KEPT_SHARE = 1 / 4;
+/** Search indexes cache their pages in up to this share of it. */
+const SEARCH_SHARE = 1 / 2;
 /** Queries may hold so much whatever else needs memory. */
 const QUERY_BYTES_MIN = 32 * MIB;
 /** One gathers here, one is sorted in the worker, and becomes a table there. */
@@ -103,6 +105,8 @@ export interface Budget extends Holders {
   readonly writeBuffers: number;
   /** The limit of the core's heap: keys, pages and the buffers of clients. */
   readonly data: number;
+  /** The limit of `searchIndexes`. */
+  readonly searchIndexesMax: number;
   /** The limit of `queries`. */
   readonly queriesMax: number;
 }
@@ -138,6 +142,7 @@ export function divide(
     ),
     writeBuffers: BATCHES_ON_THE_WAY * batchBytes(maxmemory),
     data: Math.min(Math.max(least, shared - held), heapBytes),
+    searchIndexesMax: shared * SEARCH_SHARE,
     queriesMax: Math.floor(Math.max(QUERY_BYTES_MIN, shared - least - lasting)),
   };
 }

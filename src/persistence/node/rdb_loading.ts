@@ -14,6 +14,7 @@ import {
   type RdbSource,
   type ReplicationPosition,
 } from "../mod.ts";
+import { Spool } from "../snapshots/spool.ts";
 import type { PersistenceFigures } from "./figures.ts";
 import { LoadingLog } from "./loading_log.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
@@ -113,7 +114,7 @@ export class RdbLoading {
     const { options, scripting } = this.#storage;
     return {
       documents: json,
-      keepsObserverState: true,
+      observerState: new Spool(this.#server.engine?.keys.pageFiles),
       replaces,
       dropsExpired: !state.followsMaster,
       checks: options.rdbchecksum,
@@ -171,7 +172,7 @@ export class RdbLoading {
   restoreState(load: RdbLoad): void {
     this.#storage.ledger.load(load.ledger);
     this.#storage.catalog.load(load.catalog);
-    this.#server.observers.restore(load.takeObserverState(), load.expiredKeys);
+    this.#server.observers.restore(load.observerState ?? [], load.expiredKeys);
   }
 
   #noteLoaded(load: RdbLoad): void {

@@ -220,7 +220,7 @@ export class SnapshotWriter {
       syncsIncrementally,
       stampSeconds: values.aofTimestampEnabled ? this.#nowSeconds() : undefined,
       libraries: scripting.savedLibraries(),
-      observerState: () => this.#server.observers.save(),
+      observerState: () => this.#server.observers.save("snapshot"),
       ledger: () => this.#storage.ledger.save(),
       catalog: () => this.#storage.catalog.save(),
     });
@@ -247,7 +247,7 @@ export class SnapshotWriter {
         onFixed(position);
         return position;
       },
-      observerState: () => this.#server.observers.save(),
+      observerState: () => this.#server.observers.save("snapshot"),
       ledger: () => this.#storage.ledger.save(),
       catalog: () => this.#storage.catalog.save(),
     };

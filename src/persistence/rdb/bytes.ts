@@ -1,6 +1,6 @@
 /** The parts of an RDB file that are not keys (docs/internals/formats/rdb.md). */
 
-import { evenPieces, type Pieces } from "../../base/pieces.ts";
+import { evenPieces, type LazyPieces } from "../../base/pieces.ts";
 import {
   OPCODE_AUX,
   OPCODE_EOF,
@@ -152,7 +152,7 @@ const OBSERVER_STATE_PIECE_BYTES = 32 * 1024;
 
 /** The state of key observers as AUX fields, one for each piece. */
 export function* observerStateFields(
-  state: Pieces,
+  state: LazyPieces,
 ): Generator<Uint8Array<ArrayBuffer>> {
   const name = new TextEncoder().encode(OBSERVER_STATE_AUX);
   for (const piece of evenPieces(state, OBSERVER_STATE_PIECE_BYTES)) {

@@ -150,6 +150,7 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   }
 
   discard(): void {
+    this.#frame.release();
     this.#file.discard();
   }
 }

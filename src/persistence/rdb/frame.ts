@@ -4,7 +4,7 @@
  */
 
 import { concatenated } from "../../base/byte_string.ts";
-import type { Pieces } from "../../base/pieces.ts";
+import { joinPieces, type LazyPieces } from "../../base/pieces.ts";
 import type { Core } from "../../core/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
 import { piecesOf } from "../snapshots/observer_state.ts";
@@ -38,7 +38,7 @@ export interface FrameOptions {
   /** Asked once, at the point in time that the data are of. */
   position(): ReplicationPosition | undefined;
   /** The state of key observers, asked at the same time; absent if none is written. */
-  readonly observerState?: () => Pieces;
+  readonly observerState?: () => LazyPieces;
   /** The ledger of transactions, likewise. */
   readonly ledger?: () => Uint8Array;
   /** The definitions of search indexes, likewise. */
@@ -91,7 +91,7 @@ export async function takePieces(
 interface FixedMoment {
   readonly position: ReplicationPosition | undefined;
   readonly blessed: Uint8Array<ArrayBuffer>;
-  readonly observerState: Pieces;
+  readonly observerState: LazyPieces;
   readonly ledger: Uint8Array | undefined;
   readonly catalog: Uint8Array | undefined;
 }
@@ -113,9 +113,9 @@ export class RdbFrame {
     this.#fixed = {
       position: this.#options.position(),
       blessed: blessedKeys(this.#core, "rdb"),
-      observerState: this.#options.observerState?.() ?? [],
       ledger: this.#options.ledger?.(),
       catalog: this.#options.catalog?.(),
+      observerState: this.#options.observerState?.() ?? joinPieces([]),
     };
   }
 
@@ -150,6 +150,11 @@ export class RdbFrame {
     this.#crc = this.#core.x.crc64(this.#crc, ptr, length);
   }
 
+  /** Frees what it holds for `end`. */
+  release(): void {
+    this.#fixed?.observerState.release();
+  }
+
   /** The last bytes, in pieces that count for the checksum as they are taken. */
   *end(): Generator<Uint8Array<ArrayBuffer>> {
     const { blessed, observerState } = this.#fixed!;
@@ -159,6 +164,7 @@ export class RdbFrame {
       yield this.own(concatenated(parts));
       parts = [];
     }
+    this.release();
     const last = this.own(concatenated([...parts, END_BYTES]));
     const checksum = checksumBytes(this.#options.hasChecksum ? this.#crc : 0n);
     yield concatenated([last, checksum]);

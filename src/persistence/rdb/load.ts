@@ -5,7 +5,6 @@
 
 import { concatenated } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
-import type { Pieces } from "../../base/pieces.ts";
 import { type ModuleData, moduleTypeName } from "../../base/rdb_names.ts";
 import {
   type Core,
@@ -30,6 +29,7 @@ import {
   RecordSegments,
 } from "../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
+import type { Spool } from "../snapshots/spool.ts";
 import {
   decodeLedger,
   LedgerCorruption,
@@ -106,8 +106,8 @@ export interface RdbLoadOptions {
   readonly dropsExpired: boolean;
   /** Keys go to the spare databases, which must be there. */
   readonly isSpare?: boolean;
-  /** The state of key observers is kept for `takeObserverState`. */
-  readonly keepsObserverState?: boolean;
+  /** Takes the state of key observers, until the load is closed. Without it, the state is skipped. */
+  readonly observerState?: Spool;
   /** `rdbchecksum` */
   readonly checks: boolean;
   readonly documents: Documents;
@@ -144,7 +144,6 @@ export class RdbLoad {
   #recounted = 0;
   #usedMemoryBytes = 0;
   #isAofBase = false;
-  readonly #observerPieces: Uint8Array[] = [];
   readonly #ledgerPieces: Uint8Array[] = [];
   readonly #catalogPieces: Uint8Array[] = [];
   readonly #searchData: ModuleData[] = [];
@@ -204,8 +203,8 @@ export class RdbLoad {
   }
 
   /** After the last step: the state of key observers; empty if the file has none. */
-  takeObserverState(): Pieces {
-    return this.#observerPieces.splice(0);
+  get observerState(): Spool | undefined {
+    return this.#options.observerState;
   }
 
   /** After the last step: the records of the file's ledger. */
@@ -322,6 +321,7 @@ export class RdbLoad {
 
   /** Closes the source and gives the memory back; to be called whatever happened. */
   close(): void {
+    this.observerState?.release();
     const { x } = this.#core;
     try {
       x.loadAbandon();
@@ -348,8 +348,7 @@ export class RdbLoad {
     else if (result === LOAD_DOCUMENT_PIECE) {
       this.#addDocument(name, this.#storePiece);
     } else if (result === LOAD_AUX && name === OBSERVER_STATE_AUX) {
-      if (!this.#options.keepsObserverState) return;
-      this.#observerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
+      this.observerState?.add(core.bytes(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_AUX && name === LEDGER_AUX) {
       this.#ledgerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_AUX && name === CATALOG_AUX) {

@@ -93,6 +93,7 @@ export class RdbStream implements SnapshotOutput, RecordOutput {
   }
 
   discard(): void {
+    this.#frame.release();
     this.#isDiscarded = true;
     this.#front = [];
   }

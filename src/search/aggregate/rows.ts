@@ -1,5 +1,6 @@
 /** The rows that flow through a pipeline. */
 
+import type { Version } from "../engine/mod.ts";
 import { type Value, valueBytes } from "../expression/value.ts";
 import { QUERY_BYTES_MAX, queryTooLarge } from "./memory.ts";
 
@@ -17,6 +18,8 @@ export class Row {
   bytes: number;
   /** For a match of this node: whether its key, as it is now, passes the query. */
   stillMatches: ((row: Row) => boolean) | undefined = undefined;
+  /** The version of the document that has matched. */
+  version: Version | undefined = undefined;
   readonly #properties = new Map<string, Value>();
 
   constructor(key = "", score = 0) {

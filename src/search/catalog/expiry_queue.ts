@@ -1,136 +1,161 @@
 /**
- * The times at which indexed keys, or their indexed fields, expire. They are kept in the
- * search module (`asm/search/expiries.ts`), and saved as a row of records:
+ * The times at which an index must read keys again, because they or their indexed fields
+ * expire. They are apart from the documents, because a key that does not fit the index may
+ * come to fit when a field expires.
  *
- *   f64 Unix milliseconds   u32 length   the key        (big-endian)
+ * The queue is an index itself, so it is paged and saved like one. A key's only tag is its
+ * time as a big-endian f64, which makes the order of the tags that of the times.
  */
 
-import { concatenated, fromBytes } from "../../base/byte_string.ts";
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { PieceReader, type Pieces } from "../../base/pieces.ts";
-import { CAP_DATA, CAP_NONE, type SearchCore } from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
+import { Index, type Pool } from "../engine/mod.ts";
+import type { TagField } from "../model/schema.ts";
+import type { Work } from "../model/work.ts";
 
-const TIME_BYTES = 8;
-const HEAD_BYTES = TIME_BYTES + 4;
-const PIECE_BYTES = 64 * 1024;
+const TIME: TagField = {
+  type: "TAG",
+  position: 0,
+  selector: "time",
+  name: "time",
+  isIndexed: true,
+  isSortable: false,
+  isUnnormalized: false,
+  indexesMissing: false,
+  indexesEmpty: false,
+  separator: "",
+  isCaseSensitive: true,
+  hasSuffixTrie: false,
+};
 
-/** A priority queue of keys by time. It takes no memory until it has a key. */
+/** The times that one query asks for, and the keys that are visited between two yields. */
+const STEP_TIMES = 256;
+const STEP_KEYS = 64;
+const TIME_BYTES = new Uint8Array(8);
+const TIME_VIEW = new DataView(TIME_BYTES.buffer);
+
+function tagOf(ms: number): string {
+  TIME_VIEW.setFloat64(0, ms);
+  return fromBytes(TIME_BYTES);
+}
+
+function timeOf(bytes: Uint8Array): number {
+  TIME_BYTES.set(bytes.subarray(0, TIME_BYTES.length));
+  return TIME_VIEW.getFloat64(0);
+}
+
+/** A priority queue of keys by time. Its methods throw as those of an index do. */
 export class ExpiryQueue {
-  readonly #core: SearchCore;
-  #handle = 0;
-  /** A block of the module with room for the longest key that was added. */
-  #input = 0;
-  #inputBytes = -1;
+  /** Undefined until it has a key. */
+  index: Index | undefined = undefined;
+  readonly #pool: Pool;
+  /** No key has an earlier time. */
+  #earliestMs = Infinity;
+  /** For each running search for the earliest time, the earliest that has been set since it began. */
+  readonly #searches = new Set<{ setMs: number }>();
 
-  constructor(core: SearchCore) {
-    this.#core = core;
+  constructor(pool: Pool) {
+    this.#pool = pool;
   }
 
-  get size(): number {
-    return this.#handle === 0 ? 0 : this.#core.x.expiriesCount(this.#handle);
+  #open(): Index {
+    return this.index ??= new Index(this.#pool, { fields: [TIME] }, () => []);
   }
 
   /** Empties the queue and frees its memory. */
   clear(): void {
-    const { x } = this.#core;
-    if (this.#handle !== 0) x.expiriesFree(this.#handle);
-    x.free(this.#input);
-    [this.#handle, this.#input, this.#inputBytes] = [0, 0, -1];
-  }
-
-  #mayHave(key: string): boolean {
-    return this.#handle !== 0 && key.length <= this.#inputBytes;
-  }
-
-  #write(key: string): number {
-    const [{ u8 }, input] = [this.#core, this.#input];
-    for (let at = 0; at < key.length; at++) u8[input + at] = key.charCodeAt(at);
-    return input;
+    this.index?.free();
+    this.index = undefined;
+    this.#earliestMs = Infinity;
   }
 
   has(key: string): boolean {
-    return this.#mayHave(key) &&
-      !!this.#core.x.expiriesHas(this.#handle, this.#write(key), key.length);
+    return this.index?.has(key) === true;
   }
 
-  /** `Infinity` removes the key. Only a new key can throw `OutOfMemory`. */
+  /** `Infinity` removes the key. */
   set(key: string, dueMs: number): void {
-    const { x } = this.#core;
-    if (dueMs === Infinity) {
-      if (!this.#mayHave(key)) return;
-      return x.expiriesRemove(this.#handle, this.#write(key), key.length);
-    }
-    // Like documents, it leaves headroom in the module for queries.
-    x.memoryCap(CAP_DATA);
-    const isSet = this.#reserve(key.length) &&
-      x.expiriesSet(this.#handle, this.#write(key), key.length, dueMs);
-    x.memoryCap(CAP_NONE);
-    if (!isSet) throw new OutOfMemory();
+    if (dueMs === Infinity) return void this.index?.remove(key);
+    const index = this.#open();
+    this.#earliestMs = Math.min(this.#earliestMs, dueMs);
+    for (const each of this.#searches) each.setMs = Math.min(each.setMs, dueMs);
+    index.put(key, {
+      score: 1,
+      texts: [],
+      tags: [{ field: TIME, values: [tagOf(dueMs)] }],
+      numbers: [],
+      points: [],
+      vectors: [],
+      sortValues: [],
+    });
   }
 
-  #reserve(keyBytes: number): boolean {
-    const { x } = this.#core;
-    if ((this.#handle ||= x.expiriesNew()) === 0) return false;
-    if (keyBytes <= this.#inputBytes) return true;
-    const input = x.alloc(keyBytes + 1) >>> 0;
-    if (input === 0) return false;
-    x.free(this.#input);
-    [this.#input, this.#inputBytes] = [input, keyBytes];
+  /** Visits the keys whose time is before `nowMs`. A key stays until it is `set`. */
+  *eachDue(nowMs: number, visit: (key: string) => void): Work<void> {
+    if (this.#earliestMs >= nowMs) return;
+    const index = this.index!;
+    yield* this.#findEarliest(index);
+    const end = tagOf(nowMs);
+    for (let start = tagOf(this.#earliestMs); start < end;) {
+      const range = { start, end, countMax: STEP_TIMES };
+      const tags = yield* index.tagValues(TIME, range);
+      if (tags.length === 0) return;
+      yield* eachWith(index, tags, visit);
+      start = `${tags.at(-1)}\0`;
+    }
+  }
+
+  *#findEarliest(index: Index): Work<void> {
+    const search = { setMs: Infinity };
+    this.#searches.add(search);
+    try {
+      const range = { start: tagOf(this.#earliestMs), countMax: 1 };
+      const [tag = tagOf(Infinity)] = yield* index.tagValues(TIME, range);
+      this.#earliestMs = Math.min(search.setMs, timeOf(toBytes(tag)));
+    } finally {
+      this.#searches.delete(search);
+    }
+  }
+
+  /** Loads the state of its index; false if that is unusable. */
+  load(reader: PieceReader): boolean {
+    const index = this.#open();
+    this.#earliestMs = 0;
+    return index.load(reader);
+  }
+
+  /** Adds the records of a state of version 1; false if they are corrupt. */
+  loadRecords(records: Pieces): boolean {
+    for (const reader = new PieceReader(records); reader.remainingBytes > 0;) {
+      const time = reader.bytes(TIME_BYTES.length);
+      const key = reader.bytes(reader.u32());
+      if (time === undefined || key === undefined) return false;
+      const dueMs = timeOf(time);
+      if (!Number.isFinite(dueMs) || dueMs <= 0) return false;
+      this.set(fromBytes(key), dueMs);
+    }
     return true;
   }
+}
 
-  /** The key with the earliest time, if that is before `nowMs`. It stays until it is `set`. */
-  due(nowMs: number): string | undefined {
-    const [core, handle] = [this.#core, this.#handle];
-    const { x } = core;
-    if (this.size === 0 || x.expiriesTime(handle, 0) >= nowMs) return undefined;
-    return core.text(x.expiriesKey(handle, 0), x.expiriesKeyLength(handle, 0));
-  }
-
-  save(): Pieces {
-    const [{ x, u8 }, handle, { size }] = [this.#core, this.#handle, this];
-    const pieces: Uint8Array[] = [];
-    let piece = new Uint8Array(0);
-    let view = new DataView(piece.buffer);
-    let end = 0;
-    for (let place = 0; place < size; place++) {
-      const key = x.expiriesKey(handle, place) >>> 0;
-      const length = x.expiriesKeyLength(handle, place);
-      if (end + HEAD_BYTES + length > piece.length) {
-        pieces.push(piece.subarray(0, end));
-        piece = new Uint8Array(Math.max(PIECE_BYTES, HEAD_BYTES + length));
-        view = new DataView(piece.buffer);
-        end = 0;
+function* eachWith(
+  index: Index,
+  tags: readonly string[],
+  visit: (key: string) => void,
+): Work<void> {
+  const patterns = tags.map((text) => ({ kind: "exact", text } as const));
+  const root = { kind: "tag", field: TIME, patterns, weight: 1 } as const;
+  const matches = index.matches({ root, knn: undefined }, {
+    scorer: undefined,
+  });
+  try {
+    for (let hits; (hits = yield* matches.next()).length > 0;) {
+      for (const [at, { key }] of hits.entries()) {
+        visit(key);
+        if ((at + 1) % STEP_KEYS === 0) yield;
       }
-      view.setFloat64(end, x.expiriesTime(handle, place));
-      view.setUint32(end + TIME_BYTES, length);
-      end += HEAD_BYTES;
-      for (let at = 0; at < length; at++) piece[end++] = u8[key + at];
     }
-    return [...pieces, piece.subarray(0, end)];
-  }
-
-  /** Adds the keys that `save` returned; false if the bytes are corrupt. Throws `OutOfMemory`. */
-  load(saved: Pieces): boolean {
-    const reader = new PieceReader(saved);
-    let rest: Uint8Array = new Uint8Array(0);
-    while (reader.remainingBytes > 0) {
-      // Doubling keeps a key that spans many pieces from being copied for each.
-      const wanted = Math.max(PIECE_BYTES, rest.length);
-      const next = reader.take(Math.min(wanted, reader.remainingBytes))!;
-      const bytes = concatenated([rest, ...next]);
-      const view = new DataView(bytes.buffer);
-      let at = 0;
-      while (at + HEAD_BYTES <= bytes.length) {
-        const dueMs = view.getFloat64(at);
-        const end = at + HEAD_BYTES + view.getUint32(at + TIME_BYTES);
-        if (!Number.isFinite(dueMs)) return false;
-        if (end > bytes.length) break;
-        this.set(fromBytes(bytes.subarray(at + HEAD_BYTES, end)), dueMs);
-        at = end;
-      }
-      rest = bytes.subarray(at);
-    }
-    return rest.length === 0;
+  } finally {
+    matches.close();
   }
 }

@@ -1,21 +1,20 @@
 /**
  * The saved state of an index (docs/internals/formats/search.md). Lengths are big-endian.
  *
- *   u32 length, the failures as JSON   u32 length, the expiry times   the engine's state
+ *   u32 length, the failures as JSON   u32 length, records of expiry times (only read)
+ *   the engine's state   that of the expiry queue, if there is one
  */
 
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
-import {
-  lengthOf,
-  PieceReader,
-  type Pieces,
-  u32Bytes,
-} from "../../base/pieces.ts";
+import { type PieceReader, type Pieces, u32Bytes } from "../../base/pieces.ts";
 import { omitsFirstPoint } from "../../types/json/fields.ts";
 import type { Schema } from "../model/schema.ts";
 
-/** The version of the parts before the engine's state. */
-export const SUMMARY_VERSION = 2;
+/**
+ * The first versions of the summary and of the engine's state that can be loaded. They are
+ * part of a state's identity, so raising one rebuilds every index.
+ */
+export const OLDEST_VERSIONS = [2, 1] as const;
 
 /**
  * The revised rules of indexing on which an index depends. They are part of its state's
@@ -38,21 +37,16 @@ export function ruleRevisionsOf(schema: Schema): string[] {
 /** Documents that did not fit the schema, with the last reason and key. */
 export type Failures = readonly [count: number, reason: string, key: string];
 
-/** The parts of an index's state. */
-export interface IndexState {
+/** The parts of an index's state before that of the engine. */
+export interface Summary {
   /** Those of each field by its position, and then those of the whole index. */
   readonly failures: readonly Failures[];
   readonly expiries: Pieces;
-  readonly engine: Pieces;
 }
 
-export function encodeIndexState(state: IndexState): Pieces {
-  const failures = toBytes(JSON.stringify(state.failures));
-  return [
-    ...[u32Bytes(failures.length), failures],
-    ...[u32Bytes(lengthOf(state.expiries)), ...state.expiries],
-    ...state.engine,
-  ];
+export function encodeSummary(failures: readonly Failures[]): Pieces {
+  const text = toBytes(JSON.stringify(failures));
+  return [u32Bytes(text.length), text, u32Bytes(0)];
 }
 
 function isFailures(value: unknown): value is Failures {
@@ -61,8 +55,7 @@ function isFailures(value: unknown): value is Failures {
 }
 
 /** Undefined if the bytes are corrupt. */
-export function decodeIndexState(bytes: Pieces): IndexState | undefined {
-  const reader = new PieceReader(bytes);
+export function readSummary(reader: PieceReader): Summary | undefined {
   const text = reader.bytes(reader.u32());
   const expiries = reader.take(reader.u32());
   if (text === undefined || expiries === undefined) return undefined;
@@ -73,5 +66,5 @@ export function decodeIndexState(bytes: Pieces): IndexState | undefined {
     return undefined;
   }
   if (!Array.isArray(failures) || !failures.every(isFailures)) return undefined;
-  return { failures, expiries, engine: reader.take(reader.remainingBytes)! };
+  return { failures, expiries };
 }

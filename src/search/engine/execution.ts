@@ -1,7 +1,7 @@
 /**
  * One query from start to end: its vector searches, and its passes over the documents.
- * Keys that are added meanwhile are hidden from it. So it ends under any load, and never
- * mistakes a new key for a removed one whose id it has reused.
+ * It evaluates the index as it was at its start, so it ends under any load. It leaves out the
+ * keys that have been removed since.
  */
 
 import type {
@@ -14,11 +14,9 @@ import type {
 import type { Work } from "../model/work.ts";
 import {
   checkNeighborCount,
-  type Filter,
   type Neighbor,
-  type VectorReader,
+  VectorSearch,
 } from "../vector/mod.ts";
-import { IdSet } from "./id_set.ts";
 import type {
   Hit,
   KeyVectorReader,
@@ -28,23 +26,19 @@ import type {
 } from "./interfaces.ts";
 import { type Match, Pass, type PassOptions } from "./pass.ts";
 import type { PlanContext, PlanNode } from "./planner.ts";
-import type { Store } from "./store.ts";
+import type { View } from "./view.ts";
 
 const EXPANSIONS_DEFAULT = 200;
 /** Hits that are built between two yields. */
 const STEP_HITS = 2048;
 
 export class Execution implements PlanContext {
-  readonly store: Store;
-  /** The store's count when the query began. */
-  readonly lossCount: number;
   readonly expansionsMax: number;
   isTruncated = false;
   readonly #query: Query;
   readonly #options: MatchOptions;
   readonly #readVectors: KeyVectorReader;
   readonly #passes = new Set<Pass>();
-  readonly #added = new IdSet();
   readonly #ranges = new Map<VectorRangeNode, readonly number[]>();
   /** By name, the distance of each id. */
   readonly #distances = new Map<string, Map<number, number>>();
@@ -53,25 +47,15 @@ export class Execution implements PlanContext {
   #listing: Pass | null | undefined;
 
   constructor(
-    store: Store,
+    readonly view: View,
     readVectors: KeyVectorReader,
     query: Query,
     options: MatchOptions,
   ) {
-    this.store = store;
-    this.lossCount = store.lossCount;
     this.expansionsMax = options.expansionsMax ?? EXPANSIONS_DEFAULT;
     this.#readVectors = readVectors;
     this.#query = query;
     this.#options = options;
-  }
-
-  beforeUpdate(id: number): void {
-    for (const pass of this.#passes) pass.beforeUpdate(id);
-  }
-
-  afterAdd(id: number): void {
-    this.#added.add(id);
   }
 
   close(): void {
@@ -87,8 +71,8 @@ export class Execution implements PlanContext {
     const node = knn === undefined
       ? root
       : among(yield* this.#nearest(knn), root);
-    const checksAll = this.#options.accepts !== undefined;
-    const pass = yield* this.#begin(node, { scorer, limit, checksAll });
+    const accepts = this.#acceptsId();
+    const pass = yield* this.#begin(node, { scorer, limit, accepts });
     if (sort !== undefined) pass.sortBy(sort.by, sort.isAscending);
     while (!pass.step()) yield;
     let total = pass.matchCount;
@@ -97,7 +81,7 @@ export class Execution implements PlanContext {
       const hit = this.#hitOf(match);
       if (hit === undefined) total--;
       else hits.push(hit);
-      if (count % STEP_HITS === 0) yield;
+      if (count % STEP_HITS === 0 || this.view.store.pool.isPauseDue) yield;
     }
     return { total, hits: hits.reverse(), isTruncated: this.isTruncated };
   }
@@ -126,15 +110,15 @@ export class Execution implements PlanContext {
   /** The next matches, which are none only at the end. */
   *nextBatch(): Work<Hit[]> {
     const { knn, root } = this.#query;
-    const { scorer, accepts } = this.#options;
+    const { scorer } = this.#options;
     if (this.#listing === undefined) {
       if (knn !== undefined) return yield* this.#nearestHits(knn);
-      const checksAll = accepts !== undefined;
-      this.#listing = yield* this.#begin(root, { scorer, checksAll });
+      const accepts = this.#acceptsId();
+      this.#listing = yield* this.#begin(root, { scorer, accepts });
     }
     while (this.#listing !== null) {
       const isComplete = this.#listing.step();
-      const hits = this.#hitsOf(this.#listing.takeListed());
+      const hits = yield* this.#hitsOf(this.#listing.takeListed());
       if (isComplete) this.close();
       if (hits.length > 0 || isComplete) return hits;
       yield;
@@ -151,14 +135,13 @@ export class Execution implements PlanContext {
       yield* this.#list(node, scorer, ({ id, score }) => scores.set(id, score));
     }
     this.close();
-    return this.#hitsOf(
+    return yield* this.#hitsOf(
       neighbors.map(({ id }) => ({ id, score: scores.get(id) ?? 0 })),
     );
   }
 
   *#begin(node: PlanNode, options: PassOptions): Work<Pass> {
-    const isVisible = (id: number) => this.#visibleKeyOf(id) !== undefined;
-    const pass = new Pass(this.store, options, isVisible);
+    const pass = new Pass(this.view, options);
     this.#passes.add(pass);
     yield* pass.plan(this, node);
     return pass;
@@ -184,39 +167,51 @@ export class Execution implements PlanContext {
     }
   }
 
-  /** The key of an id, unless it has been removed since the query began. */
-  #keyOf(id: number): string | undefined {
-    return this.#added.has(id) ? undefined : this.store.keyOf(id);
+  #acceptsId(): PassOptions["accepts"] {
+    return this.#options.accepts &&
+      ((id) => this.#visibleKeyOf(id) !== undefined);
   }
 
   /** The key of an id, if the query may return it. */
   #visibleKeyOf(id: number): string | undefined {
-    const key = this.#keyOf(id);
+    const key = this.view.keyOf(id);
     const isVisible = key !== undefined &&
       this.#options.accepts?.(key) !== false;
     return isVisible ? key : undefined;
   }
 
   #hitOf({ id, score }: Match): Hit | undefined {
-    const key = this.#keyOf(id);
+    const key = this.view.keyOf(id);
     if (key === undefined) return undefined;
     let distances: Map<string, number> | undefined;
     for (const [name, byId] of this.#distances) {
       const distance = byId.get(id);
       if (distance !== undefined) (distances ??= new Map()).set(name, distance);
     }
-    return { key, score, distances };
+    const { segment, firstId } = this.view.partOf(id);
+    return { key, score, distances, segment, doc: id - firstId };
   }
 
-  #hitsOf(matches: readonly Match[]): Hit[] {
-    return matches.map((match) => this.#hitOf(match))
-      .filter((hit) => hit !== undefined);
+  *#hitsOf(matches: readonly Match[]): Work<Hit[]> {
+    const hits: Hit[] = [];
+    for (const match of matches) {
+      const hit = this.#hitOf(match);
+      if (hit !== undefined) hits.push(hit);
+      if (this.view.store.pool.isPauseDue) yield;
+    }
+    return hits;
   }
 
   *idsWithin(range: VectorRangeNode): Work<readonly number[]> {
     if (!this.#ranges.has(range)) {
-      const index = this.store.vectors.get(range.field.position)!;
-      const neighbors = yield* index.within(range, this.#readerOf(range));
+      const { parts, store } = this.view;
+      const at = store.layout.vectorIndexOf(range.field);
+      const search = this.#vectorSearch(range, Infinity, range.radius);
+      for (const { segment, firstId } of parts) {
+        yield* search.addWithin(segment.vectors[at], firstId, range.epsilon);
+        yield;
+      }
+      const { neighbors } = search;
       this.#keepDistances(range, neighbors);
       this.#ranges.set(range, neighbors.map(({ id }) => id));
     }
@@ -225,47 +220,34 @@ export class Execution implements PlanContext {
 
   *#nearest(knn: Knn): Work<Neighbor[]> {
     const { root } = this.#query;
-    const filter = root.kind === "all"
+    const { parts, store } = this.view;
+    const at = store.layout.vectorIndexOf(knn.field);
+    const search = this.#vectorSearch(knn, knn.k, Infinity);
+    const pass = root.kind === "all"
       ? undefined
-      : yield* this.#filterOf(root);
-    if (filter?.estimate === 0) return [];
-    const index = this.store.vectors.get(knn.field.position)!;
-    const neighbors = yield* index.nearest(knn, this.#readerOf(knn), filter);
+      : yield* this.#begin(root, { limit: 0 });
+    for (const part of parts) {
+      const filter = pass && (yield* pass.filterOf(part));
+      const codes = part.segment.vectors[at];
+      yield* search.addNearest(codes, part.firstId, knn, filter);
+      yield;
+    }
+    if (pass !== undefined) this.#end(pass);
+    const neighbors = search.nearest();
     this.#keepDistances(knn, neighbors);
     return neighbors;
   }
 
-  *#filterOf(root: QueryNode): Work<Filter> {
-    const counting = yield* this.#begin(root, { limit: 0 });
-    while (!counting.step()) yield;
-    const estimate = counting.matchCount;
-    this.#end(counting);
-    return {
-      estimate,
-      all: () => this.#idsOf(root),
-      among: (ids) => this.#idsOf({ kind: "among", ids, child: root }),
-    };
-  }
-
-  /** The ids of a node's matches, ascending. */
-  *#idsOf(node: PlanNode): Work<Uint32Array> {
-    const ids = new IdSet(this.store.x.indexIdLimit(this.store.handle));
-    const pass = yield* this.#begin(node, {});
-    while (true) {
-      const isComplete = pass.step();
-      ids.addAll(pass.takeListedIds());
-      if (isComplete) break;
-      yield;
-    }
-    this.#end(pass);
-    return ids.toArray();
-  }
-
-  #readerOf({ field }: VectorQuery): VectorReader {
-    return (id) => {
-      const key = this.#visibleKeyOf(id);
-      return key === undefined ? undefined : this.#readVectors(key, field);
-    };
+  #vectorSearch(query: VectorQuery, k: number, radius: number): VectorSearch {
+    return new VectorSearch(query, k, radius, {
+      inSteps: (read) => this.view.store.pool.inSteps(read),
+      vectorsOf: (id) => {
+        const key = this.#visibleKeyOf(id);
+        return key === undefined
+          ? undefined
+          : this.#readVectors(key, query.field);
+      },
+    });
   }
 
   #keepDistances(query: VectorQuery, neighbors: readonly Neighbor[]): void {

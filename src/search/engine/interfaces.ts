@@ -2,6 +2,7 @@
 
 import type { Field, VectorField } from "../model/schema.ts";
 import type { Work } from "../model/work.ts";
+import type { Segment } from "./segment.ts";
 
 /** The names that `SCORER` accepts; the first is the default. */
 export const SCORERS = [
@@ -39,7 +40,14 @@ export interface SearchOptions extends MatchOptions {
   readonly sort?: SortOrder | undefined;
 }
 
-export interface Hit {
+/** One version of a key's document. */
+export interface Version {
+  readonly segment: Segment;
+  readonly doc: number;
+}
+
+/** A key whose version at the start of the query has matched. */
+export interface Hit extends Version {
   readonly key: string;
   readonly score: number;
   /** The distances to the query's vectors by name, if it has any. */
@@ -56,7 +64,8 @@ export interface SearchResult {
 
 /**
  * All matches of a query, in the order of indexing, or for KNN the nearest first. The index
- * may change between batches: a key that matches all the while is returned exactly once.
+ * may change between batches: a key that matched at the start is returned exactly once,
+ * unless it has been removed.
  */
 export interface Matches {
   /** The next batch, which is empty only at the end. */
@@ -67,6 +76,13 @@ export interface Matches {
   close(): void;
 }
 
+/** The first `countMax` terms from `start` on and before `end`. */
+export interface TermRange {
+  readonly start?: string;
+  readonly end?: string;
+  readonly countMax?: number;
+}
+
 /** A term or tag, and the number of documents that have it. */
 export interface TermCount {
   readonly term: string;
@@ -75,7 +91,7 @@ export interface TermCount {
 
 export interface IndexStatistics {
   readonly documentCount: number;
-  /** The highest document number in use. Garbage collection lowers it. */
+  /** The documents of all segments, including removed ones that no merge has dropped. */
   readonly maxDocumentNumber: number;
   /** Distinct terms of text fields. This and the next include garbage. */
   readonly termCount: number;
@@ -83,8 +99,9 @@ export interface IndexStatistics {
   readonly recordCount: number;
   /** The sum of the documents' weighted numbers of words. */
   readonly totalLength: number;
-  /** Completed garbage collections. */
+  /** The merges that have dropped removed documents, and the bytes of those. */
   readonly collectionCount: number;
+  readonly collectedBytes: number;
   /** Terms, tags and their postings. */
   readonly postingBytes: number;
   /** Keys, lengths and scores. */

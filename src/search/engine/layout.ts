@@ -5,17 +5,19 @@
  *   00 GG  words of the text fields in group GG, whose 32 fields share a mask
  *   01 GG  their stems and synonyms, which no pattern may match
  *   02 00  the positions of missing fields, in decimal
+ *   02 01  the keys
  *   03 00 + position  the tags of a field
  */
 
 import { STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
-import type { Field, Schema, TextField } from "../model/schema.ts";
+import type { Field, TextField, VectorField } from "../model/schema.ts";
 
 export const NAMESPACE_BYTES = 2;
 /** The start of all terms of text fields, and that of their stems and synonyms. */
-export const WORDS = "\x00";
-export const MARKED_WORDS = "\x01";
+const WORDS = "\x00";
+const MARKED_WORDS = "\x01";
 const MISSING = "\x02\x00";
+export const KEYS = "\x02\x01";
 const FIRST_TAG_NAMESPACE = 0x300;
 
 export const SCORE_COLUMN = 0;
@@ -50,6 +52,9 @@ export function missingTerm(field: Field): string {
 
 export class Layout {
   readonly columnCount: number;
+  readonly vectorFields: readonly VectorField[];
+  /** The properties of the fields that decide where their values are. */
+  readonly signature: string;
   /** By the position of a field, the column of its numbers or points. */
   readonly valueColumns: number[] = [];
   /** By the position of a field, the column by which it sorts. */
@@ -59,10 +64,14 @@ export class Layout {
   /** By group, the scope of all its fields. */
   readonly #groups: TextScope[] = [];
 
-  constructor(schema: Schema) {
+  constructor(fields: readonly Field[]) {
+    this.vectorFields = fields.filter((field) => field.type === "VECTOR");
+    this.signature = fields.map(({ type, isIndexed, isSortable }) =>
+      `${type} ${Number(isIndexed)}${Number(isSortable)}`
+    ).join();
     let columnCount = SCORE_COLUMN + 1;
     let textCount = 0;
-    for (const { type, position, isSortable, isIndexed } of schema.fields) {
+    for (const { type, position, isSortable, isIndexed } of fields) {
       if (type === "NUMERIC" || type === "GEO") {
         this.valueColumns[position] = columnCount++;
       }
@@ -80,6 +89,11 @@ export class Layout {
     const mask = 1 << ordinal % GROUP_FIELDS;
     this.textScopes[position] = { words, markedWords, mask };
     this.#groups[group] = { words, markedWords, mask: mask | mask - 1 };
+  }
+
+  /** The place of a field among the `vectorFields`. */
+  vectorIndexOf({ position }: VectorField): number {
+    return this.vectorFields.findIndex((field) => field.position === position);
   }
 
   /** The scopes that cover some text fields, or all. */

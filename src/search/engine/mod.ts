@@ -1,10 +1,11 @@
 /**
  * One search index (decision 0078). Its data is in the search module, `asm/search`.
- * Methods throw `OutOfMemory`, and work that is resumed after `free` throws `SearchError`.
+ * Methods throw `OutOfMemory` and `StoreUnreadable`. Work that is resumed after `free` throws
+ * `SearchError`, and work that has begun must be run to its end or ended with `return`.
  */
 
-import type { Pieces } from "../../base/pieces.ts";
-import { CAP_DATA, CAP_NONE, type SearchCore } from "../../core/mod.ts";
+import type { LazyPieces, PieceReader, Pieces } from "../../base/pieces.ts";
+import { CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Query, TermPattern } from "../model/query.ts";
 import type { Field, Schema, TagField } from "../model/schema.ts";
@@ -18,29 +19,44 @@ import type {
   SearchOptions,
   SearchResult,
   TermCount,
+  TermRange,
+  Version,
 } from "./interfaces.ts";
-import { MARKED_WORDS, tagNamespace, WORDS } from "./layout.ts";
-import { loadState, saveState } from "./state.ts";
+import { tagNamespace } from "./layout.ts";
+import type { Pressure } from "./merge_policy.ts";
+import { Merger } from "./merger.ts";
+import type { Pool } from "./pool.ts";
+import { checkpointState, loadState, snapshotState } from "./state.ts";
+import { statisticsOf } from "./statistics.ts";
 import { Store } from "./store.ts";
 import { documentCountOf, matchingTerms } from "./terms.ts";
+import { View } from "./view.ts";
 import { putDocument } from "./writer.ts";
 
 export * from "./interfaces.ts";
 export { canSortBy } from "./layout.ts";
-export { STATE_VERSION } from "./state.ts";
+export { Pool } from "./pool.ts";
 
-/** Postings that garbage collection rewrites in about a millisecond. */
-const COLLECTION_STEP_POSTINGS = 16384;
+/** The effort that a write spends on each merge: for a byte that it adds, and for a removal. */
+const BYTE_EFFORT = 4;
+const REMOVAL_EFFORT = 1000;
 /** Terms whose documents are counted between two yields. */
-const STEP_TERMS = 256;
+const STEP_TERMS = 32;
 
 export class Index {
   #store: Store;
+  #merger: Merger;
   readonly #readVectors: KeyVectorReader;
-  readonly #executions = new Set<Execution>();
+  /** The views of running work, each with its query if it has one. */
+  readonly #views = new Map<View, Execution | undefined>();
 
-  constructor(core: SearchCore, schema: Schema, readVectors: KeyVectorReader) {
-    this.#store = new Store(core, schema);
+  constructor(
+    pool: Pool,
+    schema: Pick<Schema, "fields">,
+    readVectors: KeyVectorReader,
+  ) {
+    this.#store = new Store(pool, schema);
+    this.#merger = new Merger(this.#store);
     this.#readVectors = readVectors;
   }
 
@@ -48,46 +64,78 @@ export class Index {
     return this.#store.documentCount;
   }
 
+  /** The sealed segments, and the merges that are running. */
+  get segmentCount(): number {
+    return this.#store.segments.length - 1;
+  }
+
+  get mergeCount(): number {
+    return this.#merger.mergeCount;
+  }
+
+  /** How often writes have filled the mutable segment. */
+  get fillCount(): number {
+    return this.#merger.fillCount;
+  }
+
+  /** Whether a segment has lost a page, so that the index must be rebuilt. */
+  get isCorrupt(): boolean {
+    return this.#store.segments.some(({ file }) => file?.isCorrupt);
+  }
+
   has(key: string): boolean {
-    return this.#store.idOf(key) !== 0;
+    this.#store.pool.trim();
+    return this.#store.find(key) !== undefined;
   }
 
-  /** All keys. Keys may be added and removed during the iteration. */
+  /** The keys that the index has at the first step, except those that are removed before their turn. */
   *keys(): Generator<string> {
-    const store = this.#store;
-    for (let id = 1; id < store.x.indexIdLimit(store.handle); id++) {
-      const key = store.keyOf(id);
-      if (key !== undefined) yield key;
+    const view = this.#open();
+    try {
+      for (const { firstId, limit } of view.parts) {
+        for (let doc = 1; doc < limit && this.#views.has(view); doc++) {
+          const key = view.keyOf(firstId + doc);
+          if (key === undefined) continue;
+          view.store.pool.trim();
+          yield key;
+        }
+      }
+    } finally {
+      this.#close(view);
     }
   }
 
-  /** Adds or replaces a document. After `OutOfMemory`, the key is not in the index. */
+  /** Adds or replaces a document. If it throws, it has tried to remove the key. */
   put(key: string, document: AnalyzedDocument): void {
-    const executions = this.#executions;
-    const oldId = executions.size === 0 ? 0 : this.#store.idOf(key);
-    if (oldId !== 0) {
-      for (const each of executions) {
-        each.beforeUpdate(oldId);
-      }
-    }
-    // Writes leave headroom in the module for queries and garbage collection.
-    this.#store.x.memoryCap(CAP_DATA);
+    const store = this.#store;
+    const wasPresent = this.remove(key);
+    let effort = 0;
     try {
-      const id = putDocument(this.#store, key, document);
-      if (oldId === 0) { for (const each of executions) each.afterAdd(id); }
+      this.#merger.makeRoom();
+      const bytesBefore = store.core.usedBytes;
+      // Writes leave headroom in the module for queries and merges.
+      store.x.memoryCap(CAP_DATA);
+      putDocument(store, key, document);
+      effort = Math.max(0, store.core.usedBytes - bytesBefore) * BYTE_EFFORT;
     } catch (error) {
-      this.removeFailed(key);
+      if (wasPresent) store.lossCount++;
       throw error;
     } finally {
-      this.#store.x.memoryCap(CAP_NONE);
+      store.x.memoryCap(CAP_NONE);
     }
+    for (const { field, values } of document.vectors) {
+      const codes = store.mutable.vectors[store.layout.vectorIndexOf(field)];
+      effort += values.length * codes.linkingEffort;
+    }
+    this.#merger.pay(effort);
   }
 
-  /** Returns whether the key was in the index. It never fails. */
+  /** Returns whether the key was in the index. */
   remove(key: string): boolean {
-    const id = this.#store.idOf(key);
-    if (id !== 0) this.#store.remove(id);
-    return id !== 0;
+    this.#store.pool.trim();
+    const wasPresent = this.#store.remove(key);
+    if (wasPresent) this.#merger.pay(REMOVAL_EFFORT);
+    return wasPresent;
   }
 
   /** Removes a key whose update has failed. Queries that have begun would miss it, so they fail. */
@@ -96,123 +144,130 @@ export class Index {
   }
 
   /** The best matches of a query, and the number of all. */
-  *search(query: Query, options: SearchOptions): Work<SearchResult> {
-    const execution = this.#begin(query, options);
-    try {
-      return yield* execution.store.guard(
-        execution.search(options),
-        execution.lossCount,
-      );
-    } finally {
-      this.#end(execution);
-    }
+  search(query: Query, options: SearchOptions): Work<SearchResult> {
+    return this.#withView((view) =>
+      this.#execution(view, query, options).search(options)
+    );
   }
 
-  /** All matches of a query among the keys that the index has now. */
+  /** All matches of a query among the documents that the index has now. */
   matches(query: Query, options: MatchOptions): Matches {
-    const execution = this.#begin(query, options);
+    const view = this.#open();
+    const execution = this.#execution(view, query, options);
+    const { lossCount } = view.store;
     return {
-      next: () =>
-        execution.store.guard(execution.nextBatch(), execution.lossCount),
+      next: () => view.store.guard(execution.nextBatch(), lossCount),
       isTruncated: () => execution.isTruncated,
-      close: () => this.#end(execution),
+      close: () => this.#close(view),
     };
   }
 
-  #begin(query: Query, options: MatchOptions): Execution {
-    const execution = new Execution(
-      this.#store,
-      this.#readVectors,
-      query,
-      options,
-    );
-    this.#executions.add(execution);
+  #open(): View {
+    const view = new View(this.#store);
+    this.#views.set(view, undefined);
+    return view;
+  }
+
+  #execution(view: View, query: Query, options: MatchOptions): Execution {
+    const execution = new Execution(view, this.#readVectors, query, options);
+    this.#views.set(view, execution);
     return execution;
   }
 
-  #end(execution: Execution): void {
-    execution.close();
-    this.#executions.delete(execution);
+  #close(view: View): void {
+    this.#views.get(view)?.close();
+    this.#views.delete(view);
+    view.release();
   }
 
-  /** The value by which a key sorts, if it has one and `canSortBy` holds for the field. */
-  sortValue(key: string, field: Field): string | number | undefined {
-    const store = this.#store;
-    const { x, handle } = store;
-    const column = store.layout.sortColumns[field.position];
-    const id = store.idOf(key);
-    if (id === 0 || column === undefined) return undefined;
-    if (field.type !== "NUMERIC") {
-      return store.returnedText(x.documentTextIn(handle, id, column));
+  *#withView<Result>(work: (view: View) => Work<Result>): Work<Result> {
+    const view = this.#open();
+    try {
+      return yield* view.store.guard(work(view), view.store.lossCount);
+    } finally {
+      this.#close(view);
     }
-    const number = x.documentNumberIn(handle, id, column);
+  }
+
+  /**
+   * The value by which a key sorts, if it has one and `canSortBy` holds for the field. A
+   * version of the key saves its lookup, unless it has been replaced.
+   */
+  sortValue(
+    key: string,
+    field: Field,
+    known?: Version,
+  ): string | number | undefined {
+    const store = this.#store;
+    store.pool.trim();
+    const column = store.layout.sortColumns[field.position];
+    const version = known?.segment.has(known.doc) ? known : store.find(key);
+    if (version === undefined || column === undefined) return undefined;
+    const { segment: { handle }, doc } = version;
+    if (field.type !== "NUMERIC") {
+      return store.returnedText(store.x.documentTextIn(handle, doc, column));
+    }
+    const number = store.x.documentNumberIn(handle, doc, column);
     return Number.isNaN(number) ? undefined : number;
   }
 
   /** The words of text fields that match a pattern. */
-  *terms(pattern: TermPattern): Work<TermCount[]> {
-    const store = this.#store;
-    const counts = new Map<string, number>();
-    for (const { words } of store.layout.scopesOf(undefined)) {
-      const terms = yield* matchingTerms(store, words, pattern, Infinity);
-      for (const [at, term] of terms.entries()) {
-        const count = Math.max(1, documentCountOf(store, words, term));
-        counts.set(term, Math.max(count, counts.get(term) ?? 0));
-        if ((at + 1) % STEP_TERMS === 0) yield;
+  terms(pattern: TermPattern): Work<TermCount[]> {
+    return this.#withView(function* (view) {
+      const counts = new Map<string, number>();
+      for (const { words } of view.store.layout.scopesOf(undefined)) {
+        const terms = yield* matchingTerms(view, words, pattern);
+        for (const [at, term] of terms.entries()) {
+          const count = yield* documentCountOf(view, words, term);
+          counts.set(term, Math.max(1, count, counts.get(term) ?? 0));
+          if ((at + 1) % STEP_TERMS === 0) yield;
+        }
       }
-    }
-    return [...counts].map(([term, documentCount]) => ({
-      term,
-      documentCount,
-    }));
+      return [...counts].map(([term, documentCount]) => ({
+        term,
+        documentCount,
+      }));
+    });
   }
 
   /** The distinct tags of a field, in byte order. */
-  tagValues(field: TagField): Work<string[]> {
+  tagValues(field: TagField, range?: TermRange): Work<string[]> {
     const all = { kind: "prefix", text: "" } as const;
-    return matchingTerms(this.#store, tagNamespace(field), all, Infinity);
+    return this.#withView((view) =>
+      matchingTerms(view, tagNamespace(field), all, range)
+    );
   }
 
   statistics(): IndexStatistics {
-    const store = this.#store;
-    const { x, handle } = store;
-    const countOf = (prefix: string) =>
-      x.termCountWithPrefix(handle, store.write(prefix, ""));
-    return {
-      documentCount: store.documentCount,
-      maxDocumentNumber: x.indexNumberLimit(handle) - 1,
-      termCount: countOf(WORDS) + countOf(MARKED_WORDS),
-      recordCount: x.indexPostingCount(handle),
-      totalLength: x.indexTotalLength(handle),
-      collectionCount: x.indexCollectionCount(handle),
-      postingBytes: x.indexPostingBytes(handle),
-      documentBytes: x.indexDocumentBytes(handle),
-      columnBytes: x.indexColumnBytes(handle),
-      vectorBytes: [...store.vectors.values()]
-        .reduce((sum, index) => sum + index.bytes, 0),
-    };
+    return statisticsOf(this.#store);
   }
 
-  /**
-   * Collects garbage for about a millisecond, if that is due; with `isUrgent`, if there
-   * is any. Returns whether more is due.
-   */
-  collectGarbage(isUrgent = false): boolean {
-    const { x, handle } = this.#store;
-    return x.indexCollect(handle, COLLECTION_STEP_POSTINGS, isUrgent) !== 0;
+  /** Merges segments for about a millisecond, if that is due. Returns whether more is. */
+  merge(pressure: Pressure): boolean {
+    return this.#merger.work(pressure);
   }
 
-  save(): Pieces {
-    return saveState(this.#store);
+  /** The state at this moment, with all its data. It stays valid until it is released. */
+  save(): LazyPieces {
+    this.#merger.seal();
+    return snapshotState(this.#store);
   }
 
-  /** Replaces the contents with a saved state. If that is corrupt, returns false and changes nothing. */
-  load(bytes: Pieces): boolean {
-    const store = new Store(this.#store.core, this.#store.schema);
+  /** The state at this moment, which refers to the pool's page files for its data. */
+  checkpoint(): Pieces {
+    this.#merger.seal();
+    return checkpointState(this.#store);
+  }
+
+  /** Replaces the contents with a saved state. If that is unusable, returns false and changes nothing. */
+  load(reader: PieceReader): boolean {
+    const store = new Store(this.#store.pool, this.#store.schema);
+    const merger = new Merger(store);
     try {
-      if (!loadState(store, bytes)) return false;
+      if (!loadState(store, reader)) return false;
+      merger.seal();
       this.free();
-      this.#store = store;
+      [this.#store, this.#merger] = [store, merger];
       return true;
     } finally {
       if (this.#store !== store) store.free();
@@ -220,7 +275,8 @@ export class Index {
   }
 
   free(): void {
-    for (const execution of this.#executions) this.#end(execution);
+    for (const view of this.#views.keys()) this.#close(view);
+    this.#merger.stop();
     this.#store.free();
   }
 }

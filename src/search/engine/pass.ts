@@ -1,4 +1,4 @@
-/** One pass of the module over the documents (`asm/search/query/run.ts`). */
+/** One pass of the module over the documents of a view (`asm/search/query/run.ts`). */
 
 import {
   SCORER_BM25,
@@ -16,10 +16,11 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Field } from "../model/schema.ts";
 import type { Work } from "../model/work.ts";
-import { IdSet } from "./id_set.ts";
+import { Filter } from "../vector/mod.ts";
 import type { Scorer } from "./interfaces.ts";
 import { type PlanContext, Planner, type PlanNode } from "./planner.ts";
 import { allocated, type Store } from "./store.ts";
+import type { Part, View } from "./view.ts";
 
 const SCORER_NUMBERS: Record<Scorer, number> = {
   BM25STD: SCORER_BM25STD,
@@ -37,8 +38,8 @@ export interface PassOptions {
   readonly scorer?: Scorer | undefined;
   /** The number of best matches to keep; undefined to list all in order. */
   readonly limit?: number;
-  /** Whether `isVisible` applies to all documents, or only to those indexed during the pass. */
-  readonly checksAll?: boolean;
+  /** Hides documents before they are counted. */
+  readonly accepts?: ((id: number) => boolean) | undefined;
 }
 
 export interface Match {
@@ -49,25 +50,29 @@ export interface Match {
 export class Pass {
   readonly #store: Store;
   readonly #scorer: Scorer | undefined;
-  readonly #accepts: (id: number) => boolean;
-  /** Documents that were updated after the pass had evaluated them. */
-  readonly #evaluated = new IdSet();
+  readonly #accepts: PassOptions["accepts"];
+  readonly #parts: readonly Part[];
+  /** The number of parts that `step` has begun, and whether it is within the last of them. */
+  #enteredCount = 0;
+  #isInPart = false;
   #query: number;
   #root = 0;
 
   constructor(
-    store: Store,
-    { scorer, limit, checksAll = false }: PassOptions,
-    isVisible: (id: number) => boolean,
+    { store, parts, documentCount, totalLength }: View,
+    { scorer, limit, accepts }: PassOptions,
   ) {
     this.#store = store;
     this.#scorer = scorer;
-    this.#accepts = (id) => !this.#evaluated.has(id) && isVisible(id);
+    this.#accepts = accepts;
+    this.#parts = parts;
     this.#query = allocated(store.x.queryNew(
       store.handle,
       scorer === undefined ? SCORER_NONE : SCORER_NUMBERS[scorer],
       Math.min(limit ?? NO_LIMIT, LIMIT_MAX),
-      checksAll,
+      accepts !== undefined,
+      documentCount,
+      totalLength,
     ));
   }
 
@@ -83,13 +88,31 @@ export class Pass {
     x.querySortBy(this.#query, column, field.type !== "NUMERIC", isAscending);
   }
 
-  /** Must be called before the document with this id is replaced. */
-  beforeUpdate(id: number): void {
-    if (this.#store.x.queryHasPassed(this.#query, id)) this.#evaluated.add(id);
+  /** Works for at most about a millisecond, and returns whether the pass is complete. */
+  step(): boolean {
+    const parts = this.#parts;
+    if (parts.length === 0) return true;
+    if (!this.#isInPart) this.#enter(parts[this.#enteredCount++]);
+    this.#isInPart = !this.#stepInPart();
+    return !this.#isInPart && this.#enteredCount === parts.length;
   }
 
-  /** Works for about a millisecond, and returns whether the pass is complete. */
-  step(): boolean {
+  /** Evaluates just one part, and returns its matches. */
+  *filterOf(part: Part): Work<Filter> {
+    const { core, x } = this.#store;
+    const countBefore = this.matchCount;
+    this.#enter(part);
+    const at = x.queryMarks(this.#query) >>> 2;
+    while (!this.#stepInPart()) yield;
+    const words = core.u32.slice(at, at + Math.ceil(part.limit / 32));
+    return new Filter(words, this.matchCount - countBefore);
+  }
+
+  #enter({ segment, live, firstId }: Part): void {
+    this.#store.x.queryEnter(this.#query, segment.handle, live, firstId);
+  }
+
+  #stepInPart(): boolean {
     const { core, x } = this.#store;
     core.accepts = this.#accepts;
     const status = x.queryStep(this.#query, this.#root);
@@ -103,14 +126,16 @@ export class Pass {
   }
 
   get matchCount(): number {
-    return this.#store.x.queryMatchCount(this.#query);
+    return this.#store.x.queryMatchCount(this.#query) >>> 0;
   }
 
   /** Removes the worst match, or without a limit the last. */
   pop(): Match | undefined {
     const { x } = this.#store;
     const hit = x.queryPopHit(this.#query);
-    return hit === 0 ? undefined : { id: x.hitId(hit), score: x.hitScore(hit) };
+    return hit === 0
+      ? undefined
+      : { id: x.hitId(hit) >>> 0, score: x.hitScore(hit) };
   }
 
   /** Removes the matches that the steps have listed, and returns them in order. */
@@ -118,15 +143,6 @@ export class Pass {
     const matches: Match[] = [];
     for (let match; (match = this.pop()) !== undefined;) matches.push(match);
     return matches.reverse();
-  }
-
-  /** As `takeListed`, for the ids alone. The result is valid until the module is called again. */
-  takeListedIds(): Uint32Array {
-    const { core, x } = this.#store;
-    const count = x.queryHitCount(this.#query);
-    const input = this.#store.input(4 * count);
-    x.queryTakeIds(this.#query, input);
-    return core.u32.subarray(input / 4, input / 4 + count);
   }
 
   close(): void {

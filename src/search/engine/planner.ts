@@ -22,10 +22,11 @@ import type { Scorer } from "./interfaces.ts";
 import { ALL_FIELDS, isMarked, missingTerm, tagNamespace } from "./layout.ts";
 import { allocated, type Store } from "./store.ts";
 import { documentCountOf, matchingTerms } from "./terms.ts";
+import type { View } from "./view.ts";
 
 /** The most nodes of a query once its patterns are expanded. Each takes up to 2 KiB. */
 export const PLAN_NODES_MAX = 65536;
-/** Nodes that are built between two yields. */
+/** Nodes that are built between two yields, if there is one segment. */
 const STEP_NODES = 256;
 const SLOP_MAX = 0x7fff_ffff;
 
@@ -40,7 +41,7 @@ export type PlanNode = QueryNode | {
 
 /** The parts of planning that all passes of one query share. */
 export interface PlanContext {
-  readonly store: Store;
+  readonly view: View;
   readonly expansionsMax: number;
   /** Set when a pattern has more terms than that. */
   isTruncated: boolean;
@@ -81,12 +82,12 @@ export class Planner {
   readonly #query: number;
   readonly #scorer: Scorer | undefined;
   #nodeCount = 0;
-  #nextYield = STEP_NODES;
+  #nextYield = 8;
 
   constructor(context: PlanContext, query: number, scorer: Scorer | undefined) {
     this.#context = context;
-    this.#store = context.store;
-    this.#x = context.store.x;
+    this.#store = context.view.store;
+    this.#x = context.view.store.x;
     this.#query = query;
     this.#scorer = scorer;
   }
@@ -123,7 +124,7 @@ export class Planner {
       case "geo":
         return this.#circle(node);
       case "missing":
-        return this.#term(
+        return yield* this.#term(
           missingTerm(node.field),
           "",
           ALL_FIELDS,
@@ -131,7 +132,7 @@ export class Planner {
           false,
         );
       case "keys":
-        return this.#set(node.keys.map((key) => this.#store.idOf(key)));
+        return this.#set(yield* this.#idsOf(node.keys));
       case "vector range":
         return this.#set(yield* this.#context.idsWithin(node));
       case "among": {
@@ -149,7 +150,8 @@ export class Planner {
 
   #isYieldDue(): boolean {
     if (this.#nodeCount < this.#nextYield) return false;
-    this.#nextYield = this.#nodeCount + STEP_NODES;
+    this.#nextYield = this.#nodeCount +
+      STEP_NODES / (this.#context.view.parts.length || 1);
     return true;
   }
 
@@ -202,33 +204,37 @@ export class Planner {
     weight: number,
   ): Work<number> {
     if (pattern.kind === "exact") {
-      return this.#term(namespace, pattern.text, mask, weight, true);
+      return yield* this.#term(namespace, pattern.text, mask, weight, true);
     }
-    const { store, expansionsMax } = this.#context;
+    const { view, expansionsMax } = this.#context;
     // One more term shows that there are too many, and one may be the empty term.
     const countMax = Math.min(expansionsMax, PLAN_NODES_MAX) + 2;
-    const terms = (yield* matchingTerms(store, namespace, pattern, countMax))
+    const terms = (yield* matchingTerms(view, namespace, pattern, { countMax }))
       .filter((term) => term !== "");
     if (terms.length > expansionsMax) this.#context.isTruncated = true;
     const union = this.#node(PLAN_EXPANSION, weight);
     for (const term of terms.slice(0, expansionsMax)) {
-      this.#x.planAddChild(union, this.#term(namespace, term, mask, 1, true));
+      this.#x.planAddChild(
+        union,
+        yield* this.#term(namespace, term, mask, 1, true),
+      );
       if (this.#isYieldDue()) yield;
     }
     return union;
   }
 
-  #term(
+  *#term(
     namespace: string,
     text: string,
     mask: number,
     weight: number,
     favorsRare: boolean,
-  ): number {
+  ): Work<number> {
     const store = this.#store;
-    const count = documentCountOf(store, namespace, text);
+    const { view } = this.#context;
+    const count = yield* documentCountOf(view, namespace, text);
     if (favorsRare && this.#scorer !== undefined) {
-      weight *= inverseFrequency(this.#scorer, store.documentCount, count);
+      weight *= inverseFrequency(this.#scorer, view.documentCount, count);
     }
     const bytes = store.write(namespace, text);
     return this.#counted(
@@ -261,6 +267,15 @@ export class Planner {
       node.latitude,
       node.radius * METRES[node.unit],
     ));
+  }
+
+  *#idsOf(keys: readonly string[]): Work<number[]> {
+    const ids: number[] = [];
+    for (const key of keys) {
+      ids.push(this.#context.view.idOf(key));
+      if (this.#store.pool.isPauseDue) yield;
+    }
+    return ids;
   }
 
   #set(ids: ArrayLike<number>): number {

@@ -1,140 +1,225 @@
 /** The saved state of an index (docs/internals/formats/search-index.md). */
 
-import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import type { PageFile } from "../../base/page_file.ts";
 import {
-  lengthOf,
-  PieceReader,
+  joinPieces,
+  type LazyPieces,
+  type PieceReader,
   type Pieces,
   u32Bytes,
 } from "../../base/pieces.ts";
-import { SEARCH_CORRUPT, SEARCH_DONE } from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { Schema } from "../model/schema.ts";
-import { allocated, type Store } from "./store.ts";
+import type { SearchCore } from "../../core/mod.ts";
+import { StoreUnreadable } from "../../keyspace/mod.ts";
+import { Segment } from "./segment.ts";
+import type { Store } from "./store.ts";
+import { loadVersion1 } from "./version_1.ts";
+import { type Part, View } from "./view.ts";
 
-/** The version of the format. A state of another version is not loaded. */
-export const STATE_VERSION = 1;
+const STATE_VERSION = 2;
+const FRAME_HEAD_BYTES = 8;
+const FILLER = new Uint8Array(32 * 1024);
 
-const CHECKSUM_STEP_BYTES = 16384;
+/** A segment in the manifest. Without a file, its pages and its live set follow the manifest. */
+type Entry = readonly [
+  pageCount: number,
+  bytes: number,
+  fileId: number,
+  liveFileId: number,
+];
 
-function word(value: number): Uint8Array {
-  return u32Bytes(value, true);
+/** A copy of the bytes, behind their length and checksum. */
+function frameOf(core: SearchCore, bytes: Uint8Array): Uint8Array {
+  const frame = new Uint8Array(FRAME_HEAD_BYTES + bytes.length);
+  const head = new DataView(frame.buffer);
+  frame.set(bytes, FRAME_HEAD_BYTES);
+  head.setUint32(0, bytes.length, true);
+  head.setUint32(4, core.checksumOf([bytes]), true);
+  return frame;
 }
 
-/** The properties of the fields that decide where their values are. */
-function signatureOf({ fields }: Schema): string {
-  return fields.map(({ type, isIndexed, isSortable }) =>
-    `${type} ${Number(isIndexed)}${Number(isSortable)}`
-  ).join();
+function readFrame(
+  core: SearchCore,
+  reader: PieceReader,
+): Uint8Array | undefined {
+  const [length, checksum] = [reader.u32(true), reader.u32(true)];
+  const bytes = reader.bytes(length);
+  return bytes && core.checksumOf([bytes]) === checksum ? bytes : undefined;
 }
 
-function checksumOf(store: Store, pieces: Pieces): number {
-  const input = store.input(CHECKSUM_STEP_BYTES);
-  let crc = 0;
-  for (const bytes of pieces) {
-    for (let at = 0; at < bytes.length; at += CHECKSUM_STEP_BYTES) {
-      const step = bytes.subarray(at, at + CHECKSUM_STEP_BYTES);
-      store.core.u8.set(step, input);
-      crc = store.x.crc32c(crc, input, step.length);
+function headOf({ core, layout }: Store, entries: readonly Entry[]): Pieces {
+  const manifest = toBytes(JSON.stringify([layout.signature, ...entries]));
+  return [u32Bytes(0), u32Bytes(STATE_VERSION, true), frameOf(core, manifest)];
+}
+
+function savedLive(core: SearchCore, live: number): Uint8Array {
+  return core.view(core.x.liveSaved(live), core.x.liveSavedBytes(live));
+}
+
+/** The state of an index whose documents are all sealed, for a checkpoint: it names their files. */
+export function checkpointState(store: Store): Pieces {
+  const { core, x, pool } = store;
+  const sealed = store.segments.filter(({ liveCount }) => liveCount > 0);
+  for (const segment of sealed) {
+    if (segment.liveCount === segment.count || segment.liveFile) continue;
+    const file = pool.files!.create();
+    try {
+      file.write(0, savedLive(core, segment.live));
+    } catch (error) {
+      file.close();
+      throw error;
     }
+    (segment.liveFile = file).complete();
   }
-  return crc >>> 0;
+  const entryOf = (
+    { handle, bytes, file, liveFile }: Segment,
+  ): Entry => [x.pagesCount(handle), bytes, file!.id, liveFile?.id ?? 0];
+  return headOf(store, sealed.map(entryOf));
 }
 
-/** The length of the longest key. */
-function keyBytesMax(store: Store): number {
-  const { x, handle } = store;
-  let longest = 0;
-  for (let id = x.indexIdLimit(handle) - 1; id > 0; id--) {
-    if (x.documentKey(handle, id)) {
-      longest = Math.max(longest, x.returnedLength());
-    }
-  }
-  return longest;
-}
-
-export function saveState(store: Store): Pieces {
-  const { core } = store;
-  const main: Uint8Array[] = [];
-  core.write = (bytes) => main.push(bytes.slice());
-  core.x.indexSave(store.handle);
-  core.write = () => {};
-  const sections = [
-    [toBytes(signatureOf(store.schema))],
-    main,
-    ...[...store.vectors.values()].map((index) => [...index.save()]),
-  ];
-  const bytes = [
-    word(STATE_VERSION),
-    ...sections.flatMap((pieces) => [
-      word(pieces.length),
-      ...pieces.flatMap((piece) => [word(piece.length), piece]),
-    ]),
-  ];
-  return [word(checksumOf(store, bytes)), ...bytes];
-}
-
-/** The pieces of a section as they were saved, each of which may have been cut since. */
-type Section = readonly Pieces[];
-
-/** Undefined if the bytes are corrupt or of another version. */
-function sectionsOf(store: Store, bytes: Pieces): Section[] | undefined {
-  const whole = new PieceReader(bytes);
-  const checksum = whole.u32(true);
-  const checked = whole.take(whole.remainingBytes)!;
-  if (checksum !== checksumOf(store, checked)) return undefined;
-  const reader = new PieceReader(checked);
-  if (reader.u32(true) !== STATE_VERSION) return undefined;
-  const sections: Section[] = [];
-  while (reader.remainingBytes > 0) {
-    const section: Pieces[] = [];
-    for (let left = reader.u32(true); left !== 0; left--) {
-      const piece = reader.take(reader.u32(true));
-      if (piece === undefined) return undefined;
-      section.push(piece);
-    }
-    sections.push(section);
-  }
-  return sections;
-}
-
-function* joined(section: Section): Generator<Uint8Array, undefined> {
-  for (const piece of section) yield concatenated(piece);
-}
-
-/** Fills a new store; false if the bytes are corrupt. Unless it succeeds, the store must be freed. */
-export function loadState(store: Store, bytes: Pieces): boolean {
-  const sections = sectionsOf(store, bytes);
-  if (sections?.length !== 2 + store.vectors.size) return false;
-  const [signature, main, ...vectors] = sections;
-  if (fromBytes(concatenated(signature.flat())) !== signatureOf(store.schema)) {
-    return false;
-  }
-  if (!loadMain(store, main)) return false;
-  store.input(keyBytesMax(store));
-  const isDocument = (id: number) =>
-    store.x.documentKey(store.handle, id) !== 0;
-  return [...store.vectors.values()]
-    .every((index, at) => index.load(joined(vectors[at]), isDocument));
-}
-
-/** The module holds one piece at a time, so an index loads in the memory that it had. */
-function loadMain(store: Store, section: Section): boolean {
+/** The same for a snapshot: it has their pages, which are read when the snapshot gets to them. */
+export function snapshotState(store: Store): LazyPieces {
   const { core, x } = store;
-  const filled = section.filter((piece) => lengthOf(piece) > 0);
-  const bytesMax = filled
-    .reduce((longest, piece) => Math.max(longest, lengthOf(piece)), 1);
-  const block = allocated(x.alloc(bytesMax)) >>> 0;
-  const pieces = joined(filled);
-  core.read = () => {
-    const piece = pieces.next().value ?? [];
-    core.u8.set(piece, block);
-    return piece.length;
-  };
-  const status = x.indexLoad(store.handle, block);
-  core.read = () => 0;
-  x.free(block);
-  if (status === SEARCH_CORRUPT) return false;
-  if (status !== SEARCH_DONE) throw new OutOfMemory();
+  const view = new View(store);
+  const entries = view.parts.map((
+    { segment },
+  ): Entry => [x.pagesCount(segment.handle), segment.bytes, 0, 0]);
+  const bodies = view.parts.map((part, at): LazyPieces => {
+    const [pageCount, bytes] = entries[at];
+    const byteCount = (pageCount + 1) * FRAME_HEAD_BYTES + bytes +
+      x.liveSavedBytes(part.live);
+    return {
+      byteCount,
+      [Symbol.iterator]: () => padded(framesOf(core, view, part), byteCount),
+      release: () => view.release(),
+    };
+  });
+  return joinPieces([headOf(store, entries), ...bodies]);
+}
+
+/** It ends early once the view is released. The pages bypass the cache. */
+function* framesOf(
+  core: SearchCore,
+  view: View,
+  { segment: { handle, file }, live }: Part,
+): Generator<Uint8Array> {
+  const { x } = core;
+  let frame: Uint8Array;
+  const take = (page: Uint8Array): void => void (frame = frameOf(core, page));
+  for (let at = 0; view.parts.length > 0; at++) {
+    if (at === x.pagesCount(handle)) {
+      return yield frameOf(core, savedLive(core, live));
+    }
+    if (file !== undefined) file.read(at, take);
+    else take(core.view(x.pageAddress(handle, at), x.pageBytes(handle, at)));
+    yield frame!;
+  }
+}
+
+/** An unreadable page must not fail a snapshot. Zeroes take its place, and loading refuses them. */
+function* padded(
+  frames: Iterable<Uint8Array>,
+  byteCount: number,
+): Generator<Uint8Array> {
+  try {
+    for (const frame of frames) {
+      byteCount -= frame.length;
+      yield frame;
+    }
+  } catch (error) {
+    if (!(error instanceof StoreUnreadable)) throw error;
+  }
+  if (byteCount < 0) throw new Error("a segment is larger than it says");
+  for (; byteCount > 0; byteCount -= FILLER.length) {
+    yield FILLER.subarray(0, byteCount);
+  }
+}
+
+function isEntry(value: unknown): value is Entry {
+  return Array.isArray(value) && value.length === 4 &&
+    value.every((number) => Number.isSafeInteger(number) && number >= 0) &&
+    value[0] < 2 ** 32;
+}
+
+function entriesOf(store: Store, reader: PieceReader): Entry[] | undefined {
+  const text = fromBytes(readFrame(store.core, reader) ?? new Uint8Array(0));
+  try {
+    const [signature, ...entries]: unknown[] = JSON.parse(text);
+    const isOwn = signature === store.layout.signature;
+    return isOwn && entries.every(isEntry) ? entries : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Fills a new store; false if the bytes are unusable. Unless it succeeds, the store must be freed. */
+export function loadState(store: Store, reader: PieceReader): boolean {
+  const { x, pool, layout } = store;
+  const [checksum, version] = [reader.u32(true), reader.u32(true)];
+  if (version === 1) return loadVersion1(store, checksum, reader);
+  const entries = version === STATE_VERSION && entriesOf(store, reader);
+  if (!entries) return false;
+  for (const [pageCount, bytes, fileId, liveFileId] of entries) {
+    const file = fileId === 0 ? pool.newFile(bytes) : pool.files?.open(fileId);
+    if (fileId !== 0 && file === undefined) return false;
+    const segment = new Segment(pool, layout, file);
+    store.segments.splice(-1, 0, segment);
+    x.pagesReserve(segment.handle, pageCount);
+    const isLoaded = fileId === 0
+      ? loadPages(store, segment, reader)
+      : openFiles(store, segment, liveFileId);
+    pool.trim();
+    if (!isLoaded) return false;
+  }
   return true;
+}
+
+function loadLive(
+  core: SearchCore,
+  segment: Segment,
+  bytes: Uint8Array | undefined,
+): boolean {
+  const saved = savedLive(core, segment.live);
+  if (bytes?.length !== saved.length) return false;
+  saved.set(bytes);
+  return core.x.liveCheck(segment.handle) !== 0;
+}
+
+/** The store's checksums cover the pages, so only the header and the live set are read. */
+function openFiles(store: Store, segment: Segment, liveId: number): boolean {
+  if (!store.x.segmentOpen(segment.handle)) return false;
+  segment.openVectors();
+  let isValid = liveId === 0;
+  const file: PageFile | undefined = store.pool.files!.open(liveId);
+  (segment.liveFile = file)
+    ?.read(0, (bytes) => isValid = loadLive(store.core, segment, bytes));
+  return isValid;
+}
+
+function loadPages(
+  store: Store,
+  segment: Segment,
+  reader: PieceReader,
+): boolean {
+  const { core, x, pool } = store;
+  const { handle } = segment;
+  let bytes = 0;
+  for (let number = 0; number < x.pagesCount(handle); number++) {
+    const page = readFrame(core, reader);
+    if (!page?.length) return false;
+    pool.store(handle, number, page);
+    bytes += page.length;
+  }
+  if (!x.segmentOpen(handle) || segment.bytes !== bytes) return false;
+  if (!x.segmentCheck(store.handle, handle, pool.cacheBytesMax)) return false;
+  segment.openVectors();
+  for (const codes of segment.vectors) {
+    // The graph of a server with far more memory could be neither checked nor merged here.
+    const { moduleBytes } = pool.limits;
+    if (pool.files !== undefined && codes.bytes > moduleBytes) return false;
+    if (!x.vectorsCheck(codes.pointer)) return false;
+    pool.trim();
+  }
+  segment.file?.complete();
+  return loadLive(core, segment, readFrame(core, reader));
 }

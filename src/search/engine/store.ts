@@ -1,12 +1,15 @@
-/** The parts of an index that its writer, its queries and its saved state share. */
+/** The segments of an index, and the working memory that its writer, queries and merges share. */
 
 import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Schema } from "../model/schema.ts";
 import type { Work } from "../model/work.ts";
-import { VectorIndex } from "../vector/mod.ts";
-import { Layout } from "./layout.ts";
+import type { Version } from "./interfaces.ts";
+import { KEYS, Layout } from "./layout.ts";
+import { GARBAGE_SHARE_MAX } from "./merge_policy.ts";
+import type { Pool } from "./pool.ts";
+import { Segment } from "./segment.ts";
 
 /** A result of the module, which is 0 when it is out of memory. */
 export function allocated(result: number): number {
@@ -17,34 +20,38 @@ export function allocated(result: number): number {
 export class Store {
   readonly core: SearchCore;
   readonly x: SearchCore["x"];
-  readonly schema: Schema;
   readonly layout: Layout;
-  /** By the position of their field. */
-  readonly vectors = new Map<number, VectorIndex>();
+  /** The oldest first. The last is mutable. A key has a live document in at most one. */
+  readonly segments: Segment[] = [];
+  /** Segments that were replaced while a view held them. Removals still reach them. */
+  readonly #replaced = new Set<Segment>();
+  /** A removal has made a sealed segment due for a merge, or emptied it. */
+  hasNewGarbage = false;
+  /** The merges that have dropped removed documents, and the bytes of those. */
+  collectionCount = 0;
+  collectedBytes = 0;
   /** Documents that were removed because their update failed. */
   lossCount = 0;
   #handle: number;
   #input = 0;
   #inputBytes = -1;
 
-  constructor(core: SearchCore, schema: Schema) {
-    this.core = core;
-    this.x = core.x;
-    this.schema = schema;
-    this.layout = new Layout(schema);
-    this.#handle = allocated(core.x.indexNew(this.layout.columnCount));
+  constructor(readonly pool: Pool, readonly schema: Pick<Schema, "fields">) {
+    this.core = pool.core;
+    this.x = pool.core.x;
+    this.layout = new Layout(schema.fields);
+    this.#handle = this.x.workspaceNew();
+    pool.indexCount++;
+    pool.configure();
     try {
-      for (const field of schema.fields) {
-        if (field.type !== "VECTOR") continue;
-        this.vectors.set(field.position, new VectorIndex(core, field));
-      }
+      this.segments.push(Segment.mutable(pool, this.layout));
     } catch (error) {
       this.free();
       throw error;
     }
   }
 
-  /** The index in the module. */
+  /** The working memory in the module. */
   get handle(): number {
     this.#checkExists();
     return this.#handle;
@@ -66,6 +73,7 @@ export class Store {
           );
         }
         const step = work.next();
+        this.pool.trim();
         if (step.done) return step.value;
         yield;
       }
@@ -76,8 +84,9 @@ export class Store {
 
   free(): void {
     if (this.#handle === 0) return;
-    for (const index of this.vectors.values()) index.free();
-    this.x.indexFree(this.#handle);
+    for (const segment of this.segments.splice(0)) segment.release();
+    this.x.workspaceFree(this.#handle);
+    this.pool.indexCount--;
     this.#handle = 0;
     // Work that is resumed must not write to the input area.
     this.#inputBytes = -1;
@@ -86,7 +95,7 @@ export class Store {
   /** The address of the module's input area, with room for so many bytes. */
   input(bytes: number): number {
     if (bytes > this.#inputBytes) {
-      this.#input = allocated(this.x.indexInput(this.handle, bytes)) >>> 0;
+      this.#input = this.x.workspaceInput(this.handle, bytes) >>> 0;
       this.#inputBytes = bytes;
     }
     return this.#input;
@@ -106,23 +115,71 @@ export class Store {
     return ptr === 0 ? undefined : this.core.text(ptr, this.x.returnedLength());
   }
 
-  /** The id of a key, or 0. It needs no memory, because every key has been in the input area. */
-  idOf(key: string): number {
-    if (key.length > this.#inputBytes) return 0;
-    return this.x.documentFind(this.handle, this.write("", key));
-  }
-
-  keyOf(id: number): string | undefined {
-    return this.returnedText(this.x.documentKey(this.handle, id));
+  get mutable(): Segment {
+    return this.segments[this.segments.length - 1];
   }
 
   get documentCount(): number {
-    return this.x.indexDocumentCount(this.handle);
+    return this.segments.reduce((sum, { liveCount }) => sum + liveCount, 0);
   }
 
-  /** Removes the document with an id that is in use. */
-  remove(id: number): void {
-    for (const index of this.vectors.values()) index.remove(id);
-    this.x.documentRemove(this.handle, id);
+  /** The live document of a key. */
+  find(key: string, segments = this.segments): Version | undefined {
+    const length = this.write(KEYS, key);
+    for (let at = segments.length - 1; at >= 0; at--) {
+      const segment = segments[at];
+      const doc = this.x.documentFind(segment.handle, 0, this.#input, length);
+      if (doc !== 0) return { segment, doc };
+    }
+    return undefined;
+  }
+
+  /** Returns whether the key had a live document. If it throws, the key still has it. */
+  remove(key: string): boolean {
+    const found = this.find(key);
+    if (found === undefined) return false;
+    for (const segment of this.#heldReplaced()) {
+      const copy = this.find(key, [segment]);
+      if (copy !== undefined) segment.remove(copy.doc);
+    }
+    const { segment, doc } = found;
+    const wasDue = segment.garbageShare > GARBAGE_SHARE_MAX;
+    segment.remove(doc);
+    this.hasNewGarbage ||= segment.isSealed &&
+      (wasDue
+        ? segment.liveCount === 0
+        : segment.garbageShare > GARBAGE_SHARE_MAX);
+    return true;
+  }
+
+  #heldReplaced(): Set<Segment> {
+    for (const segment of this.#replaced) {
+      if (segment.handle === 0) this.#replaced.delete(segment);
+    }
+    return this.#replaced;
+  }
+
+  /** Takes over a segment with the live documents of some adjacent ones, if they have any. */
+  replace(inputs: readonly Segment[], output?: Segment): void {
+    const start = this.segments.indexOf(inputs[0]);
+    if (inputs.some((input, at) => this.segments[start + at] !== input)) {
+      throw new Error("the inputs of a merge are not adjacent segments");
+    }
+    this.segments.splice(start, inputs.length, ...output ? [output] : []);
+    if (inputs.some((input) => input.garbageShare > 0)) this.collectionCount++;
+    for (const input of inputs) {
+      this.collectedBytes += Math.round(input.bytes * input.garbageShare);
+      input.release();
+      this.#heldReplaced().add(input);
+    }
+  }
+
+  /** Drops the sealed segments that have no live document, except the inputs of merges. */
+  dropEmpty(): void {
+    for (const segment of this.segments.slice(0, -1)) {
+      if (segment.liveCount === 0 && !segment.isMerging) {
+        this.replace([segment]);
+      }
+    }
   }
 }

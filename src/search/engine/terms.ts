@@ -3,16 +3,16 @@
 import { SearchError } from "../model/errors.ts";
 import type { TermPattern } from "../model/query.ts";
 import type { Work } from "../model/work.ts";
+import type { TermRange } from "./interfaces.ts";
 import { NAMESPACE_BYTES } from "./layout.ts";
 import type { Store } from "./store.ts";
+import type { Part, View } from "./view.ts";
 
 /** The most terms that one pattern may list, and their total length. */
 const LISTED_TERMS_MAX = 1_000_000;
 export const LISTED_TERM_BYTES_MAX = 64 * 1024 * 1024;
 /** Matches that are collected between two yields. */
 const STEP_TERMS = 512;
-/** A longer list's share of garbage is estimated from this many of its blocks. */
-const COUNTED_BLOCKS_MAX = 32;
 
 /** The input of `termScan`: terms start with `prefix`, and their rest matches `rest`. */
 interface Scan {
@@ -52,54 +52,88 @@ function scanOf(pattern: TermPattern): Scan {
   }
 }
 
-/** The first `countMax` terms of a namespace that match and that a document has, in byte order. */
-export function* matchingTerms(
+/** The matching terms of a part from `start` on and before `end`, in order. Undefined is a pause. */
+function* termsIn(
   store: Store,
+  { segment, live }: Part,
   namespace: string,
-  pattern: TermPattern,
-  countMax: number,
-): Work<string[]> {
+  { prefix, rest, distance }: Scan,
+  { start = prefix, end }: TermRange,
+): Generator<string | undefined> {
   const { x } = store;
-  const { prefix, rest, distance } = scanOf(pattern);
-  const prefixLength = NAMESPACE_BYTES + prefix.length;
-  const terms: string[] = [];
-  let bytes = 0;
-  let start = namespace + prefix;
-  while (terms.length < countMax) {
-    store.input(start.length + 5 * rest.length);
-    store.write(start, rest);
-    const term = x.termScan(
+  for (let from = namespace + start;;) {
+    store.input(from.length + 5 * rest.length);
+    store.write(from, rest);
+    const found = store.returnedText(x.termScan(
       store.handle,
-      start.length,
-      prefixLength,
+      segment.handle,
+      live,
+      from.length,
+      NAMESPACE_BYTES + prefix.length,
       rest.length,
       distance,
-    );
-    if (term === 0) break;
-    start = store.returnedText(x.termText(term))!;
+    ));
+    const term = found?.slice(NAMESPACE_BYTES);
+    if (term === undefined || end !== undefined && term >= end) return;
     const isPaused = x.termScanIsPaused() !== 0;
-    if (!isPaused) {
-      bytes += start.length - NAMESPACE_BYTES;
-      if (terms.length === LISTED_TERMS_MAX || bytes > LISTED_TERM_BYTES_MAX) {
-        throw new SearchError(
-          `Too many terms: the limit is ${LISTED_TERMS_MAX}, of ${LISTED_TERM_BYTES_MAX} bytes in all`,
-        );
-      }
-      terms.push(start.slice(NAMESPACE_BYTES));
-      start += "\0";
+    from = isPaused ? found! : `${found}\0`;
+    yield isPaused ? undefined : term;
+  }
+}
+
+/** The terms of a namespace that match and that a document has, in byte order. */
+export function* matchingTerms(
+  { store, parts }: View,
+  namespace: string,
+  pattern: TermPattern,
+  range: TermRange = {},
+): Work<string[]> {
+  const { countMax = Infinity } = range;
+  const scan = scanOf(pattern);
+  let terms: string[] = [];
+  let visitedCount = 0;
+  for (const part of parts) {
+    const earlier = terms;
+    const end = earlier.length < countMax ? range.end : earlier.at(-1);
+    let [at, bytes] = [0, 0];
+    terms = [];
+    const add = (term: string): void => {
+      if (terms.length === countMax || term === terms.at(-1)) return;
+      bytes += term.length;
+      if (
+        terms.push(term) <= LISTED_TERMS_MAX && bytes <= LISTED_TERM_BYTES_MAX
+      ) return;
+      throw new SearchError(
+        `Too many terms: the limit is ${LISTED_TERMS_MAX}, of ${LISTED_TERM_BYTES_MAX} bytes in all`,
+      );
+    };
+    for (
+      const term of termsIn(store, part, namespace, scan, { ...range, end })
+    ) {
+      if (term === undefined || ++visitedCount % STEP_TERMS === 0) yield;
+      if (term === undefined) continue;
+      while (at < earlier.length && earlier[at] <= term) add(earlier[at++]);
+      add(term);
+      if (terms.length === countMax) break;
     }
-    if (isPaused || terms.length % STEP_TERMS === 0) yield;
+    while (at < earlier.length) add(earlier[at++]);
+    yield;
   }
   return terms;
 }
 
-/** The number of documents with a term. It is exact up to 4,096 postings, and without garbage. */
-export function documentCountOf(
-  store: Store,
+/** The number of documents with a term. It is exact up to 4,096 postings in a segment, and without garbage. */
+export function* documentCountOf(
+  { store, parts }: View,
   namespace: string,
   text: string,
-): number {
-  const { x, handle } = store;
-  const term = x.termFind(handle, store.write(namespace, text));
-  return term === 0 ? 0 : x.termDocumentCount(handle, term, COUNTED_BLOCKS_MAX);
+): Work<number> {
+  let count = 0;
+  for (const { segment, live } of parts) {
+    const length = store.write(namespace, text);
+    const input = store.input(length);
+    count += store.x.termDocumentCount(segment.handle, live, input, length);
+    if (store.pool.isPauseDue) yield;
+  }
+  return count;
 }

@@ -6,7 +6,13 @@ import {
   type TextValue,
 } from "../model/document.ts";
 import type { Field } from "../model/schema.ts";
-import { isMarked, missingTerm, SCORE_COLUMN, tagNamespace } from "./layout.ts";
+import {
+  isMarked,
+  KEYS,
+  missingTerm,
+  SCORE_COLUMN,
+  tagNamespace,
+} from "./layout.ts";
 import { allocated, type Store } from "./store.ts";
 
 /** A word counts as often as its field's weight, rounded down, between 1 and this. */
@@ -55,21 +61,17 @@ class TokenBatch {
   }
 }
 
-/**
- * Makes a document the value of a key, and returns the key's id. After `OutOfMemory`, the
- * key has its old value, or the new one with only some of its vectors.
- */
+/** Adds a document for a key that has none. If it throws, the key still has none. */
 export function putDocument(
   store: Store,
   key: string,
   document: AnalyzedDocument,
-): number {
-  const { x } = store;
+): void {
+  const { x, mutable } = store;
   let tokenCount = store.schema.fields.length;
   for (const { terms } of document.texts) tokenCount += terms.length;
   for (const { values } of document.tags) tokenCount += values.length;
-  allocated(x.putBegin(store.handle, tokenCount));
-  let id: number;
+  const doc = x.putBegin(store.handle, mutable.handle, tokenCount);
   try {
     const batch = new TokenBatch(store);
     let length = 0;
@@ -77,19 +79,16 @@ export function putDocument(
     putTags(store, batch, document);
     batch.flush();
     putColumns(store, document);
+    for (const { field, values } of document.vectors) {
+      const codes = mutable.vectors[store.layout.vectorIndexOf(field)];
+      for (const vector of values) codes.put(doc, vector);
+    }
     length = Math.min(length, DOCUMENT_LENGTH_MAX);
-    id = allocated(x.putEnd(store.write("", key), length));
+    allocated(x.putEnd(store.write(KEYS, key), length));
   } catch (error) {
     x.putAbort();
     throw error;
   }
-  for (const [position, index] of store.vectors) {
-    const item = document.vectors.find(({ field }) =>
-      field.position === position
-    );
-    index.put(id, item?.values ?? []);
-  }
-  return id;
 }
 
 function frequencyOf(weight: number): number {

@@ -10,6 +10,7 @@ import {
   findIndex,
   type IndexDefinition,
 } from "../catalog/catalog.ts";
+import { Pool } from "../engine/mod.ts";
 import { type IndexHost, LiveIndex } from "./live_index.ts";
 import { catalogOf } from "../catalog/changes.ts";
 import { toText } from "../../base/byte_string.ts";
@@ -30,27 +31,30 @@ export class Indexes implements IndexHost {
   #live = new Map<string, LiveIndex>();
   /** The observer names of the live indexes, and of those that a rollback would bring back. */
   readonly #observerNames = new Set<string>();
-  #searchCore: SearchCore | undefined = undefined;
+  #pool: Pool | undefined = undefined;
   #laneBytes = 0;
-  /** The indexes take turns, so that a long garbage collection does not starve the others. */
-  #collectionSteps = 0;
+  /** The indexes take turns, so that a long merge does not starve the others. */
+  #workSteps = 0;
 
   constructor(readonly server: Server) {}
 
   /** Created with the first index, so that a server without one does not load the module. */
-  get searchCore(): SearchCore {
-    if (this.#searchCore !== undefined) return this.#searchCore;
+  get pool(): Pool {
+    if (this.#pool !== undefined) return this.#pool;
     const seed = new Uint8Array(16);
-    this.server.random.fill(seed);
-    return this.#searchCore = new SearchCore(
-      this.server.compileModule("wasm/aikv_search.wasm"),
-      seed,
-    );
+    const { server } = this;
+    server.random.fill(seed);
+    const module = server.compileModule("wasm/aikv_search.wasm");
+    return this.#pool = new Pool(new SearchCore(module, seed), () => ({
+      files: server.engine?.keys.pageFiles,
+      bytesMax: server.engine?.indexBytesMax ??
+        (server.config.values.maxmemory || Infinity),
+    }));
   }
 
   /** The search module, if it has been loaded. */
   get heap(): SearchCore | undefined {
-    return this.#searchCore;
+    return this.#pool?.core;
   }
 
   /** The catalog that snapshots save. */
@@ -78,7 +82,7 @@ export class Indexes implements IndexHost {
 
   noteMemory(): void {
     const { server } = this;
-    const total = this.#searchCore?.usedBytes ?? 0;
+    const total = this.#pool?.usedBytes ?? 0;
     server.keyspace.indexBytes = total;
     if (Math.abs(total - this.#laneBytes) < LANE_STEP_BYTES) return;
     this.#laneBytes = total;
@@ -165,17 +169,29 @@ export class Indexes implements IndexHost {
     ).length;
   }
 
-  /** A time slice of the cron: collects the garbage of deleted documents. True while there is more. */
+  /** The sealed segments and running merges of all indexes, and the reads of pages that were not cached. */
+  get segmentFigures(): { segments: number; merges: number; fetches: number } {
+    const engines = [...this.#live.values()].flatMap(({ engines }) => engines);
+    return {
+      segments: engines.reduce((sum, one) => sum + one.segmentCount, 0),
+      merges: engines.reduce((sum, one) => sum + one.mergeCount, 0),
+      fetches: this.#pool?.fetchCount ?? 0,
+    };
+  }
+
+  /** A time slice of the cron: merges segments. True while there is more. */
   work(isTimeUp: () => boolean): boolean {
     if (this.#pending !== undefined) this.adopt(this.#pending);
-    if (this.#searchCore === undefined) return false;
+    if (this.#pool === undefined) return false;
+    this.#pool.configure();
+    this.#pool.trim();
     let hasMore = false;
     const indexes = [...this.#live.values()];
     // The memory is shared, so the garbage of any index may be what another lacks.
     const isUrgent = indexes.some((one) => one.progress.failure === "memory");
     for (let left = indexes.length; left > 0; left--) {
-      const index = indexes[this.#collectionSteps++ % indexes.length];
-      hasMore = index.collectGarbage(isUrgent) || hasMore;
+      const index = indexes[this.#workSteps++ % indexes.length];
+      hasMore = index.work(isUrgent) || hasMore;
       if (hasMore && isTimeUp()) break;
     }
     this.noteMemory();

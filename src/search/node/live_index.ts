@@ -6,10 +6,16 @@ import type {
   KeySubscription,
   ObserverState,
   Services,
+  StateTarget,
 } from "../../framework/services.ts";
 import { SLICE_MS } from "../../base/limits.ts";
-import type { Pieces } from "../../base/pieces.ts";
-import { EXPIRED, type SearchCore } from "../../core/mod.ts";
+import {
+  joinPieces,
+  type LazyPieces,
+  PieceReader,
+  type Pieces,
+} from "../../base/pieces.ts";
+import { EXPIRED } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { definingCommands, type IndexDefinition } from "../catalog/catalog.ts";
 import { DocumentReader, type StoredDocument } from "../catalog/documents.ts";
@@ -17,13 +23,13 @@ import { isClientError } from "../catalog/errors.ts";
 import { ExpiryQueue } from "../catalog/expiry_queue.ts";
 import { compileFilter, type IndexFilter } from "../catalog/index_filter.ts";
 import {
-  decodeIndexState,
-  encodeIndexState,
+  encodeSummary,
   type Failures,
+  OLDEST_VERSIONS,
+  readSummary,
   ruleRevisionsOf,
-  SUMMARY_VERSION,
 } from "../catalog/index_state.ts";
-import { Index, STATE_VERSION } from "../engine/mod.ts";
+import { Index, type Pool } from "../engine/mod.ts";
 import type { Schema, VectorField } from "../model/schema.ts";
 import type { Work } from "../model/work.ts";
 import {
@@ -41,11 +47,14 @@ const NO_FAILURES: Failures = [0, "N/A", "N/A"];
 /** The most bytes that are kept of a failed key and its reason. */
 const FAILURE_TEXT_BYTES_MAX = 512;
 
+/** Writes count as heavy for this long after they have filled a mutable segment. */
+const HEAVY_MS = 3000;
+
 /** The state that the indexes of a server share. */
 export interface IndexHost {
   readonly server: Services;
-  readonly searchCore: SearchCore;
-  /** The memory of the search module has changed. */
+  readonly pool: Pool;
+  /** The memory of the pool has changed. */
   noteMemory(): void;
 }
 
@@ -57,8 +66,8 @@ export class LiveIndex implements KeyObserver {
   isDropped = false;
   useCount = 0;
   indexingMs = 0;
-  /** The garbage collection that the cron has done; writes do the rest. */
-  readonly collected = { bytes: 0, totalMs: 0, lastMs: 0 };
+  /** The time that the cron has spent on merges; writes do the rest. */
+  readonly collected = { totalMs: 0, lastMs: 0 };
   /** Those of each field by its position, and then those of the whole index. */
   failures: Failures[];
   /** Queries add their dialect, for `FT.INFO`. */
@@ -69,6 +78,8 @@ export class LiveIndex implements KeyObserver {
   readonly #filter: IndexFilter;
   readonly #subscription: KeySubscription;
   readonly #expiries: ExpiryQueue;
+  #fillCount = 0;
+  #heavyUntilMs = 0;
 
   /** `observerName` is unique in the server. Throws `OutOfMemory`. */
   constructor(
@@ -80,7 +91,7 @@ export class LiveIndex implements KeyObserver {
     this.#host = host;
     this.#reader = new DocumentReader(host.server, schema.on);
     this.#filter = compileFilter(schema);
-    this.#expiries = new ExpiryQueue(host.searchCore);
+    this.#expiries = new ExpiryQueue(host.pool);
     this.failures = new Array(schema.fields.length + 1).fill(NO_FAILURES);
     this.engine = this.#newEngine();
     try {
@@ -98,7 +109,7 @@ export class LiveIndex implements KeyObserver {
 
   #newEngine(): Index {
     return new Index(
-      this.#host.searchCore,
+      this.#host.pool,
       this.schema,
       (key, field) => this.#vectorsOf(key, field),
     );
@@ -121,18 +132,34 @@ export class LiveIndex implements KeyObserver {
     this.#subscription.rescan();
   }
 
-  /** One step of garbage collection; true if there is more. */
-  collectGarbage(isUrgent: boolean): boolean {
-    const { server: { clock }, searchCore } = this.#host;
-    const [startMs, startBytes] = [clock.monotonicMs(), searchCore.usedBytes];
-    const hasMore = this.engine.collectGarbage(isUrgent);
-    const freedBytes = startBytes - searchCore.usedBytes;
-    if (!hasMore && freedBytes === 0) return false;
-    const { collected } = this;
-    collected.bytes += Math.max(0, freedBytes);
+  /** The engine, and the index of the expiry times if there is one. */
+  get engines(): Index[] {
+    const { index } = this.#expiries;
+    return index === undefined ? [this.engine] : [this.engine, index];
+  }
+
+  /** One step of background work: merging, or starting over after corruption. True if there is more. */
+  work(isMemoryShort: boolean): boolean {
+    const { clock, log } = this.#host.server;
+    const { collected, engines } = this;
+    if (engines.some(({ isCorrupt }) => isCorrupt)) {
+      log.storage.warning(
+        `A segment of ${this.observerName} is corrupt; rebuilding it`,
+      );
+      this.reset();
+      this.rescan();
+      return true;
+    }
+    const startMs = clock.monotonicMs();
+    const { fillCount } = this.engine;
+    if (fillCount > this.#fillCount) this.#heavyUntilMs = startMs + HEAVY_MS;
+    this.#fillCount = fillCount;
+    const writes = startMs < this.#heavyUntilMs ? "heavy" : "light";
+    const pressure = isMemoryShort ? "short" : writes;
+    if (!engines.map((one) => one.merge(pressure)).includes(true)) return false;
     collected.lastMs = clock.monotonicMs() - startMs;
     collected.totalMs += collected.lastMs;
-    return hasMore;
+    return true;
   }
 
   drop(): void {
@@ -258,17 +285,11 @@ export class LiveIndex implements KeyObserver {
    * Reads the keys again that have expired, or have an indexed field that has. The server
    * may remove them much later, and a replica waits for its master.
    */
-  *expire(): Work<void> {
-    const { nowMs } = this.#host.server.turns;
-    let last: string | undefined = undefined;
-    for (let count = 1;; count++) {
-      const key = this.#expiries.due(nowMs);
-      // A key comes twice if the core's clock is held, as it is in a script.
-      if (key === undefined || key === last) return;
-      this.changed(key, this.#entryOf(key));
-      last = key;
-      if (count % 256 === 0) yield;
-    }
+  expire(): Work<void> {
+    return this.#expiries.eachDue(
+      this.#host.server.turns.nowMs,
+      (key) => this.changed(key, this.#entryOf(key)),
+    );
   }
 
   // ------------------------------------------------------ saving and loading
@@ -277,28 +298,37 @@ export class LiveIndex implements KeyObserver {
     const commands = definingCommands(this.definition);
     return {
       version: JSON.stringify([
-        SUMMARY_VERSION,
-        STATE_VERSION,
+        ...OLDEST_VERSIONS,
         commands,
         ...ruleRevisionsOf(this.schema),
       ]),
-      save: () =>
-        encodeIndexState({
-          failures: this.failures,
-          expiries: this.#expiries.save(),
-          engine: this.engine.save(),
-        }),
-      load: (bytes) => this.#load(bytes),
+      save: (target) => this.#save(target),
+      load: (bytes) => this.#load(new PieceReader(bytes)),
     };
   }
 
-  #load(bytes: Pieces): boolean {
-    const state = decodeIndexState(bytes);
-    if (state?.failures.length !== this.failures.length) return false;
-    if (!this.engine.load(state.engine)) return false;
-    if (!this.#expiries.load(state.expiries)) return false;
-    this.failures = [...state.failures];
+  #save(target: StateTarget): LazyPieces {
+    const parts: (Pieces | LazyPieces)[] = [encodeSummary(this.failures)];
+    try {
+      for (const one of this.engines) {
+        parts.push(target === "snapshot" ? one.save() : one.checkpoint());
+      }
+    } catch (error) {
+      joinPieces(parts).release();
+      throw error;
+    }
+    return joinPieces(parts);
+  }
+
+  #load(reader: PieceReader): boolean {
+    const summary = readSummary(reader);
+    if (summary?.failures.length !== this.failures.length) return false;
+    if (!this.engine.load(reader)) return false;
+    const hasExpiries = reader.remainingBytes > 0
+      ? this.#expiries.load(reader)
+      : this.#expiries.loadRecords(summary.expiries);
+    this.failures = [...summary.failures];
     this.#host.noteMemory();
-    return true;
+    return hasExpiries;
   }
 }

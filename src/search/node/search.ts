@@ -82,6 +82,10 @@ export class Search implements CatalogKeeper {
     return this.#indexes.buildingCount;
   }
 
+  get segmentFigures(): Indexes["segmentFigures"] {
+    return this.#indexes.segmentFigures;
+  }
+
   get heap(): DecayingHeap | undefined {
     return this.#indexes.heap;
   }

@@ -157,6 +157,7 @@ export class WorkDriver<Result> {
   }
 
   #abandon(): void {
+    this.#preparation?.return();
     this.#work.return(undefined as Result);
   }
 }

@@ -1,8 +1,7 @@
-/** One field's codes in the search module (`asm/search/vector`), and the calls that query them. */
+/** One field's codes in a segment (`asm/search/vector`), and the calls that query them. */
 
 import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { SearchError } from "../model/errors.ts";
 import type { VectorField } from "../model/schema.ts";
 
 /** In the order of their numbers in `asm/search/vector/exact.ts`. */
@@ -10,11 +9,22 @@ const COMPONENTS = ["FLOAT32", "FLOAT64", "FLOAT16"];
 const METRICS = ["L2", "IP", "COSINE"];
 const COMPONENT_BYTES = { FLOAT32: 4, FLOAT64: 8, FLOAT16: 2 };
 const CANDIDATE_BYTES = 8;
+const LINK_BYTES = 4;
 /** An insertion does not yield, so it considers no more candidates than this. */
 const EF_CONSTRUCTION_MAX = 4096;
 
 export function componentBytes(field: Pick<VectorField, "component">): number {
   return COMPONENT_BYTES[field.component];
+}
+
+/** A distance in the precision of a field. */
+export function rounded(field: VectorField, distance: number): number {
+  return field.component === "FLOAT64" ? distance : Math.fround(distance);
+}
+
+function insertionCandidates(field: VectorField): number {
+  const ef = Math.max(field.efConstruction, field.m, 1);
+  return field.algorithm === "FLAT" ? 0 : Math.min(ef, EF_CONSTRUCTION_MAX);
 }
 
 /** Documents, and ascending lower bounds of their distances from the query. */
@@ -30,33 +40,69 @@ export type Slice = Uint32Array | {
 };
 
 export class Codes {
-  /** The number of documents that have a vector. */
-  documentCount = 0;
+  /** Whether the codes form a graph. Otherwise they are scanned. */
+  readonly isLinked: boolean;
   #pointer: number;
   /** The vector that the module holds as its query. */
   #query: Uint8Array | undefined;
 
-  constructor(readonly core: SearchCore, readonly field: VectorField) {
-    const isFlat = field.algorithm === "FLAT";
-    const ef = Math.max(field.efConstruction, field.m, 1);
+  /** Empty mutable codes, or those of a sealed segment once `open` is called. FLAT ones are never linked. */
+  constructor(
+    readonly core: SearchCore,
+    readonly field: VectorField,
+    isLinked: boolean,
+    segment = 0,
+  ) {
+    this.isLinked = isLinked && field.algorithm === "HNSW";
     this.#pointer = core.x.vectorsNew(
       field.dimension,
       COMPONENTS.indexOf(field.component),
       METRICS.indexOf(field.metric),
-      isFlat ? 0 : field.m,
-      isFlat ? 0 : Math.min(ef, EF_CONSTRUCTION_MAX),
+      this.isLinked ? field.m : 0,
+      this.isLinked ? insertionCandidates(field) : 0,
+      segment,
     );
     if (this.#pointer === 0) throw new OutOfMemory();
   }
 
-  /** The address of the index. A query can outlive it, and fails then. */
+  /** Makes them the codes of one of the segment's vector fields. */
+  open(fieldIndex: number): void {
+    if (!this.core.x.vectorsOpen(this.pointer, fieldIndex)) {
+      throw new OutOfMemory();
+    }
+  }
+
   get pointer(): number {
-    if (this.#pointer === 0) throw new SearchError("The index was dropped");
+    if (this.#pointer === 0) throw new Error("freed codes were used");
     return this.#pointer;
   }
 
   get count(): number {
     return this.core.x.vectorsCount(this.pointer);
+  }
+
+  /** The number of documents that have a vector, removed ones included. */
+  get documentCount(): number {
+    return this.core.x.vectorsDocumentCount(this.pointer);
+  }
+
+  get bytes(): number {
+    return this.count * this.core.x.vectorsNodeBytes(this.pointer);
+  }
+
+  /** Roughly their bytes once a merge has given them the links that they lack. */
+  get mergedBytes(): number {
+    const { algorithm, m } = this.field;
+    const lacksLinks = algorithm === "HNSW" && !this.isLinked;
+    return this.bytes + (lacksLinks ? this.count * 2 * m * LINK_BYTES : 0);
+  }
+
+  /** The effort that a merge spends on one vector. */
+  get linkingEffort(): number {
+    return this.core.x.vectorsInsertionEffort(
+      this.pointer,
+      insertionCandidates(this.field),
+    );
   }
 
   free(): void {
@@ -75,11 +121,11 @@ export class Codes {
     }
   }
 
-  /** Inserts a vector among those of a document; false when out of memory. */
-  put(id: number, position: number, vector: Uint8Array): boolean {
+  /** Adds a vector to those of a document. */
+  put(id: number, vector: Uint8Array): void {
     this.#query = undefined;
     this.#input(vector);
-    return this.core.x.vectorsPut(this.pointer, id, position) !== 0;
+    if (!this.core.x.vectorsPut(this.pointer, id)) throw new OutOfMemory();
   }
 
   /** The exact distance of the nearest of some vectors. One that is no number is infinite. */
@@ -91,14 +137,7 @@ export class Codes {
       const distance = this.core.x.vectorsDistance(this.pointer);
       if (distance < least) least = distance;
     }
-    return this.rounded(least);
-  }
-
-  /** A distance in the precision of the field. */
-  rounded(distance: number): number {
-    return this.field.component === "FLOAT64"
-      ? distance
-      : Math.fround(distance);
+    return rounded(this.field, least);
   }
 
   /** The `countMax` best candidates in a slice that may be within `limit` of the query. */

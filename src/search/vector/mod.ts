@@ -1,9 +1,12 @@
 /** Indexes of vector fields: FLAT and HNSW (decision 0079). */
 
-export { componentBytes } from "./codes.ts";
-export type { Filter, Neighbor, VectorReader } from "./vector_search.ts";
-export { checkNeighborCount } from "./vector_search.ts";
-export { VectorIndex } from "./vector_index.ts";
+export { Codes, componentBytes } from "./codes.ts";
+export { Filter } from "./filter.ts";
+export {
+  checkNeighborCount,
+  type Neighbor,
+  VectorSearch,
+} from "./vector_search.ts";
 
 /** The most components of a vector. */
 export const VECTOR_DIMENSION_MAX = 32768;

@@ -1,30 +1,27 @@
 /**
  * One vector query, by filter and refine. The codes give candidates with lower bounds of
  * their distances. These are re-ranked with the vectors in their keys, the lowest bound
- * first, until no other can be in the result.
+ * first, until no other can be in the result. The segments are searched in turn, and what
+ * the earlier ones have found spares most re-ranking in the later ones.
  */
 
 import { SearchError } from "../model/errors.ts";
 import type { Knn, VectorQuery } from "../model/query.ts";
 import type { Work } from "../model/work.ts";
-import type { Candidates, Codes, Slice } from "./codes.ts";
+import { type Candidates, type Codes, rounded, type Slice } from "./codes.ts";
+import type { Filter } from "./filter.ts";
 
 export interface Neighbor {
   readonly id: number;
   readonly distance: number;
 }
 
-/** Reads a document's vectors from its key; undefined if the query must skip the document. */
-export type VectorReader = (id: number) => readonly Uint8Array[] | undefined;
-
-/** The documents that match the rest of a KNN query. */
-export interface Filter {
-  /** Roughly how many there are. */
-  readonly estimate: number;
-  /** Their IDs, ascending. */
-  all(): Work<Uint32Array>;
-  /** Those of some ascending IDs that match. */
-  among(ids: Uint32Array): Work<Uint32Array>;
+/** The index around a search. */
+export interface VectorSource {
+  /** Reads a document's vectors from its key; undefined if the query must skip the document. */
+  vectorsOf(id: number): readonly Uint8Array[] | undefined;
+  /** Runs a call that may fetch many pages, and may run it again. */
+  inSteps<Result>(read: () => Result): Work<Result>;
 }
 
 /** The most documents that the vector clauses of a query may match. */
@@ -44,8 +41,8 @@ const TRAVERSAL_EF_MAX = 4096;
 /** Candidates beyond `k`, so that the first search usually finds one that is out of reach. */
 const SPARE_CANDIDATES = 8;
 /** The components that are scanned, and those that are re-ranked, between two yields. */
-const SCANNED_COMPONENTS = 1 << 23;
-const RANKED_COMPONENTS = 1 << 17;
+const SCANNED_COMPONENTS = 1 << 20;
+const RANKED_COMPONENTS = 1 << 14;
 /** The cost of a vector apart from its components, in components. */
 const VECTOR_OVERHEAD = 128;
 
@@ -54,57 +51,79 @@ function byDistance(a: Neighbor, b: Neighbor): number {
 }
 
 export class VectorSearch {
-  readonly #codes: Codes;
+  /** The codes of the current segment, and the id of its document 0. */
+  #codes!: Codes;
+  #firstId = 0;
   readonly #query: Uint8Array;
-  readonly #read: VectorReader;
+  readonly #source: VectorSource;
   readonly #k: number;
   /** No farther document is in the result: the radius, or the k-th distance so far. */
   #limit: number;
   /** Whether `k` documents are within the limit. */
   #isFull = false;
-  readonly #found: Neighbor[] = [];
-  /** The documents that were ranked after traversals, which a scan must skip. */
+  /** The documents found so far, in no order. */
+  readonly neighbors: Neighbor[] = [];
+  /** The segment's documents that were ranked after traversals, which a scan must skip. */
   readonly #traversedIds = new Set<number>();
   /** The cost of an average document, in components. */
-  readonly #documentCost: number;
+  #documentCost = 0;
   #costSinceYield = 0;
 
   /** A search for at most `k` documents within `radius`. Either may be infinite. */
   constructor(
-    codes: Codes,
     query: VectorQuery,
-    read: VectorReader,
     k: number,
     radius: number,
+    source: VectorSource,
   ) {
-    this.#codes = codes;
     this.#query = query.vector;
-    this.#read = read;
+    this.#source = source;
     this.#k = k;
-    this.#limit = codes.rounded(radius);
+    this.#limit = rounded(query.field, radius);
+  }
+
+  #enter(codes: Codes, firstId: number): void {
+    this.#codes = codes;
+    this.#firstId = firstId;
+    this.#traversedIds.clear();
     this.#documentCost = (codes.field.dimension + VECTOR_OVERHEAD) *
       Math.max(1, codes.count / Math.max(1, codes.documentCount));
   }
 
-  /** The nearest documents that pass the filter, the nearest first. */
-  *nearest(knn: Knn, filter: Filter | undefined): Work<Neighbor[]> {
-    if (this.#k === 0) return [];
+  /** Searches a segment for nearer documents that pass the filter. */
+  *addNearest(
+    codes: Codes,
+    firstId: number,
+    knn: Knn,
+    filter: Filter | undefined,
+  ): Work<void> {
+    if (this.#k === 0 || filter?.count === 0) return;
+    this.#enter(codes, firstId);
     if (!(yield* this.#traverseNearest(knn, filter))) {
-      yield* this.#scan(filter && (yield* filter.all()));
+      yield* this.#scan(filter?.toArray());
     }
-    this.#prune();
-    return this.#found;
   }
 
-  /** The documents within the radius, by ascending ID. */
-  *within(epsilon: number): Work<Neighbor[]> {
+  /** The `k` nearest documents of all segments, the nearest first. */
+  nearest(): Neighbor[] {
+    if (this.#k > 0) this.#prune();
+    return this.neighbors;
+  }
+
+  /** Adds a segment's documents within the radius to `neighbors`. */
+  *addWithin(
+    codes: Codes,
+    firstId: number,
+    epsilon = codes.field.epsilon,
+  ): Work<void> {
+    this.#enter(codes, firstId);
     const reach = this.#limit + Math.abs(this.#limit) * epsilon;
     for (let ef = 2 * SPARE_CANDIDATES;; ef *= 4) {
       if (!this.#isTraversalCheaper(ef, 1)) {
         yield* this.#scan(undefined);
         break;
       }
-      const candidates = this.#codes.traverse(this.#query, ef);
+      const candidates = yield* this.#traverse(ef);
       // Half of the candidates are out of reach, so that few within it are missed.
       if (candidates.bounds[candidates.bounds.length >> 1] > reach) {
         yield* this.#rank(candidates, this.#traversedIds);
@@ -112,12 +131,15 @@ export class VectorSearch {
       }
       yield;
     }
-    return this.#found.sort((a, b) => a.id - b.id);
+  }
+
+  #traverse(ef: number): Work<Candidates> {
+    return this.#source.inSteps(() => this.#codes.traverse(this.#query, ef));
   }
 
   /** Whether to search the graph rather than scan a share of the documents. */
   #isTraversalCheaper(ef: number, share: number): boolean {
-    return this.#codes.field.algorithm === "HNSW" && ef <= TRAVERSAL_EF_MAX &&
+    return this.#codes.isLinked && ef <= TRAVERSAL_EF_MAX &&
       ef * TRAVERSAL_COST < this.#codes.count * share;
   }
 
@@ -128,7 +150,7 @@ export class VectorSearch {
   *#traverseNearest(knn: Knn, filter: Filter | undefined): Work<boolean> {
     if (knn.hybridPolicy === "ADHOC_BF") return false;
     const { documentCount, field } = this.#codes;
-    const share = Math.min(1, (filter?.estimate ?? Infinity) / documentCount);
+    const share = Math.min(1, (filter?.count ?? Infinity) / documentCount);
     const wanted = Math.max(
       knn.efRuntime ?? field.efRuntime,
       knn.k + SPARE_CANDIDATES,
@@ -136,14 +158,8 @@ export class VectorSearch {
     const scannedShare = knn.hybridPolicy === "BATCHES" ? 1 : share;
     let ef = Math.max(wanted, knn.batchSize ?? Math.ceil(wanted / share));
     for (; this.#isTraversalCheaper(ef, scannedShare); ef *= 2) {
-      const candidates = this.#codes.traverse(this.#query, ef);
-      const matches = filter &&
-        (yield* filter.among(Uint32Array.from(new Set(candidates.ids)).sort()));
-      yield* this.#rank(
-        candidates,
-        this.#traversedIds,
-        matches && new Set(matches),
-      );
+      const candidates = yield* this.#traverse(ef);
+      yield* this.#rank(candidates, this.#traversedIds, filter);
       if (this.#isTooFar(candidates.bounds.at(-1)!)) return true;
       yield;
     }
@@ -173,7 +189,9 @@ export class VectorSearch {
     for (const countMax of [few, slice.length]) {
       // The bounds are rounded to f32 too, and rounding keeps the order.
       const limit = Math.fround(this.#limit);
-      const found = codes.scan(this.#query, slice, limit, isCertain, countMax);
+      const found = yield* this.#source.inSteps(() =>
+        codes.scan(this.#query, slice, limit, isCertain, countMax)
+      );
       yield* this.#rank(found, rankedIds);
       if (found.ids.length < countMax || countMax === slice.length) return;
       if (this.#isTooFar(found.bounds.at(-1)!)) return;
@@ -190,17 +208,20 @@ export class VectorSearch {
   *#rank(
     candidates: Candidates,
     rankedIds: Set<number>,
-    matches?: Set<number>,
+    filter?: Filter,
   ): Work<void> {
     const { ids, bounds } = candidates;
     for (let i = 0; i < ids.length && !this.#isTooFar(bounds[i]); i++) {
       const id = ids[i];
       if (rankedIds.has(id) || this.#traversedIds.has(id)) continue;
-      if (matches?.has(id) === false) continue;
+      if (filter?.has(id) === false) continue;
       rankedIds.add(id);
-      const vectors = this.#read(id);
+      const vectors = this.#source.vectorsOf(this.#firstId + id);
       if (vectors?.length) {
-        this.#offer(id, this.#codes.distance(this.#query, vectors));
+        this.#offer(
+          this.#firstId + id,
+          this.#codes.distance(this.#query, vectors),
+        );
       }
       this.#costSinceYield += this.#documentCost;
       if (this.#costSinceYield < RANKED_COMPONENTS) continue;
@@ -211,7 +232,7 @@ export class VectorSearch {
 
   #offer(id: number, distance: number): void {
     if (distance > this.#limit) return;
-    const count = this.#found.push({ id, distance });
+    const count = this.neighbors.push({ id, distance });
     if (!this.#isFull) checkNeighborCount(count);
     // For a large k, the limit is lowered in steps, so that sorting stays a small cost.
     if (count >= this.#k + (this.#isFull ? this.#k / 8 : 0)) this.#prune();
@@ -219,10 +240,10 @@ export class VectorSearch {
 
   /** Sorts the documents found and keeps the nearest `k`. */
   #prune(): void {
-    this.#found.sort(byDistance);
-    if (this.#found.length < this.#k) return;
-    this.#found.length = this.#k;
-    this.#limit = this.#found[this.#k - 1].distance;
+    this.neighbors.sort(byDistance);
+    if (this.neighbors.length < this.#k) return;
+    this.neighbors.length = this.#k;
+    this.#limit = this.neighbors[this.#k - 1].distance;
     this.#isFull = true;
   }
 }

@@ -64,7 +64,9 @@ export class Mirror implements KeyObserver {
     version: "1",
     save: () => [toBytes(JSON.stringify([...this.values]))],
     load: (bytes) => {
-      for (const [key, value] of JSON.parse(bytes.map(fromBytes).join(""))) {
+      for (
+        const [key, value] of JSON.parse([...bytes].map(fromBytes).join(""))
+      ) {
         this.values.set(key, value);
       }
       this.counts.loads++;

@@ -14,7 +14,6 @@ const BACKFILL_MS = 5;
 export interface Figures {
   readonly sums: IndexStatistics & {
     readonly indexingMs: number;
-    readonly collectedBytes: number;
     readonly collectionMs: number;
     /** Keys that found no memory or could not be read, and are tried again. */
     readonly failedKeys: number;
@@ -40,7 +39,6 @@ export function figuresOf(call: Call, index: LiveIndex): Figures {
     ...engine.statistics(),
     indexingMs,
     failedKeys,
-    collectedBytes: index.collected.bytes,
     collectionMs: index.collected.totalMs,
   };
   return { sums, fraction, failure, failures };

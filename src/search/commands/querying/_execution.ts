@@ -14,7 +14,6 @@ import type { Hit, MatchOptions, Scorer, SortOrder } from "../../engine/mod.ts";
 import { toNumber, type Value } from "../../expression/value.ts";
 import type { Query } from "../../model/query.ts";
 import type { Profiler } from "./_profile.ts";
-import { hasVectorRange } from "./_query_nodes.ts";
 import { recheck } from "./_recheck.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
@@ -71,7 +70,7 @@ export class Execution implements Context {
       scorer,
     });
     try {
-      for (let stillMatches = this.#checker(query);;) {
+      for (const stillMatches = this.#checker(query);;) {
         const hits = yield* matches.next();
         if (matches.isTruncated()) this.warnings.add(TRUNCATED);
         if (hits.length === 0) return;
@@ -80,8 +79,6 @@ export class Execution implements Context {
           yield row;
         }
         yield;
-        // Vector ranges are evaluated once, for all batches.
-        if (!hasVectorRange(query.root)) stillMatches = this.#checker(query);
       }
     } finally {
       matches.close();
@@ -110,6 +107,7 @@ export class Execution implements Context {
     const options = { ...this.#options, scorer: undefined };
     return (row) =>
       !index.writes.mayHaveChanged(row.key, stamp) ||
+      row.version!.segment.has(row.version!.doc) ||
       recheck(index.engine, query, options, row);
   }
 
@@ -130,7 +128,7 @@ export class Execution implements Context {
       let value: Value | undefined;
       if (load.selector === "__key") value = row.key;
       else if (load.form === "sort value") {
-        value = index.engine.sortValue(row.key, load.field!);
+        value = index.engine.sortValue(row.key, load.field!, row.version);
       } else {
         document ??= index.read(row.key);
         if (document === undefined) return false;
@@ -150,8 +148,9 @@ function* rowsOf(
   hits: readonly Hit[],
   stillMatches: Row["stillMatches"],
 ): Generator<Row> {
-  for (const { key, score, distances } of hits) {
+  for (const { key, score, distances, segment, doc } of hits) {
     const row = new Row(key, score);
+    row.version = { segment, doc };
     row.stillMatches = stillMatches;
     distances?.forEach((distance, name) => row.set(name, distance));
     yield row;

@@ -18,10 +18,6 @@ export function distanceNames({ root, knn }: Query): string[] {
   );
 }
 
-export function hasVectorRange(node: QueryNode): boolean {
-  return node.kind === "vector range" || childrenOf(node).some(hasVectorRange);
-}
-
 /** The same query, in which tags only filter. */
 export function withUnscoredTags(node: QueryNode): QueryNode {
   if (node.kind === "tag") return { ...node, weight: 0 };

@@ -4,14 +4,19 @@
  * them, runs the backfills, and passes saved state to and from snapshots.
  */
 
-import { OBSERVER_STATE_BYTES_MAX } from "../../../base/limits.ts";
-import { lengthOf, type Pieces } from "../../../base/pieces.ts";
+import {
+  joinPieces,
+  type LazyPieces,
+  lengthOf,
+  type Pieces,
+} from "../../../base/pieces.ts";
 import type {
   KeyObserver,
   KeySelection,
   KeySubscription,
   ObserverControl,
   Services,
+  StateTarget,
 } from "../../../framework/services.ts";
 import { READER_OBSERVERS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
@@ -177,22 +182,24 @@ export class Observers implements ObserverControl {
     return count;
   }
 
-  /** The state of the observers at this moment, for a snapshot; empty if there is none. */
-  save(): Pieces {
+  /** The state of the observers at this moment, which must be released; empty if there is none. */
+  save(target: StateTarget): LazyPieces {
     this.drain();
-    const states = new Map<string, Pieces>();
+    const states = new Map<string, Pieces | LazyPieces>();
     for (const each of this.#subscriptions.values()) {
-      const state = this.#stateOf(each);
+      const state = this.#stateOf(each, target);
       if (state !== undefined) states.set(each.identity!, state);
     }
-    if (states.size === 0) return [];
-    return encodeState({ keyCount: this.#keyCount(), states });
+    if (states.size === 0) return joinPieces([]);
+    return encodeState(this.#keyCount(), states);
   }
 
-  #stateOf(each: Subscription): Pieces | undefined {
+  #stateOf(
+    each: Subscription,
+    target: StateTarget,
+  ): Pieces | LazyPieces | undefined {
     try {
-      const state = each.save();
-      if (lengthOf(state ?? []) <= OBSERVER_STATE_BYTES_MAX) return state;
+      return each.save(target);
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
     }
@@ -214,16 +221,18 @@ export class Observers implements ObserverControl {
    * The databases hold the snapshot that the state came with, except for `skippedKeys`
    * keys that had expired.
    */
-  restore(bytes: Pieces, skippedKeys: number): void {
-    if (this.#loadStage !== "snapshot" || bytes.length === 0) return;
-    const saved = decodeState(bytes);
+  restore(bytes: Pieces | LazyPieces, skippedKeys: number): void {
+    if (this.#loadStage !== "snapshot" || lengthOf(bytes) === 0) return;
+    const waiting = new Map(
+      [...this.#subscriptions.values()].map((each) => [each.identity, each]),
+    );
+    waiting.delete(undefined);
     // The count differs if the snapshot was merged with other data, or edited.
-    const isOfData = saved?.keyCount === this.#keyCount() + skippedKeys;
-    for (const each of this.#subscriptions.values()) {
-      const { identity } = each;
-      if (identity === undefined) continue;
-      const state = isOfData ? saved.states.get(identity) : undefined;
-      if (state !== undefined && each.restore(state)) continue;
+    const keyCount = this.#keyCount() + skippedKeys;
+    for (const [identity, state] of decodeState(bytes, keyCount)) {
+      if (waiting.get(identity)?.restore(state)) waiting.delete(identity);
+    }
+    for (const each of waiting.values()) {
       this.#services.log.storage.notice(
         `The snapshot has no usable state of ${each.name}; rebuilding it`,
       );

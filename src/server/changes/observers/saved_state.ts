@@ -3,57 +3,56 @@
  * (docs/internals/formats/observers.md). Numbers are big-endian.
  *
  *   u32 format   u64 keys in all databases   u32 observers
- *   for each observer: u32 length, identity in UTF-8, u32 length, state
+ *   for each observer: u32 length, identity in UTF-8, u64 length (in format 1, u32), state
  */
 
 import {
+  joinPieces,
+  type LazyPieces,
   lengthOf,
   PieceReader,
   type Pieces,
   u32Bytes,
 } from "../../../base/pieces.ts";
 
-const FORMAT = 1;
-const HEAD_BYTES = 16;
+const FORMAT = 2;
 
-/** The contents of a saved state. */
-export interface SavedState {
-  /** Keys that all databases had, expired ones included. */
-  readonly keyCount: number;
-  /** Each observer's bytes, by the identity of its subscription. */
-  readonly states: ReadonlyMap<string, Pieces>;
+/** `keyCount` is that of all databases, expired keys included. The states are by the identity of their subscriptions. */
+export function encodeState(
+  keyCount: number,
+  states: ReadonlyMap<string, Pieces | LazyPieces>,
+): LazyPieces {
+  const parts = [...states].flatMap(([identity, state]) => {
+    const name = new TextEncoder().encode(identity);
+    return [[u32Bytes(name.length), name, ...u64Bytes(lengthOf(state))], state];
+  });
+  const head = [u32Bytes(FORMAT), ...u64Bytes(keyCount), u32Bytes(states.size)];
+  return joinPieces([head, ...parts]);
 }
 
-function withLength(bytes: Pieces): Pieces {
-  return [u32Bytes(lengthOf(bytes)), ...bytes];
+function u64Bytes(value: number): Pieces {
+  return [u32Bytes(Math.floor(value / 2 ** 32)), u32Bytes(value % 2 ** 32)];
 }
 
-export function encodeState({ keyCount, states }: SavedState): Pieces {
-  const head = new DataView(new ArrayBuffer(HEAD_BYTES));
-  head.setUint32(0, FORMAT);
-  head.setBigUint64(4, BigInt(keyCount));
-  head.setUint32(12, states.size);
-  const encoder = new TextEncoder();
-  const parts = [...states].flatMap(([identity, state]) => [
-    ...withLength([encoder.encode(identity)]),
-    ...withLength(state),
-  ]);
-  return [new Uint8Array(head.buffer), ...parts];
-}
-
-/** Undefined if the bytes have another format, or their lengths do not add up. */
-export function decodeState(bytes: Pieces): SavedState | undefined {
+/**
+ * Each identity with its state, which is valid until the next. There are none if the bytes
+ * have another format or another count of keys, and no more once a length is wrong.
+ */
+export function* decodeState(
+  bytes: Pieces | LazyPieces,
+  keyCount: number,
+): Generator<[identity: string, state: LazyPieces]> {
   const reader = new PieceReader(bytes);
-  const head = reader.bytes(HEAD_BYTES);
-  const view = head && new DataView(head.buffer);
-  if (view?.getUint32(0) !== FORMAT) return undefined;
-  const states = new Map<string, Pieces>();
-  for (let left = view.getUint32(12); left > 0; left--) {
+  const u64 = (): number => reader.u32() * 2 ** 32 + reader.u32();
+  const format = reader.u32();
+  if (format !== FORMAT && format !== 1 || u64() !== keyCount) return;
+  for (let left = reader.u32(); left > 0; left--) {
     const identity = reader.bytes(reader.u32());
-    const state = reader.take(reader.u32());
-    if (identity === undefined || state === undefined) return undefined;
-    states.set(new TextDecoder().decode(identity), state);
+    const length = format === 1 ? reader.u32() : u64();
+    const state = reader.takeLazily(length);
+    if (identity === undefined || state === undefined) return;
+    if (left === 1 && length !== reader.remainingBytes) return;
+    yield [new TextDecoder().decode(identity), state];
+    state.release();
   }
-  if (reader.remainingBytes > 0) return undefined;
-  return { keyCount: Number(view.getBigUint64(4)), states };
 }

@@ -4,16 +4,21 @@ import {
   OBSERVER_FAILED_KEYS_MAX,
   OBSERVER_RETRY_MS,
 } from "../../../base/limits.ts";
-import type { Pieces } from "../../../base/pieces.ts";
+import type { LazyPieces, Pieces } from "../../../base/pieces.ts";
 import type {
   BackfillProgress,
   KeyObserver,
   KeySelection,
   ObserverFailure,
   Services,
+  StateTarget,
 } from "../../../framework/services.ts";
 import { type Core, RESET_NONE, RESET_RESCAN } from "../../../core/mod.ts";
-import { OutOfMemory, StoreUnreadable } from "../../../keyspace/mod.ts";
+import {
+  isFetchFailure,
+  OutOfMemory,
+  StoreUnreadable,
+} from "../../../keyspace/mod.ts";
 import { Backfill } from "./backfill.ts";
 
 /** A backfill waits while this many keys have failed, so that it does not add to them. */
@@ -262,8 +267,10 @@ export class Subscription {
   }
 
   /** The observer's state; undefined if it is incomplete. Throws `OutOfMemory`. */
-  save(): Pieces | undefined {
-    return this.progress.isComplete ? this.#observer.state?.save() : undefined;
+  save(target: StateTarget): Pieces | LazyPieces | undefined {
+    return this.progress.isComplete
+      ? this.#observer.state?.save(target)
+      : undefined;
   }
 
   /** Empties the observer, because all data is about to be loaded. */
@@ -274,13 +281,13 @@ export class Subscription {
   }
 
   /** Continues from saved state; false if that is unusable. */
-  restore(bytes: Pieces): boolean {
+  restore(bytes: LazyPieces): boolean {
     // The log must have every key that the loader has left out.
     if (this.#takeReset() === RESET_RESCAN) return false;
     try {
       this.#isSuspended = !this.#observer.state!.load(bytes);
     } catch (error) {
-      if (!(error instanceof OutOfMemory)) throw error;
+      if (!isFetchFailure(error)) throw error;
     }
     if (this.#isSuspended) this.#observer.reset();
     return !this.#isSuspended;

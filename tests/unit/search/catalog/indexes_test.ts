@@ -1,10 +1,11 @@
 import { strict as assert } from "node:assert";
-import { evenPieces } from "../../../../src/base/pieces.ts";
+import { evenPieces, PieceReader } from "../../../../src/base/pieces.ts";
 import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
 import { ExpiryQueue } from "../../../../src/search/catalog/expiry_queue.ts";
 import { SeededRandom } from "../../../_support/mod.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
+import { newSearchCore, poolOf } from "../../../_support/search_core.ts";
 import type { SimulatedServer } from "../../../_support/simulation/mod.ts";
+import { finish, save } from "../engine/_documents.ts";
 import { infoOf, keysOf, refuses, run, serverTest } from "./_server.ts";
 import { Search } from "../../../../src/search/node/search.ts";
 
@@ -181,33 +182,42 @@ serverTest(
   },
 );
 
-Deno.test("the expiry queue returns the earliest key that is due", () => {
+function dueKeys(queue: ExpiryQueue, nowMs: number): string[] {
+  const keys: string[] = [];
+  finish(queue.eachDue(nowMs, (key) => keys.push(key)));
+  return keys.sort();
+}
+
+Deno.test("the expiry queue visits the keys that are due", () => {
   const random = new SeededRandom(1);
   const core = newSearchCore();
-  const [queue, model] = [new ExpiryQueue(core), new Map<string, number>()];
+  const [queue, model] = [
+    new ExpiryQueue(poolOf(core)),
+    new Map<string, number>(),
+  ];
   for (let step = 0; step < 5000; step++) {
     const key = `k${random.integer(0, 40)}`;
     const dueMs = random.chance(0.3) ? Infinity : random.integer(0, 1000);
     queue.set(key, dueMs);
     model.set(key, dueMs);
-    const [nowMs, firstMs] = [
-      random.integer(0, 200),
-      Math.min(...model.values()),
-    ];
-    assert.equal(
-      model.get(queue.due(nowMs)!),
-      firstMs < nowMs ? firstMs : undefined,
+    const nowMs = random.integer(0, 200);
+    assert.deepEqual(
+      dueKeys(queue, nowMs),
+      [...model.keys()].filter((key) => model.get(key)! < nowMs).sort(),
     );
   }
   for (const key of model.keys()) queue.set(key, Infinity);
-  assert.equal(queue.size, 0);
+  assert.equal(queue.index!.documentCount, 0);
   queue.clear();
   assert.equal(core.usedBytes, 0);
 });
 
 Deno.test("the expiry queue is saved in pieces, and survives a lack of memory", () => {
   const core = newSearchCore();
-  const [queue, copy] = [new ExpiryQueue(core), new ExpiryQueue(core)];
+  const [queue, copy] = [
+    new ExpiryQueue(poolOf(core)),
+    new ExpiryQueue(poolOf(core)),
+  ];
   const keys = Array.from(
     { length: 3000 },
     (_, n) => `${n}`.padEnd(n === 9 ? 200_000 : n % 90, "\xff"),
@@ -222,14 +232,17 @@ Deno.test("the expiry queue is saved in pieces, and survives a lack of memory", 
     core.x.memoryFailAfter(-1);
     queue.set(key, n);
   }
-  const saved = [...evenPieces(queue.save(), 750)];
-  assert.equal(copy.load(saved.slice(0, -1).concat(Uint8Array.of(1))), false);
+  const saved = [...evenPieces([save(queue.index!)], 750)];
+  assert.equal(copy.load(new PieceReader(saved.slice(0, -1))), false);
   copy.clear();
-  assert(copy.load(saved));
-  for (const key of keys) {
-    assert.equal(copy.due(Infinity), key);
-    copy.set(key, Infinity);
-  }
+  assert(copy.load(new PieceReader(saved)));
+  assert.deepEqual(dueKeys(copy, 1000), keys.slice(0, 1000).sort());
+  copy.clear();
+  // The record of version 1 for the key `a` at the time 2.
+  const record = Uint8Array.of(64, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 97);
+  assert.equal(copy.loadRecords([record.subarray(0, -1)]), false);
+  assert(copy.loadRecords([record]));
+  assert.deepEqual([dueKeys(copy, 2), dueKeys(copy, 3)], [[], ["a"]]);
   queue.clear();
   copy.clear();
   assert.equal(core.usedBytes, 0);

@@ -1,4 +1,6 @@
 /** A schema with every kind of field but vectors, and random documents and queries for it. */
+import { concatenated } from "../../../../src/base/byte_string.ts";
+import { PieceReader } from "../../../../src/base/pieces.ts";
 import type { SearchCore } from "../../../../src/core/search.ts";
 import { Index } from "../../../../src/search/engine/mod.ts";
 import type { AnalyzedDocument } from "../../../../src/search/model/document.ts";
@@ -10,12 +12,11 @@ import type {
   Field,
   GeoField,
   NumericField,
-  Schema,
   TagField,
   TextField,
 } from "../../../../src/search/model/schema.ts";
 import type { Work } from "../../../../src/search/model/work.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
+import { newSearchCore, poolOf } from "../../../_support/search_core.ts";
 
 export function fieldOf<F extends Field>(
   position: number,
@@ -52,7 +53,25 @@ export function newIndex(
   core: SearchCore = newSearchCore(),
   fields: readonly Field[] = FIELDS,
 ): Index {
-  return new Index(core, { fields } as Schema, () => undefined);
+  return new Index(poolOf(core), { fields }, () => undefined);
+}
+
+export function save(index: Index): Uint8Array {
+  const state = index.save();
+  const bytes = concatenated([...state]);
+  state.release();
+  return bytes;
+}
+
+/** Loads a state, by default the index's own. */
+export function load(index: Index, pieces = [save(index)]): boolean {
+  return index.load(new PieceReader(pieces));
+}
+
+/** Seals the mutable segment, and runs the merges of an idle server. */
+export function settle(index: Index): void {
+  index.save().release();
+  while (index.merge("light"));
 }
 
 export function finish<Result>(work: Work<Result>, atYield = () => {}): Result {

@@ -1,7 +1,7 @@
 /** Queries while the index changes, and the memory of an index that never stops changing. */
 import { strict as assert } from "node:assert";
 import { SearchError } from "../../../../src/search/model/errors.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
+import { coreTest, newSearchCore } from "../../../_support/search_core.ts";
 import {
   ALL,
   body,
@@ -51,21 +51,24 @@ function assertEachOnce(keys: string[]) {
   assert.equal(keys.filter((key) => !key.endsWith("9")).length, COUNT * 0.9);
 }
 
-Deno.test("batches have each key that always matches exactly once, across garbage collections", () => {
-  const [index, random] = [filled(), new Random(1)];
-  const matches = index.matches({
-    root: termOf("comm", "prefix"),
-    knn: undefined,
-  }, { scorer: "TFIDF" });
-  const keys: string[] = [];
-  for (let batch; (batch = finish(matches.next())).length > 0;) {
-    keys.push(...batch.map(({ key }) => key));
-    for (let i = 0; i < 4; i++) churn(index, random);
-  }
-  matches.close();
-  assertEachOnce(keys);
-  assert(index.statistics().collectionCount >= 2);
-});
+coreTest(
+  "batches have each key that always matches exactly once, across garbage collections",
+  (core) => {
+    const [index, random] = [filled(core), new Random(1)];
+    const matches = index.matches({
+      root: termOf("comm", "prefix"),
+      knn: undefined,
+    }, { scorer: "TFIDF" });
+    const keys: string[] = [];
+    for (let batch; (batch = finish(matches.next())).length > 0;) {
+      keys.push(...batch.map(({ key }) => key));
+      for (let i = 0; i < 4; i++) churn(index, random);
+    }
+    matches.close();
+    assertEachOnce(keys);
+    assert(index.statistics().collectionCount >= 2);
+  },
+);
 
 Deno.test("a search never returns a new key in place of a removed one", () => {
   for (const sort of [undefined, { by: title, isAscending: true }]) {
@@ -155,7 +158,7 @@ Deno.test("endless updates with ever new terms and keys take bounded memory and 
   assert.equal(finish(index.tagValues(color)).length, 1000);
 
   for (const key of index.keys()) index.remove(key);
-  while (index.collectGarbage());
+  while (index.merge("light"));
   const { recordCount, postingBytes, documentBytes, columnBytes } = index
     .statistics();
   assert(recordCount <= 256);

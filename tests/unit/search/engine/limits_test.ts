@@ -1,12 +1,15 @@
 /** Indexes and queries of unusual size. */
 import { strict as assert } from "node:assert";
-import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
 import type { Index } from "../../../../src/search/engine/mod.ts";
 import { PLAN_NODES_MAX } from "../../../../src/search/engine/planner.ts";
 import { LISTED_TERM_BYTES_MAX } from "../../../../src/search/engine/terms.ts";
 import type { QueryNode } from "../../../../src/search/model/query.ts";
 import type { TextField } from "../../../../src/search/model/schema.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
+import {
+  coreTest,
+  newSearchCore,
+  poolOf,
+} from "../../../_support/search_core.ts";
 import {
   ALL,
   body,
@@ -14,7 +17,10 @@ import {
   documentOf,
   fieldOf,
   finish,
+  load,
   newIndex,
+  save,
+  settle,
   termOf,
   textOf,
 } from "./_documents.ts";
@@ -39,17 +45,20 @@ function phraseOf(...words: string[]): QueryNode {
   };
 }
 
-Deno.test("a pattern expands to the first 200 terms that documents have, and reports the rest", () => {
-  const index = newIndex();
-  for (let i = 1000; i < 1210; i++) {
-    index.put(`k${i}`, documentOf({ texts: [textOf(body, [`w${i}`])] }));
-  }
-  assert.equal(keysOf(index, termOf("w", "prefix")).at(-1), "k1199");
-  assert.equal(search(index, termOf("w", "prefix")).isTruncated, true);
-  for (let i = 1000; i < 1010; i++) index.remove(`k${i}`);
-  const { total, isTruncated } = search(index, termOf("w", "prefix"));
-  assert.deepEqual([total, isTruncated], [200, false]);
-});
+coreTest(
+  "a pattern expands to the first 200 terms that documents have, and reports the rest",
+  (core) => {
+    const index = newIndex(core);
+    for (let i = 1000; i < 1210; i++) {
+      index.put(`k${i}`, documentOf({ texts: [textOf(body, [`w${i}`])] }));
+    }
+    assert.equal(keysOf(index, termOf("w", "prefix")).at(-1), "k1199");
+    assert.equal(search(index, termOf("w", "prefix")).isTruncated, true);
+    for (let i = 1000; i < 1010; i++) index.remove(`k${i}`);
+    const { total, isTruncated } = search(index, termOf("w", "prefix"));
+    assert.deepEqual([total, isTruncated], [200, false]);
+  },
+);
 
 Deno.test("a query with too many nodes is refused and freed", () => {
   const core = newSearchCore();
@@ -96,68 +105,84 @@ Deno.test("each of 70 text fields can be searched by itself, and phrases span th
   assert.deepEqual(keysOf(index, phraseOf("a", "b")), ["both"]);
 });
 
-Deno.test("long keys, long tags and documents of many words are indexed", () => {
-  const index = newIndex();
-  const [key, tag] = ["k".repeat(1 << 20), "\xff\0".repeat(1 << 19)];
-  const words = Array.from(
-    { length: 300_000 },
-    (_, at) => at === 299_998 ? "rare" : "word",
-  );
-  index.put(
-    key,
-    documentOf({
-      texts: [textOf(body, words)],
-      tags: [{ field: color, values: [tag, ""] }],
-    }),
-  );
-  for (let i = 0; i < 130; i++) {
-    index.put(`k${i}`, documentOf({ texts: [textOf(body, ["word", "rare"])] }));
-  }
-  assert(index.load(index.save()));
-  assert(keysOf(index, phraseOf("word", "rare", "word")).join() === key);
-  assert(finish(index.tagValues(color)).join() === `,${tag}`);
-  assert(index.remove(key));
-});
-
-Deno.test("top-k finds a document that is only slightly better, far behind the others", () => {
-  const index = newIndex();
-  for (let i = 0; i < 20_000; i++) {
-    const filler = Array.from(
-      { length: i === 17_000 ? 19 : 20 + i % 3 },
-      () => "filler",
+coreTest(
+  "long keys, long tags and documents of many words are indexed",
+  (core) => {
+    const index = newIndex(core);
+    const [key, tag] = ["k".repeat(1 << 20), "\xff\0".repeat(1 << 19)];
+    const words = Array.from(
+      { length: 300_000 },
+      (_, at) => at === 299_998 ? "rare" : "word",
     );
     index.put(
-      `k${i}`,
-      documentOf({ texts: [textOf(body, ["word", ...filler])] }),
+      key,
+      documentOf({
+        texts: [textOf(body, words)],
+        tags: [{ field: color, values: [tag, ""] }],
+      }),
     );
-  }
-  const { total, hits } = search(index, termOf("word"), 2);
-  assert.deepEqual([total, ...hits.map(({ key }) => key)], [
-    20_000,
-    "k17000",
-    "k0",
-  ]);
-});
+    for (let i = 0; i < 130; i++) {
+      index.put(
+        `k${i}`,
+        documentOf({ texts: [textOf(body, ["word", "rare"])] }),
+      );
+    }
+    assert(load(index));
+    assert(keysOf(index, phraseOf("word", "rare", "word")).join() === key);
+    assert(finish(index.tagValues(color)).join() === `,${tag}`);
+    assert(index.remove(key));
+  },
+);
 
-Deno.test("a full module answers queries, and takes documents again after removals", () => {
+coreTest(
+  "top-k finds a document that is only slightly better, far behind the others",
+  (core) => {
+    const index = newIndex(core);
+    for (let i = 0; i < 20_000; i++) {
+      const filler = Array.from(
+        { length: i === 17_000 ? 19 : 20 + i % 3 },
+        () => "filler",
+      );
+      index.put(
+        `k${i}`,
+        documentOf({ texts: [textOf(body, ["word", ...filler])] }),
+      );
+    }
+    const { total, hits } = search(index, termOf("word"), 2);
+    assert.deepEqual([total, ...hits.map(({ key }) => key)], [
+      20_000,
+      "k17000",
+      "k0",
+    ]);
+  },
+);
+
+Deno.test("an index outgrows the module, and its memory returns after removals", () => {
   const core = newSearchCore();
-  core.x.memoryLimitPages(120);
+  core.x.memoryLimitPages(240);
   const index = newIndex(core);
-  const put = (i: number) =>
-    index.put(
-      `k${i}`,
-      documentOf({ texts: [textOf(body, ["word", `w${i}`])] }),
-    );
+  const keyOf = (i: number) => `${i}`.padEnd(1000, "k");
   let count = 0;
-  assert.throws(() => {
-    for (; count < 1e6; count++) put(count);
-  }, OutOfMemory);
-  assert.equal(search(index, phraseOf("word", "w1")).total, 1);
-  assert.equal(index.documentCount, count);
-  for (let i = 0; i < count - 10; i++) assert(index.remove(`k${i}`));
-  while (index.collectGarbage());
-  for (let i = 0; i < count / 2; i++) put(i);
-  assert.equal(search(index, termOf("word")).total, Math.ceil(count / 2) + 10);
+  for (; poolOf(core).usedBytes < 3 * 240 * 65536; count++) {
+    index.put(
+      keyOf(count),
+      documentOf({ texts: [textOf(body, ["word", `w${count}`])] }),
+    );
+  }
+  const saved = save(index);
+  index.free();
+  const copy = newIndex(core);
+  assert(load(copy, [saved]));
+  for (const i of [1, count - 1]) {
+    assert.deepEqual(keysOf(copy, phraseOf("word", `w${i}`)), [keyOf(i)]);
+  }
+  assert.equal(search(copy, termOf("word")).total, count);
+  const { termCount } = copy.statistics();
+  assert(Math.abs(termCount / count - 1) < 0.1, `${termCount} ${count}`);
+  for (let i = 0; i < count - 10; i++) assert(copy.remove(keyOf(i)));
+  settle(copy);
+  assert.equal(search(copy, termOf("word")).total, 10);
+  assert(poolOf(core).usedBytes < 100_000);
 });
 
 Deno.test("a phrase that compares too many positions is refused as too large, not for memory", () => {

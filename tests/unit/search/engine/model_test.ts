@@ -1,12 +1,18 @@
 import { strict as assert } from "node:assert";
 import { scaled } from "../../../_support/scale.ts";
-import { type Index, SCORERS } from "../../../../src/search/engine/mod.ts";
+import { Index, SCORERS } from "../../../../src/search/engine/mod.ts";
 import type { QueryNode } from "../../../../src/search/model/query.ts";
 import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
 import {
+  coreTest,
+  newSearchCore,
+  poolOf,
+} from "../../../_support/search_core.ts";
+import {
+  ALL,
   color,
   finish,
+  load,
   newIndex,
   price,
   Random,
@@ -16,6 +22,7 @@ import {
 } from "./_documents.ts";
 import { withLeastMemory } from "./_faults.ts";
 import { matchesPattern, Model } from "./_model.ts";
+import * as version1 from "./_version_1.ts";
 
 function allMatches(
   index: Index,
@@ -96,6 +103,7 @@ function assertQuery(
   assert.deepEqual(found, sorted.slice(0, limit), label);
   for (const hit of found) {
     assert.equal(index.sortValue(hit.key, sort.by), valueOf(hit));
+    assert.equal(index.sortValue(hit.key, sort.by, hit), valueOf(hit));
   }
 }
 
@@ -127,74 +135,89 @@ function write(index: Index, model: Model, random: Random, keyCount: number) {
   model.put(key, document);
 }
 
-Deno.test("after random writes and reloads, every query equals a brute-force scan", () => {
-  const core = newSearchCore();
-  for (const [seed, keyCount] of [3, 40, 150, 700].entries()) {
+coreTest(
+  "after random writes and reloads, every query equals a brute-force scan",
+  (core) => {
+    for (const [seed, keyCount] of [3, 40, 150, 700].entries()) {
+      const [random, model, index] = [
+        new Random(seed + 1),
+        new Model(),
+        newIndex(core),
+      ];
+      let hasCollected = false;
+      for (let round = 0; round < scaled(30); round++) {
+        for (let i = 0; i < 20 + keyCount / 6; i++) {
+          write(index, model, random, keyCount);
+        }
+        if (random.below(3) === 0) assert(load(index));
+        for (let i = random.below(8); i > 0; i--) index.merge("light");
+        hasCollected ||= index.statistics().collectionCount > 0;
+        for (let i = 0; i < 4; i++) assertQuery(index, model, random);
+        assertTerms(index, model, random);
+      }
+      assert(hasCollected);
+      index.free();
+      assert.equal(core.usedBytes, 0);
+      assert.equal(core.x.memoryCheck(), 0);
+    }
+  },
+);
+
+coreTest(
+  "queries over several windows equal a brute-force scan, also while garbage is collected",
+  (core) => {
+    const [random, model, index] = [new Random(7), new Model(), newIndex(core)];
+    for (let i = 0; i < 9000; i++) {
+      const document = { ...random.document(), score: 1 };
+      index.put(`k${i}`, document);
+      model.put(`k${i}`, document);
+    }
+    for (let i = 0; i < 8; i++) assertQuery(index, model, random);
+    while (index.statistics().collectionCount === 0) {
+      for (let i = 0; i < 500; i++) write(index, model, random, 9000);
+      assertQuery(index, model, random, false);
+    }
+  },
+);
+
+coreTest(
+  "single terms, pairs and phrases over many blocks equal a brute-force scan, with and without garbage",
+  (core) => {
     const [random, model, index] = [
-      new Random(seed + 1),
+      new Random(11),
       new Model(),
       newIndex(core),
     ];
-    let hasCollected = false;
-    for (let round = 0; round < scaled(30); round++) {
-      for (let i = 0; i < 20 + keyCount / 6; i++) {
-        write(index, model, random, keyCount);
+    for (let i = 0; i < 9000; i++) {
+      const document = { ...random.document(), score: 1 };
+      index.put(`k${i}`, document);
+      model.put(`k${i}`, document);
+    }
+    const [frequent, other, rare] = ["a", "b", "abc"].map((word) =>
+      termOf(word)
+    );
+    const and = (children: QueryNode[], slop?: number): QueryNode => (
+      { kind: "and", weight: 1, children, slop, isInOrder: slop !== undefined }
+    );
+    const or = (...children: QueryNode[]): QueryNode => (
+      { kind: "or", weight: 2, children }
+    );
+    const roots = [
+      frequent,
+      or(termOf("absent"), frequent),
+      or(frequent, rare),
+      and([frequent, rare]),
+      and([frequent, other], 0),
+      and([other, frequent], 2),
+    ];
+    for (const isClean of [true, false]) {
+      for (const root of [...roots, ...roots]) {
+        assertQuery(index, model, random, isClean, root);
       }
-      hasCollected ||= index.statistics().collectionCount > 0;
-      if (random.below(3) === 0) assert(index.load(index.save()));
-      for (let i = 0; i < 4; i++) assertQuery(index, model, random);
-      assertTerms(index, model, random);
+      for (let i = 0; i < 500; i++) write(index, model, random, 9000);
     }
-    assert(hasCollected);
-    index.free();
-    assert.equal(core.usedBytes, 0);
-    assert.equal(core.x.memoryCheck(), 0);
-  }
-});
-
-Deno.test("queries over several windows equal a brute-force scan, also while garbage is collected", () => {
-  const [random, model, index] = [new Random(7), new Model(), newIndex()];
-  for (let i = 0; i < 9000; i++) {
-    const document = { ...random.document(), score: 1 };
-    index.put(`k${i}`, document);
-    model.put(`k${i}`, document);
-  }
-  for (let i = 0; i < 8; i++) assertQuery(index, model, random);
-  while (index.statistics().collectionCount === 0) {
-    for (let i = 0; i < 500; i++) write(index, model, random, 9000);
-    assertQuery(index, model, random, false);
-  }
-});
-
-Deno.test("single terms, pairs and phrases over many blocks equal a brute-force scan, with and without garbage", () => {
-  const [random, model, index] = [new Random(11), new Model(), newIndex()];
-  for (let i = 0; i < 9000; i++) {
-    const document = { ...random.document(), score: 1 };
-    index.put(`k${i}`, document);
-    model.put(`k${i}`, document);
-  }
-  const [frequent, other, rare] = ["a", "b", "abc"].map((word) => termOf(word));
-  const and = (children: QueryNode[], slop?: number): QueryNode => (
-    { kind: "and", weight: 1, children, slop, isInOrder: slop !== undefined }
-  );
-  const or = (...children: QueryNode[]): QueryNode => (
-    { kind: "or", weight: 2, children }
-  );
-  const roots = [
-    frequent,
-    or(termOf("absent"), frequent),
-    or(frequent, rare),
-    and([frequent, rare]),
-    and([frequent, other], 0),
-    and([other, frequent], 2),
-  ];
-  for (const isClean of [true, false]) {
-    for (const root of [...roots, ...roots]) {
-      assertQuery(index, model, random, isClean, root);
-    }
-    for (let i = 0; i < 500; i++) write(index, model, random, 9000);
-  }
-});
+  },
+);
 
 Deno.test("when memory runs out, the key is left out and the index stays exact", () => {
   const core = newSearchCore();
@@ -206,13 +229,15 @@ Deno.test("when memory runs out, the key is left out and the index stays exact",
       write(index, model, random, 400);
       // Faults are injected only under a cap.
       core.x.memoryCap(1);
+      index.merge("light");
       if (round % 20 === 0) allMatches(index, random.query(), "TFIDF");
-      if (round % 200 === 0) index.load(index.save());
+      if (round % 200 === 0) load(index);
     } catch (error) {
       assert(error instanceof OutOfMemory, error as Error);
       failureCount++;
     }
     core.x.memoryFailAfter(-1);
+    core.x.memoryCap(0);
     if (round % 100 === 0) assertQuery(index, model, random);
   }
   assertTerms(index, model, random);
@@ -240,8 +265,8 @@ Deno.test("a query that lacks memory at any allocation fails, or has all its hit
   }
 });
 
-Deno.test("skipping blocks never changes the best hits", () => {
-  const [random, index] = [new Random(13), newIndex()];
+coreTest("skipping blocks never changes the best hits", (core) => {
+  const [random, index] = [new Random(13), newIndex(core)];
   for (let i = 0; i < 20_000; i++) index.put(`k${i}`, random.document());
   for (let i = 0; i < scaled(40); i++) {
     const root = random.query(random.below(3));
@@ -259,3 +284,56 @@ Deno.test("skipping blocks never changes the best hits", () => {
     assert.deepEqual([total, hits], [all.length, all.slice(0, 5)]);
   }
 });
+
+coreTest(
+  "a merge that lacks memory at any allocation changes nothing and leaks nothing",
+  (core) => {
+    const [random, model, index] = [
+      new Random(14),
+      new Model(),
+      newIndex(core),
+    ];
+    for (let round = 0; round < 3; round++) {
+      for (let i = 0; i < 150; i++) write(index, model, random, 400);
+      withLeastMemory(core, () => index.save().release());
+    }
+    withLeastMemory(core, () => {
+      // A merge is retried after a pause.
+      for (let tick = 0; tick < 50; tick++) index.merge("light");
+      if (index.segmentCount > 1) throw new OutOfMemory();
+    });
+    for (let i = 0; i < 20; i++) assertQuery(index, model, random);
+    assertTerms(index, model, random);
+    index.free();
+    assert.equal(poolOf(core).usedBytes, 0);
+  },
+);
+
+coreTest(
+  "the state of version 1 loads, in the middle of its garbage collection too",
+  (core) => {
+    const [random, model] = [new Random(15), new Model()];
+    for (const [key, document] of version1.writes()) {
+      model.entries.delete(key);
+      model.put(key, document);
+    }
+    const index = new Index(poolOf(core), version1.schema, version1.vectorsOf);
+    assert(
+      load(index, [
+        Deno.readFileSync(new URL("version_1.bin", import.meta.url)),
+      ]),
+    );
+    assert.equal(index.merge("light"), false, "the graph is not built again");
+    assert(load(index));
+    for (let i = 0; i < 60; i++) assertQuery(index, model, random);
+    assertTerms(index, model, random);
+    const [vector] = version1.vectorsOf("k99.25");
+    const knn = { field: version1.vector, vector, k: 3 } as never;
+    const { hits } = finish(
+      index.search({ root: ALL, knn }, { scorer: undefined, limit: 9 }),
+    );
+    assert.deepEqual(hits.map(({ key }) => key).sort(), ["k100", "k98", "k99"]);
+    index.free();
+    assert.equal(core.usedBytes, 0);
+  },
+);

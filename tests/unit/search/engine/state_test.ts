@@ -4,123 +4,152 @@ import { createHash } from "node:crypto";
 import { concatenated } from "../../../../src/base/byte_string.ts";
 import { evenPieces } from "../../../../src/base/pieces.ts";
 import type { SearchCore } from "../../../../src/core/search.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
+import { Index } from "../../../../src/search/engine/mod.ts";
+import { scaled } from "../../../_support/scale.ts";
+import {
+  coreTest,
+  newSearchCore,
+  poolOf,
+} from "../../../_support/search_core.ts";
 import {
   ALL,
   body,
   documentOf,
-  FIELDS,
   finish,
+  load,
   newIndex,
   price,
   Random,
+  save,
+  settle,
   textOf,
   title,
 } from "./_documents.ts";
+import { schema, vector, vectorsOf, writes } from "./_version_1.ts";
 
-/** An index with blocks, tails and garbage, part of which has been collected. */
+const VERSION_1 = Deno.readFileSync(new URL("version_1.bin", import.meta.url));
+
+const emptyIndex = (core = newSearchCore()) =>
+  new Index(poolOf(core), schema, vectorsOf);
+
+/** Two segments with blocks, tails, a graph and garbage. */
 function sample(core: SearchCore) {
-  const [index, random] = [newIndex(core), new Random(3)];
-  for (let i = 0; i < 470; i++) index.put(`k${i % 280}`, random.document());
+  const index = emptyIndex(core);
+  for (const [at, [key, document]] of [...writes()].entries()) {
+    index.put(key, document);
+    if (at === 400) settle(index);
+  }
   return index;
 }
 
+/** Corrects the checksums of a state of either version. */
 function withChecksum(core: SearchCore, bytes: Uint8Array): Uint8Array {
-  const block = core.x.alloc(bytes.length);
-  core.u8.set(bytes, block);
-  new DataView(bytes.buffer).setUint32(
-    0,
-    core.x.crc32c(0, block + 4, bytes.length - 4),
-    true,
-  );
-  core.x.free(block);
+  const view = new DataView(bytes.buffer);
+  const sum = (at: number, end?: number) =>
+    view.setUint32(at, core.checksumOf([bytes.subarray(at + 4, end)]), true);
+  if (bytes[4] === 1) sum(0);
+  for (let at = 8; bytes[4] !== 1 && at + 8 <= bytes.length;) {
+    sum(at + 4, at += 8 + view.getUint32(at, true));
+  }
   return bytes;
 }
 
 Deno.test("a loaded index is saved as the same bytes", () => {
   const core = newSearchCore();
-  const saved = concatenated(sample(core).save());
-  const index = newIndex();
-  assert(index.load([saved]));
-  assert.deepEqual(concatenated(index.save()), saved);
+  const saved = save(sample(core));
+  const index = emptyIndex();
+  assert(load(index, [saved]));
+  assert.deepEqual(save(index), saved);
   assert.equal(index.documentCount, 280);
-  assert(index.collectGarbage() || index.statistics().collectionCount === 1);
+  assert.equal(index.segmentCount, 2);
 });
 
 Deno.test("the format is frozen, so a change must raise STATE_VERSION", () => {
-  const [index, random] = [newIndex(), new Random(4)];
-  for (let i = 0; i < 400; i++) index.put(`k${i}`, random.document());
+  const index = sample(newSearchCore());
   index.remove("k7");
-  const digest = createHash("sha1").update(concatenated(index.save())).digest(
+  const digest = createHash("sha1").update(save(index)).digest(
     "hex",
   );
-  assert.equal(digest, "a4c8e2473860b9775ed8ecaa81c6be473363c63e");
+  assert.equal(digest, "e00fdfd899a88904958bf9721a37bd4e63840273");
 });
 
 Deno.test("a state that is cut, changed, newer or of another schema is refused and changes nothing", () => {
   const core = newSearchCore();
   const index = sample(core);
-  const saved = concatenated(index.save());
+  const saved = save(index);
   const usedBytes = core.usedBytes;
   for (const length of [0, 3, 8, 20, saved.length >> 1, saved.length - 1]) {
-    assert.equal(index.load([saved.slice(0, length)]), false);
+    assert.equal(load(index, [saved.slice(0, length)]), false);
     if (length > 4) {
       assert.equal(
-        index.load([withChecksum(core, saved.slice(0, length))]),
+        load(index, [withChecksum(core, saved.slice(0, length))]),
         false,
       );
     }
   }
-  assert.equal(index.load([saved.with(999, saved[999] ^ 1)]), false);
-  assert.equal(index.load([withChecksum(core, saved.with(4, 2))]), false);
+  assert.equal(load(index, [saved.with(999, saved[999] ^ 1)]), false);
+  assert.equal(load(index, [withChecksum(core, saved.with(4, 3))]), false);
   assert.equal(core.usedBytes, usedBytes);
-  assert.deepEqual(concatenated(index.save()), saved);
+  assert.deepEqual(save(index), saved);
   assert.equal(
-    newIndex(core, FIELDS.with(1, { ...body, isSortable: true })).load([saved]),
+    load(newIndex(core, schema.fields.with(1, { ...body, isSortable: true })), [
+      saved,
+    ]),
     false,
   );
 });
 
-Deno.test("a corrupt state with a valid checksum is refused, or gives an index that works", () => {
-  const core = newSearchCore();
-  const original = sample(core);
-  const saved = concatenated(original.save());
-  original.free();
-  const random = new Random(5);
-  let refusedCount = 0;
-  for (let round = 0; round < 300; round++) {
-    const index = newIndex(core);
-    const at = 4 +
-      random.below(random.pick([200, saved.length - 4, saved.length - 4]));
-    const byte = random.pick([0, 255, saved[at] ^ 1 << random.below(8)]);
-    if (index.load([withChecksum(core, saved.with(at, byte))])) {
-      for (const by of [title, price]) {
-        const sort = { by, isAscending: true };
+for (const version of [1, 2]) {
+  Deno.test(`a corrupt state of version ${version} with a valid checksum is refused, or gives an index that works`, () => {
+    const core = newSearchCore();
+    const original = sample(core);
+    const saved = version === 1 ? VERSION_1 : save(original);
+    original.free();
+    const random = new Random(5);
+    let refusedCount = 0;
+    for (let round = 0; round < scaled(300); round++) {
+      const index = emptyIndex(core);
+      const at = 4 +
+        random.below(random.pick([200, saved.length - 4, saved.length - 4]));
+      const byte = random.pick([0, 255, saved[at] ^ 1 << random.below(8)]);
+      if (load(index, [withChecksum(core, saved.with(at, byte))])) {
+        for (const by of [title, price]) {
+          const sort = { by, isAscending: true };
+          finish(
+            index.search({ root: ALL, knn: undefined }, {
+              scorer: "BM25STD",
+              limit: 5,
+              sort,
+            }),
+          );
+          finish(
+            index.search({ root: random.query(), knn: undefined }, {
+              scorer: "TFIDF",
+              limit: 5,
+            }),
+          );
+        }
+        const knn = {
+          field: vector,
+          vector: vectorsOf("k9")[0],
+          k: 3,
+        } as never;
         finish(
-          index.search({ root: ALL, knn: undefined }, {
-            scorer: "BM25STD",
-            limit: 5,
-            sort,
-          }),
+          index.search({ root: ALL, knn }, { scorer: undefined, limit: 5 }),
         );
-        finish(
-          index.search({ root: random.query(), knn: undefined }, {
-            scorer: "TFIDF",
-            limit: 5,
-          }),
-        );
+        index.put("k0", random.document());
+        settle(index);
+        for (const key of index.keys()) assert(index.remove(key));
+      } else {
+        refusedCount++;
       }
-      index.put("k0", random.document());
-      for (const key of index.keys()) assert(index.remove(key));
-    } else {
-      refusedCount++;
+      index.free();
+      assert.equal(core.usedBytes, 0, `byte ${at} set to ${byte}`);
     }
-    index.free();
-    assert.equal(core.usedBytes, 0, `byte ${at} set to ${byte}`);
-  }
-  assert(refusedCount > 75);
-  assert.equal(core.x.memoryCheck(), 0);
-});
+    assert(refusedCount > 75);
+    assert.equal(core.x.memoryCheck(), 0);
+  });
+}
 
 Deno.test("a state of many pieces loads however they were cut, in little more memory than the index", () => {
   const core = newSearchCore();
@@ -129,30 +158,34 @@ Deno.test("a state of many pieces loads however they were cut, in little more me
     const key = `${i}`.padEnd(i === 7 ? 70_000 : 3000 + i, "x");
     original.put(key, documentOf({ texts: [textOf(body, ["all", `w${i}`])] }));
   }
-  const saved = original.save();
+  const state = original.save();
+  const saved = [...state];
+  state.release();
   const whole = concatenated(saved);
-  assert(Math.max(...saved.map(({ length }) => length)) <= 70_000);
+  assert(Math.max(...saved.map(({ length }) => length)) < 71_000);
   const indexBytes = core.usedBytes;
   original.free();
   for (const pieceBytes of [61, 750, 32768]) {
     const index = newIndex(core);
-    let peakBytes = 0;
-    const { x } = core;
-    Object.assign(core, {
-      x: {
-        ...x,
-        indexLoad: (handle: number, block: number) => {
-          const status = x.indexLoad(handle, block);
-          peakBytes = core.usedBytes;
-          return status;
-        },
-      },
-    });
-    assert(index.load([...evenPieces(saved, pieceBytes)]));
-    Object.assign(core, { x });
-    assert(peakBytes > 0 && peakBytes < indexBytes + whole.length / 4);
-    assert(Buffer.from(whole).equals(concatenated(index.save())));
+    assert(load(index, [...evenPieces(saved, pieceBytes)]));
+    assert(core.usedBytes <= indexBytes);
+    assert(Buffer.from(whole).equals(save(index)));
     index.free();
   }
   assert.equal(core.usedBytes, 0);
 });
+
+coreTest(
+  "a state is of its moment, whatever happens to the index before it is read",
+  (core) => {
+    const index = sample(core);
+    const expected = save(index);
+    const state = index.save();
+    for (let i = 0; i < 200; i++) index.remove(`k${i}`);
+    settle(index);
+    index.free();
+    assert(Buffer.from(expected).equals(concatenated([...state])));
+    state.release();
+    assert.equal(poolOf(core).usedBytes, 0);
+  },
+);

@@ -13,7 +13,7 @@ import type {
   Schema,
   VectorField,
 } from "../../../../src/search/model/schema.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
+import { newSearchCore, poolOf } from "../../../_support/search_core.ts";
 import {
   ALL,
   body,
@@ -21,7 +21,9 @@ import {
   fieldOf,
   FIELDS,
   finish,
+  load,
   price,
+  settle,
   termOf,
   textOf,
 } from "./_documents.ts";
@@ -38,7 +40,7 @@ for (const algorithm of ["FLAT", "HNSW"] as const) {
     const core = newSearchCore();
     const schema = { fields: [...FIELDS, field] } as unknown as Schema;
     const index = new Index(
-      core,
+      poolOf(core),
       schema,
       (key) => [vectorOf(Number(key.slice(1)))],
     );
@@ -53,8 +55,9 @@ for (const algorithm of ["FLAT", "HNSW"] as const) {
         }),
       );
     }
+    settle(index);
     index.remove("k11");
-    assert(index.load(index.save()));
+    assert(load(index));
 
     const near = { field, vector: vectorOf(10.25), distanceName: "d" };
     const knn = { ...near, k: 3 } as Knn;

@@ -1,8 +1,8 @@
-import type { Knn } from "../../../../src/search/model/query.ts";
+import type { Knn, Query } from "../../../../src/search/model/query.ts";
 import type { VectorField } from "../../../../src/search/model/schema.ts";
-import type { Work } from "../../../../src/search/model/work.ts";
-import { type Filter, VectorIndex } from "../../../../src/search/vector/mod.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
+import { Index } from "../../../../src/search/engine/mod.ts";
+import { newSearchCore, poolOf } from "../../../_support/search_core.ts";
+import { ALL, documentOf, finish } from "../engine/_documents.ts";
 
 const ARRAYS = {
   FLOAT32: Float32Array,
@@ -10,37 +10,17 @@ const ARRAYS = {
   FLOAT16: Float16Array,
 };
 
-export function finish<Result>(work: Work<Result>): Result {
-  for (;;) {
-    const step = work.next();
-    if (step.done) return step.value;
-  }
-}
-
-export function filterOf(ids: number[], estimate = ids.length): Filter {
-  const members = new Set(ids);
-  return {
-    estimate,
-    *all() {
-      yield;
-      return Uint32Array.from(ids).sort();
-    },
-    *among(some) {
-      yield;
-      return some.filter((id) => members.has(id));
-    },
-  };
-}
-
 /** An index beside its documents, with brute force to compare it with. */
 export class Vectors {
   readonly documents = new Map<number, Uint8Array[]>();
   readonly field: VectorField;
-  index: VectorIndex;
+  readonly index: Index;
   readCount = 0;
 
   constructor(options: Partial<VectorField>, readonly core = newSearchCore()) {
     this.field = {
+      type: "VECTOR",
+      position: 0,
       algorithm: "HNSW",
       component: "FLOAT32",
       metric: "L2",
@@ -51,7 +31,11 @@ export class Vectors {
       epsilon: 0.01,
       ...options,
     } as VectorField;
-    this.index = new VectorIndex(core, this.field);
+    this.index = new Index(
+      poolOf(core),
+      { fields: [this.field] },
+      (key) => this.read(Number(key)),
+    );
   }
 
   readonly read = (id: number) => {
@@ -66,22 +50,57 @@ export class Vectors {
   put(id: number, ...vectors: number[][]): void {
     const values = vectors.map((vector) => this.bytes(vector));
     this.documents.delete(id);
-    this.index.put(id, values);
+    this.index.put(
+      `${id}`,
+      documentOf({ vectors: [{ field: this.field, values }] }),
+    );
     if (values.length > 0) this.documents.set(id, values);
   }
 
   knn(query: number[], k: number, options: Partial<Knn> = {}): Knn {
-    return { vector: this.bytes(query), k, ...options } as Knn;
+    const { field } = this;
+    return {
+      field,
+      vector: this.bytes(query),
+      k,
+      distanceName: "d",
+      ...options,
+    } as Knn;
   }
 
-  nearest(query: number[], k: number, filter?: Filter, options?: Partial<Knn>) {
-    const knn = this.knn(query, k, options);
-    return finish(this.index.nearest(knn, this.read, filter));
+  *search(query: Query) {
+    const sort = { by: "d", isAscending: true };
+    const { hits } = yield* this.index.search(query, {
+      scorer: undefined,
+      limit: 1e6,
+      sort,
+    });
+    return hits.map(({ key, distances }) => ({
+      id: Number(key),
+      distance: distances!.get("d")!,
+    }));
+  }
+
+  /** The nearest of some documents, or of all. */
+  nearest(query: number[], k: number, ids?: number[], options?: Partial<Knn>) {
+    const root = ids
+      ? { kind: "keys", weight: 1, keys: ids.map(String) } as const
+      : ALL;
+    return finish(this.search({ root, knn: this.knn(query, k, options) }))
+      .sort((a, b) => a.distance - b.distance || a.id - b.id);
   }
 
   within(query: number[], radius: number, epsilon?: number) {
-    const range = { vector: this.bytes(query), radius, epsilon };
-    return finish(this.index.within(range as never, this.read));
+    const root = {
+      ...this.knn(query, 0),
+      kind: "vector range",
+      weight: 1,
+      radius,
+      epsilon,
+    } as const;
+    return finish(this.search({ root, knn: undefined })).sort((a, b) =>
+      a.id - b.id
+    );
   }
 
   /** Some documents, or all, by their distance from the query. */

@@ -2,13 +2,19 @@ import { strict as assert } from "node:assert";
 import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
 import { SearchError } from "../../../../src/search/model/errors.ts";
 import {
+  Codes,
   type Neighbor,
-  VectorIndex,
+  VectorSearch,
 } from "../../../../src/search/vector/mod.ts";
 import { SeededRandom, testSeed } from "../../../_support/random.ts";
 import { scaled } from "../../../_support/scale.ts";
-import { newSearchCore } from "../../../_support/search_core.ts";
-import { filterOf, finish, Vectors } from "./_vectors.ts";
+import {
+  coreTest,
+  newSearchCore,
+  poolOf,
+} from "../../../_support/search_core.ts";
+import { ALL, finish, load, settle } from "../engine/_documents.ts";
+import { Vectors } from "./_vectors.ts";
 
 const METRICS = ["L2", "IP", "COSINE"] as const;
 
@@ -34,6 +40,7 @@ function filled(
   const vectors = new Vectors(options);
   const draw = embeddings(vectors.field.dimension);
   for (const id of range(count)) vectors.put(id, draw());
+  settle(vectors.index);
   return { vectors, draw };
 }
 
@@ -58,7 +65,7 @@ function recall(
   return range(30).flatMap(() => {
     const query = draw();
     const truth = idsOf(vectors.bruteForce(query, ids).slice(0, 10));
-    return idsOf(vectors.nearest(query, 10, ids && filterOf(ids)))
+    return idsOf(vectors.nearest(query, 10, ids))
       .filter((id) => truth.includes(id));
   }).length / 300;
 }
@@ -94,6 +101,7 @@ Deno.test("after random writes a FLAT index answers as brute force does", () => 
     for (const _ of range(400)) {
       const count = random.pick([0, 1, 1, 1, 3]);
       vectors.put(random.integer(0, 300), ...range(count).map(draw));
+      if (random.chance(0.005)) settle(vectors.index);
     }
     const query = draw();
     const all = vectors.bruteForce(query);
@@ -101,7 +109,7 @@ Deno.test("after random writes a FLAT index answers as brute force does", () => 
     assertSame(vectors.nearest(query, k), all.slice(0, k));
     const some = range(400).filter(() => random.chance(0.2));
     assertSame(
-      vectors.nearest(query, k, filterOf(some)),
+      vectors.nearest(query, k, some),
       vectors.bruteForce(query, some).slice(0, k),
     );
     const radius = vectors.nearest(query, 20)[19].distance;
@@ -125,12 +133,14 @@ Deno.test("zero, huge, tiny and undefined components are ranked like any other",
       const of = (size: number, id: number) =>
         range(dimension).map((i) => size * (i === 0 ? id + 1 : -1));
       sizes.forEach((size, id) => vectors.put(id, of(size, id)));
-      assert.equal(vectors.index.check(), 0);
       for (const size of sizes) {
         const query = of(size, 0.25);
         const expected = vectors.bruteForce(query).slice(0, 3);
         assertSame(vectors.nearest(query, 3), expected);
       }
+      for (const id of range(300)) vectors.put(id, of(sizes[id % 8], id));
+      settle(vectors.index);
+      assert(load(vectors.index), "the graph is valid");
     }
   }
 });
@@ -153,14 +163,12 @@ Deno.test("HNSW finds the nearest under any filter, and within a radius", () => 
   const all = vectors.bruteForce(query);
   const farthest = idsOf(all.slice(-50));
   for (const hybridPolicy of [undefined, "BATCHES", "ADHOC_BF"] as const) {
-    // The estimate is far too high.
-    const filter = filterOf(farthest, 3000);
     assertSame(
-      vectors.nearest(query, 5, filter, { hybridPolicy }),
+      vectors.nearest(query, 5, farthest, { hybridPolicy }),
       all.slice(-50, -45),
     );
   }
-  assert.deepEqual(vectors.nearest(query, 5, filterOf([])), []);
+  assert.deepEqual(vectors.nearest(query, 5, []), []);
   for (const count of [1, 20, 1000]) {
     assert.deepEqual(
       idsOf(vectors.within(query, all[count - 1].distance)),
@@ -177,6 +185,7 @@ Deno.test("HNSW widens its search where codes cannot tell vectors apart", () => 
   const near = embeddings(48);
   const draw = () => near().map((value) => value + 1000);
   for (const id of range(600)) vectors.put(id, draw());
+  settle(vectors.index);
   assert(recall(vectors, draw) >= 0.95);
 });
 
@@ -184,112 +193,106 @@ Deno.test("a query among many copies of its vector reads only k keys", () => {
   const vectors = new Vectors({});
   const vector = embeddings(48)();
   for (const id of range(500)) vectors.put(id, vector);
+  settle(vectors.index);
   assert.equal(vectors.nearest(vector, 10).length, 10);
   assert.equal(vectors.readCount, 10);
 });
 
-Deno.test("the graph stays valid through updates and removals, and is freed entirely", () => {
-  const random = new SeededRandom(testSeed());
-  const core = newSearchCore();
-  const emptyBytes = core.usedBytes;
-  const vectors = new Vectors({ m: 8 }, core);
-  const draw = embeddings(48);
-  for (const step of range(scaled(3000))) {
-    const count = random.pick([0, 1, 1, 4]);
-    vectors.put(random.integer(0, 700), ...range(count).map(draw));
-    if (step % 200 === 0) assert.equal(vectors.index.check(), 0);
-  }
-  assert.equal(
-    vectors.index.count,
-    [...vectors.documents.values()].flat().length,
-  );
-  assert(recall(vectors, draw) >= 0.95);
-  for (const id of range(701)) vectors.index.remove(id);
-  assert.deepEqual(vectors.nearest(draw(), 3), []);
-  vectors.index.free();
-  assert.equal(core.usedBytes, emptyBytes);
-});
-
-Deno.test("writing a document's vectors again, in any order, leaves the graph as it is", () => {
-  const { vectors, draw } = filled({}, 100);
-  const [a, b, c] = range(3).map(draw);
-  vectors.put(7, a, b, c);
-  vectors.put(200, draw());
-  const before = [...vectors.index.save()];
-  vectors.put(7, c, a, b);
-  assert.deepEqual([...vectors.index.save()], before);
-});
-
-Deno.test("a saved index loads with the same links, and damaged bytes give a valid one or none", () => {
-  const random = new SeededRandom(testSeed());
-  for (const algorithm of ["FLAT", "HNSW"] as const) {
-    const { vectors, draw } = filled({ algorithm, m: 4 }, 400);
-    vectors.put(3, draw(), draw());
-    const query = draw();
-    const expected = vectors.nearest(query, 10);
-    const [saved] = vectors.index.save();
-    const load = (piece: Uint8Array, idEnd = 400) => {
-      vectors.index.free();
-      vectors.index = new VectorIndex(vectors.core, vectors.field);
-      return vectors.index.load([piece], (id) => id < idEnd);
-    };
-    assert(load(saved));
-    assert.deepEqual([...vectors.index.save()], [saved]);
-    assert.deepEqual(vectors.nearest(query, 10), expected);
-    assert(!load(saved, 399));
-    assert(!load(saved.subarray(0, -4)));
-    for (const _ of range(scaled(100))) {
-      const damaged = saved.slice();
-      damaged[random.integer(0, saved.length - 1)] = random.integer(0, 255);
-      if (!load(damaged)) assert.equal(vectors.index.count, 0);
-      assert.equal(vectors.index.check(), 0);
-      vectors.nearest(query, 10);
-      for (const id of range(20)) vectors.index.remove(id);
+coreTest(
+  "the graph stays valid through updates and removals, and is freed entirely",
+  (core) => {
+    const random = new SeededRandom(testSeed());
+    const emptyBytes = core.usedBytes;
+    const vectors = new Vectors({ m: 8 }, core);
+    const draw = embeddings(48);
+    for (const step of range(scaled(3000))) {
+      const count = random.pick([0, 1, 1, 4]);
+      vectors.put(random.integer(0, 700), ...range(count).map(draw));
+      if (step % 200 !== 0) continue;
+      settle(vectors.index);
+      // Loading checks the graphs.
+      assert(load(vectors.index));
     }
-  }
+    assert(recall(vectors, draw) >= 0.95);
+    for (const id of range(701)) vectors.index.remove(`${id}`);
+    assert.deepEqual(vectors.nearest(draw(), 3), []);
+    vectors.index.free();
+    assert.equal(core.usedBytes, emptyBytes);
+  },
+);
+
+Deno.test("graphs in several segments find the nearest, and fetch few pages in one step", () => {
+  const vectors = new Vectors({}, newSearchCore("paged"));
+  const draw = embeddings(48);
+  for (const id of range(6000)) vectors.put(id, draw());
+  settle(vectors.index);
+  assert(vectors.index.segmentCount >= 3);
+  assert(recall(vectors, draw) >= 0.97);
+  const pool = poolOf(vectors.core);
+  const counts = [pool.fetchCount];
+  const work = vectors.search({ root: ALL, knn: vectors.knn(draw(), 10) });
+  finish(work, () => counts.push(pool.fetchCount));
+  assert(counts.at(-1)! - counts[0] > 150);
+  assert(counts.every((count, at) => at === 0 || count - counts[at - 1] < 80));
 });
 
 Deno.test("a long scan yields, and survives writes, other queries and the end of its index", () => {
-  const { vectors, draw } = filled({ algorithm: "FLAT", dimension: 4 }, 100);
+  const { vectors, draw } = filled({ algorithm: "FLAT", dimension: 4 }, 20_000);
   const far = [100, 100, 100, 100];
   vectors.put(200_000, far);
-  const work = vectors.index.nearest(vectors.knn(far, 1), vectors.read);
+  const query = { root: ALL, knn: vectors.knn(far, 1) };
+  const work = vectors.search(query);
   assert(!work.next().done);
   vectors.put(0);
   vectors.put(300, draw());
   vectors.nearest(draw(), 1);
+  settle(vectors.index);
   assert.deepEqual(finish(work), [{ id: 200_000, distance: 0 }]);
-  const orphan = vectors.index.nearest(vectors.knn(far, 1), vectors.read);
+  const orphan = vectors.search(query);
   orphan.next();
   vectors.index.free();
   assert.throws(() => finish(orphan), SearchError);
 });
 
-Deno.test("when memory is full a write fails, and the index stays usable", () => {
-  const vectors = new Vectors({ dimension: 8192, efConstruction: 4, m: 4 });
-  vectors.core.x.memoryLimitPages(100);
-  const vector = embeddings(8192)();
-  let id = 0;
-  assert.throws(() => {
-    for (; id < 2000; id++) vectors.put(id, vector.with(id, 9));
-  }, OutOfMemory);
-  assert(id > 10 && !vectors.index.has(id));
-  assert.equal(vectors.index.count, id);
-  for (; id > 5; id--) vectors.put(id);
-  assert.equal(vectors.index.check(), 0);
-  assert.deepEqual(vectors.nearest(vector.with(2, 9), 1), [{
-    id: 2,
-    distance: 0,
-  }]);
+Deno.test("writes and merges that find no memory fail, and the index stays usable", () => {
+  const vectors = new Vectors({ m: 4 });
+  const { core, index } = vectors;
+  const draw = embeddings(48);
+  let failureCount = 0;
+  for (const id of range(1500)) {
+    core.x.memoryFailAfter(id % 7);
+    try {
+      vectors.put(id % 900, draw(), draw());
+    } catch (error) {
+      assert(error instanceof OutOfMemory && !index.has(`${id % 900}`));
+      failureCount++;
+    }
+    core.x.memoryCap(1);
+    core.x.memoryFailAfter(id % 97 * 20);
+    index.merge("light");
+    core.x.memoryCap(0);
+  }
+  core.x.memoryFailAfter(-1);
+  assert(failureCount > 100);
+  assert(load(index));
+  assert(recall(vectors, draw) >= 0.9);
+  index.free();
+  assert.equal(core.usedBytes, 0);
 });
 
 Deno.test("a range stops with an error after a million documents", () => {
   const vectors = new Vectors({ algorithm: "FLAT", dimension: 1 });
-  const values = [vectors.bytes([0])];
-  for (let id = 0; id < 1_000_100; id++) vectors.index.put(id, values);
+  const range = vectors.knn([0], 0);
+  const codes = new Codes(vectors.core, vectors.field, false);
+  for (let doc = 1; doc < 1_000_100; doc++) codes.put(doc, range.vector);
   let readCount = 0;
-  const all = { vector: values[0], radius: 1 } as never;
-  const work = vectors.index.within(all, () => (readCount++, values));
-  assert.throws(() => finish(work), /more than 1000000 documents/);
+  const search = new VectorSearch(range, Infinity, 1, {
+    vectorsOf: () => (readCount++, [range.vector]),
+    inSteps: (read) => poolOf(vectors.core).inSteps(read),
+  });
+  assert.throws(
+    () => finish(search.addWithin(codes, 0)),
+    /more than 1000000 documents/,
+  );
   assert.equal(readCount, 1_000_001);
 });

@@ -286,18 +286,22 @@ for (const [name, settings] of Object.entries(REPLICAS)) {
 
 Deno.test("a state that is cut, extended or of another format is not decoded", () => {
   const states = new Map([["a", [Uint8Array.of(1, 2)]]]);
-  const saved = { keyCount: 3, states };
-  const bytes = concatenated(encodeState(saved));
-  assert.deepEqual([...bytes], [
-    ...[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 1],
-    ...[0, 0, 0, 1, 97, 0, 0, 0, 2, 1, 2],
-  ]);
-  assert.deepEqual(decodeState([bytes]), saved);
+  const bytes = concatenated([...encodeState(3, states)]);
+  const middle = [0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 1, 0, 0, 0, 1, 97];
+  const state = [0, 0, 0, 2, 1, 2];
+  const decoded = (...pieces: Uint8Array[]) =>
+    new Map(decodeState(pieces, 3).map(([name, lazy]) => [name, [...lazy]]));
+  assert.deepEqual([...bytes], [0, 0, 0, 2, ...middle, 0, 0, 0, 0, ...state]);
+  assert.deepEqual(decoded(bytes), states);
+  assert.deepEqual(
+    decoded(Uint8Array.of(0, 0, 0, 1, ...middle, ...state)),
+    states,
+  );
   for (let length = 0; length < bytes.length; length++) {
-    assert.equal(decodeState([bytes.subarray(0, length)]), undefined);
+    assert.equal(decoded(bytes.subarray(0, length)).size, 0);
   }
-  assert.equal(decodeState([bytes, Uint8Array.of(0)]), undefined);
-  assert.equal(decodeState([bytes.with(3, 2)]), undefined);
+  assert.equal(decoded(bytes, Uint8Array.of(0)).size, 0);
+  assert.equal(decoded(bytes.with(3, 3)).size, 0);
 });
 
 Deno.test("the state in a base whose checksum a repair has removed is not used", () => {

@@ -1,24 +1,22 @@
 /**
- * The saved form of a field's index: a record for each node, in the order of their
- * numbers. A link is saved once, with the later of its two nodes.
+ * Loads a field's index from the state of version 1: a record for each node, in the order of
+ * their numbers. A link is saved once, with the later of its two nodes.
  *
- *   +0 u32 document ID   +4 u32 level   +8 the code
+ *   +0 u32 id of the key   +4 u32 level   +8 the code
  *   then for each layer from 0 to the level: u32 count, u32 number of an earlier node each
  *
  * Loading checks each link before it makes it, so any bytes give a valid graph or fail.
  */
 import { graphMend } from "../../structures/hnsw/graph";
 import {
-  layerBytes,
   LEVEL_MAX,
   linkAt,
-  linksOf,
   nodeAt,
 } from "../../structures/hnsw/layout";
 import { hasRoom, isLinked, link, linksBegin } from "../../structures/hnsw/links";
-import { nodeNew } from "../../structures/hnsw/nodes";
-import { enlist, reserveId } from "./field";
-import { codeOf, Field } from "./layout";
+import { documentOfId } from "../version_1";
+import { addUnlinked } from "./field";
+import { Field } from "./layout";
 
 @unmanaged
 export class SavedNode {
@@ -27,34 +25,6 @@ export class SavedNode {
 }
 
 const CODE_OFFSET: u32 = <u32>offsetof<SavedNode>();
-
-/** The most bytes of a record. */
-export function vectorsRecordBytesMax(index: u32): u32 {
-  const field = changetype<Field>(index);
-  return CODE_OFFSET + field.vectorBytes + (LEVEL_MAX + 2) * layerBytes(field);
-}
-
-/** Writes the record of a node; returns its bytes. */
-export function vectorsSaveNode(index: u32, number: u32, to: u32): u32 {
-  const field = changetype<Field>(index);
-  const node = nodeAt(field, number);
-  const saved = changetype<SavedNode>(to);
-  saved.id = node.item;
-  saved.level = node.level;
-  memory.copy(to + CODE_OFFSET, codeOf(field, number), field.vectorBytes);
-  let end = to + CODE_OFFSET + field.vectorBytes;
-  for (let layer: u32 = 0; layer <= node.level; layer++) {
-    const links = linksOf(field, number, layer);
-    let count: u32 = 0;
-    for (let i: u32 = 0; i < load<u32>(links); i++) {
-      const other = linkAt(links, i);
-      if (other < number) store<u32>(end + (++count << 2), other);
-    }
-    store<u32>(end, count);
-    end += count + 1 << 2;
-  }
-  return end - to;
-}
 
 /** Links the newest node in a layer; false if the saved links are invalid. */
 function loadLinks(field: Field, layer: u32, links: u32): bool {
@@ -79,12 +49,9 @@ export function vectorsLoadNode(index: u32, from: u32, availableBytes: u32): u32
   const number = field.count;
   let bytes = CODE_OFFSET + field.vectorBytes;
   if (availableBytes < bytes || saved.level > LEVEL_MAX) return 0;
-  if (!reserveId(field, saved.id) || !nodeNew(field, saved.id, saved.level)) return 0;
-  memory.copy(codeOf(field, number), from + CODE_OFFSET, field.vectorBytes);
-  enlist(field, number, 0);
+  const doc = documentOfId(saved.id);
+  if (doc == 0 || !addUnlinked(field, doc, saved.level, from + CODE_OFFSET)) return 0;
   if (field.efConstruction != 0 && (number == 0 || saved.level > nodeAt(field, field.entry).level)) field.entry = number;
-  field.addedCount++;
-  field.layersBytes += saved.level * layerBytes(field);
   linksBegin(field);
   for (let layer: u32 = 0; layer <= saved.level; layer++) {
     const words = availableBytes - bytes >> 2;

@@ -1,0 +1,94 @@
+/**
+ * The documents of a segment that have not been removed. Queries, merges and snapshots hold
+ * the set as it was when they began, and a segment copies it before a change (copy-on-write).
+ *
+ *   | Live | one bit per document, in whole windows |
+ */
+import { free } from "../base/memory";
+import { allocZeroed } from "./arrays";
+import { needed } from "./pages";
+import { bitmapBytes, hasBit } from "./window";
+
+@unmanaged
+export class Live {
+  holderCount: u32;
+  /** The bytes from here on are saved. No document from this number on is in the set. */
+  limit: u32;
+  count: u32;
+  padding: u32;
+  /** Sums over the documents: their weighted numbers of words, and their sizes. */
+  totalLength: u64;
+  totalSize: u64;
+
+  static create(limit: u32): Live {
+    const live = changetype<Live>(needed(allocZeroed(<u32>offsetof<Live>() + bitmapBytes(limit))));
+    live.holderCount = 1;
+    live.limit = limit;
+    return live;
+  }
+
+  @inline get bits(): u32 {
+    return changetype<u32>(this) + offsetof<Live>();
+  }
+
+  @inline has(doc: u32): bool {
+    return doc < this.limit && hasBit(this.bits, doc);
+  }
+
+  /** Whether a document below the limit is missing. Number 0 is never used. */
+  @inline get hasGarbage(): bool {
+    return this.count != this.limit - 1;
+  }
+
+  /** Exchanges a hold on this set for an equal set that nobody else holds, with a limit that is no lower. */
+  toChange(limit: u32): Live {
+    let own = this;
+    if (this.holderCount != 1 || bitmapBytes(limit) != bitmapBytes(this.limit)) {
+      const handle = changetype<u32>(this);
+      own = Live.create(limit);
+      memory.copy(liveSaved(changetype<u32>(own)), liveSaved(handle), liveSavedBytes(handle));
+      liveRelease(handle);
+    }
+    own.limit = limit;
+    return own;
+  }
+}
+
+export function liveHold(handle: u32): u32 {
+  changetype<Live>(handle).holderCount++;
+  return handle;
+}
+
+export function liveRelease(handle: u32): void {
+  if (handle != 0 && --changetype<Live>(handle).holderCount == 0) free(handle);
+}
+
+export function liveHas(handle: u32, doc: u32): bool {
+  return changetype<Live>(handle).has(doc);
+}
+
+export function liveLimit(handle: u32): u32 {
+  return changetype<Live>(handle).limit;
+}
+
+export function liveCount(handle: u32): u32 {
+  return changetype<Live>(handle).count;
+}
+
+export function liveTotalLength(handle: u32): f64 {
+  return <f64>changetype<Live>(handle).totalLength;
+}
+
+export function liveTotalSize(handle: u32): f64 {
+  return <f64>changetype<Live>(handle).totalSize;
+}
+
+/** The address of the saved form. */
+export function liveSaved(handle: u32): u32 {
+  return handle + <u32>offsetof<Live>("limit");
+}
+
+export function liveSavedBytes(handle: u32): u32 {
+  const live = changetype<Live>(handle);
+  return live.bits + (live.limit + 7 >> 3) - liveSaved(handle);
+}

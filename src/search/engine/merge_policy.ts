@@ -1,0 +1,85 @@
+/**
+ * Chooses the segments to merge. Only neighbors are merged, so documents stay in the order of
+ * indexing. A run of them is due when it is enough larger than its largest segment, which
+ * bounds how often a document is rewritten.
+ */
+
+import type { PoolLimits } from "./pool.ts";
+
+/**
+ * Under `heavy` writes, merges are few (tiering). Under `light` ones, segments are (leveling).
+ * When memory is `short`, any garbage is collected too.
+ */
+export type Pressure = "heavy" | "light" | "short";
+
+/** The growth that makes a run due under heavy writes, when it cannot get longer, and otherwise. */
+const TIERED_GROWTH = 7;
+const FULL_GROWTH = 3 / 2;
+const LEVELED_GROWTH = 9 / 8;
+const INPUTS_MAX = 32;
+/** A checkpoint rewrites the whole live set of a segment that has lost a document. */
+const DOCUMENTS_MAX = 1 << 21;
+/** A segment is rewritten when more of it is garbage. */
+export const GARBAGE_SHARE_MAX = 1 / 3;
+/** Smaller segments count as this large, because each costs every query a lookup. */
+const FLOOR_BYTES = 16 * 1024;
+
+/** A sealed segment. The sizes are those of its live documents. */
+export interface Candidate {
+  readonly isMerging: boolean;
+  readonly bytes: number;
+  readonly documentCount: number;
+  /** The memory to build its largest vector field. */
+  readonly vectorBytes: number;
+  readonly garbageShare: number;
+  readonly lacksGraph: boolean;
+}
+
+/** The candidates from `start` to before `end`. */
+export interface Run {
+  readonly start: number;
+  readonly end: number;
+  readonly vectorBytes: number;
+}
+
+/** The runs that are due, which do not overlap. */
+export function* dueRuns(
+  candidates: readonly Candidate[],
+  limits: Pick<PoolLimits, "segmentBytes" | "vectorBytes">,
+  pressure: Pressure,
+): Generator<Run> {
+  for (let start = 0; start < candidates.length; start++) {
+    const first = candidates[start];
+    if (first.isMerging) continue;
+    let { documentCount, vectorBytes } = first;
+    let bytes = Math.max(first.bytes, FLOOR_BYTES);
+    let largestBytes = bytes;
+    let growth = pressure === "heavy" ? TIERED_GROWTH : LEVELED_GROWTH;
+    let run = isDueAlone(first, pressure)
+      ? { start, end: start + 1, vectorBytes }
+      : undefined;
+    for (let end = start + 1;; end++) {
+      const next = candidates[end];
+      const isFull = next !== undefined && (end - start === INPUTS_MAX ||
+        bytes + next.bytes > limits.segmentBytes ||
+        vectorBytes + next.vectorBytes > limits.vectorBytes ||
+        documentCount + next.documentCount > DOCUMENTS_MAX);
+      if (isFull) growth = Math.min(growth, FULL_GROWTH);
+      if (bytes >= largestBytes * growth) run = { start, end, vectorBytes };
+      if (next === undefined || next.isMerging || isFull) break;
+      bytes += Math.max(next.bytes, FLOOR_BYTES);
+      largestBytes = Math.max(largestBytes, next.bytes);
+      documentCount += next.documentCount;
+      vectorBytes += next.vectorBytes;
+    }
+    if (run === undefined) continue;
+    yield run;
+    start = run.end - 1;
+  }
+}
+
+function isDueAlone(candidate: Candidate, pressure: Pressure): boolean {
+  const shareMax = pressure === "short" ? 0 : GARBAGE_SHARE_MAX;
+  return candidate.garbageShare > shareMax ||
+    pressure === "light" && candidate.lacksGraph;
+}
