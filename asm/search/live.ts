@@ -42,15 +42,18 @@ export class Live {
 
   /** Exchanges a hold on this set for an equal set that nobody else holds, with a limit that is no lower. */
   toChange(limit: u32): Live {
-    let own = this;
-    if (this.holderCount != 1 || bitmapBytes(limit) != bitmapBytes(this.limit)) {
-      const handle = changetype<u32>(this);
-      own = Live.create(limit);
-      memory.copy(liveSaved(changetype<u32>(own)), liveSaved(handle), liveSavedBytes(handle));
-      liveRelease(handle);
-    }
+    const needsCopy = this.holderCount != 1 || bitmapBytes(limit) != bitmapBytes(this.limit);
+    const own = needsCopy ? this.exchange(limit) : this;
     own.limit = limit;
     return own;
+  }
+
+  private exchange(limit: u32): Live {
+    const handle = changetype<u32>(this);
+    const copy = Live.create(limit);
+    memory.copy(liveSaved(changetype<u32>(copy)), liveSaved(handle), liveSavedBytes(handle));
+    liveRelease(handle);
+    return copy;
   }
 }
 

@@ -46,17 +46,20 @@ const moduleOf = (node: SimulatedServer) =>
   (node.server!.get(Search).heap as SearchCore).x;
 const countOf = async (node: SimulatedServer, index = "i") =>
   (await run(node, `FT.SEARCH ${index} * LIMIT 0 0`))[0];
-const statusOf = async (node: SimulatedServer) =>
+const statusOf = async (node: SimulatedServer, index = "i") =>
   pairs(
-    (await infoOf(node, "i"))["Index Errors"],
+    (await infoOf(node, index))["Index Errors"],
   )["background indexing status"];
 const tagsOf = (n: number) =>
   Array.from({ length: 100 }, (_, at) => `${n}.${at}`.padEnd(200, "x")).join();
 
-/** Makes the module small, and keeps all segments in it. */
-function limitMemory(node: SimulatedServer, pageCount: number): void {
+/**
+ * Makes the module small, and keeps all segments in it. Each size of block from 8 KiB on
+ * takes 8 pages, so a smaller module would have no room for the buffers of a merge.
+ */
+function limitMemory(node: SimulatedServer): void {
   const { x, pages } = node.server!.get(Search).heap as SearchCore;
-  x.memoryLimitPages(pageCount);
+  x.memoryLimitPages(256);
   Object.assign(pages as Pool, { newFile: () => undefined }).configure();
 }
 
@@ -65,7 +68,7 @@ async function overfill(
   writer: SimulatedServer,
   full = writer,
 ): Promise<number> {
-  limitMemory(full, 128);
+  limitMemory(full);
   let count = 0;
   while (await statusOf(full) === "OK") {
     await run(writer, `HSET h:${count} g`, tagsOf(count++));
@@ -107,7 +110,15 @@ serverTest(
       await run(server, `HSET ${name} g tag`);
     }
     const count = await overfill(server);
-    await run(server, "HSET written g", tagsOf(0));
+    // A failed merge or seal frees its buffers, so a few more documents may fit.
+    let writtenCount = 1;
+    while (await statusOf(server, "written") === "OK") {
+      await run(
+        server,
+        `HSET written${writtenCount} g`,
+        tagsOf(writtenCount++),
+      );
+    }
     await assertRefused(server, NO_MEMORY);
     await refuses(
       server,
@@ -117,11 +128,11 @@ serverTest(
     await refuses(server, "FT.SEARCH written *", NO_MEMORY);
     assert.equal(await countOf(server, "idle"), 1);
     assert.equal(await statusOf(server), "OOM failure");
-    assert.equal(await run(server, "DBSIZE"), count + 2);
+    assert.equal(await run(server, "DBSIZE"), count + writtenCount + 1);
 
     const left = await deleteSome(world, server, count);
     assert.equal(await countOf(server), left);
-    assert.equal(await countOf(server, "written"), 1);
+    assert.equal(await countOf(server, "written"), writtenCount);
     assert.equal(await statusOf(server), "OK");
     assert.match(
       server.log.filter((line) => line.includes('index "i"')).join("\n"),
@@ -222,7 +233,7 @@ serverTest(
       server,
       "FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 8192 DISTANCE_METRIC L2",
     );
-    limitMemory(server, 128);
+    limitMemory(server);
     const vectorOf = (n: number) => `${n}`.padEnd(4, "A").repeat(8192);
     const nearest = () =>
       server.call(

@@ -25,6 +25,8 @@ const QUIET_MS = 4000;
 /** Texts are cut from so many products, and vectors are sums of two among so many. */
 const PRODUCT_COUNT = 200_000;
 const EMBEDDING_COUNT = 2003;
+/** A graph of these settings is quick to build. */
+const SPARSE_GRAPH = "M 8 EF_CONSTRUCTION 24";
 
 /** A document has a text, a tag, a number and, with a dimension, a vector. */
 export interface Shape {
@@ -60,7 +62,7 @@ class Documents {
   *writes(): Generator<Command> {
     const { textBytes, dimension } = this.shape;
     const vector =
-      `v VECTOR HNSW 6 TYPE FLOAT32 DIM ${dimension} DISTANCE_METRIC L2`;
+      `v VECTOR HNSW 10 TYPE FLOAT32 DIM ${dimension} DISTANCE_METRIC L2 ${SPARSE_GRAPH}`;
     const schema = `body TEXT category TAG price NUMERIC ${
       dimension ? vector : ""
     }`;
