@@ -100,7 +100,7 @@ export class SnapshotWriter {
       header: content === "nothing" || slots !== undefined
         ? { ...header, libraries: [] }
         : header,
-    });
+    }, this.#server.afterWaitingEvents);
     return content === "all"
       ? this.start(stream, slots)
       : new BareStream(stream);

@@ -35,6 +35,7 @@ export class RdbStream implements SnapshotOutput, RecordOutput {
   readonly #core: Core;
   readonly #sink: RdbSink;
   readonly #frame: RdbFrame;
+  readonly #afterWaitingEvents: (callback: () => void) => void;
   readonly #copy = new CopyBuffer();
   /** Bytes of our own making that go in front of what comes next. */
   #front: Uint8Array<ArrayBuffer>[] = [];
@@ -42,7 +43,13 @@ export class RdbStream implements SnapshotOutput, RecordOutput {
   #end: Iterable<Uint8Array<ArrayBuffer>> = [];
   #isDiscarded = false;
 
-  constructor(core: Core, sink: RdbSink, options: FrameOptions) {
+  constructor(
+    core: Core,
+    sink: RdbSink,
+    options: FrameOptions,
+    afterWaitingEvents: (callback: () => void) => void,
+  ) {
+    this.#afterWaitingEvents = afterWaitingEvents;
     this.#core = core;
     this.#sink = sink;
     this.#frame = new RdbFrame(core, options);
@@ -86,7 +93,11 @@ export class RdbStream implements SnapshotOutput, RecordOutput {
 
   async finishLater(): Promise<void> {
     await this.#sendFront();
+    let isFirst = true;
     for (const bytes of this.#end) {
+      // The end has the search indexes, and a sink that keeps up lets no other event run.
+      if (!isFirst) await new Promise<void>(this.#afterWaitingEvents);
+      isFirst = false;
       if (this.#isDiscarded) return;
       await this.#sink.write(bytes);
     }

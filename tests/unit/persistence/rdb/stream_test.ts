@@ -1,4 +1,5 @@
 import { strict as assert } from "node:assert";
+import { joinPieces } from "../../../../src/base/pieces.ts";
 import {
   BackgroundSave,
   type FrameOptions,
@@ -62,7 +63,7 @@ Deno.test("a stream is given the bytes that a file of the same data has", async 
   const expected = fileBytes(test, files);
   const sink = new HeldSink();
   const { core } = test.server;
-  const stream = new RdbStream(core, sink, FRAME);
+  const stream = new RdbStream(core, sink, FRAME, setTimeout);
   await new BackgroundSave(partsOf(test), stream, "none").done;
   assert.deepEqual(sink.bytes, expected);
   assert(sink.pieces.length > 5);
@@ -73,7 +74,7 @@ Deno.test("while the sink is busy the snapshot goes no further, and keeps what c
   const expected = fileBytes(test, files);
   const sink = new HeldSink();
   const { core } = test.server;
-  const stream = new RdbStream(core, sink, FRAME);
+  const stream = new RdbStream(core, sink, FRAME, setTimeout);
   sink.isHeld = true;
   const save = new BackgroundSave(partsOf(test), stream, "none");
   const client = test.connect();
@@ -97,7 +98,7 @@ Deno.test("a stream that is given up gives the sink nothing more, and leaves no 
   for (const isHeld of [true, false, true]) {
     const sink = new HeldSink();
     sink.isHeld = isHeld;
-    const stream = new RdbStream(core, sink, FRAME);
+    const stream = new RdbStream(core, sink, FRAME, setTimeout);
     const save = new BackgroundSave(partsOf(test), stream, "none");
     await client.send("PING", "SET key:1 x", "SET key:1 value:1");
     save.abort();
@@ -114,12 +115,31 @@ Deno.test("a stream that is given up gives the sink nothing more, and leaves no 
   assert.equal(usedBytes[2], usedBytes[0]);
 });
 
+Deno.test("other events run while a long end goes to a sink that keeps up", async () => {
+  const { server } = await TestServer.start({}, new MemoryFiles());
+  const state = joinPieces([[new Uint8Array(8 << 20)]]);
+  let [sentBytes, burstBytesMax] = [0, 0];
+  const sink = {
+    write: (bytes) => {
+      burstBytesMax = Math.max(burstBytesMax, sentBytes += bytes.length);
+      return Promise.resolve();
+    },
+  };
+  const frame = { ...FRAME, observerState: () => state };
+  const stream = new RdbStream(server.core, sink, frame, (resume) => {
+    sentBytes = 0;
+    setTimeout(resume);
+  });
+  await new BackgroundSave(partsOf({ server }), stream, "none").done;
+  assert(burstBytesMax > 0 && burstBytesMax < 2 << 20, `${burstBytesMax}`);
+});
+
 Deno.test("a sink that fails ends the stream with its error", async () => {
   const { test } = await populated();
   const { core } = test.server;
   const { snapshots } = test.server.get(Storage);
   const sink = { write: () => Promise.reject(new Error("broken pipe")) };
-  const stream = new RdbStream(core, sink, FRAME);
+  const stream = new RdbStream(core, sink, FRAME, setTimeout);
   const save = new BackgroundSave(partsOf(test), stream, "none");
   await assert.rejects(save.done, /broken pipe/);
   assert.equal(snapshots.writer.snapshots.current, undefined);

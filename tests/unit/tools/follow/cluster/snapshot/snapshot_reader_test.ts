@@ -55,7 +55,7 @@ async function snapshotOf({ server }: TestServer): Promise<Uint8Array> {
     hasChecksum: true,
     header,
     position: () => undefined,
-  });
+  }, setTimeout);
   await new BackgroundSave(
     server.get(Storage).snapshots.writer.saveParts(),
     stream,
