@@ -124,7 +124,7 @@ export {
   outputFree,
   outputGive,
   outputLength,
-  outputNew,
+  outputMoveFrom, outputNew,
   outputRecover,
   outputSelect,
   outputSend,
@@ -506,7 +506,8 @@ export { loadFromValkey } from "./rdb/dialect";
 export { loadCutSegment, loadIsWhole, loadWanted, measureSegment } from "./rdb/measure";
 export {
   snapshotBegin, snapshotBreak, snapshotDocument, snapshotDocumentText,
-  snapshotDone, snapshotEnd, snapshotHasViews, snapshotKept, snapshotStep, snapshotTotal,
+  snapshotDone, snapshotEnd, snapshotHasViews, snapshotKept, snapshotPrefer, snapshotStep,
+  snapshotStepLarge, snapshotTotal,
 } from "./keyspace/snapshot";
 export { replyBulkRoom } from "./resp/reply";
 export { frameRoom, scriptCall, scriptReply } from "./commands/script_call";

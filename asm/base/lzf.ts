@@ -21,6 +21,9 @@ const DISTANCE_MAX: u32 = 8192;
 const MATCH_BYTES_MIN: u32 = 3;
 const MATCH_BYTES_MAX: u32 = 264;
 const LITERALS_MAX: u32 = 32;
+/** As in LZ4, the search takes larger steps the longer it has found nothing. */
+const SKIP_SHIFT: u32 = 6;
+const SKIP_BYTES_MAX: u32 = 30;
 /** A header of three bytes. */
 const MATCH_HEADER_BYTES_MAX: u32 = 3;
 
@@ -100,7 +103,7 @@ export function lzfCompress(
   outEnd = target + room;
   let at: u32 = 0;
   let literals: u32 = 0;
-  while (length - at >= MATCH_BYTES_MIN) {
+  while (at + MATCH_BYTES_MIN <= length) {
     const slot = slotOf(ptr + at);
     const seen = load<u32>(slot);
     store<u32>(slot, at + 1);
@@ -111,7 +114,7 @@ export function lzfCompress(
       matched = common(ptr + at, ptr + at - distance, limit);
     }
     if (matched < MATCH_BYTES_MIN) {
-      at++;
+      at += 1 + min<u32>(at - literals >> SKIP_SHIFT, SKIP_BYTES_MAX);
       continue;
     }
     if (!putLiterals(ptr + literals, at - literals)) return 0;

@@ -1,5 +1,6 @@
 /** Decides whether a kernel may run, and keeps the reason if it may not. The host's side is src/server/execution/lane.ts. */
 import { guards, isOfInterest } from "../keyspace/interest";
+import { snapshotLacksLarge, snapshotOn } from "../keyspace/snapshot";
 import { argLength, argPtr } from "../resp/frame";
 import { Kernel, Keys, keysEnd, keysStep } from "./kernels";
 import { laneDb, laneDbSet } from "./lane_common";
@@ -62,6 +63,13 @@ function hasGuardedKey(keys: Keys): bool {
   return false;
 }
 
+function hasUnsavedLargeKey(keys: Keys): bool {
+  for (let i: u32 = 1; i < keysEnd(keys); i += keysStep(keys)) {
+    if (snapshotLacksLarge(laneDb, argPtr(i), argLength(i)) != 0) return true;
+  }
+  return false;
+}
+
 /** Whether the kernel may run the command in the frame. `laneHashForget` must follow. */
 // @ts-ignore: decorator
 @inline
@@ -70,5 +78,6 @@ export function isOpen(kernel: Kernel): bool {
   if ((mode & (kernel.isReading ? LANE_READS : LANE_WRITES)) == 0) return refuse(DETOUR_CLIENT);
   if (mode & LANE_RIGHTS && !rightsAllow(kernel.id, laneDb)) return refuse(DETOUR_PERMISSIONS);
   if (mode & LANE_SLOTS && !areKeysServed(kernel.keys)) return refuse(DETOUR_PLACE);
+  if (snapshotOn && hasUnsavedLargeKey(kernel.keys)) return refuse(DETOUR_PLACE);
   return guards == 0 || !hasGuardedKey(kernel.keys) || refuse(DETOUR_PLACE);
 }

@@ -21,6 +21,10 @@
  * What is serialised gathers in the buffer of rdb/out.ts. Edited documents wait for
  * the host to write their text (snapshot_documents.ts). Paged values of the memory engine
  * come last (snapshot_views.ts).
+ *
+ * Any other large value is written in pieces, and commands that name it wait for the last
+ * (`snapshotPrefer`). An RDB record is contiguous, so the records of other keys are deferred
+ * meanwhile (rdb/out.ts).
  */
 import { attempt } from "../base/attempt";
 import { keySlot, SLOT_COUNT } from "../base/crc16";
@@ -33,8 +37,9 @@ import {
 } from "../base/memory";
 import { pagesAreLost, pagesStopWriting, pagesWriteSome } from "../paged/checkpoint";
 import { frozenBytes, frozenIsLost, frozenReset } from "../paged/frozen";
+import { isPageable, pagedOperations } from "../paged/operations";
 import { pagesInTier } from "../paged/tier_swap";
-import { outFailed, outTruncate, rdbOutLength } from "../rdb/out";
+import { outDefer, outDropDeferred, outFailed, outResumeDeferred, outTruncate, rdbOutLength } from "../rdb/out";
 import {
   recordAccess,
   recordDocument,
@@ -42,10 +47,8 @@ import {
   recordWrite,
 } from "../rdb/record";
 import { spillAllow } from "../rdb/spill";
-import { goOnAt } from "../rewrite/progress";
 import {
   commandsBegin,
-  commandsPiece,
   commandsText,
   commandsWrite,
 } from "../rewrite/record";
@@ -58,7 +61,7 @@ import {
 } from "./cold";
 import { coldWrite, coldWriteDeletion, coldWriteDocument } from "./cold_value";
 import { databaseDict, databasesCount } from "./database";
-import { keysScan } from "./database_keys";
+import { keysFind, keysScan } from "./database_keys";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
 import { emittedAt, emittedCount, emittedLost, emittedReset } from "../structures/dict/dict_scan";
 import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
@@ -71,12 +74,14 @@ import {
   entryKeyLength,
   entryLru,
   entrySetEpoch,
+  entryType,
   entryWhen,
   newEpoch,
 } from "./entry";
 import { entryUsage } from "./entry_value";
 import { epochBegin, epochEnd, epochIsWhole } from "./epochs";
 import { keysInMemory } from "./key_counts";
+import { keyHash } from "./key_hash";
 import { slotCount, slotScan, slotWithKeys } from "./slot_keys";
 import {
   documentAccess,
@@ -91,6 +96,7 @@ import {
   documentsWait,
   documentWhen,
 } from "./snapshot_documents";
+import { valueReset, valueWritePiece } from "./snapshot_pieces";
 import { viewAdd, viewsDrop, viewsWait, viewsWritePiece } from "./snapshot_views";
 import { jsonText, jsonTextLength } from "../types/json/json";
 import { entryIsDocument } from "../types/json/tag";
@@ -113,6 +119,8 @@ const STEP_BROKEN: i32 = -1;
 const PAGE_BYTES_A_STEP: u32 = 65536;
 /** Pieces of paged values that a step writes. */
 const VIEW_PIECES_MAX: u32 = 4;
+/** The weight (paged/operations.ts) from which a value is large, and the output after which a step ends. */
+const LARGE_BYTES: u32 = 128 * 1024;
 
 /** Whether a snapshot is under way. */
 export let snapshotOn: bool = false;
@@ -131,8 +139,9 @@ let isInSecondTier: bool = false;
 let total: f64 = 0;
 let done: f64 = 0;
 let kept: f64 = 0;
-/** Entry that is written as commands piece by piece; 0 if there is none. */
+/** Entry that is written piece by piece, or 0; and the number of its database in `dicts`. */
 let large: u32 = 0;
+let largeDb: u32 = 0;
 /** A byte a slot, not 0 for those that the snapshot is of; 0 where it is of all keys. */
 let chosen: u32 = 0;
 
@@ -225,7 +234,6 @@ export function snapshotBegin(
   kept = 0;
   frozenReset();
   broken = false;
-  large = 0;
   walkGraves = 0;
   if (as == FORMAT_RDB) recordsBegin(access, reader);
   else if (as == FORMAT_COMMANDS) commandsBegin();
@@ -269,25 +277,52 @@ function serialise(db: u32, entry: u32): void {
     } else if (!documentAdd(db, entry, access)) broken = true;
     return;
   }
-  const start = rdbOutLength();
-  if (format == FORMAT_RDB) {
-    spillAllow(true);
-    recordWrite(db, entry);
-    spillAllow(false);
-  } else if (format == FORMAT_STORE) coldWrite(spaceAt(db), entry);
+  const start = beginRecord();
+  if (format == FORMAT_RDB) recordWrite(db, entry);
+  else if (format == FORMAT_STORE) coldWrite(spaceAt(db), entry);
   else commandsWrite(db, entry);
-  breakIfFailed(start);
+  endRecord(start);
 }
 
-/** Writes a piece of an entry as commands, and remembers it if there are more. */
-function writePiece(db: u32, entry: u32): void {
-  const start = rdbOutLength();
-  const hasMore = commandsPiece(db, entry);
+/** Precedes a record that is written whole, and returns where it starts. */
+function beginRecord(): u32 {
+  outDefer(format == FORMAT_RDB && large != 0);
+  spillAllow(format == FORMAT_RDB);
+  return rdbOutLength();
+}
+
+function endRecord(start: u32): void {
+  spillAllow(false);
   breakIfFailed(start);
-  large = hasMore && !broken ? entry : 0;
-  if (large != 0) return;
-  entrySetEpoch(entry, newEpoch);
+  outDefer(false);
+}
+
+function isLarge(entry: u32): bool {
+  const tag = entryType(entry);
+  if (format == FORMAT_STORE || entryIsPaged(entry) || !isPageable(tag)) return false;
+  return pagedOperations(tag).weight(entry) >= <f64>LARGE_BYTES;
+}
+
+function beginLarge(db: u32, entry: u32): void {
+  large = entry;
+  largeDb = db;
+  valueReset();
+  writePiece();
+}
+
+/** Writes the next piece of `large`, and after the last one the deferred records. */
+function writePiece(): void {
+  const start = rdbOutLength();
+  spillAllow(format == FORMAT_RDB);
+  const hasMore = !broken && valueWritePiece(largeDb, large, format == FORMAT_RDB);
+  spillAllow(false);
+  breakIfFailed(start);
+  if (hasMore && !broken) return;
+  entrySetEpoch(large, newEpoch);
   done++;
+  large = 0;
+  valueReset();
+  outResumeDeferred();
 }
 
 function breakIfFailed(start: u32): void {
@@ -326,20 +361,56 @@ function writeDocument(
   text: u32,
   length: u32,
 ): void {
-  const start = rdbOutLength();
-  if (format == FORMAT_RDB) {
-    spillAllow(true);
-    recordDocument(db, whenMs, access, key, keyLength, text, length);
-    spillAllow(false);
-  } else if (format == FORMAT_STORE) {
+  const start = beginRecord();
+  if (format == FORMAT_RDB) recordDocument(db, whenMs, access, key, keyLength, text, length);
+  else if (format == FORMAT_STORE) {
     coldWriteDocument(spaceAt(db), whenMs, access, key, keyLength, text, length);
   } else commandsText(db, key, keyLength, text, length, whenMs);
-  breakIfFailed(start);
+  endRecord(start);
 }
 
 /** The host cannot write what the snapshot wants: it will never be whole. */
 export function snapshotBreak(): void {
   broken = true;
+}
+
+/** The number in `dicts` of an entry's database; `dictsCount` if the snapshot is without the entry. */
+function numberOf(db: u32, entry: u32): u32 {
+  if (chosen != 0 && !isChosen(keySlot(entryKey(entry), entryKeyLength(entry)))) return dictsCount;
+  const dict = databaseDict(db);
+  let number: u32 = 0;
+  // A spare database has none, nor one that has been spare.
+  while (number < dictsCount && dictOf(number) != dict) number++;
+  return number;
+}
+
+/** The entry of a key if a lookup would have to write a large value; otherwise 0. */
+export function snapshotLacksLarge(db: u32, key: u32, length: u32): u32 {
+  if (!snapshotOn || broken || format == FORMAT_STORE) return 0;
+  const entry = keysFind(databaseDict(db), key, length, keyHash(key, length));
+  if (entry == 0 || entryEpoch(entry) == newEpoch) return 0;
+  const isSlow = entry == large ? !entryIsPaged(entry) : isLarge(entry);
+  return isSlow && numberOf(db, entry) != dictsCount ? entry : 0;
+}
+
+/**
+ * Whether a command that names the key should wait until `snapshotStepLarge` returns false,
+ * and then ask again. The key's value is begun unless another one is being written.
+ */
+export function snapshotPrefer(db: u32, key: u32, length: u32): bool {
+  const entry = snapshotLacksLarge(db, key, length);
+  if (entry == 0) return false;
+  if (large == 0) {
+    kept += entryUsage(entry);
+    beginLarge(numberOf(db, entry), entry);
+  }
+  return large != 0 && !entryIsPaged(large);
+}
+
+/** Writes a piece of the value that `snapshotPrefer` has found under way; true while more remain. */
+export function snapshotStepLarge(): bool {
+  if (large != 0) writePiece();
+  return large != 0;
 }
 
 /**
@@ -348,18 +419,8 @@ export function snapshotBreak(): void {
  */
 export function snapshotKeep(db: u32, entry: u32): void {
   if (entryEpoch(entry) == newEpoch) return;
-  if (chosen != 0 && !isChosen(keySlot(entryKey(entry), entryKeyLength(entry)))) {
-    entrySetEpoch(entry, newEpoch);
-    return;
-  }
-  const dict = databaseDict(db);
-  let number: u32 = 0;
-  while (number < dictsCount && dictOf(number) != dict) number++;
-  if (number == dictsCount) {
-    // It is in a spare database, or has come from one: the snapshot is without it.
-    entrySetEpoch(entry, newEpoch);
-    return;
-  }
+  const number = numberOf(db, entry);
+  if (number == dictsCount) return entrySetEpoch(entry, newEpoch);
   if (!isViewed(entry)) kept += entryUsage(entry);
   const cap = memoryUncap();
   if (!pagesInTier || !entryIsPaged(entry)) keep(number, entry);
@@ -369,7 +430,7 @@ export function snapshotKeep(db: u32, entry: u32): void {
 
 function keep(db: u32, entry: u32): void {
   if (entry != large) serialise(db, entry);
-  else while (large != 0) writePiece(db, entry);
+  else while (large != 0) writePiece();
 }
 
 /** A page for which the heap has no room breaks the snapshot, and not the command. */
@@ -437,13 +498,13 @@ function stepSecondTier(): bool {
  */
 export function snapshotStep(positions: u32): i32 {
   if (frozenIsLost) broken = true;
+  const start = rdbOutLength();
   while (walkDb < dictsCount && positions > 0) {
     if (broken) return STEP_BROKEN;
     positions--;
     if (large != 0) {
-      writePiece(walkDb, large);
-      if (snapshotIsFull()) break;
-      continue;
+      writePiece();
+      break;
     }
     if (isInSecondTier) {
       // A segment has the keys of about four buckets.
@@ -462,15 +523,16 @@ export function snapshotStep(positions: u32): i32 {
     for (let i: u32 = 0; i < emittedCount && large == 0 && !isFull; i++) {
       const entry = emittedAt(i);
       if (entryEpoch(entry) == newEpoch) continue;
-      if (format == FORMAT_COMMANDS && !entryIsDocument(entry) && !isViewed(entry)) {
-        goOnAt(0, 0);
-        writePiece(walkDb, entry);
-      } else serialise(walkDb, entry);
-      isFull = snapshotIsFull();
+      const hasPieces = format == FORMAT_COMMANDS ? !entryIsDocument(entry) && !isViewed(entry) : isLarge(entry);
+      // A save that blocks has no place for deferred records, so documents come first.
+      isFull = hasPieces && format == FORMAT_RDB && documentsWait();
+      if (isFull) break;
+      if (hasPieces) beginLarge(walkDb, entry);
+      else serialise(walkDb, entry);
+      isFull = snapshotIsFull() || rdbOutLength() - start > LARGE_BYTES;
     }
     // Entries behind a large one, or behind a full output, are met again.
-    if (isFull) break;
-    if (large != 0) continue;
+    if (isFull || large != 0) break;
     cursor = next;
     isInSecondTier = cursor == 0 && tierOf(dict).count != 0;
     if (cursor == 0 && !isInSecondTier) walkDb++;
@@ -527,6 +589,7 @@ export function snapshotHolds(dict: u32): bool {
 export function snapshotLose(dict: u32): void {
   if (!snapshotHolds(dict)) return;
   broken = true;
+  large = 0;
   walkDb = dictsCount;
 }
 
@@ -535,6 +598,9 @@ export function snapshotEnd(): void {
   snapshotOn = false;
   // An unreadable page may have ended a record.
   spillAllow(false);
+  outDropDeferred();
+  large = 0;
+  valueReset();
   if (format == FORMAT_STORE) pagesStopWriting();
   documentsDrop();
   viewsDrop();

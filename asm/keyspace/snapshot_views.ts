@@ -11,22 +11,16 @@ import { allocBuffer, free } from "../base/memory";
 import { frozenSource, frozenUnlink } from "../paged/frozen";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../paged/host";
 import { HEAD_FROZEN, HEAD_IS_UNLOADED, HEAD_TAG } from "../paged/layout";
-import { pagedOperations } from "../paged/operations";
 import { pagedCopyFrozen, pagedHasFrames } from "../paged/value";
-import { recordBegin } from "../rdb/record";
-import { goOnAt, part, place } from "../rewrite/progress";
-import { commandsPiece } from "../rewrite/record";
 import { valueFree, valueRetire } from "../types/value";
-import { ENCODING_PAGED, entryBody, entryType, valuePtr } from "./entry";
+import { ENCODING_PAGED, entryBody, valuePtr } from "./entry";
 import { entryCopyValue } from "./entry_value";
+import { valueReset, valueWritePiece } from "./snapshot_pieces";
 import { undoOpen, undoResume } from "./undo";
 
 let first: u32 = 0;
-/** Of the first view: whether its record has begun, its RDB type, and its progress. */
+/** Whether a piece of the first view has been written. */
 let isBegun: bool = false;
-let rdbType: u32 = 0;
-let nextPart: u32 = 0;
-let nextPlace: u32 = 0;
 
 export function viewsWait(): bool {
   return first != 0;
@@ -82,19 +76,13 @@ function dropFirst(): void {
   free(load<u32>(node, 8));
   free(node);
   isBegun = false;
-  nextPart = nextPlace = 0;
+  valueReset();
 }
 
 /** Writes the next piece of the first view, as RDB or as commands; true if it was its last. It can throw. */
 export function viewsWritePiece(asRdb: bool): bool {
-  const db = load<u32>(first, 4);
-  const entry = load<u32>(first, 8);
-  if (asRdb && !isBegun) rdbType = recordBegin(db, entry);
   isBegun = true;
-  goOnAt(nextPart, nextPlace);
-  const hasMore = asRdb ? pagedOperations(entryType(entry)).savePiece(entry, rdbType) : commandsPiece(db, entry);
-  nextPart = part;
-  nextPlace = place;
+  const hasMore = valueWritePiece(load<u32>(first, 4), load<u32>(first, 8), asRdb);
   if (!hasMore) dropFirst();
   return !hasMore;
 }

@@ -21,8 +21,9 @@ export class PagedOperations {
    */
   absorb!: (paged: u32, entry: u32) => bool;
   /**
-   * Writes the next piece of a paged value as `save` would (rewrite/progress.ts); true
-   * while more remain. The value does not change between pieces, but cursors are lost.
+   * Writes the next piece of a value that is paged or has a weight, as `save` would
+   * (rewrite/progress.ts); true while more remain. The value does not change between
+   * pieces, but cursors are lost.
    */
   savePiece!: (entry: u32, rdbType: u32) => bool;
 

@@ -21,7 +21,7 @@ import {
 import { lzfCompress } from "../base/lzf";
 import { writeI64 } from "../base/number";
 import { STRING_I16, STRING_I32, STRING_I8, STRING_LZF } from "./layout";
-import { spill, spillAt } from "./spill";
+import { spill, spillAt, spillDeferred } from "./spill";
 
 /** Longest text that may be written as an integer. */
 const INTEGER_TEXT_BYTES_MAX: u32 = 11;
@@ -101,8 +101,40 @@ export function outFree(): void {
   failed = false;
 }
 
+/** The other buffer of `outDefer`, and whether it is the output. */
+let deferred: u32 = <u32>memory.data(BUFFER_BYTES, 8);
+let isDeferring: bool = false;
+let hasDeferred: bool = false;
+
+/** Sends what follows to a buffer that comes behind the unfinished record, or to the output again. */
+export function outDefer(defers: bool): void {
+  if (defers == isDeferring) return;
+  const buffer = out;
+  out = deferred;
+  deferred = buffer;
+  isDeferring = defers;
+  hasDeferred = true;
+}
+
+/** The unfinished record has ended: the host takes it, and all that was deferred. */
+export function outResumeDeferred(): void {
+  if (!hasDeferred) return;
+  spillWith(0, 0);
+  spillDeferred(bufferData(deferred), bufferLength(deferred), true);
+  outDropDeferred();
+}
+
+export function outDropDeferred(): void {
+  outDefer(false);
+  bufferFree(deferred);
+  hasDeferred = false;
+}
+
 function spillWith(ptr: u32, length: u32): void {
-  spill(ptr, length);
+  if (isDeferring) {
+    spillDeferred(bufferData(out), bufferLength(out), false);
+    spillDeferred(ptr, length, false);
+  } else spill(ptr, length);
   bufferSetLength(out, 0);
 }
 
@@ -210,10 +242,14 @@ export function putCompressed(ptr: u32, length: u32, bytes: u32): void {
   putRaw(ptr, length);
 }
 
+/** The most bytes that a string may take compressed. Loading holds them beside two copies of it. */
+export function compressedBytesMax(length: u32): u32 {
+  return min<u32>(length - COMPRESS_GAIN_MIN, memoryBufferMax() << 3);
+}
+
 /** Writes a string compressed, if that is worth it. */
 function putShorter(ptr: u32, length: u32): bool {
-  // Loading holds the compressed bytes beside two copies of the string.
-  const most = min<u32>(length - COMPRESS_GAIN_MIN, memoryBufferMax() << 3);
+  const most = compressedBytesMax(length);
   const scratch = allocBuffer(most);
   // Without memory for it, it is written as it is.
   if (scratch == 0) return false;

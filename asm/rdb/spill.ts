@@ -8,6 +8,11 @@ import { memoryBufferMax } from "../base/memory";
 @external("host", "spill")
 declare function hostSpill(ptr: u32, length: u32): void;
 
+/** The host keeps these bytes aside. With `isLast`, it adds all such bytes to those that are spilled. */
+// @ts-ignore: declared by the host
+@external("host", "spillDeferred")
+export declare function spillDeferred(ptr: u32, length: u32, isLast: bool): void;
+
 /** Bytes from which the output is spilled; nothing is, outside of a record. */
 export let spillAt: u64 = u64.MAX_VALUE;
 

@@ -304,6 +304,20 @@ export function outputAppend(ptr: u32, length: u32): void {
   cursor += length;
 }
 
+/** Appends the bytes of another output, which must be freed next, or fails as that has failed. */
+export function outputMoveFrom(source: u32): void {
+  if (current == 0 || outputFlags(current) != 0) return;
+  if (outputFlags(source) != 0) overflow(outputFlags(source));
+  else if (outputWritten() != 0 || outputLength(source) <= CAPACITY_KEPT) {
+    outputAppend(outputStart(source), outputLength(source));
+  } else {
+    free(load<u32>(current, BLOCK));
+    memory.copy(current, source, LIMIT);
+    memory.fill(source, 0, LIMIT);
+    reload();
+  }
+}
+
 /**
  * Appends a literal, ASCII only. The string is static data of the module;
  * nothing is allocated.

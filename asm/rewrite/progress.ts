@@ -15,3 +15,14 @@ export function goOnAt(nextPart: u32, nextPlace: u32): void {
   part = nextPart;
   place = nextPlace;
 }
+
+/** Both numbers as one, with the part in the upper half. */
+export function partAndPlace(): u64 {
+  return <u64>part << 32 | place;
+}
+
+/** `goOnAt` with a number like that of `partAndPlace`; false if it is 0, which is the end. */
+export function goOnUnlessZero(next: u64): bool {
+  goOnAt(<u32>(next >> 32), <u32>next);
+  return next != 0;
+}

@@ -327,6 +327,17 @@ export function treeRank(root: u32, element: u32): u32 {
   return rank;
 }
 
+/** The leaf of a rank below the count, and in the upper half the index there. It notes no way. */
+export function treePlaceOf(root: u32, rank: u32): u64 {
+  let node = root;
+  while (nodeLevel(node) != 0) {
+    let index: u32 = 0;
+    for (; rank >= innerBelow(node, index); index++) rank -= innerBelow(node, index);
+    node = innerChild(node, index);
+  }
+  return <u64>rank << 32 | node;
+}
+
 /** Walks to the element of a rank below the count, noting the way. */
 export function treeSelect(root: u32, rank: u32): u32 {
   let node = root;

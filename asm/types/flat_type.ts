@@ -27,14 +27,14 @@ import { MODULE_STRING, RDB_MODULE_2 } from "../rdb/layout";
 import { expect } from "../rdb/module_checks";
 import { moduleVersion } from "../rdb/module_id";
 import { Loading } from "../rdb/loading";
+import { putStringPiece } from "../rdb/long_string";
 import { loadInParts, loadRestInParts } from "../rdb/module_loading";
 import { putModuleString } from "../rdb/module_value";
-import { putLength, putRaw } from "../rdb/out";
+import { putLength } from "../rdb/out";
 import { argLength, argPtr } from "../resp/frame";
 import { goOnAt, part, place } from "../rewrite/progress";
 import { registerType, typeOfModule, TypeOperations } from "./table";
 import { valueFree } from "./value";
-const PIECE_BYTES: u32 = 256 * 1024;
 
 /** Bytes of all arrays. */
 export function arraysBytes<T>(value: u32): f64 {
@@ -65,10 +65,7 @@ function saveArray<T>(value: u32, index: u32, done: u32): u32 {
   const length = type.arrayBytes(value, index);
   if (done == 0) putLength(MODULE_STRING);
   if (type.pages(value) != 0) return pagedSaveBytes(type.pages(value), at - FIRST_PLACE, length, done);
-  if (done == 0) putLength(length);
-  const bytes = min<u32>(length - done, PIECE_BYTES);
-  putRaw(<u32>at + done, bytes);
-  return done + bytes == length ? 0 : done + bytes;
+  return putStringPiece(<u32>at, length, done);
 }
 
 /** The part of the progress is an array, and the place an offset in it. */

@@ -88,6 +88,10 @@ export class Core {
   dirtyBeforeKernel: number | undefined = undefined;
   /** Set during a snapshot: takes the core's RDB output so far, and these bytes behind it. */
   spill: ((ptr: number, length: number) => void) | undefined = undefined;
+  /** Set with `spill`: takes bytes that follow an unfinished record (asm/rdb/spill.ts). */
+  spillDeferred:
+    | ((ptr: number, length: number, isLast: boolean) => void)
+    | undefined = undefined;
   /** Set while a long record is loaded: gives the address of one of its segments. */
   pageIn: ((segment: number) => number) | undefined = undefined;
   /** Every export, raw. Unsigned results may arrive negative. */
@@ -156,6 +160,8 @@ export class Core {
         grown: () => started.core?.refreshViews(),
         spill: (ptr: number, length: number) =>
           started.core!.spill!(ptr, length),
+        spillDeferred: (ptr: number, length: number, isLast: number) =>
+          started.core!.spillDeferred!(ptr, length, isLast !== 0),
         pageIn: (segment: number) => started.core!.pageIn!(segment),
         fetch: (key: number, length: number) =>
           started.core!.cold!.fetch(key, length),

@@ -20,6 +20,7 @@ export const WHOLE_VALUE_TOO_LARGE =
 export const STRING_TOO_LONG =
   "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 export const WOULD_OVERFLOW = "ERR increment or decrement would overflow";
+export const LOADING = "LOADING Redis is loading the dataset in memory";
 export const NO_AUTH = "NOAUTH Authentication required.";
 export const READ_ONLY =
   "READONLY You can't write against a read only replica.";

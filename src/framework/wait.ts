@@ -19,6 +19,7 @@ export type WaitReason =
   | "script"
   | "shutdown"
   | "slot-migration"
+  | "snapshot"
   | "work";
 
 /** The time limit of a wait, on a clock of its own choice. */

@@ -8,7 +8,12 @@ import { lsm } from "./commands/lsm.ts";
 import { bgsave, lastsave, save } from "./commands/save.ts";
 import { openEngine } from "./node/lsm_start.ts";
 import { dropOrphanedRecords } from "./node/orphaned_records.ts";
-import { diskRules, engineRules, loadingRules } from "./node/rules.ts";
+import {
+  diskRules,
+  engineRules,
+  loadingRules,
+  snapshotRule,
+} from "./node/rules.ts";
 import { Storage } from "./node/storage.ts";
 import { PERSISTENCE_OPTIONS } from "./options.ts";
 
@@ -43,6 +48,7 @@ export const PERSISTENCE: Subsystem = {
     server.admission.add(
       ...diskRules(server, storage),
       ...loadingRules(server, storage),
+      snapshotRule(server, storage),
       ...engineRules(server, storage),
     );
     server.config.of(PERSISTENCE_OPTIONS).onChange(

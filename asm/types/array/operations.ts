@@ -4,13 +4,14 @@ import { pagedOwn } from "../../paged/layout";
 import { pagedOperations } from "../../paged/operations";
 import { pagedUsage } from "../../paged/value";
 import { RDB_ARRAY } from "../../rdb/layout";
+import { goOnUnlessZero, part, place } from "../../rewrite/progress";
 import { registerRdbType, registerType } from "../table";
 import { arrayCheck } from "./check";
 import { arrayDigest } from "./commands/digest";
 import { arrayDefrag } from "./defrag";
 import { addArrayKernels } from "./lane";
 import { arrayCopy, arrayFreeSome, arrayLengthOf, arrayUsage } from "./mod";
-import { pagedRewrite, pagedSaveFrom, pagedSavePiece } from "./paged_transfer";
+import { pagedRewrite, pagedSaveFrom } from "./paged_transfer";
 import {
   arrayWeight,
   pagedAbsorb,
@@ -21,7 +22,7 @@ import {
   pagedArrayNew,
 } from "./paged_value";
 import { decodeArray } from "./rdb_decode";
-import { encodeArray } from "./rdb_encode";
+import { encodeArray, encodeArrayFrom } from "./rdb_encode";
 import { writeArray } from "./rewrite";
 import { TYPE_ARRAY } from "./tag";
 
@@ -72,6 +73,10 @@ export class ArrayOperations {
   }
 }
 
+function savePiece(entry: u32, _rdbType: u32): bool {
+  return goOnUnlessZero(entryIsPaged(entry) ? pagedSaveFrom(entry, place) : encodeArrayFrom(valuePtr(entry), place, part));
+}
+
 export function registerArray(): void {
   const type = registerType<ArrayOperations>(TYPE_ARRAY);
   type.defrag = arrayDefrag;
@@ -80,7 +85,7 @@ export function registerArray(): void {
   paged.weight = arrayWeight;
   paged.create = pagedArrayNew;
   paged.absorb = (value: u32, entry: u32): bool => pagedAbsorb(value, valuePtr(entry));
-  paged.savePiece = pagedSavePiece;
+  paged.savePiece = savePiece;
   paged.loadRest = pagedArrayLoaded;
   addArrayKernels();
 }

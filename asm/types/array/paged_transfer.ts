@@ -28,11 +28,6 @@ export function pagedSaveFrom(entry: u32, rank: u32): u32 {
   return rank;
 }
 
-export function pagedSavePiece(entry: u32, _rdbType: u32): bool {
-  goOnAt(0, pagedSaveFrom(entry, place));
-  return place != 0;
-}
-
 /** Writes the next command that recreates a paged array; true while more remain. */
 export function pagedRewrite(entry: u32): bool {
   const array = arrayOf(entry);

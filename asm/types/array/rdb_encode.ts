@@ -20,6 +20,7 @@ import {
 import { idFirst, idNext } from "../../structures/id_tree";
 import { ELEMENT_DOUBLE, ELEMENT_INTEGER, ELEMENT_SHORT, ELEMENT_TEXT } from "../../rdb/layout";
 import { put64Bits, putLength, putString } from "../../rdb/out";
+import { PIECE_BYTES } from "../../rewrite/progress";
 
 const TEXT: u32 = <u32>memory.data(8, 16);
 
@@ -51,13 +52,29 @@ export function encodeHead(array: u32): void {
   if (cursor != NOWHERE) putLength(cursor);
 }
 
-export function encodeArray(array: u32): void {
-  encodeHead(array);
-  for (let slice = idFirst(array); slice != 0; slice = idNext(array, slice)) {
-    for (let place = placeFrom(slice, 0); place != NO_PLACE;) {
+/**
+ * Writes a piece of an array from a place in a slice on, which are 0 at first. Returns the next
+ * place in the upper half and its slice in the lower, or 0 after the last piece.
+ */
+export function encodeArrayFrom(array: u32, slice: u32, start: u32): u64 {
+  if (slice == 0) {
+    encodeHead(array);
+    slice = idFirst(array);
+  }
+  for (let bytes: u32 = 0; slice != 0; slice = idNext(array, slice), start = 0) {
+    for (let place = placeFrom(slice, start); place != NO_PLACE; place = placeFrom(slice, place + 1)) {
+      if (bytes >= PIECE_BYTES) return <u64>place << 32 | slice;
+      const word = sliceGet(slice, place);
       putLength(indexOf(array, slice, place));
-      encodeWord(sliceGet(slice, place));
-      place = placeFrom(slice, place + 1);
+      encodeWord(word);
+      bytes += sizeof<u64>() + (wordIsBlock(word) ? blockLength(word) : 0);
     }
   }
+  return 0;
+}
+
+export function encodeArray(array: u32): void {
+  let next: u64 = 0;
+  do next = encodeArrayFrom(array, <u32>next, <u32>(next >> 32));
+  while (next != 0);
 }

@@ -22,6 +22,7 @@ import {
   RDB_HASH_ZIPLIST,
   RDB_HASH_ZIPMAP,
 } from "../../rdb/layout";
+import { goOnUnlessZero, partAndPlace } from "../../rewrite/progress";
 import { tableDict } from "../../structures/field_table/table";
 import { loaded, registerRdbType, registerType } from "../table";
 import { hashCheck } from "./check";
@@ -31,12 +32,13 @@ import { addHashKernels } from "./lane";
 import { hashCopy, hashFreeSome, hashLength, hashUsage } from "./mod";
 import { decodeHash, hashEncoding } from "./rdb_decode";
 import {
-  encodeHash,
+  encodeListpack,
   hashRdbType,
   olderHashType,
   savedHashFits,
 } from "./rdb_encode";
 import { encodePairs } from "./rdb_pairs";
+import { encodeDict, encodeDictFrom } from "./rdb_table";
 import { writeHash } from "./rewrite";
 import { TYPE_HASH } from "./tag";
 import { pagedOperations } from "../../paged/operations";
@@ -70,8 +72,9 @@ export class HashOperations {
     const encoding = entryEncoding(entry);
     const value = valuePtr(entry);
     if (encoding == ENCODING_PAGED) pagedFieldsSave(value, rdbType);
-    else if (rdbType == hashRdbType(encoding, value)) encodeHash(encoding, value);
-    else encodePairs(entry, rdbType == RDB_HASH_VALKEY);
+    else if (encoding == ENCODING_HASHTABLE) encodeDict(tableDict(value), value, rdbType);
+    else if (rdbType == hashRdbType(encoding, value)) encodeListpack(encoding, value);
+    else encodePairs(value, rdbType == RDB_HASH_VALKEY);
   }
 
   load(rdbType: u32, _version: u32): u64 {
@@ -99,6 +102,11 @@ function memberDict(encoding: u32, value: u32): u32 {
   return encoding == ENCODING_HASHTABLE ? tableDict(value) : 0;
 }
 
+function savePiece(entry: u32, rdbType: u32): bool {
+  if (entryIsPaged(entry)) return pagedFieldsSavePiece(entry, rdbType);
+  return goOnUnlessZero(encodeDictFrom(tableDict(valuePtr(entry)), valuePtr(entry), rdbType, partAndPlace()));
+}
+
 export function registerHash(): void {
   const type = registerType<HashOperations>(TYPE_HASH);
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_HASH;
@@ -113,7 +121,7 @@ export function registerHash(): void {
   paged.create = (): u32 => pagedFieldsNew(TYPE_HASH);
   paged.absorb = hashAbsorb;
   paged.probe = pagedFieldsProbe;
-  paged.savePiece = pagedFieldsSavePiece;
+  paged.savePiece = savePiece;
   addHashKernels();
   registerRdbType(TYPE_HASH, RDB_HASH);
   registerRdbType(TYPE_HASH, RDB_HASH_ZIPMAP);

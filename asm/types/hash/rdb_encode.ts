@@ -3,7 +3,7 @@
  *
  * Uses no walk, view or look-up that others share (see rdb/out.ts).
  */
-import { ENCODING_HASHTABLE, ENCODING_LISTPACK } from "../../keyspace/entry";
+import { ENCODING_LISTPACK } from "../../keyspace/entry";
 import {
   RDB_HASH,
   RDB_HASH_LISTPACK,
@@ -11,27 +11,8 @@ import {
   RDB_HASH_METADATA,
   RDB_HASH_VALKEY,
 } from "../../rdb/layout";
-import { put64Bits, putLength, putString } from "../../rdb/out";
+import { put64Bits, putString } from "../../rdb/out";
 import { FORM_REDIS_7_0, FORM_VALKEY_9_0 } from "../../rdb/record";
-import {
-  childOf,
-  hasChild,
-  slotAddress,
-  usedMask,
-} from "../../structures/dict/dict";
-import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
-import { memberKey, memberKeyLength } from "../../structures/dict/element";
-import {
-  fieldKey,
-  fieldKeyLength,
-  fieldValue,
-} from "../../structures/dict/field";
-import { heapCount, heapWhen } from "../../structures/field_table/expiries";
-import {
-  tableDict,
-  tableLength,
-  tableWhen,
-} from "../../structures/field_table/table";
 import { lpBytes } from "../../structures/listpack";
 import { hashNextExpiry } from "./mod";
 import { ENCODING_LISTPACK_EX } from "./tag";
@@ -56,11 +37,8 @@ export function savedHashFits(type: u32, saved: u32, form: u32): bool {
       (type != RDB_HASH_LISTPACK_EX || load<i64>(saved) == NEVER);
 }
 
-export function encodeHash(encoding: u32, ptr: u32): void {
-  if (encoding == ENCODING_HASHTABLE) {
-    encodeTable(ptr);
-    return;
-  }
+/** Writes a hash that is a listpack, in the type of its encoding. */
+export function encodeListpack(encoding: u32, ptr: u32): void {
   if (encoding == ENCODING_LISTPACK_EX) {
     put64Bits(<u64>hashNextExpiryOrNever(encoding, ptr));
   }
@@ -73,30 +51,4 @@ const NEVER: i64 = 0x1000000000000;
 function hashNextExpiryOrNever(encoding: u32, ptr: u32): i64 {
   const whenMs = hashNextExpiry(encoding, ptr);
   return whenMs == 0 ? NEVER : whenMs;
-}
-
-/** Fields and values; where any expires, each with its expiry in front, counted from the first. */
-export function encodeTable(table: u32): void {
-  const hasExpiries = heapCount(table) != 0;
-  const firstMs = hasExpiries ? heapWhen(table, 0) : 0;
-  if (hasExpiries) put64Bits(<u64>firstMs);
-  putLength(tableLength(table));
-  const dict = tableDict(table);
-  const end = walkEnd(dict);
-  for (let position: u32 = 0; position < end; position++) {
-    let bucket = walkBucket(dict, position);
-    while (bucket != 0) {
-      for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
-        const element = load<u32>(slotAddress(bucket, ctz(slots)));
-        if (hasExpiries) {
-          const whenMs = tableWhen(table, element);
-          putLength(whenMs == 0 ? 0 : <u64>(whenMs - firstMs + 1));
-        }
-        putString(fieldKey(element), fieldKeyLength(element));
-        const value = fieldValue(element);
-        putString(memberKey(value), memberKeyLength(value));
-      }
-      bucket = hasChild(bucket) ? childOf(bucket) : 0;
-    }
-  }
 }

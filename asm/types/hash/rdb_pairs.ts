@@ -5,52 +5,21 @@
  *
  * Uses no walk, view or look-up that others share (see out.ts).
  */
-import { childOf, hasChild, slotAddress, usedMask } from "../../structures/dict/dict";
-import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
-import { memberKey, memberKeyLength } from "../../structures/dict/element";
-import { ENCODING_HASHTABLE, entryEncoding, valuePtr } from "../../keyspace/entry";
-import { fieldKey, fieldKeyLength, fieldValue } from "../../structures/dict/field";
 import { EXPIRY_STEP } from "./pack";
-import { tableDict, tableLength, tableWhen } from "../../structures/field_table/table";
 import { elementBytes, LP_HEADER_BYTES } from "../../structures/listpack";
 import { putElement } from "../../rdb/encode";
-import { put64Bits, putLength, putString } from "../../rdb/out";
+import { put64Bits, putLength } from "../../rdb/out";
 
 const LISTPACK_END: u8 = 0xff;
 const NO_EXPIRY: i64 = -1;
-
-/** Writes a hash that is a table, or a listpack with expiries. */
-export function encodePairs(entry: u32, hasExpiries: bool): void {
-  const value = valuePtr(entry);
-  if (entryEncoding(entry) == ENCODING_HASHTABLE) putTable(value, hasExpiries);
-  else putListpack(value, hasExpiries);
-}
 
 /** Writes an expiry (0: none) as Valkey's type has it. */
 export function putExpiry(whenMs: i64): void {
   put64Bits(<u64>(whenMs == 0 ? NO_EXPIRY : whenMs));
 }
 
-function putTable(table: u32, hasExpiries: bool): void {
-  putLength(tableLength(table));
-  const dict = tableDict(table);
-  const end = walkEnd(dict);
-  for (let position: u32 = 0; position < end; position++) {
-    let bucket = walkBucket(dict, position);
-    while (bucket != 0) {
-      for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
-        const field = load<u32>(slotAddress(bucket, ctz(slots)));
-        const value = fieldValue(field);
-        putString(fieldKey(field), fieldKeyLength(field));
-        putString(memberKey(value), memberKeyLength(value));
-        if (hasExpiries) putExpiry(tableWhen(table, field));
-      }
-      bucket = hasChild(bucket) ? childOf(bucket) : 0;
-    }
-  }
-}
-
-function putListpack(lp: u32, hasExpiries: bool): void {
+/** Writes a listpack with expiries. */
+export function encodePairs(lp: u32, hasExpiries: bool): void {
   const first = lp + LP_HEADER_BYTES;
   let elements: u32 = 0;
   for (let p = first; load<u8>(p) != LISTPACK_END; p += elementBytes(p)) elements++;

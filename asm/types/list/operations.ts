@@ -9,6 +9,7 @@ import {
   RDB_LIST_QUICKLIST_2,
   RDB_LIST_ZIPLIST,
 } from "../../rdb/layout";
+import { goOnUnlessZero, place } from "../../rewrite/progress";
 import { loaded, registerRdbType, registerType } from "../table";
 import { listCheck } from "./check";
 import { listDefrag } from "./defrag";
@@ -23,9 +24,9 @@ import {
 import { listOf } from "./forms";
 import { listCopy, listFreeSome, listLength, listUsage } from "./mod";
 import { pagedListNew } from "./paged";
-import { listWeight, pagedAppendNodes, pagedRewrite, pagedSaveFrom, pagedSavePiece } from "./paged_transfer";
+import { listWeight, pagedAppendNodes, pagedRewrite, pagedSaveFrom } from "./paged_transfer";
 import { decodeList, listEncoding } from "./rdb_decode";
-import { encodeList } from "./rdb_encode";
+import { encodeList, encodeNodesFrom } from "./rdb_encode";
 import { writeList } from "./rewrite";
 import {
   laneBlockingPop,
@@ -108,6 +109,10 @@ function absorb(paged: u32, entry: u32): bool {
   return true;
 }
 
+function savePiece(entry: u32, _rdbType: u32): bool {
+  return goOnUnlessZero(entryIsPaged(entry) ? pagedSaveFrom(entry, place) : encodeNodesFrom(valuePtr(entry), place));
+}
+
 export function registerList(): void {
   const type = registerType<ListOperations>(TYPE_LIST);
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool =>
@@ -119,7 +124,7 @@ export function registerList(): void {
   paged.weight = listWeight;
   paged.create = pagedListNew;
   paged.absorb = absorb;
-  paged.savePiece = pagedSavePiece;
+  paged.savePiece = savePiece;
   registerRdbType(TYPE_LIST, RDB_LIST);
   registerRdbType(TYPE_LIST, RDB_LIST_ZIPLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST);

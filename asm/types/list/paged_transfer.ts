@@ -50,11 +50,6 @@ export function pagedSaveFrom(entry: u32, index: u32): u32 {
   return index;
 }
 
-export function pagedSavePiece(entry: u32, _rdbType: u32): bool {
-  goOnAt(0, pagedSaveFrom(entry, place));
-  return place != 0;
-}
-
 /** Writes the next commands that recreate a paged list; true while more remain. */
 export function pagedRewrite(entry: u32): bool {
   const tree = elementTree(entry);

@@ -5,6 +5,7 @@
  */
 import { CONTAINER_PACKED, CONTAINER_PLAIN } from "../../rdb/layout";
 import { putCompressed, putLength, putString } from "../../rdb/out";
+import { PIECE_BYTES } from "../../rewrite/progress";
 import { lpBytes } from "../../structures/listpack";
 import {
   listHead,
@@ -25,12 +26,24 @@ export function encodeList(encoding: u32, ptr: u32): void {
     putString(ptr, lpBytes(ptr));
     return;
   }
-  putLength(listNodes(ptr));
-  for (let node = listHead(ptr); node != 0; node = nodeNext(node)) {
+  let node: u32 = 0;
+  do node = encodeNodesFrom(ptr, node);
+  while (node != 0);
+}
+
+/** Writes a piece of a quicklist from a node on, which is 0 at first. Returns the next node, or 0 after the last. */
+export function encodeNodesFrom(list: u32, node: u32): u32 {
+  if (node == 0) {
+    putLength(listNodes(list));
+    node = listHead(list);
+  }
+  for (let written: u32 = 0; node != 0 && written < PIECE_BYTES; node = nodeNext(node)) {
     putLength(nodeIsPlain(node) ? CONTAINER_PLAIN : CONTAINER_PACKED);
     const data = nodeData(node);
     const bytes = nodeBytes(node);
     if (nodeIsCompressed(node)) putCompressed(data, nodePacked(node), bytes);
     else putString(data, bytes);
+    written += bytes;
   }
+  return node;
 }

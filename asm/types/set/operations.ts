@@ -16,6 +16,7 @@ import {
   RDB_SET_METADATA,
   RDB_SET_TABLE_EX,
 } from "../../rdb/layout";
+import { goOnUnlessZero, partAndPlace } from "../../rewrite/progress";
 import { loaded, registerRdbType, registerType } from "../table";
 import { setCheck } from "./check";
 import {
@@ -34,7 +35,7 @@ import { eachBegin, eachNext } from "./each";
 import { setFreeSome, viewAsText, viewLength, viewPtr } from "./member";
 import { setCopy, setLength, setUsage } from "./mod";
 import { decodeSet, setEncoding } from "./rdb_decode";
-import { encodeSet, savedSetFits, setRdbType } from "./rdb_encode";
+import { encodeSet, encodeSetFrom, savedSetFits, setRdbType } from "./rdb_encode";
 import { writeSet } from "./rewrite";
 import { TYPE_SET } from "./tag";
 import { pagedOperations } from "../../paged/operations";
@@ -67,7 +68,7 @@ export class SetOperations {
 
   save(entry: u32, rdbType: u32): void {
     if (entryIsPaged(entry)) pagedFieldsSave(valuePtr(entry), rdbType);
-    else encodeSet(entryEncoding(entry), valuePtr(entry));
+    else encodeSet(entryEncoding(entry), valuePtr(entry), rdbType);
   }
 
   load(rdbType: u32, _version: u32): u64 {
@@ -121,6 +122,11 @@ function absorb(paged: u32, entry: u32): bool {
   return true;
 }
 
+function savePiece(entry: u32, rdbType: u32): bool {
+  if (entryIsPaged(entry)) return pagedFieldsSavePiece(entry, rdbType);
+  return goOnUnlessZero(encodeSetFrom(entryEncoding(entry), valuePtr(entry), rdbType, partAndPlace()));
+}
+
 export function registerSet(): void {
   const type = registerType<SetOperations>(TYPE_SET);
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_SET;
@@ -134,7 +140,7 @@ export function registerSet(): void {
   paged.create = (): u32 => pagedFieldsNew(TYPE_SET);
   paged.absorb = absorb;
   paged.probe = pagedFieldsProbe;
-  paged.savePiece = pagedFieldsSavePiece;
+  paged.savePiece = savePiece;
   registerRdbType(TYPE_SET, RDB_SET);
   registerRdbType(TYPE_SET, RDB_SET_INTSET);
   registerRdbType(TYPE_SET, RDB_SET_LISTPACK);

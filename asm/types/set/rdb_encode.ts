@@ -7,16 +7,6 @@ import { ENCODING_LISTPACK, ENCODING_PAGED, ENCODING_TABLE } from "../../keyspac
 import { putElement } from "../../rdb/encode";
 import { RDB_SET, RDB_SET_INTSET, RDB_SET_METADATA } from "../../rdb/layout";
 import { putLength, putString } from "../../rdb/out";
-import {
-  childOf,
-  dictCount,
-  hasChild,
-  slotAddress,
-  usedMask,
-} from "../../structures/dict/dict";
-import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
-import { memberKey, memberKeyLength } from "../../structures/dict/element";
-import { fieldKey, fieldKeyLength } from "../../structures/dict/field";
 import { heapCount } from "../../structures/field_table/expiries";
 import { tableDict } from "../../structures/field_table/table";
 import {
@@ -24,7 +14,7 @@ import {
   LP_HEADER_BYTES,
   lpCount,
 } from "../../structures/listpack";
-import { encodeTable } from "../hash/rdb_encode";
+import { encodeDict, encodeDictFrom } from "../hash/rdb_table";
 import { intsetBytes } from "./intset";
 import { ENCODING_INTSET } from "./tag";
 import { pagedNextExpiry } from "../hash/paged";
@@ -41,7 +31,7 @@ export function savedSetFits(rdbType: u32, _saved: u32, _form: u32): bool {
   return rdbType != RDB_SET_METADATA;
 }
 
-export function encodeSet(encoding: u32, ptr: u32): void {
+export function encodeSet(encoding: u32, ptr: u32, rdbType: u32): void {
   if (encoding == ENCODING_INTSET) {
     putString(ptr, intsetBytes(ptr));
   } else if (encoding == ENCODING_LISTPACK) {
@@ -51,23 +41,12 @@ export function encodeSet(encoding: u32, ptr: u32): void {
       putElement(p);
       p += elementBytes(p);
     }
-  } else if (encoding == ENCODING_TABLE && heapCount(ptr) != 0) {
-    encodeTable(ptr);
-  } else {
-    const isTable = encoding == ENCODING_TABLE;
-    const dict = isTable ? tableDict(ptr) : ptr;
-    putLength(dictCount(dict));
-    const end = walkEnd(dict);
-    for (let position: u32 = 0; position < end; position++) {
-      let bucket = walkBucket(dict, position);
-      while (bucket != 0) {
-        for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
-          const element = load<u32>(slotAddress(bucket, ctz(slots)));
-          if (isTable) putString(fieldKey(element), fieldKeyLength(element));
-          else putString(memberKey(element), memberKeyLength(element));
-        }
-        bucket = hasChild(bucket) ? childOf(bucket) : 0;
-      }
-    }
-  }
+  } else if (encoding == ENCODING_TABLE) encodeDict(tableDict(ptr), ptr, rdbType);
+  else encodeDict(ptr, 0, rdbType);
+}
+
+/** `encodeDictFrom` of a set that is a table of either kind. */
+export function encodeSetFrom(encoding: u32, ptr: u32, rdbType: u32, from: u64): u64 {
+  const table = encoding == ENCODING_TABLE ? ptr : 0;
+  return encodeDictFrom(table == 0 ? ptr : tableDict(table), table, rdbType, from);
 }

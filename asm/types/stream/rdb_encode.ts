@@ -41,7 +41,7 @@ import { nodeListpack } from "./node";
 import { nodesCount } from "./nodes";
 import { SAVING_VIEW, sealedAt, sealedCount, sealedNext } from "./sealed";
 import { pagedRest } from "../../paged/layout";
-import { goOnAt, place } from "../../rewrite/progress";
+import { goOnAt, part, place } from "../../rewrite/progress";
 import { lpBytes } from "../../structures/listpack";
 import { producersOf } from "./producers";
 import { RDB_STREAM_2, RDB_STREAM_3, RDB_STREAM_5 } from "../../rdb/layout";
@@ -79,16 +79,21 @@ export function olderStreamType(type: u32, form: u32): u32 {
 export function encodeStream(stream: u32, type: u32): void {
   putLength(nodesCount(stream));
   encodeSealed(stream, 0, u64.MAX_VALUE);
-  encodeUnsealed(stream, type);
+  encodeNodes(stream, idFirst(stream), u64.MAX_VALUE);
+  encodeEnd(stream, type);
 }
 
-/** `encodeStream` of a paged stream in pieces; true while more remain. */
+/** `encodeStream` in pieces; true while more remain. The place is a rank in part 0, and a node in part 1. */
 export function encodeStreamPiece(entry: u32, type: u32): bool {
   const stream = streamOf(entry);
-  if (place == 0) putLength(nodesCount(stream));
-  goOnAt(0, encodeSealed(stream, place, PIECE_BYTES));
-  if (place < sealedCount(stream)) return true;
-  encodeUnsealed(stream, type);
+  if (part == 0) {
+    if (place == 0) putLength(nodesCount(stream));
+    goOnAt(0, encodeSealed(stream, place, PIECE_BYTES));
+    if (place < sealedCount(stream)) return true;
+  }
+  goOnAt(1, encodeNodes(stream, part == 0 ? idFirst(stream) : place, PIECE_BYTES));
+  if (place != 0) return true;
+  encodeEnd(stream, type);
   return false;
 }
 
@@ -99,7 +104,7 @@ export function encodeRest(paged: u32): void {
   putByte(type);
   putRaw(stream + STREAM_LENGTH, STREAM_FIGURES_BYTES);
   putLength(idCount(stream));
-  encodeNodes(stream);
+  encodeNodes(stream, idFirst(stream), u64.MAX_VALUE);
   encodeGroups(stream, type);
 }
 
@@ -123,14 +128,17 @@ function encodeSealed(stream: u32, rank: u32, bytesMax: u64): u32 {
   return rank;
 }
 
-/** Writes the nodes that are in memory. */
-function encodeNodes(stream: u32): void {
-  for (let node = idFirst(stream); node != 0; node = idNext(stream, node)) encodeNode(node);
+/** Writes about `bytesMax` of the nodes in memory from one on, and returns the next node or 0. */
+function encodeNodes(stream: u32, node: u32, bytesMax: u64): u32 {
+  for (let bytes: u64 = 0; node != 0 && bytes < bytesMax; node = idNext(stream, node)) {
+    encodeNode(node);
+    bytes += lpBytes(nodeListpack(node));
+  }
+  return node;
 }
 
-/** Writes all that follows the sealed nodes. */
-function encodeUnsealed(stream: u32, type: u32): void {
-  encodeNodes(stream);
+/** Writes all that follows the nodes. */
+function encodeEnd(stream: u32, type: u32): void {
   putLength(load<u64>(stream, STREAM_LENGTH));
   putIdLengths(stream + STREAM_LAST);
   putIdLengths(stream + STREAM_FIRST);

@@ -11,6 +11,7 @@ import { pagesInTier } from "../../paged/tier_swap";
 import { pagedCopy, pagedFreeSome, pagedUsage, pagingIsEager } from "../../paged/value";
 import { readString } from "../../rdb/input";
 import { RDB_BITMAP, RDB_STRING } from "../../rdb/layout";
+import { putStringPiece } from "../../rdb/long_string";
 import { frameArgc } from "../../resp/frame";
 import { goOnAt, place } from "../../rewrite/progress";
 import { hllLooksRight } from "../../structures/hyperloglog";
@@ -125,7 +126,9 @@ function absorb(paged: u32, entry: u32): bool {
 }
 
 function savePiece(entry: u32, _rdbType: u32): bool {
-  goOnAt(0, pagedSaveBytes(valuePtr(entry), 0, entryLength(entry), place));
+  const value = valuePtr(entry);
+  const length = entryLength(entry);
+  goOnAt(0, entryIsPaged(entry) ? pagedSaveBytes(value, 0, length, place) : putStringPiece(value, length, place));
   return place != 0;
 }
 

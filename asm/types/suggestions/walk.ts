@@ -3,21 +3,33 @@ import { entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { CURSOR_BYTES, cursorNext, treeSelect } from "../../paged/cursor";
 import { pagedTree } from "../../paged/layout";
 import { PIECE_BYTES } from "../../rewrite/progress";
-import { leafAfter, leafElement, nodeCount, treeFirst } from "../../structures/btree";
-import { largeRoot } from "../zset/large";
+import { leafAfter, leafElement, nodeCount, treePlaceOf } from "../../structures/btree";
+import { largeLength, largeRoot } from "../zset/large";
 import { memberOfElement, memberOfRecord } from "./dictionary";
 
 const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 
 /**
- * Calls `visit` with some members from a place on, which is 0 at first. Returns the next
- * place, a leaf or a rank, or 0 after the last member.
+ * Calls `visit` with some members from a rank on. Returns the next rank, or 0 after the
+ * last member.
  */
 export function walkPiece(entry: u32, from: u32, visit: (member: u64, context: u32) => void, context: u32): u32 {
   if (!entryIsPaged(entry)) {
-    const leaf = from == 0 ? treeFirst(largeRoot(valuePtr(entry))) : from;
-    for (let i: u32 = 0; i < nodeCount(leaf); i++) visit(memberOfElement(leafElement(leaf, i)), context);
-    return leafAfter(leaf);
+    const large = valuePtr(entry);
+    if (largeLength(large) == 0) return 0;
+    const start = treePlaceOf(largeRoot(large), from);
+    let leaf = <u32>start;
+    for (let index = <u32>(start >> 32), bytes: u32 = 0; bytes < PIECE_BYTES; index++) {
+      if (index == nodeCount(leaf)) {
+        leaf = leafAfter(leaf);
+        index = 0;
+      }
+      const member = memberOfElement(leafElement(leaf, index));
+      visit(member, context);
+      bytes += <u32>(member >> 32);
+      if (++from == largeLength(large)) return 0;
+    }
+    return from;
   }
   treeSelect(cursor, pagedTree(valuePtr(entry), 0), from);
   for (let bytes: u32 = 0; bytes < PIECE_BYTES; from++) {

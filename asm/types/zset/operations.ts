@@ -13,6 +13,7 @@ import {
   RDB_ZSET_LISTPACK,
   RDB_ZSET_ZIPLIST,
 } from "../../rdb/layout";
+import { goOnUnlessZero, place } from "../../rewrite/progress";
 import { loaded, registerRdbType, registerType } from "../table";
 import { zsetCheck } from "./check";
 import { zsetDefrag } from "./defrag";
@@ -26,7 +27,7 @@ import { pagedCreate, pagedProbe } from "./paged";
 import { pagedAbsorb } from "./paged_fill";
 import { pagedRewrite, pagedSave, pagedSavePiece } from "./paged_save";
 import { decodeScored, scoredEncoding } from "./rdb_decode";
-import { encodeScored } from "./rdb_encode";
+import { encodeLargeAfter, encodeScored } from "./rdb_encode";
 import { writeScored } from "./rewrite";
 import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 import { walkFrom, walkLength, walkNext, walkPtr } from "./walk";
@@ -89,6 +90,11 @@ function memberDict(encoding: u32, value: u32): u32 {
   return encoding == ENCODING_SKIPLIST ? largeDict(value) : 0;
 }
 
+function savePiece(entry: u32, _rdbType: u32): bool {
+  if (entryIsPaged(entry)) return pagedSavePiece(valuePtr(entry));
+  return goOnUnlessZero(encodeLargeAfter(valuePtr(entry), place));
+}
+
 function registerPaging(): void {
   const paging = pagedOperations(TYPE_ZSET);
   paging.weight = (entry: u32): f64 =>
@@ -97,7 +103,7 @@ function registerPaging(): void {
   paging.absorb = (paged: u32, entry: u32): bool =>
     pagedAbsorb(paged, entryEncoding(entry), valuePtr(entry));
   paging.probe = pagedProbe;
-  paging.savePiece = (entry: u32, _rdbType: u32): bool => pagedSavePiece(valuePtr(entry));
+  paging.savePiece = savePiece;
 }
 
 export function registerZset(): void {

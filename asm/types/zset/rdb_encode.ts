@@ -5,12 +5,13 @@
  */
 import { ENCODING_LISTPACK } from "../../keyspace/entry";
 import { put64Bits, putLength, putString } from "../../rdb/out";
+import { PIECE_BYTES } from "../../rewrite/progress";
 import {
   elementScore,
   leafBefore,
   leafElement,
   nodeCount,
-  treeLast,
+  treePlaceOf,
 } from "../../structures/btree";
 import { lpBytes } from "../../structures/listpack";
 import {
@@ -25,13 +26,26 @@ export function encodeScored(encoding: u32, ptr: u32): void {
     putString(ptr, lpBytes(ptr));
     return;
   }
-  putLength(largeLength(ptr));
+  let done: u32 = 0;
+  do done = encodeLargeAfter(ptr, done);
+  while (done != 0);
+}
+
+/** Writes a piece of a large set, of which so many elements are `done`. Returns `done` for the next; 0 after the last. */
+export function encodeLargeAfter(large: u32, done: u32): u32 {
+  const length = largeLength(large);
+  if (done == 0) putLength(length);
   // The last one first: whoever loads it then always adds at the front.
-  for (let leaf = treeLast(largeRoot(ptr)); leaf != 0; leaf = leafBefore(leaf)) {
-    for (let i = nodeCount(leaf); i > 0; i--) {
-      const element = leafElement(leaf, i - 1);
-      putString(elementMember(element), elementMemberLength(element));
-      put64Bits(reinterpret<u64>(elementScore(element)));
-    }
+  const start = treePlaceOf(largeRoot(large), length - 1 - done);
+  let leaf = <u32>start;
+  let index = <u32>(start >> 32);
+  for (let bytes: u64 = 0; bytes < PIECE_BYTES; index--) {
+    const element = leafElement(leaf, index);
+    putString(elementMember(element), elementMemberLength(element));
+    put64Bits(reinterpret<u64>(elementScore(element)));
+    bytes += elementMemberLength(element) + sizeof<f64>();
+    if (++done == length) return 0;
+    if (index == 0) index = nodeCount(leaf = leafBefore(leaf));
   }
+  return done;
 }

@@ -15,7 +15,8 @@ import {
   databasesAt,
 } from "../../framework/database_positions.ts";
 import { everywhere } from "../../framework/forwarding_policy.ts";
-import { FREE_BATCH, SLICE_MS } from "../../base/limits.ts";
+import { FREE_BATCH } from "../../base/limits.ts";
+import { runSlice } from "../../base/work.ts";
 import type { Services } from "../../framework/services.ts";
 import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 
@@ -163,11 +164,11 @@ function flush(call: Call, isAll: boolean): void {
 
 /** True if there is more to free. */
 function freeSlice({ clock, keyspace }: Services): boolean {
-  const endMs = clock.monotonicMs() + SLICE_MS;
-  for (let steps = 1; keyspace.freeRetired(FREE_BATCH); steps++) {
-    if (steps % CLOCK_STEPS === 0 && clock.monotonicMs() >= endMs) return true;
-  }
-  return false;
+  return runSlice(clock, () => {
+    let steps = 0;
+    while (steps < CLOCK_STEPS && keyspace.freeRetired(FREE_BATCH)) steps++;
+    return steps === CLOCK_STEPS;
+  });
 }
 
 /** Frees what was flushed while other clients are served. During a long script or a load, it leaves the rest to the cron. */

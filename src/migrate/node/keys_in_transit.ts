@@ -16,12 +16,15 @@ import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys } from "../../framework/key_positions.ts";
 import { WaitQueue } from "../../framework/wait.ts";
 import type { KeyInterest } from "../../keyspace/mod.ts";
+import {
+  ANY_DATABASE,
+  someCommand,
+} from "../../server/execution/queued_commands.ts";
 
 const WRITE = FLAG_BITS.write;
 const READS_OR_WRITES = FLAG_BITS.readonly | WRITE;
 
 const SCRIPTING = ACL_BITS.scripting;
-const ANY_DATABASE = -1;
 
 /** Keys that travel together. */
 export interface Load {
@@ -86,22 +89,8 @@ export class KeysInTransit {
     if (this.isEmpty) return false;
     // Else those who wait for all keys to arrive might wait for ever.
     if (entry.traits.transfersKeys && this.#waiting.size > 0) return true;
-    return entry.traits.runsQueue
-      ? this.#holdsUpQueue(client)
-      : this.#concerns(entry, client.db);
-  }
-
-  /** Whether one of the commands that EXEC would run is held up. */
-  #holdsUpQueue(client: Client): boolean {
-    const { x } = this.#core;
-    if (x.framePush() === 0) return true;
-    let { db } = client;
-    const isHeldUp = client.queue.some(({ entry, frame }) => {
-      if (entry.traits.selectsDatabase) db = ANY_DATABASE;
-      return x.frameLoad(frame) === 0 || this.#concerns(entry, db);
-    });
-    x.framePop();
-    return isHeldUp;
+    const concerns = this.#concerns.bind(this);
+    return someCommand(this.#core, client, entry, concerns) ?? true;
   }
 
   #concerns(entry: CommandEntry, db: number): boolean {

@@ -1,7 +1,9 @@
-/** The admission rules of disks, of loading and of the LSM engine. */
+/** The admission rules of disks, of loading, of snapshots and of the LSM engine. */
 
-import { FLAG_BITS } from "../../framework/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import { until } from "../../framework/wait.ts";
 import {
   type AdmissionRule,
@@ -9,6 +11,10 @@ import {
   has,
   mayHave,
 } from "../../server/execution/admission_rule.ts";
+import {
+  ANY_DATABASE,
+  someCommand,
+} from "../../server/execution/queued_commands.ts";
 import type { Server } from "../../server/server.ts";
 import type { Storage } from "./storage.ts";
 
@@ -18,8 +24,6 @@ const {
   loading: LOADING,
   no_async_loading: NO_ASYNC_LOADING,
 } = FLAG_BITS;
-
-const IS_LOADING = "LOADING Redis is loading the dataset in memory";
 
 /** Rules that refuse writes while the disk is full or fails. */
 export function diskRules(
@@ -75,7 +79,7 @@ export function loadingRules(
       closesLane: "scripts",
       client: (client, entry) =>
         (admission.flagsOf(client, entry) & LOADING) === 0
-          ? IS_LOADING
+          ? errors.LOADING
           : undefined,
     },
     {
@@ -84,14 +88,38 @@ export function loadingRules(
       isInForce: () => snapshots.isLoadingAside,
       client: (client, entry) =>
         (admission.flagsOf(client, entry) & NO_ASYNC_LOADING) !== 0
-          ? IS_LOADING
+          ? errors.LOADING
           : undefined,
       script: (_client, { flagBits }) =>
         (flagBits & NO_ASYNC_LOADING) !== 0 && (flagBits & WRITE) !== 0
-          ? IS_LOADING
+          ? errors.LOADING
           : undefined,
     },
   ];
+}
+
+/** A command that names a large value waits while a snapshot writes it in slices, so that others need not. */
+export function snapshotRule(server: Server, storage: Storage): AdmissionRule {
+  const { core } = server;
+  const { x } = core;
+  const { snapshots } = storage.snapshots.writer;
+  snapshots.onChange = () => server.admission.update();
+  const namesLargeValue = ({ spec }: CommandEntry, db: number): boolean =>
+    db !== ANY_DATABASE && hasKeys(spec) &&
+    getKeys(spec, new FrameArguments(core, 0)).some(({ index }) =>
+      x.snapshotPrefer(db, x.argPtr(index), x.argLength(index)) !== 0
+    );
+  return {
+    name: "large values in a snapshot",
+    phase: "reads",
+    isInForce: () =>
+      snapshots.current !== undefined && storage.engine === undefined,
+    concerns: ({ spec, traits }) => traits.runsQueue || hasKeys(spec),
+    load: (client, entry) =>
+      someCommand(core, client, entry, namesLargeValue)
+        ? until("snapshot", snapshots.current!.finishLargeValue(server))
+        : undefined,
+  };
 }
 
 /** Rules that make commands wait for the LSM engine. */

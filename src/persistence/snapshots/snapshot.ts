@@ -21,6 +21,8 @@ import {
   SLOT_COUNT,
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { Clock } from "../../base/interfaces.ts";
+import { runSlice } from "../../base/work.ts";
 import type { RdbForm } from "../../base/rdb_form.ts";
 
 /**
@@ -128,6 +130,10 @@ export class Snapshot {
   /** Pending records of RDB that the core has had no room for; they come before its own. */
   readonly #spilled: Uint8Array<ArrayBuffer>[] = [];
   #spilledBytes = 0;
+  /** Records that the core has had no room for, and that come behind an unfinished one. */
+  readonly #deferred: Uint8Array<ArrayBuffer>[] = [];
+  /** Clients wait for a large value, which is written before the walk goes on. */
+  #finishing: Promise<void> | undefined = undefined;
   /** Bytes at the start of the core's output that `takePiece` has handed out. */
   #takenBytes = 0;
   /** See {@linkcode spillTo}, and the error that it has thrown. */
@@ -170,6 +176,12 @@ export class Snapshot {
       this.#takenBytes = 0;
       this.#spill(ptr, length);
     };
+    core.spillDeferred = (ptr, length, isLast) => {
+      this.#deferred.push(core.bytes(ptr, length));
+      if (isLast) {
+        for (const bytes of this.#deferred.splice(0)) this.#keep(bytes);
+      }
+    };
   }
 
   /**
@@ -190,7 +202,10 @@ export class Snapshot {
       }
       return;
     }
-    const bytes = this.#core.bytes(ptr, length);
+    this.#keep(this.#core.bytes(ptr, length));
+  }
+
+  #keep(bytes: Uint8Array<ArrayBuffer>): void {
     const pieceBytes = Math.min(PIECE_BYTES, this.#core.x.memoryBufferMax());
     for (let at = 0; at < bytes.length; at += pieceBytes) {
       this.#spilled.push(bytes.subarray(at, at + pieceBytes));
@@ -220,6 +235,7 @@ export class Snapshot {
   step(isTimeUp: () => boolean, positions = POSITIONS_A_STEP): boolean {
     const { x } = this.#core;
     if (this.pendingBytes === 0) this.drop();
+    if (this.#finishing !== undefined) return true;
     for (;;) {
       const result = x.snapshotStep(positions);
       this.#documents.settle();
@@ -228,6 +244,26 @@ export class Snapshot {
       if (result === 0) return false;
       if (isTimeUp() || this.pendingBytes > x.memoryBufferMax()) return true;
     }
+  }
+
+  /**
+   * Resolves when the large value under way is written, which `snapshotPrefer` has asked for.
+   * It does not wait for the output, so a slow disk or replica delays no client.
+   */
+  finishLargeValue(
+    { afterWaitingEvents, clock }: {
+      readonly clock: Clock;
+      afterWaitingEvents(callback: () => void): void;
+    },
+  ): Promise<void> {
+    const step = (): boolean =>
+      !this.#isClosed && this.#core.x.snapshotStepLarge() !== 0;
+    return this.#finishing ??= (async () => {
+      do await new Promise<void>(afterWaitingEvents); while (
+        runSlice(clock, step)
+      );
+      this.#finishing = undefined;
+    })();
   }
 
   /**
@@ -302,7 +338,8 @@ export class Snapshot {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#core.x.snapshotEnd();
-    this.#core.spill = undefined;
+    this.#core.spill = this.#core.spillDeferred = undefined;
+    this.#deferred.length = 0;
     this.drop();
     this.#onClose();
   }
@@ -314,6 +351,8 @@ export class Snapshots {
   readonly #documents: Documents;
   readonly #databases: number;
   #current: Snapshot | undefined = undefined;
+  /** Called when a snapshot has begun or ended. */
+  onChange: () => void = () => {};
 
   constructor(core: Core, documents: Documents, databases: number) {
     this.#core = core;
@@ -347,8 +386,12 @@ export class Snapshots {
       access,
       form,
       slots,
-      () => this.#current = undefined,
+      () => {
+        this.#current = undefined;
+        this.onChange();
+      },
     );
+    this.onChange();
     return this.#current;
   }
 }

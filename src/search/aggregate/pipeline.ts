@@ -2,7 +2,7 @@
 
 import { type Expression, isTrue, type Value } from "../expression/mod.ts";
 import { EXPRESSION_BYTES_MAX } from "../expression/limits.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { arranged } from "./arrange.ts";
 import { grouped } from "./group.ts";
 import type { Resources } from "./reducers.ts";

@@ -11,7 +11,7 @@ import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { PieceReader, type Pieces } from "../../base/pieces.ts";
 import { Index, type Pool } from "../engine/mod.ts";
 import type { TagField } from "../model/schema.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 
 const TIME: TagField = {
   type: "TAG",

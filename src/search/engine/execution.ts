@@ -11,7 +11,7 @@ import type {
   VectorQuery,
   VectorRangeNode,
 } from "../model/query.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import {
   checkNeighborCount,
   type Neighbor,

@@ -1,7 +1,7 @@
 /** The options and results of an index. */
 
 import type { Field, VectorField } from "../model/schema.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import type { Segment } from "./segment.ts";
 
 /** The names that `SCORER` accepts; the first is the default. */

@@ -1,6 +1,6 @@
 /** Replaces adjacent segments with one sealed segment of their live documents (`asm/search/merge`). */
 
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { Codes } from "../vector/mod.ts";
 import { Segment } from "./segment.ts";
 import type { Store } from "./store.ts";

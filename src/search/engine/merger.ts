@@ -5,7 +5,7 @@
 
 import { SEARCH_STEP_EFFORT } from "../../core/mod.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { GRAPH_VECTORS_MIN, merge } from "./merge.ts";
 import {
   type Candidate,

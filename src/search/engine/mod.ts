@@ -9,7 +9,7 @@ import { CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Query, TermPattern } from "../model/query.ts";
 import type { Field, Schema, TagField } from "../model/schema.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { Execution } from "./execution.ts";
 import type {
   IndexStatistics,

@@ -15,7 +15,7 @@ import {
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Field } from "../model/schema.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { Filter } from "../vector/mod.ts";
 import type { Scorer } from "./interfaces.ts";
 import { type PlanContext, Planner, type PlanNode } from "./planner.ts";

@@ -17,7 +17,7 @@ import type {
   TermPattern,
   VectorRangeNode,
 } from "../model/query.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import type { Scorer } from "./interfaces.ts";
 import { ALL_FIELDS, isMarked, missingTerm, tagNamespace } from "./layout.ts";
 import { allocated, type Store } from "./store.ts";

@@ -3,7 +3,7 @@
 import type { PageFile, PageFiles } from "../../base/page_file.ts";
 import type { SearchCore, SearchPages } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { MemoryFile } from "./memory_file.ts";
 
 const MIB = 1024 * 1024;

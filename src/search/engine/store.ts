@@ -4,7 +4,7 @@ import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Schema } from "../model/schema.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import type { Version } from "./interfaces.ts";
 import { KEYS, Layout } from "./layout.ts";
 import { GARBAGE_SHARE_MAX } from "./merge_policy.ts";

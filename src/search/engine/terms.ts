@@ -2,7 +2,7 @@
 
 import { SearchError } from "../model/errors.ts";
 import type { TermPattern } from "../model/query.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import type { TermRange } from "./interfaces.ts";
 import { NAMESPACE_BYTES } from "./layout.ts";
 import type { Store } from "./store.ts";

@@ -1,5 +1,6 @@
 /** Refuses commands whose result would be wrong because their index lacks keys. */
 
+import { LOADING } from "../../framework/errors.ts";
 import type { ObserverFailure } from "../../framework/services.ts";
 import { SearchError } from "../model/errors.ts";
 import type { LiveIndex } from "./live_index.ts";
@@ -21,5 +22,5 @@ export function checkComplete(index: LiveIndex): void {
   if (index.progress.isComplete) return;
   checkNoFailure(index);
   // Only a load stops a backfill without a failure.
-  throw new SearchError("LOADING Redis is loading the dataset in memory");
+  throw new SearchError(LOADING);
 }

@@ -31,7 +31,7 @@ import {
 } from "../catalog/index_state.ts";
 import { Index, type Pool } from "../engine/mod.ts";
 import type { Schema, VectorField } from "../model/schema.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import {
   analyze,
   IndexingFailure,

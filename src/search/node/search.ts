@@ -24,7 +24,7 @@ import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
 import { importedCommands } from "../catalog/redisearch_rdb.ts";
 import { SearchError } from "../model/errors.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { type CatalogChange, ClusterCatalog } from "./cluster_catalog.ts";
 import { deleteKeys, deleteKeysInSlices, hasManyKeys } from "./delete_keys.ts";
 import { Indexes } from "./indexes.ts";

@@ -5,7 +5,7 @@ import type { Call } from "../../framework/call.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
 import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { isClientError, withSearchErrors } from "../catalog/errors.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { checkComplete, checkNoFailure } from "./completeness.ts";
 import type { Services } from "../../framework/services.ts";
 import type { LiveIndex } from "./live_index.ts";

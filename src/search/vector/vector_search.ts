@@ -7,7 +7,7 @@
 
 import { SearchError } from "../model/errors.ts";
 import type { Knn, VectorQuery } from "../model/query.ts";
-import type { Work } from "../model/work.ts";
+import type { Work } from "../../base/work.ts";
 import { type Candidates, type Codes, rounded, type Slice } from "./codes.ts";
 import type { Filter } from "./filter.ts";
 

@@ -380,7 +380,9 @@ export class ReplySender implements HeldConnection, PushTarget {
 
   cutLongReply(isCut: boolean): void {
     const limit = isCut ? this.#owner.outputLimit(this.client).hardBytes : 0;
-    this.#core.x.outputSetLimit(this.output, Math.min(limit, OUTPUT_BYTES_MAX));
+    const { x } = this.#core;
+    const output = x.outputSelected() || this.output;
+    x.outputSetLimit(output, Math.min(limit, OUTPUT_BYTES_MAX));
   }
 
   close(): void {

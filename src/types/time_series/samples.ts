@@ -1,5 +1,6 @@
 /** Reading the samples of a series, and replying with them. */
 
+import { STEP_ITEMS, type Work } from "../../base/work.ts";
 import { writeLongReply } from "../../framework/long_reply.ts";
 import type { Call } from "../../framework/call.ts";
 import { type Exports, TS_EMPTY_VALUES_MAX } from "../../core/mod.ts";
@@ -129,12 +130,16 @@ export function replyRange(
 }
 
 /** Replies with an array of samples. */
-export function replySamples({ reply, x }: Call, samples: Samples): void {
+export function* replySamples(
+  { reply, x }: Call,
+  samples: Samples,
+): Work<void> {
   const { timestamps, values, width } = samples;
   reply.array(timestamps.length);
   for (let row = 0; row < timestamps.length; row++) {
     reply.array(1 + width);
     reply.bigInteger(timestamps[row]);
     for (let i = 0; i < width; i++) x.tsReplyValue(values[row * width + i]);
+    if (row % STEP_ITEMS === STEP_ITEMS - 1) yield;
   }
 }

@@ -4,6 +4,7 @@
  * from transactions to memory.
  */
 
+import { LOADING } from "../../../framework/errors.ts";
 import { COMMAND_FLOWS, type Persona, type WaitRest } from "../session.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import type { Links } from "../../bus/links.ts";
@@ -20,8 +21,6 @@ import type {
 
 /** A client of whom nothing has been said yet: it may do nothing. */
 const NOBODY: Persona = ["nobody", "0", "2", "", "", "-@all"];
-
-const LOADING = "LOADING Redis is loading the dataset in memory";
 
 /**
  * Takes the commands that other nodes send.

@@ -10,7 +10,7 @@ import {
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { TagField } from "../../model/schema.ts";
-import type { Work } from "../../model/work.ts";
+import type { Work } from "../../../base/work.ts";
 import { READING } from "./_changes.ts";
 import { type Figures, figuresOf, mergedFigures } from "./_figures.ts";
 import { replyInfo } from "./_info_reply.ts";

@@ -5,7 +5,7 @@ import type { Cursor } from "../../aggregate/cursors.ts";
 import { readInto } from "../../aggregate/pipeline.ts";
 import type { Row, Rows } from "../../aggregate/rows.ts";
 import { SearchError } from "../../model/errors.ts";
-import type { Work } from "../../model/work.ts";
+import type { Work } from "../../../base/work.ts";
 import type { Execution } from "./_execution.ts";
 import { isResp3, replyReport } from "./_replies.ts";
 import type { Page, Request } from "./_request.ts";

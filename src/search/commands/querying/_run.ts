@@ -10,7 +10,7 @@ import { paced, type Row, type Rows } from "../../aggregate/rows.ts";
 import { excerpt, valueBytes } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
-import type { Work } from "../../model/work.ts";
+import type { Work } from "../../../base/work.ts";
 import { parseAggregate } from "./_aggregate_request.ts";
 import { Execution } from "./_execution.ts";
 import { parseHybrid } from "./_hybrid_request.ts";

@@ -3,7 +3,7 @@
 import type { Index, MatchOptions } from "../../engine/mod.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { QueryNode, TermNode } from "../../model/query.ts";
-import type { Work } from "../../model/work.ts";
+import type { Work } from "../../../base/work.ts";
 import { checkPatternLength } from "../../query/operands.ts";
 import { isWithinDistance } from "../../text/patterns.ts";
 import { foldCase } from "../../../base/words.ts";

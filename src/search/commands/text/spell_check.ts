@@ -14,7 +14,7 @@ import {
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
-import type { Work } from "../../model/work.ts";
+import type { Work } from "../../../base/work.ts";
 import { parseQuery } from "../../query/mod.ts";
 import {
   defaultOptions,

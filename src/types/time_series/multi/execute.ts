@@ -4,8 +4,10 @@
  */
 
 import { ClientError } from "../../../base/client_error.ts";
+import { filtered, type Work } from "../../../base/work.ts";
 import type { Call } from "../../../framework/call.ts";
 import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
+import { readInSlices } from "../../../server/clients/sliced_read.ts";
 import {
   lastSample,
   readRange,
@@ -36,7 +38,7 @@ import {
   NO_SAMPLES,
   type SeriesResult,
 } from "./results.ts";
-import { hasExpired, readableKeys } from "./visibility.ts";
+import { readableKeys, unexpired } from "./visibility.ts";
 import { LabelIndexes } from "./node/label_indexes.ts";
 
 export const SHARD_COMMAND = "ts._shard";
@@ -58,15 +60,23 @@ export function queryHandler(call: Call): void {
       call,
       SHARD_COMMAND,
       args,
-      (call, replies) => replyResults(call, query, mergeResults(replies)),
+      (call, replies) =>
+        readInSlices(call, function* (later) {
+          yield* replyResults(later, query, yield* mergeResults(replies));
+        }),
     );
   }
-  indexes.find(call, query.filter, undefined, (call, matches) => {
-    const found = visible(call, name, query, matches);
-    if (query.kind === "keys") replyKeys(call, found);
+  indexes.find(call, query.filter, undefined, function* (call, matches) {
+    const found = yield* visible(call, name, query, matches);
+    if (query.kind === "keys") yield* replyKeys(call, found);
     else if (query.kind === "range" && needsCopies(query)) {
-      replyResults(call, query, collect(call, query, found));
-    } else replyFromKeys(call, query, found);
+      yield* collect(
+        call,
+        query,
+        found,
+        (all) => replyResults(call, query, all),
+      );
+    } else yield* replyFromKeys(call, query, found);
   });
 }
 
@@ -83,25 +93,30 @@ export function shardHandler(call: Call): void {
   }
   const name = call.argWord(2);
   const query = parseQuery(call, name, 3);
-  indexes.find(call, query.filter, call.argText(1), (call, matches) => {
-    const found = visible(call, name, query, matches);
-    call.reply.bytes(encodeResults(collect(call, query, found)));
+  indexes.find(call, query.filter, call.argText(1), function* (call, matches) {
+    const found = yield* visible(call, name, query, matches);
+    yield* collect(
+      call,
+      query,
+      found,
+      (all) => call.reply.bytes(encodeResults(all)),
+    );
   });
 }
 
 /** Leaves out expired keys, and checks the client's permissions. Like `KEYS`, listing names needs none. */
-function visible(
+function* visible(
   call: Call,
   name: string,
   query: Query,
   matches: readonly IndexedSeries[],
-): IndexedSeries[] {
-  const found = matches.filter((series) => !hasExpired(call, series));
+): Work<IndexedSeries[]> {
+  const found = yield* unexpired(call, matches);
   if (query.kind === "keys") return found;
   const isReadable = readableKeys(call, name);
-  if (isReadable !== undefined && !found.every(({ key }) => isReadable(key))) {
-    throw new ClientError(UNREADABLE);
-  }
+  if (isReadable === undefined) return found;
+  const readable = yield* filtered(found, ({ key }) => isReadable(key));
+  if (readable.length < found.length) throw new ClientError(UNREADABLE);
   return found;
 }
 
@@ -121,8 +136,8 @@ function replyFromKeys(
   call: Call,
   query: LastQuery | RangeQuery,
   found: readonly IndexedSeries[],
-): void {
-  replyEach(call, found, (series) => {
+): Work<void> {
+  return replyEach(call, found, (series) => {
     const entry = lookup(call, series.key);
     if (entry === 0) return false;
     if (query.kind === "range" && query.excludesEmpty) {
@@ -156,36 +171,55 @@ function samplesOf(
   };
 }
 
-/** Copies what the reply needs of each series. Throws `ClientError` if that is too much. */
-function collect(
+/** A copy of the part that a series has in the reply, if it has one. */
+function resultOf(
+  call: Call,
+  query: Query,
+  series: IndexedSeries,
+): SeriesResult | undefined {
+  const { key } = series;
+  if (query.kind === "keys") return { key, labels: [], samples: NO_SAMPLES };
+  const grouping = query.kind === "range" ? query.grouping : undefined;
+  if (grouping !== undefined && groupOf(series, grouping) === undefined) return;
+  const entry = lookup(call, key);
+  if (entry === 0) return;
+  const samples = samplesOf(call, query, entry);
+  const isEmpty = samples.timestamps.length === 0;
+  if (isEmpty && query.kind === "range" && query.excludesEmpty) return;
+  const needsLabels = grouping !== undefined || query.shown === "all" ||
+    query.shown.length > 0;
+  return { key, labels: needsLabels ? series.labels : [], samples };
+}
+
+function bytesOf({ key, labels, samples }: SeriesResult): number {
+  let bytes = RESULT_BYTES + key.length + samples.timestamps.byteLength +
+    samples.values.byteLength;
+  for (const [name, value] of labels) bytes += name.length + value.length;
+  return bytes;
+}
+
+/** Passes copies of the results to `use`, and counts them in the memory budget until it ends. Throws `ClientError` if they are too large. */
+function* collect(
   call: Call,
   query: Query,
   found: readonly IndexedSeries[],
-): SeriesResult[] {
-  const grouping = query.kind === "range" ? query.grouping : undefined;
-  const needsLabels = query.kind !== "keys" &&
-    (grouping !== undefined || query.shown === "all" || query.shown.length > 0);
+  use: (results: SeriesResult[]) => Work<void> | void,
+): Work<void> {
+  const { queries } = call.keyspace;
   const results: SeriesResult[] = [];
-  let bytes = 0;
-  for (const series of found) {
-    if (grouping !== undefined && groupOf(series, grouping) === undefined) {
-      continue;
+  let heldBytes = 0;
+  try {
+    for (const series of found) {
+      yield;
+      const result = resultOf(call, query, series);
+      if (result === undefined) continue;
+      const bytes = bytesOf(result);
+      queries.usedBytes += bytes;
+      checkCollected(heldBytes += bytes);
+      results.push(result);
     }
-    const { key } = series;
-    let samples = NO_SAMPLES;
-    if (query.kind !== "keys") {
-      const entry = lookup(call, key);
-      if (entry === 0) continue;
-      samples = samplesOf(call, query, entry);
-      const isEmpty = samples.timestamps.length === 0;
-      if (isEmpty && query.kind === "range" && query.excludesEmpty) continue;
-    }
-    const labels = needsLabels ? series.labels : [];
-    bytes += RESULT_BYTES + key.length + samples.timestamps.byteLength +
-      samples.values.byteLength;
-    for (const [name, value] of labels) bytes += name.length + value.length;
-    checkCollected(bytes);
-    results.push({ key, labels, samples });
+    yield* use(results) ?? [];
+  } finally {
+    queries.usedBytes -= heldBytes;
   }
-  return results;
 }

@@ -10,10 +10,14 @@ export interface IndexedSeries {
   readonly mayExpire: boolean;
 }
 
+export function byBytes(one: string, other: string): number {
+  return one < other ? -1 : one > other ? 1 : 0;
+}
+
 /** Orders series by the bytes of their keys. */
 export function byKey(
   one: { readonly key: string },
   other: { readonly key: string },
 ): number {
-  return one.key < other.key ? -1 : one.key > other.key ? 1 : 0;
+  return byBytes(one.key, other.key);
 }

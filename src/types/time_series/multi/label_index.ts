@@ -7,6 +7,7 @@
  */
 
 import { strict as assert } from "node:assert";
+import { filtered, sorted, type Work } from "../../../base/work.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { Label } from "../label.ts";
 import { isMatch, isSelective, type Matcher } from "./filter.ts";
@@ -29,6 +30,13 @@ function bytesOf(key: string, labels: readonly Label[]): number {
     bytes += LABEL_BYTES + name.length + value.length;
   }
   return bytes;
+}
+
+function membersOf(lists: readonly PostingList[]): IndexedSeries[] {
+  if (lists.length === 1) return [...lists[0].members];
+  const all: IndexedSeries[] = [];
+  for (const { members } of lists) for (const one of members) all.push(one);
+  return all;
 }
 
 /** The labels of the series in one database. */
@@ -108,20 +116,20 @@ export class LabelIndex {
     this.#resize(-this.#bytes);
   }
 
-  /** The series that satisfy all matchers, ordered by key. Without matchers, all that have a label. */
-  find(filter: readonly Matcher[]): IndexedSeries[] {
-    if (filter.length === 0) return [...this.#series.values()].sort(byKey);
-    const found: IndexedSeries[] = [];
-    for (const { members } of this.#shortestLists(filter)) {
-      for (const series of members) {
-        if (filter.every((matcher) => isMatch(series.labels, matcher))) {
-          found.push(series);
-        }
-      }
-    }
+  /** The series that satisfy all matchers now, ordered by key. Without matchers, all that have a label. */
+  *find(filter: readonly Matcher[]): Work<IndexedSeries[]> {
+    const candidates = filter.length === 0
+      ? [...this.#series.values()]
+      : membersOf(this.#shortestLists(filter));
+    const found = yield* filtered(
+      candidates,
+      ({ labels }) => filter.every((matcher) => isMatch(labels, matcher)),
+    );
     // A series with two values for one name can be in two of the lists.
-    return found.sort(byKey).filter((series, at) =>
-      at === 0 || series !== found[at - 1]
+    let last: IndexedSeries | undefined;
+    return yield* filtered(
+      yield* sorted(found, byKey),
+      (series) => last !== (last = series),
     );
   }
 

@@ -2,6 +2,7 @@
 
 import { fromBytes } from "../../../base/byte_string.ts";
 import { ClientError, withClientErrors } from "../../../base/client_error.ts";
+import { sorted, STEP_ITEMS, type Work } from "../../../base/work.ts";
 import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
@@ -9,10 +10,13 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
+import { readInSlices } from "../../../server/clients/sliced_read.ts";
 import { type Matcher, parseFilter } from "./filter.ts";
+import { byBytes } from "./finder.ts";
+import { replyTextSet } from "./replies.ts";
 import { textsOf } from "./query.ts";
 import { checkCollected } from "./results.ts";
-import { hasExpired, readableKeys } from "./visibility.ts";
+import { readableKeys, unexpired } from "./visibility.ts";
 import { LabelIndexes } from "./node/label_indexes.ts";
 
 const NAME = "ts.querylabels";
@@ -91,16 +95,16 @@ function findTexts(
   call: Call,
   { filter, label }: LabelQuery,
   scope: string | undefined,
-  onFound: (call: Call, texts: Set<string>) => void,
+  onFound: (call: Call, texts: Set<string>) => Work<void> | void,
 ): void {
-  call.services.get(LabelIndexes).find(call, filter, scope, (call, found) => {
+  const indexes = call.services.get(LabelIndexes);
+  indexes.find(call, filter, scope, function* (call, found) {
     const isReadable = readableKeys(call, NAME);
     const texts = new Set<string>();
     let bytes = 0;
-    for (const series of found) {
-      if (isReadable?.(series.key) === false || hasExpired(call, series)) {
-        continue;
-      }
+    for (const [at, series] of (yield* unexpired(call, found)).entries()) {
+      if (at % STEP_ITEMS === 0) yield;
+      if (isReadable?.(series.key) === false) continue;
       for (const [name, value] of series.labels) {
         const text = label === undefined
           ? name
@@ -112,13 +116,12 @@ function findTexts(
         texts.add(text);
       }
     }
-    onFound(call, texts);
+    yield* onFound(call, texts) ?? [];
   });
 }
 
-function replyTexts({ reply }: Call, texts: ReadonlySet<string>): void {
-  reply.set(texts.size);
-  for (const text of [...texts].sort()) reply.text(text);
+function* replyTexts(call: Call, texts: ReadonlySet<string>): Work<void> {
+  yield* replyTextSet(call, yield* sorted([...texts], byBytes), (text) => text);
 }
 
 function queryHandler(call: Call): void {
@@ -138,7 +141,7 @@ function queryHandler(call: Call): void {
       checkCollected(
         texts.reduce((sum, { length }) => sum + TEXT_BYTES + length, 0),
       );
-      replyTexts(call, new Set(texts));
+      readInSlices(call, (later) => replyTexts(later, new Set(texts)));
     },
   );
 }

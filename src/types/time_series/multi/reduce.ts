@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { PriorityQueue } from "../../../base/priority_queue.ts";
+import { STEP_ITEMS, type Work } from "../../../base/work.ts";
 import type { Samples } from "../samples.ts";
 
 /** The statistics of the values at one timestamp. The variance uses Welford's algorithm. */
@@ -98,12 +99,12 @@ function advance(cursor: Cursor, sign: number): boolean {
  * Reduces series that are all in ascending or all in descending order to at most
  * `countMax` samples, by a k-way merge. O(n log k) for n samples in k series.
  */
-export function reduce(
+export function* reduce(
   group: readonly Samples[],
   reducer: Reducer,
   isReverse: boolean,
   countMax: number,
-): Samples {
+): Work<Samples> {
   const sign = isReverse ? -1 : 1;
   const heap = new PriorityQueue(precedes);
   for (const [rank, samples] of group.entries()) {
@@ -118,10 +119,12 @@ export function reduce(
   const timestamps = new BigInt64Array(Math.min(total, countMax));
   const values = new Float64Array(timestamps.length);
   let length = 0;
+  let readCount = 0;
   while (heap.length > 0 && length < countMax) {
     const { high, low, samples, at } = heap.first;
     const statistics = new Statistics();
     do {
+      if (++readCount % STEP_ITEMS === 0) yield;
       const cursor = heap.first;
       statistics.add(cursor.samples.values[cursor.at]);
       if (advance(cursor, sign)) heap.replaceFirst(cursor);

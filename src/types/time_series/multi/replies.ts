@@ -1,7 +1,8 @@
 /** The replies of queries over several series. RESP2 has an array of series, and RESP3 a map by key. */
 
 import { lowerCase } from "../../../base/byte_string.ts";
-import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
+import { sorted, STEP_ITEMS, type Work } from "../../../base/work.ts";
+import { isReplyCut } from "../../../framework/long_reply.ts";
 import type { Call } from "../../../framework/call.ts";
 import type { Label } from "../label.ts";
 import { replySample, replySamples } from "../samples.ts";
@@ -13,6 +14,7 @@ import type {
   RangeQuery,
   ShownLabels,
 } from "./query.ts";
+import { byBytes } from "./finder.ts";
 import { reduce } from "./reduce.ts";
 import type { SeriesResult } from "./results.ts";
 
@@ -25,29 +27,41 @@ function isResp3({ x }: Call): boolean {
   return x.replyProtocol() === 3;
 }
 
-/** `TS.QUERYINDEX` */
-export function replyKeys({ reply }: Call, found: readonly Labelled[]): void {
-  reply.set(found.length);
-  for (const { key } of found) reply.text(key);
+export function* replyTextSet<Item>(
+  { reply }: Call,
+  items: readonly Item[],
+  textOf: (item: Item) => string,
+): Work<void> {
+  reply.set(items.length);
+  for (let at = 0; at < items.length; at++) {
+    reply.text(textOf(items[at]));
+    if (at % STEP_ITEMS === STEP_ITEMS - 1) yield;
+  }
 }
 
-/** The outer array or map. `write` writes one of its elements, or returns false to skip it. */
-export function replyEach<Item>(
+/** `TS.QUERYINDEX` */
+export function replyKeys(call: Call, found: readonly Labelled[]): Work<void> {
+  return replyTextSet(call, found, ({ key }) => key);
+}
+
+/** The outer array or map. `write` writes one of its elements, at once or as work, or returns false to skip it. */
+export function* replyEach<Item>(
   call: Call,
   items: Iterable<Item>,
-  write: (item: Item) => boolean | void,
-): void {
+  write: (item: Item) => Work<void> | false | void,
+): Work<void> {
   const { reply } = call;
-  writeLongReply(call, () => {
-    const mark = reply.deferred();
-    let count = 0;
-    for (const item of items) {
-      if (write(item) !== false) count++;
-      if (isReplyCut(call)) break;
-    }
-    if (isResp3(call)) reply.deferredMap(mark, count);
-    else reply.deferredArray(mark, count);
-  });
+  const mark = reply.deferred();
+  let count = 0;
+  for (const item of items) {
+    const rest = write(item);
+    if (rest !== false) count++;
+    if (rest) yield* rest;
+    if (isReplyCut(call)) break;
+    yield;
+  }
+  if (isResp3(call)) reply.deferredMap(mark, count);
+  else reply.deferredArray(mark, count);
 }
 
 /** The label that `SELECTED_LABELS` means by a name. As in Redis, case is ignored. */
@@ -101,12 +115,12 @@ export function replyResults(
   call: Call,
   query: Query,
   results: readonly SeriesResult[],
-): void {
+): Work<void> {
   if (query.kind === "keys") return replyKeys(call, results);
   if (query.kind === "range" && query.grouping !== undefined) {
     return replyGroups(call, query, query.grouping, results);
   }
-  replyEach(call, results, (series) => {
+  return replyEach(call, results, (series) => {
     replySeriesHead(call, query, series);
     if (query.kind === "range") return replySamples(call, series.samples);
     const { timestamps: [timestamp], values: [value] } = series.samples;
@@ -125,15 +139,16 @@ export function groupOf(
   return labels.find(([name]) => name === label)?.[1];
 }
 
-function replyGroups(
+function* replyGroups(
   call: Call,
   { shown, isReverse, options }: RangeQuery,
   grouping: Grouping,
   results: readonly SeriesResult[],
-): void {
+): Work<void> {
   const { label, reducer } = grouping;
   const groups = Map.groupBy(results, (series) => groupOf(series, grouping)!);
-  replyEach(call, [...groups.keys()].sort(), (value) => {
+  const values = yield* sorted([...groups.keys()], byBytes);
+  yield* replyEach(call, values, function* (value) {
     const members = groups.get(value)!;
     const sources = members.map(({ key }) => key);
     const labels: Label[] = [[label, value]];
@@ -145,6 +160,7 @@ function replyGroups(
     replyNote(call, "reducers", [reducer]);
     replyNote(call, "sources", sources);
     const group = members.map(({ samples }) => samples);
-    replySamples(call, reduce(group, reducer, isReverse, options.count));
+    const reduced = yield* reduce(group, reducer, isReverse, options.count);
+    yield* replySamples(call, reduced);
   });
 }

@@ -8,6 +8,7 @@
 import { strict as assert } from "node:assert";
 import { concatenated, fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { ClientError } from "../../../base/client_error.ts";
+import { sorted, type Work } from "../../../base/work.ts";
 import type { Samples } from "../samples.ts";
 import type { Label } from "../label.ts";
 import { byKey } from "./finder.ts";
@@ -89,9 +90,11 @@ function decodeResults(reply: Uint8Array): SeriesResult[] {
 }
 
 /** The results of all shards, ordered by key. Throws `ClientError`. */
-export function mergeResults(replies: readonly Uint8Array[]): SeriesResult[] {
+export function* mergeResults(
+  replies: readonly Uint8Array[],
+): Work<SeriesResult[]> {
   checkCollected(replies.reduce((sum, { length }) => sum + length, 0));
-  const all = replies.flatMap(decodeResults).sort(byKey);
+  const all = yield* sorted(replies.flatMap(decodeResults), byKey);
   // A key that MIGRATE moves during the query can be in two replies.
   return all.filter(({ key }, at) => at === 0 || key !== all[at - 1].key);
 }

@@ -1,17 +1,29 @@
 /** Which of the indexed series a client may be shown. */
 
 import { READ } from "../../../acl/mod.ts";
+import { STEP_ITEMS, type Work } from "../../../base/work.ts";
 import type { Call } from "../../../framework/call.ts";
 import { putText } from "../settings.ts";
 import type { IndexedSeries } from "./finder.ts";
 
-/** Whether a series has expired, although the index still has it. */
-export function hasExpired(
+/** Leaves out the series that have expired, although the index still has them. */
+export function* unexpired(
   call: Call,
-  { key, mayExpire }: IndexedSeries,
-): boolean {
-  return mayExpire &&
-    call.keyspace.peek(call.db, putText(call, key), key.length) === 0;
+  all: readonly IndexedSeries[],
+): Work<IndexedSeries[]> {
+  const found: IndexedSeries[] = [];
+  for (const series of all) {
+    const { key, mayExpire } = series;
+    // A lookup may read from disk.
+    if (mayExpire || found.length % STEP_ITEMS === STEP_ITEMS - 1) yield;
+    if (!mayExpire || exists(call, key)) found.push(series);
+  }
+  return found;
+}
+
+function exists(call: Call, key: string): boolean {
+  call.x.coldDropSurplus();
+  return call.keyspace.peek(call.db, putText(call, key), key.length) !== 0;
 }
 
 /** Tests whether the client may read a key with the command `name`; undefined if it may read all. */

@@ -15,7 +15,7 @@ import type {
   TagField,
   TextField,
 } from "../../../../src/search/model/schema.ts";
-import type { Work } from "../../../../src/search/model/work.ts";
+import type { Work } from "../../../../src/base/work.ts";
 import { newSearchCore, poolOf } from "../../../_support/search_core.ts";
 
 export function fieldOf<F extends Field>(

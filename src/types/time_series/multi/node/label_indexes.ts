@@ -4,15 +4,14 @@
  * server that never gets one does no work for it.
  */
 
-import {
-  ClientError,
-  withClientErrors,
-} from "../../../../base/client_error.ts";
+import { ClientError } from "../../../../base/client_error.ts";
 import { SLICE_MS } from "../../../../base/limits.ts";
+import { filtered, type Work } from "../../../../base/work.ts";
 import type { Call } from "../../../../framework/call.ts";
 import type { KeySubscription } from "../../../../framework/services.ts";
 import { TYPE_TIME_SERIES } from "../../../../core/mod.ts";
-import { UnfinishedCommand } from "../../../../server/clients/unfinished_command.ts";
+import { readInSlices } from "../../../../server/clients/sliced_read.ts";
+import * as errors from "../../../../framework/errors.ts";
 import { labelsOf } from "../../settings.ts";
 import type { Matcher } from "../filter.ts";
 import type { IndexedSeries } from "../finder.ts";
@@ -21,7 +20,6 @@ import type { Server } from "../../../../server/server.ts";
 
 const INCOMPLETE =
   "ERR TSDB: the label index is incomplete, because keys could not be read or memory is short";
-const LOADING = "LOADING Redis is loading the dataset in memory";
 
 /** The shards of a cluster, as queries by labels use them (decision 0080). */
 export interface SeriesShards {
@@ -61,35 +59,38 @@ export class LabelIndexes {
 
   /**
    * Passes the matching series of the client's database, ordered by key, to `onFound`,
-   * which replies. The client waits while the index is being built. `scope` names the
-   * slots that this shard must have. Throws `ClientError`.
+   * which replies. Other clients are served meanwhile. `scope` names the slots that this
+   * shard must have. Throws `ClientError`.
    */
   find(
     call: Call,
     filter: readonly Matcher[],
     scope: string | undefined,
-    onFound: (call: Call, found: IndexedSeries[]) => void,
+    onFound: (call: Call, found: IndexedSeries[]) => Work<void>,
   ): void {
-    const { db } = call;
-    const { index, subscription } = this.#indexOf(db);
-    const answer = (call: Call): void => {
-      const problem = this.shards?.checker(db, scope)?.();
+    const checker = this.shards?.checker(call.db, scope);
+    const check = (): void => {
+      const problem = checker?.();
       if (problem !== undefined) throw new ClientError(problem);
-      if (!subscription.finishBackfill()) {
-        throw new ClientError(
-          this.#server.state.isLoading ? LOADING : INCOMPLETE,
-        );
-      }
-      const found = index.find(filter);
-      const isServed = this.shards?.keyFilter(db);
-      onFound(
-        call,
-        isServed ? found.filter(({ key }) => isServed(key)) : found,
-      );
     };
-    if (!call.canBlock || !this.#buildSlice(subscription)) return answer(call);
-    const command = UnfinishedCommand.begin(call);
-    if (command !== undefined) this.#buildLater(subscription, command, answer);
+    check();
+    const found = this.#find(call.db, filter);
+    readInSlices(call, function* (later) {
+      yield* onFound(later, yield* found);
+    }, check);
+  }
+
+  *#find(db: number, filter: readonly Matcher[]): Work<IndexedSeries[]> {
+    const { index, subscription } = this.#indexOf(db);
+    while (this.#buildSlice(subscription)) yield;
+    if (!subscription.finishBackfill()) {
+      const { isLoading } = this.#server.state;
+      throw new ClientError(isLoading ? errors.LOADING : INCOMPLETE);
+    }
+    const isServed = this.shards?.keyFilter(db);
+    const found = yield* index.find(filter);
+    if (isServed === undefined) return found;
+    return yield* filtered(found, ({ key }) => isServed(key));
   }
 
   /** Throws `OutOfMemory`. */
@@ -127,23 +128,5 @@ export class LabelIndexes {
     if (subscription.progress.isComplete) return false;
     const endMs = clock.monotonicMs() + SLICE_MS;
     return subscription.advance(() => clock.monotonicMs() >= endMs);
-  }
-
-  /** Continues the backfill between other clients' commands, and then answers. */
-  #buildLater(
-    subscription: KeySubscription,
-    command: UnfinishedCommand,
-    answer: (call: Call) => void,
-  ): void {
-    const server = this.#server;
-    const again = (): void => this.#buildLater(subscription, command, answer);
-    server.afterWaitingEvents(() => {
-      // The writes of a suspended script may yet be rolled back.
-      if (server.state.isScriptBusy) return again();
-      if (command.client.isClosed) return command.end(() => {});
-      server.turns.tick();
-      if (this.#buildSlice(subscription)) again();
-      else command.end(withClientErrors(answer));
-    });
   }
 }

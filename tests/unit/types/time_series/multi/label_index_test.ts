@@ -3,17 +3,20 @@ import { OutOfMemory } from "../../../../../src/keyspace/mod.ts";
 import { parseFilter } from "../../../../../src/types/time_series/multi/filter.ts";
 import { LabelIndex } from "../../../../../src/types/time_series/multi/label_index.ts";
 import { FILTER_VALUES_MAX } from "../../../../../src/types/time_series/multi/limits.ts";
+import { shortenSlices } from "../../../../_support/simulation/slices.ts";
 import { refuses, run, serverTest } from "../../../search/catalog/_server.ts";
+import { finish } from "../../../search/engine/_documents.ts";
 
 Deno.test("an index without memory refuses a series, and keeps the others", () => {
   let hasRoom = true;
   const index = new LabelIndex(() => hasRoom);
-  const keys = () => index.find(parseFilter(["x=(1,2)"])).map(({ key }) => key);
+  const keys = (filter = parseFilter(["x=(1,2)"])) =>
+    finish(index.find(filter)).map(({ key }) => key);
   index.set("a", [["x", "1"], ["x", "1"], ["x", "2"]], false);
   hasRoom = false;
   assert.throws(() => index.set("b", [["x", "1"]], false), OutOfMemory);
   assert.deepEqual(keys(), ["a"]);
-  assert.deepEqual(index.find([]).map(({ key }) => key), ["a"]);
+  assert.deepEqual(keys([]), ["a"]);
   index.delete("a");
   assert.deepEqual(keys(), []);
 });
@@ -108,11 +111,7 @@ serverTest(
   async (node, world) => {
     await run(node, "DEBUG POPULATE 2000");
     await run(node, "TS.CREATE a LABELS x y");
-    // Each step of the backfill then seems to use up its time slice.
-    const { clock } = node.server!;
-    const { monotonicMs } = clock;
-    let aheadMs = 0;
-    clock.monotonicMs = () => monotonicMs.call(clock) + (aheadMs += 1);
+    shortenSlices(node);
     const [waiting, other] = [await node.connect(), await node.connect()];
     waiting.post("TS.QUERYINDEX", "x=y");
     other.post("TS.CREATE", "b", "LABELS", "x", "y");

@@ -1,0 +1,33 @@
+/** Looks at what a command would run, for admission rules. */
+
+import type { Core } from "../../core/mod.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+
+/** The database of a queued command that follows a `SELECT`. */
+export const ANY_DATABASE = -1;
+
+/**
+ * Tests the command in the current frame, or for EXEC each queued one in a frame of its own.
+ * Undefined if there is no memory for that.
+ */
+export function someCommand(
+  { x }: Core,
+  client: Client,
+  entry: CommandEntry,
+  test: (entry: CommandEntry, db: number) => boolean,
+): boolean | undefined {
+  let { db } = client;
+  if (!entry.traits.runsQueue) return test(entry, db);
+  if (x.framePush() === 0) return undefined;
+  try {
+    for (const queued of client.queue) {
+      if (queued.entry.traits.selectsDatabase) db = ANY_DATABASE;
+      if (x.frameLoad(queued.frame) === 0) return undefined;
+      if (test(queued.entry, db)) return true;
+    }
+    return false;
+  } finally {
+    x.framePop();
+  }
+}
