@@ -166,6 +166,28 @@ async function measureMisses(
   return { "another client during disk misses": figures };
 }
 
+/** Clients read keys that are not in memory while writes are paused. */
+async function measurePause(
+  { scaled, seconds }: Run,
+  program: Program,
+): Promise<RowFigures> {
+  const size = scaled(1_000_000);
+  await using server = await startLsm(program, MAXMEMORY_MIB / 2);
+  const idleMib = server.takePeakMib();
+  fill(server.port, strings(size, halfNoise(1000)));
+  await server.untilIdle();
+  await server.call("CLIENT", "PAUSE", 3_600_000, "WRITE");
+  server.takePeakMib();
+  const read = (): unknown => readUniformly(server, size, 16, 16, 4 * seconds);
+  const { stallMs } = await probe(server, read, PROBE_RATE);
+  await server.call("CLIENT", "UNPAUSE");
+  const figures = {
+    "peak above idle, MiB": server.takePeakMib() - idleMib,
+    stallMs,
+  };
+  return { "cold reads during `CLIENT PAUSE WRITE`, under 256 MiB": figures };
+}
+
 export const LSM_SCALE: Suite = {
   name: "lsm-scale",
   summary:
@@ -179,6 +201,7 @@ export const LSM_SCALE: Suite = {
       "huge-list": (side: Program) => measureHugeValue(run, side, "list"),
       "huge-zset": (side: Program) => measureHugeValue(run, side, "zset"),
       "growth": (side: Program) => measureGrowth(run, side),
+      "pause": (side: Program) => measurePause(run, side),
       "misses": (side: Program) => measureMisses(run, side),
     }).map(([name, measure]) => {
       const sides = run.programs.filter(({ kind }) => kind === "aikv");

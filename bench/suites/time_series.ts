@@ -40,7 +40,7 @@ function labeledSeries(count: number): Data {
   return [["EVAL", source, 0, count]];
 }
 
-/** The median time that the server spends in a command, by its own statistics. */
+/** The median time that the server spends in a command, by its own statistics. A transaction has no slices. */
 async function commandMs(
   server: Server,
   command: string,
@@ -51,7 +51,8 @@ async function commandMs(
   const times: number[] = [];
   while (times.length < repeats) {
     await server.call("CONFIG", "RESETSTAT");
-    await server.call(...words);
+    using client = await server.connect();
+    for (const each of [["MULTI"], words, ["EXEC"]]) await client.call(...each);
     times.push(
       Number(line.exec(await server.call("INFO", "commandstats"))![1]),
     );

@@ -61,7 +61,7 @@ Deno.test("the shares fit in maxmemory when queries hold all that they may", () 
     const settings = { maxmemory: mib * MIB, lsmBlockCacheSize: 0 };
     const share = (held) => divide(settings, 0, 3584 * MIB, held);
     const held = { ...NOTHING, searchIndexes: 40 * MIB };
-    const { queriesMax: _, ...shares } = share({
+    const { queriesMax: _, searchIndexesMax: __, ...shares } = share({
       ...held,
       queries: share(held).queriesMax,
     });
