@@ -113,12 +113,10 @@ export class Keyspace {
   reportedClass: EventClass | undefined = undefined;
   /** Set by `lazyfree-lazy-expire`: how removals of expired keys propagate. */
   lazyExpire = false;
-  /** Memory of the replication backlog, and of search indexes. */
+  /** Memory of the replication backlog, and of search and label indexes. */
   backlogBytes = 0;
   indexBytes = 0;
-  /** Memory of the label indexes of time series. */
-  labelBytes = 0;
-  /** Memory that running search queries and their cursors hold, and what the LSM engine can spare for them. */
+  /** Memory that running queries and their cursors hold, and what the LSM engine can spare for them. */
   readonly queries = { usedBytes: 0, bytesMax: Infinity };
   /** Where data are that are not in memory; undefined where all are. */
   engine: StorageEngine | undefined = undefined;
@@ -153,7 +151,7 @@ export class Keyspace {
 
   /** Memory that counts for `maxmemory` although it is not the core's. */
   get outsideBytes(): number {
-    return this.backlogBytes + this.indexBytes + this.labelBytes;
+    return this.backlogBytes + this.indexBytes;
   }
 
   /** Keys of a database, in memory or not. */

@@ -76,6 +76,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/persistence/node/aof",
   "unit/persistence/node/aof_from_snapshot",
   "unit/persistence/node/data_replacement",
+  "unit/persistence/node/large_value",
   "unit/persistence/rdb/newer_values",
   "unit/platform/reactor",
   "unit/replication/backlog",
@@ -122,6 +123,8 @@ export const NOT_QUICK: readonly string[] = [
   "unit/types/string/string_effects",
   "unit/types/string/string_limits",
   "unit/types/suite/",
+  "unit/types/time_series/multi/label_index",
+  "unit/types/time_series/multi/slices",
   "unit/types/time_series/time_series",
   "unit/types/zset/zset_move",
   // These need other programs.

@@ -67,8 +67,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
   const replication = services.get(Replication);
   const { x } = core;
   const { stream, backlog, replicas, uncounted } = streamMemory(replication);
-  const used = x.memoryUsed() + stream + keyspace.indexBytes +
-    keyspace.labelBytes;
+  const used = x.memoryUsed() + stream + keyspace.indexBytes;
   const peak = Math.max(x.memoryPeak(), used);
   const startup = figures.startupBytes;
   let clientBytes = 0;
@@ -101,7 +100,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
   const net = Math.max(1, used - startup);
   const dataset = Math.max(0, used - overhead);
   const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes() +
-    stream + keyspace.indexBytes + keyspace.labelBytes;
+    stream + keyspace.indexBytes;
   return {
     used,
     peak,

@@ -118,7 +118,6 @@ export function figureLines(
     ["budget_write_buffers", Math.round(figures.budget.writeBuffers)],
     ["budget_data", Math.round(figures.budget.data)],
     ["budget_search_indexes", Math.round(figures.budget.searchIndexes)],
-    ["budget_label_indexes", Math.round(figures.budget.labelIndexes)],
     ["budget_queries", Math.round(figures.budget.queries)],
     ["budget_json_trees", Math.round(figures.budget.jsonTrees)],
     ["page_cached_pages", figures.pages.cachedPages],

@@ -217,7 +217,6 @@ export class LsmEngine implements StorageEngine, DiskEngine {
       keyspace.capacity.heapBytesMax,
       {
         searchIndexes: keyspace.indexBytes,
-        labelIndexes: keyspace.labelBytes,
         queries: keyspace.queries.usedBytes,
         jsonTrees: x.jsonTreeBytes() - x.jsonTotalBytes(),
       },

@@ -90,8 +90,8 @@ export function secondaryCacheBytes(
 
 /** The bytes of the holders that take what they need. */
 export interface Holders {
+  /** They include the label indexes of time series. */
   readonly searchIndexes: number;
-  readonly labelIndexes: number;
   readonly queries: number;
   /** Trees of JSON documents that have only been read. Edited ones count as data. */
   readonly jsonTrees: number;
@@ -130,7 +130,7 @@ export function divide(
   );
   const heapBytes = heapBytesMax * ALLOCATED_SHARE;
   const least = Math.min(shared * DATA_KEPT_SHARE, DATA_SHARE_BYTES_MAX);
-  const lasting = holders.searchIndexes + holders.labelIndexes;
+  const lasting = holders.searchIndexes;
   const held = lasting + holders.queries + holders.jsonTrees;
   return {
     ...holders,

@@ -10,23 +10,8 @@
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { PieceReader, type Pieces } from "../../base/pieces.ts";
 import { Index, type Pool } from "../engine/mod.ts";
-import type { TagField } from "../model/schema.ts";
+import { anyTagOf, documentOfTags, PLAIN_TAGS } from "../model/plain_tags.ts";
 import type { Work } from "../../base/work.ts";
-
-const TIME: TagField = {
-  type: "TAG",
-  position: 0,
-  selector: "time",
-  name: "time",
-  isIndexed: true,
-  isSortable: false,
-  isUnnormalized: false,
-  indexesMissing: false,
-  indexesEmpty: false,
-  separator: "",
-  isCaseSensitive: true,
-  hasSuffixTrie: false,
-};
 
 /** The times that one query asks for, and the keys that are visited between two yields. */
 const STEP_TIMES = 256;
@@ -59,7 +44,11 @@ export class ExpiryQueue {
   }
 
   #open(): Index {
-    return this.index ??= new Index(this.#pool, { fields: [TIME] }, () => []);
+    return this.index ??= new Index(
+      this.#pool,
+      { fields: [PLAIN_TAGS] },
+      () => [],
+    );
   }
 
   /** Empties the queue and frees its memory. */
@@ -79,15 +68,7 @@ export class ExpiryQueue {
     const index = this.#open();
     this.#earliestMs = Math.min(this.#earliestMs, dueMs);
     for (const each of this.#searches) each.setMs = Math.min(each.setMs, dueMs);
-    index.put(key, {
-      score: 1,
-      texts: [],
-      tags: [{ field: TIME, values: [tagOf(dueMs)] }],
-      numbers: [],
-      points: [],
-      vectors: [],
-      sortValues: [],
-    });
+    index.put(key, documentOfTags([tagOf(dueMs)]));
   }
 
   /** Visits the keys whose time is before `nowMs`. A key stays until it is `set`. */
@@ -98,7 +79,7 @@ export class ExpiryQueue {
     const end = tagOf(nowMs);
     for (let start = tagOf(this.#earliestMs); start < end;) {
       const range = { start, end, countMax: STEP_TIMES };
-      const tags = yield* index.tagValues(TIME, range);
+      const tags = yield* index.tagValues(PLAIN_TAGS, range);
       if (tags.length === 0) return;
       yield* eachWith(index, tags, visit);
       start = `${tags.at(-1)}\0`;
@@ -110,7 +91,7 @@ export class ExpiryQueue {
     this.#searches.add(search);
     try {
       const range = { start: tagOf(this.#earliestMs), countMax: 1 };
-      const [tag = tagOf(Infinity)] = yield* index.tagValues(TIME, range);
+      const [tag = tagOf(Infinity)] = yield* index.tagValues(PLAIN_TAGS, range);
       this.#earliestMs = Math.min(search.setMs, timeOf(toBytes(tag)));
     } finally {
       this.#searches.delete(search);
@@ -143,9 +124,7 @@ function* eachWith(
   tags: readonly string[],
   visit: (key: string) => void,
 ): Work<void> {
-  const patterns = tags.map((text) => ({ kind: "exact", text } as const));
-  const root = { kind: "tag", field: TIME, patterns, weight: 1 } as const;
-  const matches = index.matches({ root, knn: undefined }, {
+  const matches = index.matches({ root: anyTagOf(tags), knn: undefined }, {
     scorer: undefined,
   });
   try {

@@ -11,6 +11,7 @@ import {
   type IndexDefinition,
 } from "../catalog/catalog.ts";
 import { Pool } from "../engine/mod.ts";
+import { SegmentedLabelIndex } from "./label_index.ts";
 import { type IndexHost, LiveIndex } from "./live_index.ts";
 import { catalogOf } from "../catalog/changes.ts";
 import { toText } from "../../base/byte_string.ts";
@@ -31,6 +32,7 @@ export class Indexes implements IndexHost {
   #live = new Map<string, LiveIndex>();
   /** The observer names of the live indexes, and of those that a rollback would bring back. */
   readonly #observerNames = new Set<string>();
+  readonly #labelIndexes: SegmentedLabelIndex[] = [];
   #pool: Pool | undefined = undefined;
   #laneBytes = 0;
   /** The indexes take turns, so that a long merge does not starve the others. */
@@ -50,6 +52,13 @@ export class Indexes implements IndexHost {
       bytesMax: server.engine?.indexBytesMax ??
         (server.config.values.maxmemory || Infinity),
     }));
+  }
+
+  /** An index for the labels of time series, which shares the pool and the cron. */
+  newLabelIndex(rebuild: () => void): SegmentedLabelIndex {
+    const index = new SegmentedLabelIndex(this, rebuild);
+    this.#labelIndexes.push(index);
+    return index;
   }
 
   /** The search module, if it has been loaded. */
@@ -186,9 +195,10 @@ export class Indexes implements IndexHost {
     this.#pool.configure();
     this.#pool.trim();
     let hasMore = false;
-    const indexes = [...this.#live.values()];
+    const live = [...this.#live.values()];
+    const indexes = [...live, ...this.#labelIndexes];
     // The memory is shared, so the garbage of any index may be what another lacks.
-    const isUrgent = indexes.some((one) => one.progress.failure === "memory");
+    const isUrgent = live.some((one) => one.progress.failure === "memory");
     for (let left = indexes.length; left > 0; left--) {
       const index = indexes[this.#workSteps++ % indexes.length];
       hasMore = index.work(isUrgent) || hasMore;

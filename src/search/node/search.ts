@@ -11,6 +11,7 @@ import { NOTHING } from "../../framework/translation.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
 import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
 import { REDIS_REPLICA_WARNING } from "../../replication/protocol/mod.ts";
+import { LabelIndexes } from "../../types/time_series/multi/node/label_indexes.ts";
 import { Cursors } from "../aggregate/cursors.ts";
 import { MemoryPool } from "../aggregate/memory.ts";
 import {
@@ -56,7 +57,9 @@ export class Search implements CatalogKeeper {
       (bytes) => server.heapRoom.take(bytes),
       server.keyspace.queries,
     );
-    this.#indexes = new Indexes(server);
+    const indexes = this.#indexes = new Indexes(server);
+    server.get(LabelIndexes).newIndex = (rebuild) =>
+      indexes.newLabelIndex(rebuild);
   }
 
   /** From now on the catalog is the cluster's. */

@@ -5,7 +5,7 @@ import { runSlice, type Work } from "../../base/work.ts";
 import { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { writeLongReply } from "../../framework/long_reply.ts";
-import { isFetchFailure, OutOfMemory } from "../../keyspace/mod.ts";
+import { isFetchFailure } from "../../keyspace/mod.ts";
 import { UnfinishedCommand } from "./unfinished_command.ts";
 
 /** The memory that queries may hold together before one of them is finished without a pause. */
@@ -21,95 +21,104 @@ export function readInSlices(
   work: (call: Call) => Work<void>,
   check: () => void = () => {},
 ): void {
-  const read = new SlicedRead(call, work, check);
-  let hasMore = read.slice();
-  while (hasMore && !call.canBlock) hasMore = read.slice();
-  if (!hasMore) return read.reply(call);
-  const command = UnfinishedCommand.begin(call);
-  if (command === undefined) read.close();
-  else read.resumeLater(command);
+  const read = new SlicedRead(call, work);
+  let command: UnfinishedCommand | undefined;
+  try {
+    let hasMore = read.slice();
+    while (hasMore && !call.canBlock) hasMore = read.slice();
+    if (hasMore) command = UnfinishedCommand.begin(call);
+    else read.reply();
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    call.reply.error(error.message);
+  } finally {
+    if (command === undefined) read.close();
+    else read.resumeLater(command, check);
+  }
 }
 
 class SlicedRead {
   readonly #call: Call;
   readonly #work: Work<void>;
-  readonly #check: () => void;
   /** The reply gathers here, because pushes may be sent meanwhile. 0 if nobody gets it. */
   readonly #output: number;
   readonly #protocol: number;
-  #error: string | undefined = undefined;
 
   constructor(
     { client, entry, services, x }: Call,
     work: (call: Call) => Work<void>,
-    check: () => void,
   ) {
     this.#output = x.outputSelected() && services.keyspace.need(x.outputNew());
     this.#protocol = x.replyProtocol();
     this.#call = new Call(services);
     this.#call.become(client, entry);
     this.#work = work(this.#call);
-    this.#check = check;
   }
 
   /** Returns whether there is more to do. */
-  slice(check?: () => void): boolean {
+  slice(): boolean {
     const call = this.#call;
     const { services: { clock, keyspace: { queries }, turns }, x } = call;
     const [selected, protocol] = [x.outputSelected(), x.replyProtocol()];
+    const bytesMax = Math.min(queries.bytesMax, PAUSED_BYTES_MAX);
     const step = (): boolean => !this.#work.next().done;
-    let hasMore = false;
+    let hasMore = true;
     call.nowMs = turns.nowMs;
     x.outputSelect(this.#output);
     x.replySetProtocol(this.#protocol);
-    x.pagedWorkBegin();
     try {
-      check?.();
       writeLongReply(call, () => {
-        const bytesMax = Math.min(queries.bytesMax, PAUSED_BYTES_MAX);
-        do hasMore = runSlice(clock, step); while (
-          hasMore && queries.usedBytes > bytesMax
-        );
+        hasMore = runSlice(clock, step);
+        while (hasMore && queries.usedBytes > bytesMax) hasMore = step();
       });
       return hasMore;
-    } catch (error) {
-      if (isFetchFailure(error)) x.pagedAbort();
-      else if (!(error instanceof ClientError)) throw error;
-      this.#error = error instanceof OutOfMemory
-        ? errors.OUT_OF_MEMORY
-        : error.message;
-      return false;
     } finally {
       x.outputSelect(selected);
       x.replySetProtocol(protocol);
     }
   }
 
-  resumeLater(command: UnfinishedCommand): void {
-    const { client, services } = this.#call;
+  resumeLater(command: UnfinishedCommand, check: () => void): void {
+    const { services } = this.#call;
     const resume = (): void => {
       services.turns.tick();
-      const hasMore = !client.isClosed && this.slice(this.#checkAgain);
+      const finish = this.#laterSlice(check);
       // A lookup may have removed an expired key.
       services.effects.close();
       services.settleChanges(undefined);
-      if (hasMore) this.resumeLater(command);
-      else command.end((call) => this.reply(call));
+      if (finish === undefined) this.resumeLater(command, check);
+      else command.end(finish, () => this.close());
     };
     services.afterWaitingEvents(() => services.whenSettled(resume));
   }
 
-  readonly #checkAgain = (): void => {
-    if (this.#call.services.state.isLoading) {
-      throw new ClientError(errors.LOADING);
+  /** Returns the end of the command, or undefined if the work goes on. */
+  #laterSlice(check: () => void): ((call: Call) => void) | undefined {
+    const { client, services, x } = this.#call;
+    if (client.isClosed) return () => {};
+    x.pagedWorkBegin();
+    x.setNoTouch(client.isNoTouch ? 1 : 0);
+    try {
+      if (services.state.isLoading) throw new ClientError(errors.LOADING);
+      check();
+      return this.slice() ? undefined : () => this.reply();
+    } catch (error) {
+      if (error instanceof ClientError) {
+        return ({ reply }) => reply.error(error.message);
+      }
+      if (!isFetchFailure(error)) throw error;
+      x.pagedAbort();
+      // The invoker knows the error text of each failure.
+      return () => {
+        throw error;
+      };
+    } finally {
+      x.setNoTouch(0);
     }
-    this.#check();
-  };
+  }
 
-  reply({ reply, x }: Call): void {
-    if (this.#error !== undefined) reply.error(this.#error);
-    else if (this.#output !== 0) x.outputMoveFrom(this.#output);
-    this.close();
+  reply(): void {
+    if (this.#output !== 0) this.#call.x.outputMoveFrom(this.#output);
   }
 
   close(): void {

@@ -16,6 +16,8 @@ import {
   type Samples,
 } from "../samples.ts";
 import type { IndexedSeries } from "./finder.ts";
+import type { Label } from "../label.ts";
+import { labelsOf } from "../settings.ts";
 import { readMirrored } from "./mirrored_range.ts";
 import {
   type LastQuery,
@@ -131,6 +133,17 @@ function lookup({ core, db, keyspace, x }: Call, key: string): number {
   return entry !== 0 && x.entryType(entry) === TYPE_TIME_SERIES ? entry : 0;
 }
 
+/** The labels of a series, or none if the query does not use them. */
+function labelsFor(
+  { core }: Call,
+  query: LastQuery | RangeQuery,
+  entry: number,
+): Label[] {
+  const isGrouped = query.kind === "range" && query.grouping !== undefined;
+  const isUsed = isGrouped || query.shown === "all" || query.shown.length > 0;
+  return isUsed ? labelsOf(core, entry) : [];
+}
+
 /** Writes each series straight from the core, without a copy of its samples. */
 function replyFromKeys(
   call: Call,
@@ -144,7 +157,11 @@ function replyFromKeys(
       const first = { ...query, options: { ...query.options, count: 1 } };
       if (samplesOf(call, first, entry).timestamps.length === 0) return false;
     }
-    replySeriesHead(call, query, series);
+    const { key } = series;
+    replySeriesHead(call, query, {
+      key,
+      labels: labelsFor(call, query, entry),
+    });
     if (query.kind === "last") {
       replySample(call, lastSample(call, entry, query.isLatest));
     } else replyRange(call, entry, query.options, query.isReverse);
@@ -180,15 +197,16 @@ function resultOf(
   const { key } = series;
   if (query.kind === "keys") return { key, labels: [], samples: NO_SAMPLES };
   const grouping = query.kind === "range" ? query.grouping : undefined;
-  if (grouping !== undefined && groupOf(series, grouping) === undefined) return;
   const entry = lookup(call, key);
   if (entry === 0) return;
+  const labels = labelsFor(call, query, entry);
+  if (grouping !== undefined && groupOf({ labels }, grouping) === undefined) {
+    return;
+  }
   const samples = samplesOf(call, query, entry);
   const isEmpty = samples.timestamps.length === 0;
   if (isEmpty && query.kind === "range" && query.excludesEmpty) return;
-  const needsLabels = grouping !== undefined || query.shown === "all" ||
-    query.shown.length > 0;
-  return { key, labels: needsLabels ? series.labels : [], samples };
+  return { key, labels, samples };
 }
 
 function bytesOf({ key, labels, samples }: SeriesResult): number {

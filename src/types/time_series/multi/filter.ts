@@ -1,7 +1,6 @@
 /** The filter expressions that select series by their labels. */
 
 import { ClientError } from "../../../base/client_error.ts";
-import type { Label } from "../label.ts";
 import { FILTER_VALUES_MAX } from "./limits.ts";
 
 /**
@@ -65,16 +64,4 @@ function parseValues(text: string): Set<string> {
   if (values.length > FILTER_VALUES_MAX) throw new ClientError(TOO_LONG);
   if (values.includes("")) throw new ClientError(MALFORMED);
   return new Set(values);
-}
-
-/** Whether the labels of a series satisfy a matcher. A series may have a name more than once. */
-export function isMatch(
-  labels: readonly Label[],
-  matcher: Matcher,
-): boolean {
-  const { name, values, isNegated } = matcher;
-  for (const label of labels) {
-    if (label[0] === name && values?.has(label[1]) !== false) return !isNegated;
-  }
-  return isNegated;
 }

@@ -2,7 +2,7 @@
 
 import { fromBytes } from "../../../base/byte_string.ts";
 import { ClientError, withClientErrors } from "../../../base/client_error.ts";
-import { sorted, STEP_ITEMS, type Work } from "../../../base/work.ts";
+import { sorted, type Work } from "../../../base/work.ts";
 import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
@@ -12,11 +12,12 @@ import {
 } from "../../../framework/spec.ts";
 import { readInSlices } from "../../../server/clients/sliced_read.ts";
 import { type Matcher, parseFilter } from "./filter.ts";
+import { labelsOf } from "../settings.ts";
 import { byBytes } from "./finder.ts";
 import { replyTextSet } from "./replies.ts";
 import { textsOf } from "./query.ts";
 import { checkCollected } from "./results.ts";
-import { readableKeys, unexpired } from "./visibility.ts";
+import { peekSeries, readableKeys } from "./visibility.ts";
 import { LabelIndexes } from "./node/label_indexes.ts";
 
 const NAME = "ts.querylabels";
@@ -102,10 +103,11 @@ function findTexts(
     const isReadable = readableKeys(call, NAME);
     const texts = new Set<string>();
     let bytes = 0;
-    for (const [at, series] of (yield* unexpired(call, found)).entries()) {
-      if (at % STEP_ITEMS === 0) yield;
-      if (isReadable?.(series.key) === false) continue;
-      for (const [name, value] of series.labels) {
+    for (const { key } of found) {
+      yield;
+      const entry = isReadable?.(key) === false ? 0 : peekSeries(call, key);
+      if (entry === 0) continue;
+      for (const [name, value] of labelsOf(call.core, entry)) {
         const text = label === undefined
           ? name
           : name === label

@@ -4,7 +4,5 @@
 export const FILTER_VALUES_MAX = 1_000_000;
 /** The names after `SELECTED_LABELS`, as in Redis. */
 export const SELECTED_LABELS_MAX = 50;
-/** The labels of all series of one database. It is below the capacity of V8's maps. */
-export const INDEXED_LABELS_MAX = 16_000_000;
 /** The timestamps and values that a node holds for one query with `GROUPBY` or `EMPTY`, or in a cluster. */
 export const COLLECTED_BYTES_MAX = 256 * 1024 * 1024;

@@ -40,7 +40,10 @@ export function* replyTextSet<Item>(
 }
 
 /** `TS.QUERYINDEX` */
-export function replyKeys(call: Call, found: readonly Labelled[]): Work<void> {
+export function replyKeys(
+  call: Call,
+  found: readonly Pick<Labelled, "key">[],
+): Work<void> {
   return replyTextSet(call, found, ({ key }) => key);
 }
 
@@ -133,7 +136,7 @@ export function replyResults(
 
 /** The value by which a series is grouped; undefined if it is in no group. */
 export function groupOf(
-  { labels }: Labelled,
+  { labels }: Pick<Labelled, "labels">,
   { label }: Grouping,
 ): string | undefined {
   return labels.find(([name]) => name === label)?.[1];

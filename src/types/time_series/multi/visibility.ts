@@ -2,6 +2,7 @@
 
 import { READ } from "../../../acl/mod.ts";
 import { STEP_ITEMS, type Work } from "../../../base/work.ts";
+import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import { putText } from "../settings.ts";
 import type { IndexedSeries } from "./finder.ts";
@@ -16,14 +17,17 @@ export function* unexpired(
     const { key, mayExpire } = series;
     // A lookup may read from disk.
     if (mayExpire || found.length % STEP_ITEMS === STEP_ITEMS - 1) yield;
-    if (!mayExpire || exists(call, key)) found.push(series);
+    if (!mayExpire || peekSeries(call, key) !== 0) found.push(series);
   }
   return found;
 }
 
-function exists(call: Call, key: string): boolean {
-  call.x.coldDropSurplus();
-  return call.keyspace.peek(call.db, putText(call, key), key.length) !== 0;
+/** The entry of a series, or 0 if it is gone. It is no access, and holds until the next lookup. */
+export function peekSeries(call: Call, key: string): number {
+  const { db, keyspace, x } = call;
+  x.coldDropSurplus();
+  const entry = keyspace.peek(db, putText(call, key), key.length);
+  return entry !== 0 && x.entryType(entry) === TYPE_TIME_SERIES ? entry : 0;
 }
 
 /** Tests whether the client may read a key with the command `name`; undefined if it may read all. */

@@ -6,7 +6,7 @@
 
 import { ClientError } from "../../../../base/client_error.ts";
 import { SLICE_MS } from "../../../../base/limits.ts";
-import { filtered, type Work } from "../../../../base/work.ts";
+import { filtered, sorted, type Work } from "../../../../base/work.ts";
 import type { Call } from "../../../../framework/call.ts";
 import type { KeySubscription } from "../../../../framework/services.ts";
 import { TYPE_TIME_SERIES } from "../../../../core/mod.ts";
@@ -14,8 +14,7 @@ import { readInSlices } from "../../../../server/clients/sliced_read.ts";
 import * as errors from "../../../../framework/errors.ts";
 import { labelsOf } from "../../settings.ts";
 import type { Matcher } from "../filter.ts";
-import type { IndexedSeries } from "../finder.ts";
-import { LabelIndex } from "../label_index.ts";
+import { byKey, type IndexedSeries, type LabelIndex } from "../finder.ts";
 import type { Server } from "../../../../server/server.ts";
 
 const INCOMPLETE =
@@ -50,6 +49,8 @@ interface ObservedIndex {
 export class LabelIndexes {
   /** The cluster sets it when the server joins one. */
   shards: SeriesShards | undefined = undefined;
+  /** Search sets it, because it has the engine. `rebuild` is for an index that has lost data. */
+  newIndex!: (rebuild: () => void) => LabelIndex;
   readonly #server: Server;
   readonly #byDatabase = new Map<number, ObservedIndex>();
 
@@ -82,13 +83,17 @@ export class LabelIndexes {
 
   *#find(db: number, filter: readonly Matcher[]): Work<IndexedSeries[]> {
     const { index, subscription } = this.#indexOf(db);
-    while (this.#buildSlice(subscription)) yield;
-    if (!subscription.finishBackfill()) {
-      const { isLoading } = this.#server.state;
-      throw new ClientError(isLoading ? errors.LOADING : INCOMPLETE);
+    let matches: IndexedSeries[] | undefined;
+    while (matches === undefined) {
+      while (this.#buildSlice(subscription)) yield;
+      if (!subscription.finishBackfill()) {
+        const { isLoading } = this.#server.state;
+        throw new ClientError(isLoading ? errors.LOADING : INCOMPLETE);
+      }
+      matches = yield* index.find(filter);
     }
     const isServed = this.shards?.keyFilter(db);
-    const found = yield* index.find(filter);
+    const found = yield* sorted(matches, byKey);
     if (isServed === undefined) return found;
     return yield* filtered(found, ({ key }) => isServed(key));
   }
@@ -97,23 +102,21 @@ export class LabelIndexes {
   #indexOf(db: number): ObservedIndex {
     const known = this.#byDatabase.get(db);
     if (known !== undefined) return known;
-    const { core, heapRoom, keyspace, observers } = this.#server;
-    const index = new LabelIndex(
-      (bytes) => heapRoom.take(bytes),
-      (change) => keyspace.labelBytes += change,
-    );
+    const { core, observers } = this.#server;
+    const index = this.newIndex(() => {
+      index.clear();
+      subscription.rescan();
+    });
     const subscription = observers.subscribe(
       `the labels of time series in database ${db}`,
       { db, prefixes: [""], types: [TYPE_TIME_SERIES], skipsElements: true },
       {
-        changed: (key, entry) => {
-          if (entry === 0) index.delete(key);
-          else {index.set(
-              key,
-              labelsOf(core, entry),
-              core.x.expiryOf(entry) >= 0n,
-            );}
-        },
+        changed: (key, entry) =>
+          entry === 0 ? index.set(key, [], false) : index.set(
+            key,
+            labelsOf(core, entry),
+            core.x.expiryOf(entry) >= 0n,
+          ),
         reset: () => index.clear(),
       },
     );

@@ -1,25 +1,82 @@
 import { strict as assert } from "node:assert";
 import { OutOfMemory } from "../../../../../src/keyspace/mod.ts";
 import { parseFilter } from "../../../../../src/types/time_series/multi/filter.ts";
-import { LabelIndex } from "../../../../../src/types/time_series/multi/label_index.ts";
+import { Index } from "../../../../../src/search/engine/mod.ts";
 import { FILTER_VALUES_MAX } from "../../../../../src/types/time_series/multi/limits.ts";
 import { shortenSlices } from "../../../../_support/simulation/slices.ts";
 import { refuses, run, serverTest } from "../../../search/catalog/_server.ts";
-import { finish } from "../../../search/engine/_documents.ts";
+import { pipeline } from "../../suite/_simulated.ts";
 
-Deno.test("an index without memory refuses a series, and keeps the others", () => {
-  let hasRoom = true;
-  const index = new LabelIndex(() => hasRoom);
-  const keys = (filter = parseFilter(["x=(1,2)"])) =>
-    finish(index.find(filter)).map(({ key }) => key);
-  index.set("a", [["x", "1"], ["x", "1"], ["x", "2"]], false);
-  hasRoom = false;
-  assert.throws(() => index.set("b", [["x", "1"]], false), OutOfMemory);
-  assert.deepEqual(keys(), ["a"]);
-  assert.deepEqual(keys([]), ["a"]);
-  index.delete("a");
-  assert.deepEqual(keys(), []);
+serverTest(
+  "a filter may have more values than a search query has terms",
+  async (node) => {
+    await run(node, "TS.CREATE a LABELS x 1 x 1 x 2 y 1");
+    await run(node, "TS.CREATE b LABELS x 70000 y 2");
+    await run(node, "TS.CREATE c LABELS x 3 y 1 z 1");
+    await run(node, "TS.CREATE d LABELS x none");
+    const all = `(${Array.from({ length: 70_001 }, (_, n) => n)})`;
+    for (
+      const [filter, keys] of [
+        [`x=${all}`, "abc"],
+        [`y!=2 x=${all} z=`, "a"],
+        [`x=(none,1) y!=${all}`, "d"],
+        ["x=(1,2) x!=()", "a"],
+      ]
+    ) {
+      assert.deepEqual(await run(node, `TS.QUERYINDEX ${filter}`), [...keys]);
+    }
+  },
+);
+
+serverTest("labels of any length and bytes are told apart", async (node) => {
+  const long = "v".repeat(100_000);
+  const labels = [["ab", "c"], ["a", "bc"], ["1:a", "*"], ["a", `${long}1`], [
+    "a",
+    `${long}2`,
+  ]];
+  for (const [n, label] of labels.entries()) {
+    await run(node, `TS.CREATE ${n} LABELS`, ...label);
+  }
+  for (const [n, label] of labels.entries()) {
+    assert.deepEqual(await run(node, "TS.QUERYINDEX", label.join("=")), [
+      `${n}`,
+    ]);
+  }
 });
+
+serverTest(
+  "with the LSM engine, labels take more than the memory for indexes",
+  async (node, world) => {
+    await run(node, "TS.QUERYINDEX x=y");
+    const valueOf = (n: number) => `${n * 7919}`.repeat(200);
+    for (let from = 0; from < 8000; from += 50) {
+      const numbers = Array.from({ length: 50 }, (_, at) => from + at);
+      const replies = await pipeline(
+        node,
+        numbers.map((
+          n,
+        ) => [
+          "TS.CREATE",
+          `s${n}`,
+          "LABELS",
+          "id",
+          valueOf(n),
+          "odd",
+          `${n % 2}`,
+        ]),
+      );
+      assert.deepEqual(new Set(replies), new Set(["OK"]));
+    }
+    await world.run(1000);
+    assert.deepEqual(await run(node, `TS.QUERYINDEX id=${valueOf(77)}`), [
+      "s77",
+    ]);
+    assert.equal((await run(node, "TS.QUERYINDEX odd=1")).length, 4000);
+    const bytes = Number(await node.info("lsm_budget_search_indexes", "lsm"));
+    assert(bytes > 0 && bytes < 5 * 2 ** 20, `${bytes}`);
+  },
+  "storage-engine lsm\nmaxmemory 16mb\n",
+);
 
 Deno.test("a filter with too many values is refused", () => {
   const list = `x=(${"a,".repeat(FILTER_VALUES_MAX)}a)`;
@@ -30,11 +87,15 @@ serverTest(
   "a query fails while the index lacks memory, and is complete afterwards",
   async (node) => {
     await run(node, "TS.CREATE a LABELS x y");
-    const { heapRoom } = node.server!;
-    const { take } = heapRoom;
-    heapRoom.take = () => false;
-    await refuses(node, "TS.QUERYINDEX x=y", /label index is incomplete/);
-    heapRoom.take = take;
+    const { put } = Index.prototype;
+    Index.prototype.put = () => {
+      throw new OutOfMemory();
+    };
+    try {
+      await refuses(node, "TS.QUERYINDEX x=y", /label index is incomplete/);
+    } finally {
+      Index.prototype.put = put;
+    }
     assert.deepEqual(await run(node, "TS.QUERYINDEX x=y"), ["a"]);
   },
 );
@@ -46,11 +107,11 @@ serverTest(
     await run(node, "TS.CREATE b LABELS x y");
     await run(node, "TS.CREATERULE a b AGGREGATION max 1");
     await run(node, "TS.QUERYINDEX x=y");
-    const { set } = LabelIndex.prototype;
+    const { put } = Index.prototype;
     const read: string[] = [];
-    LabelIndex.prototype.set = function (key, ...rest) {
+    Index.prototype.put = function (key, ...rest) {
       read.push(key);
-      set.call(this, key, ...rest);
+      put.call(this, key, ...rest);
     };
     try {
       for (
@@ -67,7 +128,7 @@ serverTest(
       await run(node, "TS.ALTER a LABELS x z");
       assert.deepEqual(read, ["a"]);
     } finally {
-      LabelIndex.prototype.set = set;
+      Index.prototype.put = put;
     }
   },
 );

@@ -91,3 +91,17 @@ serverTest(
     await assert.rejects(run(client, "TS.MRANGE - + FILTER x=y"), /closed/);
   },
 );
+
+serverTest(
+  "a query begins again if its database is swapped while it selects",
+  async (node, world) => {
+    await populate(node);
+    const client = await node.connect();
+    await run(client, "SELECT 1");
+    await run(client, "TS.CREATE other LABELS x y");
+    await run(client, "SELECT 0");
+    await begin(world, node, client, QUERIES[0]);
+    await run(node, "SWAPDB 0 1");
+    assert.deepEqual(await client.reply(), ["other"]);
+  },
+);
