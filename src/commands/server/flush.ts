@@ -18,7 +18,11 @@ import { everywhere } from "../../framework/forwarding_policy.ts";
 import { FREE_BATCH } from "../../base/limits.ts";
 import { runSlice } from "../../base/work.ts";
 import type { Services } from "../../framework/services.ts";
-import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
+import {
+  type Ending,
+  runInSlices,
+  type SlicedWork,
+} from "../../server/clients/sliced_command.ts";
 
 /** A step of freeing may be as short as one small value, so the clock is read once in so many. */
 const CLOCK_STEPS = 32;
@@ -153,30 +157,23 @@ function flush(call: Call, isAll: boolean): void {
   }
   // Replicas may have keys that are not here.
   call.forceEffect();
-  if (!isAsync && mayWait && freeSlice(services)) {
-    UnfinishedCommand.replyAfter(call, async () => {
-      await freeInSlices(services);
-      return ({ reply }) => reply.ok();
-    });
-  } else call.reply.ok();
+  if (!isAsync && mayWait) runInSlices(call, freeing(services));
+  else call.reply.ok();
   if (isAll) services.events.emit("flushedAll");
 }
 
-/** True if there is more to free. */
-function freeSlice({ clock, keyspace }: Services): boolean {
-  return runSlice(clock, () => {
+/** Frees what was flushed. If a load begins, it leaves the rest to the cron. */
+function freeing({ clock, keyspace, state }: Services): SlicedWork {
+  const ok: Ending = ({ reply }) => reply.ok();
+  const step = (): boolean => {
     let steps = 0;
     while (steps < CLOCK_STEPS && keyspace.freeRetired(FREE_BATCH)) steps++;
     return steps === CLOCK_STEPS;
-  });
-}
-
-/** Frees what was flushed while other clients are served. During a long script or a load, it leaves the rest to the cron. */
-async function freeInSlices(services: Services): Promise<void> {
-  const { state } = services;
-  do await new Promise<void>((resolve) =>
-    services.afterWaitingEvents(resolve)
-  ); while (!state.isScriptBusy && !state.isLoading && freeSlice(services));
+  };
+  return {
+    slice: () => runSlice(clock, step) ? undefined : ok,
+    resume: () => state.isLoading ? ok : undefined,
+  };
 }
 
 function swapdbHandler(call: Call): void {

@@ -10,8 +10,13 @@ export interface Executor<Call> {
   readonly call: Call;
   /** EXEC: runs the queued command in the current frame, or replies why it may not run any more. */
   executeQueued(client: Client, entry: CommandEntry): void;
-  /** Runs the end of a command that has waited, its arguments in the current frame. */
-  resume(client: Client, entry: CommandEntry, end: (call: Call) => void): void;
+  /** Runs the end of a command that has waited, its arguments in the current frame. `workedMs` is the time of its earlier slices. */
+  resume(
+    client: Client,
+    entry: CommandEntry,
+    end: (call: Call) => void,
+    workedMs?: number,
+  ): void;
   /**
    * Keeps the command in the current frame until the obstacle resumes its client. It then
    * passes all checks again. A handler may do this before it has done anything else.

@@ -6,8 +6,8 @@ import { fromBytes } from "../../base/byte_string.ts";
 import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
 import type { LiveIndex } from "./live_index.ts";
 import type { Client } from "../../framework/client.ts";
-import { SLICE_MS } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
+import { runSlice } from "../../base/work.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
 import type { Services } from "../../framework/services.ts";
 
@@ -35,7 +35,7 @@ export async function deleteKeysInSlices(
   index: LiveIndex,
   exists: () => boolean,
 ): Promise<void> {
-  const { clock, core, effects, keyspace, state } = services;
+  const { clock, state } = services;
   const keys = index.engine.keys();
   for (;;) {
     await new Promise<void>((resolve) => services.afterWaitingEvents(resolve));
@@ -45,21 +45,16 @@ export async function deleteKeysInSlices(
       continue;
     }
     services.turns.tick();
-    const endMs = clock.monotonicMs() + SLICE_MS;
+    let count = 0;
+    let isDone = false;
     try {
-      for (
-        let count = 0;
-        count < AT_ONCE_MAX && clock.monotonicMs() < endMs;
-        count++
-      ) {
-        const { value: key, done } = keys.next();
-        if (done) return;
-        const ptr = keyspace.need(core.putText(key));
-        if (keyspace.delete(db, ptr, key.length)) {
-          effects.emit(db, ["DEL", key]);
-        }
-        effects.close();
-      }
+      runSlice(clock, () => {
+        const next = keys.next();
+        if (next.done) isDone = true;
+        else deleteKey(services, db, next.value);
+        return !isDone && ++count < AT_ONCE_MAX;
+      });
+      if (isDone) return;
     } catch (error) {
       // The command meets the same failure, and reports it.
       if (!isFetchFailure(error)) throw error;
@@ -68,6 +63,16 @@ export async function deleteKeysInSlices(
       services.settleChanges(undefined);
     }
   }
+}
+
+function deleteKey(
+  { core, effects, keyspace }: Services,
+  db: number,
+  key: string,
+): void {
+  const ptr = keyspace.need(core.putText(key));
+  if (keyspace.delete(db, ptr, key.length)) effects.emit(db, ["DEL", key]);
+  effects.close();
 }
 
 /** Deletes the keys of an index, each with an effect of its own: a replica's index may lack some. */

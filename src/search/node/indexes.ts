@@ -1,6 +1,7 @@
 /** The catalog of a server, and the live indexes that follow from it. */
 
 import { SearchCore } from "../../core/mod.ts";
+import type { KeySubscription } from "../../framework/services.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import {
   type Catalog,
@@ -55,8 +56,8 @@ export class Indexes implements IndexHost {
   }
 
   /** An index for the labels of time series, which shares the pool and the cron. */
-  newLabelIndex(rebuild: () => void): SegmentedLabelIndex {
-    const index = new SegmentedLabelIndex(this, rebuild);
+  newLabelIndex(subscription: KeySubscription): SegmentedLabelIndex {
+    const index = new SegmentedLabelIndex(this, subscription);
     this.#labelIndexes.push(index);
     return index;
   }
@@ -195,10 +196,9 @@ export class Indexes implements IndexHost {
     this.#pool.configure();
     this.#pool.trim();
     let hasMore = false;
-    const live = [...this.#live.values()];
-    const indexes = [...live, ...this.#labelIndexes];
+    const indexes = [...this.#live.values(), ...this.#labelIndexes];
     // The memory is shared, so the garbage of any index may be what another lacks.
-    const isUrgent = live.some((one) => one.progress.failure === "memory");
+    const isUrgent = indexes.some((one) => one.progress.failure === "memory");
     for (let left = indexes.length; left > 0; left--) {
       const index = indexes[this.#workSteps++ % indexes.length];
       hasMore = index.work(isUrgent) || hasMore;

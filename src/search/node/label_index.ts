@@ -4,6 +4,10 @@
  */
 
 import { filtered, type Work } from "../../base/work.ts";
+import type {
+  BackfillProgress,
+  KeySubscription,
+} from "../../framework/services.ts";
 import type { Label } from "../../types/time_series/label.ts";
 import {
   isSelective,
@@ -53,10 +57,15 @@ export class SegmentedLabelIndex implements LabelIndex {
   /** Undefined while no series has a label. */
   engine: Index | undefined = undefined;
   readonly #host: IndexHost;
+  readonly #subscription: KeySubscription;
 
-  /** `rebuild` clears the index and has all series reported again. */
-  constructor(host: IndexHost, readonly rebuild: () => void) {
+  constructor(host: IndexHost, subscription: KeySubscription) {
     this.#host = host;
+    this.#subscription = subscription;
+  }
+
+  get progress(): BackfillProgress {
+    return this.#subscription.progress;
   }
 
   set(key: string, labels: readonly Label[], mayExpire: boolean): void {
@@ -148,7 +157,10 @@ export class SegmentedLabelIndex implements LabelIndex {
 
   /** One step of background work: merging, or starting over after corruption. True if there is more. */
   work(isMemoryShort: boolean): boolean {
-    if (this.engine?.isCorrupt) this.rebuild();
+    if (this.engine?.isCorrupt) {
+      this.clear();
+      this.#subscription.rescan();
+    }
     return this.engine?.merge(isMemoryShort ? "short" : "heavy") === true;
   }
 }

@@ -37,6 +37,7 @@ import type { Server } from "../../server/server.ts";
 import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
 import type { ShardQueries } from "../../cluster/node/shard_queries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { runInSlices } from "../../server/clients/sliced_command.ts";
 import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { withClientErrors } from "../../base/client_error.ts";
 
@@ -58,8 +59,8 @@ export class Search implements CatalogKeeper {
       server.keyspace.queries,
     );
     const indexes = this.#indexes = new Indexes(server);
-    server.get(LabelIndexes).newIndex = (rebuild) =>
-      indexes.newLabelIndex(rebuild);
+    server.get(LabelIndexes).newIndex = (subscription) =>
+      indexes.newLabelIndex(subscription);
   }
 
   /** From now on the catalog is the cluster's. */
@@ -173,10 +174,8 @@ export class Search implements CatalogKeeper {
     work: Work<Result>,
     options: WorkOptions<Result>,
   ): void {
-    new WorkDriver(this.#server, index, work, {
-      ...options,
-      check: this.#shards?.checker(INDEXED_DB, options.scope),
-    }).start(call);
+    const check = this.#shards?.checker(INDEXED_DB, options.scope);
+    runInSlices(call, new WorkDriver(call, index, work, { ...options, check }));
   }
 
   /** `ShardQueries.gather`, with the replies as byte strings. */

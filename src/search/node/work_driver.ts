@@ -1,9 +1,13 @@
-/** Runs the long computations of search in slices, with other clients' commands in between. */
+/** The slices of a long computation of search: its preparation, its time limit and its errors. */
 
 import { SLICE_MS } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
-import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
+import type {
+  Ending,
+  SlicedWork,
+} from "../../server/clients/sliced_command.ts";
 import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import type { Work } from "../../base/work.ts";
 import { checkComplete, checkNoFailure } from "./completeness.ts";
@@ -35,11 +39,9 @@ export interface DriverOptions<Result> extends WorkOptions<Result> {
   readonly check: (() => string | undefined) | undefined;
 }
 
-/** Writes the reply of a computation that has ended. */
-type Ending = (call: Call) => void;
-
 /** One command's computation. */
-export class WorkDriver<Result> {
+export class WorkDriver<Result> implements SlicedWork {
+  readonly #client: Client;
   readonly #server: Services;
   readonly #index: LiveIndex;
   readonly #work: Work<Result>;
@@ -49,11 +51,12 @@ export class WorkDriver<Result> {
   #preparation: Work<void> | undefined;
 
   constructor(
-    server: Services,
+    { client, services: server }: Call,
     index: LiveIndex,
     work: Work<Result>,
     options: DriverOptions<Result>,
   ) {
+    this.#client = client;
     this.#server = server;
     this.#index = index;
     this.#work = work;
@@ -82,41 +85,24 @@ export class WorkDriver<Result> {
     if (!index.progress.isComplete) onUnbuilt();
   }
 
-  /** Runs the first slice in the command's handler, or all of them if the client cannot wait. */
-  start(call: Call): void {
-    const ending = this.#runSlice(call.canBlock ? SLICE_MS : Infinity);
-    if (ending !== undefined) return withSearchErrors(ending)(call);
-    const command = UnfinishedCommand.begin(call);
-    if (command === undefined) this.#abandon();
-    else this.#resumeLater(command);
-  }
-
-  #resumeLater(command: UnfinishedCommand): void {
-    const server = this.#server;
-    server.afterWaitingEvents(() => {
-      // The writes of a suspended script may yet be rolled back.
-      if (server.state.isScriptBusy) return this.#resumeLater(command);
-      const ending = this.#resume(command);
-      if (ending === undefined) this.#resumeLater(command);
-      else command.end(withSearchErrors(ending));
-    });
-  }
-
-  #resume({ client }: UnfinishedCommand): Ending | undefined {
-    const { observers, state, turns } = this.#server;
-    if (this.#index.isDropped || state.isLoading || client.isClosed) {
+  resume(): Ending | undefined {
+    const { observers, state } = this.#server;
+    if (this.#index.isDropped || state.isLoading || this.#client.isClosed) {
       return this.#fail(DROPPED);
     }
-    turns.tick();
     observers.drain();
-    return this.#runSlice(SLICE_MS);
+    return undefined;
   }
 
-  /** Undefined if the work goes on. */
-  #runSlice(sliceMs: number): Ending | undefined {
+  slice(): Ending | undefined {
+    const ending = this.#slice();
+    return ending && withSearchErrors(ending);
+  }
+
+  #slice(): Ending | undefined {
     const { clock } = this.#server;
     const options = this.#options;
-    const sliceEndMs = clock.monotonicMs() + sliceMs;
+    const sliceEndMs = clock.monotonicMs() + SLICE_MS;
     const problem = options.check?.();
     if (problem !== undefined) return this.#fail(problem);
     try {

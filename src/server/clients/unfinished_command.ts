@@ -14,6 +14,8 @@ const WORKING: Working = { state: "working", reason: "work" };
 /** Parks its client until `end`, and keeps its arguments. */
 export class UnfinishedCommand {
   readonly client: Client;
+  /** The time for which the server has worked on it so far, if the command measures that. */
+  workedMs = 0;
   readonly #services: Services;
   readonly #entry: CommandEntry;
   /** Its arguments, saved. */
@@ -31,12 +33,16 @@ export class UnfinishedCommand {
    * changed anything. Undefined: there is no memory for it, and the client knows.
    */
   static begin(call: Call): UnfinishedCommand | undefined {
+    const command = UnfinishedCommand.tryBegin(call);
+    if (command === undefined) call.reply.error(errors.OUT_OF_MEMORY);
+    return command;
+  }
+
+  /** `begin` without a reply, for a command that can do without waiting. */
+  static tryBegin(call: Call): UnfinishedCommand | undefined {
     const { client, x } = call;
     const frame = x.frameSave();
-    if (frame === 0) {
-      call.reply.error(errors.OUT_OF_MEMORY);
-      return undefined;
-    }
+    if (frame === 0) return undefined;
     client.park(WORKING);
     client.argumentBytes = x.frameSavedBytes(frame) >>> 0;
     return new UnfinishedCommand(call, frame);
@@ -71,7 +77,7 @@ export class UnfinishedCommand {
     } else client.port.selectOutput();
     // Without memory for them, the arguments are missing in the slow log only.
     if (x.frameLoad(this.#frame) === 0) x.frameClear();
-    services.executor.resume(client, this.#entry, finish);
+    services.executor.resume(client, this.#entry, finish, this.workedMs);
     x.frameClear();
     x.free(this.#frame);
     after();

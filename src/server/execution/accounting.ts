@@ -32,6 +32,8 @@ export interface CommandMeter {
 /** Records each command in the statistics and logs. */
 export class Accounting {
   readonly meters: CommandMeter[] = [];
+  /** The earlier slices of the command that ends. They count as its time, but have blocked nobody. */
+  earlierMicroseconds = 0;
   #activeMeters: readonly CommandMeter[] = [];
   readonly #monitors: Monitors;
   readonly #shownArguments: ShownArguments;
@@ -205,7 +207,7 @@ export class Accounting {
     if (latency.thresholdMs !== 0) {
       latency.note(
         (entry.flagBits & FAST) !== 0 ? "fast-command" : "command",
-        microseconds / 1000,
+        (microseconds - this.earlierMicroseconds) / 1000,
         clock.nowMs(),
       );
     }

@@ -191,9 +191,16 @@ export class CommandLifecycle implements Executor {
   }
 
   /** Nothing can refuse the end of a command, and its client may have gone. */
-  resume(client: Client, entry: CommandEntry, end: Handler): void {
+  resume(
+    client: Client,
+    entry: CommandEntry,
+    end: Handler,
+    workedMs: number = 0,
+  ): void {
     const { current } = this.#tracking;
+    this.accounting.earlierMicroseconds = workedMs * 1000;
     this.execute(client, entry, RESUMED, end);
+    this.accounting.earlierMicroseconds = 0;
     this.#tracking.current = current;
   }
 
@@ -391,7 +398,8 @@ export class CommandLifecycle implements Executor {
     } else if (kind === "script" || kind === "stream") {
       accounting.note(client, entry, microseconds);
     } else if (client.wait === undefined) {
-      accounting.noteWhole(client, entry, microseconds, replyEnd);
+      const whole = microseconds + accounting.earlierMicroseconds;
+      accounting.noteWhole(client, entry, whole, replyEnd);
       advanceReplyMode(client);
     } else if (client.wait.state === "postponed") hasArrived = false;
     if (hasArrived) accounting.tellMonitors(client, entry);

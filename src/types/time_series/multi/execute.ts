@@ -6,7 +6,6 @@
 import { ClientError } from "../../../base/client_error.ts";
 import { filtered, type Work } from "../../../base/work.ts";
 import type { Call } from "../../../framework/call.ts";
-import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
 import { readInSlices } from "../../../server/clients/sliced_read.ts";
 import {
   lastSample,
@@ -40,7 +39,7 @@ import {
   NO_SAMPLES,
   type SeriesResult,
 } from "./results.ts";
-import { readableKeys, unexpired } from "./visibility.ts";
+import { findSeries, readableKeys, unexpired } from "./visibility.ts";
 import { LabelIndexes } from "./node/label_indexes.ts";
 
 export const SHARD_COMMAND = "ts._shard";
@@ -82,7 +81,7 @@ export function queryHandler(call: Call): void {
   });
 }
 
-/** Groups need all their series. `EMPTY` may be refused, which must happen before the reply begins. */
+/** Groups need all their series. `EMPTY` can make a reply far larger than the data, and copies have a limit. */
 function needsCopies({ grouping, options }: RangeQuery): boolean {
   return grouping !== undefined || options.aggregation?.reportsEmpty === true;
 }
@@ -122,17 +121,6 @@ function* visible(
   return found;
 }
 
-/** The entry of a series, or 0 if it is gone. It holds until the next is looked up. */
-function lookup({ core, db, keyspace, x }: Call, key: string): number {
-  x.coldDropSurplus();
-  const entry = keyspace.lookupRead(
-    db,
-    keyspace.need(core.putText(key)),
-    key.length,
-  );
-  return entry !== 0 && x.entryType(entry) === TYPE_TIME_SERIES ? entry : 0;
-}
-
 /** The labels of a series, or none if the query does not use them. */
 function labelsFor(
   { core }: Call,
@@ -151,7 +139,7 @@ function replyFromKeys(
   found: readonly IndexedSeries[],
 ): Work<void> {
   return replyEach(call, found, (series) => {
-    const entry = lookup(call, series.key);
+    const entry = findSeries(call, series.key, "lookupRead");
     if (entry === 0) return false;
     if (query.kind === "range" && query.excludesEmpty) {
       const first = { ...query, options: { ...query.options, count: 1 } };
@@ -197,7 +185,7 @@ function resultOf(
   const { key } = series;
   if (query.kind === "keys") return { key, labels: [], samples: NO_SAMPLES };
   const grouping = query.kind === "range" ? query.grouping : undefined;
-  const entry = lookup(call, key);
+  const entry = findSeries(call, key, "lookupRead");
   if (entry === 0) return;
   const labels = labelsFor(call, query, entry);
   if (grouping !== undefined && groupOf({ labels }, grouping) === undefined) {

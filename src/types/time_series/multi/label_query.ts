@@ -17,7 +17,7 @@ import { byBytes } from "./finder.ts";
 import { replyTextSet } from "./replies.ts";
 import { textsOf } from "./query.ts";
 import { checkCollected } from "./results.ts";
-import { peekSeries, readableKeys } from "./visibility.ts";
+import { findSeries, readableKeys } from "./visibility.ts";
 import { LabelIndexes } from "./node/label_indexes.ts";
 
 const NAME = "ts.querylabels";
@@ -105,7 +105,9 @@ function findTexts(
     let bytes = 0;
     for (const { key } of found) {
       yield;
-      const entry = isReadable?.(key) === false ? 0 : peekSeries(call, key);
+      const entry = isReadable?.(key) === false
+        ? 0
+        : findSeries(call, key, "peek");
       if (entry === 0) continue;
       for (const [name, value] of labelsOf(call.core, entry)) {
         const text = label === undefined

@@ -17,16 +17,20 @@ export function* unexpired(
     const { key, mayExpire } = series;
     // A lookup may read from disk.
     if (mayExpire || found.length % STEP_ITEMS === STEP_ITEMS - 1) yield;
-    if (!mayExpire || peekSeries(call, key) !== 0) found.push(series);
+    if (!mayExpire || findSeries(call, key, "peek") !== 0) found.push(series);
   }
   return found;
 }
 
-/** The entry of a series, or 0 if it is gone. It is no access, and holds until the next lookup. */
-export function peekSeries(call: Call, key: string): number {
+/** The entry of a series, or 0 if it is gone. It holds until the next lookup. */
+export function findSeries(
+  call: Call,
+  key: string,
+  how: "peek" | "lookupRead",
+): number {
   const { db, keyspace, x } = call;
   x.coldDropSurplus();
-  const entry = keyspace.peek(db, putText(call, key), key.length);
+  const entry = keyspace[how](db, putText(call, key), key.length);
   return entry !== 0 && x.entryType(entry) === TYPE_TIME_SERIES ? entry : 0;
 }
 

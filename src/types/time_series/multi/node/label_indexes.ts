@@ -49,8 +49,8 @@ interface ObservedIndex {
 export class LabelIndexes {
   /** The cluster sets it when the server joins one. */
   shards: SeriesShards | undefined = undefined;
-  /** Search sets it, because it has the engine. `rebuild` is for an index that has lost data. */
-  newIndex!: (rebuild: () => void) => LabelIndex;
+  /** Search sets it, because it has the engine. */
+  newIndex!: (subscription: KeySubscription) => LabelIndex;
   readonly #server: Server;
   readonly #byDatabase = new Map<number, ObservedIndex>();
 
@@ -69,12 +69,9 @@ export class LabelIndexes {
     scope: string | undefined,
     onFound: (call: Call, found: IndexedSeries[]) => Work<void>,
   ): void {
-    const checker = this.shards?.checker(call.db, scope);
-    const check = (): void => {
-      const problem = checker?.();
-      if (problem !== undefined) throw new ClientError(problem);
-    };
-    check();
+    const check = this.shards?.checker(call.db, scope);
+    const problem = check?.();
+    if (problem !== undefined) throw new ClientError(problem);
     const found = this.#find(call.db, filter);
     readInSlices(call, function* (later) {
       yield* onFound(later, yield* found);
@@ -103,10 +100,7 @@ export class LabelIndexes {
     const known = this.#byDatabase.get(db);
     if (known !== undefined) return known;
     const { core, observers } = this.#server;
-    const index = this.newIndex(() => {
-      index.clear();
-      subscription.rescan();
-    });
+    // No key is reported before the next drain, and by then the index exists.
     const subscription = observers.subscribe(
       `the labels of time series in database ${db}`,
       { db, prefixes: [""], types: [TYPE_TIME_SERIES], skipsElements: true },
@@ -120,6 +114,7 @@ export class LabelIndexes {
         reset: () => index.clear(),
       },
     );
+    const index: LabelIndex = this.newIndex(subscription);
     this.#byDatabase.set(db, { index, subscription });
     return { index, subscription };
   }

@@ -105,3 +105,21 @@ serverTest(
     assert.deepEqual(await client.reply(), ["other"]);
   },
 );
+
+serverTest(
+  "the statistics and the slow log have the time of all slices, and the latency monitor does not",
+  async (node) => {
+    await populate(node);
+    await run(node, "CONFIG SET latency-monitor-threshold 1000");
+    await run(node, "CONFIG SET slowlog-log-slower-than 1000000");
+    await run(node, "TS.MGET FILTER x=y");
+    const stats = await run(node, "INFO commandstats");
+    const [, usec] = /cmdstat_ts\.mget:calls=1,usec=(\d+)/.exec(stats);
+    // Each series has taken a slice of at least a millisecond.
+    assert(Number(usec) >= SERIES * 1000, stats);
+    const [[, , logged, args]] = await run(node, "SLOWLOG GET");
+    assert.deepEqual(args, ["TS.MGET", "FILTER", "x=y"]);
+    assert.equal(logged, Number(usec));
+    assert.deepEqual(await run(node, "LATENCY HISTORY command"), []);
+  },
+);
