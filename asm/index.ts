@@ -366,6 +366,7 @@ export { pagingRun } from "./keyspace/paging";
 export { pagesBytes, pagesEvictAll, pagesSetBudget, pagesTidy } from "./paged/evict";
 export { pagingProbe, pagingProbed } from "./keyspace/paging_probe";
 export { pageRoom } from "./paged/pool";
+export { pageAheadAt, pagesAhead } from "./paged/read_ahead";
 export {
   pagedAbort, pagedFreedCount, pagedFreedData, pagedFreedReset, pagedNextId, pagedValues, pagedWorkBegin,
   pagesBegin, pagesChangedBytes, pagesConfigure, pagesCount, pagesSwapped,

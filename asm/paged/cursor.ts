@@ -11,7 +11,10 @@
  *
  *   cursor
  *   +0  u32 tree   +4 u32 frame of the leaf   +8 u32 its block   +12 u32 1 once registered
- *   +16 for each level from the leaf up: u64 page number, u32 index, u32 unused
+ *   +16 for each level from the leaf up: u64 page number, u32 index, u32 spare
+ *
+ * The spare words of the two lowest levels have the leaves crossed since the last seek, and
+ * 1 if the last was crossed backwards.
  */
 import { holderAdd, operationBegin } from "./evict";
 import { frameBlock, frameFree, frameLength, frameOnProbation } from "./frame";
@@ -43,7 +46,21 @@ import { pageIsFetched, pageRead } from "./pool";
 
 export const CURSOR_BYTES: u32 = 16 + HEIGHT_MAX * 16;
 
+const LEAVES_CROSSED: u32 = 28;
+const MOVES_BACK: u32 = 44;
+
 // ------------------------------------------------------------ for this folder
+
+/** The cursor that has last begun to move to another leaf. */
+export let movingCursor: u32 = 0;
+
+export function cursorLeavesCrossed(cursor: u32): u32 {
+  return load<u32>(cursor, LEAVES_CROSSED);
+}
+
+export function cursorMovesBack(cursor: u32): bool {
+  return load<bool>(cursor, MOVES_BACK);
+}
 
 // @ts-ignore: decorator
 @inline
@@ -132,6 +149,8 @@ function begin(cursor: u32, tree: u32): u32 {
     store<u32>(cursor, 1, 12);
   }
   operationBegin();
+  movingCursor = cursor;
+  store<u32>(cursor, 0, LEAVES_CROSSED);
   store<u32>(cursor, tree);
   store<u64>(cursor, 0, 4);
   pathSetIndex(cursor, 0, 0);
@@ -206,6 +225,9 @@ export function treeEdge(cursor: u32, tree: u32, isLast: bool): bool {
 /** Moves to the nearest record of the next or the previous leaf; false if there is none. */
 function changeLeaf(cursor: u32, isBack: bool): bool {
   operationBegin();
+  movingCursor = cursor;
+  store<u32>(cursor, cursorLeavesCrossed(cursor) + 1, LEAVES_CROSSED);
+  store<bool>(cursor, isBack, MOVES_BACK);
   const height = treeHeight(cursorTree(cursor));
   for (let level: u32 = 1; level < height; level++) {
     const page = frameBlock(pathFrame(cursor, level));

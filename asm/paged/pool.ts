@@ -55,7 +55,7 @@ import { swapOut, swapRead } from "./swap";
 import { pagesInTier } from "./tier_swap";
 
 /** The frame that the host is filling. */
-let arriving: u32 = 0;
+export let arriving: u32 = 0;
 /** Whether the last read came from the store, so that its caller should validate the page. */
 export let pageIsFetched: bool = false;
 

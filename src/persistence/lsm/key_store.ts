@@ -30,6 +30,7 @@ import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
 import type { StoredPageFiles } from "./page_files.ts";
+import { idOfPage, pageKey } from "./page_keys.ts";
 import { type PageReader, PageStore } from "./page_store.ts";
 import type { Entry } from "./scan.ts";
 import { SlotCounts } from "./slot_counts.ts";
@@ -201,8 +202,16 @@ export class KeyStore implements ColdStore {
     version?: Version,
     onNeededMiss: OnMiss = this.#onMiss,
   ): PageReader {
+    const readAhead: OnMiss = (key) => {
+      const { x } = this.#core;
+      const id = idOfPage(key);
+      for (let i = 0, count = x.pagesAhead(); i < count; i++) {
+        this.store.hint(pageKey(id, x.pageAheadAt(i)), version);
+      }
+      onNeededMiss(key);
+    };
     return (key, visit, isOptional) => {
-      const onMiss = isOptional ? undefined : onNeededMiss;
+      const onMiss = isOptional ? undefined : readAhead;
       try {
         return this.store.visitNow(key, visit, version, onMiss);
       } catch (error) {

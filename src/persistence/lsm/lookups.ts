@@ -149,6 +149,13 @@ export class Lookups {
     return queue?.add(miss) ?? miss.handOver();
   }
 
+  /** Has the device begin the first read that a lookup of a key would wait for. */
+  hint(key: Uint8Array, version: Version = this.#versions.current): void {
+    const op = this.#beginLookup(version.ptr, key);
+    this.#advance(op);
+    this.#core.x.lookupFree(op);
+  }
+
   /** Runs a lookup as far as no read waits; true if it has ended or failed. */
   #advance(op: number): boolean {
     const { x } = this.#core;

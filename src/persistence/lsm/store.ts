@@ -289,6 +289,11 @@ export class LsmStore {
     return this.#lookups.warm(key, version);
   }
 
+  /** See {@linkcode Lookups.hint}. */
+  hint(key: Uint8Array, version?: Version): void {
+    this.#lookups.hint(key, version);
+  }
+
   /** Lets `warm` poll for its reads, in place of background threads. */
   pollMisses(queue: MissQueue): void {
     this.#lookups.missQueue = queue;

@@ -1,0 +1,47 @@
+/**
+ * Read-ahead for walks over a tree. When a leaf is not in the page cache, the host asks for the
+ * leaves that the walk will need next, so that the device reads them together. As in Linux's
+ * read-ahead of files, the window grows with the distance that the walk has come.
+ */
+import { cursorLeavesCrossed, cursorMovesBack, cursorTree, movingCursor, pathIndex, pathPage } from "./cursor";
+import { FRAME_VALUE, frameBlock, frameFind, frameLength } from "./frame";
+import { HEAD_READER, treeKeyBytes, treeValue } from "./layout";
+import { childPage, pageCount, pageIsSound, pageLevel } from "./page";
+import { arriving } from "./pool";
+
+const WINDOW_MAX: u32 = 64;
+
+const numbers: u32 = <u32>memory.data(WINDOW_MAX * 8, 8);
+
+/** The inner page through which the moving cursor is entering the page that is being fetched; else 0. */
+function parentOfArriving(value: u32): u32 {
+  const cursor = movingCursor;
+  if (cursor == 0 || treeValue(cursorTree(cursor)) != value) return 0;
+  const frame = frameFind(value, pathPage(cursor, 1));
+  const page = frame == 0 ? 0 : frameBlock(frame);
+  // The cursor may be one that an earlier command has left.
+  if (page == 0 || !pageIsSound(page, frameLength(frame), treeKeyBytes(cursorTree(cursor)))) return 0;
+  const index = pathIndex(cursor, 1);
+  return pageLevel(page) == 1 && index < pageCount(page) && childPage(page, index) == load<u64>(arriving) ? page : 0;
+}
+
+/** During `hostFetchPage`: lists the pages to read ahead for `pageAheadAt`, and returns their count. */
+export function pagesAhead(): u32 {
+  const value = load<u32>(arriving, FRAME_VALUE);
+  // A value with a reader is being exported, so all of it will be read.
+  const crossed = movingCursor == 0 ? 0 : cursorLeavesCrossed(movingCursor);
+  let left = load<u32>(value, HEAD_READER) != 0 ? WINDOW_MAX : min<u32>(crossed & ~1, WINDOW_MAX);
+  const parent = left == 0 ? 0 : parentOfArriving(value);
+  if (parent == 0) return 0;
+  const step: u32 = cursorMovesBack(movingCursor) ? <u32>-1 : 1;
+  let count: u32 = 0;
+  for (let index = pathIndex(movingCursor, 1) + step; left != 0 && index < pageCount(parent); index += step, left--) {
+    const number = childPage(parent, index);
+    if (frameFind(value, number) == 0) store<u64>(numbers + (count++ << 3), number);
+  }
+  return count;
+}
+
+export function pageAheadAt(index: u32): f64 {
+  return <f64>load<u64>(numbers + (index << 3));
+}
