@@ -2,6 +2,8 @@
 import { guards, isOfInterest } from "../keyspace/interest";
 import { snapshotLacksLarge, snapshotOn } from "../keyspace/snapshot";
 import { argLength, argPtr } from "../resp/frame";
+import { conversionHolds } from "../tier/conversion";
+import { converting } from "../tier/state";
 import { Kernel, Keys, keysEnd, keysStep } from "./kernels";
 import { laneDb, laneDbSet } from "./lane_common";
 import { areKeysServed } from "./lane_slots";
@@ -63,9 +65,11 @@ function hasGuardedKey(keys: Keys): bool {
   return false;
 }
 
-function hasUnsavedLargeKey(keys: Keys): bool {
+/** Whether the command must wait for a snapshot or a conversion of a large value. */
+function hasBusyKey(keys: Keys): bool {
   for (let i: u32 = 1; i < keysEnd(keys); i += keysStep(keys)) {
     if (snapshotLacksLarge(laneDb, argPtr(i), argLength(i)) != 0) return true;
+    if (conversionHolds(laneDb, argPtr(i), argLength(i))) return true;
   }
   return false;
 }
@@ -78,6 +82,6 @@ export function isOpen(kernel: Kernel): bool {
   if ((mode & (kernel.isReading ? LANE_READS : LANE_WRITES)) == 0) return refuse(DETOUR_CLIENT);
   if (mode & LANE_RIGHTS && !rightsAllow(kernel.id, laneDb)) return refuse(DETOUR_PERMISSIONS);
   if (mode & LANE_SLOTS && !areKeysServed(kernel.keys)) return refuse(DETOUR_PLACE);
-  if (snapshotOn && hasUnsavedLargeKey(kernel.keys)) return refuse(DETOUR_PLACE);
+  if ((<u32>snapshotOn | converting) != 0 && hasBusyKey(kernel.keys)) return refuse(DETOUR_PLACE);
   return guards == 0 || !hasGuardedKey(kernel.keys) || refuse(DETOUR_PLACE);
 }

@@ -6,7 +6,8 @@
  *   holder of an address                   when the block moves
  *   hash table, both expiry indexes        it is updated here
  *   eviction pool, probation queue         it misses the entry in its bucket and skips it
- *   undo log, snapshot, paging queue       nothing moves while it is in use
+ *   undo log, snapshot, paging queue,      nothing moves while it is in use
+ *   conversion to pages
  *
  * Everything else that outlives a command knows a key by its name.
  */
@@ -26,6 +27,7 @@ import {
   workDone,
 } from "../base/relocation";
 import { dictDefragAt } from "../structures/dict/dict_defrag";
+import { converting } from "../tier/state";
 import { jsonDefrag } from "../types/json/json";
 import { entryIsDocument } from "../types/json/tag";
 import { entryOperations } from "../types/table";
@@ -179,7 +181,7 @@ export function defragBegin(movesAll: bool): bool {
  * about `fieldsMax` blocks is finished in steps of its own.
  */
 export function defragStep(work: u32, fieldsMax: u32): u32 {
-  if (undoOpen || snapshotOn || bufferLength(pagingQueue) != 0) return DEFRAG_PAUSED;
+  if (undoOpen || snapshotOn || converting != 0 || bufferLength(pagingQueue) != 0) return DEFRAG_PAUSED;
   valueWork = fieldsMax;
   const end = workDone + <u64>work;
   while (workDone < end) {

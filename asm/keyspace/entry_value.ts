@@ -3,6 +3,7 @@
  * from entry.ts, as the types themselves build on the layout of an entry.
  */
 import { free, usableSize } from "../base/memory";
+import { conversionDisturb } from "../tier/state";
 import { entryOperations } from "../types/table";
 import { valueDrop } from "../types/value";
 import {
@@ -41,6 +42,7 @@ export function entryLength(entry: u32): u32 {
 
 /** Frees what the entry owns outside its own block; a large collection later. */
 export function entryFreeValue(entry: u32): void {
+  conversionDisturb(entry);
   if (!entryIsString(entry) || entryIsPaged(entry)) {
     valueDrop(entryType(entry), entryEncoding(entry), valuePtr(entry));
   } else if (isLongString(entry)) free(load<u32>(entryBody(entry)));

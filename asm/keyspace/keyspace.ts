@@ -84,7 +84,7 @@ import {
 import { PROMOTION_FAILED, tierFind, tierIsDue, tierPromoteDue, tierPromoteRecord } from "../tier/promote";
 import { isRecord } from "../tier/record";
 import { tierDelete } from "../tier/remove";
-import { MARK_REFERENCED, tierOn } from "../tier/state";
+import { conversionDisturb, MARK_REFERENCED, tierOn } from "../tier/state";
 
 /** A look-up found a key whose time has passed. */
 export const EXPIRED: u32 = 0xffffffff;
@@ -148,6 +148,7 @@ export function findHashed(
   } else if (tierOn) {
     if (entry == 0) entry = findInTier(db, key, length, hash);
     else entrySetMarks(entry, MARK_REFERENCED);
+    conversionDisturb(entry);
   }
   if (snapshotOn && entry != 0) snapshotKeep(db, entry);
   return entry;

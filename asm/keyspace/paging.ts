@@ -1,5 +1,6 @@
 /** The conversion of large values to paged ones. */
 import { bufferData, bufferLength, bufferReset, bufferSetLength } from "../base/buffer";
+import { atOnce } from "../paged/absorption";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../paged/host";
 import { pagedOperations } from "../paged/operations";
 import { pagedPlaced, pagedWorkBegin } from "../paged/value";
@@ -15,7 +16,7 @@ import { undoOpen, undoReserve, undoResume, undoSuspend } from "./undo";
 function pagedFormOf(entry: u32): u32 {
   const operations = pagedOperations(entryType(entry));
   const paged = operations.create();
-  if (!operations.absorb(paged, entry)) unreachable();
+  if (!operations.absorb(paged, entry, atOnce())) unreachable();
   return paged;
 }
 
@@ -35,8 +36,12 @@ export function entryToPagesNow(entry: u32): void {
  * nothing, so no undo log may refer to the entry. If it throws, the entry is unchanged.
  */
 export function entryToPages(entry: u32): void {
+  entrySetPaged(entry, pagedFormOf(entry));
+}
+
+/** The last step of `entryToPages`: frees the entry's value, and gives it the paged one. */
+export function entrySetPaged(entry: u32, paged: u32): void {
   const tag = entryType(entry);
-  const paged = pagedFormOf(entry);
   entryFreeValue(entry);
   store<u8>(entry, <u8>entryShape(tag, ENCODING_PAGED));
   store<u32>(entryBody(entry), paged);

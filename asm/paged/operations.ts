@@ -4,6 +4,7 @@
  */
 import { TAG_COUNT, tagIndex } from "../keyspace/entry";
 import { Loading } from "../rdb/loading";
+import { Absorption } from "./absorption";
 
 /** A row of the table. */
 @unmanaged
@@ -16,10 +17,11 @@ export class PagedOperations {
   /** An empty paged value (`pagedNew`), built with the undo log suspended. */
   create!: () => u32;
   /**
-   * Adds all elements of a value in any other encoding after those of a paged value, and
-   * leaves the source alone. False if they contradict each other, as a duplicate does.
+   * Adds the elements of a value in any other encoding after those of a paged value, until
+   * the progress pauses, and leaves the source alone. False if they contradict each other,
+   * as a duplicate does.
    */
-  absorb!: (paged: u32, entry: u32) => bool;
+  absorb!: (paged: u32, entry: u32, progress: Absorption) => bool;
   /**
    * Writes the next piece of a value that is paged or has a weight, as `save` would
    * (rewrite/progress.ts); true while more remain. The value does not change between

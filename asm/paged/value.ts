@@ -11,12 +11,12 @@ import { readRaw } from "../rdb/input";
 import { putRaw } from "../rdb/out";
 import { problem, PROBLEM_LENGTH, PROBLEM_MEMORY, problemNote } from "../rdb/problem";
 import { operationsOf } from "../types/table";
+import { atOnce } from "./absorption";
 import { changedBytes, deletedCount, frameIsDirty, frameIsLeaving } from "./checkpoint";
 import { ANY_COUNT, treePage } from "./cursor";
 import { operationBegin } from "./evict";
 import { FRAME_BYTES, FRAME_LOGGED, frameBlock, frameCount, frameFree, frameLength, frameOrphan, framesInit, swappedCount } from "./frame";
 import { frozenLink } from "./frozen";
-import { hashOrderFree } from "./hash_order";
 import { hostPageFailed, PAGE_NO_MEMORY } from "./host";
 import {
   HEAD_BYTES,
@@ -186,7 +186,7 @@ export function pagedWorkBegin(): void {
 
 /** That work has thrown: frees the values that it was building. */
 export function pagedAbort(): void {
-  hashOrderFree();
+  atOnce().freeBlock();
   while (buildingCount != 0) {
     const paged = load<u32>(building);
     const operations = operationsOf(load<u32>(paged, HEAD_TAG));

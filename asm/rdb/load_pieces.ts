@@ -23,6 +23,7 @@ import { entryFreeValue } from "../keyspace/entry_value";
 import { fieldExpiresArrive, fieldExpiresRoom } from "../keyspace/field_expires";
 import { dropEntry, find } from "../keyspace/keyspace";
 import { changed } from "../keyspace/touched";
+import { atOnce } from "../paged/absorption";
 import { pagedRest, RECORDS_MAX } from "../paged/layout";
 import { pagedOperations } from "../paged/operations";
 import { pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
@@ -291,7 +292,7 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
     if (isStored) changed(db, entry);
     const paged = isStored ? valuePtr(entry) : operations.create();
     if (isStream) addToStream(pagedRest(paged));
-    else if (!piecesAreOfDocument() && !operations.absorb(paged, piece)) problemNote(PROBLEM_PIECES);
+    else if (!piecesAreOfDocument() && !operations.absorb(paged, piece, atOnce())) problemNote(PROBLEM_PIECES);
     if (!isStored) {
       entry = collectionStore(db, key, keyLength, tag, ENCODING_PAGED, paged);
       isStored = entry != 0;

@@ -27,10 +27,11 @@ import { undoOpen } from "../keyspace/undo";
 import { pagesBytes, pagesDemote } from "../paged/evict";
 import { blockBytes } from "../paged/frame";
 import { pagingIsOn } from "../paged/value";
+import { conversionIsDue } from "./conversion";
 import { demote, tierDemotions } from "./demote";
 import { hostRelease } from "./host";
 import { tierKeysAlive, tierOf, tierTrim } from "./keys";
-import { convertGrown, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
+import { convertGrown, convertPiece, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
 import { ADMISSION_ODDS, FIRST_SHARE, isFirstFull, setFullness, tierOn, tierSetOn } from "./state";
@@ -180,7 +181,16 @@ function step(spares: bool): bool {
   return false;
 }
 
+/** Converts a piece of a large value; false if none is being converted. Only between commands. */
+export function tierConvert(): bool {
+  if (undoOpen) unreachable();
+  if (!convertPiece()) return false;
+  retryAtBytes = 0;
+  return true;
+}
+
 function demoteAll(): void {
+  while (tierConvert());
   if (tierSecondMax() == 0) return;
   startPaging();
   victimsTakeAll();
@@ -202,7 +212,9 @@ function balance(): void {
     if (!isUrgent) debtBytes = min<f64>(debtBytes, DEBT_BYTES_MAX);
     const goal = heapBytes() - debtBytes;
     const spares = missingBytes(FREE_SHARE_LOW) <= 0;
-    for (let steps: u32 = 0; heapBytes() > goal && (isUrgent || steps < STEPS_MAX) && step(spares); steps++);
+    for (let steps: u32 = 0; heapBytes() > goal && (isUrgent || steps < STEPS_MAX); steps++) {
+      if (!(isUrgent && tierConvert()) && !step(spares)) break;
+    }
     debtBytes = heapBytes() - goal;
   }
   lastBytes = heapBytes();
@@ -219,13 +231,14 @@ export function tierBalance(): void {
 export function tierWork(steps: u32): bool {
   if (undoOpen) return false;
   tierBalance();
+  if (tierConvert()) return true;
   convertGrown();
   pagingTidy();
   if (!expectsMore && heapBytes() + tieredBytes() < tierFirstMax() * UNPAGED_SHARE) pagingStop();
   if (tierOn && tierKeysAlive == 0 && !pagingIsOn) tierSetOn(false);
   if (isEager()) return false;
   while (excessBytes() > 0 && step(missingBytes(FREE_SHARE_LOW) <= 0)) {
-    if (--steps == 0) return true;
+    if (--steps == 0 || conversionIsDue()) return true;
   }
   return false;
 }
@@ -243,7 +256,7 @@ export function tierMakeRoom(bytes: f64): bool {
   const goal = memoryDataFree() + bytes;
   retryAtBytes = 0;
   settleArrivals();
-  while (memoryDataFree() < goal && step(false)) {
+  while (memoryDataFree() < goal && (tierConvert() || step(false))) {
     if (memoryDirty() > DIRTY_BYTES_MAX) hostRelease(true);
   }
   setFullness(isFirstFull, !hasRoom());

@@ -1,6 +1,7 @@
 /** The second tier's exports to the host. */
 export { heapBytes, tieredBytes } from "../base/memory";
-export { tierConfigure, tierFirstMax, tierMakeRoom, tierRetry, tierSecondMax, tierWork } from "./balance";
+export { tierConfigure, tierConvert, tierFirstMax, tierMakeRoom, tierRetry, tierSecondMax, tierWork } from "./balance";
+export { conversionHolds, conversionIsDue } from "./conversion";
 export { tierDemotions } from "./demote";
 export { tierKeys, tierTimedKeys, tierValues, tierVolatileKeys } from "./keys";
 export { tierActiveBytes, tierDecay, tierDirtyBytes, tierTakeDue, tierVacate } from "./pages";

@@ -8,7 +8,7 @@ import { bufferLength } from "../base/buffer";
 import { memoryDataFree, tieredBytes } from "../base/memory";
 import { entryIsPaged, entryType } from "../keyspace/entry";
 import { entryUsage } from "../keyspace/entry_value";
-import { entryToPages, pagingTake } from "../keyspace/paging";
+import { entryToPages, pagingTake, takenDb } from "../keyspace/paging";
 import { GROWN_FACTOR_MAX, pagingQueue } from "../keyspace/paging_queue";
 import { snapshotIsWithin } from "../keyspace/snapshot";
 import { pagesSetBudget } from "../paged/evict";
@@ -18,7 +18,16 @@ import { scratchFreeAll } from "../paged/scratch";
 import { pagesInTier, tierSwapConfigure } from "../paged/tier_swap";
 import { pagedAbort, pagedWorkBegin, pagesConfigure, pagingBytes } from "../paged/value";
 import { retiredValuesCount, retiredValuesFree } from "../types/value";
-import { tierSetOn } from "./state";
+import {
+  CONVERSION_DISTURBED,
+  CONVERSION_FAILED,
+  CONVERSION_MORE,
+  CONVERSION_NONE,
+  conversionChoose,
+  conversionIsDue,
+  conversionStep,
+} from "./conversion";
+import { converting, tierSetOn } from "./state";
 
 /** A value is paged from this size when CLOCK picks it, and from that when it is built or grows. */
 const PICKED_BYTES: f64 = 64 * 1024;
@@ -29,14 +38,18 @@ const EAGER_KEPT_BYTES: f64 = 32 * 1024;
 /** Shares of the first tier: from which a command moves pages, and of the pages that it leaves. */
 const COMMAND_SHARE: f64 = 1.05;
 const KEPT_SHARE: f64 = 1.0 / 64;
-/** The old form of a larger value is freed in steps of so many elements. */
+/** A larger value is converted in pieces, and its old form is freed in steps of so many elements. */
 const FREED_AT_ONCE_BYTES: f64 = GROWN_BYTES * GROWN_FACTOR_MAX;
 const FREE_STEP: u32 = 256;
 
 let secondBytesMax: f64 = 0;
 let isEager: bool = false;
-/** The size of a large value whose conversion has failed. It stalls the server, so it is not repeated. */
+/** The size of a large value whose conversion has failed. It takes long, so it is not repeated. */
 let failedBytes: f64 = Infinity;
+/** The size of the value that is converted in pieces. */
+let chosenBytes: f64 = 0;
+/** Whether the last such conversion was given up. The next then takes one step, so that it ends. */
+let wasDisturbed: bool = false;
 /** Whether the old form of a large value may wait to be freed. */
 let hasOldForm: bool = false;
 
@@ -83,21 +96,39 @@ function convertNow(entry: u32, _unused: u32): void {
   entryToPages(entry);
 }
 
-/** Converts a value of so many bytes; false if it stays as it is. Only between commands. */
-export function convert(entry: u32, bytes: f64): bool {
+/** Converts a value of so many bytes, or has a large one converted in pieces; false if it stays as it is. Only between commands. */
+export function convert(db: u32, entry: u32, bytes: f64): bool {
   if (INVARIANTS) if (entryIsPaged(entry)) unreachable();
   const room = secondBytesMax - tieredBytes() + memoryDataFree();
-  if (bytes >= failedBytes || bytes > room || snapshotIsWithin(entry)) return false;
+  if (bytes >= failedBytes || bytes > room || snapshotIsWithin(entry) || entry == converting) return false;
+  const isLarge = bytes > FREED_AT_ONCE_BYTES;
+  if (isLarge && conversionIsDue()) return false;
+  if (isLarge && !isEager && !wasDisturbed) {
+    conversionChoose(db, entry);
+    chosenBytes = bytes;
+    return true;
+  }
   const retired = retiredValuesCount();
   pagedWorkBegin();
   if (!attempt(convertNow, entry, 0)) {
     pagedAbort();
-    if (bytes > FREED_AT_ONCE_BYTES) failedBytes = bytes;
+    if (isLarge) failedBytes = bytes;
     return false;
   }
-  if (bytes > FREED_AT_ONCE_BYTES) hasOldForm = true;
-  else while (retiredValuesCount() > retired) retiredValuesFree(FREE_STEP);
+  if (isLarge) {
+    hasOldForm = true;
+    wasDisturbed = false;
+  } else while (retiredValuesCount() > retired) retiredValuesFree(FREE_STEP);
   return true;
+}
+
+/** Converts a piece of the large value that `convert` has chosen; false if there is none. */
+export function convertPiece(): bool {
+  const result = conversionStep();
+  if (result == CONVERSION_FAILED) failedBytes = chosenBytes;
+  if (result == CONVERSION_DISTURBED) wasDisturbed = true;
+  if (result != CONVERSION_NONE && result != CONVERSION_MORE) hasOldForm = true;
+  return result != CONVERSION_NONE;
 }
 
 /** Frees a part of the old form of a converted value; false if there is none. */
@@ -114,6 +145,6 @@ export function convertGrown(): void {
     if (entry == 0) continue;
     // The weight is judged by one element.
     const bytes = entryUsage(entry);
-    if (bytes <= FREED_AT_ONCE_BYTES) convert(entry, bytes);
+    if (bytes <= FREED_AT_ONCE_BYTES) convert(takenDb, entry, bytes);
   }
 }

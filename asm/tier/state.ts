@@ -43,3 +43,17 @@ export function setFullness(first: bool, second: bool): void {
   isFirstFull = first;
   isSecondFull = second;
 }
+
+/** The entry whose value is partly copied to pages (conversion.ts), or 0. */
+export let converting: u32 = 0;
+
+export function setConverting(entry: u32): void {
+  converting = entry;
+}
+
+/** Must precede any change of an entry or its value. */
+// @ts-ignore: decorator
+@inline
+export function conversionDisturb(entry: u32): void {
+  if (entry == converting) converting = 0;
+}

@@ -17,7 +17,7 @@ import { demote } from "./demote";
 import { slotsEnd } from "./keys";
 import { convert, isConvertible } from "./paging";
 import { isFlat, recordHash } from "./record";
-import { MARK_REFERENCED } from "./state";
+import { converting, MARK_REFERENCED } from "./state";
 
 const WINDOWS_SHIFT: u32 = 3;
 /** A step gathers about so many entries, whose cache misses overlap, from at most so many buckets. */
@@ -111,7 +111,7 @@ function gather(dict: u32): u32 {
 
 /** Converts or demotes a value of so many bytes; false if it stays. */
 function move(entry: u32, bytes: f64): bool {
-  if (bytes > 1 && isConvertible(entry, bytes)) return convert(entry, bytes);
+  if (bytes > 1 && isConvertible(entry, bytes)) return convert(db, entry, bytes);
   return bytes <= <f64>BLOCK_BYTES_MAX && demote(db, entry, recordHash(entry));
 }
 
@@ -132,7 +132,7 @@ export function victimsStep(spares: bool, mayRise: bool): bool {
   let stepBytes: f64 = 0;
   for (let at = batch; at < end; at += 4) {
     const entry = load<u32>(at);
-    if (entryIsPaged(entry)) continue;
+    if (entryIsPaged(entry) || entry == converting) continue;
     if (spares && (entryMarks(entry) & MARK_REFERENCED) != 0) {
       entrySetMarks(entry, 0);
       hasSpared = true;

@@ -180,8 +180,12 @@ export class Cron {
 
   #demote(isTimeUp: () => boolean): boolean {
     const { x } = this.#server.core;
-    while (x.tierWork(DEMOTION_STEPS) !== 0) if (isTimeUp()) return true;
-    return false;
+    let hasMore: boolean;
+    do hasMore = x.tierWork(DEMOTION_STEPS) !== 0; while (
+      hasMore && !isTimeUp()
+    );
+    this.#server.conversion.follow();
+    return hasMore;
   }
 
   #expire(isTimeUp: () => boolean): boolean {

@@ -78,6 +78,7 @@ import { Accounting } from "./execution/accounting.ts";
 import { Invoker } from "./execution/invoker.ts";
 import { Rejections } from "./execution/rejections.ts";
 import { Suspension } from "./execution/suspension.ts";
+import { Conversion } from "./execution/conversion.ts";
 import {
   clientRules,
   memoryRules,
@@ -145,6 +146,7 @@ export class Server implements Services, ServerFigures {
   readonly localExpiries: LocalExpiries;
   readonly json: JsonDocuments;
   readonly memoryRelease: MemoryRelease;
+  readonly conversion: Conversion = new Conversion(this);
 
   // Clients.
   readonly clients: Registry;
@@ -312,6 +314,7 @@ export class Server implements Services, ServerFigures {
       ...requestRules(this, this.access),
       ...memoryRules(admission, this.clientEviction, guards),
       ...clientRules(admission, this.pause),
+      this.conversion.rule,
     );
     return admission;
   }

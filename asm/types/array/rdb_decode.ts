@@ -1,5 +1,6 @@
 /** Arrays from RDB: the form of Redis 8.8. */
 import { ENCODING_PAGED } from "../../keyspace/entry";
+import { atOnce } from "../../paged/absorption";
 import { pagingBytes } from "../../paged/value";
 import { loaded } from "../table";
 import { arrayNew, arrayPutWord } from "./array";
@@ -101,7 +102,7 @@ function readBatch(count: u32, cursor: u64): u32 {
 function readPaged(left: u32): u32 {
   const paged = pagedArrayNew();
   while (problem == 0) {
-    if (!pagedAbsorb(paged, batch)) problemNote(PROBLEM_ARRAY);
+    if (!pagedAbsorb(paged, batch, atOnce())) problemNote(PROBLEM_ARRAY);
     else if (left == 0) return paged;
     else left = readBatch(left, NOWHERE);
   }

@@ -38,6 +38,7 @@ import {
 import { undoRollback } from "../../keyspace/undo_apply";
 import { lpBytes, lpCount, lpFree, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { fieldValue } from "../../structures/dict/field";
+import { conversionDisturb } from "../../tier/state";
 import { hashEntriesMax, hashValueBytesMax, isLargeEncoding, isTable } from "./limits";
 import {
   EXPIRY_STEP,
@@ -448,6 +449,7 @@ export function hashDropField(
   length: u32,
 ): bool {
   if (snapshotOn) snapshotKeep(db, entry);
+  conversionDisturb(entry);
   if (hashTake(db, entry, name, length) < 0) return false;
   touched(db, entry, 0);
   return true;

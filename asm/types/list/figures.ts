@@ -84,18 +84,23 @@ let isAtStart: bool = false;
 
 /** Begins a walk over a list, which must not be changed before the walk has ended. */
 export function listWalk(entry: u32): void {
-  if (!entryIsPaged(entry)) return listWalkNodes(listOf(entry));
+  if (!entryIsPaged(entry)) return walkFrom(listHead(listOf(entry)));
   listWalkEnd();
   pagedEntry = entry;
   isAtStart = true;
 }
 
-/** `listWalk` over a list of nodes. */
-export function listWalkNodes(list: u32): void {
+function walkFrom(node: u32): void {
   listWalkEnd();
   pagedEntry = 0;
   isBlind = false;
-  enter(listHead(list));
+  enter(node);
+}
+
+/** `listWalk` over the elements of one node. */
+export function listWalkOneNode(node: u32): void {
+  walkFrom(node);
+  next = 0;
 }
 
 function nextPaged(): i32 {

@@ -2,6 +2,7 @@
 import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { Absorption } from "../../paged/absorption";
 import { pagedOperations } from "../../paged/operations";
 import {
   RDB_LIST,
@@ -104,8 +105,8 @@ function sortElements(entry: u32): bool {
   return found == 0;
 }
 
-function absorb(paged: u32, entry: u32): bool {
-  pagedAppendNodes(paged, listOf(entry));
+function absorb(paged: u32, entry: u32, progress: Absorption): bool {
+  pagedAppendNodes(paged, listOf(entry), progress);
   return true;
 }
 

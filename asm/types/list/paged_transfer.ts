@@ -1,5 +1,6 @@
 /** Paged lists as a whole: conversion from the other encodings, RDB, and commands that recreate them. */
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
+import { Absorption } from "../../paged/absorption";
 import { CURSOR_BYTES, cursorNext, cursorValue, cursorValueLength, treeSelect } from "../../paged/cursor";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { treeLength } from "../../paged/layout";
@@ -7,7 +8,7 @@ import { putLength, putString } from "../../rdb/out";
 import { item, items } from "../../rewrite/items";
 import { bulk } from "../../rewrite/out";
 import { goOnAt, PIECE, PIECE_BYTES, place } from "../../rewrite/progress";
-import { listWalkLength, listWalkNext, listWalkNodes, listWalkPtr } from "./figures";
+import { listWalkLength, listWalkNext, listWalkOneNode, listWalkPtr } from "./figures";
 import { listHead, listNodes, listTail, nodeBytes, nodeNext } from "./node";
 import { elementTree, pagedPush } from "./paged";
 import { ENCODING_QUICKLIST } from "./tag";
@@ -29,11 +30,14 @@ export function listWeight(entry: u32): f64 {
 }
 
 /** Appends the elements of a list of nodes to a paged list. */
-export function pagedAppendNodes(paged: u32, list: u32): void {
-  listWalkNodes(list);
-  let found = listWalkNext();
-  for (; found > 0; found = listWalkNext()) pagedPush(paged, false, listWalkPtr(), listWalkLength());
-  if (found < 0) hostPageFailed(PAGE_NO_MEMORY);
+export function pagedAppendNodes(paged: u32, list: u32, progress: Absorption): void {
+  let node = progress.place == 0 ? listHead(list) : <u32>progress.place;
+  for (; node != 0 && !progress.pausesAt(paged, node); node = nodeNext(node)) {
+    listWalkOneNode(node);
+    let found = listWalkNext();
+    for (; found > 0; found = listWalkNext()) pagedPush(paged, false, listWalkPtr(), listWalkLength());
+    if (found < 0) hostPageFailed(PAGE_NO_MEMORY);
+  }
 }
 
 /** Writes a piece of RDB_LIST from an index on; returns the next index, or 0 after the last. */

@@ -1,6 +1,7 @@
 /** Lists from RDB. */
 import { free } from "../../base/memory";
 import { ENCODING_PAGED } from "../../keyspace/entry";
+import { atOnce } from "../../paged/absorption";
 import {
   finishedEncoding,
   listFinish,
@@ -82,7 +83,7 @@ function pageBatch(): void {
   batch = listFinish();
   batchBytes = 0;
   if (paged == 0) paged = pagedListNew();
-  pagedAppendNodes(paged, batch);
+  pagedAppendNodes(paged, batch, atOnce());
   freeBatch();
   if (listStart(false) != 0) return;
   viewReset(0, false);

@@ -7,6 +7,7 @@
  * `buildBegin` frees any other.
  */
 import { ENCODING_HASHTABLE, ENCODING_PAGED } from "../../keyspace/entry";
+import { atOnce } from "../../paged/absorption";
 import { pagingBytes } from "../../paged/value";
 import { pagedFieldsNew } from "../hash/paged";
 import { absorbDict, FIELD_OVERHEAD_BYTES } from "../hash/paged_convert";
@@ -62,7 +63,7 @@ function afterAdd(added: i32, length: u32): void {
   builtBytes += <f64>length + FIELD_OVERHEAD_BYTES;
   if (workEncoding != ENCODING_HASHTABLE || builtBytes < pagingBytes) return;
   const paged = pagedFieldsNew(TYPE_SET);
-  if (!absorbDict(paged, workPtr, 0)) unreachable();
+  if (!absorbDict(paged, workPtr, 0, atOnce())) unreachable();
   freeLoose();
   workOn(ENCODING_PAGED, paged);
 }

@@ -8,6 +8,7 @@ import {
   entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
+import { Absorption } from "../../paged/absorption";
 import {
   RDB_SET,
   RDB_SET_INTSET,
@@ -111,9 +112,9 @@ function weight(entry: u32): f64 {
   return encoding == ENCODING_HASHTABLE ? dictWeight(valuePtr(entry), false) : 0;
 }
 
-function absorb(paged: u32, entry: u32): bool {
-  if (entryEncoding(entry) == ENCODING_TABLE) return hashAbsorb(paged, entry);
-  if (entryEncoding(entry) == ENCODING_HASHTABLE) return absorbDict(paged, valuePtr(entry), 0);
+function absorb(paged: u32, entry: u32, progress: Absorption): bool {
+  if (entryEncoding(entry) == ENCODING_TABLE) return hashAbsorb(paged, entry, progress);
+  if (entryEncoding(entry) == ENCODING_HASHTABLE) return absorbDict(paged, valuePtr(entry), 0, progress);
   eachBegin(entryEncoding(entry), valuePtr(entry));
   while (eachNext()) {
     viewAsText();

@@ -11,6 +11,7 @@
 import { attempt } from "../../base/attempt";
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { Absorption } from "../../paged/absorption";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { HEAD_REST, pagedRest } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedNew } from "../../paged/value";
@@ -67,12 +68,13 @@ export function pagedStreamAround(stream: u32): bool {
  * of its nodes. rdb/load_pieces.ts reads it straight into the rest of an empty paged stream:
  * `readNodes` for each run of nodes, and then `readTrailer` (rdb_decode.ts).
  */
-export function pagedStreamAbsorb(paged: u32, entry: u32): bool {
+export function pagedStreamAbsorb(paged: u32, entry: u32, progress: Absorption): bool {
   const from = valuePtr(entry);
   const to = pagedRest(paged);
-  if (pagesOf(from) != 0 || nodesCount(to) != 0) unreachable();
+  if (pagesOf(from) != 0 || progress.place == 0 && nodesCount(to) != 0) unreachable();
   const last = idLast(from);
-  for (let node = idFirst(from); node != last; node = idNext(from, node)) {
+  for (let node = progress.place == 0 ? idFirst(from) : <u32>progress.place; node != last; node = idNext(from, node)) {
+    if (progress.pausesAt(paged, node)) return true;
     if (!sealedAdd(to, node)) return false;
   }
   if (last != 0 && nodeAddCopy(to, last) == 0 || !copyAllButNodes(from, to)) {

@@ -5,6 +5,7 @@ import { digestFeed, digestMixInput, digestOpen } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { ENCODING_PAGED, ENCODING_RAW, entryBody, entryBodyBytes, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { entryFreeValue, entryLength, isLongString } from "../../keyspace/entry_value";
+import { ABSORBED_STEP_BYTES, Absorption } from "../../paged/absorption";
 import { pagedBytesCheck, pagedFeed, pagedSaveBytes } from "../../paged/bytes";
 import { pagedOperations } from "../../paged/operations";
 import { pagesInTier } from "../../paged/tier_swap";
@@ -119,9 +120,13 @@ function weight(entry: u32): f64 {
   return gains && !hllLooksRight(valuePtr(entry), length) ? <f64>length : 0;
 }
 
-function absorb(paged: u32, entry: u32): bool {
+function absorb(paged: u32, entry: u32, progress: Absorption): bool {
   const text = stringView(entry);
-  pagedWrite(paged, pagedStringLength(paged), text, stringViewLength());
+  const length = stringViewLength();
+  for (let at = <u32>progress.place; at < length && !progress.pausesAt(paged, at); at += ABSORBED_STEP_BYTES) {
+    pagedWrite(paged, pagedStringLength(paged), text + at, min<u32>(length - at, ABSORBED_STEP_BYTES));
+    progress.spend(ABSORBED_STEP_BYTES);
+  }
   return true;
 }
 

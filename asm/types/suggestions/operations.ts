@@ -2,6 +2,7 @@
 import { DefragCursor } from "../../base/relocation";
 import { digestClear, digestMix, digestXorDigest } from "../../base/sha1";
 import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { Absorption } from "../../paged/absorption";
 import { pagedCheck } from "../../paged/check";
 import { pagedRest } from "../../paged/layout";
 import { pagedOperations } from "../../paged/operations";
@@ -57,10 +58,13 @@ function digestMember(member: u64, digest: u32): void {
   digestXorDigest(digest, DIGEST_ELEMENT);
 }
 
-function absorb(paged: u32, entry: u32): bool {
-  walkAll(entry, (member: u64, paged: u32): void => {
-    dictionaryAdd(ENCODING_PAGED, paged, member);
-  }, paged);
+function absorb(paged: u32, entry: u32, progress: Absorption): bool {
+  let rank = <u32>progress.place;
+  do {
+    rank = walkPiece(entry, rank, (member: u64, paged: u32): void => {
+      dictionaryAdd(ENCODING_PAGED, paged, member);
+    }, paged);
+  } while (rank != 0 && !progress.pausesAt(paged, rank));
   return true;
 }
 

@@ -4,6 +4,7 @@ import { DefragCursor } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
 import { addKeepingKernel } from "../../commands/kernels";
 import { ENCODING_PAGED, ENCODING_RAW } from "../../keyspace/entry";
+import { Absorption } from "../../paged/absorption";
 import { pagedBytesNew } from "../../paged/bytes";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { HEAD_REST, pagedRest, restOf } from "../../paged/layout";
@@ -41,7 +42,8 @@ function restLike(paged: u32, digest: TDigest): u32 {
   return rest;
 }
 
-function absorb(paged: u32, entry: u32): bool {
+/** It never pauses, because a digest has at most 10 MB. */
+function absorb(paged: u32, entry: u32, _progress: Absorption): bool {
   if (restLike(paged, tDigestOf(entry)) == 0) hostPageFailed(PAGE_NO_MEMORY);
   pageOut(changetype<TDigest>(pagedRest(paged)), tDigestOf(entry));
   return true;

@@ -5,6 +5,7 @@
  */
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { Absorption } from "../../paged/absorption";
 import { HEAD_REST, pagedRest, pagedTree, TREE_KEY_64 } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedNew, treeInit } from "../../paged/value";
 import { idFirst, idNext } from "../../structures/id_tree";
@@ -37,12 +38,18 @@ export function pagedSeriesNew(): u32 {
 }
 
 /** Copies a whole series into an empty paged one. */
-export function pagedSeriesAbsorb(paged: u32, entry: u32): bool {
+export function pagedSeriesAbsorb(paged: u32, entry: u32, progress: Absorption): bool {
   const from = valuePtr(entry);
   const to = changetype<Series>(pagedRest(paged));
-  if (to.tail) unreachable();
-  need(copyUnsealed(changetype<Series>(from), to));
-  for (let block = idFirst(from); block != 0; block = idNext(from, block)) sealInPages(to, changetype<Chunk>(block));
+  let block = <u32>progress.place;
+  if (block == 0) {
+    if (to.tail) unreachable();
+    need(copyUnsealed(changetype<Series>(from), to));
+    block = idFirst(from);
+  }
+  for (; block != 0 && !progress.pausesAt(paged, block); block = idNext(from, block)) {
+    sealInPages(to, changetype<Chunk>(block));
+  }
   return true;
 }
 

@@ -5,6 +5,7 @@
 import { usableSize } from "../../base/memory";
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { Absorption } from "../../paged/absorption";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { HEAD_REST, pagedRest, pagedTree, treeLength } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedNew, pagedUsage } from "../../paged/value";
@@ -51,11 +52,12 @@ function giveRest(paged: u32, set: u32, count: u32): u32 {
   return rest;
 }
 
-/** Copies a whole set into a new head. */
-export function pagedSetAbsorb(paged: u32, entry: u32): bool {
+/** Copies a whole set into a new head. Part 0 has the nodes, and part 1 the names. */
+export function pagedSetAbsorb(paged: u32, entry: u32, progress: Absorption): bool {
   const set = valuePtr(entry);
-  const rest = giveRest(paged, set, 0);
-  for (let number: u32 = 0; number < setCount(set); number++) {
+  const rest = pagedRest(paged) == 0 ? giveRest(paged, set, 0) : pagedRest(paged);
+  for (let number = <u32>progress.place; progress.part == 0 && number < setCount(set); number++) {
+    if (progress.pausesAt(paged, number)) return true;
     const name = nameAt(set, number);
     const length = shownLength;
     const attributes = attributesAt(set, number);
@@ -63,7 +65,9 @@ export function pagedSetAbsorb(paged: u32, entry: u32): bool {
     memory.copy(ownersBytes(graphOf(rest), number, true), name, length);
     pagedAttributesPut(rest, number, attributes, shownLength);
   }
-  for (let leaf = treeFirst(load<u32>(set, SET_NAMES)); leaf != 0; leaf = leafAfter(leaf)) {
+  if (progress.part == 0) progress.nextPart();
+  let leaf = progress.place == 0 ? treeFirst(load<u32>(set, SET_NAMES)) : <u32>progress.place;
+  for (; leaf != 0 && !progress.pausesAt(paged, leaf); leaf = leafAfter(leaf)) {
     for (let i: u32 = 0; i < nodeCount(leaf); i++) {
       const element = leafElement(leaf, i);
       pagedNameAdd(rest, elementName(element), elementNameLength(element), load<u32>(element));

@@ -5,6 +5,7 @@
  */
 import { siphash } from "../../base/siphash";
 import { ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
+import { atOnce } from "../../paged/absorption";
 import { dictScan, emittedAt, emittedCount, emittedLost, emittedReset } from "../../structures/dict/dict_scan";
 import { valueFree } from "../value";
 import { largeAdd, largeAddUnordered, largeDict, largeLength, largeNew, largeOrder, largeWeight } from "./large";
@@ -77,7 +78,7 @@ export class ZsetBuilder {
     if (belongsSmall(largeLength(large), this.lengthMax)) return true;
     if (this.index == BY_MEMBER && !putInOrder(large)) return false;
     const paged = pagedCreate();
-    if (!pagedAddLarge(paged, this.index, large)) unreachable();
+    if (!pagedAddLarge(paged, this.index, large, atOnce())) unreachable();
     this.discard();
     this.encoding = ENCODING_PAGED;
     this.value = paged;

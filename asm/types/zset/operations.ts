@@ -6,6 +6,7 @@ import {
   entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
+import { Absorption } from "../../paged/absorption";
 import { pagedOperations } from "../../paged/operations";
 import {
   RDB_ZSET,
@@ -100,8 +101,8 @@ function registerPaging(): void {
   paging.weight = (entry: u32): f64 =>
     entryEncoding(entry) == ENCODING_SKIPLIST ? largeWeight(valuePtr(entry)) : 0;
   paging.create = pagedCreate;
-  paging.absorb = (paged: u32, entry: u32): bool =>
-    pagedAbsorb(paged, entryEncoding(entry), valuePtr(entry));
+  paging.absorb = (paged: u32, entry: u32, progress: Absorption): bool =>
+    pagedAbsorb(paged, entryEncoding(entry), valuePtr(entry), progress);
   paging.probe = pagedProbe;
   paging.savePiece = savePiece;
 }

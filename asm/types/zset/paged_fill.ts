@@ -1,5 +1,6 @@
 /** Filling paged sorted sets that nobody sees yet. The undo log is suspended. */
 import { ENCODING_LISTPACK } from "../../keyspace/entry";
+import { Absorption } from "../../paged/absorption";
 import {
   CURSOR_BYTES,
   cursorName,
@@ -42,9 +43,12 @@ function addByMember(paged: u32, element: u32, _large: u32): bool {
 }
 
 /** Adds a large set to one tree, without the shared walk; false if the tree has one of the keys. */
-export function pagedAddLarge(paged: u32, index: u32, large: u32): bool {
-  if (pagesInTier && index == BY_MEMBER) return addInHashOrder(paged, largeDict(large), large, memberHash, addByMember);
-  for (let leaf = treeFirst(largeRoot(large)); leaf != 0; leaf = leafAfter(leaf)) {
+export function pagedAddLarge(paged: u32, index: u32, large: u32, progress: Absorption): bool {
+  if (pagesInTier && index == BY_MEMBER) {
+    return addInHashOrder(paged, largeDict(large), large, memberHash, addByMember, progress);
+  }
+  let leaf = progress.place == 0 ? treeFirst(largeRoot(large)) : <u32>progress.place;
+  for (; leaf != 0 && !progress.pausesAt(paged, leaf); leaf = leafAfter(leaf)) {
     for (let i: u32 = 0; i < nodeCount(leaf); i++) {
       const element = leafElement(leaf, i);
       const length = elementMemberLength(element);
@@ -55,9 +59,14 @@ export function pagedAddLarge(paged: u32, index: u32, large: u32): bool {
 }
 
 /** Adds the elements of a set that is not paged; false if a member is there already. */
-export function pagedAbsorb(paged: u32, encoding: u32, value: u32): bool {
+export function pagedAbsorb(paged: u32, encoding: u32, value: u32, progress: Absorption): bool {
   if (encoding != ENCODING_LISTPACK) {
-    return pagedAddLarge(paged, BY_MEMBER, value) && pagedAddLarge(paged, BY_SCORE, value);
+    if (progress.part == 0) {
+      if (!pagedAddLarge(paged, BY_MEMBER, value, progress)) return false;
+      if (progress.isPaused) return true;
+      progress.nextPart();
+    }
+    return pagedAddLarge(paged, BY_SCORE, value, progress);
   }
   walkFrom(encoding, value, 0, false);
   while (walkNext()) {

@@ -1,9 +1,7 @@
 /** The admission rules of disks, of loading, of snapshots and of the LSM engine. */
 
-import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import { FLAG_BITS } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
-import { FrameArguments } from "../../framework/frame_arguments.ts";
-import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import { until } from "../../framework/wait.ts";
 import {
   type AdmissionRule,
@@ -12,8 +10,8 @@ import {
   mayHave,
 } from "../../server/execution/admission_rule.ts";
 import {
-  ANY_DATABASE,
-  someCommand,
+  mayHaveKeys,
+  someKey,
 } from "../../server/execution/queued_commands.ts";
 import type { Server } from "../../server/server.ts";
 import type { Storage } from "./storage.ts";
@@ -101,22 +99,16 @@ export function loadingRules(
 /** A command that names a large value waits while a snapshot writes it in slices, so that others need not. */
 export function snapshotRule(server: Server, storage: Storage): AdmissionRule {
   const { core } = server;
-  const { x } = core;
   const { snapshots } = storage.snapshots.writer;
   snapshots.onChange = () => server.admission.update();
-  const namesLargeValue = ({ spec }: CommandEntry, db: number): boolean =>
-    db !== ANY_DATABASE && hasKeys(spec) &&
-    getKeys(spec, new FrameArguments(core, 0)).some(({ index }) =>
-      x.snapshotPrefer(db, x.argPtr(index), x.argLength(index)) !== 0
-    );
   return {
     name: "large values in a snapshot",
     phase: "reads",
     isInForce: () =>
       snapshots.current !== undefined && storage.engine === undefined,
-    concerns: ({ spec, traits }) => traits.runsQueue || hasKeys(spec),
+    concerns: mayHaveKeys,
     load: (client, entry) =>
-      someCommand(core, client, entry, namesLargeValue)
+      someKey(core, client, entry, core.x.snapshotPrefer)
         ? until("snapshot", snapshots.current!.finishLargeValue(server))
         : undefined,
   };

@@ -3,6 +3,8 @@
 import type { Core } from "../../core/mod.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 
 /** The database of a queued command that follows a `SELECT`. */
 export const ANY_DATABASE = -1;
@@ -30,4 +32,25 @@ export function someCommand(
   } finally {
     x.framePop();
   }
+}
+
+/** Whether that command, or a queued one, declares a key that passes a test. Keys after a `SELECT` are left out. */
+export function someKey(
+  core: Core,
+  client: Client,
+  entry: CommandEntry,
+  test: (db: number, key: number, length: number) => number,
+): boolean {
+  const { x } = core;
+  const hasKey = ({ spec }: CommandEntry, db: number): boolean =>
+    db !== ANY_DATABASE && hasKeys(spec) &&
+    getKeys(spec, new FrameArguments(core, 0)).some(({ index }) =>
+      test(db, x.argPtr(index), x.argLength(index)) !== 0
+    );
+  return someCommand(core, client, entry, hasKey) === true;
+}
+
+/** Whether `someKey` can be true of a command. */
+export function mayHaveKeys({ spec, traits }: CommandEntry): boolean {
+  return traits.runsQueue || hasKeys(spec);
 }

@@ -27,8 +27,10 @@ export const ENGINES = {
 export function simulateEachType(
   name: string,
   test: (world: World, fixture: Fixture) => Promise<void>,
+  exceptFolders: readonly string[] = [],
 ): void {
   for (const fixture of FIXTURES) {
+    if (exceptFolders.includes(fixture.folder)) continue;
     Deno.test(`${fixture.folder}: ${name}`, () =>
       simulate((world) => {
         world.build = "aikv_invariants";
