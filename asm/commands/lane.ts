@@ -31,7 +31,7 @@ import {
   laneHashForget,
   laneMemoryMax,
 } from "./lane_common";
-import { DETOUR_DECLINED, isOpen, LANE_LOG, LANE_STEPS, LANE_TRANSACTIONS, laneMode, mode, refuse } from "./lane_gate";
+import { DETOUR_DECLINED, isOpen, LANE_CLIENT, LANE_LOG, LANE_STEPS, LANE_TRANSACTIONS, laneMode, mode, refuse } from "./lane_gate";
 import { beginTransaction, execKernel, multiKernel } from "./lane_transaction";
 import { foundKernel, nameFind } from "./names";
 import { tierBalance } from "../tier/balance";
@@ -58,6 +58,9 @@ let state: u32 = 0;
 let input: u32 = 0;
 let left: u32 = 0;
 let isInTransaction: bool = false;
+/** Above a store any kernel may read files, so the host looks at the time after so many. */
+const CALLS_BETWEEN_CLOCKS: u32 = 32;
+
 let outputMax: u32 = 0x7fffffff;
 /** Bytes from which a reply is to be noted. */
 let replyMax: u32 = 0xffffffff;
@@ -294,7 +297,8 @@ function advance(): i32 {
     written = outputWritten();
     // The changes of a transaction or a stream are told of when it has ended.
     const isHeard = hasChangedKeys() && !isInTransaction && (mode & LANE_LOG) == 0;
-    if (isHeard || mode & LANE_STEPS || written - before >= replyMax) {
+    const mayEndTurn = coldOn && (mode & LANE_CLIENT) != 0 && laneCalls % CALLS_BETWEEN_CLOCKS == 0;
+    if (isHeard || mayEndTurn || mode & LANE_STEPS || written - before >= replyMax) {
       replyBytes = written - before;
       return NEXT_NOTED;
     }

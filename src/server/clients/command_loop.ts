@@ -49,6 +49,8 @@ export class CommandLoop implements InputTaker {
   /** Its stream hands over bytes in rounds, together with those of other clients. */
   readonly #isInRounds: boolean;
   #isInTurn = false;
+  /** Its last turn was too long, and the rest of its query follows the events that were waiting. */
+  #isYielding = false;
   /** Bytes this turn began with. */
   #turnBytes = 0;
   /** It has not logged in, and must. */
@@ -139,7 +141,7 @@ export class CommandLoop implements InputTaker {
     const client = this.#client;
     return client.isClosed || client.isClosing || this.#sender.isStalled ||
       this.#sender.isHeld || client.wait !== undefined ||
-      this.#parts.state.isEnding;
+      this.#isYielding || this.#parts.state.isEnding;
   }
 
   /**
@@ -158,7 +160,8 @@ export class CommandLoop implements InputTaker {
       const { clientQueryBufferLimit } = this.#parts.config.values;
       return length + READ_BYTES_MAX < clientQueryBufferLimit;
     }
-    return (client.wait !== undefined || this.#sender.isHeld) &&
+    return (client.wait !== undefined || this.#sender.isHeld ||
+      this.#isYielding) &&
       length < READ_BYTES_MAX;
   }
 
@@ -317,7 +320,16 @@ export class CommandLoop implements InputTaker {
       }
       if (this.#isHeldUp()) return;
       if (this.#sender.stallIfFull(next === OUTPUT_FULL)) return;
+      if (parts.turns.isOverdue && parts.lane.left > 0) return this.#yield();
     }
+  }
+
+  #yield(): void {
+    this.#isYielding = true;
+    this.#parts.afterWaitingEvents(() => {
+      this.#isYielding = false;
+      this.resume();
+    });
   }
 
   /** Goes on with what was held up (pause, stall, block). */

@@ -5,6 +5,7 @@
 
 import {
   SHORT_TURN_BYTES_MAX,
+  SLICE_MS,
   SLOW_COMMAND_MS,
   TIMED_ONE_IN,
   TIMED_TURNS_MAX,
@@ -38,6 +39,8 @@ export class Turns {
   bytes = 0;
   /** Where the time begins of what comes next, if it is known. */
   #startMs = 0;
+  /** When the turn has used up its time slice, on the monotonic clock. */
+  #dueMs: number = Infinity;
   #isInCohort = false;
   /** The last turn was a short one of the same cohort, so its time will do for the next. */
   #isFresh = false;
@@ -107,10 +110,20 @@ export class Turns {
     }
     this.#client = client;
     this.bytes = bytes;
-    this.#services.engine?.churn();
+    const { clock, engine } = this.#services;
+    if (engine !== undefined) {
+      engine.churn();
+      this.#dueMs = clock.monotonicMs() + SLICE_MS;
+    }
     client.lastInteractionMs = this.nowMs;
     if (isTimed) this.#timedTurns++;
-    this.#startMs = isTimed ? this.#services.clock.monotonicMs() : UNTIMED;
+    this.#startMs = isTimed ? clock.monotonicMs() : UNTIMED;
+  }
+
+  /** Whether the turn should end. Only with the LSM engine can a pipeline of small commands take long. */
+  get isOverdue(): boolean {
+    const { clock, engine } = this.#services;
+    return engine !== undefined && clock.monotonicMs() >= this.#dueMs;
   }
 
   /** A sampling period of turns begins. */
