@@ -49,7 +49,7 @@ export class Client {
 }
 
 /**
- * Polls until a condition holds.
+ * Polls until a condition holds, less often the longer it takes: `INFO` costs the server time.
  * @throws {Error} with `problem` if that takes longer than `seconds`
  */
 export async function until(
@@ -57,9 +57,10 @@ export async function until(
   problem: string,
   seconds = 30,
 ): Promise<void> {
-  const deadlineMs = performance.now() + seconds * 1000;
+  const startMs = performance.now();
   while (!await isSo()) {
-    if (performance.now() > deadlineMs) throw new Error(problem);
-    await sleep(POLL_MS);
+    const waitedMs = performance.now() - startMs;
+    if (waitedMs > seconds * 1000) throw new Error(problem);
+    await sleep(Math.max(POLL_MS, waitedMs / 100));
   }
 }
