@@ -244,3 +244,30 @@ for (const settings of ["", LSM]) {
     settings,
   );
 }
+
+serverTest(
+  "before a replica loads an index, its keys leave the memory for it",
+  async (node, world) => {
+    await run(node, CREATE);
+    await fill(world, node, 0, 2200, 2000);
+    const replica = await world.start(
+      "replica",
+      `${LSM}replicaof ${node.host} ${node.port}\n`,
+    );
+    const { core, engine, observers } = replica.server!;
+    const { restore } = observers;
+    let freeBytes = 0;
+    observers.restore = (...args) => {
+      freeBytes = engine.memoryMax - core.x.memoryUsed();
+      restore.apply(observers, args);
+    };
+    await world.until(
+      "it has synchronized",
+      async () => await replica.info("master_link_status") === "up",
+    );
+    assert(freeBytes >= engine.indexBytesMax, `${freeBytes} bytes were free`);
+    await assertAnswers(replica, 2200);
+    await assertNotRebuilt(replica);
+  },
+  LSM,
+);

@@ -109,6 +109,8 @@ export class LsmEngine implements StorageEngine, DiskEngine {
   #retryMs = 0;
   /** Loading may take so much memory before `makeRoom` tries again. */
   #roomBytes = 0;
+  /** The memory that `makeRoom` has last set aside for indexes. */
+  #reservedBytes = 0;
 
   private constructor(server: Server, storage: StorageState, keys: KeyStore) {
     this.#server = server;
@@ -436,14 +438,25 @@ export class LsmEngine implements StorageEngine, DiskEngine {
    * While data is being loaded: evicts what the store has when memory is full. In an
    * import, or while all data is replaced, a checkpoint comes first. That is not done for
    * a log, because the store could not remember how much of it has been replayed.
+   *
+   * @param indexBytes of the saved indexes so far. They are loaded last and in one step,
+   * so keys leave their share beforehand.
    */
-  async makeRoom(): Promise<void> {
+  async makeRoom(indexBytes: number = 0): Promise<void> {
+    const reservedBytes = Math.min(indexBytes, this.indexBytesMax);
+    await this.#evictWhileLoading(this.memoryMax - reservedBytes);
+    // The cron, which would release the pages that keys have left, waits for the load.
+    if (reservedBytes > this.#reservedBytes) this.#server.memoryRelease.purge();
+    this.#reservedBytes = reservedBytes;
+  }
+
+  async #evictWhileLoading(bytesMax: number): Promise<void> {
     const { afterWaitingEvents, config, core: { x } } = this.#server;
     const { isImporting, isReplacing } = this.keys;
     if (!isImporting && !isReplacing) {
       return void this.evict(config.values, () => false);
     }
-    if (x.memoryUsed() <= Math.max(this.memoryMax, this.#roomBytes)) return;
+    if (x.memoryUsed() <= Math.max(bytesMax, this.#roomBytes)) return;
     // A server that imports has no log yet.
     await (isImporting
       ? this.startCheckpoint().done

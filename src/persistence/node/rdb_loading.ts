@@ -284,7 +284,7 @@ export class RdbLoading {
       // Keys that have expired meanwhile.
       this.#server.effects.close();
       await this.#giveWay(delay);
-      await this.#storage.engine?.makeRoom();
+      await this.#storage.engine?.makeRoom(load.observerState?.byteCount);
       // Looked at here, as somebody may have had a turn since `pause` did.
       do await pause(); while (!this.#server.isSettled);
       this.#server.turns.tick();
