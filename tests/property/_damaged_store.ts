@@ -23,11 +23,21 @@ export async function pipeline(
 
 /** Writes what has changed to a table. */
 export async function checkpoint(world: World, server: SimulatedServer) {
-  await server.call("LSM", "CHECKPOINT");
-  await world.until(
-    "the checkpoint has ended",
-    () => !server.server!.get(Storage).appendOnly.isRewriting,
-  );
+  const { appendOnly } = server.server!.get(Storage);
+  // The server may have one running that began too early.
+  for (let isStarted = false; !isStarted;) {
+    isStarted = await server.call("LSM", "CHECKPOINT").then(
+      () => true,
+      (error) => {
+        assert.match(error.message, /already in progress/);
+        return false;
+      },
+    );
+    await world.until(
+      "the checkpoint has ended",
+      () => !appendOnly.isRewriting,
+    );
+  }
   assert.equal(await server.info("lsm_last_checkpoint_status", "lsm"), "ok");
 }
 

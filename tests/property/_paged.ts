@@ -11,6 +11,7 @@ import type { Command } from "../unit/types/suite/_fixture.ts";
 import { script } from "../unit/types/suite/_script.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import { Storage } from "../../src/persistence/node/storage.ts";
+import { checkpoint } from "./_damaged_store.ts";
 
 /** Pages every value that has a large encoding, in tiny pages that keep leaving memory. */
 export const CHURN = `${ENGINES.lsm}lsm-churn yes\n`;
@@ -43,18 +44,7 @@ export function isPaged(
 
 /** Leaves all keys and pages on disk only. */
 export async function evictAll(world: World, server: SimulatedServer) {
-  // Under churn, the cron may have a checkpoint running that began too early.
-  const { appendOnly } = server.server!.get(Storage);
-  for (let isStarted = false; !isStarted;) {
-    isStarted = await server.call("LSM", "CHECKPOINT").then(
-      () => true,
-      () => false,
-    );
-    await world.until(
-      "the checkpoint has ended",
-      () => !appendOnly.isRewriting,
-    );
-  }
+  await checkpoint(world, server);
   await server.call("LSM", "EVICT");
   assert.equal(server.server!.core.x.pagesCount(), 0, "pages in memory");
 }
