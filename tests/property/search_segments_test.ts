@@ -271,3 +271,22 @@ serverTest(
   },
   LSM,
 );
+
+serverTest(
+  "no merge rewrites an index while its keys are deleted with it",
+  async (node, world) => {
+    await run(node, CREATE);
+    await fill(world, node, 0, 1500, 2000);
+    await settle(world, node);
+    const { pageFiles } = node.server!.get(Storage).engine!.keys;
+    const { create } = pageFiles;
+    let fileCount = 0;
+    pageFiles.create = (
+      ...args
+    ) => (fileCount++, create.apply(pageFiles, args));
+    await run(node, "FT.DROPINDEX i DD");
+    assert.equal(await run(node, "DBSIZE"), 0);
+    assert.equal(fileCount, 0);
+  },
+  LSM,
+);

@@ -54,6 +54,8 @@ function candidateOf(segment: Segment): Candidate {
 export class Merger {
   /** How often writes have filled the mutable segment. */
   fillCount = 0;
+  /** Merges wait while this is above 0. */
+  pauseCount = 0;
   readonly #store: Store;
   /** They take turns. */
   readonly #jobs: Job[] = [];
@@ -108,6 +110,7 @@ export class Merger {
   /** Advances each merge by the effort (`asm/search/effort.ts`) of a write. */
   pay(effort: number): void {
     this.#settledUnder = undefined;
+    if (this.pauseCount > 0) return;
     this.#credit += effort * Math.max(1, this.#jobs.length);
     while (this.#credit >= SEARCH_STEP_EFFORT) {
       this.#credit -= SEARCH_STEP_EFFORT;
@@ -119,6 +122,7 @@ export class Merger {
 
   /** Works for about a millisecond, and returns whether there is more to do. */
   work(pressure: Pressure): boolean {
+    if (this.pauseCount > 0 && pressure !== "short") return false;
     if (this.#retryTicks > 0) this.#retryTicks--;
     else if (this.#settledUnder !== pressure) {
       const { mutable } = this.#store;

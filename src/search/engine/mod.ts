@@ -105,6 +105,13 @@ export class Index {
     }
   }
 
+  /** Lets merges wait, unless memory is short, until the result is called. */
+  pauseMerges(): () => void {
+    const merger = this.#merger;
+    merger.pauseCount++;
+    return () => void merger.pauseCount--;
+  }
+
   /** Adds or replaces a document. If it throws, it has tried to remove the key. */
   put(key: string, document: AnalyzedDocument): void {
     const store = this.#store;

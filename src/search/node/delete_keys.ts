@@ -35,8 +35,24 @@ export async function deleteKeysInSlices(
   index: LiveIndex,
   exists: () => boolean,
 ): Promise<void> {
-  const { clock, state } = services;
   const keys = index.engine.keys();
+  // Merges would rewrite segments that are about to be dropped.
+  const resumes = index.engines.map((engine) => engine.pauseMerges());
+  try {
+    await deleteAll(services, db, keys, exists);
+  } finally {
+    keys.return(undefined);
+    for (const resume of resumes) resume();
+  }
+}
+
+async function deleteAll(
+  services: Services,
+  db: number,
+  keys: Iterator<string>,
+  exists: () => boolean,
+): Promise<void> {
+  const { clock, state } = services;
   for (;;) {
     await new Promise<void>((resolve) => services.afterWaitingEvents(resolve));
     if (state.followsMaster || !exists()) return;
