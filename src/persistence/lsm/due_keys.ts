@@ -67,11 +67,12 @@ export class DueKeys {
     }
   }
 
-  /** Fetches keys of which something is due; true while there are more. */
+  /** Fetches keys of which something is due; true if it has, so that they expire at once, or if there are more. */
   fetch(databases: number, nowMs: number, isTimeUp: () => boolean): boolean {
     if (nowMs < this.#nextMs) return false;
     if (this.#isWaiting) return true;
     using scan = this.#store.scan();
+    const handledBytes = this.#handledBytes;
     let nextMs = Infinity;
     try {
       for (let db = 0; db < databases && nextMs > nowMs; db++) {
@@ -82,7 +83,7 @@ export class DueKeys {
       nextMs = nowMs + RETRY_MS;
     }
     this.#nextMs = nextMs;
-    return nextMs <= nowMs;
+    return nextMs <= nowMs || this.#handledBytes > handledBytes;
   }
 
   /** Returns when the next key of the database is due; `nowMs` if it has to go on later. */
