@@ -101,6 +101,30 @@ async function measureManyKeys(
   return rows;
 }
 
+/** One hash outgrows the first tier, so it is converted to pages while it is written. */
+async function measureLargeHash(
+  { scaled }: Run,
+  program: Program,
+): Promise<RowFigures> {
+  const size = scaled(11_000_000);
+  await using server = await ServerProcess.start(program);
+  const send = "HSET hash <key> <text:250>";
+  const { "duration, s": seconds, stallMs } = await probe(
+    server,
+    () => fill(server.port, { send, variables: keys(size), each: ["key"] }),
+    PROBE_RATE,
+  );
+  const found = Number(await server.call("HLEN", "hash"));
+  if (found !== size) throw new Error(`${found} of ${size} fields`);
+  return {
+    [`one hash grows to ${count(size)} fields of 250 bytes`]: {
+      "duration, s": seconds,
+      stallMs,
+      "peak RSS, MiB": server.takePeakMib(),
+    },
+  };
+}
+
 /** Six parts of strings of 200 to 4,000 bytes, a third with a TTL, and two of hashes. */
 function snapshotData(part: number): Data {
   const fields = Array.from({ length: 10 }, (_, n) => `field${n} <noise:24>`);
@@ -202,6 +226,12 @@ export const CAPACITY: Suite = {
       run.programs,
       run.rounds,
       (p) => measureHitRatio(run, p),
+    ),
+    scenario(
+      "large-hash",
+      run.programs.filter(({ kind }) => kind === "aikv"),
+      run.rounds,
+      (p) => measureLargeHash(run, p),
     ),
   ],
 };
