@@ -34,7 +34,7 @@ const ADDING: u32 = 2;
 
 /** The block of the progress. The bounds of the top digit follow it, and then the items. */
 @unmanaged
-class Batch {
+export class Batch {
   phase!: u32;
   /** The next position in the dict, and the count of the elements before it. */
   position!: u32;
