@@ -106,9 +106,9 @@ async function measureLargeHash(
   { scaled }: Run,
   program: Program,
 ): Promise<RowFigures> {
-  const size = scaled(11_000_000);
+  const size = scaled(1_800_000);
   await using server = await ServerProcess.start(program);
-  const send = "HSET hash <key> <text:250>";
+  const send = "HSET hash <key> <text:2000>";
   const { "duration, s": seconds, stallMs } = await probe(
     server,
     () => fill(server.port, { send, variables: keys(size), each: ["key"] }),
@@ -117,7 +117,7 @@ async function measureLargeHash(
   const found = Number(await server.call("HLEN", "hash"));
   if (found !== size) throw new Error(`${found} of ${size} fields`);
   return {
-    [`one hash grows to ${count(size)} fields of 250 bytes`]: {
+    [`one hash grows to ${count(size)} fields of 2,000 bytes`]: {
       "duration, s": seconds,
       stallMs,
       "peak RSS, MiB": server.takePeakMib(),
