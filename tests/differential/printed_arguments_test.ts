@@ -38,12 +38,15 @@ interface Shape {
   readonly argumentsMin: number;
   /** Option words from its documentation. */
   readonly tokens: readonly string[];
+  /** Those that may be followed by a zero byte. */
+  readonly cutTokens: readonly string[];
   /** Runs in a transaction, where nothing waits. */
   readonly mayWait: boolean;
 }
 
 async function readShapes(client: RespClient): Promise<Shape[]> {
   const shapes: Shape[] = [];
+  const infos = await client.call("COMMAND") as unknown[][];
   const docs = await client.call("COMMAND", "DOCS") as unknown[];
   const tokensOf = new Map<string, string[]>();
   for (let i = 0; i < docs.length; i += 2) {
@@ -57,10 +60,18 @@ async function readShapes(client: RespClient): Promise<Shape[]> {
     const argumentsMin = Math.abs(Number(info[1])) - words.length;
     const mayWait = name === "wait" ||
       (info[2] as string[]).includes("blocking");
-    shapes.push({ words, argumentsMin, tokens, mayWait });
+    // Redis finds such a name of a command only if its random hash seed has it collide.
+    const names = [...infos, ...info[9] as unknown[][]]
+      .map(([name]) => String(name).replace(/.*\|/, "").toUpperCase());
+    const takesNames = words[0] === "command" ||
+      (info[9] as unknown[]).length > 0;
+    const cutTokens = tokens.filter((token) =>
+      !takesNames || !names.includes(token)
+    );
+    shapes.push({ words, argumentsMin, tokens, cutTokens, mayWait });
     for (const sub of info[9] as unknown[][]) visit(sub, tokens);
   };
-  for (const info of await client.call("COMMAND") as unknown[][]) {
+  for (const info of infos) {
     visit(info, tokensOf.get(String(info[0])) ?? []);
   }
   // Redis lists its commands in an order that differs from start to start.
@@ -75,13 +86,13 @@ function findTokens(docs: unknown): string[] {
   );
 }
 
-function randomWord(random: SeededRandom, tokens: readonly string[]): string {
-  const anyToken = () => random.pick(["1", ...tokens]);
+function randomWord(random: SeededRandom, shape: Shape): string {
+  const oneOf = (tokens: readonly string[]) => random.pick(["1", ...tokens]);
   return random.pickWeighted([
     [3, "a\0b"],
     [2, random.pick(["0", "1", "2", "k"])],
-    [3, anyToken()],
-    [1, `${anyToken()}\0z`],
+    [3, oneOf(shape.tokens)],
+    [1, `${oneOf(shape.cutTokens)}\0z`],
   ]);
 }
 
@@ -135,12 +146,12 @@ redisTest("errors print arguments up to their first zero byte", async () => {
   using subject = await pair.subject.connect();
   const differences: string[] = [];
   for (const shape of await readShapes(reference)) {
-    const { words, argumentsMin, tokens, mayWait } = shape;
+    const { words, argumentsMin, mayWait } = shape;
     const commands = Array.from({ length: TRIES_PER_COMMAND }, () => {
       const count = argumentsMin + random.integer(0, 3);
       return [
         ...words,
-        ...Array.from({ length: count }, () => randomWord(random, tokens)),
+        ...Array.from({ length: count }, () => randomWord(random, shape)),
       ];
     });
     const [expected, got] = await Promise.all(
