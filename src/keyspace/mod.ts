@@ -149,9 +149,10 @@ export class Keyspace {
     this.slots = core.hasSlots ? new SlotKeys(this) : undefined;
   }
 
-  /** Memory that counts for `maxmemory` although it is not the core's. */
+  /** Memory that counts for the limit of data although it is not the core's. An engine's limit leaves out the indexes. */
   get outsideBytes(): number {
-    return this.backlogBytes + this.indexBytes;
+    return this.backlogBytes +
+      (this.engine === undefined ? this.indexBytes : 0);
   }
 
   /** Keys of a database, in memory or not. */

@@ -105,6 +105,14 @@ serverTest(
     await world.run(200);
     await assertWithinBudget(node);
 
+    // With the index at its limit, keys have the other 4 MiB.
+    await pipeline(
+      node,
+      Array.from({ length: 2500 }, (_, n) => ["HGET", `k${n}`, "n"]),
+    );
+    const keyBytes = Number(await node.info("aikv_first_tier_bytes"));
+    assert(keyBytes > 2.5 * 2 ** 20, `keys have ${keyBytes} bytes`);
+
     for (const write of ["SET other 1", "HSET k0 n -1", "DEL k1"]) {
       const before = storeOf(node).statistics.userBytes;
       await run(node, write);
