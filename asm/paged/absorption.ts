@@ -1,13 +1,9 @@
 /** Progress through a whole value whose elements are added to a paged one (`absorb` of operations.ts). */
 import { free } from "../base/memory";
-import { pagedTree, TREE_SIZE } from "./layout";
+import { recordBytes } from "./operations";
 
 /** Flat bytes are added in steps of this size. */
 export const ABSORBED_STEP_BYTES: u32 = 65536;
-
-function treeBytes(paged: u32): f64 {
-  return <f64>(load<u64>(pagedTree(paged, 0), TREE_SIZE) + load<u64>(pagedTree(paged, 1), TREE_SIZE));
-}
 
 /** The source neither changes nor moves between two pieces, so a place may be an address in it. */
 @unmanaged
@@ -35,7 +31,7 @@ export class Absorption {
 
   /** Begins a piece of about so many bytes. */
   allow(paged: u32, bytes: f64): void {
-    this.bytesMax = treeBytes(paged) + bytes;
+    this.bytesMax = recordBytes(paged) + bytes;
     this.isPaused = false;
   }
 
@@ -47,7 +43,7 @@ export class Absorption {
   /** Whether the piece is full. The next one then begins at `place`. */
   pausesAt(paged: u32, place: u64): bool {
     this.place = place;
-    return this.isPaused = treeBytes(paged) >= this.bytesMax;
+    return this.isPaused = recordBytes(paged) >= this.bytesMax;
   }
 
   /** Moves on to the beginning of the next part. */

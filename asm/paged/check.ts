@@ -13,6 +13,7 @@ import {
 import { operationBegin } from "./evict";
 import { frameBlock, frameLength } from "./frame";
 import {
+  HEAD_TAG,
   pagedTree,
   TREE_REPEATS,
   treeFlags,
@@ -21,7 +22,6 @@ import {
   treeKeyBytes,
   treeLength,
   treeRoot,
-  TREES,
 } from "./layout";
 import {
   childCount,
@@ -35,6 +35,7 @@ import {
   recordNameLength,
   recordNumber,
 } from "./page";
+import { treesOf } from "./operations";
 
 const walk: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 const probe: u32 = <u32>memory.data(CURSOR_BYTES, 8);
@@ -87,6 +88,6 @@ function treeCheck(tree: u32): u32 {
 /** 0, or a code for the invariant that is violated. */
 export function pagedCheck(paged: u32): u32 {
   let code: u32 = 0;
-  for (let i: u32 = 0; i < TREES && code == 0; i++) code = treeCheck(pagedTree(paged, i));
+  for (let i: u32 = 0; i < treesOf(load<u32>(paged, HEAD_TAG)) && code == 0; i++) code = treeCheck(pagedTree(paged, i));
   return code;
 }

@@ -29,7 +29,6 @@ export const HEAD_FRAMES: u32 = 112;
 export const HEAD_TAG: u32 = 116;
 export const HEAD_IS_UNLOADED: u32 = 120;
 export const HEAD_FROZEN: u32 = 124;
-export const TREES: u32 = 2;
 
 const HEAD_TREES: u32 = 16;
 const HEAD_OWN: u32 = 64;
@@ -46,6 +45,8 @@ export const TREE_INNER_SHIFT: u32 = 23;
 export const TREE_COUNTED: u32 = 1;
 /** The tree is the second of its head. */
 export const TREE_SECOND: u32 = 2;
+/** The tree is a third one, in the first of the type's own bytes (`hasThirdTree` of operations.ts). */
+export const TREE_THIRD: u32 = 32;
 /** Keys begin with a number of 32 or 64 bits. Without either, records have no keys. */
 export const TREE_KEY_32: u32 = 4;
 export const TREE_KEY_64: u32 = 8;
@@ -61,7 +62,7 @@ export function pagedId(paged: u32): u64 {
   return load<u64>(paged);
 }
 
-/** The first (0) or second (1) tree of a value. */
+/** A tree of a value, counted from 0. */
 // @ts-ignore: decorator
 @inline
 export function pagedTree(paged: u32, index: u32): u32 {
@@ -105,11 +106,17 @@ export function treeFlags(tree: u32): u32 {
   return <u32>load<u8>(tree, TREE_FLAGS);
 }
 
+// @ts-ignore: decorator
+@inline
+export function treeIndex(tree: u32): u32 {
+  return <u32>((treeFlags(tree) & TREE_SECOND) != 0) | <u32>((treeFlags(tree) & TREE_THIRD) != 0) << 1;
+}
+
 /** The head that a tree is part of. */
 // @ts-ignore: decorator
 @inline
 export function treeValue(tree: u32): u32 {
-  return tree - HEAD_TREES - (treeFlags(tree) & TREE_SECOND ? TREE_BYTES : 0);
+  return tree - HEAD_TREES - treeIndex(tree) * TREE_BYTES;
 }
 
 // @ts-ignore: decorator

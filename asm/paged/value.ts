@@ -36,15 +36,14 @@ import {
   TREE_INNER_SHIFT,
   TREE_LEAF_SHIFT,
   TREE_SECOND,
-  TREE_SIZE,
   treeFlags,
   treeHeight,
+  treeIndex,
   treeKeyBytes,
   treeLength,
   treeRoot,
-  TREES,
 } from "./layout";
-import { isPageable, pagedOperations } from "./operations";
+import { isPageable, pagedOperations, recordBytes, treesOf } from "./operations";
 import { childPage, pageCount } from "./page";
 import { pageNewAt } from "./pool";
 import { pagesInTier } from "./tier_swap";
@@ -186,7 +185,7 @@ export function pagedWorkBegin(): void {
 
 /** That work has thrown: frees the values that it was building. */
 export function pagedAbort(): void {
-  atOnce().freeBlock();
+  atOnce();
   while (buildingCount != 0) {
     const paged = load<u32>(building);
     const operations = operationsOf(load<u32>(paged, HEAD_TAG));
@@ -227,7 +226,7 @@ export function pagedCopy(paged: u32): u32 {
   if (copiesAreFrozen) return viewOf(paged);
   const copy = pagedNew(load<u32>(paged, HEAD_TAG));
   memory.copy(copy + HEAD_NEXT_PAGE, paged + HEAD_NEXT_PAGE, STORED_BYTES - HEAD_NEXT_PAGE);
-  for (let i: u32 = 0; i < TREES; i++) {
+  for (let i: u32 = 0; i < treesOf(load<u32>(paged, HEAD_TAG)); i++) {
     const tree = pagedTree(paged, i);
     if (treeRoot(tree) != 0) copySubtree(tree, copy, treeRoot(tree), treeHeight(tree) - 1);
   }
@@ -236,7 +235,7 @@ export function pagedCopy(paged: u32): u32 {
 
 /** Bytes of the value's records, in memory or not, about. */
 export function pagedUsage(paged: u32): f64 {
-  return <f64>(HEAD_BYTES + load<u64>(pagedTree(paged, 0), TREE_SIZE) + load<u64>(pagedTree(paged, 1), TREE_SIZE));
+  return <f64>HEAD_BYTES + recordBytes(paged);
 }
 
 // --------------------------------------------------------------------- freeing
@@ -311,7 +310,9 @@ export function pagedSaveHead(paged: u32): void {
 
 function isSound(tree: u32, index: u32): bool {
   const isEmpty = treeRoot(tree) == 0;
-  return (treeFlags(tree) & TREE_SECOND) == index * TREE_SECOND && treeKeyBytes(tree) <= 8 &&
+  // The third tree of a value that an earlier release has stored is all zeros.
+  const isInPlace = treeIndex(tree) == index || index == 2 && isEmpty && treeFlags(tree) == 0;
+  return isInPlace && treeKeyBytes(tree) <= 8 &&
     treeHeight(tree) <= HEIGHT_MAX && treeLength(tree) <= RECORDS_MAX &&
     isEmpty == (treeHeight(tree) == 0) && isEmpty == (treeLength(tree) == 0);
 }
@@ -320,10 +321,9 @@ function isSound(tree: u32, index: u32): bool {
 export function pagedLoadHead(tag: u32): u32 {
   const stored = readRaw(STORED_BYTES);
   if (problem != 0) return 0;
-  if (
-    !isPageable(tag) || pagedId(stored) >= nextId ||
-    !isSound(pagedTree(stored, 0), 0) || !isSound(pagedTree(stored, 1), 1)
-  ) {
+  let isValid = isPageable(tag) && pagedId(stored) < nextId;
+  for (let i: u32 = 0; isValid && i < treesOf(tag); i++) isValid = isSound(pagedTree(stored, i), i);
+  if (!isValid) {
     problemNote(PROBLEM_LENGTH);
     return 0;
   }

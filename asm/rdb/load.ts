@@ -63,6 +63,7 @@ import {
 import {
   partsStore,
   piecesAbandon,
+  piecesAreAtTrailer,
   piecesAreOfDocument,
   piecesAreParts,
   piecesClose,
@@ -70,6 +71,7 @@ import {
   piecesRead,
   piecesStore,
   piecesUnread,
+  trailerStore,
 } from "./load_pieces";
 import { wholeBytesMax } from "./module_loading";
 import { isDivisible, measureReset } from "./measure";
@@ -374,6 +376,7 @@ function readKey(type: u32): u32 {
 function readPiece(): u32 {
   let entry: u32 = 0;
   if (piecesAreParts()) entry = partsStore(db, name, nameLength);
+  else if (piecesAreAtTrailer() && !isSkipped) entry = trailerStore(db, name, nameLength);
   else if (piecesRead() && !isSkipped) entry = piecesStore(db, name, nameLength);
   if (problem != 0) return LOAD_BAD;
   documentEntry = entry;

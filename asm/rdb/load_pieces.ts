@@ -2,8 +2,8 @@
  * Loading a long value into pages, piece by piece, so that neither its record nor
  * the value has to fit in memory. A piece is a run of elements. It is framed as a short
  * value of the same RDB type, validated by that type's decoder, and added to a paged value.
- * A stream's nodes are read straight into it, and its trailer is the last piece. So are
- * the parts of a module's value (module_loading.ts).
+ * A stream's nodes are read straight into it. So are the parts of its trailer, and those of a
+ * module's value (module_loading.ts).
  *
  * The key exists from the first piece on, because a checkpoint keeps only pages that a key
  * owns. It gets its expiry with the last piece (load.ts).
@@ -29,7 +29,7 @@ import { pagedOperations } from "../paged/operations";
 import { pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
 import { jsonPagingBytes } from "../types/json/paged";
 import { forgetConsumerTimes, takeConsumerTimes } from "../types/stream/rdb_consumer_times";
-import { readNodes, readTrailer, takeRecounted } from "../types/stream/rdb_decode";
+import { readNodes, readTrailer, readTrailerStart, takeRecounted } from "../types/stream/rdb_decode";
 import { UNEDITED_BYTES_MIN } from "../types/string/paged";
 import { typeOfModule, typeOfRdbType } from "../types/table";
 import { valueFree } from "../types/value";
@@ -48,7 +48,7 @@ import {
   wantedEnd,
 } from "./input";
 import { RDB_ARRAY, RDB_JSON, RDB_MODULE_2, RDB_STRING } from "./layout";
-import { hasTrailer, measure, measureNothing, measureTrailer, passElement, passPrefix } from "./measure";
+import { hasTrailer, measure, measureNothing, measureReset, measureTrailer, passElement, passPrefix } from "./measure";
 import { expectMemory } from "./module_checks";
 import { moduleVersion } from "./module_id";
 import {
@@ -71,10 +71,12 @@ import {
   problemReset,
 } from "./problem";
 import { textClose, textNext, textOpen, TextPieces } from "./text_pieces";
+import { GroupsReading, readGroupsPart } from "../types/stream/rdb_groups";
 
 /** A piece ends with the element that takes it to one of these limits. */
 const PIECE_BYTES: u32 = 64 * 1024;
 const PIECE_ELEMENTS: u32 = 64;
+const PIECE_TRAILER_PARTS: u32 = 256;
 /** The longest string, as in input.ts. */
 const STRING_BYTES_MAX: u64 = 0xffe00000;
 /** A count as a length of 32 bits. */
@@ -98,6 +100,8 @@ let spanBytes: u32 = 0;
 let spanCount: u32 = 0;
 /** Bytes of the elements that `passElements` has passed over, decompressed. */
 let passedBytes: u64 = 0;
+const trailer: GroupsReading = changetype<GroupsReading>(memory.data(offsetof<GroupsReading>(), 8));
+let isInTrailer: bool = false;
 
 /** Passes over complete elements, until one of the limits is reached; how many. */
 function passElements(countMax: u64, bytesMax: u64): u64 {
@@ -116,6 +120,16 @@ function passElements(countMax: u64, bytesMax: u64): u64 {
   return count;
 }
 
+/** Whether the trailer that follows has more than so many bytes. PROBLEM_SHORT if the input ends before that is known. */
+function trailerExceeds(bytesMax: u64): bool {
+  if (problem != 0) return false;
+  measureTrailer(rdbType);
+  const isLong = <u64>measure(at, inputLeft()) > bytesMax;
+  measureReset();
+  if (isLong) problemReset();
+  return isLong;
+}
+
 /** Reads what stands before the elements; their number if they are long, else 0. */
 function beginCollection(bytesMax: u64): u64 {
   const start = at;
@@ -132,8 +146,9 @@ function beginCollection(bytesMax: u64): u64 {
   memory.copy(header + countOffset + COUNT_BYTES, countEnd, at - countEnd);
   const place = inputPause();
   const passed = passElements(count, bytesMax);
+  const isLong = passed < count || bytesMax != 0 && hasTrailer(rdbType) && trailerExceeds(bytesMax);
   inputResume(place);
-  return passed < count && count <= <u64>RECORDS_MAX ? count + <u64>hasTrailer(rdbType) : 0;
+  return isLong && count <= <u64>RECORDS_MAX ? count + <u64>hasTrailer(rdbType) : 0;
 }
 
 function isText(): bool {
@@ -243,12 +258,16 @@ function refuseShort(): void {
   problemNote(PROBLEM_LENGTH);
 }
 
+export function piecesAreAtTrailer(): bool {
+  return piecesUnread == 1 && hasTrailer(rdbType);
+}
+
 /** Reads the next piece; false if there is a problem. After PROBLEM_SHORT nothing has changed. */
 export function piecesRead(): bool {
   if (piecesUnread == 0) unreachable();
   pieceFree();
   const start = at;
-  if (piecesUnread == 1 && hasTrailer(rdbType)) {
+  if (piecesAreAtTrailer()) {
     passTrailer();
     return problem == 0;
   }
@@ -269,7 +288,7 @@ function pieceFree(): void {
 /** Reads the piece of a stream into one that has the pieces before it. */
 export function addToStream(stream: u32): void {
   inputBegin(spanStart, spanBytes);
-  if (spanCount != 0) readNodes(stream, spanCount);
+  if (spanCount != 0 || piecesUnread != 0) readNodes(stream, spanCount);
   else {
     readTrailer(stream, rdbType);
     if (problem == 0) takeConsumerTimes(stream);
@@ -303,6 +322,26 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
   }
   inputResume(place);
   if (isText()) textSet(load<u32>(entryBody(piece)), load<u32>(entryBody(piece), 4));
+  return problem == 0 ? entry : 0;
+}
+
+/** Takes the place of `piecesRead` and `piecesStore` for the next parts of a trailer. */
+export function trailerStore(db: u32, key: u32, keyLength: u32): u32 {
+  spanCount = 0;
+  const entry = piecesStore(db, key, keyLength);
+  if (entry == 0) return 0;
+  const stream = pagedRest(valuePtr(entry));
+  const start = at;
+  if (!isInTrailer) isInTrailer = readTrailerStart(stream, rdbType, trailer);
+  for (let i: u32 = 0; i < PIECE_TRAILER_PARTS && problem == 0 && readGroupsPart(stream, trailer); i++);
+  if (problem == PROBLEM_SHORT) {
+    if (at == start) measureNothing(<f64>(wantedEnd - <u64>start));
+    else problemReset();
+  }
+  if (problem == 0 && trailer.isDone) {
+    takeConsumerTimes(stream);
+    piecesUnread = 0;
+  }
   return problem == 0 ? entry : 0;
 }
 
@@ -350,7 +389,7 @@ export function piecesClose(): void {
   textClose(text);
   loadingClose(fileLoading);
   piecesUnread = 0;
-  isStored = false;
+  isStored = isInTrailer = false;
 }
 
 /** Removes the key of a value that is incomplete, if there is one. Looking it up can throw. */

@@ -355,7 +355,7 @@ export function loadIsWhole(ptr: u32, length: u32): bool {
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
   if (rdbType == RDB_MODULE_2) return !isShort || mayDivide && hasParts(typeOfModule(moduleType));
-  return !isShort || mayDivide && next > 0 && (pattern.length == 2 || next <= elementEnd(pattern));
+  return !isShort || mayDivide && next > 0 && (pattern.length == 2 || next <= elementEnd(pattern) || hasTrailer(rdbType));
 }
 
 /** Bytes that the window must hold of the incomplete record for measuring to go on. */

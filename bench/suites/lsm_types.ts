@@ -71,7 +71,7 @@ function flat(
 
 const SAMPLES = Array.from({ length: 400 }, (_, i) => i).join(" ");
 
-const SHAPES: Readonly<Record<string, readonly [Shape, Shape]>> = {
+const SHAPES: Readonly<Record<string, readonly [Shape, Shape?]>> = {
   string: both(`APPEND k ${TEXT}`, 2000, "GETRANGE k 0 9", "$10", {
     bytesMax: STRING_BYTES_MAX,
   }),
@@ -82,6 +82,13 @@ const SHAPES: Readonly<Record<string, readonly [Shape, Shape]>> = {
   set: both("SADD k <n><text:1990>", 2000, "SISMEMBER k <n><text:1990>", ":1"),
   zset: both(`ZADD k <n> <n>${TEXT}`, 2000, "ZCOUNT k <n> <n>", ":1"),
   stream: both(`XADD k * f ${TEXT}`, 2000, "XRANGE k - + COUNT 1", "*1"),
+  "stream-pending": [{
+    create: () => "XGROUP CREATE k g 0 MKSTREAM",
+    write:
+      "XADD k MAXLEN ~ 10000 * f <n>; XREADGROUP GROUP g c COUNT 1 STREAMS k >",
+    bytes: 130,
+    read: ["XPENDING k g - + 1 c", "*1"],
+  }],
   array: both(`ARINSERT k ${TEXT}`, 2000, "ARGET k 0", "$2000"),
   json: both(
     `JSON.SET k $ {"a":"${LETTERS}"}`,
@@ -226,8 +233,8 @@ export const LSM_TYPES: Suite = {
       ([
         [`${type}-large`, large, LARGE_BYTES],
         [`${type}-small`, small, SMALL_BYTES],
-      ] as const).map(([name, shape, bytes]) =>
-        scenario(
+      ] as const).flatMap(([name, shape, bytes]) =>
+        shape === undefined ? [] : scenario(
           name,
           run.programs.filter(({ kind }) => kind === "aikv"),
           run.rounds,

@@ -2,16 +2,17 @@
 import { pagedCheck } from "../../paged/check";
 import { pagedRest, pagedTree, treeLength } from "../../paged/layout";
 import { cursorNext, cursorStart, entryMs, entrySeq } from "./cursor";
-import { nextTurn } from "./deliveries";
-import { listAt, listCount, pendingConsumer } from "./groups";
-import { idCount, idFirst, idNext, thingMs, thingSeq, treeCheck } from "../../structures/id_tree";
+import { givenBackAt, givenBackNext, inOrderAt, inOrderNext, nextTurn } from "./deliveries";
+import { listAt, listCount } from "./groups";
+import { idCount, treeCheck } from "../../structures/id_tree";
 import {
-  CONSUMER_PENDING,
   GROUP_CONSUMERS,
   GROUP_DELIVERIES,
-  GROUP_PENDING,
+  GROUP_HEAD,
+  GROUP_NUMBERED,
   GROUP_UNOWNED,
   idCompare,
+  OWNER_PENDING,
   pagesOf,
   STREAM_FIRST,
   STREAM_GROUPS,
@@ -22,6 +23,8 @@ import { nodeFirst, nodeIsSealed, nodeNext } from "./nodes";
 import { sealedCount, sealedEntries } from "./sealed";
 import { lpBytes, lpValidate } from "../../structures/listpack";
 import { lengthOf } from "./stream";
+import { isInPages, numberOf, pagesLength } from "./pending_pages";
+import { pendingAt, pendingConsumer, pendingCount, pendingNext } from "./pending";
 
 const CHECK_NODES: u32 = 1;
 const CHECK_LENGTH: u32 = 2;
@@ -72,42 +75,51 @@ function checkEntries(stream: u32): u32 {
 /** The tree of deliveries, if there is one, has all that is pending. */
 function checkDeliveries(group: u32): bool {
   const tree = group + GROUP_DELIVERIES;
-  const pending = nextTurn(group) == 0 ? 0 : idCount(group + GROUP_PENDING);
-  return treeCheck(tree) && idCount(tree) == pending;
+  if (!treeCheck(tree) || idCount(tree) != (nextTurn(group) == 0 ? 0 : idCount(group + OWNER_PENDING))) return false;
+  let all: u32 = 0;
+  let givenBack: u32 = 0;
+  for (let one = inOrderAt(group, 0); one != 0; one = inOrderNext(group, one)) all++;
+  for (let one = givenBackAt(group, 0); one != 0; one = givenBackNext(group, one)) givenBack++;
+  return all == pendingCount(group) && givenBack == load<u32>(group, GROUP_UNOWNED);
+}
+
+/** A group or a consumer has as many entries as it says, all in one place, and they are its own. */
+function checkOwner(group: u32, owner: u32): bool {
+  let count: u32 = 0;
+  for (let one = pendingAt(group, owner); one != 0; one = pendingNext(group, owner, one)) {
+    if (owner != group && pendingConsumer(one) != owner) return false;
+    count++;
+  }
+  return treeCheck(owner + OWNER_PENDING) && count == pendingCount(owner) &&
+    (numberOf(owner) != 0) == (isInPages(group) && count != 0);
 }
 
 /** Checks that every entry pending for a group is pending for one of its consumers, or for none. */
 function checkGroup(group: u32): u32 {
-  const tree = group + GROUP_PENDING;
-  if (!treeCheck(tree)) return CHECK_GROUP;
+  if (!checkOwner(group, group) || !treeCheck(group + GROUP_NUMBERED)) return CHECK_GROUP;
   if (!checkDeliveries(group)) return CHECK_DELIVERIES;
   let pending = load<u32>(group, GROUP_UNOWNED);
   const consumers = load<u32>(group, GROUP_CONSUMERS);
   for (let i: u32 = 0; i < listCount(consumers); i++) {
-    const consumer = listAt(consumers, i);
-    const its = consumer + CONSUMER_PENDING;
-    if (!treeCheck(its)) return CHECK_CONSUMER;
-    pending += idCount(its);
-    for (let one = idFirst(its); one != 0; one = idNext(its, one)) {
-      if (pendingConsumer(one) != consumer) return CHECK_CONSUMER;
-      const after = idNext(its, one);
-      if (after == 0) continue;
-      const ms = thingMs(after);
-      if (idCompare(one, ms, thingSeq(after)) >= 0) return CHECK_CONSUMER;
-    }
+    if (!checkOwner(group, listAt(consumers, i))) return CHECK_CONSUMER;
+    pending += pendingCount(listAt(consumers, i));
   }
-  return pending == idCount(tree) ? 0 : CHECK_GROUP;
+  return pending == pendingCount(group) ? 0 : CHECK_GROUP;
 }
 
 /** 0 if all is well, else CHECK_*. */
 export function streamCheck(stream: u32): u32 {
-  let result = pagesOf(stream) == 0 ? 0 : checkPages(stream);
+  const paged = pagesOf(stream);
+  let result = paged == 0 ? 0 : checkPages(stream);
   if (result == 0) result = checkEntries(stream);
   if (result != 0) return result;
   const groups = load<u32>(stream, STREAM_GROUPS);
+  let records: u32 = 0;
   for (let i: u32 = 0; i < listCount(groups); i++) {
-    const found = checkGroup(listAt(groups, i));
+    const group = listAt(groups, i);
+    const found = load<u32>(group, GROUP_HEAD) == paged ? checkGroup(group) : CHECK_GROUP;
     if (found != 0) return found;
+    if (isInPages(group)) records += 3 * pendingCount(group) - load<u32>(group, GROUP_UNOWNED);
   }
-  return 0;
+  return paged == 0 || records == pagesLength(paged) ? 0 : CHECK_GROUP;
 }

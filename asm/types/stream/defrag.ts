@@ -8,17 +8,17 @@
 import { DefragCursor, moveBlock, relocateAt, shouldMove, workIsOver } from "../../base/relocation";
 import { idCount, idDefrag, idHolder } from "../../structures/id_tree";
 import { nextTurn } from "./deliveries";
-import { listAt, listCount, pendingConsumer } from "./groups";
+import { listAt, listCount } from "./groups";
 import {
-  CONSUMER_PENDING,
   GROUP_CONSUMERS,
   GROUP_DELIVERIES,
-  GROUP_PENDING,
+  OWNER_PENDING,
   NODE_LISTPACK,
   PENDING_TIME,
   STREAM_GROUPS,
   STREAM_NODES,
 } from "./layout";
+import { pendingConsumer } from "./pending";
 
 const TREE_PENDING: u32 = 0;
 const TREE_DELIVERIES: u32 = 1;
@@ -39,7 +39,7 @@ function relocatePending(holder: u32, group: u32, _cursor: DefragCursor): bool {
   if (!shouldMove(old)) return false;
   // A search reads the entry, so the other trees are searched before it moves.
   const consumer = pendingConsumer(old);
-  const inConsumer = consumer == 0 ? 0 : idHolder(consumer + CONSUMER_PENDING, old);
+  const inConsumer = consumer == 0 ? 0 : idHolder(consumer + OWNER_PENDING, old);
   const inDeliveries = nextTurn(group) == 0 ? 0 : idHolder(group + GROUP_DELIVERIES, old + PENDING_TIME);
   const pending = moveBlock(old);
   store<u32>(holder, pending);
@@ -54,11 +54,11 @@ function skipPending(_holder: u32, _owner: u32, _cursor: DefragCursor): bool {
 
 /** Continues with the tree at the cursor's position; true while more of it remains. */
 function defragTree(group: u32, consumers: u32, cursor: DefragCursor): bool {
-  if (cursor.position == TREE_PENDING) return idDefrag(group + GROUP_PENDING, cursor, relocatePending, group);
+  if (cursor.position == TREE_PENDING) return idDefrag(group + OWNER_PENDING, cursor, relocatePending, group);
   if (cursor.position == TREE_DELIVERIES) return idDefrag(group + GROUP_DELIVERIES, cursor, skipPending, 0);
   const index = cursor.position - TREE_FIRST_CONSUMER;
-  if (idCount(listAt(consumers, index) + CONSUMER_PENDING) == 0) relocateAt(listHolder(consumers, index));
-  return idDefrag(listAt(consumers, index) + CONSUMER_PENDING, cursor, skipPending, 0);
+  if (idCount(listAt(consumers, index) + OWNER_PENDING) == 0) relocateAt(listHolder(consumers, index));
+  return idDefrag(listAt(consumers, index) + OWNER_PENDING, cursor, skipPending, 0);
 }
 
 function defragGroup(group: u32, cursor: DefragCursor): bool {

@@ -6,26 +6,32 @@
  * Its things are not pending entries but what these hold from PENDING_TIME on,
  * which is in order like an ID: the time, then the turn. So an entry has to leave
  * the tree before its time or consumer change.
+ *
+ * In pages the order is always kept. Until somebody asks for it, all turns are 0, and the
+ * IDs decide, as they do when the tree is made.
  */
 import { put32, put64, undoOpen, undoReserve } from "../../keyspace/undo";
 import { idAdd, idDiscard, idFirst, idNext, idRemove, thingMs, thingSeq } from "../../structures/id_tree";
-import {
-  GROUP_DELIVERIES,
-  GROUP_PENDING,
-  GROUP_TURN,
-  GROUP_UNOWNED,
-  PENDING_CONSUMER,
-  PENDING_TIME,
-  PENDING_TURN,
-} from "./layout";
+import { GROUP_DELIVERIES, GROUP_TURN, GROUP_UNOWNED, OWNER_PENDING, PENDING_TIME, PENDING_TURN } from "./layout";
+import { deliveriesNumber, isInPages, pagesAt, pagesDeliveredAfter, pagesNext } from "./pending_pages";
+import { pendingAt, pendingConsumer, pendingNext } from "./pending";
 
 const RECORDS: u32 = 8;
+/** An entry of nobody's is the first to be claimed, whatever time it was idle. */
+export const GIVEN_BACK_MS: i64 = 0;
 
 /** The turn that the next delivery gets; 0 while there is no tree. */
 // @ts-ignore: decorator
 @inline
 export function nextTurn(group: u32): u32 {
   return load<u32>(group, GROUP_TURN);
+}
+
+/** The turn of a delivery in pages. It takes an undo record. */
+export function takeTurn(group: u32): u32 {
+  const turn = nextTurn(group);
+  if (turn != 0) put32(group + GROUP_TURN, max<u32>(turn + 1, 1));
+  return turn;
 }
 
 /** An entry has been delivered; false when out of memory, with an undo log open. */
@@ -64,7 +70,7 @@ export function deliveriesKeep(group: u32): bool {
   if (nextTurn(group) != 0) return true;
   if (!undoReserve(RECORDS)) return false;
   put32(group + GROUP_TURN, 1);
-  const tree = group + GROUP_PENDING;
+  const tree = group + OWNER_PENDING;
   for (let one = idFirst(tree); one != 0; one = idNext(tree, one)) {
     if (!deliveryAdd(group, one) || nextTurn(group) == 0) return false;
   }
@@ -73,41 +79,52 @@ export function deliveriesKeep(group: u32): bool {
 
 /** The pending entry delivered longest ago; 0 if nothing is pending. */
 export function deliveryFirst(group: u32): u32 {
+  if (isInPages(group)) return pagesAt(group, deliveriesNumber(group), 0, true);
   const thing = idFirst(group + GROUP_DELIVERIES);
   return thing == 0 ? 0 : thing - PENDING_TIME;
 }
 
-/** The pending entry delivered after another one; 0 if there is none. */
+/** The next entry of a walk that changes nothing; 0 if there is none. */
 export function deliveryNext(group: u32, pending: u32): u32 {
+  return isInPages(group) ? pagesNext(group) : deliveredAfter(group, pending);
+}
+
+/** The pending entry delivered after another one, or after a copy of what that was; 0 if there is none. */
+export function deliveredAfter(group: u32, pending: u32): u32 {
+  if (isInPages(group)) return pagesDeliveredAfter(group, pending);
   const thing = idNext(group + GROUP_DELIVERIES, pending + PENDING_TIME);
   return thing == 0 ? 0 : thing - PENDING_TIME;
 }
 
+function isOrdered(group: u32): bool {
+  return nextTurn(group) != 0 || isInPages(group);
+}
+
+/** Like `pendingAt`, in the order of deliveries if the group has one, and else by ID. */
+export function inOrderAt(group: u32, place: u32): u32 {
+  if (isInPages(group)) return pagesAt(group, deliveriesNumber(group), place, true);
+  return place == 0 && isOrdered(group) ? deliveryFirst(group) : pendingAt(group, group, place);
+}
+
+export function inOrderNext(group: u32, pending: u32): u32 {
+  return isOrdered(group) ? deliveryNext(group, pending) : pendingNext(group, group, pending);
+}
+
 // ------------------------------------------------------------ entries given back
 
-/** The pending entry without a consumer that is the first to be claimed; 0: there is none. */
-export function givenBackFirst(group: u32): u32 {
-  if (load<u32>(group, GROUP_UNOWNED) == 0) return 0;
-  return givenBackFrom(
-    group,
-    nextTurn(group) == 0 ? idFirst(group + GROUP_PENDING) : deliveryFirst(group),
-  );
+/** Like `pendingAt`, for the entries without a consumer, the first to be claimed first. */
+export function givenBackAt(group: u32, place: u32): u32 {
+  return load<u32>(group, GROUP_UNOWNED) == 0 ? 0 : givenBackFrom(group, inOrderAt(group, place));
 }
 
 /** The one after it; 0 if there is none. */
 export function givenBackNext(group: u32, pending: u32): u32 {
-  return givenBackFrom(group, following(group, pending));
-}
-
-function following(group: u32, pending: u32): u32 {
-  return nextTurn(group) == 0
-    ? idNext(group + GROUP_PENDING, pending)
-    : deliveryNext(group, pending);
+  return givenBackFrom(group, inOrderNext(group, pending));
 }
 
 function givenBackFrom(group: u32, pending: u32): u32 {
-  while (pending != 0 && load<u32>(pending, PENDING_CONSUMER) != 0) {
-    pending = following(group, pending);
+  for (; pending != 0 && pendingConsumer(pending) != 0; pending = inOrderNext(group, pending)) {
+    if (isOrdered(group) && load<i64>(pending, PENDING_TIME) != GIVEN_BACK_MS) return 0;
   }
   return pending;
 }

@@ -6,7 +6,6 @@
  */
 import { usableSize } from "../../base/memory";
 import { bytesCompare } from "../../base/bytes";
-import { FEATURE_STREAM_8_8, featureNote } from "../../keyspace/features";
 import {
   put32,
   put64,
@@ -16,34 +15,19 @@ import {
   undoOpen,
   undoReserve,
 } from "../../keyspace/undo";
-import { deliveryAdd, deliveryRemove } from "./deliveries";
-import {
-  idAdd,
-  idDiscard,
-  idFind,
-  idFirst,
-  idRemove,
-  idRemoved,
-  thingMs,
-  thingSeq,
-} from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
-  CONSUMER_PENDING,
   CONSUMER_SEEN,
   GROUP_CONSUMERS,
-  GROUP_DELIVERIES,
+  GROUP_HEAD,
   GROUP_LAST,
-  GROUP_PENDING,
   GROUP_READ,
-  GROUP_UNOWNED,
   NAME_OFFSET,
-  PENDING_BYTES,
-  PENDING_CONSUMER,
-  PENDING_DELIVERIES,
-  PENDING_TIME,
+  pagesOf,
   STREAM_GROUPS,
 } from "./layout";
+import { isInPages, pagesDiscard } from "./pending_pages";
+import { pendingAt, pendingCount, pendingDiscard, pendingRemove } from "./pending";
 
 /** Records that one change of a list or an entry may write. */
 const RECORDS: u32 = 64;
@@ -98,6 +82,10 @@ function listIndex(list: u32, name: u32, length: u32): u32 {
   }
   listFound = false;
   return low;
+}
+
+export function listIndexOf(list: u32, named: u32): u32 {
+  return listIndex(list, namePtr(named), nameLength(named));
 }
 
 function listFind(list: u32, name: u32, length: u32): u32 {
@@ -185,6 +173,7 @@ export function groupNew(
   store<u64>(group, lastMs, GROUP_LAST);
   store<u64>(group, lastSeq, GROUP_LAST + 8);
   store<i64>(group, entriesRead, GROUP_READ);
+  store<u32>(group, pagesOf(stream), GROUP_HEAD);
   if (!listAdd(stream + STREAM_GROUPS, group)) {
     undoFree(group);
     return 0;
@@ -196,16 +185,10 @@ export function groupNew(
 export function groupRemove(stream: u32, group: u32): bool {
   if (!undoReserve(RECORDS)) return false;
   if (!listRemove(stream + STREAM_GROUPS, group)) return false;
+  if (isInPages(group)) pagesDiscard(group);
   const consumers = load<u32>(group, GROUP_CONSUMERS);
-  for (let i: u32 = 0; i < listCount(consumers); i++) {
-    const consumer = listAt(consumers, i);
-    if (!idDiscard(consumer + CONSUMER_PENDING, false)) return false;
-    if (!undoReserve(RECORDS)) return false;
-    undoFree(consumer);
-  }
-  if (!idDiscard(group + GROUP_DELIVERIES, false)) return false;
-  if (!idDiscard(group + GROUP_PENDING, true)) return false;
-  if (!undoReserve(RECORDS)) return false;
+  if (!pendingDiscard(group) || !undoReserve(listCount(consumers) + RECORDS)) return false;
+  for (let i: u32 = 0; i < listCount(consumers); i++) undoFree(listAt(consumers, i));
   undoFree(consumers);
   undoFree(group);
   return true;
@@ -238,11 +221,8 @@ export function consumerNew(
 
 /** Removes a consumer with what is pending for it; false when out of memory. */
 export function consumerRemove(group: u32, consumer: u32): bool {
-  const tree = consumer + CONSUMER_PENDING;
-  for (;;) {
-    const pending = idFirst(tree);
-    if (pending == 0) break;
-    if (!pendingRemove(group, pending)) return false;
+  while (pendingCount(consumer) != 0) {
+    if (!pendingRemove(group, pendingAt(group, consumer))) return false;
   }
   if (!undoReserve(RECORDS)) return false;
   if (!listRemove(group + GROUP_CONSUMERS, consumer)) return false;
@@ -260,123 +240,6 @@ export function consumerSeen(
   put64(consumer + CONSUMER_SEEN, <u64>nowMs);
   if (isActive) put64(consumer + CONSUMER_ACTIVE, <u64>nowMs);
   return true;
-}
-
-// ------------------------------------------------------------ pending entries
-
-// @ts-ignore: decorator
-@inline
-export function pendingFind(group: u32, ms: u64, seq: u64): u32 {
-  return idFind(group + GROUP_PENDING, ms, seq);
-}
-
-// @ts-ignore: decorator
-@inline
-export function pendingConsumer(pending: u32): u32 {
-  return load<u32>(pending, PENDING_CONSUMER);
-}
-
-/** Stands for the consumer of an entry that has none: its name is empty. */
-const NOBODY: u32 = <u32>memory.data(NAME_OFFSET, 16);
-
-/** The consumer whose name is shown for a pending entry. */
-export function pendingOwner(pending: u32): u32 {
-  const consumer = pendingConsumer(pending);
-  return consumer == 0 ? NOBODY : consumer;
-}
-
-/** One more delivery; an entry that was given up (XNACK FATAL) stays at the most. */
-export function deliveredAgain(deliveries: u64): u64 {
-  return deliveries == <u64>i64.MAX_VALUE ? deliveries : deliveries + 1;
-}
-
-/** Counts entries without a consumer. */
-function countUnowned(group: u32, change: i32): void {
-  const at = group + GROUP_UNOWNED;
-  put32(at, load<u32>(at) + change);
-  featureNote(FEATURE_STREAM_8_8);
-}
-
-/** An entry becomes pending that is not yet; 0 when out of memory. `consumer` may be 0. */
-export function pendingNew(
-  group: u32,
-  consumer: u32,
-  ms: u64,
-  seq: u64,
-  timeMs: i64,
-  deliveries: u64,
-): u32 {
-  if (!undoReserve(RECORDS)) return 0;
-  const pending = undoAlloc(PENDING_BYTES);
-  if (pending == 0) return 0;
-  store<u64>(pending, ms);
-  store<u64>(pending, seq, 8);
-  store<i64>(pending, timeMs, PENDING_TIME);
-  store<u64>(pending, deliveries, PENDING_DELIVERIES);
-  store<u64>(pending, <u64>consumer, PENDING_CONSUMER);
-  if (!idAdd(group + GROUP_PENDING, pending)) {
-    undoFree(pending);
-    return 0;
-  }
-  if (consumer == 0) countUnowned(group, 1);
-  if (consumer == 0 || idAdd(consumer + CONSUMER_PENDING, pending)) {
-    return deliveryAdd(group, pending) ? pending : 0;
-  }
-  if (!undoOpen) {
-    idRemove(group + GROUP_PENDING, ms, seq);
-    undoFree(pending);
-  }
-  return 0;
-}
-
-/** The entry is not pending any more; false when out of memory. */
-export function pendingRemove(group: u32, pending: u32): bool {
-  const ms = thingMs(pending);
-  const seq = thingSeq(pending);
-  const consumer = pendingConsumer(pending);
-  if (!deliveryRemove(group, pending)) return false;
-  if (!idRemove(group + GROUP_PENDING, ms, seq)) return false;
-  if (consumer != 0 && !idRemove(consumer + CONSUMER_PENDING, ms, seq)) {
-    return false;
-  }
-  if (INVARIANTS && idRemoved != pending) unreachable();
-  if (!undoReserve(2)) return false;
-  if (consumer == 0) countUnowned(group, -1);
-  undoFree(pending);
-  return true;
-}
-
-/**
- * The entry is pending for this consumer now, or for none (0); false when out of
- * memory.
- */
-export function pendingDeliver(
-  group: u32,
-  pending: u32,
-  consumer: u32,
-  timeMs: i64,
-  deliveries: u64,
-): bool {
-  if (!undoReserve(RECORDS)) return false;
-  const before = pendingConsumer(pending);
-  const ms = thingMs(pending);
-  const seq = thingSeq(pending);
-  if (before != consumer && consumer != 0) {
-    if (!idAdd(consumer + CONSUMER_PENDING, pending)) return false;
-  }
-  if (before != consumer && before != 0) {
-    if (!idRemove(before + CONSUMER_PENDING, ms, seq)) return false;
-  }
-  if (!deliveryRemove(group, pending)) return false;
-  if (!undoReserve(RECORDS)) return false;
-  if (before != consumer) {
-    if (before == 0) countUnowned(group, -1);
-    if (consumer == 0) countUnowned(group, 1);
-    put32(pending + PENDING_CONSUMER, consumer);
-  }
-  put64(pending + PENDING_TIME, <u64>timeMs);
-  put64(pending + PENDING_DELIVERIES, deliveries);
-  return deliveryAdd(group, pending);
 }
 
 /** The group has read up to this ID. */

@@ -12,7 +12,7 @@
  *   +76 u32 producers            +24 u32 consumer, u32 turn
  *   +80 u32 head, if paged       +32 u64 deliveries
  *
- *   group, 56 bytes and its name      consumer, 56 bytes and its name
+ *   group, 80 bytes and its name      consumer, 80 bytes and its name
  *   +0  u32 length of the name        +0  u32 length of the name
  *   +4  u32 list of consumers         +4  u32 spare
  *   +8  tree of pending entries       +8  tree of pending entries
@@ -21,6 +21,10 @@
  *   +40 tree of deliveries            +32 24 bytes spare
  *   +48 u32 turn of the next one
  *   +52 u32 pending without a consumer
+ *   +56 u64 number in pages, or 0     +56 u64 number in pages, or 0
+ *   +64 tree of consumers by number   +64 u64 0, so that the number is an ID
+ *   +72 u32 pending entries in pages  +72 u32 pending entries in pages
+ *   +76 u32 head, if the stream is paged
  *
  *   list (of groups or consumers): u32 count, then pointers, sorted by name
  *
@@ -59,17 +63,20 @@ export const PENDING_TURN: u32 = 28;
 export const PENDING_DELIVERIES: u32 = 32;
 
 /** Groups and consumers: their names come behind the rest. */
-export const NAME_OFFSET: u32 = 56;
+export const NAME_OFFSET: u32 = 80;
+export const OWNER_PENDING: u32 = 8;
+export const OWNER_NUMBER: u32 = 56;
+export const OWNER_PAGED: u32 = 72;
 
 export const GROUP_CONSUMERS: u32 = 4;
-export const GROUP_PENDING: u32 = 8;
 export const GROUP_LAST: u32 = 16;
 export const GROUP_READ: u32 = 32;
 export const GROUP_DELIVERIES: u32 = 40;
 export const GROUP_TURN: u32 = 48;
 export const GROUP_UNOWNED: u32 = 52;
+export const GROUP_NUMBERED: u32 = 64;
+export const GROUP_HEAD: u32 = 76;
 
-export const CONSUMER_PENDING: u32 = 8;
 export const CONSUMER_SEEN: u32 = 16;
 export const CONSUMER_ACTIVE: u32 = 24;
 

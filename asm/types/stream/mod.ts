@@ -1,18 +1,8 @@
 /** Values of type stream: what values of every type have to offer (types/table.ts). */
 import { free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { deliveryFirst, deliveryNext, nextTurn } from "./deliveries";
-import {
-  consumerFind,
-  consumerNew,
-  groupNew,
-  listAt,
-  listCount,
-  nameLength,
-  namePtr,
-  pendingConsumer,
-  pendingNew,
-} from "./groups";
+import { inOrderAt, inOrderNext, nextTurn } from "./deliveries";
+import { consumerFind, consumerNew, groupNew, groupsOf, listAt, listCount, nameLength, namePtr } from "./groups";
 import {
   idCount,
   idFirst,
@@ -24,14 +14,16 @@ import {
 } from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
-  CONSUMER_PENDING,
   CONSUMER_SEEN,
   GROUP_CONSUMERS,
   GROUP_DELIVERIES,
   GROUP_LAST,
-  GROUP_PENDING,
+  GROUP_NUMBERED,
   GROUP_READ,
   GROUP_TURN,
+  GROUP_UNOWNED,
+  OWNER_PAGED,
+  OWNER_PENDING,
   PENDING_BYTES,
   PENDING_DELIVERIES,
   PENDING_TIME,
@@ -48,6 +40,8 @@ import {
   producersUsage,
 } from "./producers";
 import { lengthOf, streamNew } from "./stream";
+import { isInPages, numberOf, pagesNumber } from "./pending_pages";
+import { pendingConsumer, pendingNew } from "./pending";
 
 /** Listpacks that are measured; the others are taken to be as large. */
 const NODES_MEASURED: u32 = 64;
@@ -77,15 +71,15 @@ function nodesUsage(stream: u32): f64 {
 }
 
 function groupUsage(group: u32): f64 {
-  const pending = group + GROUP_PENDING;
+  const pending = group + OWNER_PENDING;
   const consumers = load<u32>(group, GROUP_CONSUMERS);
   let bytes = <f64>usableSize(group) + idUsage(pending) +
-    idUsage(group + GROUP_DELIVERIES) +
+    idUsage(group + GROUP_DELIVERIES) + idUsage(group + GROUP_NUMBERED) +
     <f64>idCount(pending) * <f64>PENDING_BYTES;
   if (consumers != 0) bytes += <f64>usableSize(consumers);
   for (let i: u32 = 0; i < listCount(consumers); i++) {
     const consumer = listAt(consumers, i);
-    bytes += <f64>usableSize(consumer) + idUsage(consumer + CONSUMER_PENDING);
+    bytes += <f64>usableSize(consumer) + idUsage(consumer + OWNER_PENDING);
   }
   return bytes;
 }
@@ -104,6 +98,12 @@ export function streamUsage(_encoding: u32, ptr: u32): f64 {
 
 // -------------------------------------------------------------------- copying
 
+/** The copy of a group or a consumer refers to the same records in pages. */
+function copyNumber(group: u32, from: u32, to: u32): bool {
+  store<u32>(to, load<u32>(from, OWNER_PAGED), OWNER_PAGED);
+  return numberOf(from) == 0 || pagesNumber(group, to, numberOf(from));
+}
+
 function copyConsumers(from: u32, to: u32): bool {
   const consumers = load<u32>(from, GROUP_CONSUMERS);
   for (let i: u32 = 0; i < listCount(consumers); i++) {
@@ -114,34 +114,23 @@ function copyConsumers(from: u32, to: u32): bool {
       nameLength(consumer),
       load<i64>(consumer, CONSUMER_SEEN),
     );
-    if (copy == 0) return false;
+    if (copy == 0 || !copyNumber(to, consumer, copy)) return false;
     store<i64>(copy, load<i64>(consumer, CONSUMER_ACTIVE), CONSUMER_ACTIVE);
   }
   return true;
 }
 
-/** Copies pending entries in the order of their deliveries, if the group keeps one. */
-function copyPending(from: u32, to: u32): bool {
-  const tree = from + GROUP_PENDING;
-  const hasTurns = nextTurn(from) != 0;
-  store<u32>(to, <u32>hasTurns, GROUP_TURN);
-  let pending = hasTurns ? deliveryFirst(from) : idFirst(tree);
-  while (pending != 0) {
-    const consumer = pendingConsumer(pending);
-    const copied = pendingNew(
-      to,
-      consumer == 0
-        ? 0
-        : consumerFind(to, namePtr(consumer), nameLength(consumer)),
-      thingMs(pending),
-      thingSeq(pending),
-      load<i64>(pending, PENDING_TIME),
-      load<u64>(pending, PENDING_DELIVERIES),
-    );
-    if (copied == 0) return false;
-    pending = hasTurns ? deliveryNext(from, pending) : idNext(tree, pending);
-  }
-  return true;
+/** Adds an entry that is in memory to the copy of its group, as the latest delivery. */
+export function copyPending(pending: u32, to: u32): bool {
+  const consumer = pendingConsumer(pending);
+  return pendingNew(
+    to,
+    consumer == 0 ? 0 : consumerFind(to, namePtr(consumer), nameLength(consumer)),
+    thingMs(pending),
+    thingSeq(pending),
+    load<i64>(pending, PENDING_TIME),
+    load<u64>(pending, PENDING_DELIVERIES),
+  ) != 0;
 }
 
 function copyGroups(from: u32, to: u32): bool {
@@ -156,8 +145,9 @@ function copyGroups(from: u32, to: u32): bool {
       load<u64>(group, GROUP_LAST + 8),
       load<i64>(group, GROUP_READ),
     );
-    if (copy == 0) return false;
-    if (!copyConsumers(group, copy) || !copyPending(group, copy)) return false;
+    if (copy == 0 || !copyNumber(copy, group, copy) || !copyConsumers(group, copy)) return false;
+    store<u32>(copy, isInPages(group) ? nextTurn(group) : <u32>(nextTurn(group) != 0), GROUP_TURN);
+    if (isInPages(group)) store<u32>(copy, load<u32>(group, GROUP_UNOWNED), GROUP_UNOWNED);
   }
   return true;
 }
@@ -169,17 +159,28 @@ function copyNodes(from: u32, to: u32): bool {
   return true;
 }
 
-/** Copies the IDs, counters, groups and producers to a new stream; false when out of memory. */
-export function copyAllButNodes(from: u32, to: u32): bool {
+/** Copies the IDs, counters, groups, consumers and producers to a new stream; false when out of memory. */
+export function copyAllButEntries(from: u32, to: u32): bool {
   memory.copy(to + STREAM_LENGTH, from + STREAM_LENGTH, STREAM_FIGURES_BYTES);
   return copyGroups(from, to) && producersCopy(from, to);
+}
+
+function copyAllPending(from: u32, to: u32): bool {
+  for (let i: u32 = 0; i < listCount(groupsOf(from)); i++) {
+    const group = listAt(groupsOf(from), i);
+    if (isInPages(group)) continue;
+    for (let one = inOrderAt(group, 0); one != 0; one = inOrderNext(group, one)) {
+      if (!copyPending(one, listAt(groupsOf(to), i))) return false;
+    }
+  }
+  return true;
 }
 
 /** A deep copy, the groups included; 0 when out of memory. */
 export function streamCopy(encoding: u32, ptr: u32): u32 {
   const wasOpen = undoSuspend();
   let copy = streamNew();
-  const isWhole = copy != 0 && copyNodes(ptr, copy) && copyAllButNodes(ptr, copy);
+  const isWhole = copy != 0 && copyNodes(ptr, copy) && copyAllButEntries(ptr, copy) && copyAllPending(ptr, copy);
   if (copy != 0 && !isWhole) {
     streamFreeSome(encoding, copy, FREE_ALL);
     copy = 0;
@@ -193,8 +194,9 @@ export function streamCopy(encoding: u32, ptr: u32): u32 {
 /** Frees a group's pending entries, consumers, and at last the group. */
 function groupFreeSome(group: u32, limit: u32): u32 {
   while (limit > 0 && idTakeLast(group + GROUP_DELIVERIES) != 0) limit--;
+  while (limit > 0 && idTakeLast(group + GROUP_NUMBERED) != 0) limit--;
   while (limit > 0) {
-    const pending = idTakeLast(group + GROUP_PENDING);
+    const pending = idTakeLast(group + OWNER_PENDING);
     if (pending == 0) break;
     free(pending);
     limit--;
@@ -202,7 +204,7 @@ function groupFreeSome(group: u32, limit: u32): u32 {
   const consumers = load<u32>(group, GROUP_CONSUMERS);
   while (limit > 0 && listCount(consumers) != 0) {
     const consumer = listAt(consumers, listCount(consumers) - 1);
-    while (limit > 0 && idTakeLast(consumer + CONSUMER_PENDING) != 0) limit--;
+    while (limit > 0 && idTakeLast(consumer + OWNER_PENDING) != 0) limit--;
     if (limit == 0) break;
     free(consumer);
     store<u32>(consumers, listCount(consumers) - 1);

@@ -101,6 +101,7 @@ export function registerStream(): void {
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv && rdbType != RDB_STREAM;
   type.extractPiece = extractStreamPiece;
   const paging = pagedOperations(TYPE_STREAM);
+  paging.hasThirdTree = true;
   paging.weight = streamWeight;
   paging.create = pagedStreamNew;
   paging.absorb = pagedStreamAbsorb;

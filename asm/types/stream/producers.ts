@@ -2,7 +2,7 @@
  * Additions that producers may repeat without adding twice: which entry each has
  * added under which ID of its own, the IID.
  *
- *   producers, 40 bytes               a producer, 56 bytes and its name
+ *   producers, 40 bytes               a producer, 80 bytes and its name
  *   +0  u32 seconds an IID is kept    +0  u32 length of the name
  *   +4  u32 IIDs kept a producer      +8  tree of its additions, by entry
  *   +8  u64 additions ever            +16 tree of its additions, by IID

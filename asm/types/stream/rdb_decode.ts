@@ -4,60 +4,35 @@ import { ENCODING_PAGED } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { pagingBytes } from "../../paged/value";
 import { loaded } from "../table";
-import { FEATURE_STREAM_8_8, featureNote } from "../../keyspace/features";
 import { lpCount, lpGet, lpInt, lpNext, lpFirst } from "../../structures/listpack";
-import {
-  consumerFind,
-  consumerNew,
-  groupFind,
-  listAt,
-  listCount,
-  groupNew,
-  pendingConsumer,
-} from "./groups";
-import { deliveryAdd } from "./deliveries";
-import {
-  idAdd,
-  idFind,
-  idFirst,
-  idNext,
-} from "../../structures/id_tree";
+import { listAt, listCount } from "./groups";
+import { idAdd, idFind } from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
-  CONSUMER_PENDING,
-  CONSUMER_SEEN,
   ENTRY_DELETED,
   ENTRY_SAME_FIELDS,
   GROUP_CONSUMERS,
-  GROUP_PENDING,
-  GROUP_TURN,
-  GROUP_UNOWNED,
   idCompare,
   NODE_BYTES,
   NODE_LISTPACK,
   pagesOf,
-  PENDING_BYTES,
-  PENDING_CONSUMER,
-  PENDING_DELIVERIES,
-  PENDING_TIME,
-  PENDING_TURN,
   STREAM_ADDED,
   STREAM_DELETED,
   STREAM_FIGURES_BYTES,
   STREAM_GROUPS,
   STREAM_LAST,
   STREAM_LENGTH,
-  STREAM_PAGES,
 } from "./layout";
 import { nodeCountDeleted, SLACK_BYTES } from "./node";
 import { streamFreeSome } from "./mod";
 import { nodesSeal } from "./nodes";
-import { pagedStreamAround, pagedStreamFreeSome } from "./paged";
-import { entriesUpTo, findFirst, lengthOf, setId, streamNew } from "./stream";
+import { pagedStreamAround, pagedStreamFreeSome, REST_HAS_PAGED_GROUPS, streamSetHead } from "./paged";
+import { findFirst, lengthOf, setId, streamNew } from "./stream";
 import { ENCODING_STREAM } from "./tag";
 import {
+  inputPause,
+  inputResume,
   read64,
-  read64Big,
   readByte,
   readCount,
   readLength,
@@ -66,19 +41,12 @@ import {
   textLength,
   textPtr,
 } from "../../rdb/input";
-import { RDB_STREAM, RDB_STREAM_3, RDB_STREAM_4, RDB_STREAM_5 } from "../../rdb/layout";
-import { readProducers } from "./rdb_producers";
+import { RDB_STREAM, RDB_STREAM_3, RDB_STREAM_5 } from "../../rdb/layout";
 import { refuse, takeListpack } from "../../rdb/packs";
 import {
   problem,
-  PROBLEM_CONSUMER_ASSIGNED,
-  PROBLEM_CONSUMER_DUPLICATE,
-  PROBLEM_CONSUMER_UNKNOWN_ENTRY,
-  PROBLEM_GROUP_DUPLICATE,
   PROBLEM_LENGTH,
   PROBLEM_MEMORY,
-  PROBLEM_PENDING_DUPLICATE,
-  PROBLEM_PENDING_UNASSIGNED,
   PROBLEM_STREAM_EMPTY,
   PROBLEM_STREAM_KEY,
   PROBLEM_STREAM_LENGTH,
@@ -86,6 +54,9 @@ import {
   PROBLEM_STREAM_REPEATED,
   problemNote,
 } from "../../rdb/problem";
+import { GroupsReading, readGroups } from "./rdb_groups";
+import { pagesInit, pagesLength } from "./pending_pages";
+import { readPagedGroups } from "./rdb_paged_groups";
 
 const ID_BYTES: u32 = 16;
 const FREE_ALL: u32 = 0xffffffff;
@@ -253,121 +224,6 @@ function addPack(stream: u32, lp: u32, ms: u64, seq: u64): u32 {
   return refuse(roomy, PROBLEM_MEMORY);
 }
 
-// --------------------------------------------------------------------- groups
-
-/** Reads all entries pending for a group, whichever consumer has them. */
-function readPending(group: u32): void {
-  const count = readLength();
-  for (let i: u64 = 0; i < count && problem == 0; i++) {
-    const ms = read64Big();
-    const seq = read64Big();
-    const timeMs = read64();
-    const deliveries = readLength();
-    if (problem != 0) return;
-    if (idFind(group + GROUP_PENDING, ms, seq) != 0) {
-      return problemNote(PROBLEM_PENDING_DUPLICATE);
-    }
-    const pending = alloc(PENDING_BYTES);
-    if (pending == 0) return problemNote(PROBLEM_MEMORY);
-    store<u64>(pending, ms);
-    store<u64>(pending, seq, 8);
-    store<u64>(pending, timeMs, PENDING_TIME);
-    store<u64>(pending, deliveries, PENDING_DELIVERIES);
-    store<u64>(pending, 0, PENDING_CONSUMER);
-    if (!idAdd(group + GROUP_PENDING, pending)) {
-      free(pending);
-      return problemNote(PROBLEM_MEMORY);
-    }
-  }
-}
-
-/** Reads a consumer and what is pending for it. */
-function readConsumer(group: u32, type: u32): void {
-  if (!readString()) return;
-  if (consumerFind(group, textPtr, textLength) != 0) {
-    return problemNote(PROBLEM_CONSUMER_DUPLICATE);
-  }
-  const consumer = consumerNew(group, textPtr, textLength, 0);
-  if (consumer == 0) return problemNote(PROBLEM_MEMORY);
-  const seenMs = <i64>read64();
-  // Older forms do not tell when it last got something: not later than that.
-  const activeMs = type >= RDB_STREAM_3 ? <i64>read64() : seenMs;
-  store<i64>(consumer, seenMs, CONSUMER_SEEN);
-  store<i64>(consumer, activeMs, CONSUMER_ACTIVE);
-  const count = readLength();
-  for (let i: u64 = 0; i < count && problem == 0; i++) {
-    const ms = read64Big();
-    const seq = read64Big();
-    if (problem != 0) return;
-    const pending = idFind(group + GROUP_PENDING, ms, seq);
-    if (pending == 0) return problemNote(PROBLEM_CONSUMER_UNKNOWN_ENTRY);
-    if (pendingConsumer(pending) != 0) {
-      return problemNote(PROBLEM_CONSUMER_ASSIGNED);
-    }
-    if (!idAdd(consumer + CONSUMER_PENDING, pending)) {
-      return problemNote(PROBLEM_MEMORY);
-    }
-    store<u32>(pending, consumer, PENDING_CONSUMER);
-  }
-}
-
-/** Reads which entries XNACK has given back, the first to be claimed first. */
-function readGivenBack(group: u32): void {
-  const count = readLength();
-  if (count == 0 || problem != 0) return;
-  store<u32>(group, 1, GROUP_TURN);
-  for (let i: u64 = 0; i < count && problem == 0; i++) {
-    const ms = read64Big();
-    const seq = read64Big();
-    if (problem != 0) return;
-    const pending = idFind(group + GROUP_PENDING, ms, seq);
-    if (pending == 0) return problemNote(PROBLEM_CONSUMER_UNKNOWN_ENTRY);
-    if (load<u64>(pending, PENDING_CONSUMER) != 0) {
-      return problemNote(PROBLEM_CONSUMER_ASSIGNED);
-    }
-    store<i64>(pending, 0, PENDING_TIME);
-    if (!deliveryAdd(group, pending)) return problemNote(PROBLEM_MEMORY);
-  }
-  store<u32>(group, <u32>count, GROUP_UNOWNED);
-  if (count != 0) featureNote(FEATURE_STREAM_8_8);
-}
-
-function readGroup(stream: u32, type: u32): void {
-  if (!readString()) return;
-  if (groupFind(stream, textPtr, textLength) != 0) {
-    return problemNote(PROBLEM_GROUP_DUPLICATE);
-  }
-  const name = textPtr;
-  const length = textLength;
-  const ms = readLength();
-  const seq = readLength();
-  const entriesRead = type == RDB_STREAM
-    ? entriesUpTo(stream, ms, seq)
-    : <i64>readLength();
-  if (problem != 0) return;
-  const group = groupNew(stream, name, length, ms, seq, entriesRead);
-  if (group == 0) return problemNote(PROBLEM_MEMORY);
-  readPending(group);
-  const consumers = readLength();
-  for (let i: u64 = 0; i < consumers && problem == 0; i++) {
-    readConsumer(group, type);
-  }
-  if (type >= RDB_STREAM_5) readGivenBack(group);
-  if (problem != 0) return;
-  const tree = group + GROUP_PENDING;
-  for (let one = idFirst(tree); one != 0; one = idNext(tree, one)) {
-    // Those that were given back have had their turn.
-    if (load<u32>(one, PENDING_TURN) != 0) continue;
-    if (pendingConsumer(one) == 0) {
-      // `deliveryAdd` drops all turns when it runs out of memory.
-      const areDropped = load<u32>(group, GROUP_UNOWNED) != 0 &&
-        load<u32>(group, GROUP_TURN) == 0;
-      return problemNote(areDropped ? PROBLEM_MEMORY : PROBLEM_PENDING_UNASSIGNED);
-    }
-    if (!deliveryAdd(group, one)) return problemNote(PROBLEM_MEMORY);
-  }
-}
-
 // --------------------------------------------------------------------- stream
 
 function readIdLengths(id: u32): void {
@@ -449,11 +305,16 @@ export function readTrailer(stream: u32, type: u32): void {
   readGroups(stream, type);
 }
 
-/** Reads the groups, and the producers if the type has them. */
-function readGroups(stream: u32, type: u32): void {
-  const groups = problem == 0 ? readLength() : 0;
-  for (let i: u64 = 0; i < groups && problem == 0; i++) readGroup(stream, type);
-  if (problem == 0 && type >= RDB_STREAM_4) readProducers(stream);
+/** `readTrailer` in parts, of which it reads the first; false if there is a problem. After PROBLEM_SHORT nothing has changed. */
+export function readTrailerStart(stream: u32, type: u32, reading: GroupsReading): bool {
+  const start = inputPause();
+  for (let i: u32 = type == RDB_STREAM ? 3 : 8; i != 0; i--) readLength();
+  inputResume(start);
+  if (problem != 0) return false;
+  recallLast(stream);
+  readFigures(stream, type);
+  reading.begin(type, true);
+  return problem == 0;
 }
 
 /** A stream, as `load` returns it: paged if it is large. No undo log may be open. */
@@ -477,7 +338,8 @@ export function decodeStream(type: u32): u64 {
 
 /** Reads what `encodeRest` has written; 0 if there is a problem. */
 export function decodeRest(paged: u32): u32 {
-  const type = readByte();
+  const first = readByte();
+  const type = first & ~REST_HAS_PAGED_GROUPS;
   const figures = readRaw(STREAM_FIGURES_BYTES);
   const nodes = readCount();
   if (type != RDB_STREAM_3 && type != RDB_STREAM_5 || nodes > 1) problemNote(PROBLEM_LENGTH);
@@ -488,8 +350,10 @@ export function decodeRest(paged: u32): u32 {
   readNodes(stream, nodes);
   memory.copy(stream + STREAM_LENGTH, figures, STREAM_FIGURES_BYTES);
   readGroups(stream, type);
+  if (first != type && problem == 0) readPagedGroups(stream);
   undoResume(wasOpen);
-  store<u32>(stream, paged, STREAM_PAGES);
+  streamSetHead(stream, paged);
+  if (pagesLength(paged) == 0) pagesInit(paged);
   if (problem == 0) return stream;
   streamFreeSome(0, stream, FREE_ALL);
   return 0;

@@ -3,13 +3,8 @@
  * what Redis has added since, in that of 8.8 (STREAM_LISTPACKS_5). To an older reader
  * entries that XNACK has given back are pending for a consumer without a name.
  */
-import {
-  listAt,
-  listCount,
-  nameLength,
-  namePtr,
-} from "./groups";
-import { givenBackFirst, givenBackNext } from "./deliveries";
+import { groupsOf, listAt, listCount, nameLength, namePtr } from "./groups";
+import { givenBackAt, givenBackNext } from "./deliveries";
 import {
   idCount,
   idFirst,
@@ -19,11 +14,9 @@ import {
 } from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
-  CONSUMER_PENDING,
   CONSUMER_SEEN,
   GROUP_CONSUMERS,
   GROUP_LAST,
-  GROUP_PENDING,
   GROUP_READ,
   GROUP_UNOWNED,
   PENDING_DELIVERIES,
@@ -41,18 +34,30 @@ import { nodeListpack } from "./node";
 import { nodesCount } from "./nodes";
 import { SAVING_VIEW, sealedAt, sealedCount, sealedNext } from "./sealed";
 import { pagedRest } from "../../paged/layout";
-import { goOnAt, part, place } from "../../rewrite/progress";
+import { goOnAt, goOnUnlessZero, part, partAndPlace, place } from "../../rewrite/progress";
 import { lpBytes } from "../../structures/listpack";
 import { producersOf } from "./producers";
 import { RDB_STREAM_2, RDB_STREAM_3, RDB_STREAM_5 } from "../../rdb/layout";
 import { put64Bits, putByte, putId, putLength, putRaw, putString } from "../../rdb/out";
 import { encodeProducers } from "./rdb_producers";
 import { FORM_REDIS_7_0, FORM_REDIS_8_8 } from "../../rdb/record";
+import { NOBODY, pendingAt, pendingCount, pendingNext, pendingPlace } from "./pending";
+import { REST_HAS_PAGED_GROUPS } from "./paged";
+import { encodePagedGroups, pagedGroupsCount } from "./rdb_paged_groups";
+import { isInPages } from "./pending_pages";
+import { sectionsWrite, sectionTakes } from "./sections";
 
 /** Bytes of an ID as a string. */
 const ID_BYTES: u32 = 16;
 /** Bytes of listpacks that a piece has, about. */
 const PIECE_BYTES: u64 = 32768;
+const PIECE_PENDING: u64 = 1024;
+/** The part of the first group's first section. */
+const PART_GROUPS: u32 = 2;
+const FIRST_GROUP: u64 = <u64>PART_GROUPS << 32;
+
+/** The type that sections are written as. */
+let sectionType: u32 = 0;
 
 function putIdLengths(id: u32): void {
   putLength(load<u64>(id));
@@ -80,7 +85,8 @@ export function encodeStream(stream: u32, type: u32): void {
   putLength(nodesCount(stream));
   encodeSealed(stream, 0, u64.MAX_VALUE);
   encodeNodes(stream, idFirst(stream), u64.MAX_VALUE);
-  encodeEnd(stream, type);
+  encodeFigures(stream);
+  encodeGroups(stream, type, FIRST_GROUP, u64.MAX_VALUE, encodeSection);
 }
 
 /** `encodeStream` in pieces; true while more remain. The place is a rank in part 0, and a node in part 1. */
@@ -91,21 +97,27 @@ export function encodeStreamPiece(entry: u32, type: u32): bool {
     goOnAt(0, encodeSealed(stream, place, PIECE_BYTES));
     if (place < sealedCount(stream)) return true;
   }
-  goOnAt(1, encodeNodes(stream, part == 0 ? idFirst(stream) : place, PIECE_BYTES));
-  if (place != 0) return true;
-  encodeEnd(stream, type);
-  return false;
+  if (part < PART_GROUPS) {
+    goOnAt(1, encodeNodes(stream, part == 0 ? idFirst(stream) : place, PIECE_BYTES));
+    if (place != 0) return true;
+    encodeFigures(stream);
+    goOnAt(PART_GROUPS, 0);
+  }
+  return goOnUnlessZero(encodeGroups(stream, type, partAndPlace(), PIECE_PENDING, encodeSection));
 }
 
 /** Writes the rest of a paged stream for the store (paged.ts). */
 export function encodeRest(paged: u32): void {
   const stream = pagedRest(paged);
   const type = streamForm(stream) == RDB_STREAM_5 ? RDB_STREAM_5 : RDB_STREAM_3;
-  putByte(type);
+  const pagedGroups = pagedGroupsCount(stream);
+  putByte(pagedGroups == 0 ? type : type | REST_HAS_PAGED_GROUPS);
   putRaw(stream + STREAM_LENGTH, STREAM_FIGURES_BYTES);
   putLength(idCount(stream));
   encodeNodes(stream, idFirst(stream), u64.MAX_VALUE);
-  encodeGroups(stream, type);
+  putLength(listCount(groupsOf(stream)) - pagedGroups);
+  encodeGroups(stream, type, FIRST_GROUP, u64.MAX_VALUE, encodeSectionInMemory);
+  if (pagedGroups != 0) encodePagedGroups(stream);
 }
 
 function encodeNode(node: u32): void {
@@ -137,85 +149,88 @@ function encodeNodes(stream: u32, node: u32, bytesMax: u64): u32 {
   return node;
 }
 
-/** Writes all that follows the nodes. */
-function encodeEnd(stream: u32, type: u32): void {
+/** Writes what stands between the nodes and the first group. */
+function encodeFigures(stream: u32): void {
   putLength(load<u64>(stream, STREAM_LENGTH));
   putIdLengths(stream + STREAM_LAST);
   putIdLengths(stream + STREAM_FIRST);
   putIdLengths(stream + STREAM_DELETED);
   putLength(load<u64>(stream, STREAM_ADDED));
-  encodeGroups(stream, type);
+  putLength(listCount(groupsOf(stream)));
 }
 
-/** Writes the groups, and the producers if the type has them. */
-function encodeGroups(stream: u32, type: u32): void {
-  const groups = load<u32>(stream, STREAM_GROUPS);
-  putLength(listCount(groups));
-  for (let i: u32 = 0; i < listCount(groups); i++) {
-    encodeGroup(listAt(groups, i), type);
-  }
-  if (type == RDB_STREAM_5) encodeProducers(stream);
+/** `sectionsWrite` of the groups, and after the last the producers if the type has them. */
+function encodeGroups(
+  stream: u32,
+  type: u32,
+  from: u64,
+  most: u64,
+  write: (group: u32, section: u32, at: u32) => u32,
+): u64 {
+  sectionType = type;
+  const next = sectionsWrite(stream, PART_GROUPS, from, most, write);
+  if (next == 0 && type == RDB_STREAM_5) encodeProducers(stream);
+  return next;
 }
 
-function encodeGroup(group: u32, type: u32): void {
+export function putGroupHead(group: u32): void {
   putString(namePtr(group), nameLength(group));
   putIdLengths(group + GROUP_LAST);
   putLength(load<u64>(group, GROUP_READ));
-  const tree = group + GROUP_PENDING;
-  putLength(idCount(tree));
-  let pending = idFirst(tree);
-  while (pending != 0) {
-    putId(thingMs(pending), thingSeq(pending));
-    put64Bits(load<u64>(pending, PENDING_TIME));
-    putLength(load<u64>(pending, PENDING_DELIVERIES));
-    pending = idNext(tree, pending);
+}
+
+export function putConsumerHead(consumer: u32, type: u32): void {
+  putString(namePtr(consumer), nameLength(consumer));
+  put64Bits(load<u64>(consumer, CONSUMER_SEEN));
+  if (type != RDB_STREAM_2) put64Bits(load<u64>(consumer, CONSUMER_ACTIVE));
+}
+
+function encodeSectionInMemory(group: u32, section: u32, at: u32): u32 {
+  return isInPages(group) ? 0 : encodeSection(group, section, at);
+}
+
+/**
+ * The first section has the group's entries. The others have those of each consumer, and those that
+ * were given back. In an older type these belong to a consumer without a name, which comes first.
+ */
+function encodeSection(group: u32, section: u32, at: u32): u32 {
+  if (section == 0) {
+    if (at == 0) putGroupHead(group);
+    return encodePending(group, group, 0, at);
   }
   const consumers = load<u32>(group, GROUP_CONSUMERS);
   const count = listCount(consumers);
   const unowned = load<u32>(group, GROUP_UNOWNED);
-  if (type == RDB_STREAM_5) {
-    putLength(count);
-    for (let i: u32 = 0; i < count; i++) encodeConsumer(listAt(consumers, i), type, 0);
-    putLength(unowned);
-    encodeGivenBack(group);
-    return;
-  }
-  // Without a name it comes first.
+  const isOlder = sectionType != RDB_STREAM_5;
   const hasNameless = count != 0 && nameLength(listAt(consumers, 0)) == 0;
-  if (unowned != 0 && !hasNameless) {
-    putLength(count + 1);
-    putString(0, 0);
-    put64Bits(0);
-    if (type != RDB_STREAM_2) put64Bits(0);
-    putLength(unowned);
-    encodeGivenBack(group);
-  } else putLength(count);
-  for (let i: u32 = 0; i < count; i++) {
-    const its: u32 = i == 0 && hasNameless ? unowned : 0;
-    encodeConsumer(listAt(consumers, i), type, its);
-    if (its != 0) encodeGivenBack(group);
+  const addsNameless = isOlder && unowned != 0 && !hasNameless;
+  const givenBackSection: u32 = 1 + (isOlder ? <u32>hasNameless : count);
+  if (section == 1 && at == 0) putLength(count + <u32>addsNameless);
+  if (section != givenBackSection) {
+    const consumer = listAt(consumers, section - 1 - <u32>(section > givenBackSection));
+    if (at == 0) putConsumerHead(consumer, sectionType);
+    return encodePending(group, consumer, isOlder && nameLength(consumer) == 0 ? unowned : 0, at);
   }
-}
-
-/** IDs of pending entries that have no consumer. */
-function encodeGivenBack(group: u32): void {
-  for (let one = givenBackFirst(group); one != 0; one = givenBackNext(group, one)) {
+  if (at == 0 && addsNameless) putConsumerHead(NOBODY, sectionType);
+  if (at == 0 && (addsNameless || !isOlder)) putLength(unowned);
+  for (let one = givenBackAt(group, at); one != 0; one = givenBackNext(group, one)) {
+    if (!sectionTakes()) return pendingPlace(group, one);
     putId(thingMs(one), thingSeq(one));
   }
+  return 0;
 }
 
-/** Writes a consumer, which `more` IDs follow that it has not itself. */
-function encodeConsumer(consumer: u32, type: u32, more: u32): void {
-  putString(namePtr(consumer), nameLength(consumer));
-  put64Bits(load<u64>(consumer, CONSUMER_SEEN));
-  if (type != RDB_STREAM_2) put64Bits(load<u64>(consumer, CONSUMER_ACTIVE));
-  const tree = consumer + CONSUMER_PENDING;
-  putLength(idCount(tree) + more);
-  let pending = idFirst(tree);
-  while (pending != 0) {
-    putId(thingMs(pending), thingSeq(pending));
-    pending = idNext(tree, pending);
+/** Writes the entries of a group, or the IDs of a consumer, which `more` IDs follow that it has not itself. */
+function encodePending(group: u32, owner: u32, more: u32, at: u32): u32 {
+  if (at == 0) putLength(pendingCount(owner) + more);
+  for (let one = pendingAt(group, owner, at, owner == group); one != 0; one = pendingNext(group, owner, one)) {
+    if (!sectionTakes()) return pendingPlace(group, one);
+    putId(thingMs(one), thingSeq(one));
+    if (owner != group) continue;
+    put64Bits(load<u64>(one, PENDING_TIME));
+    putLength(load<u64>(one, PENDING_DELIVERIES));
   }
+  return 0;
 }
 
 /**

@@ -26,7 +26,7 @@ import {
   producersNeed,
   producersOf,
 } from "./producers";
-import { readLength, readString, textLength, textPtr } from "../../rdb/input";
+import { passString, readLength, readString, textLength, textPtr } from "../../rdb/input";
 import { putLength, putString } from "../../rdb/out";
 import { problem, PROBLEM_LENGTH, PROBLEM_MEMORY, problemNote } from "../../rdb/problem";
 
@@ -75,6 +75,22 @@ function readAdditions(producers: u32, name: u32, nameBytes: u32): void {
       problemNote(PROBLEM_MEMORY);
     }
   }
+}
+
+/** Passes over what `readProducers` reads. */
+export function passProducers(): void {
+  readLength();
+  readLength();
+  for (let producers = readLength(); producers != 0 && problem == 0; producers--) {
+    passString();
+    for (let additions = readLength(); additions != 0 && problem == 0; additions--) {
+      passString();
+      readLength();
+      readLength();
+    }
+  }
+  readLength();
+  readLength();
 }
 
 /** A stream of which nothing is told but what holds for any has no producers. */

@@ -4,8 +4,9 @@
  * would make reading and acknowledging pay for those who delete.
  */
 import { departureNote } from "./departures";
-import { groupsOf, listAt, listCount, pendingFind, pendingRemove } from "./groups";
+import { groupsOf, listAt, listCount } from "./groups";
 import { GROUP_LAST, idCompare } from "./layout";
+import { pendingFind, pendingRemove } from "./pending";
 
 /** References stay: the groups have entries pending that are not there. */
 export const REFERENCES_KEEP: u32 = 0;

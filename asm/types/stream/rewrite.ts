@@ -1,22 +1,10 @@
 /** Streams as commands: entries, what the stream remembers, groups and consumers. */
 import { elementBytes, LP_HEADER_BYTES } from "../../structures/listpack";
-import {
-  listAt,
-  listCount,
-  nameLength,
-  namePtr,
-} from "./groups";
-import { givenBackFirst, givenBackNext } from "./deliveries";
-import {
-  idCount,
-  idFirst,
-  idNext,
-  thingMs,
-  thingSeq,
-} from "../../structures/id_tree";
+import { groupsOf, listAt, nameLength, namePtr } from "./groups";
+import { givenBackAt, givenBackNext } from "./deliveries";
+import { idFirst, idNext, thingMs, thingSeq } from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
-  CONSUMER_PENDING,
   ENTRY_DELETED,
   ENTRY_SAME_FIELDS,
   GROUP_CONSUMERS,
@@ -27,7 +15,6 @@ import {
   PENDING_TIME,
   STREAM_ADDED,
   STREAM_DELETED,
-  STREAM_GROUPS,
   STREAM_LAST,
   STREAM_LENGTH,
 } from "./layout";
@@ -44,8 +31,10 @@ import {
   integerAt,
   bulkKey,
 } from "../../rewrite/out";
-import { goOnAt, part, place } from "../../rewrite/progress";
+import { goOnAt, goOnUnlessZero, part, partAndPlace, PIECE, place } from "../../rewrite/progress";
 import { writeProducers } from "./rewrite_producers";
+import { SECTIONS_BESIDE_CONSUMERS, sectionsWrite, sectionTakes } from "./sections";
+import { pendingAt, pendingCount, pendingNext, pendingPlace } from "./pending";
 
 const END: u8 = 0xff;
 
@@ -62,7 +51,7 @@ function bulkIdAt(at: u32): void {
 /** Nodes of entries that are written at once. */
 const NODES: u32 = 4;
 
-/** Parts of a stream: its sealed and other nodes, its memory, its producers, and each of its groups. */
+/** Parts of a stream: its sealed and other nodes, its memory, its producers, and the sections of its groups. */
 const PART_SEALED: u32 = 0;
 const PART_ENTRIES: u32 = 1;
 const PART_MEMORY: u32 = 2;
@@ -79,9 +68,11 @@ function writeSealed(entry: u32, stream: u32, rank: u32): u32 {
   return rank;
 }
 
-/** Writes a piece of a stream, of a group from a consumer on; true while there are more. */
+/** The entry whose sections are written. */
+let sectionEntry: u32 = 0;
+
+/** Writes a piece of a stream; true while there are more. */
 export function writeStream(entry: u32, stream: u32): bool {
-  const groups = load<u32>(stream, STREAM_GROUPS);
   if (part == PART_SEALED) {
     if (place < sealedCount(stream)) {
       goOnAt(PART_SEALED, writeSealed(entry, stream, place));
@@ -104,19 +95,19 @@ export function writeStream(entry: u32, stream: u32): bool {
     const next = writeProducers(entry, stream, place);
     goOnAt(next == 0 ? PART_GROUPS : PART_PRODUCERS, next);
   } else {
-    const group = listAt(groups, part - PART_GROUPS);
-    const consumers = load<u32>(group, GROUP_CONSUMERS);
-    if (place == 0) {
-      writeGroup(entry, group);
-      if (load<u32>(group, GROUP_UNOWNED) != 0) writeUnowned(entry, group);
-    }
-    if (place < listCount(consumers)) {
-      writeConsumer(entry, group, listAt(consumers, place));
-    }
-    if (place + 1 < listCount(consumers)) goOnAt(part, place + 1);
-    else goOnAt(part + 1, 0);
+    sectionEntry = entry;
+    return goOnUnlessZero(sectionsWrite(stream, PART_GROUPS, partAndPlace(), PIECE, writeSection));
   }
-  return part < PART_GROUPS + listCount(groups);
+  return part < PART_GROUPS || groupsOf(stream) != 0;
+}
+
+function writeSection(group: u32, section: u32, at: u32): u32 {
+  if (section == 0) {
+    writeGroup(sectionEntry, group);
+    return 0;
+  }
+  if (section == 1) return load<u32>(group, GROUP_UNOWNED) == 0 ? 0 : writeUnowned(sectionEntry, group, at);
+  return writeConsumer(sectionEntry, group, listAt(load<u32>(group, GROUP_CONSUMERS), section - SECTIONS_BESIDE_CONSUMERS), at);
 }
 
 /** Whether `writeStream` has written all entries, and nothing else yet. */
@@ -212,8 +203,9 @@ function writeGroup(entry: u32, group: u32): void {
  * Pending entries without a consumer: claimed and given back, which also does for those
  * that are not in the stream any more, by a consumer that is there for nothing else.
  */
-function writeUnowned(entry: u32, group: u32): void {
-  for (let one = givenBackFirst(group); one != 0; one = givenBackNext(group, one)) {
+function writeUnowned(entry: u32, group: u32, at: u32): u32 {
+  for (let one = givenBackAt(group, at); one != 0; one = givenBackNext(group, one)) {
+    if (!sectionTakes()) return pendingPlace(group, one);
     beginClaim(10, entry, group, 0, thingMs(one), thingSeq(one), 0);
     bulkWord("JUSTID");
     bulkWord("FORCE");
@@ -234,15 +226,15 @@ function writeUnowned(entry: u32, group: u32): void {
   bulkKey(entry);
   bulkName(group);
   bulk(0, 0);
+  return 0;
 }
 
 function bulkName(named: u32): void {
   bulk(namePtr(named), nameLength(named));
 }
 
-function writeConsumer(entry: u32, group: u32, consumer: u32): void {
-  const tree = consumer + CONSUMER_PENDING;
-  if (idCount(tree) == 0) {
+function writeConsumer(entry: u32, group: u32, consumer: u32, at: u32): u32 {
+  if (pendingCount(consumer) == 0) {
     command(5);
     bulkWord("XGROUP");
     bulkWord("CREATECONSUMER");
@@ -251,7 +243,8 @@ function writeConsumer(entry: u32, group: u32, consumer: u32): void {
     bulkName(consumer);
   }
   let lastMs: i64 = -1;
-  for (let one = idFirst(tree); one != 0; one = idNext(tree, one)) {
+  for (let one = pendingAt(group, consumer, at); one != 0; one = pendingNext(group, consumer, one)) {
+    if (!sectionTakes()) return pendingPlace(group, one);
     const timeMs = load<i64>(one, PENDING_TIME);
     beginClaim(12, entry, group, consumer, thingMs(one), thingSeq(one), timeMs);
     bulkWord("RETRYCOUNT");
@@ -262,9 +255,10 @@ function writeConsumer(entry: u32, group: u32, consumer: u32): void {
   }
   // As types/stream/commands/effects.ts has it: effectActive.
   const activeMs = load<i64>(consumer, CONSUMER_ACTIVE);
-  if (activeMs < 0 || activeMs == lastMs) return;
+  if (activeMs < 0 || at == 0 && activeMs == lastMs) return 0;
   beginClaim(9, entry, group, consumer, 0, 0, activeMs);
   bulkWord("JUSTID");
+  return 0;
 }
 
 /** The first words of XCLAIM; `consumer` 0 is one without a name. */

@@ -28,39 +28,9 @@ import {
   replyNullArray,
 } from "../../../resp/reply";
 import { cursorFind } from "../cursor";
-import {
-  deliveredAgain,
-  listAt,
-  listCount,
-  nameLength,
-  namePtr,
-  pendingConsumer,
-  pendingDeliver,
-  pendingFind,
-  pendingNew,
-  pendingOwner,
-  pendingRemove,
-} from "../groups";
-import {
-  idAfter,
-  idAtOrAfter,
-  idCount,
-  idFirst,
-  idLast,
-  idNext,
-  thingMs,
-  thingSeq,
-} from "../../../structures/id_tree";
-import {
-  CONSUMER_PENDING,
-  GROUP_CONSUMERS,
-  GROUP_LAST,
-  GROUP_PENDING,
-  idCompare,
-  idIsZero,
-  PENDING_DELIVERIES,
-  PENDING_TIME,
-} from "../layout";
+import { listAt, listCount, nameLength, namePtr } from "../groups";
+import { thingMs, thingSeq } from "../../../structures/id_tree";
+import { GROUP_CONSUMERS, GROUP_LAST, idCompare, idIsZero, PENDING_DELIVERIES, PENDING_TIME } from "../layout";
 import { setId } from "../stream";
 import {
   consumerActive,
@@ -77,6 +47,21 @@ import {
 } from "./effects";
 import { END, ID, idParse, replyId, replyIdAt, START } from "./ids";
 import { replyEntry } from "./reply";
+import {
+  deliveredAgain,
+  pendingAfter,
+  pendingAt,
+  pendingAtOrAfter,
+  pendingConsumer,
+  pendingCount,
+  pendingDeliver,
+  pendingFind,
+  pendingLast,
+  pendingNew,
+  pendingNext,
+  pendingOwner,
+  pendingRemove,
+} from "../pending";
 
 const KEY_ARGUMENT: u32 = 1;
 const GROUP_ARGUMENT: u32 = 2;
@@ -287,10 +272,9 @@ export function streamAutoClaim(
   const output = outputSelected();
   const from: u32 = output == 0 ? 0 : outputLength(output);
   const header = replyDeferred();
-  const tree = group + GROUP_PENDING;
   let attempts = count * ATTEMPTS;
   let claimed: u32 = 0;
-  let pending = idAtOrAfter(tree, load<u64>(START), load<u64>(START, 8));
+  let pending = pendingAtOrAfter(group, group, load<u64>(START), load<u64>(START, 8));
   while (pending != 0 && attempts > 0 && count > 0) {
     attempts--;
     const ms = thingMs(pending);
@@ -312,7 +296,7 @@ export function streamAutoClaim(
       effectClaim(db, KEY_ARGUMENT, GROUP_ARGUMENT, group, pending, 0);
       dirtyAdd(1);
     }
-    pending = idAfter(tree, ms, seq);
+    pending = pendingAfter(group, group, ms, seq);
   }
   noteClaimed(db, claimed != 0);
   replyDeferredArray(header, claimed);
@@ -336,23 +320,22 @@ function replyDeleted(): void {
 
 /** XPENDING without a range: how many, the bounds, and how many a consumer. */
 export function streamPendingSummary(group: u32): void {
-  const tree = group + GROUP_PENDING;
   replyArray(4);
-  replyInteger(<i64>idCount(tree));
-  if (idCount(tree) == 0) {
+  replyInteger(<i64>pendingCount(group));
+  if (pendingCount(group) == 0) {
     replyNull();
     replyNull();
     replyNullArray();
     return;
   }
-  replyIdAt(idFirst(tree));
-  replyIdAt(idLast(tree));
+  replyIdAt(pendingAt(group, group));
+  replyIdAt(pendingLast(group));
   const header = replyDeferred();
   const consumers = load<u32>(group, GROUP_CONSUMERS);
   let busy: u32 = 0;
   for (let i: u32 = 0; i < listCount(consumers); i++) {
     const consumer = listAt(consumers, i);
-    const pending = idCount(consumer + CONSUMER_PENDING);
+    const pending = pendingCount(consumer);
     if (pending == 0) continue;
     replyArray(2);
     replyBulk(namePtr(consumer), nameLength(consumer));
@@ -369,12 +352,10 @@ export function streamPendingRange(
   count: f64,
   minIdleMs: i64,
 ): void {
-  const tree = consumer == 0
-    ? group + GROUP_PENDING
-    : consumer + CONSUMER_PENDING;
+  const whose = consumer == 0 ? group : consumer;
   const header = replyDeferred();
   let found: u32 = 0;
-  let pending = idAtOrAfter(tree, load<u64>(START), load<u64>(START, 8));
+  let pending = pendingAtOrAfter(group, whose, load<u64>(START), load<u64>(START, 8));
   while (pending != 0 && <f64>found < count) {
     if (idCompare(END, thingMs(pending), thingSeq(pending)) < 0) break;
     const idleMs = nowMs - load<i64>(pending, PENDING_TIME);
@@ -387,7 +368,7 @@ export function streamPendingRange(
       replyInteger(pendingConsumer(pending) == 0 ? -1 : max<i64>(idleMs, 0));
       replyInteger(load<i64>(pending, PENDING_DELIVERIES));
     }
-    pending = idNext(tree, pending);
+    pending = pendingNext(group, whose, pending);
   }
   replyDeferredArray(header, found);
 }

@@ -19,12 +19,9 @@ import {
   PENDING_DELIVERIES,
   PENDING_TIME,
 } from "../layout";
-import {
-  nameLength,
-  namePtr,
-  pendingConsumer,
-} from "../groups";
+import { nameLength, namePtr } from "../groups";
 import { idWrite } from "./ids";
+import { pendingConsumer } from "../pending";
 
 const TEXT: u32 = <u32>memory.data(48, 16);
 

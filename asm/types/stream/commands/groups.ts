@@ -17,41 +17,25 @@ import {
   entryMs,
   entrySeq,
 } from "../cursor";
-import {
-  deliveriesKeep,
-  deliveryFirst,
-  deliveryNext,
-  nextTurn,
-} from "../deliveries";
+import { deliveredAfter, deliveriesKeep, deliveryFirst, deliveryNext, nextTurn } from "../deliveries";
 import {
   consumerFind,
   consumerNew,
   consumerRemove,
   consumerSeen,
-  deliveredAgain,
   groupAdvance,
   groupFind,
   groupNew,
   groupRemove,
-  pendingDeliver,
-  pendingFind,
-  pendingNew,
-  pendingRemove,
 } from "../groups";
-import {
-  idAtOrAfter,
-  idCount,
-  idNext,
-  thingMs,
-  thingSeq,
-} from "../../../structures/id_tree";
+import { thingMs, thingSeq } from "../../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
-  CONSUMER_PENDING,
   CONSUMER_SEEN,
   GROUP_LAST,
   GROUP_READ,
   idCompare,
+  PENDING_BYTES,
   PENDING_DELIVERIES,
   PENDING_TIME,
   PENDING_TURN,
@@ -69,6 +53,16 @@ import {
 } from "./effects";
 import { ID, idParse, idSet, replyId, START } from "./ids";
 import { hasAfter, mayRead, replyDelivered, replyEntry } from "./reply";
+import {
+  deliveredAgain,
+  pendingAfter,
+  pendingAtOrAfter,
+  pendingCount,
+  pendingDeliver,
+  pendingFind,
+  pendingNew,
+  pendingRemove,
+} from "../pending";
 
 // --------------------------------------------------------------------- XGROUP
 
@@ -142,7 +136,7 @@ function createConsumer(group: u32, nameArgument: u32, atMs: i64): u32 {
 
 /** Removes a consumer; how many entries were pending for it, -1 when out of memory. */
 export function streamConsumerRemove(group: u32, consumer: u32): f64 {
-  const pending = <f64>idCount(consumer + CONSUMER_PENDING);
+  const pending = <f64>pendingCount(consumer);
   if (!consumerRemove(group, consumer)) return -1;
   dirtyAdd(1);
   return pending;
@@ -300,9 +294,8 @@ function readHistory(
   count: f64,
 ): bool {
   const header = replyDeferred();
-  const tree = consumer + CONSUMER_PENDING;
   let entries: u32 = 0;
-  let pending = idAtOrAfter(tree, load<u64>(START), load<u64>(START, 8));
+  let pending = pendingAtOrAfter(group, consumer, load<u64>(START), load<u64>(START, 8));
   while (pending != 0 && mayRead(entries, count)) {
     const ms = thingMs(pending);
     const seq = thingSeq(pending);
@@ -322,7 +315,7 @@ function readHistory(
     }
     budgetSpend(start);
     entries++;
-    pending = idNext(tree, pending);
+    pending = pendingAfter(group, consumer, ms, seq);
   }
   // Entries that it had already were not given to it now, as XCLAIM has it.
   if (entries != 0 && load<i64>(consumer, CONSUMER_ACTIVE) != nowMs) {
@@ -385,6 +378,9 @@ export function streamGroupRead(
   return true;
 }
 
+/** What the last entry was before `readIdle` has delivered it again. */
+const PASSED: u32 = <u32>memory.data(PENDING_BYTES, 8);
+
 /**
  * Replies entries that have been pending for so long, the longest first, which are
  * the consumer's from now on: how many, -1 when out of memory.
@@ -404,8 +400,8 @@ function readIdle(
   while (pending != 0 && mayRead(entries, count)) {
     const idleMs = nowMs - load<i64>(pending, PENDING_TIME);
     // Entries delivered here come again at the end.
-    if (idleMs < minIdleMs || load<u32>(pending, PENDING_TURN) >= turn) break;
-    const following = deliveryNext(group, pending);
+    if (idleMs < minIdleMs || idleMs == 0 && load<u32>(pending, PENDING_TURN) >= turn) break;
+    memory.copy(PASSED, pending, PENDING_BYTES);
     if (cursorFind(stream, thingMs(pending), thingSeq(pending))) {
       const before = load<u64>(pending, PENDING_DELIVERIES);
       const deliveries = deliveredAgain(before);
@@ -419,7 +415,7 @@ function readIdle(
       effectClaim(db, keyArgument, groupArgument, group, pending, 0);
       entries++;
     }
-    pending = following;
+    pending = deliveredAfter(group, PASSED);
   }
   return entries;
 }

@@ -11,21 +11,13 @@ import {
   replyText,
 } from "../../../resp/reply";
 import { cursorNext, cursorStart } from "../cursor";
+import { listAt, listCount, nameLength, namePtr } from "../groups";
+import { idFirst, thingMs, thingSeq } from "../../../structures/id_tree";
 import {
-  listAt,
-  listCount,
-  nameLength,
-  namePtr,
-  pendingOwner,
-} from "../groups";
-import { idCount, idFirst, idNext, thingMs, thingSeq } from "../../../structures/id_tree";
-import {
-  CONSUMER_PENDING,
   CONSUMER_ACTIVE,
   CONSUMER_SEEN,
   GROUP_CONSUMERS,
   GROUP_LAST,
-  GROUP_PENDING,
   GROUP_READ,
   GROUP_UNOWNED,
   PENDING_DELIVERIES,
@@ -56,6 +48,7 @@ import {
 } from "../stream";
 import { replyIdAt } from "./ids";
 import { replyEntry, streamRangeAll, streamRangeReply } from "./reply";
+import { pendingAt, pendingCount, pendingNext, pendingOwner } from "../pending";
 
 const U64_MAX: u64 = u64.MAX_VALUE;
 
@@ -208,11 +201,11 @@ function replyGroupFull(stream: u32, group: u32, count: f64): void {
   replyIdAt(group + GROUP_LAST);
   replyProgress(stream, group);
   replyText("pel-count");
-  replyInteger(<i64>idCount(group + GROUP_PENDING));
+  replyInteger(<i64>pendingCount(group));
   replyText("nacked-count");
   replyInteger(<i64>load<u32>(group, GROUP_UNOWNED));
   replyText("pending");
-  replyPending(group + GROUP_PENDING, count, true);
+  replyPending(group, group, count);
   replyText("consumers");
   const consumers = load<u32>(group, GROUP_CONSUMERS);
   replyArray(listCount(consumers));
@@ -226,17 +219,18 @@ function replyGroupFull(stream: u32, group: u32, count: f64): void {
     replyText("active-time");
     replyInteger(load<i64>(consumer, CONSUMER_ACTIVE));
     replyText("pel-count");
-    replyInteger(<i64>idCount(consumer + CONSUMER_PENDING));
+    replyInteger(<i64>pendingCount(consumer));
     replyText("pending");
-    replyPending(consumer + CONSUMER_PENDING, count, false);
+    replyPending(group, consumer, count);
   }
 }
 
-/** Replies pending entries, with their consumers if `withConsumer`. */
-function replyPending(tree: u32, count: f64, withConsumer: bool): void {
+/** Replies the pending entries of a consumer, or those of the group with their consumers. */
+function replyPending(group: u32, owner: u32, count: f64): void {
+  const withConsumer = owner == group;
   const header = replyDeferred();
   let found: u32 = 0;
-  let pending = idFirst(tree);
+  let pending = pendingAt(group, owner);
   while (pending != 0 && (count == 0 || <f64>found < count)) {
     replyArray(withConsumer ? 4 : 3);
     replyIdAt(pending);
@@ -244,7 +238,7 @@ function replyPending(tree: u32, count: f64, withConsumer: bool): void {
     replyInteger(load<i64>(pending, PENDING_TIME));
     replyInteger(load<i64>(pending, PENDING_DELIVERIES));
     found++;
-    pending = idNext(tree, pending);
+    pending = pendingNext(group, owner, pending);
   }
   replyDeferredArray(header, found);
 }
@@ -282,7 +276,7 @@ export function streamInfoGroups(stream: u32): void {
     replyText("consumers");
     replyInteger(<i64>listCount(load<u32>(group, GROUP_CONSUMERS)));
     replyText("pending");
-    replyInteger(<i64>idCount(group + GROUP_PENDING));
+    replyInteger(<i64>pendingCount(group));
     replyText("last-delivered-id");
     replyIdAt(group + GROUP_LAST);
     replyProgress(stream, group);
@@ -301,7 +295,7 @@ export function streamInfoConsumers(group: u32): void {
     replyText("name");
     replyName(consumer);
     replyText("pending");
-    replyInteger(<i64>idCount(consumer + CONSUMER_PENDING));
+    replyInteger(<i64>pendingCount(consumer));
     replyText("idle");
     replyInteger(max<i64>(idleMs, 0));
     replyText("inactive");

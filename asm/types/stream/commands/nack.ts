@@ -2,14 +2,12 @@
 import { dirtyAdd } from "../../../keyspace/touched";
 import { argLength, argPtr } from "../../../resp/frame";
 import { cursorFind } from "../cursor";
-import { deliveriesKeep } from "../deliveries";
-import { consumerFind, pendingDeliver, pendingFind, pendingNew } from "../groups";
+import { deliveriesKeep, GIVEN_BACK_MS } from "../deliveries";
+import { consumerFind } from "../groups";
 import { PENDING_DELIVERIES } from "../layout";
 import { effectClaim } from "./effects";
 import { ID, idParse } from "./ids";
-
-/** An entry of nobody's is the first to be claimed, whatever time it was idle. */
-const GIVEN_BACK_MS: i64 = 0;
+import { pendingDeliver, pendingFind, pendingNew } from "../pending";
 
 /**
  * XNACK of the `count` IDs from argument `first` on: they are pending for no

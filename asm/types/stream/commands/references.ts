@@ -3,7 +3,6 @@ import { dirtyAdd, touched } from "../../../keyspace/touched";
 import { argLength, argPtr } from "../../../resp/frame";
 import { replyArray, replyInteger } from "../../../resp/reply";
 import { departureNote } from "../departures";
-import { pendingFind, pendingRemove } from "../groups";
 import { streamOf } from "../layout";
 import {
   isReferenced,
@@ -13,6 +12,7 @@ import {
 } from "../references";
 import { streamDelete } from "../stream";
 import { ID, idParse } from "./ids";
+import { pendingFind, pendingRemove } from "../pending";
 
 /** Outcomes for an entry, as they are replied. */
 const NOT_THERE: i32 = -1;

@@ -5,10 +5,11 @@
 
 import assert from "node:assert/strict";
 import { Storage } from "../../../../src/persistence/node/storage.ts";
+import { simulate } from "../../../_support/simulation/mod.ts";
 import { restart } from "../../../_support/simulation/small_heap.ts";
 import { evictAll, isPaged, pagesReadBy } from "../../../property/_paged.ts";
 import { largeValue } from "./_large.ts";
-import { nodeOf, simulateEachType } from "./_simulated.ts";
+import { nodeOf, pipeline, simulateEachType } from "./_simulated.ts";
 
 const MIB = 2 ** 20;
 const VALUE_BYTES = 32 * MIB;
@@ -95,37 +96,71 @@ async function checkpointBytes(world, server) {
 const digestOf = (server, key = "k") =>
   server.call("DEBUG", "DIGEST-VALUE", key);
 
+/** Returns the replica, which has been restarted as a master. */
+async function assertBounded(world, master, commands) {
+  assertSmallHeap(master, "after writing");
+  for (const command of commands) {
+    const pages = await pagesReadBy(world, master, command.split(" "));
+    assert.ok(pages <= PAGES_MAX, `${command} has read ${pages} pages`);
+  }
+  const bytes = await checkpointBytes(world, master);
+  assert.ok(
+    bytes > 0 && bytes < CHECKPOINT_BYTES_MAX,
+    `${commands.at(-1)} has written ${bytes} bytes`,
+  );
+
+  const replica = await startWatched(world, "replica");
+  await replica.call("REPLICAOF", master.host, String(master.port));
+  await master.call("SET", "other", "1");
+  assert.equal(await master.call("WAIT", 1, 60_000), 1);
+  assertSmallHeap(master, "after a full sync");
+  assertSmallHeap(replica, "on the replica");
+
+  const digest = await digestOf(master);
+  assert.deepEqual(await digestOf(replica), digest);
+  await replica.call("REPLICAOF", "NO", "ONE");
+  await restart(replica);
+  assert.deepEqual(await digestOf(replica), digest, "after a restart");
+  return replica;
+}
+
 simulateEachType(
   "a large value costs what a command touches, and travels in pieces",
   async (world, fixture) => {
-    const master = await startWithValue(world, fixture);
-    assertSmallHeap(master, "after writing");
-
     const { read, write } = fixture.touches("k");
-    for (const command of [read, write]) {
-      const pages = await pagesReadBy(world, master, command.split(" "));
-      assert.ok(pages <= PAGES_MAX, `${command} has read ${pages} pages`);
-    }
-    const bytes = await checkpointBytes(world, master);
-    assert.ok(
-      bytes > 0 && bytes < CHECKPOINT_BYTES_MAX,
-      `${write} has written ${bytes} bytes`,
-    );
-
-    const replica = await startWatched(world, "replica");
-    await replica.call("REPLICAOF", master.host, String(master.port));
-    await master.call("SET", "other", "1");
-    assert.equal(await master.call("WAIT", 1, 60_000), 1);
-    assertSmallHeap(master, "after a full sync");
-    assertSmallHeap(replica, "on the replica");
-
-    const digest = await digestOf(master);
-    assert.deepEqual(await digestOf(replica), digest);
-    await replica.call("REPLICAOF", "NO", "ONE");
-    await restart(replica);
-    assert.deepEqual(await digestOf(replica), digest, "after a restart");
+    const master = await startWithValue(world, fixture);
+    await assertBounded(world, master, [read, write]);
   },
 );
+
+Deno.test("stream: pending entries are paged too, however few entries are left", () =>
+  simulate(async (world) => {
+    const master = await startWatched(world, "master");
+    await master.call("XGROUP", "CREATE", "k", "g", "0", "MKSTREAM");
+    for (let ms = 1; ms <= 100; ms++) {
+      await pipeline(master, [
+        ...Array(1000).fill(["XADD", "k", `${ms}-*`, "f", "v"]),
+        ["XREADGROUP", "GROUP", "g", `c${ms % 3}`, "STREAMS", "k", ">"],
+        ["XTRIM", "k", "MAXLEN", "10"],
+      ]);
+    }
+    await evictAll(world, master);
+    const replica = await assertBounded(world, master, [
+      "XPENDING k g",
+      "XPENDING k g 50 + 10 c1",
+      "XREADGROUP GROUP g c2 COUNT 5 STREAMS k 25",
+      "XAUTOCLAIM k g d 0 75 COUNT 5",
+      "XNACK k g FAIL IDS 2 100-999 7-7",
+      "XACK k g 12-1 90-1",
+    ]);
+    const payload = nodeOf(master).run("DUMP", "k");
+    assert.ok(nodeOf(replica).run("DUMP", "k") === payload, "the same groups");
+    const summary = await replica.call("XPENDING", "k", "g");
+    assert.deepEqual(summary.slice(0, 3), [99_993, "1-0", "100-999"]);
+    const destroy = ["XGROUP", "DESTROY", "k", "g"];
+    assert.ok(await pagesReadBy(world, replica, destroy) < 500);
+    assert.ok(await replica.call("MEMORY", "USAGE", "k") < 100_000);
+  }));
 
 simulateEachType(
   "a paged value is restored from a payload, and from its chunks",
