@@ -2,10 +2,30 @@
  * CRC-32C (Castagnoli, polynomial 0x1EDC6F41, reflected): what guards blocks
  * and batches on disk.
  */
-import { crc32cReduce, REDUCE_BYTES_MAX, REMAINDER_BYTES } from "./crc32c_reduce";
+import { crcReduce } from "./crc_reduce";
 
 /** Shorter byte strings are faster by the tables alone. */
 const REDUCE_BYTES_MIN: u32 = 384;
+const REMAINDER_BYTES: u32 = 224;
+
+/** x^209 + x^144 + x^54 + x^39 + x^14 + 1, for `crcReduce`. */
+@unmanaged
+class ZeroPolynomial {
+  @inline remainderBytes(): u32 {
+    return REMAINDER_BYTES;
+  }
+
+  @inline carriedTo(at: u32): v128 {
+    const from = at - 209;
+    return v128.xor(
+      v128.xor(
+        v128.xor(v128.load(from), v128.load(from, 14)),
+        v128.xor(v128.load(from, 39), v128.load(from, 54)),
+      ),
+      v128.load(from, 144),
+    );
+  }
+}
 
 /** Eight tables of 256 u32, for eight bytes a step. */
 const TABLES: u32 = <u32> memory.data(8 * 256 * 4, 16);
@@ -35,9 +55,9 @@ function table(index: u32, byte: u32): u32 {
 /** Continues `crc` (0 to begin) over a byte string. */
 export function crc32c(crc: u32, ptr: u32, length: u32): u32 {
   let register = ~crc;
-  while (length >= REDUCE_BYTES_MIN) {
-    const bytes = min<u32>(length, REDUCE_BYTES_MAX) & ~15;
-    register = slicingBy8(0, crc32cReduce(register, ptr, bytes), REMAINDER_BYTES);
+  if (length >= REDUCE_BYTES_MIN) {
+    const bytes = length & ~15;
+    register = slicingBy8(0, crcReduce<ZeroPolynomial>(register, ptr, bytes), REMAINDER_BYTES);
     ptr += bytes;
     length -= bytes;
   }

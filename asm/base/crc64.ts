@@ -2,6 +2,32 @@
  * CRC-64 as Redis uses it for RDB files and DUMP payloads: the Jones
  * polynomial 0xAD93D23594C935A9, reflected, starting at 0.
  */
+import { crcReduce } from "./crc_reduce";
+
+/** Shorter byte strings are faster by the tables alone. */
+const REDUCE_BYTES_MIN: u32 = 4096;
+const REMAINDER_BYTES: u32 = 976;
+
+/** The sum of x to the powers 974, 817, 790, 657, 396, 392, 212, 196, 30 and 0, for `crcReduce`. */
+@unmanaged
+class ZeroPolynomial {
+  @inline remainderBytes(): u32 {
+    return REMAINDER_BYTES;
+  }
+
+  @inline carriedTo(at: u32): v128 {
+    const from = at - 974;
+    const low = v128.xor(
+      v128.xor(v128.load(from), v128.load(from, 30)),
+      v128.xor(v128.load(from, 196), v128.load(from, 212)),
+    );
+    const high = v128.xor(
+      v128.xor(v128.load(from, 392), v128.load(from, 396)),
+      v128.xor(v128.load(from, 657), v128.load(from, 790)),
+    );
+    return v128.xor(v128.xor(low, high), v128.load(from, 817));
+  }
+}
 
 /** Sixteen tables of 256 u64 (slicing-by-16). */
 const TABLES: u32 = <u32> memory.data(16 * 256 * 8, 16);
@@ -45,6 +71,13 @@ function slice(behind: u32, word: u64): u64 {
 
 /** Continues `crc` (0 to begin) over a byte string. */
 export function crc64(crc: u64, ptr: u32, length: u32): u64 {
+  if (length < REDUCE_BYTES_MIN) return slicingBy16(crc, ptr, length);
+  const bytes = length & ~15;
+  const reduced = slicingBy16(0, crcReduce<ZeroPolynomial>(crc, ptr, bytes), REMAINDER_BYTES);
+  return slicingBy16(reduced, ptr + bytes, length - bytes);
+}
+
+function slicingBy16(crc: u64, ptr: u32, length: u32): u64 {
   let i: u32 = 0;
   for (; length - i >= 16; i += 16) {
     // The second word does not wait for the step before.

@@ -125,20 +125,26 @@ Deno.test("the checksums agree with bit-by-bit models, whole and in parts", () =
   }
 });
 
-Deno.test("CRC-32C of long strings agrees with the model, at every length and alignment", () => {
+Deno.test("CRCs of long strings agree with the model, at every length and alignment", () => {
   const next = random(3);
-  const data = Uint8Array.from({ length: 9000 }, () => next(256));
+  const data = Uint8Array.from({ length: 19_000 }, () => next(256));
   const block = kernels.alloc(data.length + 16);
   const start = next(2 ** 32);
+  const start64 = BigInt(start) << 32n | BigInt(next(2 ** 32));
   let register = BigInt(start) ^ 0xffffffffn;
+  let register64 = start64;
   for (let length = 1; length <= data.length; length++) {
     const last = data.subarray(length - 1, length);
     register = reflected(0x82f63b78n, register, last);
+    register64 = reflected(0x95ac9329ac4bc9b5n, register64, last);
     const ptr = block + next(16);
     kernels.view(ptr, data.length).set(data);
-    assert.equal(
-      BigInt(call.crc32c(start, ptr, length) >>> 0),
-      register ^ 0xffffffffn,
+    assert.deepEqual(
+      [
+        BigInt(call.crc32c(start, ptr, length) >>> 0),
+        BigInt.asUintN(64, call.crc64(start64, ptr, length)),
+      ],
+      [register ^ 0xffffffffn, register64],
       `length ${length}`,
     );
   }
