@@ -21,6 +21,18 @@ export function runSlice(clock: Clock, step: () => boolean): boolean {
   return false;
 }
 
+/** Repeats a step in time slices until it has no more to do. Each slice waits for a callback of `later`. */
+export function runSlices(
+  clock: Clock,
+  later: (callback: () => void) => void,
+  step: () => boolean,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const slice = (): void => runSlice(clock, step) ? later(slice) : resolve();
+    later(slice);
+  });
+}
+
 export function* filtered<Item>(
   items: readonly Item[],
   test: (item: Item) => boolean,

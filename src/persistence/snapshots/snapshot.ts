@@ -22,7 +22,7 @@ import {
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Clock } from "../../base/interfaces.ts";
-import { runSlice } from "../../base/work.ts";
+import { runSlices } from "../../base/work.ts";
 import type { RdbForm } from "../../base/rdb_form.ts";
 
 /**
@@ -258,12 +258,8 @@ export class Snapshot {
   ): Promise<void> {
     const step = (): boolean =>
       !this.#isClosed && this.#core.x.snapshotStepLarge() !== 0;
-    return this.#finishing ??= (async () => {
-      do await new Promise<void>(afterWaitingEvents); while (
-        runSlice(clock, step)
-      );
-      this.#finishing = undefined;
-    })();
+    return this.#finishing ??= runSlices(clock, afterWaitingEvents, step)
+      .finally(() => this.#finishing = undefined);
   }
 
   /**

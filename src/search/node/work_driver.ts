@@ -3,7 +3,6 @@
 import { SLICE_MS } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
-import { isFetchFailure } from "../../keyspace/mod.ts";
 import type {
   Ending,
   SlicedWork,
@@ -118,8 +117,7 @@ export class WorkDriver<Result> implements SlicedWork {
         if (nowMs >= sliceEndMs) return undefined;
       }
     } catch (error) {
-      if (!isClientError(error) && !isFetchFailure(error)) throw error;
-      this.#abandon();
+      if (!isClientError(error)) throw error;
       return () => {
         throw error;
       };
@@ -138,11 +136,11 @@ export class WorkDriver<Result> implements SlicedWork {
   }
 
   #fail(text: string): Ending {
-    this.#abandon();
+    this.close();
     return (call) => call.reply.error(text);
   }
 
-  #abandon(): void {
+  close(): void {
     this.#preparation?.return();
     this.#work.return(undefined as Result);
   }

@@ -3,7 +3,7 @@
  * The cron does the work. Commands that name the value wait, and have it done sooner.
  */
 
-import { runSlice } from "../../base/work.ts";
+import { runSlices } from "../../base/work.ts";
 import type { Services } from "../../framework/services.ts";
 import { until } from "../../framework/wait.ts";
 import type { AdmissionRule } from "./admission_rule.ts";
@@ -39,18 +39,13 @@ export class Conversion {
     this.#services.updateAdmission();
   }
 
-  #finish(): Promise<void> {
+  async #finish(): Promise<void> {
     const services = this.#services;
-    const { clock, core: { x } } = services;
-    return new Promise((resolve) => {
-      const later = (): void =>
-        services.afterWaitingEvents(() => services.whenSettled(slice));
-      const slice = (): void => {
-        if (runSlice(clock, () => x.tierConvert() !== 0)) return later();
-        this.#finishing = undefined;
-        resolve();
-      };
-      later();
-    });
+    await runSlices(
+      services.clock,
+      (slice) => services.afterWaitingEvents(() => services.whenSettled(slice)),
+      () => services.core.x.tierConvert() !== 0,
+    );
+    this.#finishing = undefined;
   }
 }
