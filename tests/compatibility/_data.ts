@@ -15,6 +15,10 @@ export const FORMS: Readonly<Record<string, readonly string[]>> = {
   aof: ["--appendonly", "yes"],
   aof_commands: ["--appendonly", "yes", "--aof-use-rdb-preamble", "no"],
   lsm: ["--storage-engine", "lsm", "--maxmemory", "256mb"],
+  lsm_paged: [
+    ...["--storage-engine", "lsm", "--maxmemory", "256mb"],
+    ...["--lsm-paging-threshold", "1"],
+  ],
   cluster: ["--appendonly", "yes", "--cluster-enabled", "yes"],
 };
 

@@ -91,6 +91,9 @@ await write("names", names);
 const data: Record<string, Record<string, string>> = {};
 for (const form of Object.keys(FORMS)) {
   if (form === "cluster" && !names.options.includes("cluster-store")) continue;
+  if (form === "lsm_paged" && !names.options.includes("lsm-paging-threshold")) {
+    continue;
+  }
   const hasBless = names.commands.includes("bless");
   data[form] = await record(`${checkout}/bin/aikv-server`, form, hasBless);
 }

@@ -73,6 +73,22 @@ for (const release of RELEASES) {
   });
 }
 
+Deno.test("a stream that dc183fd2 has paged takes many pending entries", async () => {
+  const directory = await temporaryDirectory();
+  await cp(`${GOLDEN}/dc183fd2/lsm_paged`, directory, { recursive: true });
+  await using server = await startOn(directory, "lsm_paged");
+  using client = await server.connect();
+  const key = "base:stream";
+  await client.pipeline(Array(3000).fill(["XADD", key, "9-*", "f", "v"]));
+  await client.call("XREADGROUP", "GROUP", "group", "bob", "STREAMS", key, ">");
+  await rewrite(server);
+  await client.call("DEBUG", "LOADAOF");
+  assert.deepEqual(
+    await client.call("XPENDING", key, "group"),
+    [3001, "2-1", "9-2999", [["ada", "1"], ["bob", "3000"]]],
+  );
+});
+
 Deno.test("every public name of earlier releases is still there", async () => {
   const present = await collectNames(repositoryRoot);
   const missing = RELEASES.flatMap((release) =>
