@@ -58,6 +58,18 @@ for (const [name, commands] of Object.entries(CASES)) {
     }));
 }
 
+Deno.test("SORT follows its patterns at the master of the only shard", () =>
+  simulate(async (world) => {
+    const { servers: [master] } = await ForwardingCluster.start(world, 1);
+    const sort = "SORT a BY weight* GET name*";
+    const replies = await pipeline(
+      await master.connect(),
+      ...["RPUSH a 1 2", "MSET weight1 9 weight2 3 name1 x name2 y", sort],
+      ...["MULTI", sort, "EXEC"],
+    );
+    assert.deepEqual([replies[2], replies[5]], [["y", "x"], [["y", "x"]]]);
+  }));
+
 Deno.test("RENAMENX replaces an expired key of another shard", () =>
   simulate(async (world) => {
     const { servers } = await ForwardingCluster.start(world, 2);

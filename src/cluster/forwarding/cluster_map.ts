@@ -41,6 +41,7 @@ export class ClusterMap implements Division, NodeMap, Places {
   readonly slotCount: number;
   /** This node leads the only shard that has slots. */
   readonly isAlone: boolean;
+  readonly hasTransactions: boolean;
   readonly spansShards: boolean;
   /** Every node reads version 2 of the format `transactions`. */
   readonly isCurrent: boolean;
@@ -75,8 +76,8 @@ export class ClusterMap implements Division, NodeMap, Places {
     this.slotCount = slotCount;
     const { transactions = 0 } = sources;
     this.isAlone = this.shardCount === 1 && this.#places[0].distance === 0;
-    this.spansShards = transactions >= 1 && this.shardCount > 0 &&
-      !this.isAlone;
+    this.hasTransactions = transactions >= 1 && this.shardCount > 0;
+    this.spansShards = this.hasTransactions && !this.isAlone;
     this.isCurrent = transactions >= 2;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }

@@ -203,7 +203,12 @@ export class Forwarding implements Hold {
     if (entry.traits.watch === "begins") {
       return this.#watchVerdict(client, entry, refusal);
     }
-    if (map.spansShards && this.#needsTransaction(client, entry)) {
+    // Even in a single shard, only a transaction may follow patterns to other slots.
+    if (
+      map.spansShards && this.#needsTransaction(client, entry) ||
+      map.hasTransactions &&
+        followsPatterns(this.#server.core, entry)
+    ) {
       this.#plan = SPANNING;
       return this.#elsewhere;
     }
@@ -234,11 +239,10 @@ export class Forwarding implements Hold {
     const { removes, script, usesAllKeys } = entry.traits;
     if (usesAllKeys && removes !== undefined) return !isClusterTool(client);
     // A replica would refuse a script that may write before it reaches a key.
-    const isReplicas = this.#map!.own < 0 && !client.isReadOnly &&
+    return this.#map!.own < 0 && !client.isReadOnly &&
       (script === undefined
         ? lacksKeys(core, entry)
         : new FrameRequest(core, entry).keys().length === 0);
-    return isReplicas || followsPatterns(core, entry);
   }
 
   /**

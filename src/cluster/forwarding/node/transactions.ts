@@ -48,9 +48,9 @@ export function queueRefusal(
   const request = new FrameRequest(core, entry);
   const problem = transaction.add(request, map);
   if (problem !== undefined) return problem;
-  transaction.isSpanning ||= map.spansShards &&
-    (mayLeaveShard(request) || followsPatterns(core, entry) ||
-      lacksKeys(core, entry));
+  transaction.isSpanning ||=
+    map.hasTransactions && followsPatterns(core, entry) ||
+    map.spansShards && (mayLeaveShard(request) || lacksKeys(core, entry));
   return undefined;
 }
 
