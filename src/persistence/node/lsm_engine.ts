@@ -379,6 +379,10 @@ export class LsmEngine implements StorageEngine, DiskEngine {
       if (result === EVICTED) {
         dirtyPicks = 0;
         this.#evicted++;
+        // A paged value gives the memory of its head back only now.
+        while (x.retiredCount() > 0 && x.retiredFree(FREE_BATCH) !== 0) {
+          if (isTimeUp()) return "running";
+        }
         if (x.memoryUsed() <= memoryMax - SLACK_BYTES) return "ok";
       } else if (++dirtyPicks === DIRTY_PICKS_MAX) {
         const isRoomComing = this.#needCheckpoint();

@@ -147,6 +147,7 @@ Deno.test("stream: pending entries are paged too, however few entries are left",
     await evictAll(world, master);
     const replica = await assertBounded(world, master, [
       "XPENDING k g",
+      "XPENDING k g IDLE 1000000000 - + 10",
       "XPENDING k g 50 + 10 c1",
       "XREADGROUP GROUP g c2 COUNT 5 STREAMS k 25",
       "XAUTOCLAIM k g d 0 75 COUNT 5",
@@ -160,6 +161,25 @@ Deno.test("stream: pending entries are paged too, however few entries are left",
     const destroy = ["XGROUP", "DESTROY", "k", "g"];
     assert.ok(await pagesReadBy(world, replica, destroy) < 500);
     assert.ok(await replica.call("MEMORY", "USAGE", "k") < 100_000);
+  }));
+
+Deno.test("stream: a head that fills the memory for data keeps no other write out", () =>
+  simulate(async (world) => {
+    const server = await world.start("master", `${CONFIG}maxmemory 64mb\n`);
+    await pipeline(server, [
+      ["XGROUP", "CREATE", "k", "g", "0", "MKSTREAM"],
+      ...Array(1000).fill(["XADD", "k", "*", "f", "v".repeat(100)]),
+      ...Array.from(
+        { length: 4500 },
+        (_, n) => ["XGROUP", "CREATECONSUMER", "k", "g", `${n}`.padEnd(1000)],
+      ),
+    ]);
+    await evictAll(world, server);
+    await server.call("CONFIG", "SET", "maxmemory", "8mb");
+    for (let n = 0; n < 4; n++) {
+      await server.call("XGROUP", "CREATECONSUMER", "k", "g", `new${n}`);
+      assert.equal(await server.call("SET", "other", n), "OK");
+    }
   }));
 
 simulateEachType(
