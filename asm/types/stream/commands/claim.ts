@@ -62,6 +62,8 @@ import {
   pendingOwner,
   pendingRemove,
 } from "../pending";
+import { deliveryFirst } from "../deliveries";
+import { isInPages } from "../pending_pages";
 
 const KEY_ARGUMENT: u32 = 1;
 const GROUP_ARGUMENT: u32 = 2;
@@ -355,11 +357,13 @@ export function streamPendingRange(
   const whose = consumer == 0 ? group : consumer;
   const header = replyDeferred();
   let found: u32 = 0;
-  let pending = pendingAtOrAfter(group, whose, load<u64>(START), load<u64>(START, 8));
+  // Those who poll for stuck entries would read all pages to find none.
+  const hasNone = minIdleMs != 0 && isInPages(group) && !isIdle(deliveryFirst(group), minIdleMs);
+  let pending: u32 = hasNone ? 0 : pendingAtOrAfter(group, whose, load<u64>(START), load<u64>(START, 8));
   while (pending != 0 && <f64>found < count) {
     if (idCompare(END, thingMs(pending), thingSeq(pending)) < 0) break;
     const idleMs = nowMs - load<i64>(pending, PENDING_TIME);
-    if (minIdleMs == 0 || idleMs >= minIdleMs) {
+    if (isIdle(pending, minIdleMs)) {
       found++;
       const owner = pendingOwner(pending);
       replyArray(4);

@@ -167,6 +167,7 @@ const FACTS: Readonly<Record<string, readonly string[]>> = {
     "XNACK s g FATAL IDS 1 2-1 => 1",
     'XPENDING s g - + 9 => [["1-1","",-1,0],["2-1","",-1,9223372036854775807]]',
     "XPENDING s g - + 9 c => []",
+    'XPENDING s g IDLE 99999999999999 - + 1 => [["1-1","",-1,0]]',
     'XPENDING s g => [2,"1-1","2-1",[]]',
     "XNACK s g SILENT IDS 1 1-1 => 1",
     "XNACK s g FAIL IDS 1 2-1 RETRYCOUNT 7 => 1",
