@@ -1,6 +1,6 @@
 /** Progress through a whole value whose elements are added to a paged one (`absorb` of operations.ts). */
 import { free } from "../base/memory";
-import { recordBytes } from "./operations";
+import { recordBytes } from "./layout";
 
 /** Flat bytes are added in steps of this size. */
 export const ABSORBED_STEP_BYTES: u32 = 65536;

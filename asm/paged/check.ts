@@ -22,6 +22,7 @@ import {
   treeKeyBytes,
   treeLength,
   treeRoot,
+  treesOf,
 } from "./layout";
 import {
   childCount,
@@ -35,7 +36,6 @@ import {
   recordNameLength,
   recordNumber,
 } from "./page";
-import { treesOf } from "./operations";
 
 const walk: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 const probe: u32 = <u32>memory.data(CURSOR_BYTES, 8);

@@ -18,7 +18,7 @@
  * In a frozen view (frozen.ts), +108 is the head of the live value, and +120 is 1 once
  * that has been freed.
  */
-import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../keyspace/entry";
+import { ENCODING_PAGED, entryIsPaged, TAG_COUNT, tagIndex, valuePtr } from "../keyspace/entry";
 
 export const HEAD_BYTES: u32 = 128;
 export const STORED_BYTES: u32 = 104;
@@ -45,7 +45,7 @@ export const TREE_INNER_SHIFT: u32 = 23;
 export const TREE_COUNTED: u32 = 1;
 /** The tree is the second of its head. */
 export const TREE_SECOND: u32 = 2;
-/** The tree is a third one, in the first of the type's own bytes (`hasThirdTree` of operations.ts). */
+/** The tree is a third one, in the first of the type's own bytes (`useThirdTree`). */
 export const TREE_THIRD: u32 = 32;
 /** Keys begin with a number of 32 or 64 bits. Without either, records have no keys. */
 export const TREE_KEY_32: u32 = 4;
@@ -60,6 +60,25 @@ export const RECORDS_MAX: u32 = 0x7fffffff;
 @inline
 export function pagedId(paged: u32): u64 {
   return load<u64>(paged);
+}
+
+/** By tag, 1 if the values of the type have a third tree. */
+const thirdTrees: u32 = <u32>memory.data(TAG_COUNT);
+
+export function useThirdTree(tag: u32): void {
+  store<u8>(thirdTrees + tagIndex(tag), 1);
+}
+
+/** The trees that the values of a type have. */
+export function treesOf(tag: u32): u32 {
+  return 2 + <u32>load<u8>(thirdTrees + tagIndex(tag));
+}
+
+/** Bytes of a value's records, in memory or not, about. */
+export function recordBytes(paged: u32): f64 {
+  let bytes: u64 = 0;
+  for (let i: u32 = 0; i < treesOf(load<u32>(paged, HEAD_TAG)); i++) bytes += load<u64>(pagedTree(paged, i), TREE_SIZE);
+  return <f64>bytes;
 }
 
 /** A tree of a value, counted from 0. */

@@ -5,7 +5,6 @@
 import { TAG_COUNT, tagIndex } from "../keyspace/entry";
 import { Loading } from "../rdb/loading";
 import { Absorption } from "./absorption";
-import { HEAD_TAG, pagedTree, TREE_SIZE } from "./layout";
 
 /** A row of the table. */
 @unmanaged
@@ -30,8 +29,6 @@ export class PagedOperations {
    */
   savePiece!: (entry: u32, rdbType: u32) => bool;
 
-  /** Optional: whether its values have a third tree. */
-  hasThirdTree: bool;
   /** Optional: reads the pages that a change of an element would. The score may be NaN. */
   probe: ((paged: u32, name: u32, length: u32, score: f64) => void) | null;
   /**
@@ -54,18 +51,6 @@ const rows: u32 = <u32>memory.data(TAG_COUNT * ROW_BYTES, 8);
 export function pagedOperations(tag: u32): PagedOperations {
   if (offsetof<PagedOperations>() > ROW_BYTES) ERROR("a row is too small");
   return changetype<PagedOperations>(rows + tagIndex(tag) * ROW_BYTES);
-}
-
-/** The trees that the values of a type have. */
-export function treesOf(tag: u32): u32 {
-  return 2 + <u32>pagedOperations(tag).hasThirdTree;
-}
-
-/** Bytes of a value's records, in memory or not, about. */
-export function recordBytes(paged: u32): f64 {
-  let bytes: u64 = 0;
-  for (let i: u32 = 0; i < treesOf(load<u32>(paged, HEAD_TAG)); i++) bytes += load<u64>(pagedTree(paged, i), TREE_SIZE);
-  return <f64>bytes;
 }
 
 /** Whether values of a type can be paged. */

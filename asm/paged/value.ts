@@ -30,6 +30,7 @@ import {
   HEIGHT_MAX,
   pagedId,
   pagedTree,
+  recordBytes,
   RECORDS_MAX,
   STORED_BYTES,
   TREE_FLAGS,
@@ -42,8 +43,9 @@ import {
   treeKeyBytes,
   treeLength,
   treeRoot,
+  treesOf,
 } from "./layout";
-import { isPageable, pagedOperations, recordBytes, treesOf } from "./operations";
+import { isPageable, pagedOperations } from "./operations";
 import { childPage, pageCount } from "./page";
 import { pageNewAt } from "./pool";
 import { pagesInTier } from "./tier_swap";

@@ -2,7 +2,7 @@
 import { pagedCheck } from "../../paged/check";
 import { pagedRest, pagedTree, treeLength } from "../../paged/layout";
 import { cursorNext, cursorStart, entryMs, entrySeq } from "./cursor";
-import { givenBackAt, givenBackNext, inOrderAt, inOrderNext, nextTurn } from "./deliveries";
+import { nextTurn } from "./deliveries";
 import { listAt, listCount } from "./groups";
 import { idCount, treeCheck } from "../../structures/id_tree";
 import {
@@ -24,7 +24,16 @@ import { sealedCount, sealedEntries } from "./sealed";
 import { lpBytes, lpValidate } from "../../structures/listpack";
 import { lengthOf } from "./stream";
 import { isInPages, numberOf, pagesLength } from "./pending_pages";
-import { pendingAt, pendingConsumer, pendingCount, pendingNext } from "./pending";
+import {
+  givenBackAt,
+  givenBackNext,
+  inOrderAt,
+  inOrderNext,
+  pendingAt,
+  pendingConsumer,
+  pendingCount,
+  pendingNext,
+} from "./pending";
 
 const CHECK_NODES: u32 = 1;
 const CHECK_LENGTH: u32 = 2;

@@ -12,9 +12,8 @@
  */
 import { put32, put64, undoOpen, undoReserve } from "../../keyspace/undo";
 import { idAdd, idDiscard, idFirst, idNext, idRemove, thingMs, thingSeq } from "../../structures/id_tree";
-import { GROUP_DELIVERIES, GROUP_TURN, GROUP_UNOWNED, OWNER_PENDING, PENDING_TIME, PENDING_TURN } from "./layout";
+import { GROUP_DELIVERIES, GROUP_TURN, OWNER_PENDING, PENDING_TIME, PENDING_TURN } from "./layout";
 import { deliveriesNumber, isInPages, pagesAt, pagesDeliveredAfter, pagesNext } from "./pending_pages";
-import { pendingAt, pendingConsumer, pendingNext } from "./pending";
 
 const RECORDS: u32 = 8;
 /** An entry of nobody's is the first to be claimed, whatever time it was idle. */
@@ -94,37 +93,4 @@ export function deliveredAfter(group: u32, pending: u32): u32 {
   if (isInPages(group)) return pagesDeliveredAfter(group, pending);
   const thing = idNext(group + GROUP_DELIVERIES, pending + PENDING_TIME);
   return thing == 0 ? 0 : thing - PENDING_TIME;
-}
-
-function isOrdered(group: u32): bool {
-  return nextTurn(group) != 0 || isInPages(group);
-}
-
-/** Like `pendingAt`, in the order of deliveries if the group has one, and else by ID. */
-export function inOrderAt(group: u32, place: u32): u32 {
-  if (isInPages(group)) return pagesAt(group, deliveriesNumber(group), place, true);
-  return place == 0 && isOrdered(group) ? deliveryFirst(group) : pendingAt(group, group, place);
-}
-
-export function inOrderNext(group: u32, pending: u32): u32 {
-  return isOrdered(group) ? deliveryNext(group, pending) : pendingNext(group, group, pending);
-}
-
-// ------------------------------------------------------------ entries given back
-
-/** Like `pendingAt`, for the entries without a consumer, the first to be claimed first. */
-export function givenBackAt(group: u32, place: u32): u32 {
-  return load<u32>(group, GROUP_UNOWNED) == 0 ? 0 : givenBackFrom(group, inOrderAt(group, place));
-}
-
-/** The one after it; 0 if there is none. */
-export function givenBackNext(group: u32, pending: u32): u32 {
-  return givenBackFrom(group, inOrderNext(group, pending));
-}
-
-function givenBackFrom(group: u32, pending: u32): u32 {
-  for (; pending != 0 && pendingConsumer(pending) != 0; pending = inOrderNext(group, pending)) {
-    if (isOrdered(group) && load<i64>(pending, PENDING_TIME) != GIVEN_BACK_MS) return 0;
-  }
-  return pending;
 }

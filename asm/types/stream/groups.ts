@@ -26,8 +26,6 @@ import {
   pagesOf,
   STREAM_GROUPS,
 } from "./layout";
-import { isInPages, pagesDiscard } from "./pending_pages";
-import { pendingAt, pendingCount, pendingDiscard, pendingRemove } from "./pending";
 
 /** Records that one change of a list or an entry may write. */
 const RECORDS: u32 = 64;
@@ -121,7 +119,7 @@ function listAdd(slot: u32, named: u32): bool {
 }
 
 /** Takes something out of the list that is in it. */
-function listRemove(slot: u32, named: u32): bool {
+export function listRemove(slot: u32, named: u32): bool {
   const list = load<u32>(slot);
   const count = listCount(list);
   if (count == 1) {
@@ -181,19 +179,6 @@ export function groupNew(
   return group;
 }
 
-/** Removes a group with all it holds; false when out of memory. */
-export function groupRemove(stream: u32, group: u32): bool {
-  if (!undoReserve(RECORDS)) return false;
-  if (!listRemove(stream + STREAM_GROUPS, group)) return false;
-  if (isInPages(group)) pagesDiscard(group);
-  const consumers = load<u32>(group, GROUP_CONSUMERS);
-  if (!pendingDiscard(group) || !undoReserve(listCount(consumers) + RECORDS)) return false;
-  for (let i: u32 = 0; i < listCount(consumers); i++) undoFree(listAt(consumers, i));
-  undoFree(consumers);
-  undoFree(group);
-  return true;
-}
-
 // ------------------------------------------------------------------ consumers
 
 export function consumerFind(group: u32, name: u32, length: u32): u32 {
@@ -217,17 +202,6 @@ export function consumerNew(
     return 0;
   }
   return consumer;
-}
-
-/** Removes a consumer with what is pending for it; false when out of memory. */
-export function consumerRemove(group: u32, consumer: u32): bool {
-  while (pendingCount(consumer) != 0) {
-    if (!pendingRemove(group, pendingAt(group, consumer))) return false;
-  }
-  if (!undoReserve(RECORDS)) return false;
-  if (!listRemove(group + GROUP_CONSUMERS, consumer)) return false;
-  undoFree(consumer);
-  return true;
 }
 
 /** The consumer has tried to read, and perhaps was given something. */

@@ -1,7 +1,7 @@
 /** Values of type stream: what values of every type have to offer (types/table.ts). */
 import { free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { inOrderAt, inOrderNext, nextTurn } from "./deliveries";
+import { nextTurn } from "./deliveries";
 import { consumerFind, consumerNew, groupNew, groupsOf, listAt, listCount, nameLength, namePtr } from "./groups";
 import {
   idCount,
@@ -41,7 +41,7 @@ import {
 } from "./producers";
 import { lengthOf, streamNew } from "./stream";
 import { isInPages, numberOf, pagesNumber } from "./pending_pages";
-import { pendingConsumer, pendingNew } from "./pending";
+import { inOrderAt, inOrderNext, pendingConsumer, pendingNew } from "./pending";
 
 /** Listpacks that are measured; the others are taken to be as large. */
 const NODES_MEASURED: u32 = 64;

@@ -1,6 +1,6 @@
 /** The operations of streams (types/table.ts). */
 import { ENCODING_PAGED } from "../../keyspace/entry";
-import { pagedRest } from "../../paged/layout";
+import { pagedRest, useThirdTree } from "../../paged/layout";
 import { pagedOperations } from "../../paged/operations";
 import { pagedUsage } from "../../paged/value";
 import {
@@ -101,7 +101,7 @@ export function registerStream(): void {
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv && rdbType != RDB_STREAM;
   type.extractPiece = extractStreamPiece;
   const paging = pagedOperations(TYPE_STREAM);
-  paging.hasThirdTree = true;
+  useThirdTree(TYPE_STREAM);
   paging.weight = streamWeight;
   paging.create = pagedStreamNew;
   paging.absorb = pagedStreamAbsorb;

@@ -26,9 +26,8 @@ import { sealedAdd, sealedInit } from "./sealed";
 import { streamNew } from "./stream";
 import { ENCODING_STREAM, TYPE_STREAM } from "./tag";
 import { groupsOf, listAt, listCount } from "./groups";
-import { inOrderAt, inOrderNext } from "./deliveries";
 import { pagesInit } from "./pending_pages";
-import { pendingCount } from "./pending";
+import { inOrderAt, inOrderNext, pendingCount } from "./pending";
 
 export const REST_HAS_PAGED_GROUPS: u32 = 0x80;
 const GROUPS_WEIGHED: u32 = 16;

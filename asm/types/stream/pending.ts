@@ -22,7 +22,15 @@ import {
   PENDING_TIME,
   PENDING_TURN,
 } from "./layout";
-import { deliveryAdd, deliveryRemove, nextTurn, takeTurn } from "./deliveries";
+import {
+  deliveryAdd,
+  deliveryFirst,
+  deliveryNext,
+  deliveryRemove,
+  GIVEN_BACK_MS,
+  nextTurn,
+  takeTurn,
+} from "./deliveries";
 import { groupsOf, listAt, listCount } from "./groups";
 import {
   idAdd,
@@ -40,6 +48,7 @@ import {
   thingSeq,
 } from "../../structures/id_tree";
 import {
+  deliveriesNumber,
   isInPages,
   numberOf,
   pagesAdd,
@@ -114,6 +123,39 @@ export const NOBODY: u32 = <u32>memory.data(NAME_OFFSET, 16);
 export function pendingOwner(pending: u32): u32 {
   const consumer = pendingConsumer(pending);
   return consumer == 0 ? NOBODY : consumer;
+}
+
+// ------------------------------------------------ in the order of deliveries
+
+function isOrdered(group: u32): bool {
+  return nextTurn(group) != 0 || isInPages(group);
+}
+
+/** Like `pendingAt`, in the order of deliveries if the group has one, and else by ID. */
+export function inOrderAt(group: u32, place: u32): u32 {
+  if (isInPages(group)) return pagesAt(group, deliveriesNumber(group), place, true);
+  return place == 0 && isOrdered(group) ? deliveryFirst(group) : pendingAt(group, group, place);
+}
+
+export function inOrderNext(group: u32, pending: u32): u32 {
+  return isOrdered(group) ? deliveryNext(group, pending) : pendingNext(group, group, pending);
+}
+
+/** Like `pendingAt`, for the entries without a consumer, the first to be claimed first. */
+export function givenBackAt(group: u32, place: u32): u32 {
+  return load<u32>(group, GROUP_UNOWNED) == 0 ? 0 : givenBackFrom(group, inOrderAt(group, place));
+}
+
+/** The one after it; 0 if there is none. */
+export function givenBackNext(group: u32, pending: u32): u32 {
+  return givenBackFrom(group, inOrderNext(group, pending));
+}
+
+function givenBackFrom(group: u32, pending: u32): u32 {
+  for (; pending != 0 && pendingConsumer(pending) != 0; pending = inOrderNext(group, pending)) {
+    if (isOrdered(group) && load<i64>(pending, PENDING_TIME) != GIVEN_BACK_MS) return 0;
+  }
+  return pending;
 }
 
 // -------------------------------------------------------------------- changing

@@ -3,8 +3,7 @@
  * what Redis has added since, in that of 8.8 (STREAM_LISTPACKS_5). To an older reader
  * entries that XNACK has given back are pending for a consumer without a name.
  */
-import { groupsOf, listAt, listCount, nameLength, namePtr } from "./groups";
-import { givenBackAt, givenBackNext } from "./deliveries";
+import { groupsOf, listAt, listCount, nameLength } from "./groups";
 import {
   idCount,
   idFirst,
@@ -14,10 +13,7 @@ import {
 } from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
-  CONSUMER_SEEN,
   GROUP_CONSUMERS,
-  GROUP_LAST,
-  GROUP_READ,
   GROUP_UNOWNED,
   PENDING_DELIVERIES,
   PENDING_TIME,
@@ -41,11 +37,12 @@ import { RDB_STREAM_2, RDB_STREAM_3, RDB_STREAM_5 } from "../../rdb/layout";
 import { put64Bits, putByte, putId, putLength, putRaw, putString } from "../../rdb/out";
 import { encodeProducers } from "./rdb_producers";
 import { FORM_REDIS_7_0, FORM_REDIS_8_8 } from "../../rdb/record";
-import { NOBODY, pendingAt, pendingCount, pendingNext, pendingPlace } from "./pending";
+import { givenBackAt, givenBackNext, NOBODY, pendingAt, pendingCount, pendingNext, pendingPlace } from "./pending";
 import { REST_HAS_PAGED_GROUPS } from "./paged";
 import { encodePagedGroups, pagedGroupsCount } from "./rdb_paged_groups";
 import { isInPages } from "./pending_pages";
 import { sectionsWrite, sectionTakes } from "./sections";
+import { putConsumerHead, putGroupHead } from "./rdb_heads";
 
 /** Bytes of an ID as a string. */
 const ID_BYTES: u32 = 16;
@@ -171,18 +168,6 @@ function encodeGroups(
   const next = sectionsWrite(stream, PART_GROUPS, from, most, write);
   if (next == 0 && type == RDB_STREAM_5) encodeProducers(stream);
   return next;
-}
-
-export function putGroupHead(group: u32): void {
-  putString(namePtr(group), nameLength(group));
-  putIdLengths(group + GROUP_LAST);
-  putLength(load<u64>(group, GROUP_READ));
-}
-
-export function putConsumerHead(consumer: u32, type: u32): void {
-  putString(namePtr(consumer), nameLength(consumer));
-  put64Bits(load<u64>(consumer, CONSUMER_SEEN));
-  if (type != RDB_STREAM_2) put64Bits(load<u64>(consumer, CONSUMER_ACTIVE));
 }
 
 function encodeSectionInMemory(group: u32, section: u32, at: u32): u32 {

@@ -6,32 +6,21 @@
 import {
   problem,
   PROBLEM_CONSUMER_ASSIGNED,
-  PROBLEM_CONSUMER_DUPLICATE,
   PROBLEM_CONSUMER_UNKNOWN_ENTRY,
-  PROBLEM_GROUP_DUPLICATE,
   PROBLEM_PENDING_DUPLICATE,
   PROBLEM_PENDING_UNASSIGNED,
   PROBLEM_SHORT,
   problemNote,
 } from "../../rdb/problem";
-import { CONSUMER_ACTIVE, GROUP_CONSUMERS, PENDING_DELIVERIES, PENDING_TIME, PENDING_TURN } from "./layout";
+import { GROUP_CONSUMERS, PENDING_DELIVERIES, PENDING_TIME, PENDING_TURN } from "./layout";
 import { deliveriesKeep, GIVEN_BACK_MS, nextTurn } from "./deliveries";
-import { RDB_STREAM, RDB_STREAM_3, RDB_STREAM_4, RDB_STREAM_5 } from "../../rdb/layout";
-import { consumerFind, consumerNew, groupFind, groupNew, groupsOf, listAt, listIndexOf } from "./groups";
+import { RDB_STREAM_4, RDB_STREAM_5 } from "../../rdb/layout";
+import { groupsOf, listAt, listIndexOf } from "./groups";
 import { countUnowned, pendingAdd, pendingChange, pendingConsumer, pendingFind, pendingToPages } from "./pending";
-import { entriesUpTo } from "./stream";
 import { expectMemory } from "../../rdb/module_checks";
-import {
-  inputPause,
-  inputResume,
-  read64,
-  read64Big,
-  readLength,
-  readString,
-  textLength,
-  textPtr,
-} from "../../rdb/input";
+import { inputPause, inputResume, read64, read64Big, readLength } from "../../rdb/input";
 import { passProducers, readProducers } from "./rdb_producers";
+import { headCount, readConsumerHead, readGroupHead } from "./rdb_heads";
 
 /** What is being read. The stages of a group are its three lists of IDs. */
 const START: u32 = 0;
@@ -68,39 +57,6 @@ export class GroupsReading {
   get isDone(): bool {
     return this.stage == DONE;
   }
-}
-
-/** The length that has followed the last head, if it was asked for. */
-let headCount: u64 = 0;
-
-/** Reads the name and the progress of a group, and adds it; 0 if there is a problem. */
-export function readGroupHead(stream: u32, type: u32, hasCount: bool): u32 {
-  if (!readString()) return 0;
-  const name = textPtr;
-  const length = textLength;
-  const ms = readLength();
-  const seq = readLength();
-  const entriesRead = type == RDB_STREAM ? entriesUpTo(stream, ms, seq) : <i64>readLength();
-  if (hasCount) headCount = readLength();
-  if (groupFind(stream, name, length) != 0) problemNote(PROBLEM_GROUP_DUPLICATE);
-  if (problem != 0) return 0;
-  const group = groupNew(stream, name, length, ms, seq, entriesRead);
-  expectMemory(group != 0);
-  return group;
-}
-
-/** Reads the name and the times of a consumer, and adds it; 0 if there is a problem. */
-export function readConsumerHead(group: u32, type: u32, hasCount: bool): u32 {
-  if (!readString()) return 0;
-  const seenMs = <i64>read64();
-  // Older forms do not tell when it last got something: not later than that.
-  const activeMs = type >= RDB_STREAM_3 ? <i64>read64() : seenMs;
-  if (hasCount) headCount = readLength();
-  if (consumerFind(group, textPtr, textLength) != 0) problemNote(PROBLEM_CONSUMER_DUPLICATE);
-  if (problem != 0) return 0;
-  const consumer = consumerNew(group, textPtr, textLength, seenMs);
-  if (expectMemory(consumer != 0)) store<i64>(consumer, activeMs, CONSUMER_ACTIVE);
-  return consumer;
 }
 
 function readPending(group: u32): void {

@@ -13,10 +13,9 @@ import { groupsOf, listAt, listCount } from "./groups";
 import { idFind } from "../../structures/id_tree";
 import { isInPages, numberOf, pagesNumber } from "./pending_pages";
 import { nextTurn } from "./deliveries";
-import { putConsumerHead, putGroupHead } from "./rdb_encode";
 import { putLength } from "../../rdb/out";
-import { readConsumerHead, readGroupHead } from "./rdb_groups";
 import { readLength } from "../../rdb/input";
+import { putConsumerHead, putGroupHead, readConsumerHead, readGroupHead } from "./rdb_heads";
 
 export function pagedGroupsCount(stream: u32): u32 {
   const groups = groupsOf(stream);

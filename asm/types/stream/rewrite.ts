@@ -1,7 +1,6 @@
 /** Streams as commands: entries, what the stream remembers, groups and consumers. */
 import { elementBytes, LP_HEADER_BYTES } from "../../structures/listpack";
 import { groupsOf, listAt, nameLength, namePtr } from "./groups";
-import { givenBackAt, givenBackNext } from "./deliveries";
 import { idFirst, idNext, thingMs, thingSeq } from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
@@ -34,7 +33,7 @@ import {
 import { goOnAt, goOnUnlessZero, part, partAndPlace, PIECE, place } from "../../rewrite/progress";
 import { writeProducers } from "./rewrite_producers";
 import { SECTIONS_BESIDE_CONSUMERS, sectionsWrite, sectionTakes } from "./sections";
-import { pendingAt, pendingCount, pendingNext, pendingPlace } from "./pending";
+import { givenBackAt, givenBackNext, pendingAt, pendingCount, pendingNext, pendingPlace } from "./pending";
 
 const END: u8 = 0xff;
 

@@ -18,16 +18,7 @@ import {
   entrySeq,
 } from "../cursor";
 import { deliveredAfter, deliveriesKeep, deliveryFirst, deliveryNext, nextTurn } from "../deliveries";
-import {
-  consumerFind,
-  consumerNew,
-  consumerRemove,
-  consumerSeen,
-  groupAdvance,
-  groupFind,
-  groupNew,
-  groupRemove,
-} from "../groups";
+import { consumerFind, consumerNew, consumerSeen, groupAdvance, groupFind, groupNew } from "../groups";
 import { thingMs, thingSeq } from "../../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
@@ -63,6 +54,7 @@ import {
   pendingNew,
   pendingRemove,
 } from "../pending";
+import { consumerRemove, groupRemove } from "../removal";
 
 // --------------------------------------------------------------------- XGROUP
 

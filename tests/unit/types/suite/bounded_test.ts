@@ -176,8 +176,10 @@ Deno.test("stream: a head that fills the memory for data keeps no other write ou
     ]);
     await evictAll(world, server);
     await server.call("CONFIG", "SET", "maxmemory", "8mb");
-    for (let n = 0; n < 4; n++) {
-      await server.call("XGROUP", "CREATECONSUMER", "k", "g", `new${n}`);
+    for (let n = 0; n < 8; n++) {
+      await server.call(
+        ..."XREADGROUP GROUP g c COUNT 1 STREAMS k >".split(" "),
+      );
       assert.equal(await server.call("SET", "other", n), "OK");
     }
   }));
