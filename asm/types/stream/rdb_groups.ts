@@ -22,7 +22,7 @@ import { inputPause, inputResume, read64, read64Big, readLength } from "../../rd
 import { passProducers, readProducers } from "./rdb_producers";
 import { headCount, readConsumerHead, readGroupHead } from "./rdb_heads";
 
-/** What is being read. The stages of a group are its three lists of IDs. */
+/** The stages of reading. Those of a group are its three lists of IDs. */
 const START: u32 = 0;
 const BETWEEN_GROUPS: u32 = 1;
 const PENDING: u32 = 2;

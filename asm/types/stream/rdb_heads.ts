@@ -1,4 +1,4 @@
-/** What stands in RDB before the pending entries of a group or of a consumer. */
+/** The fields that stand in RDB before the pending entries of a group or of a consumer. */
 import { problem, PROBLEM_CONSUMER_DUPLICATE, PROBLEM_GROUP_DUPLICATE, problemNote } from "../../rdb/problem";
 import { CONSUMER_ACTIVE, CONSUMER_SEEN, GROUP_LAST, GROUP_READ } from "./layout";
 import { RDB_STREAM, RDB_STREAM_2, RDB_STREAM_3 } from "../../rdb/layout";

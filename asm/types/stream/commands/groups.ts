@@ -370,7 +370,7 @@ export function streamGroupRead(
   return true;
 }
 
-/** What the last entry was before `readIdle` has delivered it again. */
+/** A copy of the last entry, from before `readIdle` has delivered it again. */
 const PASSED: u32 = <u32>memory.data(PENDING_BYTES, 8);
 
 /**
