@@ -325,6 +325,13 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
   return problem == 0 ? entry : 0;
 }
 
+/** If the window has ended within a part, the parts before it are a piece. Without any, more input is needed. */
+function endPartsAtShort(start: u32, hasAdvanced: bool): void {
+  if (problem != PROBLEM_SHORT) return;
+  if (hasAdvanced) problemReset();
+  else measureNothing(<f64>(wantedEnd - <u64>start));
+}
+
 /** Takes the place of `piecesRead` and `piecesStore` for the next parts of a trailer. */
 export function trailerStore(db: u32, key: u32, keyLength: u32): u32 {
   spanCount = 0;
@@ -334,10 +341,7 @@ export function trailerStore(db: u32, key: u32, keyLength: u32): u32 {
   const start = at;
   if (!isInTrailer) isInTrailer = readTrailerStart(stream, rdbType, trailer);
   for (let i: u32 = 0; i < PIECE_TRAILER_PARTS && problem == 0 && readGroupsPart(stream, trailer); i++);
-  if (problem == PROBLEM_SHORT) {
-    if (at == start) measureNothing(<f64>(wantedEnd - <u64>start));
-    else problemReset();
-  }
+  endPartsAtShort(start, at != start);
   if (problem == 0 && trailer.isDone) {
     takeConsumerTimes(stream);
     piecesUnread = 0;
@@ -367,10 +371,7 @@ export function partsStore(db: u32, key: u32, keyLength: u32): u32 {
   const start = at;
   const first = loading.index;
   while (loadingStep(loading) && loading.text.unread == 0 && loading.index - first < PIECE_ELEMENTS);
-  if (problem == PROBLEM_SHORT) {
-    if (at == start && loading.index == first) measureNothing(<f64>(wantedEnd - <u64>start));
-    else problemReset();
-  }
+  endPartsAtShort(start, at != start || loading.index != first);
   if (!isStored) {
     const behind = inputPause();
     entry = problem == 0 ? collectionStore(db, key, keyLength, loading.tag, ENCODING_PAGED, loading.pages) : 0;

@@ -19,14 +19,7 @@
  */
 import { free, usableSize } from "../base/memory";
 import { DefragCursor, relocateAt, workCount, workIsOver } from "../base/relocation";
-import {
-  put16,
-  put32,
-  putBytes,
-  undoAlloc,
-  undoFree,
-  undoReserve,
-} from "../keyspace/undo";
+import { put16, put32, put64, putBytes, undoAlloc, undoFree, undoReserve } from "../keyspace/undo";
 
 const SLOTS: u32 = 64;
 const FIRST_SLOTS: u32 = 2;
@@ -521,6 +514,13 @@ export function idDiscard(tree: u32, things: bool): bool {
   const root = load<u32>(tree);
   version++;
   return root == 0 || discard(root, things);
+}
+
+/** `idDiscard` of a tree that stays in use, and is empty afterwards. */
+export function idClear(tree: u32, things: bool): bool {
+  if (!idDiscard(tree, things) || !undoReserve(1)) return false;
+  put64(tree, 0);
+  return true;
 }
 
 function discard(block: u32, things: bool): bool {

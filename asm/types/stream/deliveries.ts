@@ -10,8 +10,8 @@
  * In pages the order is always kept. Until somebody asks for it, all turns are 0, and the
  * IDs decide, as they do when the tree is made.
  */
-import { put32, put64, undoOpen, undoReserve } from "../../keyspace/undo";
-import { idAdd, idDiscard, idFirst, idNext, idRemove, thingMs, thingSeq } from "../../structures/id_tree";
+import { put32, undoOpen, undoReserve } from "../../keyspace/undo";
+import { idAdd, idClear, idFirst, idNext, idRemove, thingMs, thingSeq } from "../../structures/id_tree";
 import { GROUP_DELIVERIES, GROUP_TURN, OWNER_PENDING, PENDING_TIME, PENDING_TURN } from "./layout";
 import { deliveriesNumber, isInPages, pagesAt, pagesDeliveredAfter, pagesNext } from "./pending_pages";
 
@@ -57,9 +57,8 @@ export function deliveryRemove(group: u32, pending: u32): bool {
 
 /** There is no tree any more; false when out of memory, with an undo log open. */
 export function deliveriesForget(group: u32): bool {
-  if (!idDiscard(group + GROUP_DELIVERIES, false)) return false;
+  if (!idClear(group + GROUP_DELIVERIES, false)) return false;
   if (!undoReserve(RECORDS)) return false;
-  put64(group + GROUP_DELIVERIES, 0);
   put32(group + GROUP_TURN, 0);
   return true;
 }

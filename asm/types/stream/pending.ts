@@ -36,8 +36,8 @@ import {
   idAdd,
   idAfter,
   idAtOrAfter,
+  idClear,
   idCount,
-  idDiscard,
   idFind,
   idFirst,
   idLast,
@@ -173,19 +173,13 @@ export function countUnowned(group: u32, change: i32): bool {
   return true;
 }
 
-function discardTree(tree: u32, things: bool): bool {
-  if (!idDiscard(tree, things) || !undoReserve(1)) return false;
-  put64(tree, 0);
-  return true;
-}
-
 /** Frees the entries that a group has in memory. */
 export function pendingDiscard(group: u32): bool {
   const consumers = load<u32>(group, GROUP_CONSUMERS);
   for (let i: u32 = 0; i < listCount(consumers); i++) {
-    if (!discardTree(listAt(consumers, i) + OWNER_PENDING, false)) return false;
+    if (!idClear(listAt(consumers, i) + OWNER_PENDING, false)) return false;
   }
-  return discardTree(group + GROUP_DELIVERIES, false) && discardTree(group + OWNER_PENDING, true);
+  return idClear(group + GROUP_DELIVERIES, false) && idClear(group + OWNER_PENDING, true);
 }
 
 /** Moves the entries of a paged stream's group to pages. If it has none, one must be added next. */
