@@ -36,6 +36,7 @@ import {
   PARKED,
   queueFirst,
   queueMove,
+  queueMoveToFront,
   SPENT,
   swappedCount,
   UNUSED,
@@ -194,6 +195,8 @@ export function pagesArrived(isWhole: bool): void {
     frameDropSwapped(queueFirst(WRITTEN));
     enqueue(CLEAN, queueFirst(WRITTEN));
   }
-  queueMove(WRITTEN, isWhole ? CLEAN : CHANGED);
+  // Most are leaves that were fetched for one change, and must not displace inner pages.
+  if (isWhole) queueMoveToFront(WRITTEN, CLEAN);
+  else queueMove(WRITTEN, CHANGED);
   queueMove(SPENT, isWhole ? UNUSED : PARKED);
 }

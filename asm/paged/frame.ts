@@ -157,7 +157,12 @@ export function frameOnProbation(frame: u32): void {
   probationCount++;
 }
 
-/** Moves all frames of a queue to the end of another. */
+/** Moves all frames of a queue to the front of another. */
+export function queueMoveToFront(from: u32, to: u32): void {
+  queueMove(from, load<u32>(to, NEXT));
+}
+
+/** Moves all frames of a queue to the end of another, or before one of its frames. */
 export function queueMove(from: u32, to: u32): void {
   const first = queueFirst(from);
   if (first == 0) return;
