@@ -67,7 +67,7 @@ import { pagingIsEager } from "../../paged/value";
 /** Records that one change of an entry may write. */
 const RECORDS: u32 = 64;
 /** The groups of a paged stream share so many entries in memory, which every checkpoint writes. */
-const IN_MEMORY_MAX: u64 = 2048;
+const IN_MEMORY_MAX: u64 = 256;
 const EAGER_IN_MEMORY_MAX: u64 = 8;
 
 // --------------------------------------------------------------------- reading
