@@ -160,7 +160,8 @@ async function measureRow(
     await naming(side, () => run().then(run));
   }
   const turns = Math.ceil(seconds / (options.turn ?? turnSeconds));
-  if (turns > 1 && sides.length > 1 && operations === undefined) {
+  const needsTurns = sides.length > 1 || sides[0].beforeTurn !== undefined;
+  if (turns > 1 && needsTurns && operations === undefined) {
     const limits = { seconds: seconds / turns, perSecond };
     const [row] = await collect(sides, rounds, async function* (order) {
       const round = inTurns(order, trialsOf(true), turns, limits);
