@@ -23,7 +23,7 @@ export class Table {
 
 /** A table grows when the mean segment has more records or more bytes. */
 const RECORDS_MEAN: u64 = INVARIANTS ? 4 : 28;
-const BYTES_MEAN: u64 = 4096;
+const BYTES_MEAN: u64 = 2048;
 
 const CHUNK_SHIFT: u32 = 10;
 const CHUNK_SEGMENTS: u32 = 1 << CHUNK_SHIFT;
