@@ -18,6 +18,13 @@ export declare function hostFetchPage(key: u32, reader: u32, isOptional: bool): 
 @external("host", "pageFailed")
 export declare function hostPageFailed(code: u32): void;
 
+/** Throws through the core if a step has found no memory. */
+// @ts-ignore: decorator
+@inline
+export function need(hasSucceeded: bool): void {
+  if (!hasSucceeded) hostPageFailed(PAGE_NO_MEMORY);
+}
+
 /** Appends to the swap file, and returns the offset, or -1 if that fails. */
 // @ts-ignore: declared by the host
 @external("host", "swapOut")

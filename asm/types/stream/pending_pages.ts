@@ -25,7 +25,7 @@ import {
   treeSeek,
   treeSelect,
 } from "../../paged/cursor";
-import { hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "../../paged/host";
+import { hostPageFailed, need, PAGE_CORRUPT } from "../../paged/host";
 import { treeInsert, treeUpdate } from "../../paged/insert";
 import { pagedOwn, pagedTree, TREE_COUNTED, TREE_KEY_64, TREE_THIRD, treeLength } from "../../paged/layout";
 import { treeRemove, treeRemoveRange } from "../../paged/remove";
@@ -90,10 +90,6 @@ export function deliveriesNumber(group: u32): u64 {
 
 function treeOf(group: u32): u32 {
   return pagedTree(load<u32>(group, GROUP_HEAD), TREE);
-}
-
-function need(isDone: bool): void {
-  if (!isDone) hostPageFailed(PAGE_NO_MEMORY);
 }
 
 // --------------------------------------------------------------------- reading

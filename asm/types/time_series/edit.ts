@@ -2,6 +2,7 @@
  * Adding and deleting samples. These functions need an open undo log: they throw halfway
  * when they run out of memory or cannot read a page.
  */
+import { need } from "../../paged/host";
 import { undoFree, undoOpen, undoReserve } from "../../keyspace/undo";
 import { CURSOR_BYTES } from "../../paged/cursor";
 import { NO_TIME } from "./accumulator";
@@ -20,7 +21,7 @@ import {
   TS_UPSERTED,
 } from "./constants";
 import { chunkIsValid, timestampAt, valueAt } from "./decoder";
-import { need, remember, retainedFrom, Series, SERIES_BYTES } from "./layout";
+import { remember, retainedFrom, Series, SERIES_BYTES } from "./layout";
 import { recode, sampleReaching, timestampOfIndex } from "./recode";
 import { chunkAfter, chunkAtOrBefore, chunkReaching, seal, sealedRemove } from "./sealed";
 

@@ -15,7 +15,6 @@
  */
 import { ENCODING_PAGED, entryEncoding, valuePtr } from "../../keyspace/entry";
 import { undoBytes, undoReserve } from "../../keyspace/undo";
-import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { pagedRest } from "../../paged/layout";
 import { Accumulator, ACCUMULATOR_BYTES } from "./accumulator";
 import { Chunk } from "./chunk";
@@ -107,13 +106,6 @@ export function retainedFrom(series: Series): i64 {
   const tail = series.tail;
   if (!tail || series.retentionMs == 0) return 0;
   return max<i64>(tail.last - series.retentionMs, 0);
-}
-
-/** Throws `OutOfMemory` unless a step has succeeded. The handler then rolls back. */
-// @ts-ignore: decorator
-@inline
-export function need(hasSucceeded: bool): void {
-  if (!hasSucceeded) hostPageFailed(PAGE_NO_MEMORY);
 }
 
 /** Saves a structure in the undo log and reserves STEP_RECORDS; false when out of memory. */

@@ -3,6 +3,7 @@
  * the settings, the links and the tail. The sealed chunks are in pages (sealed.ts). The
  * head's own bytes are not used.
  */
+import { need } from "../../paged/host";
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { Absorption } from "../../paged/absorption";
@@ -10,7 +11,7 @@ import { HEAD_REST, pagedRest, pagedTree, TREE_KEY_64 } from "../../paged/layout
 import { pagedCopy, pagedFreeSome, pagedNew, treeInit } from "../../paged/value";
 import { idFirst, idNext } from "../../structures/id_tree";
 import { Chunk } from "./chunk";
-import { need, Series } from "./layout";
+import { Series } from "./layout";
 import { sealInPages } from "./sealed";
 import { copyUnsealed, seriesCopy, seriesFreeSome, seriesNew } from "./series";
 import { TYPE_TIME_SERIES } from "./tag";

@@ -4,10 +4,10 @@
  *
  *   row   +0 i64 timestamp   +8 an f64 for each aggregator, or the sample's value
  */
+import { need } from "../../paged/host";
 import { BUFFER_BYTES, bufferData, bufferFree, bufferLength, bufferReserve, bufferTake } from "../../base/buffer";
 import { NO_TIME } from "./accumulator";
 import { TS_AGGREGATORS_MAX, TS_FILTER_TIMESTAMPS_MAX, TS_TWA } from "./constants";
-import { need } from "./layout";
 
 @unmanaged
 export class Query {

@@ -1,4 +1,5 @@
 /** Building an edited copy of a chunk. The batches before the edit are copied as bits. */
+import { need } from "../../paged/host";
 import { free } from "../../base/memory";
 import { undoReserve } from "../../keyspace/undo";
 import { NO_TIME } from "./accumulator";
@@ -26,7 +27,6 @@ import {
   timestampAt,
   valueBitsAt,
 } from "./decoder";
-import { need } from "./layout";
 
 /** The most that the samples of a batch and an inserted one add to a chunk. */
 const STEP_BYTES: u32 = (BATCH_SAMPLES + 1) * SAMPLE_BYTES_MAX;

@@ -3,11 +3,12 @@
  * to the destination when a later bucket opens. After a change to an earlier sample, the
  * bucket is computed again. A `destination` is null if the rule's link is broken.
  */
+import { need } from "../../paged/host";
 import { ACCUMULATOR_BYTES, accumulate, Accumulator, accumulatorOpen, accumulatorReset, aggregate, bucketStart, hasInput, integrate, NO_TIME, timeAfter, weightedAverage } from "./accumulator";
 import { Chunk, SAMPLE_BYTES } from "./chunk";
 import { TS_TWA } from "./constants";
 import { deleteSamples, putSample } from "./edit";
-import { accumulatorOf, need, remember, Rule, RULE_BYTES, Series } from "./layout";
+import { accumulatorOf, remember, Rule, RULE_BYTES, Series } from "./layout";
 import { anySample, findNeighbor, neighborValue } from "./neighbor";
 import { scan } from "./scan";
 

@@ -2,12 +2,13 @@
  * The primitives for the settings, labels and links of a series. Those that change one need
  * an open undo log, and throw when out of memory. A text is given as in layout.ts.
  */
+import { need } from "../../paged/host";
 import { collectionNew } from "../../keyspace/collection";
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { put32, undoFree, undoReserve } from "../../keyspace/undo";
 import { noteFresh } from "./append";
 import { TS_CHUNK_BYTES_MAX, TS_CHUNK_BYTES_MIN, TS_COUNT_ALL, TS_POLICY_SUM } from "./constants";
-import { need, remember, Rule, Series, SERIES_BYTES, seriesOf, STEP_RECORDS } from "./layout";
+import { remember, Rule, Series, SERIES_BYTES, seriesOf, STEP_RECORDS } from "./layout";
 import { holderOf, ruleNew, seriesFree, seriesNew, textNew } from "./series";
 import { TYPE_TIME_SERIES } from "./tag";
 
