@@ -11,7 +11,7 @@
  * run with the lane open and closed.
  */
 import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
-import { hasChangedKeys } from "../keyspace/change_log";
+import { hasChangedKeys, observedCount } from "../keyspace/change_log";
 import { coldOn } from "../keyspace/cold";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
 import { parse, parseConsumed } from "../resp/parser";
@@ -60,6 +60,8 @@ let left: u32 = 0;
 let isInTransaction: bool = false;
 /** Above a store any kernel may read files, so the host looks at the time after so many. */
 const CALLS_BETWEEN_CLOCKS: u32 = 32;
+/** Indexing a key can take a millisecond, so it also does after so many. */
+const OBSERVED_BETWEEN_CLOCKS: u32 = 4;
 
 let outputMax: u32 = 0x7fffffff;
 /** Bytes from which a reply is to be noted. */
@@ -297,7 +299,8 @@ function advance(): i32 {
     written = outputWritten();
     // The changes of a transaction or a stream are told of when it has ended.
     const isHeard = hasChangedKeys() && !isInTransaction && (mode & LANE_LOG) == 0;
-    const mayEndTurn = coldOn && (mode & LANE_CLIENT) != 0 && laneCalls % CALLS_BETWEEN_CLOCKS == 0;
+    const mayEndTurn = (mode & LANE_CLIENT) != 0 &&
+      (coldOn && laneCalls % CALLS_BETWEEN_CLOCKS == 0 || observedCount >= OBSERVED_BETWEEN_CLOCKS && !isInTransaction);
     if (isHeard || mayEndTurn || mode & LANE_STEPS || written - before >= replyMax) {
       replyBytes = written - before;
       return NEXT_NOTED;

@@ -77,6 +77,8 @@ export let listening: u32 = 0;
 let hasLostKeys: bool = false;
 /** Bytes of the observers' records since their last drain. */
 let observedBytes: u32 = 0;
+/** The number of those records. */
+export let observedCount: u32 = 0;
 /** Bytes that the observers have released. With an offset added, a position that is never reused. */
 let releasedBytes: i64 = 0;
 /** The observers' records from this offset on are of changes in the open undo log. */
@@ -175,6 +177,7 @@ export function observedAppend(address: u32, key: u32, length: u32): bool {
   if (!append(READER_OBSERVERS, subscription.id, key, length, 0)) return false;
   subscription.lastPosition = releasedBytes + <i64>offset;
   observedBytes += bufferLength(log) - offset;
+  observedCount++;
   return true;
 }
 
@@ -263,7 +266,7 @@ export function changeLogRelease(reader: u32): void {
   if (reader == READER_KEYS) hasLostKeys = false;
   else if (reader == READER_OBSERVERS) {
     cursor.readAt = cursor.end;
-    observedBytes = 0;
+    observedBytes = observedCount = 0;
     if (undoOpen) return;
     releasedBytes += <i64>cursor.end;
     tentativeAt = NO_OFFSET;

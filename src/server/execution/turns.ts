@@ -111,19 +111,19 @@ export class Turns {
     this.#client = client;
     this.bytes = bytes;
     const { clock, engine } = this.#services;
-    if (engine !== undefined) {
-      engine.churn();
-      this.#dueMs = clock.monotonicMs() + SLICE_MS;
-    }
+    engine?.churn();
     client.lastInteractionMs = this.nowMs;
     if (isTimed) this.#timedTurns++;
-    this.#startMs = isTimed ? clock.monotonicMs() : UNTIMED;
+    const mayBeLong = engine !== undefined || this.#observers.isActive;
+    const nowMs = isTimed || mayBeLong ? clock.monotonicMs() : UNTIMED;
+    this.#startMs = isTimed ? nowMs : UNTIMED;
+    this.#dueMs = mayBeLong ? nowMs + SLICE_MS : Infinity;
   }
 
-  /** Whether the turn should end. Only with the LSM engine can a pipeline of small commands take long. */
+  /** Whether the turn should end. Only with the LSM engine or an index can a pipeline of small commands take long. */
   get isOverdue(): boolean {
-    const { clock, engine } = this.#services;
-    return engine !== undefined && clock.monotonicMs() >= this.#dueMs;
+    return this.#dueMs !== Infinity &&
+      this.#services.clock.monotonicMs() >= this.#dueMs;
   }
 
   /** A sampling period of turns begins. */

@@ -82,9 +82,14 @@ export class Observers implements ObserverControl {
     this.#updateLogging();
   }
 
+  /** Whether there is a subscription. */
+  get isActive(): boolean {
+    return this.#subscriptions.size > 0;
+  }
+
   /** Whether changes are logged and reported. */
   get #isLogging(): boolean {
-    return this.#subscriptions.size > 0 && this.#loadStage !== "snapshot";
+    return this.isActive && this.#loadStage !== "snapshot";
   }
 
   #updateLogging(): void {
@@ -95,8 +100,7 @@ export class Observers implements ObserverControl {
 
   /** Drains after a command or a turn, unless its changes may still be rolled back. */
   settle(): void {
-    if (this.#subscriptions.size === 0) return;
-    if (this.#services.core.x.undoIsOpen() === 0) this.drain();
+    if (this.isActive && this.#services.core.x.undoIsOpen() === 0) this.drain();
   }
 
   drain(): void {
