@@ -136,7 +136,7 @@ Deno.test("modules may not be loaded unless the configuration says so, but liste
       await errorOf(client, "module load x"),
       /^ERR MODULE command not allowed\. If the enable-module-command option/,
     );
-    const modules = [["ReJSON", 20600], ["vectorset", 1], ["bf", 80800], [
+    const modules = [["ReJSON", 80800], ["vectorset", 1], ["bf", 80800], [
       "search",
       21020,
     ], ["timeseries", 80800]].map((
@@ -147,7 +147,7 @@ Deno.test("modules may not be loaded unless the configuration says so, but liste
     assert.deepEqual(hello.at(-1), modules);
     assert.match(
       await client.call("INFO", "modules") as string,
-      /^module:name=ReJSON,ver=20600,/m,
+      /^module:name=ReJSON,ver=80800,/m,
     );
   });
 });

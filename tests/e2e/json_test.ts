@@ -66,7 +66,7 @@ for (const RESP of [2, 3] as const) {
       assert.ok(Number(await json.debugMemory("pet")) > 0);
       await assert.rejects(
         json.get("pet", { path: ".nope" }),
-        /Path '\$\.nope' does not exist/,
+        /Path does not exist/,
       );
       assert.equal(await client.type("pet"), "ReJSON-RL");
       const [first, second] = await client.multi()

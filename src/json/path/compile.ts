@@ -55,8 +55,6 @@ const DescendantSegment = environment.compile("$..*").segments[0].constructor;
 export class JsonPath {
   /** As it came. */
   readonly text: string;
-  /** With a `$` if it had none: how errors name it. */
-  readonly fullText: string;
   /** Commands reply differently to legacy paths. */
   readonly isLegacy: boolean;
   /**
@@ -70,8 +68,7 @@ export class JsonPath {
   constructor(text: string) {
     this.text = text;
     this.isLegacy = isLegacyPath(text);
-    this.fullText = withRoot(text);
-    this.#segments = compileText(this.fullText);
+    this.#segments = compileText(withRoot(text));
     this.staticKeys = staticKeysOf(this.#segments);
   }
 

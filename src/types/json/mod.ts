@@ -14,8 +14,7 @@ export const JSON_DOCUMENT: DataType = {
   eventClass: "module",
   module: {
     name: "ReJSON",
-    // RedisJSON 2.6 has the commands that AiKv has.
-    version: 20600,
+    version: 80800,
     isOptional: true,
     valkeyName: "json",
     typeNames: ["ReJSON-RL"],

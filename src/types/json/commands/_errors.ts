@@ -23,23 +23,20 @@ export const NO_KEY =
   "ERR could not perform this operation on a key that doesn't exist";
 export const NEW_AT_ROOT = "ERR new objects must be created at the root";
 export const NOT_AN_INTEGER = "Couldn't parse as integer";
-export const NOT_FINITE = "result is not a number";
+export const NO_PATH = "ERR Path does not exist";
+export const NOT_FINITE = "ERR result is not a number";
 export const OVERFLOW = "ERR numeric overflow";
 export const WRONG_REPLY_FORMAT = "ERR wrong reply format";
 export const RESP3_ONLY = "ERR FORMAT argument is not supported on RESP2";
 
-export function noPath(path: string): JsonError {
-  return new JsonError(`ERR Path '${path}' does not exist`);
-}
-
 /** No path, or no value of the right type there; `why` is such as "not an array". */
-export function noPathOr(path: string, why: string): JsonError {
-  return new JsonError(`ERR Path '${path}' does not exist or ${why}`);
+export function noPathOr(why: string): JsonError {
+  return new JsonError(`${NO_PATH} or ${why}`);
 }
 
-export function wrongValueType(expected: string, found: string): JsonError {
+export function wrongValueType(expected: string): JsonError {
   return new JsonError(
-    `WRONGTYPE wrong type of path value - expected ${expected} but found ${found}`,
+    `WRONGTYPE wrong type of path value - expected ${expected}`,
   );
 }
 

@@ -142,7 +142,6 @@ function changeArrays(
   call: Call,
   change: (edit: JsonEdit, array: JsonArray, depth: number) => void,
   options: ChangeOptions = { order: fromWithin },
-  nameOf: (path: JsonPath) => string = ({ fullText }) => fullText,
 ): void {
   const { services: { json }, db, reply } = call;
   const entry = needDocumentEntry(call, 1);
@@ -159,7 +158,7 @@ function changeArrays(
   );
   if (last !== undefined) call.notify("module", call.entry.fullName, 1);
   if (!path.isLegacy) replyEach(call, results, (size) => reply.integer(size));
-  else if (last === undefined) throw noPathOr(nameOf(path), "not an array");
+  else if (last === undefined) throw noPathOr("not an array");
   else reply.integer(last);
 }
 
@@ -171,7 +170,6 @@ function arrappendHandler(call: Call): void {
       edit.insert(array, depth, array.length, source.next());
     },
     { source },
-    ({ text }) => text,
   );
 }
 
@@ -274,7 +272,7 @@ function arrpopHandler(call: Call): void {
     else replyExpanded(call, value, format);
   };
   if (!path.isLegacy) return replyEach(call, results, replyOne);
-  if (last === undefined) throw noPathOr(path.fullText, "not an array");
+  if (last === undefined) throw noPathOr("not an array");
   if (last === null) reply.null();
   else replyOne(last);
 }

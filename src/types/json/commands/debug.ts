@@ -5,7 +5,6 @@ import {
   type JsonDocument,
   type JsonValue,
   valueBytes,
-  withRoot,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
@@ -17,7 +16,7 @@ import {
   string,
 } from "../../../framework/spec.ts";
 import { pathText, readDocument, shortText, valuesAt } from "./_documents.ts";
-import { JsonError, noPath, replying } from "./_errors.ts";
+import { JsonError, NO_PATH, replying } from "./_errors.ts";
 import { replyEach, replyResp } from "./_replies.ts";
 
 /** `JSON.RESP` */
@@ -67,7 +66,7 @@ const HELP = [
 /** The first of them, for a legacy path. */
 function firstAt(call: Call, document: JsonDocument, index: number): JsonValue {
   const values = valuesAt(call, document, index);
-  if (values.length === 0) throw noPath(withRoot(pathText(call, index)));
+  if (values.length === 0) throw new JsonError(NO_PATH);
   return values[0];
 }
 

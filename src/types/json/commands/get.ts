@@ -30,7 +30,7 @@ import {
 } from "./_documents.ts";
 import {
   JsonError,
-  noPath,
+  NO_PATH,
   replying,
   RESP3_ONLY,
   WRONG_REPLY_FORMAT,
@@ -155,7 +155,7 @@ function getHandler(call: Call): void {
     replyValues(call, document, compiled, replyFormat);
   } else if (compiled.length === 1) {
     const [path] = compiled;
-    replyJson(call, valueOf(document, path, path.fullText, work), format);
+    replyJson(call, valueOf(document, path, work), format);
   } else replyMembers(call, document, compiled, format);
 }
 
@@ -163,13 +163,12 @@ function getHandler(call: Call): void {
 function valueOf(
   { root }: JsonDocument,
   path: JsonPath,
-  name: string,
   work: JsonWork,
   isLegacy = path.isLegacy,
 ): JsonValue {
   const found = path.values(root, work);
   if (!isLegacy) return found;
-  if (found.length === 0) throw noPath(name);
+  if (found.length === 0) throw new JsonError(NO_PATH);
   return found[0];
 }
 
@@ -185,7 +184,7 @@ function replyMembers(
   const members = new Map(
     paths.map((path) => [
       path.text,
-      valueOf(document, path, path.text, work, isLegacy),
+      valueOf(document, path, work, isLegacy),
     ]),
   );
   writer.begin(format, work);

@@ -6,8 +6,6 @@ import {
   JsonObject,
   type JsonValue,
   type JsonWork,
-  typeOf,
-  withRoot,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
@@ -24,7 +22,7 @@ import { pathText, readDocument, valueAt, valuesAt } from "./_documents.ts";
 import {
   JsonError,
   NO_KEY,
-  noPath,
+  NO_PATH,
   noPathOr,
   NOT_AN_INTEGER,
   replying,
@@ -117,9 +115,9 @@ function arrlenHandler(call: Call): void {
     );
     return replyEach(call, lengths, (length) => reply.integer(length));
   }
-  if (values.length === 0) throw noPath(text);
+  if (values.length === 0) throw new JsonError(NO_PATH);
   const [first] = values;
-  if (!Array.isArray(first)) throw noPathOr(text, "not an array");
+  if (!Array.isArray(first)) throw noPathOr("not an array");
   reply.integer(first.length);
 }
 
@@ -172,15 +170,15 @@ function arrindexHandler(call: Call): void {
   const document = readDocument(call, 1);
   const value = valueAt(call, 3);
   const text = pathText(call, 2);
-  if (document === undefined) throw noPath(text);
+  if (document === undefined) throw new JsonError(NO_PATH);
   const values = valuesAt(call, document, 2);
   if (!isLegacyPath(text)) {
     const indexes = values.map((each) => indexIn(each, value, range, work));
     return replyEach(call, indexes, (index) => reply.integer(index));
   }
-  if (values.length === 0) throw noPath(withRoot(text));
+  if (values.length === 0) throw new JsonError(NO_PATH);
   const index = indexIn(values[0], value, range, work);
-  if (index === null) throw wrongValueType("array", typeOf(values[0]));
+  if (index === null) throw wrongValueType("array");
   reply.integer(index);
 }
 
@@ -202,7 +200,7 @@ function objkeysHandler(call: Call): void {
   if (values.length === 0) return call.reply.null();
   const [first] = values;
   if (!(first instanceof JsonObject)) {
-    throw noPathOr(withRoot(text), "not an object");
+    throw noPathOr("not an object");
   }
   replyKeys(call, first);
 }
@@ -214,7 +212,7 @@ function objlenHandler(call: Call): void {
   const isLegacy = isLegacyPath(text);
   if (document === undefined) {
     if (isLegacy) return reply.null();
-    throw noPathOr(text, "not an object");
+    throw noPathOr("not an object");
   }
   const values = valuesAt(call, document, 2);
   if (!isLegacy) {
@@ -226,7 +224,7 @@ function objlenHandler(call: Call): void {
   if (values.length === 0) return reply.null();
   const [first] = values;
   if (!(first instanceof JsonObject)) {
-    throw wrongValueType("object", typeOf(first));
+    throw wrongValueType("object");
   }
   reply.integer(first.size);
 }

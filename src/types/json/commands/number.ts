@@ -101,7 +101,7 @@ function calculating(operation: NumberOperation): Handler {
     const isLegacy = path.isLegacy && !isResp3(call);
     const last = results.findLast((result) => result !== null);
     if (isLegacy && last === undefined) {
-      throw noPathOr(path.fullText, "does not contains a number");
+      throw noPathOr("does not contains a number");
     }
     if (last !== undefined) call.notify("module", call.entry.fullName, 1);
     if (isResp3(call)) {

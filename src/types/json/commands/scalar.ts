@@ -29,7 +29,7 @@ import {
 import {
   JsonError,
   NO_KEY,
-  noPath,
+  NO_PATH,
   noPathOr,
   replying,
   wrongValueType,
@@ -142,7 +142,7 @@ function toggleHandler(call: Call): void {
   const last = results.findLast((result) => result !== null);
   if (last !== undefined) call.notify("module", "json.toggle", 1);
   if (!path.isLegacy) replyEach(call, results, (value) => reply.flag(value));
-  else if (last === undefined) throw noPathOr(path.fullText, "not a bool");
+  else if (last === undefined) throw noPathOr("not a bool");
   else reply.text(String(last));
 }
 
@@ -152,16 +152,11 @@ function lengthOf(call: Call, text: string): number {
   return utf8Length(text);
 }
 
-/** Bytes of an argument that an error shows. */
-const SHOWN_BYTES_MAX = 4096;
-
 /** The string at the last argument. */
 function suffixOf(call: Call, index: number): string {
   const value = valueAt(call, index);
   if (isString(value)) return value;
-  const length = Math.min(call.argLength(index), SHOWN_BYTES_MAX);
-  const shown = call.core.bytes(call.argPtr(index), length);
-  throw wrongValueType("string", new TextDecoder().decode(shown));
+  throw wrongValueType("string");
 }
 
 function strappendHandler(call: Call): void {
@@ -186,7 +181,7 @@ function strappendHandler(call: Call): void {
   if (last !== undefined) call.notify("module", "json.strappend", 1);
   if (!path.isLegacy) {
     replyEach(call, results, (length) => reply.integer(length));
-  } else if (last === undefined) throw noPathOr(path.fullText, "not a string");
+  } else if (last === undefined) throw noPathOr("not a string");
   else reply.integer(last);
 }
 
@@ -207,8 +202,8 @@ function strlenHandler(call: Call): void {
       (length) => reply.integer(length),
     );
   }
-  if (values.length === 0) throw noPath(path.fullText);
+  if (values.length === 0) throw new JsonError(NO_PATH);
   const [first] = values;
-  if (!isString(first)) throw wrongValueType("string", typeOf(first));
+  if (!isString(first)) throw wrongValueType("string");
   reply.integer(utf8Length(first));
 }

@@ -85,7 +85,7 @@ testEachCache(
     await server.ask("JSON.SET doc $ '[1,1.6e308,2]'");
     assert.equal(
       await server.ask("JSON.NUMMULTBY doc $[*] 10"),
-      "(error) result is not a number",
+      "(error) ERR result is not a number",
     );
     assert.equal(await server.ask("JSON.GET doc"), "[1,1.6e308,2]");
   },

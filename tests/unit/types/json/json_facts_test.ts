@@ -102,8 +102,8 @@ Deno.test("JSON.GET gives one path or several, legacy or not, formatted or not",
     ["JSON.GET doc ..a $..b", '{"..a":[2,4],"$..b":[3,null]}'],
     ["JSON.GET doc .a .b", '{".a":2,".b":3}'],
     ["JSON.GET doc $.nope .a", '{"$.nope":[],".a":[2]}'],
-    ["JSON.GET doc .nope .a", "(error) ERR Path '.nope' does not exist"],
-    ["JSON.GET doc .nope", "(error) ERR Path '$.nope' does not exist"],
+    ["JSON.GET doc .nope .a", "(error) ERR Path does not exist"],
+    ["JSON.GET doc .nope", "(error) ERR Path does not exist"],
     ["JSON.GET doc $.nope", "[]"],
     ["JSON.GET none", null],
     ["JSON.GET none $...$$", null],
@@ -256,7 +256,7 @@ Deno.test("JSON.NUMINCRBY and NUMMULTBY calculate as RedisJSON", () =>
     ["JSON.NUMINCRBY doc $.nope 2", "[]"],
     [
       "JSON.NUMINCRBY doc .a 2",
-      "(error) ERR Path '$.a' does not exist or does not contains a number",
+      "(error) ERR Path does not exist or does not contains a number",
     ],
     ["JSON.NUMINCRBY doc $.b[0].a '\"x\"'", "(error) bad input number"],
     ["JSON.NUMINCRBY none $ 1", NO_KEY],
@@ -277,9 +277,9 @@ Deno.test("JSON.NUMINCRBY and NUMMULTBY calculate as RedisJSON", () =>
     ["JSON.SET big . 1.6350000000001313e+308", "OK"],
     [
       "JSON.NUMINCRBY big . 1.6350000000001313e+308",
-      "(error) result is not a number",
+      "(error) ERR result is not a number",
     ],
-    ["JSON.NUMMULTBY big . 2", "(error) result is not a number"],
+    ["JSON.NUMMULTBY big . 2", "(error) ERR result is not a number"],
     ["JSON.GET big .", "1.6350000000001313e308"],
     ["JSON.SET p $ 12", "OK"],
     ["JSON.NUMPOWBY p $ 2", "[144]"],
@@ -297,7 +297,7 @@ Deno.test("JSON.TOGGLE, STRAPPEND and STRLEN", () =>
     ["JSON.TOGGLE doc $.a", [null]],
     [
       "JSON.TOGGLE doc .a",
-      "(error) ERR Path '$.a' does not exist or not a bool",
+      "(error) ERR Path does not exist or not a bool",
     ],
     [`JSON.STRAPPEND doc $..a '"baz"'`, [6, 8, null]],
     ["JSON.STRLEN doc $..a", [6, 8, null]],
@@ -306,18 +306,18 @@ Deno.test("JSON.TOGGLE, STRAPPEND and STRLEN", () =>
     ["JSON.STRLEN doc .a", 8],
     [
       "JSON.STRLEN doc .bool",
-      "(error) WRONGTYPE wrong type of path value - expected string but found boolean",
+      "(error) WRONGTYPE wrong type of path value - expected string",
     ],
-    ["JSON.STRLEN doc .nope", "(error) ERR Path '$.nope' does not exist"],
+    ["JSON.STRLEN doc .nope", "(error) ERR Path does not exist"],
     ["JSON.STRLEN none .a", null],
     ["JSON.STRLEN none $.a", NO_KEY],
     [
       "JSON.STRAPPEND doc .bool '\"x\"'",
-      "(error) ERR Path '$.bool' does not exist or not a string",
+      "(error) ERR Path does not exist or not a string",
     ],
     [
       "JSON.STRAPPEND doc .a 5",
-      "(error) WRONGTYPE wrong type of path value - expected string but found 5",
+      "(error) WRONGTYPE wrong type of path value - expected string",
     ],
     [`JSON.SET s . '"foo"'`, "OK"],
     [`JSON.STRAPPEND s '"bar"'`, 6],
@@ -341,16 +341,16 @@ Deno.test("JSON.ARRAPPEND, ARRINSERT, ARRLEN and ARRINDEX, as their examples do"
     ["JSON.ARRINSERT a . x 8", "(error) Couldn't parse as integer"],
     [
       "JSON.ARRAPPEND item:1 .name 1",
-      "(error) ERR Path '.name' does not exist or not an array",
+      "(error) ERR Path does not exist or not an array",
     ],
     ["JSON.ARRAPPEND none . 1", NO_KEY],
     ["JSON.ARRLEN none", null],
     ["JSON.ARRLEN none $", NO_KEY],
     [
       "JSON.ARRLEN item:1 .name",
-      "(error) ERR Path '.name' does not exist or not an array",
+      "(error) ERR Path does not exist or not an array",
     ],
-    ["JSON.ARRLEN item:1 .nope", "(error) ERR Path '.nope' does not exist"],
+    ["JSON.ARRLEN item:1 .nope", "(error) ERR Path does not exist"],
     ["JSON.SET t . '{\"arr\":[0,1,2,3,2,1,0]}'", "OK"],
     ["JSON.ARRINDEX t .arr 0", 0],
     ["JSON.ARRINDEX t .arr 3", 3],
@@ -363,9 +363,9 @@ Deno.test("JSON.ARRAPPEND, ARRINSERT, ARRLEN and ARRINDEX, as their examples do"
     ["JSON.ARRINDEX t .arr 1.0", -1],
     [
       "JSON.ARRINDEX t . 0",
-      "(error) WRONGTYPE wrong type of path value - expected array but found object",
+      "(error) WRONGTYPE wrong type of path value - expected array",
     ],
-    ["JSON.ARRINDEX none .arr 0", "(error) ERR Path '.arr' does not exist"],
+    ["JSON.ARRINDEX none .arr 0", "(error) ERR Path does not exist"],
     [
       "JSON.ARRINDEX t .arr 0 1 2 3",
       "(error) ERR wrong number of arguments for 'json.arrindex' command",
@@ -391,7 +391,7 @@ Deno.test("JSON.ARRPOP and ARRTRIM forgive indexes beyond the ends", () =>
     ["JSON.ARRPOP key $[0]", [null]],
     [
       "JSON.ARRPOP key .[0]",
-      "(error) ERR Path '$.[0]' does not exist or not an array",
+      "(error) ERR Path does not exist or not an array",
     ],
     ["JSON.ARRPOP none", NO_KEY],
     [
@@ -408,7 +408,7 @@ Deno.test("JSON.ARRPOP and ARRTRIM forgive indexes beyond the ends", () =>
     ["JSON.ARRTRIM t $ 3 3", [0]],
     [
       "JSON.ARRTRIM key .[0] 0 1",
-      "(error) ERR Path '$.[0]' does not exist or not an array",
+      "(error) ERR Path does not exist or not an array",
     ],
   ]));
 
@@ -442,11 +442,11 @@ Deno.test("JSON.OBJKEYS and OBJLEN", () =>
     ["JSON.OBJLEN doc", 2],
     [
       "JSON.OBJKEYS doc .a",
-      "(error) ERR Path '$.a' does not exist or not an object",
+      "(error) ERR Path does not exist or not an object",
     ],
     [
       "JSON.OBJLEN doc .a",
-      "(error) WRONGTYPE wrong type of path value - expected object but found array",
+      "(error) WRONGTYPE wrong type of path value - expected object",
     ],
     ["JSON.OBJKEYS doc .nope", null],
     ["JSON.OBJLEN doc .nope", null],
@@ -455,7 +455,7 @@ Deno.test("JSON.OBJKEYS and OBJLEN", () =>
     ["JSON.OBJKEYS none $", NO_KEY],
     [
       "JSON.OBJLEN none $.a",
-      "(error) ERR Path '$.a' does not exist or not an object",
+      "(error) ERR Path does not exist or not an object",
     ],
   ]));
 
@@ -480,6 +480,10 @@ Deno.test("JSON.CLEAR empties containers and zeroes numbers", () =>
     ["JSON.CLEAR n $.arr.*", 3],
     ["JSON.GET n $", '[{"n":42,"s":"42","arr":[{},"s",{},{}]}]'],
     ["JSON.CLEAR n $.nope", 0],
+    [
+      "JSON.CLEAR n $ $.arr",
+      "(error) ERR wrong number of arguments for 'json.clear' command",
+    ],
     ["JSON.CLEAR none $", NO_KEY],
   ]));
 
@@ -498,7 +502,7 @@ Deno.test("JSON.RESP and DEBUG", () =>
       ],
     ],
     ["JSON.RESP item:2 $.stock", [17]],
-    ["JSON.RESP item:2 .nope", "(error) ERR Path '$.nope' does not exist"],
+    ["JSON.RESP item:2 .nope", "(error) ERR Path does not exist"],
     ["JSON.RESP none", null],
     ["JSON.DEBUG HELP", [
       "MEMORY <key> [path] - reports memory usage",
@@ -517,7 +521,7 @@ Deno.test("JSON.RESP and DEBUG", () =>
     ["JSON.DEBUG MEMORY item:2 $.nope", []],
     [
       "JSON.DEBUG MEMORY item:2 .nope",
-      "(error) ERR Path '$.nope' does not exist",
+      "(error) ERR Path does not exist",
     ],
     ["JSON.DEBUG MEMORY item:2 .name", 24],
     ['JSON.DEBUG MEMORY item:2 \'$["stock","price"]\'', [0, 16]],
@@ -556,7 +560,7 @@ Deno.test("RESP3 clients get arrays where RedisJSON gives them", () =>
     ["JSON.ARRPOP doc $.t 0", ["true"]],
     [
       "JSON.TOGGLE doc .t",
-      "(error) ERR Path '$.t' does not exist or not a bool",
+      "(error) ERR Path does not exist or not a bool",
     ],
     ["JSON.RESP doc .a2.b.c", 4.5],
   ], 3));
