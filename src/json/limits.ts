@@ -22,6 +22,9 @@ export const STRING_LENGTH_MAX = 2 ** 29 - 25;
 /** The longest text of a document, which a snapshot holds in one block. */
 export const TEXT_BYTES_MAX = 2040 * 1024 * 1024;
 
+/** The longest value with `FORMAT BSON`, which is BSON's customary limit. */
+export const BSON_BYTES_MAX = 16 * 1024 * 1024;
+
 /** The largest document that is packed, as a tree and as text. */
 export const PACKED_BYTES_MAX = 64 * 1024 * 1024;
 /** The default of `json-cache-size`. */

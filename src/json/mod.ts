@@ -1,5 +1,6 @@
 /** JSON documents: their values, text, paths, edits, and where they are kept. */
 
+export { bsonToJson } from "./bson.ts";
 export {
   concatenate,
   fromWithin,
@@ -16,11 +17,13 @@ export {
 } from "./float_formats.ts";
 export {
   calculate,
+  exactResult,
   formatNumber,
+  isInteger,
   type NumberOperation,
-  overflows,
   toDouble,
   toInt64,
+  toJsonInteger,
 } from "./number.ts";
 export {
   CACHE_BYTES,

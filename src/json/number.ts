@@ -1,7 +1,7 @@
 /** JSON numbers: their text, as RedisJSON writes it, and arithmetic. */
 
 import { INT64_MAX, INT64_MIN } from "../base/int64.ts";
-import { type JsonNumber, WholeDouble } from "./value.ts";
+import { type JsonNumber, type JsonValue, WholeDouble } from "./value.ts";
 
 const UINT64_MAX = 2n ** 64n - 1n;
 
@@ -14,6 +14,17 @@ export function fromDouble(value: number): JsonNumber {
 export function fromInteger(value: bigint): JsonNumber {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;
+}
+
+/** `fromInteger` if 64 bits hold the integer, signed or unsigned. */
+export function toJsonInteger(value: bigint): JsonNumber | undefined {
+  return value >= INT64_MIN && value <= UINT64_MAX
+    ? fromInteger(value)
+    : undefined;
+}
+
+export function isInteger(value: JsonValue): value is number | bigint {
+  return typeof value === "bigint" || Number.isInteger(value);
 }
 
 /** Any number as a double. */
@@ -42,8 +53,8 @@ export function numberOf(text: string): JsonNumber | undefined {
   const isShort = text.length <= INTEGER_LENGTH_MAX;
   if (isShort && /^-?\d+$/.test(text) && text !== "-0") {
     if (text.length <= 15) return Number(text);
-    const value = BigInt(text);
-    if (value >= INT64_MIN && value <= UINT64_MAX) return fromInteger(value);
+    const integer = toJsonInteger(BigInt(text));
+    if (integer !== undefined) return integer;
   }
   const value = Number(text);
   return Number.isFinite(value) ? fromDouble(value) : undefined;
@@ -98,20 +109,21 @@ export function calculate(
   return Number.isFinite(result) ? fromDouble(result) : undefined;
 }
 
-/** Whether `calculate` wraps round with these operands. */
-export function overflows(
+/**
+ * The result for two integers, signed or unsigned, if that is an integer. It is exact if 64
+ * bits hold it, and otherwise some integer that they do not hold.
+ */
+export function exactResult(
   operation: NumberOperation,
   left: JsonNumber,
   right: JsonNumber,
-): boolean {
-  const a = toInt64(left);
-  const b = toInt64(right);
-  if (a === undefined || b === undefined) return false;
-  // A base that overflows at all does so by its 64th power.
-  const exact = operation === "power" && b >= 0n
-    ? a ** (b < 64n ? b : 64n)
+): bigint | undefined {
+  if (!isInteger(left) || !isInteger(right)) return undefined;
+  const [a, b] = [BigInt(left), BigInt(right)];
+  // A base that overflows at all does so by its 64th power; -1 needs the exponent's parity.
+  return operation === "power" && b >= 0n
+    ? a ** (b < 64n ? b : 64n + b % 2n)
     : integerResult(operation, a, b);
-  return exact !== undefined && exact !== BigInt.asIntN(64, exact);
 }
 
 /** Undefined where only a double will do. */

@@ -2,6 +2,7 @@
 
 import {
   asPrinted,
+  bsonToJson,
   compilePath,
   FLOAT_FORMATS,
   type JsonEdit,
@@ -113,6 +114,8 @@ interface SetOptions {
   readonly condition: Condition;
   /** `FPHA`: a key of `FLOAT_FORMATS`. */
   readonly floatFormat: string | undefined;
+  /** `FORMAT BSON` */
+  readonly isBson: boolean;
 }
 
 /** @throws JsonError about an option that is none */
@@ -123,6 +126,7 @@ function optionsFrom(
 ): SetOptions {
   let condition: Condition = undefined;
   let floatFormat: string | undefined = undefined;
+  let isBson = false;
   for (let i = index; i < call.argc; i++) {
     const word = shortText(call, i).toLowerCase();
     if (isSet && condition === undefined && isCondition(word)) {
@@ -131,8 +135,9 @@ function optionsFrom(
       if (++i === call.argc) {
         throw new JsonError(errors.wrongArity(call.entry.fullName));
       }
-      // BSON, which RedisJSON once took, is none of the documented ones.
-      if (!["STRING", "JSON"].includes(shortText(call, i))) {
+      const format = shortText(call, i);
+      isBson = format === "BSON";
+      if (!isBson && format !== "STRING" && format !== "JSON") {
         throw new JsonError("ERR wrong format");
       }
     } else if (word === "fpha" && (isSet || call.isReplay)) {
@@ -145,7 +150,7 @@ function optionsFrom(
       }
     } else throw new JsonError(errors.SYNTAX);
   }
-  return { condition, floatFormat };
+  return { condition, floatFormat, isBson };
 }
 
 function isCondition(word: string): word is "nx" | "xx" {
@@ -220,47 +225,53 @@ function replyStored(call: Call, isStored: boolean, isNew = false): void {
 }
 
 /**
- * Applies `FPHA` to the value of JSON.SET. A client's command is propagated with the rounded
- * value and without the option, so that every replica stores the same numbers.
+ * The value of JSON.SET or JSON.MERGE, with `FORMAT` and `FPHA` applied. A client's command is
+ * propagated with the result and without these options, so that every replica stores the same.
  */
-function roundValue(
-  call: Call,
-  value: JsonValue,
-  floatFormat: string,
-  condition: Condition,
-): void {
+function givenValue(call: Call, options: SetOptions): JsonValue {
   const { isReplay, services: { effects, json } } = call;
+  const { condition, floatFormat, isBson } = options;
+  const value = isBson
+    ? json.parse(bsonToJson(call.core.view(call.argPtr(3), call.argLength(3))))
+    : valueAt(call, 3);
+  if (floatFormat !== undefined) roundValue(call, value, floatFormat);
+  if (isPlain(options) || isReplay || !effects.isRecording) return value;
+  call.rewrite([
+    call.entry.fullName.toUpperCase(),
+    ...call.effectArgs(1, 2),
+    json.copyOfText(value),
+    ...condition === undefined ? [] : [condition.toUpperCase()],
+  ]);
+  call.translate();
+  return value;
+}
+
+/** Whether the value is stored as its argument has it. */
+function isPlain({ floatFormat, isBson }: SetOptions): boolean {
+  return floatFormat === undefined && !isBson;
+}
+
+function roundValue(call: Call, value: JsonValue, floatFormat: string): void {
   const exact = FLOAT_FORMATS.get(floatFormat)!;
   // The commands of a Redis master must match its snapshots, which have the exact values.
-  if (!roundArrays(value, isReplay ? exact : asPrinted(exact))) {
+  if (!roundArrays(value, call.isReplay ? exact : asPrinted(exact))) {
     const name = floatFormat.toUpperCase().replace("FP", "F");
     throw new JsonError(`ERR value out of range for ${name}`);
   }
-  if (isReplay || !effects.isRecording) return;
-  const options = condition === undefined ? [] : [condition.toUpperCase()];
-  call.rewrite([
-    "JSON.SET",
-    ...call.effectArgs(1, 2),
-    json.copyOfText(value),
-    ...options,
-  ]);
-  call.translate();
 }
 
 function setHandler(call: Call): void {
   const { services: { json }, db } = call;
-  const { condition, floatFormat } = optionsFrom(call, 4, true);
+  const options = optionsFrom(call, 4, true);
+  const { condition } = options;
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
-  const isStoredAsText = isRoot && floatFormat === undefined &&
+  const isStoredAsText = isRoot && isPlain(options) &&
     (entry === 0 || json.isPacked(entry));
   const document = isStoredAsText
     ? documentAt(call, 3)
-    : { root: valueAt(call, 3) };
-  if (floatFormat !== undefined) {
-    roundValue(call, document.root, floatFormat, condition);
-  }
+    : { root: givenValue(call, options) };
   if (entry === 0) {
     if (condition === "xx") return replyStored(call, false);
     if (!isRoot) throw new JsonError(NEW_AT_ROOT);
@@ -381,11 +392,11 @@ function msetHandler(call: Call): void {
 
 function mergeHandler(call: Call): void {
   const { services: { json }, db } = call;
-  optionsFrom(call, 4, false);
+  const options = optionsFrom(call, 4, false);
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
-  const value = valueAt(call, 3);
+  const value = givenValue(call, options);
   if (entry === 0) {
     if (!isRoot) throw new JsonError(NEW_AT_ROOT);
     storeNew(call, 1, { root: value });
