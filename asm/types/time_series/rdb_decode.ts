@@ -27,10 +27,10 @@ import {
   SAMPLE_BITS,
   SAMPLE_BYTES,
 } from "./chunk";
-import { TS_CHUNK_BYTES_MAX, TS_CHUNK_BYTES_MIN, TS_POLICY_SUM, TS_RULES_MAX } from "./constants";
+import { TS_CHUNK_BYTES_MAX, TS_CHUNK_BYTES_MIN, TS_POLICY_NONE, TS_POLICY_SUM, TS_RULES_MAX } from "./constants";
 import { chunkIsValid, timestampAt, valueBitsAt } from "./decoder";
 import { Series, TEXT_HEADER_BYTES, textBytes, textEnd } from "./layout";
-import { OPTION_UNCOMPRESSED, VERSION_WITH_IGNORE } from "./rdb_fields";
+import { OPTION_UNCOMPRESSED, VERSION_WITH_IGNORE, VERSION_WITH_POLICY } from "./rdb_fields";
 import { loadRule } from "./rdb_rules";
 import { seal, sealInPages } from "./sealed";
 import { seriesFree, seriesNew, textNew } from "./series";
@@ -69,7 +69,7 @@ function loadHead(series: Series, version: u32): void {
   readUnsigned();
   readDouble();
   readUnsigned();
-  series.policy = <u8>readAtMost(TS_POLICY_SUM);
+  series.policy = version >= VERSION_WITH_POLICY ? <u8>readAtMost(TS_POLICY_SUM) : <u8>TS_POLICY_NONE;
   if (readFlag() && readText()) expectMemory((series.source = textNew(textPtr, textLength)) != 0);
   if (version >= VERSION_WITH_IGNORE) {
     series.ignoreMs = readTime();

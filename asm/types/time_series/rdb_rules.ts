@@ -18,7 +18,13 @@ import {
   TS_VAR_S,
 } from "./constants";
 import { accumulatorOf, Rule, Series, TEXT_HEADER_BYTES, textBytes } from "./layout";
-import { VERSION_WITH_NAN, VERSION_WITH_PLAIN_VALUES } from "./rdb_fields";
+import {
+  VERSION_WITH_ALIGNMENT,
+  VERSION_WITH_EMPTY_FLAGS,
+  VERSION_WITH_NAN,
+  VERSION_WITH_OVERFLOW,
+  VERSION_WITH_PLAIN_VALUES,
+} from "./rdb_fields";
 import { bucketOf, bucketTime } from "./rules";
 import { holderOf, ruleNew } from "./series";
 
@@ -98,6 +104,8 @@ function loadState(state: Accumulator, aggregator: u32, version: u32): void {
   else if (isExtreme(aggregator)) {
     const greatest = readDouble();
     const least = readDouble();
+    // Whether the bucket is empty, as a string of one byte.
+    if (version < VERSION_WITH_ALIGNMENT) readText();
     if (state.count != 0) {
       state.max = greatest;
       state.min = least;
@@ -109,19 +117,19 @@ function loadState(state: Accumulator, aggregator: u32, version: u32): void {
   } else if (aggregator == TS_AVG) {
     const value = readDouble();
     state.count = readCounted();
-    const hasOverflowed = readFlag();
+    const hasOverflowed = version >= VERSION_WITH_OVERFLOW && readFlag();
     state.sum = hasOverflowed ? Infinity : value;
     state.scaledSum = value * SUM_SCALE * (hasOverflowed ? <f64>state.count : 1);
   } else if (aggregator == TS_FIRST) {
     const first = readDouble();
-    state.count = <u64>!readFlag();
+    if (version >= VERSION_WITH_EMPTY_FLAGS) state.count = <u64>!readFlag();
     if (state.count != 0) state.first = first;
   } else {
     if (aggregator == TS_LAST) state.last = readDouble();
     else if (aggregator == TS_SUM) state.sum = readDouble();
     else if (aggregator == TS_COUNT_NAN) state.nanCount = readCounted();
     else state.count = readCounted();
-    if (version < VERSION_WITH_PLAIN_VALUES) readFlag();
+    if (version >= VERSION_WITH_EMPTY_FLAGS && version < VERSION_WITH_PLAIN_VALUES) readFlag();
   }
 }
 
@@ -143,7 +151,7 @@ export function loadRule(series: Series, version: u32): void {
   if (!expectMemory(changetype<u32>(rule) != 0)) return;
   store<u32>(holderOf(series, null), changetype<u32>(rule));
   rule.bucketMs = readTime();
-  rule.alignMs = readTime();
+  rule.alignMs = version >= VERSION_WITH_ALIGNMENT ? readTime() : 0;
   rule.aggregator = <u32>readAtMost(TS_COUNT_ALL);
   const start = readUnsigned();
   rule.isOpen = start != NO_BUCKET;

@@ -88,6 +88,10 @@ Deno.test("a rule continues its open bucket, in every encoding version", async (
     aggregator: bigint,
     ...state: Part[]
   ): Part[] => [1n, "d", 1000n, 0n, aggregator, 5000n, ...state];
+  const old = (aggregator: bigint, ...state: Part[]): Fields => ({
+    rules: [1n, "d", 1000n, aggregator, 5000n, ...state],
+    ignore: [],
+  });
   const cases: [version: number, Fields, result: string][] = [
     [9, { rules: rule(4n, 1n, 9, 2, 0n) }, "4.5"],
     [9, {
@@ -109,6 +113,12 @@ Deno.test("a rule continues its open bucket, in every encoding version", async (
     [8, { rules: rule(1n, -1e300, -7) }, "-7"],
     [7, { rules: rule(7n, -7), ignore: [] }, "-7"],
     [6, { rules: rule(7n, -7, 0n), ignore: [] }, "-7"],
+    [5, old(1n, -1e300, -7, "\0"), "-7"],
+    [4, old(4n, 9, 2, 0n), "4.5"],
+    [3, old(4n, 9, 2), "4.5"],
+    [3, old(3n, 9, 0n), "9"],
+    [2, { ...old(3n, 9), policy: [] }, "9"],
+    [2, { ...old(6n, -7), policy: [] }, "-7"],
   ];
   for (const [version, fields, result] of cases) {
     node.run("FLUSHALL");
