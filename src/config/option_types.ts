@@ -63,6 +63,8 @@ export interface NumberOption<Name extends string = string>
   /** Values outside are accepted, then moved to the nearer end. */
   readonly clampTo?: readonly [bigint, bigint];
   readonly validate?: Validate<bigint>;
+  /** Replace Redis's errors for a text that is no number, and for a number out of range. */
+  readonly errors?: { readonly invalid: string; readonly range: string };
 }
 
 /** Checks a value before it is set; returns what is wrong with it. */
@@ -196,6 +198,7 @@ export interface NumberTraits extends OptionTraits {
   readonly isMinusOneAllowed?: boolean;
   readonly clampTo?: readonly [bigint, bigint];
   readonly validate?: Validate<bigint>;
+  readonly errors?: NumberOption["errors"];
 }
 
 export function number<const Name extends string>(

@@ -143,7 +143,9 @@ const NUMBER_ERRORS = {
 
 function parseNumber(option: NumberOption, arg: string): Parsed<bigint> {
   const value = readNumber(option, arg);
-  if (value === null) return { error: NUMBER_ERRORS[option.form] };
+  if (value === null) {
+    return { error: option.errors?.invalid ?? NUMBER_ERRORS[option.form] };
+  }
   const { min, max } = option;
   if (option.form === "memory-or-percent" && value < 0n) {
     return value < min
@@ -155,9 +157,10 @@ function parseNumber(option: NumberOption, arg: string): Parsed<bigint> {
   if (compared < min || compared > max) {
     const radix = option.form === "octal" ? 8 : 10;
     return {
-      error: `argument must be between ${min.toString(radix)} and ${
-        max.toString(radix)
-      } inclusive`,
+      error: option.errors?.range ??
+        `argument must be between ${min.toString(radix)} and ${
+          max.toString(radix)
+        } inclusive`,
     };
   }
   const error = option.validate?.(compared);

@@ -1,5 +1,6 @@
 /** The description and the helpers that the types of Redis's `bf` module (RedisBloom) share. */
 
+import { option } from "../config/mod.ts";
 import { type Call, WRONG } from "../framework/call.ts";
 import type { RedisModule } from "../keyspace/mod.ts";
 import type { DataType } from "./data_type.ts";
@@ -23,6 +24,22 @@ export const BF_MODULE_TYPE = {
   isReplicatedAsText: false,
   copy: copyAndSendValue,
 } as const satisfies Partial<DataType>;
+
+/** An option of the module, which has its own words for an invalid value. */
+export function integerOption<const Name extends string>(
+  name: Name,
+  default_: bigint,
+  [min, max]: readonly [min: bigint, max: bigint],
+  summary: string,
+): option.NumberOption<Name> {
+  return option.number(name, default_, [min, max], summary, {
+    since: "8",
+    errors: {
+      invalid: `Invalid value for \`${name}\``,
+      range: `Value for \`${name}\` must be in the range [${min}, ${max}]`,
+    },
+  });
+}
 
 export const NOT_FOUND = "ERR not found";
 export const ITEM_EXISTS = "ERR item exists";

@@ -1,6 +1,7 @@
 /** The options that give a new filter its defaults, and the ranges that commands share with them. */
 
 import { option, parseDouble } from "../../config/mod.ts";
+import { integerOption } from "../_bf_module.ts";
 
 export const CAPACITY_MAX = 2 ** 30;
 export const EXPANSION_MAX = 32768;
@@ -52,18 +53,16 @@ export const BLOOM_OPTIONS = [
     },
     { since: "8" },
   ),
-  option.number(
+  integerOption(
     "bf-initial-size",
     100n,
     [1n, BigInt(CAPACITY_MAX)],
     "Capacity of a Bloom filter that is created without one.",
-    { since: "8" },
   ),
-  option.number(
+  integerOption(
     "bf-expansion-factor",
     2n,
     [0n, BigInt(EXPANSION_MAX)],
     "Factor by which a full Bloom filter grows, unless it is created with another; with 0, no new filter grows.",
-    { since: "8" },
   ),
 ] as const;

@@ -1,6 +1,6 @@
 /** The options that give a new filter its defaults and limit its growth. */
 
-import { type Config, option } from "../../config/mod.ts";
+import type { Config } from "../../config/mod.ts";
 import {
   CUCKOO_BUCKET_SIZE_MAX,
   CUCKOO_EXPANSION_MAX,
@@ -8,51 +8,47 @@ import {
   CUCKOO_SUB_FILTERS_MAX,
   type Exports,
 } from "../../core/mod.ts";
+import { integerOption } from "../_bf_module.ts";
 
 export const CAPACITY_MAX = 2 ** 30;
 /** The smallest capacity, in buckets. */
 export const BUCKETS_MIN = 2;
 
-const BUCKET_SIZE = option.number(
+const BUCKET_SIZE = integerOption(
   "cf-bucket-size",
   2n,
   [1n, BigInt(CUCKOO_BUCKET_SIZE_MAX)],
   "Slots per bucket of a cuckoo filter, unless it is created with another number; at most half of `cf-initial-size`.",
-  { since: "8" },
 );
 
-const INITIAL_SIZE = option.number(
+const INITIAL_SIZE = integerOption(
   "cf-initial-size",
   1024n,
   [BigInt(BUCKETS_MIN), BigInt(CAPACITY_MAX)],
   "Capacity of a cuckoo filter that is created without one.",
-  { since: "8" },
 );
 
 /** The `cf-*` options. */
 export const CUCKOO_OPTIONS = [
   BUCKET_SIZE,
   INITIAL_SIZE,
-  option.number(
+  integerOption(
     "cf-max-iterations",
     20n,
     [1n, BigInt(CUCKOO_ITERATIONS_MAX)],
     "Fingerprints that an insertion may displace before a cuckoo filter grows, unless it is created with another number.",
-    { since: "8" },
   ),
-  option.number(
+  integerOption(
     "cf-expansion-factor",
     1n,
     [0n, BigInt(CUCKOO_EXPANSION_MAX)],
     "Factor by which each sub-filter of a cuckoo filter exceeds the one before, unless it is created with another; with 0, no new filter grows.",
-    { since: "8" },
   ),
-  option.number(
+  integerOption(
     "cf-max-expansions",
     32n,
     [1n, BigInt(CUCKOO_SUB_FILTERS_MAX + 1)],
     "Number of sub-filters at which a cuckoo filter refuses further insertions.",
-    { since: "8" },
   ),
 ] as const;
 
