@@ -85,7 +85,7 @@ function operandOf(call: Call): JsonNumber {
   return value;
 }
 
-/** What an array consists of. Redis has other rules for arrays of one kind of number. */
+/** The elements of an array. Redis has other rules for arrays of one kind of number. */
 type ArrayKind = "integers" | "doubles" | "mixed";
 
 /** Heap that it takes to remember the kind of an array, besides its location. */
