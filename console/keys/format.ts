@@ -3,8 +3,32 @@
 const UNITS = ["B", "KB", "MB", "GB", "TB"];
 const SECONDS = { s: 1, m: 60, h: 3600, d: 86400 } as const;
 
+/** From so many days on, the hours are left out, so that a duration fits its column. */
+const DAYS_ALONE = 100;
+
 export function formatCount(count: number): string {
   return count.toLocaleString("en");
+}
+
+/**
+ * A measurement with all its digits: `8,300,000,000`, `0.00042`, `1.5e-9`. Numbers that
+ * are given the same `magnitude` get the same notation.
+ */
+export function formatNumber(
+  value: number,
+  magnitude: number = Math.abs(value),
+): string {
+  if (value === 0) return "0";
+  return magnitude >= 1e-6 && magnitude < 1e16
+    ? value.toLocaleString("en", { maximumSignificantDigits: 21 })
+    : value.toExponential();
+}
+
+/** A share from 0 to 1 as `12.5 %`. Only none reads as 0, and only all as 100. */
+export function formatPercent(share: number): string {
+  if (share > 0 && share < 0.001) return "< 0.1 %";
+  if (share > 0.999 && share < 1) return "> 99.9 %";
+  return `${(share * 100).toFixed(1)} %`;
 }
 
 /** `1 key`, `1,200 keys`. */
@@ -36,6 +60,7 @@ export function formatBytes(bytes: number): string {
 
 /** The two largest units of a time in seconds: `3 d 4 h`, `2 min 5 s`, `0.3 s`. */
 export function formatDuration(seconds: number): string {
+  if (seconds > 0 && seconds < 0.1) return `${Math.ceil(seconds * 1000)} ms`;
   if (seconds < 10) return `${Math.max(0, seconds).toFixed(1)} s`;
   const whole = Math.floor(seconds);
   if (whole < SECONDS.m) return `${whole} s`;
@@ -46,7 +71,9 @@ export function formatDuration(seconds: number): string {
     : [SECONDS.d, SECONDS.h, "d", "h"] as const;
   const rest = Math.floor(whole % large / small);
   const start = `${formatCount(Math.floor(whole / large))} ${first}`;
-  return rest === 0 ? start : `${start} ${rest} ${second}`;
+  return rest === 0 || whole >= DAYS_ALONE * SECONDS.d
+    ? start
+    : `${start} ${rest} ${second}`;
 }
 
 /** Seconds of `90`, `90s`, `1h 30 min`, `7 days`; undefined if it is no such time. */

@@ -3,6 +3,7 @@
 
 import { useEffect, useRef } from "preact/hooks";
 import UPlot from "uplot";
+import { labelWidth, timeAxis, valueAxis } from "../charts/axes.ts";
 import type { History, Sample } from "./history.ts";
 
 /** A line of a chart. */
@@ -29,7 +30,6 @@ function powers(base: number): number[] {
 const HEIGHT = 133;
 /** A history that has just begun is shown over this time. */
 const SECONDS_MIN = 60;
-const AXIS_FONT = "11px system-ui, sans-serif";
 /** Pointing at a moment in one chart shows it in all. */
 const CURSORS = "overview";
 
@@ -111,21 +111,6 @@ export function Chart({ title, lines, format, steps, history, seconds }: {
   );
 }
 
-/** An axis in the colours of a `.plot` element. */
-export function themedAxis(element: HTMLElement): UPlot.Axis {
-  // Colours are asked for as they are when it draws: the theme may have changed.
-  const grid = {
-    stroke: () => getComputedStyle(element).borderColor,
-    width: 1,
-  };
-  return {
-    stroke: () => getComputedStyle(element).color,
-    font: AXIS_FONT,
-    grid,
-    ticks: { show: false },
-  };
-}
-
 function options(
   element: HTMLElement,
   lines: readonly Line[],
@@ -135,10 +120,10 @@ function options(
     color: (index: number) => () => string;
   },
 ): UPlot.Options {
-  const axis = themedAxis(element);
   return {
     width: element.clientWidth,
     height: HEIGHT,
+    padding: [null, Math.ceil(labelWidth(["00:00:00"]) / 2), null, null],
     legend: { show: false },
     cursor: {
       sync: { key: CURSORS },
@@ -156,20 +141,19 @@ function options(
     },
     axes: [
       {
-        ...axis,
-        // Below the lowest name of the other axis, which may stand beside the first time.
+        ...timeAxis(element),
         size: 25,
-        gap: 7,
-        grid: { show: false },
         values: (_plot, times) => times.map(formatTime),
       },
       {
-        ...axis,
-        size: 62,
-        gap: 4,
+        ...valueAxis(element),
         space: 28,
         ...(STEPS[steps] === undefined
-          ? { splits: (_plot, _axis, _min, max) => decades(max) }
+          ? {
+            splits: (_plot, _axis, _min, max) => decades(max),
+            // uPlot would leave some of these lines without a label.
+            filter: (_plot, splits) => splits,
+          }
           : { incrs: [...STEPS[steps]] }),
         values: (_plot, values) =>
           values.map((value) => value === null ? null : format(value)),

@@ -3,7 +3,9 @@
 import { formatCount } from "../keys/format.ts";
 
 export function formatRate(value: number): string {
-  return value < 10 ? `${+value.toFixed(1)}` : formatCount(Math.round(value));
+  return value < 10
+    ? `${+value.toPrecision(2)}`
+    : formatCount(Math.round(value));
 }
 
 export function formatMicroseconds(value: number): string {

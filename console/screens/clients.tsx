@@ -10,7 +10,7 @@ import {
   slowTimes,
 } from "../clients/clients.ts";
 import { ConfirmButton } from "../confirm_button.tsx";
-import { formatBytes, formatDuration } from "../keys/format.ts";
+import { formatBytes, formatDuration, formatPercent } from "../keys/format.ts";
 import { formatMicroseconds, formatRate } from "../overview/units.ts";
 import { usePolling } from "../polling.ts";
 import type { Session } from "../session.ts";
@@ -136,7 +136,7 @@ function columnsOf(
       title: "Server time",
       value: timeOf,
       cell: (client) =>
-        loads === undefined ? "–" : `≈ ${(timeOf(client) * 100).toFixed(1)} %`,
+        loads === undefined ? "–" : formatEstimate(timeOf(client)),
       class: "number",
     },
     {
@@ -175,4 +175,9 @@ function columnsOf(
       ),
     },
   ];
+}
+
+/** `≈ 12.5 %`, unless it is given as a bound. */
+function formatEstimate(share: number): string {
+  return formatPercent(share).replace(/^\d/, "≈ $&");
 }

@@ -3,7 +3,12 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { keyCounts, keyCountTitle } from "../keys/databases.ts";
-import { formatBytes, formatCount, formatDuration } from "../keys/format.ts";
+import {
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatPercent,
+} from "../keys/format.ts";
 import { Chart, type Line } from "../overview/chart.tsx";
 import { type History, historyOf, PACES_MS } from "../overview/history.ts";
 import { type Info, numberOf } from "../overview/info.ts";
@@ -179,7 +184,7 @@ function Figures({ info, scope }: { info: Info; scope: KeyScope }) {
       (limit > 0 ? ` of ${formatBytes(limit)}` : ""),
     ],
     ...tierFacts(info),
-    ["Hit ratio", lookups > 0 ? `${(hits / lookups * 100).toFixed(1)} %` : "–"],
+    ["Hit ratio", lookups > 0 ? formatPercent(hits / lookups) : "–"],
     ["Expired keys", formatCount(numberOf(info, "expired_keys"))],
     ["Evicted keys", formatCount(numberOf(info, "evicted_keys"))],
     ["Role", info.get("role") === "slave" ? "replica" : "master"],

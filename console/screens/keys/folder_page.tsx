@@ -2,7 +2,7 @@
 
 import type { KeyBrowser } from "../../keys/browser.ts";
 import { showInLine } from "../../keys/bytes.ts";
-import { formatBytes, formatCount } from "../../keys/format.ts";
+import { formatBytes, formatCount, formatPercent } from "../../keys/format.ts";
 import { type KeyFilter, prefixPattern } from "../../keys/patterns.ts";
 import type { Selection } from "../../keys/selection.ts";
 import type { Session } from "../../session.ts";
@@ -133,5 +133,5 @@ function Folders({ browser, total, onOpen }: {
 }
 
 function showShare(share: number): string {
-  return Number.isNaN(share) ? "" : `${(share * 100).toFixed(1)} %`;
+  return Number.isNaN(share) ? "" : formatPercent(share);
 }

@@ -1,6 +1,6 @@
 /** The LSM store: levels of sorted files, which are merged in the background. */
 
-import { formatBytes, formatCount } from "../../keys/format.ts";
+import { formatBytes, formatCount, formatPercent } from "../../keys/format.ts";
 import { type Info, numberOf } from "../../overview/info.ts";
 import { levelsOf, rewriteJob } from "../../storage/storage.ts";
 import {
@@ -81,7 +81,7 @@ function Figures({ info }: { info: Info }) {
         {formatBytes(numberOf(info, "lsm_cache_bytes"))}
       </Fact>
       <Fact name="Cache hit ratio">
-        {reads === 0 ? "–" : `${(hits / reads * 100).toFixed(1)} %`}
+        {reads === 0 ? "–" : formatPercent(hits / reads)}
       </Fact>
       {secondaryBytesMax > 0 && (
         <Fact name="Secondary cache">

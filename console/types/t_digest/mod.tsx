@@ -1,7 +1,7 @@
 /** T-digests: their size, a table of percentiles, and a form that adds an observation. */
 
 import { useEffect, useState } from "preact/hooks";
-import { formatCount } from "../../keys/format.ts";
+import { formatCount, formatNumber } from "../../keys/format.ts";
 import { Problem } from "../../screens/keys/string_value.tsx";
 import { useAction } from "../../screens/keys/use_action.ts";
 import { Fact } from "../../screens/storage/parts.tsx";
@@ -91,7 +91,7 @@ function Quantiles({ values }: Pick<Contents, "values">) {
         {QUANTILES.map(([title], i) => (
           <tr key={title}>
             <td>{title}</td>
-            <td class="mono">{Number(values[i])}</td>
+            <td class="mono">{formatNumber(Number(values[i]))}</td>
           </tr>
         ))}
       </tbody>

@@ -2,8 +2,11 @@ import { strict as assert } from "node:assert";
 import {
   formatBytes,
   formatDuration,
+  formatNumber,
+  formatPercent,
   parseDuration,
 } from "../../../../console/keys/format.ts";
+import { formatRate } from "../../../../console/overview/units.ts";
 
 Deno.test("bytes and times have as many digits as people read", () => {
   assert.deepEqual(
@@ -14,6 +17,22 @@ Deno.test("bytes and times have as many digits as people read", () => {
     [0.31, 59, 125, 3600, 90061, 86400 * 1200].map(formatDuration),
     ["0.3 s", "59 s", "2 min 5 s", "1 h", "1 d 1 h", "1,200 d"],
   );
+});
+
+Deno.test("small figures do not read as zero, and large ones keep their digits", () => {
+  assert.deepEqual(
+    [12345678901.5, 0.000042, 1.5e-9, -1e21, -0, NaN].map((each) =>
+      formatNumber(each)
+    ),
+    ["12,345,678,901.5", "0.000042", "1.5e-9", "-1e+21", "0", "NaN"],
+  );
+  assert.deepEqual(
+    [0, 0.0004, 0.125, 0.9996, 1].map(formatPercent),
+    ["0.0 %", "< 0.1 %", "12.5 %", "> 99.9 %", "100.0 %"],
+  );
+  assert.equal(formatDuration(0.04), "40 ms");
+  assert.equal(formatDuration(86400 * 1200.9), "1,200 d");
+  assert.equal(formatRate(0.04), "0.04");
 });
 
 Deno.test("times are read as people write them, and nothing else is", () => {
