@@ -260,7 +260,7 @@ export class KeyBrowser {
     return this.#view === "folders" ? this.#tree.parentIndex(index) : undefined;
   }
 
-  /** Looks up all columns of the keys that are in sight. */
+  /** Looks up all columns of the keys that are in sight, and again a TTL that has run out. */
   async measureRows(rows: readonly Row[]): Promise<void> {
     const table = this.#table;
     const keys = rows.flatMap((row) =>
@@ -272,13 +272,14 @@ export class KeyBrowser {
     );
     const columns = COLUMNS.filter((column) => !this.#refusals.has(column));
     const asked = columns.map(async (column) => {
-      const numbers = keys.filter((number) =>
-        Number.isNaN(table.column(column)[number])
-      );
+      const values = table.column(column);
+      const validFrom = column === "expires" ? this.#now() / 1000 : -Infinity;
+      // An unknown value is NaN, which fails the comparison too.
+      const numbers = keys.filter((number) => !(values[number] >= validFrom));
       if (numbers.length === 0) return false;
       this.#refuse(
         column,
-        await measure(this.#session, table, column, numbers),
+        await measure(this.#session, table, column, numbers, this.#now),
       );
       return true;
     });

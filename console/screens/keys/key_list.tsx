@@ -4,10 +4,16 @@
  * cost no more than thirty.
  */
 
-import { useEffect, useRef, useState } from "preact/hooks";
+import type { JSX } from "preact";
+import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import type { KeyBrowser } from "../../keys/browser.ts";
 import { compareBytes, showInLine } from "../../keys/bytes.ts";
-import { formatBytes, formatCount, formatDuration } from "../../keys/format.ts";
+import {
+  formatBytes,
+  formatCount,
+  formatDateTime,
+  formatDuration,
+} from "../../keys/format.ts";
 import type { Row, SortBy } from "../../keys/key_tree.ts";
 import type { Selection } from "../../keys/selection.ts";
 import { ShownName } from "./shown_name.tsx";
@@ -18,12 +24,13 @@ const ROW_PX = 24;
 const HEIGHT_PX_MAX = 8_000_000;
 /** Rows that fly by are not looked up. */
 const REST_MS = 80;
+const COUNTDOWN_MS = 1000;
 
 const HEADERS: readonly (readonly [SortBy, string, isDescending: boolean])[] = [
   ["name", "Name", false],
   ["type", "Type", false],
   ["size", "Memory", true],
-  ["expires", "Expires in", false],
+  ["expires", "TTL", false],
   ["idle", "Idle time", true],
 ];
 
@@ -41,6 +48,7 @@ export function KeyList({ browser, selection, isReadOnly, onOpen }: {
     useWindow(scroller, rowCount);
   const rows = browser.rows(from, visible + 1);
   useMeasuring(browser, rows);
+  useCountdown();
 
   const select = (row: Row) => {
     if (row.isFolder) browser.toggle(row);
@@ -163,6 +171,18 @@ function useMeasuring(browser: KeyBrowser, rows: readonly Row[]): void {
   });
 }
 
+/** Draws the rows every second, so that their TTLs count down. */
+function useCountdown(): void {
+  const [, redraw] = useReducer((count: number) => count + 1, 0);
+  useEffect(() => {
+    const timer = setInterval(
+      () => document.hidden || redraw(undefined),
+      COUNTDOWN_MS,
+    );
+    return () => clearInterval(timer);
+  }, []);
+}
+
 function useHeight(element: { current: HTMLElement | null }): number {
   const [height, setHeight] = useState(0);
   useEffect(() => {
@@ -233,7 +253,7 @@ function Headers({ browser }: { browser: KeyBrowser }) {
             <button
               type="button"
               class="plain"
-              title={`Sort by ${title.toLowerCase()}`}
+              title={`Sort by ${title}`}
               onClick={() => sort(column, isDescendingFirst)}
             >
               {title}
@@ -265,6 +285,10 @@ function KeyRow(
   const name = table.name(row.number);
   const label = name.subarray(row.labelStart, row.labelEnd);
   const { size, isSizeExact, type, expires, idle } = browser.summary(row);
+  // The shortest TTL in a folder is known only once all keys are examined, for sorting.
+  const knowsTtl = !row.isFolder ||
+    (browser.sorting.by === "expires" && browser.sortedShare === 1);
+  const typeName = Number.isNaN(type) ? "" : typeTitle(table.typeNames[type]);
   return (
     <div
       id={`key-row-${index}`}
@@ -290,14 +314,14 @@ function KeyRow(
           <span class="soft">{` ${formatCount(row.end - row.start)}`}</span>
         )}
       </span>
-      <span role="gridcell" class="soft">
-        {Number.isNaN(type) ? "" : typeTitle(table.typeNames[type])}
+      <span role="gridcell" class="key-type soft" title={typeName}>
+        {typeName}
       </span>
       <span role="gridcell" class="number">
         {!Number.isNaN(size) && (isSizeExact ? "" : "≈ ")}
         {Number.isNaN(size) ? "" : formatBytes(size)}
       </span>
-      <span role="gridcell" class="number">{showExpiry(expires)}</span>
+      <TtlCell expires={knowsTtl ? expires : NaN} />
       <span role="gridcell" class="number">
         {Number.isNaN(idle) ? "" : formatDuration(idle)}
       </span>
@@ -321,9 +345,19 @@ function KeyRow(
   );
 }
 
-function showExpiry(expires: number): string {
-  if (Number.isNaN(expires)) return "";
-  return expires === Infinity
-    ? "–"
-    : formatDuration(expires - Date.now() / 1000);
+/** `expires` is in seconds of Unix time, and NaN if it is unknown. */
+function TtlCell({ expires }: { expires: number }): JSX.Element {
+  const seconds = expires - Date.now() / 1000;
+  // A key that is overdue is looked up again, but the keys in a closed folder are not.
+  if (!(seconds > 0)) return <span role="gridcell" />;
+  const time = new Date(expires * 1000);
+  const [text, title] = seconds === Infinity ? ["–", "No expiry"] : [
+    formatDuration(seconds),
+    time.getFullYear() < 10_000
+      ? `Expires at ${formatDateTime(time)}`
+      : "Expires after the year 9999",
+  ];
+  return (
+    <span role="gridcell" class="key-ttl number" title={title}>{text}</span>
+  );
 }
