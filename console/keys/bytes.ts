@@ -91,6 +91,21 @@ export function escapeBytes(bytes: Uint8Array): string {
   return parts.join("");
 }
 
+/** Text whose control characters and hidden characters are escaped as in JSON. */
+export function escapeHidden(text: string): string {
+  return text.replace(
+    new RegExp(UNSAFE, "g"),
+    (hidden) => `\\u${hidden.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
+
+/** Two digits for each byte. */
+export function toHex(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(
+    "",
+  );
+}
+
 /** Reads `\xNN`, `\n`, `\r`, `\t` and `\\`; a backslash before anything else is itself. */
 export function readEscaped(text: string): Uint8Array {
   const bytes: number[] = [];

@@ -1,7 +1,6 @@
 /** Indentation of JSON that is stored in a string. */
 
-/** Deeper nesting is not indented: the output would grow with the square of the depth. */
-const DEPTH_MAX = 32;
+import { DEPTH_MAX, ELEMENTS_MAX } from "../decoding/limits.ts";
 
 /** Whether text begins like a JSON object or array. */
 export function startsLikeJson(text: string): boolean {
@@ -10,13 +9,15 @@ export function startsLikeJson(text: string): boolean {
 
 /**
  * The text with one member or element per line; undefined unless it is a JSON object
- * or array. Only white space between tokens changes, so large numbers, escapes, and
+ * or array within the limits.
+ * Only white space between tokens changes, so large numbers, escapes, and
  * the order and repetition of names stay as they are stored.
  */
 export function indentJson(text: string): string | undefined {
   if (!startsLikeJson(text) || !isJson(text)) return undefined;
   const parts: string[] = [];
   let depth = 0;
+  let commaCount = 0;
   let previous = "";
   for (const token of tokensOf(text)) {
     const closes = token === "}" || token === "]";
@@ -28,7 +29,8 @@ export function indentJson(text: string): string | undefined {
     }
     parts.push(token === ":" ? ": " : token);
     if (token === "{" || token === "[") depth++;
-    if (depth > DEPTH_MAX) return undefined;
+    if (token === ",") commaCount++;
+    if (depth > DEPTH_MAX || commaCount >= ELEMENTS_MAX) return undefined;
     previous = token;
   }
   return parts.join("");

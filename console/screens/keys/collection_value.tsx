@@ -14,7 +14,7 @@ import { withCoordinates } from "../../keys/geo.ts";
 import { searchPattern } from "../../keys/patterns.ts";
 import type { ValueProps } from "../../types/key_type.ts";
 import { ExpiryForm } from "./expiry_form.tsx";
-import { ShownName } from "./shown_name.tsx";
+import { ShownValue } from "./shown_value.tsx";
 import { Problem } from "./string_value.tsx";
 import { type Action, useAction } from "./use_action.ts";
 import { ValueEditor } from "./value_editor.tsx";
@@ -214,12 +214,12 @@ function EntryRow({ entry, hasPlace, collection, isOpen, onToggle, children }: {
             aria-expanded={isOpen}
             onClick={onToggle}
           >
-            <ShownName name={first} />
+            <ShownValue bytes={first} />
           </button>
         </td>
         {rest.map((cell, i) => (
           <td key={i} class="mono">
-            <ShownName name={cell} />
+            <ShownValue bytes={cell} />
           </td>
         ))}
         {collection.hasExpiries && (

@@ -1,10 +1,10 @@
 /** A stream: its entries from the newest on, and its groups with what is pending. */
 
 import { useEffect, useState } from "preact/hooks";
-import { showInLine } from "../../keys/bytes.ts";
 import { formatCount } from "../../keys/format.ts";
 import { readEntries, type StreamPage } from "../../keys/stream.ts";
 import type { ValueProps } from "../../types/key_type.ts";
+import { FieldLine } from "./shown_value.tsx";
 import { Groups } from "./stream_groups.tsx";
 import { StreamId } from "./stream_id.tsx";
 import { Problem } from "./string_value.tsx";
@@ -56,10 +56,12 @@ export function StreamValue({ session, name, onChange }: ValueProps) {
                 </td>
                 <td class="mono">
                   {fields.map(([field, value], i) => (
-                    <div key={i}>
-                      <span class="soft">{showInLine(field)}</span>{" "}
-                      {showInLine(value, 1000)}
-                    </div>
+                    <FieldLine
+                      key={i}
+                      name={field}
+                      bytes={value}
+                      lengthMax={1000}
+                    />
                   ))}
                 </td>
                 <td>

@@ -1,10 +1,11 @@
 /** The value of a string key as text that can be edited, whatever bytes it has. */
 
 import { useEffect, useState } from "preact/hooks";
+import { mayHaveFormat } from "../../decoding/decode.ts";
+import { SHOWN_BYTES_MAX } from "../../decoding/limits.ts";
 import { readShown, showBytes, type Shown } from "../../keys/bytes.ts";
 import { formatBytes, formatCount } from "../../keys/format.ts";
 import { type HyperLogLog, readHyperLogLog } from "../../keys/hyperloglog.ts";
-import { startsLikeJson } from "../../keys/json_text.ts";
 import {
   readString,
   STRING_PREVIEW_BYTES,
@@ -13,13 +14,12 @@ import {
 } from "../../keys/string.ts";
 import { Fact } from "../storage/parts.tsx";
 import type { ValueProps } from "../../types/key_type.ts";
+import type { FormattedView } from "./decoded_view.tsx";
 import { useAction } from "./use_action.ts";
-import { type FormattedView, ValueEditor } from "./value_editor.tsx";
+import { ValueEditor } from "./value_editor.tsx";
 
-/** More than this no page shows without a pause. */
-const SHOWN_BYTES_MAX = 4 * 1024 * 1024;
-/** JSON can only be formatted whole, so up to this size it is loaded at once. */
-const JSON_BYTES_MAX = 512 * 1024;
+/** Only a whole value can be decoded, so up to this size it is loaded at once. */
+const ENCODED_BYTES_MAX = 512 * 1024;
 
 export function StringText({ session, name, onChange }: ValueProps) {
   const [value, setValue] = useState<StringValue>();
@@ -29,13 +29,12 @@ export function StringText({ session, name, onChange }: ValueProps) {
   const action = useAction();
   const load = async (bytesMax = STRING_PREVIEW_BYTES): Promise<void> => {
     const found = await readString(session, name, bytesMax);
-    const text = showBytes(found.bytes);
     if (
-      found.length > bytesMax && found.length <= JSON_BYTES_MAX &&
-      startsLikeJson(text.text)
-    ) return load(JSON_BYTES_MAX);
+      found.length > bytesMax && found.length <= ENCODED_BYTES_MAX &&
+      mayHaveFormat(found.bytes)
+    ) return load(ENCODED_BYTES_MAX);
     setValue(found);
-    setShown(text);
+    setShown(showBytes(found.bytes));
     setSketch(await readHyperLogLog(session, name, found.bytes));
   };
   useEffect(() => void action.run(load), [session, name]);
@@ -61,6 +60,7 @@ export function StringText({ session, name, onChange }: ValueProps) {
         label="Value"
         shown={shown}
         view={sketch && hyperLogLogView(sketch)}
+        isPartial={!isWhole}
         isReadOnly={!isWhole || session.isReadOnly}
         onInput={(edited) => {
           setShown(edited);
@@ -82,6 +82,8 @@ export function StringText({ session, name, onChange }: ValueProps) {
             <span>
               Showing the first {formatBytes(value.bytes.length)} of{" "}
               {formatBytes(value.length)}.
+              {mayHaveFormat(value.bytes) &&
+                " Only a whole value can be decoded."}
             </span>
           )}
         {!isWhole && value.length <= SHOWN_BYTES_MAX && (

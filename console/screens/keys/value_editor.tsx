@@ -1,31 +1,29 @@
 /** A field for a value, with a formatted view where the value has a known format. */
 
-import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import type { Shown } from "../../keys/bytes.ts";
-import { indentJson } from "../../keys/json_text.ts";
-
-/** A read-only presentation of a value. */
-export interface FormattedView {
-  readonly title: string;
-  readonly content: ComponentChildren;
-}
+import { readShown, type Shown } from "../../keys/bytes.ts";
+import { decodedView, type FormattedView } from "./decoded_view.tsx";
 
 /** Only the raw text can be edited, so formatting never changes what is saved. */
 export function ValueEditor(
-  { label, shown, view, rows, isReadOnly, onInput }: {
+  { label, shown, view, rows, isPartial, isReadOnly, onInput }: {
     label: string;
     shown: Shown;
-    /** Without one, JSON is detected and indented. */
+    /** Without one, JSON, MessagePack and gzip are detected and decoded. */
     view?: FormattedView;
     rows?: number;
+    /** Whether this is only the beginning of the value, which cannot be decoded. */
+    isPartial?: boolean;
     isReadOnly: boolean;
-    onInput: (shown: Shown) => void;
+    onInput?: (shown: Shown) => void;
   },
 ) {
   const [isRaw, setIsRaw] = useState(false);
-  const json = useMemo(() => jsonView(label, shown), [shown]);
-  const formatted = view ?? json;
+  const decoded = useMemo(
+    () => isPartial ? undefined : decodedView(label, readShown(shown)),
+    [shown, isPartial],
+  );
+  const formatted = view ?? decoded;
   const choice = (title: string, showsRaw: boolean) => (
     <button
       type="button"
@@ -61,26 +59,11 @@ export function ValueEditor(
             onInput={(event) => {
               // Text that becomes valid JSON while it is typed stays in the field.
               setIsRaw(true);
-              onInput({ ...shown, text: event.currentTarget.value });
+              onInput?.({ ...shown, text: event.currentTarget.value });
             }}
           />
         )
         : formatted.content}
     </>
   );
-}
-
-function jsonView(label: string, shown: Shown): FormattedView | undefined {
-  const text = shown.isEscaped ? undefined : indentJson(shown.text);
-  return text === undefined ? undefined : {
-    title: "JSON",
-    content: (
-      <pre
-        class="formatted"
-        role="region"
-        aria-label={`${label} as JSON`}
-        tabIndex={0}
-      >{text}</pre>
-    ),
-  };
 }
