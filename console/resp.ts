@@ -13,6 +13,11 @@ export class ReplyError extends Error {
   }
 }
 
+/** Whether an error says that the user lacks a permission. */
+export function isDenied(error: unknown): boolean {
+  return error instanceof ReplyError && error.code === "NOPERM";
+}
+
 /**
  * A reply. Bulk strings that are valid UTF-8 are strings, and give the same bytes
  * when they are sent again; all others are bytes. Integers beyond 2^53 are bigints.

@@ -1,7 +1,10 @@
 /** The line that is being typed: its arguments, and how it may go on. */
 
-import { toBytes } from "../../src/base/byte_string.ts";
-import { splitArguments } from "../../src/config/split_arguments.ts";
+import { fromBytes, toBytes } from "../../src/base/byte_string.ts";
+import {
+  quoteArgument,
+  splitArguments,
+} from "../../src/config/split_arguments.ts";
 import type { CommandHelp } from "../command_docs.ts";
 
 const COMPLETIONS_MAX = 8;
@@ -12,6 +15,13 @@ export function readLine(line: string): Uint8Array[] | undefined {
   const bytes = new TextEncoder().encode(line);
   const text = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
   return splitArguments(text)?.map(toBytes);
+}
+
+/** The line that {@linkcode readLine} reads as these arguments. */
+export function writeLine(args: readonly Uint8Array[]): string {
+  return args.map(fromBytes)
+    .map((arg) => /^[!#-&(-[\]-~]+$/.test(arg) ? arg : quoteArgument(arg))
+    .join(" ");
 }
 
 /** Commands that the beginning of a line may become. */

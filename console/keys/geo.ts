@@ -5,8 +5,8 @@ import { toBytes, toText } from "./bytes.ts";
 import type { Collection } from "./collections.ts";
 
 const BITS_PER_AXIS = 26;
-const LONGITUDE_MAX = 180;
-const LATITUDE_MAX = 85.05112878;
+export const LONGITUDE_MAX = 180;
+export const LATITUDE_MAX = 85.05112878;
 const GEOHASH_END = 2 ** (2 * BITS_PER_AXIS);
 /** Lower geohashes lie in Antarctica; counters and times in milliseconds are lower too. */
 const LIKELY_GEOHASH_MIN = 2 ** 44;

@@ -1,5 +1,8 @@
 /** JSON documents as a tree. Numbers keep the digits that the server has. */
 
+import type { Caller } from "../session.ts";
+import { toText } from "./bytes.ts";
+
 /** A number with more digits than JavaScript keeps. */
 export class ExactNumber {
   constructor(readonly digits: string) {}
@@ -23,6 +26,22 @@ export function parseDocument(text: string): JsonValue {
       ? new ExactNumber(source)
       : value;
   });
+}
+
+/** The document of a key; null if there is none. */
+export async function readDocument(
+  caller: Caller,
+  key: Uint8Array,
+): Promise<JsonValue> {
+  return parseDocument(toText(await caller.call("JSON.GET", key)));
+}
+
+/** The memory that a document takes; 0 if the user may not ask. */
+export async function documentBytes(
+  caller: Caller,
+  key: Uint8Array,
+): Promise<number> {
+  return Number(await caller.call("JSON.DEBUG", "MEMORY", key).catch(() => 0));
 }
 
 /** The children of a value with their names or places; undefined if it has none. */

@@ -7,7 +7,7 @@ import { filterArguments, type KeyFilter } from "./patterns.ts";
 import type { Pace } from "./slices.ts";
 
 /** Keys that the server looks at for a slice: about a millisecond of its time. */
-const SLICE_KEYS = 4_000;
+export const SLICE_KEYS = 4_000;
 
 export type ScanEnd = "complete" | "full" | "stopped";
 

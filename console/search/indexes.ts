@@ -1,6 +1,7 @@
 /** Search indexes and the results of queries, read from the replies of `FT.*`. */
 
 import { toBytes, toText } from "../keys/bytes.ts";
+import { isDenied } from "../resp.ts";
 import type { Argument, Caller, Reply } from "../session.ts";
 
 export interface IndexField {
@@ -8,6 +9,8 @@ export interface IndexField {
   /** A hash field or a JSONPath. */
   readonly selector: Uint8Array;
   readonly type: string;
+  /** Of a vector field, such as `FLOAT32`. */
+  readonly componentType: string | undefined;
   /** The field's other properties and flags, such as `WEIGHT 1 SORTABLE`. */
   readonly options: string;
 }
@@ -54,11 +57,14 @@ function fieldOf(attribute: Map<Reply, Reply>): IndexField {
     name: toBytes(attribute.get("attribute")!),
     selector: toBytes(attribute.get("identifier")!),
     type: toText(attribute.get("type")!),
+    componentType: attribute.has("data_type")
+      ? toText(attribute.get("data_type")!)
+      : undefined,
     options: options.map(toText).join(" "),
   };
 }
 
-async function readIndex(
+export async function readIndex(
   caller: Caller,
   name: Uint8Array,
 ): Promise<SearchIndex> {
@@ -75,17 +81,34 @@ async function readIndex(
   };
 }
 
-/** The indexes that the user may inspect. Rejects if there are some and all are refused. */
-export async function readIndexes(caller: Caller): Promise<SearchIndex[]> {
-  const names = listOf(await caller.call("FT._LIST")).map(toBytes);
+export interface Indexes {
+  readonly indexes: readonly SearchIndex[];
+  /** Whether these are all that the user may inspect, and not only the named ones. */
+  readonly isListed: boolean;
+}
+
+/**
+ * The indexes that the user may inspect: all of them, or without permission to list them,
+ * the `named` ones. Rejects if some are listed and all are refused.
+ */
+export async function readIndexes(
+  caller: Caller,
+  named: readonly Uint8Array[],
+): Promise<Indexes> {
+  const listed = await caller.call("FT._LIST").catch((error: Error) => {
+    if (!isDenied(error)) throw error;
+    return undefined;
+  });
+  const isListed = listed !== undefined;
+  const names = isListed ? listOf(listed).map(toBytes) : named;
   const results = await Promise.allSettled(
     names.map((name) => readIndex(caller, name)),
   );
   const indexes = results.filter((result) => result.status === "fulfilled");
-  if (indexes.length === 0 && results[0]?.status === "rejected") {
+  if (isListed && indexes.length === 0 && results[0]?.status === "rejected") {
     throw results[0].reason;
   }
-  return indexes.map(({ value }) => value);
+  return { indexes: indexes.map(({ value }) => value), isListed };
 }
 
 /** Runs `FT.SEARCH` with these arguments. */

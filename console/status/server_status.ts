@@ -3,12 +3,8 @@
 import { addressOf } from "../cluster/replication.ts";
 import { type History, historyOf } from "../overview/history.ts";
 import { type Info, numberOf, partOf } from "../overview/info.ts";
-import {
-  type Caller,
-  type Reply,
-  ReplyError,
-  type Session,
-} from "../session.ts";
+import { isDenied } from "../resp.ts";
+import { type Caller, type Reply, type Session } from "../session.ts";
 import {
   BUSY,
   needsOptions,
@@ -134,7 +130,7 @@ export class ServerStatus {
     try {
       return await this.#session.call(name, ...args);
     } catch (error) {
-      if (error instanceof ReplyError && error.code === "NOPERM") {
+      if (isDenied(error)) {
         this.#denied.add(name);
       }
       return null;

@@ -1,14 +1,14 @@
 /** A JSON document as a tree, of which each part can be edited by itself. */
 
 import { useEffect, useState } from "preact/hooks";
-import { toText } from "../../keys/bytes.ts";
 import { formatBytes } from "../../keys/format.ts";
 import {
   childrenOf,
+  documentBytes,
   formatDocument,
   type JsonValue,
-  parseDocument,
   pathOf,
+  readDocument,
   showScalar,
 } from "../../keys/json.ts";
 import type { ValueProps } from "../../types/key_type.ts";
@@ -34,11 +34,9 @@ export function DocumentValue({ session, name, onChange }: ValueProps) {
   const [selected, setSelected] = useState<{ path: string; text: string }>();
   const action = useAction();
   const load = async (bytesMax: number) => {
-    const memory = await session.call("JSON.DEBUG", "MEMORY", name)
-      .catch(() => 0);
-    setBytes(Number(memory));
-    if (Number(memory) > bytesMax) return;
-    setDocument(parseDocument(toText(await session.call("JSON.GET", name))));
+    const memory = await documentBytes(session, name);
+    setBytes(memory);
+    if (memory <= bytesMax) setDocument(await readDocument(session, name));
   };
   useEffect(() => void action.run(() => load(BYTES_MAX)), [session, name]);
   if (document === undefined) {
