@@ -11,8 +11,8 @@ const CHROMIUM = Deno.env.get("AIKV_TEST_CHROMIUM") ?? "chromium";
 /** A machine that is busy is slow to draw. */
 const WAIT_MS = 30_000;
 
-const sharedBrowser = shared(async () =>
-  chromium.launch({
+export async function launchBrowser(): Promise<Browser> {
+  return chromium.launch({
     executablePath: await pathOf(CHROMIUM),
     // Its sandbox takes rights that containers do not have. DNS is answered here.
     args: [
@@ -20,8 +20,10 @@ const sharedBrowser = shared(async () =>
       "--disable-gpu",
       "--host-resolver-rules=MAP *.example 127.0.0.1",
     ],
-  })
-);
+  });
+}
+
+const sharedBrowser = shared(launchBrowser);
 
 /** Defines a test that is given a browser; ignored where there is none. */
 export function browserTest(
