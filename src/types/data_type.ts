@@ -46,8 +46,6 @@ export interface DataType
     source: number,
     moveInCore: () => number,
   ) => number;
-  /** Wraps the core's part of `DUMP`, which returns the length of the payload. */
-  readonly dump?: (call: Call, dumpInCore: () => number) => number;
   /**
    * Emits commands for the state that a `RESTORE` in the form of Redis 7.0 has just left
    * out. Absent if that form loses nothing.

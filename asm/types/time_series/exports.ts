@@ -29,7 +29,6 @@ export {
   tsQueryRows,
 } from "./query";
 export { tsQueryReply, tsQueryRun } from "./range";
-export { tsSaveLinks } from "./rdb_encode";
 export { timeSeriesTotal } from "./series";
 export * from "./settings";
 export { tsParseValue, tsReplyValue } from "./value_text";

@@ -19,13 +19,6 @@ const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 /** Redis expects a chunk even in an empty series. */
 const emptyChunk: Chunk = changetype<Chunk>(memory.data(CHUNK_OVERHEAD_BYTES, 8));
 
-let savesLinks: bool = true;
-
-/** Sets whether a series is saved with its source and its rules, which only `DUMP` leaves out. */
-export function tsSaveLinks(isOn: bool): void {
-  savesLinks = isOn;
-}
-
 function saveText(text: u32): void {
   putModuleString(text + TEXT_HEADER_BYTES, textBytes(text));
 }
@@ -49,14 +42,13 @@ function saveHead(series: Series, key: u32, keyLength: u32, sampleCount: u64, ch
   putModuleDouble(tail ? reinterpret<f64>(tail.lastValue) : 0);
   putModuleUnsigned(sampleCount);
   putModuleUnsigned(series.policy);
-  const hasSource = savesLinks && series.source != 0;
-  putModuleUnsigned(<u64>hasSource);
-  if (hasSource) saveText(series.source);
+  putModuleUnsigned(<u64>(series.source != 0));
+  if (series.source != 0) saveText(series.source);
   putModuleUnsigned(<u64>series.ignoreMs);
   putModuleDouble(series.ignoreValue);
   saveLabels(series.labels);
-  putModuleUnsigned(savesLinks ? ruleCount(series) : 0);
-  for (let rule = savesLinks ? series.rules : null; rule; rule = nextRule(rule)) saveRule(rule);
+  putModuleUnsigned(ruleCount(series));
+  for (let rule = series.rules; rule; rule = nextRule(rule)) saveRule(rule);
   putModuleUnsigned(chunkCount);
 }
 

@@ -3,7 +3,6 @@
 import type { Call } from "../../framework/call.ts";
 import { FORM_AIKV, FORM_REDIS_7_0 } from "../../core/mod.ts";
 import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
-import { typeOfEntry } from "../../types/derived.ts";
 import { isHash } from "../../types/hash/tag.ts";
 import { isTooLarge, serialize, TOO_LARGE } from "../../framework/payloads.ts";
 
@@ -34,9 +33,12 @@ function dumpHandler(call: Call): void {
   // `aikv-follow` passes a long payload on in chunks.
   const bytesMax = call.isPropagated ? RELAYED_BYTES_MAX : 0;
   if (isTooLarge(call.services, entry, bytesMax)) return reply.error(TOO_LARGE);
-  const dumpInCore = (): number =>
-    serialize(call.services, entry, formFor(call, entry), bytesMax);
-  const length = typeOfEntry(x, entry).dump?.(call, dumpInCore) ?? dumpInCore();
+  const length = serialize(
+    call.services,
+    entry,
+    formFor(call, entry),
+    bytesMax,
+  );
   reply.bulk(x.dumpData(), length);
   x.dumpDone();
 }

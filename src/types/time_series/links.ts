@@ -1,7 +1,7 @@
 /**
  * The links between a series and its compactions. Both ends name each other by key, and a
  * link counts only while they agree. Deleting, expiring or moving a key therefore breaks its
- * links without any work, and migrating it back under the same name mends them.
+ * links without any work, and restoring it under the same name mends them.
  */
 
 import { allOrNone } from "../../framework/all_or_none.ts";
@@ -125,16 +125,6 @@ export function renameSeries(
     return moved === 0 ? -1 : 0;
   });
   return moved;
-}
-
-/** `DUMP`: as in Redis, the payload has no links, unless it is for a relay that moves both ends. */
-export function dumpSeries(call: Call, dumpInCore: () => number): number {
-  call.x.tsSaveLinks(call.isPropagated ? 1 : 0);
-  try {
-    return dumpInCore();
-  } finally {
-    call.x.tsSaveLinks(1);
-  }
 }
 
 /** `COPY`: the copy has no links. */

@@ -6,7 +6,7 @@ import { randomWrites, sampleKey } from "./_commands.ts";
 import { restoreCorrupt } from "./_corruption.ts";
 import type { Fixture } from "./_fixture.ts";
 import { FIXTURES } from "./_fixtures.ts";
-import { type KeyState, LocalNode, Node } from "./_node.ts";
+import { type KeyState, LocalNode } from "./_node.ts";
 
 const CORRUPTIONS_PER_SAMPLE = scaled(20);
 
@@ -20,11 +20,8 @@ function transfer(
     state && notDumped
       ? { ...state, value: state.value.replace(notDumped, "") }
       : state;
-  // Only a relay's payloads have the links between keys, which the digest covers.
-  const relay = new Node(source.server);
-  relay.run("REPLCONF", "capa", "relay");
   for (const [key, state] of Object.entries(source.state())) {
-    const payload = relay.run("DUMP", key) as string;
+    const payload = source.run("DUMP", key) as string;
     const when = state!.expiry === "-1" ? "0" : state!.expiry as string;
     target.run("SET", key, "old");
     assert.match(

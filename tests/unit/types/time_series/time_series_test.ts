@@ -127,8 +127,6 @@ function checkQuery(
 Deno.test("a series, its queries and its compaction agree with a model", async () => {
   const random = new SeededRandom(testSeed());
   const node = await LocalNode.start();
-  // A relay's `DUMP` has the rule and its open bucket.
-  node.run("REPLCONF", "capa", "relay");
   for (let round = 0; round < scaled(8); round++) {
     const model = new ModelSeries();
     const name = random.pick(AGGREGATORS.filter((name) => name !== "twa"));
