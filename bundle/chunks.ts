@@ -19,7 +19,9 @@ const DEFERRED: Readonly<Record<string, RegExp>> = {
   lsm: /^src\/persistence\/(lsm\/|node\/lsm_)/,
   lua: /^src\/scripting\/(?!node\/)|^fengari:/,
   regex: /\/re2js\//,
-  stemmers: /^src\/search\/text\/snowball|\/(@orama\/stemmers|porter2)\//,
+  stemmers:
+    /^src\/search\/text\/(snowball|phonetics)|\/(@orama\/stemmers|porter2|double-metaphone)\//,
+  geometry: /^src\/search\/geometry\/|\/(jsts|fastpriorityqueue)\//,
   search: /^src\/search\/(?!catalog\/|model\/|node\/)/,
   telemetry: /^src\/admin\/otel\/|\/@opentelemetry\//,
 };

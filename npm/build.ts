@@ -29,6 +29,7 @@ const BUNDLED = [
   ...["fengari/src/llimits.js", "re2js", "json-p3"],
   ...["@logtape/logtape", "@opentelemetry/api", "preact", "uplot"],
   ...["@aws-sdk/client-s3", "@orama/stemmers/german", "porter2"],
+  ...["double-metaphone", "jsts/org/locationtech/jts/geom/Coordinate.js"],
   "@msgpack/msgpack",
 ];
 const COPIED = [

@@ -33,6 +33,16 @@ export function documentKey(handle: u32, doc: u32): u32 {
   return returnBox(changetype<Segment>(handle).keyOf(doc));
 }
 
+/** The weighted number of a document's words. */
+export function documentLengthOf(handle: u32, doc: u32): f64 {
+  return <f64>changetype<Segment>(handle).lengthOf(doc);
+}
+
+/** The frequency of its most frequent term. */
+export function documentFrequencyMax(handle: u32, doc: u32): f64 {
+  return <f64>changetype<Segment>(handle).frequencyMaxOf(doc);
+}
+
 /** The first number of a document in a column, or NaN. */
 export function documentNumberIn(handle: u32, doc: u32, column: u32): f64 {
   const segment = changetype<Segment>(handle);

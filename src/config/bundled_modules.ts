@@ -14,12 +14,18 @@ export const SEARCH_OPTION_NAMES: ReadonlyMap<string, string> = new Map([
   ["MAXAGGREGATERESULTS", "search-max-aggregate-results"],
   ["MAXEXPANSIONS", "search-max-prefix-expansions"],
   ["MAXPREFIXEXPANSIONS", "search-max-prefix-expansions"],
+  ["DEFAULT_SCORER", "search-default-scorer"],
+  ["BM25STD_TANH_FACTOR", "search-bm25std-tanh-factor"],
+  ["ENABLE_UNSTABLE_FEATURES", "search-enable-unstable-features"],
   ["MINPREFIX", "search-min-prefix"],
   ["CURSOR_MAX_IDLE", "search-cursor-max-idle"],
 ]);
 
-/** The value of an option that is set by such a name, where -1 results are unlimited. */
+/** The value of an option that is set by such a name, where -1 results are unlimited and `true` is `yes`. */
 export function searchOptionValue(option: string, value: string): string {
+  if (option.endsWith("-features")) {
+    return value.replace(/^true$/i, "yes").replace(/^false$/i, "no");
+  }
   return option.endsWith("-results") && value === "-1"
     ? String(2 ** 31)
     : value;

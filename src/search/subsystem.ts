@@ -8,6 +8,7 @@ import type { Subsystem } from "../server/server.ts";
 import { SEARCH_MODULE } from "../types/suggestions/search_module.ts";
 import { SEARCH_OPTIONS } from "./catalog/options.ts";
 import { DEFINING_COMMANDS } from "./commands/defining/mod.ts";
+import { DOCUMENT_COMMANDS } from "./commands/documents.ts";
 import { QUERYING_COMMANDS } from "./commands/querying/mod.ts";
 import { ftExplain, ftExplaincli } from "./commands/text/explain.ts";
 import {
@@ -20,6 +21,7 @@ import { Search } from "./node/search.ts";
 export const SEARCH: Subsystem = {
   commands: [
     ...DEFINING_COMMANDS,
+    ...DOCUMENT_COMMANDS,
     ...QUERYING_COMMANDS,
     ftExplain,
     ftExplaincli,
@@ -33,6 +35,7 @@ export const SEARCH: Subsystem = {
   info: [{
     title: "Search",
     after: "JSON",
+    otherNames: ["modules"],
     isDefault: false,
     isPresent: (services, isNamed) =>
       isNamed || services.get(Search).catalog.indexes.size > 0,
@@ -57,7 +60,9 @@ export const SEARCH: Subsystem = {
 };
 
 function searchLines(services: Services): string[] {
-  const { buildingCount, catalog, segmentFigures } = services.get(Search);
+  const { buildingCount, catalog, segmentFigures, usedDialects } = services.get(
+    Search,
+  );
   return [
     `search_number_of_indexes:${catalog.indexes.size}`,
     `search_used_memory_indexes:${services.keyspace.indexBytes}`,
@@ -65,5 +70,8 @@ function searchLines(services: Services): string[] {
     `search_segments:${segmentFigures.segments}`,
     `search_merges_running:${segmentFigures.merges}`,
     `search_page_fetches:${segmentFigures.fetches}`,
+    ...[1, 2, 3, 4].map((n) =>
+      `search_dialect_${n}:${Number(usedDialects.has(n))}`
+    ),
   ];
 }

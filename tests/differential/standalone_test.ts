@@ -138,7 +138,7 @@ Deno.test("modules may not be loaded unless the configuration says so, but liste
     );
     const modules = [["ReJSON", 80800], ["vectorset", 1], ["bf", 80800], [
       "search",
-      21020,
+      80800,
     ], ["timeseries", 80800]].map((
       [name, version],
     ) => ["name", name, "ver", version, "path", "", "args", []]);

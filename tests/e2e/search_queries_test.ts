@@ -109,7 +109,7 @@ Deno.test("queries on one server", async (t) => {
         "FT.SEARCH nope *": /nope: no such index/,
         "FT.SEARCH i * SORTBY nope": /Property `nope` not loaded nor in schema/,
         "FT.SEARCH i * LIMIT 0 1000001": /LIMIT exceeds maximum of 1000000/,
-        "FT.SEARCH i * EXPLAINSCORE": /EXPLAINSCORE is not supported/,
+        "FT.SEARCH i * EXPLAINSCORE": /must be accompanied with WITHSCORES/,
         "FT.SEARCH i * WHAT": /Unknown argument `WHAT` at position 1/,
       }),
   );

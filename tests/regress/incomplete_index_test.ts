@@ -149,7 +149,7 @@ serverTest(
     await run(
       server,
       "HSET h:more g",
-      [1, 2, 3, 4, 5].map((n) => tagsOf(-n)).join(),
+      Array.from({ length: 100 }, (_, n) => tagsOf(-1 - n)).join(),
     );
     await run(server, "DEBUG RELOAD");
     await assertRefused(server, NO_MEMORY);

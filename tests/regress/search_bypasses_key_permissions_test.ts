@@ -47,7 +47,11 @@ serverTest(
       await run(user, line.replace("%", "mine"));
     }
     await refuses(user, "FT.CREATE mine SCHEMA t TEXT", "Index already exists");
-    await refuses(user, "FT.CREATE bad PREFIX 1 a:", "No schema found");
+    await refuses(
+      user,
+      "FT.CREATE bad PREFIX 1 a:",
+      "SEARCH_PARSE_ARGS No schema found",
+    );
   },
 );
 

@@ -89,6 +89,8 @@ export const NOT_QUICK: readonly string[] = [
   "unit/search/engine/changes",
   "unit/search/engine/limits",
   "unit/search/engine/model",
+  "unit/search/features/settings",
+  "unit/search/features/temporary",
   "unit/search/query/parser",
   "unit/search/vector/vector_index",
   "unit/server/backlog",

@@ -125,6 +125,8 @@ export class Query {
   /** The `version` at which the nodes were bound to the segment; 0 if they are not. */
   version: u64;
   averageLength: f64;
+  /** A greater frequency is scored as this. */
+  frequencyMax: f64;
   /** The weight of a document's length in the denominator of BM25STD. */
   lengthFactor: f64;
   /** One bit for each 64 documents of the window, set if any of them may have been scored. */

@@ -24,7 +24,7 @@ const CANDIDATES = <u32>memory.data(WINDOW_BYTES, 16);
 let isStepping = false;
 
 /** A query for the best `limit` hits among `count` documents, or if that is negative for all; 0 if out of memory. */
-export function queryNew(workspace: u32, scorer: u32, limit: i32, asksHost: bool, count: u32, totalLength: f64): u32 {
+export function queryNew(workspace: u32, scorer: u32, limit: i32, asksHost: bool, count: u32, totalLength: f64, frequencyMax: f64): u32 {
   const address = allocZeroed(offsetof<Query>());
   const hits = changetype<TopK>(allocZeroed(offsetof<TopK>()));
   if (address == 0 || !hits) {
@@ -40,6 +40,7 @@ export function queryNew(workspace: u32, scorer: u32, limit: i32, asksHost: bool
   query.scorer = scorer;
   query.asksHost = asksHost;
   query.documentCount = count;
+  query.frequencyMax = frequencyMax;
   setAverageLength(query, totalLength / max<u32>(count, 1));
   return address;
 }

@@ -47,6 +47,7 @@ export function clearSums(): void {
 // @ts-ignore: decorator
 @inline
 export function leafScore(query: Query, frequency: f64, doc: u32): f64 {
+  if (frequency > query.frequencyMax) frequency = query.frequencyMax;
   if (query.scorer == SCORER_BM25STD) {
     const length = <f64>query.segment.lengthOf(doc);
     return frequency * K1_PLUS_1 / (frequency + K1 * (1 - B) + query.lengthFactor * length);
@@ -248,7 +249,7 @@ function dismax(query: Query, node: Node, offset: u32): f64 {
   if (node.kind == PLAN_TERM) {
     const cursor = changetype<TermNode>(node).cursor;
     cursor.seek(query.base + offset);
-    return node.weight * cursor.frequencyAt(cursor.at);
+    return node.weight * min<f64>(cursor.frequencyAt(cursor.at), query.frequencyMax);
   }
   if (!node.firstChild) return node.weight;
   let score: f64 = 0;

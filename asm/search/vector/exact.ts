@@ -6,6 +6,9 @@
 /** Types of components and metrics. `src/search/vector/codes.ts` has the same order. */
 const FLOAT32: u32 = 0;
 const FLOAT64: u32 = 1;
+const FLOAT16: u32 = 2;
+const BFLOAT16: u32 = 3;
+const INT8: u32 = 4;
 export const L2: u32 = 0;
 export const IP: u32 = 1;
 export const COSINE: u32 = 2;
@@ -28,6 +31,15 @@ function halfValue(bits: u32): f64 {
   return bits & 0x8000 ? -size : size;
 }
 
+/** A component of one of the types with fewer than 32 bits. */
+// @ts-ignore: decorator
+@inline
+function narrowValue(component: u32, vector: u32, index: u32): f64 {
+  if (component == FLOAT16) return halfValue(load<u16>(vector + (index << 1)));
+  if (component == BFLOAT16) return <f64>reinterpret<f32>(<u32>load<u16>(vector + (index << 1)) << 16);
+  return component == INT8 ? <f64>load<i8>(vector + index) : <f64>load<u8>(vector + index);
+}
+
 /** Writes the components at `from` as a padded vector at `to`. */
 export function widen(component: u32, dimension: u32, from: u32, to: u32): void {
   if (component == FLOAT64) memory.copy(to, from, dimension << 3);
@@ -37,9 +49,7 @@ export function widen(component: u32, dimension: u32, from: u32, to: u32): void 
       v128.store(to + (i << 3), f64x2.promote_low_f32x4(pair));
     }
   } else {
-    for (let i: u32 = 0; i < dimension; i++) {
-      store<f64>(to + (i << 3), halfValue(load<u16>(from + (i << 1))));
-    }
+    for (let i: u32 = 0; i < dimension; i++) store<f64>(to + (i << 3), narrowValue(component, from, i));
   }
   for (let i = dimension; i < padded(dimension); i++) store<f64>(to + (i << 3), 0);
 }

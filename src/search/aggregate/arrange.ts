@@ -7,15 +7,15 @@ import { type Row, type Rows, ROWS_PER_PAUSE } from "./rows.ts";
 import type { ArrangeStep, SortKey } from "./steps.ts";
 
 /** A row with its position in the input, which breaks ties. */
-interface Entry {
-  readonly row: Row;
+export interface Entry {
+  readonly row: Pick<Row, "sortValues">;
   readonly position: number;
 }
 
 type Order = (a: Entry, b: Entry) => number;
 
 export function arranged(input: Rows, step: ArrangeStep, budget: Budget): Rows {
-  const isSorted = step.keys.length > 0 && step.count > 0;
+  const isSorted = (step.keys.length > 0 || step.isCounted) && step.count > 0;
   return sliced(isSorted ? sorted(input, step, budget) : input, step);
 }
 
@@ -34,7 +34,9 @@ function* sliced(input: Rows, { offset, count }: ArrangeStep): Rows {
 /** The first `offset + count` rows in order, selected by a bounded max-heap. */
 function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
   const order = orderOf(step.keys);
-  const heap = new PriorityQueue<Entry>((a, b) => order(b, a) < 0);
+  const heap = new PriorityQueue<Entry & { readonly row: Row }>((a, b) =>
+    order(b, a) < 0
+  );
   let position = 0;
   for (const row of input) {
     if (row === undefined) {
@@ -69,7 +71,7 @@ function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
 }
 
 /** Missing values come last in either direction. Ties keep their order. */
-function orderOf(keys: readonly SortKey[]): Order {
+export function orderOf(keys: readonly SortKey[]): Order {
   return (a, b) => {
     for (let i = 0; i < keys.length; i++) {
       const left = a.row.sortValues[i];

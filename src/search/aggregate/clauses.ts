@@ -3,14 +3,14 @@
 import { lowerCase } from "../../base/byte_string.ts";
 import { compileExpression } from "../expression/mod.ts";
 import { excerpt } from "../expression/value.ts";
-import { Arguments } from "../model/arguments.ts";
+import { Arguments, badArguments } from "../model/arguments.ts";
 import { SearchError } from "../model/errors.ts";
 import { parseReducer } from "./reducers.ts";
+import { parseSortKeys } from "./sort_keys.ts";
 import type { ApplyStep, FilterStep, GroupStep, SortKey } from "./steps.ts";
 
 /** Each step is a frame on the stack. */
 const CLAUSES_MAX = 256;
-const SORT_KEYS_MAX = 8;
 /** The paths of one `LOAD` or `RETURN`. */
 const PATHS_MAX = 2048;
 /** The properties and the reducers of one `GROUPBY`, each. */
@@ -53,7 +53,10 @@ export function parseClause(args: Arguments, clauses: Clause[]): boolean {
     clauses.push({ kind: "apply", expression: compileExpression(text), name });
   } else return false;
   if (clauses.length <= CLAUSES_MAX) return true;
-  throw new SearchError(`A pipeline may have at most ${CLAUSES_MAX} steps`);
+  throw new SearchError(
+    `A pipeline may have at most ${CLAUSES_MAX} steps`,
+    "LIMIT_OVER",
+  );
 }
 
 /** The clause that a `SORTBY` or `LIMIT` at the end belongs to, which is added if need be. */
@@ -84,22 +87,7 @@ function parseSortBy(args: Arguments, clause: ArrangeClause): void {
       "Multiple SORTBY steps are not allowed. Sort multiple fields in a single step",
     );
   }
-  const keys: { name: string; isAscending: boolean }[] = [];
-  for (const word of args.counted("SORTBY")) {
-    const direction = lowerCase(word);
-    if (word[0] === "@") keys.push({ name: word.slice(1), isAscending: true });
-    else if (keys.length > 0 && (direction === "asc" || direction === "desc")) {
-      keys.at(-1)!.isAscending = direction === "asc";
-    } else {
-      throw new SearchError(
-        `MISSING ASC or DESC after sort field (${excerpt(word)})`,
-      );
-    }
-  }
-  if (keys.length > SORT_KEYS_MAX) {
-    throw new SearchError(`Cannot sort by more than ${SORT_KEYS_MAX} fields`);
-  }
-  clause.keys = keys;
+  clause.keys = parseSortKeys(args);
   if (args.accept("max")) clause.count = args.integer("MAX") || undefined;
 }
 
@@ -124,6 +112,7 @@ function parseGroupBy(args: Arguments): GroupStep {
   if (Math.max(properties.length, reducers.length) > GROUP_ITEMS_MAX) {
     throw new SearchError(
       `GROUPBY may have at most ${GROUP_ITEMS_MAX} properties and ${GROUP_ITEMS_MAX} reducers`,
+      "LIMIT_OVER",
     );
   }
   return { kind: "group", properties, reducers };
@@ -131,6 +120,9 @@ function parseGroupBy(args: Arguments): GroupStep {
 
 function parseLoad(args: Arguments): Clause {
   if (args.accept("*")) return { kind: "load", paths: "*" };
+  if (!args.isAtEnd && !/^[+-]?\d+$/.test(args.peek()!)) {
+    throw badArguments("LOAD", "Expected number of fields or `*`");
+  }
   return { kind: "load", paths: parsePaths(args, "LOAD") };
 }
 
@@ -157,7 +149,10 @@ export function parsePaths(
       name = words.text(clause);
     }
     if (paths.push({ path, name }) > PATHS_MAX) {
-      throw new SearchError(`${clause} may have at most ${PATHS_MAX} fields`);
+      throw new SearchError(
+        `${clause} may have at most ${PATHS_MAX} fields`,
+        "LIMIT_OVER",
+      );
     }
   }
   return paths;

@@ -1,6 +1,6 @@
 /** Divides a pipeline between the shards of a cluster and the node that merges their rows. */
 
-import type { Value } from "../expression/value.ts";
+import { Pairs, type Value } from "../expression/value.ts";
 import { Row } from "./rows.ts";
 import type { Step } from "./steps.ts";
 
@@ -35,28 +35,37 @@ export function divide(steps: readonly Step[]): Division {
   return { shard, merge };
 }
 
-/** A row as one line of JSON. Byte strings stay byte strings. */
-export function encodeRow({ key, score, sortValues, properties }: Row): string {
-  return JSON.stringify(
-    [key, score, sortValues, ...properties].map((part) => boxed(part)),
+/** A row as one line of JSON. Byte strings stay byte strings. A payload or explanation follows the score. */
+export function encodeRow(row: Row): string {
+  const { key, score, payload, explanation, sortValues, wholes } = row;
+  const head = (payload ?? explanation) === null
+    ? score
+    : [score, payload, explanation];
+  const properties = [...row.properties].map((pair) =>
+    wholes?.has(pair[0]) ? [...pair, wholes.get(pair[0])!] : pair
   );
+  return JSON.stringify(boxed([key, head, sortValues, ...properties]));
 }
 
 export function decodeRow(line: string): Row {
-  const [key, score, sortValues, ...properties] = unboxed(JSON.parse(line)) as [
+  const [key, head, sortValues, ...properties] = unboxed(JSON.parse(line)) as [
     string,
-    number,
+    number | [number, string | null, Value],
     Value[],
-    ...[string, Value][],
+    ...[string, Value, string][],
   ];
-  const row = new Row(key, score);
+  const row = new Row(key);
+  [row.score, row.payload, row.explanation] = typeof head === "number"
+    ? [head, null, null]
+    : head;
   row.sortValues = sortValues;
-  for (const [name, value] of properties) row.set(name, value);
+  for (const property of properties) row.set(...property);
   return row;
 }
 
-/** JSON has no infinities and no NaN, so they become objects, which no value is. */
+/** JSON has no infinities and no NaN, so they and `Pairs` become objects, which no value is. */
 function boxed(value: Value): unknown {
+  if (value instanceof Pairs) return { pairs: boxed([...value]) };
   if (Array.isArray(value)) return value.map(boxed);
   const isFinite = typeof value !== "number" || Number.isFinite(value);
   return isFinite ? value : { number: String(value) };
@@ -65,5 +74,6 @@ function boxed(value: Value): unknown {
 function unboxed(json: unknown): Value {
   if (Array.isArray(json)) return json.map(unboxed);
   if (typeof json !== "object" || json === null) return json as Value;
+  if ("pairs" in json) return Pairs.from(unboxed(json.pairs) as Value[]);
   return Number((json as { number: string }).number);
 }

@@ -1,15 +1,16 @@
 /** `GROUPBY`, by hash aggregation. */
 
 import { type Value, valueBytes } from "../expression/value.ts";
-import type { Accumulator, Resources } from "./reducers.ts";
 import { paced, Row, type Rows, ROWS_PER_PAUSE } from "./rows.ts";
-import type { GroupStep } from "./steps.ts";
+import type { Accumulator, GroupStep, Resources } from "./steps.ts";
 
 const GROUP_BYTES = 160;
 const ACCUMULATOR_BYTES = 160;
 
 interface Group {
   readonly values: readonly Value[];
+  /** Those of its first row. */
+  readonly wholes: Row["wholes"];
   readonly accumulators: readonly Accumulator[];
 }
 
@@ -27,11 +28,12 @@ export function* grouped(
     let group = groups.get(id);
     if (group === undefined) {
       resources.budget.hold(
-        GROUP_BYTES + valueBytes(id) + valueBytes(values) +
+        GROUP_BYTES + (row.wholes ? row.bytes : 0) + valueBytes(id) +
+          valueBytes(values) +
           ACCUMULATOR_BYTES * reducers.length,
       );
       const accumulators = reducers.map(({ start }) => start(resources));
-      groups.set(id, group = { values, accumulators });
+      groups.set(id, group = { values, wholes: row.wholes, accumulators });
     }
     group.accumulators.forEach((accumulator, i) => {
       if (step.phase !== "merge") accumulator.add(row);
@@ -78,9 +80,11 @@ function* combinations(values: readonly Value[]): Generator<readonly Value[]> {
 }
 
 function* rowsOf(groups: Map<Value, Group>, step: GroupStep): Generator<Row> {
-  for (const { values, accumulators } of groups.values()) {
+  for (const { values, wholes, accumulators } of groups.values()) {
     const row = new Row();
-    step.properties.forEach((name, i) => row.set(name, values[i]));
+    step.properties.forEach((name, i) =>
+      row.set(name, values[i], wholes?.get(name))
+    );
     accumulators.forEach((accumulator, i) => {
       row.set(
         step.reducers[i].alias,

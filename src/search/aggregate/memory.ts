@@ -13,6 +13,7 @@ const RESERVATION_BYTES_MIN = 64 * 1024;
 export function queryTooLarge(): SearchError {
   return new SearchError(
     `The query needs more than ${QUERY_BYTES_MAX} bytes of memory. Narrow it, or use LIMIT or WITHCURSOR`,
+    "LIMIT_OVER",
   );
 }
 
@@ -51,7 +52,7 @@ export class MemoryPool {
   /** Announces memory that is not held for long. Throws `SearchError` if the heap is too full. */
   reserve(bytes: number): void {
     if (bytes < RESERVATION_BYTES_MIN || this.#takeHeap(bytes)) return;
-    throw new SearchError("OOM not enough JavaScript heap for the query");
+    throw new SearchError("OOM not enough JavaScript heap for the query", null);
   }
 }
 
@@ -73,6 +74,7 @@ export class Budget {
     if (this.#pool.usedBytes > this.#pool.bytesMax) {
       throw new SearchError(
         `Queries and cursors together need more than ${this.#pool.bytesMax} bytes of memory`,
+        "LIMIT_OVER",
       );
     }
     this.reserve(bytes);

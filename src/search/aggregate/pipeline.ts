@@ -5,9 +5,8 @@ import { EXPRESSION_BYTES_MAX } from "../expression/limits.ts";
 import type { Work } from "../../base/work.ts";
 import { arranged } from "./arrange.ts";
 import { grouped } from "./group.ts";
-import type { Resources } from "./reducers.ts";
 import type { Row, Rows } from "./rows.ts";
-import type { LoadStep, Step } from "./steps.ts";
+import type { LoadStep, Resources, Step } from "./steps.ts";
 
 /** The bytes of rows that a step handles between two pauses, however few the rows. */
 const BYTES_PER_PAUSE = 256 * 1024;

@@ -4,10 +4,12 @@ import { excerpt } from "../expression/value.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Schema } from "../model/schema.ts";
 import type { ArrangeClause, Clause, NamedPath } from "./clauses.ts";
-import type { GroupStep, Load, Step } from "./steps.ts";
-
-/** The rows of a `SORTBY` without `MAX` or `LIMIT`, and of `FT.SEARCH` without `LIMIT`. */
-export const DEFAULT_COUNT = 10;
+import {
+  DEFAULT_COUNT,
+  type GroupStep,
+  type Load,
+  type Step,
+} from "./steps.ts";
 
 /** The load of a path, which may be the name of a field. */
 export function loadOf(schema: Schema, { path, name }: NamedPath): Load {
@@ -48,7 +50,7 @@ class Planner {
     this.#need(
       clause.expression.properties,
       this.#hasAllFields,
-      (name) => `Property \`${name}\` not loaded nor in pipeline`,
+      (name) => `Property not loaded nor in pipeline: \`${name}\``,
     );
     this.steps.push(clause);
     if (clause.kind === "apply") this.#names.add(clause.name);
@@ -91,13 +93,14 @@ class Planner {
     this.#need(
       reducers.flatMap(({ inputs }) => inputs),
       true,
-      (name) => `Property is not present in document or pipeline: \`${name}\``,
+      (name) => `Property not loaded nor in pipeline: \`${name}\``,
     );
     this.#names = new Set();
     for (const name of [...properties, ...reducers.map(({ alias }) => alias)]) {
       if (this.#names.has(name)) {
         throw new SearchError(
           `Property \`${excerpt(name)}\` specified more than once`,
+          "FIELD_DUP",
         );
       }
       this.#names.add(name);
@@ -118,7 +121,7 @@ class Planner {
       const load = loadOf(this.#schema, { path: name, name });
       const { field } = load;
       if (this.#isGrouped || !field || !(mayLoad || field.isSortable)) {
-        throw new SearchError(error(excerpt(name)));
+        throw new SearchError(error(excerpt(name)), "PROP_NOT_FOUND");
       }
       const isSortValue = field.isSortable && !this.#hasAllFields;
       const known = isSortValue ? this.#sortValues : this.#names;

@@ -10,34 +10,14 @@ import {
 } from "../expression/value.ts";
 import type { Arguments } from "../model/arguments.ts";
 import { SearchError } from "../model/errors.ts";
+import { parseCollect } from "./collect.ts";
 import type { Budget } from "./memory.ts";
 import type { Row } from "./rows.ts";
+import type { Accumulator, Reducer, Resources } from "./steps.ts";
 
 const SAMPLE_SIZE_MAX = 1000;
 /** The heap of an entry in a set, besides its value. */
 const ENTRY_BYTES = 32;
-
-/** The means that accumulators have. */
-export interface Resources {
-  readonly budget: Budget;
-  /** A number from 0 up to 1. */
-  random(): number;
-}
-
-/** The state of one reducer for one group. */
-export interface Accumulator {
-  add(row: Row): void;
-  /** The state, which `merge` on another node takes. */
-  save(): Value;
-  merge(state: Value): void;
-  result(): Value;
-}
-
-export interface Reducer {
-  /** The properties that it reads. */
-  readonly inputs: readonly string[];
-  start(resources: Resources): Accumulator;
-}
 
 /** The elements of a list, or else the value itself. */
 function elementsOf(value: Value | undefined): readonly Value[] {
@@ -260,6 +240,7 @@ const STATISTICS = new Map<string, (moments: Moments) => number>([
 
 /** Parses the counted arguments of `REDUCE name`. Throws `SearchError`. */
 export function parseReducer(name: string, args: Arguments): Reducer {
+  if (lowerCase(name) === "collect") return parseCollect(args);
   const inputs: string[] = [];
   const start = parseAccumulator(name, args, () => {
     if (args.isAtEnd) throw new SearchError(`Missing arguments for ${name}`);
@@ -308,14 +289,17 @@ function parseAccumulator(
       const input = property();
       const size = args.integer("<sample size>");
       if (size > SAMPLE_SIZE_MAX) {
-        throw new SearchError("Sample size too large");
+        throw new SearchError("Sample size too large", "LIMIT_OVER");
       }
       return (resources) => new Sample(input, size, resources);
     }
   }
   const finish = STATISTICS.get(word);
   if (finish === undefined) {
-    throw new SearchError(`No such reducer: ${excerpt(name)}`);
+    throw new SearchError(
+      `No such reducer: ${excerpt(name)}`,
+      "REDUCER_NOT_FOUND",
+    );
   }
   const input = property();
   return () => new Statistics(input, finish);

@@ -20,6 +20,11 @@ export class Row {
   stillMatches: ((row: Row) => boolean) | undefined = undefined;
   /** The version of the document that has matched. */
   version: Version | undefined = undefined;
+  /** By the name of a property that is the first match of a JSONPath, all matches as JSON. */
+  wholes: Map<string, string> | undefined = undefined;
+  /** The columns of a search's reply that only some options add. */
+  payload: string | null = null;
+  explanation: Value = null;
   readonly #properties = new Map<string, Value>();
 
   constructor(key = "", score = 0) {
@@ -38,10 +43,13 @@ export class Row {
   }
 
   /** Throws `SearchError` if the row alone exceeds the limit of a query. */
-  set(name: string, value: Value): void {
-    this.bytes += PROPERTY_BYTES + name.length + valueBytes(value);
+  set(name: string, value: Value, whole?: string): void {
+    this.bytes += PROPERTY_BYTES + name.length + valueBytes(value) +
+      (whole?.length ?? 0);
     if (this.bytes > QUERY_BYTES_MAX) throw queryTooLarge();
     this.#properties.set(name, value);
+    if (whole === undefined) this.wholes?.delete(name);
+    else (this.wholes ??= new Map()).set(name, whole);
   }
 
   delete(name: string): void {

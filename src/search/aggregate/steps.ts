@@ -1,8 +1,36 @@
 /** The steps of a pipeline, with their properties resolved. */
 
-import type { Expression } from "../expression/mod.ts";
+import type { Expression, Value } from "../expression/mod.ts";
 import type { Field } from "../model/schema.ts";
-import type { Reducer } from "./reducers.ts";
+import type { Budget } from "./memory.ts";
+import type { Row } from "./rows.ts";
+
+/** The rows of a `SORTBY` without `MAX` or `LIMIT`, and of `FT.SEARCH` without `LIMIT`. */
+export const DEFAULT_COUNT = 10;
+
+/** The means that accumulators have. */
+export interface Resources {
+  readonly budget: Budget;
+  /** A number from 0 up to 1. */
+  random(): number;
+}
+
+/** The state of one reducer for one group. */
+export interface Accumulator {
+  add(row: Row): void;
+  /** The state, which `merge` on another node takes. */
+  save(): Value;
+  merge(state: Value): void;
+  result(): Value;
+}
+
+export interface Reducer {
+  /** The properties that it reads. */
+  readonly inputs: readonly string[];
+  /** It needs `search-enable-unstable-features`. */
+  readonly isUnstable?: true;
+  start(resources: Resources): Accumulator;
+}
 
 /** One property to read for a document. */
 export interface Load {
@@ -13,9 +41,10 @@ export interface Load {
   readonly field: Field | undefined;
   /**
    * A `sort value` is read from the index, as normalized for sorting. `all matches` of a
-   * JSONPath are the text of one array; otherwise the first match counts.
+   * JSONPath are the text of one array. With `first and all` they are only in the reply,
+   * and steps see the first.
    */
-  readonly form: "value" | "sort value" | "all matches";
+  readonly form: "value" | "sort value" | "all matches" | "first and all";
 }
 
 export interface LoadStep {
@@ -50,6 +79,8 @@ export interface ArrangeStep {
   readonly count: number;
   /** The rows come from shards, and have their sort values already. */
   readonly isMerge?: true;
+  /** All rows are read before the first is passed on, so that the total is exact. */
+  readonly isCounted?: true;
 }
 
 export interface GroupStep {

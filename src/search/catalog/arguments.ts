@@ -4,10 +4,8 @@ import { lowerCase } from "../../base/byte_string.ts";
 import { Arguments, badArguments, OUT_OF_RANGE } from "../model/arguments.ts";
 import { SearchError } from "../model/errors.ts";
 
-/** The error for a feature of RediSearch that AiKv lacks. */
-export function unsupported(feature: string): SearchError {
-  return new SearchError(`${feature} is not supported by AiKv`);
-}
+/** A value that is being filled in. */
+export type Draft<Value> = { -readonly [Name in keyof Value]: Value[Name] };
 
 /** `subject` names the value in errors. The methods throw `SearchError`. */
 export class DefinitionArguments extends Arguments {

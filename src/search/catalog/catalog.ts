@@ -3,7 +3,7 @@
  * rollback only has to keep the previous one. All strings are byte strings.
  */
 
-import type { Synonyms } from "../text/mod.ts";
+import type { WordList } from "../model/word_lists.ts";
 import type { ParsedSchema } from "./parse_schema.ts";
 
 /** The overhead of a string, in memory or when saved. */
@@ -12,7 +12,7 @@ export const STRING_BYTES = 16;
 const COMMAND_TERMS_MAX = 1000;
 
 export interface IndexDefinition extends ParsedSchema {
-  readonly synonyms: Synonyms;
+  readonly synonyms: WordList;
 }
 
 export interface Catalog {
@@ -20,7 +20,7 @@ export interface Catalog {
   /** The name of each alias's index. */
   readonly aliases: ReadonlyMap<string, string>;
   /** None is empty. */
-  readonly dictionaries: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly dictionaries: ReadonlyMap<string, WordList>;
 }
 
 /** A command with its arguments. */
@@ -78,7 +78,9 @@ export function catalogCommands(catalog: Catalog): Command[] {
     ...[...catalog.indexes.values()].flatMap(definingCommands),
     ...[...catalog.aliases].map((pair) => ["FT.ALIASADD", ...pair]),
     ...[...catalog.dictionaries]
-      .flatMap(([name, words]) => withTerms(["FT.DICTADD", name], [...words])),
+      .flatMap(([name, words]) =>
+        withTerms(["FT.DICTADD", name], [...words.keys()])
+      ),
   ];
 }
 
@@ -90,10 +92,12 @@ export function catalogBytes(catalog: Catalog): number {
   };
   for (const { args, synonyms } of catalog.indexes.values()) {
     add(args);
-    for (const [term, ids] of synonyms) for (const id of ids) add([term, id]);
+    bytes += synonyms.bytes + 2 * STRING_BYTES * synonyms.pairCount;
   }
   catalog.aliases.forEach((index, alias) => add([alias, index]));
   add(catalog.dictionaries.keys());
-  catalog.dictionaries.forEach((words) => add(words));
+  for (const words of catalog.dictionaries.values()) {
+    bytes += words.bytes + STRING_BYTES * words.size;
+  }
   return bytes;
 }

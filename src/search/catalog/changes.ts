@@ -1,9 +1,10 @@
 /** The commands that change the catalog, as pure functions. They throw `SearchError`. */
 
 import { equalsIgnoringCase, lowerCase } from "../../base/byte_string.ts";
-import { SearchError } from "../model/errors.ts";
-import { withSynonyms } from "../text/mod.ts";
-import { DefinitionArguments, unsupported } from "./arguments.ts";
+import { noSuchIndex, SearchError } from "../model/errors.ts";
+import { WordList } from "../model/word_lists.ts";
+import { normalize } from "../../base/words.ts";
+import { DefinitionArguments } from "./arguments.ts";
 import {
   type Catalog,
   catalogBytes,
@@ -19,20 +20,25 @@ import { parseSchema } from "./parse_schema.ts";
 export type Change = (
   catalog: Catalog,
   args: readonly string[],
-  isReplay: boolean,
 ) => Catalog;
 
-/** RediSearch has both spellings, and clients match each of them. */
-export const UNKNOWN_INDEX = "Unknown index name";
-export const UNKNOWN_INDEX_CAPITALIZED = "Unknown Index name";
+/**
+ * Programs find out whether an index exists by comparing the errors of `FT.CREATE`,
+ * `FT.INFO` and `FT.DROPINDEX` with these texts, so they have no code.
+ */
+const INDEX_EXISTS = "Index already exists";
+export const UNKNOWN_TO_INFO = "Unknown index name";
+const UNKNOWN_TO_DROP = "Unknown Index name";
 
-export function needIndex(
-  catalog: Catalog,
-  name: string,
-  error = UNKNOWN_INDEX,
-): IndexDefinition {
+export function needIndex(catalog: Catalog, name: string): IndexDefinition {
   const index = findIndex(catalog, name);
-  if (index === undefined) throw new SearchError(error);
+  if (index === undefined) throw noSuchIndex(name);
+  return index;
+}
+
+export function needDropped(catalog: Catalog, name: string): IndexDefinition {
+  const index = findIndex(catalog, name);
+  if (index === undefined) throw new SearchError(UNKNOWN_TO_DROP, null);
   return index;
 }
 
@@ -51,6 +57,7 @@ export function checkSize(
 export function tooLarge(bytesMax: number): SearchError {
   return new SearchError(
     `Index definitions, synonyms and dictionaries are limited to ${bytesMax} bytes`,
+    "LIMIT_OVER",
   );
 }
 
@@ -59,37 +66,37 @@ function withIndex(catalog: Catalog, index: IndexDefinition): Catalog {
   return { ...catalog, indexes };
 }
 
-export const createIndex: Change = (catalog, args, isReplay) => {
+export const createIndex: Change = (catalog, args) => {
   if (catalog.indexes.has(args[0])) {
-    throw new SearchError("Index already exists");
+    throw new SearchError(INDEX_EXISTS, null);
   }
   if (catalog.indexes.size >= INDEXES_MAX) {
     throw new SearchError(
       `Maximum number of indexes (${INDEXES_MAX}) reached`,
+      "LIMIT_OVER",
     );
   }
-  const parsed = parseSchema(args, isReplay);
-  return withIndex(catalog, { ...parsed, synonyms: new Map() });
+  const parsed = parseSchema(args);
+  return withIndex(catalog, { ...parsed, synonyms: WordList.EMPTY });
 };
 
-export const alterIndex: Change = (catalog, [name, ...rest], isReplay) => {
+export const alterIndex: Change = (catalog, [name, ...rest]) => {
   const index = needIndex(catalog, name);
   const args = new DefinitionArguments(rest);
-  if (args.take("SKIPINITIALSCAN") && !isReplay) {
-    throw unsupported("SKIPINITIALSCAN in FT.ALTER");
-  }
+  // The index is rebuilt in any case, which queries wait for.
+  args.take("SKIPINITIALSCAN");
   if (!args.take("SCHEMA")) {
-    throw new SearchError("ALTER must be followed by SCHEMA");
+    throw new SearchError("ALTER must be followed by SCHEMA", null);
   }
   if (!args.take("ADD")) {
-    throw new SearchError("Unknown action passed to ALTER SCHEMA");
+    throw new SearchError("Unknown action passed to ALTER SCHEMA", null);
   }
-  if (args.isAtEnd) throw new SearchError("No fields provided");
+  if (args.isAtEnd) throw new SearchError("No fields provided", null);
   const added = rest.slice(-args.remaining);
   // By themselves first: their first word must not pass for an option of the last field.
   const { on, fields } = index.schema;
-  const { schema } = parseSchema([name, "ON", on, "SCHEMA", ...added], false);
-  const parsed = parseSchema([...index.args, ...added], false);
+  const { schema } = parseSchema([name, "ON", on, "SCHEMA", ...added]);
+  const parsed = parseSchema([...index.args, ...added]);
   if (parsed.schema.fields.length !== fields.length + schema.fields.length) {
     throw new SearchError(`Invalid field name \`${added[0]}\``);
   }
@@ -97,7 +104,7 @@ export const alterIndex: Change = (catalog, [name, ...rest], isReplay) => {
 };
 
 export const dropIndex: Change = (catalog, [name]) => {
-  const { schema } = needIndex(catalog, name, UNKNOWN_INDEX_CAPITALIZED);
+  const { schema } = needDropped(catalog, name);
   const indexes = new Map(catalog.indexes);
   indexes.delete(schema.name);
   const aliases = [...catalog.aliases].filter(([, to]) => to !== schema.name);
@@ -106,20 +113,25 @@ export const dropIndex: Change = (catalog, [name]) => {
 
 export const updateAlias: Change = (catalog, [alias, name]) => {
   if (!catalog.indexes.has(name)) {
-    throw new SearchError(`${UNKNOWN_INDEX} (or name is an alias itself)`);
+    throw new SearchError(
+      "Unknown index name (or name is an alias itself)",
+      "INDEX_NOT_FOUND",
+    );
   }
   return { ...catalog, aliases: new Map(catalog.aliases).set(alias, name) };
 };
 
-export const addAlias: Change = (catalog, args, isReplay) => {
-  const changed = updateAlias(catalog, args, isReplay);
+export const addAlias: Change = (catalog, args) => {
+  const changed = updateAlias(catalog, args);
   if (!catalog.aliases.has(args[0])) return changed;
-  throw new SearchError("Alias already exists");
+  throw new SearchError("Alias already exists", "INDEX_EXISTS");
 };
 
 export const deleteAlias: Change = (catalog, [alias]) => {
   const aliases = new Map(catalog.aliases);
-  if (!aliases.delete(alias)) throw new SearchError("Alias does not exist");
+  if (!aliases.delete(alias)) {
+    throw new SearchError("Alias does not exist", "INDEX_NOT_FOUND");
+  }
   return { ...catalog, aliases };
 };
 
@@ -131,23 +143,39 @@ export function skipsSynonymScan(args: readonly string[]): boolean {
 export const updateSynonyms: Change = (catalog, args) => {
   const index = needIndex(catalog, args[0]);
   const terms = args.slice(skipsSynonymScan(args) ? 3 : 2);
-  const synonyms = withSynonyms(index.synonyms, args[1], terms);
+  const synonyms = index.synonyms.with(terms.map(normalize), args[1]);
   return withIndex(catalog, { ...index, synonyms });
 };
 
-function changeDictionary(action: "add" | "delete"): Change {
+function changeDictionary(
+  edit: (words: WordList, terms: string[]) => WordList,
+): Change {
   return (catalog, [name, ...terms]) => {
     const dictionaries = new Map(catalog.dictionaries);
-    const words = new Set(dictionaries.get(name));
-    for (const term of terms) if (term !== "") words[action](term);
+    const words = edit(dictionaries.get(name) ?? WordList.EMPTY, terms);
     if (words.size === 0) dictionaries.delete(name);
     else dictionaries.set(name, words);
     return { ...catalog, dictionaries };
   };
 }
 
-export const addWords: Change = changeDictionary("add");
-export const deleteWords: Change = changeDictionary("delete");
+export const addWords: Change = changeDictionary((words, terms) =>
+  words.with(terms.filter((term) => term !== ""))
+);
+
+export const deleteWords: Change = changeDictionary((words, terms) => {
+  const kept = new Set(words.keys());
+  for (const term of terms) kept.delete(term);
+  return WordList.EMPTY.with(kept);
+});
+
+/** Gives an index options that `FT.CREATE` takes before its schema. */
+export const addOptions: Change = (catalog, [name, ...options]) => {
+  const index = needIndex(catalog, name);
+  const [own, ...rest] = index.args;
+  const parsed = parseSchema([own, ...options, ...rest]);
+  return withIndex(catalog, { ...index, ...parsed, skipsInitialScan: false });
+};
 
 /** The commands of a saved catalog, each with its least number of arguments. */
 const SAVED: ReadonlyMap<string, readonly [Change, number]> = new Map([
@@ -170,10 +198,10 @@ export function catalogOf(
       if (change === undefined || args.length < arity!) {
         throw new SearchError("unknown command");
       }
-      catalog = change(catalog, args, true);
+      catalog = change(catalog, args);
     } catch (error) {
       if (!(error instanceof SearchError)) throw error;
-      warn(command, error.message);
+      warn(command, error.text);
     }
   }
   return catalog;

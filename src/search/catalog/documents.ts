@@ -69,6 +69,17 @@ export class DocumentReader {
     return this.#valuesOf(selector)(this.#stores, entry);
   }
 
+  /** A stand-in for the values of a field that changes when they do; none if it is absent. */
+  standInOf(entry: number, selector: string): FieldValue[] {
+    if (this.type !== HASH_TAG) return this.valuesOf(entry, selector);
+    const { core } = this.#stores;
+    const view = hashValueView(core, entry, selector);
+    if (view === undefined) return [];
+    return [
+      Number(BigInt.asUintN(53, core.x.xxh3(view.byteOffset, view.length))),
+    ];
+  }
+
   /** The time at which a field that exists expires, or `Infinity`. */
   expiryOf(entry: number, selector: string): number {
     const { core, core: { x } } = this.#stores;

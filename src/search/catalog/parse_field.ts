@@ -9,26 +9,15 @@ import type {
   Schema,
   TagField,
   TextField,
-  VectorField,
 } from "../model/schema.ts";
-import { VECTOR_DIMENSION_MAX, VECTOR_M_MAX } from "../vector/mod.ts";
-import { type DefinitionArguments, unsupported } from "./arguments.ts";
+import type { DefinitionArguments, Draft } from "./arguments.ts";
+import { parseVector } from "./parse_vector.ts";
 import { FIELDS_MAX, TEXT_FIELDS_MAX } from "./limits.ts";
-
-/** A value that is being filled in. */
-export type Draft<Value> = { -readonly [Name in keyof Value]: Value[Name] };
 
 type Common = Omit<GeoField, "type">;
 
 const TYPES = ["TEXT", "TAG", "NUMERIC", "GEO", "VECTOR", "GEOSHAPE"] as const;
-const MANDATORY = ["TYPE", "DIM", "DISTANCE_METRIC"] as const;
-const VECTOR_PARAMETERS = {
-  FLAT: [...MANDATORY, "INITIAL_CAP", "BLOCK_SIZE"],
-  HNSW: [
-    ...MANDATORY,
-    ...["INITIAL_CAP", "M", "EF_CONSTRUCTION", "EF_RUNTIME", "EPSILON"],
-  ],
-};
+const MATCHER = /^dm:(?:en|pt|fr|es)$/;
 
 /** Parses the rest of the arguments. Throws `SearchError`. */
 export function parseFields(
@@ -40,12 +29,15 @@ export function parseFields(
   const names = new Set<string>();
   while (!args.isAtEnd) {
     if (fields.length === FIELDS_MAX) {
-      throw new SearchError(`Schema is limited to ${FIELDS_MAX} fields`);
+      throw new SearchError(
+        `Schema is limited to ${FIELDS_MAX} fields`,
+        "LIMIT_OVER",
+      );
     }
     const selector = args.text("SCHEMA");
     const name = args.take("AS") ? args.required("AS") : selector;
     if (names.has(name)) {
-      throw new SearchError(`Duplicate field in schema - ${name}`);
+      throw new SearchError(`Duplicate field in schema - ${name}`, "FIELD_DUP");
     }
     names.add(name);
     fields.push(parseField(args, on, {
@@ -63,6 +55,7 @@ export function parseFields(
   if (fields.filter(({ type }) => type === "TEXT").length > TEXT_FIELDS_MAX) {
     throw new SearchError(
       `Schema is limited to ${TEXT_FIELDS_MAX} TEXT fields`,
+      "LIMIT_OVER",
     );
   }
   return fields;
@@ -74,7 +67,7 @@ export function checkPath(path: string, place: string): void {
     compileJsonField(path);
   } catch (error) {
     if (!(error instanceof FieldError)) throw error;
-    throw new SearchError(`Invalid JSONPath '${path}' in ${place}`);
+    throw new SearchError(`Invalid JSONPath '${path}' in ${place}`, "PATH_BAD");
   }
 }
 
@@ -91,8 +84,12 @@ function parseField(
   switch (type) {
     case undefined:
       throw new SearchError(`Invalid field type for field \`${name}\``);
-    case "GEOSHAPE":
-      throw unsupported("The field type GEOSHAPE");
+    case "GEOSHAPE": {
+      const isSpherical = args.take("FLAT", "SPHERICAL") !== "FLAT";
+      const indexesMissing = args.take("INDEXMISSING") !== undefined;
+      const field = { ...common, type, isSpherical, indexesMissing };
+      return withSorting(args, on, field);
+    }
     case "VECTOR":
       return parseVector(args, common);
     case "TEXT":
@@ -127,8 +124,14 @@ function parseText(args: DefinitionArguments, common: Common): TextField {
   for (;;) {
     if (args.take("NOSTEM")) field.isStemmed = false;
     else if (args.take("WEIGHT")) field.weight = args.magnitude("weight");
-    else if (args.take("PHONETIC")) throw unsupported("PHONETIC");
-    else if (!acceptStringOption(args, field)) return field;
+    else if (args.take("PHONETIC")) {
+      field.isPhonetic = MATCHER.test(args.required("PHONETIC"));
+      if (field.isPhonetic) continue;
+      throw new SearchError(
+        "Matcher Format: <2 chars algorithm>:<2 chars language>. Supported are dm:en, dm:fr, dm:pt and dm:es",
+        "QUERY_BAD",
+      );
+    } else if (!acceptStringOption(args, field)) return field;
   }
 }
 
@@ -178,75 +181,4 @@ function withSorting(
     );
   }
   return { ...field, isSortable, isUnnormalized, isIndexed };
-}
-
-function parseVector(args: DefinitionArguments, common: Common): VectorField {
-  if (args.take("SVS-VAMANA")) throw unsupported("The algorithm SVS-VAMANA");
-  const algorithm = args.oneOf("vector similarity algorithm", "FLAT", "HNSW");
-  const field: Draft<VectorField> = {
-    ...common,
-    type: "VECTOR",
-    algorithm,
-    component: "FLOAT32",
-    dimension: 0,
-    metric: "L2",
-    m: 16,
-    efConstruction: 200,
-    efRuntime: 10,
-    epsilon: 0.01,
-  };
-  const count = args.integer("vector similarity number of parameters", 0);
-  if (count % 2 !== 0) {
-    throw new SearchError(
-      `Bad number of arguments for vector similarity index: got ${count} but expected even number (as algorithm parameters should be submitted as named arguments)`,
-    );
-  }
-  const given: string[] = [];
-  while (given.length * 2 < count) {
-    if (args.isAtEnd) {
-      throw new SearchError(
-        `Expected ${count} parameters but got ${given.length * 2}`,
-      );
-    }
-    given.push(parseVectorParameter(args, field));
-  }
-  const missing = MANDATORY.find((name) => !given.includes(name));
-  if (missing !== undefined) {
-    throw new SearchError(
-      `Missing mandatory parameter: cannot create ${algorithm} index without specifying ${missing} argument`,
-    );
-  }
-  field.indexesMissing = args.take("INDEXMISSING") !== undefined;
-  return field;
-}
-
-/** Returns the parameter's name. */
-function parseVectorParameter(
-  args: DefinitionArguments,
-  field: Draft<VectorField>,
-): string {
-  const { algorithm } = field;
-  const name = args.take(...VECTOR_PARAMETERS[algorithm]);
-  if (name === undefined) {
-    throw new SearchError(
-      `Bad arguments for algorithm ${algorithm}: ${args.text(algorithm)}`,
-    );
-  }
-  const subject = `vector similarity ${algorithm} index \`${name}\``;
-  if (name === "TYPE") {
-    const other = args.take("BFLOAT16", "INT8", "UINT8");
-    if (other !== undefined) throw unsupported(`The vector type ${other}`);
-    field.component = args.oneOf(subject, "FLOAT32", "FLOAT64", "FLOAT16");
-  } else if (name === "DIM") {
-    field.dimension = args.positive(subject, VECTOR_DIMENSION_MAX);
-  } else if (name === "DISTANCE_METRIC") {
-    field.metric = args.oneOf(subject, "L2", "IP", "COSINE");
-  } else if (name === "M") field.m = args.positive(subject, VECTOR_M_MAX);
-  else if (name === "EF_CONSTRUCTION") {
-    field.efConstruction = args.positive(subject);
-  } else if (name === "EF_RUNTIME") field.efRuntime = args.positive(subject);
-  else if (name === "EPSILON") field.epsilon = args.magnitude(subject);
-  // INITIAL_CAP and BLOCK_SIZE are hints for RediSearch's allocator. Indexes grow as needed.
-  else args.integer(subject, 0);
-  return name;
 }

@@ -3,22 +3,12 @@
 import { lowerCase } from "../../base/byte_string.ts";
 import { compileExpression } from "../expression/mod.ts";
 import { SearchError } from "../model/errors.ts";
-import type { Schema } from "../model/schema.ts";
+import { metadataFields, OMISSIONS, type Schema } from "../model/schema.ts";
 import { isLanguage } from "../text/mod.ts";
 import { parseNumber } from "../text/numbers.ts";
-import { DefinitionArguments, unsupported } from "./arguments.ts";
+import { DefinitionArguments, type Draft } from "./arguments.ts";
 import { PREFIXES_MAX } from "./limits.ts";
-import { checkPath, type Draft, parseFields } from "./parse_field.ts";
-
-/** Unsupported options with their numbers of values. An index without them finds the same keys. */
-const OMISSIBLE: Readonly<Record<string, number>> = {
-  NOOFFSETS: 0,
-  NOHL: 0,
-  NOFIELDS: 0,
-  NOFREQS: 0,
-  TEMPORARY: 1,
-  PAYLOAD_FIELD: 1,
-};
+import { checkPath, parseFields } from "./parse_field.ts";
 
 /** The result of parsing. */
 export interface ParsedSchema {
@@ -28,16 +18,8 @@ export interface ParsedSchema {
   readonly skipsInitialScan: boolean;
 }
 
-/**
- * Throws `SearchError`.
- *
- * @param words the arguments, starting with the index's name
- * @param isReplay a Redis may have accepted them, so {@link OMISSIBLE} options are left out and not refused
- */
-export function parseSchema(
-  words: readonly string[],
-  isReplay: boolean,
-): ParsedSchema {
+/** Throws `SearchError`. The words start with the index's name. */
+export function parseSchema(words: readonly string[]): ParsedSchema {
   const args = new DefinitionArguments(words);
   const schema: Draft<Schema> = {
     name: args.text("the index name"),
@@ -51,33 +33,28 @@ export function parseSchema(
     stopWords: undefined,
     fields: [],
   };
-  const omitted = new Set<number>();
   let skipsInitialScan = false;
   while (!args.take("SCHEMA")) {
     if (args.isAtEnd) throw new SearchError("No schema found");
-    const at = words.length - args.remaining;
-    const omissible = args.take(...Object.keys(OMISSIBLE));
-    if (omissible !== undefined) {
-      if (!isReplay) throw unsupported(omissible);
-      omitted.add(at);
-      if (OMISSIBLE[omissible] === 0) continue;
-      args.text(omissible);
-      omitted.add(at + 1);
-    } else if (args.take("SKIPINITIALSCAN")) skipsInitialScan = true;
+    if (args.take("SKIPINITIALSCAN")) skipsInitialScan = true;
     else parseOption(args, schema);
   }
   schema.fields = parseFields(args, schema.on);
-  for (const path of [schema.languageField, schema.scoreField]) {
-    if (schema.on === "JSON" && path !== undefined) {
+  for (const path of metadataFields(schema)) {
+    if (schema.on === "JSON") {
       checkPath(path, "an option");
     }
   }
-  const kept = words.filter((_, index) => !omitted.has(index));
-  return { schema, args: kept, skipsInitialScan };
+  return { schema, args: words, skipsInitialScan };
 }
 
 function parseOption(args: DefinitionArguments, schema: Draft<Schema>): void {
-  if (args.take("ON")) {
+  const omission = args.take(...OMISSIONS);
+  if (omission !== undefined) {
+    schema.omissions = OMISSIONS.filter((one) =>
+      one === omission || schema.omissions?.includes(one)
+    );
+  } else if (args.take("ON")) {
     const on = args.take("HASH", "JSON");
     if (on === undefined) {
       throw new SearchError(`Invalid rule type: ${args.text("ON")}`);
@@ -86,29 +63,44 @@ function parseOption(args: DefinitionArguments, schema: Draft<Schema>): void {
   } else if (args.take("PREFIX")) {
     const prefixes = args.counted("PREFIX");
     if (prefixes.length > PREFIXES_MAX) {
-      throw new SearchError(`An index is limited to ${PREFIXES_MAX} prefixes`);
+      throw new SearchError(
+        `An index is limited to ${PREFIXES_MAX} prefixes`,
+        "LIMIT_OVER",
+      );
     }
     schema.prefixes = prefixes.length > 0 ? prefixes : [""];
   } else if (args.take("FILTER")) {
     compileExpression(schema.filter = args.text("FILTER"));
   } else if (args.take("LANGUAGE")) {
     schema.language = lowerCase(args.text("LANGUAGE"));
-    if (!isLanguage(schema.language)) throw new SearchError("Invalid language");
+    if (!isLanguage(schema.language)) {
+      throw new SearchError("Invalid language", "ADD_ARGS");
+    }
   } else if (args.take("LANGUAGE_FIELD")) {
     schema.languageField = args.text("LANGUAGE_FIELD");
   } else if (args.take("SCORE")) {
     const score = parseNumber(args.text("SCORE")) ?? -1;
-    if (score < 0 || score > 1) throw new SearchError("Invalid score");
+    if (score < 0 || score > 1) {
+      throw new SearchError("Invalid score", "ADD_ARGS");
+    }
     schema.score = score;
   } else if (args.take("SCORE_FIELD")) {
     schema.scoreField = args.text("SCORE_FIELD");
+  } else if (args.take("PAYLOAD_FIELD")) {
+    schema.payloadField = args.text("PAYLOAD_FIELD");
+  } else if (args.take("TEMPORARY")) {
+    schema.idleSeconds = args.integer("TEMPORARY");
   } else if (args.take("STOPWORDS")) {
     schema.stopWords = args.counted("STOPWORDS");
   } else if (args.take("INDEXALL")) {
     schema.indexesAll =
       args.oneOf("INDEXALL", "ENABLE", "DISABLE") === "ENABLE";
   } else if (args.take("MAXTEXTFIELDS")) schema.hasMaxTextFields = true;
-  else {
-    throw new SearchError(`Unknown argument \`${args.text("FT.CREATE")}\``);
+  // `ASYNC` asks for what every index does: existing keys are indexed in the background.
+  else if (!args.take("ASYNC")) {
+    throw new SearchError(
+      `Unknown argument \`${args.text("FT.CREATE")}\``,
+      "ARG_UNRECOGNIZED",
+    );
   }
 }

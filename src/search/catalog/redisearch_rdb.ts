@@ -3,8 +3,8 @@
  * define the same indexes and dictionaries (docs/internals/formats/search.md).
  */
 
-import { toText } from "../../base/byte_string.ts";
 import type { ModuleData } from "../../base/rdb_names.ts";
+import { OMISSIONS } from "../model/schema.ts";
 import type { Command } from "./catalog.ts";
 
 /** The encodings of indexes that are known, and the first with each change. */
@@ -21,6 +21,8 @@ const ENCODING = {
 };
 
 const INDEX = { stopWords: 0x8, synonyms: 0x100, temporary: 0x200 };
+/** The flag of each part that an index stores unless an option omits it. */
+const STORED = { NOOFFSETS: 0x1, NOFIELDS: 0x2, NOFREQS: 0x10, NOHL: 0x40 };
 const TYPES: Readonly<Record<number, string>> = {
   0x1: "TEXT",
   0x2: "NUMERIC",
@@ -48,9 +50,6 @@ const LANGUAGES = `english arabic basque catalan chinese danish dutch finnish
   french german greek hindi hungarian italian indonesian irish lithuanian nepali
   norwegian portuguese romanian russian spanish swedish tamil turkish armenian
   serbian yiddish`.split(/\s+/);
-
-/** Reports a part of an index that is left out. */
-type Omission = (feature: string) => void;
 
 class UnknownLayout extends Error {}
 
@@ -105,7 +104,7 @@ export function importedCommands(
   if (values.isAtEnd) return [];
   try {
     const read = data.type === "ft_index0" ? readIndex : readDictionary;
-    const commands = values.list(() => read(values, warn)).flat();
+    const commands = values.list(() => read(values)).flat();
     if (values.isAtEnd) return commands;
   } catch (error) {
     if (!(error instanceof UnknownLayout)) throw error;
@@ -126,22 +125,16 @@ function readDictionary(values: Values): Command[] {
   return [["FT.DICTADD", name, ...words]];
 }
 
-function readIndex(values: Values, warn: (message: string) => void): Command[] {
+function readIndex(values: Values): Command[] {
   const { version } = values.data;
   if (version < ENCODING.first || version > ENCODING.last) {
     throw new UnknownLayout();
   }
   const name = values.text();
   const flags = values.number();
-  const omit = (feature: string): void =>
-    warn(
-      toText(
-        `The index ${name} is loaded without ${feature}, which AiKv does not support`,
-      ),
-    );
-  const fields = values.list(() => readField(values, omit)).flat();
+  const fields = values.list(() => readField(values)).flat();
   const options = [
-    ...readRule(values, omit),
+    ...readRule(values),
     ...flags & INDEX.stopWords
       ? counted("STOPWORDS", values.list(() => values.text()))
       : [],
@@ -150,9 +143,12 @@ function readIndex(values: Values, warn: (message: string) => void): Command[] {
     const term = values.text();
     return values.list(() => ["FT.SYNUPDATE", name, values.text(), term]);
   }).flat();
-  values.skip(1);
+  const idleMs = values.number();
   const aliases = values.list(() => ["FT.ALIASADD", values.text(), name]);
-  if (flags & INDEX.temporary) omit("TEMPORARY");
+  if (flags & INDEX.temporary) {
+    options.push("TEMPORARY", String(Math.ceil(idleMs / 1000)));
+  }
+  options.push(...OMISSIONS.filter((name) => !(flags & STORED[name])));
   const create = ["FT.CREATE", name, ...options, "SCHEMA", ...fields];
   return [create, ...synonyms, ...aliases];
 }
@@ -161,22 +157,22 @@ function counted(name: string, items: readonly string[]): string[] {
   return [name, String(items.length), ...items];
 }
 
-function readRule(values: Values, omit: Omission): string[] {
+function readRule(values: Values): string[] {
   const options = [
     ...["ON", values.text()],
     ...counted("PREFIX", values.list(() => values.text())),
     ...values.option("FILTER"),
     ...values.option("LANGUAGE_FIELD"),
     ...values.option("SCORE_FIELD"),
+    ...values.option("PAYLOAD_FIELD"),
   ];
-  if (values.option("PAYLOAD_FIELD").length > 0) omit("PAYLOAD_FIELD");
   options.push("SCORE", String(values.number()));
   options.push("LANGUAGE", LANGUAGES[values.number()] ?? "unknown");
   if (values.data.version >= ENCODING.indexAll) values.skip(1);
   return options;
 }
 
-function readField(values: Values, omit: Omission): string[] {
+function readField(values: Values): string[] {
   const name = values.text();
   const hasPath = values.data.version >= ENCODING.json && values.number() !== 0;
   const words = hasPath ? [values.text(), "AS", name] : [name];
@@ -194,11 +190,12 @@ function readField(values: Values, omit: Omission): string[] {
     if (separator !== "") words.push("SEPARATOR", separator);
   } else if (type === "VECTOR") words.push(...readVector(values));
   else if (type === "GEOSHAPE") {
-    if (values.data.version >= ENCODING.geometry) values.skip(1);
-    omit(`its GEOSHAPE field ${name}`);
-    return [];
+    const isSpherical = values.data.version >= ENCODING.geometry &&
+      values.number() !== 0;
+    words.push(isSpherical ? "SPHERICAL" : "FLAT");
   }
-  if (options & FIELD_PHONETIC) omit(`PHONETIC on its field ${name}`);
+  // The matcher's language is not saved, and makes no difference.
+  if (options & FIELD_PHONETIC) words.push("PHONETIC", "dm:en");
   const names = FIELD_OPTIONS.filter(([, bit]) => options & bit);
   return [...words, ...names.map(([option]) => option)];
 }
@@ -223,7 +220,11 @@ function readVector(values: Values): string[] {
     return counted("FLAT", words);
   }
   if (algorithm === ALGORITHM.vamana) {
-    values.skip(6);
+    // The compression comes first, and the dimension of LeanVec fourth.
+    values.skip(1);
+    words.push("GRAPH_MAX_DEGREE", String(values.number()));
+    words.push("CONSTRUCTION_WINDOW_SIZE", String(values.number()));
+    values.skip(3);
     return counted("SVS-VAMANA", words);
   }
   if (algorithm !== ALGORITHM.hnsw) throw new UnknownLayout();

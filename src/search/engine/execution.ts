@@ -4,10 +4,13 @@
  * keys that have been removed since.
  */
 
+import { validShape } from "../geometry/shape.ts";
+import { SearchError } from "../model/errors.ts";
 import type {
   Knn,
   Query,
   QueryNode,
+  ShapeNode,
   VectorQuery,
   VectorRangeNode,
 } from "../model/query.ts";
@@ -21,9 +24,11 @@ import type {
   Hit,
   KeyVectorReader,
   MatchOptions,
+  Scorer,
   SearchOptions,
   SearchResult,
 } from "./interfaces.ts";
+import { BOUND_COUNT } from "./layout.ts";
 import { type Match, Pass, type PassOptions } from "./pass.ts";
 import type { PlanContext, PlanNode } from "./planner.ts";
 import type { View } from "./view.ts";
@@ -31,6 +36,7 @@ import type { View } from "./view.ts";
 const EXPANSIONS_DEFAULT = 200;
 /** Hits that are built between two yields. */
 const STEP_HITS = 2048;
+const LISTED_MAX = 1_000_000;
 
 export class Execution implements PlanContext {
   readonly expansionsMax: number;
@@ -39,7 +45,7 @@ export class Execution implements PlanContext {
   readonly #options: MatchOptions;
   readonly #readVectors: KeyVectorReader;
   readonly #passes = new Set<Pass>();
-  readonly #ranges = new Map<VectorRangeNode, readonly number[]>();
+  readonly #ranges = new Map<VectorRangeNode | ShapeNode, readonly number[]>();
   /** By name, the distance of each id. */
   readonly #distances = new Map<string, Map<number, number>>();
   #neighborCount = 0;
@@ -128,15 +134,12 @@ export class Execution implements PlanContext {
 
   *#nearestHits(knn: Knn): Work<Hit[]> {
     const neighbors = yield* this.#nearest(knn);
-    const scores = new Map<number, number>();
     const { scorer } = this.#options;
-    if (scorer !== undefined) {
-      const node = among(neighbors, this.#query.root);
-      yield* this.#list(node, scorer, ({ id, score }) => scores.set(id, score));
-    }
+    const scores = scorer &&
+      (yield* this.scoresOf(among(neighbors, this.#query.root), scorer));
     this.close();
     return yield* this.#hitsOf(
-      neighbors.map(({ id }) => ({ id, score: scores.get(id) ?? 0 })),
+      neighbors.map(({ id }) => ({ id, score: scores?.get(id) ?? 0 })),
     );
   }
 
@@ -152,19 +155,18 @@ export class Execution implements PlanContext {
     this.#passes.delete(pass);
   }
 
-  /** Visits all matches of a node, hidden ones included. */
-  *#list(
-    node: PlanNode,
-    scorer: MatchOptions["scorer"],
-    visit: (match: Match) => void,
-  ): Work<void> {
+  /** The score of each id that matches a node, hidden ones included. */
+  *scoresOf(node: PlanNode, scorer?: Scorer): Work<Map<number, number>> {
+    const scores = new Map<number, number>();
     const pass = yield* this.#begin(node, { scorer });
-    while (true) {
-      const isComplete = pass.step();
-      pass.takeListed().forEach(visit);
-      if (isComplete) return this.#end(pass);
-      yield;
+    for (let isComplete = false; !isComplete;) {
+      isComplete = pass.step();
+      for (const { id, score } of pass.takeListed()) scores.set(id, score);
+      checkMatchCount(scores.size);
+      if (!isComplete) yield;
     }
+    this.#end(pass);
+    return scores;
   }
 
   #acceptsId(): PassOptions["accepts"] {
@@ -188,8 +190,8 @@ export class Execution implements PlanContext {
       const distance = byId.get(id);
       if (distance !== undefined) (distances ??= new Map()).set(name, distance);
     }
-    const { segment, firstId } = this.view.partOf(id);
-    return { key, score, distances, segment, doc: id - firstId };
+    const { segment, doc } = this.view.versionOf(id);
+    return { key, score, distances, segment, doc };
   }
 
   *#hitsOf(matches: readonly Match[]): Work<Hit[]> {
@@ -200,6 +202,38 @@ export class Execution implements PlanContext {
       if (this.view.store.pool.isPauseDue) yield;
     }
     return hits;
+  }
+
+  /** Filters by the boxes around the shapes, and refines by the shapes themselves. */
+  *idsRelated(node: ShapeNode): Work<readonly number[]> {
+    const known = this.#ranges.get(node);
+    if (known !== undefined) return known;
+    const { view } = this;
+    const { field, relation, text } = node;
+    const shape = validShape(text, field);
+    const column = view.store.layout.valueColumns[field.position] + BOUND_COUNT;
+    const near = yield* this.scoresOf({
+      kind: "box",
+      field,
+      bounds: shape.bounds,
+    });
+    const everywhere = shape.bounds.map((_, at) =>
+      at % 2 === 0 ? -Infinity : Infinity
+    );
+    const related = relation === "DISJOINT"
+      ? yield* this.scoresOf({ kind: "box", field, bounds: everywhere })
+      : near;
+    for (const id of near.keys()) {
+      if (
+        !shape.isRelated(
+          view.store.textIn(view.versionOf(id), column)!,
+          relation,
+        )
+      ) related.delete(id);
+      yield;
+    }
+    this.#ranges.set(node, [...related.keys()]);
+    return this.#ranges.get(node)!;
   }
 
   *idsWithin(range: VectorRangeNode): Work<readonly number[]> {
@@ -245,9 +279,28 @@ export class Execution implements PlanContext {
         const key = this.#visibleKeyOf(id);
         return key === undefined
           ? undefined
-          : this.#readVectors(key, query.field);
+          : this.#copiesOf(id, query) ?? this.#readVectors(key, query.field);
       },
     });
+  }
+
+  /** Views of the index's own copies of a document's vectors, if it has any. */
+  #copiesOf(
+    id: number,
+    { field, vector: { length } }: VectorQuery,
+  ): Uint8Array[] | undefined {
+    const { core, layout, x } = this.view.store;
+    const column = layout.valueColumns[field.position];
+    if (column === undefined) return undefined;
+    const { segment, doc } = this.view.versionOf(id);
+    const start = x.documentTextIn(segment.handle, doc, column) >>> 0;
+    if (start === 0) return undefined;
+    const vectors: Uint8Array[] = [];
+    const end = start + x.returnedLength();
+    for (let at = start; at < end; at += length) {
+      vectors.push(core.u8.subarray(at, at + length));
+    }
+    return vectors;
   }
 
   #keepDistances(query: VectorQuery, neighbors: readonly Neighbor[]): void {
@@ -259,6 +312,14 @@ export class Execution implements PlanContext {
     );
     this.#distances.set(query.distanceName, new Map(entries));
   }
+}
+
+function checkMatchCount(count: number): void {
+  if (count <= LISTED_MAX) return;
+  throw new SearchError(
+    `A geoshape clause may concern at most ${LISTED_MAX} documents`,
+    "LIMIT_OVER",
+  );
 }
 
 function among(neighbors: readonly Neighbor[], child: QueryNode): PlanNode {

@@ -1,10 +1,15 @@
 /** The options and results of an index. */
 
-import type { Field, VectorField } from "../model/schema.ts";
+import type { Field, Schema, VectorField } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
 import type { Segment } from "./segment.ts";
 
-/** The names that `SCORER` accepts; the first is the default. */
+/** The parts of a schema that an index needs. Without `on`, its documents are not keys. */
+export type IndexSchema =
+  & Pick<Schema, "fields" | "omissions">
+  & Partial<Pick<Schema, "on">>;
+
+/** The scorers that the module computes. */
 export const SCORERS = [
   "BM25STD",
   "BM25",

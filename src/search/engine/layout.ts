@@ -3,14 +3,14 @@
  * A term starts with two bytes for its namespace:
  *
  *   00 GG  words of the text fields in group GG, whose 32 fields share a mask
- *   01 GG  their stems and synonyms, which no pattern may match
+ *   01 GG  their stems, sounds and synonyms, which no pattern may match
  *   02 00  the positions of missing fields, in decimal
  *   02 01  the keys
  *   03 00 + position  the tags of a field
  */
 
-import { STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
-import type { Field, TextField, VectorField } from "../model/schema.ts";
+import { SOUND_MARK, STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
+import type { Field, Schema, TextField, VectorField } from "../model/schema.ts";
 
 export const NAMESPACE_BYTES = 2;
 /** The start of all terms of text fields, and that of their stems and synonyms. */
@@ -21,6 +21,8 @@ export const KEYS = "\x02\x01";
 const FIRST_TAG_NAMESPACE = 0x300;
 
 export const SCORE_COLUMN = 0;
+/** A shape has a column for each of its bounds, and then one for its text. */
+export const BOUND_COUNT = 6;
 const GROUP_FIELDS = 32;
 /** A mask with which no posting's fields need to be checked. */
 export const ALL_FIELDS = -1;
@@ -38,7 +40,8 @@ export function canSortBy(field: Field): boolean {
 }
 
 export function isMarked(term: string): boolean {
-  return term[0] === STEM_MARK || term[0] === SYNONYM_MARK;
+  return term[0] === STEM_MARK || term[0] === SYNONYM_MARK ||
+    term[0] === SOUND_MARK;
 }
 
 export function tagNamespace(field: Field): string {
@@ -52,10 +55,12 @@ export function missingTerm(field: Field): string {
 
 export class Layout {
   readonly columnCount: number;
+  /** The column of the digests of the documents' sources, if it has one. */
+  readonly digestColumn: number | undefined = undefined;
   readonly vectorFields: readonly VectorField[];
   /** The properties of the fields that decide where their values are. */
   readonly signature: string;
-  /** By the position of a field, the column of its numbers or points. */
+  /** By the position of a field, the column of its numbers, points or copies of vectors, or the first of its shape. */
   readonly valueColumns: number[] = [];
   /** By the position of a field, the column by which it sorts. */
   readonly sortColumns: number[] = [];
@@ -64,21 +69,30 @@ export class Layout {
   /** By group, the scope of all its fields. */
   readonly #groups: TextScope[] = [];
 
-  constructor(fields: readonly Field[]) {
+  /** With the type of the keys, it has columns that spare reading and analyzing them. */
+  constructor(fields: readonly Field[], on?: Schema["on"]) {
     this.vectorFields = fields.filter((field) => field.type === "VECTOR");
     this.signature = fields.map(({ type, isIndexed, isSortable }) =>
       `${type} ${Number(isIndexed)}${Number(isSortable)}`
-    ).join();
+    ).concat(on ?? []).join();
     let columnCount = SCORE_COLUMN + 1;
     let textCount = 0;
     for (const { type, position, isSortable, isIndexed } of fields) {
       if (type === "NUMERIC" || type === "GEO") {
         this.valueColumns[position] = columnCount++;
       }
+      if (type === "GEOSHAPE") {
+        this.valueColumns[position] = columnCount;
+        columnCount += BOUND_COUNT + 1;
+      }
+      if (type === "VECTOR" && on === "JSON") {
+        this.valueColumns[position] = columnCount++;
+      }
       if (type === "NUMERIC") this.sortColumns[position] = columnCount - 1;
       else if (isSortable) this.sortColumns[position] = columnCount++;
       if (type === "TEXT" && isIndexed) this.#addText(position, textCount++);
     }
+    if (on !== undefined) this.digestColumn = columnCount++;
     this.columnCount = columnCount;
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { SEARCH_STEP_EFFORT } from "../../core/mod.ts";
+import { CAP_CHANGES, CAP_NONE } from "../../core/mod.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
 import type { Work } from "../../base/work.ts";
 import { GRAPH_VECTORS_MIN, merge } from "./merge.ts";
@@ -176,11 +177,16 @@ export class Merger {
   }
 
   #attempt<Result>(work: () => Result): Result | undefined {
+    const { x } = this.#store;
     try {
+      // Queries keep the other half of the headroom.
+      x.memoryCap(CAP_CHANGES);
       return work();
     } catch (error) {
       if (!isFetchFailure(error)) throw error;
       this.#retryTicks = RETRY_TICKS;
+    } finally {
+      x.memoryCap(CAP_NONE);
     }
   }
 

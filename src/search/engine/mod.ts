@@ -8,14 +8,16 @@ import type { LazyPieces, PieceReader, Pieces } from "../../base/pieces.ts";
 import { CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Query, TermPattern } from "../model/query.ts";
-import type { Field, Schema, TagField } from "../model/schema.ts";
+import type { Field, TagField } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
 import { Execution } from "./execution.ts";
 import type {
+  IndexSchema,
   IndexStatistics,
   KeyVectorReader,
   Matches,
   MatchOptions,
+  Scorer,
   SearchOptions,
   SearchResult,
   TermCount,
@@ -26,6 +28,7 @@ import { tagNamespace } from "./layout.ts";
 import type { Pressure } from "./merge_policy.ts";
 import { Merger } from "./merger.ts";
 import type { Pool } from "./pool.ts";
+import { type ScoreParts, scorePartsOf } from "./score_parts.ts";
 import { checkpointState, loadState, snapshotState } from "./state.ts";
 import { statisticsOf } from "./statistics.ts";
 import { Store } from "./store.ts";
@@ -35,6 +38,7 @@ import { putDocument } from "./writer.ts";
 
 export * from "./interfaces.ts";
 export { canSortBy } from "./layout.ts";
+export type { Part, ScoreParts } from "./score_parts.ts";
 export { Pool } from "./pool.ts";
 
 /** The effort that a write spends on each merge: for a byte that it adds, and for a removal. */
@@ -52,7 +56,7 @@ export class Index {
 
   constructor(
     pool: Pool,
-    schema: Pick<Schema, "fields">,
+    schema: IndexSchema,
     readVectors: KeyVectorReader,
   ) {
     this.#store = new Store(pool, schema);
@@ -112,8 +116,19 @@ export class Index {
     return () => void merger.pauseCount--;
   }
 
+  /** Whether the key's document was put with this digest. */
+  hasDigest(key: string, digest: number): boolean {
+    const { layout: { digestColumn }, pool, x } = this.#store;
+    if (digestColumn === undefined) return false;
+    pool.trim();
+    const version = this.#store.find(key);
+    return version !== undefined &&
+      x.documentNumberIn(version.segment.handle, version.doc, digestColumn) ===
+        digest;
+  }
+
   /** Adds or replaces a document. If it throws, it has tried to remove the key. */
-  put(key: string, document: AnalyzedDocument): void {
+  put(key: string, document: AnalyzedDocument, digest?: number): void {
     const store = this.#store;
     const wasPresent = this.remove(key);
     let effort = 0;
@@ -122,7 +137,7 @@ export class Index {
       const bytesBefore = store.core.usedBytes;
       // Writes leave headroom in the module for queries and merges.
       store.x.memoryCap(CAP_DATA);
-      putDocument(store, key, document);
+      putDocument(store, key, document, digest);
       effort = Math.max(0, store.core.usedBytes - bytesBefore) * BYTE_EFFORT;
     } catch (error) {
       if (wasPresent) store.lossCount++;
@@ -169,6 +184,22 @@ export class Index {
     };
   }
 
+  /** How the scores of some keys come about. */
+  scoreParts(
+    query: Query,
+    options: MatchOptions & { readonly scorer: Scorer },
+    keys: readonly string[],
+  ): Work<Map<string, ScoreParts>> {
+    return this.#withView((view) =>
+      scorePartsOf(
+        this.#execution(view, query, options),
+        query.root,
+        options.scorer,
+        keys,
+      )
+    );
+  }
+
   #open(): View {
     const view = new View(this.#store);
     this.#views.set(view, undefined);
@@ -210,11 +241,12 @@ export class Index {
     const column = store.layout.sortColumns[field.position];
     const version = known?.segment.has(known.doc) ? known : store.find(key);
     if (version === undefined || column === undefined) return undefined;
-    const { segment: { handle }, doc } = version;
-    if (field.type !== "NUMERIC") {
-      return store.returnedText(store.x.documentTextIn(handle, doc, column));
-    }
-    const number = store.x.documentNumberIn(handle, doc, column);
+    if (field.type !== "NUMERIC") return store.textIn(version, column);
+    const number = store.x.documentNumberIn(
+      version.segment.handle,
+      version.doc,
+      column,
+    );
     return Number.isNaN(number) ? undefined : number;
   }
 

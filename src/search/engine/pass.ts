@@ -14,7 +14,7 @@ import {
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
-import type { Field } from "../model/schema.ts";
+import { type Field, omits } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
 import { Filter } from "../vector/mod.ts";
 import type { Scorer } from "./interfaces.ts";
@@ -73,6 +73,7 @@ export class Pass {
       accepts !== undefined,
       documentCount,
       totalLength,
+      omits(store.schema, "NOFREQS") ? 1 : Infinity,
     ));
   }
 
@@ -120,6 +121,7 @@ export class Pass {
     if (status === SEARCH_TOO_MANY_POSITIONS) {
       throw new SearchError(
         "Query is too large: it compares too many word positions in one document",
+        "LIMIT_OVER",
       );
     }
     return status !== SEARCH_MORE;

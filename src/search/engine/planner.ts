@@ -14,12 +14,22 @@ import type {
   GeoNode,
   QueryNode,
   RangeNode,
+  ShapeNode,
+  TagNode,
+  TermNode,
   TermPattern,
   VectorRangeNode,
 } from "../model/query.ts";
+import type { ShapeField } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
 import type { Scorer } from "./interfaces.ts";
-import { ALL_FIELDS, isMarked, missingTerm, tagNamespace } from "./layout.ts";
+import {
+  ALL_FIELDS,
+  isMarked,
+  type Layout,
+  missingTerm,
+  tagNamespace,
+} from "./layout.ts";
 import { allocated, type Store } from "./store.ts";
 import { documentCountOf, matchingTerms } from "./terms.ts";
 import type { View } from "./view.ts";
@@ -37,6 +47,11 @@ export type PlanNode = QueryNode | {
   readonly kind: "among";
   readonly ids: ArrayLike<number>;
   readonly child: QueryNode;
+} | {
+  /** The shapes of a field whose boxes overlap this one. */
+  readonly kind: "box";
+  readonly field: ShapeField;
+  readonly bounds: readonly number[];
 };
 
 /** The parts of planning that all passes of one query share. */
@@ -45,6 +60,7 @@ export interface PlanContext {
   readonly expansionsMax: number;
   /** Set when a pattern has more terms than that. */
   isTruncated: boolean;
+  idsRelated(shape: ShapeNode): Work<readonly number[]>;
   idsWithin(range: VectorRangeNode): Work<readonly number[]>;
 }
 
@@ -55,6 +71,25 @@ interface Selection {
   readonly mask: number;
 }
 
+export function selectionsOf(
+  layout: Layout,
+  node: TermNode | TagNode,
+): Selection[] {
+  if (node.kind === "tag") {
+    const namespace = tagNamespace(node.field);
+    return node.patterns.map((pattern) => ({
+      namespace,
+      pattern,
+      mask: ALL_FIELDS,
+    }));
+  }
+  const { pattern } = node;
+  const isWord = pattern.kind !== "exact" || !isMarked(pattern.text);
+  return layout.scopesOf(node.fields).map(({ words, markedWords, mask }) => (
+    { namespace: isWord ? words : markedWords, pattern, mask }
+  ));
+}
+
 /** The next double above a number. Above infinity it is NaN, with which no comparison holds. */
 function nextUp(value: number): number {
   if (value === 0) return Number.MIN_VALUE;
@@ -63,7 +98,7 @@ function nextUp(value: number): number {
   return number[0];
 }
 
-function inverseFrequency(
+export function inverseFrequency(
   scorer: Scorer,
   total: number,
   count: number,
@@ -96,21 +131,12 @@ export class Planner {
   *plan(node: PlanNode): Work<number> {
     if (this.#isYieldDue()) yield;
     switch (node.kind) {
-      case "term": {
-        const { pattern } = node;
-        const isWord = pattern.kind !== "exact" || !isMarked(pattern.text);
-        const selections = this.#store.layout.scopesOf(node.fields)
-          .map(({ words, markedWords, mask }) => {
-            return { namespace: isWord ? words : markedWords, pattern, mask };
-          });
-        return yield* this.#select(selections, node.weight);
-      }
-      case "tag": {
-        const namespace = tagNamespace(node.field);
-        const selections = node.patterns
-          .map((pattern) => ({ namespace, pattern, mask: ALL_FIELDS }));
-        return yield* this.#select(selections, node.weight);
-      }
+      case "term":
+      case "tag":
+        return yield* this.#select(
+          selectionsOf(this.#store.layout, node),
+          node.weight,
+        );
       case "and":
         return yield* this.#intersection(node);
       case "or":
@@ -135,6 +161,10 @@ export class Planner {
         return this.#set(yield* this.#idsOf(node.keys));
       case "vector range":
         return this.#set(yield* this.#context.idsWithin(node));
+      case "shape":
+        return this.#set(yield* this.#context.idsRelated(node));
+      case "box":
+        return this.#box(node.field, node.bounds);
       case "among": {
         const set = this.#set(node.ids);
         const parent = yield* this.#parent(PLAN_AND, 1, [node.child]);
@@ -159,6 +189,7 @@ export class Planner {
     if (++this.#nodeCount <= PLAN_NODES_MAX) return allocated(node);
     throw new SearchError(
       `Query is too large: it expands to more than ${PLAN_NODES_MAX} terms and operators`,
+      "LIMIT_OVER",
     );
   }
 
@@ -256,6 +287,26 @@ export class Planner {
     return this.#counted(
       this.#x.planRange(this.#query, weight, column, least, greatest),
     );
+  }
+
+  #box({ position }: ShapeField, bounds: readonly number[]): number {
+    const parent = this.#node(PLAN_AND, 0);
+    const first = this.#store.layout.valueColumns[position];
+    for (const at of bounds.keys()) {
+      // Each least value is up to the box's greatest, and each greatest from its least on.
+      const [least, greatest] = at % 2 === 0
+        ? [-Infinity, bounds[at + 1]]
+        : [bounds[at - 1], Infinity];
+      const range = this.#x.planRange(
+        this.#query,
+        0,
+        first + at,
+        least,
+        greatest,
+      );
+      this.#x.planAddChild(parent, this.#counted(range));
+    }
+    return parent;
   }
 
   #circle(node: GeoNode): number {

@@ -145,7 +145,7 @@ function entriesOf(store: Store, reader: PieceReader): Entry[] | undefined {
   const text = fromBytes(readFrame(store.core, reader) ?? new Uint8Array(0));
   try {
     const [signature, ...entries]: unknown[] = JSON.parse(text);
-    const isOwn = signature === store.layout.signature;
+    const isOwn = store.adopt(signature);
     return isOwn && entries.every(isEntry) ? entries : undefined;
   } catch {
     return undefined;
@@ -154,7 +154,7 @@ function entriesOf(store: Store, reader: PieceReader): Entry[] | undefined {
 
 /** Fills a new store; false if the bytes are unusable. Unless it succeeds, the store must be freed. */
 export function loadState(store: Store, reader: PieceReader): boolean {
-  const { x, pool, layout } = store;
+  const { x, pool } = store;
   const [checksum, version] = [reader.u32(true), reader.u32(true)];
   if (version === 1) return loadVersion1(store, checksum, reader);
   const entries = version === STATE_VERSION && entriesOf(store, reader);
@@ -162,7 +162,7 @@ export function loadState(store: Store, reader: PieceReader): boolean {
   for (const [pageCount, bytes, fileId, liveFileId] of entries) {
     const file = fileId === 0 ? pool.newFile(bytes) : pool.files?.open(fileId);
     if (fileId !== 0 && file === undefined) return false;
-    const segment = new Segment(pool, layout, file);
+    const segment = new Segment(pool, store.layout, file);
     store.segments.splice(-1, 0, segment);
     x.pagesReserve(segment.handle, pageCount);
     const isLoaded = fileId === 0

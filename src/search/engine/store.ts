@@ -3,9 +3,8 @@
 import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
-import type { Schema } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
-import type { Version } from "./interfaces.ts";
+import type { IndexSchema, Version } from "./interfaces.ts";
 import { KEYS, Layout } from "./layout.ts";
 import { GARBAGE_SHARE_MAX } from "./merge_policy.ts";
 import type { Pool } from "./pool.ts";
@@ -20,7 +19,7 @@ export function allocated(result: number): number {
 export class Store {
   readonly core: SearchCore;
   readonly x: SearchCore["x"];
-  readonly layout: Layout;
+  layout: Layout;
   /** The oldest first. The last is mutable. A key has a live document in at most one. */
   readonly segments: Segment[] = [];
   /** Segments that were replaced while a view held them. Removals still reach them. */
@@ -36,10 +35,10 @@ export class Store {
   #input = 0;
   #inputBytes = -1;
 
-  constructor(readonly pool: Pool, readonly schema: Pick<Schema, "fields">) {
+  constructor(readonly pool: Pool, readonly schema: IndexSchema) {
     this.core = pool.core;
     this.x = pool.core.x;
-    this.layout = new Layout(schema.fields);
+    this.layout = new Layout(schema.fields, schema.on);
     this.#handle = this.x.workspaceNew();
     pool.indexCount++;
     pool.configure();
@@ -51,6 +50,16 @@ export class Store {
     }
   }
 
+  /** Gives an empty store the layout of a saved state, which may lack the optional columns. False if it has neither. */
+  adopt(signature: unknown): boolean {
+    if (signature === this.layout.signature) return true;
+    const plain = new Layout(this.schema.fields);
+    if (signature !== plain.signature) return false;
+    this.segments.splice(0, 1, Segment.mutable(this.pool, plain))[0].release();
+    this.layout = plain;
+    return true;
+  }
+
   /** The working memory in the module. */
   get handle(): number {
     this.#checkExists();
@@ -59,7 +68,10 @@ export class Store {
 
   #checkExists(): void {
     if (this.#handle !== 0) return;
-    throw new SearchError("The index was dropped during the query");
+    throw new SearchError(
+      "The index was dropped during the query",
+      "INDEX_DROPPED_BG",
+    );
   }
 
   /** Runs work that must not be resumed once the index is freed, or `lossCount` has changed. */
@@ -70,6 +82,7 @@ export class Store {
         if (lossCount !== this.lossCount) {
           throw new SearchError(
             "ERR The index was incomplete during the query",
+            null,
           );
         }
         const step = work.next();
@@ -113,6 +126,13 @@ export class Store {
   /** The text at an address that the module has just returned. */
   returnedText(ptr: number): string | undefined {
     return ptr === 0 ? undefined : this.core.text(ptr, this.x.returnedLength());
+  }
+
+  /** A document's text in a column. */
+  textIn({ segment, doc }: Version, column: number): string | undefined {
+    return this.returnedText(
+      this.x.documentTextIn(segment.handle, doc, column),
+    );
   }
 
   get mutable(): Segment {

@@ -47,10 +47,10 @@ export function loadVersion1(
   const sections = sectionsOf(new PieceReader(bytes));
   if (sections?.length !== 2 + layout.vectorFields.length) return false;
   const [signature, main, ...vectors] = sections;
-  if (fromBytes(concatenated(signature.flat())) !== layout.signature) {
+  if (!store.adopt(fromBytes(concatenated(signature.flat())))) {
     return false;
   }
-  segments.push(Segment.mutable(pool, layout, true));
+  segments.push(Segment.mutable(pool, store.layout, true));
   segments.shift()!.release();
   try {
     return loadMain(store, main) &&

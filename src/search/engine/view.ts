@@ -1,5 +1,6 @@
 /** The documents of an index at one moment. A document's *id* is its number plus the `firstId` of its part. */
 
+import type { Version } from "./interfaces.ts";
 import { KEYS } from "./layout.ts";
 import type { Segment } from "./segment.ts";
 import type { Store } from "./store.ts";
@@ -50,6 +51,11 @@ export class View {
       else high = middle - 1;
     }
     return this.parts[low];
+  }
+
+  versionOf(id: number): Version {
+    const { segment, firstId } = this.partOf(id);
+    return { segment, doc: id - firstId };
   }
 
   /** The id of a key, or 0. */

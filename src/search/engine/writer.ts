@@ -5,8 +5,9 @@ import {
   STEM_MARK,
   type TextValue,
 } from "../model/document.ts";
-import type { Field } from "../model/schema.ts";
+import { type Field, omits } from "../model/schema.ts";
 import {
+  BOUND_COUNT,
   isMarked,
   KEYS,
   missingTerm,
@@ -20,6 +21,9 @@ const WORD_WEIGHT_MAX = 0xffff;
 const DOCUMENT_LENGTH_MAX = 0xffff_ffff;
 /** The share of a field's weight that a stem has. */
 const STEM_WEIGHT = 0.2;
+
+/** More vectors of one document are read from its key. */
+const COPIED_BYTES_MAX = 256 * 1024;
 
 /** The size of the module's `Occurrence`, and that of a batch of them. */
 const OCCURRENCE_BYTES = 20;
@@ -66,8 +70,9 @@ export function putDocument(
   store: Store,
   key: string,
   document: AnalyzedDocument,
+  digest: number | undefined,
 ): void {
-  const { x, mutable } = store;
+  const { x, mutable, layout: { digestColumn } } = store;
   let tokenCount = store.schema.fields.length;
   for (const { terms } of document.texts) tokenCount += terms.length;
   for (const { values } of document.tags) tokenCount += values.length;
@@ -79,9 +84,13 @@ export function putDocument(
     putTags(store, batch, document);
     batch.flush();
     putColumns(store, document);
+    if (digestColumn !== undefined) {
+      putNumbers(store, digestColumn, [digest ?? NaN]);
+    }
     for (const { field, values } of document.vectors) {
       const codes = mutable.vectors[store.layout.vectorIndexOf(field)];
       for (const vector of values) codes.put(doc, vector);
+      putCopies(store, store.layout.valueColumns[field.position], values);
     }
     length = Math.min(length, DOCUMENT_LENGTH_MAX);
     allocated(x.putEnd(store.write(KEYS, key), length));
@@ -89,6 +98,21 @@ export function putDocument(
     x.putAbort();
     throw error;
   }
+}
+
+/** Reading a vector from a JSON document would take many times as long as comparing it. */
+function putCopies(
+  store: Store,
+  column: number | undefined,
+  vectors: readonly Uint8Array[],
+): void {
+  const bytes = vectors.length * (vectors[0]?.length ?? 0);
+  if (column === undefined || bytes === 0 || bytes > COPIED_BYTES_MAX) return;
+  const input = store.input(bytes);
+  vectors.forEach((vector, at) =>
+    store.core.u8.set(vector, input + at * vector.length)
+  );
+  allocated(store.x.putBox(column, bytes));
 }
 
 function frequencyOf(weight: number): number {
@@ -104,20 +128,32 @@ function putText(
   const { words, markedWords, mask } = store.layout.textScopes[field.position];
   const wordFrequency = frequencyOf(field.weight);
   const stemFrequency = frequencyOf(field.weight * STEM_WEIGHT);
+  // Without offsets, a term occurs once, with the sum of its frequencies.
+  const sums = omits(store.schema, "NOOFFSETS")
+    ? new Map<string, number>()
+    : undefined;
   let length = 0;
   for (let i = 0; i < terms.length; i++) {
     const term = terms[i];
     const isWord = !isMarked(term);
     const frequency = term[0] === STEM_MARK ? stemFrequency : wordFrequency;
-    batch.add(
-      isWord ? words : markedWords,
-      term,
-      positions[i],
-      frequency,
-      mask,
-    );
+    if (sums === undefined) {
+      batch.add(
+        isWord ? words : markedWords,
+        term,
+        positions[i],
+        frequency,
+        mask,
+      );
+    } else {sums.set(
+        term,
+        Math.min(frequency + (sums.get(term) ?? 0), DOCUMENT_LENGTH_MAX),
+      );}
     if (isWord) length += frequency;
   }
+  sums?.forEach((sum, term) =>
+    batch.add(isMarked(term) ? markedWords : words, term, 1, sum, mask)
+  );
   return length;
 }
 
@@ -139,9 +175,10 @@ function putTags(
 }
 
 function hasField(document: AnalyzedDocument, field: Field): boolean {
-  const { texts, tags, numbers, points, vectors, sortValues } = document;
+  const { texts, tags, numbers, points, shapes = [], vectors, sortValues } =
+    document;
   return sortValues[field.position] !== undefined ||
-    [texts, tags, numbers, points, vectors].some((items) =>
+    [texts, tags, numbers, points, shapes, vectors].some((items) =>
       items.some((item) => item.field.position === field.position)
     );
 }
@@ -160,6 +197,11 @@ function putColumns(store: Store, document: AnalyzedDocument): void {
       (_, i) => x.geoEncode(values[2 * i], values[2 * i + 1]),
     );
     putNumbers(store, layout.valueColumns[field.position], hashes);
+  }
+  for (const { field, bounds, text } of document.shapes ?? []) {
+    const first = layout.valueColumns[field.position];
+    bounds.forEach((bound, at) => putNumbers(store, first + at, [bound]));
+    allocated(x.putBox(first + BOUND_COUNT, store.write("", text)));
   }
   for (const { position, isIndexed } of store.schema.fields) {
     const value = document.sortValues[position];

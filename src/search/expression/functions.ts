@@ -23,6 +23,7 @@ const EARTH_RADIUS_METERS = 6372797.560856;
 function invalidType(index: number, name: string, type: string): SearchError {
   return new SearchError(
     `Invalid type for argument ${index} in function '${name}'. Expected ${type}`,
+    "EXPR",
   );
 }
 
@@ -85,6 +86,7 @@ function needNumber(value: Value): number {
   if (number !== undefined) return number;
   throw new SearchError(
     `to_number: cannot convert string '${excerpt(textOf(value))}'`,
+    "EXPR",
   );
 }
 

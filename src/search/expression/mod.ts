@@ -54,14 +54,19 @@ export function compileExpression(
 }
 
 function present(value: Value | undefined): Value {
-  if (value === undefined) throw new SearchError("A property is missing");
+  if (value === undefined) {
+    throw new SearchError("A property is missing", "VALUE_NOT_FOUND");
+  }
   return value;
 }
 
 function operand(value: Value | undefined): number {
   const number = toNumber(value);
   if (number !== undefined) return number;
-  throw new SearchError("Could not convert value to a number");
+  throw new SearchError(
+    "Could not convert value to a number",
+    "NUMERIC_VALUE_INVALID",
+  );
 }
 
 /** C's `pow`, which unlike JavaScript's is 1 for these bases. */
@@ -104,6 +109,7 @@ function compile(
       if (value !== undefined || usage === "index") return value;
       throw new SearchError(
         `Could not find the value for a parameter name, consider using EXISTS if applicable for ${name}`,
+        "EXPR",
       );
     };
   }
@@ -154,5 +160,5 @@ function compileCall(name: string, args: readonly Evaluator[]): Evaluator {
 function counted<Counted extends Value>(scope: Scope, value: Counted): Counted {
   scope.processedBytes += valueBytes(value);
   if (scope.processedBytes <= EXPRESSION_BYTES_MAX) return value;
-  throw new SearchError(TOO_LARGE);
+  throw new SearchError(TOO_LARGE, "EXPR");
 }

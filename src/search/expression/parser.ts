@@ -116,7 +116,15 @@ class Parser {
     }
     const [min, max = min] = definition.arity;
     if (args.length < min || args.length > max) {
-      throw syntaxError(word, `Invalid arguments for function '${name}'`);
+      const wanted = min === max
+        ? min
+        : max === Infinity
+        ? `at least ${min}`
+        : `between ${min} and ${max}`;
+      throw new SearchError(
+        `Function '${name}' expects ${wanted} arguments, but got ${args.length}`,
+        "EXPR",
+      );
     }
     return callOf(word, args);
   }
@@ -198,5 +206,8 @@ function tooDeep(token: Token): SearchError {
 
 function syntaxError({ offset, text }: Token, reason?: string): SearchError {
   const place = `Syntax error at offset ${offset} near '${excerpt(text)}'`;
-  return new SearchError(reason === undefined ? place : `${place}: ${reason}`);
+  return new SearchError(
+    reason === undefined ? place : `${place}: ${reason}`,
+    "EXPR",
+  );
 }

@@ -73,7 +73,7 @@ export function format(pattern: string, args: readonly Value[]): string {
       piece += letter === "%" ? letter : converted(letter, args[used++]);
     }
     if (result.length + piece.length > EXPRESSION_BYTES_MAX) {
-      throw new SearchError(TOO_LARGE);
+      throw new SearchError(TOO_LARGE, "EXPR");
     }
     result += piece;
   }
@@ -81,10 +81,12 @@ export function format(pattern: string, args: readonly Value[]): string {
 }
 
 function converted(letter: string | undefined, value: Value | undefined) {
-  if (letter === undefined) throw new SearchError("Bad format string!");
+  if (letter === undefined) throw new SearchError("Bad format string!", "EXPR");
   if (value === undefined) {
-    throw new SearchError("Not enough arguments for format");
+    throw new SearchError("Not enough arguments for format", "EXPR");
   }
-  if (letter !== "s") throw new SearchError("Unknown format specifier passed");
+  if (letter !== "s") {
+    throw new SearchError("Unknown format specifier passed", "EXPR");
+  }
   return value === null ? "(null)" : textOf(value);
 }

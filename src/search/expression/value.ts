@@ -6,6 +6,9 @@ import { SearchError } from "../model/errors.ts";
 /** Strings are byte strings. */
 export type Value = string | number | null | readonly Value[];
 
+/** A list of names and values in turn, which RESP3 returns as a map. */
+export class Pairs extends Array<Value> {}
+
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const NOT_FINITE = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i;
 /** Significant digits of a number that is not an integer. */
@@ -84,6 +87,7 @@ export function compareStrictly(left: Value, right: Value): number {
   const text = [left, right].map(scalarOf).find((v) => typeof v === "string");
   throw new SearchError(
     `Error converting string '${excerpt(text!)}' to number`,
+    "EXPR",
   );
 }
 

@@ -71,6 +71,7 @@ export class Arguments {
     const word = this.peek()!.slice(0, 128);
     return new SearchError(
       `Unknown argument \`${word}\` at position ${this.#position} for ${owner}`,
+      "ARG_UNRECOGNIZED",
     );
   }
 }

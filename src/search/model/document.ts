@@ -3,6 +3,7 @@
 import type {
   GeoField,
   NumericField,
+  ShapeField,
   TagField,
   TextField,
   VectorField,
@@ -12,6 +13,8 @@ import type {
 export const STEM_MARK = "\x01";
 /** The same for the term of a synonym group. */
 export const SYNONYM_MARK = "\x02";
+/** The same for the term of a word's sound. */
+export const SOUND_MARK = "\x03";
 
 /** The terms of one text field, and in the same order their ascending positions in the document. */
 export interface TextValue {
@@ -39,6 +42,12 @@ export interface AnalyzedDocument {
   readonly points: readonly {
     readonly field: GeoField;
     readonly values: readonly number[];
+  }[];
+  /** Well-known text, and the bounds of `Shape`. */
+  readonly shapes?: readonly {
+    readonly field: ShapeField;
+    readonly text: string;
+    readonly bounds: readonly number[];
   }[];
   /** Components of the field's type, little-endian. */
   readonly vectors: readonly {

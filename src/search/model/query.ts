@@ -7,6 +7,7 @@ import type {
   Field,
   GeoField,
   NumericField,
+  ShapeField,
   TagField,
   TextField,
   VectorField,
@@ -81,6 +82,23 @@ export interface GeoNode extends NodeBase {
   readonly unit: "m" | "km" | "mi" | "ft";
 }
 
+export const RELATIONS = [
+  "CONTAINS",
+  "WITHIN",
+  "DISJOINT",
+  "INTERSECTS",
+] as const;
+export type Relation = typeof RELATIONS[number];
+
+/** Documents whose shape has a relation to this one. */
+export interface ShapeNode extends NodeBase {
+  readonly kind: "shape";
+  readonly field: ShapeField;
+  readonly relation: Relation;
+  /** Well-known text, which has been checked. */
+  readonly text: string;
+}
+
 export interface MissingNode extends NodeBase {
   readonly kind: "missing";
   readonly field: Field;
@@ -120,6 +138,7 @@ export type QueryNode =
   | TagNode
   | RangeNode
   | GeoNode
+  | ShapeNode
   | MissingNode
   | KeysNode
   | ConstantNode

@@ -22,6 +22,8 @@ export interface TextField extends FieldBase {
   readonly weight: number;
   /** False with `NOSTEM`. */
   readonly isStemmed: boolean;
+  /** Words also match by their sound. */
+  readonly isPhonetic?: boolean;
   readonly hasSuffixTrie: boolean;
 }
 
@@ -41,10 +43,28 @@ export interface GeoField extends FieldBase {
   readonly type: "GEO";
 }
 
+export interface ShapeField extends FieldBase {
+  readonly type: "GEOSHAPE";
+  /** Coordinates are longitudes and latitudes, or with `FLAT` those of a plane. */
+  readonly isSpherical: boolean;
+}
+
+/** The bytes of a vector's component by its type, in the order of `asm/search/vector/exact.ts`. */
+export const COMPONENT_BYTES = {
+  FLOAT32: 4,
+  FLOAT64: 8,
+  FLOAT16: 2,
+  BFLOAT16: 2,
+  INT8: 1,
+  UINT8: 1,
+} as const;
+
 export interface VectorField extends FieldBase {
   readonly type: "VECTOR";
   readonly algorithm: "FLAT" | "HNSW";
-  readonly component: "FLOAT32" | "FLOAT64" | "FLOAT16";
+  /** Present if the field was defined as `SVS-VAMANA`, which the graph of HNSW serves. */
+  readonly vamana?: VamanaSettings;
+  readonly component: keyof typeof COMPONENT_BYTES;
   readonly dimension: number;
   readonly metric: "L2" | "IP" | "COSINE";
   /** These four apply to HNSW only. */
@@ -54,12 +74,38 @@ export interface VectorField extends FieldBase {
   readonly epsilon: number;
 }
 
+/** The parameters of `SVS-VAMANA` as `FT.INFO` shows them. */
+export interface VamanaSettings {
+  readonly degree: number;
+  readonly compression: string;
+  readonly trainingThreshold: number | undefined;
+  readonly reducedDimension: number | undefined;
+}
+
 export type Field =
   | TextField
   | TagField
   | NumericField
   | GeoField
+  | ShapeField
   | VectorField;
+
+/** In the order of `FT.INFO`. */
+export const OMISSIONS = ["NOFREQS", "NOFIELDS", "NOOFFSETS", "NOHL"] as const;
+export type Omission = typeof OMISSIONS[number];
+
+export function omits(
+  { omissions }: Pick<Schema, "omissions">,
+  part: Omission,
+): boolean {
+  return omissions?.includes(part) === true;
+}
+
+/** The fields of a hash that describe it to an index, and are not returned with it. */
+export function metadataFields(schema: Schema): string[] {
+  return [schema.scoreField, schema.languageField, schema.payloadField]
+    .filter((name) => name !== undefined);
+}
 
 /** The arguments of `FT.CREATE`, and the fields that `FT.ALTER` has added. */
 export interface Schema {
@@ -74,6 +120,11 @@ export interface Schema {
   readonly languageField: string | undefined;
   readonly score: number;
   readonly scoreField: string | undefined;
+  readonly payloadField?: string;
+  /** `TEMPORARY`: the index and its keys are deleted after so long without a use. */
+  readonly idleSeconds?: number;
+  /** The parts of postings that the index does without. */
+  readonly omissions?: readonly Omission[];
   /** Undefined for the default list. */
   readonly stopWords: readonly string[] | undefined;
   /** Whether `MAXTEXTFIELDS` was given. Every index has room for the most text fields. */

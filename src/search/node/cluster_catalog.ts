@@ -14,7 +14,7 @@ import {
   EMPTY_CATALOG,
   isEmpty,
 } from "../catalog/catalog.ts";
-import { checkSize } from "../catalog/changes.ts";
+import { checkSize, dropIndex } from "../catalog/changes.ts";
 import { isClientError } from "../catalog/errors.ts";
 import { CLUSTER_CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SearchError } from "../model/errors.ts";
@@ -132,6 +132,13 @@ export class ClusterCatalog implements CatalogDocument {
     await this.#tryUpdate(() => EMPTY_CATALOG);
   }
 
+  /** Drops an index that no client has asked to drop. */
+  drop(name: string): Promise<void> {
+    return this.#tryUpdate((catalog) =>
+      catalog.indexes.has(name) ? dropIndex(catalog, [name]) : catalog
+    );
+  }
+
   async #tryUpdate(edit: (catalog: Catalog) => Catalog): Promise<void> {
     try {
       await this.#update(edit);
@@ -175,6 +182,7 @@ export class ClusterCatalog implements CatalogDocument {
     if (result === undefined) {
       throw new SearchError(
         "ERR The cluster store did not confirm the change; it may have been applied or may still be applied",
+        null,
       );
     }
     await this.#node.catalog.store.confirm(QUESTION, "");
@@ -203,6 +211,7 @@ export class ClusterCatalog implements CatalogDocument {
       if (!(error instanceof StoreError)) throw error;
       throw new SearchError(
         `ERR The cluster store is unreachable: ${error.message}`,
+        null,
       );
     }
   }
@@ -212,11 +221,12 @@ export class ClusterCatalog implements CatalogDocument {
     if (!this.#isGateOpen) {
       throw new SearchError(
         "ERR Search is available once all nodes of the cluster support it. CLUSTER MEMBERS shows their releases",
+        null,
       );
     }
     this.follow();
     if (this.#text === undefined) return this.#indexes.latest;
     if (typeof this.#stored !== "string") return this.#stored;
-    throw new SearchError(`ERR ${this.#stored}`);
+    throw new SearchError(`ERR ${this.#stored}`, null);
   }
 }

@@ -14,7 +14,7 @@ const ERRORS: Readonly<Record<ObserverFailure, string>> = {
 
 /** Throws `SearchError` if keys are missing for another reason than a running backfill. */
 export function checkNoFailure({ progress: { failure } }: LiveIndex): void {
-  if (failure !== undefined) throw new SearchError(ERRORS[failure]);
+  if (failure !== undefined) throw new SearchError(ERRORS[failure], null);
 }
 
 /** Throws `SearchError` if any key is missing after a backfill has got as far as it can. */
@@ -22,5 +22,5 @@ export function checkComplete(index: LiveIndex): void {
   if (index.progress.isComplete) return;
   checkNoFailure(index);
   // Only a load stops a backfill without a failure.
-  throw new SearchError(LOADING);
+  throw new SearchError(LOADING, null);
 }

@@ -6,7 +6,6 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import {
   type Catalog,
   type Command,
-  definingCommands,
   EMPTY_CATALOG,
   findIndex,
   type IndexDefinition,
@@ -217,8 +216,7 @@ function redefine(
 ): void {
   const old = index.definition;
   index.definition = definition;
-  if (!rescans || old.synonyms === definition.synonyms) return;
-  if (!isEqual(definingCommands(old), definingCommands(definition))) {
+  if (rescans && old.synonyms.digest !== definition.synonyms.digest) {
     index.rescan();
   }
 }

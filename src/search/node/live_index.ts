@@ -17,6 +17,7 @@ import {
 } from "../../base/pieces.ts";
 import { EXPIRED } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { FieldValue } from "../../types/fields.ts";
 import { definingCommands, type IndexDefinition } from "../catalog/catalog.ts";
 import { DocumentReader, type StoredDocument } from "../catalog/documents.ts";
 import { isClientError } from "../catalog/errors.ts";
@@ -30,6 +31,7 @@ import {
   ruleRevisionsOf,
 } from "../catalog/index_state.ts";
 import { Index, type Pool } from "../engine/mod.ts";
+import { digestOf } from "../model/digest.ts";
 import type { Schema, VectorField } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
 import {
@@ -65,6 +67,8 @@ export class LiveIndex implements KeyObserver {
   /** Its engine has been freed, and must not be used. */
   isDropped = false;
   useCount = 0;
+  /** The time of the last query or write, from which a temporary index expires. */
+  usedMs: number;
   indexingMs = 0;
   /** The time that the cron has spent on merges; writes do the rest. */
   readonly collected = { totalMs: 0, lastMs: 0 };
@@ -75,6 +79,8 @@ export class LiveIndex implements KeyObserver {
   readonly writes = new WriteStamps();
   readonly #host: IndexHost;
   readonly #reader: DocumentReader;
+  /** Those of all values that the analysis reads. */
+  readonly #selectors: readonly string[];
   readonly #filter: IndexFilter;
   readonly #subscription: KeySubscription;
   readonly #expiries: ExpiryQueue;
@@ -90,6 +96,15 @@ export class LiveIndex implements KeyObserver {
     const { schema, skipsInitialScan } = this.definition = definition;
     this.#host = host;
     this.#reader = new DocumentReader(host.server, schema.on);
+    this.#selectors = [
+      ...new Set([
+        ...schema.fields.map(({ selector }) => selector),
+        schema.scoreField,
+        schema.languageField,
+      ]),
+    ]
+      .filter((selector) => selector !== undefined);
+    this.usedMs = host.server.turns.nowMs;
     this.#filter = compileFilter(schema);
     this.#expiries = new ExpiryQueue(host.pool);
     this.failures = new Array(schema.fields.length + 1).fill(NO_FAILURES);
@@ -205,6 +220,7 @@ export class LiveIndex implements KeyObserver {
 
   changed(key: string, entry: number): void {
     this.writes.note(key);
+    if (entry !== 0) this.usedMs = this.#host.server.turns.nowMs;
     try {
       if (entry === 0) this.engine.remove(key);
       this.#expiries.set(key, entry === 0 ? Infinity : this.#put(key, entry));
@@ -224,16 +240,22 @@ export class LiveIndex implements KeyObserver {
     const expiryMs = Number(core.x.expiryOf(entry));
     let dueMs = expiryMs > 0 ? expiryMs : Infinity;
     let hasValues = false;
-    const read: ValueReader = (selector) => {
-      const values = this.#reader.valuesOf(entry, selector);
+    const noted = (selector: string, values: FieldValue[]): FieldValue[] => {
       if (values.length === 0) return values;
       hasValues = true;
       dueMs = Math.min(dueMs, this.#reader.expiryOf(entry, selector));
       return values;
     };
+    const read: ValueReader = (selector) =>
+      noted(selector, this.#reader.valuesOf(entry, selector));
     try {
       if (!this.#filter(key, read)) this.engine.remove(key);
-      else this.engine.put(key, analyze(this.schema, read, this.synonyms));
+      else {
+        const standIns = this.#selectors.map((selector) =>
+          noted(selector, this.#reader.standInOf(entry, selector))
+        );
+        this.#putChanged(key, standIns, read);
+      }
     } catch (error) {
       if (!isClientError(error)) throw error;
       this.engine.remove(key);
@@ -246,6 +268,18 @@ export class LiveIndex implements KeyObserver {
     if (lastsMs !== undefined) return Math.min(dueMs, lastsMs);
     this.engine.remove(key);
     return Infinity;
+  }
+
+  /** Analyzes a key unless the index has it with the same values and synonyms. */
+  #putChanged(key: string, standIns: FieldValue[][], read: ValueReader): void {
+    const { schema, synonyms } = this.definition;
+    const digest = digestOf([synonyms.digest, standIns]);
+    if (this.engine.hasDigest(key, digest)) return;
+    // The values of JSON are their own stand-ins, and costly to read again.
+    const reread: ValueReader = schema.on === "HASH"
+      ? read
+      : (selector) => standIns[this.#selectors.indexOf(selector)];
+    this.engine.put(key, analyze(schema, reread, synonyms), digest);
   }
 
   #noteFailure(key: string, error: Error): void {

@@ -86,7 +86,7 @@ function definedPrefixes(args: TextArguments): readonly string[] | undefined {
     words.push(word);
   }
   try {
-    return parseSchema(words, false).schema.prefixes;
+    return parseSchema(words).schema.prefixes;
   } catch (error) {
     if (isClientError(error)) return undefined;
     throw error;

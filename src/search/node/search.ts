@@ -24,13 +24,15 @@ import { checkSize } from "../catalog/changes.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
 import { importedCommands } from "../catalog/redisearch_rdb.ts";
-import { SearchError } from "../model/errors.ts";
+import { noSuchIndex, SearchError } from "../model/errors.ts";
+import type { WordList } from "../model/word_lists.ts";
 import type { Work } from "../../base/work.ts";
 import { type CatalogChange, ClusterCatalog } from "./cluster_catalog.ts";
 import { deleteKeys, deleteKeysInSlices, hasManyKeys } from "./delete_keys.ts";
 import { Indexes } from "./indexes.ts";
 import { INDEXED_DB, type LiveIndex } from "./live_index.ts";
 import { prefixFinder } from "./prefix_uses.ts";
+import { TemporaryIndexes } from "./temporary_indexes.ts";
 import { WorkDriver, type WorkOptions } from "./work_driver.ts";
 import type { DatedCatalog } from "./catalog_history.ts";
 import type { Server } from "../../server/server.ts";
@@ -48,6 +50,7 @@ export class Search implements CatalogKeeper {
   readonly memory: MemoryPool;
   readonly #server: Server;
   readonly #indexes: Indexes;
+  readonly #temporary: TemporaryIndexes;
   /** Both are present in a node of a cluster. */
   #shared: ClusterCatalog | undefined = undefined;
   #shards: ShardQueries | undefined = undefined;
@@ -59,6 +62,7 @@ export class Search implements CatalogKeeper {
       server.keyspace.queries,
     );
     const indexes = this.#indexes = new Indexes(server);
+    this.#temporary = new TemporaryIndexes(indexes);
     server.get(LabelIndexes).newIndex = (subscription) =>
       indexes.newLabelIndex(subscription);
   }
@@ -70,6 +74,7 @@ export class Search implements CatalogKeeper {
       node,
       this.#indexes,
     );
+    this.#temporary.joinCluster(node, this.#shared);
     this.#shared.follow();
   }
 
@@ -84,6 +89,15 @@ export class Search implements CatalogKeeper {
   /** The number of indexes whose backfill is under way. */
   get buildingCount(): number {
     return this.#indexes.buildingCount;
+  }
+
+  /** Those of the queries of the present indexes. */
+  get usedDialects(): ReadonlySet<number> {
+    return new Set(
+      [...this.catalog.indexes.keys()].flatMap((
+        name,
+      ) => [...this.#indexes.find(name)!.usedDialects]),
+    );
   }
 
   get segmentFigures(): Indexes["segmentFigures"] {
@@ -102,6 +116,7 @@ export class Search implements CatalogKeeper {
   /** A time slice of the cron; true while there is more. */
   work(isTimeUp: () => boolean): boolean {
     this.cursors.expire(this.#server.clock.monotonicMs());
+    this.#temporary.work();
     return this.#indexes.work(isTimeUp);
   }
 
@@ -115,11 +130,19 @@ export class Search implements CatalogKeeper {
   /** The index with this name or alias, with all writes so far. Throws `SearchError` outside database 0. */
   open(call: Call, name: string): LiveIndex | undefined {
     if (call.db !== INDEXED_DB) {
-      throw new SearchError("Cannot use index on db != 0");
+      throw new SearchError("Cannot use index on db != 0", null);
     }
     this.#server.observers.drain();
     const index = this.#indexes.find(name);
     if (index !== undefined) index.useCount++;
+    return index;
+  }
+
+  /** `open` for a use that renews a temporary index. Throws `SearchError` for an unknown name. */
+  need(call: Call, name: string): LiveIndex {
+    const index = this.open(call, name);
+    if (index === undefined) throw noSuchIndex(name);
+    index.usedMs = this.#server.turns.nowMs;
     return index;
   }
 
@@ -135,7 +158,7 @@ export class Search implements CatalogKeeper {
     return this.#shared?.history.between(call.client, afterMs, untilMs) ?? [];
   }
 
-  dictionary(name: string): ReadonlySet<string> | undefined {
+  dictionary(name: string): WordList | undefined {
     return this.catalog.dictionaries.get(name);
   }
 
@@ -202,7 +225,7 @@ export class Search implements CatalogKeeper {
     if (call.db !== INDEXED_DB && !call.isReplay) {
       const use = call.entry.spec.indexUse?.(new FrameArguments(call.core, 0));
       const verb = use === "create" ? "create" : "use";
-      throw new SearchError(`Cannot ${verb} index on db != 0`);
+      throw new SearchError(`Cannot ${verb} index on db != 0`, null);
     }
     if (this.#shared !== undefined && !call.isReplay) {
       return this.#shared.change(call, change);
@@ -227,6 +250,12 @@ export class Search implements CatalogKeeper {
         else finish(later);
       };
     });
+  }
+
+  /** Changes the catalog as a part of a write, which is propagated as it was sent. Throws `SearchError` and `OutOfMemory`. */
+  amend(edit: (catalog: Catalog) => Catalog, refusal: string): void {
+    if (this.#shared !== undefined) throw new SearchError(refusal, "ADD_ARGS");
+    this.#indexes.change(edit(this.catalog), false);
   }
 
   #changeNow(call: Call, change: CatalogChange): void {

@@ -16,6 +16,7 @@ import type { LiveIndex } from "./live_index.ts";
 /** How long a query that may return partial results waits for a backfill. */
 const BACKFILL_WAIT_MS = 100;
 export const TIMED_OUT = "Timeout limit was reached";
+const TIMEOUT_ERROR = `SEARCH_TIMEOUT ${TIMED_OUT}`;
 const DROPPED = "The index was dropped before the query could be executed";
 
 /** The limits and the end of a computation. Its callbacks get another call if it has yielded. */
@@ -129,9 +130,9 @@ export class WorkDriver<Result> implements SlicedWork {
     const { fraction } = this.#index.progress;
     if (fraction < 1 && this.#options.onUnbuilt === undefined) {
       const percent = Math.floor(fraction * 100);
-      return this.#fail(`${TIMED_OUT}: the index is ${percent}% built`);
+      return this.#fail(`${TIMEOUT_ERROR}: the index is ${percent}% built`);
     }
-    const failure = this.#fail(TIMED_OUT);
+    const failure = this.#fail(TIMEOUT_ERROR);
     return this.#options.onTimeout?.bind(this.#options) ?? failure;
   }
 

@@ -28,7 +28,8 @@ function apply(node: Syntax, name: string, value: string): boolean {
       node.isInOrder = BOOLEANS.get(upperCase(value));
       return node.isInOrder !== undefined;
     case "PHONETIC":
-      throw new SearchError("field does not support phonetics");
+      node.isPhonetic = BOOLEANS.get(upperCase(value));
+      return node.isPhonetic !== undefined;
   }
   if (node.kind === "knn" || node.kind === "vector range") {
     if (VECTOR_SETTINGS.includes(key)) {
@@ -39,13 +40,14 @@ function apply(node: Syntax, name: string, value: string): boolean {
       if (node.distanceName !== undefined) {
         throw new SearchError(
           `Distance field was specified twice for vector query: ${node.distanceName} and ${value}`,
+          "FIELD_DUP",
         );
       }
       node.distanceName = value;
       return value !== "";
     }
   }
-  throw new SearchError(`Invalid attribute ${name}`);
+  throw new SearchError(`Invalid attribute ${name}`, "OPTION_INVALID");
 }
 
 /** The node is undefined if it consisted of stop words. */
@@ -60,7 +62,10 @@ export function parseAttributes(
     tokens.expect(":");
     const value = operands.word();
     if (node && !apply(node, name, value)) {
-      throw new SearchError(`Invalid value (${value}) for \`${name}\``);
+      throw new SearchError(
+        `Invalid value (${value}) for \`${name}\``,
+        "SYNTAX",
+      );
     }
     if (!tokens.takeIf(";")) break;
   }

@@ -4,19 +4,23 @@ import { lowerCase } from "../../base/byte_string.ts";
 import { STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
 import { SearchError } from "../model/errors.ts";
 import { isLanguage, type Stemmer, stemmerOf } from "../text/stemmer.ts";
+import { soundOf } from "../text/phonetics.ts";
+import { isUnspaced, wordsIn } from "../text/word_breaks.ts";
+import { isSeparator } from "../../base/words.ts";
 import { QUERY_DEPTH_MAX } from "./limits.ts";
 import { tooDeep } from "./parser.ts";
 import { geoFilter, numericFilter } from "./predicates.ts";
 import type { QueryOptions, Syntax, TermSyntax } from "./syntax.ts";
 
 /**
- * A word matches itself, its synonym groups, the words with its stem, and the stem as a
+ * A word matches itself, its synonym groups, its sound, the words with its stem, and the stem as a
  * word, which is indexed without a term for its stem.
  */
 function expandWord(
   node: TermSyntax,
-  { synonyms, noStems }: QueryOptions,
+  { schema, synonyms, noStems }: QueryOptions,
   stemmer: Stemmer,
+  isPhonetic: boolean | undefined,
 ): Syntax {
   const { pattern, fields, weight } = node;
   const children: TermSyntax[] = [{ ...node, weight: undefined }];
@@ -27,6 +31,14 @@ function expandWord(
   for (const id of synonyms.get(pattern.text) ?? []) {
     add(SYNONYM_MARK + id, fields);
   }
+  const hasSounds = (fields ?? schema.fields).some((field) =>
+    field.type === "TEXT" && field.isPhonetic
+  );
+  if (isPhonetic !== undefined && !hasSounds) {
+    throw new SearchError("field does not support phonetics", "QUERY_BAD");
+  }
+  const sound = hasSounds && isPhonetic !== false ? soundOf(pattern.text) : "";
+  if (sound !== "") add(sound, fields);
   const stemmed = fields?.filter((field) => field.isStemmed);
   if (stemmed?.length !== 0 && !noStems) {
     const term = stemmer.termOf(pattern.text);
@@ -37,20 +49,53 @@ function expandWord(
   return { kind: "or", fields, weight, children };
 }
 
+/** A run of characters stands for all of its words, and within quotes for their phrase. */
+function segmented(
+  node: TermSyntax,
+  language: string,
+  expanded: (term: TermSyntax) => Syntax,
+): Syntax {
+  const { pattern: { kind, text }, fields, weight, role } = node;
+  if (kind !== "exact") return node;
+  const isEscaped = [...text].some((_, at) => isSeparator(text, at));
+  const children: Syntax[] = [];
+  const words = wordsIn(isEscaped ? "" : text, language);
+  for (let word; (word = words.next()) !== undefined;) {
+    children.push(
+      expanded({ kind: "term", role, fields, pattern: { kind, text: word } }),
+    );
+  }
+  if (children.length === 0) return expanded(node);
+  if (children.length === 1) return { ...children[0], weight };
+  return { kind: role === "word" ? "and" : "phrase", fields, weight, children };
+}
+
 /** Also bounds the depth, which attributes and dialect 1 raise without parentheses. */
 export function expand(root: Syntax, options: QueryOptions): Syntax {
   const language = lowerCase(options.language ?? options.schema.language);
   if (!isLanguage(language)) throw new SearchError("No such language");
   const stemmer = stemmerOf(language);
-  const visit = (node: Syntax, depth: number): Syntax => {
+  const visit = (node: Syntax, depth: number, outer?: boolean): Syntax => {
     if (depth > QUERY_DEPTH_MAX) throw tooDeep();
+    const { isPhonetic = outer } = node;
     if ("children" in node) {
-      const children = node.children.map((child) => visit(child, depth + 1));
+      const children = node.children
+        .map((child) => visit(child, depth + 1, isPhonetic))
+        .flatMap((child) =>
+          node.kind === "phrase" && child.kind === "phrase"
+            ? child.children
+            : child
+        );
       return { ...node, children };
     }
-    return node.kind === "term" && node.role === "word" && !options.verbatim
-      ? expandWord(node, options, stemmer)
-      : node;
+    if (node.kind !== "term") return node;
+    const expanded = (term: TermSyntax): Syntax =>
+      term.role === "word" && !options.verbatim
+        ? expandWord(term, options, stemmer, isPhonetic)
+        : term;
+    return isUnspaced(language)
+      ? segmented(node, language, expanded)
+      : expanded(node);
   };
   return visit(root, 1);
 }

@@ -1,7 +1,7 @@
 /** Prints a syntax tree in the format of RediSearch's `FT.EXPLAIN`. */
 
-import { STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
-import type { TermPattern } from "../model/query.ts";
+import { SOUND_MARK, STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
+import { RELATIONS, type TermPattern } from "../model/query.ts";
 import type { QuerySyntax, Syntax, VectorSyntax } from "./syntax.ts";
 import { distanceNameOf } from "./vectors.ts";
 
@@ -31,6 +31,14 @@ function patternText({ kind, text }: TermPattern): string {
   return `${kind.toUpperCase()}{${before}${text}${after}}`;
 }
 
+/** A term with the sign that RediSearch has for its mark. */
+export function markedText(text: string): string {
+  return text.replace(STEM_MARK, "+").replace(SYNONYM_MARK, "~").replace(
+    SOUND_MARK,
+    "<",
+  );
+}
+
 function vectorText(node: VectorSyntax): string {
   const target = node.kind === "knn"
     ? `K=${node.bound} nearest vectors to`
@@ -56,9 +64,7 @@ function bodyText(node: Syntax, indent: string): string {
     case "term": {
       const text = patternText(node.pattern);
       if (node.role !== "expansion") return text;
-      return `${
-        text.replace(STEM_MARK, "+").replace(SYNONYM_MARK, "~")
-      }(expanded)`;
+      return `${markedText(text)}(expanded)`;
     }
     case "tag": {
       const lines = node.patterns.map((each) =>
@@ -76,6 +82,8 @@ function bodyText(node: Syntax, indent: string): string {
       const radius = `${fixed(node.radius)} ${node.unit}`;
       return `GEO ${node.field.name}:{${center} --> ${radius}}`;
     }
+    case "shape":
+      return `GEOSHAPE{${RELATIONS.indexOf(node.relation) + 1} ${node.text}}`;
     case "missing":
       return `ISMISSING{${node.field.name}}`;
     case "keys":

@@ -76,7 +76,10 @@ export function unescaped(text: string): string {
 /** The error for a token, in RediSearch's words. */
 export function errorAt(token: Token, problem = "Syntax error"): SearchError {
   const near = token.text.slice(0, 256);
-  return new SearchError(`${problem} at offset ${token.offset} near ${near}`);
+  return new SearchError(
+    `${problem} at offset ${token.offset} near ${near}`,
+    "SYNTAX",
+  );
 }
 
 /** A token's kind and text, and the offset behind it. */
@@ -109,13 +112,19 @@ export class Lexer {
   /** Counts a token towards the limit. A phrase counts each of its words. */
   count(): void {
     if (this.#count++ <= QUERY_TOKENS_MAX) return;
-    throw new SearchError(`Query has more than ${QUERY_TOKENS_MAX} tokens`);
+    throw new SearchError(
+      `Query has more than ${QUERY_TOKENS_MAX} tokens`,
+      "LIMIT_OVER",
+    );
   }
 
   /** Counts bytes towards the limit. A parameter's value counts at each use. */
   countBytes(bytes: number): void {
     if ((this.#bytes += bytes) <= QUERY_BYTES_MAX) return;
-    throw new SearchError(`Query is longer than ${QUERY_BYTES_MAX} bytes`);
+    throw new SearchError(
+      `Query is longer than ${QUERY_BYTES_MAX} bytes`,
+      "LIMIT_OVER",
+    );
   }
 
   is(...kinds: TokenKind[]): boolean {

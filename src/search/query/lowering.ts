@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import type { QueryNode, TermPattern } from "../model/query.ts";
-import type { TextField } from "../model/schema.ts";
+import { omits, type TextField } from "../model/schema.ts";
 import { AFFIX_BYTES_MIN } from "./limits.ts";
 import type { GroupSyntax, QueryOptions, Syntax } from "./syntax.ts";
 import { toVectorRange } from "./vectors.ts";
@@ -25,6 +25,15 @@ export function lower(root: Syntax, options: QueryOptions): QueryNode {
     if (children.length === 1) {
       return { ...children[0], weight: weight * children[0].weight };
     }
+    if (omits(schema, "NOOFFSETS")) {
+      return {
+        kind: "and",
+        weight,
+        children,
+        slop: undefined,
+        isInOrder: false,
+      };
+    }
     const isPhrase = node.kind === "phrase";
     const slop = isPhrase
       ? 0
@@ -38,7 +47,9 @@ export function lower(root: Syntax, options: QueryOptions): QueryNode {
     switch (node.kind) {
       case "term": {
         const { pattern } = node;
-        const fields = allowed && node.fields
+        const fields = omits(schema, "NOFIELDS")
+          ? undefined
+          : allowed && node.fields
           ? node.fields.filter((field) => allowed.includes(field))
           : allowed ?? node.fields;
         if (fields?.length === 0 || !isUsable(pattern)) return NOTHING;

@@ -8,7 +8,9 @@ import { parseSyntax } from "./parser.ts";
 import type { QueryOptions, QuerySyntax } from "./syntax.ts";
 import { toKnn } from "./vectors.ts";
 
+export { markedText } from "./explain.ts";
 export type { QueryOptions } from "./syntax.ts";
+export { shardRatioOf } from "./vectors.ts";
 
 function completeSyntax(text: string, options: QueryOptions): QuerySyntax {
   const { root, knn } = parseSyntax(text, options);

@@ -15,6 +15,7 @@ export function checkPatternLength(pattern: TermPattern): TermPattern {
   if (pattern.text.length <= PATTERN_BYTES_MAX) return pattern;
   throw new SearchError(
     `${pattern.kind.toUpperCase()} query string is too long. Maximum allowed length is ${PATTERN_BYTES_MAX}`,
+    "LIMIT_OVER",
   );
 }
 
@@ -35,7 +36,10 @@ export class Operands {
     if (this.isLegacy) throw errorAt(token);
     const value = this.options.params?.get(token.text);
     if (value === undefined) {
-      throw new SearchError(`No such parameter \`${token.text}\``);
+      throw new SearchError(
+        `Parameter not found \`${token.text}\``,
+        "PARAM_NOT_FOUND",
+      );
     }
     this.tokens.countBytes(value.length);
     return value;
@@ -93,5 +97,6 @@ export function invalidNumber(token: Token, value: string): SearchError {
     `Invalid numeric value (${
       value.slice(0, 256)
     }) for parameter \`${token.text}\``,
+    "NUMERIC_VALUE_INVALID",
   );
 }

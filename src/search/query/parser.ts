@@ -16,6 +16,7 @@ import {
   parseComparison,
   parseMissing,
   parseRange,
+  parseShape,
   parseTags,
 } from "./predicates.ts";
 import type {
@@ -119,7 +120,8 @@ class Parser {
     const fields = this.#fields;
     const isOpen = (node: Syntax): node is GroupSyntax =>
       node.kind === kind && node.fields === fields &&
-      (node.weight ?? node.slop ?? node.isInOrder) === undefined;
+      (node.weight ?? node.slop ?? node.isInOrder ?? node.isPhonetic) ===
+        undefined;
     const group = isOpen(left) ? left : { kind, fields, children: [left] };
     for (const child of isOpen(right) ? right.children : [right]) {
       group.children.push(child);
@@ -180,7 +182,7 @@ class Parser {
   #emptyWord(): Syntax {
     const fields = this.#fields;
     if (fields?.length && !fields.some((field) => field.indexesEmpty)) {
-      throw new SearchError(EMPTY_NOT_INDEXED);
+      throw new SearchError(EMPTY_NOT_INDEXED, "SYNTAX");
     }
     return this.#term({ kind: "exact", text: "" }, "literal");
   }
@@ -255,13 +257,22 @@ class Parser {
     if (names.length > 1 || !tokens.is("{", "[")) return this.#inFields(names);
     if (tokens.is("{")) return parseTags(operands, name);
     tokens.take();
-    return tokens.is("word") && !operands.isLegacy
-      ? parseVectorRange(operands, name)
-      : parseRange(operands, name);
+    if (!tokens.is("word") || operands.isLegacy) {
+      return parseRange(operands, name);
+    }
+    return parseShape(operands, name) ?? parseVectorRange(operands, name);
   }
 
   #inFields(names: readonly Token[]): Syntax | undefined {
     const outer = this.#fields;
+    // As in RediSearch, a modifier within another is reported before an unsuitable field.
+    if (
+      !this.#operands.isLegacy && this.#tokens.is("(") &&
+      this.#tokens.isFollowedBy("field")
+    ) {
+      this.#tokens.take();
+      throw errorAt(this.#tokens.next);
+    }
     const named = new Set(
       names.map((each) => this.#operands.field(each, "TEXT")),
     );
@@ -278,5 +289,6 @@ class Parser {
 export function tooDeep(): SearchError {
   return new SearchError(
     `Query is nested more than ${QUERY_DEPTH_MAX} levels deep`,
+    "LIMIT_OVER",
   );
 }

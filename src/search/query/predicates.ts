@@ -1,8 +1,9 @@
 /** Parses the conditions on tag, numeric and geo fields. */
 
-import { lowerCase } from "../../base/byte_string.ts";
+import { lowerCase, upperCase } from "../../base/byte_string.ts";
 import { SearchError } from "../model/errors.ts";
-import type { GeoNode, TermPattern } from "../model/query.ts";
+import { validShape } from "../geometry/shape.ts";
+import { type GeoNode, RELATIONS, type TermPattern } from "../model/query.ts";
 import type { GeoField, NumericField, Schema } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
 import { foldCase } from "../../base/words.ts";
@@ -31,7 +32,7 @@ export function parseTags(operands: Operands, name: Token): Syntax {
     while (operands.isAtWord()) words.push(operands.word());
     const text = fold(words.map(unescaped).join(" "));
     if (text === "" && field?.indexesEmpty === false) {
-      throw new SearchError(EMPTY_NOT_INDEXED);
+      throw new SearchError(EMPTY_NOT_INDEXED, "SYNTAX");
     }
     patterns.push({ kind: "exact", text });
   } while (tokens.takeIf("|"));
@@ -54,11 +55,11 @@ function circle(
   unitName: string,
 ): Syntax {
   const unit = UNITS.find((unit) => unit === lowerCase(unitName));
-  if (!unit) throw new SearchError("Invalid GeoFilter unit");
+  if (!unit) throw new SearchError("Invalid GeoFilter unit", "SYNTAX");
   if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) {
-    throw new SearchError("Invalid GeoFilter lat/lon");
+    throw new SearchError("Invalid GeoFilter lat/lon", "SYNTAX");
   }
-  if (radius <= 0) throw new SearchError("Invalid GeoFilter radius");
+  if (radius <= 0) throw new SearchError("Invalid GeoFilter radius", "SYNTAX");
   if (!field) return { kind: "none" };
   return { kind: "geo", field, longitude, latitude, radius, unit };
 }
@@ -94,6 +95,22 @@ export function parseRange(operands: Operands, name: Token): Syntax {
   return circle(operands.field(name, "GEO"), numbers, unit);
 }
 
+/** `WITHIN $shape]`, or the like with another relation; undefined if none is next. */
+export function parseShape(
+  operands: Operands,
+  name: Token,
+): Syntax | undefined {
+  const { tokens } = operands;
+  const relation = RELATIONS.find((one) => one === upperCase(tokens.next.text));
+  if (relation === undefined) return undefined;
+  tokens.take();
+  const text = operands.valueOf(tokens.expect("parameter"));
+  tokens.expect("]");
+  const field = operands.field(name, "GEOSHAPE")!;
+  validShape(text, field);
+  return { kind: "shape", field, relation, text };
+}
+
 /** `>= 1` and the other comparisons with a number. */
 export function parseComparison(operands: Operands, name: Token): Syntax {
   const operator = operands.tokens.expect("comparison").text;
@@ -115,7 +132,8 @@ export function parseMissing(operands: Operands): Syntax {
   tokens.expect(")");
   if (field.indexesMissing) return { kind: "missing", field };
   throw new SearchError(
-    `'ismissing' requires field '${field.name}' to be defined with 'INDEXMISSING'`,
+    `'ismissing' requires defining the field with 'INDEXMISSING': ${field.name}`,
+    "FIELD_MISSING_REQ",
   );
 }
 

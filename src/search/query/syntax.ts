@@ -6,6 +6,7 @@ import type {
   KeysNode,
   MissingNode,
   RangeNode,
+  ShapeNode,
   TagNode,
   TermPattern,
 } from "../model/query.ts";
@@ -42,6 +43,7 @@ interface Annotations {
   weight?: number;
   slop?: number;
   isInOrder?: boolean;
+  isPhonetic?: boolean;
   /** Undefined for all text fields. */
   readonly fields?: readonly TextField[];
 }
@@ -78,7 +80,15 @@ export type Syntax =
   | TermSyntax
   | GroupSyntax
   | VectorSyntax
-  | Leaf<TagNode | RangeNode | GeoNode | MissingNode | KeysNode | ConstantNode>;
+  | Leaf<
+    | TagNode
+    | RangeNode
+    | GeoNode
+    | ShapeNode
+    | MissingNode
+    | KeysNode
+    | ConstantNode
+  >;
 
 export interface QuerySyntax {
   readonly root: Syntax;

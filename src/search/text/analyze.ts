@@ -8,12 +8,13 @@ import {
   DocumentSize,
   numbersOf,
   pointOf,
+  shapesOf,
   stringsOf,
   tagsOf,
   vectorsOf,
 } from "./field_values.ts";
 import { parseNumber } from "./numbers.ts";
-import { isLanguage, stemmerOf } from "./stemmer.ts";
+import { isLanguage } from "./stemmer.ts";
 import { stopWordsOf } from "./stop_words.ts";
 import type { Synonyms } from "./synonyms.ts";
 import { TextTerms } from "./text_terms.ts";
@@ -22,7 +23,7 @@ import { foldCase } from "../../base/words.ts";
 /** Returns a key's values for a hash field or a JSONPath; none if the key lacks it. */
 export type ValueReader = (selector: string) => readonly FieldValue[];
 
-type Lists = Omit<AnalyzedDocument, "score">;
+type Lists = Required<Omit<AnalyzedDocument, "score">>;
 type Draft = { [Name in keyof Lists]: Lists[Name][number][] } & {
   readonly score: number;
 };
@@ -70,6 +71,9 @@ function addField(
     size.addItems(field, texts.length);
     const values = texts.flatMap((text) => pointOf(field, text));
     if (field.isIndexed) document.points.push({ field, values });
+  } else if (field.type === "GEOSHAPE") {
+    const shapes = shapesOf(field, raw, texts);
+    if (field.isIndexed) document.shapes.push(...shapes);
   } else if (field.isIndexed) {
     if (field.type === "TEXT") {
       document.texts.push(terms.next(field, texts, size));
@@ -90,11 +94,15 @@ export function analyze(
     tags: [],
     numbers: [],
     points: [],
+    shapes: [],
     vectors: [],
     sortValues: [],
   };
-  const stemmer = stemmerOf(languageOf(schema, read));
-  const terms = new TextTerms(stopWordsOf(schema), stemmer, synonyms);
+  const terms = new TextTerms(
+    stopWordsOf(schema),
+    languageOf(schema, read),
+    synonyms,
+  );
   const size = new DocumentSize();
   const isJson = schema.on === "JSON";
   for (const field of schema.fields) {

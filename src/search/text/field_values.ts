@@ -2,8 +2,14 @@
 
 import { toBytes } from "../../base/byte_string.ts";
 import type { FieldValue } from "../../types/fields.ts";
-import { SearchError } from "../model/errors.ts";
-import type { Field, TagField, VectorField } from "../model/schema.ts";
+import { validShape } from "../geometry/shape.ts";
+import { type ErrorCode, SearchError } from "../model/errors.ts";
+import type {
+  Field,
+  ShapeField,
+  TagField,
+  VectorField,
+} from "../model/schema.ts";
 import { componentBytes, DOCUMENT_VECTORS_MAX } from "../vector/mod.ts";
 import { INDEXED_BYTES_MAX, INDEXED_ITEMS_MAX } from "./limits.ts";
 import { parseNumber } from "./numbers.ts";
@@ -14,8 +20,12 @@ const LATITUDE_MAX = 85.05112878;
 
 /** A document does not fit the schema, for the reason that `FT.INFO` reports. */
 export class IndexingFailure extends SearchError {
-  constructor(readonly field: Field, reason: string) {
-    super(reason);
+  constructor(
+    readonly field: Field,
+    reason: string,
+    code: ErrorCode = "GENERIC",
+  ) {
+    super(reason, code);
   }
 }
 
@@ -55,7 +65,11 @@ function wrongJsonType(field: Field, value: FieldValue): IndexingFailure {
     : typeof value === "boolean"
     ? "Boolean type can be represent only TAG field"
     : "Object type can represent only GEOMETRY fields";
-  return new IndexingFailure(field, `Invalid JSON type: ${reason}`);
+  return new IndexingFailure(
+    field,
+    `Invalid JSON type: ${reason}`,
+    "JSON_TYPE_INVALID",
+  );
 }
 
 /** The scalars of one type that a path matched, singly or as one array, without nulls. */
@@ -99,7 +113,11 @@ export function numbersOf(
   const number = parseNumber(values[0] as string);
   if (number !== undefined) return [number];
   const quoted = (values[0] as string).slice(0, 256);
-  throw new IndexingFailure(field, `Invalid numeric value: '${quoted}'`);
+  throw new IndexingFailure(
+    field,
+    `Invalid numeric value: '${quoted}'`,
+    "NUMERIC_VALUE_INVALID",
+  );
 }
 
 /** `trim` would also remove the byte A0, which is part of many characters in UTF-8. */
@@ -136,16 +154,51 @@ export function tagsOf(
 
 /** Parses `longitude,latitude` or `longitude latitude`. */
 export function pointOf(field: Field, text: string): [number, number] {
-  const parts = text.length > 128 ? null : /^([^ ,]+)[ ,] *(\S+)$/.exec(text);
+  if (text.length > 128) {
+    throw new IndexingFailure(
+      field,
+      "Geo string cannot be longer than 128 bytes",
+      "PARSE_ARGS",
+    );
+  }
+  const parts = /^([^ ,]+)[ ,] *(\S+)$/.exec(text);
   const [longitude, latitude] = parts?.slice(1).map(parseNumber) ?? [];
   if (longitude === undefined || latitude === undefined) {
-    throw new IndexingFailure(field, "Invalid geo string");
+    throw new IndexingFailure(field, "Invalid geo string", "PARSE_ARGS");
   }
   if (Math.abs(longitude) > 180 || Math.abs(latitude) > LATITUDE_MAX) {
     const point = `${longitude.toFixed(6)}, ${latitude.toFixed(6)}`;
-    throw new IndexingFailure(field, `Invalid geo coordinates: ${point}`);
+    throw new IndexingFailure(
+      field,
+      `Invalid geo coordinates: ${point}`,
+      "GEO_COORDINATES_INVALID",
+    );
   }
   return [longitude, latitude];
+}
+
+/** The one shape of a field, or none for null. */
+export function shapesOf(
+  field: ShapeField,
+  values: readonly FieldValue[],
+  texts: readonly string[],
+): { field: ShapeField; text: string; bounds: readonly number[] }[] {
+  if (values.length > 1 || Array.isArray(values[0])) {
+    throw new IndexingFailure(
+      field,
+      "GEOMETRY field does not support array type",
+    );
+  }
+  try {
+    return texts.map((text) => ({
+      field,
+      text,
+      bounds: validShape(text, field).bounds,
+    }));
+  } catch (error) {
+    if (!(error instanceof SearchError)) throw error;
+    throw new IndexingFailure(field, `Error indexing geoshape: ${error.text}`);
+  }
 }
 
 function vectorFromBlob(field: VectorField, blob: string): Uint8Array {
@@ -154,6 +207,7 @@ function vectorFromBlob(field: VectorField, blob: string): Uint8Array {
   throw new IndexingFailure(
     field,
     `Could not add vector with blob size ${blob.length} (expected size ${expected})`,
+    "VECTOR_BLOB_SIZE_MISMATCH",
   );
 }
 
@@ -167,6 +221,25 @@ function toFloat16(value: number): number {
   return value < 0 ? 0x8000 | bits : bits;
 }
 
+/** The upper half of the nearest single-precision number, ties to even. */
+function toBfloat16(value: number): number {
+  const [bits] = new Uint32Array(Float32Array.of(value).buffer);
+  return bits + 0x7fff + (bits >>> 16 & 1) >>> 16;
+}
+
+/** As in RediSearch, integers wrap around. */
+const ENCODERS: Record<
+  VectorField["component"],
+  (numbers: number[]) => { buffer: ArrayBuffer }
+> = {
+  FLOAT32: (numbers) => new Float32Array(numbers),
+  FLOAT64: (numbers) => new Float64Array(numbers),
+  FLOAT16: (numbers) => Uint16Array.from(numbers, toFloat16),
+  BFLOAT16: (numbers) => Uint16Array.from(numbers, toBfloat16),
+  INT8: (numbers) => new Int8Array(numbers),
+  UINT8: (numbers) => new Uint8Array(numbers),
+};
+
 function vectorFromArray(field: VectorField, array: FieldValue): Uint8Array {
   if (!Array.isArray(array)) throw wrongJsonType(field, array);
   if (array.length !== field.dimension) {
@@ -175,19 +248,18 @@ function vectorFromArray(field: VectorField, array: FieldValue): Uint8Array {
       array.length === 0
         ? "Empty array for vector field on JSON document"
         : `Invalid vector length. Expected ${field.dimension}, got ${array.length}`,
+      "VECTOR_LEN_BAD",
     );
   }
-  const invalid = array.findIndex((item) => typeof item !== "number");
+  const isInteger = componentBytes(field) === 1;
+  const invalid = array.findIndex((item) =>
+    typeof item !== "number" || isInteger && !Number.isInteger(item)
+  );
   if (invalid >= 0) {
     const reason = `Invalid vector element at index ${invalid}`;
     throw new IndexingFailure(field, reason);
   }
-  const components = field.component === "FLOAT32"
-    ? new Float32Array(array)
-    : field.component === "FLOAT64"
-    ? new Float64Array(array)
-    : Uint16Array.from(array, toFloat16);
-  return new Uint8Array(components.buffer);
+  return new Uint8Array(ENCODERS[field.component](array).buffer);
 }
 
 export function vectorsOf(

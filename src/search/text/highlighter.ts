@@ -5,7 +5,6 @@ import { SearchError } from "../model/errors.ts";
 import type { Query, QueryNode, TermNode } from "../model/query.ts";
 import type { Field, Schema, TextField } from "../model/schema.ts";
 import { matchesPattern } from "./patterns.ts";
-import { stemmerOf } from "./stemmer.ts";
 import { type StopWords, stopWordsOf } from "./stop_words.ts";
 import {
   leadOf,
@@ -17,7 +16,6 @@ import {
 } from "./summary.ts";
 import type { Synonyms } from "./synonyms.ts";
 import { TextTerms } from "./text_terms.ts";
-import { Words } from "../../base/words.ts";
 
 /** Prefixes, wildcards and other patterns, each of which is tried on every word. */
 const HIGHLIGHTED_PATTERNS_MAX = 64;
@@ -51,8 +49,7 @@ export class Highlighter {
     language = schema.language,
   ) {
     this.#stopWords = stopWordsOf(schema);
-    const stemmer = stemmerOf(lowerCase(language));
-    this.#terms = new TextTerms(this.#stopWords, stemmer, synonyms);
+    this.#terms = new TextTerms(this.#stopWords, lowerCase(language), synonyms);
     for (const node of termNodesOf(query.root)) {
       const { kind, text } = node.pattern;
       if (kind !== "exact") this.#patterns.push(node);
@@ -90,7 +87,7 @@ export class Highlighter {
 
   #matchesIn(text: string, field: TextField): Match[] {
     const matches: Match[] = [];
-    const words = new Words(text);
+    const words = this.#terms.wordsIn(text);
     let position = 0;
     for (let word; (word = words.next()) !== undefined;) {
       if (this.#stopWords.has(word)) continue;

@@ -5,4 +5,4 @@ export { IndexingFailure, vectorsOf } from "./field_values.ts";
 export { Highlighter, type RenderOptions } from "./highlighter.ts";
 export { isLanguage } from "./stemmer.ts";
 export { normalize } from "../../base/words.ts";
-export { type Synonyms, withSynonyms } from "./synonyms.ts";
+export type { Synonyms } from "./synonyms.ts";

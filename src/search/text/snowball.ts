@@ -39,6 +39,7 @@ function romanian(word: string): string {
 export const ALGORITHMS: Readonly<Record<string, (word: string) => string>> = {
   arabic,
   armenian,
+  chinese: (word) => word,
   danish,
   dutch,
   english,

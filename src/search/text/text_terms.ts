@@ -3,18 +3,22 @@
 import { SYNONYM_MARK, type TextValue } from "../model/document.ts";
 import type { TextField } from "../model/schema.ts";
 import type { DocumentSize } from "./field_values.ts";
-import type { Stemmer } from "./stemmer.ts";
+import { soundOf } from "./phonetics.ts";
+import { type Stemmer, stemmerOf } from "./stemmer.ts";
 import type { StopWords } from "./stop_words.ts";
 import type { Synonyms } from "./synonyms.ts";
-import { Words } from "../../base/words.ts";
+import { type WordCursor, wordsIn } from "./word_breaks.ts";
 
 /** Shorter words are indexed without a stem. */
 const STEMMED_BYTES_MIN = 4;
+/** The same for a sound. */
+const PHONETIC_BYTES_MIN = 3;
 /** The distance between the values of one field, which keeps phrases from spanning them. */
 const VALUE_GAP = 100;
 
 export class TextTerms {
   readonly #stopWords: StopWords;
+  readonly #language: string;
   readonly #stemmer: Stemmer;
   readonly #synonyms: Synonyms;
   /** The position of the last word. It counts through all fields and skips stop words. */
@@ -22,20 +26,29 @@ export class TextTerms {
 
   constructor(
     stopWords: StopWords,
-    stemmer: Stemmer,
+    language: string,
     synonyms: Synonyms,
   ) {
     this.#stopWords = stopWords;
-    this.#stemmer = stemmer;
+    this.#language = language;
+    this.#stemmer = stemmerOf(language);
     this.#synonyms = synonyms;
   }
 
-  /** Appends a word, its stem and its synonym groups to a list. */
+  wordsIn(text: string): WordCursor {
+    return wordsIn(text, this.#language);
+  }
+
+  /** Appends a word, its stem, its sound and its synonym groups to a list. */
   addTermsOf(word: string, field: TextField, terms: string[]): void {
     terms.push(word);
     if (field.isStemmed && word.length >= STEMMED_BYTES_MIN) {
       const stem = this.#stemmer.termOf(word);
       if (stem !== "") terms.push(stem);
+    }
+    if (field.isPhonetic && word.length >= PHONETIC_BYTES_MIN) {
+      const sound = soundOf(word);
+      if (sound !== "") terms.push(sound);
     }
     if (this.#synonyms.size === 0) return;
     for (const id of this.#synonyms.get(word) ?? []) {
@@ -58,7 +71,7 @@ export class TextTerms {
         terms.push("");
         positions.push(++this.#position);
       }
-      const words = new Words(texts[i]);
+      const words = this.wordsIn(texts[i]);
       for (let word; (word = words.next()) !== undefined;) {
         if (this.#stopWords.has(word)) continue;
         this.addTermsOf(word, field, terms);

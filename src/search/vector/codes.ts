@@ -2,12 +2,11 @@
 
 import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { VectorField } from "../model/schema.ts";
+import { COMPONENT_BYTES, type VectorField } from "../model/schema.ts";
 
 /** In the order of their numbers in `asm/search/vector/exact.ts`. */
-const COMPONENTS = ["FLOAT32", "FLOAT64", "FLOAT16"];
+const COMPONENTS = Object.keys(COMPONENT_BYTES);
 const METRICS = ["L2", "IP", "COSINE"];
-const COMPONENT_BYTES = { FLOAT32: 4, FLOAT64: 8, FLOAT16: 2 };
 const CANDIDATE_BYTES = 8;
 const LINK_BYTES = 4;
 /** An insertion does not yield, so it considers no more candidates than this. */

@@ -31,6 +31,7 @@ export function checkNeighborCount(count: number): void {
   if (count <= NEIGHBORS_MAX) return;
   throw new SearchError(
     `The vector clauses match more than ${NEIGHBORS_MAX} documents`,
+    "LIMIT_OVER",
   );
 }
 

@@ -4,8 +4,7 @@ import type { RedisModule } from "../../keyspace/mod.ts";
 
 export const SEARCH_MODULE: RedisModule = {
   name: "search",
-  // RediSearch 2.10.20 has the error texts and replies that AiKv has.
-  version: 21020,
+  version: 80800,
   isOptional: true,
   valkeyName: undefined,
   // Suggestions. Its other types have had no keys since RediSearch 2.0.

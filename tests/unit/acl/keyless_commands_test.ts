@@ -28,7 +28,8 @@ const QUERIES = list(`
   ft.info IDX, ft.syndump IDX, ft.aliaslist IDX
 `);
 const PARTS_OF_QUERIES = list(`
-  ft.cursor read IDX 1, ft.cursor del IDX 1, ft._inspect SCOPE figures IDX
+  ft.cursor read IDX 1, ft.cursor del IDX 1,
+  ft.cursor gc IDX 0, ft._inspect SCOPE figures IDX
   ft._shard SCOPE search off IDX *, ft._spellcheck SCOPE IDX canarx
 `);
 const ON_WHOLE_INDEX = [

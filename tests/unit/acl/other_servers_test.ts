@@ -39,7 +39,8 @@ Deno.test("@json is the category of the JSON commands", () => {
 });
 
 Deno.test("rules for commands of other servers change nothing, and are kept", () => {
-  const rules = "-ft.add +ft.debug|help -_ft.debug -timeseries.refreshcluster";
+  const rules =
+    "-ft.synadd +ft.debug|help -_ft.debug -timeseries.refreshcluster";
   assert.deepEqual(allowedBy(`+get ${rules}`), ["get"]);
   assert.deepEqual(allowedBy(`+@all ${rules}`), allowedBy("+@all"));
   const users = new Users(wholeContext());
@@ -50,9 +51,9 @@ Deno.test("rules for commands of other servers change nothing, and are kept", ()
     `off sanitize-payload resetchannels -@all ${all}`,
   );
   assert.deepEqual(
-    loadWarnings(userOf("+ft.add (-timeseries.refreshcluster +get)")),
+    loadWarnings(userOf("+ft.synadd (-timeseries.refreshcluster +get)")),
     [
-      "The ACL user 'u' has rules for commands that AiKv does not support: ft.add, timeseries.refreshcluster. The rules are kept but have no effect.",
+      "The ACL user 'u' has rules for commands that AiKv does not support: ft.synadd, timeseries.refreshcluster. The rules are kept but have no effect.",
     ],
   );
 });

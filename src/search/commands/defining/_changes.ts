@@ -19,10 +19,9 @@ export function argumentsOf(call: Call): string[] {
 /** The handler that applies a change and replies `OK`. */
 export function applying(change: Change): Handler {
   return withSearchErrors((call: Call) => {
-    const { isReplay } = call;
     const search = call.services.get(Search);
     const args = argumentsOf(call);
-    search.change(call, { edit: (catalog) => change(catalog, args, isReplay) });
+    search.change(call, { edit: (catalog) => change(catalog, args) });
   });
 }
 

@@ -1,4 +1,4 @@
-/** The reply of `FT.INFO`. Clients read it by position, so the order is that of RediSearch 2.10. */
+/** The reply of `FT.INFO`. Clients read it by position, so the order is that of RediSearch. */
 
 import type { Call } from "../../../framework/call.ts";
 import type { Reply } from "../../../core/mod.ts";
@@ -53,21 +53,34 @@ function definitionOf(schema: Schema): Pairs {
     language_field: schema.languageField,
     default_score: schema.score === 0 ? undefined : new Double(schema.score),
     score_field: schema.scoreField,
-    indexes_all: schema.indexesAll?.toString(),
+    payload_field: schema.payloadField,
+    indexes_all: String(schema.indexesAll ?? false),
   };
 }
 
 function parametersOf(field: Field): Pairs {
   if (field.type === "TEXT") return { WEIGHT: new Double(field.weight) };
   if (field.type === "TAG") return { SEPARATOR: field.separator };
+  if (field.type === "GEOSHAPE") {
+    return { coord_system: field.isSpherical ? "SPHERICAL" : "FLAT" };
+  }
   if (field.type !== "VECTOR") return {};
+  const { vamana } = field;
   return {
-    algorithm: field.algorithm,
+    algorithm: vamana ? "SVS-VAMANA" : field.algorithm,
     data_type: field.component,
     dim: field.dimension,
     distance_metric: field.metric,
-    ...field.algorithm === "HNSW" &&
-      { M: field.m, ef_construction: field.efConstruction },
+    ...vamana
+      ? {
+        graph_max_degree: vamana.degree,
+        construction_window_size: field.efConstruction,
+        compression: vamana.compression,
+        reduced_dim: vamana.reducedDimension,
+        training_threshold: vamana.trainingThreshold,
+      }
+      : field.algorithm === "HNSW" &&
+        { M: field.m, ef_construction: field.efConstruction },
   };
 }
 
@@ -160,7 +173,10 @@ export function replyInfo(
   const ofIndex = failures.at(-1)!;
   write(call.reply, {
     index_name: schema.name,
-    index_options: schema.hasMaxTextFields ? ["MAXTEXTFIELDS"] : [],
+    index_options: [
+      ...schema.omissions ?? [],
+      ...schema.hasMaxTextFields ? ["MAXTEXTFIELDS"] : [],
+    ],
     index_definition: definitionOf(schema),
     attributes: schema.fields.map((field) => attributeOf(field, hasMaps)),
     ...sizesOf(figures),

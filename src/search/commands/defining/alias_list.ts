@@ -2,9 +2,8 @@
 
 import type { Call } from "../../../framework/call.ts";
 import { type CommandSpec, string } from "../../../framework/spec.ts";
-import { UNKNOWN_INDEX } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
-import { SearchError } from "../../model/errors.ts";
+import { noSuchIndex } from "../../model/errors.ts";
 import { READING } from "./_changes.ts";
 import { Search } from "../../node/search.ts";
 
@@ -26,7 +25,7 @@ function aliaslistHandler(call: Call): void {
   const { catalog } = call.services.get(Search);
   const name = call.argText(1);
   // An alias does not stand for its index here.
-  if (!catalog.indexes.has(name)) throw new SearchError(UNKNOWN_INDEX);
+  if (!catalog.indexes.has(name)) throw noSuchIndex(name);
   const aliases = [...catalog.aliases].filter(([, index]) => index === name);
   reply.set(aliases.length);
   for (const [alias] of aliases) reply.text(alias);

@@ -82,7 +82,9 @@ function replyOptions(call: Call, isHelp: boolean): void {
 function setHandler(call: Call): void {
   const { client, reply, services: { config, state } } = call;
   const name = SEARCH_OPTION_NAMES.get(upperCase(call.argText(2)));
-  if (name === undefined) return reply.error("Invalid option");
+  if (name === undefined) {
+    return reply.error("SEARCH_OPTION_INVALID Invalid option");
+  }
   const value = searchOptionValue(name, call.argText(3));
   const problem = config.set([[name, value]], {
     isLocalClient: client.port.isLoopback,

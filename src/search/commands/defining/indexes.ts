@@ -16,11 +16,11 @@ import {
   alterIndex,
   createIndex,
   dropIndex,
-  needIndex,
-  UNKNOWN_INDEX_CAPITALIZED,
+  needDropped,
 } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
+import { OMISSIONS } from "../../model/schema.ts";
 import { ADDING, applying, REMOVING } from "./_changes.ts";
 import { Search } from "../../node/search.ts";
 
@@ -29,7 +29,7 @@ const FIELDS = block("field", [
   string("name", { token: "AS", optional: true }),
   oneOf(
     "type",
-    ["TEXT", "TAG", "NUMERIC", "GEO", "VECTOR"]
+    ["TEXT", "TAG", "NUMERIC", "GEO", "GEOSHAPE", "VECTOR"]
       .map((type) => token(type.toLowerCase(), type)),
   ),
   string("option", { optional: true, multiple: true }),
@@ -58,6 +58,9 @@ export const ftCreate: CommandSpec = {
     string("language-field", { token: "LANGUAGE_FIELD", optional: true }),
     double("score", { token: "SCORE", optional: true }),
     string("score-field", { token: "SCORE_FIELD", optional: true }),
+    string("payload-field", { token: "PAYLOAD_FIELD", optional: true }),
+    integer("seconds", { token: "TEMPORARY", optional: true }),
+    ...OMISSIONS.map((name) => token(name.toLowerCase(), name, OPTIONAL)),
     block("stopwords", [
       integer("count", { token: "STOPWORDS" }),
       string("word", { optional: true, multiple: true }),
@@ -125,17 +128,15 @@ function hasOption(call: Call, option: string): boolean {
   if (call.argc === 2 || call.argc === 3 && call.argLength(2) === 0) {
     return false;
   }
-  throw new SearchError("Unknown argument");
+  throw new SearchError("Unknown argument", "ARG_UNRECOGNIZED");
 }
 
 function drop(call: Call, deletesKeys: boolean): void {
   const search = call.services.get(Search);
   const name = call.argText(1);
-  const index = deletesKeys
-    ? needIndex(search.catalog, name, UNKNOWN_INDEX_CAPITALIZED)
-    : undefined;
+  const index = deletesKeys ? needDropped(search.catalog, name) : undefined;
   search.change(call, {
-    edit: (catalog) => dropIndex(catalog, [name], false),
+    edit: (catalog) => dropIndex(catalog, [name]),
     deletesKeysOf: index?.schema.name,
   });
 }

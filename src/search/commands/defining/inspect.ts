@@ -3,10 +3,7 @@
 import type { Call } from "../../../framework/call.ts";
 import { type CommandSpec, string } from "../../../framework/spec.ts";
 import { catalogCommands } from "../../catalog/catalog.ts";
-import {
-  UNKNOWN_INDEX,
-  UNKNOWN_INDEX_CAPITALIZED,
-} from "../../catalog/changes.ts";
+import { UNKNOWN_TO_INFO } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { TagField } from "../../model/schema.ts";
@@ -105,12 +102,6 @@ export const ftInspect: CommandSpec = {
   handler: withSearchErrors(inspectHandler),
 };
 
-function openIndex(call: Call, at: number, error: string): LiveIndex {
-  const index = call.services.get(Search).open(call, call.argText(at));
-  if (index === undefined) throw new SearchError(error);
-  return index;
-}
-
 /** Calls `onDone` with what each shard has of a subject. */
 function askShards<Part>(
   call: Call,
@@ -126,8 +117,10 @@ function askShards<Part>(
 }
 
 function infoHandler(call: Call): void {
-  const index = openIndex(call, 1, UNKNOWN_INDEX);
-  if (!call.services.get(Search).spansShards) {
+  const search = call.services.get(Search);
+  const index = search.open(call, call.argText(1));
+  if (index === undefined) throw new SearchError(UNKNOWN_TO_INFO, null);
+  if (!search.spansShards) {
     return replyInfo(call, index, figuresOf(call, index));
   }
   askShards<Figures>(
@@ -139,8 +132,10 @@ function infoHandler(call: Call): void {
 
 function tagField(call: Call, { schema }: LiveIndex, at: number): TagField {
   const field = schema.fields.find(({ name }) => name === call.argText(at));
-  if (field === undefined) throw new SearchError("No such field");
-  if (field.type !== "TAG") throw new SearchError("Not a tag field");
+  if (field === undefined) throw new SearchError("No such field", "ATTR_BAD");
+  if (field.type !== "TAG") {
+    throw new SearchError("Not a tag field", "ATTR_BAD");
+  }
   return field;
 }
 
@@ -151,7 +146,7 @@ function replyTags({ reply }: Call, tags: readonly string[]): void {
 
 function tagvalsHandler(call: Call): void {
   const search = call.services.get(Search);
-  const index = openIndex(call, 1, UNKNOWN_INDEX_CAPITALIZED);
+  const index = search.need(call, call.argText(1));
   const field = tagField(call, index, 2);
   if (search.spansShards) {
     return askShards<string[]>(
@@ -181,9 +176,13 @@ function* keysOf(
 function inspectHandler(call: Call): void {
   const search = call.services.get(Search);
   if (call.client.origin === undefined) {
-    throw new SearchError("ERR FT._INSPECT is for the nodes of a cluster");
+    throw new SearchError(
+      "ERR FT._INSPECT is for the nodes of a cluster",
+      null,
+    );
   }
-  const index = openIndex(call, 3, UNKNOWN_INDEX);
+  const index = search.open(call, call.argText(3));
+  if (index === undefined) throw new SearchError(UNKNOWN_TO_INFO, null);
   const onDone = ({ reply }: Call, part: unknown): void =>
     reply.text(JSON.stringify(part));
   if (call.argIs(2, "figures")) return onDone(call, figuresOf(call, index));

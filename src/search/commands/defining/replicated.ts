@@ -43,8 +43,8 @@ function variants(
   return [`ft.${name}`, `_ft.${name}`].map((fullName) => ({
     ...internal(original),
     name: fullName,
-    handler: applying((catalog, args, isReplay) =>
-      isDone(catalog, args) ? catalog : change(catalog, args, isReplay)
+    handler: applying((catalog, args) =>
+      isDone(catalog, args) ? catalog : change(catalog, args)
     ),
   }));
 }

@@ -89,7 +89,7 @@ export const ftDictdump: CommandSpec = {
 function synupdateHandler(call: Call): void {
   const args = argumentsOf(call);
   call.services.get(Search).change(call, {
-    edit: (catalog) => updateSynonyms(catalog, args, false),
+    edit: (catalog) => updateSynonyms(catalog, args),
     skipsScan: skipsSynonymScan(args),
   });
 }
@@ -112,7 +112,7 @@ function changingDictionary(change: Change): Handler {
     const sizeIn = ({ dictionaries }: Catalog): number =>
       dictionaries.get(args[0])?.size ?? 0;
     call.services.get(Search).change(call, {
-      edit: (catalog) => change(catalog, args, false),
+      edit: (catalog) => change(catalog, args),
       onDone: ({ reply }, before, after) =>
         reply.integer(Math.abs(sizeIn(after) - sizeIn(before))),
     });
@@ -121,7 +121,7 @@ function changingDictionary(change: Change): Handler {
 
 function dictdumpHandler(call: Call): void {
   const words = [
-    ...call.services.get(Search).dictionary(call.argText(1)) ?? [],
+    ...call.services.get(Search).dictionary(call.argText(1))?.keys() ?? [],
   ];
   call.reply.set(words.length);
   for (const word of words.sort()) call.reply.text(word);

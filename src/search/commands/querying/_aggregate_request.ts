@@ -4,22 +4,22 @@ import { type Clause, parseClause } from "../../aggregate/clauses.ts";
 import { filtered } from "../../aggregate/pipeline.ts";
 import { planSteps } from "../../aggregate/plan.ts";
 import type { Rows } from "../../aggregate/rows.ts";
-import type { Step } from "../../aggregate/steps.ts";
+import type { Load, Step } from "../../aggregate/steps.ts";
 import type { SearchOptions } from "../../catalog/options.ts";
 import type { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import { parseQuery } from "../../query/mod.ts";
 import type { Execution } from "./_execution.ts";
 import {
-  checkLimit,
   defaultOptions,
+  limitedCount,
   parseCommonOption,
   refusalOf,
+  returnsAllMatches,
 } from "./_options.ts";
 import { distanceNames } from "./_query_nodes.ts";
 import { PROPERTIES_COLUMN, replyRows } from "./_replies.ts";
 import { type CursorOptions, planOf, type RequestParser } from "./_request.ts";
-import { ALL_MATCHES_DIALECT } from "./_search_request.ts";
 
 /** The property of a row's score. */
 export const SCORE = "__score";
@@ -31,34 +31,69 @@ export const parseAggregate: RequestParser = (args, index, settings) => {
   const clauses: Clause[] = [];
   let cursor: CursorOptions | undefined;
   let addsScores = false;
+  let isCounted = false;
   while (!args.isAtEnd) {
     if (parseClause(args, clauses) || parseCommonOption(args, options)) {
       continue;
     }
     if (args.accept("addscores")) addsScores = true;
+    else if (args.accept("withcount")) isCounted = true;
+    else if (args.accept("withoutcount")) isCounted = false;
     else if (args.accept("withcursor")) cursor = parseCursor(args, settings);
     else throw refusalOf(args, "FT.AGGREGATE");
-  }
-  if (index.schema.on === "JSON" && options.dialect >= ALL_MATCHES_DIALECT) {
-    throw new SearchError(
-      "FT.AGGREGATE supports dialects 1 and 2 on a JSON index",
-    );
   }
   index.usedDialects.add(options.dialect);
   const query = parseQuery(text, options);
   const given = [...distanceNames(query), ...addsScores ? [SCORE] : []];
-  const steps = planSteps(clauses, index.schema, given);
+  let steps = limited(planSteps(clauses, index.schema, given), settings);
+  if (returnsAllMatches(options)) steps = steps.map(withAllMatches);
+  if (isCounted) steps = counted(steps);
   const source = (execution: Execution): Rows =>
     addsScores
-      ? withScores(execution.matches(query, options.scorer), SCORE, execution)
+      ? withScores(execution.matches(query, options), SCORE, execution)
       : execution.matches(query, undefined);
   return {
-    plan: planOf(query, source, limited(steps, settings)),
+    plan: planOf(query, source, steps),
     timeoutMs: options.timeoutMs,
     cursor,
-    reply: (call, page) => replyRows(call, page, [PROPERTIES_COLUMN]),
+    expands: options.expands,
+    reply: (call, page) =>
+      replyRows(call, page, [PROPERTIES_COLUMN], options.expands),
   };
 };
+
+/** A step that keeps all matches of the JSONPaths that it loads, for the reply. */
+function withAllMatches(step: Step): Step {
+  if (step.kind !== "load") return step;
+  const document: Load[] = step.allExcept
+    ? [{ name: "$", selector: "$", field: undefined, form: "value" }]
+    : [];
+  const loads = [...document, ...step.loads];
+  return {
+    kind: "load",
+    loads: loads.map((load) => ({ ...load, form: "first and all" })),
+  };
+}
+
+/** The steps for `WITHCOUNT`, which read all rows before they pass one on. */
+function counted(steps: readonly Step[]): Step[] {
+  const last = steps.findLastIndex(({ kind }) =>
+    kind === "arrange" || kind === "group"
+  );
+  const all = {
+    kind: "arrange",
+    keys: [],
+    offset: 0,
+    count: Number.MAX_SAFE_INTEGER,
+  } as const;
+  const isFilteredLater = steps.slice(last + 1).some(({ kind }) =>
+    kind === "filter"
+  );
+  return [...steps, ...last < 0 || isFilteredLater ? [all] : []]
+    .map((step) =>
+      step.kind === "arrange" ? { ...step, isCounted: true } : step
+    );
+}
 
 /** The rows, with their scores as a property. */
 export function withScores(
@@ -72,13 +107,29 @@ export function withScores(
   });
 }
 
-/** The steps, if none reaches beyond `search-max-aggregate-results`. */
+/** The steps as the options of the server allow them. Throws `SearchError`. */
 export function limited(steps: Step[], settings: SearchOptions): Step[] {
-  for (const step of steps) {
-    if (step.kind !== "arrange") continue;
-    checkLimit(step.offset, step.count, settings.searchMaxAggregateResults);
+  const isUnstable = steps.some((step) =>
+    step.kind === "group" && step.reducers.some((one) => one.isUnstable)
+  );
+  if (isUnstable && !settings.searchEnableUnstableFeatures) {
+    throw new SearchError(
+      "`COLLECT` is unavailable when `ENABLE_UNSTABLE_FEATURES` is off. Enable it with `CONFIG SET search-enable-unstable-features yes`",
+      "QUERY_BAD",
+    );
   }
-  return steps;
+  return steps.map((step) =>
+    step.kind === "arrange"
+      ? {
+        ...step,
+        count: limitedCount(
+          step.offset,
+          step.count,
+          settings.searchMaxAggregateResults,
+        ),
+      }
+      : step
+  );
 }
 
 function parseCursor(args: Arguments, settings: SearchOptions): CursorOptions {

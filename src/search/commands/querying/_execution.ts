@@ -6,15 +6,18 @@ import {
   QUERY_BYTES_MAX,
   queryTooLarge,
 } from "../../aggregate/memory.ts";
-import type { Context } from "../../aggregate/pipeline.ts";
+import { type Context, filtered, readInto } from "../../aggregate/pipeline.ts";
 import { paced, Row, type Rows } from "../../aggregate/rows.ts";
 import type { Load, LoadStep, Step } from "../../aggregate/steps.ts";
 import type { StoredDocument } from "../../catalog/documents.ts";
-import type { Hit, MatchOptions, Scorer, SortOrder } from "../../engine/mod.ts";
-import { toNumber, type Value } from "../../expression/value.ts";
+import type { Hit, MatchOptions, SortOrder } from "../../engine/mod.ts";
+import { toNumber, type Value, valueBytes } from "../../expression/value.ts";
 import type { Query } from "../../model/query.ts";
+import { metadataFields } from "../../model/schema.ts";
+import { explanationOf, hammingExplanation } from "./_explanation.ts";
 import type { Profiler } from "./_profile.ts";
 import { recheck } from "./_recheck.ts";
+import { engineScorerOf, hammingDistance, type Scoring } from "./_scoring.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
 
@@ -49,25 +52,110 @@ export class Execution implements Context {
     return this.profiler?.measure(rows, step) ?? rows;
   }
 
-  /** All matches of a query. Without a scorer their scores are 0. */
-  matches(query: Query, scorer: Scorer | undefined): Rows {
-    return this.observe(this.#matches(query, scorer), query);
+  /** Names the subquery in the warnings that it has caused. */
+  attributeWarnings(name: string): void {
+    if (this.warnings.delete(TRUNCATED)) {
+      this.warnings.add(`${TRUNCATED} (${name})`);
+    }
   }
 
-  /** The first `limit` matches in an order, by default of descending scores. */
+  /** All matches of a query. Without a scoring their scores are 0. */
+  matches(query: Query, scoring: Scoring | undefined): Rows {
+    return this.observe(
+      this.#scored(this.#matches(query, scoring), query, scoring),
+      query,
+    );
+  }
+
+  /** The first `limit` matches in an order, by default that of the engine's descending scores. */
   top(
     query: Query,
-    scorer: Scorer | undefined,
+    scoring: Scoring | undefined,
     limit: number,
     sort?: SortOrder,
   ): Rows {
-    return this.observe(this.#top(query, scorer, limit, sort), query);
+    return this.observe(
+      this.#scored(this.#top(query, scoring, limit, sort), query, scoring),
+      query,
+    );
   }
 
-  *#matches(query: Query, scorer: Scorer | undefined): Rows {
+  /** Turns the engine's scores into those of a derived scorer. */
+  #scored(rows: Rows, query: Query, scoring: Scoring | undefined): Rows {
+    if (scoring?.scorer === "BM25STD.NORM") {
+      return this.#normalized(rows, query);
+    }
+    if (scoring?.scorer === "BM25STD.TANH") {
+      return this.#rescored(
+        rows,
+        ({ score }) => Math.tanh(score / scoring.tanhFactor),
+      );
+    }
+    if (scoring?.scorer !== "HAMMING") return rows;
+    return this.#rescored(
+      rows,
+      ({ key }) =>
+        1 /
+        (1 +
+          (hammingDistance(scoring.payload, this.payloadOf(key)) ?? Infinity)),
+    );
+  }
+
+  *#normalized(rows: Rows, query: Query): Rows {
+    const { hits: [best] } = yield* this.index.engine.search(query, {
+      ...this.#options,
+      scorer: "BM25STD",
+      limit: 1,
+    });
+    yield* this.#rescored(
+      rows,
+      ({ score }) => best?.score > 0 ? Math.min(1, score / best.score) : score,
+    );
+  }
+
+  #rescored(rows: Rows, scoreOf: (row: Row) => number): Rows {
+    return filtered(rows, this, (row) => {
+      row.score = scoreOf(row);
+      return true;
+    });
+  }
+
+  payloadOf(key: string): string | undefined {
+    const { payloadField } = this.index.schema;
+    return payloadField && this.index.read(key)?.texts(payloadField)[0];
+  }
+
+  /** The rows, each with the explanation of its score. */
+  *explained(input: Rows, query: Query, scoring: Scoring): Rows {
+    const rows: Row[] = [];
+    yield* readInto(rows, input, Infinity, this);
+    const scorer = engineScorerOf(scoring);
+    const keys = rows.map(({ key }) => key);
+    const found = scorer &&
+      (yield* this.index.engine.scoreParts(
+        query,
+        { ...this.#options, scorer },
+        keys,
+      ));
+    yield* filtered(paced(rows), this, (row) => {
+      const parts = found?.get(row.key);
+      if (found === undefined) {
+        row.explanation = hammingExplanation(
+          scoring.payload,
+          this.payloadOf(row.key),
+        );
+      } else if (parts !== undefined) {
+        row.explanation = explanationOf(scoring, parts, row.score);
+      }
+      this.budget.hold(valueBytes(row.explanation) - row.bytes);
+      return row.explanation !== null;
+    });
+  }
+
+  *#matches(query: Query, scoring: Scoring | undefined): Rows {
     const matches = this.index.engine.matches(query, {
       ...this.#options,
-      scorer,
+      scorer: scoring && engineScorerOf(scoring),
     });
     try {
       for (const stillMatches = this.#checker(query);;) {
@@ -87,11 +175,16 @@ export class Execution implements Context {
 
   *#top(
     query: Query,
-    scorer: Scorer | undefined,
+    scoring: Scoring | undefined,
     limit: number,
     sort?: SortOrder,
   ): Rows {
-    const options = { ...this.#options, scorer, limit, sort };
+    const options = {
+      ...this.#options,
+      scorer: scoring && engineScorerOf(scoring),
+      limit,
+      sort,
+    };
     const stillMatches = this.#checker(query);
     const search = this.index.engine.search(query, options);
     const { total, hits, isTruncated } = yield* search;
@@ -114,18 +207,21 @@ export class Execution implements Context {
   load(row: Row, { loads, allExcept }: LoadStep): boolean {
     if (row.stillMatches?.(row) === false) return false;
     const { index } = this;
-    const { on, scoreField, languageField } = index.schema;
+    const { on } = index.schema;
     let document: StoredDocument | undefined;
     if (allExcept !== undefined) {
       document = index.read(row.key);
       if (document === undefined) return false;
+      const hidden = metadataFields(index.schema);
       for (const [name, value] of document.pairs()) {
-        const isHidden = name === scoreField || name === languageField;
-        if (!isHidden && !allExcept.has(name)) row.set(name, value);
+        if (!hidden.includes(name) && !allExcept.has(name)) {
+          row.set(name, value);
+        }
       }
     }
     for (const load of loads) {
       let value: Value | undefined;
+      let whole: string | undefined;
       if (load.selector === "__key") value = row.key;
       else if (load.form === "sort value") {
         value = index.engine.sortValue(row.key, load.field!, row.version);
@@ -135,9 +231,16 @@ export class Execution implements Context {
         value = on === "HASH"
           ? hashValue(document, load)
           : jsonValue(document, load, this.budget);
+        if (load.form === "first and all" && value !== undefined) {
+          whole = jsonValue(
+            document,
+            { ...load, form: "all matches" },
+            this.budget,
+          ) as string;
+        }
       }
       if (value === undefined) row.delete(load.name);
-      else row.set(load.name, value);
+      else row.set(load.name, value, whole);
       if (typeof value === "string") this.budget.reserve(value.length);
     }
     return true;
@@ -186,7 +289,10 @@ function jsonValue(
     );
     return `[${quoted.join(",")}]`;
   }
-  const [first] = values;
+  const [first] = load.form === "first and all" && Array.isArray(values[0]) &&
+      values[0].length > 0
+    ? values[0]
+    : values;
   if (typeof first === "boolean") return Number(first);
   if (typeof first !== "object" || first === null) return first;
   return "json" in first ? first.json : document.texts(selector)[0];

@@ -8,9 +8,9 @@ import {
 } from "../../aggregate/clauses.ts";
 import { fused, type Ranking, similarity } from "../../aggregate/fusion.ts";
 import { filtered, pipe } from "../../aggregate/pipeline.ts";
-import { DEFAULT_COUNT, planSteps } from "../../aggregate/plan.ts";
+import { planSteps } from "../../aggregate/plan.ts";
 import type { Rows } from "../../aggregate/rows.ts";
-import type { Step } from "../../aggregate/steps.ts";
+import { DEFAULT_COUNT, type Step } from "../../aggregate/steps.ts";
 import { excerpt } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
@@ -19,8 +19,8 @@ import { parseQuery } from "../../query/mod.ts";
 import { limited, SCORE, withScores } from "./_aggregate_request.ts";
 import type { Execution } from "./_execution.ts";
 import {
-  checkLimit,
   defaultOptions,
+  limitedCount,
   parseRunOption,
   parseScorer,
   refusalOf,
@@ -28,6 +28,7 @@ import {
 import { distanceNames, withUnscoredTags } from "./_query_nodes.ts";
 import { replyProperties } from "./_replies.ts";
 import type { Page, RequestParser } from "./_request.ts";
+import { engineScorerOf } from "./_scoring.ts";
 import { DISTANCE, parseScoreName, parseVsim, vectorQueryOf } from "./_vsim.ts";
 
 /** The `COMBINE` clause. */
@@ -50,21 +51,30 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
   if (args.accept("scorer")) options.scorer = parseScorer(args);
   textScoreName ??= parseScoreName(args);
   const vsim = parseVsim(args);
-  const { window, scoreName, contributions } = parseCombination(args);
-  checkLimit(0, window, settings.searchMaxSearchResults);
+  let combination: Combination | undefined;
   const clauses: Clause[] = [];
   let isSorted = true;
   while (!args.isAtEnd) {
     if (parseClause(args, clauses) || parseRunOption(args, options)) continue;
-    if (!args.accept("nosort")) throw refusalOf(args, "FT.HYBRID");
-    isSorted = false;
+    if (combination === undefined && args.accept("combine")) {
+      combination = parseCombination(args);
+    } else if (args.accept("nosort")) isSorted = false;
+    else throw refusalOf(args, "FT.HYBRID");
   }
+  const { window, scoreName, contributions } = combination ??
+    parseCombination(new Arguments(["RRF", "0"]));
+  limitedCount(0, window, settings.searchMaxSearchResults);
+  index.usedDialects.add(options.dialect);
 
+  if (options.expands) {
+    throw new SearchError("FORMAT EXPAND is not supported on FT.HYBRID");
+  }
   const parsed = parseQuery(text, options);
   const textQuery = { ...parsed, root: withUnscoredTags(parsed.root) };
   if (parsed.knn !== undefined || distanceNames(parsed).length > 0) {
     throw new SearchError(
       "Vector expressions are not allowed in FT.HYBRID SEARCH",
+      "VECTOR_NOT_ALLOWED",
     );
   }
   const { query: vectorQuery, field } = vectorQueryOf(vsim, window, options);
@@ -80,11 +90,14 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
   const steps = limited(tail.steps, settings);
 
   function* ranked(execution: Execution): Rows {
-    const byText = execution.top(textQuery, options.scorer, window);
+    const byText = engineScorerOf(options)
+      ? execution.top(textQuery, options, window)
+      : execution.matches(textQuery, options);
     yield* filtered(byText, execution, (row) => {
       row.sortValues = [-row.score, 0];
       return true;
     });
+    execution.attributeWarnings("SEARCH");
     const order = { by: DISTANCE, isAscending: true };
     const byVector = execution.top(vectorQuery, undefined, window, order);
     yield* filtered(byVector, execution, (row) => {
@@ -94,6 +107,7 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
       row.score = similarity(field, distance);
       return true;
     });
+    execution.attributeWarnings("VSIM");
   }
   const shardRows = (execution: Execution): Rows =>
     pipe(
@@ -146,25 +160,22 @@ function planTail(
   if (twice !== undefined) {
     throw new SearchError(
       `Property \`${excerpt(twice)}\` specified more than once`,
+      "FIELD_DUP",
     );
   }
   const others = clauses.filter(({ kind }) => kind !== "load");
   return { steps: planSteps([...loads, ...others], schema, given), scoreName };
 }
 
-/** Without `COMBINE`, reciprocal rank fusion. */
+/** The arguments after `COMBINE`. */
 function parseCombination(args: Arguments): Combination {
-  let isLinear = false;
-  let words: string[] = [];
-  if (args.accept("combine")) {
-    isLinear = args.accept("linear");
-    if (!isLinear && !args.accept("rrf")) {
-      throw new SearchError(
-        `Unknown COMBINE method \`${excerpt(args.text("COMBINE"))}\``,
-      );
-    }
-    words = args.counted("COMBINE");
+  const isLinear = args.accept("linear");
+  if (!isLinear && !args.accept("rrf")) {
+    throw new SearchError(
+      `Unknown COMBINE method \`${excerpt(args.text("COMBINE"))}\``,
+    );
   }
+  const words = args.counted("COMBINE");
   const inner = new Arguments(words);
   let [window, constant] = [20, 60];
   let alpha: number | undefined;
@@ -193,13 +204,14 @@ function parseCombination(args: Arguments): Combination {
   return { window, scoreName, contributions };
 }
 
-function replyHybrid({ reply }: Call, page: Page): void {
+function replyHybrid(call: Call, page: Page): void {
+  const { reply } = call;
   reply.map(4);
   reply.simple("total_results");
   reply.integer(page.total);
   reply.simple("results");
   reply.array(page.rows.length);
-  for (const row of page.rows) replyProperties(reply, row);
+  for (const row of page.rows) replyProperties(call, row);
   reply.simple("warnings");
   reply.help(page.warnings);
   reply.simple("execution_time");

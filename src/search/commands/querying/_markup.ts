@@ -6,6 +6,7 @@ import { excerpt } from "../../expression/value.ts";
 import type { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { Query } from "../../model/query.ts";
+import { omits } from "../../model/schema.ts";
 import type { QueryOptions } from "../../query/mod.ts";
 import { Highlighter } from "../../text/mod.ts";
 
@@ -33,6 +34,7 @@ export function parseMarkup(args: Arguments, markups: Markup[]): boolean {
   if (markups.push({ fields, style }) <= MARKUPS_MAX) return true;
   throw new SearchError(
     `HIGHLIGHT and SUMMARIZE may be given at most ${MARKUPS_MAX} times`,
+    "LIMIT_OVER",
   );
 }
 
@@ -55,12 +57,21 @@ export function markupOf(
   loads: readonly Load[] | undefined,
 ): ((row: Row) => void) | undefined {
   if (markups.length === 0) return undefined;
+  if (omits(schema, "NOOFFSETS") || omits(schema, "NOHL")) {
+    throw new SearchError(
+      "Cannot use highlight/summarize because NOOFSETS was specified at index level",
+      "QUERY_BAD",
+    );
+  }
   const known = new Set(
     [...schema.fields, ...loads ?? []].map(({ name }) => name),
   );
   for (const name of markups.flatMap(({ fields }) => [...fields])) {
     if (!known.has(name)) {
-      throw new SearchError(`Property \`${excerpt(name)}\` is not in schema`);
+      throw new SearchError(
+        `Property \`${excerpt(name)}\` is not in schema`,
+        "PROP_NOT_FOUND",
+      );
     }
   }
   if (schema.on === "JSON" && loads === undefined) {

@@ -3,15 +3,17 @@
 import { lowerCase, upperCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
 import type { SearchOptions } from "../../catalog/options.ts";
-import { type Scorer, SCORERS } from "../../engine/mod.ts";
 import { excerpt } from "../../expression/value.ts";
 import type { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { QueryOptions } from "../../query/mod.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
+import { scorerNamed, type Scoring } from "./_scoring.ts";
 import { Search } from "../../node/search.ts";
 
 const DIALECT_MAX = 4;
+const ALL_MATCHES_DIALECT = 3;
+const TANH_FACTOR_MAX = 10_000;
 /** The most arguments of a querying command. */
 const ARGUMENTS_MAX = 1_000_000;
 /** Their total length. */
@@ -22,7 +24,8 @@ const ARGUMENT_BYTES = 100;
 /** The options for the query's parser, and for running it. */
 export type CommonOptions =
   & { -readonly [Name in keyof QueryOptions]: QueryOptions[Name] }
-  & { scorer: Scorer; timeoutMs: number };
+  & Scoring
+  & { timeoutMs: number; expands?: boolean };
 
 /** The arguments of a call from a position on. Throws `SearchError` if the call is too large. */
 export function wordsOf(call: Call, first: number): string[] {
@@ -31,6 +34,7 @@ export function wordsOf(call: Call, first: number): string[] {
   if (call.argc > ARGUMENTS_MAX || bytes > ARGUMENTS_BYTES_MAX) {
     throw new SearchError(
       `A query may have at most ${ARGUMENTS_MAX} arguments of ${ARGUMENTS_BYTES_MAX} bytes in all`,
+      "LIMIT_OVER",
     );
   }
   call.services.get(Search).memory.reserve(
@@ -50,7 +54,8 @@ export function defaultOptions(
     synonyms,
     dialect: Number(settings.searchDefaultDialect),
     affixBytesMin: Number(settings.searchMinPrefix),
-    scorer: SCORERS[0],
+    scorer: scorerNamed(settings.searchDefaultScorer),
+    tanhFactor: Number(settings.searchBm25stdTanhFactor),
     timeoutMs: Number(settings.searchTimeout),
   };
 }
@@ -63,7 +68,10 @@ export function parseCommonOption(
   if (parseRunOption(args, options)) return true;
   if (args.accept("dialect")) options.dialect = parseDialect(args);
   else if (args.accept("scorer")) options.scorer = parseScorer(args);
-  else if (args.accept("expander")) parseExpander(args, options);
+  else if (args.accept("payload")) options.payload = args.text("PAYLOAD");
+  else if (args.accept("bm25std_tanh_factor")) {
+    options.tanhFactor = parseTanhFactor(args);
+  } else if (args.accept("expander")) parseExpander(args, options);
   else if (args.accept("verbatim")) options.verbatim = true;
   else if (args.accept("nostopwords")) options.noStopWords = true;
   else if (args.accept("inorder")) options.inOrder = true;
@@ -89,19 +97,40 @@ export function parseRunOption(
     }
     options.timeoutMs = args.integer("TIMEOUT");
   } else if (args.accept("format")) {
+    if (args.isAtEnd) {
+      throw new SearchError("Need an argument for FORMAT", "VALUE_BAD");
+    }
     const format = args.text("FORMAT");
-    if (lowerCase(format) !== "string") {
+    options.expands = lowerCase(format) === "expand";
+    if (!options.expands && lowerCase(format) !== "string") {
       throw new SearchError(`FORMAT ${excerpt(format)} is not supported`);
     }
   } else return false;
   return true;
 }
 
-export function parseScorer(args: Arguments): Scorer {
-  const name = args.text("SCORER");
-  const scorer = SCORERS.find((known) => known === upperCase(name));
-  if (scorer !== undefined) return scorer;
-  throw new SearchError(`No such scorer ${excerpt(name)}`);
+export function parseScorer(args: Arguments): Scoring["scorer"] {
+  return scorerNamed(args.text("SCORER"));
+}
+
+function parseTanhFactor(args: Arguments): number {
+  if (args.isAtEnd) {
+    throw new SearchError("Need an argument for BM25STD_TANH_FACTOR");
+  }
+  const factor = Number(args.text("BM25STD_TANH_FACTOR"));
+  if (Number.isInteger(factor) && factor >= 1 && factor <= TANH_FACTOR_MAX) {
+    return factor;
+  }
+  throw new SearchError(
+    `BM25STD_TANH_FACTOR must be between 1 and ${TANH_FACTOR_MAX} inclusive`,
+  );
+}
+
+/** Whether a JSONPath returns all of its matches. */
+export function returnsAllMatches(
+  { dialect, expands = false, schema }: CommonOptions,
+): boolean {
+  return schema.on === "JSON" && (expands || dialect >= ALL_MATCHES_DIALECT);
 }
 
 /** Restricts the expansion of words to stems or to synonyms. */
@@ -129,31 +158,41 @@ function parseParams(args: Arguments, options: CommonOptions): void {
   if (options.params !== undefined) {
     throw new SearchError(
       "Multiple PARAMS are not allowed. Parameters can be defined only once",
+      "ADD_ARGS",
     );
   }
   if (words.length === 0 || words.length % 2 !== 0) {
-    throw new SearchError("Parameters must be specified in PARAM VALUE pairs");
+    throw new SearchError(
+      "Parameters must be specified in PARAM VALUE pairs",
+      "ADD_ARGS",
+    );
   }
   const params = new Map<string, string>();
   for (let i = 0; i < words.length; i += 2) {
     if (params.has(words[i])) {
-      throw new SearchError(`Duplicate parameter \`${excerpt(words[i])}\``);
+      throw new SearchError(
+        `Duplicate parameter \`${excerpt(words[i])}\``,
+        "ADD_ARGS",
+      );
     }
     params.set(words[i], words[i + 1]);
   }
   options.params = params;
 }
 
-/** Refuses a `LIMIT` that reaches further than an option allows. */
-export function checkLimit(
+/** The count of a `LIMIT`, cut off where an option ends the results. Throws `SearchError` if either number is beyond it. */
+export function limitedCount(
   offset: number,
   count: number,
   max: number | bigint,
-): void {
-  if (offset > max) throw new SearchError(`OFFSET exceeds maximum of ${max}`);
-  if (offset + count > max) {
-    throw new SearchError(`LIMIT exceeds maximum of ${max}`);
+): number {
+  if (offset > max) {
+    throw new SearchError(`OFFSET exceeds maximum of ${max}`, "LIMIT_OVER");
   }
+  if (count > max) {
+    throw new SearchError(`LIMIT exceeds maximum of ${max}`, "LIMIT_OVER");
+  }
+  return Math.min(count, Number(max) - offset);
 }
 
 /** The error for the next argument, which the command does not take. */
@@ -167,6 +206,6 @@ export function refusalOf(args: Arguments, command: string): SearchError {
 /** Options of RediSearch that some or all of the commands lack. */
 const KNOWN_OPTIONS = [
   ...["ADDSCORES", "APPLY", "DIALECT", "EXPLAINSCORE", "GROUPBY"],
-  ...["HIGHLIGHT", "LOAD", "NOCONTENT", "PAYLOAD", "RETURN", "SUMMARIZE"],
+  ...["HIGHLIGHT", "LOAD", "NOCONTENT", "RETURN", "SUMMARIZE"],
   ...["WITHCURSOR", "WITHPAYLOADS", "WITHSCORES", "WITHSORTKEYS"],
 ];

@@ -131,7 +131,7 @@ export class Pages implements Cursor<Call> {
     if (this.#id === 0 && !this.#isClosed) {
       this.#id = cursors.add(this, execution.random);
     } else if (cursors.find(this.#id) === this) cursors.take(this.#id);
-    else throw new SearchError("Cursor not found");
+    else throw new SearchError("Cursor not found", null);
     let hasMore = outlivesTimeout;
     try {
       hasMore = !(yield* readInto(page, this.#rows, this.#count, execution));

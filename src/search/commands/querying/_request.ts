@@ -37,6 +37,8 @@ export interface CursorOptions {
 export interface Request {
   readonly plan: Plan;
   readonly timeoutMs: number;
+  /** `FORMAT EXPAND`, which needs RESP3. */
+  readonly expands?: boolean | undefined;
   readonly cursor?: CursorOptions | undefined;
   reply(call: Call, page: Page): void;
 }

@@ -7,7 +7,7 @@ import type { Call } from "../../../framework/call.ts";
 import { decodeRow, encodeRow } from "../../aggregate/distribution.ts";
 import type { Budget } from "../../aggregate/memory.ts";
 import { paced, type Row, type Rows } from "../../aggregate/rows.ts";
-import { excerpt, valueBytes } from "../../expression/value.ts";
+import { valueBytes } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { Work } from "../../../base/work.ts";
@@ -16,6 +16,7 @@ import { Execution } from "./_execution.ts";
 import { parseHybrid } from "./_hybrid_request.ts";
 import { Pages, runToReply } from "./_pages.ts";
 import { Profiler, type Report } from "./_profile.ts";
+import { isResp3 } from "./_replies.ts";
 import type { Request, RequestParser } from "./_request.ts";
 import { parseSearch } from "./_search_request.ts";
 import { Search } from "../../node/search.ts";
@@ -50,10 +51,7 @@ function prepare(call: Call, words: QueryWords): [Request, Execution] {
   const [kind, profile, indexName] = words;
   const { clock } = call.services;
   const search = call.services.get(Search);
-  const index = search.open(call, indexName);
-  if (index === undefined) {
-    throw new SearchError(`${excerpt(indexName)}: no such index`);
-  }
+  const index = search.need(call, indexName);
   const profiler = profile === "off"
     ? undefined
     : new Profiler(clock, profile === "limited");
@@ -61,7 +59,7 @@ function prepare(call: Call, words: QueryWords): [Request, Execution] {
     PARSERS.get(kind)!(new Arguments(words.slice(3)), index, search.options);
   const request = profiler?.time("Parsing time", parse) ?? parse();
   if (profiler !== undefined && request.cursor !== undefined) {
-    throw new SearchError("FT.PROFILE does not support cursor");
+    throw new SearchError("FT.PROFILE does not support cursor", null);
   }
   return [request, new Execution(call, index, profiler)];
 }
@@ -74,6 +72,16 @@ function build({ profiler }: Execution, make: () => Rows): Rows {
 export function runQuery(call: Call, words: QueryWords): void {
   const [request, execution] = prepare(call, words);
   const { plan } = request;
+  if (
+    request.expands && !(isResp3(call) && execution.index.schema.on === "JSON")
+  ) {
+    throw new SearchError(
+      `EXPAND format is only supported with ${
+        isResp3(call) ? "JSON" : "RESP3"
+      }`,
+      "VALUE_BAD",
+    );
+  }
   const search = call.services.get(Search);
   const reply = (call: Call, make: () => Rows): void =>
     new Pages(call, request, execution, build(execution, make)).read(

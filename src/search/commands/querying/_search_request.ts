@@ -1,15 +1,21 @@
 /** The arguments, plan and reply of `FT.SEARCH`. */
 
 import { formatG } from "../../../base/printf.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type NamedPath,
   parseLimit,
   parsePaths,
 } from "../../aggregate/clauses.ts";
 import { filtered } from "../../aggregate/pipeline.ts";
-import { DEFAULT_COUNT, loadOf } from "../../aggregate/plan.ts";
+import { loadOf } from "../../aggregate/plan.ts";
 import type { Row, Rows } from "../../aggregate/rows.ts";
-import type { Load, LoadStep, Step } from "../../aggregate/steps.ts";
+import {
+  DEFAULT_COUNT,
+  type Load,
+  type LoadStep,
+  type Step,
+} from "../../aggregate/steps.ts";
 import { canSortBy, type SortOrder } from "../../engine/mod.ts";
 import { excerpt } from "../../expression/value.ts";
 import type { Arguments } from "../../model/arguments.ts";
@@ -19,20 +25,25 @@ import { parseQuery } from "../../query/mod.ts";
 import type { Execution } from "./_execution.ts";
 import { type Markup, markupOf, parseMarkup } from "./_markup.ts";
 import {
-  checkLimit,
   type CommonOptions,
   defaultOptions,
+  limitedCount,
   parseCommonOption,
   refusalOf,
+  returnsAllMatches,
 } from "./_options.ts";
 import { distanceNames } from "./_query_nodes.ts";
-import { type Column, PROPERTIES_COLUMN, replyRows } from "./_replies.ts";
+import {
+  type Column,
+  PROPERTIES_COLUMN,
+  replyRows,
+  replyValue,
+} from "./_replies.ts";
 import { type Plan, planOf, type RequestParser } from "./_request.ts";
-
-/** From this dialect on, a JSONPath returns all of its matches. */
-export const ALL_MATCHES_DIALECT = 3;
+import { engineScorerOf } from "./_scoring.ts";
 
 const FLAGS = [
+  "explainscore",
   "nocontent",
   "withscores",
   "withpayloads",
@@ -75,10 +86,19 @@ export function parseSearchArguments(
         name,
         isAscending: args.accept("asc") || !args.accept("desc"),
       };
+      if (args.accept("max")) {
+        throw new SearchError("SORTBY MAX is not supported by FT.SEARCH");
+      }
     } else if (args.accept("filter")) {
+      if (args.remaining < 3) {
+        throw new SearchError("FILTER requires 3 arguments");
+      }
       const next = () => args.text("FILTER");
       filters.push([next(), next(), next()]);
     } else if (args.accept("geofilter")) {
+      if (args.remaining < 5) {
+        throw new SearchError("GEOFILTER requires 5 arguments");
+      }
       const next = () => args.text("GEOFILTER");
       geoFilters.push([next(), next(), next(), next(), next()]);
     } else throw refusalOf(args, "FT.SEARCH");
@@ -95,30 +115,41 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   const { options, flags } = parsed;
   index.usedDialects.add(options.dialect);
   const max = Number(settings.searchMaxSearchResults);
-  const { offset, count } = parsed.limit ??
+  const { offset, count: wanted } = parsed.limit ??
     { offset: 0, count: Math.min(DEFAULT_COUNT, max) };
-  checkLimit(offset, count, max);
-  const columns: Column[] = [["id", (reply, row) => reply.text(row.key)]];
-  if (flags.has("withscores")) {
-    columns.push(["score", (reply, row) => reply.double(row.score)]);
+  const count = limitedCount(offset, wanted, max);
+  if (flags.has("explainscore") && !flags.has("withscores")) {
+    throw new SearchError("EXPLAINSCORE must be accompanied with WITHSCORES");
   }
-  // No index has a payload field.
+  const columns: Column[] = [["id", ({ reply }, row) => reply.text(row.key)]];
+  if (flags.has("withscores")) columns.push(["score", replyScore]);
   if (flags.has("withpayloads")) {
-    columns.push(["payload", (reply) => reply.null()]);
+    columns.push([
+      "payload",
+      ({ reply }, row) => replyValue(reply, row.payload),
+    ]);
   }
   if (flags.has("withsortkeys")) columns.push(sortKeyColumn(parsed));
   if (!flags.has("nocontent")) columns.push(PROPERTIES_COLUMN);
   return {
     plan: planSearch(parseQuery(text, options), parsed, offset, count),
     timeoutMs: options.timeoutMs,
-    reply: (call, page) => replyRows(call, page, columns),
+    expands: options.expands,
+    reply: (call, page) => replyRows(call, page, columns, options.expands),
   };
 };
+
+function replyScore({ reply }: Call, { score, explanation }: Row): void {
+  if (explanation === null) return reply.double(score);
+  reply.array(2);
+  reply.double(score);
+  replyValue(reply, explanation);
+}
 
 /** `#` and a number, or `$` and a string. A field that is not sortable counts as it is returned. */
 function sortKeyColumn({ sort, options }: SearchArguments): Column {
   const field = options.schema.fields.find(({ name }) => name === sort?.name);
-  return ["sortkey", (reply, row) => {
+  return ["sortkey", ({ reply }, row) => {
     const returned = field?.isSortable === false ? row.get(field.name) : null;
     const value = returned ?? row.sortValues[0];
     if (sort === undefined || value === null) reply.null();
@@ -145,6 +176,7 @@ function planSearch(
     if (field === undefined) {
       throw new SearchError(
         `Property \`${excerpt(sort.name)}\` not loaded nor in schema`,
+        "PROP_NOT_FOUND",
       );
     }
     isSortedByEngine = canSortBy(field);
@@ -159,7 +191,10 @@ function planSearch(
   if (hasContent) steps.push(content);
 
   const isScored = flags.has("withscores") || sort === undefined && count > 0;
-  const scorer = isScored ? options.scorer : undefined;
+  const scoring = isScored ? options : undefined;
+  if (sort === undefined && engineScorerOf(options) === undefined) {
+    isSortedByEngine = false;
+  }
   // A shard's best rows need not be among the nearest of all shards.
   const isTop = query.knn === undefined && (isSortedByEngine || count === 0);
   const plan = planOf(
@@ -168,11 +203,11 @@ function planSearch(
       isTop
         ? execution.top(
           query,
-          scorer,
+          scoring,
           count && offset + count,
           isSortedByEngine ? order : undefined,
         )
-        : execution.matches(query, scorer),
+        : execution.matches(query, scoring),
     steps,
   );
 
@@ -192,9 +227,22 @@ function planSearch(
   };
   const finished = (rows: Rows, execution: Execution): Rows =>
     hasContent && (names || mark) ? filtered(rows, execution, finish) : rows;
+  // Only the node that has a key can add these.
+  const completed = (rows: Rows, execution: Execution): Rows => {
+    if (flags.has("explainscore")) {
+      rows = execution.explained(rows, query, options);
+    }
+    if (!flags.has("withpayloads")) return rows;
+    return filtered(rows, execution, (row) => {
+      row.payload = execution.payloadOf(row.key) ?? null;
+      row.bytes += row.payload?.length ?? 0;
+      return true;
+    });
+  };
   return {
-    rows: (execution) => finished(plan.rows(execution), execution),
-    shardRows: plan.shardRows,
+    rows: (execution) =>
+      finished(completed(plan.rows(execution), execution), execution),
+    shardRows: (execution) => completed(plan.shardRows(execution), execution),
     mergedRows: (execution, parts) =>
       finished(plan.mergedRows(execution, parts), execution),
   };
@@ -202,7 +250,7 @@ function planSearch(
 
 /** Loads the fields of `RETURN`, or else the whole document, and of JSON the field to sort by. */
 function contentStep(
-  { options: { schema, dialect }, returned }: SearchArguments,
+  { options, options: { schema }, returned }: SearchArguments,
   distances: readonly string[],
   sortLoad: Load | undefined,
 ): LoadStep {
@@ -210,11 +258,12 @@ function contentStep(
   const paths = returned?.filter(({ name }) => !distances.includes(name));
   let loads = paths?.map((path) => loadOf(schema, path)) ??
     (isJson && sortLoad ? [sortLoad] : []);
-  if (isJson && dialect >= ALL_MATCHES_DIALECT) {
+  if (returnsAllMatches(options)) {
     if (paths === undefined) {
       loads.push(loadOf(schema, { path: "$", name: "$" }));
     }
-    loads = loads.map((load) => ({ ...load, form: "all matches" }));
+    const form = options.expands ? "first and all" : "all matches";
+    loads = loads.map((load) => ({ ...load, form }));
   } else if (paths === undefined) {
     return { kind: "load", loads, allExcept: new Set(distances) };
   }

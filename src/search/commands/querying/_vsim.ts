@@ -5,7 +5,12 @@ import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { Query, QueryNode } from "../../model/query.ts";
 import type { VectorField } from "../../model/schema.ts";
-import { parseQuery, type QueryOptions } from "../../query/mod.ts";
+import {
+  parseQuery,
+  type QueryOptions,
+  shardRatioOf,
+} from "../../query/mod.ts";
+import { parseNumber } from "../../text/numbers.ts";
 
 /** The property in which the query's matches have their distance. */
 export const DISTANCE = "__hybrid_distance";
@@ -59,20 +64,50 @@ function parseMethod(
   method: "KNN" | "RANGE",
   vsim: Vsim,
 ): void {
+  const count = outer.peek() ?? "";
+  if (!/^\d+$/.test(count)) {
+    throw new SearchError(
+      "Invalid argument count: expected an unsigned integer",
+    );
+  }
+  if (Number(count) >= outer.remaining) {
+    throw new SearchError(
+      `Expected arguments ${Number(count)}, but ${
+        outer.remaining - 1
+      } were provided`,
+      "SYNTAX",
+    );
+  }
   const args = new Arguments(outer.counted(method));
   const isKnn = method === "KNN";
+  const take = (name: string, isInteger: boolean): number => {
+    const value = parseNumber(args.text(name)) ?? NaN;
+    if (
+      isInteger
+        ? Number.isInteger(value) && value > 0
+        : value >= 0 && value < Infinity
+    ) return value;
+    throw new SearchError(`Invalid ${name} value`, "SYNTAX");
+  };
   let size: number | undefined;
   while (!args.isAtEnd) {
-    if (isKnn && args.accept("k")) size = vsim.k = args.integer("K", 1);
+    if (isKnn && args.accept("k")) size = vsim.k = take("K", true);
     else if (isKnn && args.accept("ef_runtime")) {
-      vsim.attributes.push(`$EF_RUNTIME: ${args.integer("EF_RUNTIME", 1)}`);
+      vsim.attributes.push(`$EF_RUNTIME: ${take("EF_RUNTIME", true)}`);
+    } else if (isKnn && args.accept("shard_k_ratio")) {
+      vsim.attributes.push(
+        `$SHARD_K_RATIO: ${shardRatioOf(args.text("SHARD_K_RATIO"))}`,
+      );
     } else if (!isKnn && args.accept("radius")) {
-      size = vsim.radius = args.number("RADIUS");
+      size = vsim.radius = take("RADIUS", false);
     } else if (!isKnn && args.accept("epsilon")) {
-      vsim.attributes.push(`$EPSILON: ${args.number("EPSILON")}`);
+      vsim.attributes.push(`$EPSILON: ${take("EPSILON", false)}`);
     } else if (args.accept("yield_score_as")) {
       vsim.scoreName = args.text("YIELD_SCORE_AS");
-    } else throw args.unknown(method);
+    } else {throw new SearchError(
+        `Unknown argument \`${excerpt(args.peek()!)}\` in ${method}`,
+        "ARG_UNRECOGNIZED",
+      );}
   }
   if (size === undefined) {
     throw new SearchError(
@@ -96,7 +131,9 @@ function parseFilter(outer: Arguments, vsim: Vsim): void {
       vsim.attributes.push("$HYBRID_POLICY: ADHOC_BF");
     } else if (args.accept("batches")) {
       vsim.attributes.push("$HYBRID_POLICY: BATCHES");
-    } else throw new SearchError("POLICY must be ADHOC or BATCHES");
+    } else {throw new SearchError(
+        "POLICY: Invalid value for argument; it must be ADHOC or BATCHES",
+      );}
   }
 }
 
@@ -120,6 +157,7 @@ export function vectorQueryOf(
   if (filter?.knn !== undefined) {
     throw new SearchError(
       "Vector expressions are not allowed in FT.HYBRID VSIM FILTER",
+      "VECTOR_NOT_ALLOWED",
     );
   }
   const isParameter = /^\$[!-~]+$/.test(vsim.vector);
@@ -128,7 +166,8 @@ export function vectorQueryOf(
     : vsim.vector;
   if (vector === undefined) {
     throw new SearchError(
-      `No such parameter \`${excerpt(vsim.vector.slice(1))}\``,
+      `Parameter not found \`${excerpt(vsim.vector.slice(1))}\``,
+      "PARAM_NOT_FOUND",
     );
   }
   // The query's parser checks the vector and the attributes, under a name that needs no escapes.

@@ -36,11 +36,12 @@ const read: CommandSpec = {
     if (!args.isAtEnd) throw args.unknown("FT.CURSOR READ");
     const [id, cursor] = findCursor(call);
     if (cursor === undefined) {
-      throw new SearchError(`Cursor not found, id: ${id}`);
+      throw new SearchError(`Cursor not found, id: ${id}`, null);
     }
     if (!cursor.isReadable(call)) {
       throw new SearchError(
         "NOPERM The user has lost key permissions since the cursor was created",
+        null,
       );
     }
     cursor.read(call, count || undefined);
@@ -56,9 +57,28 @@ const del: CommandSpec = {
   arguments: ARGUMENTS,
   handler: withSearchErrors((call: Call) => {
     const [id, cursor] = findCursor(call);
-    if (cursor === undefined) throw new SearchError("Cursor does not exist");
+    if (cursor === undefined) {
+      throw new SearchError("Cursor does not exist", null);
+    }
     call.services.get(Search).cursors.delete(id);
     call.reply.ok();
+  }),
+};
+
+const gc: CommandSpec = {
+  ...TRAITS,
+  name: "gc",
+  summary:
+    "Deletes the cursors that have been idle for too long, and returns their number.",
+  complexity: "O(N)",
+  arity: 4,
+  arguments: ARGUMENTS,
+  handler: withSearchErrors((call: Call) => {
+    const search = call.services.get(Search);
+    search.need(call, call.argText(2));
+    const count = search.cursors.count();
+    search.cursors.expire(call.services.clock.monotonicMs());
+    call.reply.integer(count - search.cursors.count());
   }),
 };
 
@@ -69,7 +89,7 @@ export const cursor: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  subcommands: [del, read],
+  subcommands: [del, gc, read],
 };
 
 /** The id in the arguments, and its cursor if that is idle and of this index and user. */
@@ -77,8 +97,8 @@ function findCursor(call: Call): [number, Cursor<Call> | undefined] {
   const { clock } = call.services;
   const search = call.services.get(Search);
   const id = Number(call.argInteger(3));
-  if (Number.isNaN(id)) throw new SearchError("Bad cursor ID");
-  const index = search.open(call, wordsOf(call, 2)[0]);
+  if (Number.isNaN(id)) throw new SearchError("Bad cursor ID", null);
+  const index = search.need(call, wordsOf(call, 2)[0]);
   search.cursors.expire(clock.monotonicMs());
   const cursor = search.cursors.find(id);
   const isOwn = cursor?.index === index &&

@@ -51,6 +51,8 @@ const QUERY_OPTIONS = [
   option("SLOP", integer("slop")),
   option("LANGUAGE", string("language")),
   option("SCORER", string("scorer")),
+  option("PAYLOAD", string("payload")),
+  option("FORMAT", string("format")),
   list("INKEYS", "key"),
   list("INFIELDS", "field"),
   ...RUN_OPTIONS,
@@ -105,7 +107,13 @@ const search: CommandSpec = {
   arguments: [
     string("index"),
     string("query"),
-    ...["NOCONTENT", "WITHSCORES", "WITHSORTKEYS"].map(flag),
+    ...[
+      "NOCONTENT",
+      "WITHSCORES",
+      "EXPLAINSCORE",
+      "WITHPAYLOADS",
+      "WITHSORTKEYS",
+    ].map(flag),
     option("FILTER", string("field"), double("min"), double("max")),
     option(
       "GEOFILTER",
@@ -148,7 +156,7 @@ const aggregate: CommandSpec = {
   arguments: [
     string("index"),
     string("query"),
-    flag("ADDSCORES"),
+    ...["ADDSCORES", "WITHCOUNT"].map(flag),
     ...PIPELINE,
     option(
       "WITHCURSOR",
@@ -212,12 +220,15 @@ const profile: CommandSpec = {
     const words = wordsOf(call, 0);
     const kind = call.argWord(2);
     if (!isQueryKind(kind)) {
-      throw new SearchError("No `SEARCH`, `AGGREGATE`, or `HYBRID` provided");
+      throw new SearchError(
+        "No `SEARCH`, `AGGREGATE`, or `HYBRID` provided",
+        null,
+      );
     }
     const isLimited = call.argIs(3, "limited");
     const at = isLimited ? 4 : 3;
     if (!call.argIs(at, "query")) {
-      throw new SearchError("The QUERY keyword is expected");
+      throw new SearchError("The QUERY keyword is expected", null);
     }
     const mode = isLimited ? "limited" : "full";
     runQuery(call, [kind, mode, words[1], ...words.slice(at + 1)]);

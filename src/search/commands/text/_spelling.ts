@@ -1,6 +1,7 @@
 /** Finds the words of an index, and of dictionaries, that are close to those of a query. */
 
 import type { Index, MatchOptions } from "../../engine/mod.ts";
+import type { WordList } from "../../model/word_lists.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { QueryNode, TermNode } from "../../model/query.ts";
 import type { Work } from "../../../base/work.ts";
@@ -18,8 +19,8 @@ const STEP_WORDS = 512;
 export interface SpellCheck {
   readonly words: readonly TermNode[];
   readonly distance: number;
-  readonly included: readonly ReadonlySet<string>[];
-  readonly excluded: readonly ReadonlySet<string>[];
+  readonly included: readonly WordList[];
+  readonly excluded: readonly WordList[];
 }
 
 /** A word and the number of documents that have it, or their share of all. */
@@ -88,12 +89,12 @@ export function* indexedWords(
 function* wordsNear(
   word: string,
   distance: number,
-  dictionaries: readonly ReadonlySet<string>[],
+  dictionaries: readonly WordList[],
 ): Work<string[]> {
   const found: string[] = [];
   let steps = 0;
   for (const dictionary of dictionaries) {
-    for (const entry of dictionary) {
+    for (const entry of dictionary.keys()) {
       if (isWithinDistance(word, foldCase(entry), distance)) found.push(entry);
       if (++steps % STEP_WORDS === 0) yield;
     }

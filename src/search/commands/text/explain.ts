@@ -9,7 +9,6 @@ import {
 } from "../../../framework/spec.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
-import { SearchError } from "../../model/errors.ts";
 import { explainQuery } from "../../query/mod.ts";
 import { defaultOptions, wordsOf } from "../querying/_options.ts";
 import { parseSearchArguments } from "../querying/_search_request.ts";
@@ -51,8 +50,7 @@ export const ftExplaincli: CommandSpec = {
 function explanation(call: Call): string {
   const search = call.services.get(Search);
   const name = call.argText(1);
-  const index = search.open(call, name);
-  if (!index) throw new SearchError(`${name.slice(0, 128)}: no such index`);
+  const index = search.need(call, name);
   const options = defaultOptions(index, search.options);
   parseSearchArguments(new Arguments(wordsOf(call, 3)), options);
   return explainQuery(call.argText(2), options);

@@ -13,6 +13,7 @@ import {
 } from "../../../framework/spec.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
+import type { WordList } from "../../model/word_lists.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { Work } from "../../../base/work.ts";
 import { parseQuery } from "../../query/mod.ts";
@@ -96,11 +97,10 @@ interface Request {
 
 function parse(call: Call, [name, query, ...rest]: readonly string[]): Request {
   const search = call.services.get(Search);
-  const index = search.open(call, name);
-  if (!index) throw new SearchError("Unknown Index name");
+  const index = search.need(call, name);
   const options = { ...defaultOptions(index, search.options), verbatim: true };
-  const included: ReadonlySet<string>[] = [];
-  const excluded: ReadonlySet<string>[] = [];
+  const included: WordList[] = [];
+  const excluded: WordList[] = [];
   let distance = 1;
   for (const args = new Arguments(rest); !args.isAtEnd;) {
     if (COMMON_OPTION.test(args.peek()!)) parseCommonOption(args, options);

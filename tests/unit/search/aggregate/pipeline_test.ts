@@ -155,14 +155,18 @@ Deno.test("missing values are sorted last, and SORTBY alone keeps ten rows", () 
 
 Deno.test("properties are checked before any row is read", () => {
   const errors = {
-    "APPLY @n AS x": /^Property `n` not loaded nor in pipeline$/,
-    "SORTBY 1 @x": /^Property `x` not loaded nor in schema$/,
-    "GROUPBY 1 @g GROUPBY 1 @n": /^No such property `n`$/,
+    "APPLY @n AS x":
+      /^SEARCH_PROP_NOT_FOUND Property not loaded nor in pipeline: `n`$/,
+    "SORTBY 1 @x":
+      /^SEARCH_PROP_NOT_FOUND Property `x` not loaded nor in schema$/,
+    "GROUPBY 1 @g GROUPBY 1 @n": /^SEARCH_PROP_NOT_FOUND No such property `n`$/,
     "GROUPBY 1 @g REDUCE COUNT 0 AS g": /specified more than once$/,
-    "GROUPBY 1 @g LOAD 1 @n": /^LOAD cannot be applied after/,
+    "GROUPBY 1 @g LOAD 1 @n": /^SEARCH_PARSE_ARGS LOAD cannot be applied after/,
     "GROUPBY 1 g": /Did you mean `@g`\?$/,
-    "GROUPBY 0 REDUCE MEDIAN 1 @n": /^No such reducer: MEDIAN$/,
-    "GROUPBY 0 REDUCE FIRST_VALUE 2 @n BY": /^Missing arguments/,
+    "GROUPBY 0 REDUCE MEDIAN 1 @n":
+      /^SEARCH_REDUCER_NOT_FOUND No such reducer: MEDIAN$/,
+    "GROUPBY 0 REDUCE FIRST_VALUE 2 @n BY":
+      /^SEARCH_PARSE_ARGS Missing arguments/,
     [Array(300).fill("FILTER 1").join(" ")]: /at most 256 steps$/,
   };
   for (const [text, message] of Object.entries(errors)) {
@@ -177,7 +181,7 @@ Deno.test("memory is limited for one query and for all, but a top-k sort holds l
     execute(plan(text), rowsOf(documents), documents, pool);
   assert.throws(
     () => read("LOAD 1 g"),
-    /^SearchError: The query needs more than/,
+    /^SearchError: SEARCH_LIMIT_OVER The query needs more than/,
   );
   const { page, pauseCount } = read("LOAD 1 g SORTBY 2 @n DESC");
   assert.equal(page.length, 10);

@@ -11,6 +11,12 @@ checkFacts("FT.ALIASLIST returns the aliases of one index", [
   ["FT.ALIASLIST i", "*2 a b"],
   ["FT.ALIASUPDATE a j", "+OK"],
   ["FT.ALIASLIST i", "*1 b"],
-  ["FT.ALIASLIST a", "-Unknown index name"],
-  ["FT.ALIASLIST none", "-Unknown index name"],
+  [
+    "FT.ALIASLIST a",
+    "-SEARCH_INDEX_NOT_FOUND Index not found: a: no such index",
+  ],
+  [
+    "FT.ALIASLIST none",
+    "-SEARCH_INDEX_NOT_FOUND Index not found: none: no such index",
+  ],
 ], []);

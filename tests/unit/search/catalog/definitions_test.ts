@@ -4,45 +4,50 @@ import { infoOf, keysOf, pairs, refuses, run, serverTest } from "./_server.ts";
 const VECTOR = "TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
 
 const REFUSED: [string, string | RegExp][] = [
-  ["ON HASH PREFIX 1 a", "No schema found"],
-  ["ON HASH SCHEMA", "Fields arguments are missing"],
-  ["ON SET SCHEMA a TAG", "Invalid rule type: SET"],
-  ["WHAT SCHEMA a TAG", "Unknown argument `WHAT`"],
+  ["ON HASH PREFIX 1 a", "SEARCH_PARSE_ARGS No schema found"],
+  ["ON HASH SCHEMA", "SEARCH_PARSE_ARGS Fields arguments are missing"],
+  ["ON SET SCHEMA a TAG", "SEARCH_PARSE_ARGS Invalid rule type: SET"],
+  ["WHAT SCHEMA a TAG", "SEARCH_ARG_UNRECOGNIZED Unknown argument `WHAT`"],
   ["PREFIX 9 a SCHEMA a TAG", /PREFIX: Expected an argument/],
-  ["LANGUAGE klingon SCHEMA a TAG", "Invalid language"],
-  ["SCORE 2 SCHEMA a TAG", "Invalid score"],
+  ["LANGUAGE klingon SCHEMA a TAG", "SEARCH_ADD_ARGS Invalid language"],
+  ["SCORE 2 SCHEMA a TAG", "SEARCH_ADD_ARGS Invalid score"],
   ["FILTER @a== SCHEMA a TAG", /Syntax error/],
-  ["SCHEMA a TAG b", "Field `b` does not have a type"],
-  ["SCHEMA a WORDS", "Invalid field type for field `a`"],
-  ["SCHEMA a TAG b AS a TEXT", "Duplicate field in schema - a"],
+  ["SCHEMA a TAG b", "SEARCH_PARSE_ARGS Field `b` does not have a type"],
+  ["SCHEMA a WORDS", "SEARCH_PARSE_ARGS Invalid field type for field `a`"],
+  [
+    "SCHEMA a TAG b AS a TEXT",
+    "SEARCH_FIELD_DUP Duplicate field in schema - a",
+  ],
   ["SCHEMA a TAG SEPARATOR ab", /must be a single character/],
   ["SCHEMA a TEXT WEIGHT -1", /weight: Value is outside/],
   ["SCHEMA a TAG INDEXMISSING NOINDEX", /both `NOINDEX` and `INDEXMISSING`/],
   ["ON JSON SCHEMA $..[ TAG", /Invalid JSONPath/],
   ["SCHEMA v VECTOR FLAT 4 TYPE FLOAT32 DIM 2", /specifying DISTANCE_METRIC/],
   [`SCHEMA v VECTOR FLAT 5 ${VECTOR}`, /expected even number/],
-  [`SCHEMA v VECTOR FLAT 8 ${VECTOR}`, "Expected 8 parameters but got 6"],
+  [
+    `SCHEMA v VECTOR FLAT 8 ${VECTOR}`,
+    "SEARCH_PARSE_ARGS Expected 8 parameters but got 6",
+  ],
   [
     `SCHEMA v VECTOR FLAT 8 ${VECTOR} M 4`,
-    "Bad arguments for algorithm FLAT: M",
+    "SEARCH_PARSE_ARGS Bad arguments for algorithm FLAT: M",
   ],
   [`SCHEMA v VECTOR HNSW 8 ${VECTOR} DIM 32769`, /`DIM`: Value is outside/],
-  ...[
-    "TEMPORARY 5 SCHEMA a TAG",
-    "NOOFFSETS SCHEMA a TAG",
-    "PAYLOAD_FIELD p SCHEMA a TAG",
-    "SCHEMA a TEXT PHONETIC dm:en",
-    "SCHEMA a GEOSHAPE",
-    "SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2",
-  ].map((text): [string, RegExp] => [text, /is not supported by AiKv$/]),
+  ["TEMPORARY soon SCHEMA a TAG", /Bad arguments for TEMPORARY/],
+  ["SCHEMA a TEXT PHONETIC dm:xx", /Matcher Format/],
+  [
+    "SCHEMA v VECTOR SVS-VAMANA 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2",
+    /Not supported data type/,
+  ],
+  [`SCHEMA v VECTOR SVS-VAMANA 8 ${VECTOR} REDUCE 1`, /REDUCE is irrelevant/],
   [
     `SCHEMA ${Array.from({ length: 129 }, (_, n) => `f${n} TEXT`).join(" ")}`,
-    "Schema is limited to 128 TEXT fields",
+    "SEARCH_LIMIT_OVER Schema is limited to 128 TEXT fields",
   ],
 ];
 
 serverTest(
-  "FT.CREATE refuses bad and unsupported definitions",
+  "FT.CREATE refuses bad definitions",
   async (server) => {
     for (const [text, error] of REFUSED) {
       await refuses(
@@ -55,7 +60,11 @@ serverTest(
     await run(server, "FT.CREATE i SCHEMA a TAG");
     await refuses(server, "FT.CREATE i SCHEMA a TAG", "Index already exists");
     await refuses(server, "FT.DROPINDEX j", "Unknown Index name");
-    await refuses(server, "FT.DROPINDEX i D", "Unknown argument");
+    await refuses(
+      server,
+      "FT.DROPINDEX i D",
+      "SEARCH_ARG_UNRECOGNIZED Unknown argument",
+    );
     await refuses(server, "FT.INFO j", "Unknown index name");
     await run(server, "SELECT 1");
     await refuses(
@@ -82,7 +91,16 @@ serverTest(
     assert.deepEqual(reply.slice(0, 10), [
       ...["index_name", "i", "index_options", []],
       "index_definition",
-      ["key_type", "HASH", "prefixes", ["a", "b"], "default_score", "1"],
+      [
+        "key_type",
+        "HASH",
+        "prefixes",
+        ["a", "b"],
+        "default_score",
+        "1",
+        "indexes_all",
+        "false",
+      ],
       "attributes",
       [
         "identifier t attribute title type TEXT WEIGHT 2 SORTABLE NOSTEM".split(
@@ -101,7 +119,10 @@ serverTest(
     assert.equal(info.hash_indexing_failures, 1);
     assert.deepEqual(pairs(info["field statistics"][1])["Index Errors"], [
       ...["indexing failures", 1],
-      ...["last indexing error", "Invalid numeric value: 'many'"],
+      ...[
+        "last indexing error",
+        "SEARCH_NUMERIC_VALUE_INVALID Invalid numeric value: 'many'",
+      ],
       ...["last indexing error key", "b2"],
     ]);
     await run(server, "HELLO 3");
@@ -140,7 +161,7 @@ serverTest(
     await refuses(
       server,
       "FT.ALTER a SCHEMA ADD t TAG",
-      "Duplicate field in schema - t",
+      "SEARCH_FIELD_DUP Duplicate field in schema - t",
     );
     await refuses(
       server,
@@ -151,7 +172,7 @@ serverTest(
     await run(server, "FT.ALTER a SCHEMA ADD g TAG");
     assert.deepEqual(await keysOf(server, "a", "hello @g:{y}"), ["k"]);
     assert.deepEqual(await run(server, "FT.TAGVALS a g"), ["x", "y"]);
-    await refuses(server, "FT.TAGVALS a t", "Not a tag field");
+    await refuses(server, "FT.TAGVALS a t", "SEARCH_ATTR_BAD Not a tag field");
   },
 );
 
@@ -161,13 +182,21 @@ serverTest(
     await run(server, "FT.CREATE i SCHEMA t TEXT");
     await run(server, "FT.CREATE j SCHEMA t TEXT");
     await run(server, "FT.ALIASADD a i");
-    await refuses(server, "FT.ALIASADD a j", "Alias already exists");
+    await refuses(
+      server,
+      "FT.ALIASADD a j",
+      "SEARCH_INDEX_EXISTS Alias already exists",
+    );
     await refuses(server, "FT.ALIASADD b a", /name is an alias itself/);
     await run(server, "FT.ALIASUPDATE a j");
     assert.equal((await infoOf(server, "a")).index_name, "j");
     await run(server, "FT.DROPINDEX a");
     assert.deepEqual(await run(server, "FT._LIST"), ["i"]);
-    await refuses(server, "FT.ALIASDEL a", "Alias does not exist");
+    await refuses(
+      server,
+      "FT.ALIASDEL a",
+      "SEARCH_INDEX_NOT_FOUND Alias does not exist",
+    );
   },
 );
 
@@ -239,7 +268,11 @@ serverTest("FT.CONFIG and CONFIG share the options", async (server) => {
     "7",
   ]]);
   assert.equal((await run(server, "FT.CONFIG HELP *"))[0].length, 5);
-  await refuses(server, "FT.CONFIG SET NOGC 1", "Invalid option");
+  await refuses(
+    server,
+    "FT.CONFIG SET NOGC 1",
+    "SEARCH_OPTION_INVALID Invalid option",
+  );
   await refuses(server, "FT.CONFIG SET TIMEOUT soon", /integer/);
 });
 

@@ -141,7 +141,7 @@ serverTest(
     await refuses(
       server,
       "FT.SEARCH i all TIMEOUT 1",
-      /^Timeout limit was reached: the index is \d+% built$/,
+      /^SEARCH_TIMEOUT Timeout limit was reached: the index is \d+% built$/,
     );
     const waiting = await server.connect();
     waiting.post("FT.SEARCH", "i", "all", "LIMIT", 0, 0);

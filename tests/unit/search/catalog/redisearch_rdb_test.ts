@@ -24,7 +24,7 @@ const HNSW = [2, 1, 1024, 3, 4, 2, 0, 8, 100, 20, { double: 0 }];
 
 function index(version: number): Value[] {
   return [
-    ...[1, "idx\0", 0x108, 4],
+    ...[1, "idx\0", 0x14b, 4],
     ...text("t", 0x2 | 0x1 | 0x8),
     ...["tags\0", 1, "g\0", 0x8, 0x200, 0, 0x3, ";"],
     ...["shape\0", 0, 0x20, 0, 0, 1],
@@ -68,9 +68,9 @@ const snapshot = (version: number) =>
   );
 
 const COMMANDS = [
-  "FT.CREATE idx ON HASH PREFIX 1 d: FILTER @t!='x' SCORE_FIELD s SCORE 0.5 LANGUAGE german STOPWORDS 1 the" +
-  " SCHEMA t TEXT WEIGHT 2 NOSTEM SORTABLE g AS tags TAG CASESENSITIVE SEPARATOR ; INDEXMISSING" +
-  " v VECTOR HNSW 12 TYPE FLOAT16 DIM 4 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20",
+  "FT.CREATE idx ON HASH PREFIX 1 d: FILTER @t!='x' SCORE_FIELD s SCORE 0.5 LANGUAGE german STOPWORDS 1 the NOFREQS" +
+  " SCHEMA t TEXT WEIGHT 2 PHONETIC dm:en NOSTEM SORTABLE g AS tags TAG CASESENSITIVE SEPARATOR ; INDEXMISSING" +
+  " shape GEOSHAPE SPHERICAL v VECTOR HNSW 12 TYPE FLOAT16 DIM 4 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20",
   "FT.SYNUPDATE idx 7 boy",
   "FT.ALIASADD alias idx",
   "FT.DICTADD words hello",
@@ -80,7 +80,7 @@ const joined = (commands: string[][]) =>
   commands.map((words) => words.join(" "));
 
 serverTest(
-  "the definitions in a snapshot of RediSearch are loaded, with warnings for the rest",
+  "the definitions in a snapshot of RediSearch are loaded, unless their layout is unknown",
   async (server) => {
     const load = async (version: number) => {
       server.files.put("dump.rdb", snapshot(version));
@@ -92,10 +92,6 @@ serverTest(
     }
     await run(server, "HSET d:1 t boy");
     assert.deepEqual(await keysOf(server, "alias", "boy"), ["d:1"]);
-    assert.match(
-      server.log.join("\n"),
-      /without PHONETIC on its field t.*\n.*without its GEOSHAPE field shape/,
-    );
     assert.deepEqual(await load(28), COMMANDS.slice(-1));
     assert.match(
       server.log.join("\n"),

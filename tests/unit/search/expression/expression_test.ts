@@ -59,9 +59,9 @@ Deno.test("arithmetic converts strings, and is floating-point", () => {
     "inf - inf": NaN,
   });
   assertErrors({
-    "'a' * 2": /^Could not convert/,
-    "'' + 4": /^Could not convert/,
-    "NULL + 1": /^Could not convert/,
+    "'a' * 2": /^SEARCH_NUMERIC_VALUE_INVALID Could not convert/,
+    "'' + 4": /^SEARCH_NUMERIC_VALUE_INVALID Could not convert/,
+    "NULL + 1": /^SEARCH_NUMERIC_VALUE_INVALID Could not convert/,
   });
 });
 
@@ -75,7 +75,9 @@ Deno.test("a string is compared with a string as bytes, and with a number as a n
     "NULL == NULL": 1,
     "NULL < -inf": 1,
   });
-  assertErrors({ "'x' < 1": /^Error converting string 'x' to number$/ });
+  assertErrors({
+    "'x' < 1": /^SEARCH_EXPR Error converting string 'x' to number$/,
+  });
 });
 
 Deno.test("a missing property is an error unless exists guards it", () => {
@@ -109,9 +111,9 @@ Deno.test("string functions work on bytes", () => {
   assertErrors({
     "strlen(1)": /Expected string/,
     "substr('a', '0', 1)": /Expected number/,
-    "format('%d', 1)": /^Unknown format specifier/,
-    "format('%s')": /^Not enough arguments/,
-    "format('%')": /^Bad format string/,
+    "format('%d', 1)": /^SEARCH_EXPR Unknown format specifier/,
+    "format('%s')": /^SEARCH_EXPR Not enough arguments/,
+    "format('%')": /^SEARCH_EXPR Bad format string/,
   });
 });
 
@@ -149,12 +151,12 @@ Deno.test("numbers are shown as integers, or with twelve digits", () =>
 
 Deno.test("a syntax error names the offset", () =>
   assertErrors({
-    "1 + * 2": /^Syntax error at offset 4 near '\*'$/,
-    "(1": /^Syntax error at offset 2 near ''$/,
-    "1 + 'a": /^Syntax error at offset 4 /,
+    "1 + * 2": /^SEARCH_EXPR Syntax error at offset 4 near '\*'$/,
+    "(1": /^SEARCH_EXPR Syntax error at offset 2 near ''$/,
+    "1 + 'a": /^SEARCH_EXPR Syntax error at offset 4 /,
     "1 + nope(2)": /offset 4 .*Unknown function name 'nope'$/,
     "price": /offset 0 .*Unknown symbol 'price'$/,
-    " abs(1, 2)": /offset 1 .*Invalid arguments for function 'abs'$/,
+    " abs(1, 2)": /Function 'abs' expects 1 arguments, but got 2$/,
   }));
 
 Deno.test("nesting, length and the size of results are limited", () => {

@@ -106,12 +106,12 @@ Deno.test("in dialect 1 adjacent words are one operand, and a bar binds tighter 
     "@t:(x @u:y)": "and(x@t none)",
     "@tag:{x} @tag:{y} | @n:[(1 +inf]": "and({x} or({y} (1,Infinity]))",
     '"x y the z"': "and0<(x y z)",
-    '"the x"': "Syntax error at offset 1 near the",
+    '"the x"': "SEARCH_SYNTAX Syntax error at offset 1 near the",
     "@unknown:x | @t:[1 2]": "or(none none)",
-    "(*)": "Syntax error at offset 0 near ",
+    "(*)": "SEARCH_SYNTAX Syntax error at offset 0 near ",
     "@t:(@n:[0 10])": "[0,10]",
-    "$w": "Syntax error at offset 0 near w",
-    "*=>[KNN 1 @v $v]": "Syntax error at offset 1 near ",
+    "$w": "SEARCH_SYNTAX Syntax error at offset 0 near w",
+    "*=>[KNN 1 @v $v]": "SEARCH_SYNTAX Syntax error at offset 1 near ",
   }, { dialect: 1 });
 });
 
@@ -124,11 +124,11 @@ Deno.test("punctuation separates words, unless it is escaped or an operator", ()
     "3.5 -2 1st -info": "and(3.5 -2 1st not(info))",
     "don't won't": "and(don t won t)",
     "\"X, the y\" 'z w'": "and(and0<(x y) and0<(z w))",
-    "ten%percent": "Syntax error at offset 4 near percent",
-    "x:y": "Syntax error at offset 1 near x",
-    'x "y': "Syntax error at offset 2 near x",
-    "(x": "Syntax error at offset 1 near x",
-    "x;y]": "Syntax error at offset 1 near x",
+    "ten%percent": "SEARCH_SYNTAX Syntax error at offset 4 near percent",
+    "x:y": "SEARCH_SYNTAX Syntax error at offset 1 near x",
+    'x "y': "SEARCH_SYNTAX Syntax error at offset 2 near x",
+    "(x": "SEARCH_SYNTAX Syntax error at offset 1 near x",
+    "x;y]": "SEARCH_SYNTAX Syntax error at offset 1 near x",
   });
 });
 
@@ -147,8 +147,8 @@ Deno.test("patterns are folded, and an affix needs two bytes", () => {
       "and(prefix:ab suffix:cd infix:e-f wildcard:g?\\* fuzzy:h)",
     '"x-y"* $w*': "and(prefix:x-y prefix:a|b)",
     "x*": "none",
-    "%%x%": "Syntax error at offset 3 near x",
-    "%%%%x%%%%": "Syntax error at offset 3 near ",
+    "%%x%": "SEARCH_SYNTAX Syntax error at offset 3 near x",
+    "%%%%x%%%%": "SEARCH_SYNTAX Syntax error at offset 3 near ",
   });
 });
 
@@ -164,7 +164,9 @@ Deno.test("a word is expanded to its synonyms and stems, in the fields that are 
     language: "German",
   });
   assertParsed({ kid: "or(kid ~young)" }, { verbatim: false, noStems: true });
-  assertParsed({ x: "No such language" }, { language: "klingon" });
+  assertParsed({ x: "SEARCH_PARSE_ARGS No such language" }, {
+    language: "klingon",
+  });
 });
 
 Deno.test("tags may be escaped, quoted, patterns or parameters", () => {
@@ -172,11 +174,11 @@ Deno.test("tags may be escaped, quoted, patterns or parameters", () => {
     '@tag:{ A\\}b | x  y | "c@d.e" | $w | pp* | -5 }':
       "{a}b,x y,c@d.e,a|b,prefix:pp,-5}",
     '@c\\.s:{Ab | "" | "$w"}': "{Ab,,$w}",
-    "@tag:{x-y}": "Syntax error at offset 7 near x",
+    "@tag:{x-y}": "SEARCH_SYNTAX Syntax error at offset 7 near x",
     '@tag:{""}':
-      "Use `INDEXEMPTY` in field creation in order to index and query for empty strings",
-    "@t:{x}": "Expected a TAG field at offset 0 near t",
-    "x @nope:{x}": "Unknown field at offset 2 near nope",
+      "SEARCH_SYNTAX Use `INDEXEMPTY` in field creation in order to index and query for empty strings",
+    "@t:{x}": "SEARCH_SYNTAX Expected a TAG field at offset 0 near t",
+    "x @nope:{x}": "SEARCH_SYNTAX Unknown field at offset 2 near nope",
   });
 });
 
@@ -187,12 +189,13 @@ Deno.test("numbers are compared by ranges and operators, and points by circles",
     "@n:[7]": "[7,7]",
     "@n>1 @n <= $k @n==-2 @n != 0":
       "and((1,Infinity] [-Infinity,3] [-2,-2] not([0,0]))",
-    "@n:[$w 1]": "Bad lower range: A|b",
-    "@n>$w": "Invalid numeric value (A|b) for parameter `w`",
-    "@n:[$x 1]": "No such parameter `x`",
+    "@n:[$w 1]": "SEARCH_PARSE_ARGS Bad lower range: A|b",
+    "@n>$w":
+      "SEARCH_NUMERIC_VALUE_INVALID Invalid numeric value (A|b) for parameter `w`",
+    "@n:[$x 1]": "SEARCH_PARAM_NOT_FOUND Parameter not found `x`",
     "@g:[1 -2.5 $k KM]": "geo",
-    "@g:[1 2 3 yd]": "Invalid GeoFilter unit",
-    "@g:[1 91 3 m]": "Invalid GeoFilter lat/lon",
+    "@g:[1 2 3 yd]": "SEARCH_SYNTAX Invalid GeoFilter unit",
+    "@g:[1 91 3 m]": "SEARCH_SYNTAX Invalid GeoFilter lat/lon",
     "-IsMissing(@tag) ismissing": "and(not(missing) ismissing)",
   });
 });
@@ -201,8 +204,8 @@ Deno.test("attributes apply to the operand before them", () => {
   assertParsed({
     "(x y)=>{$slop: 1; $inorder: true; $weight: $k;} z": "and(and1<(x y)^3 z)",
     "x y=>{$weight:0.5}": "and(x y^0.5)",
-    "x=>{$weight: -1}": "Invalid value (-1) for `weight`",
-    "x=>{$epsilon: 1}": "Invalid attribute epsilon",
+    "x=>{$weight: -1}": "SEARCH_SYNTAX Invalid value (-1) for `weight`",
+    "x=>{$epsilon: 1}": "SEARCH_OPTION_INVALID Invalid attribute epsilon",
   });
 });
 
@@ -289,17 +292,22 @@ Deno.test("a query is explained in RediSearch's format", () => {
 });
 
 Deno.test("queries beyond the limits are refused, and long flat ones are not", () => {
-  const tooDeep = "Query is nested more than 128 levels deep";
+  const tooDeep = "SEARCH_LIMIT_OVER Query is nested more than 256 levels deep";
   assertParsed({
     ["(".repeat(100_000)]: tooDeep,
     ["-".repeat(100_000) + "x"]: tooDeep,
-    ["x ".repeat(140_000)]: "Query has more than 131072 tokens",
-    [`"${"x ".repeat(140_000)}"`]: "Query has more than 131072 tokens",
-    ["x".repeat(2 ** 22 + 1)]: "Query is longer than 4194304 bytes",
+    ["x ".repeat(140_000)]:
+      "SEARCH_LIMIT_OVER Query has more than 131072 tokens",
+    [`"${"x ".repeat(140_000)}"`]:
+      "SEARCH_LIMIT_OVER Query has more than 131072 tokens",
+    ["x".repeat(2 ** 22 + 1)]:
+      "SEARCH_LIMIT_OVER Query is longer than 4194304 bytes",
     ["x".repeat(1025) + "*"]:
-      "PREFIX query string is too long. Maximum allowed length is 1024",
+      "SEARCH_LIMIT_OVER PREFIX query string is too long. Maximum allowed length is 1024",
   });
-  assertParsed({ ["$p ".repeat(5)]: "Query is longer than 4194304 bytes" }, {
+  assertParsed({
+    ["$p ".repeat(5)]: "SEARCH_LIMIT_OVER Query is longer than 4194304 bytes",
+  }, {
     params: new Map([["p", "x".repeat(2 ** 20)]]),
   });
   for (const text of ["xx* ".repeat(20_000), "x|".repeat(19_999) + "x"]) {

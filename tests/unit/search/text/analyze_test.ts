@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { fromText, toText } from "../../../../src/base/byte_string.ts";
 import type { Field, Schema } from "../../../../src/search/model/schema.ts";
-import { analyze, withSynonyms } from "../../../../src/search/text/mod.ts";
+import { analyze } from "../../../../src/search/text/mod.ts";
 import type { FieldValue } from "../../../../src/types/fields.ts";
 import { fromFloat16 } from "../../../../src/json/float_formats.ts";
 import { schemaOf } from "./_schema.ts";
@@ -54,7 +54,7 @@ Deno.test("stop words take no position, and values of one field are 100 apart", 
 });
 
 Deno.test("a word is followed by its synonym groups", () => {
-  const synonyms = withSynonyms(new Map(), "g", ["Boy", "kid"]);
+  const synonyms = new Map([["boy", ["g"]], ["kid", ["g"]]]);
   const { texts } = analyze(schemaOf({ f: "TEXT" }), () => ["BOY"], synonyms);
   assert.deepEqual([texts[0].terms, texts[0].positions], [["boy", "\x02g"], [
     1,

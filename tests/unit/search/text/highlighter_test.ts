@@ -5,12 +5,11 @@ import { parseQuery } from "../../../../src/search/query/mod.ts";
 import {
   Highlighter,
   type RenderOptions,
-  withSynonyms,
 } from "../../../../src/search/text/mod.ts";
 import { schemaOf } from "./_schema.ts";
 
 const schema = schemaOf({ title: "TEXT", body: "TEXT" });
-const synonyms = withSynonyms(new Map(), "g", ["boy", "kid"]);
+const synonyms = new Map([["boy", ["g"]], ["kid", ["g"]]]);
 const tags = ["[", "]"] as const;
 
 function render(text: string, value: string, options: RenderOptions): string {

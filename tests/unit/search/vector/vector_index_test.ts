@@ -260,17 +260,16 @@ Deno.test("writes and merges that find no memory fail, and the index stays usabl
   const draw = embeddings(48);
   let failureCount = 0;
   for (const id of range(1500)) {
-    core.x.memoryFailAfter(id % 7);
+    // Sealing needs more allocations than a write.
+    core.x.memoryFailAfter(id % 50 === 0 ? -1 : id % 7);
     try {
       vectors.put(id % 900, draw(), draw());
     } catch (error) {
       assert(error instanceof OutOfMemory && !index.has(`${id % 900}`));
       failureCount++;
     }
-    core.x.memoryCap(1);
     core.x.memoryFailAfter(id % 97 * 20);
     index.merge("light");
-    core.x.memoryCap(0);
   }
   core.x.memoryFailAfter(-1);
   assert(failureCount > 100);
