@@ -45,7 +45,10 @@ const OPTIONS = {
     "NAMES",
     "commands, json, filters, time-series: modules for Redis",
   ],
-  "python": ["PATH", "search-vectors: an interpreter with hnswlib and numpy"],
+  "python": [
+    "PATH",
+    "search-vectors: an interpreter with hnswlib, faiss and numpy",
+  ],
   "lucene": ["PATH", "search-text: the class path of Lucene 8"],
   "keep": ["PATH", "search-*: a directory that keeps the indexes between runs"],
 } as const;

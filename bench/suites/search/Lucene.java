@@ -4,6 +4,7 @@ import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.lucene.analysis.core.WhitespaceAnalyzer;
 import org.apache.lucene.analysis.en.EnglishAnalyzer;
 import org.apache.lucene.document.*;
 import org.apache.lucene.index.*;
@@ -13,7 +14,8 @@ import org.apache.lucene.util.BytesRef;
 
 /**
  * The Lucene 8 peer of text.ts. Its arguments are a file with a document in each
- * line and a directory for the index. It answers each line of queries with a line of JSON.
+ * line and a directory for the index. It answers each line, the kind of result and then
+ * queries, with a line of JSON.
  */
 class Lucene {
   public static void main(String[] args) throws IOException {
@@ -31,8 +33,10 @@ class Lucene {
       String[] queries = line.split(",");
       long matches = 0;
       long startNs = threadCpuNs();
-      for (String query : queries) matches += search(searcher, queryOf(query.split(" ")));
-      double us = (threadCpuNs() - startNs) / 1e3 / queries.length;
+      for (int at = 1; at < queries.length; at++) {
+        matches += search(searcher, queries[0], queryOf(queries[at].split(" ")));
+      }
+      double us = (threadCpuNs() - startNs) / 1e3 / (queries.length - 1);
       System.out.println("{\"us\":" + us + ",\"matches\":" + matches + "}");
     }
   }
@@ -43,7 +47,11 @@ class Lucene {
 
   /** Indexes and merges on this thread. Returns the microseconds per document. */
   static double build(Directory directory, String path) throws IOException {
-    IndexWriterConfig config = new IndexWriterConfig(new EnglishAnalyzer())
+    boolean isPlain;
+    try (BufferedReader lines = Files.newBufferedReader(Path.of(path))) {
+      isPlain = lines.readLine().split("\t").length == 2;
+    }
+    IndexWriterConfig config = new IndexWriterConfig(isPlain ? new WhitespaceAnalyzer() : new EnglishAnalyzer())
         .setRAMBufferSizeMB(256)
         .setMergeScheduler(new SerialMergeScheduler());
     long startNs = threadCpuNs();
@@ -56,10 +64,12 @@ class Lucene {
         document.add(new StringField("key", values[0], Field.Store.NO));
         document.add(new SortedDocValuesField("key", new BytesRef(values[0])));
         // A query of AiKv searches all text fields, and a phrase may span them.
-        document.add(new TextField("text", values[1] + " " + values[2], Field.Store.NO));
-        document.add(new StringField("category", values[3], Field.Store.NO));
-        document.add(new LongPoint("price", Long.parseLong(values[4])));
-        document.add(new NumericDocValuesField("price", Long.parseLong(values[4])));
+        document.add(new TextField("text", isPlain ? values[1] : values[1] + " " + values[2], Field.Store.NO));
+        if (!isPlain) {
+          document.add(new StringField("category", values[3], Field.Store.NO));
+          document.add(new LongPoint("price", Long.parseLong(values[4])));
+          document.add(new NumericDocValuesField("price", Long.parseLong(values[4])));
+        }
         writer.updateDocument(new Term("key", values[0]), document);
       }
       writer.forceMerge(1);
@@ -67,11 +77,13 @@ class Lucene {
     return (threadCpuNs() - startNs) / 1e3 / count;
   }
 
-  /** Counts all matches and reads the keys of the best ten. */
-  static long search(IndexSearcher searcher, Query query) throws IOException {
+  /** Counts all matches, reads the keys of the best ten, or both. */
+  static long search(IndexSearcher searcher, String result, Query query) throws IOException {
+    if (result.equals("count")) return searcher.count(query);
     // A term's count is known without a scan, so the search for its best ten may skip.
     boolean isTerm = query instanceof TermQuery;
-    TopScoreDocCollector best = TopScoreDocCollector.create(10, isTerm ? 10 : Integer.MAX_VALUE);
+    boolean maySkip = isTerm || result.equals("top");
+    TopScoreDocCollector best = TopScoreDocCollector.create(10, maySkip ? 10 : Integer.MAX_VALUE);
     searcher.search(query, best);
     LeafReader segment = searcher.getIndexReader().leaves().get(0).reader();
     for (ScoreDoc hit : best.topDocs().scoreDocs) {
@@ -79,7 +91,7 @@ class Lucene {
       keys.advanceExact(hit.doc);
       keys.lookupOrd(keys.ordValue()).utf8ToString();
     }
-    return isTerm ? searcher.count(query) : best.getTotalHits();
+    return isTerm && result.equals("both") ? searcher.count(query) : best.getTotalHits();
   }
 
   static Query queryOf(String[] words) {

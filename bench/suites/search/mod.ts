@@ -9,16 +9,17 @@ import type { Program } from "../../servers/programs.ts";
 
 export const SEARCH_VECTORS: Suite = {
   name: "search-vectors",
-  summary: "KNN queries and their recall, beside hnswlib",
+  summary: "KNN queries and their recall, beside hnswlib and FAISS",
   rounds: ROUNDS,
   runs: "one build",
   takes: ["scale", "python", "keep"],
-  cases: (run) => [{
-    name: "knn",
-    async *measure() {
-      yield* await (await import("./vectors.ts")).measureVectors(run);
-    },
-  }],
+  cases: (run) =>
+    (["fashion-mnist", "knn"] as const).map((name) => ({
+      name,
+      async *measure() {
+        yield* await (await import("./vectors.ts")).measureVectors(run, name);
+      },
+    })),
 };
 
 export const SEARCH_TEXT: Suite = {
@@ -27,12 +28,13 @@ export const SEARCH_TEXT: Suite = {
   rounds: ROUNDS,
   runs: "one build",
   takes: ["scale", "lucene", "keep"],
-  cases: (run) => [{
-    name: "queries",
-    async *measure() {
-      yield* await (await import("./text.ts")).measureText(run);
-    },
-  }],
+  cases: (run) =>
+    (["gcide", "queries"] as const).map((name) => ({
+      name,
+      async *measure() {
+        yield* await (await import("./text.ts")).measureText(run, name);
+      },
+    })),
 };
 
 const SHAPES = {

@@ -1,12 +1,14 @@
 /** The sides of the search benchmarks: a server, and a library in a process of its own. */
 
 import type { Buffer } from "node:buffer";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 import type { Run } from "../../runner/suite.ts";
 import { ServerProcess, temporaryDirectory } from "../../servers/process.ts";
 import type { Program } from "../../servers/programs.ts";
 
 const PIPELINE = 50;
+const SETTLING_SECONDS = 5;
 
 export type Command = [string, ...(string | number | Buffer)[]];
 
@@ -40,6 +42,23 @@ export class SearchClient {
       if (++count % depth === 0) await receive();
     }
     await receive();
+    return (this.server.cpuUs() - startUs) / count;
+  }
+
+  /** `timed` for so many writes, with the merges that follow them. */
+  async timedWithMerges(
+    writes: Iterable<Command>,
+    count: number,
+  ): Promise<number> {
+    const startUs = this.server.cpuUs();
+    await this.timed(writes);
+    // The last merges begin when the writes have paused for some seconds.
+    for (let quietSeconds = 0; quietSeconds < SETTLING_SECONDS;) {
+      await sleep(1000);
+      quietSeconds = (await this.server.info()).search_merges_running
+        ? 0
+        : quietSeconds + 1;
+    }
     return (this.server.cpuUs() - startUs) / count;
   }
 
@@ -115,13 +134,14 @@ export class Peer {
   }
 }
 
-/** The directory of a suite's files: that of `--keep`, or a temporary one. */
+/** The directory of a case's files: one in that of `--keep`, or a temporary one. */
 export async function workDirectory(
   { options: { keep }, stack }: Run,
+  name: string,
 ): Promise<string> {
   if (keep === undefined) return await temporaryDirectory(stack);
-  await Deno.mkdir(keep, { recursive: true });
-  return await Deno.realPath(keep);
+  await Deno.mkdir(`${keep}/${name}`, { recursive: true });
+  return await Deno.realPath(`${keep}/${name}`);
 }
 
 /** The contents of a file, which `make` provides if it does not exist yet. */

@@ -1,7 +1,6 @@
 /**
  * Indexing, index memory and text queries through a server, and beside it Lucene in its own
- * process. Each query counts all matches and returns the keys of the best ten, and both
- * sides must count the same.
+ * process. Where both sides count the matches, they must count the same.
  */
 
 import { strict as assert } from "node:assert";
@@ -10,7 +9,6 @@ import type { Figures, Measured, Side } from "../../runner/results.ts";
 import { alternate } from "../../runner/rounds.ts";
 import type { Run } from "../../runner/suite.ts";
 import { MIB } from "../../servers/server.ts";
-import { CATEGORY_COUNT, PRICE_MAX, products, wordOf } from "./products.ts";
 import {
   cachedFile,
   type Command,
@@ -18,51 +16,16 @@ import {
   SearchServer,
   workDirectory,
 } from "./sides.ts";
+import {
+  dictionaryCorpus,
+  productCorpus,
+  type Query,
+  type Result,
+  type TextCorpus,
+} from "./text_corpora.ts";
 
 /** Both runtimes compile their code during these. */
 const WARM_UP_ROUNDS = 3;
-
-/** A query in AiKv's syntax, and in that of `Lucene.java`. */
-type Query = readonly [aikv: string, lucene: string];
-
-function term(rank: number): Query {
-  return [wordOf(rank), `term ${wordOf(rank)}`];
-}
-
-function pair(
-  kind: "and" | "or" | "phrase",
-  one: number,
-  other: number,
-): Query {
-  const [a, b] = [wordOf(one), wordOf(other)];
-  const texts = { and: `${a} ${b}`, or: `${a}|${b}`, phrase: `"${a} ${b}"` };
-  return [texts[kind], `${kind} ${a} ${b}`];
-}
-
-/** A fifth of the prices, in one category or in all. */
-function range(from: number, category?: string): Query {
-  const bounds = `${from} ${from + PRICE_MAX / 5}`;
-  return category === undefined ? [`@price:[${bounds}]`, `range ${bounds}`] : [
-    `@category:{${category}} @price:[${bounds}]`,
-    `tagRange ${category} ${bounds}`,
-  ];
-}
-
-/** The number of queries in a round, and each by its number. Ranks are those of frequency. */
-const KINDS: Record<string, [count: number, queryOf: (n: number) => Query]> = {
-  "term, rank 1 to 10": [100, (n) => term(n % 10)],
-  "term, rank 100 to 400": [900, (n) => term(100 + n % 300)],
-  "term, rank 10,000": [3000, (n) => term(10_000 + n)],
-  "two terms": [100, (n) => pair("and", n % 10, 100 + 3 * n)],
-  "either term": [50, (n) => pair("or", 10 + n % 10, 100 + 6 * n)],
-  "phrase, rank 1 to 10": [10, (n) => pair("phrase", n % 5, 5 + n % 5)],
-  "phrase, rank 20 to 400": [
-    100,
-    (n) => pair("phrase", 20 + n % 10, 100 + 3 * n),
-  ],
-  "tag and range": [200, (n) => range(n, `c${n % CATEGORY_COUNT}`)],
-  "range": [50, (n) => range(n)],
-};
 
 /** The CPU time per query, and the sum of the queries' counts. */
 interface Round {
@@ -74,30 +37,35 @@ interface Round {
 interface Engine extends Side {
   /** The cost of building the index, unless `--keep` had it. */
   readonly built?: Figures;
-  run(queries: readonly Query[]): Promise<Round>;
+  run(result: Result, queries: readonly Query[]): Promise<Round>;
 }
 
-function* writes(count: number): Generator<Command> {
+function* writes(corpus: TextCorpus): Generator<Command> {
   let id = 0;
-  for (const product of products(count)) {
-    yield ["HSET", `product:${id++}`, ...Object.entries(product).flat()];
+  for (const fields of corpus.documents()) {
+    yield ["HSET", `product:${id++}`, ...Object.entries(fields).flat()];
   }
 }
 
-async function build(server: SearchServer, count: number): Promise<Figures> {
+async function build(
+  server: SearchServer,
+  corpus: TextCorpus,
+): Promise<Figures> {
   const { client } = server;
   const usedBytes = async (): Promise<number> =>
     Number(/used_memory:(\d+)/.exec(await client.info("memory"))![1]);
-  const plainUs = await server.timed(writes(count));
+  const plainUs = await server.timed(writes(corpus));
   const plainBytes = await usedBytes();
   await client.flushall();
   await client.call(
     "FT.CREATE",
-    ...["index", "PREFIX", 1, "product:", "SCHEMA", "title", "TEXT"],
-    ...["body", "TEXT", "category", "TAG", "price", "NUMERIC"],
+    ...`index PREFIX 1 product: ${corpus.definition}`.split(" "),
   );
   return {
-    "CPU per document, µs": await server.timed(writes(count)),
+    "CPU per document, µs": await server.timedWithMerges(
+      writes(corpus),
+      corpus.count,
+    ),
     "index, MiB": (await usedBytes() - plainBytes) / MIB,
     "`HSET` without an index, µs": plainUs,
   };
@@ -105,20 +73,33 @@ async function build(server: SearchServer, count: number): Promise<Figures> {
 
 async function startServer(
   run: Run,
-  count: number,
+  corpus: TextCorpus,
   directory: string,
 ): Promise<Engine> {
   const [program] = run.programs;
   const server = run.stack.use(await SearchServer.start(program, directory));
   const isNew = await server.client.dbsize() === 0;
-  const built = isNew ? await build(server, count) : undefined;
+  const built = isNew ? await build(server, corpus) : undefined;
   if (isNew && run.options.keep !== undefined) await server.client.save();
-  const search = async (queries: readonly Query[]): Promise<Round> => {
+  const search = async (
+    result: Result,
+    queries: readonly Query[],
+  ): Promise<Round> => {
     let matches = 0;
     const us = await server.timed(
       queries.map(([query]) => [
         "FT.SEARCH",
-        ...["index", query, "NOCONTENT", "TIMEOUT", 0, "DIALECT", 2],
+        ...[
+          "index",
+          query,
+          "NOCONTENT",
+          "TIMEOUT",
+          0,
+          "DIALECT",
+          2,
+          ...corpus.options,
+        ],
+        ...result === "count" ? ["LIMIT", 0, 0] : [],
       ]),
       (reply) => matches += (reply as number[])[0],
     );
@@ -129,13 +110,13 @@ async function startServer(
 
 async function startLucene(
   { options, stack }: Run,
-  count: number,
+  corpus: TextCorpus,
   directory: string,
 ): Promise<Engine> {
   const path = `${directory}/products.tsv`;
   cachedFile(path, () => {
     const lines = Array.from(
-      products(count),
+      corpus.documents(),
       (product, id) => [`product:${id}`, ...Object.values(product)].join("\t"),
     );
     return new TextEncoder().encode(lines.join("\n"));
@@ -156,27 +137,29 @@ async function startLucene(
     built: addUs === null
       ? undefined
       : { "CPU per document, µs": addUs, "index, MiB": bytes / MIB },
-    run: (queries) => peer.ask(queries.map(([, query]) => query).join(",")),
+    run: (result, queries) =>
+      peer.ask([result, ...queries.map(([, query]) => query)].join()),
   };
 }
 
-/** The rows of the suite `search-text`. */
-export async function measureText(run: Run): Promise<Measured[]> {
-  const count = run.scaled(1_000_000);
-  const directory = await workDirectory(run);
-  const engines = [await startServer(run, count, directory)];
+/** The rows of one case of the suite `search-text`. */
+export async function measureText(
+  run: Run,
+  name: "gcide" | "queries",
+): Promise<Measured[]> {
+  const corpus = (name === "gcide" ? dictionaryCorpus : productCorpus)(run);
+  const directory = await workDirectory(run, name);
+  const engines = [await startServer(run, corpus, directory)];
   if (run.options.lucene) {
-    engines.push(await startLucene(run, count, directory));
+    engines.push(await startLucene(run, corpus, directory));
   }
   const counted = new Map<string, number>();
   const round = async (engine: Engine): Promise<Record<string, Figures>> => {
     const rows: Record<string, Figures> = {};
-    for (const [label, [length, queryOf]] of Object.entries(KINDS)) {
-      const queries = Array.from(
-        { length: run.scaled(length) },
-        (_, n) => queryOf(n),
-      );
-      const { us, matches } = await engine.run(queries);
+    for (const [label, [result, queries]] of Object.entries(corpus.rows)) {
+      const { us, matches } = await engine.run(result, queries);
+      rows[label] = { cpuUs: us };
+      if (result === "top") continue;
       assert.equal(
         matches,
         counted.get(label) ?? matches,
@@ -191,6 +174,10 @@ export async function measureText(run: Run): Promise<Measured[]> {
   const builders = engines.filter(({ built }) => built !== undefined);
   return [
     ...await alternate(engines, run.rounds, round),
-    ...await alternate(builders, 1, ({ built }) => ({ indexing: built! })),
+    ...await alternate(
+      builders,
+      1,
+      ({ built }) => ({ [`${name}: indexing`]: built! }),
+    ),
   ];
 }

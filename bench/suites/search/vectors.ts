@@ -1,43 +1,55 @@
 /**
- * KNN queries on an HNSW field through a server, and beside it hnswlib in its own process.
- * Recall is the share of the true ten nearest by cosine.
+ * KNN queries on an HNSW field through a server, and beside it hnswlib and FAISS, each in its
+ * own process. Recall is the share of the true ten nearest.
  */
 
-import { Buffer } from "node:buffer";
 import { fileURLToPath } from "node:url";
 import type { Figures, Measured, Side } from "../../runner/results.ts";
 import { alternate } from "../../runner/rounds.ts";
 import type { Run } from "../../runner/suite.ts";
+import { fashionImages, PIXELS } from "./datasets.ts";
 import { embeddings } from "./embeddings.ts";
+import { type Command, Peer, SearchServer, workDirectory } from "./sides.ts";
 import {
-  cachedFile,
-  type Command,
-  Peer,
-  SearchServer,
-  workDirectory,
-} from "./sides.ts";
+  Corpus,
+  type Dataset,
+  GROUP_COUNTS,
+  type GroupCount,
+  K,
+} from "./vector_corpus.ts";
 
-const DIMENSION = 768;
 const M = 16;
 const EF_CONSTRUCTION = 200;
-const K = 10;
-/** The share of the queries whose results are compared with brute force. */
-const CHECKED_SHARE = 0.2;
-/** A filter passes one of so many groups: the remainder of the query's number. */
-const GROUP_COUNT = 100;
 /** The runtime compiles the server's code during these. */
 const WARM_UP_ROUNDS = 2;
 
-/** The method of hnswlib, and the effort. AiKv has one way to apply a filter. */
-type Search = readonly [method: "graph" | "callback" | "flat", ef: number];
+const DATASETS = {
+  "fashion-mnist": {
+    count: 60_000,
+    queries: 1000,
+    dimension: PIXELS,
+    metric: "L2",
+    vectors: fashionImages,
+  },
+  "knn": {
+    count: 100_000,
+    queries: 1000,
+    dimension: 768,
+    metric: "COSINE",
+    vectors: (count, queries) => embeddings(count + queries, 768),
+  },
+} satisfies Record<string, Dataset>;
 
-const SEARCHES: Readonly<Record<string, Search>> = {
-  ...Object.fromEntries(
-    [20, 25, 30, 50, 100].map((ef) => [`ef ${ef}`, ["graph", ef]]),
-  ),
-  "1 % filter; hnswlib calls a Python filter": ["callback", K],
-  "1 % filter; hnswlib has a flat index per value": ["flat", K],
-};
+interface Search {
+  readonly groupCount: GroupCount;
+  readonly ef: number;
+}
+
+const SEARCHES: Readonly<Record<string, Search>> = Object.fromEntries([
+  ...[10, 14, 20, 40, 80].map((ef) => [`ef ${ef}`, { groupCount: 1, ef }]),
+  ...[10, 20, 40].map((ef) => [`50% filter, ef ${ef}`, { groupCount: 2, ef }]),
+  ["1% filter", { groupCount: 100, ef: K }],
+]);
 
 /** A search engine with its index. */
 interface Engine extends Side {
@@ -47,96 +59,34 @@ interface Engine extends Side {
   run(search: Search): Promise<{ us: number; ids: number[][] }>;
 }
 
-/** The vectors of the documents, and then those of the queries. */
-class Corpus {
-  readonly path: string;
-  readonly checked: number;
-  readonly #vectors: Float32Array;
-  /** For each checked query, the true nearest of all documents and of those in its group. */
-  readonly #truths: { all: number[]; filtered: number[] }[];
-
-  constructor(
-    readonly directory: string,
-    readonly count: number,
-    readonly queries: number,
-  ) {
-    this.path = `${directory}/vectors.f32`;
-    this.checked = Math.ceil(queries * CHECKED_SHARE);
-    const make = (): Uint8Array =>
-      new Uint8Array(embeddings(count + queries, DIMENSION).buffer);
-    this.#vectors = new Float32Array(cachedFile(this.path, make).buffer);
-    const truths = cachedFile(
-      `${directory}/nearest.json`,
-      () => Buffer.from(JSON.stringify(this.#bruteForce())),
-    );
-    this.#truths = JSON.parse(new TextDecoder().decode(truths));
-  }
-
-  bytesOf(index: number): Buffer {
-    return Buffer.from(
-      this.#vectors.buffer,
-      4 * index * DIMENSION,
-      4 * DIMENSION,
-    );
-  }
-
-  recallOf(ids: readonly number[][], isFiltered: boolean): number {
-    const hits = this.#truths.flatMap(({ all, filtered }, query) =>
-      ids[query].filter((id) => (isFiltered ? filtered : all).includes(id))
-    );
-    return hits.length / this.checked / K;
-  }
-
-  #product(one: number, other: number): number {
-    const [a, b, vectors] = [one * DIMENSION, other * DIMENSION, this.#vectors];
-    let sum = 0;
-    for (let i = 0; i < DIMENSION; i++) sum += vectors[a + i] * vectors[b + i];
-    return sum;
-  }
-
-  #bruteForce(): { all: number[]; filtered: number[] }[] {
-    const ids = Array.from({ length: this.count }, (_, id) => id);
-    const lengths = ids.map((id) => Math.sqrt(this.#product(id, id)));
-    return Array.from({ length: this.checked }, (_, query) => {
-      const cosines = ids.map((id) =>
-        this.#product(this.count + query, id) / lengths[id]
-      );
-      const order = ids.toSorted((a, b) => cosines[b] - cosines[a]);
-      const filtered = order.filter((id) => (id - query) % GROUP_COUNT === 0);
-      return { all: order.slice(0, K), filtered: filtered.slice(0, K) };
-    });
-  }
+function groupOf(number: number, groupCount: number): string {
+  return `g${number % groupCount}of${groupCount}`;
 }
 
 async function build(server: SearchServer, corpus: Corpus): Promise<Figures> {
+  const { count, dimension, metric } = corpus.dataset;
   await server.client.call(
     "FT.CREATE",
     ...["index", "SCHEMA", "group", "TAG", "vector", "VECTOR", "HNSW", 10],
-    ...["TYPE", "FLOAT32", "DIM", DIMENSION, "DISTANCE_METRIC", "COSINE"],
+    ...["TYPE", "FLOAT32", "DIM", dimension, "DISTANCE_METRIC", metric],
     ...["M", M, "EF_CONSTRUCTION", EF_CONSTRUCTION],
   );
-  const writes = Array.from(
-    { length: corpus.count },
-    (
-      _,
-      id,
-    ): Command => [
-      "HSET",
-      id,
-      "group",
-      `g${id % GROUP_COUNT}`,
-      "vector",
-      corpus.bytesOf(id),
-    ],
-  );
+  const write = (_: unknown, id: number): Command => {
+    const groups = GROUP_COUNTS.slice(1).map((groups) => groupOf(id, groups));
+    return ["HSET", id, "group", groups.join(), "vector", corpus.bytesOf(id)];
+  };
   return {
-    "CPU per vector, µs": await server.timed(writes),
+    "CPU per vector, µs": await server.timedWithMerges(
+      Array.from({ length: count }, write),
+      count,
+    ),
     "index, MiB": (await server.sizesMib("index")).vector_index_sz_mb,
   };
 }
 
 async function startServer(run: Run, corpus: Corpus): Promise<Engine> {
   const [program] = run.programs;
+  const { count, queries } = corpus.dataset;
   const server = run.stack.use(
     await SearchServer.start(program, corpus.directory),
   );
@@ -147,27 +97,21 @@ async function startServer(run: Run, corpus: Corpus): Promise<Engine> {
     title: program.title,
     isPeer: false,
     built,
-    async run([method, ef]) {
+    async run({ groupCount, ef }) {
       const search = (_: unknown, query: number): Command => {
-        const filter = method === "graph"
+        const filter = groupCount === 1
           ? "*"
-          : `@group:{g${query % GROUP_COUNT}}`;
+          : `@group:{${groupOf(query, groupCount)}}`;
         return [
           "FT.SEARCH",
           ...["index", `${filter}=>[KNN ${K} @vector $v EF_RUNTIME ${ef}]`],
-          ...[
-            "PARAMS",
-            2,
-            "v",
-            corpus.bytesOf(corpus.count + query),
-            "NOCONTENT",
-          ],
+          ...["PARAMS", 2, "v", corpus.bytesOf(count + query), "NOCONTENT"],
           ...["TIMEOUT", 0, "DIALECT", 2],
         ];
       };
       const ids: number[][] = [];
       const us = await server.timed(
-        Array.from({ length: corpus.queries }, search),
+        Array.from({ length: queries }, search),
         (reply) => ids.push((reply as string[]).slice(1).map(Number)),
       );
       return { us, ids };
@@ -175,49 +119,53 @@ async function startServer(run: Run, corpus: Corpus): Promise<Engine> {
   };
 }
 
-async function startHnswlib(
+async function startLibrary(
   { options, stack }: Run,
   corpus: Corpus,
+  library: string,
 ): Promise<Engine> {
   const job = JSON.stringify({
-    ...{
-      vectorsPath: corpus.path,
-      indexPath: `${corpus.directory}/hnswlib.bin`,
-    },
-    ...{ count: corpus.count, dimension: DIMENSION, groupCount: GROUP_COUNT },
-    ...{ k: K, m: M, efConstruction: EF_CONSTRUCTION },
+    ...corpus.dataset,
+    library,
+    vectorsPath: corpus.path,
+    indexPath: `${corpus.directory}/${library}.bin`,
+    k: K,
+    m: M,
+    efConstruction: EF_CONSTRUCTION,
   });
-  const script = fileURLToPath(new URL("hnswlib_peer.py", import.meta.url));
+  const script = fileURLToPath(new URL("vector_peer.py", import.meta.url));
   const peer = stack.use(new Peer(options.python!, [script, job]));
   const { addUs } = await peer.read<{ addUs: number | null }>();
   return {
-    title: "hnswlib",
+    title: library,
     isPeer: true,
     built: addUs === null ? undefined : { "CPU per vector, µs": addUs },
-    run([method, ef]) {
-      // A filter is a call into Python for each candidate, and is slow.
-      const count = method === "callback" ? corpus.checked : corpus.queries;
-      return peer.ask(JSON.stringify({ method, ef, count }));
-    },
+    run: (search) => peer.ask(JSON.stringify(search)),
   };
 }
 
-/** The rows of the suite `search-vectors`. */
-export async function measureVectors(run: Run): Promise<Measured[]> {
-  const corpus = new Corpus(
-    await workDirectory(run),
-    run.scaled(100_000),
-    run.scaled(1000),
-  );
+/** The rows of one case of the suite `search-vectors`. */
+export async function measureVectors(
+  run: Run,
+  name: keyof typeof DATASETS,
+): Promise<Measured[]> {
+  const { count, queries } = DATASETS[name];
+  const corpus = new Corpus(await workDirectory(run, name), {
+    ...DATASETS[name],
+    count: run.scaled(count),
+    queries: run.scaled(queries),
+  });
   const engines = [await startServer(run, corpus)];
-  if (run.options.python) engines.push(await startHnswlib(run, corpus));
+  for (const library of run.options.python ? ["hnswlib", "FAISS"] : []) {
+    engines.push(await startLibrary(run, corpus, library));
+  }
   const round = async (engine: Engine): Promise<Record<string, Figures>> => {
     const rows: Record<string, Figures> = {};
     for (const [label, search] of Object.entries(SEARCHES)) {
       const { us, ids } = await engine.run(search);
-      rows[label] = {
+      rows[`${name}: ${label}`] = {
         cpuUs: us,
-        recall: corpus.recallOf(ids, search[0] !== "graph"),
+        recall: corpus.recallOf(ids, search.groupCount),
       };
     }
     return rows;
@@ -226,6 +174,10 @@ export async function measureVectors(run: Run): Promise<Measured[]> {
   const builders = engines.filter(({ built }) => built !== undefined);
   return [
     ...await alternate(engines, run.rounds, round),
-    ...await alternate(builders, 1, ({ built }) => ({ indexing: built! })),
+    ...await alternate(
+      builders,
+      1,
+      ({ built }) => ({ [`${name}: indexing`]: built! }),
+    ),
   ];
 }
