@@ -10,7 +10,14 @@ import { LATITUDE_MAX, LONGITUDE_MAX } from "../keys/geo.ts";
 import { ExactNumber, type JsonValue } from "../keys/json.ts";
 import { COMPONENT_TYPES, numbersOf, readVector } from "./vectors.ts";
 
-export const FIELD_TYPES = ["TEXT", "TAG", "NUMERIC", "GEO", "VECTOR"] as const;
+export const FIELD_TYPES = [
+  "TEXT",
+  "TAG",
+  "NUMERIC",
+  "GEO",
+  "GEOSHAPE",
+  "VECTOR",
+] as const;
 export type FieldType = typeof FIELD_TYPES[number];
 
 export interface Guess {
@@ -35,6 +42,8 @@ const TAG_WORDS_MAX = 3;
 const DIMENSION_MIN = 8;
 /** The most that the server accepts. */
 const DIMENSION_MAX = 32_768;
+/** Any bytes are plausible as integers, and `BFLOAT16` cannot be told from `FLOAT32`. */
+const RECOGNIZABLE_TYPES = ["FLOAT32", "FLOAT64", "FLOAT16"];
 /** Bytes that are read as the wrong type give components outside these magnitudes. */
 const COMPONENT_MIN = 1e-9;
 const COMPONENT_MAX = 1e4;
@@ -123,8 +132,8 @@ function guessBinaryVector(values: readonly Uint8Array[]): Guess | undefined {
   if (values.some(({ length }) => length !== values[0].length)) {
     return undefined;
   }
-  for (const [componentType, { bytes }] of Object.entries(COMPONENT_TYPES)) {
-    const dimension = values[0].length / bytes;
+  for (const componentType of RECOGNIZABLE_TYPES) {
+    const dimension = values[0].length / COMPONENT_TYPES[componentType].bytes;
     if (dimension < 2 || dimension > DIMENSION_MAX) continue;
     const components = values.flatMap((value) =>
       readVector(value, componentType) ?? NaN

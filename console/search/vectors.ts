@@ -14,10 +14,19 @@ export const COMPONENT_TYPES: Readonly<Record<string, ComponentType>> = {
   FLOAT32: { bytes: 4, read: (view, at) => view.getFloat32(at, true) },
   FLOAT64: { bytes: 8, read: (view, at) => view.getFloat64(at, true) },
   FLOAT16: { bytes: 2, read: (view, at) => view.getFloat16?.(at, true) },
+  BFLOAT16: { bytes: 2, read: readBfloat16 },
+  INT8: { bytes: 1, read: (view, at) => view.getInt8(at) },
+  UINT8: { bytes: 1, read: (view, at) => view.getUint8(at) },
 };
 
 const PREVIEW_COMPONENTS = 4;
 const PREVIEW_DIGITS = 4;
+
+/** A bfloat16 is the upper half of a 32-bit float. */
+function readBfloat16(view: DataView, offset: number): number {
+  const bits = Uint32Array.of(view.getUint16(offset, true) << 16);
+  return new Float32Array(bits.buffer)[0];
+}
 
 /** The components; undefined if the type is unknown or the length does not fit it. */
 export function readVector(

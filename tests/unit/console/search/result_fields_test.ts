@@ -8,12 +8,13 @@ const PREVIEW = "[0, 0.3333, 0.6667, 1, … 20 numbers]";
 function linesOf(
   keyType: string,
   fields: Record<string, string | Uint8Array>,
+  componentType = "FLOAT64",
 ): string[] {
   const vectorField = {
     name: toBytes("v"),
     selector: toBytes("raw"),
     type: "VECTOR",
-    componentType: "FLOAT64",
+    componentType,
     options: "",
   };
   return resultFields(
@@ -33,6 +34,17 @@ Deno.test("the vector of a hash is abbreviated and last, by its source or its na
     "title [1]",
     `raw ${PREVIEW}`,
     `v ${PREVIEW}`,
+  ]);
+});
+
+Deno.test("vectors of the narrow types are read by the type of their field", () => {
+  const raw = Uint8Array.of(0x80, 0x3f, 0x20, 0xc0);
+  assert.deepEqual(linesOf("HASH", { raw }, "BFLOAT16"), ["raw [1, -2.5]"]);
+  assert.deepEqual(linesOf("HASH", { raw }, "INT8"), [
+    "raw [-128, 63, 32, -64]",
+  ]);
+  assert.deepEqual(linesOf("HASH", { raw }, "UINT8"), [
+    "raw [128, 63, 32, 192]",
   ]);
 });
 
