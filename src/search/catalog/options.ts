@@ -30,14 +30,14 @@ export const SEARCH_OPTIONS = [
     "search-max-search-results",
     1_000_000n,
     [0n, LONG_MAX],
-    "Maximum offset and count in the `LIMIT` of `FT.SEARCH`, and of the results that it reaches.",
+    "Maximum offset and count in the `LIMIT` of `FT.SEARCH`. Results beyond it are left out.",
     SINCE,
   ),
   option.number(
     "search-max-aggregate-results",
     2n ** 31n,
     [0n, LONG_MAX],
-    "Maximum offset and count in the `LIMIT` of `FT.AGGREGATE`, and of the results that it reaches.",
+    "Maximum offset and count in the `LIMIT` of `FT.AGGREGATE`. Results beyond it are left out.",
     SINCE,
   ),
   option.number(

@@ -1,6 +1,5 @@
 /** The deprecated commands that write and read a hash through an index. */
 
-import { TYPE_HASH } from "../../core/mod.ts";
 import { allOrNone } from "../../framework/all_or_none.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
@@ -16,6 +15,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
+import { HASH_TAG } from "../../types/hash/fields.ts";
 import { addOptions } from "../catalog/changes.ts";
 import { withSearchErrors } from "../catalog/errors.ts";
 import { compileExpression, isTrue } from "../expression/mod.ts";
@@ -226,7 +226,7 @@ function addHandler(call: Call): void {
   const index = indexOf(call);
   const places = parseAdd(call);
   const entry = call.lookupWrite(KEY);
-  if (entry !== 0 && call.x.entryType(entry) !== TYPE_HASH) {
+  if (entry !== 0 && call.x.entryType(entry) !== HASH_TAG) {
     throw new SearchError("Invalid Redis key", "REDIS_KEY_TYPE_BAD");
   }
   if (entry === 0 && places.has("nocreate")) {
