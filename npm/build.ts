@@ -29,9 +29,10 @@ const BUNDLED = [
   ...["fengari/src/llimits.js", "re2js", "json-p3"],
   ...["@logtape/logtape", "@opentelemetry/api", "preact", "uplot"],
   ...["@aws-sdk/client-s3", "@orama/stemmers/german", "porter2"],
-  ...["double-metaphone", "jsts/org/locationtech/jts/geom/Coordinate.js"],
-  "@msgpack/msgpack",
+  ...["double-metaphone", "fastpriorityqueue", "@msgpack/msgpack"],
 ];
+/** JSTS has no file with its licence. Its own bundle begins with a notice instead. */
+const JSTS_BUNDLE = "jsts/dist/jsts.min.js";
 const COPIED = [
   ["npm/aikv.d.ts", "aikv.d.ts"],
   ["npm/cli.cjs", "cli.cjs"],
@@ -68,6 +69,14 @@ function licenceOf(specifier: string): string {
   }
 }
 
+/** The comment with which a file begins. */
+function noticeOf(specifier: string): string {
+  const text = Deno.readTextFileSync(new URL(import.meta.resolve(specifier)));
+  const [notice] = /^\/\*[^]*?\*\//.exec(text) ?? [];
+  assert(notice?.includes("@license"), `${specifier} has no notice`);
+  return `${notice}\n`;
+}
+
 /** One file of a module and all that it imports. */
 async function bundle(entry: string, keepsNames = true): Promise<string> {
   const { success, errors, outputFiles } = await Deno.bundle({
@@ -81,7 +90,28 @@ async function bundle(entry: string, keepsNames = true): Promise<string> {
     console.error(`${location?.file ?? ""}:${location?.line ?? ""}: ${text}`);
   }
   if (!success) Deno.exit(1);
-  return await lower(outputFiles![0].text(), keepsNames);
+  return await lower(anonymizeModules(outputFiles![0].text()), keepsNames);
+}
+
+/**
+ * The bundler wraps each module in a function, which it names after the file's path on the
+ * machine that builds. Those names, and the calls of them, are a twentieth of the server.
+ */
+function anonymizeModules(source: string): string {
+  const names = new Map(
+    [...source.matchAll(/^var (init_\w+) = __esm\(/gm)]
+      .map(([, name], number) => [name, `$m${number.toString(36)}`]),
+  );
+  assert(
+    !/[^\w$"'`]\$m[\da-z]{1,3}\(\)/.test(source),
+    "a short name is in use",
+  );
+  return source
+    .replaceAll(/(= __(?:esm|commonJS)\(\{\s+(?:async )?)"[^"]+"/g, "$1_")
+    .replaceAll(
+      /\binit_\w+(?=\(\)| = __esm\()/g,
+      (name) => names.get(name) ?? name,
+    );
 }
 
 async function bundleServer(): Promise<string> {
@@ -180,5 +210,7 @@ require("./server.cjs").runTool("${name}", process.argv.slice(2));
 Deno.writeTextFileSync(`${OUT}/package.json`, publishedManifest());
 Deno.writeTextFileSync(
   LICENCES,
-  BUNDLED.map(licenceOf).join(`\n${"-".repeat(80)}\n\n`),
+  [...BUNDLED.map(licenceOf), noticeOf(JSTS_BUNDLE)].join(
+    `\n${"-".repeat(80)}\n\n`,
+  ),
 );
