@@ -63,7 +63,12 @@ redisTest("INFO has Redis's sections and fields in Redis's order", async () => {
   ) {
     const expected = names(await infoText(expecting, ...sections));
     const known = new Set(expected);
-    const got = names(await infoText(client, ...sections));
+    // `modules` also selects the sections of modules, and this Redis has none loaded.
+    const [own, search] = (await infoText(client, ...sections)).split(
+      "\r\n# Search\r\n",
+    );
+    assert.equal(search !== undefined, sections.includes("modules"));
+    const got = names(own);
     assert.deepEqual(got.filter((name) => known.has(name)), expected);
   }
   for (const word of ["all", "everything"]) {
