@@ -35,8 +35,10 @@ export class Server {
   }
 
   /** The default sections of `INFO`. */
-  async info(): Promise<Info> {
-    const fields = (await this.call("INFO")).matchAll(/^(\w+):(-?[\d.]+)\r/gm);
+  async info(...sections: string[]): Promise<Info> {
+    const fields = (await this.call("INFO", ...sections)).matchAll(
+      /^(\w+):(-?[\d.]+)\r/gm,
+    );
     return Object.fromEntries(
       [...fields].map(([, name, value]) => [name, Number(value)]),
     );

@@ -1,5 +1,6 @@
 /** The sides of the search benchmarks: a server, and a library in a process of its own. */
 
+import { strict as assert } from "node:assert";
 import type { Buffer } from "node:buffer";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
@@ -55,9 +56,9 @@ export class SearchClient {
     // The last merges begin when the writes have paused for some seconds.
     for (let quietSeconds = 0; quietSeconds < SETTLING_SECONDS;) {
       await sleep(1000);
-      quietSeconds = (await this.server.info()).search_merges_running
-        ? 0
-        : quietSeconds + 1;
+      const merges = (await this.server.info("search")).search_merges_running;
+      assert(merges >= 0, "INFO does not count the merges");
+      quietSeconds = merges > 0 ? 0 : quietSeconds + 1;
     }
     return (this.server.cpuUs() - startUs) / count;
   }
