@@ -41,6 +41,7 @@ const KINDS = [
   "none",
   ...PREFIXED,
 ];
+const NEEDS_NEW_KEY = /\.(reserve|initby)|^ft\.(safe)?add/;
 /** Names of keys that a group's commands have a use for. */
 const KINDS_OF: Partial<Record<CommandGroup, string>> = {
   string: "s",
@@ -49,6 +50,7 @@ const KINDS_OF: Partial<Record<CommandGroup, string>> = {
   set: "t",
   "sorted-set": "z",
   hash: "h",
+  search: "h",
   stream: "x",
   geo: "g",
   hyperloglog: "p",
@@ -92,12 +94,16 @@ class CallWriter {
   readonly #random: SeededRandom;
   readonly #tokens: readonly string[];
   readonly #kind: string;
+  readonly #isSearch: boolean;
   #keyCount: number | undefined = undefined;
 
   constructor(random: SeededRandom, spec: CommandSpec) {
     this.#random = random;
     this.#tokens = tokensOf(spec.arguments ?? []);
-    this.#kind = spec.name.startsWith("json.")
+    this.#isSearch = spec.group === "search";
+    this.#kind = NEEDS_NEW_KEY.test(spec.name)
+      ? "none"
+      : spec.name.startsWith("json.")
       ? "j"
       : PREFIXED.find((kind) => spec.name.startsWith(`${kind}.`)) ??
         KINDS_OF[spec.group] ?? random.pick(KINDS);
@@ -164,6 +170,8 @@ class CallWriter {
 
   #text(name: string): string {
     const random = this.#random;
+    if (name === "index" && this.#isSearch) return random.pick(PREFIXES);
+    if (name === "group" && random.chance(0.7)) return "g";
     if (name === "path") return random.pick(["$", "$.a", "$.b", "."]);
     if (/^(id|last-id|start|end|min|max|stop)$/.test(name)) {
       return random.pick([">", "0", "1-1", "$", "-", "+", "[a"]);
@@ -203,6 +211,12 @@ function fill(admin: DirectClient): void {
       ["TDIGEST.CREATE", "tdigest"],
       ["TS.ADD", "ts", "1", "1", "LABELS", "a", hidden],
     ];
+    assert.equal(
+      admin.run(
+        ...`FT.CREATE ${prefix} PREFIX 1 ${prefix} SCHEMA a TEXT`.split(" "),
+      ),
+      "+OK\r\n",
+    );
     for (const command of commands) {
       const at = command[0] === "XGROUP" ? 2 : 1;
       const reply = admin.run(...command.with(at, prefix + command[at]));
