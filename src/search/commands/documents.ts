@@ -78,6 +78,7 @@ const get: CommandSpec = {
   replacedBy: "`HGETALL`",
   arity: 3,
   flags: ["readonly"],
+  tips: ["nondeterministic_output_order"],
   keys: [keyAt(KEY, "RO", "access")],
   arguments: [string("index"), key("key")],
   handler: withSearchErrors((call: Call) =>
