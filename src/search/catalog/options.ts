@@ -2,6 +2,8 @@
 
 import { LONG_MAX, option, type OptionValues } from "../../config/mod.ts";
 
+export const TANH_FACTOR_MAX = 10_000;
+
 const SINCE = { since: "8" } as const;
 
 export const SEARCH_OPTIONS = [
@@ -81,7 +83,7 @@ export const SEARCH_OPTIONS = [
   option.number(
     "search-bm25std-tanh-factor",
     4n,
-    [1n, 10_000n],
+    [1n, BigInt(TANH_FACTOR_MAX)],
     "The number by which the scorer `BM25STD.TANH` divides a score.",
     SINCE,
   ),

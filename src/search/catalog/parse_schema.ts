@@ -40,10 +40,8 @@ export function parseSchema(words: readonly string[]): ParsedSchema {
     else parseOption(args, schema);
   }
   schema.fields = parseFields(args, schema.on);
-  for (const path of metadataFields(schema)) {
-    if (schema.on === "JSON") {
-      checkPath(path, "an option");
-    }
+  if (schema.on === "JSON") {
+    for (const path of metadataFields(schema)) checkPath(path, "an option");
   }
   return { schema, args: words, skipsInitialScan };
 }

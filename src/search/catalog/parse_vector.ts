@@ -2,7 +2,7 @@
 
 import { SearchError } from "../model/errors.ts";
 import {
-  COMPONENT_BYTES,
+  COMPONENTS,
   type GeoField,
   type VamanaSettings,
   type VectorField,
@@ -10,7 +10,6 @@ import {
 import { VECTOR_DIMENSION_MAX, VECTOR_M_MAX } from "../vector/mod.ts";
 import type { DefinitionArguments, Draft } from "./arguments.ts";
 
-const COMPONENTS = Object.keys(COMPONENT_BYTES) as VectorField["component"][];
 const MANDATORY = ["TYPE", "DIM", "DISTANCE_METRIC"] as const;
 const PARAMETERS = {
   FLAT: [...MANDATORY, "INITIAL_CAP", "BLOCK_SIZE"],

@@ -3,8 +3,7 @@
  * does every write in proportion to its size, which bounds segments and garbage under any load.
  */
 
-import { SEARCH_STEP_EFFORT } from "../../core/mod.ts";
-import { CAP_CHANGES, CAP_NONE } from "../../core/mod.ts";
+import { CAP_CHANGES, CAP_NONE, SEARCH_STEP_EFFORT } from "../../core/mod.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
 import type { Work } from "../../base/work.ts";
 import { GRAPH_VECTORS_MIN, merge } from "./merge.ts";

@@ -145,10 +145,12 @@ function putText(
         frequency,
         mask,
       );
-    } else {sums.set(
+    } else {
+      sums.set(
         term,
         Math.min(frequency + (sums.get(term) ?? 0), DOCUMENT_LENGTH_MAX),
-      );}
+      );
+    }
     if (isWord) length += frequency;
   }
   sums?.forEach((sum, term) =>

@@ -58,6 +58,9 @@ export const COMPONENT_BYTES = {
   INT8: 1,
   UINT8: 1,
 } as const;
+export const COMPONENTS = Object.keys(
+  COMPONENT_BYTES,
+) as readonly VectorField["component"][];
 
 export interface VectorField extends FieldBase {
   readonly type: "VECTOR";

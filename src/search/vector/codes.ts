@@ -2,10 +2,13 @@
 
 import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { COMPONENT_BYTES, type VectorField } from "../model/schema.ts";
+import {
+  COMPONENT_BYTES,
+  COMPONENTS,
+  type VectorField,
+} from "../model/schema.ts";
 
 /** In the order of their numbers in `asm/search/vector/exact.ts`. */
-const COMPONENTS = Object.keys(COMPONENT_BYTES);
 const METRICS = ["L2", "IP", "COSINE"];
 const CANDIDATE_BYTES = 8;
 const LINK_BYTES = 4;

@@ -102,6 +102,13 @@ export const ftInspect: CommandSpec = {
   handler: withSearchErrors(inspectHandler),
 };
 
+/** Unlike `Search.need`, it does not renew a temporary index. */
+function inspectedIndex(call: Call, at: number): LiveIndex {
+  const index = call.services.get(Search).open(call, call.argText(at));
+  if (index === undefined) throw new SearchError(UNKNOWN_TO_INFO, null);
+  return index;
+}
+
 /** Calls `onDone` with what each shard has of a subject. */
 function askShards<Part>(
   call: Call,
@@ -117,10 +124,8 @@ function askShards<Part>(
 }
 
 function infoHandler(call: Call): void {
-  const search = call.services.get(Search);
-  const index = search.open(call, call.argText(1));
-  if (index === undefined) throw new SearchError(UNKNOWN_TO_INFO, null);
-  if (!search.spansShards) {
+  const index = inspectedIndex(call, 1);
+  if (!call.services.get(Search).spansShards) {
     return replyInfo(call, index, figuresOf(call, index));
   }
   askShards<Figures>(
@@ -181,8 +186,7 @@ function inspectHandler(call: Call): void {
       null,
     );
   }
-  const index = search.open(call, call.argText(3));
-  if (index === undefined) throw new SearchError(UNKNOWN_TO_INFO, null);
+  const index = inspectedIndex(call, 3);
   const onDone = ({ reply }: Call, part: unknown): void =>
     reply.text(JSON.stringify(part));
   if (call.argIs(2, "figures")) return onDone(call, figuresOf(call, index));

@@ -2,7 +2,7 @@
 
 import { lowerCase, upperCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
-import type { SearchOptions } from "../../catalog/options.ts";
+import { type SearchOptions, TANH_FACTOR_MAX } from "../../catalog/options.ts";
 import { excerpt } from "../../expression/value.ts";
 import type { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
@@ -13,7 +13,6 @@ import { Search } from "../../node/search.ts";
 
 const DIALECT_MAX = 4;
 const ALL_MATCHES_DIALECT = 3;
-const TANH_FACTOR_MAX = 10_000;
 /** The most arguments of a querying command. */
 const ARGUMENTS_MAX = 1_000_000;
 /** Their total length. */

@@ -104,10 +104,12 @@ function parseMethod(
       vsim.attributes.push(`$EPSILON: ${take("EPSILON", false)}`);
     } else if (args.accept("yield_score_as")) {
       vsim.scoreName = args.text("YIELD_SCORE_AS");
-    } else {throw new SearchError(
+    } else {
+      throw new SearchError(
         `Unknown argument \`${excerpt(args.peek()!)}\` in ${method}`,
         "ARG_UNRECOGNIZED",
-      );}
+      );
+    }
   }
   if (size === undefined) {
     throw new SearchError(
@@ -131,9 +133,11 @@ function parseFilter(outer: Arguments, vsim: Vsim): void {
       vsim.attributes.push("$HYBRID_POLICY: ADHOC_BF");
     } else if (args.accept("batches")) {
       vsim.attributes.push("$HYBRID_POLICY: BATCHES");
-    } else {throw new SearchError(
+    } else {
+      throw new SearchError(
         "POLICY: Invalid value for argument; it must be ADHOC or BATCHES",
-      );}
+      );
+    }
   }
 }
 
