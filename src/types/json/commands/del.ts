@@ -10,7 +10,6 @@ import {
   withRoot,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   type Handler,
@@ -26,7 +25,7 @@ import {
   pathAt,
   pathText,
 } from "./_documents.ts";
-import { JsonError, replying } from "./_errors.ts";
+import { replying } from "./_errors.ts";
 
 const DEL = {
   summary: "Deletes a value",
@@ -119,9 +118,6 @@ function cleared(value: JsonValue): JsonValue {
 
 function clearHandler(call: Call): void {
   const { services: { json }, db } = call;
-  if (call.argc > 3 && !call.isPropagated) {
-    throw new JsonError(errors.wrongArity(call.entry.fullName));
-  }
   const entry = needDocumentEntry(call, 1);
   const path = pathAt(call, 2);
   const results = json.edit(db, entry, (edit) =>
