@@ -4,6 +4,7 @@
  */
 
 import { upperCase } from "../base/byte_string.ts";
+import { LONG_MAX } from "./numbers.ts";
 
 /** The options of search by their names in `loadmodule` and `FT.CONFIG`. */
 export const SEARCH_OPTION_NAMES: ReadonlyMap<string, string> = new Map([
@@ -17,6 +18,8 @@ export const SEARCH_OPTION_NAMES: ReadonlyMap<string, string> = new Map([
   ["DEFAULT_SCORER", "search-default-scorer"],
   ["BM25STD_TANH_FACTOR", "search-bm25std-tanh-factor"],
   ["ENABLE_UNSTABLE_FEATURES", "search-enable-unstable-features"],
+  ["INDEX_CURSOR_LIMIT", "search-index-cursor-limit"],
+  ["MULTI_TEXT_SLOP", "search-multi-text-slop"],
   ["MINPREFIX", "search-min-prefix"],
   ["CURSOR_MAX_IDLE", "search-cursor-max-idle"],
 ]);
@@ -27,7 +30,7 @@ export function searchOptionValue(option: string, value: string): string {
     return value.replace(/^true$/i, "yes").replace(/^false$/i, "no");
   }
   return option.endsWith("-results") && value === "-1"
-    ? String(2 ** 31)
+    ? String(LONG_MAX)
     : value;
 }
 

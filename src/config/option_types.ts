@@ -97,6 +97,7 @@ export interface EnumOption<
   readonly synonyms?: Readonly<Partial<Record<Member, NoInfer<Member>>>>;
   /** Members AiKv knows but refuses, and why. */
   readonly refused?: Readonly<Partial<Record<Member, string>>>;
+  readonly problem?: string;
 }
 
 /** Several words of a list, as bits; the word with no bit stands for none. */
@@ -248,6 +249,8 @@ export function string<
 }
 
 export interface EnumTraits<Member extends string> extends OptionTraits {
+  /** What Redis says of another value, before the list of members. */
+  readonly problem?: string;
   readonly synonyms?: Readonly<Partial<Record<Member, NoInfer<Member>>>>;
   readonly refused?: Readonly<Partial<Record<Member, string>>>;
 }

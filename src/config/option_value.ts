@@ -204,7 +204,10 @@ function parseEnum(option: EnumOption, arg: string): Parsed<string> {
   const word = lowerCase(untilNul(arg));
   // The table's own string, so that comparing values compares pointers.
   const member = option.members.find((name) => lowerCase(name) === word);
-  if (member === undefined) return notAMember(option.members);
+  if (member === undefined) {
+    const { error } = notAMember(option.members);
+    return { error: option.problem ? `${option.problem}: ${error}` : error };
+  }
   const refusal = option.refused?.[member];
   if (refusal) return { error: refusal };
   return { value: option.synonyms?.[member] ?? member };

@@ -1,7 +1,6 @@
 /** Full-text and vector search: the `FT.*` commands and their indexes. */
 
 import { Cluster } from "../cluster/node/cluster.ts";
-import type { Services } from "../framework/services.ts";
 import { Storage } from "../persistence/node/storage.ts";
 import { Replication } from "../replication/node/replication.ts";
 import type { Subsystem } from "../server/server.ts";
@@ -15,6 +14,7 @@ import {
   ftShardSpellcheck,
   ftSpellcheck,
 } from "./commands/text/spell_check.ts";
+import { SEARCH_SECTIONS } from "./node/info.ts";
 import { INDEXED_DB } from "./node/live_index.ts";
 import { Search } from "./node/search.ts";
 
@@ -32,21 +32,14 @@ export const SEARCH: Subsystem = {
   aclCategories: ["search"],
   module: SEARCH_MODULE,
   options: [{ title: "Data types", options: SEARCH_OPTIONS }],
-  info: [{
-    title: "Search",
-    after: "JSON",
-    otherNames: ["modules"],
-    isDefault: false,
-    isPresent: (services, isNamed) =>
-      isNamed || services.get(Search).catalog.indexes.size > 0,
-    lines: searchLines,
-  }],
+  info: SEARCH_SECTIONS,
   attach(server): void {
     const search = server.provide(new Search(server));
     server.get(Storage).catalog = search;
     server.get(Replication).needsSearch = () => search.isReplicated;
     server.access.prefixUses = (entry, args) => search.prefixUses(entry, args);
     server.memoryRelease.heaps.push(() => search.heap);
+    server.events.on("statisticsReset", () => search.resetStatistics());
     server.events.on("flushed", (call, firstDb) => {
       if (firstDb === INDEXED_DB) search.flushed(call);
     });
@@ -58,20 +51,3 @@ export const SEARCH: Subsystem = {
   },
   work: (server, isTimeUp) => server.get(Search).work(isTimeUp),
 };
-
-function searchLines(services: Services): string[] {
-  const { buildingCount, catalog, segmentFigures, usedDialects } = services.get(
-    Search,
-  );
-  return [
-    `search_number_of_indexes:${catalog.indexes.size}`,
-    `search_used_memory_indexes:${services.keyspace.indexBytes}`,
-    `search_indexes_building:${buildingCount}`,
-    `search_segments:${segmentFigures.segments}`,
-    `search_merges_running:${segmentFigures.merges}`,
-    `search_page_fetches:${segmentFigures.fetches}`,
-    ...[1, 2, 3, 4].map((n) =>
-      `search_dialect_${n}:${Number(usedDialects.has(n))}`
-    ),
-  ];
-}

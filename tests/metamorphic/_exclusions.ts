@@ -17,7 +17,7 @@ export const EXCLUDED: Readonly<Record<string, string>> = {
   "Only servers send it, to each other.": `
     psync replconf sync restore-asking ft._inspect ft._shard ft._spellcheck ts._labels
     ts._shard _ft._aliasaddifnx _ft._aliasdelifx _ft._alterifnx _ft._createifnx
-    _ft._dropindexifx _ft.aliasupdate _ft.dictadd _ft.dictdel _ft.synupdate`,
+    _ft._dropifx _ft._dropindexifx _ft.aliasupdate _ft.dictadd _ft.dictdel _ft.synupdate`,
   "It needs a script that is still running.": "function|kill script|kill",
 };
 

@@ -48,7 +48,7 @@ function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
         name === undefined ? row.score : row.get(name) ?? null
       );
     }
-    const entry = { row, position: position++ };
+    const entry = { row, position: step.isReversed ? --position : position++ };
     if (heap.length < step.offset + step.count) {
       budget.hold(row.bytes);
       heap.push(entry);

@@ -88,7 +88,10 @@ function parseSortBy(args: Arguments, clause: ArrangeClause): void {
     );
   }
   clause.keys = parseSortKeys(args);
-  if (args.accept("max")) clause.count = args.integer("MAX") || undefined;
+  if (!args.accept("max")) return;
+  const count = args.integer("MAX") || undefined;
+  // `LIMIT 0 0` asks only for the total.
+  if (clause.count !== 0) clause.count = count;
 }
 
 function parseGroupBy(args: Arguments): GroupStep {

@@ -111,6 +111,10 @@ export function parseCollect(args: Arguments): Reducer {
   return {
     inputs: [...names ?? [], ...keys.map(({ name }) => name!)],
     isUnstable: true,
-    start: ({ budget }) => new Collect({ names, keys, offset, count }, budget),
+    start: ({ budget, collectedMax = Infinity }) =>
+      new Collect(
+        { names, keys, offset, count: Math.min(count, collectedMax) },
+        budget,
+      ),
   };
 }

@@ -2,9 +2,6 @@
 
 import { SearchError } from "../model/errors.ts";
 
-/** The most open cursors of one index. */
-export const INDEX_CURSORS_MAX = 128;
-
 /** A query that has more rows. */
 export interface Cursor<Call> {
   readonly index: { readonly isDropped: boolean };
@@ -42,10 +39,10 @@ export class Cursors<Call> {
   }
 
   /** Adds a cursor as taken, and returns its id. Throws `SearchError` at the limit. */
-  add(cursor: Cursor<Call>, random: () => number): number {
-    if (this.count(cursor.index) >= INDEX_CURSORS_MAX) {
+  add(cursor: Cursor<Call>, random: () => number, countMax: number): number {
+    if (this.count(cursor.index) >= countMax) {
       throw new SearchError(
-        `INDEX_CURSOR_LIMIT of ${INDEX_CURSORS_MAX} has been reached for an index`,
+        `INDEX_CURSOR_LIMIT of ${countMax} has been reached for an index`,
       );
     }
     let id = 1 + Math.floor(random() * 2 ** 30);

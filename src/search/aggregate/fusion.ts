@@ -62,5 +62,6 @@ export function* fused(
     }
   }
   context.total = rows.size;
-  yield* paced(rows.values());
+  // Keys break ties, so that their order is the same in a cluster.
+  yield* paced([...rows.keys()].sort().map((key) => rows.get(key)!));
 }

@@ -1,6 +1,11 @@
 /** Runs the steps of a query over its rows, lazily. */
 
-import { type Expression, isTrue, type Value } from "../expression/mod.ts";
+import {
+  type Expression,
+  isTrue,
+  MATCHED_TERMS,
+  type Value,
+} from "../expression/mod.ts";
 import { EXPRESSION_BYTES_MAX } from "../expression/limits.ts";
 import type { Work } from "../../base/work.ts";
 import { arranged } from "./arrange.ts";
@@ -75,7 +80,9 @@ function valueOf(
   );
   if (bytesMax > BYTES_PER_PAUSE) budget.reserve(bytesMax);
   return expression.evaluate(
-    expression.properties.map((name) => row.get(name)),
+    expression.properties.map((name) =>
+      name === MATCHED_TERMS ? row.explanation : row.get(name)
+    ),
   );
 }
 

@@ -1,5 +1,6 @@
 /** Turns clauses into steps: checks the properties that they name, and adds implicit loads. */
 
+import { MATCHED_TERMS } from "../expression/mod.ts";
 import { excerpt } from "../expression/value.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Schema } from "../model/schema.ts";
@@ -48,7 +49,7 @@ class Planner {
     if (clause.kind === "arrange") return this.#arrange(clause);
     if (clause.kind === "group") return this.#group(clause);
     this.#need(
-      clause.expression.properties,
+      clause.expression.properties.filter((name) => name !== MATCHED_TERMS),
       this.#hasAllFields,
       (name) => `Property not loaded nor in pipeline: \`${name}\``,
     );

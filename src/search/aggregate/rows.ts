@@ -24,6 +24,7 @@ export class Row {
   wholes: Map<string, string> | undefined = undefined;
   /** The columns of a search's reply that only some options add. */
   payload: string | null = null;
+  /** Of its score, or in an aggregation the terms by which it has matched. */
   explanation: Value = null;
   readonly #properties = new Map<string, Value>();
 
@@ -50,6 +51,15 @@ export class Row {
     this.#properties.set(name, value);
     if (whole === undefined) this.wholes?.delete(name);
     else (this.wholes ??= new Map()).set(name, whole);
+  }
+
+  /** Moves those of some properties that it has in front of the others. */
+  putFirst(names: readonly string[]): void {
+    const all = new Map(this.#properties);
+    this.#properties.clear();
+    for (const name of [...names, ...all.keys()]) {
+      if (all.has(name)) this.#properties.set(name, all.get(name)!);
+    }
   }
 
   delete(name: string): void {

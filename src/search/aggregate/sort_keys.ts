@@ -17,13 +17,17 @@ export function parseSortKeys(args: Arguments): SortKey[] {
       keys.at(-1)!.isAscending = direction === "asc";
     } else {
       throw new SearchError(
-        `MISSING ASC or DESC after sort field (${excerpt(word)})`,
+        `MISSING ASC or DESC after sort field (${
+          excerpt(word)
+        }). Missing prefix: name requires '@' prefix, JSON path require '$' prefix, got: ${
+          excerpt(word)
+        } in SORTBY`,
       );
     }
   }
   if (keys.length > SORT_KEYS_MAX) {
     throw new SearchError(
-      `Cannot sort by more than ${SORT_KEYS_MAX} fields`,
+      `SORTBY exceeds maximum of ${SORT_KEYS_MAX} fields. Cannot sort by more than ${SORT_KEYS_MAX} fields`,
       "LIMIT_OVER",
     );
   }

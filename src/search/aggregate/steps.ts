@@ -11,6 +11,8 @@ export const DEFAULT_COUNT = 10;
 /** The means that accumulators have. */
 export interface Resources {
   readonly budget: Budget;
+  /** The most items that `COLLECT` keeps. */
+  readonly collectedMax?: number;
   /** A number from 0 up to 1. */
   random(): number;
 }
@@ -77,6 +79,8 @@ export interface ArrangeStep {
   readonly keys: readonly SortKey[];
   readonly offset: number;
   readonly count: number;
+  /** Rows that tie come in the reverse of their order. */
+  readonly isReversed?: boolean;
   /** The rows come from shards, and have their sort values already. */
   readonly isMerge?: true;
   /** All rows are read before the first is passed on, so that the total is exact. */

@@ -8,6 +8,7 @@
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { type PieceReader, type Pieces, u32Bytes } from "../../base/pieces.ts";
 import { omitsFirstPoint } from "../../types/json/fields.ts";
+import { VALUE_GAP } from "./options.ts";
 import type { Schema } from "../model/schema.ts";
 
 /**
@@ -20,7 +21,7 @@ export const OLDEST_VERSIONS = [2, 1] as const;
  * The revised rules of indexing on which an index depends. They are part of its state's
  * version, so raising one rebuilds only the indexes whose contents it can change.
  */
-export function ruleRevisionsOf(schema: Schema): string[] {
+export function ruleRevisionsOf(schema: Schema, valueGap: number): string[] {
   const { on, filter, language, languageField, scoreField = "" } = schema;
   const selectors = [scoreField, ...schema.fields.map((one) => one.selector)];
   const revisions: string[] = [];
@@ -30,6 +31,9 @@ export function ruleRevisionsOf(schema: Schema): string[] {
   }
   if (on === "JSON" && selectors.some(omitsFirstPoint)) {
     revisions.push("path 2");
+  }
+  if (on === "JSON" && valueGap !== VALUE_GAP) {
+    revisions.push(`gap ${valueGap}`);
   }
   return revisions;
 }

@@ -4,6 +4,9 @@ import { LONG_MAX, option, type OptionValues } from "../../config/mod.ts";
 
 export const TANH_FACTOR_MAX = 10_000;
 
+/** The default of `search-multi-text-slop`. */
+export const VALUE_GAP = 100;
+
 const SINCE = { since: "8" } as const;
 
 export const SEARCH_OPTIONS = [
@@ -63,6 +66,26 @@ export const SEARCH_OPTIONS = [
     "Milliseconds after which an idle cursor of `FT.AGGREGATE` is deleted.",
     SINCE,
   ),
+  option.number(
+    "search-index-cursor-limit",
+    128n,
+    [0n, LONG_MAX],
+    "Maximum number of open cursors of one index.",
+    SINCE,
+  ),
+  option.number(
+    "search-multi-text-slop",
+    BigInt(VALUE_GAP),
+    [0n, 2000n],
+    "The distance in words between two texts of one JSON field, which keeps phrases from spanning them.",
+    { ...SINCE, isImmutable: true },
+  ),
+  option.bool(
+    "search-monitor-expiration",
+    true,
+    "Whether queries leave out expired keys and fields that the server has not yet deleted.",
+    SINCE,
+  ),
   option.oneOf(
     "search-default-scorer",
     "BM25STD",
@@ -78,7 +101,7 @@ export const SEARCH_OPTIONS = [
       "HAMMING",
     ],
     "The scorer of a query without `SCORER`.",
-    SINCE,
+    { ...SINCE, problem: "Invalid default scorer value" },
   ),
   option.number(
     "search-bm25std-tanh-factor",
@@ -92,6 +115,12 @@ export const SEARCH_OPTIONS = [
     false,
     "Whether queries may use what Redis may still change: the reducer `COLLECT`.",
     SINCE,
+  ),
+  option.bool(
+    "search-strict",
+    false,
+    "Whether queries that only AiKv answers are refused as in Redis, so that an application stays portable.",
+    { since: "aikv" },
   ),
   option.oneOf(
     "search-partial-access",

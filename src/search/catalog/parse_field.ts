@@ -177,7 +177,7 @@ function withSorting(
   }
   if (!isIndexed && field.indexesMissing) {
     throw new SearchError(
-      `Field \`${field.name}\` cannot be defined with both \`NOINDEX\` and \`INDEXMISSING\``,
+      `Field cannot be defined with both \`NOINDEX\` and \`INDEXMISSING\` \`${field.name}\``,
     );
   }
   return { ...field, isSortable, isUnnormalized, isIndexed };

@@ -3,7 +3,12 @@
 import { lowerCase } from "../../base/byte_string.ts";
 import { compileExpression } from "../expression/mod.ts";
 import { SearchError } from "../model/errors.ts";
-import { metadataFields, OMISSIONS, type Schema } from "../model/schema.ts";
+import {
+  metadataFields,
+  OMISSIONS,
+  omits,
+  type Schema,
+} from "../model/schema.ts";
 import { isLanguage } from "../text/mod.ts";
 import { parseNumber } from "../text/numbers.ts";
 import { DefinitionArguments, type Draft } from "./arguments.ts";
@@ -38,6 +43,13 @@ export function parseSchema(words: readonly string[]): ParsedSchema {
     if (args.isAtEnd) throw new SearchError("No schema found");
     if (args.take("SKIPINITIALSCAN")) skipsInitialScan = true;
     else parseOption(args, schema);
+  }
+
+  if (schema.hasMaxTextFields && omits(schema, "NOFIELDS")) {
+    throw new SearchError(
+      "MAXTEXTFIELDS cannot be used with NOFIELDS",
+      "QUERY_BAD",
+    );
   }
   schema.fields = parseFields(args, schema.on);
   if (schema.on === "JSON") {
@@ -91,11 +103,18 @@ function parseOption(args: DefinitionArguments, schema: Draft<Schema>): void {
   } else if (args.take("STOPWORDS")) {
     schema.stopWords = args.counted("STOPWORDS");
   } else if (args.take("INDEXALL")) {
-    schema.indexesAll =
-      args.oneOf("INDEXALL", "ENABLE", "DISABLE") === "ENABLE";
+    const value = args.take("ENABLE", "DISABLE");
+    if (value === undefined) {
+      throw new SearchError(
+        "Invalid argument for `INDEXALL`, use ENABLE/DISABLE",
+        "ADD_ARGS",
+      );
+    }
+    schema.indexesAll = value === "ENABLE";
   } else if (args.take("MAXTEXTFIELDS")) schema.hasMaxTextFields = true;
   // `ASYNC` asks for what every index does: existing keys are indexed in the background.
-  else if (!args.take("ASYNC")) {
+  // So does `NOSCOREIDX`: none has the score indexes of RediSearch 1.
+  else if (!args.take("ASYNC", "NOSCOREIDX")) {
     throw new SearchError(
       `Unknown argument \`${args.text("FT.CREATE")}\``,
       "ARG_UNRECOGNIZED",

@@ -1,5 +1,6 @@
 /** Parses the algorithm and the parameters of a vector field. */
 
+import { badArguments } from "../model/arguments.ts";
 import { SearchError } from "../model/errors.ts";
 import {
   COMPONENTS,
@@ -66,6 +67,9 @@ export function parseVector(
     reducedDimension: undefined,
   };
   const count = args.integer("vector similarity number of parameters", 0);
+  if (algorithm === "HNSW" && count > args.remaining) {
+    throw badArguments("vector similarity", "not enough arguments");
+  }
   if (count % 2 !== 0) {
     throw new SearchError(
       `Bad number of arguments for vector similarity index: got ${count} but expected even number (as algorithm parameters should be submitted as named arguments)`,

@@ -18,7 +18,12 @@ import {
 import { HASH_TAG } from "../../types/hash/fields.ts";
 import { addOptions } from "../catalog/changes.ts";
 import { withSearchErrors } from "../catalog/errors.ts";
-import { compileExpression, isTrue } from "../expression/mod.ts";
+import {
+  compileExpression,
+  isTrue,
+  MATCHED_TERMS,
+  MissingValue,
+} from "../expression/mod.ts";
 import { excerpt, toNumber } from "../expression/value.ts";
 import { SearchError } from "../model/errors.ts";
 import { metadataFields } from "../model/schema.ts";
@@ -200,9 +205,10 @@ function parseAdd(call: Call): Map<string, number> {
 
 /** Whether the key as it is passes the `IF` of a replacement. */
 function passes(index: LiveIndex, key: string, text: string): boolean {
-  const expression = compileExpression(text, "index");
+  const expression = compileExpression(text);
   const document = index.read(key);
   const values = expression.properties.map((name) => {
+    if (name === MATCHED_TERMS) return null;
     const field = index.schema.fields.find((one) => one.name === name);
     if (field === undefined) {
       throw new SearchError(
@@ -216,7 +222,7 @@ function passes(index: LiveIndex, key: string, text: string): boolean {
   try {
     return isTrue(expression.evaluate(values));
   } catch (error) {
-    if (error instanceof SearchError && error.code === "VALUE_NOT_FOUND") {
+    if (error instanceof MissingValue) {
       return false;
     }
     throw error;

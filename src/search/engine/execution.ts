@@ -62,6 +62,10 @@ export class Execution implements PlanContext {
     this.#readVectors = readVectors;
     this.#query = query;
     this.#options = options;
+    // The distance of KNN comes first, although ranges are measured before it.
+    if (query.knn?.distanceName !== undefined) {
+      this.#distances.set(query.knn.distanceName, new Map());
+    }
   }
 
   close(): void {

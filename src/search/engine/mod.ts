@@ -30,7 +30,7 @@ import { Merger } from "./merger.ts";
 import type { Pool } from "./pool.ts";
 import { type ScoreParts, scorePartsOf } from "./score_parts.ts";
 import { checkpointState, loadState, snapshotState } from "./state.ts";
-import { statisticsOf } from "./statistics.ts";
+import { sizesOf, statisticsOf } from "./statistics.ts";
 import { Store } from "./store.ts";
 import { documentCountOf, matchingTerms } from "./terms.ts";
 import { View } from "./view.ts";
@@ -275,6 +275,10 @@ export class Index {
     return this.#withView((view) =>
       matchingTerms(view, tagNamespace(field), all, range)
     );
+  }
+
+  sizes(): ReturnType<typeof sizesOf> {
+    return sizesOf(this.#store);
   }
 
   statistics(): IndexStatistics {

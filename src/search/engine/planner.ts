@@ -154,8 +154,7 @@ export class Planner {
           missingTerm(node.field),
           "",
           ALL_FIELDS,
-          node.weight,
-          false,
+          0,
         );
       case "keys":
         return this.#set(yield* this.#idsOf(node.keys));
@@ -235,7 +234,7 @@ export class Planner {
     weight: number,
   ): Work<number> {
     if (pattern.kind === "exact") {
-      return yield* this.#term(namespace, pattern.text, mask, weight, true);
+      return yield* this.#term(namespace, pattern.text, mask, weight);
     }
     const { view, expansionsMax } = this.#context;
     // One more term shows that there are too many, and one may be the empty term.
@@ -247,7 +246,7 @@ export class Planner {
     for (const term of terms.slice(0, expansionsMax)) {
       this.#x.planAddChild(
         union,
-        yield* this.#term(namespace, term, mask, 1, true),
+        yield* this.#term(namespace, term, mask, 1),
       );
       if (this.#isYieldDue()) yield;
     }
@@ -259,12 +258,11 @@ export class Planner {
     text: string,
     mask: number,
     weight: number,
-    favorsRare: boolean,
   ): Work<number> {
     const store = this.#store;
     const { view } = this.#context;
     const count = yield* documentCountOf(view, namespace, text);
-    if (favorsRare && this.#scorer !== undefined) {
+    if (this.#scorer !== undefined) {
       weight *= inverseFrequency(this.#scorer, view.documentCount, count);
     }
     const bytes = store.write(namespace, text);

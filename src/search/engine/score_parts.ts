@@ -103,14 +103,14 @@ class PartFinder {
       for (const child of node.children) lists.push(yield* this.partsOf(child));
       // A word is a union with its stem, which is not shown if it finds nothing.
       const found = lists.filter(({ size }) => size > 0);
-      return kind === "or" && weight === 1 && found.length === 1
-        ? found[0]
+      return kind === "or" && found.length === 1
+        ? weighted(found[0], weight)
         : joined(kind, weight, matches, lists);
     }
     const inner = kind === "optional"
       ? yield* this.partsOf(node.child)
       : undefined;
-    const own = kind === "all" || kind === "missing"
+    const own = kind === "all"
       ? leaf("all", weight)
       : kind === "range" || kind === "geo"
       ? leaf("filter", weight)
@@ -125,14 +125,14 @@ class PartFinder {
   *#termsOf(node: TermNode | TagNode): Work<Parts> {
     const { view, expansionsMax: countMax } = this.execution;
     const selections = selectionsOf(view.store.layout, node);
-    const isSingle = selections.length === 1 &&
-      selections[0].pattern.kind === "exact";
+    let termCount = 0;
     const lists: Parts[] = [];
     for (const { namespace, pattern } of selections) {
       const parts: Parts = new Map();
       const texts = pattern.kind === "exact"
         ? [pattern.text]
         : yield* matchingTerms(view, namespace, pattern, { countMax });
+      termCount += texts.length;
       for (const text of texts.toReversed()) {
         const count = yield* documentCountOf(view, namespace, text);
         const idf = inverseFrequency(this.scorer, view.documentCount, count);
@@ -142,14 +142,16 @@ class PartFinder {
             ? { ...node, patterns: [exact] }
             : { ...node, pattern: exact },
         );
-        const weight = isSingle ? node.weight : 1;
+
         frequencies.forEach((frequency, id) =>
-          parts.set(id, { kind: "term", weight, text, frequency, idf })
+          parts.set(id, { kind: "term", weight: 1, text, frequency, idf })
         );
       }
       lists.push(parts);
     }
-    if (isSingle) return lists[0];
+    if (termCount === 1 && lists.length === 1) {
+      return weighted(lists[0], node.weight);
+    }
     return joined(
       "or",
       node.weight,
@@ -157,6 +159,14 @@ class PartFinder {
       lists,
     );
   }
+}
+
+function weighted(parts: Parts, weight: number): Parts {
+  return new Map(
+    [...parts].map((
+      [id, part],
+    ) => [id, { ...part, weight: part.weight * weight }]),
+  );
 }
 
 function joined(

@@ -24,13 +24,17 @@ function wordCountOf({ core, x, segments }: Store): number {
 }
 
 export function statisticsOf(store: Store): IndexStatistics {
+  return { ...sizesOf(store), termCount: wordCountOf(store) };
+}
+
+/** The statistics that need no pass over terms. */
+export function sizesOf(store: Store): Omit<IndexStatistics, "termCount"> {
   const { x, segments, documentCount, collectionCount, collectedBytes } = store;
   const sum = (of: (segment: Segment) => number): number =>
     segments.reduce((total, segment) => total + of(segment), 0);
   return {
     documentCount,
     maxDocumentNumber: sum(({ count }) => count),
-    termCount: wordCountOf(store),
     recordCount: sum(({ handle }) => x.segmentPostingCount(handle)),
     totalLength: sum(({ live }) => x.liveTotalLength(live)),
     collectionCount,

@@ -20,22 +20,39 @@ interface FunctionDefinition {
 /** The radius that Redis's geo commands use. */
 const EARTH_RADIUS_METERS = 6372797.560856;
 
-function invalidType(index: number, name: string, type: string): SearchError {
+/** A type has the number that RediSearch gives it. */
+function invalidType(
+  value: Value,
+  index: number,
+  name: string,
+  wanted: string,
+): SearchError {
+  const type = typeof value === "number"
+    ? 1
+    : typeof value === "string"
+    ? 2
+    : value === null
+    ? 3
+    : 5;
   return new SearchError(
-    `Invalid type for argument ${index} in function '${name}'. Expected ${type}`,
+    `Invalid type (${type}) for argument ${index} in function '${name}'. Expected ${wanted}`,
     "EXPR",
   );
 }
 
 function stringAt(args: readonly Value[], index: number, name: string): string {
   const value = args[index];
-  if (typeof value !== "string") throw invalidType(index, name, "string");
+  if (typeof value !== "string") {
+    throw invalidType(value, index, name, "string");
+  }
   return value;
 }
 
 function integerAt(args: readonly Value[], index: number, name: string) {
   const value = args[index];
-  if (typeof value !== "number") throw invalidType(index, name, "number");
+  if (typeof value !== "number") {
+    throw invalidType(value, index, name, "number");
+  }
   return Math.trunc(value) || 0;
 }
 
@@ -116,6 +133,14 @@ export const FUNCTIONS: ReadonlyMap<string, FunctionDefinition> = new Map(
   Object.entries<FunctionDefinition>({
     exists: unary(() => 1),
     case: { arity: [3], call: ([test, a, b]) => isTrue(test) ? a : b },
+    // The compiler passes the terms before the function's own argument.
+    matched_terms: {
+      arity: [0, 1],
+      call: ([terms, count]) =>
+        Array.isArray(terms)
+          ? terms.slice(0, Math.max(0, toNumber(count) ?? 0) || 100)
+          : null,
+    },
     to_number: unary(needNumber),
     to_str: unary(textOf),
 

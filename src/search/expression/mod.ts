@@ -24,6 +24,12 @@ export interface Expression {
   evaluate(values: readonly (Value | undefined)[]): Value;
 }
 
+/** Among the properties of an expression, the terms by which a document has matched. No query can name it. */
+export const MATCHED_TERMS = "";
+
+/** An expression has read a property that its row lacks. */
+export class MissingValue extends SearchError {}
+
 /** The state of one evaluation. */
 interface Scope {
   readonly values: readonly (Value | undefined)[];
@@ -107,7 +113,7 @@ function compile(
     return ({ values }) => {
       const value = values[position];
       if (value !== undefined || usage === "index") return value;
-      throw new SearchError(
+      throw new MissingValue(
         `Could not find the value for a parameter name, consider using EXISTS if applicable for ${name}`,
         "EXPR",
       );
@@ -115,6 +121,13 @@ function compile(
   }
   const args: Evaluator[] = [];
   for (const arg of syntax.args) args.push(compile(arg, positions, usage));
+  if (name === "matched_terms") {
+    args.unshift(
+      usage === "index"
+        ? () => null
+        : compile({ kind: "property", name: MATCHED_TERMS }, positions, usage),
+    );
+  }
   const [first] = syntax.args;
   if (name === "exists" && first.kind === "property") {
     const position = positions.get(first.name)!;

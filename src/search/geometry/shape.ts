@@ -56,7 +56,7 @@ function ringsOf(text: string): Rings<Position> {
   if (point !== undefined) return [[positionOf(point)]];
   const rings = POLYGON.exec(text)?.[1].split(BETWEEN_RINGS);
   if (rings === undefined) {
-    throw invalid("expected POINT (x y) or POLYGON ((x y, ...))");
+    throw invalid("Expected POINT (x y) or POLYGON ((x y, ...))");
   }
   return rings.map((ring) => {
     const positions = ring.split(",").map(positionOf);

@@ -4,7 +4,7 @@ import { lowerCase } from "../../base/byte_string.ts";
 import { SearchError } from "./errors.ts";
 
 const MISSING = "Expected an argument, but none provided";
-const MALFORMED = "Could not convert argument to expected type";
+export const MALFORMED = "Could not convert argument to expected type";
 export const OUT_OF_RANGE = "Value is outside acceptable bounds";
 const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 
@@ -23,6 +23,14 @@ export class Arguments {
 
   get isAtEnd(): boolean {
     return this.remaining === 0;
+  }
+
+  get position(): number {
+    return this.#position;
+  }
+
+  readSince(position: number): string[] {
+    return this.#words.slice(position, this.#position);
   }
 
   /** The next argument, which stays unread. */

@@ -12,7 +12,12 @@ import {
 } from "../catalog/catalog.ts";
 import { Pool } from "../engine/mod.ts";
 import { SegmentedLabelIndex } from "./label_index.ts";
-import { type IndexHost, LiveIndex } from "./live_index.ts";
+import {
+  type FieldCounts,
+  type IndexHost,
+  LiveIndex,
+  noFieldCounts,
+} from "./live_index.ts";
 import { catalogOf } from "../catalog/changes.ts";
 import { toText } from "../../base/byte_string.ts";
 import type { Server } from "../../server/server.ts";
@@ -29,6 +34,7 @@ export class Indexes implements IndexHost {
   catalog: Catalog = EMPTY_CATALOG;
   /** A catalog that must be accepted, but for whose indexes there was no memory yet. */
   #pending: Catalog | undefined = undefined;
+  fieldCounts: FieldCounts = noFieldCounts();
   #live = new Map<string, LiveIndex>();
   /** The observer names of the live indexes, and of those that a rollback would bring back. */
   readonly #observerNames = new Set<string>();
@@ -69,6 +75,10 @@ export class Indexes implements IndexHost {
   /** The catalog that snapshots save. */
   get latest(): Catalog {
     return this.#pending ?? this.catalog;
+  }
+
+  get all(): LiveIndex[] {
+    return [...this.#live.values()];
   }
 
   find(name: string): LiveIndex | undefined {
@@ -141,7 +151,9 @@ export class Indexes implements IndexHost {
       for (const [name, definition] of catalog.indexes) {
         const old = this.#live.get(name);
         const isKept = isEqual(old?.definition.args, definition.args);
-        live.set(name, isKept ? old! : this.#create(definition));
+        const index = isKept ? old! : this.#create(definition);
+        if (!isKept && old !== undefined) index.succeed(old);
+        live.set(name, index);
       }
       return live;
     } catch (error) {
@@ -173,14 +185,14 @@ export class Indexes implements IndexHost {
 
   /** The number of indexes whose backfill is under way. */
   get buildingCount(): number {
-    return [...this.#live.values()].filter(({ progress }) =>
+    return this.all.filter(({ progress }) =>
       progress.fraction < 1 && progress.failure === undefined
     ).length;
   }
 
   /** The sealed segments and running merges of all indexes, and the reads of pages that were not cached. */
   get segmentFigures(): { segments: number; merges: number; fetches: number } {
-    const engines = [...this.#live.values()].flatMap(({ engines }) => engines);
+    const engines = this.all.flatMap(({ engines }) => engines);
     return {
       segments: engines.reduce((sum, one) => sum + one.segmentCount, 0),
       merges: engines.reduce((sum, one) => sum + one.mergeCount, 0),

@@ -31,6 +31,7 @@ import {
   ruleRevisionsOf,
 } from "../catalog/index_state.ts";
 import { Index, type Pool } from "../engine/mod.ts";
+import { SEARCH_OPTIONS } from "../catalog/options.ts";
 import { digestOf } from "../model/digest.ts";
 import type { Schema, VectorField } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
@@ -52,10 +53,21 @@ const FAILURE_TEXT_BYTES_MAX = 512;
 /** Writes count as heavy for this long after they have filled a mutable segment. */
 const HEAVY_MS = 3000;
 
+/** By their type, the fields with a value in all documents that were analyzed. */
+export type FieldCounts = Record<
+  "tag" | "numeric" | "geo" | "geoshape" | "vector",
+  number
+>;
+
+export function noFieldCounts(): FieldCounts {
+  return { tag: 0, numeric: 0, geo: 0, geoshape: 0, vector: 0 };
+}
+
 /** The state that the indexes of a server share. */
 export interface IndexHost {
   readonly server: Services;
   readonly pool: Pool;
+  readonly fieldCounts: FieldCounts;
   /** The memory of the pool has changed. */
   noteMemory(): void;
 }
@@ -140,6 +152,19 @@ export class LiveIndex implements KeyObserver {
 
   get progress(): BackfillProgress {
     return this.#subscription.progress;
+  }
+
+  /** Takes over the failures of an index to which this one only adds fields. */
+  succeed({ definition: { args }, failures }: LiveIndex): void {
+    if (args.some((word, at) => word !== this.definition.args[at])) return;
+    this.failures.splice(0, failures.length - 1, ...failures.slice(0, -1));
+    this.failures[this.failures.length - 1] = failures.at(-1)!;
+  }
+
+  get #valueGap(): number {
+    return Number(
+      this.#host.server.config.valuesOf(SEARCH_OPTIONS).searchMultiTextSlop,
+    );
   }
 
   /** Analyzes all keys again, while queries still find them as they were. */
@@ -279,7 +304,22 @@ export class LiveIndex implements KeyObserver {
     const reread: ValueReader = schema.on === "HASH"
       ? read
       : (selector) => standIns[this.#selectors.indexOf(selector)];
-    this.engine.put(key, analyze(schema, reread, synonyms), digest);
+    const document = analyze(schema, reread, synonyms, this.#valueGap);
+    this.engine.put(key, document, digest);
+    const counts = this.#host.fieldCounts;
+    for (const { values } of document.tags) {
+      counts.tag += Math.sign(values.length);
+    }
+    for (const { values } of document.numbers) {
+      counts.numeric += Math.sign(values.length);
+    }
+    for (const { values } of document.points) {
+      counts.geo += Math.sign(values.length);
+    }
+    for (const { values } of document.vectors) {
+      counts.vector += Math.sign(values.length);
+    }
+    counts.geoshape += document.shapes?.length ?? 0;
   }
 
   #noteFailure(key: string, error: Error): void {
@@ -319,8 +359,10 @@ export class LiveIndex implements KeyObserver {
    * Reads the keys again that have expired, or have an indexed field that has. The server
    * may remove them much later, and a replica waits for its master.
    */
-  expire(): Work<void> {
-    return this.#expiries.eachDue(
+  *expire(): Work<void> {
+    const { config } = this.#host.server;
+    if (!config.valuesOf(SEARCH_OPTIONS).searchMonitorExpiration) return;
+    yield* this.#expiries.eachDue(
       this.#host.server.turns.nowMs,
       (key) => this.changed(key, this.#entryOf(key)),
     );
@@ -334,7 +376,7 @@ export class LiveIndex implements KeyObserver {
       version: JSON.stringify([
         ...OLDEST_VERSIONS,
         commands,
-        ...ruleRevisionsOf(this.schema),
+        ...ruleRevisionsOf(this.schema, this.#valueGap),
       ]),
       save: (target) => this.#save(target),
       load: (bytes) => this.#load(new PieceReader(bytes)),

@@ -27,10 +27,16 @@ import { importedCommands } from "../catalog/redisearch_rdb.ts";
 import { noSuchIndex, SearchError } from "../model/errors.ts";
 import type { WordList } from "../model/word_lists.ts";
 import type { Work } from "../../base/work.ts";
+import { Activity } from "./activity.ts";
 import { type CatalogChange, ClusterCatalog } from "./cluster_catalog.ts";
 import { deleteKeys, deleteKeysInSlices, hasManyKeys } from "./delete_keys.ts";
 import { Indexes } from "./indexes.ts";
-import { INDEXED_DB, type LiveIndex } from "./live_index.ts";
+import {
+  type FieldCounts,
+  INDEXED_DB,
+  type LiveIndex,
+  noFieldCounts,
+} from "./live_index.ts";
 import { prefixFinder } from "./prefix_uses.ts";
 import { TemporaryIndexes } from "./temporary_indexes.ts";
 import { WorkDriver, type WorkOptions } from "./work_driver.ts";
@@ -46,6 +52,7 @@ import { withClientErrors } from "../../base/client_error.ts";
 /** The indexes and dictionaries of a server. All names and keys are byte strings. */
 export class Search implements CatalogKeeper {
   readonly cursors: Cursors<Call> = new Cursors();
+  activity: Activity = new Activity();
   /** The memory of running queries and of cursors. */
   readonly memory: MemoryPool;
   readonly #server: Server;
@@ -91,13 +98,17 @@ export class Search implements CatalogKeeper {
     return this.#indexes.buildingCount;
   }
 
-  /** Those of the queries of the present indexes. */
-  get usedDialects(): ReadonlySet<number> {
-    return new Set(
-      [...this.catalog.indexes.keys()].flatMap((
-        name,
-      ) => [...this.#indexes.find(name)!.usedDialects]),
-    );
+  get indexes(): LiveIndex[] {
+    return this.#indexes.all;
+  }
+
+  get indexedFieldCounts(): Readonly<FieldCounts> {
+    return this.#indexes.fieldCounts;
+  }
+
+  resetStatistics(): void {
+    this.activity = new Activity();
+    this.#indexes.fieldCounts = noFieldCounts();
   }
 
   get segmentFigures(): Indexes["segmentFigures"] {

@@ -30,7 +30,7 @@ export interface WorkOptions<Result> {
   /** Replies in place of the timeout error, after the work has been ended with `return`. */
   onTimeout?(call: Call): void;
   /** If present, the work waits only a moment for a backfill, and this is called if that goes on. */
-  readonly onUnbuilt?: () => void;
+  readonly onUnbuilt?: (() => void) | undefined;
 }
 
 /** A command's options, and those that the server adds. */

@@ -32,7 +32,8 @@ function apply(node: Syntax, name: string, value: string): boolean {
       return node.isPhonetic !== undefined;
   }
   if (node.kind === "knn" || node.kind === "vector range") {
-    if (VECTOR_SETTINGS.includes(key)) {
+    // The second is for the indexes on disk of Redis Software, and is refused like any that does not suit.
+    if (VECTOR_SETTINGS.includes(key) || key === "RERANK") {
       node.settings.push([name, value]);
       return true;
     }

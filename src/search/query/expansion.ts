@@ -76,7 +76,7 @@ export function expand(root: Syntax, options: QueryOptions): Syntax {
   if (!isLanguage(language)) throw new SearchError("No such language");
   const stemmer = stemmerOf(language);
   const visit = (node: Syntax, depth: number, outer?: boolean): Syntax => {
-    if (depth > QUERY_DEPTH_MAX) throw tooDeep();
+    if (depth > QUERY_DEPTH_MAX) throw tooDeep(options);
     const { isPhonetic = outer } = node;
     if ("children" in node) {
       const children = node.children
@@ -102,10 +102,10 @@ export function expand(root: Syntax, options: QueryOptions): Syntax {
 
 /** Intersects a query with its `FILTER`, `GEOFILTER` and `INKEYS` options. */
 export function withFilters(root: Syntax, options: QueryOptions): Syntax {
-  const { schema, filters = [], geoFilters = [], inKeys } = options;
+  const { filters = [], geoFilters = [], inKeys } = options;
   const children = [
-    ...filters.map((words) => numericFilter(schema, words)),
-    ...geoFilters.map((words) => geoFilter(schema, words)),
+    ...filters.map((words) => numericFilter(options, words)),
+    ...geoFilters.map((words) => geoFilter(options, words)),
   ];
   if (inKeys) children.push({ kind: "keys", keys: inKeys });
   if (children.length === 0) return root;

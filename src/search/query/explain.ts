@@ -28,7 +28,9 @@ function patternText({ kind, text }: TermPattern): string {
   if (kind === "exact") return text || '""';
   const before = kind === "suffix" || kind === "infix" ? "*" : "";
   const after = kind === "prefix" || kind === "infix" ? "*" : "";
-  return `${kind.toUpperCase()}{${before}${text}${after}}`;
+  return `${kind.toUpperCase()}{${before}${
+    text.replaceAll("\\'", "'")
+  }${after}}`;
 }
 
 /** A term with the sign that RediSearch has for its mark. */
@@ -67,9 +69,13 @@ function bodyText(node: Syntax, indent: string): string {
       return `${markedText(text)}(expanded)`;
     }
     case "tag": {
-      const lines = node.patterns.map((each) =>
-        `${inner}${patternText(each)}\n`
-      );
+      const lines = node.patterns.map((each, at) => {
+        const words = node.spellings[at]?.map((word) => word || '""') ??
+          [patternText(each)];
+        if (words.length === 1) return `${inner}${words[0]}\n`;
+        const lines = words.map((word) => `${inner}  ${word}\n`);
+        return `${inner}INTERSECT {\n${lines.join("")}${inner}}\n`;
+      });
       return `TAG:@${node.field.name} {\n${lines.join("")}${indent}}`;
     }
     case "range": {

@@ -206,7 +206,13 @@ export class Lexer {
 
   #comparison(previous: Token): Match | undefined {
     if (previous.kind !== "field" || this.#isLegacy) return undefined;
-    if (!"!=<>".includes(this.#query[this.#at])) return undefined;
+    const isOperator = (at: number): boolean =>
+      "!=<>".includes(this.#query[at]);
+    // The end of `!>=` is no comparison. An escaped operator is part of the field's name.
+    const isNameEnd = this.#at === previous.offset + previous.text.length + 1;
+    if (!isOperator(this.#at) || !isNameEnd && isOperator(this.#at - 1)) {
+      return undefined;
+    }
     const end = this.#endOf(PATTERNS.comparison, this.#at);
     if (end === 0) return undefined;
     return ["comparison", this.#query.slice(this.#at, end), end];

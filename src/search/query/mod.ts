@@ -5,8 +5,9 @@ import { expand, withFilters } from "./expansion.ts";
 import { explain } from "./explain.ts";
 import { lower } from "./lowering.ts";
 import { parseSyntax } from "./parser.ts";
+import { checkPortable } from "./portability.ts";
 import type { QueryOptions, QuerySyntax } from "./syntax.ts";
-import { toKnn } from "./vectors.ts";
+import { checkVectorSize, toKnn } from "./vectors.ts";
 
 export { markedText } from "./explain.ts";
 export type { QueryOptions } from "./syntax.ts";
@@ -14,7 +15,9 @@ export { shardRatioOf } from "./vectors.ts";
 
 function completeSyntax(text: string, options: QueryOptions): QuerySyntax {
   const { root, knn } = parseSyntax(text, options);
-  return { root: withFilters(expand(root, options), options), knn };
+  const syntax = { root: withFilters(expand(root, options), options), knn };
+  if (options.isStrict) checkPortable(syntax, options);
+  return syntax;
 }
 
 function toQuery({ root, knn }: QuerySyntax, options: QueryOptions): Query {
@@ -25,7 +28,9 @@ function toQuery({ root, knn }: QuerySyntax, options: QueryOptions): Query {
 }
 
 export function parseQuery(text: string, options: QueryOptions): Query {
-  return toQuery(completeSyntax(text, options), options);
+  const syntax = completeSyntax(text, options);
+  if (syntax.knn !== undefined) checkVectorSize(syntax.knn);
+  return toQuery(syntax, options);
 }
 
 /** The reply of `FT.EXPLAIN`: lines that each end in a line feed. */

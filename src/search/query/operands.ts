@@ -14,7 +14,9 @@ export const EMPTY_NOT_INDEXED =
 export function checkPatternLength(pattern: TermPattern): TermPattern {
   if (pattern.text.length <= PATTERN_BYTES_MAX) return pattern;
   throw new SearchError(
-    `${pattern.kind.toUpperCase()} query string is too long. Maximum allowed length is ${PATTERN_BYTES_MAX}`,
+    `${
+      pattern.kind === "wildcard" ? "Wildcard" : pattern.kind.toUpperCase()
+    } query string is too long. Maximum allowed length is ${PATTERN_BYTES_MAX}`,
     "LIMIT_OVER",
   );
 }

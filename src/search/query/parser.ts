@@ -84,7 +84,9 @@ class Parser {
   /** An operand, and all that follows it with a rank above the given one. */
   #expression(rank: number): Syntax | undefined {
     const tokens = this.#tokens;
-    if (++this.#depth > QUERY_DEPTH_MAX) throw tooDeep();
+    if (++this.#depth > QUERY_DEPTH_MAX) {
+      throw tooDeep(this.#operands.options, tokens.next.offset);
+    }
     let left = this.#operand();
     while (this.#rank() > rank) {
       if (tokens.is("=>")) {
@@ -122,8 +124,13 @@ class Parser {
       node.kind === kind && node.fields === fields &&
       (node.weight ?? node.slop ?? node.isInOrder ?? node.isPhonetic) ===
         undefined;
+    // The order of a union means nothing, and `FT.EXPLAIN` shows that of RediSearch.
+    if (kind === "or" && !isOpen(left) && isOpen(right)) {
+      [left, right] = [right, left];
+    }
     const group = isOpen(left) ? left : { kind, fields, children: [left] };
-    for (const child of isOpen(right) ? right.children : [right]) {
+    const isFlat = kind === "and" && !this.#operands.isLegacy && group !== left;
+    for (const child of isFlat && isOpen(right) ? right.children : [right]) {
       group.children.push(child);
     }
     return group;
@@ -252,7 +259,9 @@ class Parser {
     const name = tokens.take();
     if (tokens.is("comparison")) return parseComparison(operands, name);
     const names = [name];
-    while (tokens.takeIf("|")) names.push(tokens.expect("word", "number"));
+    while (tokens.takeIf("|")) {
+      names.push(tokens.expect("word", "number", "quoted"));
+    }
     tokens.expect(":");
     if (names.length > 1 || !tokens.is("{", "[")) return this.#inFields(names);
     if (tokens.is("{")) return parseTags(operands, name);
@@ -286,9 +295,12 @@ class Parser {
   }
 }
 
-export function tooDeep(): SearchError {
+export function tooDeep({ dialect }: QueryOptions, offset = 0): SearchError {
+  const problem = dialect < 2
+    ? `Syntax error at offset ${offset}`
+    : "Parser stack overflow";
   return new SearchError(
-    `Query is nested more than ${QUERY_DEPTH_MAX} levels deep`,
-    "LIMIT_OVER",
+    `${problem}. Query is nested more than ${QUERY_DEPTH_MAX} levels deep`,
+    "SYNTAX",
   );
 }

@@ -1,15 +1,16 @@
 /** Parses the conditions on tag, numeric and geo fields. */
 
 import { lowerCase, upperCase } from "../../base/byte_string.ts";
+import { badArguments, MALFORMED } from "../model/arguments.ts";
 import { SearchError } from "../model/errors.ts";
 import { validShape } from "../geometry/shape.ts";
 import { type GeoNode, RELATIONS, type TermPattern } from "../model/query.ts";
-import type { GeoField, NumericField, Schema } from "../model/schema.ts";
+import type { GeoField, NumericField } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
 import { foldCase } from "../../base/words.ts";
 import { errorAt, type Token, unescaped } from "./lexer.ts";
 import { EMPTY_NOT_INDEXED, type Operands } from "./operands.ts";
-import type { Syntax } from "./syntax.ts";
+import type { QueryOptions, Syntax } from "./syntax.ts";
 
 const UNITS: readonly GeoNode["unit"][] = ["m", "km", "mi", "ft"];
 
@@ -22,22 +23,32 @@ export function parseTags(operands: Operands, name: Token): Syntax {
   const field = operands.field(name, "TAG");
   const fold = field?.isCaseSensitive ? (text: string) => text : foldCase;
   const patterns: TermPattern[] = [];
+  const spellings: string[][] = [];
   do {
     const pattern = operands.pattern(fold);
     if (pattern) {
       patterns.push(pattern);
       continue;
     }
-    const words = [operands.word()];
-    while (operands.isAtWord()) words.push(operands.word());
-    const text = fold(words.map(unescaped).join(" "));
-    if (text === "" && field?.indexesEmpty === false) {
+    const { isParameter } = tokens.next;
+    const words: string[] = [];
+    spellings[patterns.length] = [];
+    do {
+      const token = tokens.next;
+      const word = fold(operands.word());
+      words.push(unescaped(word));
+      spellings[patterns.length].push(
+        token.kind === "quoted" ? unescaped(word) : word,
+      );
+    } while (operands.isAtWord());
+    const text = words.join(" ");
+    if (text === "" && field?.indexesEmpty === false && !isParameter) {
       throw new SearchError(EMPTY_NOT_INDEXED, "SYNTAX");
     }
     patterns.push({ kind: "exact", text });
   } while (tokens.takeIf("|"));
   tokens.expect("}");
-  return field ? { kind: "tag", field, patterns } : { kind: "none" };
+  return field ? { kind: "tag", field, patterns, spellings } : { kind: "none" };
 }
 
 function range(
@@ -71,10 +82,16 @@ function parseBound(text: string, side: "lower" | "upper"): Bound {
   throw new SearchError(`Bad ${side} range: ${text.slice(0, 256)}`);
 }
 
-function bound(operands: Operands, side: "lower" | "upper"): Bound {
+function bound(
+  operands: Operands,
+  side: "lower" | "upper",
+  isOfPoint: boolean,
+): Bound {
   const { tokens } = operands;
   const isExcluded = tokens.takeIf("(") !== undefined;
-  if (!tokens.is("parameter")) return [operands.number(), isExcluded];
+  if (isOfPoint || !tokens.is("parameter")) {
+    return [operands.number(), isExcluded];
+  }
   const [value, hasMark] = parseBound(operands.valueOf(tokens.take()), side);
   return [value, isExcluded || hasMark];
 }
@@ -82,9 +99,12 @@ function bound(operands: Operands, side: "lower" | "upper"): Bound {
 /** `value]`, `min max]` or `longitude latitude radius unit]`. */
 export function parseRange(operands: Operands, name: Token): Syntax {
   const { tokens, isLegacy } = operands;
-  const first = bound(operands, "lower");
+  const isOfPoint = operands.options.schema.fields.some((one) =>
+    one.type === "GEO" && one.name === name.text
+  );
+  const first = bound(operands, "lower", isOfPoint);
   const isSingle = tokens.is("]") && !first[1] && !isLegacy;
-  const second = isSingle ? first : bound(operands, "upper");
+  const second = isSingle ? first : bound(operands, "upper", isOfPoint);
   if (tokens.takeIf("]")) {
     return range(operands.field(name, "NUMERIC"), first, second);
   }
@@ -137,31 +157,38 @@ export function parseMissing(operands: Operands): Syntax {
   );
 }
 
+/** A value of a `FILTER` or `GEOFILTER` option. Dialect 1 reads an empty one as 0. */
+function filterValue(text: string, dialect: number): string {
+  if (text !== "" || dialect < 2) return text || "0";
+  throw new SearchError("Numeric/Geo filter value/s cannot be empty", "SYNTAX");
+}
+
 /** The condition of a `FILTER` option. */
 export function numericFilter(
-  { fields }: Schema,
+  { schema, dialect }: QueryOptions,
   [name, min, max]: readonly string[],
 ): Syntax {
-  const field = fields.find((each) => each.name === name);
+  const field = schema.fields.find((each) => each.name === name);
   return range(
     field?.type === "NUMERIC" ? field : undefined,
-    parseBound(min, "lower"),
-    parseBound(max, "upper"),
+    parseBound(filterValue(min, dialect), "lower"),
+    parseBound(filterValue(max, dialect), "upper"),
   );
 }
 
 /** The condition of a `GEOFILTER` option. */
 export function geoFilter(
-  { fields }: Schema,
+  { schema, dialect }: QueryOptions,
   [name, ...rest]: readonly string[],
 ): Syntax {
-  const field = fields.find((each) => each.name === name);
+  const field = schema.fields.find((each) => each.name === name);
   const numbers = ["lon", "lat", "radius"].map((part, index) => {
-    const number = parseNumber(rest[index]);
+    const number = parseNumber(filterValue(rest[index], dialect));
     if (number !== undefined) return number;
-    throw new SearchError(
-      `Bad arguments for <${part}>: Could not convert argument to expected type`,
-    );
+    throw badArguments(`<${part}>`, MALFORMED);
   });
+  if (!UNITS.some((unit) => unit === lowerCase(rest[3]))) {
+    throw new SearchError(`Unknown distance unit ${rest[3].slice(0, 128)}`);
+  }
   return circle(field?.type === "GEO" ? field : undefined, numbers, rest[3]);
 }

@@ -34,6 +34,8 @@ export interface QueryOptions {
   readonly filters?: readonly (readonly string[])[];
   /** The arguments of each `GEOFILTER`: field, longitude, latitude, radius and unit. */
   readonly geoFilters?: readonly (readonly string[])[];
+  /** `search-strict`. */
+  readonly isStrict?: boolean;
   /** `MINPREFIX`. */
   readonly affixBytesMin?: number;
 }
@@ -76,12 +78,17 @@ export interface VectorSyntax extends Annotations {
 type Leaf<Node> = Node extends unknown ? Omit<Node, "weight"> & Annotations
   : never;
 
+export interface TagSyntax extends Leaf<TagNode> {
+  /** By the position of an exact pattern, its words with their escapes. */
+  readonly spellings: readonly (readonly string[] | undefined)[];
+}
+
 export type Syntax =
   | TermSyntax
   | GroupSyntax
   | VectorSyntax
+  | TagSyntax
   | Leaf<
-    | TagNode
     | RangeNode
     | GeoNode
     | ShapeNode

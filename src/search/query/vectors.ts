@@ -53,23 +53,27 @@ function vectorNode(
 ): VectorSyntax {
   const token = operands.tokens.expect("parameter");
   const field = operands.field(name, "VECTOR")!;
-  const blob = operands.valueOf(token);
-  const expected = vectorBytesOf(field);
-  if (blob.length !== expected) {
-    throw new SearchError(
-      `${QUERY_ERROR}: query vector blob size (${blob.length}) does not match index's expected size (${expected}).`,
-      "QUERY_BAD",
-    );
-  }
-  const vector = toBytes(blob);
+  const vector = toBytes(operands.valueOf(token));
   return { kind, field, vector, parameter: token.text, bound, settings: [] };
+}
+
+/** Throws `SearchError` unless a node's vector has the size of its field's. */
+export function checkVectorSize(
+  { field, vector }: Pick<VectorSyntax, "field" | "vector">,
+): void {
+  const expected = vectorBytesOf(field);
+  if (vector.length === expected) return;
+  throw new SearchError(
+    `${QUERY_ERROR}: query vector blob size (${vector.length}) does not match index's expected size (${expected}).`,
+    "QUERY_BAD",
+  );
 }
 
 /** `[KNN k @field $vector name value … AS name]`. */
 export function parseKnn(operands: Operands): VectorSyntax {
   const { tokens } = operands;
   tokens.expect("[");
-  const command = tokens.expect("word");
+  const command = tokens.expect("word", "quoted");
   if (upperCase(command.text) !== "KNN") {
     throw errorAt(command, "Syntax error: Expecting Vector Similarity command");
   }
@@ -214,6 +218,7 @@ export function toKnn(node: VectorSyntax, isHybrid: boolean): Knn {
 }
 
 export function toVectorRange(node: VectorSyntax): VectorRangeNode {
+  checkVectorSize(node);
   const settings = settingsOf(node, false);
   if (settings.has("EF_RUNTIME") || settings.has("SHARD_K_RATIO")) {
     throw settingError("OPTION_INVALID");

@@ -5,6 +5,7 @@ import type { FieldValue } from "../../types/fields.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Field, Schema } from "../model/schema.ts";
 import {
+  checkSingleShape,
   DocumentSize,
   numbersOf,
   pointOf,
@@ -65,6 +66,7 @@ function addField(
     if (field.isIndexed) document.numbers.push({ field, values });
     return values[0];
   }
+  if (field.type === "GEOSHAPE") checkSingleShape(field, raw);
   const texts = stringsOf(field, raw);
   size.addTexts(field, texts);
   if (field.type === "GEO") {
@@ -72,7 +74,7 @@ function addField(
     const values = texts.flatMap((text) => pointOf(field, text));
     if (field.isIndexed) document.points.push({ field, values });
   } else if (field.type === "GEOSHAPE") {
-    const shapes = shapesOf(field, raw, texts);
+    const shapes = shapesOf(field, texts);
     if (field.isIndexed) document.shapes.push(...shapes);
   } else if (field.isIndexed) {
     if (field.type === "TEXT") {
@@ -87,6 +89,7 @@ export function analyze(
   schema: Schema,
   read: ValueReader,
   synonyms: Synonyms,
+  valueGap?: number,
 ): AnalyzedDocument {
   const document: Draft = {
     score: scoreOf(schema, read),
@@ -102,6 +105,7 @@ export function analyze(
     stopWordsOf(schema),
     languageOf(schema, read),
     synonyms,
+    valueGap,
   );
   const size = new DocumentSize();
   const isJson = schema.on === "JSON";

@@ -177,18 +177,29 @@ export function pointOf(field: Field, text: string): [number, number] {
   return [longitude, latitude];
 }
 
-/** The one shape of a field, or none for null. */
-export function shapesOf(
+export function checkSingleShape(
   field: ShapeField,
   values: readonly FieldValue[],
-  texts: readonly string[],
-): { field: ShapeField; text: string; bounds: readonly number[] }[] {
-  if (values.length > 1 || Array.isArray(values[0])) {
+): void {
+  if (values.length > 1) {
     throw new IndexingFailure(
       field,
       "GEOMETRY field does not support array type",
     );
   }
+  if (!Array.isArray(values[0])) return;
+  throw new IndexingFailure(
+    field,
+    "Invalid JSON type: Array type cannot represent GEOMETRY field",
+    "JSON_TYPE_INVALID",
+  );
+}
+
+/** The one shape of a field, or none for null. */
+export function shapesOf(
+  field: ShapeField,
+  texts: readonly string[],
+): { field: ShapeField; text: string; bounds: readonly number[] }[] {
   try {
     return texts.map((text) => ({
       field,

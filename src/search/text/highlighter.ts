@@ -87,6 +87,9 @@ export class Highlighter {
 
   #matchesIn(text: string, field: TextField): Match[] {
     const matches: Match[] = [];
+    if (text === "" && this.#termMatching("", field) === "") {
+      return [{ start: 0, end: 0, position: 0, term: "" }];
+    }
     const words = this.#terms.wordsIn(text);
     let position = 0;
     for (let word; (word = words.next()) !== undefined;) {

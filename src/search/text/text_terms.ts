@@ -1,5 +1,6 @@
 /** Turns the text fields of one document into terms with positions. */
 
+import { VALUE_GAP } from "../catalog/options.ts";
 import { SYNONYM_MARK, type TextValue } from "../model/document.ts";
 import type { TextField } from "../model/schema.ts";
 import type { DocumentSize } from "./field_values.ts";
@@ -13,9 +14,6 @@ import { type WordCursor, wordsIn } from "./word_breaks.ts";
 const STEMMED_BYTES_MIN = 4;
 /** The same for a sound. */
 const PHONETIC_BYTES_MIN = 3;
-/** The distance between the values of one field, which keeps phrases from spanning them. */
-const VALUE_GAP = 100;
-
 export class TextTerms {
   readonly #stopWords: StopWords;
   readonly #language: string;
@@ -28,6 +26,7 @@ export class TextTerms {
     stopWords: StopWords,
     language: string,
     synonyms: Synonyms,
+    readonly valueGap: number = VALUE_GAP,
   ) {
     this.#stopWords = stopWords;
     this.#language = language;
@@ -65,7 +64,7 @@ export class TextTerms {
     const terms: string[] = [];
     const positions: number[] = [];
     for (let i = 0; i < texts.length; i++) {
-      if (i > 0) this.#position += VALUE_GAP - 1;
+      if (i > 0) this.#position += Math.max(0, this.valueGap - 1);
       if (texts[i] === "" && field.indexesEmpty) {
         size.addItems(field, 1);
         terms.push("");

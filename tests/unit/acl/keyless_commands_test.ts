@@ -46,6 +46,7 @@ const ON_WHOLE_INDEX = [
     ft.aliasupdate new IDX, ft.aliasupdate IDX-alias own, ft.synupdate IDX 1 x y
     ft._createifnx new SCHEMA t TEXT, ft._alterifnx IDX SCHEMA ADD x TAG
     ft._dropindexifx IDX, ft._aliasaddifnx new IDX, ft._aliasdelifx IDX-alias
+    ft._dropifx IDX
   `).flatMap((line) => [line, `_${line}`]),
 ];
 const OTHERS = list(`

@@ -2,9 +2,13 @@
 
 import type { Call } from "../../../framework/call.ts";
 import type { Reply } from "../../../core/mod.ts";
-import { INDEX_CURSORS_MAX } from "../../aggregate/cursors.ts";
 import type { Failures } from "../../catalog/index_state.ts";
-import type { Field, Schema } from "../../model/schema.ts";
+import {
+  type Field,
+  OMISSIONS,
+  omits,
+  type Schema,
+} from "../../model/schema.ts";
 import type { Figures } from "./_figures.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
@@ -40,6 +44,17 @@ function write(reply: Reply, item: Item): void {
     reply.map(pairs.length);
     for (const element of pairs.flat()) write(reply, element);
   }
+}
+
+/** With those that follow from others, or from the number of text fields. */
+function optionsOf(schema: Schema): string[] {
+  const textCount = schema.fields.filter(({ type }) => type === "TEXT").length;
+  return [
+    ...OMISSIONS.filter((one) =>
+      omits(schema, one) || one === "NOHL" && omits(schema, "NOOFFSETS")
+    ),
+    ...schema.hasMaxTextFields || textCount > 32 ? ["MAXTEXTFIELDS"] : [],
+  ];
 }
 
 function definitionOf(schema: Schema): Pairs {
@@ -166,17 +181,14 @@ export function replyInfo(
   index: LiveIndex,
   figures: Figures,
 ): void {
-  const { cursors } = call.services.get(Search);
+  const { cursors, options } = call.services.get(Search);
   const { schema, usedDialects } = index;
   const { sums, fraction, failures } = figures;
   const hasMaps = call.x.replyProtocol() === 3;
   const ofIndex = failures.at(-1)!;
   write(call.reply, {
     index_name: schema.name,
-    index_options: [
-      ...schema.omissions ?? [],
-      ...schema.hasMaxTextFields ? ["MAXTEXTFIELDS"] : [],
-    ],
+    index_options: optionsOf(schema),
     index_definition: definitionOf(schema),
     attributes: schema.fields.map((field) => attributeOf(field, hasMaps)),
     ...sizesOf(figures),
@@ -190,7 +202,7 @@ export function replyInfo(
     cursor_stats: {
       global_idle: cursors.idleCount,
       global_total: cursors.count(),
-      index_capacity: INDEX_CURSORS_MAX,
+      index_capacity: Number(options.searchIndexCursorLimit),
       index_total: cursors.count(index),
     },
     stopwords_list: schema.stopWords,

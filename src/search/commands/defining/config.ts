@@ -9,6 +9,7 @@ import {
   searchOptionValue,
 } from "../../../config/mod.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../../catalog/options.ts";
+import { MALFORMED, OUT_OF_RANGE } from "../../model/arguments.ts";
 import { Search } from "../../node/search.ts";
 import { replyWhenShared } from "../../../framework/shared_settings.ts";
 
@@ -73,10 +74,28 @@ function replyOptions(call: Call, isHelp: boolean): void {
       reply.simple(SEARCH_OPTIONS.find((one) => one.name === option)!.summary);
       reply.simple("Value");
     }
+    const value = `${
+      search.options[kinds.camelCase(option) as keyof SearchOptions]
+    }`;
     reply.text(
-      `${search.options[kinds.camelCase(option) as keyof SearchOptions]}`,
+      +value === +searchOptionValue(option, "-1") ? "unlimited" : value,
     );
   }
+}
+
+/** The words of `FT.CONFIG` for a problem that `CONFIG SET` reports. */
+function reworded(problem: string, name: string, value: string): string {
+  if (problem.endsWith("immutable config")) {
+    return "SEARCH_OPTION_BAD Not modifiable at runtime";
+  }
+  if (problem.endsWith("parsed into an integer")) {
+    return `SEARCH_PARSE_ARGS ${MALFORMED}`;
+  }
+  const range = /must be between .*/.exec(problem)?.[0];
+  if (range === undefined) return problem;
+  return value[0] === "-"
+    ? `SEARCH_PARSE_ARGS ${OUT_OF_RANGE}`
+    : `SEARCH_LIMIT_OVER ${name} ${range}`;
 }
 
 function setHandler(call: Call): void {
@@ -91,5 +110,5 @@ function setHandler(call: Call): void {
     isLoading: state.isLoading,
   });
   if (problem === null) replyWhenShared(call, { options: [name] });
-  else reply.error(problem);
+  else reply.error(reworded(problem, upperCase(call.argText(2)), value));
 }

@@ -1,6 +1,7 @@
 /** Creating, altering and dropping indexes. */
 
 import type { Call } from "../../../framework/call.ts";
+import { wrongArity } from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -105,6 +106,9 @@ export const ftDropindex: CommandSpec = {
   handler: withSearchErrors((call: Call) => drop(call, hasOption(call, "dd"))),
 };
 
+/** The second is the form that RediSearch replicates. */
+const KEEPING = ["keepdocs", "_forcekeepdocs"];
+
 /** `FT.DROP` */
 export const ftDrop: CommandSpec = {
   ...ftDropindex,
@@ -116,18 +120,21 @@ export const ftDrop: CommandSpec = {
   replacedBy: "`FT.DROPINDEX`",
   arguments: [string("index"), token("keepdocs", "KEEPDOCS", OPTIONAL)],
   indexUse: (args) =>
-    args.length > 2 && args.equals(2, "keepdocs") ? "read" : "delete",
+    args.length > 2 && KEEPING.some((word) => args.equals(2, word))
+      ? "read"
+      : "delete",
   handler: withSearchErrors((call: Call) =>
-    drop(call, !hasOption(call, "keepdocs"))
+    drop(call, !hasOption(call, ...KEEPING))
   ),
 };
 
 /** Clients send an empty argument in place of an option that they leave out. */
-function hasOption(call: Call, option: string): boolean {
-  if (call.argc === 3 && call.argIs(2, option)) return true;
-  if (call.argc === 2 || call.argc === 3 && call.argLength(2) === 0) {
-    return false;
+function hasOption(call: Call, ...forms: string[]): boolean {
+  if (call.argc > 3) {
+    throw new SearchError(wrongArity(call.entry.fullName), null);
   }
+  if (call.argc === 2 || call.argLength(2) === 0) return false;
+  if (forms.some((form) => call.argIs(2, form))) return true;
   throw new SearchError("Unknown argument", "ARG_UNRECOGNIZED");
 }
 

@@ -12,7 +12,7 @@ import {
 } from "../../catalog/changes.ts";
 import { applying } from "./_changes.ts";
 import { ftAliasadd, ftAliasdel, ftAliasupdate } from "./aliases.ts";
-import { ftAlter, ftCreate, ftDropindex } from "./indexes.ts";
+import { ftAlter, ftCreate, ftDrop, ftDropindex } from "./indexes.ts";
 import { ftDictadd, ftDictdel, ftSynupdate } from "./words.ts";
 
 type IsDone = (catalog: Catalog, args: readonly string[]) => boolean;
@@ -54,6 +54,7 @@ export const REPLICATED_COMMANDS: readonly CommandSpec[] = [
   variants("_alterifnx", ftAlter, alterIndex, hasField),
   // The master sends the deletion of each key by itself.
   variants("_dropindexifx", ftDropindex, dropIndex, isDropped),
+  variants("_dropifx", ftDrop, dropIndex, isDropped),
   variants(
     "_aliasaddifnx",
     ftAliasadd,

@@ -1,12 +1,17 @@
 /** The arguments, plan and reply of `FT.AGGREGATE`. */
 
-import { type Clause, parseClause } from "../../aggregate/clauses.ts";
+import {
+  arrangeClauseOf,
+  type Clause,
+  parseClause,
+} from "../../aggregate/clauses.ts";
 import { filtered } from "../../aggregate/pipeline.ts";
 import { planSteps } from "../../aggregate/plan.ts";
 import type { Rows } from "../../aggregate/rows.ts";
-import type { Load, Step } from "../../aggregate/steps.ts";
+import { DEFAULT_COUNT, type Load, type Step } from "../../aggregate/steps.ts";
 import type { SearchOptions } from "../../catalog/options.ts";
 import type { Arguments } from "../../model/arguments.ts";
+import { MATCHED_TERMS } from "../../expression/mod.ts";
 import { SearchError } from "../../model/errors.ts";
 import { parseQuery } from "../../query/mod.ts";
 import type { Execution } from "./_execution.ts";
@@ -23,6 +28,8 @@ import { type CursorOptions, planOf, type RequestParser } from "./_request.ts";
 
 /** The property of a row's score. */
 export const SCORE = "__score";
+/** From this `search-max-aggregate-results` on, rows need not be counted against it. */
+const COUNT_UNLIMITED = 2 ** 31;
 const CURSOR_COUNT_DEFAULT = 1000;
 
 export const parseAggregate: RequestParser = (args, index, settings) => {
@@ -32,33 +39,43 @@ export const parseAggregate: RequestParser = (args, index, settings) => {
   let cursor: CursorOptions | undefined;
   let addsScores = false;
   let isCounted = false;
+  let columns = [PROPERTIES_COLUMN];
   while (!args.isAtEnd) {
     if (parseClause(args, clauses) || parseCommonOption(args, options)) {
       continue;
     }
     if (args.accept("addscores")) addsScores = true;
+    else if (args.accept("nocontent")) columns = [];
     else if (args.accept("withcount")) isCounted = true;
     else if (args.accept("withoutcount")) isCounted = false;
     else if (args.accept("withcursor")) cursor = parseCursor(args, settings);
     else throw refusalOf(args, "FT.AGGREGATE");
   }
-  index.usedDialects.add(options.dialect);
+  if (isCounted && cursor !== undefined) {
+    throw new SearchError(
+      "FT.AGGREGATE does not support using WITHCOUNT and WITHCURSOR together",
+    );
+  }
   const query = parseQuery(text, options);
   const given = [...distanceNames(query), ...addsScores ? [SCORE] : []];
-  let steps = limited(planSteps(clauses, index.schema, given), settings);
+  let steps = planSteps(limited(clauses, settings), index.schema, given);
   if (returnsAllMatches(options)) steps = steps.map(withAllMatches);
   if (isCounted) steps = counted(steps);
-  const source = (execution: Execution): Rows =>
-    addsScores
-      ? withScores(execution.matches(query, options), SCORE, execution)
-      : execution.matches(query, undefined);
+  const needsTerms = steps.some((step) =>
+    "expression" in step && step.expression.properties.includes(MATCHED_TERMS)
+  );
+  const source = (execution: Execution): Rows => {
+    let rows = execution.matches(query, addsScores ? options : undefined);
+    if (addsScores) rows = withScores(rows, SCORE, execution);
+    return needsTerms ? execution.withTerms(rows, query) : rows;
+  };
   return {
     plan: planOf(query, source, steps),
     timeoutMs: options.timeoutMs,
+    dialect: options.dialect,
     cursor,
     expands: options.expands,
-    reply: (call, page) =>
-      replyRows(call, page, [PROPERTIES_COLUMN], options.expands),
+    reply: (call, page) => replyRows(call, page, columns, options.expands),
   };
 };
 
@@ -107,10 +124,10 @@ export function withScores(
   });
 }
 
-/** The steps as the options of the server allow them. Throws `SearchError`. */
-export function limited(steps: Step[], settings: SearchOptions): Step[] {
-  const isUnstable = steps.some((step) =>
-    step.kind === "group" && step.reducers.some((one) => one.isUnstable)
+/** The clauses as the options of the server allow them. Throws `SearchError`. */
+export function limited(clauses: Clause[], settings: SearchOptions): Clause[] {
+  const isUnstable = clauses.some((clause) =>
+    clause.kind === "group" && clause.reducers.some((one) => one.isUnstable)
   );
   if (isUnstable && !settings.searchEnableUnstableFeatures) {
     throw new SearchError(
@@ -118,18 +135,20 @@ export function limited(steps: Step[], settings: SearchOptions): Step[] {
       "QUERY_BAD",
     );
   }
-  return steps.map((step) =>
-    step.kind === "arrange"
-      ? {
-        ...step,
-        count: limitedCount(
-          step.offset,
-          step.count,
-          settings.searchMaxAggregateResults,
-        ),
-      }
-      : step
-  );
+  const max = Number(settings.searchMaxAggregateResults);
+  if (max < COUNT_UNLIMITED) arrangeClauseOf(clauses);
+  return clauses.map((clause) => {
+    if (clause.kind !== "arrange") return clause;
+    const usual = clause.keys?.length ? DEFAULT_COUNT : Infinity;
+    return {
+      ...clause,
+      count: limitedCount(
+        clause.offset,
+        clause.count ?? Math.min(usual, max),
+        max,
+      ),
+    };
+  });
 }
 
 function parseCursor(args: Arguments, settings: SearchOptions): CursorOptions {

@@ -14,13 +14,15 @@ import type { Hit, MatchOptions, SortOrder } from "../../engine/mod.ts";
 import { toNumber, type Value, valueBytes } from "../../expression/value.ts";
 import type { Query } from "../../model/query.ts";
 import { metadataFields } from "../../model/schema.ts";
-import { explanationOf, hammingExplanation } from "./_explanation.ts";
+import { explanationOf, hammingExplanation, termsOf } from "./_explanation.ts";
 import type { Profiler } from "./_profile.ts";
 import { recheck } from "./_recheck.ts";
 import { engineScorerOf, hammingDistance, type Scoring } from "./_scoring.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
 
+/** Each batch evaluates the query again. */
+const TERMS_BATCH_ROWS = 4096;
 const TRUNCATED = "Max prefix expansions limit was reached";
 
 /** It may outlive the call from which it is made. */
@@ -28,6 +30,7 @@ export class Execution implements Context {
   readonly index: LiveIndex;
   readonly budget: Budget;
   readonly random: () => number;
+  readonly collectedMax: number;
   readonly profiler: Profiler | undefined;
   total = 0;
   /** The reasons why the rows are incomplete, here or on a shard. */
@@ -42,6 +45,7 @@ export class Execution implements Context {
     this.budget = new Budget(search.memory);
     this.random = () => random.fraction();
     this.profiler = profiler;
+    this.collectedMax = Number(search.options.searchMaxAggregateResults);
     this.#options = {
       accepts: search.keyFilter(call),
       expansionsMax: Number(search.options.searchMaxPrefixExpansions),
@@ -50,6 +54,12 @@ export class Execution implements Context {
 
   observe(rows: Rows, step: Step | Query): Rows {
     return this.profiler?.measure(rows, step) ?? rows;
+  }
+
+  /** Whether a pattern had more terms than it may expand to. */
+  get isTruncated(): boolean {
+    for (const one of this.warnings) if (one.startsWith(TRUNCATED)) return true;
+    return false;
   }
 
   /** Names the subquery in the warnings that it has caused. */
@@ -150,6 +160,29 @@ export class Execution implements Context {
       this.budget.hold(valueBytes(row.explanation) - row.bytes);
       return row.explanation !== null;
     });
+  }
+
+  /** The rows, each with the query's terms that its document has, or null. */
+  *withTerms(input: Rows, query: Query): Rows {
+    try {
+      for (let isEnded = false; !isEnded;) {
+        const rows: Row[] = [];
+        isEnded = yield* readInto(rows, input, TERMS_BATCH_ROWS, this);
+        this.budget.release(rows.reduce((sum, { bytes }) => sum + bytes, 0));
+        const found = yield* this.index.engine.scoreParts(query, {
+          ...this.#options,
+          scorer: "DISMAX",
+        }, rows.map(({ key }) => key));
+        for (const row of paced(rows)) {
+          const root = row && found.get(row.key)?.root;
+          const terms = root ? [...new Set(termsOf(root))] : [];
+          if (row && terms.length > 0) row.explanation = terms;
+          yield row;
+        }
+      }
+    } finally {
+      input.return();
+    }
   }
 
   *#matches(query: Query, scoring: Scoring | undefined): Rows {

@@ -162,6 +162,11 @@ export function explanationOf(
   ];
 }
 
+export function termsOf(part: Part): string[] {
+  if ("children" in part) return part.children.flatMap(termsOf);
+  return part.kind === "term" ? [markedText(part.text)] : [];
+}
+
 export function hammingExplanation(
   query: string | undefined,
   payload: string | undefined,

@@ -13,6 +13,7 @@ import type { Rows } from "../../aggregate/rows.ts";
 import { DEFAULT_COUNT, type Step } from "../../aggregate/steps.ts";
 import { excerpt } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
+import type { SearchOptions } from "../../catalog/options.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { Schema } from "../../model/schema.ts";
 import { parseQuery } from "../../query/mod.ts";
@@ -25,6 +26,11 @@ import {
   parseScorer,
   refusalOf,
 } from "./_options.ts";
+import {
+  checkPrefixes,
+  checkSubquery,
+  vectorsRefused,
+} from "./_portability.ts";
 import { distanceNames, withUnscoredTags } from "./_query_nodes.ts";
 import { replyProperties } from "./_replies.ts";
 import type { Page, RequestParser } from "./_request.ts";
@@ -40,7 +46,8 @@ interface Combination {
 }
 
 export const parseHybrid: RequestParser = (args, index, settings) => {
-  const options = { ...defaultOptions(index, settings), dialect: 2 };
+  const options = defaultOptions(index, settings);
+  options.dialect = Math.max(options.dialect, 2);
   // The number of subqueries is optional.
   args.accept("2");
   if (!args.accept("search")) {
@@ -55,7 +62,12 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
   const clauses: Clause[] = [];
   let isSorted = true;
   while (!args.isAtEnd) {
-    if (parseClause(args, clauses) || parseRunOption(args, options)) continue;
+    const start = args.position;
+    if (parseClause(args, clauses)) {
+      if (options.isStrict) checkPrefixes(args.readSince(start));
+      continue;
+    }
+    if (parseRunOption(args, options)) continue;
     if (combination === undefined && args.accept("combine")) {
       combination = parseCombination(args);
     } else if (args.accept("nosort")) isSorted = false;
@@ -64,7 +76,6 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
   const { window, scoreName, contributions } = combination ??
     parseCombination(new Arguments(["RRF", "0"]));
   limitedCount(0, window, settings.searchMaxSearchResults);
-  index.usedDialects.add(options.dialect);
 
   if (options.expands) {
     throw new SearchError("FORMAT EXPAND is not supported on FT.HYBRID");
@@ -72,11 +83,9 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
   const parsed = parseQuery(text, options);
   const textQuery = { ...parsed, root: withUnscoredTags(parsed.root) };
   if (parsed.knn !== undefined || distanceNames(parsed).length > 0) {
-    throw new SearchError(
-      "Vector expressions are not allowed in FT.HYBRID SEARCH",
-      "VECTOR_NOT_ALLOWED",
-    );
+    throw vectorsRefused("SEARCH");
   }
+  if (options.isStrict) checkSubquery(parsed.root, "SEARCH");
   const { query: vectorQuery, field } = vectorQueryOf(vsim, window, options);
   const rankings: Ranking[] = [
     { count: window, scoreName: textScoreName, contribution: contributions[0] },
@@ -86,8 +95,14 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
       contribution: contributions[1],
     },
   ];
-  const tail = planTail(clauses, index.schema, isSorted, scoreName, rankings);
-  const steps = limited(tail.steps, settings);
+  const { steps, ...tail } = planTail(
+    clauses,
+    index.schema,
+    settings,
+    isSorted,
+    scoreName,
+    rankings,
+  );
 
   function* ranked(execution: Execution): Rows {
     const byText = engineScorerOf(options)
@@ -120,6 +135,10 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
     if (tail.scoreName !== undefined) {
       rows = withScores(rows, tail.scoreName, execution);
     }
+    rows = filtered(rows, execution, (row) => {
+      row.putFirst(tail.firstNames);
+      return true;
+    });
     return pipe(rows, steps.filter(({ kind }) => kind !== "load"), execution);
   };
   return {
@@ -129,6 +148,7 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
       mergedRows,
     },
     timeoutMs: options.timeoutMs,
+    dialect: options.dialect,
     reply: replyHybrid,
   };
 };
@@ -137,10 +157,11 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
 function planTail(
   clauses: Clause[],
   schema: Schema,
+  settings: SearchOptions,
   isSorted: boolean,
   scoreName: string | undefined,
   rankings: readonly Ranking[],
-): { steps: Step[]; scoreName: string | undefined } {
+): { steps: Step[]; scoreName: string | undefined; firstNames: string[] } {
   const arrange = arrangeClauseOf(clauses);
   arrange.count ??= DEFAULT_COUNT;
   if (isSorted) arrange.keys ??= [{ name: undefined, isAscending: false }];
@@ -163,8 +184,17 @@ function planTail(
       "FIELD_DUP",
     );
   }
+  const firstNames = loads.flatMap(({ paths }) => paths === "*" ? [] : paths)
+    .map(({ name }) => name);
+  // The scores come where the combined one is loaded.
+  const at = firstNames.indexOf(scoreName!);
+  if (at >= 0) firstNames.splice(at + 1, 0, ...given);
   const others = clauses.filter(({ kind }) => kind !== "load");
-  return { steps: planSteps([...loads, ...others], schema, given), scoreName };
+  return {
+    steps: planSteps(limited([...loads, ...others], settings), schema, given),
+    scoreName,
+    firstNames,
+  };
 }
 
 /** The arguments after `COMBINE`. */

@@ -53,7 +53,7 @@ function parseSummary(args: Arguments): NonNullable<Style["summary"]> {
 export function markupOf(
   markups: readonly Markup[],
   query: Query,
-  { schema, synonyms, language }: QueryOptions,
+  { schema, synonyms, language, isStrict }: QueryOptions,
   loads: readonly Load[] | undefined,
 ): ((row: Row) => void) | undefined {
   if (markups.length === 0) return undefined;
@@ -74,9 +74,11 @@ export function markupOf(
       );
     }
   }
-  if (schema.on === "JSON" && loads === undefined) {
+  if (schema.on === "JSON" && (isStrict || loads === undefined)) {
     throw new SearchError(
-      "HIGHLIGHT and SUMMARIZE need RETURN on a JSON index",
+      `HIGHLIGHT/SUMMARIZE is not supported with JSON indexes${
+        isStrict ? "" : " unless RETURN names the fields"
+      }`,
     );
   }
   const shown = loads ??

@@ -24,7 +24,7 @@ const ARGUMENT_BYTES = 100;
 export type CommonOptions =
   & { -readonly [Name in keyof QueryOptions]: QueryOptions[Name] }
   & Scoring
-  & { timeoutMs: number; expands?: boolean };
+  & { timeoutMs: number; expands?: boolean; hasOwnDialect?: boolean };
 
 /** The arguments of a call from a position on. Throws `SearchError` if the call is too large. */
 export function wordsOf(call: Call, first: number): string[] {
@@ -52,6 +52,7 @@ export function defaultOptions(
     schema,
     synonyms,
     dialect: Number(settings.searchDefaultDialect),
+    isStrict: settings.searchStrict,
     affixBytesMin: Number(settings.searchMinPrefix),
     scorer: scorerNamed(settings.searchDefaultScorer),
     tanhFactor: Number(settings.searchBm25stdTanhFactor),
@@ -65,8 +66,10 @@ export function parseCommonOption(
   options: CommonOptions,
 ): boolean {
   if (parseRunOption(args, options)) return true;
-  if (args.accept("dialect")) options.dialect = parseDialect(args);
-  else if (args.accept("scorer")) options.scorer = parseScorer(args);
+  if (args.accept("dialect")) {
+    options.dialect = parseDialect(args);
+    options.hasOwnDialect = true;
+  } else if (args.accept("scorer")) options.scorer = parseScorer(args);
   else if (args.accept("payload")) options.payload = args.text("PAYLOAD");
   else if (args.accept("bm25std_tanh_factor")) {
     options.tanhFactor = parseTanhFactor(args);
@@ -125,10 +128,16 @@ function parseTanhFactor(args: Arguments): number {
   );
 }
 
-/** Whether a JSONPath returns all of its matches. */
+/** Whether a JSONPath returns all of its matches. Throws `SearchError` if the options disagree. */
 export function returnsAllMatches(
-  { dialect, expands = false, schema }: CommonOptions,
+  { dialect, expands = false, hasOwnDialect, schema }: CommonOptions,
 ): boolean {
+  if (expands && hasOwnDialect && dialect < ALL_MATCHES_DIALECT) {
+    throw new SearchError(
+      `EXPAND format requires dialect ${ALL_MATCHES_DIALECT} or greater`,
+      "LIMIT_OVER",
+    );
+  }
   return schema.on === "JSON" && (expands || dialect >= ALL_MATCHES_DIALECT);
 }
 
@@ -197,6 +206,11 @@ export function limitedCount(
 /** The error for the next argument, which the command does not take. */
 export function refusalOf(args: Arguments, command: string): SearchError {
   const word = upperCase(args.peek()!);
+  if (word === "DIALECT") {
+    return new SearchError(
+      `DIALECT is not supported in ${command} or any of its subqueries. Please check the documentation on search-default-dialect configuration.`,
+    );
+  }
   return KNOWN_OPTIONS.includes(word)
     ? new SearchError(`${word} is not supported on ${command}`)
     : args.unknown("<main>");
@@ -204,7 +218,7 @@ export function refusalOf(args: Arguments, command: string): SearchError {
 
 /** Options of RediSearch that some or all of the commands lack. */
 const KNOWN_OPTIONS = [
-  ...["ADDSCORES", "APPLY", "DIALECT", "EXPLAINSCORE", "GROUPBY"],
+  ...["ADDSCORES", "APPLY", "EXPLAINSCORE", "GROUPBY"],
   ...["HIGHLIGHT", "LOAD", "NOCONTENT", "RETURN", "SUMMARIZE"],
   ...["WITHCURSOR", "WITHPAYLOADS", "WITHSCORES", "WITHSORTKEYS"],
 ];

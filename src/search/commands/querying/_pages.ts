@@ -23,17 +23,32 @@ export function runToReply(
   reply: (call: Call) => void,
 ): void {
   const search = call.services.get(Search);
-  const onTimeout = (call: Call): void => {
-    execution.warnings.add(TIMED_OUT);
+  const { activity } = search;
+  const { errors, warnings } =
+    activity[limits.scope === undefined ? "coordinator" : "shard"];
+  const isLenient = returnsOnTimeout(call);
+  const startMs = call.services.clock.monotonicMs();
+  const onDone = (call: Call): void => {
     reply(call);
+    activity.commandCount++;
+    activity.elapsedMs += call.services.clock.monotonicMs() - startMs;
+    if (execution.isTruncated) warnings.max_prefix_expansions++;
+  };
+  const onTimeout = (call: Call): void => {
+    (isLenient ? warnings : errors).timeout++;
+    if (!isLenient) throw new SearchError(TIMED_OUT, "TIMEOUT");
+    execution.warnings.add(TIMED_OUT);
+    onDone(call);
   };
   const onUnbuilt = (): void => {
     execution.warnings.add("The index is still being built");
   };
   search.run(call, execution.index, work, {
-    ...limits,
-    onDone: reply,
-    ...returnsOnTimeout(call) ? { onTimeout, onUnbuilt } : {},
+    timeoutMs: limits.timeoutMs,
+    scope: limits.scope,
+    onDone,
+    onTimeout,
+    onUnbuilt: isLenient ? onUnbuilt : undefined,
   });
 }
 
@@ -129,7 +144,11 @@ export class Pages implements Cursor<Call> {
     const { cursors } = search;
     const execution = this.#execution;
     if (this.#id === 0 && !this.#isClosed) {
-      this.#id = cursors.add(this, execution.random);
+      this.#id = cursors.add(
+        this,
+        execution.random,
+        Number(search.options.searchIndexCursorLimit),
+      );
     } else if (cursors.find(this.#id) === this) cursors.take(this.#id);
     else throw new SearchError("Cursor not found", null);
     let hasMore = outlivesTimeout;

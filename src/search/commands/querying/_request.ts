@@ -37,6 +37,7 @@ export interface CursorOptions {
 export interface Request {
   readonly plan: Plan;
   readonly timeoutMs: number;
+  readonly dialect: number;
   /** `FORMAT EXPAND`, which needs RESP3. */
   readonly expands?: boolean | undefined;
   readonly cursor?: CursorOptions | undefined;

@@ -47,7 +47,11 @@ interface Summary {
   readonly profile: Report | undefined;
 }
 
-function prepare(call: Call, words: QueryWords): [Request, Execution] {
+function prepare(
+  call: Call,
+  words: QueryWords,
+  role: "coordinator" | "shard",
+): [Request, Execution] {
   const [kind, profile, indexName] = words;
   const { clock } = call.services;
   const search = call.services.get(Search);
@@ -57,10 +61,18 @@ function prepare(call: Call, words: QueryWords): [Request, Execution] {
     : new Profiler(clock, profile === "limited");
   const parse = () =>
     PARSERS.get(kind)!(new Arguments(words.slice(3)), index, search.options);
-  const request = profiler?.time("Parsing time", parse) ?? parse();
+  let request: Request;
+  try {
+    request = profiler?.time("Parsing time", parse) ?? parse();
+  } catch (error) {
+    search.activity[role].noteRefusal(error);
+    throw error;
+  }
   if (profiler !== undefined && request.cursor !== undefined) {
     throw new SearchError("FT.PROFILE does not support cursor", null);
   }
+  index.usedDialects.add(request.dialect);
+  search.activity.queryCount++;
   return [request, new Execution(call, index, profiler)];
 }
 
@@ -70,7 +82,7 @@ function build({ profiler }: Execution, make: () => Rows): Rows {
 
 /** Executes a client's query, and replies. */
 export function runQuery(call: Call, words: QueryWords): void {
-  const [request, execution] = prepare(call, words);
+  const [request, execution] = prepare(call, words, "coordinator");
   const { plan } = request;
   if (
     request.expands && !(isResp3(call) && execution.index.schema.on === "JSON")
@@ -120,7 +132,7 @@ export function runShardPart(
   scope: string,
   words: QueryWords,
 ): void {
-  const [{ plan, timeoutMs }, execution] = prepare(call, words);
+  const [{ plan, timeoutMs }, execution] = prepare(call, words, "shard");
   const rows = build(execution, () => plan.shardRows(execution));
   const lines: string[] = [];
   const work = encodeInto(lines, rows, execution.budget);

@@ -32,6 +32,7 @@ import {
   refusalOf,
   returnsAllMatches,
 } from "./_options.ts";
+import { checkEmptyPage } from "./_portability.ts";
 import { distanceNames } from "./_query_nodes.ts";
 import {
   type Column,
@@ -113,11 +114,11 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   const text = args.text("the query");
   const parsed = parseSearchArguments(args, defaultOptions(index, settings));
   const { options, flags } = parsed;
-  index.usedDialects.add(options.dialect);
   const max = Number(settings.searchMaxSearchResults);
   const { offset, count: wanted } = parsed.limit ??
     { offset: 0, count: Math.min(DEFAULT_COUNT, max) };
   const count = limitedCount(offset, wanted, max);
+  if (options.isStrict) checkEmptyPage(offset, wanted);
   if (flags.has("explainscore") && !flags.has("withscores")) {
     throw new SearchError("EXPLAINSCORE must be accompanied with WITHSCORES");
   }
@@ -134,6 +135,7 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   return {
     plan: planSearch(parseQuery(text, options), parsed, offset, count),
     timeoutMs: options.timeoutMs,
+    dialect: options.dialect,
     expands: options.expands,
     reply: (call, page) => replyRows(call, page, columns, options.expands),
   };
@@ -185,7 +187,9 @@ function planSearch(
     steps.push({ kind: "load", loads: [{ ...sortLoad, form }] });
   }
   const keys = [sort ?? { name: undefined, isAscending: false }];
-  steps.push({ kind: "arrange", keys, offset, count });
+  // As in the engine, the last indexed of equal documents comes first in a descending order.
+  const isReversed = !isSortedByEngine && sort?.isAscending === false;
+  steps.push({ kind: "arrange", keys, offset, count, isReversed });
   const hasContent = !flags.has("nocontent");
   const content = contentStep(parsed, distances, sortLoad);
   if (hasContent) steps.push(content);
@@ -255,7 +259,10 @@ function contentStep(
   sortLoad: Load | undefined,
 ): LoadStep {
   const isJson = schema.on === "JSON";
-  const paths = returned?.filter(({ name }) => !distances.includes(name));
+  const names = new Set(distances);
+  const paths = returned?.filter(({ name }) =>
+    !names.has(name) && names.add(name)
+  );
   let loads = paths?.map((path) => loadOf(schema, path)) ??
     (isJson && sortLoad ? [sortLoad] : []);
   if (returnsAllMatches(options)) {

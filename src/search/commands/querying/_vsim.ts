@@ -1,5 +1,6 @@
 /** The `VSIM` clause of `FT.HYBRID`, which becomes a KNN or range query. */
 
+import { upperCase } from "../../../base/byte_string.ts";
 import { excerpt } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
@@ -11,6 +12,8 @@ import {
   shardRatioOf,
 } from "../../query/mod.ts";
 import { parseNumber } from "../../text/numbers.ts";
+import { refusalOf } from "./_options.ts";
+import { checkSubquery, vectorsRefused } from "./_portability.ts";
 
 /** The property in which the query's matches have their distance. */
 export const DISTANCE = "__hybrid_distance";
@@ -38,9 +41,10 @@ export function parseScoreName(args: Arguments): string | undefined {
 
 export function parseVsim(args: Arguments): Vsim {
   if (!args.accept("vsim")) {
-    throw args.isAtEnd
-      ? new SearchError("VSIM argument is required")
-      : args.unknown("SEARCH");
+    if (args.isAtEnd) throw new SearchError("VSIM argument is required");
+    throw upperCase(args.peek()!) === "DIALECT"
+      ? refusalOf(args, "FT.HYBRID")
+      : unknownIn(args, "SEARCH");
   }
   const name = args.text("VSIM");
   if (name[0] !== "@") {
@@ -57,6 +61,13 @@ export function parseVsim(args: Arguments): Vsim {
   if (args.accept("filter")) parseFilter(args, vsim);
   vsim.scoreName ??= parseScoreName(args);
   return vsim;
+}
+
+function unknownIn(args: Arguments, clause: string): SearchError {
+  return new SearchError(
+    `Unknown argument \`${excerpt(args.peek()!)}\` in ${clause}`,
+    "ARG_UNRECOGNIZED",
+  );
 }
 
 function parseMethod(
@@ -85,12 +96,20 @@ function parseMethod(
     if (
       isInteger
         ? Number.isInteger(value) && value > 0
-        : value >= 0 && value < Infinity
+        : (name === "RADIUS" ? value >= 0 : value > 0) && value < Infinity
     ) return value;
     throw new SearchError(`Invalid ${name} value`, "SYNTAX");
   };
   let size: number | undefined;
   while (!args.isAtEnd) {
+    const next = upperCase(args.peek()!);
+    if (
+      vsim.attributes.some((one) =>
+        next !== "YIELD_DISTANCE_AS" && one.startsWith(`$${next}:`)
+      )
+    ) {
+      throw new SearchError(`Duplicate ${next} argument`, "PARAM_DUP");
+    }
     if (isKnn && args.accept("k")) size = vsim.k = take("K", true);
     else if (isKnn && args.accept("ef_runtime")) {
       vsim.attributes.push(`$EF_RUNTIME: ${take("EF_RUNTIME", true)}`);
@@ -105,10 +124,7 @@ function parseMethod(
     } else if (args.accept("yield_score_as")) {
       vsim.scoreName = args.text("YIELD_SCORE_AS");
     } else {
-      throw new SearchError(
-        `Unknown argument \`${excerpt(args.peek()!)}\` in ${method}`,
-        "ARG_UNRECOGNIZED",
-      );
+      throw unknownIn(args, method);
     }
   }
   if (size === undefined) {
@@ -120,7 +136,15 @@ function parseMethod(
 
 /** A query alone, or a count with the query and its policy. */
 function parseFilter(outer: Arguments, vsim: Vsim): void {
-  const isCounted = /^\d+$/.test(outer.peek() ?? "");
+  if (outer.isAtEnd) throw new SearchError("Missing argument count for FILTER");
+  const isCounted = /^\d+$/.test(outer.peek()!);
+  if (isCounted && Number(outer.peek()) >= outer.remaining) {
+    throw new SearchError(
+      `Not enough arguments in FILTER, specified ${
+        Number(outer.peek())
+      } but provided only ${outer.remaining - 1}`,
+    );
+  }
   const args = new Arguments(
     isCounted ? outer.counted("FILTER") : [outer.text("FILTER")],
   );
@@ -158,11 +182,9 @@ export function vectorQueryOf(
   const filter = vsim.filter === undefined
     ? undefined
     : parseQuery(vsim.filter, options);
-  if (filter?.knn !== undefined) {
-    throw new SearchError(
-      "Vector expressions are not allowed in FT.HYBRID VSIM FILTER",
-      "VECTOR_NOT_ALLOWED",
-    );
+  if (filter?.knn !== undefined) throw vectorsRefused("VSIM FILTER");
+  if (filter !== undefined && options.isStrict) {
+    checkSubquery(filter.root, "VSIM FILTER");
   }
   const isParameter = /^\$[!-~]+$/.test(vsim.vector);
   const vector = isParameter

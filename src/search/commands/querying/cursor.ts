@@ -9,6 +9,7 @@ import {
 } from "../../../framework/spec.ts";
 import type { Cursor } from "../../aggregate/cursors.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
+import { excerpt } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import { wordsOf } from "./_options.ts";
@@ -32,7 +33,10 @@ const read: CommandSpec = {
   arguments: [...ARGUMENTS, integer("count", { ...OPTIONAL, token: "COUNT" })],
   handler: withSearchErrors((call: Call) => {
     const args = new Arguments(wordsOf(call, 4));
-    const count = args.accept("count") ? args.integer("COUNT") : 0;
+    const count = args.accept("count") ? args.text("COUNT") : "0";
+    if (!/^\+?\d+$/.test(count)) {
+      throw new SearchError(`Bad value for COUNT: \`${excerpt(count)}\``);
+    }
     if (!args.isAtEnd) throw args.unknown("FT.CURSOR READ");
     const [id, cursor] = findCursor(call);
     if (cursor === undefined) {
@@ -44,7 +48,7 @@ const read: CommandSpec = {
         null,
       );
     }
-    cursor.read(call, count || undefined);
+    cursor.read(call, Number(count) || undefined);
   }),
 };
 

@@ -78,8 +78,14 @@ export function* indexedWords(
       const { term } of yield* engine.terms({ kind: "fuzzy", text, distance })
     ) {
       const pattern = { kind: "exact", text: term } as const;
-      const documents = yield* count({ ...word, pattern });
-      if (documents > 0) found.push([term, documents]);
+      const inFields = yield* count({ ...word, pattern });
+      if (inFields === 0) continue;
+      found.push([
+        term,
+        word.fields === undefined
+          ? inFields
+          : yield* count({ ...word, pattern, fields: undefined }),
+      ]);
     }
     neighbors.push(best(found));
   }

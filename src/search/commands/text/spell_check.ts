@@ -39,6 +39,8 @@ const SHARD_COMMAND = "ft._spellcheck";
 /** The options that are parsed as in `FT.SEARCH`. */
 const COMMON_OPTION = /^(?:dialect|params|timeout)$/i;
 
+const OPTION = /^(?:dialect|params|timeout|distance|terms)$/i;
+
 const TRAITS = {
   group: "search",
   traits: { scope: "cluster" },
@@ -118,15 +120,18 @@ function parse(call: Call, [name, query, ...rest]: readonly string[]): Request {
       if (!isIncluded && !args.accept("exclude")) {
         throw new SearchError("TERMS must be followed by INCLUDE or EXCLUDE");
       }
-      const name = args.text("TERMS");
-      const dictionary = search.dictionary(name);
-      if (!dictionary) {
-        throw new SearchError(`Dict does not exist: ${name.slice(0, 128)}`);
-      }
-      (isIncluded ? included : excluded).push(dictionary);
+      do {
+        const name = args.text("TERMS");
+        const dictionary = search.dictionary(name);
+        if (!dictionary) {
+          throw new SearchError(`Dict does not exist: ${name.slice(0, 128)}`);
+        }
+        (isIncluded ? included : excluded).push(dictionary);
+      } while (!args.isAtEnd && !OPTION.test(args.peek()!));
     } else throw args.unknown("FT.SPELLCHECK");
   }
   const words = checkedWordsOf(parseQuery(query, options).root);
+  index.usedDialects.add(options.dialect);
   const check = { words, distance, included, excluded };
   return { index, check, timeoutMs: options.timeoutMs };
 }

@@ -273,7 +273,11 @@ serverTest("FT.CONFIG and CONFIG share the options", async (server) => {
     "FT.CONFIG SET NOGC 1",
     "SEARCH_OPTION_INVALID Invalid option",
   );
-  await refuses(server, "FT.CONFIG SET TIMEOUT soon", /integer/);
+  await refuses(
+    server,
+    "FT.CONFIG SET TIMEOUT soon",
+    /Could not convert argument/,
+  );
 });
 
 serverTest(

@@ -117,7 +117,7 @@ serverTest(
     assert(withIndex > withoutIndex + 100_000);
     assert.match(
       await run(server, "INFO search"),
-      /indexes:1\r\nsearch_used_memory_indexes:\d{6}/,
+      /_of_indexes:1\r\n[^]*search_used_memory_indexes:\d{6}/,
     );
     await run(server, `CONFIG SET maxmemory ${withIndex - 50_000}`);
     await refuses(server, "HSET new t x", /^OOM/);

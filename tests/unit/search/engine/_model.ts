@@ -316,7 +316,7 @@ export class Model {
       case "missing":
         return when(
           ![...texts, ...numbers].some(({ field }) => field === node.field),
-          this.#leaf(entry, 1),
+          0,
         );
       case "keys":
         return when(node.keys.includes(entry.key), 0);

@@ -9,8 +9,8 @@ const RELATIONS = ["WITHIN", "CONTAINS", "DISJOINT", "INTERSECTS"];
 Deno.test("invalid shapes are refused with a reason", () => {
   for (
     const [text, reason] of Object.entries({
-      "LINESTRING(0 0, 1 1)": /expected POINT/,
-      "POINT(1 2) and more": /expected POINT/,
+      "LINESTRING(0 0, 1 1)": /Expected POINT/,
+      "POINT(1 2) and more": /Expected POINT/,
       "POINT(1 nan)": /not a pair of numbers/,
       "POLYGON((0 0, 1 1, 0 0))": /too few points/,
       "POLYGON((0 0, 4 4, 4 0, 0 4, 0 0))": /Self-intersection/,

@@ -291,8 +291,19 @@ Deno.test("a query is explained in RediSearch's format", () => {
   );
 });
 
+Deno.test("a comparison is not found within other punctuation", () => {
+  for (const operator of ["===", "!>=", ">>", "<!="]) {
+    assert.throws(
+      () => parseQuery(`@n${operator}1`, OPTIONS),
+      /Syntax error/,
+      operator,
+    );
+  }
+});
+
 Deno.test("queries beyond the limits are refused, and long flat ones are not", () => {
-  const tooDeep = "SEARCH_LIMIT_OVER Query is nested more than 256 levels deep";
+  const tooDeep =
+    "SEARCH_SYNTAX Parser stack overflow. Query is nested more than 256 levels deep";
   assertParsed({
     ["(".repeat(100_000)]: tooDeep,
     ["-".repeat(100_000) + "x"]: tooDeep,
