@@ -223,6 +223,11 @@ export function descend(search: Search, to: u32): u32 {
       from = here;
       const steps = linksOf(graph, from, at);
       const count = load<u32>(steps);
+      if (isDefined(ownPrefetch)) {
+        const fetched = min(count, BATCH_MAX);
+        for (let i: u32 = 0; i < fetched; i++) store<u32>(BATCH + (i << 3), linkAt(steps, i));
+        ownPrefetch(graph, BATCH, BATCH + (fetched << 3));
+      }
       for (let i: u32 = 0; i < count; i++) {
         const number = linkAt(steps, i);
         const other = distanceTo(search, number);

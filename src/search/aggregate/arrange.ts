@@ -15,16 +15,25 @@ export interface Entry {
 type Order = (a: Entry, b: Entry) => number;
 
 export function arranged(input: Rows, step: ArrangeStep, budget: Budget): Rows {
-  const isSorted = (step.keys.length > 0 || step.isCounted) && step.count > 0;
-  return sliced(isSorted ? sorted(input, step, budget) : input, step);
+  const sorts = (step.keys.length > 0 || step.isCounted) && step.count > 0 &&
+    !step.isSorted;
+  return sliced(sorts ? sorted(input, step, budget) : input, step);
+}
+
+function sortValuesOf(row: Row, { keys }: ArrangeStep): Row["sortValues"] {
+  return keys.map(({ name }) =>
+    name === undefined ? row.score : row.get(name) ?? null
+  );
 }
 
 /** Stops reading after the last row. With a count of 0 it reads all, so that they are counted. */
-function* sliced(input: Rows, { offset, count }: ArrangeStep): Rows {
+function* sliced(input: Rows, step: ArrangeStep): Rows {
+  const { offset, count, isSorted } = step;
   let position = 0;
   for (const row of input) {
     if (row === undefined) yield;
     else if (count > 0 && position++ >= offset) {
+      if (isSorted) row.sortValues = sortValuesOf(row, step);
       yield row;
       if (position === offset + count) return;
     }
@@ -43,11 +52,7 @@ function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
       yield;
       continue;
     }
-    if (!step.isMerge) {
-      row.sortValues = step.keys.map(({ name }) =>
-        name === undefined ? row.score : row.get(name) ?? null
-      );
-    }
+    if (!step.isMerge) row.sortValues = sortValuesOf(row, step);
     const entry = { row, position: step.isReversed ? --position : position++ };
     if (heap.length < step.offset + step.count) {
       budget.hold(row.bytes);

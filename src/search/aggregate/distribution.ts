@@ -29,7 +29,7 @@ export function divide(steps: readonly Step[]): Division {
       offset: 0,
       count: step.count && step.offset + step.count,
     });
-    merge.push({ ...step, isMerge: true, isReversed: false });
+    merge.push({ ...step, isMerge: true, isReversed: false, isSorted: false });
   }
   for (const later of rest) (later.kind === "load" ? shard : merge).push(later);
   return { shard, merge };

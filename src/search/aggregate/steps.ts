@@ -79,6 +79,8 @@ export interface ArrangeStep {
   readonly keys: readonly SortKey[];
   readonly offset: number;
   readonly count: number;
+  /** The rows are in this order already. */
+  readonly isSorted?: boolean;
   /** Rows that tie come in the reverse of their order. */
   readonly isReversed?: boolean;
   /** The rows come from shards, and have their sort values already. */

@@ -1,6 +1,5 @@
 /** Reads the arguments of a search command in order, with RediSearch's errors. */
 
-import { lowerCase } from "../../base/byte_string.ts";
 import { SearchError } from "./errors.ts";
 
 const MISSING = "Expected an argument, but none provided";
@@ -41,8 +40,13 @@ export class Arguments {
   /** Reads the next argument if it is this keyword, which is given in lower case. */
   accept(keyword: string): boolean {
     const word = this.peek();
-    if (word?.length !== keyword.length || lowerCase(word) !== keyword) {
-      return false;
+    if (word?.length !== keyword.length) return false;
+    // A query tries dozens of keywords, so this makes no copy in lower case.
+    for (let at = 0; at < word.length; at++) {
+      const code = word.charCodeAt(at);
+      if (
+        (code >= 65 && code <= 90 ? code + 32 : code) !== keyword.charCodeAt(at)
+      ) return false;
     }
     this.#position++;
     return true;

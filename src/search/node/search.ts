@@ -209,7 +209,7 @@ export class Search implements CatalogKeeper {
     options: WorkOptions<Result>,
   ): void {
     const check = this.#shards?.checker(INDEXED_DB, options.scope);
-    runInSlices(call, new WorkDriver(call, index, work, { ...options, check }));
+    runInSlices(call, new WorkDriver(call, index, work, options, check));
   }
 
   /** `ShardQueries.gather`, with the replies as byte strings. */

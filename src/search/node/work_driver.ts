@@ -33,19 +33,13 @@ export interface WorkOptions<Result> {
   readonly onUnbuilt?: (() => void) | undefined;
 }
 
-/** A command's options, and those that the server adds. */
-export interface DriverOptions<Result> extends WorkOptions<Result> {
-  /** Runs before each slice, and returns an error if the work must end. */
-  readonly check: (() => string | undefined) | undefined;
-}
-
 /** One command's computation. */
 export class WorkDriver<Result> implements SlicedWork {
   readonly #client: Client;
   readonly #server: Services;
   readonly #index: LiveIndex;
   readonly #work: Work<Result>;
-  readonly #options: DriverOptions<Result>;
+  readonly #options: WorkOptions<Result>;
   readonly #deadlineMs: number;
   /** Brings the index up to date before the work starts. */
   #preparation: Work<void> | undefined;
@@ -54,7 +48,9 @@ export class WorkDriver<Result> implements SlicedWork {
     { client, services: server }: Call,
     index: LiveIndex,
     work: Work<Result>,
-    options: DriverOptions<Result>,
+    options: WorkOptions<Result>,
+    /** Runs before each slice, and returns an error if the work must end. */
+    readonly check: (() => string | undefined) | undefined,
   ) {
     this.#client = client;
     this.#server = server;
@@ -103,7 +99,7 @@ export class WorkDriver<Result> implements SlicedWork {
     const { clock } = this.#server;
     const options = this.#options;
     const sliceEndMs = clock.monotonicMs() + SLICE_MS;
-    const problem = options.check?.();
+    const problem = this.check?.();
     if (problem !== undefined) return this.#fail(problem);
     try {
       for (;;) {

@@ -1,6 +1,7 @@
 /** Parses and checks `KNN` and `VECTOR_RANGE`. */
 
-import { toBytes, upperCase } from "../../base/byte_string.ts";
+import { upperCase } from "../../base/byte_string.ts";
+import { pooledLatin1 } from "../../base/latin1.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Knn, VectorRangeNode } from "../model/query.ts";
 import type { VectorField } from "../model/schema.ts";
@@ -53,7 +54,7 @@ function vectorNode(
 ): VectorSyntax {
   const token = operands.tokens.expect("parameter");
   const field = operands.field(name, "VECTOR")!;
-  const vector = toBytes(operands.valueOf(token));
+  const vector = pooledLatin1(operands.valueOf(token));
   return { kind, field, vector, parameter: token.text, bound, settings: [] };
 }
 

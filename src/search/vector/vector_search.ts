@@ -66,6 +66,8 @@ export class VectorSearch {
   readonly neighbors: Neighbor[] = [];
   /** The segment's documents that were ranked after traversals, which a scan must skip. */
   readonly #traversedIds = new Set<number>();
+  /** The documents of this segment and those before. */
+  #documentCount = 0;
   /** The cost of an average document, in components. */
   #documentCost = 0;
   #costSinceYield = 0;
@@ -86,6 +88,7 @@ export class VectorSearch {
   #enter(codes: Codes, firstId: number): void {
     this.#codes = codes;
     this.#firstId = firstId;
+    this.#documentCount += codes.documentCount;
     this.#traversedIds.clear();
     this.#documentCost = (codes.field.dimension + VECTOR_OVERHEAD) *
       Math.max(1, codes.count / Math.max(1, codes.documentCount));
@@ -152,10 +155,15 @@ export class VectorSearch {
     if (knn.hybridPolicy === "ADHOC_BF") return false;
     const { documentCount, field } = this.#codes;
     const share = Math.min(1, (filter?.count ?? Infinity) / documentCount);
-    const wanted = Math.max(
+    const whole = Math.max(
       knn.efRuntime ?? field.efRuntime,
       knn.k + SPARE_CANDIDATES,
     );
+    // A smaller segment than those before has fewer of the nearest.
+    const part = this.#isFull
+      ? Math.sqrt(documentCount / this.#documentCount)
+      : 1;
+    const wanted = Math.max(SPARE_CANDIDATES, Math.ceil(whole * part));
     const scannedShare = knn.hybridPolicy === "BATCHES" ? 1 : share;
     let ef = Math.max(wanted, knn.batchSize ?? Math.ceil(wanted / share));
     for (; this.#isTraversalCheaper(ef, scannedShare); ef *= 2) {

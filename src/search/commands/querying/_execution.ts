@@ -212,12 +212,9 @@ export class Execution implements Context {
     limit: number,
     sort?: SortOrder,
   ): Rows {
-    const options = {
-      ...this.#options,
-      scorer: scoring && engineScorerOf(scoring),
-      limit,
-      sort,
-    };
+    const { accepts, expansionsMax } = this.#options;
+    const scorer = scoring && engineScorerOf(scoring);
+    const options = { accepts, expansionsMax, scorer, limit, sort };
     const stillMatches = this.#checker(query);
     const search = this.index.engine.search(query, options);
     const { total, hits, isTruncated } = yield* search;
@@ -230,11 +227,15 @@ export class Execution implements Context {
   #checker(query: Query): Row["stillMatches"] {
     const { index } = this;
     const stamp = index.writes.now();
-    const options = { ...this.#options, scorer: undefined };
     return (row) =>
       !index.writes.mayHaveChanged(row.key, stamp) ||
       row.version!.segment.has(row.version!.doc) ||
-      recheck(index.engine, query, options, row);
+      recheck(
+        index.engine,
+        query,
+        { ...this.#options, scorer: undefined },
+        row,
+      );
   }
 
   load(row: Row, { loads, allExcept }: LoadStep): boolean {

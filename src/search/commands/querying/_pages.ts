@@ -74,7 +74,9 @@ export class Pages implements Cursor<Call> {
     this.index = execution.index;
     this.idleMsMax = request.cursor?.idleMsMax ?? 0;
     this.userName = call.client.user.name;
-    this.#keyPatterns = call.client.user.readablePatterns();
+    this.#keyPatterns = request.cursor
+      ? call.client.user.readablePatterns()
+      : [];
     this.#request = request;
     this.#execution = execution;
     this.#rows = rows;

@@ -189,7 +189,9 @@ function planSearch(
   const keys = [sort ?? { name: undefined, isAscending: false }];
   // As in the engine, the last indexed of equal documents comes first in a descending order.
   const isReversed = !isSortedByEngine && sort?.isAscending === false;
-  steps.push({ kind: "arrange", keys, offset, count, isReversed });
+  const isSorted = sort === undefined && query.knn === undefined &&
+    engineScorerOf(options) !== undefined;
+  steps.push({ kind: "arrange", keys, offset, count, isReversed, isSorted });
   const hasContent = !flags.has("nocontent");
   const content = contentStep(parsed, distances, sortLoad);
   if (hasContent) steps.push(content);
