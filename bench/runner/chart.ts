@@ -1,11 +1,13 @@
-/** Draws panels of grouped bars as an SVG file, with Apache ECharts. */
+/** Draws panels of grouped bars or of curves as an SVG file, with Apache ECharts. */
 
-import { init } from "echarts";
+import { type EChartsCoreOption, init } from "echarts";
 
 /** The background is transparent, so these are legible on white and on black. */
 const TEXT_COLOR = "#768390";
 /** Blue, orange and green of the Okabe–Ito palette, which suits color-blind readers. */
 const BAR_COLORS = ["#1f83c4", "#e69f00", "#009e73"];
+
+const textStyle = { color: TEXT_COLOR, fontSize: 13 };
 
 const WIDTH = 880;
 const HEADER_HEIGHT = 78;
@@ -49,17 +51,7 @@ export function drawChart({ sides, rows, labelsWidth, panels }: Chart): string {
     rows.length * (sides.length * BAR_HEIGHT + GROUP_GAP);
   const panelWidth = (WIDTH - labelsWidth) / panels.length;
   const leftOf = (panel: number): number => labelsWidth + panel * panelWidth;
-  const textStyle = { color: TEXT_COLOR, fontSize: 13 };
-  const chart = init(null, null, {
-    renderer: "svg",
-    ssr: true,
-    width: WIDTH,
-    height,
-  });
-  chart.setOption({
-    animation: false,
-    color: BAR_COLORS,
-    textStyle: { fontFamily: "sans-serif" },
+  return svgOf(height, {
     legend: {
       top: 0,
       left: labelsWidth,
@@ -93,6 +85,90 @@ export function drawChart({ sides, rows, labelsWidth, panels }: Chart): string {
         data: groups.map((group) => barOf(group, side)),
       }))
     ),
+  });
+}
+
+/** One plot, with the points of each side. Its y axis is logarithmic. */
+export interface Plot {
+  readonly title: string;
+  readonly curves: readonly (readonly (readonly [x: number, y: number])[])[];
+}
+
+/** Plots side by side, with the same axes. */
+export function drawCurves(
+  sides: readonly string[],
+  [xName, yName]: readonly string[],
+  plots: readonly Plot[],
+): string {
+  const [margin, plotWidth] = [64, WIDTH / plots.length];
+  const points = plots.flatMap(({ curves }) => curves.flat());
+  const [xs, ys] = [0, 1].map((axis) => points.map((point) => point[axis]));
+  const axis = {
+    nameLocation: "middle",
+    nameTextStyle: textStyle,
+    axisLabel: { color: TEXT_COLOR },
+    splitLine: { lineStyle: { color: TEXT_COLOR, opacity: 0.25 } },
+  };
+  return svgOf(340, {
+    legend: { top: 0, itemGap: 32, textStyle },
+    title: plots.map(({ title: text }, at) => ({
+      text,
+      textStyle,
+      top: 32,
+      left: at * plotWidth + margin,
+    })),
+    grid: plots.map((_, at) => ({
+      left: at * plotWidth + margin,
+      width: plotWidth - margin - 12,
+      top: 64,
+      bottom: 48,
+      outerBoundsMode: "none",
+    })),
+    xAxis: plots.map((_, gridIndex) => ({
+      ...axis,
+      gridIndex,
+      name: xName,
+      nameGap: 28,
+      splitNumber: 3,
+      min: Math.floor(Math.min(...xs) * 20) / 20,
+      max: Math.ceil(Math.max(...xs) * 20) / 20,
+    })),
+    yAxis: plots.map((_, gridIndex) => ({
+      ...axis,
+      gridIndex,
+      type: "log",
+      logBase: 2,
+      name: gridIndex === 0 ? yName : "",
+      nameGap: 48,
+      min: 2 ** Math.floor(Math.log2(Math.min(...ys))),
+      max: 2 ** Math.ceil(Math.log2(Math.max(...ys))),
+    })),
+    series: plots.flatMap(({ curves }, at) =>
+      sides.map((name, side) => ({
+        type: "line",
+        name,
+        xAxisIndex: at,
+        yAxisIndex: at,
+        symbol: "circle",
+        symbolSize: 7,
+        data: curves[side],
+      }))
+    ),
+  });
+}
+
+function svgOf(height: number, option: EChartsCoreOption): string {
+  const chart = init(null, null, {
+    renderer: "svg",
+    ssr: true,
+    width: WIDTH,
+    height,
+  });
+  chart.setOption({
+    animation: false,
+    color: BAR_COLORS,
+    textStyle: { fontFamily: "sans-serif" },
+    ...option,
   });
   const svg = chart.renderToSVGString();
   chart.dispose();

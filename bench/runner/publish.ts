@@ -5,7 +5,7 @@
  */
 
 import { join } from "node:path";
-import { drawChart } from "./chart.ts";
+import { drawChart, drawCurves } from "./chart.ts";
 import { count, rate } from "./format.ts";
 import { shortfalls } from "./plan.ts";
 import { medianOf, ratioOf, readRows, type Row, saveRows } from "./results.ts";
@@ -81,6 +81,30 @@ function chartOf(rows: readonly Row[]): string {
   });
 }
 
+/** A plot for each set of vectors and filter, whose rows differ in the width of the search. */
+function recallChartOf(all: readonly Row[]): string {
+  const rows = all.filter(({ sides }) => "recall" in sides[0].figures);
+  const plots = Map.groupBy(
+    rows,
+    ({ label }) => label.replace(/[:,] ef \d+$/, ""),
+  );
+  return drawCurves(
+    rows[0].sides.map(({ title }) => title),
+    ["recall", "queries per second of CPU time"],
+    Array.from(plots, ([title, some]) => ({
+      title,
+      curves: some[0].sides.map((_, at) =>
+        some.map(({ sides }) =>
+          [
+            medianOf(sides[at], "recall"),
+            1e6 / medianOf(sides[at], "cpuUs"),
+          ] as const
+        )
+      ),
+    })),
+  );
+}
+
 /** The block of the README: the chart, and a summary of the tables. */
 function headlineOf(all: readonly Row[]): string {
   const rows = all.filter(({ suite }) => suite === "applications");
@@ -152,6 +176,11 @@ function render(
         "headline",
         headlineOf(rows),
       );
+    }
+    if (suite === "search-vectors") {
+      text =
+        `![Queries per second against recall](performance/recall.svg)\n\n${text}`;
+      files[CHART.replace("applications", "recall")] = recallChartOf(some);
     }
     if (page.includes(beginMarker(suite))) page = withBlock(page, suite, text);
     else others.push(`### The suite \`${suite}\`\n\n${text}`);
