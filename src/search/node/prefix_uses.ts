@@ -13,6 +13,7 @@ import { isClientError } from "../catalog/errors.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { parseSchema } from "../catalog/parse_schema.ts";
 import { SearchError } from "../model/errors.ts";
+import type { Schema } from "../model/schema.ts";
 
 /**
  * Reads the arguments, and returns the function that looks them up in a catalog. An index
@@ -27,8 +28,11 @@ export function prefixFinder(
 ): (catalog: Catalog) => PrefixUse[] {
   const use = spec.indexUse?.(args) ?? "read";
   const isPartial = allowsPartial && use === "query";
-  const needed = use === "delete" ? [READ, WRITE] : [READ];
-  const defined = use === "create" ? definedPrefixes(args) : undefined;
+  const schema = use === "create" ? definedSchema(args) : undefined;
+  const defined = schema?.prefixes;
+  // A temporary index deletes its keys when it expires.
+  const isDeleting = use === "delete" || Boolean(schema?.idleSeconds);
+  const needed = isDeleting ? [READ, WRITE] : [READ];
   const names = (spec.arguments ?? []).flatMap(({ name: kind }, place) => {
     if (kind !== "index" && kind !== "alias") return [];
     const index = place + (parent === undefined ? 1 : 2);
@@ -76,8 +80,8 @@ export function withinCheckedPrefixes(
   };
 }
 
-/** The prefixes in the arguments of `FT.CREATE`; undefined if the handler will refuse them. */
-function definedPrefixes(args: TextArguments): readonly string[] | undefined {
+/** The schema in the arguments of `FT.CREATE`; undefined if the handler will refuse them. */
+function definedSchema(args: TextArguments): Schema | undefined {
   const words: string[] = [];
   for (let at = 1, bytes = 0; at < args.length; at++) {
     const word = args.text(at);
@@ -86,7 +90,7 @@ function definedPrefixes(args: TextArguments): readonly string[] | undefined {
     words.push(word);
   }
   try {
-    return parseSchema(words).schema.prefixes;
+    return parseSchema(words).schema;
   } catch (error) {
     if (isClientError(error)) return undefined;
     throw error;

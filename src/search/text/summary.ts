@@ -6,6 +6,8 @@ import { isSeparator } from "../../base/words.ts";
 const FRAGMENT_GAP_MAX = 8;
 /** The estimate by which a length in words becomes one in bytes. */
 const WORD_BYTES = 6;
+/** The first bytes, in UTF-8, of U+3000 to U+9FFF and of full-width punctuation. */
+const IDEOGRAPH_LEADS = /[\xe3-\xe9\xef]/;
 const SPACES = /[\t-\r ]+/g;
 
 /** A word of a text that matches the query. */
@@ -64,8 +66,20 @@ function bestFragments(matches: readonly Match[], count: number): Fragment[] {
     .sort((a, b) => a[0].start - b[0].start);
 }
 
+/** The offset at which the character that has the byte at `at` begins. */
+function characterStart(text: string, at: number): number {
+  while (at > 0 && (text.charCodeAt(at) & 0xc0) === 0x80) at--;
+  return at;
+}
+
+/** Chinese and Japanese have no separators, and may be cut before any character. */
+function isIdeograph(text: string, at: number): boolean {
+  return IDEOGRAPH_LEADS.test(text.charAt(characterStart(text, at)));
+}
+
 /** Moves from an offset towards another, past one word and the separators next to it. */
 function skipWord(text: string, from: number, to: number): number {
+  if (isIdeograph(text, from)) return from;
   const step = from < to ? 1 : -1;
   while (from !== to && !isSeparator(text, from)) from += step;
   while (from !== to && isSeparator(text, from)) from += step;
@@ -75,9 +89,9 @@ function skipWord(text: string, from: number, to: number): number {
 /** The beginning of a text, which stands for one without matches. */
 export function leadOf(text: string, options: SummaryOptions): string {
   const bytes = (options.words * options.fragments + 1) * WORD_BYTES;
-  const lead = text.slice(0, bytes).replace(SPACES, " ");
+  const lead = text.slice(0, characterStart(text, bytes)).replace(SPACES, " ");
   let end = lead.length;
-  if (bytes < text.length) {
+  if (bytes < text.length && !isIdeograph(text, bytes)) {
     while (end > 0 && !isSeparator(lead, end - 1)) end--;
   }
   return lead.slice(0, end).replace(/ $/, "");
@@ -100,8 +114,10 @@ export function summaryOf(
       const earliest = fragments[index - 1]?.at(-1)?.end ?? 0;
       const latest = fragments[index + 1]?.[0].start ?? text.length - 1;
       from = skipWord(text, Math.max(from - bytes, earliest), from);
+      from = Math.max(characterStart(text, from), earliest);
       if (latest >= to) {
-        to = skipWord(text, Math.min(to + bytes, latest), to) + 1;
+        const end = skipWord(text, Math.min(to + bytes, latest), to) + 1;
+        to = Math.max(characterStart(text, end), to);
       }
     }
     return marked(text, fragment, tags, from, to).replace(SPACES, " ") +

@@ -163,7 +163,10 @@ function planTail(
   rankings: readonly Ranking[],
 ): { steps: Step[]; scoreName: string | undefined; firstNames: string[] } {
   const arrange = arrangeClauseOf(clauses);
-  arrange.count ??= DEFAULT_COUNT;
+  arrange.count ??= Math.min(
+    DEFAULT_COUNT,
+    Number(settings.searchMaxAggregateResults),
+  );
   if (isSorted) arrange.keys ??= [{ name: undefined, isAscending: false }];
   else if (arrange.keys !== undefined) {
     throw new SearchError("NOSORT is not allowed with SORTBY");

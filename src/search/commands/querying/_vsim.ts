@@ -111,8 +111,10 @@ function parseMethod(
       throw new SearchError(`Duplicate ${next} argument`, "PARAM_DUP");
     }
     if (isKnn && args.accept("k")) size = vsim.k = take("K", true);
-    else if (isKnn && args.accept("ef_runtime")) {
-      vsim.attributes.push(`$EF_RUNTIME: ${take("EF_RUNTIME", true)}`);
+    else if (
+      isKnn && (args.accept("ef_runtime") || args.accept("search_window_size"))
+    ) {
+      vsim.attributes.push(`$${next}: ${take(next, true)}`);
     } else if (isKnn && args.accept("shard_k_ratio")) {
       vsim.attributes.push(
         `$SHARD_K_RATIO: ${shardRatioOf(args.text("SHARD_K_RATIO"))}`,

@@ -163,3 +163,39 @@ serverTest(
     );
   },
 );
+
+serverTest("a temporary index needs the right to write", async (server) => {
+  await run(server, "ACL SETUSER reader on nopass %R~* +@all");
+  await run(server, "AUTH reader any");
+  await refuses(server, "FT.CREATE a TEMPORARY 9 SCHEMA t TEXT", /^NOPERM/);
+  await run(server, "FT.CREATE a SCHEMA t TEXT");
+});
+
+serverTest("a summary of Chinese has whole characters", async (server) => {
+  await run(server, "FT.CREATE z LANGUAGE chinese SCHEMA t TEXT");
+  await run(server, "HSET k t 我喜欢北京大学的图书馆，数据库很好用");
+  const cases = [["图书馆", "学的图书馆，数... "], ["*", "我喜欢北京大"]];
+  for (const [query, expected] of cases) {
+    const reply = await run(
+      server,
+      `FT.SEARCH z ${query} SUMMARIZE LEN 2 FRAGS 1`,
+    );
+    const bytes = new TextEncoder().encode(expected);
+    assert.equal(reply[2][1], new TextDecoder("latin1").decode(bytes));
+  }
+});
+
+serverTest("FT.HYBRID tunes either graph, within any limit", async (server) => {
+  const field = VECTOR.replace("FLAT", "SVS-VAMANA").replace(
+    "UINT8",
+    "FLOAT16",
+  );
+  await run(server, `FT.CREATE j SCHEMA t TEXT v ${field}`);
+  for (const key of "abc") await run(server, `HSET ${key} t red v aaaa`);
+  await run(server, "FT.CONFIG SET MAXAGGREGATERESULTS 2");
+  const reply = await run(
+    server,
+    `${HYBRID} KNN 4 K 3 SEARCH_WINDOW_SIZE 20 PARAMS 2 q aaaa`,
+  );
+  assert.equal(reply[reply.indexOf("results") + 1].length, 2);
+});
