@@ -62,6 +62,11 @@ export function* fused(
     }
   }
   context.total = rows.size;
-  // Keys break ties, so that their order is the same in a cluster.
-  yield* paced([...rows.keys()].sort().map((key) => rows.get(key)!));
+  // Redis breaks ties by the order of indexing, which a cluster does not have. The shortlex
+  // order of keys is the same as that for keys that count up.
+  yield* paced(
+    [...rows.values()].sort(({ key: a }, { key: b }) =>
+      a.length - b.length || (a < b ? -1 : 1)
+    ),
+  );
 }
