@@ -18,6 +18,7 @@ import {
   toFileError,
 } from "../_descriptor_file.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
+import { type Bind, LockSocket } from "../_lock_socket.ts";
 import { followLink, standardFile } from "../_standard_files.ts";
 import { AppendFile, type Descriptor } from "../append_file.ts";
 import * as streams from "./standard_streams.ts";
@@ -33,10 +34,26 @@ function toFileStat(info: Deno.FileInfo): FileStat {
   };
 }
 
+const bind: Bind = (name) => {
+  const listeners: Deno.Listener[] = [];
+  const close = (): void => listeners.forEach((one) => one.close());
+  try {
+    for (const path of [name, `${name}\0`]) {
+      listeners.push(Deno.listen({ transport: "unix", path }));
+    }
+    return { close };
+  } catch (error) {
+    close();
+    if (error instanceof Deno.errors.AddrInUse) return "held";
+    throw error;
+  }
+};
+
 /** An open file of Deno's, for writing or for reading in order. */
 class DenoFile implements Descriptor, ReadableFile {
   readonly #file: Deno.FsFile;
   readonly #path: string;
+  readonly #lockSocket = new LockSocket(bind);
 
   constructor(file: Deno.FsFile, path: string) {
     this.#file = file;
@@ -56,7 +73,10 @@ class DenoFile implements Descriptor, ReadableFile {
   }
 
   tryLock(): boolean {
-    return attempt(this.#path, () => this.#file.tryLockSync(true));
+    if (!attempt(this.#path, () => this.#file.tryLockSync(true))) return false;
+    if (this.#lockSocket.take(this.stat()) !== false) return true;
+    this.#file.unlockSync();
+    return false;
   }
 
   sync(): void {
@@ -83,6 +103,7 @@ class DenoFile implements Descriptor, ReadableFile {
   }
 
   close(): void {
+    this.#lockSocket.release();
     attempt(this.#path, () => this.#file.close());
   }
 }

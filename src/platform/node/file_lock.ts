@@ -4,8 +4,12 @@
  * stays with this process when that program has ended.
  */
 
+import { readFileSync } from "node:fs";
+import type { Server } from "node:net";
 import process from "node:process";
 import { FileError } from "../../base/file_error.ts";
+import type { FileStat } from "../../base/interfaces.ts";
+import { type Bind, LockSocket } from "../_lock_socket.ts";
 
 /** Descriptor that the program finds the file at. */
 const GIVEN = 3;
@@ -21,20 +25,70 @@ const PROGRAMS: readonly (readonly [string, ...string[]])[] = [
   ],
 ];
 
-/** Takes the lock of an open file; false if another has it. */
-export function tryLock(descriptor: number, path: string): boolean {
+/** Takes the `flock` of an open file; false if another has it, undefined if no program can. */
+function flock(descriptor: number): boolean | undefined {
   // Loaded here, because most servers lock nothing.
   const { spawnSync } = process.getBuiltinModule("node:child_process");
   for (const [program, ...args] of PROGRAMS) {
-    const { status } = spawnSync(program, args, {
-      stdio: ["ignore", "ignore", "ignore", descriptor],
-    });
-    if (status === 0) return true;
-    if (status === IS_HELD) return false;
+    try {
+      const { status } = spawnSync(program, args, {
+        stdio: ["ignore", "ignore", "ignore", descriptor],
+      });
+      if (status === 0 || status === IS_HELD) return status === 0;
+    } catch {
+      // A sandbox forbids child processes.
+    }
   }
-  throw new FileError(
-    "EUNKNOWN",
-    path,
-    "No locks available: the file system does not support locking, or the flock program is not installed",
-  );
+  return undefined;
+}
+
+function listen(path: string): Server | undefined {
+  const server = process.getBuiltinModule("node:net")
+    .createServer((socket) => socket.destroy());
+  server.on("error", () => {}).listen({ path, exclusive: true }).unref();
+  return server.listening ? server : undefined;
+}
+
+/** Whether sockets have both forms of a name. The kernel shows a zero as `@`. */
+function isBoundTwice(name: string): boolean {
+  try {
+    const table = readFileSync("/proc/net/unix", "latin1");
+    return ["\n", "@\n"].every((end) => table.includes(name.slice(1) + end));
+  } catch {
+    return false;
+  }
+}
+
+const bind: Bind = (name) => {
+  const server = listen(name);
+  if (server !== undefined) {
+    if (!isBoundTwice(name)) return server;
+    server.close();
+    return "held";
+  }
+  // The error comes later. If another name can be had, this one is taken.
+  const other = listen(`\0aikv-probe-${Math.random()}`);
+  if (other === undefined) throw new Error("there are no abstract sockets");
+  other.close();
+  return "held";
+};
+
+/** The lock of an open file: its socket, and its `flock` if a program can take that. */
+export class FileLock extends LockSocket {
+  constructor() {
+    super(bind);
+  }
+
+  /** False if another has it. */
+  tryLock(descriptor: number, stat: FileStat, path: string): boolean {
+    const hasSocket = this.take(stat);
+    const isLocked = hasSocket !== false && (flock(descriptor) ?? hasSocket);
+    if (isLocked === false) this.release();
+    if (isLocked !== undefined) return isLocked;
+    throw new FileError(
+      "EUNKNOWN",
+      path,
+      "No locks available: the file system does not support locking, or the flock program is not installed",
+    );
+  }
 }

@@ -26,13 +26,14 @@ import {
   type Descriptor,
   type DescriptorFlags,
 } from "../append_file.ts";
-import { tryLock } from "./file_lock.ts";
+import { FileLock } from "./file_lock.ts";
 import * as streams from "./standard_streams.ts";
 
 /** An open file by its descriptor, for each way to use one. */
 class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
   /** Of the next bytes that are read, for whoever does not say. */
   #offset = 0;
+  readonly #lock = new FileLock();
 
   read(bytes: Uint8Array): number {
     const count = attempt(
@@ -63,7 +64,12 @@ class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
   }
 
   tryLock(): boolean {
-    return attempt(this.path, () => tryLock(this.descriptor, this.path));
+    return this.#lock.tryLock(this.descriptor, this.stat(), this.path);
+  }
+
+  override close(): void {
+    this.#lock.release();
+    super.close();
   }
 
   sync(): void {
@@ -92,7 +98,11 @@ function toOpenFlags({ create, createNew }: DescriptorFlags): number {
  * Node.js may not change that of the process.
  */
 export class NodeFiles implements Files {
-  #directory = process.cwd();
+  #directory: string;
+
+  constructor(directory: string = process.cwd()) {
+    this.#directory = directory;
+  }
 
   readFile(path: string): Uint8Array {
     return attempt(path, () => fs.readFileSync(this.#at(path)));
