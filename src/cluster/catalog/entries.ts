@@ -3,6 +3,7 @@
  * (docs/internals/formats/catalog.md).
  */
 
+import { toHex } from "../../base/newer_builtins.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
 import { catalogPrefix } from "../topology/store_keys.ts";
@@ -29,7 +30,7 @@ export interface CatalogEntry extends Item {
 
 /** The key of an item, after the cluster's prefix. A name may be any bytes, of any length. */
 export function idOf({ part, name }: Pick<Item, "part" | "name">): string {
-  return `${part}/${sha1(toBytes(name)).toHex()}`;
+  return `${part}/${toHex(sha1(toBytes(name)))}`;
 }
 
 export function keyOf(cluster: string, id: string): string {

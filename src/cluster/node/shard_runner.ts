@@ -6,6 +6,7 @@
  * released go on at once.
  */
 
+import { toHex } from "../../base/newer_builtins.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
@@ -102,7 +103,7 @@ export interface ShardReplication {
 
 /** Name of the history of a leadership, the same for all members. */
 export function historyOf(shard: string, epoch: number): string {
-  return sha1(toBytes(`${shard}:${epoch}`)).toHex();
+  return toHex(sha1(toBytes(`${shard}:${epoch}`)));
 }
 
 const NOBODY: MasterAddress = { host: "", port: 0 };

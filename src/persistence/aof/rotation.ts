@@ -4,6 +4,7 @@
  * that is written to. Effects gather in the writer's buffer meanwhile.
  */
 
+import { withResolvers } from "../../base/newer_builtins.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import { type AofDirectory, AofError } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
@@ -27,7 +28,7 @@ export interface RotationParts {
 export class Rotation {
   readonly #parts: RotationParts;
   readonly #before: Manifest;
-  readonly #outcome = Promise.withResolvers<void>();
+  readonly #outcome = withResolvers<void>();
   #isPending = true;
   #isAtWork = true;
 

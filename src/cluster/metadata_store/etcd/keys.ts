@@ -1,17 +1,19 @@
 /** Keys of the store as etcd has them: behind a prefix that is the store's, and in base64. */
 
+import { Buffer } from "node:buffer";
+import { toBase64 } from "../../../base/newer_builtins.ts";
 import type { Entry } from "../store.ts";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 export function encode(text: string): string {
-  return encoder.encode(text).toBase64();
+  return toBase64(encoder.encode(text));
 }
 
 function decode(value: unknown): string {
   return typeof value === "string"
-    ? decoder.decode(Uint8Array.fromBase64(value))
+    ? decoder.decode(Buffer.from(value, "base64"))
     : "";
 }
 
@@ -40,10 +42,10 @@ export class EtcdKeys {
   /** All keys that begin with `prefix`. */
   under(prefix: string): { readonly key: string; readonly range_end: string } {
     const bytes = encoder.encode(this.#root + prefix);
-    const key = bytes.toBase64();
+    const key = toBase64(bytes);
     // UTF-8 has no byte 255, so this is the next prefix of that length.
     bytes[bytes.length - 1]++;
-    return { key, range_end: bytes.toBase64() };
+    return { key, range_end: toBase64(bytes) };
   }
 
   /** Entry of a message's `kv`. */

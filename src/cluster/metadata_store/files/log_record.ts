@@ -12,6 +12,7 @@
  * moment that its last byte is there, whatever comes behind it.
  */
 
+import { toHex } from "../../../base/newer_builtins.ts";
 import { sha1 } from "../../../base/sha1.ts";
 import { FORMATS, newerFormatText } from "../../topology/formats.ts";
 import { NewerStoreError, StoreError, type Transaction } from "../store.ts";
@@ -52,7 +53,7 @@ function encodeLine(record: object): Uint8Array<ArrayBuffer> {
 }
 
 function checkOf(bytes: Uint8Array): string {
-  return sha1(bytes).toHex().slice(0, CHECK_DIGITS);
+  return toHex(sha1(bytes)).slice(0, CHECK_DIGITS);
 }
 
 /** A line for a wish. */
