@@ -249,7 +249,7 @@ export function string<
 }
 
 export interface EnumTraits<Member extends string> extends OptionTraits {
-  /** What Redis says of another value, before the list of members. */
+  /** Redis's error for another value, before the list of members. */
   readonly problem?: string;
   readonly synonyms?: Readonly<Partial<Record<Member, NoInfer<Member>>>>;
   readonly refused?: Readonly<Partial<Record<Member, string>>>;

@@ -1,4 +1,4 @@
-/** What the queries of a server have done, for `INFO`. */
+/** The statistics of a server's queries, for `INFO`. */
 
 import { SearchError } from "../model/errors.ts";
 

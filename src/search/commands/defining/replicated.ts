@@ -30,7 +30,8 @@ function internal(original: CommandSpec): CommandSpec {
   const name = original.name.toUpperCase();
   const summary =
     `An internal command for replicating ${name} from RediSearch.`;
-  return { ...original, summary, docFlags: ["syscmd"] };
+  const { deprecatedSince: _since, replacedBy: _by, ...rest } = original;
+  return { ...rest, summary, docFlags: ["syscmd"] };
 }
 
 /** RediSearch 8 puts an underscore before the name. */

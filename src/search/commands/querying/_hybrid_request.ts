@@ -45,19 +45,11 @@ interface Combination {
   readonly contributions: readonly Ranking["contribution"][];
 }
 
-export const parseHybrid: RequestParser = (args, index, settings) => {
-  const options = defaultOptions(index, settings);
-  options.dialect = Math.max(options.dialect, 2);
-  // The number of subqueries is optional.
-  args.accept("2");
-  if (!args.accept("search")) {
-    throw new SearchError("SEARCH keyword is required");
-  }
-  const text = args.text("SEARCH");
-  let textScoreName = parseScoreName(args);
-  if (args.accept("scorer")) options.scorer = parseScorer(args);
-  textScoreName ??= parseScoreName(args);
-  const vsim = parseVsim(args);
+/** The arguments after the two subqueries. */
+function parseRest(
+  args: Arguments,
+  options: ReturnType<typeof defaultOptions>,
+): { combination: Combination; clauses: Clause[]; isSorted: boolean } {
   let combination: Combination | undefined;
   const clauses: Clause[] = [];
   let isSorted = true;
@@ -73,8 +65,25 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
     } else if (args.accept("nosort")) isSorted = false;
     else throw refusalOf(args, "FT.HYBRID");
   }
-  const { window, scoreName, contributions } = combination ??
-    parseCombination(new Arguments(["RRF", "0"]));
+  combination ??= parseCombination(new Arguments(["RRF", "0"]));
+  return { combination, clauses, isSorted };
+}
+
+export const parseHybrid: RequestParser = (args, index, settings) => {
+  const options = defaultOptions(index, settings);
+  options.dialect = Math.max(options.dialect, 2);
+  // The number of subqueries is optional.
+  args.accept("2");
+  if (!args.accept("search")) {
+    throw new SearchError("SEARCH keyword is required");
+  }
+  const text = args.text("SEARCH");
+  let textScoreName = parseScoreName(args);
+  if (args.accept("scorer")) options.scorer = parseScorer(args);
+  textScoreName ??= parseScoreName(args);
+  const vsim = parseVsim(args);
+  const { combination, clauses, isSorted } = parseRest(args, options);
+  const { window, scoreName, contributions } = combination;
   limitedCount(0, window, settings.searchMaxSearchResults);
 
   if (options.expands) {
