@@ -19,6 +19,8 @@ const DEFERRED: Readonly<Record<string, RegExp>> = {
   lsm: /^src\/persistence\/(lsm\/|node\/lsm_)/,
   lua: /^src\/scripting\/(?!node\/)|^fengari:/,
   regex: /\/re2js\//,
+  rest:
+    /^src\/(rest\/(?!mod)|base\/resp\/values|server\/clients\/(call_kinds|local_client))/,
   stemmers:
     /^src\/search\/text\/(snowball|phonetics)|\/(@orama\/stemmers|porter2|double-metaphone)\//,
   geometry: /^src\/search\/geometry\/|\/(jsts|fastpriorityqueue)\//,

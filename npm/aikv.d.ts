@@ -1,9 +1,30 @@
 /// <reference lib="esnext.disposable" />
 /**
- * AiKv as a library: a Redis-compatible server for tests and development.
+ * AiKv as a library: a Redis-compatible database inside the application (`open`), or a
+ * server beside it (`start`).
  *
  * @module
  */
+
+/**
+ * Options of the configuration file, such as `{ maxmemory: "64mb", appendonly: true }`. A
+ * list holds the words of a line, `["127.0.0.1", "::1"]`, or several lines:
+ * `["3600 1", "60 100"]`.
+ */
+export type Config = Readonly<
+  Record<
+    string,
+    string | number | boolean | readonly (string | number)[] | undefined
+  >
+>;
+
+/** Where clients find a server. */
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+  /** `redis://127.0.0.1:PORT`, with the password if `requirepass` is set. */
+  readonly url: string;
+}
 
 /** Where the server runs, and how it is configured. */
 export interface StartOptions {
@@ -14,27 +35,14 @@ export interface StartOptions {
    * process of its own, whose memory and crashes are its own, too. Default: `thread`.
    */
   readonly runAs?: "thread" | "process";
-  /**
-   * Options of the configuration file, such as `{ maxmemory: "64mb", appendonly: true }`.
-   * Unless they say otherwise, data are in memory only. A list holds the words of a
-   * line, `["127.0.0.1", "::1"]`, or several lines: `["3600 1", "60 100"]`.
-   */
-  readonly config?: Readonly<
-    Record<
-      string,
-      string | number | boolean | readonly (string | number)[] | undefined
-    >
-  >;
+  /** Unless it says otherwise, data are in memory only. */
+  readonly config?: Config;
   /** Called with each line of the server's log, warnings only unless `loglevel` says more. */
   readonly onLog?: (line: string) => void;
 }
 
 /** A server that was started. */
-export interface AiKv {
-  readonly host: string;
-  readonly port: number;
-  /** `redis://127.0.0.1:PORT`, with the password if `requirepass` is set. */
-  readonly url: string;
+export interface AiKv extends Address {
   /**
    * Removes all keys and functions. Clients stay connected, and the configuration
    * as it is. Cached scripts stay too, as after `FLUSHALL`: clients such as BullMQ
@@ -56,3 +64,126 @@ export interface AiKv {
  * with what the server's log says if it cannot start.
  */
 export function start(options?: StartOptions): Promise<AiKv>;
+
+/** Text is sent as UTF-8, and a typed array or a `Buffer` as its bytes. */
+export type Argument = string | number | bigint | ArrayBufferView;
+
+/** A name and its arguments, such as `["SET", "key", "value"]`. */
+export type Command = readonly Argument[];
+
+/**
+ * A reply as RESP2 has it: `HGETALL` gives a flat array. An integer beyond
+ * `Number.MAX_SAFE_INTEGER` is a `bigint`. An error within an array is an `Error`.
+ */
+export type Reply<Text = string> =
+  | Text
+  | number
+  | bigint
+  | null
+  | Error
+  | Reply<Text>[];
+
+export interface ReplyOptions {
+  /** Strings are returned as `Buffer`s. */
+  readonly buffers?: boolean;
+}
+
+/** Commands run in the order of the calls, whether these are awaited or not. */
+export interface Commands {
+  /** Rejects with an error named `ReplyError` if that is the reply. */
+  call<Result = Reply>(...command: Argument[]): Promise<Result>;
+  /** `call`, with strings as `Buffer`s. */
+  callBuffer<Result = Reply<Uint8Array>>(
+    ...command: Argument[]
+  ): Promise<Result>;
+  /** Resolves to a reply for each command; that of a failed one is an `Error`. */
+  pipeline<Result = Reply[]>(
+    commands: readonly Command[],
+    options?: ReplyOptions,
+  ): Promise<Result>;
+  /**
+   * `pipeline` within `MULTI` and `EXEC`. Rejects, and runs nothing, if a command cannot be
+   * queued. On a connection that watches a key, it resolves to null if that has changed.
+   */
+  transaction<Result = Reply[]>(
+    commands: readonly Command[],
+    options?: ReplyOptions,
+  ): Promise<Result>;
+}
+
+/** A client of its own, for `WATCH`, `SELECT`, `AUTH`, or a blocking call that may be given up. */
+export interface Connection extends Commands {
+  /** Rejects the calls that wait. */
+  close(): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** It keeps the process alive until it is closed. */
+export interface Subscription {
+  /** Resolves when it has ended, for whatever reason. */
+  readonly closed: Promise<void>;
+  close(): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** Any database of this process can restore it, any number of times. */
+export interface Snapshot {
+  readonly byteLength: number;
+}
+
+export interface OpenOptions {
+  /** For a directory, the defaults are `{ appendonly: true, appendfsync: "always" }`. */
+  readonly config?: Config;
+  /** Called with each line of the log, warnings only unless `loglevel` says more. */
+  readonly onLog?: (line: string) => void;
+}
+
+/** An open database. Its calls have all rights. One that blocks does not hold up the others. */
+export interface Database extends Commands, Pick<AiKv, "clear" | "advance"> {
+  connect(): Connection;
+  /** Resolves when it has subscribed. */
+  subscribe(
+    channels: string | readonly string[],
+    listener: (message: string, channel: string) => void,
+  ): Promise<Subscription>;
+  /** Passes on every reply to `SUBSCRIBE`, `PSUBSCRIBE`, `SSUBSCRIBE` or `MONITOR`. */
+  feed<Result = Reply>(
+    command: Command,
+    listener: (reply: Result) => void,
+    options?: ReplyOptions,
+  ): Promise<Subscription>;
+
+  /** Options for `new Redis()` of ioredis, or for `connection` of BullMQ. */
+  // deno-lint-ignore no-explicit-any -- The class is ioredis's, which need not be installed.
+  readonly ioredis: { readonly Connector: any };
+  /** Opens a Unix socket that only this user can reach: `socket` for node-redis. */
+  socket(): Promise<{ path: string }>;
+  /**
+   * Opens a port, by default a free one on 127.0.0.1. `config` may have any option of
+   * `CONFIG SET`, such as `port`, `bind`, `requirepass`, `console-port` and `rest-port`.
+   */
+  listen(config?: Config): Promise<Address>;
+
+  /** Copies all keys, functions and indexes into memory. */
+  snapshot(): Promise<Snapshot>;
+  /** Replaces all data by a snapshot, and takes back any `advance` since it was made. */
+  restore(snapshot: Snapshot): Promise<void>;
+  /** Closes the connections of all other clients, as a network fault would. */
+  dropConnections(): Promise<void>;
+
+  /** Resolves when the database has been closed, and rejects after a fatal error. */
+  readonly closed: Promise<void>;
+  /** Answers the calls made so far, rejects those that block, and releases the directory. */
+  close(): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/**
+ * Opens the database in a directory, which is made if it is missing. Without one, the data
+ * last until it is closed. Rejects if the directory is open already.
+ */
+export function open(
+  directory?: string | URL,
+  options?: OpenOptions,
+): Promise<Database>;
+export function open(options: OpenOptions): Promise<Database>;

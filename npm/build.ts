@@ -24,10 +24,14 @@ const TOOLS = ["aikv-backup", "aikv-check", "aikv-cluster", "aikv-follow"];
 const MODULES = `${OUT}/fengari_modules.js`;
 const SERVER = `${OUT}/server_entry.js`;
 
+/** A test may replace the global timers by fake ones, which an embedded server must not get. */
+const REAL_TIMERS =
+  "const{setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,queueMicrotask,performance}=globalThis;";
+
 /** Packages of which parts are in the bundle, or in the console's. */
 const BUNDLED = [
   ...["fengari/src/llimits.js", "re2js", "json-p3"],
-  ...["@logtape/logtape", "@opentelemetry/api", "preact", "uplot"],
+  ...["@opentelemetry/api", "preact", "uplot"],
   ...["@aws-sdk/client-s3", "@orama/stemmers/german", "porter2"],
   ...["double-metaphone", "fastpriorityqueue", "@msgpack/msgpack"],
 ];
@@ -118,15 +122,14 @@ async function bundleServer(): Promise<string> {
   Deno.writeTextFileSync(MODULES, fengariSource("../.."));
   Deno.writeTextFileSync(
     SERVER,
-    `import "../../npm/polyfills.ts";
-import "./fengari_modules.js";
+    `import "./fengari_modules.js";
 export * from "../../npm/server.ts";
 `,
   );
   const source = await bundle(SERVER);
   Deno.removeSync(MODULES);
   Deno.removeSync(SERVER);
-  return source;
+  return REAL_TIMERS + source;
 }
 
 /**
@@ -187,7 +190,7 @@ Deno.writeTextFileSync(`${OUT}/server.cjs`, await bundleServer());
 Deno.writeTextFileSync(
   `${OUT}/aikv.cjs`,
   // Never run: Node.js looks for the names of exports that can be imported.
-  await bundle("npm/start.ts") + "0 && (module.exports = { start });\n",
+  await bundle("npm/mod.ts") + "0 && (module.exports = { open, start });\n",
 );
 Deno.writeTextFileSync(
   `${OUT}/s3.cjs`,

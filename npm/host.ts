@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import process from "node:process";
 import { Worker } from "node:worker_threads";
+import { lines } from "./lines.ts";
 import {
   CONTROLLED,
   type MessageEnd,
@@ -63,7 +64,8 @@ export function hostInProcess(args: readonly string[], note: Note): Host {
     (stream as unknown as { unref?(): void }).unref?.();
   }
   child.unref();
-  child.channel?.unref();
+  // Bun has no such method, and needs none.
+  child.channel?.unref?.();
   return {
     send: (message) => void child.send(message as object),
     listen: (listener) => void child.on("message", listener),
@@ -74,16 +76,5 @@ export function hostInProcess(args: readonly string[], note: Note): Host {
         resolve();
       });
     }),
-  };
-}
-
-/** Makes lines of the bytes that come. */
-function lines(note: Note): (bytes: Uint8Array) => void {
-  const decoder = new TextDecoder();
-  let rest = "";
-  return (bytes) => {
-    const pieces = (rest + decoder.decode(bytes, { stream: true })).split("\n");
-    rest = pieces.pop()!;
-    for (const line of pieces) note(line);
   };
 }

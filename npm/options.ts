@@ -1,8 +1,8 @@
-/** Checks the options of `start`, for callers without a type checker. */
+/** Checks the options of `start` and `open`, for callers without a type checker. */
 
 import { inspect } from "node:util";
 import { didYouMean } from "../src/base/suggestion.ts";
-import type { StartOptions } from "./aikv.d.ts";
+import type { Config, OpenOptions, StartOptions } from "./aikv.d.ts";
 
 /** What an option must be, in words and as a test. */
 type Rule = readonly [expected: string, holds: (value: unknown) => boolean];
@@ -44,9 +44,11 @@ function check(name: string, value: unknown, [expected, holds]: Rule): void {
 }
 
 /** Throws a `TypeError` for an unknown option or a wrong type. The server checks the names in `config`. */
-export function checkOptions(options: StartOptions): void {
+export function checkOptions(
+  options: StartOptions,
+  names: readonly string[] = Object.keys(RULES),
+): void {
   check("the options", options, RULES.config);
-  const names = Object.keys(RULES);
   for (const [name, value] of Object.entries(options)) {
     if (!names.includes(name)) {
       const advice = didYouMean(name, names, " ") ||
@@ -56,8 +58,32 @@ export function checkOptions(options: StartOptions): void {
     // `Number(process.env.PORT)` and `isCi && "process"` select the default this way.
     if (value) check(name, value, RULES[name as keyof StartOptions]);
   }
-  for (const [name, value] of Object.entries(options.config ?? {})) {
+  checkConfig(options.config || {});
+}
+
+export function checkConfig(config: Config): void {
+  check("config", config, RULES.config);
+  for (const [name, value] of Object.entries(config)) {
     if (name === "port") check("config.port", value || 0, RULES.port);
     else check(`config.${name}`, value, SETTING);
+  }
+}
+
+/** `checkOptions` for `open`. */
+export function checkOpenOptions(
+  directory: unknown,
+  options: OpenOptions,
+): void {
+  check("the directory", directory, [
+    "a path or a file URL",
+    (value) => typeof value === "string" && value !== "",
+  ]);
+  checkOptions(options, ["config", "onLog"]);
+  const { dir, "cluster-enabled": cluster = false } = options.config || {};
+  if (dir !== undefined) {
+    throw new TypeError("AiKv: the directory is the first argument of open()");
+  }
+  if (cluster !== false && cluster !== "no") {
+    throw new TypeError("AiKv: a node of a cluster needs start() or a server");
   }
 }

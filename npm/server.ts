@@ -24,7 +24,9 @@ import { nodePlatform } from "../src/platform/node/mod.ts";
 import { NodePrograms } from "../src/platform/node/programs.ts";
 import { startWorker } from "../src/platform/node/worker_line.ts";
 import { serve } from "../src/bin/serve.ts";
+import type { Database, OpenOptions } from "./aikv.d.ts";
 import { obey } from "./control.ts";
+import { Revocable } from "./database/revocable.ts";
 import {
   CONTROLLED,
   type MessageEnd,
@@ -60,16 +62,26 @@ const TOOLS = {
     (await import("../src/tools/follow/main.ts")).runFollow,
 };
 
-function platform(): Platform {
+function platform(isEmbedded: boolean = false): Platform {
   const bundle = pathToFileURL(__filename);
   const program = new URL("cli.cjs", bundle);
   return nodePlatform({
     root: new URL("./", bundle),
-    startTablesThread: (beginning) => startWorker(program, TABLES, beginning),
+    startTablesThread: (beginning) =>
+      startWorker(program, TABLES, beginning, isEmbedded),
     startIoThread: (beginning) => startWorker(program, SOCKETS, beginning),
     startHeartbeatThread: (beginning) =>
       startWorker(program, HEARTBEATS, beginning),
   });
+}
+
+/** See aikv.d.ts. */
+export async function open(
+  directory?: string | URL | OpenOptions,
+  options?: OpenOptions,
+): Promise<Database> {
+  const { openDatabase } = await import("./database/open.ts");
+  return await openDatabase(platform(true), directory, options);
 }
 
 /** Runs a command-line tool, and exits. */
@@ -112,6 +124,19 @@ export async function run(args: readonly string[]): Promise<void> {
   line.send(READY);
 }
 
+/** Node.js and Deno close the files of a thread that exits. On Bun, it must do so itself. */
+function filesOfThread(): Partial<Platform> {
+  if (!("bun" in process.versions)) return {};
+  const files = new Revocable();
+  return {
+    files: files.wrap(new NodeFiles()),
+    exit(code): void {
+      files.closeAll();
+      process.exit(code);
+    },
+  };
+}
+
 async function runThread(role: ThreadRole): Promise<void> {
   const port = parentPort!;
   const line = {
@@ -146,7 +171,10 @@ async function runThread(role: ThreadRole): Promise<void> {
   }
   const write = (output: Uint8Array) => line.send({ output });
   const streams = { writeStandardOutput: write, writeStandardError: write };
-  const server = await serve({ ...platform(), ...streams }, role.args);
+  const server = await serve(
+    { ...platform(), ...streams, ...filesOfThread() },
+    role.args,
+  );
   obey(server, line);
   line.send(READY);
 }

@@ -5,29 +5,27 @@ import { type Host, hostInProcess, hostInThread } from "./host.ts";
 import { freePort } from "./free_port.ts";
 import { type Answer, READY, STOP } from "./messages.ts";
 import { checkOptions } from "./options.ts";
+import { addressOf, argumentsOf, HOST } from "./settings.ts";
 
-const HOST = "127.0.0.1";
 /** Somebody else may take a free port before the server does. */
 const PORT_TRIES = 10;
 const LOG_LINES_KEPT = 20;
 
 /** Data in memory, few words, and a clock that can be set. */
 const DEFAULTS = {
+  bind: HOST,
   save: "",
   appendonly: "no",
   loglevel: "warning",
   "enable-debug-command": "local",
 };
 
-/** Options of several words, which no value of one word can be. */
-const LINE_OPTIONS = ["user", "rename-command"];
-
 /** See aikv.d.ts. */
 export async function start(options: StartOptions = {}): Promise<AiKv> {
   checkOptions(options);
   const wanted = Number(options.port ?? options.config?.port ?? 0);
   for (let tries = 1;; tries++) {
-    const port = wanted || await freePort(HOST);
+    const port = wanted || await freePort();
     try {
       const server = new StartedServer(port, options);
       await server.ready;
@@ -39,26 +37,6 @@ export async function start(options: StartOptions = {}): Promise<AiKv> {
       }
     }
   }
-}
-
-function argumentsOf(port: number, options: StartOptions): string[] {
-  const given = Object.entries(options.config ?? {})
-    .filter(([, value]) => value !== undefined);
-  const config = {
-    ...{ bind: HOST, ...DEFAULTS },
-    ...Object.fromEntries(given),
-    port,
-  };
-  return Object.entries(config).flatMap(([name, value]) => {
-    if (typeof value === "boolean") return [`--${name}`, value ? "yes" : "no"];
-    const texts = [value].flat().map(String);
-    const areLines = (Array.isArray(value) || LINE_OPTIONS.includes(name)) &&
-      texts.some((text) => text.includes(" "));
-    // An argument with name and value is read as a line of the configuration file.
-    return areLines
-      ? texts.map((text) => `--${name} ${text}`)
-      : [`--${name}`, ...texts];
-  });
 }
 
 interface PendingOrder {
@@ -84,18 +62,17 @@ class StartedServer implements AiKv {
 
   constructor(port: number, options: StartOptions) {
     this.port = port;
-    const { requirepass } = options.config ?? {};
-    const password = requirepass
-      ? `:${encodeURIComponent(String(requirepass))}@`
-      : "";
-    this.url = `redis://${password}${HOST}:${port}`;
+    this.url = addressOf(port, options.config?.requirepass).url;
     const note = (line: string) => {
       this.#log.push(line);
       if (this.#log.length > LOG_LINES_KEPT) this.#log.shift();
       if (options.onLog) options.onLog(line);
     };
     const open = options.runAs === "process" ? hostInProcess : hostInThread;
-    this.#host = open(argumentsOf(port, options), note);
+    this.#host = open(
+      argumentsOf(DEFAULTS, options.config ?? {}, { port }),
+      note,
+    );
     this.#ended = this.#host.ended.then(() => this.#end());
     this.ready = this.#hear();
   }

@@ -221,6 +221,12 @@ export interface Stream {
   readonly ioThread?: number;
 }
 
+/** Where a connection comes from. */
+export type Peer = Pick<
+  Stream,
+  "remoteAddress" | "localAddress" | "isLoopback" | "isTls"
+>;
+
 /** Where and how to listen. */
 export type ListenTarget =
   | {
@@ -356,6 +362,57 @@ export interface HttpServer {
   close(): Promise<void>;
 }
 
+/** The certificates of a listener. */
+export type TlsMaterial = Pick<
+  Extract<ListenTarget, { readonly kind: "tls" }>,
+  "certificate" | "key" | "clientCertificates" | "authorities"
+>;
+
+/** An address for an HTTP server. */
+export interface HttpPlace {
+  readonly hostname: string;
+  readonly port: number;
+  /** It serves HTTPS with these. */
+  readonly tls?: TlsMaterial | undefined;
+}
+
+/** A connection to an HTTP server. All of its requests have the same object. */
+export interface HttpConnection {
+  readonly peer: Peer;
+  readonly isClosed: boolean;
+  /** Resolves when it has been closed. */
+  readonly closed: Promise<void>;
+  /** It has become a client, and no longer counts among the few that may wait. */
+  admit(): void;
+  /** Closes it when what was written has been sent. */
+  close(): void;
+}
+
+export type HttpHeaders = Readonly<Record<string, string>>;
+
+/** A request and its response, without the cost of `Request` and `Response`. */
+export interface HttpExchange {
+  readonly connection: HttpConnection;
+  readonly method: string;
+  /** The path and the query, as they were sent. */
+  readonly target: string;
+  /** By its name in lower case. */
+  header(name: string): string | undefined;
+  /** Undefined if it is too long, or the connection is lost. */
+  body(bytesMax: number): Promise<Uint8Array | undefined>;
+  /** Sends the whole response. Text is sent as UTF-8. */
+  respond(
+    status: number,
+    headers: HttpHeaders,
+    body: string | Uint8Array,
+  ): void;
+  /**
+   * Begins a response without an end. Returns the function that adds to it, whose result is
+   * a promise while the peer has much to read.
+   */
+  stream(headers: HttpHeaders): (text: string) => Promise<void> | undefined;
+}
+
 /** HTTP servers. */
 export interface HttpServers {
   /**
@@ -363,12 +420,17 @@ export interface HttpServers {
    * has the status 500 answered, and nothing of the error told.
    */
   listen(
-    options: { readonly hostname: string; readonly port: number },
+    place: HttpPlace,
     handler: (request: Request) => Response | Promise<Response>,
+  ): Promise<HttpServer>;
+  /** `listen` for an API. A handler may take its time; if it rejects, the connection is closed. */
+  serve(
+    place: HttpPlace,
+    handler: (exchange: HttpExchange) => Promise<void>,
   ): Promise<HttpServer>;
   /** The reason why `listen` would fail now, at once. */
   problemOf(
-    place: { readonly hostname: string; readonly port: number },
+    place: HttpPlace,
   ): string | undefined;
   /**
    * Makes a WebSocket of a request that a handler was given, and asks for one. Its

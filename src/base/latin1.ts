@@ -20,6 +20,11 @@ type Slicer = Buffer & { latin1Slice(start: number, end: number): string };
 /** All of the buffer that was last read from: mostly the core's memory. */
 let buffer = Buffer.alloc(0) as Slicer;
 
+/** Lets go of that buffer, whose server has ended. */
+export function forgetLatin1Buffer(): void {
+  buffer = Buffer.alloc(0) as Slicer;
+}
+
 /** Text of the bytes `start` to `end` (exclusive). */
 export function latin1FromBytes(
   bytes: Uint8Array,

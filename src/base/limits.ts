@@ -153,6 +153,8 @@ export const HTTP_CONNECTIONS_MAX = 32;
 export const HTTP_PIPELINE_MAX = 16;
 /** Bytes of an HTTP request up to its body. */
 export const HTTP_HEAD_BYTES_MAX = 16 * 1024;
+/** Bytes of the body of a request to the REST API. */
+export const REST_BODY_BYTES_MAX = 32 * 1024 * 1024;
 /** Milliseconds in which an HTTP request must have come. */
 export const HTTP_REQUEST_MS_MAX = 10_000;
 /** Milliseconds for which a connection to an HTTP port may do nothing. */
@@ -239,3 +241,6 @@ export const DATABASES_MAX = 40_000_000;
 export const OBSERVER_FAILED_KEYS_MAX = 16 * 1024;
 /** Pause before a key observer's failed keys, or its backfill, are tried again. */
 export const OBSERVER_RETRY_MS = 1000;
+
+/** The most by which a test may advance the clock at once: 1000 years. */
+export const ADVANCE_MS_MAX = 31_556_952_000_000n;

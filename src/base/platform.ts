@@ -55,6 +55,9 @@ export interface WorkerLine {
 /** Calls back after the events that are waiting now have had their turn. */
 export type Yield = (callback: () => void) => void;
 
+/** Calls back after a delay, unless the result is called before. */
+export type SetTimer = (callback: () => void, delayMs: number) => () => void;
+
 /** A thread's sockets, and the way to let them have their turn. */
 export interface Sockets {
   readonly network: MachineNetwork;
@@ -113,5 +116,13 @@ export interface Platform {
   ): boolean;
   /** Calls `listener` on what nobody caught, in a callback or a promise, instead of the runtime. */
   onUncaught(listener: (error: unknown) => void): void;
-  exit(code: number): never;
+  /**
+   * Ends the server. An embedded one shares its process, so there this returns, but nothing
+   * that the server does afterwards reaches a file or a client.
+   */
+  exit(code: number): void;
+  /** The server is a library in an application: it needs no port, and sends no telemetry. */
+  readonly isEmbedded?: boolean;
+  /** Replaces `setTimeout` for work that goes on for as long as the server does. */
+  readonly setTimer?: SetTimer;
 }

@@ -1,5 +1,13 @@
 /** Waiting for a timer. */
 
+import type { SetTimer } from "./platform.ts";
+
+/** The runtime's timers. */
+export const setTimer: SetTimer = (callback, delayMs) => {
+  const timer = setTimeout(callback, delayMs);
+  return () => clearTimeout(timer);
+};
+
 /** Resolves after a while. */
 export function sleep(durationMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, durationMs));

@@ -23,6 +23,7 @@ import { Config, type Directives, startUp } from "../config/mod.ts";
 import { Core } from "../core/mod.ts";
 import { MetricsPort } from "../admin/prometheus/mod.ts";
 import { Log } from "../monitoring/log/log.ts";
+import { restPortOf } from "../rest/mod.ts";
 import { userContext } from "../server/execution/access.ts";
 import { ServerLifecycle } from "../server/lifecycle.ts";
 import { hostsOf } from "../server/clients/listen_targets.ts";
@@ -53,6 +54,12 @@ interface Beginning {
   readonly directives: Directives;
   /** The log tells masters from replicas as soon as there is a server. */
   noteServer(server: Server): void;
+}
+
+/** Ends a server that is starting. Only an embedded one gets as far as the error. */
+function abort(platform: Platform, code: number = EXIT_ENVIRONMENT): never {
+  platform.exit(code);
+  throw new Error("the server has not started");
 }
 
 /** Reads command line and configuration; ends the process if told to. */
@@ -86,7 +93,7 @@ function configure(platform: Platform, args: readonly string[]): Beginning {
   if (startup.action === "exit") {
     platform.writeStandardOutput(encoder.encode(startup.stdout));
     platform.writeStandardError(encoder.encode(startup.stderr));
-    platform.exit(startup.exitCode);
+    abort(platform, startup.exitCode);
   }
   log.notice("oO0OoO0OoO0Oo AiKv is starting oO0OoO0OoO0Oo");
   log.notice(
@@ -247,17 +254,31 @@ async function openPorts(
 ): Promise<Listeners> {
   const { lifecycle, log } = server;
   const listeners = new Listeners(server, network, (one) => early.add(one));
-  if (!await listeners.open()) platform.exit(EXIT_ENVIRONMENT);
-  if (listeners.count === 0) {
+  if (!await listeners.open()) abort(platform);
+  if (listeners.count === 0 && !platform.isEmbedded) {
     log.server.warning("Configured to not listen anywhere, exiting.");
-    platform.exit(EXIT_ENVIRONMENT);
+    abort(platform);
   }
   listeners.follow();
   const metrics = new MetricsPort(server, platform.http);
-  if (!await metrics.open()) platform.exit(EXIT_ENVIRONMENT);
+  if (!await metrics.open()) abort(platform);
   metrics.follow();
   lifecycle.onExit(metrics);
   return listeners;
+}
+
+async function openRest(platform: Platform, server: Server): Promise<void> {
+  const { config, lifecycle, log } = server;
+  const rest = restPortOf(server, platform.http);
+  const problem = await rest.open();
+  if (problem !== undefined) {
+    log.clients.warning(
+      `Failed listening on port ${config.values.restPort} (REST), aborting: ${problem}`,
+    );
+    abort(platform);
+  }
+  rest.follow();
+  lifecycle.onExit(rest);
 }
 
 function hearSignals(
@@ -268,7 +289,7 @@ function hearSignals(
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     platform.onSignal(signal, () => lifecycle.takeSignal(signal));
   }
-  platform.onSignal("SIGHUP", () => log.reopen());
+  platform.onSignal("SIGHUP", () => log.close());
 }
 
 /** Whether somebody has registered providers of OpenTelemetry: Deno does with `OTEL_DENO`. */
@@ -282,13 +303,22 @@ async function sendTelemetry(server: Server): Promise<void> {
   startTelemetry(server);
 }
 
+/** The servers of one process share the compiled code. */
+const modules = new Map<string, WebAssembly.Module>();
+
+function compileModule(platform: Platform, path: string): WebAssembly.Module {
+  if (!modules.has(path)) {
+    // This takes less CPU time than compiling in the background.
+    modules.set(path, new WebAssembly.Module(platform.readProgramFile(path)));
+  }
+  return modules.get(path)!;
+}
+
 async function startCore(platform: Platform, config: Config): Promise<Core> {
-  const wasm = platform.readProgramFile("wasm/aikv.wasm");
   const seed = new Uint8Array(24);
   platform.random.fill(seed);
   return await Core.start(
-    // This takes less CPU time than compiling in the background.
-    new WebAssembly.Module(wasm),
+    compileModule(platform, "wasm/aikv.wasm"),
     config.values.databases,
     seed,
     config.values.clusterEnabled,
@@ -324,10 +354,11 @@ export async function serve(
   });
   platform.onUncaught((error) => lifecycle.crash("uncaught exception", error));
   if (!limitClients(config, log, platform.openFilesMax())) {
-    platform.exit(EXIT_ENVIRONMENT);
+    abort(platform);
   }
   if (config.values.databases > DATABASES_MAX) {
-    lifecycle.fatal(`databases must be at most ${DATABASES_MAX}.`);
+    log.warning(`databases must be at most ${DATABASES_MAX}.`);
+    abort(platform);
   }
   const server = assemble(
     {
@@ -346,8 +377,8 @@ export async function serve(
         haveThreadsReactors(runtime, config, log),
       afterWaitingEvents: reactor?.afterWaitingEvents ??
         await platform.makeYield(),
-      compileModule: (path) =>
-        new WebAssembly.Module(platform.readProgramFile(path)),
+      setTimer: platform.setTimer,
+      compileModule: (path) => compileModule(platform, path),
     },
     TYPE_TABLE,
     SUBSYSTEMS,
@@ -356,9 +387,9 @@ export async function serve(
   const problems = server.access.loadAtStart(users);
   if (problems !== undefined) {
     for (const problem of problems) log.warning(problem);
-    platform.exit(EXIT_ENVIRONMENT);
+    abort(platform);
   }
-  if (!await openSubsystems(server, platform)) platform.exit(EXIT_ENVIRONMENT);
+  if (!await openSubsystems(server, platform)) abort(platform);
   const network = await networkForClients(platform, server);
   hearSignals(platform, lifecycle, log);
   const early = new EarlyClients((stream) => server.clients.admit(stream));
@@ -374,8 +405,9 @@ export async function serve(
   if (config.values.alwaysShowLogo) showLogo(config, log, process.id);
   log.notice("Server initialized");
   warnIfOpen(server);
-  if (!await loadData(server)) platform.exit(EXIT_ENVIRONMENT);
-  if (hasTelemetry()) await sendTelemetry(server);
+  if (!await loadData(server)) abort(platform);
+  if (!platform.isEmbedded && hasTelemetry()) await sendTelemetry(server);
+  await openRest(platform, server);
   startService(server, listeners);
   lifecycle.onExit(supervision);
   const consoleServer = new ConsoleServer(server, platform);

@@ -148,6 +148,25 @@ export const NETWORK_OPTIONS = [
     "Pub/sub channel permissions of a new user.",
   ),
   number(
+    "rest-port",
+    0n,
+    [0n, 65535n],
+    "HTTP port for commands, with Upstash's REST protocol; 0 disables it.",
+    { since: "aikv" },
+  ),
+  string(
+    "rest-bind",
+    "127.0.0.1",
+    "Address that `rest-port` listens on.",
+    { since: "aikv" },
+  ),
+  bool(
+    "rest-tls",
+    false,
+    "Serve HTTPS on `rest-port`, with the certificates and `tls-auth-clients` of `tls-port`.",
+    { since: "aikv" },
+  ),
+  number(
     "metrics-port",
     0n,
     [0n, 65535n],

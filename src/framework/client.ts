@@ -316,6 +316,10 @@ export class Client extends Parkable implements Subscriber {
     return (this.#attachments ??= new Instances()).add(state);
   }
 
+  get hasAttachments(): boolean {
+    return this.#attachments !== undefined;
+  }
+
   attached<State extends Attachment>(
     kind: ClassOf<State>,
   ): State | undefined {

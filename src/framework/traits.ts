@@ -137,6 +137,8 @@ export interface Traits {
 
   // Monitoring and replication.
 
+  /** Set if it has not exactly one reply: more follow without end, or it may have none or several. */
+  readonly replies: "endless" | "irregular" | undefined;
   /** Whether request and reply bound its time. By default the flag `fast` says so. */
   readonly duration: "bounded" | "unbounded" | "per subscriber" | undefined;
   /** The arguments that SLOWLOG and MONITOR hide. */
@@ -186,6 +188,7 @@ export const DEFAULT_TRAITS: Traits = {
   watch: undefined,
   script: undefined,
   isForSubscribers: false,
+  replies: undefined,
   enabledBy: undefined,
   reportsDiskErrors: false,
   channels: undefined,

@@ -1,8 +1,13 @@
 /** An HTTP port of the server that follows its options. */
 
-import type { HttpServer, HttpServers } from "../base/interfaces.ts";
+import type {
+  HttpPlace,
+  HttpServer,
+  HttpServers,
+  TlsMaterial,
+} from "../base/interfaces.ts";
 import { ListenError } from "../base/listen_error.ts";
-import type { Config } from "../config/mod.ts";
+import type { Config, OptionName } from "../config/mod.ts";
 
 /** Dependencies of a port, and its answers. */
 export interface HttpPortParts {
@@ -10,21 +15,21 @@ export interface HttpPortParts {
   readonly log: { notice(line: string): void; warning(line: string): void };
   readonly http: HttpServers;
   /** Of the options `NAME-port`, whose 0 is none, and `NAME-bind`. */
-  readonly name: "console" | "metrics";
+  readonly name: "console" | "metrics" | "rest";
   /** Begins the line of the log that ends with the address. */
   readonly greeting: string;
   /** Why there is nothing to serve; asked before the port is opened. */
   obstacle?(): string | undefined;
-  answer(request: Request): Response;
+  /** Its certificates, if it is to serve HTTPS, and the options that they depend on. */
+  readonly tls?: {
+    readonly options: readonly OptionName[];
+    material(): TlsMaterial | undefined;
+  };
+  listen(place: HttpPlace): Promise<HttpServer>;
 }
 
-/** An address to listen on; port 0 is none. */
-interface Place {
-  readonly hostname: string;
-  readonly port: number;
-}
-
-const NOWHERE: Place = { hostname: "", port: 0 };
+/** Port 0 is none. */
+const NOWHERE: HttpPlace = { hostname: "", port: 0 };
 const PROBLEM = "Unable to listen on this port. Check server logs.";
 
 /** See the top of the file. */
@@ -60,8 +65,9 @@ export class HttpPort {
 
   /** Goes where the options say whenever they change; `CONFIG SET` fails if it cannot. */
   follow(): void {
-    const { config, log, name } = this.#parts;
-    config.onChange([`${name}-port`, `${name}-bind`], () => {
+    const { config, log, name, tls } = this.#parts;
+    const own = [`${name}-port`, `${name}-bind`] as const;
+    config.onChange([...own, ...tls?.options ?? []], () => {
       const place = this.#configured();
       const problem = this.#problemOf(place);
       if (problem !== undefined) {
@@ -81,15 +87,18 @@ export class HttpPort {
     await this.#leave();
   }
 
-  #configured(): Place {
-    const { config: { values }, name } = this.#parts;
-    return name === "console"
-      ? { hostname: values.consoleBind, port: values.consolePort }
-      : { hostname: values.metricsBind, port: values.metricsPort };
+  #configured(): HttpPlace {
+    const { config: { values }, name, tls } = this.#parts;
+    const [hostname, port] = ({
+      console: [values.consoleBind, values.consolePort],
+      metrics: [values.metricsBind, values.metricsPort],
+      rest: [values.restBind, values.restPort],
+    } as const)[name];
+    return { hostname, port, tls: port === 0 ? undefined : tls?.material() };
   }
 
   /** Why this place cannot be had. */
-  #problemOf({ hostname, port }: Place): string | undefined {
+  #problemOf({ hostname, port }: HttpPlace): string | undefined {
     const { http, obstacle } = this.#parts;
     if (port === 0) return undefined;
     // Its own socket would be in the way: then only the address is looked at.
@@ -99,14 +108,14 @@ export class HttpPort {
 
   async #move(): Promise<void> {
     const place = this.#wanted;
-    const { hostname, port } = this.#place;
-    if (place.port === port && place.hostname === hostname) return;
+    if (JSON.stringify(place) === JSON.stringify(this.#place)) return;
     await this.#leave();
     if (place.port === 0) return;
-    const { http, log, greeting, answer } = this.#parts;
-    this.#server = await http.listen(place, answer);
+    const { log, greeting, listen } = this.#parts;
+    this.#server = await listen(place);
     this.#place = place;
-    log.notice(`${greeting} http://${this.#server.address}`);
+    const scheme = place.tls === undefined ? "http" : "https";
+    log.notice(`${greeting} ${scheme}://${this.#server.address}`);
   }
 
   async #leave(): Promise<void> {

@@ -4,8 +4,16 @@
  */
 
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
-import type { AddressInfo, Socket } from "node:net";
-import type { HttpServer, HttpServers, Stream } from "../base/interfaces.ts";
+import type { AddressInfo, Server as Listener, Socket } from "node:net";
+import type {
+  HttpConnection,
+  HttpExchange,
+  HttpPlace,
+  HttpServer,
+  HttpServers,
+  Stream,
+  TlsMaterial,
+} from "../base/interfaces.ts";
 import {
   HTTP_CONNECTIONS_MAX,
   HTTP_HEAD_BYTES_MAX,
@@ -14,18 +22,15 @@ import {
 } from "../base/limits.ts";
 import { ListenError } from "../base/listen_error.ts";
 import { addressText } from "./_address.ts";
+import { Handshakes } from "./_handshakes.ts";
+import { connectionOf, Exchange } from "./_http_exchange.ts";
 import { keepAccepting } from "./_keep_accepting.ts";
 import { RequestQueue } from "./_request_queue.ts";
 import { SocketStream } from "./_socket_stream.ts";
+import { createTlsServer, type TlsServerParts } from "./_tls_server.ts";
 import { acceptanceOf, WebSocketStream } from "./_websocket_stream.ts";
 
 type Handler = (request: Request) => Response | Promise<Response>;
-
-/** An address to listen on. */
-export interface HttpPlace {
-  readonly hostname: string;
-  readonly port: number;
-}
 
 /** Milliseconds for which others may keep a connection busy. */
 interface Patience {
@@ -46,7 +51,14 @@ interface Upgrade {
   isTaken: boolean;
 }
 
-/** See the interface. Bodies of requests are not read: nobody here wants any. */
+/** Answers a request of `node:http`. `waiting` has the connections that are not clients. */
+type Answer = (
+  message: IncomingMessage,
+  response: ServerResponse,
+  waiting: Set<Socket>,
+) => Promise<void>;
+
+/** See the interface. `listen` does not read the bodies of requests: no page wants any. */
 export abstract class SharedHttpServers implements HttpServers {
   readonly #patience: Patience;
   readonly #upgrades = new WeakMap<Request, Upgrade>();
@@ -57,11 +69,40 @@ export abstract class SharedHttpServers implements HttpServers {
 
   abstract problemOf(place: HttpPlace): string | undefined;
 
-  async listen(place: HttpPlace, handler: Handler): Promise<HttpServer> {
+  /** Why the runtime cannot verify this certificate (DER) of a client, if it cannot. */
+  protected readonly unverifiable: TlsServerParts["unverifiable"];
+
+  listen(place: HttpPlace, handler: Handler): Promise<HttpServer> {
+    const answer: Answer = async (message, response) =>
+      await send(response, await answerOf(handler, message));
+    return this.#start(place, new RequestQueue(true), answer, handler);
+  }
+
+  serve(
+    place: HttpPlace,
+    handler: (exchange: HttpExchange) => Promise<void>,
+  ): Promise<HttpServer> {
+    const connections = new WeakMap<Socket, HttpConnection>();
+    const answer: Answer = (message, response, waiting) => {
+      const { socket } = message;
+      if (!connections.has(socket)) {
+        connections.set(socket, connectionOf(socket, waiting));
+      }
+      return handler(new Exchange(connections.get(socket)!, message, response))
+        .catch(() => void socket.destroy());
+    };
+    return this.#start(place, new RequestQueue(false), answer);
+  }
+
+  async #start(
+    place: HttpPlace,
+    queue: RequestQueue,
+    answer: Answer,
+    upgradeHandler?: Handler,
+  ): Promise<HttpServer> {
     // Most servers have no such port, and need not wait for it to load.
     const http = await import("node:http");
     const { requestMs, idleMs } = this.#patience;
-    const queue = new RequestQueue();
     const server = http.createServer({
       maxHeaderSize: HTTP_HEAD_BYTES_MAX,
       headersTimeout: requestMs,
@@ -69,40 +110,75 @@ export abstract class SharedHttpServers implements HttpServers {
       keepAliveTimeout: idleMs,
       connectionsCheckingInterval: Math.ceil(requestMs / 4),
     }, (message, response) => {
-      queue.add(message.socket, response, async () => {
-        await send(response, await answerOf(handler, message));
-      });
+      queue.add(
+        message.socket,
+        response,
+        () => answer(message, response, waiting),
+      );
     });
     // Also for those who do not read what they have asked for.
     server.timeout = idleMs;
     const waiting = limitConnections(server);
-    server.on("upgrade", async (message, stream, head) => {
-      const socket = stream as Socket;
-      const upgrade = { socket, head, isTaken: false };
-      const answer = await answerOf((request) => {
-        this.#upgrades.set(request, upgrade);
-        return handler(request);
-      }, message);
-      // Then it is one of the server's clients, which have a limit of their own.
-      if (upgrade.isTaken) return waiting.delete(socket);
-      const response = new http.ServerResponse(message);
-      response.shouldKeepAlive = false;
-      response.assignSocket(socket);
-      response.once("finish", () => socket.end());
-      send(response, answer);
-    });
-    keepAccepting(server);
-    await listening(server, place);
-    const { address, port } = server.address() as AddressInfo;
+    if (upgradeHandler !== undefined) {
+      server.on("upgrade", (message, socket, head) => {
+        const upgrade = { socket: socket as Socket, head, isTaken: false };
+        this.#answerUpgrade(message, upgrade, upgradeHandler, waiting);
+      });
+    }
+    const listener = place.tls === undefined
+      ? server
+      : this.#tlsBefore(server, place.tls);
+    keepAccepting(listener);
+    await listening(listener, place);
+    // It begins to enforce its time limits then.
+    if (listener !== server) server.emit("listening");
+    const { address, port } = listener.address() as AddressInfo;
     return {
       address: addressText(address, port),
       close: () => {
         // Its end would wait for that of all WebSockets; the address is free before.
-        server.close();
+        for (const one of new Set([listener, server])) one.close();
         server.closeAllConnections();
         return Promise.resolve();
       },
     };
+  }
+
+  /** A listener that passes its connections to `server` after the handshake. */
+  #tlsBefore(server: Server, material: TlsMaterial): Listener {
+    const handshakes = new Handshakes();
+    handshakes.limit = () => HTTP_CONNECTIONS_MAX;
+    try {
+      return createTlsServer(material, {
+        hooks: { keepAlive: () => false, onRefused: () => {} },
+        handshakes,
+        take: (socket) => server.emit("connection", socket),
+        clientCertificates: () => material.clientCertificates,
+        unverifiable: this.unverifiable,
+      });
+    } catch (error) {
+      throw new ListenError((error as Error).message, false);
+    }
+  }
+
+  async #answerUpgrade(
+    message: IncomingMessage,
+    upgrade: Upgrade,
+    handler: Handler,
+    waiting: Set<Socket>,
+  ): Promise<void> {
+    const { socket } = upgrade;
+    const answer = await answerOf((request) => {
+      this.#upgrades.set(request, upgrade);
+      return handler(request);
+    }, message);
+    // Then it is one of the server's clients, which have a limit of their own.
+    if (upgrade.isTaken) return void waiting.delete(socket);
+    const response = new (await import("node:http")).ServerResponse(message);
+    response.shouldKeepAlive = false;
+    response.assignSocket(socket);
+    response.once("finish", () => socket.end());
+    send(response, answer);
   }
 
   upgrade(request: Request): { response: Response; stream: Stream } {
@@ -153,7 +229,7 @@ function limitConnections(server: Server): Set<Socket> {
 
 /** Resolves when the server listens; rejects with `ListenError`. */
 function listening(
-  server: Server,
+  server: Listener,
   { hostname, port }: HttpPlace,
 ): Promise<void> {
   return new Promise((resolve, reject) => {

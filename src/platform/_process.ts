@@ -20,6 +20,8 @@ export class NodeProcess {
   }
 
   heapLimitBytes(): number {
+    // Bun's heap has no limit of its own, and its size includes the memory of WASM.
+    if ("bun" in process.versions) return this.memoryLimitBytes();
     return getHeapStatistics().heap_size_limit;
   }
 
@@ -99,9 +101,17 @@ function threadSeconds(): { user: number; system: number } {
 
 /** V8 shows its collector to contexts that are made after it was asked to. */
 function findCollector(): () => void {
+  const { Bun, gc } = globalThis as {
+    Bun?: { gc(isSynchronous: boolean): void };
+    gc?(): void;
+  };
+  if (Bun !== undefined) return () => Bun.gc(true);
+  if (gc !== undefined) return gc;
   try {
     setFlagsFromString("--expose-gc");
-    return runInNewContext("gc");
+    const collect = runInNewContext("gc");
+    setFlagsFromString("--no-expose-gc");
+    return collect;
   } catch {
     return () => {};
   }

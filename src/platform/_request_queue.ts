@@ -15,13 +15,16 @@ interface Pipeline {
   tail: Promise<void>;
 }
 
-/**
- * Answers one request at a time per connection, and begins one per iteration of the event
- * loop on all connections together.
- */
+/** Answers one request at a time per connection, and a pipelined one in a later iteration of the event loop. */
 export class RequestQueue {
   readonly #pipelines = new WeakMap<Socket, Pipeline>();
   #lastTurn: Promise<void> = Promise.resolve();
+  readonly #isCostly: boolean;
+
+  /** Of costly requests, one begins per iteration on all connections together. */
+  constructor(isCostly: boolean) {
+    this.#isCostly = isCostly;
+  }
 
   /** Calls `answer` when it is the request's turn, unless the connection is closed by then. */
   add(
@@ -34,8 +37,9 @@ export class RequestQueue {
       { count: 0, tail: Promise.resolve() };
     this.#pipelines.set(socket, pipeline);
     if (++pipeline.count > HTTP_PIPELINE_MAX) return void socket.destroy();
+    const mustWait = this.#isCostly || pipeline.count > 1;
     pipeline.tail = pipeline.tail.then(async () => {
-      if (!socket.destroyed) await this.#nextTurn();
+      if (mustWait && !socket.destroyed) await this.#nextTurn();
       if (socket.destroyed) return;
       // A peer that does not read gets no further answer.
       const sent = new Promise((resolve) => response.once("close", resolve));

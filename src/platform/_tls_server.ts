@@ -6,7 +6,7 @@ import type { SecureContextOptions, Server, TLSSocket } from "node:tls";
 import type {
   ListenerHooks,
   ListenTarget,
-  Stream,
+  TlsMaterial,
 } from "../base/interfaces.ts";
 import { type Handshakes, peerOf } from "./_handshakes.ts";
 
@@ -14,18 +14,21 @@ export type TlsTarget = ListenTarget & { readonly kind: "tls" };
 
 /** Dependencies of a TLS server. */
 export interface TlsServerParts {
-  readonly hooks: ListenerHooks;
+  readonly hooks: Pick<ListenerHooks, "keepAlive" | "onRefused">;
   readonly handshakes: Handshakes;
-  streamOf(socket: TLSSocket): Stream;
+  /** Takes a connection that has been let in. */
+  take(socket: TLSSocket): void;
   /** The current value of `tls-auth-clients`. */
   clientCertificates(): TlsTarget["clientCertificates"];
   /** Returns why the runtime cannot verify this certificate (DER), if it cannot. */
-  unverifiable?(certificate: Uint8Array): string | undefined;
+  readonly unverifiable?:
+    | ((certificate: Uint8Array) => string | undefined)
+    | undefined;
 }
 
 /** Makes a server that does not listen yet. */
 export function createTlsServer(
-  target: TlsTarget,
+  target: TlsMaterial,
   parts: TlsServerParts,
 ): Server {
   const { hooks, handshakes } = parts;
@@ -46,7 +49,7 @@ export function createTlsServer(
       return void socket.destroy();
     }
     if (hooks.keepAlive()) socket.setKeepAlive(true);
-    hooks.onStream(parts.streamOf(socket));
+    parts.take(socket);
   });
   server.on("connection", (socket: Socket) => {
     handshakes.begin(
@@ -66,7 +69,7 @@ export function createTlsServer(
 
 /** The certificates and the key of a listener, as `node:tls` takes them. */
 export function materialOf(
-  { certificate, key, authorities, clientCertificates }: TlsTarget,
+  { certificate, key, authorities, clientCertificates }: TlsMaterial,
 ): SecureContextOptions {
   // Deno parses the authorities for every connection, and sends them to the client.
   const ca = clientCertificates === "no" ? [] : [...authorities];

@@ -7,6 +7,8 @@ export const SCRIPT_FLAGS = [
   "allow-stale",
   "no-cluster",
   "allow-cross-slot-keys",
+  // Upstash's: the script uses only the keys that it declares. Any script here is isolated.
+  "allow-key-locking",
 ] as const;
 
 /** One of {@link SCRIPT_FLAGS}. */
@@ -19,7 +21,7 @@ export const ALLOW_STALE = 4;
 export const NO_CLUSTER = 8;
 export const ALLOW_CROSS_SLOT = 16;
 /** A script without a shebang: what it may do is decided as in Redis 6. */
-export const COMPATIBLE = 32;
+export const COMPATIBLE = 64;
 
 /** The bit of a flag; 0 if there is none of this name. */
 export function flagBit(name: string): number {

@@ -19,8 +19,8 @@ const DEMOTION_STEPS = 8;
 export class Cron {
   readonly #server: Server;
   readonly #defragmenter: Defragmenter;
-  #defragTimer: ReturnType<typeof setTimeout> | undefined = undefined;
-  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #cancelDefrag: (() => void) | undefined = undefined;
+  #cancel: (() => void) | undefined = undefined;
   /** Time for which the timer was set, on the monotonic clock. */
   #dueMs = 0;
   #isSlicePending = false;
@@ -38,8 +38,8 @@ export class Cron {
 
   close(): void {
     this.#isStopped = true;
-    if (this.#timer !== undefined) clearTimeout(this.#timer);
-    if (this.#defragTimer !== undefined) clearTimeout(this.#defragTimer);
+    this.#cancel?.();
+    this.#cancelDefrag?.();
   }
 
   #schedule(): void {
@@ -55,7 +55,7 @@ export class Cron {
     this.#server.state.hz = frequency;
     const delayMs = 1000 / frequency;
     this.#dueMs = this.#server.clock.monotonicMs() + delayMs;
-    this.#timer = setTimeout(() => this.#run(), delayMs);
+    this.#cancel = this.#server.setTimer(() => this.#run(), delayMs);
   }
 
   #run(): void {
@@ -90,13 +90,13 @@ export class Cron {
 
   /** Runs a cycle of defragmentation if one is due, and sets the timer for the next. */
   #defragment(): void {
-    if (this.#defragTimer !== undefined) clearTimeout(this.#defragTimer);
-    this.#defragTimer = undefined;
+    this.#cancelDefrag?.();
+    this.#cancelDefrag = undefined;
     const { debug } = this.#server;
     if (this.#isStopped || debug.cronPaused || this.#mustWait()) return;
     const delayMs = this.#defragmenter.cycle();
     if (delayMs === undefined) return;
-    this.#defragTimer = setTimeout(
+    this.#cancelDefrag = this.#server.setTimer(
       () => this.#defragment(),
       Math.ceil(delayMs),
     );
@@ -157,7 +157,7 @@ export class Cron {
   #again(): void {
     if (this.#isSlicePending || this.#isStopped) return;
     this.#isSlicePending = true;
-    setTimeout(() => {
+    this.#server.setTimer(() => {
       this.#isSlicePending = false;
       if (this.#isStopped || this.#server.debug.cronPaused) return;
       if (this.#mustWait()) return;

@@ -63,8 +63,8 @@ export interface LifecycleParts {
   readonly executable: string;
   /** Service manager that looks after it, or `no`. */
   readonly supervisor: string;
-  /** Ends the process. */
-  exit(code: number): never;
+  /** See `Platform.exit`. */
+  exit(code: number): void;
 }
 
 /** The process as commands see it. */
@@ -242,7 +242,7 @@ export class ServerLifecycle implements Lifecycle {
       if (this.#isAwaitingCopies) return;
       log.warning("You insist... exiting now.");
       this.saver?.giveUp();
-      exit(EXIT_ENVIRONMENT);
+      return exit(EXIT_ENVIRONMENT);
     }
     log.warning(`Received ${signal} scheduling shutdown...`);
     this.#signal = signal;
@@ -300,7 +300,7 @@ export class ServerLifecycle implements Lifecycle {
     headline: string,
     error: unknown,
     facts: readonly string[] = [],
-  ): never {
+  ): void {
     const { log, config, exit } = this.#parts;
     const what = `AiKv ${AIKV_VERSION} crashed: ${headline}`;
     const report = config.values.crashLogEnabled
@@ -315,13 +315,13 @@ export class ServerLifecycle implements Lifecycle {
       : [what];
     for (const line of report) log.warning(line);
     // Nothing is put in order: what is known to be wrong is not to be trusted.
-    return exit(EXIT_BUG);
+    exit(EXIT_BUG);
   }
 
-  fatal(reason: string): never {
+  fatal(reason: string): void {
     const { log, exit } = this.#parts;
     log.warning(reason);
-    return exit(EXIT_ENVIRONMENT);
+    exit(EXIT_ENVIRONMENT);
   }
 
   /**

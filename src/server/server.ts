@@ -1,5 +1,7 @@
 /** The server without its subsystems: data, clients, and the command lifecycle between them. */
 
+import type { SetTimer } from "../base/platform.ts";
+import { setTimer } from "../base/sleep.ts";
 import { strict as assert } from "node:assert";
 import { EventEmitter } from "node:events";
 import type {
@@ -119,6 +121,7 @@ export class Server implements Services, ServerFigures {
   readonly releasePages: ReleasePages | undefined;
   readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
+  readonly setTimer: SetTimer;
   readonly compileModule: (path: string) => WebAssembly.Module;
 
   readonly state: ServerState = {
@@ -219,6 +222,7 @@ export class Server implements Services, ServerFigures {
     this.releasePages = environment.releasePages;
     this.hasReactor = environment.hasReactor;
     this.afterWaitingEvents = environment.afterWaitingEvents;
+    this.setTimer = environment.setTimer ?? setTimer;
     this.compileModule = environment.compileModule;
     this.subsystems = subsystems;
     const updateAdmission = (): void => this.updateAdmission();

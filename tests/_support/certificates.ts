@@ -4,6 +4,8 @@
  * valid for a day and trusted by nobody else.
  */
 
+import { toBase64 } from "../../src/base/newer_builtins.ts";
+
 /** PEM texts. */
 export interface Certificate {
   readonly certificate: string;
@@ -82,7 +84,7 @@ function extensions(
 }
 
 function pem(label: string, bytes: Uint8Array): string {
-  const lines = bytes.toBase64().match(/.{1,64}/g)!.join("\n");
+  const lines = toBase64(bytes).match(/.{1,64}/g)!.join("\n");
   return `-----BEGIN ${label}-----\n${lines}\n-----END ${label}-----\n`;
 }
 

@@ -1,6 +1,7 @@
 /** Checks that every installation of AiKv has to pass, whatever put it there. */
 
 import { strict as assert } from "node:assert";
+import { cp } from "node:fs/promises";
 import config from "../../deno.json" with { type: "json" };
 import { MockS3 } from "../_support/mock_s3.ts";
 import { repositoryRoot, RespClient, startServer } from "../_support/mod.ts";
@@ -60,6 +61,30 @@ export async function installPackage(...others: string[]): Promise<string> {
   await Deno.writeTextFile(`${project}/package.json`, "{}");
   await npmInstall(project, `${repositoryRoot}dist/npm`, ...others);
   return project;
+}
+
+/** The packages that the tests in npm/tests import. */
+export const LIBRARY_CLIENTS = [
+  ...["ioredis", "redis", "bullmq", "keyv", "@keyv/redis", "@upstash/redis"],
+].map(pinned);
+
+/** Runs a file of npm/tests in a project, on the Node.js, Deno or Bun at `runtime`. */
+export async function runLibraryTests(
+  project: string,
+  runtime: string,
+  name: string,
+  env: Environment = {},
+): Promise<void> {
+  await cp(`${repositoryRoot}npm/tests`, project, { recursive: true });
+  const words = /deno[^/]*$/.test(runtime)
+    ? ["test", "--allow-all", "--no-check", "--node-modules-dir=manual"]
+    : /bun[^/]*$/.test(runtime)
+    ? ["test", "--timeout", "120000"]
+    : ["--test"];
+  await outputOf([runtime, ...words, `./${name}.test.mjs`], {
+    cwd: project,
+    env,
+  });
 }
 
 /** Starts a cluster and migrates the server at `sourcePort` to it. */
@@ -175,8 +200,9 @@ export async function checkLibrary(
   directory: string,
   specifier: string,
 ): Promise<void> {
-  const script = `require(${JSON.stringify(specifier)}).start()
-    .then((server) => (console.log(server.url), server.stop()))`;
+  const script = `const { open, start } = require(${JSON.stringify(specifier)});
+    open().then((db) => db.call("PING")).then(() => start())
+      .then((server) => (console.log(server.url), server.stop()))`;
   assert.match(
     await outputOf(["node", "-e", script], { cwd: directory }),
     /^redis:\/\/127\.0\.0\.1:\d+/,

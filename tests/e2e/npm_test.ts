@@ -44,7 +44,10 @@ async function asTypes(directory: string): Promise<void> {
   await npmInstall(directory, TYPESCRIPT);
   await Deno.writeTextFile(
     `${directory}/types.mts`,
-    `import { type AiKv, start } from "aikv";
+    `import { type AiKv, open, start } from "aikv";
+const db = await open("data", { config: { maxmemory: "64mb" } });
+const length: number = await db.call<number>("APPEND", "key", new Uint8Array(1));
+await db.subscribe("news", (message) => message.length + length);
 const redis: AiKv = await start({ config: { save: ["3600 1"], databases: 4 } });
 await redis.stop();
 `,

@@ -2,11 +2,15 @@
 
 import assert from "node:assert/strict";
 import manifest from "../../package.json" with { type: "json" };
-import { repositoryRoot } from "../_support/mod.ts";
 import { findNode } from "../_support/node.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { checkEveryCommand } from "./_every_command.ts";
-import { checkPrograms, installPackage, outputOf } from "./_installed.ts";
+import {
+  checkPrograms,
+  installPackage,
+  outputOf,
+  runLibraryTests,
+} from "./_installed.ts";
 
 const oldest = Deno.env.get("AIKV_TEST_OLDEST_NODE");
 const node = oldest ? { path: oldest, reason: "" } : await findNode();
@@ -31,9 +35,9 @@ Deno.test({
     }
     await t.step("runs every command", () => checkEveryCommand(`${bin}/aikv`));
     await t.step("runs every tool", () => checkPrograms(bin));
-    await t.step("is a library", async () => {
-      await run("cp", `${repositoryRoot}npm/tests/library.test.mjs`, ".");
-      await run(node.path, "--test", "library.test.mjs");
-    });
+    await t.step(
+      "is a library",
+      () => runLibraryTests(project, node.path, "library"),
+    );
   },
 });

@@ -1,5 +1,7 @@
 /** Makes oldest_node.ts fail if a setting or a dependency lets newer JavaScript in. It is never run. */
 
+import "./_node_20.d.ts";
+
 // @ts-expect-error: Node.js 21.
 Object.groupBy([], String);
 // @ts-expect-error: Node.js 21.

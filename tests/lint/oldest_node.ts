@@ -1,6 +1,6 @@
 /**
  * Type-checks what the npm package runs against the JavaScript of the oldest Node.js in
- * `engines`, plus what npm/polyfills.ts declares. deno.json cannot have this setting,
+ * `engines`, plus what _node_20.d.ts declares. deno.json cannot have this setting,
  * because Deno's own libraries include all of `esnext`.
  */
 
@@ -9,7 +9,7 @@ import config from "../../deno.json" with { type: "json" };
 /** `dom` declares the web APIs, such as `URL` and `fetch`. */
 const LIBRARIES = ["es2023", "dom"];
 const ENTRY_POINTS = [
-  ...["npm/polyfills.ts", "npm/server.ts", "npm/start.ts"],
+  ...["npm/server.ts", "npm/mod.ts"],
   "src/tools/backup/storage/s3.ts",
   "tests/lint/_too_new.ts",
 ];

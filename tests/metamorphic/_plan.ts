@@ -15,10 +15,11 @@ import { EVENTS } from "./_events.ts";
 import { callOf } from "./_grammar.ts";
 import { KNOWN_LIMITS } from "./_known_limits.ts";
 import { drawFor, GENERAL, keysFor, type Topic, TOPICS } from "./_topics.ts";
+import { TRANSPORTS } from "./_transports.ts";
 import { WAYS } from "./_ways.ts";
 
 export interface Step {
-  /** `populate`, `pipeline`, `block`, `elapse`, `compare`, `check`, or a way, a dialogue or an event. */
+  /** `populate`, `pipeline`, `block`, `elapse`, `compare`, `check`, or a way, a transport, a dialogue or an event. */
   readonly name: string;
   readonly commands?: readonly Command[];
   /** The keys of a dialogue, or to compare. */
@@ -209,6 +210,16 @@ class Planner {
   }
 }
 
+/** Every fourth pipeline or transaction takes another transport, each in turn. */
+function transported(step: Step, index: number): Step {
+  const names = Object.keys(TRANSPORTS)
+    .filter((name) => TRANSPORTS[name].replaces === step.name);
+  if (index % 4 !== 0 || names.length === 0 || !step.commands?.length) {
+    return step;
+  }
+  return { ...step, name: names[index / 4 % names.length] };
+}
+
 export function planOf(seed: number): Plan {
   const planner = new Planner(seed);
   const { configuration, topics, folders } = planner;
@@ -218,7 +229,9 @@ export function planOf(seed: number): Plan {
     ...times(
       configuration.shards > 0 ? STEPS.cluster : STEPS.single,
       () => planner.step(),
-    ).flat().flatMap((step) => [...planner.expiryBefore(step), step]),
+    ).flat().map(transported).flatMap((
+      step,
+    ) => [...planner.expiryBefore(step), step]),
   ];
   return { seed, configuration, keys: folders.flatMap(keysFor), steps };
 }

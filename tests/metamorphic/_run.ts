@@ -26,8 +26,9 @@ import { EVENTS } from "./_events.ts";
 import { START_MS } from "./_grammar.ts";
 import { NOT_DURING_MIGRATION } from "./_known_limits.ts";
 import type { Plan, Step } from "./_plan.ts";
-import { comparable, type Reply } from "./_replies.ts";
+import { comparable, isError, type Reply } from "./_replies.ts";
 import { SECRET } from "./_search.ts";
+import { TRANSPORTS, untyped } from "./_transports.ts";
 import { LIBRARY, WAYS } from "./_ways.ts";
 
 /** Long enough for any message to arrive, and for the cron to run. */
@@ -97,6 +98,38 @@ class Run {
       this.#compare(commands, both.map((replies) => replies.pop()));
     }
     expectSame(`replies: ${way}`, ...both);
+  }
+
+  /** The subject gets the commands through a transport, and the reference on a new connection. */
+  async #transported(
+    name: string,
+    commands: readonly Command[],
+  ): Promise<void> {
+    const { replaces, arriving, send: transport } = TRANSPORTS[name];
+    const { seed, configuration } = this.plan;
+    // The default user has no password, and therefore no token.
+    const user = configuration.user === "default"
+      ? "all-keys"
+      : configuration.user;
+    const result = transport(this.subject.entry(seed), user, commands);
+    let isDone = false;
+    result.then(() => isDone = true, () => isDone = true);
+    assert(await this.world.time.runUntil(() => isDone, 60_000), "no response");
+    const found = await result;
+
+    const client = await this.reference.entry(0).connect();
+    await client.call("AUTH", user, "password");
+    const sent = arriving(commands);
+    const expected = replaces === "pipeline"
+      ? await send(client, sent)
+      : (await send(client, WAYS.transaction(sent))).at(-1);
+    client.close();
+    if (!Array.isArray(expected)) return assert(isError(found), String(found));
+    assert(Array.isArray(found), String(found));
+    this.#compare(
+      sent,
+      [found, expected].map((all) => all.map((one) => untyped(one))),
+    );
   }
 
   /** The first command waits while the others run, and is then unblocked. */
@@ -225,6 +258,7 @@ class Run {
       await this.#disconnect();
       await this.#checkAndConnect(number);
     } else if (name in WAYS) await this.#wrapped(name, commands);
+    else if (name in TRANSPORTS) await this.#transported(name, commands);
     else if (name in EVENTS) await this.#event(name, number);
     else {
       const results = await this.#onBoth(({ worker }) =>

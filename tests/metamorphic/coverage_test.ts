@@ -13,6 +13,7 @@ import { EVENTS } from "./_events.ts";
 import { EXCLUDED_NAMES, isExcluded } from "./_exclusions.ts";
 import { planOf, RUNS } from "./_plan.ts";
 import { drawFor, GENERAL, TOPICS } from "./_topics.ts";
+import { TRANSPORTS } from "./_transports.ts";
 import { WAYS } from "./_ways.ts";
 
 const ROUNDS_MAX = 300;
@@ -49,7 +50,7 @@ Deno.test("the fixed seeds use every event, way, choice and command that is not 
   );
   const wanted = [
     ...await generatedNames(),
-    ...Object.keys({ ...EVENTS, ...WAYS, ...DIALOGUES }),
+    ...Object.keys({ ...EVENTS, ...WAYS, ...TRANSPORTS, ...DIALOGUES }),
     ...Object.entries(CHOICES).flatMap(([name, all]) =>
       all.map((one) => `${name},${one}`)
     ),

@@ -27,6 +27,7 @@ export const LAYERS: readonly string[] = [
   "cluster",
   "search",
   "backup",
+  "rest",
   // The composition root, and programs.
   "composition",
   "tools",

@@ -92,7 +92,7 @@ Deno.test("every source file is reachable from the program, the build or a test"
     Deno.readTextFileSync(join(ROOT, "bin/aikv-server"));
   const roots = [...sources.keys()].filter((path) =>
     ["src/main.ts", "asm/index.ts", "console/main.tsx"].includes(path) ||
-    ["npm/server.ts", "npm/start.ts", "npm/polyfills.ts"].includes(path) ||
+    ["npm/server.ts", "npm/mod.ts"].includes(path) ||
     ["bundle/runtime/main.ts", "bundle/warm_up.ts"].includes(path) ||
     path === "src/bin/io_worker.ts" ||
     /^asm\/types\/\w+\/constants\.ts$/.test(path) ||

@@ -1,5 +1,6 @@
 /** Tools for tests and for developers. */
 
+import { ADVANCE_MS_MAX } from "../../base/limits.ts";
 import { toText } from "../../base/byte_string.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Call } from "../../framework/call.ts";
@@ -36,9 +37,6 @@ export const debug: CommandSpec = {
   },
   handler: debugHandler,
 };
-
-/** 1000 years. */
-const ADVANCE_MS_MAX = 31_556_952_000_000n;
 
 /** A subcommand. Redis keeps those of DEBUG out of its command table, and so do we. */
 interface Tool {
@@ -249,8 +247,8 @@ function debugAdvanceClock(call: Call): void {
   call.reply.ok();
 }
 
-function crash(call: Call, what: string): never {
-  return call.services.lifecycle.crash(
+function crash(call: Call, what: string): void {
+  call.services.lifecycle.crash(
     `${what} called at Unix time ${Math.floor(call.nowMs / 1000)}`,
     new Error(`crash requested by ${what}`),
   );

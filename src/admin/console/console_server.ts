@@ -62,7 +62,8 @@ export class ConsoleServer {
       name: "console",
       greeting: "The console is at",
       obstacle: () => this.#readFiles(),
-      answer: (request) => this.answer(request),
+      listen: (place) =>
+        platform.http.listen(place, (request) => this.answer(request)),
     });
   }
 

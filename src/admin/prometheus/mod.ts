@@ -25,7 +25,8 @@ export class MetricsPort {
       http,
       name: "metrics",
       greeting: "Metrics are at",
-      answer: (request) => this.#respond(request),
+      listen: (place) =>
+        http.listen(place, (request) => this.#respond(request)),
     });
   }
 

@@ -12,6 +12,7 @@ export const clientReply: CommandSpec = {
   group: "connection",
   complexity: "O(1)",
   arity: 3,
+  traits: { replies: "irregular" },
   flags: ["noscript", "loading", "stale", "sentinel"],
   acl: ["connection"],
   arguments: [

@@ -33,6 +33,7 @@ export const subscribe: CommandSpec = {
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", MULTIPLE)],
   traits: {
+    replies: "endless",
     scope: "cluster",
     isForSubscribers: true,
     keeps: { what: "names", from: 1 },
@@ -52,7 +53,12 @@ export const unsubscribe: CommandSpec = {
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", ANY_NUMBER)],
-  traits: { scope: "cluster", isForSubscribers: true, duration: "bounded" },
+  traits: {
+    replies: "irregular",
+    scope: "cluster",
+    isForSubscribers: true,
+    duration: "bounded",
+  },
   handler: (call) => end(call, "channels"),
 };
 
@@ -68,6 +74,7 @@ export const psubscribe: CommandSpec = {
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", MULTIPLE)],
   traits: {
+    replies: "endless",
     scope: "cluster",
     isForSubscribers: true,
     keeps: { what: "names", from: 1 },
@@ -88,7 +95,12 @@ export const punsubscribe: CommandSpec = {
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", ANY_NUMBER)],
-  traits: { scope: "cluster", isForSubscribers: true, duration: "bounded" },
+  traits: {
+    replies: "irregular",
+    scope: "cluster",
+    isForSubscribers: true,
+    duration: "bounded",
+  },
   handler: (call) => end(call, "patterns"),
 };
 
@@ -104,6 +116,7 @@ export const ssubscribe: CommandSpec = {
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", MULTIPLE)],
   traits: {
+    replies: "endless",
     scope: "cluster",
     shardChannels: "subscribes",
     isForSubscribers: true,
@@ -127,6 +140,7 @@ export const sunsubscribe: CommandSpec = {
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", ANY_NUMBER)],
   traits: {
+    replies: "irregular",
     scope: "cluster",
     shardChannels: "unsubscribes",
     isForSubscribers: true,

@@ -11,7 +11,7 @@ export const monitor: CommandSpec = {
   group: "server",
   arity: 1,
   flags: ["admin", "noscript", "loading", "stale"],
-  traits: { scope: "node" },
+  traits: { replies: "endless", scope: "node" },
   handler: monitorHandler,
 };
 

@@ -30,12 +30,12 @@ export interface Lifecycle {
    * A bug: logs a report with the stack of `error` and ends the process with
    * exit code 70 (EX_SOFTWARE). `facts` say what was being done.
    */
-  crash(headline: string, error: unknown, facts?: readonly string[]): never;
+  crash(headline: string, error: unknown, facts?: readonly string[]): void;
   /**
    * The world outside fails us: logs the reason and ends the process with exit
    * code 1, nothing put in order.
    */
-  fatal(reason: string): never;
+  fatal(reason: string): void;
   readonly startedMs: number;
   /** 40 hex digits, new at each start. */
   readonly runId: string;

@@ -79,7 +79,7 @@ export interface AofParts {
   afterWaitingEvents(callback: () => void): void;
   noteLatency(event: string, ms: number): void;
   /** Ends the process. */
-  fatal(message: string): never;
+  fatal(message: string): void;
 }
 
 /** Result of asking for a rewrite. */

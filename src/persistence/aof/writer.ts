@@ -61,7 +61,7 @@ export interface WriterParts {
   /** How long something took. */
   noteLatency(event: string, ms: number): void;
   /** Ends the process: what was promised cannot be kept. */
-  fatal(message: string): never;
+  fatal(message: string): void;
   /** The file misses effects: only a rewrite helps. */
   onMissed(): void;
   /** `error` has changed. */
@@ -223,7 +223,7 @@ export class AofWriter implements Sink {
       try {
         file.sync();
       } catch (error) {
-        this.#failAlways(error);
+        return this.#failAlways(error);
       }
       this.#noteSync(startMs);
       this.#noteOnDisk(this.#writtenOffset);
@@ -252,8 +252,8 @@ export class AofWriter implements Sink {
     if (!this.isSynced) this.scheduleCommit();
   }
 
-  #failAlways(error: unknown): never {
-    return this.#parts.fatal(
+  #failAlways(error: unknown): void {
+    this.#parts.fatal(
       `Can't persist AOF for fsync error when the AOF fsync policy is 'always': ${
         fileErrorText(error)
       }. Exiting...`,

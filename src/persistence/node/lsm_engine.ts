@@ -126,7 +126,7 @@ export class LsmEngine implements StorageEngine, DiskEngine {
       this.#configurePages();
       return null;
     });
-    this.throttle = new WriteThrottle(keys.store, () => {
+    this.throttle = new WriteThrottle(keys.store, server.setTimer, () => {
       server.updateAdmission();
       if (!this.throttle.isHolding) this.#stalled.resumeAll();
     });

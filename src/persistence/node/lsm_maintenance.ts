@@ -87,7 +87,9 @@ export class LsmMaintenance {
     // The cron leaves that to whoever loads.
     while (outcome === undefined || this.#appendOnly.isRewriting) {
       this.startAwaited();
-      await new Promise((resolve) => setTimeout(resolve, STORE_LOOK_MS));
+      await new Promise<void>((resolve) =>
+        this.#server.setTimer(resolve, STORE_LOOK_MS)
+      );
     }
     if (outcome === "failed") throw new Error("the checkpoint failed");
   }

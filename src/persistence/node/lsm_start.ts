@@ -1,5 +1,6 @@
 /** The start of a server with the LSM engine: it opens the store, and fills a new one. */
 
+import { toHex } from "../../base/newer_builtins.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Platform } from "../../base/platform.ts";
 import { absolutePath } from "../../config/mod.ts";
@@ -23,8 +24,7 @@ export async function openEngine(
   const { config, log } = server;
   if (config.values.storageEngine !== "lsm") return true;
   ensureMemoryLimit(config, log);
-  const wasm = platform.readProgramFile("wasm/aikv_lsm.wasm");
-  const module = await WebAssembly.compile(wasm);
+  const module = server.compileModule("wasm/aikv_lsm.wasm");
   const seed = new Uint8Array(8);
   random.fill(seed);
   try {
@@ -42,7 +42,7 @@ export async function openEngine(
           }),
         ),
     }, {
-      seed: seed.toHex(),
+      seed: toHex(seed),
       tablesMax: openTablesMax(platform.openFilesMax()),
     });
     return true;

@@ -5,6 +5,7 @@
  * files approach `lsm-max-disk`.
  */
 
+import type { SetTimer } from "../../base/platform.ts";
 import type { LsmStore } from "../mod.ts";
 
 const PERIOD_MS = 20;
@@ -16,13 +17,15 @@ export class WriteThrottle {
   /** Whether writes must wait at this moment. */
   isHolding = false;
   readonly #store: LsmStore;
+  readonly #setTimer: SetTimer;
   readonly #onChange: () => void;
   #isCycling = false;
   #isInHeldPart = false;
   #diskPressure = 0;
 
   /** `onChange` is called whenever `isHolding` has changed. */
-  constructor(store: LsmStore, onChange: () => void) {
+  constructor(store: LsmStore, setTimer: SetTimer, onChange: () => void) {
+    this.#setTimer = setTimer;
     this.#store = store;
     this.#onChange = onChange;
   }
@@ -48,9 +51,9 @@ export class WriteThrottle {
     if (!this.#isCycling) return;
     const heldMs = Math.round(PERIOD_MS * Math.min(fraction, HELD_SHARE_MAX));
     this.#hold(true);
-    setTimeout(() => {
+    this.#setTimer(() => {
       this.#hold(false);
-      setTimeout(() => this.#beginPeriod(), PERIOD_MS - heldMs);
+      this.#setTimer(() => this.#beginPeriod(), PERIOD_MS - heldMs);
     }, heldMs);
   }
 

@@ -39,7 +39,7 @@ export class TlsListener implements Listener {
     this.#server = createTlsServer(target, {
       hooks,
       handshakes,
-      streamOf: tlsStreamOf,
+      take: (socket) => hooks.onStream(tlsStreamOf(socket)),
       clientCertificates: () => this.#target.clientCertificates,
       unverifiable: versionProblem,
     });

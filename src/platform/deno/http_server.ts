@@ -1,12 +1,16 @@
 /** HTTP servers on Deno. */
 
-import { type HttpPlace, SharedHttpServers } from "../_http_servers.ts";
+import type { HttpPlace } from "../../base/interfaces.ts";
+import { SharedHttpServers } from "../_http_servers.ts";
+import { versionProblem } from "./_certificate_checks.ts";
 
 /** See {@linkcode SharedHttpServers}. */
 export class DenoHttpServers extends SharedHttpServers {
-  problemOf(place: HttpPlace): string | undefined {
+  protected override readonly unverifiable = versionProblem;
+
+  problemOf({ hostname, port }: HttpPlace): string | undefined {
     try {
-      Deno.listen({ ...place }).close();
+      Deno.listen({ hostname, port }).close();
       return undefined;
     } catch (error) {
       const text = error instanceof Error ? error.message : String(error);

@@ -1,6 +1,7 @@
 /** HTTP servers on Node.js. */
 
-import { type HttpPlace, SharedHttpServers } from "../_http_servers.ts";
+import type { HttpPlace } from "../../base/interfaces.ts";
+import { SharedHttpServers } from "../_http_servers.ts";
 import { problemOf } from "./sockets.ts";
 
 /** See {@linkcode SharedHttpServers}. */

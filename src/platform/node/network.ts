@@ -50,7 +50,7 @@ class NodeListener implements Listener {
       return createTlsServer(target, {
         hooks: this.#hooks,
         handshakes,
-        streamOf: (socket) => new SocketStream(socket, ""),
+        take: (socket) => this.#hooks.onStream(new SocketStream(socket, "")),
         clientCertificates: () => target.clientCertificates,
       });
     }

@@ -1,6 +1,7 @@
 /** Listening sockets of `node:net`, of which it is known at once whether they listen. */
 
 import net, { type ListenOptions, type Server } from "node:net";
+import process from "node:process";
 import { getSystemErrorName } from "node:util";
 import { ListenError } from "../../base/listen_error.ts";
 
@@ -70,6 +71,11 @@ export function listenOn(server: Server, place: Place): Promise<void> {
   if (handle === undefined) {
     const options = { host: hostname, port, backlog: queued };
     server.listen({ ...options, reusePort: isShared } as ListenOptions);
+    // Bun binds at once, but tells why it could not only later.
+    if ("bun" in process.versions && !server.listening) {
+      listening.catch(() => {});
+      throw toListenError({ code: bunProblemOf(hostname) });
+    }
   } else if (typeof handle === "number") {
     listening.catch(() => {});
     throw toListenError({ code: getSystemErrorName(handle) });
@@ -84,6 +90,14 @@ export function listenOn(server: Server, place: Place): Promise<void> {
     }
   }
   return listening;
+}
+
+/** The code of the error with which a port has failed: its own, or that of its address. */
+function bunProblemOf(host: string): string {
+  const server = net.createServer().on("error", () => {});
+  if (!server.listen({ host, port: 0 }).listening) return "EADDRNOTAVAIL";
+  server.close();
+  return "EADDRINUSE";
 }
 
 /** The reason why nobody could listen there now. */

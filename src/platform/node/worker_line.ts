@@ -11,15 +11,21 @@ export function startWorker(
   module: URL,
   workerData: unknown,
   beginning: unknown,
+  isEmbedded: boolean = false,
 ): Promise<WorkerLine> {
-  const worker = new Worker(module, { workerData });
+  // The preloads of an application (`--import`) are for its own code.
+  const worker = new Worker(module, {
+    workerData,
+    ...isEmbedded && { execArgv: [] },
+  });
   const line: WorkerLine = {
     send: (message, transfer) => worker.postMessage(message, transfer),
     listen: (hear, failed) => {
       worker.on("message", hear);
       worker.on("error", (error: Error) => failed(error.message));
+      if (isEmbedded) worker.unref();
     },
-    close: () => void worker.terminate(),
+    close: () => worker.terminate(),
   };
   return new Promise((resolve, reject) => {
     worker.once("error", reject);

@@ -14,7 +14,7 @@ export const psync: CommandSpec = {
   arity: -3,
   flags: ["admin", "noscript", "no_async_loading", "no_multi"],
   arguments: [string("replicationid"), integer("offset")],
-  traits: { scope: "node" },
+  traits: { replies: "irregular", scope: "node" },
   handler: psyncHandler,
 };
 
@@ -26,7 +26,7 @@ export const sync: CommandSpec = {
   group: "server",
   arity: 1,
   flags: ["admin", "noscript", "no_async_loading", "no_multi"],
-  traits: { scope: "node" },
+  traits: { replies: "irregular", scope: "node" },
   handler: (call) => synchronize(call, () => ({ kind: "sync" })),
 };
 
@@ -41,6 +41,7 @@ export const replconf: CommandSpec = {
   flags: ["admin", "noscript", "loading", "stale", "allow_busy"],
   docFlags: ["syscmd"],
   traits: {
+    replies: "irregular",
     scope: "node",
     inStream: { role: "remark" },
     mayFailInStream: true,

@@ -102,6 +102,7 @@ export class Scripting implements ScriptRunner {
   #run: Run | undefined = undefined;
   #found: FoundScript[] | undefined = undefined;
   #suspension: Suspension | undefined = undefined;
+  readonly #heapGauge = Scripting.#gaugeOf(new WeakRef(this));
 
   constructor(server: Server) {
     this.#server = server;
@@ -116,7 +117,15 @@ export class Scripting implements ScriptRunner {
     this.#caller = new ScriptCaller(server);
     this.#caller.interrupt = (isYieldable) => this.#interrupt(isYieldable);
     this.#undo = new ScriptUndo(server);
-    setHeapGauge((wantedBytes) => this.#heapRoom(wantedBytes));
+    setHeapGauge(this.#heapGauge);
+  }
+
+  /** The meter is the process's, and must not keep a server that has ended. */
+  static #gaugeOf(scripting: WeakRef<Scripting>): (bytes: number) => number {
+    return (wantedBytes) => {
+      const alive = scripting.deref();
+      return alive === undefined ? Infinity : alive.#heapRoom(wantedBytes);
+    };
   }
 
   /** Made when first needed: most servers run no functions, many no scripts. */
@@ -312,6 +321,7 @@ export class Scripting implements ScriptRunner {
       return call.reply.error("ERR commands are nested too deeply");
     }
     this.#run = run;
+    setHeapGauge(this.#heapGauge);
     this.#enter();
     const outcome = program === undefined
       ? this.#interpret(call, script, given)
@@ -622,6 +632,7 @@ export class Scripting implements ScriptRunner {
   }
 
   #resume(call: Call, run: Run): void {
+    setHeapGauge(this.#heapGauge);
     const server = this.#server;
     const { x } = server.core;
     server.turns.freeze(run.nowMs);

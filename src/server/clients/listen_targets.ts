@@ -1,15 +1,9 @@
 /** Addresses and certificates of listening sockets, as the configuration has them. */
 
 import { toText } from "../../base/byte_string.ts";
-import type { ListenTarget } from "../../base/interfaces.ts";
+import type { TlsMaterial } from "../../base/interfaces.ts";
 import { readAuthorities, readPem, TlsFileError } from "./tls_files.ts";
 import type { Services } from "../../framework/services.ts";
-
-/** Texts that a socket needs for TLS. */
-export type TlsMaterial = Pick<
-  Extract<ListenTarget, { readonly kind: "tls" }>,
-  "certificate" | "key" | "clientCertificates" | "authorities"
->;
 
 /** `*` and `::*` are all IPv4 and all IPv6 addresses; `-` makes one optional. */
 export function hostOf(address: string): string {
@@ -29,6 +23,15 @@ export function hostsOf(addresses: readonly string[]): readonly string[] {
     ? hosts.filter((host) => host !== "0.0.0.0")
     : hosts;
 }
+
+/** The options that `tlsMaterial` reads. */
+export const TLS_MATERIAL_OPTIONS = [
+  "tls-cert-file",
+  "tls-key-file",
+  "tls-ca-cert-file",
+  "tls-ca-cert-dir",
+  "tls-auth-clients",
+] as const;
 
 /** Certificates and key from their files; undefined if one is missing, and the log says which. */
 export function tlsMaterial(

@@ -8,7 +8,11 @@ import type {
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import { hostsOf, tlsMaterial } from "./listen_targets.ts";
+import {
+  hostsOf,
+  TLS_MATERIAL_OPTIONS,
+  tlsMaterial,
+} from "./listen_targets.ts";
 import { type InternetTarget, SocketSet } from "./socket_set.ts";
 import type { Services } from "../../framework/services.ts";
 
@@ -95,13 +99,7 @@ export class Listeners {
       return isBound ? null : "Failed to bind to specified addresses.";
     });
     config.onChange(
-      [
-        "tls-cert-file",
-        "tls-key-file",
-        "tls-ca-cert-file",
-        "tls-ca-cert-dir",
-        "tls-auth-clients",
-      ],
+      TLS_MATERIAL_OPTIONS,
       () =>
         this.#reopen("tls")
           ? null

@@ -33,10 +33,13 @@ export function openTablesMax(limit: number): number {
 /** Descriptors that are not for clients where a process may have `limit`. */
 function reservedDescriptors(
   limit: number,
-  { storageEngine, metricsPort, consolePort, ioThreads }: ConfigValues,
+  { storageEngine, metricsPort, consolePort, restPort, ioThreads }:
+    ConfigValues,
 ): number {
   // Those that are opened later do without: few servers have so few descriptors.
-  const httpPorts = [metricsPort, consolePort].filter((port) => port > 0);
+  const httpPorts = [metricsPort, consolePort, restPort].filter((port) =>
+    port > 0
+  );
   const reserved = RUNTIME + FILES + LEAVING +
     httpPorts.length * HTTP_CONNECTIONS_MAX +
     (ioThreads > 1 ? ioThreads * IO_THREAD : 0);

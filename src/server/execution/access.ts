@@ -83,14 +83,19 @@ const EXEC_REASONS = {
   database: "no permission to access the database",
 } as const;
 
+/** The servers of a process mostly have the same table. */
+const catalogues = new WeakMap<CommandTable, Catalogue>();
+
 /** Dependencies of users, given the table of commands. */
 export function userContext(table: CommandTable, config: Config): UserContext {
+  const catalogue = catalogues.get(table) ?? new Catalogue(
+    table.entries,
+    Object.fromEntries(table.categoryBits),
+    FLAG_BITS.no_auth,
+  );
+  catalogues.set(table, catalogue);
   return {
-    catalogue: new Catalogue(
-      table.entries,
-      Object.fromEntries(table.categoryBits),
-      FLAG_BITS.no_auth,
-    ),
+    catalogue,
     isAllChannelsByDefault: () =>
       config.values.aclPubsubDefault === "allchannels",
   };
@@ -146,9 +151,36 @@ export class Access implements AccessControl {
       );
       return false;
     }
+    this.logInAs(client, user);
+    return true;
+  }
+
+  logInAs(client: Client, user: User): void {
     client.user = user;
     this.#authenticate(client, true);
-    return true;
+  }
+
+  /**
+   * A token is the default user's password, or `name:password`. Any password would do for
+   * a user with `nopass`, so that has no token.
+   */
+  logInByToken(client: Client, token: string): boolean {
+    const colon = token.indexOf(":");
+    const named = colon < 0 ? undefined : this.users.get(token.slice(0, colon));
+    const logins = [
+      [this.users.default, token],
+      [named, token.slice(colon + 1)],
+    ] as const;
+    const user = logins.find(([one, password]) =>
+      one?.isPasswordFree === false && one.accepts(password)
+    )?.[0];
+    if (user !== undefined) this.logInAs(client, user);
+    else {
+      // Anything but the name of a user may be part of a secret.
+      const name = named?.name ?? DEFAULT_USER;
+      this.#addToLog(client, "auth", "AUTH", name, "toplevel", 0);
+    }
+    return user !== undefined;
   }
 
   logOut(client: Client): void {
@@ -167,10 +199,8 @@ export class Access implements AccessControl {
     const user = names.map((name) => this.users.get(name))
       .find((one) => one?.isEnabled);
     const last = names.at(-1) ?? "";
-    if (user !== undefined) {
-      client.user = user;
-      this.#authenticate(client, true);
-    } else if (last !== "") {
+    if (user !== undefined) this.logInAs(client, user);
+    else if (last !== "") {
       this.#addToLog(client, "tls-cert", "", last, "toplevel", 0);
     }
   }

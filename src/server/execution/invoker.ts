@@ -150,8 +150,9 @@ export class Invoker {
       handler(call);
       return undefined;
     } catch (error) {
-      if (!isFetchFailure(error)) this.#crash(call, error);
-      return error;
+      if (isFetchFailure(error)) return error;
+      this.#crash(call, error);
+      return undefined;
     } finally {
       if (isWrite) x.memoryCap(CAP_NONE);
       if (isNoTouch) x.setNoTouch(0);
@@ -280,7 +281,7 @@ export class Invoker {
   }
 
   /** A handler threw, or the core trapped: a bug. What data is whole is not known. */
-  #crash(call: Call, error: unknown): never {
+  #crash(call: Call, error: unknown): void {
     const { client, entry } = call;
     this.#services.lifecycle.crash(
       `command '${entry.fullName}' threw an unexpected error`,

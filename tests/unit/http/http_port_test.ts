@@ -59,7 +59,7 @@ function prepare(obstacle?: () => string | undefined) {
     ...{ config, log, http, obstacle },
     name: "metrics",
     greeting: "Here:",
-    answer: () => new Response(),
+    listen: (place) => http.listen(place),
   });
   const set = async (options: Readonly<Record<string, string>>) => {
     const error = config.set(Object.entries(options), {

@@ -3,7 +3,6 @@
 import { strict as assert } from "node:assert";
 import test from "node:test";
 import { WebSocket as Socket } from "ws";
-import "../../../npm/polyfills.ts";
 import { toBytes } from "../../../src/base/byte_string.ts";
 import { writeLatin1 } from "../../../src/base/latin1.ts";
 import { nodePlatform } from "../../../src/platform/node/mod.ts";

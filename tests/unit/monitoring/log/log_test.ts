@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { getLogger } from "@logtape/logtape";
 import type { Clock, Files } from "../../../../src/base/interfaces.ts";
 import { Log, type LogRole } from "../../../../src/monitoring/log/log.ts";
 import { DenoFiles } from "../../../../src/platform/deno/files.ts";
@@ -85,9 +84,8 @@ Deno.test("a subsystem may have a level of its own", () => {
   for (const subsystem of ["server", "cluster", "storage"] as const) {
     test.log[subsystem].debug(`${subsystem}1`);
     test.log[subsystem].warning(`${subsystem}2`);
-    getLogger(["aikv", subsystem, "part"]).trace(`${subsystem}3`);
   }
-  assert.deepEqual(messages(), ["server2", "cluster1", "cluster2", "cluster3"]);
+  assert.deepEqual(messages(), ["server2", "cluster1", "cluster2"]);
   test.stdout = "";
   test.settings.logLevels = {};
   test.log.cluster.debug("no");
@@ -171,15 +169,13 @@ Deno.test("the time in lines has the form that log-timestamp-format names", () =
   test.log.close();
 });
 
-Deno.test("LogTape's own loggers end up in the log, with their levels", () => {
-  const test = new TestLog();
-  const logger = getLogger(["aikv", "storage"]);
-  logger.info("level {level}", { level: 1 });
-  logger.debug("not shown");
-  logger.fatal("worst");
-  assert.match(test.stdout, /\* level 1\n.*# worst\n$/);
-  assert.doesNotMatch(test.stdout, /not shown/);
-  test.log.close();
+Deno.test("two logs of one process are independent", () => {
+  const [first, second] = [new TestLog(), new TestLog()];
+  first.log.storage.notice("one");
+  first.log.close();
+  second.log.storage.notice("two");
+  assert.match(first.stdout, /^.*\* one\n$/);
+  assert.match(second.stdout, /^.*\* two\n$/);
 });
 
 Deno.test("a log file is appended to, and opened anew after rotation", async () => {
@@ -195,7 +191,7 @@ Deno.test("a log file is appended to, and opened anew after rotation", async () 
   assert.match(await Deno.readTextFile(path), /^\S+ .* two\n$/);
   await Deno.remove(path);
   test.log.notice("three");
-  test.log.reopen();
+  test.log.close();
   test.log.notice("four");
   assert.match(await Deno.readTextFile(path), /three\n.*four\n$/);
   assert.doesNotMatch(await Deno.readTextFile(`${path}.1`), /two/);

@@ -1,0 +1,62 @@
+/** Copies of all data in memory, made and loaded as for a replica's full sync. */
+
+import { concatenated } from "../../src/base/byte_string.ts";
+import { sleep } from "../../src/base/sleep.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
+import { Replication } from "../../src/replication/node/replication.ts";
+import type { Server } from "../../src/server/server.ts";
+
+async function waitWhile(server: Server, holds: () => boolean): Promise<void> {
+  while (holds() && !server.state.isEnding) await sleep(1);
+}
+
+/** All keys, functions and indexes, as the bytes of an RDB file. */
+export async function takeSnapshot(server: Server): Promise<Uint8Array> {
+  const { snapshots } = server.get(Storage);
+  const isBusy = (): boolean =>
+    snapshots.isSnapshotBusy || snapshots.isLoading || !server.isSettled;
+  do await waitWhile(server, isBusy); while (
+    isBusy() && !server.state.isEnding
+  );
+  const pieces: Uint8Array[] = [];
+  const write = (bytes: Uint8Array): Promise<void> =>
+    Promise.resolve(void pieces.push(bytes.slice()));
+  await snapshots.startStream({ write }, { form: "aikv", content: "all" }).done;
+  return concatenated(pieces);
+}
+
+/** Replaces all data. Resolves when the files have the new ones. */
+export async function restoreSnapshot(
+  server: Server,
+  snapshot: Uint8Array,
+): Promise<void> {
+  const replication = server.get(Replication);
+  if (server.state.followsMaster || replication.replicas.length > 0) {
+    throw new Error("AiKv: cannot restore while the data are replicated");
+  }
+  // A former replica must not continue where it was.
+  replication.changeId();
+  let at = 0;
+  const source = {
+    totalBytes: snapshot.length,
+    read(bytes: Uint8Array): number {
+      const piece = snapshot.subarray(at, at + bytes.length);
+      bytes.set(piece);
+      at += piece.length;
+      return piece.length;
+    },
+    close: () => {},
+    whenReadable: () => Promise.resolve(),
+  };
+  const { appendOnly, snapshots } = server.get(Storage);
+  const result = await snapshots.replaceData(source, {
+    oldData: "serve",
+    signal: new AbortController().signal,
+    onProgress: () => {},
+  });
+  if (result.kind !== "loaded") appendOnly.resume();
+  await waitWhile(server, () => appendOnly.isRewriting);
+  if (result.kind === "failed") {
+    throw new Error(`AiKv: cannot restore the snapshot: ${result.reason}`);
+  }
+}

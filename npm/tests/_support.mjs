@@ -1,0 +1,56 @@
+// What the tests of open() share. They run on Node.js, Deno and Bun.
+import { spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+
+export const ENGINES = {
+  memory: {},
+  lsm: { "storage-engine": "lsm", maxmemory: "32mb" },
+};
+
+export function temporary() {
+  const path = mkdtempSync(join(tmpdir(), "aikv-test-"));
+  process.on("exit", () => rmSync(path, { recursive: true, force: true }));
+  return path;
+}
+
+/** Runs a file on this runtime. `ended` has all that it printed, and its exit code. */
+export function run(file, args = [], env = {}) {
+  const options = "Deno" in globalThis
+    ? ["run", "--allow-all", "--node-modules-dir=manual"]
+    : [];
+  const child = spawn(process.execPath, [...options, file, ...args], {
+    env: { ...process.env, ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  let output = "";
+  let look = () => {};
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on("data", (bytes) => {
+      output += bytes;
+      look();
+    });
+  }
+  const ended = new Promise((resolve) =>
+    child.on("close", (code) => resolve({ code, output }))
+  );
+  return {
+    ended,
+    kill: () => (child.kill("SIGKILL"), ended),
+    printed: (pattern) =>
+      new Promise((resolve, reject) => {
+        look = () => pattern.test(output) && resolve();
+        look();
+        ended.then(() => reject(new Error(`it has ended:\n${output}`)));
+      }),
+  };
+}
+
+export async function until(holds) {
+  for (const end = Date.now() + 20_000; !await holds();) {
+    if (Date.now() > end) throw new Error(`never came true: ${holds}`);
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  }
+}

@@ -1,0 +1,255 @@
+/** Answers requests in Upstash's REST protocol (docs/reference/rest.md). */
+
+import { concatenated, toText } from "../base/byte_string.ts";
+import type { HttpConnection, HttpExchange } from "../base/interfaces.ts";
+import { REST_BODY_BYTES_MAX } from "../base/limits.ts";
+import type { Part } from "../base/resp/encoder.ts";
+import { elementsOf, isError } from "../base/resp/replies.ts";
+import { callKindOf } from "../server/clients/call_kinds.ts";
+import type { Server } from "../server/server.ts";
+import { type Batch, parseBatch, parseTarget, Refusal } from "./requests.ts";
+import { errorJson, eventOf, replyJson, textOf } from "./responses.ts";
+import { Session } from "./session.ts";
+
+const METHODS = ["GET", "POST", "PUT", "HEAD"];
+const NO_BODY = new Uint8Array(0);
+/** Bytes of V8's heap that a byte of JSON or of a reply may take: `[],` is an array. */
+const HEAP_PER_BYTE = { body: 24, reply: 8 };
+/** The results of one request. Each byte may take six characters, and a string has at most 2^29. */
+const REPLY_BYTES_MAX = 64 * 1024 * 1024;
+/** Proxies and `fetch` give up a response in which nothing comes. */
+const HEARTBEAT_MS = 15_000;
+
+function headersOf(type: string): Record<string, string> {
+  return {
+    "content-type": type,
+    "cache-control": "no-store",
+    "x-content-type-options": "nosniff",
+  };
+}
+const JSON_HEADERS = headersOf("application/json");
+const RESP_HEADERS = headersOf("application/octet-stream");
+const EVENT_HEADERS = headersOf("text/event-stream");
+
+/** The form of a response that a request asks for. */
+type Format = "text" | "base64" | "resp2";
+
+function formatOf(exchange: HttpExchange): Format {
+  const format = exchange.header("upstash-response-format") ?? "json";
+  const encoding = exchange.header("upstash-encoding");
+  if (format === "resp2" && encoding === undefined) return format;
+  if (format === "json" && (encoding ?? "base64") === "base64") {
+    return encoding === undefined ? "text" : "base64";
+  }
+  throw new Refusal(
+    "ERR unsupported Upstash-Encoding or Upstash-Response-Format",
+  );
+}
+
+export class RestApi {
+  readonly #server: Server;
+  readonly #sessions = new WeakMap<HttpConnection, Session>();
+
+  constructor(server: Server) {
+    this.#server = server;
+  }
+
+  async answer(exchange: HttpExchange): Promise<void> {
+    const { connection, method } = exchange;
+    try {
+      if (!METHODS.includes(method)) {
+        throw new Refusal("ERR the method must be GET, POST, PUT or HEAD", 405);
+      }
+      const target = parseTarget(exchange.target);
+      const token =
+        /^bearer +(.+)$/i.exec(exchange.header("authorization") ?? "")
+          ?.[1] ?? target.token;
+      if (token === undefined) {
+        throw new Refusal("WRONGPASS invalid or missing auth token", 401);
+      }
+      // A stranger's body is not read, and a token may be revoked while a body arrives.
+      let session = this.#sessionOf(connection, token);
+      const hasBody = method === "POST" || method === "PUT";
+      const body = hasBody ? await this.#bodyOf(exchange) : NO_BODY;
+      if (hasBody) session = this.#sessionOf(connection, token);
+      // Upstash's client sends `[]` along with a subscription.
+      const isFeed = target.segments.length > 0 &&
+        callKindOf(this.#server.table, target.segments) === "feed";
+      const batch = parseBatch(target, isFeed ? NO_BODY : body);
+      await this.#run(exchange, session, batch);
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      // An HTTP connection without a client is not kept.
+      const isKept = this.#sessions.get(connection)?.isClosed === false;
+      exchange.respond(error.status, {
+        ...JSON_HEADERS,
+        ...error.status === 401 && { "www-authenticate": "Bearer" },
+        ...!isKept && { connection: "close" },
+      }, errorJson(error.message));
+    }
+  }
+
+  #sessionOf(connection: HttpConnection, token: string): Session {
+    const session = this.#sessions.get(connection);
+    const isValid = session?.token === token && session.isLoggedIn;
+    return isValid && !session.isClosed
+      ? session
+      : this.#logIn(connection, token);
+  }
+
+  /** Gives the connection a new client. Throws a `Refusal`. */
+  #logIn(connection: HttpConnection, token: string): Session {
+    if (connection.isClosed) throw new Refusal("ERR the connection is closed");
+    const former = this.#sessions.get(connection);
+    if (former !== undefined) former.close();
+    else connection.closed.then(() => this.#sessions.get(connection)?.close());
+    const session = new Session(this.#server, connection, token);
+    this.#sessions.set(connection, session);
+    try {
+      session.logIn();
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+    connection.admit();
+    session.onLost = () => connection.close();
+    return session;
+  }
+
+  async #bodyOf(exchange: HttpExchange): Promise<Uint8Array> {
+    const { config: { values }, heapRoom } = this.#server;
+    const bytesMax = Math.min(
+      values.clientQueryBufferLimit,
+      REST_BODY_BYTES_MAX,
+    );
+    const body = await exchange.body(bytesMax);
+    if (body === undefined) {
+      throw new Refusal(
+        `ERR max request size exceeded: ${bytesMax} bytes`,
+        413,
+      );
+    }
+    if (heapRoom.take(body.length * HEAP_PER_BYTE.body)) return body;
+    throw new Refusal("OOM no memory for the request", 503);
+  }
+
+  async #run(
+    exchange: HttpExchange,
+    session: Session,
+    batch: Batch,
+  ): Promise<void> {
+    const { form, commands } = batch;
+    const format = formatOf(exchange);
+    let keepsState = false;
+    for (const command of commands) {
+      const kind = callKindOf(this.#server.table, command);
+      if (kind === "feed" && form === "single") {
+        return await this.#follow(exchange, session, command);
+      }
+      if (
+        kind === "feed" || kind === "unpaired" ||
+        kind === "transaction" && form === "multi-exec"
+      ) {
+        const name = toText(command[0] as string);
+        throw new Refusal(`ERR '${name}' is not available in this request`);
+      }
+      keepsState ||= kind === "stateful" || kind === "transaction";
+    }
+    try {
+      await this.#respond(exchange, session, batch, format);
+    } finally {
+      if (keepsState || session.hasState || session.isClosed) {
+        this.#renew(exchange.connection, session.token);
+      }
+    }
+  }
+
+  /** The connection goes on as a new client, or is closed if there cannot be one. */
+  #renew(connection: HttpConnection, token: string): void {
+    try {
+      this.#logIn(connection, token);
+    } catch {
+      // After the response, which may be an error that is still on its way.
+      this.#server.afterWaitingEvents(() => connection.close());
+    }
+  }
+
+  async #respond(
+    exchange: HttpExchange,
+    session: Session,
+    { form, commands }: Batch,
+    format: Format,
+  ): Promise<void> {
+    const results: (string | Uint8Array)[] = [];
+    let hasFailed = false;
+    let bytes = 0;
+    const take = (reply: Uint8Array): void => {
+      bytes += reply.length;
+      if (
+        bytes > REPLY_BYTES_MAX ||
+        !this.#server.heapRoom.take(reply.length * HEAP_PER_BYTE.reply)
+      ) throw new Refusal("ERR max response size exceeded");
+      hasFailed = form === "single" && isError(reply);
+      results.push(
+        format === "resp2"
+          ? reply.slice()
+          : replyJson(reply, format === "base64"),
+      );
+    };
+    if (form === "multi-exec") await transact(session, commands, take);
+    else await session.run(commands, take);
+    const status = hasFailed ? 400 : 200;
+    if (format === "resp2") {
+      const body = concatenated(results as Uint8Array[]);
+      return exchange.respond(status, RESP_HEADERS, body);
+    }
+    const json = form === "single" ? results[0] : `[${results.join(",")}]`;
+    exchange.respond(status, JSON_HEADERS, json);
+  }
+
+  /** Sends the replies as server-sent events, until either side closes. */
+  async #follow(
+    exchange: HttpExchange,
+    session: Session,
+    command: readonly Part[],
+  ): Promise<void> {
+    let write: ReturnType<HttpExchange["stream"]> | undefined;
+    const heartbeat = setInterval(() => write?.(":\n\n"), HEARTBEAT_MS);
+    try {
+      await session.run([command], (reply) => {
+        if (isError(reply)) throw new Refusal(textOf(reply));
+        write ??= exchange.stream(EVENT_HEADERS);
+        return write(eventOf(reply));
+      }, Infinity);
+    } catch (error) {
+      if (write === undefined) throw error;
+      exchange.connection.close();
+    } finally {
+      clearInterval(heartbeat);
+    }
+  }
+}
+
+/** Passes on the reply of each command. Rejects with a `Refusal` if none has run. */
+async function transact(
+  session: Session,
+  commands: Batch["commands"],
+  take: (reply: Uint8Array) => void,
+): Promise<void> {
+  // The commands must not be sent unless they will be queued.
+  await session.run([["MULTI"]], (reply) => {
+    if (isError(reply)) throw new Refusal(textOf(reply));
+  });
+  let cause: string | undefined;
+  let left = commands.length;
+  await session.run([...commands, ["EXEC"]], (reply) => {
+    if (left-- > 0) {
+      if (isError(reply)) cause ??= textOf(reply);
+      return;
+    }
+    const results = elementsOf(reply);
+    if (results !== undefined) return results.forEach(take);
+    const error = isError(reply) ? textOf(reply) : "EXECABORT";
+    throw new Refusal(cause === undefined ? error : `${error} ${cause}`);
+  });
+}

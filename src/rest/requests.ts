@@ -1,0 +1,130 @@
+/** The commands of a request in Upstash's REST protocol. */
+
+import { fromText } from "../base/byte_string.ts";
+import type { Part } from "../base/resp/encoder.ts";
+
+/** The status and the text of a response that has no results. */
+export class Refusal extends Error {
+  readonly status: number;
+
+  constructor(message: string, status: number = 400) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** The path and the query of a request, as byte strings. */
+export interface Target {
+  readonly segments: readonly string[];
+  /** Names and values, without those of the token. */
+  readonly parameters: readonly string[];
+  readonly token: string | undefined;
+}
+
+export interface Batch {
+  readonly form: "single" | "pipeline" | "multi-exec";
+  readonly commands: readonly (readonly Part[])[];
+}
+
+const TOKEN = "_token";
+const decoder = new TextDecoder("utf-8", { fatal: true });
+
+/** Percent-decoding to bytes, which need not be UTF-8. */
+function decoded(text: string): string {
+  if (!text.includes("%")) return text;
+  if (/%(?![\da-f]{2})/i.test(text)) {
+    throw new Refusal("ERR invalid percent-encoding in the URL");
+  }
+  return text.replace(
+    /%(..)/g,
+    (_, digits) => String.fromCharCode(parseInt(digits, 16)),
+  );
+}
+
+export function parseTarget(target: string): Target {
+  if (!target.startsWith("/")) throw new Refusal("ERR invalid path");
+  const mark = target.indexOf("?");
+  const segments = target.slice(1, mark < 0 ? undefined : mark).split("/");
+  if (segments.at(-1) === "") segments.pop();
+  const parameters: string[] = [];
+  let token: string | undefined;
+  for (const pair of mark < 0 ? [] : target.slice(mark + 1).split("&")) {
+    if (pair === "") continue;
+    const [name, ...rest] = pair.replaceAll("+", " ").split("=").map(decoded);
+    if (name === TOKEN) token = rest.join("=");
+    else parameters.push(name, ...rest.length > 0 ? [rest.join("=")] : []);
+  }
+  return { segments: segments.map(decoded), parameters, token };
+}
+
+/** `pipeline` and `multi-exec` are no commands. */
+export function parseBatch(
+  { segments, parameters }: Target,
+  body: Uint8Array,
+): Batch {
+  const [first] = segments;
+  const form = segments.length === 1 &&
+      (first === "pipeline" || first === "multi-exec")
+    ? first
+    : "single";
+  if (form === "single" && first !== undefined) {
+    const value = body.length > 0 ? [body] : [];
+    return { form, commands: [[...segments, ...value, ...parameters]] };
+  }
+  if (parameters.length > 0) {
+    throw new Refusal("ERR only a command in the path takes parameters");
+  }
+  const commands = parseCommands(body, form === "single");
+  return { form, commands };
+}
+
+function parseCommands(body: Uint8Array, isSingle: boolean): Part[][] {
+  const parse = (reviver?: typeof exactNumber): unknown[][] => {
+    let value: unknown;
+    try {
+      value = JSON.parse(decoder.decode(body), reviver);
+    } catch {
+      // The parser's message may quote the request.
+      throw new Refusal("ERR failed to parse command: the body is not JSON");
+    }
+    const commands = isSingle ? [value] : value;
+    if (isList(commands) && commands.every(isCommand)) return commands;
+    throw new Refusal(
+      "ERR failed to parse command: a command is an array of strings and numbers",
+    );
+  };
+  let commands = parse();
+  if (commands.some((command) => command.some(isInexact))) {
+    commands = parse(exactNumber);
+  }
+  return commands.map((command) => command.map(partOf));
+}
+
+function isList(value: unknown): value is unknown[] {
+  return Array.isArray(value) && value.length > 0;
+}
+
+function isCommand(value: unknown): value is unknown[] {
+  return isList(value) && value.every((one) => typeof one !== "object");
+}
+
+function isInexact(value: unknown): boolean {
+  return typeof value === "number" &&
+    Math.abs(value) > Number.MAX_SAFE_INTEGER;
+}
+
+/** Keeps all digits of a long number, where the runtime passes them. */
+function exactNumber(
+  _key: string,
+  value: unknown,
+  context?: { source?: string },
+): unknown {
+  return isInexact(value) ? context?.source ?? value : value;
+}
+
+function partOf(value: unknown): Part {
+  if (isInexact(value)) {
+    throw new Refusal("ERR a number beyond 2^53 must be sent as a string");
+  }
+  return fromText(String(value));
+}
