@@ -275,5 +275,7 @@ export const NOTES = {
     at: "GET visits",
     exempt: "needs the data of a future release",
   }],
+  "docs/operating/embedding.md": [{ at: "hello.mjs", before: IN_PROJECT }],
+  "docs/reference/rest.md": [{ at: "curl", prints: /{"result":"OK"}/ }],
   "docs/reference/cli.md": [{ at: "--maxmemroy", exitCode: 1 }],
 };
