@@ -6,6 +6,7 @@ import { BULLMQ } from "./bullmq.ts";
 import { CAPACITY } from "./capacity.ts";
 import { FORWARDING, REPLICATION } from "./cluster.ts";
 import { COMMANDS } from "./commands/mod.ts";
+import { EMBEDDED } from "./embedded/mod.ts";
 import { FILTERS } from "./filters.ts";
 import { JSON_SUITE } from "./json.ts";
 import { LATENCY } from "./latency.ts";
@@ -32,7 +33,7 @@ export const DEFAULT_SUITES: readonly Suite[] = [APPLICATIONS, SETTINGS];
 
 export const SUITES: readonly Suite[] = [
   ...DEFAULT_SUITES,
-  ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY],
+  ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY, EMBEDDED],
   ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY],
   ...[
     PERSISTENCE,
