@@ -26,6 +26,7 @@ class NodeListener implements Listener {
   readonly whenListening: Promise<void>;
   readonly #hooks: ListenerHooks;
   readonly #server: Server;
+  #onClose: () => void = () => {};
 
   constructor(
     target: ListenTarget,
@@ -40,9 +41,13 @@ class NodeListener implements Listener {
     const listening = target.kind === "unix"
       ? this.#listenUnix(target.path, target.permissions)
       : listenOn(this.#server, { ...target, hostname: target.host });
-    this.whenListening = listening.catch((error) =>
-      hooks.onFailure(toListenError(error))
-    );
+    this.whenListening = new Promise((resolve) => {
+      // One that is closed at once, by a CONFIG SET that fails, never begins to listen.
+      this.#onClose = resolve;
+      listening.catch((error) => hooks.onFailure(toListenError(error))).then(
+        resolve,
+      );
+    });
   }
 
   #makeServer(target: ListenTarget, handshakes: Handshakes): Server {
@@ -78,6 +83,7 @@ class NodeListener implements Listener {
   close(): Promise<void> {
     // Its own end would wait for the last client; the socket is gone at once.
     this.#server.close();
+    this.#onClose();
     return Promise.resolve();
   }
 }
