@@ -138,7 +138,7 @@ export interface OpenOptions {
   readonly onLog?: (line: string) => void;
 }
 
-/** An open database. Its calls have all rights. One that blocks does not hold up the others. */
+/** An open database. Its calls have all rights. One that blocks on a key holds up no other. */
 export interface Database extends Commands, Pick<AiKv, "clear" | "advance"> {
   connect(): Connection;
   /** Resolves when it has subscribed. */
@@ -157,7 +157,7 @@ export interface Database extends Commands, Pick<AiKv, "clear" | "advance"> {
   // deno-lint-ignore no-explicit-any -- The class is ioredis's, which need not be installed.
   readonly ioredis: { readonly Connector: any };
   /** Opens a Unix socket that only this user can reach: `socket` for node-redis. */
-  socket(): Promise<{ path: string }>;
+  socket(): Promise<{ path: string; tls: false }>;
   /**
    * Opens a port, by default a free one on 127.0.0.1. `config` may have any option of
    * `CONFIG SET`, such as `port`, `bind`, `requirepass`, `console-port` and `rest-port`.
@@ -173,7 +173,10 @@ export interface Database extends Commands, Pick<AiKv, "clear" | "advance"> {
 
   /** Resolves when the database has been closed, and rejects after a fatal error. */
   readonly closed: Promise<void>;
-  /** Answers the calls made so far, rejects those that block, and releases the directory. */
+  /**
+   * Gives the calls made so far five seconds, rejects those that block on a key, and releases
+   * the directory. Rejects, and stays open, if the data cannot be saved.
+   */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -24,9 +24,9 @@ const TOOLS = ["aikv-backup", "aikv-check", "aikv-cluster", "aikv-follow"];
 const MODULES = `${OUT}/fengari_modules.js`;
 const SERVER = `${OUT}/server_entry.js`;
 
-/** A test may replace the global timers by fake ones, which an embedded server must not get. */
+/** The beginning of both bundles. */
 const REAL_TIMERS =
-  "const{setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,queueMicrotask,performance}=globalThis;";
+  'const{setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,queueMicrotask,performance}=require("./timers.cjs");';
 
 /** Packages of which parts are in the bundle, or in the console's. */
 const BUNDLED = [
@@ -40,6 +40,7 @@ const JSTS_BUNDLE = "jsts/dist/jsts.min.js";
 const COPIED = [
   ["npm/aikv.d.ts", "aikv.d.ts"],
   ["npm/cli.cjs", "cli.cjs"],
+  ["npm/timers.cjs", "timers.cjs"],
   ["npm/README.md", "README.md"],
   ["npm/examples/node.test.mjs", "examples/node.test.mjs"],
   ["npm/examples/vitest.test.mjs", "examples/vitest.test.mjs"],
@@ -190,7 +191,8 @@ Deno.writeTextFileSync(`${OUT}/server.cjs`, await bundleServer());
 Deno.writeTextFileSync(
   `${OUT}/aikv.cjs`,
   // Never run: Node.js looks for the names of exports that can be imported.
-  await bundle("npm/mod.ts") + "0 && (module.exports = { open, start });\n",
+  REAL_TIMERS + await bundle("npm/mod.ts") +
+    "0 && (module.exports = { open, start });\n",
 );
 Deno.writeTextFileSync(
   `${OUT}/s3.cjs`,

@@ -92,8 +92,8 @@ export class OpenDatabase extends Caller implements Database {
   readonly #ownClients = new WeakSet<Client>();
   /** The connection of all calls that do not block. */
   #shared: OwnConnection | undefined = undefined;
-  /** Calls wait for this, while data are restored. */
-  #restoring: Promise<unknown> | undefined = undefined;
+  /** Calls wait for this, which ends the work of `#inOrder`. */
+  #barrier: Promise<void> | undefined = undefined;
   #socketPath: Promise<string> | undefined = undefined;
   #closing: Promise<void> | undefined = undefined;
   /** The sum of all advances of the clock. */
@@ -151,10 +151,17 @@ export class OpenDatabase extends Caller implements Database {
     isSingle: boolean,
     mayBlock: boolean,
   ): Promise<unknown> {
-    if (this.#restoring !== undefined) {
-      return this.#restoring
-        .then(() => this.send(commands, strings, isSingle, mayBlock));
-    }
+    const send = (): Promise<unknown> =>
+      this.#send(commands, strings, isSingle, mayBlock);
+    return this.#barrier === undefined ? send() : this.#barrier.then(send);
+  }
+
+  #send(
+    commands: readonly (readonly Part[])[],
+    strings: Strings<unknown>,
+    isSingle: boolean,
+    mayBlock: boolean,
+  ): Promise<unknown> {
     if (this.#shared?.isClosed !== false) {
       this.#shared = this.#connect(this.#shared?.client);
     }
@@ -202,10 +209,10 @@ export class OpenDatabase extends Caller implements Database {
 
   // ----------------------------------------------------------- other clients
 
-  async socket(): Promise<{ path: string }> {
+  async socket(): Promise<{ path: string; tls: false }> {
     this.#host.server();
     this.#socketPath ??= this.#listenPrivately();
-    return { path: await this.#socketPath };
+    return { path: await this.#socketPath, tls: false };
   }
 
   async #listenPrivately(): Promise<string> {
@@ -243,67 +250,78 @@ export class OpenDatabase extends Caller implements Database {
   // --------------------------------------------------------------- for tests
 
   async clear(): Promise<void> {
-    await this.call("FLUSHALL", "SYNC");
-    await this.call("FUNCTION", "FLUSH", "SYNC");
+    await Promise.all([
+      this.call("FLUSHALL", "SYNC"),
+      this.call("FUNCTION", "FLUSH", "SYNC"),
+    ]);
   }
 
-  /** The server, after the calls that were made before, and between scripts. */
-  async #settled(): Promise<Server> {
-    await this.#restoring;
-    await this.#shared?.answered();
-    const server = this.#host.server();
-    await this.#whileOpen(new Promise<void>(server.whenSettled));
-    return server;
+  /** Runs some work after the calls that were made before, and before those made later. */
+  #inOrder<Result>(
+    work: (server: Server) => Result | Promise<Result>,
+  ): Promise<Result> {
+    const before = this.#barrier;
+    const result = this.#whileOpen((async () => {
+      const server = this.#host.server();
+      await before;
+      await this.#shared?.answered();
+      // No script may be half done.
+      while (!server.isSettled) await new Promise<void>(server.whenSettled);
+      return await work(server);
+    })());
+    const lift = (): void => {
+      if (this.#barrier === barrier) this.#barrier = undefined;
+    };
+    const barrier: Promise<void> = this.#barrier = result.then(lift, lift);
+    // The calls that have waited go before those of whoever awaits this.
+    return barrier.then(() => result);
   }
 
-  async advance(milliseconds: number): Promise<void> {
-    if (
-      !Number.isInteger(milliseconds) || milliseconds < 0 ||
-      milliseconds > ADVANCE_MS_MAX
-    ) {
-      throw new RangeError(
-        "AiKv: the clock advances by whole milliseconds, and by at most 1000 years",
-      );
-    }
-    const server = await this.#settled();
-    this.#aheadMs += milliseconds;
-    server.whenSettled(() => {
+  advance(milliseconds: number): Promise<void> {
+    return this.#inOrder((server) => {
+      if (
+        !Number.isInteger(milliseconds) || milliseconds < 0 ||
+        milliseconds > ADVANCE_MS_MAX
+      ) {
+        throw new RangeError(
+          "AiKv: the clock advances by whole milliseconds, and by at most 1000 years",
+        );
+      }
+      this.#aheadMs += milliseconds;
       server.debug.advanceTime(milliseconds);
       server.effects.close();
       server.settleChanges(undefined);
     });
   }
 
-  async snapshot(): Promise<Snapshot> {
-    const bytes = await this.#whileOpen(takeSnapshot(await this.#settled()));
-    const snapshot = Object.freeze({ byteLength: bytes.length });
-    snapshots.set(snapshot, { bytes, aheadMs: this.#aheadMs });
-    return snapshot;
+  snapshot(): Promise<Snapshot> {
+    return this.#inOrder(async (server) => {
+      const bytes = await takeSnapshot(server);
+      const snapshot = Object.freeze({ byteLength: bytes.length });
+      snapshots.set(snapshot, { bytes, aheadMs: this.#aheadMs });
+      return snapshot;
+    });
   }
 
-  async restore(snapshot: Snapshot): Promise<void> {
-    if (!snapshots.has(snapshot)) {
-      throw new TypeError("AiKv: restore() takes the result of snapshot()");
-    }
-    const { bytes, aheadMs } = snapshots.get(snapshot)!;
-    const done = this.#settled().then((server) => {
+  restore(snapshot: Snapshot): Promise<void> {
+    return this.#inOrder((server) => {
+      if (!snapshots.has(snapshot)) {
+        throw new TypeError("AiKv: restore() takes the result of snapshot()");
+      }
+      const { bytes, aheadMs } = snapshots.get(snapshot)!;
       server.clock.advance(aheadMs - this.#aheadMs);
       server.turns.tick();
       this.#aheadMs = aheadMs;
-      return this.#whileOpen(restoreSnapshot(server, bytes));
+      return restoreSnapshot(server, bytes);
     });
-    const restoring = this.#restoring = done.catch(() => {}).then(() => {
-      if (this.#restoring === restoring) this.#restoring = undefined;
-    });
-    await restoring;
-    await done;
   }
 
-  async dropConnections(): Promise<void> {
-    const { clients } = await this.#settled();
-    for (const client of clients.accepted()) {
-      if (!this.#ownClients.has(client)) client.port.close();
-    }
+  dropConnections(): Promise<void> {
+    return this.#inOrder(({ clients }) => {
+      for (const client of clients.accepted()) {
+        if (!this.#ownClients.has(client)) client.port.close();
+      }
+    });
   }
 
   // ------------------------------------------------------------------ closing
@@ -316,7 +334,9 @@ export class OpenDatabase extends Caller implements Database {
     const guest = this.#guest;
     if (guest.ending === undefined) {
       const server = this.#host.server();
-      await this.#restoring;
+      if (this.#barrier !== undefined) {
+        await within(this.#barrier, CLOSING_MS_MAX, undefined);
+      }
       this.#host.isClosing = true;
       // A script without an end, or a pause of the clients, must not keep it open.
       const answered = this.#shared?.answered() ?? Promise.resolve();

@@ -111,6 +111,40 @@ withDatabase("subscriptions and feeds", async (db) => {
   await assert.rejects(db.subscribe([], () => {}), /wrong number/);
 });
 
+withDatabase(
+  "the methods for tests keep their place among the calls",
+  async (db) => {
+    db.call("SET", "k", 1, "EX", 10);
+    const snapshot = db.snapshot();
+    db.call("INCR", "k");
+    const seen = [db.call("GET", "k")];
+    db.advance(20_000);
+    seen.push(db.call("GET", "k"));
+    db.restore(await snapshot);
+    seen.push(db.call("GET", "k"));
+    assert.deepEqual(await Promise.all(seen), ["2", null, "1"]);
+  },
+);
+
+test("fake timers do not stop it", { timeout: 120_000 }, async () => {
+  const { ended } = program(
+    `const { open } = require("aikv");
+    for (const name of ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"]) {
+      globalThis[name] = () => {};
+    }
+    open("${temporary()}").then(async (db) => {
+      await db.call("SET", "k", "v");
+      await db.restore(await db.snapshot());
+      await db.call("BLPOP", "l", 0.05);
+      await db.close();
+      console.log("done");
+    });`,
+    {},
+    "cjs",
+  );
+  assert.deepEqual(await ended, { code: 0, output: "done\n" });
+});
+
 withDatabase("a loop of calls lets timers run", async (db) => {
   let hasFired = false;
   setTimeout(() => hasFired = true, 20);
@@ -149,7 +183,9 @@ withDatabase("unchanged clients connect, and reconnect", async (db) => {
 withDatabase("it listens later, and moves to a server", async (db) => {
   await db.call("SET", "k", "v");
   const server = await start({ config: { dir: temporary() } });
-  await assert.rejects(db.listen({ port: server.port }), /cannot listen/);
+  for (const name of ["port", "rest-port"]) {
+    await assert.rejects(db.listen({ [name]: server.port }), /cannot listen/);
+  }
   const { port: restPort } = await start().then((one) =>
     one.stop().then(() => one)
   );

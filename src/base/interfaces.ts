@@ -382,7 +382,7 @@ export interface HttpConnection {
   readonly isClosed: boolean;
   /** Resolves when it has been closed. */
   readonly closed: Promise<void>;
-  /** It has become a client, and no longer counts among the few that may wait. */
+  /** It has become a client, and no longer counts among those that wait. */
   admit(): void;
   /** Closes it when what was written has been sent. */
   close(): void;
@@ -423,10 +423,14 @@ export interface HttpServers {
     place: HttpPlace,
     handler: (request: Request) => Response | Promise<Response>,
   ): Promise<HttpServer>;
-  /** `listen` for an API. A handler may take its time; if it rejects, the connection is closed. */
+  /**
+   * `listen` for an API. A handler may take its time; if it rejects, the connection is closed.
+   * `waitingMax` limits the connections that have not been admitted.
+   */
   serve(
     place: HttpPlace,
     handler: (exchange: HttpExchange) => Promise<void>,
+    waitingMax: () => number,
   ): Promise<HttpServer>;
   /** The reason why `listen` would fail now, at once. */
   problemOf(

@@ -153,6 +153,8 @@ export const HTTP_CONNECTIONS_MAX = 32;
 export const HTTP_PIPELINE_MAX = 16;
 /** Bytes of an HTTP request up to its body. */
 export const HTTP_HEAD_BYTES_MAX = 16 * 1024;
+/** `HTTP_CONNECTIONS_MAX` for the REST port, whose clients come in bursts, if there are descriptors to spare. */
+export const REST_WAITING_MAX = 4096;
 /** Bytes of the body of a request to the REST API. */
 export const REST_BODY_BYTES_MAX = 32 * 1024 * 1024;
 /** Milliseconds in which an HTTP request must have come. */

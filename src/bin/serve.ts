@@ -269,7 +269,7 @@ async function openPorts(
 
 async function openRest(platform: Platform, server: Server): Promise<void> {
   const { config, lifecycle, log } = server;
-  const rest = restPortOf(server, platform.http);
+  const rest = restPortOf(server, platform);
   const problem = await rest.open();
   if (problem !== undefined) {
     log.clients.warning(

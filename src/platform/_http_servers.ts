@@ -75,12 +75,19 @@ export abstract class SharedHttpServers implements HttpServers {
   listen(place: HttpPlace, handler: Handler): Promise<HttpServer> {
     const answer: Answer = async (message, response) =>
       await send(response, await answerOf(handler, message));
-    return this.#start(place, new RequestQueue(true), answer, handler);
+    return this.#start(
+      place,
+      new RequestQueue(true),
+      answer,
+      () => HTTP_CONNECTIONS_MAX,
+      handler,
+    );
   }
 
   serve(
     place: HttpPlace,
     handler: (exchange: HttpExchange) => Promise<void>,
+    waitingMax: () => number,
   ): Promise<HttpServer> {
     const connections = new WeakMap<Socket, HttpConnection>();
     const answer: Answer = (message, response, waiting) => {
@@ -91,13 +98,14 @@ export abstract class SharedHttpServers implements HttpServers {
       return handler(new Exchange(connections.get(socket)!, message, response))
         .catch(() => void socket.destroy());
     };
-    return this.#start(place, new RequestQueue(false), answer);
+    return this.#start(place, new RequestQueue(false), answer, waitingMax);
   }
 
   async #start(
     place: HttpPlace,
     queue: RequestQueue,
     answer: Answer,
+    waitingMax: () => number,
     upgradeHandler?: Handler,
   ): Promise<HttpServer> {
     // Most servers have no such port, and need not wait for it to load.
@@ -118,7 +126,7 @@ export abstract class SharedHttpServers implements HttpServers {
     });
     // Also for those who do not read what they have asked for.
     server.timeout = idleMs;
-    const waiting = limitConnections(server);
+    const waiting = limitConnections(server, waitingMax);
     if (upgradeHandler !== undefined) {
       server.on("upgrade", (message, socket, head) => {
         const upgrade = { socket: socket as Socket, head, isTaken: false };
@@ -127,7 +135,7 @@ export abstract class SharedHttpServers implements HttpServers {
     }
     const listener = place.tls === undefined
       ? server
-      : this.#tlsBefore(server, place.tls);
+      : this.#tlsBefore(server, place.tls, waitingMax);
     keepAccepting(listener);
     await listening(listener, place);
     // It begins to enforce its time limits then.
@@ -145,9 +153,13 @@ export abstract class SharedHttpServers implements HttpServers {
   }
 
   /** A listener that passes its connections to `server` after the handshake. */
-  #tlsBefore(server: Server, material: TlsMaterial): Listener {
+  #tlsBefore(
+    server: Server,
+    material: TlsMaterial,
+    waitingMax: () => number,
+  ): Listener {
     const handshakes = new Handshakes();
-    handshakes.limit = () => HTTP_CONNECTIONS_MAX;
+    handshakes.limit = waitingMax;
     try {
       return createTlsServer(material, {
         hooks: { keepAlive: () => false, onRefused: () => {} },
@@ -214,12 +226,12 @@ export abstract class SharedHttpServers implements HttpServers {
  * Keeps connections that wait for a request few: a new one ends the one that has waited
  * longest, so that nobody can keep others out by holding many.
  */
-function limitConnections(server: Server): Set<Socket> {
+function limitConnections(server: Server, countMax: () => number): Set<Socket> {
   const sockets = new Set<Socket>();
   server.on("connection", (socket: Socket) => {
     sockets.add(socket);
     socket.once("close", () => sockets.delete(socket));
-    if (sockets.size <= HTTP_CONNECTIONS_MAX) return;
+    if (sockets.size <= countMax()) return;
     const [oldest] = sockets;
     sockets.delete(oldest);
     oldest.destroy();

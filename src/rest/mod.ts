@@ -1,16 +1,19 @@
 /** `rest-port`: commands over HTTP, for clients that cannot keep a TCP connection. */
 
-import type { HttpServers } from "../base/interfaces.ts";
+import { HTTP_CONNECTIONS_MAX, REST_WAITING_MAX } from "../base/limits.ts";
+import type { Platform } from "../base/platform.ts";
 import { HttpPort } from "../http/http_port.ts";
 import {
   TLS_MATERIAL_OPTIONS,
   tlsMaterial,
 } from "../server/clients/listen_targets.ts";
+import { handshakesMax } from "../server/clients/open_files.ts";
 import type { Server } from "../server/server.ts";
 
 /** The port, which is not open yet. */
-export function restPortOf(server: Server, http: HttpServers): HttpPort {
-  const { config, log } = server;
+export function restPortOf(server: Server, platform: Platform): HttpPort {
+  const { clients, config, log } = server;
+  const { http } = platform;
   const material = () =>
     config.values.restTls ? tlsMaterial(server) : undefined;
   return new HttpPort({
@@ -28,7 +31,15 @@ export function restPortOf(server: Server, http: HttpServers): HttpPort {
       // Most servers need none of it.
       const { RestApi } = await import("./api.ts");
       const api = new RestApi(server);
-      return await http.serve(place, (exchange) => api.answer(exchange));
+      const filesMax = platform.openFilesMax();
+      const waitingMax = (): number => {
+        const spare = handshakesMax(filesMax, config.values, clients.count);
+        return Math.max(
+          HTTP_CONNECTIONS_MAX,
+          Math.min(spare, REST_WAITING_MAX),
+        );
+      };
+      return await http.serve(place, (one) => api.answer(one), waitingMax);
     },
   });
 }

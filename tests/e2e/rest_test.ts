@@ -166,12 +166,8 @@ Deno.test("its connections are clients: they block, count, and can be killed", a
   const { ask, admin, url } = rest;
   const info = async (name) =>
     Number(new RegExp(`${name}:(\\d+)`).exec(await admin.call("INFO"))[1]);
-  // More than the connections that may wait for a request.
-  const waiting = [];
-  for (let count = 1; count <= 50; count++) {
-    waiting.push(ask("/blpop/l/0"));
-    await until(async () => await info("blocked_clients") === count);
-  }
+  const waiting = Array.from({ length: 50 }, () => ask("/blpop/l/0"));
+  await until(async () => await info("blocked_clients") === 50);
   await admin.call("CONFIG", "SET", "maxclients", 51);
   assert.match(await ask("/ping"), /^503 .*max number of clients/);
   await admin.call("RPUSH", "l", ...Array(49).fill("v"));
@@ -182,7 +178,7 @@ Deno.test("its connections are clients: they block, count, and can be killed", a
     /id=(\d+).* flags=b/.exec(await admin.call("CLIENT", "LIST"))[1],
   );
   const statuses = (await Promise.all(waiting)).map((one) => one.slice(0, 3));
-  assert.deepEqual(statuses, [...Array(49).fill("200"), "503"]);
+  assert.deepEqual(statuses.sort(), [...Array(49).fill("200"), "503"]);
   assert.match(
     await admin.call("INFO", "commandstats"),
     /cmdstat_blpop:calls=/,
@@ -200,6 +196,12 @@ Deno.test("its connections are clients: they block, count, and can be killed", a
   await until(async () => await info("blocked_clients") === 0);
   await admin.call("CONFIG", "SET", "timeout", 1);
   await until(async () => await info("connected_clients") === 1);
+});
+
+Deno.test("a burst of new connections is answered", async () => {
+  await using rest = await startRest();
+  await Promise.all(Array.from({ length: 400 }, () => rest.ask("/incr/n")));
+  assert.equal(await rest.admin.call("INCR", "n"), 401);
 });
 
 Deno.test("events keep their lines, and a subscriber that does not read is closed", async () => {
