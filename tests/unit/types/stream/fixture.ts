@@ -209,6 +209,8 @@ export const fixture: Fixture = {
 
   // Only changes to the entries count, not those to groups or settings.
   unwatched: [
+    // With DELREF for an entry that is gone, it changes only groups, as in Redis.
+    "xdelex",
     ...["xack", "xackdel", "xnack", "xclaim", "xautoclaim", "xreadgroup"],
     ...["xgroup|create", "xgroup|destroy", "xgroup|setid", "xsetid"],
     ...[
