@@ -45,24 +45,22 @@ for (const [engine, config] of Object.entries(ENGINES)) {
 }
 
 for (const kind of ["scratch", ...Object.keys(ENGINES)]) {
-  test(
-    `${kind}: ${KILLS * 10} opens and closes leak nothing`,
-    LIMIT,
-    async () => {
-      const config = JSON.stringify(ENGINES[kind] ?? {});
-      const directory = kind === "scratch" ? "" : temporary();
-      const { ended } = run("_reopen.mjs", [
-        directory,
-        config,
-        `${KILLS * 10}`,
-      ]);
-      const { code, output } = await ended;
-      assert.equal(code, 0, output);
-      const [early, late] = JSON.parse(output);
-      assert.ok(late.descriptors <= early.descriptors, output);
-      // A database that stayed would take more than 4 MiB.
-      assert.ok(late.residentMiB - early.residentMiB < 64, output);
-      assert.ok(late.heapMiB - early.heapMiB < 8, output);
-    },
-  );
+  // Each open of the LSM engine starts a thread, which takes most of a second.
+  const opens = KILLS * (kind === "lsm" ? 3 : 10);
+  test(`${kind}: ${opens} opens and closes leak nothing`, LIMIT, async () => {
+    const config = JSON.stringify(ENGINES[kind] ?? {});
+    const directory = kind === "scratch" ? "" : temporary();
+    const { ended } = run("_reopen.mjs", [
+      directory,
+      config,
+      `${opens}`,
+    ]);
+    const { code, output } = await ended;
+    assert.equal(code, 0, output);
+    const [early, late] = JSON.parse(output);
+    assert.ok(late.descriptors <= early.descriptors, output);
+    // A database that stayed would take more than 4 MiB.
+    assert.ok(late.residentMiB - early.residentMiB < 64, output);
+    assert.ok(late.heapMiB - early.heapMiB < 8, output);
+  });
 }
