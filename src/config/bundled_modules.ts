@@ -4,7 +4,6 @@
  */
 
 import { upperCase } from "../base/byte_string.ts";
-import { LONG_MAX } from "./numbers.ts";
 
 /** The options of search by their names in `loadmodule` and `FT.CONFIG`. */
 export const SEARCH_OPTION_NAMES: ReadonlyMap<string, string> = new Map([
@@ -30,7 +29,7 @@ export function searchOptionValue(option: string, value: string): string {
     return value.replace(/^true$/i, "yes").replace(/^false$/i, "no");
   }
   return option.endsWith("-results") && value === "-1"
-    ? String(LONG_MAX)
+    ? String(2 ** 31)
     : value;
 }
 

@@ -356,8 +356,9 @@ export class Config<Own extends Option = never> {
   ): string | null {
     if (option.isImmutable) {
       // Tools that set again all that is listed know which ones of Redis's to
-      // leave out, but not of ours or Valkey's.
-      const isUnknown = option.since === "aikv" || option.since === "valkey";
+      // leave out, but not of ours, Valkey's or the search module's.
+      const isUnknown = option.since === "aikv" || option.since === "valkey" ||
+        option.name.startsWith("search-");
       return isUnknown && value === this.text(option)
         ? null
         : "can't set immutable config";

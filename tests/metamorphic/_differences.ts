@@ -43,6 +43,8 @@ export const DIFFERENCES: Readonly<Record<string, (use: Use) => boolean>> = {
   "queries of all shards cannot be nested": ({ text, shards, isNested }) =>
     shards > 0 && isNested &&
     /^(FT\.(?!SUG)|TS\.(MGET|M(REV)?RANGE|QUERY))/.test(text),
+  "FT.ADD adds no options to a cluster's index": ({ text, shards }) =>
+    shards > 0 && /^FT\.(SAFE)?ADD /.test(text),
   "a nested flush keeps a cluster's search definitions": (use) =>
     use.shards > 0 && use.isNested && /^FLUSH/.test(use.text) &&
     use.topics.includes("search"),

@@ -77,9 +77,9 @@ function replyOptions(call: Call, isHelp: boolean): void {
     const value = `${
       search.options[kinds.camelCase(option) as keyof SearchOptions]
     }`;
-    reply.text(
-      +value === +searchOptionValue(option, "-1") ? "unlimited" : value,
-    );
+    // For the options that take -1, that stands for a large number.
+    const unlimited = Number(searchOptionValue(option, "-1"));
+    reply.text(unlimited > 0 && +value >= unlimited ? "unlimited" : value);
   }
 }
 
