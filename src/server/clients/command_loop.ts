@@ -34,6 +34,9 @@ import { Input, type InputTaker } from "./input.ts";
 import { QueryBuffer } from "./query_buffer.ts";
 import type { ReplySender } from "./reply_sender.ts";
 
+/** Under `maxmemory`, a larger query buffer does not wait for the cron: keys would be evicted for it. */
+const KEPT_BYTES_MAX = 2 * 1024 * 1024;
+
 /** Owns a client's input, query buffer and parser, and runs its turns. */
 export class CommandLoop implements InputTaker {
   readonly #parts: ConnectionParts;
@@ -257,8 +260,11 @@ export class CommandLoop implements InputTaker {
     this.#isInTurn = false;
     if (client.isClosed) return;
     const { left } = parts.lane;
-    if (left === 0) query.clear();
-    else {
+    if (left === 0) {
+      const isHuge = query.room > KEPT_BYTES_MAX;
+      if (isHuge && parts.config.values.maxmemory !== 0) query.free();
+      else query.clear();
+    } else {
       const needed = this.#isHeldUp() ? 0 : x.parseNeeded(this.#parser) >>> 0;
       query.keep(parts.lane.position, left, needed);
     }
