@@ -1,6 +1,7 @@
 /** Values of every type move with their slot, on both engines. */
 
 import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import type {
   SimulatedServer,
   World,
@@ -10,6 +11,8 @@ import { startCluster } from "../../cluster/node/_nodes.ts";
 import { randomWrites, TAG } from "./_commands.ts";
 import type { Fixture } from "./_fixture.ts";
 import { ENGINES, nodeOf, populate, simulateEachType } from "./_simulated.ts";
+
+const ROUNDS_MAX = 20;
 
 /** Waits until the slot has moved, and nothing of it is left at the source. */
 async function untilMoved(
@@ -46,10 +49,14 @@ async function moveAndReturn(
   // The writes follow the arrival of the first key, so they are not in the snapshot.
   const { x } = first.server!.core;
   assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
-  for (const write of randomWrites(world.random, fixture)) {
-    nodeOf(second).step(write);
+  // All writes of a round may be refused, or find nothing to do.
+  let written = samples;
+  for (let i = 0; i < ROUNDS_MAX && isDeepStrictEqual(written, samples); i++) {
+    for (const write of randomWrites(world.random, fixture)) {
+      nodeOf(second).step(write);
+    }
+    written = nodeOf(second).state();
   }
-  const written = nodeOf(second).state();
   assert.notDeepEqual(written, samples);
   await untilMoved(world, second, first);
   assert.deepEqual(nodeOf(first).state(), written);
