@@ -1,5 +1,21 @@
 /** The lines of a log that arrives in pieces. */
 
+const LOG_LINES_KEPT = 20;
+
+/** The last lines of a log, which explain an error. */
+export class LogTail {
+  readonly #lines: string[] = [];
+
+  add(line: string): void {
+    if (this.#lines.push(line) > LOG_LINES_KEPT) this.#lines.shift();
+  }
+
+  /** An error that says what happened, followed by the lines. */
+  failure(what: string): Error {
+    return new Error([`AiKv ${what}`, ...this.#lines].join("\n"));
+  }
+}
+
 /** Makes lines of the bytes that come. */
 export function lines(
   note: (line: string) => void,

@@ -3,13 +3,13 @@
 import type { AiKv, StartOptions } from "./aikv.d.ts";
 import { type Host, hostInProcess, hostInThread } from "./host.ts";
 import { freePort } from "./free_port.ts";
+import { LogTail } from "./lines.ts";
 import { type Answer, READY, STOP } from "./messages.ts";
 import { checkOptions } from "./options.ts";
 import { addressOf, argumentsOf, HOST } from "./settings.ts";
 
 /** Somebody else may take a free port before the server does. */
 const PORT_TRIES = 10;
-const LOG_LINES_KEPT = 20;
 
 /** Data in memory, few words, and a clock that can be set. */
 const DEFAULTS = {
@@ -53,8 +53,7 @@ class StartedServer implements AiKv {
   readonly #ended: Promise<void>;
   readonly #orders = new Map<number, PendingOrder>();
   #lastOrder = 0;
-  /** The last lines of its log. */
-  readonly #log: string[] = [];
+  readonly #log = new LogTail();
   #stopping: Promise<void> | undefined = undefined;
   /** Called when the server goes on although it was to end. */
   #onRefusal: (error: Error) => void = () => {};
@@ -64,8 +63,7 @@ class StartedServer implements AiKv {
     this.port = port;
     this.url = addressOf(port, options.config?.requirepass).url;
     const note = (line: string) => {
-      this.#log.push(line);
-      if (this.#log.length > LOG_LINES_KEPT) this.#log.shift();
+      this.#log.add(line);
       if (options.onLog) options.onLog(line);
     };
     const open = options.runAs === "process" ? hostInProcess : hostInThread;
@@ -84,7 +82,7 @@ class StartedServer implements AiKv {
         this.#host.listen((message) => {
           if (message === READY) return resolve();
           if (message === STOP) {
-            return this.#onRefusal(this.#failure("cannot save its data"));
+            return this.#onRefusal(this.#log.failure("cannot save its data"));
           }
           const { order, error } = message as Answer;
           const pending = this.#orders.get(order);
@@ -92,13 +90,9 @@ class StartedServer implements AiKv {
           if (error === undefined) pending?.resolve();
           else pending?.reject(new Error(error));
         });
-        this.#ended.then(() => reject(this.#failure("did not start")));
+        this.#ended.then(() => reject(this.#log.failure("did not start")));
       }),
     );
-  }
-
-  #failure(what: string): Error {
-    return new Error(["AiKv " + what, ...this.#log].join("\n"));
   }
 
   /** Keeps the process alive until then; a server by itself does not. */
@@ -112,7 +106,7 @@ class StartedServer implements AiKv {
   }
 
   #call(...args: readonly string[]): Promise<void> {
-    if (this.#hasEnded) return Promise.reject(this.#failure("has ended"));
+    if (this.#hasEnded) return Promise.reject(this.#log.failure("has ended"));
     const order = ++this.#lastOrder;
     return this.#whileAlive(
       new Promise((resolve, reject) => {
@@ -126,7 +120,7 @@ class StartedServer implements AiKv {
     this.#hasEnded = true;
     const pending = [...this.#orders.values()];
     this.#orders.clear();
-    for (const { reject } of pending) reject(this.#failure("has ended"));
+    for (const { reject } of pending) reject(this.#log.failure("has ended"));
   }
 
   async clear(): Promise<void> {

@@ -242,7 +242,7 @@ export class OpenDatabase extends Caller implements Database {
     const settings = settingsOf({ ...config, port })
       .flatMap(([name, words]) => [name, words.join(" ")]);
     await this.call("CONFIG", "SET", ...settings).catch((error) => {
-      throw this.#guest.failure(`cannot listen: ${error.message}`);
+      throw this.#guest.log.failure(`cannot listen: ${error.message}`);
     });
     return addressOf(port, values.requirepass, values.bind[0]);
   }
@@ -344,7 +344,7 @@ export class OpenDatabase extends Caller implements Database {
       if (guest.ending === undefined && !await stopServer(server)) {
         this.#host.isClosing = false;
         this.#closing = undefined;
-        throw guest.failure("cannot save its data, and stays open");
+        throw guest.log.failure("cannot save its data, and stays open");
       }
     }
     await this.closed.catch(() => {});

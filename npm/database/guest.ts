@@ -4,10 +4,8 @@ import { EXIT_OK } from "../../src/base/exit_code.ts";
 import type { Files } from "../../src/base/interfaces.ts";
 import { withResolvers } from "../../src/base/newer_builtins.ts";
 import type { Platform, SetTimer } from "../../src/base/platform.ts";
-import { lines } from "../lines.ts";
+import { lines, LogTail } from "../lines.ts";
 import { Revocable } from "./revocable.ts";
-
-const LOG_LINES_KEPT = 20;
 
 /**
  * Stands in for the process. It has no signals and no standard streams, its timers keep
@@ -16,6 +14,7 @@ const LOG_LINES_KEPT = 20;
 export class Guest {
   /** Resolves when the server has ended and all is released. */
   readonly released: Promise<void>;
+  readonly log = new LogTail();
   /** Why calls fail, from the moment of the exit on. */
   ending: Error | undefined = undefined;
   /** The exit was not an orderly one. */
@@ -30,8 +29,6 @@ export class Guest {
   readonly #timers = new Set<() => void>();
   readonly #waiting = new Set<(error: Error) => void>();
   readonly #release: () => void;
-  /** The last lines of the log. */
-  readonly #log: string[] = [];
   #onUncaught: (error: unknown) => void = () => {};
 
   constructor(host: Platform, files: Files, onLog?: (line: string) => void) {
@@ -39,7 +36,7 @@ export class Guest {
     this.released = promise;
     this.#release = resolve;
     const write = lines((line) => {
-      if (this.#log.push(line) > LOG_LINES_KEPT) this.#log.shift();
+      this.log.add(line);
       // The application's code must not run in the middle of a command.
       if (onLog) queueMicrotask(() => onLog(line));
     });
@@ -67,11 +64,6 @@ export class Guest {
   get platform(): Platform {
     if (this.#platform === undefined) throw this.ending;
     return this.#platform;
-  }
-
-  /** An error that says what happened, followed by the end of the log. */
-  failure(what: string): Error {
-    return new Error([`AiKv ${what}`, ...this.#log].join("\n"));
   }
 
   /** Rejects at the exit, after which the server's own work never ends. */
@@ -109,7 +101,7 @@ export class Guest {
     if (this.ending !== undefined) return;
     this.hasFailed = code !== EXIT_OK;
     this.ending = this.hasFailed
-      ? this.failure("has stopped after a fatal error")
+      ? this.log.failure("has stopped after a fatal error")
       : new Error("AiKv: the database is closed");
     // An error's stack keeps the objects of its frames until it is read.
     this.ending.stack = String(this.ending);

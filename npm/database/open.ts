@@ -66,7 +66,7 @@ export async function openDatabase(
     if (guest.ending !== undefined) throw guest.ending;
     return new OpenDatabase(server, guest, pacer, scratch);
   } catch (error) {
-    const failure = guest.ending ? guest.failure("did not open") : error;
+    const failure = guest.ending ? guest.log.failure("did not open") : error;
     guest.exit(EXIT_ENVIRONMENT);
     await pacer.during(guest.released);
     scratch.discard();

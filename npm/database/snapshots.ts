@@ -6,18 +6,13 @@ import { Storage } from "../../src/persistence/node/storage.ts";
 import { Replication } from "../../src/replication/node/replication.ts";
 import type { Server } from "../../src/server/server.ts";
 
-async function waitWhile(server: Server, holds: () => boolean): Promise<void> {
-  while (holds() && !server.state.isEnding) await sleep(1);
-}
-
 /** All keys, functions and indexes, as the bytes of an RDB file. */
 export async function takeSnapshot(server: Server): Promise<Uint8Array> {
   const { snapshots } = server.get(Storage);
-  const isBusy = (): boolean =>
-    snapshots.isSnapshotBusy || snapshots.isLoading || !server.isSettled;
-  do await waitWhile(server, isBusy); while (
-    isBusy() && !server.state.isEnding
-  );
+  while (
+    (snapshots.isSnapshotBusy || snapshots.isLoading || !server.isSettled) &&
+    !server.state.isEnding
+  ) await sleep(1);
   const pieces: Uint8Array[] = [];
   const write = (bytes: Uint8Array): Promise<void> =>
     Promise.resolve(void pieces.push(bytes.slice()));
@@ -55,7 +50,7 @@ export async function restoreSnapshot(
     onProgress: () => {},
   });
   if (result.kind !== "loaded") appendOnly.resume();
-  await waitWhile(server, () => appendOnly.isRewriting);
+  while (appendOnly.isRewriting && !server.state.isEnding) await sleep(1);
   if (result.kind === "failed") {
     throw new Error(`AiKv: cannot restore the snapshot: ${result.reason}`);
   }

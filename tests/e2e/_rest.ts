@@ -1,5 +1,6 @@
 /** Servers with a REST port, and plain requests to them. */
 
+import { until as untilNamed } from "../_support/contents.ts";
 import { findFreePort, startServer } from "../_support/mod.ts";
 
 export const TOKEN = "s3cret:t0ken";
@@ -35,9 +36,6 @@ export async function startRest(...options: string[]) {
   };
 }
 
-export async function until(holds: () => unknown): Promise<void> {
-  for (const endMs = Date.now() + 30_000; !await holds();) {
-    if (Date.now() > endMs) throw new Error(`never came true: ${holds}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+export function until(holds: () => boolean | Promise<boolean>): Promise<void> {
+  return untilNamed(`${holds}`, holds, 30_000);
 }

@@ -107,7 +107,7 @@ async function measureHttp(run: Run, title: string): Promise<RowFigures> {
       : ServerProcess.launch({ title, path: Deno.execPath() }, (own) => [
         ...["run", "--quiet", "--no-config", "--allow-net=127.0.0.1"],
         ...[
-          pathOf("../../../bench/servers/http_listener.ts"),
+          pathOf("../../servers/http_listener.ts"),
           `${own}`,
           `${port}`,
           title,
