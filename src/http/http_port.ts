@@ -19,7 +19,7 @@ export interface HttpPortParts {
   /** Begins the line of the log that ends with the address. */
   readonly greeting: string;
   /** Why there is nothing to serve; asked before the port is opened. */
-  obstacle?(): string | undefined;
+  obstacle?(place: HttpPlace): string | undefined;
   /** Its certificates, if it is to serve HTTPS, and the options that they depend on. */
   readonly tls?: {
     readonly options: readonly OptionName[];
@@ -98,12 +98,14 @@ export class HttpPort {
   }
 
   /** Why this place cannot be had. */
-  #problemOf({ hostname, port }: HttpPlace): string | undefined {
+  #problemOf(place: HttpPlace): string | undefined {
+    const { hostname, port } = place;
     const { http, obstacle } = this.#parts;
     if (port === 0) return undefined;
     // Its own socket would be in the way: then only the address is looked at.
     const isOwn = port === this.#place.port;
-    return obstacle?.() ?? http.problemOf({ hostname, port: isOwn ? 0 : port });
+    return obstacle?.(place) ??
+      http.problemOf({ hostname, port: isOwn ? 0 : port });
   }
 
   async #move(): Promise<void> {

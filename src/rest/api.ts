@@ -7,7 +7,13 @@ import type { Part } from "../base/resp/encoder.ts";
 import { elementsOf, isError } from "../base/resp/replies.ts";
 import { callKindOf } from "../server/clients/call_kinds.ts";
 import type { Server } from "../server/server.ts";
-import { type Batch, parseBatch, parseTarget, Refusal } from "./requests.ts";
+import {
+  type Batch,
+  parseBatch,
+  parseTarget,
+  Refusal,
+  tokenRefusal,
+} from "./requests.ts";
 import { errorJson, eventOf, replyJson, textOf } from "./responses.ts";
 import { Session } from "./session.ts";
 
@@ -64,9 +70,7 @@ export class RestApi {
       const token =
         /^bearer +(.+)$/i.exec(exchange.header("authorization") ?? "")
           ?.[1] ?? target.token;
-      if (token === undefined) {
-        throw new Refusal("WRONGPASS invalid or missing auth token", 401);
-      }
+      if (token === undefined) throw tokenRefusal();
       // A stranger's body is not read, and a token may be revoked while a body arrives.
       let session = this.#sessionOf(connection, token);
       const hasBody = method === "POST" || method === "PUT";

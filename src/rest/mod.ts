@@ -23,8 +23,8 @@ export function restPortOf(server: Server, platform: Platform): HttpPort {
     name: "rest",
     greeting: "The REST API is at",
     tls: { options: ["rest-tls", ...TLS_MATERIAL_OPTIONS], material },
-    obstacle: () =>
-      config.values.restTls && material() === undefined
+    obstacle: ({ tls }) =>
+      config.values.restTls && tls === undefined
         ? "TLS is not configured"
         : undefined,
     async listen(place) {

@@ -13,6 +13,11 @@ export class Refusal extends Error {
   }
 }
 
+/** For a token that is missing or wrong. */
+export function tokenRefusal(): Refusal {
+  return new Refusal("WRONGPASS invalid or missing auth token", 401);
+}
+
 /** The path and the query of a request, as byte strings. */
 export interface Target {
   readonly segments: readonly string[];

@@ -3,7 +3,7 @@
 import type { HttpConnection } from "../base/interfaces.ts";
 import { type Commands, LocalClient } from "../server/clients/local_client.ts";
 import type { Server } from "../server/server.ts";
-import { Refusal } from "./requests.ts";
+import { Refusal, tokenRefusal } from "./requests.ts";
 import { textOf } from "./responses.ts";
 
 /** Takes a reply, which is valid during the call. No more come until a result resolves. */
@@ -45,7 +45,7 @@ export class Session {
     const { access } = this.#server;
     if (this.isClosed) throw this.#loss();
     if (!access.logInByToken(this.#local.client!, this.token)) {
-      throw new Refusal("WRONGPASS invalid or missing auth token", 401);
+      throw tokenRefusal();
     }
     this.#accessVersion = access.version;
   }
