@@ -521,7 +521,7 @@ export class AofWriter implements Sink {
       this.#noteOnDisk(this.#writtenOffset);
     } catch (error) {
       if (this.#parts.settings.appendfsync === "always") {
-        this.#failAlways(error);
+        return this.#failAlways(error);
       }
       this.#failSync(error as FileError);
     }

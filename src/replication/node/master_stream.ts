@@ -241,7 +241,7 @@ export class MasterStream {
     if (this.#storage.diskText === undefined) return;
     const { config, lifecycle, log, clock } = this.#server;
     if (!config.of(REPLICATION_OPTIONS).values.replicaIgnoreDiskWriteErrors) {
-      lifecycle.fatal("Replica was unable to write command to disk.");
+      return lifecycle.fatal("Replica was unable to write command to disk.");
     }
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#diskLogMs < DISK_LOG_MS) return;
