@@ -21,7 +21,7 @@ const LISTENER = {
 };
 
 function startListener(): Promise<ServerProcess> {
-  const url = new URL("../../bench/servers/listener.ts", import.meta.url);
+  const url = new URL("../servers/listener.ts", import.meta.url);
   return ServerProcess.launch(LISTENER, (port) => [
     ...["run", "--quiet", "--no-config", "--allow-net=127.0.0.1"],
     ...[fileURLToPath(url), String(port)],

@@ -11,7 +11,7 @@ const WORKERS = 4;
 const KILLS = 25 * scaled(1, "AIKV_CRASH_ROUNDS");
 const PAUSE_MS_MAX = 300;
 const WAIT_MS_MAX = 30_000;
-const SCRIPT = new URL("../../tests/crash/_store_worker.ts", import.meta.url)
+const SCRIPT = new URL("./_store_worker.ts", import.meta.url)
   .pathname;
 
 /** A worker that is started again whenever it was killed. */

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { ENTRY_POINTS, layerOf } from "./_layers.ts";
 import {
   assertNone,
@@ -105,7 +105,13 @@ Deno.test("every source file is reachable from the program, the build or a test"
   const visit = (path: string) => {
     if (reached.has(path)) return;
     reached.add(path);
-    for (const target of sources.get(path)?.imports ?? []) visit(target);
+    const source = sources.get(path);
+    if (source === undefined) return;
+    source.imports.forEach(visit);
+    // Workers and child processes are named by a relative path, not imported.
+    for (const [, name] of source.text.matchAll(/"(\.\.?\/[^"]+\.ts)"/g)) {
+      visit(posix.join(posix.dirname(path), name));
+    }
   };
   roots.forEach(visit);
   const dead = [...sources.keys()].filter((path) => !reached.has(path));
