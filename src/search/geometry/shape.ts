@@ -1,13 +1,16 @@
 /** The points and polygons of `GEOSHAPE` fields. JSTS decides their validity and relations. */
 
+import PointLocator from "jsts/org/locationtech/jts/algorithm/locate/SimplePointInAreaLocator.js";
 import Coordinate from "jsts/org/locationtech/jts/geom/Coordinate.js";
 import GeometryFactory from "jsts/org/locationtech/jts/geom/GeometryFactory.js";
+import Location from "jsts/org/locationtech/jts/geom/Location.js";
 import RelateOp from "jsts/org/locationtech/jts/operation/relate/RelateOp.js";
 import IsValidOp from "jsts/org/locationtech/jts/operation/valid/IsValidOp.js";
 import { SearchError } from "../model/errors.ts";
 import type { Relation } from "../model/query.ts";
 import type { ShapeField } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
+import { isOnEdge, noded, type Rings } from "./edges.ts";
 import {
   centerOf,
   dot,
@@ -28,8 +31,6 @@ const POINT = /^\s*POINT\s*\(([^(),]*)\)\s*$/i;
 const POLYGON = /^\s*POLYGON\s*\(\s*\(([^]*)\)\s*\)\s*$/i;
 const BETWEEN_RINGS = /\)\s*,\s*\(/;
 
-/** A polygon's shell and holes, or one ring of one point. */
-type Rings<Point> = readonly (readonly Point[])[];
 /** JSTS has no types of its own. */
 type Geometry = unknown;
 
@@ -80,7 +81,7 @@ function geometryOf(rings: Rings<Position>): Geometry {
 export interface Shape {
   /** The least and greatest x, y and z of a box around it. */
   readonly bounds: readonly number[];
-  /** Whether a valid shape has a relation to this one. */
+  /** Whether a valid shape has a relation to this one. Throws `SearchError`. */
   isRelated(text: string, relation: Relation): boolean;
 }
 
@@ -129,22 +130,70 @@ function sphericalView([shell]: Rings<Position>): View {
   };
 }
 
+/** A shape in the plane of a view. */
+interface Flat {
+  readonly rings: Rings<Position>;
+  readonly geometry: Geometry;
+}
+
+function flatOf(rings: Rings<Position>): Flat {
+  return { rings, geometry: geometryOf(rings) };
+}
+
+function pointOf({ rings: [shell] }: Flat): Position | undefined {
+  return shell.length === 1 ? shell[0] : undefined;
+}
+
+/** Whether `outer` contains or intersects `inner`. Throws `SearchError`. */
+function relate(
+  predicate: "contains" | "intersects",
+  outer: Flat,
+  inner: Flat,
+  isProjected: boolean,
+): boolean {
+  const point = pointOf(inner);
+  if (pointOf(outer) !== undefined) {
+    if (point !== undefined) return `${point}` === `${pointOf(outer)}`;
+    return predicate === "intersects" &&
+      relate(predicate, inner, outer, isProjected);
+  }
+  if (point !== undefined) {
+    const location = isProjected && isOnEdge(point, outer.rings)
+      ? Location.BOUNDARY
+      : PointLocator.locate(new Coordinate(...point), outer.geometry);
+    return predicate === "contains"
+      ? location === Location.INTERIOR
+      : location !== Location.EXTERIOR;
+  }
+  const both = noded([...outer.rings, ...inner.rings], isProjected);
+  const count = outer.rings.length;
+  return RelateOp[predicate](
+    geometryOf(both.slice(0, count)),
+    geometryOf(both.slice(count)),
+  );
+}
+
 /** Throws `SearchError` unless the text is a valid point or polygon. */
 export function validShape(text: string, { isSpherical }: ShapeField): Shape {
   const rings = ringsOf(text);
   const { bounds, flatten } = (isSpherical ? sphericalView : flatView)(rings);
-  const own = geometryOf(flatten(rings)!);
-  const problem = new IsValidOp(own).getValidationError();
+  const own = flatOf(noded(flatten(rings)!, isSpherical));
+  const problem = new IsValidOp(own.geometry).getValidationError();
   if (problem !== null) throw invalid(problem.getMessage());
   return {
     bounds,
     isRelated(otherText, relation): boolean {
       const flattened = flatten(ringsOf(otherText));
       if (flattened === undefined) return relation === "DISJOINT";
-      const other = geometryOf(flattened);
-      if (relation === "WITHIN") return RelateOp.contains(own, other);
-      if (relation === "CONTAINS") return RelateOp.contains(other, own);
-      return RelateOp.intersects(own, other) === (relation === "INTERSECTS");
+      const other = flatOf(flattened);
+      if (relation === "WITHIN") {
+        return relate("contains", own, other, isSpherical);
+      }
+      if (relation === "CONTAINS") {
+        return relate("contains", other, own, isSpherical);
+      }
+      return relate("intersects", own, other, isSpherical) ===
+        (relation === "INTERSECTS");
     },
   };
 }

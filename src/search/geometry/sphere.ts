@@ -32,9 +32,11 @@ function between(a: Vector, b: Vector, share: number): Vector {
   return [part(0), part(1), part(2)];
 }
 
-/** The unit vector of a longitude and latitude in degrees. */
+/** The unit vector of a longitude and latitude in degrees. All names of a place give the same. */
 export function vectorOf([longitude, latitude]: Position): Vector {
-  const [lambda, phi] = [longitude * Math.PI / 180, latitude * Math.PI / 180];
+  if (Math.abs(latitude) === 90) return [0, 0, Math.sign(latitude)];
+  const east = longitude - 360 * Math.round(longitude / 360);
+  const [lambda, phi] = [east * Math.PI / 180, latitude * Math.PI / 180];
   return [
     Math.cos(phi) * Math.cos(lambda),
     Math.cos(phi) * Math.sin(lambda),

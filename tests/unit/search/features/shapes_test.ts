@@ -65,3 +65,74 @@ Deno.test("mutated shapes are refused or compared, and shapes that meet have box
   }
   assert.ok(meetings > 20, `${meetings}`);
 });
+
+const box = (west, south, east, north) =>
+  `POLYGON((${west} ${south}, ${west} ${north}, ${east} ${north}, ${east} ${south}))`;
+
+function relationsOf(query, document, field = FIELDS[1]) {
+  const shape = validShape(query, field);
+  return RELATIONS.filter((one) => shape.isRelated(document, one)).join(" ");
+}
+
+Deno.test("shapes on a meridian touch it, whatever the rounding", () => {
+  const random = new SeededRandom(2);
+  for (let round = 0; round < 200; round++) {
+    const size = random.pick([1e-5, 0.1, 1, 2]);
+    const [x, y] = [random.integer(-180, 180), random.integer(-60, 50)];
+    const [xs, ys] = [x, y].map((from) => (steps) => from + steps * size);
+    const at = (west, south, east, north) =>
+      box(xs(west), ys(south), xs(east), ys(north));
+    const query = at(0, 0, 10, 10);
+    for (
+      const [document, expected, reversed = expected] of [
+        [`POINT(${x} ${ys(5)})`, "INTERSECTS"],
+        [`POINT(${x} ${y})`, "INTERSECTS"],
+        [`POINT(${x - 1e-9} ${ys(5)})`, "DISJOINT"],
+        [
+          `POINT(${x + 1e-9} ${ys(5)})`,
+          "WITHIN INTERSECTS",
+          "CONTAINS INTERSECTS",
+        ],
+        [at(10, 2, 15, 5), "INTERSECTS"],
+        [at(-5, 5, 0, 15), "INTERSECTS"],
+        [at(5, 2, 10, 5), "WITHIN INTERSECTS", "CONTAINS INTERSECTS"],
+        [query, "WITHIN CONTAINS INTERSECTS"],
+      ]
+    ) {
+      for (const field of FIELDS) {
+        const message = `${query} ${document} ${field.isSpherical}`;
+        assert.equal(relationsOf(query, document, field), expected, message);
+        assert.equal(relationsOf(document, query, field), reversed, message);
+      }
+    }
+  }
+});
+
+Deno.test("a place is the same under each of its names", () => {
+  const same = "WITHIN CONTAINS INTERSECTS";
+  assert.equal(relationsOf("POINT(180 5)", "POINT(-180 5)"), same);
+  assert.equal(relationsOf("POINT(0 90)", "POINT(70 90)"), same);
+  assert.equal(
+    relationsOf(box(170, 0, 180, 9), box(-180, 0, -170, 9)),
+    "INTERSECTS",
+  );
+});
+
+Deno.test("shapes that would take long to check or to compare are refused", () => {
+  const comb = (teeth, order = (position) => position) => {
+    const zigzag = Array.from(
+      { length: teeth },
+      (_, at) => [at % 2 * 30, at / 1000],
+    );
+    const corners = [...zigzag, [-1, teeth / 1000], [-1, 0]];
+    return `POLYGON((${corners.map((one) => order(one).join(" "))}))`;
+  };
+  for (const field of FIELDS) {
+    assert.throws(() => validShape(comb(14_000), field), /too complex/);
+    const across = comb(10_000, (position) => position.reverse());
+    assert.throws(
+      () => validShape(comb(1000), field).isRelated(across, "INTERSECTS"),
+      /too complex/,
+    );
+  }
+});
