@@ -147,7 +147,7 @@ export class RestApi {
     let keepsState = false;
     for (const command of commands) {
       const kind = callKindOf(this.#server.table, command);
-      if (kind === "feed" && form === "single") {
+      if (kind === "feed" && form === "single" && exchange.method !== "HEAD") {
         return await this.#follow(exchange, session, command);
       }
       if (

@@ -1,6 +1,7 @@
 /** `rest-port`: commands over HTTP, for clients that cannot keep a TCP connection. */
 
 import { HTTP_CONNECTIONS_MAX, REST_WAITING_MAX } from "../base/limits.ts";
+import { ListenError } from "../base/listen_error.ts";
 import type { Platform } from "../base/platform.ts";
 import { HttpPort } from "../http/http_port.ts";
 import {
@@ -13,7 +14,7 @@ import type { Server } from "../server/server.ts";
 /** The port, which is not open yet. */
 export function restPortOf(server: Server, platform: Platform): HttpPort {
   const { clients, config, log } = server;
-  const { http } = platform;
+  const { http, network } = platform;
   const material = () =>
     config.values.restTls ? tlsMaterial(server) : undefined;
   return new HttpPort({
@@ -23,10 +24,17 @@ export function restPortOf(server: Server, platform: Platform): HttpPort {
     name: "rest",
     greeting: "The REST API is at",
     tls: { options: ["rest-tls", ...TLS_MATERIAL_OPTIONS], material },
-    obstacle: ({ tls }) =>
-      config.values.restTls && tls === undefined
-        ? "TLS is not configured"
-        : undefined,
+    obstacle({ hostname: host, tls }): string | undefined {
+      if (!config.values.restTls) return undefined;
+      if (tls === undefined) return "TLS is not configured";
+      try {
+        network.probe({ kind: "tls", host, port: 0, backlog: 1, ...tls });
+        return undefined;
+      } catch (error) {
+        if (!(error instanceof ListenError)) throw error;
+        return error.message;
+      }
+    },
     async listen(place) {
       // Most servers need none of it.
       const { RestApi } = await import("./api.ts");

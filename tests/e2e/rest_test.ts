@@ -85,6 +85,8 @@ Deno.test("a bad request executes nothing", async () => {
     await ask("/set/k/v", undefined, {}, { method: "DELETE" }),
     /^405 /,
   );
+  const head = await ask("/subscribe/a", undefined, {}, { method: "HEAD" });
+  assert.match(head, /^400/);
   assert.equal(await admin.call("DBSIZE"), 0);
 });
 
@@ -244,6 +246,16 @@ Deno.test("HTTPS follows the options of TLS", async () => {
   assert.match(await ping({ cert: read("cert"), key: read("key") }), /PONG/);
   await rest.admin.call("CONFIG", "SET", "tls-auth-clients", "no");
   assert.match(await ping({}), /PONG/);
+  // The key is not this certificate's.
+  const unpaired = ["tls-cert-file", `${directory}/tls-ca-cert-file`];
+  const refusal = await rest.admin.call("CONFIG", "SET", ...unpaired)
+    .catch((error) => error);
+  assert.match(refusal.message, /Unable to listen/);
+  assert.match(await ping({}), /PONG/);
+  await assert.rejects(
+    startRest("--rest-tls", "yes", ...files, `--${unpaired[0]}`, unpaired[1]),
+    /\(REST\), aborting/,
+  );
   await rest.admin.call("CONFIG", "SET", "rest-tls", "no");
   assert.match(await rest.ask("/ping"), /PONG/);
   await assert.rejects(
