@@ -52,7 +52,7 @@ export const PERSISTENCE: Subsystem = {
       ...engineRules(server, storage),
     );
     server.config.of(PERSISTENCE_OPTIONS).onChange(
-      ["save", "stop-writes-on-bgsave-error"],
+      ["appendfsync", "save", "stop-writes-on-bgsave-error"],
       () => {
         server.updateAdmission();
         return null;

@@ -74,8 +74,8 @@ export interface AofParts {
   onProblem(): void;
   /** The disk has got further. */
   onSynced(): void;
-  /** A rewrite has ended, well or not: another one can begin. */
-  onRewriteEnd(): void;
+  /** A rewrite has ended, well or not, or has failed before its base was begun. */
+  onRewriteEnd(hasBegun: boolean): void;
   afterWaitingEvents(callback: () => void): void;
   noteLatency(event: string, ms: number): void;
   /** Ends the process. */
@@ -466,7 +466,7 @@ export class Aof {
       this.#preparation = undefined;
       if (this.#parts.isSnapshotBusy() || this.#parts.isInTransaction()) {
         this.#isScheduled = true;
-      } else if (!this.#beginRewrite()) this.#parts.onRewriteEnd();
+      } else if (!this.#beginRewrite()) this.#parts.onRewriteEnd(false);
     };
     this.writer.settle().then(begin);
     return true;
@@ -648,7 +648,7 @@ export class Aof {
     this.#lastRewriteSeconds = Math.floor(
       (this.#parts.clock.nowMs() - startedMs) / 1000,
     );
-    this.#parts.onRewriteEnd();
+    this.#parts.onRewriteEnd(true);
   }
 
   /** Another snapshot is wanted at once: the rewrite is begun again later. */

@@ -28,6 +28,8 @@ export interface CheckpointParts {
   addServer(batch: Batch): Pick<Mark, "ledger">;
   /** Calls back when nothing that was done may still be undone: mostly at once. */
   readonly whenSettled: (callback: () => void) => void;
+  /** Follows its last steps, which go on even if it is discarded. */
+  whileStoring(steps: Promise<void>): Promise<void>;
   /** It is in the store; resolves when what it made superfluous is dropped. */
   onStored(mark: Mark): Promise<void>;
   /** It will never be. */
@@ -81,6 +83,10 @@ export class Checkpoint {
       await new Promise<void>(this.#parts.afterWaitingEvents);
       if (this.#isDiscarded) return;
     }
+    await this.#parts.whileStoring(this.#store(mark));
+  }
+
+  async #store(mark: Mark): Promise<void> {
     await this.#batch.commit(encodeMark(mark));
     if (!this.#isDiscarded) this.#files!.stored();
     await new Promise<void>((resolve) => {

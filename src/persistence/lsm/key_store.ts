@@ -130,6 +130,8 @@ export class KeyStore implements ColdStore {
   /** The last error of the disk that was logged: reads repeat it. */
   #lastProblem = "";
   #waiters: CheckpointWaiter[] = [];
+  /** A checkpoint is being committed, or drops what it has replaced. */
+  #isStoring = false;
   /** Look-ups that asked the store. */
   fetches = 0;
   /** Of these, those that read a file. */
@@ -385,6 +387,10 @@ export class KeyStore implements ColdStore {
       mark: () => this.#mark(),
       whenLogNamed: this.#parts.whenLogNamed(),
       addServer: (batch) => this.#addServer(batch),
+      whileStoring: (steps) => {
+        this.#isStoring = true;
+        return steps.finally(() => this.#isStoring = false);
+      },
       onStored: (mark) => {
         for (const waiter of waiters) waiter.stored(mark);
         return this.#onStored(mark);
@@ -398,6 +404,11 @@ export class KeyStore implements ColdStore {
     this.#waiters = [];
     for (const waiter of waiters) waiter.begun?.();
     return checkpoint;
+  }
+
+  /** No other may begin meanwhile: a drop would make its batch fail. */
+  get isCheckpointOpen(): boolean {
+    return this.store.isBatchOpen || this.#isStoring;
   }
 
   /** Waits for the next checkpoint to begin, and to end. */

@@ -6,6 +6,7 @@
 import type { Client } from "../../framework/client.ts";
 import { LOG } from "../../framework/context.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
+import { WaitQueue } from "../../framework/wait.ts";
 import type { Server } from "../../server/server.ts";
 import {
   Aof,
@@ -62,6 +63,10 @@ export class AppendOnly implements CheckpointLog {
   /** `resume` has failed: the cron tries again. */
   #mustResume = false;
   #resumedMs = 0;
+  /** The data have been replaced, and no base has the new ones yet. */
+  #lacksBase = false;
+  /** Clients whose writes wait for that base. */
+  readonly #awaitingBase = new WaitQueue("disk");
   /** An append-only file of the memory engine, which a new LSM store imports. */
   #other: AofDirectory | undefined = undefined;
 
@@ -99,13 +104,17 @@ export class AppendOnly implements CheckpointLog {
       isSnapshotBusy: () =>
         this.#hasStore
           // One that was given up is still on its way out.
-          ? !this.isRewriting && storage.engine!.keys.store.isBatchOpen
+          ? !this.isRewriting && storage.engine!.keys.isCheckpointOpen
           : snapshots.isSavingInBackground,
       isInTransaction: () => server.effects.isInTransaction,
       position: () => storage.position(),
       onProblem: () => server.updateAdmission(),
       onSynced: () => this.onSynced(),
-      onRewriteEnd: () => storage.engine?.resumeStalled(),
+      onRewriteEnd: (hasBegun) => {
+        if (!hasBegun) storage.engine?.keys.disappoint();
+        storage.engine?.resumeStalled();
+        this.#checkBase();
+      },
       afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
       noteLatency: (event, ms) =>
         server.latency.note(event, ms, server.clock.nowMs()),
@@ -135,6 +144,7 @@ export class AppendOnly implements CheckpointLog {
         return error.message;
       }
     }
+    this.#checkBase();
     this.#server.updateAdmission();
     return null;
   }
@@ -152,6 +162,7 @@ export class AppendOnly implements CheckpointLog {
   resume(): void {
     if (this.#hasStore || !this.#storage.options.appendonly) return;
     this.#mustResume = false;
+    this.#lacksBase = true;
     try {
       this.#mustResume = !this.#aof.start();
     } catch (error) {
@@ -163,7 +174,29 @@ export class AppendOnly implements CheckpointLog {
         "Cannot restart the append-only file after loading the received data; will retry",
       );
     }
+    this.#checkBase();
+  }
+
+  /** A restart would find the old data, and so lose writes that `always` has to keep. */
+  get holdsWrites(): boolean {
+    return this.#lacksBase && !this.#server.state.followsMaster &&
+      this.#storage.options.appendfsync === "always";
+  }
+
+  /** While it holds writes: what they wait for, or their error if the base has failed. */
+  get writeObstacle(): WaitQueue | string {
+    return this.isBeginning
+      ? this.#awaitingBase
+      : "MISCONF Errors writing to the AOF file: its base cannot be written";
+  }
+
+  /** Writes that wait are looked at again, because the role or an option may have changed too. */
+  #checkBase(): void {
+    if (!this.#lacksBase) return;
+    this.#lacksBase = this.#storage.options.appendonly &&
+      !this.#aof.isEstablished;
     this.#server.updateAdmission();
+    this.#awaitingBase.resumeAll();
   }
 
   /**
@@ -187,6 +220,12 @@ export class AppendOnly implements CheckpointLog {
 
   get isRewriting(): boolean {
     return this.#aof.isRewriting;
+  }
+
+  /** The base that turns it on is being written, or will be next. */
+  get isBeginning(): boolean {
+    const { isOn, isEstablished, isRewriting, figures } = this.#aof;
+    return isOn && !isEstablished && (isRewriting || figures.isLastRewriteOk);
   }
 
   /** The error for writes while the file cannot be written. */
@@ -576,6 +615,7 @@ export class AppendOnly implements CheckpointLog {
 
   /** To be called by the cron. */
   cron(): void {
+    this.#checkBase();
     // Half the data are nothing to rewrite the file from.
     if (this.#server.state.isLoading) return;
     const nowMs = this.#server.clock.monotonicMs();

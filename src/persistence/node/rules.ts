@@ -18,12 +18,13 @@ import type { Storage } from "./storage.ts";
 
 const {
   write: WRITE,
+  may_replicate: MAY_REPLICATE,
   denyoom: DENYOOM,
   loading: LOADING,
   no_async_loading: NO_ASYNC_LOADING,
 } = FLAG_BITS;
 
-/** Rules that refuse writes while the disk is full or fails. */
+/** Rules that refuse or hold writes while the disk cannot keep them. */
 export function diskRules(
   { admission }: Server,
   storage: Storage,
@@ -60,6 +61,17 @@ export function diskRules(
       ),
       script: (_client, { flagBits }, { hasWritten }) =>
         (flagBits & WRITE) !== 0 && !hasWritten ? storage.diskText : undefined,
+    },
+    {
+      name: "log without a base",
+      phase: "throttle",
+      isInForce: () => storage.appendOnly.holdsWrites,
+      concerns: mayHave(WRITE),
+      closesLane: "clients",
+      client: (client, entry) =>
+        (admission.flagsOf(client, entry) & (WRITE | MAY_REPLICATE)) !== 0
+          ? storage.appendOnly.writeObstacle
+          : undefined,
     },
   ];
 }
