@@ -6,6 +6,11 @@ const LOG_LINES_KEPT = 20;
 export class LogTail {
   readonly #lines: string[] = [];
 
+  /** The lines of a server with a `logfile` do not come here. */
+  constructor(logfile: unknown) {
+    if (logfile) this.add(`Its log is in ${logfile}`);
+  }
+
   add(line: string): void {
     if (this.#lines.push(line) > LOG_LINES_KEPT) this.#lines.shift();
   }

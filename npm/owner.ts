@@ -2,12 +2,13 @@
 
 import { userWithRights } from "../src/acl/mod.ts";
 import { sleep } from "../src/base/sleep.ts";
+import { Storage } from "../src/persistence/node/storage.ts";
 import { Scripting } from "../src/scripting/node/scripting.ts";
 import { LocalClient } from "../src/server/clients/local_client.ts";
 import { userContext } from "../src/server/execution/access.ts";
 import type { Server } from "../src/server/server.ts";
 
-/** Between two looks whether a script has ended. */
+/** Between two looks whether a script or a rewrite has ended. */
 const BUSY_LOOK_MS = 10;
 
 /** A client with all rights. */
@@ -22,9 +23,11 @@ export function connectOwner(server: Server): LocalClient {
 
 /** Begins the end of the server; false if it goes on, because it cannot save its data. */
 export async function stopServer(server: Server): Promise<boolean> {
-  // What is half done must not be saved.
-  while (server.state.isScriptBusy && !server.state.isEnding) {
-    server.get(Scripting).giveUp();
+  const { state } = server;
+  const { appendOnly } = server.get(Storage);
+  while ((state.isScriptBusy || appendOnly.isBeginning) && !state.isEnding) {
+    // What is half done must not be saved.
+    if (state.isScriptBusy) server.get(Scripting).giveUp();
     await sleep(BUSY_LOOK_MS);
   }
   const options = { save: undefined, now: true, force: false };

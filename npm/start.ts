@@ -53,7 +53,7 @@ class StartedServer implements AiKv {
   readonly #ended: Promise<void>;
   readonly #orders = new Map<number, PendingOrder>();
   #lastOrder = 0;
-  readonly #log = new LogTail();
+  readonly #log: LogTail;
   #stopping: Promise<void> | undefined = undefined;
   /** Called when the server goes on although it was to end. */
   #onRefusal: (error: Error) => void = () => {};
@@ -62,6 +62,7 @@ class StartedServer implements AiKv {
   constructor(port: number, options: StartOptions) {
     this.port = port;
     this.url = addressOf(port, options.config?.requirepass).url;
+    this.#log = new LogTail(options.config?.logfile);
     const note = (line: string) => {
       this.#log.add(line);
       if (options.onLog) options.onLog(line);

@@ -1,5 +1,6 @@
 /** An open database: see `Database` in aikv.d.ts. */
 
+import { toText } from "../../src/base/byte_string.ts";
 import { within } from "../../src/base/sleep.ts";
 import { join } from "node:path";
 import { ADVANCE_MS_MAX } from "../../src/base/limits.ts";
@@ -244,7 +245,7 @@ export class OpenDatabase extends Caller implements Database {
     await this.call("CONFIG", "SET", ...settings).catch((error) => {
       throw this.#guest.log.failure(`cannot listen: ${error.message}`);
     });
-    return addressOf(port, values.requirepass, values.bind[0]);
+    return addressOf(port, toText(values.requirepass ?? ""), values.bind[0]);
   }
 
   // --------------------------------------------------------------- for tests

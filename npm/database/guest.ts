@@ -4,6 +4,7 @@ import { EXIT_OK } from "../../src/base/exit_code.ts";
 import type { Files } from "../../src/base/interfaces.ts";
 import { withResolvers } from "../../src/base/newer_builtins.ts";
 import type { Platform, SetTimer } from "../../src/base/platform.ts";
+import type { OpenOptions } from "../aikv.d.ts";
 import { lines, LogTail } from "../lines.ts";
 import { Revocable } from "./revocable.ts";
 
@@ -14,7 +15,7 @@ import { Revocable } from "./revocable.ts";
 export class Guest {
   /** Resolves when the server has ended and all is released. */
   readonly released: Promise<void>;
-  readonly log = new LogTail();
+  readonly log: LogTail;
   /** Why calls fail, from the moment of the exit on. */
   ending: Error | undefined = undefined;
   /** The exit was not an orderly one. */
@@ -31,7 +32,8 @@ export class Guest {
   readonly #release: () => void;
   #onUncaught: (error: unknown) => void = () => {};
 
-  constructor(host: Platform, files: Files, onLog?: (line: string) => void) {
+  constructor(host: Platform, files: Files, { config, onLog }: OpenOptions) {
+    this.log = new LogTail(config?.logfile);
     const { promise, resolve } = withResolvers<void>();
     this.released = promise;
     this.#release = resolve;

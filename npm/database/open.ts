@@ -51,10 +51,10 @@ export async function openDatabase(
     [directory, options] = [undefined, directory];
   }
   checkOpenOptions(directory, options);
-  const { config = {}, onLog } = options;
+  const { config = {} } = options;
   const scratch = new ScratchFiles();
   const files = directory === undefined ? scratch : new NodeFiles();
-  const guest = new Guest(host, files, onLog);
+  const guest = new Guest(host, files, options);
   const { platform } = guest;
   const pacer = new Pacer();
   try {

@@ -50,7 +50,7 @@ export async function restoreSnapshot(
     onProgress: () => {},
   });
   if (result.kind !== "loaded") appendOnly.resume();
-  while (appendOnly.isRewriting && !server.state.isEnding) await sleep(1);
+  while (appendOnly.isBeginning && !server.state.isEnding) await sleep(1);
   if (result.kind === "failed") {
     throw new Error(`AiKv: cannot restore the snapshot: ${result.reason}`);
   }

@@ -242,6 +242,14 @@ for (const [engine, config] of Object.entries(ENGINES)) {
         await db.call("SET", "later", "v");
         await Promise.all([db.restore(fixture), check()]);
       }
+      // The checkpoint of the snapshot still drops the former keys.
+      await db.restore(fixture);
+      await db.restore(await db.snapshot());
+      await db.clear();
+      await db.call("SET", "later", "v");
+      await db.restore(await db.snapshot());
+      assert.deepEqual(await db.call("KEYS", "*"), ["later"]);
+      await db.restore(fixture);
       await assert.rejects(db.advance(-1), RangeError);
       await assert.rejects(db.restore(new Uint8Array(9)), TypeError);
       await check();
@@ -358,4 +366,24 @@ test("what cannot be opened says why, and holds nothing", async () => {
   writeFileSync(`${directory}/dump.rdb`, "garbage");
   await assert.rejects(open(directory), /did not open[^]*RDB/);
   await assert.rejects(open(directory), /did not open[^]*RDB/);
+  await assert.rejects(
+    open(directory, { config: { logfile: "own.log" } }),
+    /did not open[^]*own\.log/,
+  );
+});
+
+test("closing waits for the rewrite that turns the AOF on", async () => {
+  const directory = temporary();
+  const config = { appendonly: false, "rdb-key-save-delay": 100_000 };
+  const db = await open(directory, { config });
+  await db.call("SET", "k", "v");
+  await db.call("CONFIG", "SET", "appendonly", "yes");
+  await db.close();
+  const again = await open(directory);
+  assert.equal(await again.call("GET", "k"), "v");
+  await again.close();
+});
+
+withDatabase("an address has the password as a URL needs it", async (db) => {
+  assert.match((await db.listen({ requirepass: "pä" })).url, /:p%C3%A4@/);
 });
