@@ -1,48 +1,40 @@
-/** The points and polygons of `GEOSHAPE` fields. JSTS decides their validity and relations. */
+/** The points and polygons of `GEOSHAPE` fields: their text, their boxes, and the planes in which they are compared. */
 
-import PointLocator from "jsts/org/locationtech/jts/algorithm/locate/SimplePointInAreaLocator.js";
-import Coordinate from "jsts/org/locationtech/jts/geom/Coordinate.js";
-import GeometryFactory from "jsts/org/locationtech/jts/geom/GeometryFactory.js";
-import Location from "jsts/org/locationtech/jts/geom/Location.js";
-import RelateOp from "jsts/org/locationtech/jts/operation/relate/RelateOp.js";
-import IsValidOp from "jsts/org/locationtech/jts/operation/valid/IsValidOp.js";
-import { SearchError } from "../model/errors.ts";
 import type { Relation } from "../model/query.ts";
 import type { ShapeField } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
-import { isOnEdge, noded, type Rings } from "./edges.ts";
+import type { Rings } from "./edges.ts";
+import { invalid, isPoint, PlaneShape } from "./relations.ts";
 import {
   centerOf,
   dot,
+  isVisible,
   type Position,
   projection,
   REACH,
   type Vector,
   vectorOf,
-  visiblePart,
+  visibleEdges,
 } from "./sphere.ts";
 
 /** A shape is checked and compared in one step. */
 const SHAPE_BYTES_MAX = 256 * 1024;
 /** More than the rounding error of a unit vector. */
 const MARGIN = 1e-9;
+/** Products of coordinates beyond these magnitudes would overflow or underflow. */
+const [COORDINATE_MIN, COORDINATE_MAX] = [1e-100, 1e100];
 
 const POINT = /^\s*POINT\s*\(([^(),]*)\)\s*$/i;
 const POLYGON = /^\s*POLYGON\s*\(\s*\(([^]*)\)\s*\)\s*$/i;
 const BETWEEN_RINGS = /\)\s*,\s*\(/;
 
-/** JSTS has no types of its own. */
-type Geometry = unknown;
-
-const factory = new GeometryFactory();
-
-function invalid(reason: string): SearchError {
-  return new SearchError(`Invalid geoshape: ${reason}`, "QUERY_BAD");
-}
-
 function positionOf(text: string): Position {
   const numbers = text.trim().split(/\s+/).map(parseNumber);
   if (numbers.length === 2 && numbers.every(Number.isFinite)) {
+    const sizes = numbers.map((one) => Math.abs(one!) || 1);
+    if (sizes.some((one) => one < COORDINATE_MIN || one > COORDINATE_MAX)) {
+      throw invalid("a coordinate is too large or too close to zero");
+    }
     return [numbers[0]!, numbers[1]!];
   }
   throw invalid(`'${text.slice(0, 64)}' is not a pair of numbers`);
@@ -69,15 +61,6 @@ function ringsOf(text: string): Rings<Position> {
   });
 }
 
-function geometryOf(rings: Rings<Position>): Geometry {
-  const [shell, ...holes] = rings.map((ring) =>
-    ring.map(([x, y]) => new Coordinate(x, y))
-  );
-  if (shell.length === 1) return factory.createPoint(shell[0]);
-  const ringOf = (ring: unknown): unknown => factory.createLinearRing(ring);
-  return factory.createPolygon(ringOf(shell), holes.map(ringOf));
-}
-
 export interface Shape {
   /** The least and greatest x, y and z of a box around it. */
   readonly bounds: readonly number[];
@@ -85,24 +68,32 @@ export interface Shape {
   isRelated(text: string, relation: Relation): boolean;
 }
 
-/** How a shape sees itself and others in a plane. Undefined is a shape beyond its horizon. */
+/** A shape in a plane of its own, into which it brings others. */
 interface View {
   readonly bounds: readonly number[];
+  readonly shape: PlaneShape;
+  /** Undefined if a part of the other shape is beyond the horizon. */
   flatten(rings: Rings<Position>): Rings<Position> | undefined;
+  /** The parts of its edges that are not. */
+  visibleEdges(rings: Rings<Position>): Rings<Position>;
 }
 
-function flatView([shell]: Rings<Position>): View {
+function flatView(rings: Rings<Position>): View {
+  const [shell] = rings;
   const range = (axis: number): number[] =>
     [Math.min, Math.max].map((pick) =>
       shell.reduce((bound, at) => pick(bound, at[axis]), shell[0][axis])
     );
   return {
     bounds: [...range(0), ...range(1), 0, 0],
-    flatten: (rings) => rings,
+    shape: new PlaneShape(rings, false),
+    flatten: (other) => other,
+    visibleEdges: (other) => other,
   };
 }
 
-function sphericalView([shell]: Rings<Position>): View {
+function sphericalView(rings: Rings<Position>): View {
+  const [shell] = rings;
   if (shell.some(([, latitude]) => Math.abs(latitude) > 90)) {
     throw invalid("a latitude is beyond 90 degrees");
   }
@@ -117,83 +108,57 @@ function sphericalView([shell]: Rings<Position>): View {
     vectors.reduce((most, vector) => Math.max(most, distanceOf(vector)), 0) +
     MARGIN;
   const project = projection(center);
+  const flatten: View["flatten"] = (other) => {
+    const parts = other.map((ring) => ring.map(vectorOf));
+    return parts.every((ring) => ring.every((one) => isVisible(one, center)))
+      ? parts.map((ring) => ring.map(project))
+      : undefined;
+  };
+  const own = flatten(rings);
+  if (own === undefined) throw invalid("Hole lies outside shell");
   return {
     bounds: center.flatMap((part) => [part - radius, part + radius]),
-    flatten(rings): Rings<Position> | undefined {
-      const parts = rings.map((ring) =>
-        visiblePart(ring.map(vectorOf), center).map(project)
-      );
-      const isShown = (at: number): boolean =>
-        parts[at].length >= Math.min(rings[at].length, 4);
-      return isShown(0) ? parts.filter((_, at) => isShown(at)) : undefined;
-    },
+    shape: new PlaneShape(own, true),
+    flatten,
+    visibleEdges: (other) =>
+      other.flatMap((ring) => visibleEdges(ring.map(vectorOf), center))
+        .map((edge) => edge.map(project)),
   };
-}
-
-/** A shape in the plane of a view. */
-interface Flat {
-  readonly rings: Rings<Position>;
-  readonly geometry: Geometry;
-}
-
-function flatOf(rings: Rings<Position>): Flat {
-  return { rings, geometry: geometryOf(rings) };
-}
-
-function pointOf({ rings: [shell] }: Flat): Position | undefined {
-  return shell.length === 1 ? shell[0] : undefined;
-}
-
-/** Whether `outer` contains or intersects `inner`. Throws `SearchError`. */
-function relate(
-  predicate: "contains" | "intersects",
-  outer: Flat,
-  inner: Flat,
-  isProjected: boolean,
-): boolean {
-  const point = pointOf(inner);
-  if (pointOf(outer) !== undefined) {
-    if (point !== undefined) return `${point}` === `${pointOf(outer)}`;
-    return predicate === "intersects" &&
-      relate(predicate, inner, outer, isProjected);
-  }
-  if (point !== undefined) {
-    const location = isProjected && isOnEdge(point, outer.rings)
-      ? Location.BOUNDARY
-      : PointLocator.locate(new Coordinate(...point), outer.geometry);
-    return predicate === "contains"
-      ? location === Location.INTERIOR
-      : location !== Location.EXTERIOR;
-  }
-  const both = noded([...outer.rings, ...inner.rings], isProjected);
-  const count = outer.rings.length;
-  return RelateOp[predicate](
-    geometryOf(both.slice(0, count)),
-    geometryOf(both.slice(count)),
-  );
 }
 
 /** Throws `SearchError` unless the text is a valid point or polygon. */
 export function validShape(text: string, { isSpherical }: ShapeField): Shape {
-  const rings = ringsOf(text);
-  const { bounds, flatten } = (isSpherical ? sphericalView : flatView)(rings);
-  const own = flatOf(noded(flatten(rings)!, isSpherical));
-  const problem = new IsValidOp(own.geometry).getValidationError();
-  if (problem !== null) throw invalid(problem.getMessage());
+  const own = ringsOf(text);
+  const newView = isSpherical ? sphericalView : flatView;
+  const ownView = newView(own);
+  ownView.shape.validate();
+  const viewOf = (rings: Rings<Position>): View =>
+    rings === own ? ownView : newView(rings);
+
+  function contains(outer: Rings<Position>, inner: Rings<Position>): boolean {
+    if (isPoint(outer) && !isPoint(inner)) return false;
+    const { shape, flatten } = viewOf(outer);
+    const flat = flatten(inner);
+    return flat !== undefined && shape.relate("contains", flat);
+  }
+
+  function intersects(one: Rings<Position>, other: Rings<Position>): boolean {
+    if (isPoint(one) && !isPoint(other)) return intersects(other, one);
+    const { shape, flatten, visibleEdges } = viewOf(one);
+    const flat = flatten(other);
+    if (flat !== undefined) return shape.relate("intersects", flat);
+    if (isPoint(other)) return false;
+    // If no edge of the other meets it, it is wholly inside or outside.
+    return shape.meets(visibleEdges(other)) || intersects(other, [[one[0][0]]]);
+  }
+
   return {
-    bounds,
+    bounds: ownView.bounds,
     isRelated(otherText, relation): boolean {
-      const flattened = flatten(ringsOf(otherText));
-      if (flattened === undefined) return relation === "DISJOINT";
-      const other = flatOf(flattened);
-      if (relation === "WITHIN") {
-        return relate("contains", own, other, isSpherical);
-      }
-      if (relation === "CONTAINS") {
-        return relate("contains", other, own, isSpherical);
-      }
-      return relate("intersects", own, other, isSpherical) ===
-        (relation === "INTERSECTS");
+      const other = ringsOf(otherText);
+      if (relation === "WITHIN") return contains(own, other);
+      if (relation === "CONTAINS") return contains(other, own);
+      return intersects(own, other) === (relation === "INTERSECTS");
     },
   };
 }

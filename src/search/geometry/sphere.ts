@@ -56,22 +56,23 @@ export function centerOf(vectors: readonly Vector[]): Vector {
   return unit(center);
 }
 
-/** The part of a ring or a point that the projection can show (Sutherland and Hodgman). */
-export function visiblePart(ring: readonly Vector[], center: Vector): Vector[] {
-  const part: Vector[] = [];
-  ring.forEach((vector, at) => {
-    const before = ring[Math.max(at - 1, 0)];
-    const [from, to] = [
-      dot(before, center) - HORIZON,
-      dot(vector, center) - HORIZON,
-    ];
-    if (from < 0 !== to < 0) {
-      part.push(between(before, vector, from / (from - to)));
-    }
-    if (to >= 0) part.push(vector);
+/** Whether the projection can show a vector. */
+export function isVisible(vector: Vector, center: Vector): boolean {
+  return dot(vector, center) >= HORIZON;
+}
+
+/** The parts of a ring's edges that it can show, each as its two ends. */
+export function visibleEdges(
+  ring: readonly Vector[],
+  center: Vector,
+): Vector[][] {
+  return ring.slice(1).flatMap((to, at) => {
+    const ends = [ring[at], to];
+    const [first, second] = ends.map((end) => dot(end, center) - HORIZON);
+    if (first < 0 && second < 0) return [];
+    const cut = between(ring[at], to, first / (first - second));
+    return [ends.map((end) => isVisible(end, center) ? end : cut)];
   });
-  if (part.length > 0 && part[0] !== ring[0]) part.push(part[0]);
-  return part;
 }
 
 /** The projection to the plane that touches the sphere at a center. */

@@ -15,6 +15,9 @@ Deno.test("invalid shapes are refused with a reason", () => {
       "POLYGON((0 0, 1 1, 0 0))": /too few points/,
       "POLYGON((0 0, 4 4, 4 0, 0 4, 0 0))": /Self-intersection/,
       "POINT(0 91)": /latitude/,
+      "POINT(1e155 0)": /too large/,
+      "POINT(0 -1e-170)": /too close to zero/,
+      "POLYGON((0 0, 0 9, 9 0), (170 0, 170 1, 171 0))": /Hole lies outside/,
       "POLYGON((0 0, 120 0, -120 0, 0 0))": /hemisphere/,
       [`POINT(${" ".repeat(300_000)}1 1)`]: /longer than/,
     })
@@ -134,5 +137,24 @@ Deno.test("shapes that would take long to check or to compare are refused", () =
       () => validShape(comb(1000), field).isRelated(across, "INTERSECTS"),
       /too complex/,
     );
+  }
+});
+
+Deno.test("a polygon with a hole may reach beyond the horizon of another", () => {
+  const ring = (...sides) => box(...sides).slice("POLYGON(".length, -1);
+  const frame = `POLYGON(${ring(50, -60, 170, 60)}, ${ring(60, 0, 160, 40)})`;
+  for (
+    const [query, expected, reversed = expected] of [
+      ["POLYGON((30 -20, -10 -40, 90 -40))", "INTERSECTS"],
+      [box(61, 5, 63, 9), "DISJOINT"],
+      [box(60, 5, 63, 9), "INTERSECTS"],
+      [box(30, 5, 49, 9), "DISJOINT"],
+      [box(50, -9, 63, -5), "CONTAINS INTERSECTS", "WITHIN INTERSECTS"],
+      ["POINT(61 5)", "DISJOINT"],
+      ["POINT(51 5)", "CONTAINS INTERSECTS", "WITHIN INTERSECTS"],
+    ]
+  ) {
+    assert.equal(relationsOf(query, frame), expected, query);
+    assert.equal(relationsOf(frame, query), reversed, query);
   }
 });
