@@ -54,4 +54,7 @@ export async function restoreSnapshot(
   if (result.kind === "failed") {
     throw new Error(`AiKv: cannot restore the snapshot: ${result.reason}`);
   }
+  if (appendOnly.lacksBase) {
+    throw new Error("AiKv: the snapshot is restored, but cannot be saved");
+  }
 }

@@ -1,7 +1,7 @@
 // What open() promises; runs where the package is installed, beside its clients.
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { existsSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { test } from "node:test";
 import { open, start } from "aikv";
@@ -382,6 +382,27 @@ test("closing waits for the rewrite that turns the AOF on", async () => {
   const again = await open(directory);
   assert.equal(await again.call("GET", "k"), "v");
   await again.close();
+});
+
+test("restore() serves a blocked call once the data are saved, and says if they are not", async () => {
+  const directory = temporary();
+  const config = { "rdb-key-save-delay": 100_000 };
+  const db = await open(directory, { config });
+  await db.call("RPUSH", "jobs", "job");
+  const fixture = await db.snapshot();
+  await db.clear();
+  const popping = db.call("BLPOP", "jobs", 0);
+  const info = (section) => db.connect().call("INFO", section);
+  await until(async () => /blocked_clients:1/.test(await info("clients")));
+  const restoring = db.restore(fixture);
+  assert.deepEqual(await popping, ["jobs", "job"]);
+  assert.match(await info("persistence"), /aof_rewrite_in_progress:0/);
+  await restoring;
+  rmSync(`${directory}/appendonlydir`, { recursive: true });
+  writeFileSync(`${directory}/appendonlydir`, "");
+  await assert.rejects(db.restore(fixture), /cannot be saved/);
+  await assert.rejects(db.call("SET", "k", "v"), /MISCONF/);
+  await db.close();
 });
 
 withDatabase("an address has the password as a URL needs it", async (db) => {

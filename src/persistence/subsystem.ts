@@ -9,6 +9,7 @@ import { bgsave, lastsave, save } from "./commands/save.ts";
 import { openEngine } from "./node/lsm_start.ts";
 import { dropOrphanedRecords } from "./node/orphaned_records.ts";
 import {
+  baseRule,
   diskRules,
   engineRules,
   loadingRules,
@@ -47,6 +48,7 @@ export const PERSISTENCE: Subsystem = {
     const storage = server.provide(new Storage(server));
     server.admission.add(
       ...diskRules(server, storage),
+      baseRule(server, storage),
       ...loadingRules(server, storage),
       snapshotRule(server, storage),
       ...engineRules(server, storage),

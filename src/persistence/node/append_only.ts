@@ -51,6 +51,10 @@ export class AppendOnly implements CheckpointLog {
   onSynced: () => void = () => {};
   /** Where replication stood behind what was loaded at the start, if the files tell. */
   loadedPosition: ReplicationPosition | undefined = undefined;
+  /** The data have been replaced, and no base has the new ones yet. */
+  lacksBase = false;
+  /** Clients whose writes wait for that base. */
+  readonly awaitingBase: WaitQueue = new WaitQueue("disk");
   readonly #server: Server;
   readonly #storage: StorageState<LsmEngine>;
   readonly #loading: RdbLoading;
@@ -63,10 +67,6 @@ export class AppendOnly implements CheckpointLog {
   /** `resume` has failed: the cron tries again. */
   #mustResume = false;
   #resumedMs = 0;
-  /** The data have been replaced, and no base has the new ones yet. */
-  #lacksBase = false;
-  /** Clients whose writes wait for that base. */
-  readonly #awaitingBase = new WaitQueue("disk");
   /** An append-only file of the memory engine, which a new LSM store imports. */
   #other: AofDirectory | undefined = undefined;
 
@@ -162,7 +162,7 @@ export class AppendOnly implements CheckpointLog {
   resume(): void {
     if (this.#hasStore || !this.#storage.options.appendonly) return;
     this.#mustResume = false;
-    this.#lacksBase = true;
+    this.lacksBase = true;
     try {
       this.#mustResume = !this.#aof.start();
     } catch (error) {
@@ -179,24 +179,18 @@ export class AppendOnly implements CheckpointLog {
 
   /** A restart would find the old data, and so lose writes that `always` has to keep. */
   get holdsWrites(): boolean {
-    return this.#lacksBase && !this.#server.state.followsMaster &&
+    return this.lacksBase && !this.#server.state.followsMaster &&
       this.#storage.options.appendfsync === "always";
-  }
-
-  /** While it holds writes: what they wait for, or their error if the base has failed. */
-  get writeObstacle(): WaitQueue | string {
-    return this.isBeginning
-      ? this.#awaitingBase
-      : "MISCONF Errors writing to the AOF file: its base cannot be written";
   }
 
   /** Writes that wait are looked at again, because the role or an option may have changed too. */
   #checkBase(): void {
-    if (!this.#lacksBase) return;
-    this.#lacksBase = this.#storage.options.appendonly &&
+    if (!this.lacksBase) return;
+    this.lacksBase = this.#storage.options.appendonly &&
       !this.#aof.isEstablished;
     this.#server.updateAdmission();
-    this.#awaitingBase.resumeAll();
+    this.awaitingBase.resumeAll();
+    if (!this.holdsWrites) this.#server.blocking.endPause();
   }
 
   /**

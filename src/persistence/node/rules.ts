@@ -6,8 +6,10 @@ import { until } from "../../framework/wait.ts";
 import {
   type AdmissionRule,
   both,
+  type Check,
   has,
   mayHave,
+  type Verdict,
 } from "../../server/execution/admission_rule.ts";
 import {
   mayHaveKeys,
@@ -24,7 +26,7 @@ const {
   no_async_loading: NO_ASYNC_LOADING,
 } = FLAG_BITS;
 
-/** Rules that refuse or hold writes while the disk cannot keep them. */
+/** Rules that refuse writes while the disk is full or fails. */
 export function diskRules(
   { admission }: Server,
   storage: Storage,
@@ -62,18 +64,33 @@ export function diskRules(
       script: (_client, { flagBits }, { hasWritten }) =>
         (flagBits & WRITE) !== 0 && !hasWritten ? storage.diskText : undefined,
     },
-    {
-      name: "log without a base",
-      phase: "throttle",
-      isInForce: () => storage.appendOnly.holdsWrites,
-      concerns: mayHave(WRITE),
-      closesLane: "clients",
-      client: (client, entry) =>
-        (admission.flagsOf(client, entry) & (WRITE | MAY_REPLICATE)) !== 0
-          ? storage.appendOnly.writeObstacle
-          : undefined,
-    },
   ];
+}
+
+/** Writes wait until the log has a base with the data of a full sync, and fail if they cannot. */
+export function baseRule(
+  { admission }: Server,
+  { appendOnly }: Storage,
+): AdmissionRule {
+  const refusal: Check<string | undefined> = (client, entry) =>
+    (admission.flagsOf(client, entry) & (WRITE | MAY_REPLICATE)) !== 0 &&
+      !client.context.isReplay
+      ? "MISCONF Errors writing to the AOF file: its base is not written yet"
+      : undefined;
+  return {
+    name: "log without a base",
+    phase: "throttle",
+    isInForce: () => appendOnly.holdsWrites,
+    concerns: mayHave(WRITE),
+    closesLane: "clients",
+    client(client, entry): Verdict {
+      const error = refusal(client, entry);
+      return error && appendOnly.isBeginning ? appendOnly.awaitingBase : error;
+    },
+    holdsWoken: refusal,
+    // The transaction itself has promoted the server.
+    exec: refusal,
+  };
 }
 
 /** Rules while data is loaded: in place of the old data, or beside it. */

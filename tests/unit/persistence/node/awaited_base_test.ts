@@ -9,7 +9,7 @@ const WRITES = [
   ["EVAL", "return redis.call('SET', 'script', 'v')", 0],
 ];
 
-async function promoted(world, policy, prepare = (_node) => {}) {
+async function synced(world, policy, prepare = (_node) => {}) {
   const master = await world.start(
     "master",
     'save ""\nrepl-diskless-sync-delay 0\n',
@@ -24,6 +24,11 @@ async function promoted(world, policy, prepare = (_node) => {}) {
   while (!/link_status:up/.test(await node.call("INFO", "replication"))) {
     await world.run(10);
   }
+  return node;
+}
+
+async function promoted(...parts) {
+  const node = await synced(...parts);
   await node.call("REPLICAOF", "NO", "ONE");
   return node;
 }
@@ -43,6 +48,19 @@ for (const write of WRITES) {
       assert.equal(await node.call("DBSIZE"), 21);
     }));
 }
+
+Deno.test("under always, a transaction that promotes cannot write", () =>
+  simulate(async (world) => {
+    const node = await synced(world, "always");
+    await node.call("CONFIG", "SET", "replica-read-only", "no");
+    const client = await node.connect();
+    for (const command of [["MULTI"], ["REPLICAOF", "NO", "ONE"], ...WRITES]) {
+      await client.call(...command);
+    }
+    const [, ...errors] = await client.call("EXEC");
+    assert.deepEqual(errors.map((one) => /MISCONF/.test(one)), [true, true]);
+    assert.equal(await node.call("DBSIZE"), 20);
+  }));
 
 Deno.test("under everysec, writes do not wait for the base", () =>
   simulate(async (world) => {
