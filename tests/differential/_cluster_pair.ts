@@ -20,9 +20,10 @@ export const REPLICA = NODE_COUNT;
 export const CONNECTION_COUNT = 3;
 const WAIT_MS_MAX = 30_000;
 
-/** A number that is not a part of another one, or of a digest. */
-function wholeNumber(value: number): RegExp {
-  return new RegExp(`(?<![0-9a-f])${value}(?![0-9a-f])`, "g");
+/** A port in an address or a field of its own. Elsewhere, the same number may be a slot. */
+function portPattern(port: number): RegExp {
+  const before = String.raw`127\.0\.0\.1(\r\n)?:|\d@|port\r\n:`;
+  return new RegExp(`(?<=${before})${port}(?!\\d)`, "g");
 }
 
 /**
@@ -191,8 +192,8 @@ async function answerOf(side: Side, step: ClusterStep): Promise<string> {
   for (const [index, id] of ids.entries()) {
     const { port } = nodes[index];
     text = text.replaceAll(id, `$id${index}`)
-      .replaceAll(wholeNumber(port + 10_000), `$bus${index}`)
-      .replaceAll(wholeNumber(port), `$port${index}`);
+      .replaceAll(portPattern(port + 10_000), `$bus${index}`)
+      .replaceAll(portPattern(port), `$port${index}`);
   }
   const bytes = new TextEncoder().encode(inOrder(step.command, text));
   return inCommonWords(printableBytes(bytes, Infinity));
