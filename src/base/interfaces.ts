@@ -190,7 +190,7 @@ export interface Stream {
    * `read` and `write` without promises and views, where the stream knows itself when
    * bytes come and go. They call back, once and never before they have returned; instead
    * of errors there is the end of the stream. Streams have both or neither. `source` must stay
-   * as it is until `done`, unless it is detached. A count of 0 means to try again.
+   * as it is until `done` or `close`, unless it is detached. A count of 0 means to try again.
    */
   receive?(reader: ByteReader): void;
   send?(

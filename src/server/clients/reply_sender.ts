@@ -431,7 +431,7 @@ export class ReplySender implements HeldConnection, PushTarget {
   free(): void {
     const x = this.#core.x;
     this.#parts.backlog.remove(this);
-    if (this.#sent?.areCopied) {
+    if (this.#stream.send !== undefined || this.#sent?.areCopied) {
       x.free(this.#sending);
       this.#sending = 0;
     }
