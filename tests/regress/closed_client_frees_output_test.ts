@@ -1,7 +1,8 @@
 // The reply that a closed client had not read stayed in memory until the next round, so
 // keys were evicted although `maxmemory-clients` had just made room.
 import { strict as assert } from "node:assert";
-import { encodeCommand, sleep, startServer } from "../_support/mod.ts";
+import { until } from "../_support/contents.ts";
+import { encodeCommand, startServer } from "../_support/mod.ts";
 
 const BYTES = 32 * 1024 * 1024;
 
@@ -14,7 +15,10 @@ for (const threads of ["1", "2"]) {
     await admin.call("SETRANGE", "key", BYTES, "x");
     using stuck = await Deno.connect({ port: server.port });
     await stuck.write(encodeCommand(["GET", "key"]));
-    while (!/cmd=get/.test(await admin.call("CLIENT", "LIST"))) await sleep(10);
+    await until(
+      "the GET has run",
+      async () => /cmd=get/.test(await admin.call("CLIENT", "LIST")),
+    );
     await admin.call("MULTI");
     await admin.call("INFO", "memory");
     await admin.call("CLIENT", "KILL", "TYPE", "normal");
