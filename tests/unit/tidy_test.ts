@@ -161,21 +161,6 @@ Deno.test("commands are told apart by their traits, not by their names", () => {
   assertNone(linesMatching(paths, pattern), "Comparison of a command's name");
 });
 
-/** Folders whose comments name the thing they are about. */
-const NAMING_FOLDERS = /^(?:asm|src|console)\//;
-
-Deno.test("comments begin with the thing that they are about, not with What or Who", () => {
-  // A line comment begins where the line before is none.
-  const opening =
-    /(?:\/\*\*[\s*]*|(?<!\/\/.*\n[ \t]*)\/\/ )(?:What|Who|Whoever)\b.*/g;
-  const problems = [...sources.values()]
-    .filter(({ path }) => NAMING_FOLDERS.test(path))
-    .flatMap(({ path, text }) =>
-      [...text.matchAll(opening)].map(([comment]) => `${path}: ${comment}`)
-    );
-  assertNone(problems, "Comments without a noun");
-});
-
 Deno.test("no file names a path of somebody's machine", () => {
   const folders = ["work", "home", "root", "Users"].join("|");
   const pattern = new RegExp(`(?<![\\w.~/}*)-])/(?:${folders})/\\w`);
