@@ -256,7 +256,11 @@ export class Client extends Parkable implements Subscriber {
   /** Present once other nodes have been sent something for it. */
   forwarded: ForwardedCommands | undefined = undefined;
   /** Present if it runs the commands of cross-shard transactions, which wait elsewhere. */
-  trial: { block(options: BlockOptions): void } | undefined = undefined;
+  trial: {
+    /** The command is a step of the coordinator's, not one that a client has sent. */
+    isInternal: boolean;
+    block(options: BlockOptions): void;
+  } | undefined = undefined;
 
   replyMode: ReplyMode = "on";
   isMonitor = false;

@@ -84,10 +84,6 @@ function someKey(
   });
 }
 
-/** Whether a key is in the last millisecond of its life. */
-export const hasKeyAtDeadline = (side: Deployment) =>
-  someKey(side, (run, key) => Number(run("PTTL", key)) === 0);
-
 /** Whether a hash or set has elements that have expired, but have not been removed. */
 export const hasExpiredElements = (side: Deployment) =>
   someKey(side, (run, key) => {

@@ -16,7 +16,6 @@ import {
   dataOf,
   expectSame,
   hasExpiredElements,
-  hasKeyAtDeadline,
 } from "./_checks.ts";
 import { type Clients, connect, send } from "./_clients.ts";
 import { Deployment } from "./_deployment.ts";
@@ -149,10 +148,8 @@ class Run {
     this.#compare([first, ...rest], both);
   }
 
-  /** The clock does not stand still at a deadline: RESTORE drops a key that GET still finds. */
   async #elapse(ms: number): Promise<void> {
     this.world.wallClockMs += ms;
-    while (hasKeyAtDeadline(this.reference)) this.world.wallClockMs++;
     // As in Redis, HSET and EXISTS show whether expired elements have been removed yet.
     if (hasExpiredElements(this.reference)) await this.#expire();
   }

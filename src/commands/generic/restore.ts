@@ -201,8 +201,7 @@ function restoreFrom(
   const whenMs = ttl === 0n || options.isAbsolute
     ? ttl
     : BigInt.asIntN(64, ttl + bigNowMs(call));
-  // Later commands of a log or a master's stream may need the key.
-  if (ttl !== 0n && whenMs <= bigNowMs(call) && !call.isReplay) {
+  if (ttl !== 0n && isTooLate(call, whenMs)) {
     call.x.restoreDrop();
     dropExpired(call, [[1, old], [PAYLOAD, spent]]);
     keyspace.stats.expiredKeys++;
@@ -228,6 +227,15 @@ function restoreFrom(
   // The payload may be of a newer server than those that listen.
   call.translate();
   reply.ok();
+}
+
+/** Whether a value with this deadline is dropped instead of stored. */
+function isTooLate(call: Call, whenMs: bigint): boolean {
+  // Later commands of a log or a master's stream may need the key.
+  if (call.isReplay) return false;
+  const nowMs = bigNowMs(call);
+  // A cross-shard command moves a live key, which lasts through its final millisecond.
+  return call.client.trial?.isInternal ? whenMs < nowMs : whenMs <= nowMs;
 }
 
 /** Whether `sanitize-dump-payload clients` is set and applies to the caller. */

@@ -110,7 +110,10 @@ export class Trials {
         { user, isAuthenticated: true },
       );
     this.#client = newClient();
-    this.#client.trial = { block: (options) => this.#block(options) };
+    this.#client.trial = {
+      isInternal: false,
+      block: (options) => this.#block(options),
+    };
     this.#replayer = newClient();
     this.#replayer.context = REDO;
     this.#replayer.isNoTouch = true;
@@ -259,6 +262,7 @@ export class Trials {
     client.protocol = protocol;
     client.context = CONTEXTS[flags & (SCRIPTED | MAY_BLOCK)];
     client.isNoTouch = (flags & NO_TOUCH) !== 0;
+    client.trial!.isInternal = (flags & QUIET) !== 0;
     this.#detached.load(args);
     const refusal = admission.forScript(client, entry, {
       isReplay: false,

@@ -17,6 +17,23 @@ const EVALUATED = DISCARD | QUIET;
 /** Stands in for a value that the command may overwrite, but does not read. */
 const PLACEHOLDER = "\0aikv:placeholder\0";
 
+/** An arbitrary time, some hundred thousand years from now. */
+const FIRST_STAND_IN_MS = 0x1a_1c5d_93e7_0000;
+
+/**
+ * Replaces the deadlines of copies with distant ones, and back. A key's own shard decides
+ * whether it has expired, and the clock of the evaluating shard may be ahead of that one.
+ */
+class StandInDeadlines {
+  readonly #originals: string[] = [];
+
+  readonly replace = (whenMs: string): string =>
+    String(FIRST_STAND_IN_MS + this.#originals.push(whenMs) - 1);
+
+  readonly original = (whenMs: string): string =>
+    this.#originals[Number(whenMs) - FIRST_STAND_IN_MS] ?? whenMs;
+}
+
 /** A key, with what the command does to it under all its names. */
 interface Operand {
   readonly key: Key;
@@ -45,11 +62,17 @@ function exportOf({ name }: Key): string[][] {
 }
 
 /** The command that makes a key what `exportOf` has found. */
-function importOf({ name }: Key, [dump, expiry]: readonly Result[]): string[] {
+function importOf(
+  { name }: Key,
+  [dump, expiry]: readonly Result[],
+  deadlineOf: (whenMs: string) => string,
+): string[] {
   if (isError(dump.reply)) throw new Refusal(lineOf(dump.reply));
   const payload = bulkOf(dump.reply);
   if (payload === undefined) return ["del", name];
-  const whenMs = expiry.reply[1] === "-" ? "0" : lineOf(expiry.reply);
+  const whenMs = expiry.reply[1] === "-"
+    ? "0"
+    : deadlineOf(lineOf(expiry.reply));
   return ["restore", name, whenMs, payload, "replace", "absttl"];
 }
 
@@ -113,9 +136,13 @@ export async function gather(
   });
   const evaluate = (key: Key, args: readonly string[]): Piece =>
     atHome(derived({ db: key.db, flags: statement.flags }, args, EVALUATED));
+  const deadlines = new StandInDeadlines();
   const before = [
     ...copied.map(({ key }, at) =>
-      evaluate(key, importOf(key, copies.slice(2 * at, 2 * at + 2)))
+      evaluate(
+        key,
+        importOf(key, copies.slice(2 * at, 2 * at + 2), deadlines.replace),
+      )
     ),
     ...guests.filter(({ isRead, bytes }) => !(isRead && bytes))
       .map(({ key, bytes }) =>
@@ -143,7 +170,11 @@ export async function gather(
   if (!hasEffects || isError(reply)) return { reply };
 
   const stored = await transaction.run(written.flatMap(({ key }, at) => {
-    const args = importOf(key, values.slice(2 * at, 2 * at + 2));
+    const args = importOf(
+      key,
+      values.slice(2 * at, 2 * at + 2),
+      deadlines.original,
+    );
     return isPlaceholder(args) ? [] : [ask(key)(args)];
   }));
   const refused = stored.find((one) => isError(one.reply));
