@@ -141,6 +141,11 @@ export interface ClientPort {
   coreBytes(): number;
   /** Replies that are not sent yet wait for this, and so do the client's next commands. */
   holdReplies(until: Promise<void>): void;
+  /**
+   * Delays what follows `mark`, a length that the output had during this command. Earlier
+   * replies leave, and the client's next commands run.
+   */
+  delayOutput(mark: number, until: Promise<void>): void;
   /** Sends what was written to this client's output from outside its own turn. */
   flush(): void;
   /**

@@ -76,6 +76,14 @@ export function routingRules(
       ...both((client, entry) => routing.refusal(client, entry)),
     },
     {
+      // The fast lane stays open, because its commands do not leave this node.
+      name: "subscriptions that other nodes do not know",
+      phase: "routing",
+      isInForce: isForwarding,
+      concerns: ({ traits }) => !traits.isForSubscribers,
+      client: (client) => events.obstacleFor(client),
+    },
+    {
       name: "keys of another shard",
       phase: "routing",
       isInForce: isForwarding,

@@ -175,6 +175,7 @@ function ssubscribeHandler(call: Call): void {
 function begin(call: Call, kind: SubscriptionKind): void {
   const { pubsub } = call.services;
   const selected = selectOwnOutput(call);
+  const mark = call.x.outputLength(call.x.outputSelected()) >>> 0;
   for (let i = 1; i < call.argc; i++) {
     const count = pubsub.subscribe(call.client, kind, nameAt(call, i));
     call.reply.push(3);
@@ -183,12 +184,13 @@ function begin(call: Call, kind: SubscriptionKind): void {
     call.reply.integer(count);
   }
   call.x.outputSelect(selected);
-  call.services.cluster?.events.holdUntilConfirmed(call.client);
+  call.services.cluster?.events.delayUntilConfirmed(call.client, mark);
 }
 
 function end(call: Call, kind: SubscriptionKind): void {
   const { client, services } = call;
   const selected = selectOwnOutput(call);
+  const mark = call.x.outputLength(call.x.outputSelected()) >>> 0;
   const names = call.argc > 1 ? [] : [...client.subscriptions?.[kind] ?? []];
   for (let i = 1; i < call.argc; i++) names.push(nameAt(call, i));
   for (const name of names) {
@@ -205,7 +207,7 @@ function end(call: Call, kind: SubscriptionKind): void {
     call.reply.integer(client.subscriptions?.count(kind) ?? 0);
   }
   call.x.outputSelect(selected);
-  call.services.cluster?.events.holdUntilConfirmed(call.client);
+  call.services.cluster?.events.delayUntilConfirmed(call.client, mark);
 }
 
 function nameAt(call: Call, index: number): string {

@@ -60,8 +60,13 @@ export interface WholeKeyspace {
 
 /** The events and metrics of all shards, for the clients of a forwarding port. */
 export interface EventsControl<Call> {
-  /** Holds the reply until the other nodes know what the command has subscribed to. */
+  /** Holds the client until the other nodes know what it tracks. */
   holdUntilConfirmed(client: Client): void;
+  /**
+   * Delays the reply that begins at `mark` until the other nodes know the client's
+   * subscriptions. The client may go on changing them meanwhile.
+   */
+  delayUntilConfirmed(client: Client, mark: number): void;
   /** The subscribers of a name on other nodes, if the client is to count them. */
   remoteSubscribers(
     client: Client,

@@ -150,6 +150,10 @@ export class Connection implements ClientPort, SendingConnection {
     this.#sender.holdUntil(until);
   }
 
+  delayOutput(mark: number, until: Promise<void>): void {
+    this.#sender.delayFrom(mark, until);
+  }
+
   registerUnflushed(): void {
     this.#sender.registerUnflushed();
   }

@@ -24,6 +24,7 @@ import type {
   Owner,
 } from "./connection_parts.ts";
 import { DirectOutput } from "./direct_output.ts";
+import { OutputFences } from "./output_fences.ts";
 import { Pushes, type PushTarget } from "./pushes.ts";
 import { SentBytes } from "./send_buffers.ts";
 import {
@@ -77,6 +78,9 @@ export class ReplySender implements HeldConnection, PushTarget {
   #limit: OutputLimitCheck | undefined = undefined;
   #direct: DirectOutput | undefined = undefined;
   #sent: SentBytes | undefined = undefined;
+  #fences: OutputFences | undefined = undefined;
+  /** The block has been sent up to a fence, and no write is under way. */
+  #isAtFence = false;
   /** Replies wait at the reply gate, and the client's next commands for them. */
   #isHeld = false;
   /** The promises of `holdUntil` that have not resolved. */
@@ -131,6 +135,19 @@ export class ReplySender implements HeldConnection, PushTarget {
     until.then(() => {
       if (--this.#holdCount === 0) this.release();
     });
+  }
+
+  /** See `ClientPort.delayOutput`. */
+  delayFrom(mark: number, until: Promise<void>): void {
+    this.#fences ??= new OutputFences(() => this.#onFenceLifted());
+    this.#fences.add(this.#sendLeft + mark, until);
+  }
+
+  #onFenceLifted(): void {
+    if (this.#fences!.isEmpty) this.#fences = undefined;
+    if (!this.#isAtFence || this.client.isClosed) return;
+    this.#isAtFence = false;
+    this.#send();
   }
 
   flush(): void {
@@ -236,7 +253,12 @@ export class ReplySender implements HeldConnection, PushTarget {
     const stream = this.#stream;
     const { u8 } = this.#core;
     const start = this.#sendStart;
-    const left = this.#sendLeft;
+    let left = this.#sendLeft;
+    if (this.#fences !== undefined) {
+      left = Math.min(left, this.#fences.openBytes);
+      this.#isAtFence = left === 0;
+      if (this.#isAtFence) return;
+    }
     if (stream.send !== undefined) {
       if (start !== this.#viewStart || left > this.#view.length) {
         this.#view = u8.subarray(
@@ -269,6 +291,7 @@ export class ReplySender implements HeldConnection, PushTarget {
     }
     this.#sendStart += bytes;
     this.#sendLeft -= bytes;
+    this.#fences?.noteSent(bytes);
     if (this.#sendLeft > 0) {
       this.#send();
       return;
@@ -431,7 +454,8 @@ export class ReplySender implements HeldConnection, PushTarget {
   free(): void {
     const x = this.#core.x;
     this.#parts.backlog.remove(this);
-    if (this.#stream.send !== undefined || this.#sent?.areCopied) {
+    if (this.#isAtFence) this.#freeSending();
+    else if (this.#stream.send !== undefined || this.#sent?.areCopied) {
       x.free(this.#sending);
       this.#sending = 0;
     }

@@ -25,6 +25,7 @@ export const silentPort = (core: Core): ClientPort => ({
   memoryBytes: () => 0,
   coreBytes: () => 0,
   holdReplies: () => {},
+  delayOutput: () => {},
   flush: () => {},
   beginReply: () => {},
   endReply: () => {},

@@ -7,6 +7,7 @@
 
 import type { Call } from "../../../framework/call.ts";
 import type { Client } from "../../../framework/client.ts";
+import { type Obstacle, until } from "../../../framework/wait.ts";
 import {
   Notifications,
   type PubSubRelay,
@@ -56,6 +57,8 @@ export class ClusterEvents
   #unsent: Uint8Array[] = [];
   /** Resolves when the other nodes know the latest change; undefined when they do. */
   #confirming: Promise<void> | undefined = undefined;
+  /** The pending confirmation of each client's latest change of subscriptions. */
+  readonly #unconfirmed = new Map<Client, Promise<void>>();
   #isUpdateDue = false;
   /** The client that changed the interests last. */
   #lastChanger: Subscriber | undefined = undefined;
@@ -310,11 +313,35 @@ export class ClusterEvents
   // ----------------------------------------------------------------- commands
 
   holdUntilConfirmed(client: Client): void {
-    if (this.#lastChanger !== client) return;
-    this.#lastChanger = undefined;
-    if (this.#confirming && this.covers(client)) {
-      client.port.holdReplies(this.#confirming);
+    const confirming = this.#takeConfirmation(client);
+    if (confirming !== undefined) client.port.holdReplies(confirming);
+  }
+
+  delayUntilConfirmed(client: Client, mark: number): void {
+    const confirming = this.#takeConfirmation(client);
+    const unconfirmed = this.#unconfirmed;
+    if (confirming === undefined || unconfirmed.get(client) === confirming) {
+      return;
     }
+    unconfirmed.set(client, confirming);
+    confirming.then(() => {
+      if (unconfirmed.get(client) === confirming) unconfirmed.delete(client);
+    });
+    client.port.delayOutput(mark, confirming);
+  }
+
+  /** A command must not reach another node before its client's subscriptions do. */
+  obstacleFor(client: Client): Obstacle | undefined {
+    if (this.#unconfirmed.size === 0) return undefined;
+    const confirming = this.#unconfirmed.get(client);
+    return confirming && until("forwarding", confirming);
+  }
+
+  /** The confirmation of what the client's present command has changed, if it needs one. */
+  #takeConfirmation(client: Client): Promise<void> | undefined {
+    if (this.#lastChanger !== client) return undefined;
+    this.#lastChanger = undefined;
+    return this.covers(client) ? this.#confirming : undefined;
   }
 
   /** The client has set `notify-keyspace-events`, and some node has no catalog. */
