@@ -96,6 +96,8 @@ export class MemoryFiles implements Files {
   isCached: ((path: string, offset: number) => boolean) | undefined = undefined;
   /** Syncs in the background do not end before this does. */
   syncGate: Promise<void> = Promise.resolve();
+  /** A write or sync in the background waits for the promise that this returns, if any. */
+  delay: (operation: "write" | "sync") => Promise<void> | void = () => {};
   /** Reads in the background do not begin before this ends. */
   readGate: Promise<void> = Promise.resolve();
   /** The reads that have passed that gate. */
@@ -402,7 +404,7 @@ class MemoryDescriptor implements Descriptor {
   }
 
   async writeInBackground(bytes: Uint8Array): Promise<number> {
-    await Promise.resolve();
+    await this.files.delay("write");
     return this.write(bytes);
   }
 
@@ -420,7 +422,7 @@ class MemoryDescriptor implements Descriptor {
   }
 
   async syncInBackground(): Promise<void> {
-    await this.files.syncGate;
+    await (this.files.delay("sync") ?? this.files.syncGate);
     this.sync();
   }
 

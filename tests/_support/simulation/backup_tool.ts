@@ -1,9 +1,10 @@
-/** `aikv-backup` on a simulated machine. Its private servers are simulated too. */
+/** `aikv-backup` and `aikv-cluster` on a simulated machine. Private servers are simulated too. */
 
 import { posix } from "node:path";
 import { fromBytes } from "../../../src/base/byte_string.ts";
 import type { Network } from "../../../src/base/interfaces.ts";
 import { runBackup } from "../../../src/tools/backup/main.ts";
+import { runCluster } from "../../../src/tools/cluster_admin/main.ts";
 import { MemoryFiles } from "../memory_files.ts";
 import { SimulatedServer, type World } from "./mod.ts";
 import { Actor, ProcessEnded } from "./time.ts";
@@ -81,8 +82,19 @@ export class BackupMachine {
     this.#files.makeDirectory("/tmp");
   }
 
-  /** Starts the program, which then runs as time passes. */
+  /** Starts `aikv-backup`, which then runs as time passes. */
   start(...args: string[]): ToolRun {
+    return this.#start((platform) =>
+      runBackup(platform, args, () => Promise.reject(new Error("no S3 here")))
+    );
+  }
+
+  /** Starts `aikv-cluster`, which then runs as time passes. */
+  startAdmin(...args: string[]): ToolRun {
+    return this.#start((platform) => runCluster(platform, args));
+  }
+
+  #start(main: (platform) => Promise<void>): ToolRun {
     const { world } = this;
     const run: ToolRun = { output: "", exitCode: undefined, interrupt() {} };
     const actor = new Actor();
@@ -113,8 +125,7 @@ export class BackupMachine {
       programPath: (name: string) => name,
       terminalColumns: () => undefined,
     };
-    runBackup(platform, args, () => Promise.reject(new Error("no S3 here")))
-      .catch((error) => world.time.fail(error));
+    main(platform).catch((error) => world.time.fail(error));
     return run;
   }
 

@@ -241,7 +241,7 @@ export class SimulatedNetwork {
       throw new ListenError("Address already in use", false);
     }
     const listener = new SimulatedListener(machine, actor, target, hooks);
-    machine.listeners.push(listener);
+    if (actor.isAlive) machine.listeners.push(listener);
     return listener;
   }
 

@@ -39,7 +39,7 @@ import { PERSISTENCE } from "../../../src/persistence/subsystem.ts";
 import { CLUSTER } from "../../../src/cluster/subsystem.ts";
 import { Storage } from "../../../src/persistence/node/storage.ts";
 
-const CONFIG_FILE = "/redis.conf";
+export const CONFIG_FILE = "/redis.conf";
 /** Options of all servers; the secret is for those that are nodes of a cluster. */
 const SETTINGS = `protected-mode no
 enable-debug-command yes
@@ -334,7 +334,7 @@ export class SimulatedServer implements Clock {
   }
 
   async #openStore(server: Server): Promise<void> {
-    const { files } = this;
+    const { files } = server;
     const { time, random } = this.#world;
     const module = moduleOf("aikv_lsm");
     if (server.config.values.maxmemory === 0) {

@@ -26,6 +26,7 @@ export class SimulatedStore {
     const link = {
       carry: (to: "database" | "process") =>
         new Promise<void>((resolve, reject) => {
+          if (!actor.isAlive) return;
           if (to === "database") {
             // A request ends with the store that it was sent to.
             const sentTo = this.#lossCount;
