@@ -19,10 +19,10 @@ const TYPE = oneOf("type", [
 
 const commandlogGet: CommandSpec = {
   name: "get",
-  summary: "Returns the specified command log's entries.",
+  summary: "Lists the newest entries of one log; a count of -1 lists all.",
   since: "8.1.0",
   group: "server",
-  complexity: "O(N) where N is the number of entries returned",
+  complexity: "O(N) for N entries listed",
   arity: 4,
   flags: ["admin", "loading", "stale"],
   tips: ["request_policy:all_nodes", "nondeterministic_output"],
@@ -32,7 +32,7 @@ const commandlogGet: CommandSpec = {
 
 const commandlogHelp: CommandSpec = {
   name: "help",
-  summary: "Shows helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "8.1.0",
   group: "server",
   complexity: "O(1)",
@@ -43,8 +43,7 @@ const commandlogHelp: CommandSpec = {
 
 const commandlogLen: CommandSpec = {
   name: "len",
-  summary:
-    "Returns the number of entries in the specified type of command log.",
+  summary: "Counts the entries of one log.",
   since: "8.1.0",
   group: "server",
   complexity: "O(1)",
@@ -61,10 +60,10 @@ const commandlogLen: CommandSpec = {
 
 const commandlogReset: CommandSpec = {
   name: "reset",
-  summary: "Clears all entries from the specified type of command log.",
+  summary: "Empties one log.",
   since: "8.1.0",
   group: "server",
-  complexity: "O(N) where N is the number of entries in the commandlog",
+  complexity: "O(N) for N entries",
   arity: 3,
   flags: ["admin", "loading", "stale"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
@@ -75,10 +74,11 @@ const commandlogReset: CommandSpec = {
 /** `COMMANDLOG` */
 export const commandlog: CommandSpec = {
   name: "commandlog",
-  summary: "A container for command log commands.",
+  summary:
+    "Inspects the logs of slow commands, large requests and large replies.",
   since: "8.1.0",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

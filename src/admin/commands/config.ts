@@ -15,23 +15,20 @@ import { replyWhenShared } from "../../framework/shared_settings.ts";
 
 const configGet: CommandSpec = {
   name: "get",
-  summary: "Returns the effective values of configuration parameters.",
+  summary: "Lists the options that match glob patterns, with their values.",
   since: "2.0.0",
   group: "server",
-  complexity: "O(N) when N is the number of configuration parameters provided",
+  complexity: "O(N) for N patterns",
   arity: -3,
   flags: ["admin", "noscript", "loading", "stale"],
-  history: [[
-    "7.0.0",
-    "Added the ability to pass multiple pattern parameters in one call",
-  ]],
+  history: [["7.0.0", "Takes several patterns."]],
   arguments: [string("parameter", MULTIPLE)],
   handler: configGetHandler,
 };
 
 const configHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "server",
   complexity: "O(1)",
@@ -42,7 +39,7 @@ const configHelp: CommandSpec = {
 
 const configResetstat: CommandSpec = {
   name: "resetstat",
-  summary: "Resets the server's statistics.",
+  summary: "Sets the counters of INFO back to zero.",
   since: "2.0.0",
   group: "server",
   complexity: "O(1)",
@@ -54,7 +51,7 @@ const configResetstat: CommandSpec = {
 
 const configRewrite: CommandSpec = {
   name: "rewrite",
-  summary: "Persists the effective configuration to file.",
+  summary: "Updates the configuration file to the current options.",
   since: "2.8.0",
   group: "server",
   complexity: "O(1)",
@@ -66,17 +63,14 @@ const configRewrite: CommandSpec = {
 
 const configSet: CommandSpec = {
   name: "set",
-  summary: "Sets configuration parameters in-flight.",
+  summary: "Changes options at run time, either all or none.",
   since: "2.0.0",
   group: "server",
-  complexity: "O(N) when N is the number of configuration parameters provided",
+  complexity: "O(N) for N options",
   arity: -4,
   flags: ["admin", "noscript", "loading", "stale"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
-  history: [[
-    "7.0.0",
-    "Added the ability to set multiple parameters in one call.",
-  ]],
+  history: [["7.0.0", "Takes several options."]],
   arguments: [block("data", [string("parameter"), string("value")], MULTIPLE)],
   traits: {
     scope: "cluster",
@@ -89,10 +83,10 @@ const configSet: CommandSpec = {
 /** `CONFIG` */
 export const config: CommandSpec = {
   name: "config",
-  summary: "A container for server configuration commands.",
+  summary: "Reads and changes the server's options.",
   since: "2.0.0",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

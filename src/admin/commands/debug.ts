@@ -22,10 +22,10 @@ import { Replication } from "../../replication/node/replication.ts";
 /** `DEBUG` */
 export const debug: CommandSpec = {
   name: "debug",
-  summary: "A container for debugging commands.",
+  summary: "Exposes internals and injects faults, for tests.",
   since: "1.0.0",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: ["admin", "noscript", "loading", "stale"],
   docFlags: ["syscmd"],

@@ -26,10 +26,10 @@ const SPECIAL = ["request_policy:special"];
 const hotkeysGet: CommandSpec = {
   name: "get",
   summary:
-    "Returns lists of top K hotkeys depending on metrics chosen in HOTKEYS START command.",
+    "Reports the hottest keys of the session or, without one, those that hotkeys-top-k tracks.",
   since: "8.6.0",
   group: "server",
-  complexity: "O(K) where K is the number of hotkeys returned.",
+  complexity: "O(K log K) for K tracked keys",
   arity: 2,
   flags: ["admin", "noscript"],
   tips: [
@@ -42,7 +42,7 @@ const hotkeysGet: CommandSpec = {
 
 const hotkeysHelp: CommandSpec = {
   name: "help",
-  summary: "Return helpful text about HOTKEYS command parameters.",
+  summary: "Lists the subcommands.",
   since: "8.6.1",
   group: "server",
   complexity: "O(1)",
@@ -53,7 +53,7 @@ const hotkeysHelp: CommandSpec = {
 
 const hotkeysReset: CommandSpec = {
   name: "reset",
-  summary: "Release the resources used for hotkey tracking.",
+  summary: "Discards what has been measured.",
   since: "8.6.0",
   group: "server",
   complexity: "O(1)",
@@ -65,7 +65,7 @@ const hotkeysReset: CommandSpec = {
 
 const hotkeysStart: CommandSpec = {
   name: "start",
-  summary: "Starts hotkeys tracking.",
+  summary: "Begins a session that ranks keys by CPU time or network bytes.",
   since: "8.6.0",
   group: "server",
   complexity: "O(1)",
@@ -91,7 +91,7 @@ const hotkeysStart: CommandSpec = {
 
 const hotkeysStop: CommandSpec = {
   name: "stop",
-  summary: "Stops hotkeys tracking.",
+  summary: "Ends the session and keeps its results.",
   since: "8.6.0",
   group: "server",
   complexity: "O(1)",
@@ -104,10 +104,10 @@ const hotkeysStop: CommandSpec = {
 /** `HOTKEYS` */
 export const hotkeys: CommandSpec = {
   name: "hotkeys",
-  summary: "A container for hotkeys tracking commands.",
+  summary: "Finds the most heavily used keys.",
   since: "8.6.0",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

@@ -26,7 +26,7 @@ import {
 /** `INFO` */
 export const info: CommandSpec = {
   name: "info",
-  summary: "Returns information and statistics about the server.",
+  summary: "Reports the server's state and counters, by section.",
   since: "1.0.0",
   group: "server",
   complexity: "O(1)",
@@ -38,7 +38,7 @@ export const info: CommandSpec = {
     "request_policy:all_shards",
     "response_policy:special",
   ],
-  history: [["7.0.0", "Added support for taking multiple section arguments."]],
+  history: [["7.0.0", "Takes several sections."]],
   arguments: [string("section", { optional: true, multiple: true })],
   traits: { scope: "node" },
   handler: infoHandler,

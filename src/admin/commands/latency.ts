@@ -11,7 +11,7 @@ import { latencyGraphText } from "./latency_graph.ts";
 
 const latencyDoctor: CommandSpec = {
   name: "doctor",
-  summary: "Returns a human-readable latency analysis report.",
+  summary: "Explains the recorded spikes and suggests remedies.",
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
@@ -27,7 +27,7 @@ const latencyDoctor: CommandSpec = {
 
 const latencyGraph: CommandSpec = {
   name: "graph",
-  summary: "Returns a latency graph for an event.",
+  summary: "Draws an event's spikes as a text chart.",
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
@@ -44,7 +44,7 @@ const latencyGraph: CommandSpec = {
 
 const latencyHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
@@ -55,12 +55,10 @@ const latencyHelp: CommandSpec = {
 
 const latencyHistogram: CommandSpec = {
   name: "histogram",
-  summary:
-    "Returns the cumulative distribution of latencies of a subset or all commands.",
+  summary: "Reports cumulative histograms of execution time, per command.",
   since: "7.0.0",
   group: "server",
-  complexity:
-    "O(N) where N is the number of commands with latency information being retrieved.",
+  complexity: "O(N) for N commands",
   arity: -2,
   flags: ["admin", "noscript", "loading", "stale"],
   tips: [
@@ -74,7 +72,7 @@ const latencyHistogram: CommandSpec = {
 
 const latencyHistory: CommandSpec = {
   name: "history",
-  summary: "Returns timestamp-latency samples for an event.",
+  summary: "Lists the time and duration of an event's spikes.",
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
@@ -91,7 +89,7 @@ const latencyHistory: CommandSpec = {
 
 const latencyLatest: CommandSpec = {
   name: "latest",
-  summary: "Returns the latest latency samples for all events.",
+  summary: "Lists each event's newest and longest spike.",
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
@@ -107,7 +105,7 @@ const latencyLatest: CommandSpec = {
 
 const latencyReset: CommandSpec = {
   name: "reset",
-  summary: "Resets the latency data for one or more events.",
+  summary: "Discards the spikes of the given events, or of all.",
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
@@ -121,10 +119,10 @@ const latencyReset: CommandSpec = {
 /** `LATENCY` */
 export const latency: CommandSpec = {
   name: "latency",
-  summary: "A container for latency diagnostics commands.",
+  summary: "Inspects latency spikes and command timings.",
   since: "2.8.13",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

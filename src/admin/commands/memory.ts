@@ -17,7 +17,7 @@ import { Storage } from "../../persistence/node/storage.ts";
 
 const memoryDoctor: CommandSpec = {
   name: "doctor",
-  summary: "Outputs a memory problems report.",
+  summary: "Explains unusual memory use and suggests remedies.",
   since: "4.0.0",
   group: "server",
   complexity: "O(1)",
@@ -33,7 +33,7 @@ const memoryDoctor: CommandSpec = {
 
 const memoryHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "4.0.0",
   group: "server",
   complexity: "O(1)",
@@ -44,10 +44,10 @@ const memoryHelp: CommandSpec = {
 
 const memoryMallocStats: CommandSpec = {
   name: "malloc-stats",
-  summary: "Returns the allocator statistics.",
+  summary: "Describes the state of the slab allocator.",
   since: "4.0.0",
   group: "server",
-  complexity: "Depends on how much memory is allocated, could be slow",
+  complexity: "O(N) for N heap pages",
   arity: 2,
   flags: [],
   tips: [
@@ -60,10 +60,11 @@ const memoryMallocStats: CommandSpec = {
 
 const memoryPurge: CommandSpec = {
   name: "purge",
-  summary: "Asks the allocator to release memory.",
+  summary:
+    "Finishes lazy freeing and releases free pages where the platform allows.",
   since: "4.0.0",
   group: "server",
-  complexity: "Depends on how much memory is allocated, could be slow",
+  complexity: "O(N) for N values and pages freed",
   arity: 2,
   flags: [],
   tips: ["request_policy:all_shards", "response_policy:all_succeeded"],
@@ -72,7 +73,7 @@ const memoryPurge: CommandSpec = {
 
 const memoryStats: CommandSpec = {
   name: "stats",
-  summary: "Returns details about memory usage.",
+  summary: "Breaks memory use down by purpose.",
   since: "4.0.0",
   group: "server",
   complexity: "O(1)",
@@ -88,10 +89,10 @@ const memoryStats: CommandSpec = {
 
 const memoryUsage: CommandSpec = {
   name: "usage",
-  summary: "Estimates the memory usage of a key.",
+  summary: "Measures the bytes that a key occupies. SAMPLES has no effect.",
   since: "4.0.0",
   group: "server",
-  complexity: "O(N) where N is the number of samples.",
+  complexity: "At most O(N) for N elements",
   arity: -3,
   flags: ["readonly"],
   keys: [keyAt(2, "RO")],
@@ -105,10 +106,10 @@ const memoryUsage: CommandSpec = {
 /** `MEMORY` */
 export const memory: CommandSpec = {
   name: "memory",
-  summary: "A container for memory diagnostics commands.",
+  summary: "Inspects and releases memory.",
   since: "4.0.0",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node", inspectsKeys: true },

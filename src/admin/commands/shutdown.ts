@@ -14,11 +14,10 @@ import { Scripting } from "../../scripting/node/scripting.ts";
 export const shutdown: CommandSpec = {
   name: "shutdown",
   summary:
-    "Synchronously saves the database(s) to disk and shuts down the Redis server.",
+    "Stops the server, after a snapshot if one is configured or requested.",
   since: "1.0.0",
   group: "server",
-  complexity:
-    "O(N) when saving, where N is the total number of keys in all databases when saving data, otherwise O(1)",
+  complexity: "O(N) for N keys saved",
   arity: -1,
   flags: [
     "admin",
@@ -29,9 +28,9 @@ export const shutdown: CommandSpec = {
     "no_multi",
     "allow_busy",
   ],
-  history: [["7.0.0", "Added the `NOW`, `FORCE` and `ABORT` modifiers."], [
+  history: [["7.0.0", "Accepts `NOW`, `FORCE` and `ABORT`."], [
     "9.0.0",
-    "Added the `SAFE` and `FAILOVER` modifiers.",
+    "Accepts `SAFE` and `FAILOVER`.",
   ]],
   arguments: [
     oneOf(

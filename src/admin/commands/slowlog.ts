@@ -7,17 +7,17 @@ import { type CommandSpec, integer, OPTIONAL } from "../../framework/spec.ts";
 
 const slowlogGet: CommandSpec = {
   name: "get",
-  summary: "Returns the slow log's entries.",
+  summary: "Lists the newest slow commands: 10 by default, all for -1.",
   since: "2.2.12",
   group: "server",
-  complexity: "O(N) where N is the number of entries returned",
+  complexity: "O(N) for N entries listed",
   arity: -2,
   flags: ["admin", "loading", "stale"],
   tips: ["request_policy:all_nodes", "nondeterministic_output"],
   history: [
-    ["4.0.0", "Added client IP address, port and name to the reply."],
-    ["8.10.0", "Added original command argument count to the reply."],
-    ["8.12.0", "Added the CPU time of the command to the reply."],
+    ["4.0.0", "Entries have the client's address and name."],
+    ["8.10.0", "Entries have the argument count, with `off-cpu-tracking`."],
+    ["8.12.0", "Entries have the CPU time, with `off-cpu-tracking`."],
   ],
   arguments: [integer("count", OPTIONAL)],
   handler: slowlogGetHandler,
@@ -25,7 +25,7 @@ const slowlogGet: CommandSpec = {
 
 const slowlogHelp: CommandSpec = {
   name: "help",
-  summary: "Show helpful text about the different subcommands",
+  summary: "Lists the subcommands.",
   since: "6.2.0",
   group: "server",
   complexity: "O(1)",
@@ -36,7 +36,7 @@ const slowlogHelp: CommandSpec = {
 
 const slowlogLen: CommandSpec = {
   name: "len",
-  summary: "Returns the number of entries in the slow log.",
+  summary: "Counts the logged slow commands.",
   since: "2.2.12",
   group: "server",
   complexity: "O(1)",
@@ -52,10 +52,10 @@ const slowlogLen: CommandSpec = {
 
 const slowlogReset: CommandSpec = {
   name: "reset",
-  summary: "Clears all entries from the slow log.",
+  summary: "Empties the slow log.",
   since: "2.2.12",
   group: "server",
-  complexity: "O(N) where N is the number of entries in the slowlog",
+  complexity: "O(N) for N entries",
   arity: 2,
   flags: ["admin", "loading", "stale"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
@@ -65,10 +65,10 @@ const slowlogReset: CommandSpec = {
 /** `SLOWLOG` */
 export const slowlog: CommandSpec = {
   name: "slowlog",
-  summary: "A container for slow log commands.",
+  summary: "Inspects the log of slow commands.",
   since: "2.2.12",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

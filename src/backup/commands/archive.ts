@@ -27,7 +27,7 @@ function subcommand(
     summary,
     since: "0.3.0",
     group: "archive",
-    complexity: "O(N) where N is the size of the reply",
+    complexity: "O(N) for N bytes of reply",
     arity: 2 + parameters.length,
     flags: ["admin", "noscript", "no_async_loading", "no_multi"],
     docFlags: ["syscmd"],
@@ -229,10 +229,10 @@ const HELP = [
 /** `ARCHIVE` */
 export const archive: CommandSpec = {
   name: "archive",
-  summary: "A container for the internal commands of aikv-backup.",
+  summary: "Serves aikv-backup. For internal use.",
   since: "0.3.0",
   group: "archive",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },
@@ -257,7 +257,7 @@ export const archive: CommandSpec = {
     {
       ...subcommand(
         "help",
-        "Returns helpful text about the different subcommands.",
+        "Lists the subcommands.",
         (call) => replyHelp(call, HELP),
       ),
       flags: ["loading", "stale"],

@@ -54,10 +54,10 @@ import { clusterScanstep } from "./scan_step.ts";
 /** `CLUSTER` */
 export const cluster: CommandSpec = {
   name: "cluster",
-  summary: "A container for Redis Cluster commands.",
+  summary: "Inspects and changes the cluster's topology.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node", inStream: { role: "slots" } },

@@ -20,7 +20,7 @@ import { removeSlotKeys } from "./_slot_removal.ts";
 export const clusterSyncslots: CommandSpec = {
   name: "syncslots",
   summary:
-    "An internal command by which Redis and Valkey report a slot migration to replicas.",
+    "Accepts the slot migration markers in a Redis or Valkey replication stream.",
   since: "8.4.0",
   group: "cluster",
   complexity: "O(1)",
@@ -44,10 +44,11 @@ const refuseSyncslots = inCluster(({ reply }) =>
 /** `TRIMSLOTS` */
 export const trimslots: CommandSpec = {
   name: "trimslots",
-  summary: "Removes the keys of slots that have migrated to another node.",
+  summary:
+    "Drops the keys of slot ranges, as a Redis master requests after a migration.",
   since: "8.4.0",
   group: "server",
-  complexity: "O(N) where N is the total number of keys in all databases",
+  complexity: "O(N) for N keys",
   arity: -5,
   flags: ["write"],
   acl: ["keyspace", "dangerous"],

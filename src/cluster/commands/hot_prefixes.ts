@@ -15,7 +15,7 @@ export const clusterHotprefixes: CommandSpec = {
   summary: "Returns the key prefixes that cause most cross-shard transactions.",
   since: "0.4.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of nodes",
+  complexity: "O(N) for N nodes",
   arity: -2,
   flags: ["admin", "noscript", "stale"],
   tips: ["nondeterministic_output"],

@@ -22,10 +22,10 @@ import type { ClusterNode } from "../node/cluster_node.ts";
 /** `CLUSTER KEYSLOT` */
 export const clusterKeyslot: CommandSpec = {
   name: "keyslot",
-  summary: "Returns the hash slot for a key.",
+  summary: "Computes which slot a key name belongs to.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of bytes in the key",
+  complexity: "O(N) for N bytes of name",
   arity: 3,
   flags: ["stale"],
   arguments: [string("key")],
@@ -37,7 +37,7 @@ export const clusterKeyslot: CommandSpec = {
 /** `CLUSTER COUNTKEYSINSLOT` */
 export const clusterCountkeysinslot: CommandSpec = {
   name: "countkeysinslot",
-  summary: "Returns the number of keys in a hash slot.",
+  summary: "Counts this node's keys in a slot.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -50,10 +50,10 @@ export const clusterCountkeysinslot: CommandSpec = {
 /** `CLUSTER GETKEYSINSLOT` */
 export const clusterGetkeysinslot: CommandSpec = {
   name: "getkeysinslot",
-  summary: "Returns the key names in a hash slot.",
+  summary: "Lists this node's keys in a slot, up to a count.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of requested keys",
+  complexity: "O(N) for N keys listed",
   arity: 4,
   flags: ["stale"],
   tips: ["nondeterministic_output"],
@@ -65,10 +65,10 @@ export const clusterGetkeysinslot: CommandSpec = {
 /** `CLUSTER FLUSHSLOT` */
 export const clusterFlushslot: CommandSpec = {
   name: "flushslot",
-  summary: "Removes all keys from the target slot.",
+  summary: "Deletes every key of a slot.",
   since: "9.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of keys in the target slot",
+  complexity: "O(N) for N keys in the slot",
   arity: -3,
   flags: ["write", "admin", "no_async_loading"],
   acl: ["keyspace"],

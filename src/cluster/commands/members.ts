@@ -26,13 +26,13 @@ import { optionsOf } from "../options.ts";
 /** `CLUSTER MEET` */
 export const clusterMeet: CommandSpec = {
   name: "meet",
-  summary: "Forces a node to handshake with another node.",
+  summary: "Joins this node and the node at an address in one cluster.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
   arity: -4,
   flags: ["admin", "stale", "no_async_loading"],
-  history: [["4.0.0", "Added the optional `cluster_bus_port` argument."]],
+  history: [["4.0.0", "Takes the bus port."]],
   arguments: [
     string("ip"),
     integer("port"),
@@ -45,7 +45,7 @@ export const clusterMeet: CommandSpec = {
 /** `CLUSTER FORGET` */
 export const clusterForget: ChangeSpec = {
   name: "forget",
-  summary: "Removes a node from the nodes table.",
+  summary: "Takes a node out of the cluster.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -60,11 +60,10 @@ export const clusterForget: ChangeSpec = {
 /** `CLUSTER RESET` */
 export const clusterReset: ChangeSpec = {
   name: "reset",
-  summary: "Resets a node.",
+  summary: "Makes this node leave its cluster. HARD also gives it a new ID.",
   since: "3.0.0",
   group: "cluster",
-  complexity:
-    "O(N) where N is the number of known nodes. The command may execute a FLUSHALL as a side effect.",
+  complexity: "O(N) for N nodes and keys dropped",
   arity: -2,
   flags: ["admin", "noscript", "stale"],
   arguments: [
@@ -81,16 +80,14 @@ export const clusterReset: ChangeSpec = {
 /** `CLUSTER REPLICATE` */
 export const clusterReplicate: ChangeSpec = {
   name: "replicate",
-  summary: "Configure a node as replica of a master node.",
+  summary:
+    "Makes this node a replica of another or, with NO ONE, an empty master.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
   arity: -3,
   flags: ["admin", "stale", "no_async_loading"],
-  history: [[
-    "9.0.0",
-    "Added `NO ONE`, which makes a replica an empty master.",
-  ]],
+  history: [["9.0.0", "Accepts `NO ONE`."]],
   arguments: [
     oneOf("args", [
       string("node-id"),
@@ -105,7 +102,8 @@ export const clusterReplicate: ChangeSpec = {
 /** `CLUSTER FAILOVER` */
 export const clusterFailover: CommandSpec = {
   name: "failover",
-  summary: "Forces a replica to perform a manual failover of its master.",
+  summary:
+    "Promotes this replica. FORCE does not wait for the master; TAKEOVER can lose writes.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -128,7 +126,7 @@ export const clusterPreferred: CommandSpec = {
   summary: "Records whether a node is the preferred master of its shard.",
   since: "0.3.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of Cluster nodes",
+  complexity: "O(N) for N nodes",
   arity: 3,
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [oneOf("choice", [token("yes", "YES"), token("no", "NO")])],
@@ -138,7 +136,7 @@ export const clusterPreferred: CommandSpec = {
 /** `CLUSTER BUMPEPOCH` */
 export const clusterBumpepoch: ChangeSpec = {
   name: "bumpepoch",
-  summary: "Advances the cluster config epoch.",
+  summary: "Gives this node the highest configuration epoch.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -152,7 +150,7 @@ export const clusterBumpepoch: ChangeSpec = {
 /** `CLUSTER SET-CONFIG-EPOCH` */
 export const clusterSetConfigEpoch: ChangeSpec = {
   name: "set-config-epoch",
-  summary: "Sets the configuration epoch for a new node.",
+  summary: "Chooses the first configuration epoch of this node.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -166,7 +164,7 @@ export const clusterSetConfigEpoch: ChangeSpec = {
 /** `CLUSTER SAVECONFIG` */
 export const clusterSaveconfig: CommandSpec = {
   name: "saveconfig",
-  summary: "Forces a node to save the cluster configuration to disk.",
+  summary: "Writes this node's identity file again.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",

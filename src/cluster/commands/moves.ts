@@ -25,11 +25,10 @@ import type { MoveState, MoveTask } from "../slot_migration/node/move_tasks.ts";
 /** `CLUSTER MIGRATION` */
 export const clusterMigration: CommandSpec = {
   name: "migration",
-  summary: "Start, monitor and cancel slot migration.",
+  summary: "Imports slots atomically, or reports or cancels such migrations.",
   since: "8.4.0",
   group: "cluster",
-  complexity:
-    "O(N) where N is the total number of the slots between the start slot and end slot arguments.",
+  complexity: "O(N) for N slots or migrations",
   arity: -4,
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [
@@ -54,11 +53,10 @@ export const clusterMigration: CommandSpec = {
 /** `CLUSTER MIGRATESLOTS` */
 export const clusterMigrateslots: CommandSpec = {
   name: "migrateslots",
-  summary: "Migrate the given slots from this node to the specified nodes.",
+  summary: "Begins an atomic migration of this node's slots to other nodes.",
   since: "9.0.0",
   group: "cluster",
-  complexity:
-    "O(N) where N is the total number of the slots between all start slot and end slot arguments.",
+  complexity: "O(N) for N slots; keys move in the background",
   arity: -4,
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [
@@ -76,12 +74,10 @@ export const clusterMigrateslots: CommandSpec = {
 /** `CLUSTER GETSLOTMIGRATIONS` */
 export const clusterGetslotmigrations: CommandSpec = {
   name: "getslotmigrations",
-  summary:
-    "Get the status of ongoing and recently finished slot import and export operations.",
+  summary: "Lists running and recent slot migrations.",
   since: "9.0.0",
   group: "cluster",
-  complexity:
-    "O(N), where N is the number of active slot import and export jobs.",
+  complexity: "O(N) for N migrations",
   arity: 2,
   flags: ["admin", "stale", "no_async_loading"],
   handler: inCluster(getslotmigrationsHandler),
@@ -90,11 +86,10 @@ export const clusterGetslotmigrations: CommandSpec = {
 /** `CLUSTER CANCELSLOTMIGRATIONS` */
 export const clusterCancelslotmigrations: CommandSpec = {
   name: "cancelslotmigrations",
-  summary: "Cancel all current ongoing slot migration operations.",
+  summary: "Aborts the slot migrations from this node.",
   since: "9.0.0",
   group: "cluster",
-  complexity:
-    "O(N), where N is the number of slot migration operations being cancelled.",
+  complexity: "O(N) for N migrations",
   arity: 2,
   flags: ["admin", "stale", "no_async_loading"],
   traits: { databases: allDatabases },

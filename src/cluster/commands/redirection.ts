@@ -21,7 +21,7 @@ function readsFromReplicas(isReadOnly: boolean): Handler {
 /** `ASKING` */
 export const asking: CommandSpec = {
   name: "asking",
-  summary: "Signals that a cluster client is following an -ASK redirect.",
+  summary: "Lets the next command use a slot that this node is importing.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -39,8 +39,7 @@ export const asking: CommandSpec = {
 /** `READONLY` */
 export const readonly: CommandSpec = {
   name: "readonly",
-  summary:
-    "Enables read-only queries for a connection to a Redis Cluster replica node.",
+  summary: "Lets a replica answer this connection's reads.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -54,8 +53,7 @@ export const readonly: CommandSpec = {
 /** `READWRITE` */
 export const readwrite: CommandSpec = {
   name: "readwrite",
-  summary:
-    "Enables read-write queries for a connection to a Reids Cluster replica node.",
+  summary: "Undoes READONLY, so that reads go to the master.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",

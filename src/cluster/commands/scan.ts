@@ -22,10 +22,10 @@ import type { ClusterNode } from "../node/cluster_node.ts";
 /** `CLUSTERSCAN` */
 export const clusterscan: CommandSpec = {
   name: "clusterscan",
-  summary: "Iterates over the keys in the cluster.",
+  summary: "Pages through the keys of the whole cluster, slot by slot.",
   since: "9.1.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of elements returned.",
+  complexity: "O(COUNT) per call",
   arity: -2,
   flags: ["readonly"],
   acl: ["keyspace"],

@@ -25,7 +25,7 @@ export const clusterScanstep: CommandSpec = {
   summary: "An internal command that runs one shard's step of a scan.",
   since: "0.4.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of elements returned.",
+  complexity: "O(COUNT) per call",
   arity: -2,
   flags: ["readonly"],
   acl: ["keyspace"],

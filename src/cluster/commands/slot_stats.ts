@@ -20,12 +20,10 @@ import { optionsOf } from "../options.ts";
 
 export const clusterSlotStats: CommandSpec = {
   name: "slot-stats",
-  summary:
-    "Return an array of slot usage statistics for slots assigned to the current node.",
+  summary: "Reports key counts and load for this shard's slots.",
   since: "8.2.0",
   group: "cluster",
-  complexity:
-    "O(N) where N is the total number of slots based on arguments. O(N*log(N)) with ORDERBY subcommand.",
+  complexity: "O(N) for N slots; O(N log N) with ORDERBY",
   arity: -4,
   flags: ["loading", "stale"],
   tips: ["nondeterministic_output", "request_policy:all_shards"],

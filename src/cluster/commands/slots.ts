@@ -23,10 +23,10 @@ import type { ChangeSpec } from "../node/queued_requests.ts";
 /** `CLUSTER ADDSLOTS` */
 export const clusterAddslots: ChangeSpec = {
   name: "addslots",
-  summary: "Assigns new hash slots to a node.",
+  summary: "Makes this node the owner of unassigned slots.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of hash slot arguments",
+  complexity: "O(N) for N slots",
   arity: -3,
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [integer("slot", MULTIPLE)],
@@ -38,11 +38,10 @@ export const clusterAddslots: ChangeSpec = {
 /** `CLUSTER ADDSLOTSRANGE` */
 export const clusterAddslotsrange: ChangeSpec = {
   name: "addslotsrange",
-  summary: "Assigns new hash slot ranges to a node.",
+  summary: "Makes this node the owner of unassigned slot ranges.",
   since: "7.0.0",
   group: "cluster",
-  complexity:
-    "O(N) where N is the total number of the slots between the start slot and end slot arguments.",
+  complexity: "O(N) for N slots",
   arity: -4,
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [
@@ -56,10 +55,10 @@ export const clusterAddslotsrange: ChangeSpec = {
 /** `CLUSTER DELSLOTS` */
 export const clusterDelslots: ChangeSpec = {
   name: "delslots",
-  summary: "Sets hash slots as unbound for a node.",
+  summary: "Leaves slots without an owner.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of hash slot arguments",
+  complexity: "O(N) for N slots",
   arity: -3,
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [integer("slot", MULTIPLE)],
@@ -71,11 +70,10 @@ export const clusterDelslots: ChangeSpec = {
 /** `CLUSTER DELSLOTSRANGE` */
 export const clusterDelslotsrange: ChangeSpec = {
   name: "delslotsrange",
-  summary: "Sets hash slot ranges as unbound for a node.",
+  summary: "Leaves slot ranges without an owner.",
   since: "7.0.0",
   group: "cluster",
-  complexity:
-    "O(N) where N is the total number of the slots between the start slot and end slot arguments.",
+  complexity: "O(N) for N slots",
   arity: -4,
   flags: ["admin", "stale", "no_async_loading"],
   arguments: [
@@ -89,7 +87,7 @@ export const clusterDelslotsrange: ChangeSpec = {
 /** `CLUSTER FLUSHSLOTS` */
 export const clusterFlushslots: ChangeSpec = {
   name: "flushslots",
-  summary: "Deletes all slots information from a node.",
+  summary: "Gives up all slots of this node, which must have no keys.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -102,7 +100,7 @@ export const clusterFlushslots: ChangeSpec = {
 /** `CLUSTER SETSLOT` */
 export const clusterSetslot: ChangeSpec = {
   name: "setslot",
-  summary: "Binds a hash slot to a node.",
+  summary: "Changes a slot's owner, or its state in a key-by-key migration.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",

@@ -10,19 +10,19 @@ import type { ClusterNode } from "../node/cluster_node.ts";
 /** `CLUSTER SLOTS` */
 export const clusterSlots: CommandSpec = {
   name: "slots",
-  summary: "Returns the mapping of cluster slots to nodes.",
+  summary: "Lists slot ranges with the nodes that serve them.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of Cluster nodes",
+  complexity: "O(N) for N slot ranges and nodes",
   arity: 2,
   flags: ["loading", "stale"],
   tips: ["nondeterministic_output"],
   docFlags: ["deprecated"],
   deprecatedSince: "7.0.0",
   replacedBy: "`CLUSTER SHARDS`",
-  history: [["4.0.0", "Added node IDs."], [
+  history: [["4.0.0", "Each node has its ID."], [
     "7.0.0",
-    "Added additional networking metadata field.",
+    "Each node has a map of further endpoints.",
   ]],
   traits: { scope: "cluster" },
   handler: readyHandler("slots"),
@@ -31,10 +31,10 @@ export const clusterSlots: CommandSpec = {
 /** `CLUSTER SHARDS` */
 export const clusterShards: CommandSpec = {
   name: "shards",
-  summary: "Returns the mapping of cluster slots to shards.",
+  summary: "Lists each shard's slots and nodes.",
   since: "7.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of cluster nodes",
+  complexity: "O(N) for N slot ranges and nodes",
   arity: 2,
   flags: ["loading", "stale"],
   tips: ["nondeterministic_output"],
@@ -45,10 +45,10 @@ export const clusterShards: CommandSpec = {
 /** `CLUSTER NODES` */
 export const clusterNodes: CommandSpec = {
   name: "nodes",
-  summary: "Returns the cluster configuration for a node.",
+  summary: "Describes every node in one line of text.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of Cluster nodes",
+  complexity: "O(N) for N slot ranges and nodes",
   arity: 2,
   flags: ["stale"],
   tips: ["nondeterministic_output"],
@@ -59,7 +59,7 @@ export const clusterNodes: CommandSpec = {
 /** `CLUSTER INFO` */
 export const clusterInfo: CommandSpec = {
   name: "info",
-  summary: "Returns information about the state of a node.",
+  summary: "Reports the cluster's health, size and epochs.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -73,10 +73,10 @@ export const clusterInfo: CommandSpec = {
 /** `CLUSTER LINKS` */
 export const clusterLinks: CommandSpec = {
   name: "links",
-  summary: "Returns a list of all TCP links to and from peer nodes.",
+  summary: "Lists this node's cluster bus connections.",
   since: "7.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of Cluster nodes",
+  complexity: "O(N) for N nodes",
   arity: 2,
   flags: ["stale"],
   tips: ["nondeterministic_output"],
@@ -89,7 +89,7 @@ export const clusterMembers: CommandSpec = {
   summary: "Returns the name, release and formats of each node.",
   since: "0.3.0",
   group: "cluster",
-  complexity: "O(N) where N is the total number of Cluster nodes",
+  complexity: "O(N) for N nodes",
   arity: 2,
   flags: ["loading", "stale"],
   tips: ["nondeterministic_output"],
@@ -100,7 +100,7 @@ export const clusterMembers: CommandSpec = {
 /** `CLUSTER MYID` */
 export const clusterMyid: CommandSpec = {
   name: "myid",
-  summary: "Returns the ID of a node.",
+  summary: "Reports this node's ID.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
@@ -112,7 +112,7 @@ export const clusterMyid: CommandSpec = {
 /** `CLUSTER MYSHARDID` */
 export const clusterMyshardid: CommandSpec = {
   name: "myshardid",
-  summary: "Returns the shard ID of a node.",
+  summary: "Reports the ID of this node's shard.",
   since: "7.2.0",
   group: "cluster",
   complexity: "O(1)",
@@ -125,10 +125,10 @@ export const clusterMyshardid: CommandSpec = {
 /** `CLUSTER REPLICAS` */
 export const clusterReplicas: CommandSpec = {
   name: "replicas",
-  summary: "Lists the replica nodes of a master node.",
+  summary: "Describes a master's replicas in the format of CLUSTER NODES.",
   since: "5.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of replicas.",
+  complexity: "O(N) for N nodes",
   arity: 3,
   flags: ["admin", "stale"],
   tips: ["nondeterministic_output"],
@@ -139,10 +139,10 @@ export const clusterReplicas: CommandSpec = {
 /** `CLUSTER SLAVES` */
 export const clusterSlaves: CommandSpec = {
   name: "slaves",
-  summary: "Lists the replica nodes of a master node.",
+  summary: "Is the older name of CLUSTER REPLICAS.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of replicas.",
+  complexity: "O(N) for N nodes",
   arity: 3,
   flags: ["admin", "stale"],
   tips: ["nondeterministic_output"],
@@ -156,10 +156,10 @@ export const clusterSlaves: CommandSpec = {
 /** `CLUSTER COUNT-FAILURE-REPORTS` */
 export const clusterCountFailureReports: CommandSpec = {
   name: "count-failure-reports",
-  summary: "Returns the number of active failure reports active for a node.",
+  summary: "Counts the reports that a node is unreachable.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) where N is the number of failure reports",
+  complexity: "O(N) for N nodes",
   arity: 3,
   flags: ["admin", "stale"],
   tips: ["nondeterministic_output"],
@@ -170,7 +170,7 @@ export const clusterCountFailureReports: CommandSpec = {
 /** `CLUSTER HELP` */
 export const clusterHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "cluster",
   complexity: "O(1)",

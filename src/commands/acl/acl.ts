@@ -17,7 +17,7 @@ import {
 
 const aclHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "6.0.0",
   group: "server",
   complexity: "O(1)",
@@ -29,10 +29,10 @@ const aclHelp: CommandSpec = {
 /** `ACL` */
 export const acl: CommandSpec = {
   name: "acl",
-  summary: "A container for Access List Control commands.",
+  summary: "Manages users and their permissions.",
   since: "6.0.0",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: ["sentinel"],
   traits: { scope: "node" },

@@ -10,10 +10,10 @@ const NO_FILE =
 /** `ACL LOAD` */
 export const aclLoad: CommandSpec = {
   name: "load",
-  summary: "Reloads the rules from the configured ACL file.",
+  summary: "Replaces all users with those in the ACL file.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(N). Where N is the number of configured users.",
+  complexity: "O(N) for N users",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   traits: { scope: "cluster" },
@@ -23,10 +23,10 @@ export const aclLoad: CommandSpec = {
 /** `ACL SAVE` */
 export const aclSave: CommandSpec = {
   name: "save",
-  summary: "Saves the effective ACL rules in the configured ACL file.",
+  summary: "Writes all users to the ACL file.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(N). Where N is the number of configured users.",
+  complexity: "O(N) for N users",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],

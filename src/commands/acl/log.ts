@@ -18,16 +18,13 @@ const SHOWN_DEFAULT = 10;
 /** `ACL LOG` */
 export const aclLog: CommandSpec = {
   name: "log",
-  summary: "Lists recent security events generated due to ACL rules.",
+  summary: "Lists or clears the records of denied commands and failed logins.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(N) with N being the number of entries shown.",
+  complexity: "O(N) for N entries",
   arity: -2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
-  history: [[
-    "7.2.0",
-    "Added entry ID, timestamp created, and timestamp last updated.",
-  ]],
+  history: [["7.2.0", "Entries have an ID and their first and latest times."]],
   arguments: [
     oneOf("operation", [
       integer("count"),

@@ -22,10 +22,10 @@ const DRYRUN_OFFSET = 3;
 /** `ACL CAT` */
 export const aclCat: CommandSpec = {
   name: "cat",
-  summary: "Lists the ACL categories, or the commands inside a category.",
+  summary: "Names all command categories, or the members of one.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(1) since the categories and commands are a fixed set.",
+  complexity: "O(N) for N known commands",
   arity: -2,
   flags: ["noscript", "loading", "stale", "sentinel"],
   arguments: [string("category", OPTIONAL)],
@@ -35,11 +35,10 @@ export const aclCat: CommandSpec = {
 /** `ACL DRYRUN` */
 export const aclDryrun: CommandSpec = {
   name: "dryrun",
-  summary:
-    "Simulates the execution of a command by a user, without executing the command.",
+  summary: "Checks whether a user would be allowed to run a command.",
   since: "7.0.0",
   group: "server",
-  complexity: "O(1).",
+  complexity: "O(N) for N arguments",
   arity: -4,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   arguments: [
@@ -53,8 +52,7 @@ export const aclDryrun: CommandSpec = {
 /** `ACL GENPASS` */
 export const aclGenpass: CommandSpec = {
   name: "genpass",
-  summary:
-    "Generates a pseudorandom, secure password that can be used to identify ACL users.",
+  summary: "Makes a random hexadecimal password, of 256 bits by default.",
   since: "6.0.0",
   group: "server",
   complexity: "O(1)",

@@ -19,10 +19,10 @@ import { replyWhenShared } from "../../framework/shared_settings.ts";
 /** `ACL DELUSER` */
 export const aclDeluser: CommandSpec = {
   name: "deluser",
-  summary: "Deletes ACL users, and terminates their connections.",
+  summary: "Removes users and disconnects their clients.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(1) amortized time considering the typical user.",
+  complexity: "O(N) for N users and clients",
   arity: -3,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
@@ -34,19 +34,15 @@ export const aclDeluser: CommandSpec = {
 /** `ACL GETUSER` */
 export const aclGetuser: CommandSpec = {
   name: "getuser",
-  summary: "Lists the ACL rules of a user.",
+  summary: "Describes a user's flags, password hashes and permissions.",
   since: "6.0.0",
   group: "server",
-  complexity:
-    "O(N). Where N is the number of password, command and pattern rules that the user has.",
+  complexity: "O(N) for N rules",
   arity: 3,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   history: [
-    ["6.2.0", "Added Pub/Sub channel patterns."],
-    [
-      "7.0.0",
-      "Added selectors and changed the format of key and channel patterns from a list to their rule representation.",
-    ],
+    ["6.2.0", "The reply has channel permissions."],
+    ["7.0.0", "The reply has selectors, and shows keys and channels as rules."],
   ],
   arguments: [string("username")],
   traits: { secrets: secretsFrom(2) },
@@ -56,10 +52,10 @@ export const aclGetuser: CommandSpec = {
 /** `ACL LIST` */
 export const aclList: CommandSpec = {
   name: "list",
-  summary: "Dumps the effective rules in ACL file format.",
+  summary: "Describes every user as a line of an ACL file.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(N). Where N is the number of configured users.",
+  complexity: "O(N) for N users",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   handler: aclListHandler,
@@ -68,16 +64,16 @@ export const aclList: CommandSpec = {
 /** `ACL SETUSER` */
 export const aclSetuser: CommandSpec = {
   name: "setuser",
-  summary: "Creates and modifies an ACL user and its rules.",
+  summary: "Applies rules to a user, who is created if necessary.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(N). Where N is the number of rules provided.",
+  complexity: "O(N) for N rules",
   arity: -3,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
   history: [
-    ["6.2.0", "Added Pub/Sub channel patterns."],
-    ["7.0.0", "Added selectors and key based permissions."],
+    ["6.2.0", "Takes channel rules."],
+    ["7.0.0", "Takes selectors, and read or write permissions for keys."],
   ],
   arguments: [
     string("username"),
@@ -94,10 +90,10 @@ export const aclSetuser: CommandSpec = {
 /** `ACL USERS` */
 export const aclUsers: CommandSpec = {
   name: "users",
-  summary: "Lists all ACL users.",
+  summary: "Names every user.",
   since: "6.0.0",
   group: "server",
-  complexity: "O(N). Where N is the number of configured users.",
+  complexity: "O(N) for N users",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   handler: aclUsersHandler,
@@ -106,7 +102,7 @@ export const aclUsers: CommandSpec = {
 /** `ACL WHOAMI` */
 export const aclWhoami: CommandSpec = {
   name: "whoami",
-  summary: "Returns the authenticated username of the current connection.",
+  summary: "Names this connection's user.",
   since: "6.0.0",
   group: "server",
   complexity: "O(1)",

@@ -21,10 +21,10 @@ const WRONG_PASSWORD =
 /** `AUTH` */
 export const auth: CommandSpec = {
   name: "auth",
-  summary: "Authenticates the connection.",
+  summary: "Logs in with a password, as the named or the default user.",
   since: "1.0.0",
   group: "connection",
-  complexity: "O(N) where N is the number of passwords defined for the user",
+  complexity: "O(N) for N passwords of the user",
   arity: -2,
   flags: [
     "noscript",
@@ -36,7 +36,7 @@ export const auth: CommandSpec = {
     "allow_busy",
   ],
   acl: ["connection"],
-  history: [["6.0.0", "Added ACL style (username and password)."]],
+  history: [["6.0.0", "Takes a user name."]],
   arguments: [
     string("username", { since: "6.0.0", optional: true }),
     string("password"),
@@ -48,7 +48,8 @@ export const auth: CommandSpec = {
 /** `HELLO` */
 export const hello: CommandSpec = {
   name: "hello",
-  summary: "Handshakes with the Redis server.",
+  summary:
+    "Chooses the protocol version, optionally authenticates, and describes the server.",
   since: "6.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -63,10 +64,7 @@ export const hello: CommandSpec = {
     "allow_busy",
   ],
   acl: ["connection"],
-  history: [[
-    "6.2.0",
-    "`protover` made optional; when called without arguments the command reports the current connection's context.",
-  ]],
+  history: [["6.2.0", "The version can be omitted."]],
   arguments: [
     block("arguments", [
       integer("protover"),
@@ -88,7 +86,7 @@ export const hello: CommandSpec = {
 /** `RESET` */
 export const reset: CommandSpec = {
   name: "reset",
-  summary: "Resets the connection.",
+  summary: "Puts the connection back in its initial state.",
   since: "6.2.0",
   group: "connection",
   complexity: "O(1)",
@@ -102,14 +100,14 @@ export const reset: CommandSpec = {
 /** `QUIT` */
 export const quit: CommandSpec = {
   name: "quit",
-  summary: "Closes the connection.",
+  summary: "Disconnects after the pending replies have been sent.",
   since: "1.0.0",
   group: "connection",
   complexity: "O(1)",
   arity: -1,
   flags: ["noscript", "loading", "stale", "fast", "no_auth", "allow_busy"],
   acl: ["connection"],
-  replacedBy: "just closing the connection",
+  replacedBy: "closing the socket",
   deprecatedSince: "7.2.0",
   docFlags: ["deprecated"],
   traits: { scope: "node", isNeverQueued: true, isForSubscribers: true },

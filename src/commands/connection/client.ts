@@ -18,7 +18,7 @@ import {
 
 const clientHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -31,10 +31,10 @@ const clientHelp: CommandSpec = {
 /** `CLIENT` */
 export const client: CommandSpec = {
   name: "client",
-  summary: "A container for client connection commands.",
+  summary: "Inspects and controls connections.",
   since: "2.4.0",
   group: "connection",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: ["sentinel"],
   traits: { scope: "node", keepsCaching: true },

@@ -12,7 +12,7 @@ import {
 /** `CLIENT CAPA` */
 export const clientCapa: CommandSpec = {
   name: "capa",
-  summary: "A client claims its capability.",
+  summary: "Declares what the client supports. Only REDIRECT has an effect.",
   since: "8.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -26,8 +26,7 @@ export const clientCapa: CommandSpec = {
 /** `CLIENT IMPORT-SOURCE` */
 export const clientImportSource: CommandSpec = {
   name: "import-source",
-  summary:
-    "Marks this client as an import source when the server is in import mode.",
+  summary: "Accepts only OFF, because AiKv has no import mode.",
   since: "8.1.0",
   group: "connection",
   complexity: "O(1)",

@@ -278,5 +278,5 @@ export const NEWER_FILTERS: readonly ArgumentSpec[] = [
 /** Their line in the history of both. */
 export const NEWER_FILTERS_HISTORY = [
   "9.0.0",
-  "Added filters NAME, IDLE, FLAGS, LIB-NAME, LIB-VER, DB, CAPA, and IP. And negative filters NOT-ID, NOT-TYPE, NOT-ADDR, NOT-LADDR, NOT-USER, NOT-FLAGS, NOT-NAME, NOT-LIB-NAME, NOT-LIB-VER, NOT-DB, NOT-CAPA, NOT-IP.",
+  "Filters by name, idle time, flags, library, database, capability and IP, and negates with `NOT-`.",
 ] as const;

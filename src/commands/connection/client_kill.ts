@@ -21,24 +21,22 @@ import {
 /** `CLIENT KILL` */
 export const clientKill: CommandSpec = {
   name: "kill",
-  summary: "Terminates open connections.",
+  summary:
+    "Disconnects the clients that match an address or all given filters.",
   since: "2.4.0",
   group: "connection",
-  complexity: "O(N) where N is the number of client connections",
+  complexity: "O(N) for N clients",
   arity: -3,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   acl: ["connection"],
   history: [
-    ["2.8.12", "Added new filter format."],
-    ["2.8.12", "`ID` option."],
-    ["3.2.0", "Added `master` type in for `TYPE` option."],
-    [
-      "5.0.0",
-      "Replaced `slave` `TYPE` with `replica`. `slave` still supported for backward compatibility.",
-    ],
-    ["6.2.0", "`LADDR` option."],
-    ["7.4.0", "`MAXAGE` option."],
-    ["8.1.0", "`ID` option accepts multiple IDs."],
+    ["2.8.12", "Takes filters."],
+    ["2.8.12", "Accepts `ID`."],
+    ["3.2.0", "Accepts `TYPE master`."],
+    ["5.0.0", "Accepts `TYPE replica`."],
+    ["6.2.0", "Accepts `LADDR`."],
+    ["7.4.0", "Accepts `MAXAGE`."],
+    ["8.1.0", "Takes several IDs."],
     NEWER_FILTERS_HISTORY,
   ],
   arguments: [
@@ -84,11 +82,10 @@ export const clientKill: CommandSpec = {
 /** `CLIENT UNBLOCK` */
 export const clientUnblock: CommandSpec = {
   name: "unblock",
-  summary:
-    "Unblocks a client blocked by a blocking command from a different connection.",
+  summary: "Ends another client's blocking command with a timeout or an error.",
   since: "5.0.0",
   group: "connection",
-  complexity: "O(log N) where N is the number of client connections",
+  complexity: "O(1)",
   arity: -3,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   acl: ["connection"],

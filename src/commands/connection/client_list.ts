@@ -19,7 +19,7 @@ import { clientInfoLine } from "../../framework/client_info.ts";
 /** `CLIENT ID` */
 export const clientId: CommandSpec = {
   name: "id",
-  summary: "Returns the unique client ID of the connection.",
+  summary: "Reports this connection's ID.",
   since: "5.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -32,7 +32,7 @@ export const clientId: CommandSpec = {
 /** `CLIENT INFO` */
 export const clientInfo: CommandSpec = {
   name: "info",
-  summary: "Returns information about the connection.",
+  summary: "Describes this connection in the format of CLIENT LIST.",
   since: "6.2.0",
   group: "connection",
   complexity: "O(1)",
@@ -48,25 +48,26 @@ const SINCE_8_1 = { since: "8.1.0", optional: true } as const;
 /** `CLIENT LIST` */
 export const clientList: CommandSpec = {
   name: "list",
-  summary: "Lists open connections.",
+  summary:
+    "Describes each client that matches the filters in one line of text.",
   since: "2.4.0",
   group: "connection",
-  complexity: "O(N) where N is the number of client connections",
+  complexity: "O(N) for N clients",
   arity: -2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   acl: ["connection"],
   tips: ["nondeterministic_output"],
   history: [
-    ["2.8.12", "Added unique client `id` field."],
-    ["5.0.0", "Added optional `TYPE` filter."],
-    ["6.0.0", "Added `user` field."],
+    ["2.8.12", "Shows `id`."],
+    ["5.0.0", "Accepts `TYPE`."],
+    ["6.0.0", "Shows `user`."],
     [
       "6.2.0",
-      "Added `argv-mem`, `tot-mem`, `laddr` and `redir` fields and the optional `ID` filter.",
+      "Accepts `ID`; shows `laddr`, `redir`, `argv-mem` and `tot-mem`.",
     ],
-    ["7.0.0", "Added `resp`, `multi-mem`, `rbs` and `rbp` fields."],
-    ["7.0.3", "Added `ssub` field."],
-    ["8.1.0", "Added filters USER, ADDR, LADDR, SKIPME, and MAXAGE."],
+    ["7.0.0", "Shows `rbs`, `rbp`, `multi-mem` and `resp`."],
+    ["7.0.3", "Shows `ssub`."],
+    ["8.1.0", "Accepts `ADDR`, `LADDR`, `MAXAGE`, `SKIPME` and `USER`."],
     NEWER_FILTERS_HISTORY,
   ],
   arguments: [

@@ -7,7 +7,7 @@ import { type CommandSpec, oneOf, token } from "../../framework/spec.ts";
 /** `CLIENT REPLY` */
 export const clientReply: CommandSpec = {
   name: "reply",
-  summary: "Instructs the server whether to reply to commands.",
+  summary: "Turns this connection's replies on or off, or skips the next one.",
   since: "3.2.0",
   group: "connection",
   complexity: "O(1)",
@@ -28,7 +28,7 @@ export const clientReply: CommandSpec = {
 /** `CLIENT NO-EVICT` */
 export const clientNoEvict: CommandSpec = {
   name: "no-evict",
-  summary: "Sets the client eviction mode of the connection.",
+  summary: "Chooses whether this connection is exempt from maxmemory-clients.",
   since: "7.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -43,7 +43,7 @@ export const clientNoEvict: CommandSpec = {
 export const clientNoTouch: CommandSpec = {
   name: "no-touch",
   summary:
-    "Controls whether commands sent by the client affect the LRU/LFU of accessed keys.",
+    "Chooses whether this connection leaves the access times and counters of keys unchanged.",
   since: "7.2.0",
   group: "connection",
   complexity: "O(1)",

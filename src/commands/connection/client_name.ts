@@ -14,7 +14,7 @@ export function isClientName(text: string): boolean {
 /** `CLIENT SETNAME` */
 export const clientSetname: CommandSpec = {
   name: "setname",
-  summary: "Sets the connection name.",
+  summary: "Labels this connection with a name.",
   since: "2.6.9",
   group: "connection",
   complexity: "O(1)",
@@ -30,7 +30,7 @@ export const clientSetname: CommandSpec = {
 /** `CLIENT GETNAME` */
 export const clientGetname: CommandSpec = {
   name: "getname",
-  summary: "Returns the name of the connection.",
+  summary: "Reports the name given by CLIENT SETNAME.",
   since: "2.6.9",
   group: "connection",
   complexity: "O(1)",
@@ -43,7 +43,7 @@ export const clientGetname: CommandSpec = {
 /** `CLIENT SETINFO` */
 export const clientSetinfo: CommandSpec = {
   name: "setinfo",
-  summary: "Sets information specific to the client or connection.",
+  summary: "Records the name or version of the client's library.",
   since: "7.2.0",
   group: "connection",
   complexity: "O(1)",

@@ -12,17 +12,14 @@ import {
 /** `CLIENT PAUSE` */
 export const clientPause: CommandSpec = {
   name: "pause",
-  summary: "Suspends commands processing.",
+  summary: "Delays all commands, or only writes, for some milliseconds.",
   since: "3.0.0",
   group: "connection",
   complexity: "O(1)",
   arity: -3,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   acl: ["connection"],
-  history: [[
-    "6.2.0",
-    "`CLIENT PAUSE WRITE` mode added along with the `mode` option.",
-  ]],
+  history: [["6.2.0", "Accepts `WRITE` and `ALL`."]],
   arguments: [
     integer("timeout"),
     oneOf("mode", [token("write", "WRITE"), token("all", "ALL")], {
@@ -37,10 +34,10 @@ export const clientPause: CommandSpec = {
 /** `CLIENT UNPAUSE` */
 export const clientUnpause: CommandSpec = {
   name: "unpause",
-  summary: "Resumes processing commands from paused clients.",
+  summary: "Ends CLIENT PAUSE early.",
   since: "6.2.0",
   group: "connection",
-  complexity: "O(N) Where N is the number of paused clients",
+  complexity: "O(N) for N waiting clients",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   acl: ["connection"],

@@ -19,10 +19,10 @@ const FLAGS: readonly CommandFlag[] = ["noscript", "loading", "stale"];
 /** `CLIENT TRACKING` */
 export const clientTracking: CommandSpec = {
   name: "tracking",
-  summary: "Controls server-assisted client-side caching for the connection.",
+  summary: "Turns invalidation messages for client-side caching on or off.",
   since: "6.0.0",
   group: "connection",
-  complexity: "O(1). Some options may introduce additional complexity.",
+  complexity: "O(1); O(N^2) to check N prefixes",
   arity: -3,
   flags: FLAGS,
   acl: ["connection"],
@@ -48,7 +48,7 @@ export const clientTracking: CommandSpec = {
 export const clientCaching: CommandSpec = {
   name: "caching",
   summary:
-    "Instructs the server whether to track the keys in the next request.",
+    "Chooses whether the next command's keys are tracked, under OPTIN or OPTOUT.",
   since: "6.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -62,8 +62,7 @@ export const clientCaching: CommandSpec = {
 /** `CLIENT TRACKINGINFO` */
 export const clientTrackinginfo: CommandSpec = {
   name: "trackinginfo",
-  summary:
-    "Returns information about server-assisted client-side caching for the connection.",
+  summary: "Reports this connection's tracking mode, redirection and prefixes.",
   since: "6.2.0",
   group: "connection",
   complexity: "O(1)",
@@ -76,8 +75,7 @@ export const clientTrackinginfo: CommandSpec = {
 /** `CLIENT GETREDIR` */
 export const clientGetredir: CommandSpec = {
   name: "getredir",
-  summary:
-    "Returns the client ID to which the connection's tracking notifications are redirected.",
+  summary: "Reports which client receives this connection's invalidations.",
   since: "6.0.0",
   group: "connection",
   complexity: "O(1)",

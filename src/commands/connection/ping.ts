@@ -17,7 +17,7 @@ const INT_MAX = 2147483647;
 /** `PING` */
 export const ping: CommandSpec = {
   name: "ping",
-  summary: "Returns the server's liveliness response.",
+  summary: "Replies with PONG, or with the message.",
   since: "1.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -39,7 +39,7 @@ export const ping: CommandSpec = {
 /** `ECHO` */
 export const echo: CommandSpec = {
   name: "echo",
-  summary: "Returns the given string.",
+  summary: "Replies with its argument.",
   since: "1.0.0",
   group: "connection",
   complexity: "O(1)",
@@ -54,7 +54,7 @@ export const echo: CommandSpec = {
 /** `SELECT` */
 export const select: CommandSpec = {
   name: "select",
-  summary: "Changes the selected database.",
+  summary: "Switches this connection to another database.",
   since: "1.0.0",
   group: "connection",
   complexity: "O(1)",

@@ -16,7 +16,7 @@ import { NOTHING } from "../../framework/translation.ts";
 
 const blessClear: CommandSpec = {
   name: "clear",
-  summary: "Removes protection flags from a key.",
+  summary: "Makes a key evictable again.",
   since: "8.12.0",
   group: "generic",
   complexity: "O(1)",
@@ -30,10 +30,10 @@ const blessClear: CommandSpec = {
 
 const blessGet: CommandSpec = {
   name: "get",
-  summary: "Returns the active protection flags of a key.",
+  summary: "Lists a key's protections.",
   since: "8.12.0",
   group: "generic",
-  complexity: "O(1).",
+  complexity: "O(1)",
   arity: 3,
   flags: ["fast"],
   acl: ["keyspace"],
@@ -44,7 +44,7 @@ const blessGet: CommandSpec = {
 
 const blessHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "8.12.0",
   group: "generic",
   complexity: "O(1)",
@@ -56,12 +56,10 @@ const blessHelp: CommandSpec = {
 
 const blessScan: CommandSpec = {
   name: "scan",
-  summary:
-    "Incrementally iterates the blessed keys of the current database that carry the given flag.",
+  summary: "Pages through the protected keys.",
   since: "8.12.0",
   group: "generic",
-  complexity:
-    "O(1) for every call. O(N) for a complete iteration, where N is the number of blessed keys.",
+  complexity: "O(COUNT) per call",
   arity: -4,
   flags: [],
   acl: ["keyspace"],
@@ -75,7 +73,7 @@ const blessScan: CommandSpec = {
 
 const blessSet: CommandSpec = {
   name: "set",
-  summary: "Adds protection flags to a key against memory pressure.",
+  summary: "Exempts a key from eviction.",
   since: "8.12.0",
   group: "generic",
   complexity: "O(1)",
@@ -90,10 +88,10 @@ const blessSet: CommandSpec = {
 /** `BLESS` */
 export const bless: CommandSpec = {
   name: "bless",
-  summary: "A container for key-blessing commands.",
+  summary: "Protects keys from eviction.",
   since: "8.12.0",
   group: "generic",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

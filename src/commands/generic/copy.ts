@@ -24,11 +24,10 @@ const INT32_MAX = 2 ** 31 - 1;
 /** `COPY` */
 export const copy: CommandSpec = {
   name: "copy",
-  summary: "Copies the value of a key to a new key.",
+  summary: "Duplicates a key under another name or in another database.",
   since: "6.2.0",
   group: "generic",
-  complexity:
-    "O(N) worst case for collections, where N is the number of nested items. O(1) for string values.",
+  complexity: "O(N) for N bytes of value",
   arity: -3,
   flags: ["write", "denyoom"],
   acl: ["keyspace"],
@@ -50,7 +49,7 @@ export const copy: CommandSpec = {
 /** `MOVE` */
 export const move: CommandSpec = {
   name: "move",
-  summary: "Moves a key to another database.",
+  summary: "Transfers a key to a database that does not have it.",
   since: "1.0.0",
   group: "generic",
   complexity: "O(1)",

@@ -12,11 +12,10 @@ import { inGroups, perKey } from "../../framework/forwarding_policy.ts";
 /** `DEL` */
 export const del: CommandSpec = {
   name: "del",
-  summary: "Deletes one or more keys.",
+  summary: "Removes keys, and counts those that existed.",
   since: "1.0.0",
   group: "generic",
-  complexity:
-    "O(N) where N is the number of keys that will be removed. When a key to remove holds a value other than a string, the individual complexity for this key is O(M) where M is the number of elements in the list, set, sorted set or hash. Removing a single key that holds a string value is O(1).",
+  complexity: "O(N) for N keys, plus the elements that are freed at once",
   arity: -2,
   flags: ["write"],
   acl: ["keyspace"],
@@ -30,11 +29,10 @@ export const del: CommandSpec = {
 /** `UNLINK` */
 export const unlink: CommandSpec = {
   name: "unlink",
-  summary: "Asynchronously deletes one or more keys.",
+  summary: "Removes keys, and frees large values in the background.",
   since: "4.0.0",
   group: "generic",
-  complexity:
-    "O(1) for each key removed regardless of its size. Then the command does O(N) work in a different thread in order to reclaim memory, where N is the number of allocations the deleted objects where composed of.",
+  complexity: "O(N) for N keys",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["keyspace"],
@@ -48,15 +46,15 @@ export const unlink: CommandSpec = {
 /** `EXISTS` */
 export const exists: CommandSpec = {
   name: "exists",
-  summary: "Determines whether one or more keys exist.",
+  summary: "Counts how many of the given keys are present.",
   since: "1.0.0",
   group: "generic",
-  complexity: "O(N) where N is the number of keys to check.",
+  complexity: "O(N) for N keys",
   arity: -2,
   flags: ["readonly", "fast"],
   acl: ["keyspace"],
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
-  history: [["3.0.3", "Accepts multiple `key` arguments."]],
+  history: [["3.0.3", "Takes several keys."]],
   keys: [keyRange(1, -1, 1, "RO")],
   arguments: [key("key", MULTIPLE)],
   traits: { forwarding: inGroups(1, "sum") },
@@ -66,11 +64,10 @@ export const exists: CommandSpec = {
 /** `TOUCH` */
 export const touch: CommandSpec = {
   name: "touch",
-  summary:
-    "Returns the number of existing keys out of those specified after updating the time they were last accessed.",
+  summary: "Marks keys as just used, and counts those present.",
   since: "3.2.1",
   group: "generic",
-  complexity: "O(N) where N is the number of keys that will be touched.",
+  complexity: "O(N) for N keys",
   arity: -2,
   flags: ["readonly", "fast"],
   acl: ["keyspace"],

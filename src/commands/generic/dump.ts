@@ -12,11 +12,10 @@ const RELAYED_BYTES_MAX = 1024 * 1024 * 1024;
 /** `DUMP` */
 export const dump: CommandSpec = {
   name: "dump",
-  summary: "Returns a serialized representation of the value stored at a key.",
+  summary: "Serializes a value for RESTORE.",
   since: "2.6.0",
   group: "generic",
-  complexity:
-    "O(1) to access the key and additional O(N*M) to serialize it, where N is the number of Redis objects composing the value and M their average size. For small string values the time complexity is thus O(1)+O(1*M) where M is small, so simply O(1).",
+  complexity: "O(N) for N bytes of value",
   arity: 2,
   flags: ["readonly"],
   acl: ["keyspace"],

@@ -9,7 +9,7 @@ import { isString } from "../../types/string/tag.ts";
 
 const objectEncoding: CommandSpec = {
   name: "encoding",
-  summary: "Returns the internal encoding of a Redis object.",
+  summary: "Names a value's encoding, in Redis's terms.",
   since: "2.2.3",
   group: "generic",
   complexity: "O(1)",
@@ -24,8 +24,7 @@ const objectEncoding: CommandSpec = {
 
 const objectFreq: CommandSpec = {
   name: "freq",
-  summary:
-    "Returns the logarithmic access frequency counter of a Redis object.",
+  summary: "Reports a key's LFU counter.",
   since: "4.0.0",
   group: "generic",
   complexity: "O(1)",
@@ -40,7 +39,7 @@ const objectFreq: CommandSpec = {
 
 const objectHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "6.2.0",
   group: "generic",
   complexity: "O(1)",
@@ -52,7 +51,7 @@ const objectHelp: CommandSpec = {
 
 const objectIdletime: CommandSpec = {
   name: "idletime",
-  summary: "Returns the time since the last access to a Redis object.",
+  summary: "Reports how many seconds a key has been unused.",
   since: "2.2.3",
   group: "generic",
   complexity: "O(1)",
@@ -67,7 +66,7 @@ const objectIdletime: CommandSpec = {
 
 const objectRefcount: CommandSpec = {
   name: "refcount",
-  summary: "Returns the reference count of a value of a key.",
+  summary: "Reports the reference count that Redis would have for a value.",
   since: "2.2.3",
   group: "generic",
   complexity: "O(1)",
@@ -83,10 +82,10 @@ const objectRefcount: CommandSpec = {
 /** `OBJECT` */
 export const object: CommandSpec = {
   name: "object",
-  summary: "A container for object introspection commands.",
+  summary: "Inspects how a key is stored and used.",
   since: "2.2.3",
   group: "generic",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node", inspectsKeys: true },

@@ -8,7 +8,7 @@ import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 /** `RENAME` */
 export const rename: CommandSpec = {
   name: "rename",
-  summary: "Renames a key and overwrites the destination.",
+  summary: "Gives a key a new name, replacing any key of that name.",
   since: "1.0.0",
   group: "generic",
   complexity: "O(1)",
@@ -24,17 +24,14 @@ export const rename: CommandSpec = {
 /** `RENAMENX` */
 export const renamenx: CommandSpec = {
   name: "renamenx",
-  summary: "Renames a key only when the target key name doesn't exist.",
+  summary: "Gives a key a new name, unless that name is taken.",
   since: "1.0.0",
   group: "generic",
   complexity: "O(1)",
   arity: 3,
   flags: ["write", "fast"],
   acl: ["keyspace"],
-  history: [[
-    "3.2.0",
-    "The command no longer returns an error when source and destination names are the same.",
-  ]],
+  history: [["3.2.0", "The two names may be equal."]],
   keys: [keyAt(1, "RW", "access", "delete"), keyAt(2, "OW", "insert")],
   arguments: [key("key"), key("newkey", { keySpecIndex: 1 })],
   traits: { copiesBlessing: true },

@@ -27,14 +27,13 @@ const PAYLOAD = 3;
 
 /** Parts of the specs of RESTORE and RESTORE-ASKING. */
 const RESTORING = {
-  complexity:
-    "O(1) to create the new key and additional O(N*M) to reconstruct the serialized value, where N is the number of Redis objects composing the value and M their average size. For small string values the time complexity is thus O(1)+O(1*M) where M is small, so simply O(1). However for sorted set values the complexity is O(N*M*log(N)) because inserting values into sorted sets is O(log(N)).",
+  complexity: "O(N) for N bytes; O(N log N) for ordered types",
   arity: -4,
   acl: ["keyspace", "dangerous"],
   history: [
-    ["3.0.0", "Added the `REPLACE` modifier."],
-    ["5.0.0", "Added the `ABSTTL` modifier."],
-    ["5.0.0", "Added the `IDLETIME` and `FREQ` options."],
+    ["3.0.0", "Accepts `REPLACE`."],
+    ["5.0.0", "Accepts `ABSTTL`."],
+    ["5.0.0", "Accepts `IDLETIME` and `FREQ`."],
   ],
   keys: [keyAt(1, "OW", "update")],
   arguments: [
@@ -53,7 +52,7 @@ const RESTORING = {
 /** `RESTORE` */
 export const restore: CommandSpec = {
   name: "restore",
-  summary: "Creates a key from the serialized representation of a value.",
+  summary: "Stores a value that DUMP has serialized.",
   since: "2.6.0",
   group: "generic",
   flags: ["write", "denyoom"],
@@ -63,7 +62,7 @@ export const restore: CommandSpec = {
 /** `RESTORE-ASKING` */
 export const restoreAsking: CommandSpec = {
   name: "restore-asking",
-  summary: "An internal command for migrating keys in a cluster.",
+  summary: "Runs RESTORE in a slot that is being imported. MIGRATE sends it.",
   since: "3.0.0",
   group: "server",
   flags: ["write", "denyoom", "asking"],

@@ -22,11 +22,10 @@ import { everywhere } from "../../framework/forwarding_policy.ts";
 /** `SCAN` */
 export const scan: CommandSpec = {
   name: "scan",
-  summary: "Iterates over the key names in the database.",
+  summary: "Pages through the database's keys with a cursor.",
   since: "2.8.0",
   group: "generic",
-  complexity:
-    "O(1) for every call. O(N) for a complete iteration, including enough command calls for the cursor to return back to 0. N is the number of elements inside the collection.",
+  complexity: "O(COUNT) per call",
   arity: -2,
   flags: ["readonly", "touches_arbitrary_keys"],
   acl: ["keyspace"],
@@ -35,7 +34,7 @@ export const scan: CommandSpec = {
     "request_policy:special",
     "response_policy:special",
   ],
-  history: [["6.0.0", "Added the `TYPE` subcommand."]],
+  history: [["6.0.0", "Accepts `TYPE`."]],
   arguments: [
     integer("cursor"),
     pattern("pattern", { token: "MATCH", optional: true }),
@@ -49,11 +48,10 @@ export const scan: CommandSpec = {
 /** `KEYS` */
 export const keys: CommandSpec = {
   name: "keys",
-  summary: "Returns all key names that match a pattern.",
+  summary: "Lists every key that matches a glob pattern.",
   since: "1.0.0",
   group: "generic",
-  complexity:
-    "O(N) with N being the number of keys in the database, under the assumption that the key names in the database and the given pattern have limited length.",
+  complexity: "O(N) for N keys in the database",
   arity: 2,
   flags: ["readonly"],
   acl: ["keyspace", "dangerous"],
@@ -70,7 +68,7 @@ export const keys: CommandSpec = {
 /** `RANDOMKEY` */
 export const randomkey: CommandSpec = {
   name: "randomkey",
-  summary: "Returns a random key name from the database.",
+  summary: "Picks a key at random.",
   since: "1.0.0",
   group: "generic",
   complexity: "O(1)",

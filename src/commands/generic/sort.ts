@@ -35,23 +35,20 @@ import {
 } from "./_sort_patterns.ts";
 import { typeOfEntry } from "../../types/derived.ts";
 
-const COMPLEXITY =
-  "O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the number of returned elements. When the elements are not sorted, complexity is O(N).";
+const COMPLEXITY = "O(N log N) for N elements";
 
 const PATTERN_KEYS: KeySpec = {
   flags: ["RO", "access"],
   beginSearch: { type: "unknown" },
   findKeys: { type: "unknown" },
-  notes:
-    "For the optional BY/GET keyword. It is marked 'unknown' because the key names derive from the content of the key we sort",
+  notes: "The keys of BY and GET depend on the data.",
 };
 
 const STORE_KEY: KeySpec = {
   flags: ["OW", "update"],
   beginSearch: { type: "unknown" },
   findKeys: { type: "unknown" },
-  notes:
-    "For the optional STORE keyword. It is marked 'unknown' because the keyword can appear anywhere in the argument array",
+  notes: "STORE can be at any position.",
 };
 
 const ARGUMENTS: readonly ArgumentSpec[] = [
@@ -82,7 +79,7 @@ const ARGUMENTS: readonly ArgumentSpec[] = [
 export const sort: CommandSpec = {
   name: "sort",
   summary:
-    "Sorts the elements in a list, a set, or a sorted set, optionally storing the result.",
+    "Orders a collection by its elements or by other keys, and returns or stores it.",
   since: "1.0.0",
   group: "generic",
   complexity: COMPLEXITY,
@@ -102,7 +99,7 @@ export const sort: CommandSpec = {
 /** `SORT_RO` */
 export const sortRo: CommandSpec = {
   name: "sort_ro",
-  summary: "Returns the sorted elements of a list, a set, or a sorted set.",
+  summary: "Is the read-only form of SORT, without STORE.",
   since: "7.0.0",
   group: "generic",
   complexity: COMPLEXITY,

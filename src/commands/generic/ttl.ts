@@ -7,7 +7,7 @@ import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 /** `TTL` */
 export const ttl: CommandSpec = {
   name: "ttl",
-  summary: "Returns the expiration time in seconds of a key.",
+  summary: "Reports how many seconds a key has left.",
   since: "1.0.0",
   group: "generic",
   complexity: "O(1)",
@@ -15,7 +15,7 @@ export const ttl: CommandSpec = {
   flags: ["readonly", "fast"],
   acl: ["keyspace"],
   tips: ["nondeterministic_output"],
-  history: [["2.8.0", "Added the -2 reply."]],
+  history: [["2.8.0", "A missing key gives -2."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
   handler: ttlHandler,
@@ -24,7 +24,7 @@ export const ttl: CommandSpec = {
 /** `PTTL` */
 export const pttl: CommandSpec = {
   name: "pttl",
-  summary: "Returns the expiration time in milliseconds of a key.",
+  summary: "Reports how many milliseconds a key has left.",
   since: "2.6.0",
   group: "generic",
   complexity: "O(1)",
@@ -32,7 +32,7 @@ export const pttl: CommandSpec = {
   flags: ["readonly", "fast"],
   acl: ["keyspace"],
   tips: ["nondeterministic_output"],
-  history: [["2.8.0", "Added the -2 reply."]],
+  history: [["2.8.0", "A missing key gives -2."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
   handler: pttlHandler,
@@ -41,7 +41,7 @@ export const pttl: CommandSpec = {
 /** `EXPIRETIME` */
 export const expiretime: CommandSpec = {
   name: "expiretime",
-  summary: "Returns the expiration time of a key as a Unix timestamp.",
+  summary: "Reports when a key expires, in Unix seconds.",
   since: "7.0.0",
   group: "generic",
   complexity: "O(1)",
@@ -56,8 +56,7 @@ export const expiretime: CommandSpec = {
 /** `PEXPIRETIME` */
 export const pexpiretime: CommandSpec = {
   name: "pexpiretime",
-  summary:
-    "Returns the expiration time of a key as a Unix milliseconds timestamp.",
+  summary: "Reports when a key expires, in Unix milliseconds.",
   since: "7.0.0",
   group: "generic",
   complexity: "O(1)",

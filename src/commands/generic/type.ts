@@ -7,7 +7,7 @@ import { typeOfEntry } from "../../types/derived.ts";
 /** `TYPE` */
 export const type: CommandSpec = {
   name: "type",
-  summary: "Determines the type of value stored at a key.",
+  summary: "Names a key's data type.",
   since: "1.0.0",
   group: "generic",
   complexity: "O(1)",

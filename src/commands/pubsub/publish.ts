@@ -6,11 +6,10 @@ import { type CommandSpec, keyAt, string } from "../../framework/spec.ts";
 /** `PUBLISH` */
 export const publish: CommandSpec = {
   name: "publish",
-  summary: "Posts a message to a channel.",
+  summary: "Sends a message to a channel's subscribers.",
   since: "2.0.0",
   group: "pubsub",
-  complexity:
-    "O(N+M) where N is the number of clients subscribed to the receiving channel and M is the total number of subscribed patterns (by any client).",
+  complexity: "O(N+P) for N receivers and P subscribed patterns",
   arity: 3,
   flags: ["pubsub", "loading", "stale", "fast", "may_replicate", "sentinel"],
   arguments: [string("channel"), string("message")],
@@ -27,11 +26,10 @@ export const publish: CommandSpec = {
 /** `SPUBLISH` */
 export const spublish: CommandSpec = {
   name: "spublish",
-  summary: "Post a message to a shard channel",
+  summary: "Sends a message to a shard channel's subscribers.",
   since: "7.0.0",
   group: "pubsub",
-  complexity:
-    "O(N) where N is the number of clients subscribed to the receiving shard channel.",
+  complexity: "O(N) for N receivers",
   arity: 3,
   flags: ["pubsub", "loading", "stale", "fast", "may_replicate"],
   keys: [keyAt(1, "not_key")],

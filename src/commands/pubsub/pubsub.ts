@@ -16,11 +16,10 @@ const ANY_NUMBER = { optional: true, multiple: true };
 
 const channels: CommandSpec = {
   name: "channels",
-  summary: "Returns the active channels.",
+  summary: "Lists the channels that have subscribers.",
   since: "2.8.0",
   group: "pubsub",
-  complexity:
-    "O(N) where N is the number of active channels, and assuming constant time pattern matching (relatively short channels and patterns)",
+  complexity: "O(N) for N subscribed channels",
   arity: -2,
   flags: FLAGS,
   arguments: [pattern("pattern", OPTIONAL)],
@@ -29,7 +28,7 @@ const channels: CommandSpec = {
 
 const help: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "6.2.0",
   group: "pubsub",
   complexity: "O(1)",
@@ -41,7 +40,7 @@ const help: CommandSpec = {
 
 const numpat: CommandSpec = {
   name: "numpat",
-  summary: "Returns a count of unique pattern subscriptions.",
+  summary: "Counts the distinct patterns that have subscribers.",
   since: "2.8.0",
   group: "pubsub",
   complexity: "O(1)",
@@ -53,11 +52,10 @@ const numpat: CommandSpec = {
 
 const numsub: CommandSpec = {
   name: "numsub",
-  summary: "Returns a count of subscribers to channels.",
+  summary: "Counts the subscribers of each given channel.",
   since: "2.8.0",
   group: "pubsub",
-  complexity:
-    "O(N) for the NUMSUB subcommand, where N is the number of requested channels",
+  complexity: "O(N) for N channels",
   arity: -2,
   flags: FLAGS,
   arguments: [string("channel", ANY_NUMBER)],
@@ -67,11 +65,10 @@ const numsub: CommandSpec = {
 
 const shardchannels: CommandSpec = {
   name: "shardchannels",
-  summary: "Returns the active shard channels.",
+  summary: "Lists the shard channels that have subscribers.",
   since: "7.0.0",
   group: "pubsub",
-  complexity:
-    "O(N) where N is the number of active shard channels, and assuming constant time pattern matching (relatively short shard channels).",
+  complexity: "O(N) for N subscribed channels",
   arity: -2,
   flags: FLAGS,
   arguments: [pattern("pattern", OPTIONAL)],
@@ -80,11 +77,10 @@ const shardchannels: CommandSpec = {
 
 const shardnumsub: CommandSpec = {
   name: "shardnumsub",
-  summary: "Returns the count of subscribers of shard channels.",
+  summary: "Counts the subscribers of each given shard channel.",
   since: "7.0.0",
   group: "pubsub",
-  complexity:
-    "O(N) for the SHARDNUMSUB subcommand, where N is the number of requested shard channels",
+  complexity: "O(N) for N channels",
   arity: -2,
   flags: FLAGS,
   arguments: [string("shardchannel", ANY_NUMBER)],
@@ -95,10 +91,10 @@ const shardnumsub: CommandSpec = {
 /** `PUBSUB` */
 export const pubsub: CommandSpec = {
   name: "pubsub",
-  summary: "A container for Pub/Sub commands.",
+  summary: "Inspects subscriptions.",
   since: "2.8.0",
   group: "pubsub",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "cluster" },

@@ -25,10 +25,10 @@ const ANY_NUMBER = { optional: true, multiple: true };
 /** `SUBSCRIBE` */
 export const subscribe: CommandSpec = {
   name: "subscribe",
-  summary: "Listens for messages published to channels.",
+  summary: "Starts receiving the messages of channels.",
   since: "2.0.0",
   group: "pubsub",
-  complexity: "O(N) where N is the number of channels to subscribe to.",
+  complexity: "O(N) for N channels",
   arity: -2,
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", MULTIPLE)],
@@ -46,10 +46,10 @@ export const subscribe: CommandSpec = {
 /** `UNSUBSCRIBE` */
 export const unsubscribe: CommandSpec = {
   name: "unsubscribe",
-  summary: "Stops listening to messages posted to channels.",
+  summary: "Ends the given channel subscriptions, or all of them.",
   since: "2.0.0",
   group: "pubsub",
-  complexity: "O(N) where N is the number of channels to unsubscribe.",
+  complexity: "O(N) for N subscriptions",
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", ANY_NUMBER)],
@@ -66,10 +66,10 @@ export const unsubscribe: CommandSpec = {
 export const psubscribe: CommandSpec = {
   name: "psubscribe",
   summary:
-    "Listens for messages published to channels that match one or more patterns.",
+    "Starts receiving the messages of channels that match glob patterns.",
   since: "2.0.0",
   group: "pubsub",
-  complexity: "O(N) where N is the number of patterns to subscribe to.",
+  complexity: "O(N) for N patterns",
   arity: -2,
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", MULTIPLE)],
@@ -87,11 +87,10 @@ export const psubscribe: CommandSpec = {
 /** `PUNSUBSCRIBE` */
 export const punsubscribe: CommandSpec = {
   name: "punsubscribe",
-  summary:
-    "Stops listening to messages published to channels that match one or more patterns.",
+  summary: "Ends the given pattern subscriptions, or all of them.",
   since: "2.0.0",
   group: "pubsub",
-  complexity: "O(N) where N is the number of patterns to unsubscribe.",
+  complexity: "O(N) for N subscriptions",
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", ANY_NUMBER)],
@@ -107,10 +106,10 @@ export const punsubscribe: CommandSpec = {
 /** `SSUBSCRIBE` */
 export const ssubscribe: CommandSpec = {
   name: "ssubscribe",
-  summary: "Listens for messages published to shard channels.",
+  summary: "Starts receiving the messages of shard channels.",
   since: "7.0.0",
   group: "pubsub",
-  complexity: "O(N) where N is the number of shard channels to subscribe to.",
+  complexity: "O(N) for N channels",
   arity: -2,
   flags: FLAGS,
   keys: [keyRange(1, -1, 1, "not_key")],
@@ -131,10 +130,10 @@ export const ssubscribe: CommandSpec = {
 /** `SUNSUBSCRIBE` */
 export const sunsubscribe: CommandSpec = {
   name: "sunsubscribe",
-  summary: "Stops listening to messages posted to shard channels.",
+  summary: "Ends the given shard channel subscriptions, or all of them.",
   since: "7.0.0",
   group: "pubsub",
-  complexity: "O(N) where N is the number of shard channels to unsubscribe.",
+  complexity: "O(N) for N subscriptions",
   arity: -1,
   flags: FLAGS,
   keys: [keyRange(1, -1, 1, "not_key")],

@@ -15,7 +15,7 @@ import { commandGetkeys, commandGetkeysandflags } from "./command_keys.ts";
 
 const commandCount: CommandSpec = {
   name: "count",
-  summary: "Returns a count of commands.",
+  summary: "Counts the top-level commands.",
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
@@ -27,7 +27,7 @@ const commandCount: CommandSpec = {
 
 const commandHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "server",
   complexity: "O(1)",
@@ -39,10 +39,10 @@ const commandHelp: CommandSpec = {
 
 const commandList: CommandSpec = {
   name: "list",
-  summary: "Returns a list of command names.",
+  summary: "Names the commands, optionally by module, category or pattern.",
   since: "7.0.0",
   group: "server",
-  complexity: "O(N) where N is the total number of Redis commands",
+  complexity: "O(N) for N commands",
   arity: -2,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],
@@ -60,10 +60,10 @@ const commandList: CommandSpec = {
 /** `COMMAND` */
 export const command: CommandSpec = {
   name: "command",
-  summary: "Returns detailed information about all commands.",
+  summary: "Describes every command, as COMMAND INFO does.",
   since: "2.8.13",
   group: "server",
-  complexity: "O(N) where N is the total number of Redis commands",
+  complexity: "O(N) for N commands",
   arity: -1,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],

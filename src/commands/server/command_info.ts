@@ -19,18 +19,15 @@ import {
 /** `COMMAND INFO` */
 export const commandInfo: CommandSpec = {
   name: "info",
-  summary: "Returns information about one, multiple or all commands.",
+  summary: "Reports the arity, flags and key positions of commands.",
   since: "2.8.13",
   group: "server",
-  complexity: "O(N) where N is the number of commands to look up",
+  complexity: "O(N) for N commands",
   arity: -2,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],
   tips: ["nondeterministic_output_order"],
-  history: [[
-    "7.0.0",
-    "Allowed to be called with no argument to get info on all commands.",
-  ]],
+  history: [["7.0.0", "Without names, it covers all commands."]],
   arguments: [string("command-name", { optional: true, multiple: true })],
   handler: commandInfoHandler,
 };
@@ -38,11 +35,10 @@ export const commandInfo: CommandSpec = {
 /** `COMMAND DOCS` */
 export const commandDocs: CommandSpec = {
   name: "docs",
-  summary:
-    "Returns documentary information about one, multiple or all commands.",
+  summary: "Reports the summary, history and arguments of commands.",
   since: "7.0.0",
   group: "server",
-  complexity: "O(N) where N is the number of commands to look up",
+  complexity: "O(N) for N commands",
   arity: -2,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],

@@ -9,10 +9,10 @@ import { type CommandSpec, string } from "../../framework/spec.ts";
 /** `COMMAND GETKEYS` */
 export const commandGetkeys: CommandSpec = {
   name: "getkeys",
-  summary: "Extracts the key names from an arbitrary command.",
+  summary: "Finds the keys in a command line.",
   since: "2.8.13",
   group: "server",
-  complexity: "O(N) where N is the number of arguments to the command",
+  complexity: "O(N) for N arguments",
   arity: -3,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],
@@ -26,10 +26,10 @@ export const commandGetkeys: CommandSpec = {
 /** `COMMAND GETKEYSANDFLAGS` */
 export const commandGetkeysandflags: CommandSpec = {
   name: "getkeysandflags",
-  summary: "Extracts the key names and access flags for an arbitrary command.",
+  summary: "Finds the keys in a command line, and how each is used.",
   since: "7.0.0",
   group: "server",
-  complexity: "O(N) where N is the number of arguments to the command",
+  complexity: "O(N) for N arguments",
   arity: -3,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],

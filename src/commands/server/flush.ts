@@ -31,18 +31,18 @@ const FLUSH_MODE = oneOf("flush-type", [
   token("async", "ASYNC", { since: "4.0.0" }),
   token("sync", "SYNC", { since: "6.2.0" }),
 ], OPTIONAL);
-const RENAME_HISTORY: readonly HistoryEntry[] = [[
-  "4.0.0",
-  "Added the `ASYNC` flushing mode modifier.",
-], ["6.2.0", "Added the `SYNC` flushing mode modifier."]];
+const RENAME_HISTORY: readonly HistoryEntry[] = [
+  ["4.0.0", "Accepts `ASYNC`."],
+  ["6.2.0", "Accepts `SYNC`."],
+];
 
 /** `FLUSHALL` */
 export const flushall: CommandSpec = {
   name: "flushall",
-  summary: "Removes all keys from all databases.",
+  summary: "Empties every database.",
   since: "1.0.0",
   group: "server",
-  complexity: "O(N) where N is the total number of keys in all databases",
+  complexity: "O(N) for N keys, which ASYNC frees in the background",
   arity: -1,
   flags: ["write"],
   acl: ["keyspace", "dangerous"],
@@ -63,10 +63,10 @@ export const flushall: CommandSpec = {
 /** `FLUSHDB` */
 export const flushdb: CommandSpec = {
   name: "flushdb",
-  summary: "Remove all keys from the current database.",
+  summary: "Empties the selected database.",
   since: "1.0.0",
   group: "server",
-  complexity: "O(N) where N is the number of keys in the selected database",
+  complexity: "O(N) for N keys, which ASYNC frees in the background",
   arity: -1,
   flags: ["write"],
   acl: ["keyspace", "dangerous"],
@@ -85,11 +85,10 @@ export const flushdb: CommandSpec = {
 /** `SWAPDB` */
 export const swapdb: CommandSpec = {
   name: "swapdb",
-  summary: "Swaps two Redis databases.",
+  summary: "Exchanges the contents of two databases.",
   since: "4.0.0",
   group: "server",
-  complexity:
-    "O(N) where N is the count of clients watching or blocking on keys from both databases.",
+  complexity: "O(N) for N keys that clients watch or wait for",
   arity: 3,
   flags: ["write", "fast"],
   acl: ["keyspace", "dangerous"],
@@ -106,7 +105,7 @@ export const swapdb: CommandSpec = {
 /** `DBSIZE` */
 export const dbsize: CommandSpec = {
   name: "dbsize",
-  summary: "Returns the number of keys in the database.",
+  summary: "Counts the selected database's keys.",
   since: "1.0.0",
   group: "server",
   complexity: "O(1)",

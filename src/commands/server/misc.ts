@@ -7,7 +7,7 @@ import { lolwutHandler } from "./lolwut.ts";
 /** `TIME` */
 export const time: CommandSpec = {
   name: "time",
-  summary: "Returns the server time.",
+  summary: "Reads the server's clock, as Unix seconds and microseconds.",
   since: "2.6.0",
   group: "server",
   complexity: "O(1)",
@@ -21,7 +21,7 @@ export const time: CommandSpec = {
 /** `LOLWUT` */
 export const lolwut: CommandSpec = {
   name: "lolwut",
-  summary: "Displays computer art and the Redis version",
+  summary: "Prints the server's version.",
   since: "5.0.0",
   group: "server",
   arity: -1,

@@ -9,7 +9,7 @@ import { BUILT_IN_MODULES } from "../../types/derived.ts";
 /** `MODULE HELP` */
 const moduleHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "server",
   complexity: "O(1)",
@@ -21,10 +21,10 @@ const moduleHelp: CommandSpec = {
 /** `MODULE LIST` */
 const moduleList: CommandSpec = {
   name: "list",
-  summary: "Returns all loaded modules.",
+  summary: "Names the Redis modules whose features are built in.",
   since: "4.0.0",
   group: "server",
-  complexity: "O(N) where N is the number of loaded modules.",
+  complexity: "O(1)",
   arity: 2,
   flags: ["admin", "noscript"],
   tips: ["nondeterministic_output_order"],
@@ -34,7 +34,7 @@ const moduleList: CommandSpec = {
 /** `MODULE LOAD` */
 const moduleLoad: CommandSpec = {
   name: "load",
-  summary: "Loads a module.",
+  summary: "Always fails, because AiKv loads no modules.",
   since: "4.0.0",
   group: "server",
   complexity: "O(1)",
@@ -51,7 +51,7 @@ const moduleLoad: CommandSpec = {
 /** `MODULE LOADEX` */
 const moduleLoadex: CommandSpec = {
   name: "loadex",
-  summary: "Loads a module using extended parameters.",
+  summary: "Always fails, because AiKv loads no modules.",
   since: "7.0.0",
   group: "server",
   complexity: "O(1)",
@@ -74,7 +74,7 @@ const moduleLoadex: CommandSpec = {
 /** `MODULE UNLOAD` */
 const moduleUnload: CommandSpec = {
   name: "unload",
-  summary: "Unloads a module.",
+  summary: "Always fails, because the modules are built in.",
   since: "4.0.0",
   group: "server",
   complexity: "O(1)",
@@ -88,10 +88,10 @@ const moduleUnload: CommandSpec = {
 /** `MODULE` */
 export const module: CommandSpec = {
   name: "module",
-  summary: "A container for module commands.",
+  summary: "Inspects the built-in modules.",
   since: "4.0.0",
   group: "server",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

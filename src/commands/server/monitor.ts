@@ -6,7 +6,7 @@ import type { CommandSpec } from "../../framework/spec.ts";
 /** `MONITOR` */
 export const monitor: CommandSpec = {
   name: "monitor",
-  summary: "Listens for all requests received by the server in real-time.",
+  summary: "Streams the commands that the server executes to this connection.",
   since: "1.0.0",
   group: "server",
   arity: 1,

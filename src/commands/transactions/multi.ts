@@ -7,7 +7,7 @@ import type { CommandSpec } from "../../framework/spec.ts";
 /** `MULTI` */
 export const multi: CommandSpec = {
   name: "multi",
-  summary: "Starts a transaction.",
+  summary: "Begins queuing commands for EXEC.",
   since: "1.2.0",
   group: "transactions",
   complexity: "O(1)",
@@ -21,10 +21,11 @@ export const multi: CommandSpec = {
 /** `EXEC` */
 export const exec: CommandSpec = {
   name: "exec",
-  summary: "Executes all commands in a transaction.",
+  summary:
+    "Runs the queued commands atomically, unless a watched key has changed.",
   since: "1.2.0",
   group: "transactions",
-  complexity: "Depends on commands in the transaction",
+  complexity: "The sum of the queued commands",
   arity: 1,
   flags: ["noscript", "loading", "stale", "skip_slowlog"],
   acl: ["transaction"],
@@ -35,10 +36,10 @@ export const exec: CommandSpec = {
 /** `DISCARD` */
 export const discard: CommandSpec = {
   name: "discard",
-  summary: "Discards a transaction.",
+  summary: "Drops the queued commands and leaves the transaction.",
   since: "2.0.0",
   group: "transactions",
-  complexity: "O(N), when N is the number of queued commands",
+  complexity: "O(N) for N queued commands",
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],

@@ -11,11 +11,10 @@ import {
 /** `WATCH` */
 export const watch: CommandSpec = {
   name: "watch",
-  summary:
-    "Monitors changes to keys to determine the execution of a transaction.",
+  summary: "Makes the next EXEC fail if any of these keys changes first.",
   since: "2.2.0",
   group: "transactions",
-  complexity: "O(1) for every key.",
+  complexity: "O(N) for N keys",
   arity: -2,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
@@ -32,7 +31,7 @@ export const watch: CommandSpec = {
 /** `UNWATCH` */
 export const unwatch: CommandSpec = {
   name: "unwatch",
-  summary: "Forgets about watched keys of a transaction.",
+  summary: "Cancels every WATCH of this connection.",
   since: "2.2.0",
   group: "transactions",
   complexity: "O(1)",

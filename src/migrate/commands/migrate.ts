@@ -21,20 +21,19 @@ import { Migrations } from "../node/migrations.ts";
 /** `MIGRATE` */
 export const migrate: CommandSpec = {
   name: "migrate",
-  summary: "Atomically transfers a key from one Redis instance to another.",
+  summary: "Sends keys to another server and, without COPY, deletes them here.",
   since: "2.6.0",
   group: "generic",
-  complexity:
-    "This command actually executes a DUMP+DEL in the source instance, and a RESTORE in the target instance. See the pages of these commands for time complexity. Also an O(N) data transfer between the two instances is performed.",
+  complexity: "O(N) for N bytes sent",
   arity: -6,
   flags: ["write"],
   acl: ["dangerous", "keyspace"],
   tips: ["nondeterministic_output"],
   history: [
-    ["3.0.0", "Added the `COPY` and `REPLACE` options."],
-    ["3.0.6", "Added the `KEYS` option."],
-    ["4.0.7", "Added the `AUTH` option."],
-    ["6.0.0", "Added the `AUTH2` option."],
+    ["3.0.0", "Accepts `COPY` and `REPLACE`."],
+    ["3.0.6", "Accepts `KEYS`."],
+    ["4.0.7", "Accepts `AUTH`."],
+    ["6.0.0", "Accepts `AUTH2`."],
   ],
   keys: [
     keyAt(3, "RW", "access", "delete"),

@@ -7,7 +7,7 @@ import { Storage } from "../node/storage.ts";
 /** `BGREWRITEAOF` */
 export const bgrewriteaof: CommandSpec = {
   name: "bgrewriteaof",
-  summary: "Asynchronously rewrites the append-only file to disk.",
+  summary: "Compacts the append-only file in the background.",
   since: "1.0.0",
   group: "server",
   complexity: "O(1)",

@@ -107,10 +107,10 @@ const HELP = [
 /** `LSM` */
 export const lsm: CommandSpec = {
   name: "lsm",
-  summary: "A container for LSM engine commands.",
+  summary: "Inspects and maintains the LSM store.",
   since: "0.1.0",
   group: "lsm",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },
@@ -120,7 +120,7 @@ export const lsm: CommandSpec = {
       "Backs up the LSM store in the background, using hard links where possible.",
       lsmBackup,
       {
-        complexity: "O(N) where N is the number of tables",
+        complexity: "O(N) for N SSTables",
         arity: 3,
         arguments: [string("directory")],
       },
@@ -139,11 +139,11 @@ export const lsm: CommandSpec = {
       "evict",
       "Removes from memory all keys that are unchanged since they were stored.",
       (call, engine) => call.reply.integer(engine.evictAll()),
-      { complexity: "O(N) where N is the number of keys in memory" },
+      { complexity: "O(N) for N keys in memory" },
     ),
     subcommand(
       "help",
-      "Returns helpful text about the different subcommands.",
+      "Lists the subcommands.",
       () => {},
       {
         flags: ["loading", "stale"],

@@ -8,10 +8,10 @@ import { Storage } from "../node/storage.ts";
 /** `SAVE` */
 export const save: CommandSpec = {
   name: "save",
-  summary: "Synchronously saves the database(s) to disk.",
+  summary: "Writes a snapshot while all clients wait.",
   since: "1.0.0",
   group: "server",
-  complexity: "O(N) where N is the total number of keys in all databases",
+  complexity: "O(N) for N bytes of data",
   arity: 1,
   flags: ["admin", "noscript", "no_async_loading", "no_multi"],
   traits: { scope: "node" },
@@ -21,15 +21,15 @@ export const save: CommandSpec = {
 /** `BGSAVE` */
 export const bgsave: CommandSpec = {
   name: "bgsave",
-  summary: "Asynchronously saves the database(s) to disk.",
+  summary: "Starts, schedules or cancels a background snapshot.",
   since: "1.0.0",
   group: "server",
   complexity: "O(1)",
   arity: -1,
   flags: ["admin", "noscript", "no_async_loading"],
   history: [
-    ["3.2.2", "Added the `SCHEDULE` option."],
-    ["8.1.0", "Added the `CANCEL` option."],
+    ["3.2.2", "Accepts `SCHEDULE`."],
+    ["8.1.0", "Accepts `CANCEL`."],
   ],
   arguments: [
     token("schedule", "SCHEDULE", { since: "3.2.2", optional: true }),
@@ -42,7 +42,7 @@ export const bgsave: CommandSpec = {
 /** `LASTSAVE` */
 export const lastsave: CommandSpec = {
   name: "lastsave",
-  summary: "Returns the Unix timestamp of the last successful save to disk.",
+  summary: "Reports when a snapshot last succeeded, in Unix seconds.",
   since: "1.0.0",
   group: "server",
   complexity: "O(1)",

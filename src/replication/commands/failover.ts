@@ -16,8 +16,7 @@ import type { FailoverRequest } from "../protocol/mod.ts";
 /** `FAILOVER` */
 export const failover: CommandSpec = {
   name: "failover",
-  summary:
-    "Starts a coordinated failover from a server to one of its replicas.",
+  summary: "Swaps roles with a replica once it has caught up.",
   since: "6.2.0",
   group: "server",
   complexity: "O(1)",

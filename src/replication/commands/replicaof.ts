@@ -17,8 +17,7 @@ import { Replication } from "../node/replication.ts";
 /** `REPLICAOF` */
 export const replicaof: CommandSpec = {
   name: "replicaof",
-  summary:
-    "Configures a server as replica of another, or promotes it to a master.",
+  summary: "Replicates from another server or, with NO ONE, becomes a master.",
   since: "5.0.0",
   group: "server",
   complexity: "O(1)",
@@ -37,8 +36,7 @@ export const replicaof: CommandSpec = {
 /** `SLAVEOF` */
 export const slaveof: CommandSpec = {
   name: "slaveof",
-  summary:
-    "Sets a Redis server as a replica of another, or promotes it to being a master.",
+  summary: "Is the older name of REPLICAOF.",
   since: "1.0.0",
   group: "server",
   complexity: "O(1)",

@@ -8,7 +8,8 @@ import { Replication } from "../node/replication.ts";
 /** `ROLE` */
 export const role: CommandSpec = {
   name: "role",
-  summary: "Returns the replication role.",
+  summary:
+    "Reports whether this is a master or a replica, with its peers and offsets.",
   since: "2.8.12",
   group: "server",
   complexity: "O(1)",

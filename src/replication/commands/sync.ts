@@ -8,7 +8,8 @@ import { replconfHandler } from "./_traits.ts";
 /** `PSYNC` */
 export const psync: CommandSpec = {
   name: "psync",
-  summary: "An internal command used in replication.",
+  summary:
+    "Requests the replication stream from an offset, or else a full sync.",
   since: "2.8.0",
   group: "server",
   arity: -3,
@@ -21,7 +22,7 @@ export const psync: CommandSpec = {
 /** `SYNC` */
 export const sync: CommandSpec = {
   name: "sync",
-  summary: "An internal command used in replication.",
+  summary: "Requests a snapshot followed by the replication stream.",
   since: "1.0.0",
   group: "server",
   arity: 1,
@@ -33,7 +34,8 @@ export const sync: CommandSpec = {
 /** `REPLCONF` */
 export const replconf: CommandSpec = {
   name: "replconf",
-  summary: "An internal command for configuring the replication stream.",
+  summary:
+    "Carries settings and acknowledgments between a replica and its master.",
   since: "3.0.0",
   group: "server",
   complexity: "O(1)",

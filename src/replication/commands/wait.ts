@@ -14,8 +14,7 @@ import type { ReplicaFigures } from "../protocol/mod.ts";
 /** `WAIT` */
 export const wait: CommandSpec = {
   name: "wait",
-  summary:
-    "Blocks until the asynchronous replication of all preceding write commands sent by the connection is completed.",
+  summary: "Waits for replicas to acknowledge this connection's writes.",
   since: "3.0.0",
   group: "generic",
   complexity: "O(1)",
@@ -36,7 +35,7 @@ export const wait: CommandSpec = {
 export const waitaof: CommandSpec = {
   name: "waitaof",
   summary:
-    "Blocks until all of the preceding write commands sent by the connection are written to the append-only file of the master and/or replicas.",
+    "Waits for this connection's writes to reach the disk, here or on replicas.",
   since: "7.2.0",
   group: "generic",
   complexity: "O(1)",

@@ -31,16 +31,16 @@ export const READER_FLAGS: readonly CommandFlag[] = [
 /** `EVAL` */
 export const evalCommand: CommandSpec = {
   name: "eval",
-  summary: "Executes a server-side Lua script.",
+  summary: "Runs Lua source atomically.",
   since: "2.6.0",
   group: "scripting",
-  complexity: "Depends on the script that is executed.",
+  complexity: "That of the script",
   arity: -3,
   flags: WRITER_FLAGS,
   acl: ["scripting"],
   keys: countedKeys(
     READ_WRITE,
-    "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE",
+    "The script may read or write any of its keys.",
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("script"),
@@ -55,16 +55,16 @@ export const evalCommand: CommandSpec = {
 /** `EVAL_RO` */
 export const evalRo: CommandSpec = {
   name: "eval_ro",
-  summary: "Executes a read-only server-side Lua script.",
+  summary: "Runs Lua source that may not write.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "Depends on the script that is executed.",
+  complexity: "That of the script",
   arity: -3,
   flags: READER_FLAGS,
   acl: ["scripting"],
   keys: countedKeys(
     READ_ONLY,
-    "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS",
+    "The script may read any of its keys.",
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("script"),
@@ -79,10 +79,10 @@ export const evalRo: CommandSpec = {
 /** `EVALSHA` */
 export const evalsha: CommandSpec = {
   name: "evalsha",
-  summary: "Executes a server-side Lua script by SHA1 digest.",
+  summary: "Runs the cached script with a given SHA-1.",
   since: "2.6.0",
   group: "scripting",
-  complexity: "Depends on the script that is executed.",
+  complexity: "That of the script",
   arity: -3,
   flags: WRITER_FLAGS,
   acl: ["scripting"],
@@ -96,10 +96,10 @@ export const evalsha: CommandSpec = {
 /** `EVALSHA_RO` */
 export const evalshaRo: CommandSpec = {
   name: "evalsha_ro",
-  summary: "Executes a read-only server-side Lua script by SHA1 digest.",
+  summary: "Runs the cached script with a given SHA-1, and refuses its writes.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "Depends on the script that is executed.",
+  complexity: "That of the script",
   arity: -3,
   flags: READER_FLAGS,
   acl: ["scripting"],

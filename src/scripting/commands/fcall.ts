@@ -16,16 +16,16 @@ import { Scripting } from "../node/scripting.ts";
 /** `FCALL` */
 export const fcall: CommandSpec = {
   name: "fcall",
-  summary: "Invokes a function.",
+  summary: "Runs a library's function atomically.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "Depends on the function that is executed.",
+  complexity: "That of the function",
   arity: -3,
   flags: WRITER_FLAGS,
   acl: ["scripting"],
   keys: countedKeys(
     READ_WRITE,
-    "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE",
+    "The function may read or write any of its keys.",
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("function"),
@@ -36,16 +36,16 @@ export const fcall: CommandSpec = {
 /** `FCALL_RO` */
 export const fcallRo: CommandSpec = {
   name: "fcall_ro",
-  summary: "Invokes a read-only function.",
+  summary: "Runs a library's function that is flagged no-writes.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "Depends on the function that is executed.",
+  complexity: "That of the function",
   arity: -3,
   flags: READER_FLAGS,
   acl: ["scripting"],
   keys: countedKeys(
     READ_ONLY,
-    "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS",
+    "The function may read any of its keys.",
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("function"),

@@ -17,7 +17,7 @@ const TO_ALL = ["request_policy:all_shards", "response_policy:all_succeeded"];
 
 const deleteLibrary: CommandSpec = {
   name: "delete",
-  summary: "Deletes a library and its functions.",
+  summary: "Removes one library.",
   since: "7.0.0",
   group: "scripting",
   complexity: "O(1)",
@@ -32,10 +32,10 @@ const deleteLibrary: CommandSpec = {
 
 const dump: CommandSpec = {
   name: "dump",
-  summary: "Dumps all libraries into a serialized binary payload.",
+  summary: "Serializes every library for FUNCTION RESTORE.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "O(N) where N is the number of functions",
+  complexity: "O(N) for N bytes of source",
   arity: 2,
   flags: ["noscript"],
   acl: ["scripting"],
@@ -44,10 +44,10 @@ const dump: CommandSpec = {
 
 const flush: CommandSpec = {
   name: "flush",
-  summary: "Deletes all libraries and functions.",
+  summary: "Removes every library.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "O(N) where N is the number of functions deleted",
+  complexity: "O(N) for N functions",
   arity: -2,
   flags: ["write", "noscript"],
   acl: ["scripting"],
@@ -65,7 +65,7 @@ const flush: CommandSpec = {
 
 const help: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "7.0.0",
   group: "scripting",
   complexity: "O(1)",
@@ -77,7 +77,7 @@ const help: CommandSpec = {
 
 const kill: CommandSpec = {
   name: "kill",
-  summary: "Terminates a function during execution.",
+  summary: "Aborts the running function.",
   since: "7.0.0",
   group: "scripting",
   complexity: "O(1)",
@@ -91,10 +91,11 @@ const kill: CommandSpec = {
 
 const list: CommandSpec = {
   name: "list",
-  summary: "Returns information about all libraries.",
+  summary:
+    "Describes the libraries and their functions, optionally with source.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "O(N) where N is the number of functions",
+  complexity: "O(N) for N functions",
   arity: -2,
   flags: ["noscript"],
   acl: ["scripting"],
@@ -108,10 +109,10 @@ const list: CommandSpec = {
 
 const load: CommandSpec = {
   name: "load",
-  summary: "Creates a library.",
+  summary: "Compiles a library and registers its functions.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "O(1) (considering compilation time is redundant)",
+  complexity: "O(N) for N bytes of source",
   arity: -3,
   flags: ["write", "denyoom", "noscript"],
   acl: ["scripting"],
@@ -127,10 +128,11 @@ const load: CommandSpec = {
 
 const restore: CommandSpec = {
   name: "restore",
-  summary: "Restores all libraries from a payload.",
+  summary:
+    "Loads the libraries of a FUNCTION DUMP. The default, APPEND, fails if a name is taken.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "O(N) where N is the number of functions on the payload",
+  complexity: "O(N) for N bytes of source",
   arity: -3,
   flags: ["write", "denyoom", "noscript"],
   acl: ["scripting"],
@@ -153,7 +155,7 @@ const restore: CommandSpec = {
 
 const stats: CommandSpec = {
   name: "stats",
-  summary: "Returns information about a function during execution.",
+  summary: "Reports the running function, and counts libraries and functions.",
   since: "7.0.0",
   group: "scripting",
   complexity: "O(1)",
@@ -171,10 +173,10 @@ const stats: CommandSpec = {
 /** `FUNCTION` */
 export const functionCommand: CommandSpec = {
   name: "function",
-  summary: "A container for function commands.",
+  summary: "Manages libraries of Lua functions.",
   since: "7.0.0",
   group: "scripting",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node", inStream: { role: "functions" } },

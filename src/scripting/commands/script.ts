@@ -14,7 +14,7 @@ import { Scripting } from "../node/scripting.ts";
 
 const debug: CommandSpec = {
   name: "debug",
-  summary: "Sets the debug mode of server-side Lua scripts.",
+  summary: "Accepts only NO, because AiKv has no Lua debugger.",
   since: "3.2.0",
   group: "scripting",
   complexity: "O(1)",
@@ -33,12 +33,10 @@ const debug: CommandSpec = {
 
 const exists: CommandSpec = {
   name: "exists",
-  summary:
-    "Determines whether server-side Lua scripts exist in the script cache.",
+  summary: "Checks which SHA-1 digests belong to cached scripts.",
   since: "2.6.0",
   group: "scripting",
-  complexity:
-    "O(N) with N being the number of scripts to check (so checking a single script is an O(1) operation).",
+  complexity: "O(N) for N digests",
   arity: -3,
   flags: ["noscript"],
   acl: ["scripting"],
@@ -55,18 +53,15 @@ const exists: CommandSpec = {
 
 const flush: CommandSpec = {
   name: "flush",
-  summary: "Removes all server-side Lua scripts from the script cache.",
+  summary: "Empties the script cache.",
   since: "2.6.0",
   group: "scripting",
-  complexity: "O(N) with N being the number of scripts in cache",
+  complexity: "O(N) for N scripts",
   arity: -2,
   flags: ["noscript"],
   acl: ["scripting"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
-  history: [[
-    "6.2.0",
-    "Added the `ASYNC` and `SYNC` flushing mode modifiers.",
-  ]],
+  history: [["6.2.0", "Accepts `ASYNC` and `SYNC`."]],
   arguments: [
     oneOf("flush-type", [token("async", "ASYNC"), token("sync", "SYNC")], {
       since: "6.2.0",
@@ -79,7 +74,7 @@ const flush: CommandSpec = {
 
 const help: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "scripting",
   complexity: "O(1)",
@@ -91,7 +86,7 @@ const help: CommandSpec = {
 
 const kill: CommandSpec = {
   name: "kill",
-  summary: "Terminates a server-side Lua script during execution.",
+  summary: "Aborts the running script.",
   since: "2.6.0",
   group: "scripting",
   complexity: "O(1)",
@@ -105,10 +100,10 @@ const kill: CommandSpec = {
 
 const load: CommandSpec = {
   name: "load",
-  summary: "Loads a server-side Lua script to the script cache.",
+  summary: "Compiles and caches a script, and returns its SHA-1.",
   since: "2.6.0",
   group: "scripting",
-  complexity: "O(N) with N being the length in bytes of the script body.",
+  complexity: "O(N) for N bytes of source",
   arity: 3,
   flags: ["noscript", "stale"],
   acl: ["scripting"],
@@ -124,10 +119,10 @@ const load: CommandSpec = {
 
 const show: CommandSpec = {
   name: "show",
-  summary: "Shows a server-side Lua script in the script cache.",
+  summary: "Reads the source of a cached script.",
   since: "8.0.0",
   group: "scripting",
-  complexity: "O(1).",
+  complexity: "O(N) for N bytes of source",
   arity: 3,
   flags: ["noscript", "stale"],
   acl: ["scripting"],
@@ -138,10 +133,10 @@ const show: CommandSpec = {
 /** `SCRIPT` */
 export const script: CommandSpec = {
   name: "script",
-  summary: "A container for Lua scripts management commands.",
+  summary: "Manages the cache of Lua scripts.",
   since: "2.6.0",
   group: "scripting",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: {

@@ -45,7 +45,7 @@ const METADATA = [
 const TRAITS = {
   group: "search",
   since: "1.0.0",
-  complexity: "O(N) where N is the size of the documents.",
+  complexity: "O(N) for N fields",
   docFlags: ["deprecated"],
   deprecatedSince: "2.0.0",
   indexUse: () => "query" as const,
@@ -54,8 +54,7 @@ const TRAITS = {
 const add: CommandSpec = {
   ...TRAITS,
   name: "ft.add",
-  summary:
-    "Writes a hash, with a score, a language and a payload for an index.",
+  summary: "Writes a hash through an index.",
   replacedBy: "`HSET`",
   arity: -4,
   flags: ["write", "denyoom"],
@@ -79,7 +78,7 @@ const add: CommandSpec = {
 const get: CommandSpec = {
   ...TRAITS,
   name: "ft.get",
-  summary: "Returns a hash if it is in an index.",
+  summary: "Reads the fields of an indexed hash.",
   replacedBy: "`HGETALL`",
   arity: 3,
   flags: ["readonly"],
@@ -98,7 +97,7 @@ export const DOCUMENT_COMMANDS: readonly CommandSpec[] = [
   {
     ...get,
     name: "ft.mget",
-    summary: "Returns the hashes that are in an index.",
+    summary: "Reads the fields of several indexed hashes.",
     arity: -3,
     keys: [keyRange(KEY, -1, 1, "RO", "access")],
     arguments: [string("index"), key("key", MULTIPLE)],
@@ -111,7 +110,7 @@ export const DOCUMENT_COMMANDS: readonly CommandSpec[] = [
   {
     ...TRAITS,
     name: "ft.del",
-    summary: "Deletes a key.",
+    summary: "Deletes a document's key through an index.",
     replacedBy: "`DEL`",
     arity: -3,
     flags: ["write"],

@@ -11,9 +11,9 @@ import { Search } from "../../node/search.ts";
 export const ftAliaslist: CommandSpec = {
   ...READING,
   name: "ft.aliaslist",
-  summary: "Returns the aliases of an index.",
+  summary: "Names an index's aliases.",
   since: "8.10.0",
-  complexity: "O(N) where N is the number of aliases of all indexes.",
+  complexity: "O(N) for N aliases",
   arity: 2,
   arguments: [string("index")],
   indexUse: () => "query",

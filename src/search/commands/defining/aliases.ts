@@ -8,7 +8,7 @@ import { ADDING, applying, REMOVING } from "./_changes.ts";
 export const ftAliasadd: CommandSpec = {
   ...ADDING,
   name: "ft.aliasadd",
-  summary: "Adds an alias for an index.",
+  summary: "Gives an index another name.",
   since: "1.0.0",
   complexity: "O(1)",
   arity: 3,
@@ -20,7 +20,7 @@ export const ftAliasadd: CommandSpec = {
 export const ftAliasupdate: CommandSpec = {
   ...ftAliasadd,
   name: "ft.aliasupdate",
-  summary: "Adds an alias for an index, or moves it from another index.",
+  summary: "Points a new or existing alias at an index.",
   handler: applying(updateAlias),
 };
 
@@ -28,7 +28,7 @@ export const ftAliasupdate: CommandSpec = {
 export const ftAliasdel: CommandSpec = {
   ...REMOVING,
   name: "ft.aliasdel",
-  summary: "Deletes an alias.",
+  summary: "Removes an alias.",
   since: "1.0.0",
   complexity: "O(1)",
   arity: 2,

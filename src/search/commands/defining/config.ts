@@ -25,13 +25,13 @@ const TRAITS = {
 export const ftConfig: CommandSpec = {
   ...TRAITS,
   name: "ft.config",
-  summary: "A container for the options of search.",
+  summary: "Reads and changes search options.",
   arity: -2,
   flags: [],
   subcommands: [{
     ...TRAITS,
     name: "get",
-    summary: "Returns an option of search, or all for *.",
+    summary: "Lists search options with their values.",
     arity: 3,
     flags: ["loading", "stale"],
     arguments: [string("option")],
@@ -39,7 +39,7 @@ export const ftConfig: CommandSpec = {
   }, {
     ...TRAITS,
     name: "help",
-    summary: "Describes an option of search, or all for *.",
+    summary: "Lists search options with their descriptions and values.",
     arity: 3,
     flags: ["loading", "stale"],
     arguments: [string("option")],
@@ -47,7 +47,7 @@ export const ftConfig: CommandSpec = {
   }, {
     ...TRAITS,
     name: "set",
-    summary: "Sets an option of search.",
+    summary: "Changes a search option.",
     arity: 4,
     flags: ["admin", "noscript", "loading", "stale"],
     arguments: [string("option"), string("value")],

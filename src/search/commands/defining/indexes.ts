@@ -40,9 +40,9 @@ const FIELDS = block("field", [
 export const ftCreate: CommandSpec = {
   ...ADDING,
   name: "ft.create",
-  summary: "Creates an index over hashes or JSON documents.",
+  summary: "Defines an index over hashes or JSON documents.",
   since: "1.0.0",
-  complexity: "O(1). The keys that exist are indexed in the background.",
+  complexity: "O(N) for N keys, scanned in the background",
   arity: -5,
   arguments: [
     string("index"),
@@ -78,9 +78,9 @@ export const ftCreate: CommandSpec = {
 export const ftAlter: CommandSpec = {
   ...ADDING,
   name: "ft.alter",
-  summary: "Adds fields to an index.",
+  summary: "Extends an index's schema with more fields.",
   since: "1.0.0",
-  complexity: "O(1). The index is rebuilt in the background.",
+  complexity: "O(N) for N keys, scanned in the background",
   arity: -5,
   arguments: [
     string("index"),
@@ -95,9 +95,9 @@ export const ftAlter: CommandSpec = {
 export const ftDropindex: CommandSpec = {
   ...REMOVING,
   name: "ft.dropindex",
-  summary: "Deletes an index, and with DD its keys.",
+  summary: "Removes an index and, with DD, its keys.",
   since: "2.0.0",
-  complexity: "O(N) where N is the size of the index.",
+  complexity: "O(N) for N documents",
   arity: -2,
   acl: ["dangerous"],
   arguments: [string("index"), token("dd", "DD", OPTIONAL)],
@@ -113,7 +113,7 @@ const KEEPING = ["keepdocs", "_forcekeepdocs"];
 export const ftDrop: CommandSpec = {
   ...ftDropindex,
   name: "ft.drop",
-  summary: "Deletes an index, and without KEEPDOCS its keys.",
+  summary: "Removes an index and, without KEEPDOCS, its keys.",
   since: "1.0.0",
   docFlags: ["deprecated"],
   deprecatedSince: "2.0.0",

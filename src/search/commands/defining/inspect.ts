@@ -18,9 +18,9 @@ import { Search } from "../../node/search.ts";
 export const ftList: CommandSpec = {
   ...READING,
   name: "ft._list",
-  summary: "Returns the names of all indexes.",
+  summary: "Names every index.",
   since: "2.0.0",
-  complexity: "O(N) where N is the number of indexes.",
+  complexity: "O(N) for N indexes",
   arity: 1,
   acl: ["admin"],
   handler: ({ reply, services }) => {
@@ -37,7 +37,7 @@ export const ftDump: CommandSpec = {
   summary:
     "Returns the commands that recreate all indexes, aliases, synonyms and dictionaries.",
   since: "2.10.0",
-  complexity: "O(N) where N is the size of the definitions.",
+  complexity: "O(N) for N bytes of reply",
   arity: 1,
   acl: ["admin"],
   handler: ({ reply, services }) => {
@@ -52,9 +52,9 @@ export const ftDump: CommandSpec = {
 export const ftInfo: CommandSpec = {
   ...READING,
   name: "ft.info",
-  summary: "Returns the definition and statistics of an index.",
+  summary: "Reports an index's schema, size and indexing progress.",
   since: "1.0.0",
-  complexity: "O(N) where N is the number of fields.",
+  complexity: "O(N) for N fields",
   arity: 2,
   arguments: [string("index")],
   indexUse: () => "query",
@@ -65,9 +65,9 @@ export const ftInfo: CommandSpec = {
 export const ftTagvals: CommandSpec = {
   ...READING,
   name: "ft.tagvals",
-  summary: "Returns the distinct values of a tag field.",
+  summary: "Lists the tags that occur in a field.",
   since: "1.0.0",
-  complexity: "O(N) where N is the number of values.",
+  complexity: "O(N) for N tags",
   arity: 3,
   acl: ["dangerous"],
   arguments: [string("index"), string("field")],
@@ -81,7 +81,7 @@ export const ftInspect: CommandSpec = {
   summary:
     "An internal command that returns the statistics, tags or keys of a shard's part of an index.",
   since: "2.10.0",
-  complexity: "O(N) where N is the size of the reply.",
+  complexity: "O(N) for N bytes of reply",
   arity: -4,
   flags: ["readonly", "noscript"],
   docFlags: ["syscmd"],

@@ -26,10 +26,9 @@ import { Search } from "../../node/search.ts";
 export const ftSynupdate: CommandSpec = {
   ...ADDING,
   name: "ft.synupdate",
-  summary: "Adds terms to a synonym group of an index.",
+  summary: "Puts terms in a group of synonyms.",
   since: "1.2.0",
-  complexity:
-    "O(N) where N is the number of synonyms. The keys are indexed again in the background.",
+  complexity: "O(N) for N terms, plus any reindexing",
   arity: -4,
   arguments: [
     string("index"),
@@ -44,9 +43,9 @@ export const ftSynupdate: CommandSpec = {
 export const ftSyndump: CommandSpec = {
   ...READING,
   name: "ft.syndump",
-  summary: "Returns the synonym groups of each term of an index.",
+  summary: "Lists an index's synonyms with their groups.",
   since: "1.2.0",
-  complexity: "O(N) where N is the number of synonyms.",
+  complexity: "O(N) for N terms",
   arity: 2,
   arguments: [string("index")],
   indexUse: () => "query",
@@ -57,9 +56,9 @@ export const ftSyndump: CommandSpec = {
 export const ftDictadd: CommandSpec = {
   ...ADDING,
   name: "ft.dictadd",
-  summary: "Adds terms to a dictionary.",
+  summary: "Puts terms in a spelling dictionary.",
   since: "1.4.0",
-  complexity: "O(N) where N is the size of the dictionary.",
+  complexity: "O(N) for N terms",
   arity: -3,
   arguments: [string("dictionary"), string("term", MULTIPLE)],
   handler: changingDictionary(addWords),
@@ -70,7 +69,7 @@ export const ftDictdel: CommandSpec = {
   ...ftDictadd,
   ...REMOVING,
   name: "ft.dictdel",
-  summary: "Deletes terms from a dictionary.",
+  summary: "Takes terms out of a spelling dictionary.",
   handler: changingDictionary(deleteWords),
 };
 
@@ -78,9 +77,9 @@ export const ftDictdel: CommandSpec = {
 export const ftDictdump: CommandSpec = {
   ...READING,
   name: "ft.dictdump",
-  summary: "Returns the terms of a dictionary.",
+  summary: "Lists a spelling dictionary's terms.",
   since: "1.4.0",
-  complexity: "O(N log N) where N is the size of the dictionary.",
+  complexity: "O(N) for N terms",
   arity: 2,
   arguments: [string("dictionary")],
   handler: dictdumpHandler,

@@ -27,8 +27,8 @@ const ARGUMENTS = [string("index"), integer("cursor_id")];
 const read: CommandSpec = {
   ...TRAITS,
   name: "read",
-  summary: "Returns the next rows of a cursor.",
-  complexity: "O(N)",
+  summary: "Fetches the next rows of an aggregation.",
+  complexity: "O(N) for N rows",
   arity: -4,
   arguments: [...ARGUMENTS, integer("count", { ...OPTIONAL, token: "COUNT" })],
   handler: withSearchErrors((call: Call) => {
@@ -55,7 +55,7 @@ const read: CommandSpec = {
 const del: CommandSpec = {
   ...TRAITS,
   name: "del",
-  summary: "Deletes a cursor.",
+  summary: "Closes a cursor.",
   complexity: "O(1)",
   arity: 4,
   arguments: ARGUMENTS,
@@ -72,9 +72,8 @@ const del: CommandSpec = {
 const gc: CommandSpec = {
   ...TRAITS,
   name: "gc",
-  summary:
-    "Deletes the cursors that have been idle for too long, and returns their number.",
-  complexity: "O(N)",
+  summary: "Closes the cursors that have been idle too long.",
+  complexity: "O(N) for N cursors",
   arity: 4,
   arguments: ARGUMENTS,
   handler: withSearchErrors((call: Call) => {
@@ -89,8 +88,8 @@ const gc: CommandSpec = {
 export const cursor: CommandSpec = {
   ...TRAITS,
   name: "ft.cursor",
-  summary: "A container for the commands on the cursors of FT.AGGREGATE.",
-  complexity: "Depends on subcommand.",
+  summary: "Manages the cursors of aggregations.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   subcommands: [del, gc, read],

@@ -86,7 +86,7 @@ const PIPELINE = [
 const TRAITS = {
   group: "search",
   traits: { scope: "cluster" },
-  complexity: "O(N)",
+  complexity: "O(N) for N index entries visited, plus sorting",
   flags: ["readonly"],
   indexUse: () => "query" as const,
 } as const;
@@ -101,7 +101,7 @@ function handlerOf(kind: string): (call: Call) => void {
 const search: CommandSpec = {
   ...TRAITS,
   name: "ft.search",
-  summary: "Returns the documents of an index that match a query.",
+  summary: "Finds and ranks the documents that match a query.",
   since: "1.0.0",
   arity: -3,
   arguments: [
@@ -150,7 +150,7 @@ const search: CommandSpec = {
 const aggregate: CommandSpec = {
   ...TRAITS,
   name: "ft.aggregate",
-  summary: "Groups, transforms and sorts the documents that match a query.",
+  summary: "Groups, transforms and sorts the matches of a query.",
   since: "1.1.0",
   arity: -3,
   arguments: [
@@ -173,7 +173,7 @@ const SCORE_NAME = option("YIELD_SCORE_AS", string("name"));
 const hybrid: CommandSpec = {
   ...TRAITS,
   name: "ft.hybrid",
-  summary: "Combines the results of a text search and a vector search.",
+  summary: "Fuses the rankings of a text query and a vector query.",
   since: "8.4.0",
   arity: -7,
   arguments: [
@@ -202,7 +202,7 @@ const hybrid: CommandSpec = {
 const profile: CommandSpec = {
   ...TRAITS,
   name: "ft.profile",
-  summary: "Runs a query, and reports where its time was spent.",
+  summary: "Runs a query and reports where its time went.",
   since: "2.2.0",
   arity: -5,
   arguments: [

@@ -18,7 +18,7 @@ const EXPLAINING = {
   group: "search",
   traits: { scope: "cluster" },
   since: "1.0.0",
-  complexity: "O(N) where N is the length of the query",
+  complexity: "O(N) for N query terms",
   arity: -3,
   flags: ["readonly"],
   arguments: [
@@ -32,14 +32,14 @@ const EXPLAINING = {
 export const ftExplain: CommandSpec = {
   ...EXPLAINING,
   name: "ft.explain",
-  summary: "Returns the parsed form of a query.",
+  summary: "Shows how a query is parsed, as one text.",
   handler: withSearchErrors((call: Call) => call.reply.text(explanation(call))),
 };
 
 export const ftExplaincli: CommandSpec = {
   ...EXPLAINING,
   name: "ft.explaincli",
-  summary: "Returns the parsed form of a query, as an array of lines.",
+  summary: "Shows how a query is parsed, as an array of lines.",
   handler: withSearchErrors((call: Call) => {
     const lines = explanation(call).split("\n");
     call.reply.array(lines.length);

@@ -44,8 +44,7 @@ const OPTION = /^(?:dialect|params|timeout|distance|terms)$/i;
 const TRAITS = {
   group: "search",
   traits: { scope: "cluster" },
-  complexity:
-    "O(N) where N is the number of words in the index and dictionaries",
+  complexity: "O(N) for N words in the index and dictionaries",
   flags: ["readonly"],
   indexUse: () => "query" as const,
 } as const;
@@ -53,8 +52,7 @@ const TRAITS = {
 export const ftSpellcheck: CommandSpec = {
   ...TRAITS,
   name: "ft.spellcheck",
-  summary:
-    "Suggests corrections for the words of a query that no document has.",
+  summary: "Proposes corrections for a query's unknown words.",
   since: "1.4.0",
   arity: -3,
   arguments: [

@@ -15,10 +15,10 @@ import { deleteValues, needIndexes } from "./_array.ts";
 /** `ARDEL` */
 export const ardel: CommandSpec = {
   name: "ardel",
-  summary: "Deletes elements at the specified indices in an array.",
+  summary: "Clears the given indexes of an array.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(N) where N is the number of indices to delete",
+  complexity: "O(N log S) for N indexes and S slices",
   arity: -3,
   flags: ["write", "fast"],
   acl: ["array"],
@@ -30,11 +30,10 @@ export const ardel: CommandSpec = {
 /** `ARDELRANGE` */
 export const ardelrange: CommandSpec = {
   name: "ardelrange",
-  summary: "Deletes elements in one or more ranges.",
+  summary: "Clears index ranges of an array.",
   since: "8.8.0",
   group: "array",
-  complexity:
-    "Proportional to the number of existing elements / slices touched, not to the numeric span of the requested ranges",
+  complexity: "O(log S + N) for S slices and N places visited",
   arity: -4,
   flags: ["write"],
   acl: ["array"],

@@ -18,10 +18,10 @@ import { TYPE_ARRAY } from "../../../core/mod.ts";
 /** `ARGET` */
 export const arget: CommandSpec = {
   name: "arget",
-  summary: "Gets the value at an index in an array.",
+  summary: "Reads one index of an array.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(1)",
+  complexity: "O(log S) for S slices",
   arity: 3,
   flags: ["readonly", "fast"],
   acl: ["array"],
@@ -33,10 +33,10 @@ export const arget: CommandSpec = {
 /** `ARMGET` */
 export const armget: CommandSpec = {
   name: "armget",
-  summary: "Gets values at multiple indices in an array.",
+  summary: "Reads several indexes of an array.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(N) where N is the number of indices",
+  complexity: "O(N log S) for N indexes and S slices",
   arity: -3,
   flags: ["readonly", "fast"],
   acl: ["array"],
@@ -48,10 +48,10 @@ export const armget: CommandSpec = {
 /** `ARGETRANGE` */
 export const argetrange: CommandSpec = {
   name: "argetrange",
-  summary: "Gets values in a range of indices.",
+  summary: "Reads an index range of an array, with nulls for holes.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(N) where N is the range length",
+  complexity: "O(log S + N) for S slices and N places visited",
   arity: 4,
   flags: ["readonly"],
   acl: ["array"],
@@ -63,12 +63,10 @@ export const argetrange: CommandSpec = {
 /** `ARSCAN` */
 export const arscan: CommandSpec = {
   name: "arscan",
-  summary:
-    "Iterates existing elements in a range, returning index-value pairs.",
+  summary: "Lists the occupied indexes in a range, with their values.",
   since: "8.8.0",
   group: "array",
-  complexity:
-    "O(P) where P is visited positions in touched slices (dense scanned slots + sparse entries), with worst-case O(|end-start|+1) and typical case close to O(N), where N is the number of existing elements in range.",
+  complexity: "O(log S + N) for S slices and N places visited",
   arity: -4,
   flags: ["readonly"],
   acl: ["array"],
@@ -85,10 +83,10 @@ export const arscan: CommandSpec = {
 /** `ARLASTITEMS` */
 export const arlastitems: CommandSpec = {
   name: "arlastitems",
-  summary: "Returns the most recently inserted elements.",
+  summary: "Reads the values that lead up to an array's cursor.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(N) where N is the count",
+  complexity: "O(N log S) for N values and S slices",
   arity: -3,
   flags: ["readonly"],
   acl: ["array"],

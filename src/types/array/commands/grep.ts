@@ -35,11 +35,10 @@ import { needLimit } from "./get.ts";
 /** `ARGREP` */
 export const argrep: CommandSpec = {
   name: "argrep",
-  summary: "Searches array elements in a range using textual predicates.",
+  summary: "Finds the values in an index range that match texts or patterns.",
   since: "8.8.0",
   group: "array",
-  complexity:
-    "O(P * C) where P is the number of visited positions in touched slices and C is the cost of evaluating the predicates on one existing element.",
+  complexity: "O(log S + N) for S slices and N places visited, plus matching",
   arity: -6,
   flags: ["readonly"],
   acl: ["array"],

@@ -14,10 +14,10 @@ import { TYPE_ARRAY } from "../../../core/mod.ts";
 /** `ARLEN` */
 export const arlen: CommandSpec = {
   name: "arlen",
-  summary: "Returns the length of an array (max index + 1).",
+  summary: "Reports an array's highest occupied index plus one.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(1)",
+  complexity: "O(log S) for S slices",
   arity: 2,
   flags: ["readonly", "fast"],
   acl: ["array"],
@@ -29,7 +29,7 @@ export const arlen: CommandSpec = {
 /** `ARCOUNT` */
 export const arcount: CommandSpec = {
   name: "arcount",
-  summary: "Returns the number of non-empty elements in an array.",
+  summary: "Counts an array's values, without holes.",
   since: "8.8.0",
   group: "array",
   complexity: "O(1)",
@@ -44,10 +44,10 @@ export const arcount: CommandSpec = {
 /** `ARINFO` */
 export const arinfo: CommandSpec = {
   name: "arinfo",
-  summary: "Returns metadata about an array.",
+  summary: "Describes an array's size and slices.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(1), or O(N) with FULL option where N is the number of slices.",
+  complexity: "O(log S) for S slices; O(S) with FULL",
   arity: -2,
   flags: ["readonly"],
   acl: ["array"],

@@ -15,10 +15,10 @@ import { TYPE_ARRAY } from "../../../core/mod.ts";
 /** `ARINSERT` */
 export const arinsert: CommandSpec = {
   name: "arinsert",
-  summary: "Inserts one or more values at consecutive indices.",
+  summary: "Writes values at an array's cursor, and advances it.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(N) where N is the number of values",
+  complexity: "O(N log S) for N values and S slices",
   arity: -3,
   flags: ["write", "denyoom", "fast"],
   acl: ["array"],
@@ -31,11 +31,10 @@ export const arinsert: CommandSpec = {
 export const arring: CommandSpec = {
   name: "arring",
   summary:
-    "Inserts values into a ring buffer of specified size, wrapping and truncating as needed.",
+    "Writes values at an array's cursor, wrapping around at a given size.",
   since: "8.8.0",
   group: "array",
-  complexity:
-    "O(M) normally, O(N+M) on ring resize, where N is the maximum of the old and new ring size and M is the number of inserted values",
+  complexity: "O(N log S) for N values written or moved and S slices",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["array"],
@@ -47,7 +46,7 @@ export const arring: CommandSpec = {
 /** `ARSEEK` */
 export const arseek: CommandSpec = {
   name: "arseek",
-  summary: "Sets the ARINSERT / ARRING cursor to a specific index.",
+  summary: "Moves an array's cursor.",
   since: "8.8.0",
   group: "array",
   complexity: "O(1)",
@@ -62,7 +61,7 @@ export const arseek: CommandSpec = {
 /** `ARNEXT` */
 export const arnext: CommandSpec = {
   name: "arnext",
-  summary: "Returns the next index ARINSERT would use.",
+  summary: "Reports where ARINSERT will write next.",
   since: "8.8.0",
   group: "array",
   complexity: "O(1)",

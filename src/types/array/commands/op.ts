@@ -35,11 +35,10 @@ import { needIndexesAt } from "./_array.ts";
 /** `AROP` */
 export const arop: CommandSpec = {
   name: "arop",
-  summary: "Performs aggregate operations on array elements in a range.",
+  summary: "Reduces an index range to one result, such as a sum.",
   since: "8.8.0",
   group: "array",
-  complexity:
-    "O(P) where P is visited positions in touched slices (dense scanned slots + sparse entries), with worst-case O(|end-start|+1) and typical case close to O(N), where N is the number of existing elements in range.",
+  complexity: "O(log S + N) for S slices and N places visited",
   arity: -5,
   flags: ["readonly"],
   acl: ["array"],

@@ -17,11 +17,10 @@ import { TYPE_ARRAY } from "../../../core/mod.ts";
 /** `ARSET` */
 export const arset: CommandSpec = {
   name: "arset",
-  summary:
-    "Sets one or more contiguous values starting at an index in an array.",
+  summary: "Writes values to consecutive indexes of an array.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(N) where N is the number of values",
+  complexity: "O(N log S) for N values and S slices",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
   acl: ["array"],
@@ -33,10 +32,10 @@ export const arset: CommandSpec = {
 /** `ARMSET` */
 export const armset: CommandSpec = {
   name: "armset",
-  summary: "Sets multiple index-value pairs in an array.",
+  summary: "Writes values to individual indexes of an array.",
   since: "8.8.0",
   group: "array",
-  complexity: "O(N) where N is the number of pairs",
+  complexity: "O(N log S) for N values and S slices",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
   acl: ["array"],

@@ -43,9 +43,8 @@ const ADDING = {
 export const bfAdd: CommandSpec = {
   ...ADDING,
   name: "bf.add",
-  summary:
-    "Adds an item to a Bloom filter. Creates the key if it doesn't exist.",
-  complexity: "O(K) where K is the number of hash functions of all sub-filters",
+  summary: "Records an item in a Bloom filter.",
+  complexity: "O(F*H) per item, for F sub-filters and H hashes",
   arity: 3,
   arguments: [key("key"), string("item")],
   handler: addHandler,
@@ -55,10 +54,8 @@ export const bfAdd: CommandSpec = {
 export const bfMadd: CommandSpec = {
   ...ADDING,
   name: "bf.madd",
-  summary:
-    "Adds several items to a Bloom filter. Creates the key if it doesn't exist.",
-  complexity:
-    "O(K) for each item, where K is the number of hash functions of all sub-filters",
+  summary: "Records several items in a Bloom filter.",
+  complexity: "O(F*H) per item, for F sub-filters and H hashes",
   arity: -3,
   arguments: [key("key"), string("item", MULTIPLE)],
   handler: (call) => replyResults(call, addItems(call, 2, defaultParameters)),
@@ -68,8 +65,7 @@ export const bfMadd: CommandSpec = {
 export const bfInsert: CommandSpec = {
   ...ADDING,
   name: "bf.insert",
-  summary:
-    "Adds several items to a Bloom filter, with the parameters for creating it.",
+  summary: "Records items in a Bloom filter, with settings for a new one.",
   complexity: bfMadd.complexity,
   arity: -4,
   arguments: [

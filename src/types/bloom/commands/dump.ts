@@ -29,10 +29,10 @@ import {
 /** `BF.SCANDUMP` */
 export const bfScandump: CommandSpec = {
   name: "bf.scandump",
-  summary: "Returns the next chunk of a Bloom filter's dump.",
+  summary: "Serializes the next chunk of a Bloom filter.",
   since: "1.0.0",
   group: "bf",
-  complexity: "O(N) where N is the length of the chunk, at most 16 MiB",
+  complexity: "O(N) for N bytes of chunk",
   arity: 3,
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
@@ -43,11 +43,10 @@ export const bfScandump: CommandSpec = {
 /** `BF.LOADCHUNK` */
 export const bfLoadchunk: CommandSpec = {
   name: "bf.loadchunk",
-  summary: "Loads a chunk that BF.SCANDUMP has returned into a Bloom filter.",
+  summary: "Loads one chunk from BF.SCANDUMP.",
   since: "1.0.0",
   group: "bf",
-  complexity:
-    "O(N) where N is the length of the chunk, or the size of the filter for the first chunk",
+  complexity: "O(N) for N bytes loaded or allocated",
   arity: 4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "update")],

@@ -38,8 +38,8 @@ const INFO_FIELDS = [
 export const bfExists: CommandSpec = {
   ...READING,
   name: "bf.exists",
-  summary: "Determines whether an item may have been added to a Bloom filter.",
-  complexity: "O(K) where K is the number of hash functions of all sub-filters",
+  summary: "Tests a Bloom filter for an item; false positives are possible.",
+  complexity: "O(F*H) per item, for F sub-filters and H hashes",
   arity: 3,
   arguments: [key("key"), string("item")],
   handler: (call) => replyPresence(call, lookupIfOf(call, TYPE_BLOOM)),
@@ -50,9 +50,8 @@ export const bfMexists: CommandSpec = {
   ...READING,
   name: "bf.mexists",
   summary:
-    "Determines for several items whether they may have been added to a Bloom filter.",
-  complexity:
-    "O(K) for each item, where K is the number of hash functions of all sub-filters",
+    "Tests a Bloom filter for several items; false positives are possible.",
+  complexity: "O(F*H) per item, for F sub-filters and H hashes",
   arity: -3,
   arguments: [key("key"), string("item", MULTIPLE)],
   handler: mexistsHandler,
@@ -62,9 +61,9 @@ export const bfMexists: CommandSpec = {
 export const bfCard: CommandSpec = {
   ...READING,
   name: "bf.card",
-  summary: "Returns the number of items that a Bloom filter has taken as new.",
+  summary: "Counts the items that a Bloom filter has taken as new.",
   since: "2.4.4",
-  complexity: "O(N) where N is the number of sub-filters",
+  complexity: "O(F) for F sub-filters",
   arity: 2,
   arguments: [key("key")],
   handler: cardHandler,
@@ -74,7 +73,7 @@ export const bfCard: CommandSpec = {
 export const bfInfo: CommandSpec = {
   ...READING,
   name: "bf.info",
-  summary: "Returns the capacity, size and other properties of a Bloom filter.",
+  summary: "Reports a Bloom filter's capacity, size and item count.",
   complexity: bfCard.complexity,
   arity: -2,
   arguments: [
@@ -92,7 +91,7 @@ export const bfInfo: CommandSpec = {
 export const bfDebug: CommandSpec = {
   ...READING,
   name: "bf.debug",
-  summary: "Returns the parameters of each sub-filter of a Bloom filter.",
+  summary: "Describes each sub-filter of a Bloom filter.",
   complexity: bfCard.complexity,
   arity: 2,
   arguments: [key("key")],

@@ -25,10 +25,10 @@ import {
 /** `BF.RESERVE` */
 export const bfReserve: CommandSpec = {
   name: "bf.reserve",
-  summary: "Creates an empty Bloom filter for a capacity and an error rate.",
+  summary: "Allocates a Bloom filter for an error rate and a capacity.",
   since: "1.0.0",
   group: "bf",
-  complexity: "O(N) where N is the size of the filter",
+  complexity: "O(N) for N bytes allocated",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["fast"],

@@ -19,8 +19,8 @@ import { CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
 export const cmsIncrby: CommandSpec = {
   ...CMS,
   name: "cms.incrby",
-  summary: "Increases the counts of items in a Count-Min sketch.",
-  complexity: "O(D) for each item, where D is the depth of the sketch",
+  summary: "Raises the counts of items in a Count-Min sketch.",
+  complexity: "O(depth) per item",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],
@@ -35,7 +35,7 @@ export const cmsIncrby: CommandSpec = {
 export const cmsQuery: CommandSpec = {
   ...CMS,
   name: "cms.query",
-  summary: "Returns the estimated counts of items in a Count-Min sketch.",
+  summary: "Estimates how often items were counted, never too low.",
   complexity: cmsIncrby.complexity,
   arity: -3,
   flags: ["readonly"],
@@ -48,7 +48,7 @@ export const cmsQuery: CommandSpec = {
 export const cmsInfo: CommandSpec = {
   ...CMS,
   name: "cms.info",
-  summary: "Returns the width, depth and total count of a Count-Min sketch.",
+  summary: "Reports a Count-Min sketch's dimensions and total.",
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly"],

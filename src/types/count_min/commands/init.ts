@@ -20,7 +20,7 @@ import { CMS } from "./_sketches.ts";
 
 const CREATING = {
   ...CMS,
-  complexity: "O(N) where N is the number of counters",
+  complexity: "O(width*depth)",
   arity: 4,
   flags: ["write", "denyoom"],
   acl: ["fast"],
@@ -31,7 +31,7 @@ const CREATING = {
 export const cmsInitbydim: CommandSpec = {
   ...CREATING,
   name: "cms.initbydim",
-  summary: "Creates a Count-Min sketch of a width and a depth.",
+  summary: "Allocates a Count-Min sketch by width and depth.",
   arguments: [key("key"), integer("width"), integer("depth")],
   handler: (call) => initHandler(call, parseDimensions),
 };
@@ -41,7 +41,7 @@ export const cmsInitbyprob: CommandSpec = {
   ...CREATING,
   name: "cms.initbyprob",
   summary:
-    "Creates a Count-Min sketch for an error and the probability of exceeding it.",
+    "Allocates a Count-Min sketch for an error bound and the chance of exceeding it.",
   arguments: [key("key"), double("error"), double("probability")],
   handler: (call) => initHandler(call, parseTolerances),
 };

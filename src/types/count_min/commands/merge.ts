@@ -23,10 +23,8 @@ import { CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
 export const cmsMerge: CommandSpec = {
   ...CMS,
   name: "cms.merge",
-  summary:
-    "Replaces a Count-Min sketch with the weighted sum of sketches of its dimensions.",
-  complexity:
-    "O(N*K) where N is the number of counters and K the number of sources",
+  summary: "Overwrites a Count-Min sketch with a weighted sum of sketches.",
+  complexity: "O(width*depth) per source",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "update"), countedKeys(2, "RO", "access")],

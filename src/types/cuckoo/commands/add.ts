@@ -44,10 +44,8 @@ const ADDING = {
 export const cfAdd: CommandSpec = {
   ...ADDING,
   name: "cf.add",
-  summary:
-    "Adds an item to a cuckoo filter. Creates the key if it doesn't exist.",
-  complexity:
-    "O(K+I) where K is the number of sub-filters and I the limit of iterations",
+  summary: "Records an item in a cuckoo filter, even if present.",
+  complexity: "O(F+R) per item, for F sub-filters and R relocations",
   arity: 3,
   arguments: [key("key"), string("item")],
   handler: (call) => addHandler(call, false),
@@ -57,8 +55,7 @@ export const cfAdd: CommandSpec = {
 export const cfAddnx: CommandSpec = {
   ...cfAdd,
   name: "cf.addnx",
-  summary:
-    "Adds an item to a cuckoo filter, unless the filter seems to have it.",
+  summary: "Records an item in a cuckoo filter, unless it seems present.",
   handler: (call) => addHandler(call, true),
 };
 
@@ -66,10 +63,8 @@ export const cfAddnx: CommandSpec = {
 export const cfInsert: CommandSpec = {
   ...ADDING,
   name: "cf.insert",
-  summary:
-    "Adds several items to a cuckoo filter, with the capacity for creating it.",
-  complexity:
-    "O(K+I) for each item, where K is the number of sub-filters and I the limit of iterations",
+  summary: "Records items in a cuckoo filter, with settings for a new one.",
+  complexity: "O(F+R) per item, for F sub-filters and R relocations",
   arity: -4,
   arguments: [
     key("key"),
@@ -86,7 +81,7 @@ export const cfInsertnx: CommandSpec = {
   ...cfInsert,
   name: "cf.insertnx",
   summary:
-    "Adds those of several items to a cuckoo filter that it does not seem to have.",
+    "Records items in a cuckoo filter, skipping those that seem present.",
   handler: (call) => insertHandler(call, true),
 };
 

@@ -18,11 +18,10 @@ import {
 /** `CF.DEL` */
 export const cfDel: CommandSpec = {
   name: "cf.del",
-  summary: "Deletes one occurrence of an item from a cuckoo filter.",
+  summary: "Takes one copy of an item out of a cuckoo filter.",
   since: "1.0.0",
   group: "cf",
-  complexity:
-    "O(K) where K is the number of sub-filters, and that of CF.COMPACT when deletions exceed a tenth of the items",
+  complexity: "O(F) for F sub-filters, plus any compaction",
   arity: 3,
   flags: ["write", "fast"],
   keys: [keyAt(1, "RW", "delete")],
@@ -34,11 +33,10 @@ export const cfDel: CommandSpec = {
 export const cfCompact: CommandSpec = {
   name: "cf.compact",
   summary:
-    "Moves the items of a cuckoo filter into its older sub-filters, and frees the empty ones.",
+    "Moves fingerprints to older sub-filters, and frees the emptied ones.",
   since: "1.0.0",
   group: "cf",
-  complexity:
-    "O(N*K) where N is the size of the filter and K the number of sub-filters",
+  complexity: "O(N) for N buckets",
   arity: 2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "update")],

@@ -22,10 +22,10 @@ import { finishCreation, needFilter, refuseExisting } from "./_filters.ts";
 /** `CF.SCANDUMP` */
 export const cfScandump: CommandSpec = {
   name: "cf.scandump",
-  summary: "Returns the next chunk of a cuckoo filter's dump.",
+  summary: "Serializes the next chunk of a cuckoo filter.",
   since: "1.0.0",
   group: "cf",
-  complexity: "O(N) where N is the length of the chunk, at most 16 MiB",
+  complexity: "O(N) for N bytes of chunk",
   arity: 3,
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
@@ -36,11 +36,10 @@ export const cfScandump: CommandSpec = {
 /** `CF.LOADCHUNK` */
 export const cfLoadchunk: CommandSpec = {
   name: "cf.loadchunk",
-  summary: "Loads a chunk that CF.SCANDUMP has returned into a cuckoo filter.",
+  summary: "Loads one chunk from CF.SCANDUMP.",
   since: "1.0.0",
   group: "cf",
-  complexity:
-    "O(N) where N is the length of the chunk, or the size of the filter for the first chunk",
+  complexity: "O(N) for N bytes loaded or allocated",
   arity: 4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "update")],

@@ -24,8 +24,8 @@ const READING = {
 export const cfExists: CommandSpec = {
   ...READING,
   name: "cf.exists",
-  summary: "Determines whether an item may be in a cuckoo filter.",
-  complexity: "O(K) where K is the number of sub-filters",
+  summary: "Tests a cuckoo filter for an item; false positives are possible.",
+  complexity: "O(F) per item, for F sub-filters",
   arity: 3,
   arguments: [key("key"), string("item")],
   handler: (call) => replyPresence(call, lookupIfOf(call, TYPE_CUCKOO)),
@@ -36,8 +36,8 @@ export const cfMexists: CommandSpec = {
   ...READING,
   name: "cf.mexists",
   summary:
-    "Determines for several items whether they may be in a cuckoo filter.",
-  complexity: "O(K) for each item, where K is the number of sub-filters",
+    "Tests a cuckoo filter for several items; false positives are possible.",
+  complexity: "O(F) per item, for F sub-filters",
   arity: -3,
   arguments: [key("key"), string("item", MULTIPLE)],
   handler: mexistsHandler,
@@ -47,7 +47,7 @@ export const cfMexists: CommandSpec = {
 export const cfCount: CommandSpec = {
   ...cfExists,
   name: "cf.count",
-  summary: "Returns how many times an item may be in a cuckoo filter.",
+  summary: "Estimates how many copies of an item a cuckoo filter holds.",
   handler: countHandler,
 };
 
@@ -55,8 +55,7 @@ export const cfCount: CommandSpec = {
 export const cfInfo: CommandSpec = {
   ...READING,
   name: "cf.info",
-  summary:
-    "Returns the size, item count and other properties of a cuckoo filter.",
+  summary: "Reports a cuckoo filter's size, counters and settings.",
   complexity: "O(1)",
   arity: 2,
   arguments: [key("key")],
@@ -67,7 +66,7 @@ export const cfInfo: CommandSpec = {
 export const cfDebug: CommandSpec = {
   ...cfInfo,
   name: "cf.debug",
-  summary: "Returns the properties of a cuckoo filter as one line of text.",
+  summary: "Describes a cuckoo filter in one line.",
   handler: debugHandler,
 };
 

@@ -30,10 +30,10 @@ import {
 /** `CF.RESERVE` */
 export const cfReserve: CommandSpec = {
   name: "cf.reserve",
-  summary: "Creates an empty cuckoo filter for a capacity.",
+  summary: "Allocates a cuckoo filter for a capacity.",
   since: "1.0.0",
   group: "cf",
-  complexity: "O(N) where N is the size of the filter",
+  complexity: "O(N) for N bytes allocated",
   arity: -3,
   flags: ["write", "denyoom"],
   acl: ["fast"],

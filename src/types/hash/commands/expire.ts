@@ -51,7 +51,7 @@ export const CONDITION = oneOf("condition", [
 const EXPIRING = {
   since: "7.4.0",
   group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
+  complexity: "O(log N) per field, for N fields with a TTL",
   arity: -6,
   flags: ["write", "fast"],
   acl: ["hash"],
@@ -62,7 +62,7 @@ const EXPIRING = {
 export const hexpire: CommandSpec = {
   ...EXPIRING,
   name: "hexpire",
-  summary: "Set expiry for hash field using relative time to expire (seconds)",
+  summary: "Makes hash fields expire after some seconds.",
   arguments: [key("key"), integer("seconds"), CONDITION, FIELDS_ARGUMENT],
   handler: (call) => expireElements(call, FIELDS, call.nowMs, 1000),
 };
@@ -71,8 +71,7 @@ export const hexpire: CommandSpec = {
 export const hpexpire: CommandSpec = {
   ...EXPIRING,
   name: "hpexpire",
-  summary:
-    "Set expiry for hash field using relative time to expire (milliseconds)",
+  summary: "Makes hash fields expire after some milliseconds.",
   arguments: [key("key"), integer("milliseconds"), CONDITION, FIELDS_ARGUMENT],
   handler: (call) => expireElements(call, FIELDS, call.nowMs, 1),
 };
@@ -81,8 +80,7 @@ export const hpexpire: CommandSpec = {
 export const hexpireat: CommandSpec = {
   ...EXPIRING,
   name: "hexpireat",
-  summary:
-    "Set expiry for hash field using an absolute Unix timestamp (seconds)",
+  summary: "Makes hash fields expire at a Unix time in seconds.",
   arguments: [
     key("key"),
     unixTime("unix-time-seconds"),
@@ -96,8 +94,7 @@ export const hexpireat: CommandSpec = {
 export const hpexpireat: CommandSpec = {
   ...EXPIRING,
   name: "hpexpireat",
-  summary:
-    "Set expiry for hash field using an absolute Unix timestamp (milliseconds)",
+  summary: "Makes hash fields expire at a Unix time in milliseconds.",
   arguments: [
     key("key"),
     unixTime("unix-time-milliseconds"),
@@ -111,10 +108,10 @@ export const hpexpireat: CommandSpec = {
 /** `HPERSIST` */
 export const hpersist: CommandSpec = {
   name: "hpersist",
-  summary: "Removes the expiration time for each specified field",
+  summary: "Clears the TTLs of hash fields.",
   since: "7.4.0",
   group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
+  complexity: "O(log N) per field, for N fields with a TTL",
   arity: -5,
   flags: ["write", "fast"],
   acl: ["hash"],

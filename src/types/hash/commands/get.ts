@@ -14,7 +14,7 @@ import { FIELD_EXPIRED, FIELD_FOUND, findField } from "./_fields.ts";
 /** `HGET` */
 export const hget: CommandSpec = {
   name: "hget",
-  summary: "Returns the value of a field in a hash.",
+  summary: "Reads one hash field.",
   since: "2.0.0",
   group: "hash",
   complexity: "O(1)",
@@ -29,10 +29,10 @@ export const hget: CommandSpec = {
 /** `HMGET` */
 export const hmget: CommandSpec = {
   name: "hmget",
-  summary: "Returns the values of all fields in a hash.",
+  summary: "Reads several hash fields.",
   since: "2.0.0",
   group: "hash",
-  complexity: "O(N) where N is the number of fields being requested.",
+  complexity: "O(N) for N fields given",
   arity: -3,
   flags: ["readonly", "fast"],
   acl: ["hash"],
@@ -44,7 +44,7 @@ export const hmget: CommandSpec = {
 /** `HEXISTS` */
 export const hexists: CommandSpec = {
   name: "hexists",
-  summary: "Determines whether a field exists in a hash.",
+  summary: "Checks whether a hash has a field.",
   since: "2.0.0",
   group: "hash",
   complexity: "O(1)",
@@ -59,7 +59,7 @@ export const hexists: CommandSpec = {
 /** `HLEN` */
 export const hlen: CommandSpec = {
   name: "hlen",
-  summary: "Returns the number of fields in a hash.",
+  summary: "Counts a hash's fields.",
   since: "2.0.0",
   group: "hash",
   complexity: "O(1)",
@@ -74,7 +74,7 @@ export const hlen: CommandSpec = {
 /** `HSTRLEN` */
 export const hstrlen: CommandSpec = {
   name: "hstrlen",
-  summary: "Returns the length of the value of a field.",
+  summary: "Measures a hash field's value in bytes.",
   since: "3.2.0",
   group: "hash",
   complexity: "O(1)",
@@ -89,10 +89,10 @@ export const hstrlen: CommandSpec = {
 /** `HKEYS` */
 export const hkeys: CommandSpec = {
   name: "hkeys",
-  summary: "Returns all fields in a hash.",
+  summary: "Lists a hash's field names.",
   since: "2.0.0",
   group: "hash",
-  complexity: "O(N) where N is the size of the hash.",
+  complexity: "O(N) for N fields",
   arity: 2,
   flags: ["readonly"],
   acl: ["hash"],
@@ -105,10 +105,10 @@ export const hkeys: CommandSpec = {
 /** `HVALS` */
 export const hvals: CommandSpec = {
   name: "hvals",
-  summary: "Returns all values in a hash.",
+  summary: "Lists a hash's values.",
   since: "2.0.0",
   group: "hash",
-  complexity: "O(N) where N is the size of the hash.",
+  complexity: "O(N) for N fields",
   arity: 2,
   flags: ["readonly"],
   acl: ["hash"],
@@ -121,10 +121,10 @@ export const hvals: CommandSpec = {
 /** `HGETALL` */
 export const hgetall: CommandSpec = {
   name: "hgetall",
-  summary: "Returns all fields and values in a hash.",
+  summary: "Lists a hash's fields with their values.",
   since: "2.0.0",
   group: "hash",
-  complexity: "O(N) where N is the size of the hash.",
+  complexity: "O(N) for N fields",
   arity: 2,
   flags: ["readonly"],
   acl: ["hash"],

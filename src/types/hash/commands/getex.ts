@@ -34,10 +34,10 @@ import { FIELDS } from "./_kinds.ts";
 /** `HGETDEL` */
 export const hgetdel: CommandSpec = {
   name: "hgetdel",
-  summary: "Returns the value of a field and deletes it from the hash.",
+  summary: "Reads hash fields and removes them.",
   since: "8.0.0",
   group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
+  complexity: "O(N) for N fields given",
   arity: -5,
   flags: ["write", "fast"],
   acl: ["hash"],
@@ -49,17 +49,16 @@ export const hgetdel: CommandSpec = {
 /** `HGETEX` */
 export const hgetex: CommandSpec = {
   name: "hgetex",
-  summary:
-    "Get the value of one or more fields of a given hash key, and optionally set their expiration.",
+  summary: "Reads hash fields, and can set or clear their TTLs.",
   since: "8.0.0",
   group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
+  complexity: "O(log N) per field, for N fields with a TTL",
   arity: -5,
   flags: ["write", "fast"],
   acl: ["hash"],
   keys: [{
     ...keyAt(1, "RW", "access", "update"),
-    notes: "RW and UPDATE because it changes the TTL",
+    notes: "Changing a TTL is a write.",
   }],
   arguments: [key("key"), expiryArgument("persist"), FIELDS_ARGUMENT],
   handler: hgetexHandler,

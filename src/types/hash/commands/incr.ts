@@ -22,8 +22,7 @@ import { FIELD_FOUND, findField, HASH_GONE, notifyHash } from "./_fields.ts";
 /** `HINCRBY` */
 export const hincrby: CommandSpec = {
   name: "hincrby",
-  summary:
-    "Increments the integer value of a field in a hash by a number. Uses 0 as initial value if the field doesn't exist.",
+  summary: "Adds an integer to a hash field; a missing one counts as 0.",
   since: "2.0.0",
   group: "hash",
   complexity: "O(1)",
@@ -39,7 +38,7 @@ export const hincrby: CommandSpec = {
 export const hincrbyfloat: CommandSpec = {
   name: "hincrbyfloat",
   summary:
-    "Increments the floating point value of a field by a number. Uses 0 as initial value if the field doesn't exist.",
+    "Adds a floating-point number to a hash field; a missing one counts as 0.",
   since: "2.6.0",
   group: "hash",
   complexity: "O(1)",

@@ -17,10 +17,10 @@ import { readRandomCount } from "../../_arguments.ts";
 /** `HRANDFIELD` */
 export const hrandfield: CommandSpec = {
   name: "hrandfield",
-  summary: "Returns one or more random fields from a hash.",
+  summary: "Picks hash fields at random.",
   since: "6.2.0",
   group: "hash",
-  complexity: "O(N) where N is the number of fields returned",
+  complexity: "O(N) for N fields picked",
   arity: -2,
   flags: ["readonly"],
   acl: ["hash"],

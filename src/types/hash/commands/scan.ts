@@ -24,11 +24,10 @@ const FIELD_SCAN: ElementScan = {
 /** `HSCAN` */
 export const hscan: CommandSpec = {
   name: "hscan",
-  summary: "Iterates over fields and values of a hash.",
+  summary: "Pages through a hash with a cursor.",
   since: "2.8.0",
   group: "hash",
-  complexity:
-    "O(1) for every call. O(N) for a complete iteration, including enough command calls for the cursor to return back to 0. N is the number of elements inside the collection.",
+  complexity: "O(COUNT) per call",
   arity: -3,
   flags: ["readonly"],
   acl: ["hash"],

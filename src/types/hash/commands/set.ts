@@ -34,15 +34,14 @@ const PAIRS = block(
 /** `HSET` */
 export const hset: CommandSpec = {
   name: "hset",
-  summary: "Creates or modifies the value of a field in a hash.",
+  summary: "Writes hash fields, and counts the new ones.",
   since: "2.0.0",
   group: "hash",
-  complexity:
-    "O(1) for each field/value pair added, so O(N) to add N field/value pairs when the command is called with multiple field/value pairs.",
+  complexity: "O(N) for N fields given",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
   acl: ["hash"],
-  history: [["4.0.0", "Accepts multiple `field` and `value` arguments."]],
+  history: [["4.0.0", "Takes several fields."]],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), PAIRS],
   handler: hsetHandler,
@@ -51,16 +50,16 @@ export const hset: CommandSpec = {
 /** `HMSET` */
 export const hmset: CommandSpec = {
   name: "hmset",
-  summary: "Sets the values of multiple fields.",
+  summary: "Writes hash fields, and replies OK.",
   since: "2.0.0",
   group: "hash",
-  complexity: "O(N) where N is the number of fields being set.",
+  complexity: "O(N) for N fields given",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
   acl: ["hash"],
   docFlags: ["deprecated"],
   deprecatedSince: "4.0.0",
-  replacedBy: "`HSET` with multiple field-value pairs",
+  replacedBy: "`HSET`",
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), PAIRS],
   handler: hmsetHandler,
@@ -69,8 +68,7 @@ export const hmset: CommandSpec = {
 /** `HSETNX` */
 export const hsetnx: CommandSpec = {
   name: "hsetnx",
-  summary:
-    "Sets the value of a field in a hash only when the field doesn't exist.",
+  summary: "Writes a hash field unless it is present.",
   since: "2.0.0",
   group: "hash",
   complexity: "O(1)",
@@ -85,15 +83,14 @@ export const hsetnx: CommandSpec = {
 /** `HDEL` */
 export const hdel: CommandSpec = {
   name: "hdel",
-  summary:
-    "Deletes one or more fields and their values from a hash. Deletes the hash if no fields remain.",
+  summary: "Removes hash fields.",
   since: "2.0.0",
   group: "hash",
-  complexity: "O(N) where N is the number of fields to be removed.",
+  complexity: "O(N) for N fields given",
   arity: -3,
   flags: ["write", "fast"],
   acl: ["hash"],
-  history: [["2.4.0", "Accepts multiple `field` arguments."]],
+  history: [["2.4.0", "Takes several fields."]],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), string("field", MULTIPLE)],
   handler: hdelHandler,

@@ -35,11 +35,10 @@ import { FIELDS } from "./_kinds.ts";
 /** `HSETEX` */
 export const hsetex: CommandSpec = {
   name: "hsetex",
-  summary:
-    "Set the value of one or more fields of a given hash key, and optionally set their expiration.",
+  summary: "Writes hash fields, with an optional condition and TTL.",
   since: "8.0.0",
   group: "hash",
-  complexity: "O(N) where N is the number of fields being set.",
+  complexity: "O(log N) per field, for N fields with a TTL",
   arity: -6,
   flags: ["write", "denyoom", "fast"],
   acl: ["hash"],

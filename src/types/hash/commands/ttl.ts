@@ -14,7 +14,7 @@ import { isLasting, replyLasting } from "./_lasting.ts";
 const READING = {
   since: "7.4.0",
   group: "hash",
-  complexity: "O(N) where N is the number of specified fields",
+  complexity: "O(N) for N fields given",
   arity: -5,
   flags: ["readonly", "fast"],
   acl: ["hash"],
@@ -26,7 +26,7 @@ const READING = {
 export const httl: CommandSpec = {
   ...READING,
   name: "httl",
-  summary: "Returns the TTL in seconds of a hash field.",
+  summary: "Reports how many seconds hash fields have left.",
   tips: ["nondeterministic_output"],
   handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1000),
 };
@@ -35,7 +35,7 @@ export const httl: CommandSpec = {
 export const hpttl: CommandSpec = {
   ...READING,
   name: "hpttl",
-  summary: "Returns the TTL in milliseconds of a hash field.",
+  summary: "Reports how many milliseconds hash fields have left.",
   tips: ["nondeterministic_output"],
   handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1),
 };
@@ -44,8 +44,7 @@ export const hpttl: CommandSpec = {
 export const hexpiretime: CommandSpec = {
   ...READING,
   name: "hexpiretime",
-  summary:
-    "Returns the expiration time of a hash field as a Unix timestamp, in seconds.",
+  summary: "Reports when hash fields expire, in Unix seconds.",
   handler: (call) => replyTimes(call, FIELDS, 0, 1000),
 };
 
@@ -53,8 +52,7 @@ export const hexpiretime: CommandSpec = {
 export const hpexpiretime: CommandSpec = {
   ...READING,
   name: "hpexpiretime",
-  summary:
-    "Returns the expiration time of a hash field as a Unix timestamp, in msec.",
+  summary: "Reports when hash fields expire, in Unix milliseconds.",
   handler: (call) => replyTimes(call, FIELDS, 0, 1),
 };
 

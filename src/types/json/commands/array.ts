@@ -46,17 +46,16 @@ import {
 
 const WRITE_KEY = keyAt(1, "RW", "access", "update");
 const ON_ARRAY =
-  "O(N) when path is evaluated to a single value where N is the size of the array, O(N) when path is evaluated to multiple values, where N is the size of the key";
+  "O(N) per match, for N elements, plus the path search and parsing an uncached document";
 
 /** `JSON.ARRAPPEND` */
 export const jsonArrappend: CommandSpec = {
   name: "json.arrappend",
-  summary:
-    "Append one or more json values into the array at path after the last element in it.",
+  summary: "Pushes values onto the end of each matched array.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(1) when path is evaluated to a single value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) per match, for N bytes added, plus the path search and parsing an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [WRITE_KEY],
@@ -67,8 +66,7 @@ export const jsonArrappend: CommandSpec = {
 /** `JSON.ARRINSERT` */
 export const jsonArrinsert: CommandSpec = {
   name: "json.arrinsert",
-  summary:
-    "Inserts the JSON scalar(s) value at the specified index in the array at path",
+  summary: "Puts values before an index of each matched array.",
   since: "1.0.0",
   group: "json",
   complexity: ON_ARRAY,
@@ -87,12 +85,11 @@ export const jsonArrinsert: CommandSpec = {
 /** `JSON.ARRPOP` */
 export const jsonArrpop: CommandSpec = {
   name: "json.arrpop",
-  summary:
-    "Removes and returns the element at the specified index in the array at path",
+  summary: "Takes one element, by default the last, out of each matched array.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) when path is evaluated to a single value where N is the size of the array and the specified index is not the last element, O(1) when path is evaluated to a single value and the specified index is the last element, or O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) per match, for N elements shifted, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "delete")],
@@ -106,8 +103,7 @@ export const jsonArrpop: CommandSpec = {
 /** `JSON.ARRTRIM` */
 export const jsonArrtrim: CommandSpec = {
   name: "json.arrtrim",
-  summary:
-    "Trims the array at path to contain only the specified inclusive range of indices from start to stop",
+  summary: "Cuts each matched array down to an index range.",
   since: "1.0.0",
   group: "json",
   complexity: ON_ARRAY,

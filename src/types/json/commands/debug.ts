@@ -22,12 +22,11 @@ import { replyEach, replyResp } from "./_replies.ts";
 /** `JSON.RESP` */
 export const jsonResp: CommandSpec = {
   name: "json.resp",
-  summary:
-    "Returns the JSON value at path in Redis Serialization Protocol (RESP)",
+  summary: "Reads the matched values as nested RESP replies.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) when path is evaluated to a single value, where N is the size of the value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) for N bytes of reply, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["readonly"],
   docFlags: ["deprecated"],
@@ -40,10 +39,11 @@ export const jsonResp: CommandSpec = {
 /** `JSON.DEBUG`, one command as in RedisJSON: its MEMORY has a key. */
 export const jsonDebug: CommandSpec = {
   name: "json.debug",
-  summary: "Debugging container command",
+  summary: "Measures the memory that JSON values take.",
   since: "1.0.0",
   group: "json",
-  complexity: "N/A",
+  complexity:
+    "O(N) for N values measured, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [keyAt(2, "RO", "access")],

@@ -28,11 +28,11 @@ import {
 import { replying } from "./_errors.ts";
 
 const DEL = {
-  summary: "Deletes a value",
+  summary: "Removes the matched values, or the key for the root path.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) when path is evaluated to a single value where N is the size of the deleted value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) for N values removed or shifted, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "delete")],
@@ -55,11 +55,11 @@ export const jsonForget: CommandSpec = {
 export const jsonClear: CommandSpec = {
   name: "json.clear",
   summary:
-    "Clears all values from an array or an object and sets numeric values to `0`",
+    "Empties the matched arrays and objects, and zeroes the matched numbers.",
   since: "2.0.0",
   group: "json",
   complexity:
-    "O(N) when path is evaluated to a single value where N is the size of the values, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) for N values removed, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "update")],

@@ -49,11 +49,11 @@ import { inGroups } from "../../../framework/forwarding_policy.ts";
 /** `JSON.GET` */
 export const jsonGet: CommandSpec = {
   name: "json.get",
-  summary: "Gets the value at one or more paths in JSON serialized form",
+  summary: "Reads a document, or the matches of paths, as JSON text.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) when path is evaluated to a single value where N is the size of the value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) for N bytes of reply, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],
@@ -70,11 +70,11 @@ export const jsonGet: CommandSpec = {
 /** `JSON.MGET` */
 export const jsonMget: CommandSpec = {
   name: "json.mget",
-  summary: "Returns the values at a path from one or more keys",
+  summary: "Reads the same path from several documents.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(M*N) when path is evaluated to a single value where M is the number of keys and N is the size of the value, O(N1+N2+...+Nm) when path is evaluated to multiple values where m is the number of keys and Ni is the size of the i-th key",
+    "O(N) for N bytes of reply, plus the path search and parsing an uncached document",
   arity: -3,
   flags: ["readonly"],
   keys: [keyRange(1, -2, 1, "RO", "access")],

@@ -32,16 +32,16 @@ import { replyEach, replyKeys } from "./_replies.ts";
 
 const READ_KEY = keyAt(1, "RO", "access");
 const O1 =
-  "O(1) when path is evaluated to a single value, O(N) when path is evaluated to multiple values, where N is the size of the key";
+  "O(1) per match, plus the path search and parsing an uncached document";
 
 /** `JSON.ARRLEN` */
 export const jsonArrlen: CommandSpec = {
   name: "json.arrlen",
-  summary: "Returns the length of the array at path",
+  summary: "Counts the elements of each matched array.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(1) where path is evaluated to a single value, O(N) where path is evaluated to multiple values, where N is the size of the key",
+    "O(1) per match, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -52,12 +52,11 @@ export const jsonArrlen: CommandSpec = {
 /** `JSON.ARRINDEX` */
 export const jsonArrindex: CommandSpec = {
   name: "json.arrindex",
-  summary:
-    "Returns the index of the first occurrence of a JSON scalar value in the array at path",
+  summary: "Finds where a value first occurs in each matched array.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) when path is evaluated to a single value where N is the size of the array, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) per match, for N elements, plus the path search and parsing an uncached document",
   arity: -4,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -73,11 +72,11 @@ export const jsonArrindex: CommandSpec = {
 /** `JSON.OBJKEYS` */
 export const jsonObjkeys: CommandSpec = {
   name: "json.objkeys",
-  summary: "Returns the JSON keys of the object at path",
+  summary: "Lists the member names of each matched object.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) when path is evaluated to a single value, where N is the number of keys in the object, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(N) for N names, plus the path search and parsing an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -88,7 +87,7 @@ export const jsonObjkeys: CommandSpec = {
 /** `JSON.OBJLEN` */
 export const jsonObjlen: CommandSpec = {
   name: "json.objlen",
-  summary: "Returns the number of keys of the object at path",
+  summary: "Counts the members of each matched object.",
   since: "1.0.0",
   group: "json",
   complexity: O1,

@@ -45,7 +45,7 @@ const NUMBER = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(1) when path is evaluated to a single value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+    "O(1) per match, plus the path search and parsing an uncached document",
   arity: 4,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "update")],
@@ -55,7 +55,7 @@ const NUMBER = {
 /** `JSON.NUMINCRBY` */
 export const jsonNumincrby: CommandSpec = {
   name: "json.numincrby",
-  summary: "Increments the numeric value at path by a value",
+  summary: "Adds an amount to each matched number.",
   ...NUMBER,
   handler: calculating("add"),
 };
@@ -63,7 +63,7 @@ export const jsonNumincrby: CommandSpec = {
 /** `JSON.NUMMULTBY` */
 export const jsonNummultby: CommandSpec = {
   name: "json.nummultby",
-  summary: "Multiplies the numeric value at path by a value",
+  summary: "Scales each matched number by a factor.",
   ...NUMBER,
   docFlags: ["deprecated"],
   deprecatedSince: "2.0",
@@ -73,7 +73,7 @@ export const jsonNummultby: CommandSpec = {
 /** `JSON.NUMPOWBY`, which RedisJSON has but does not document. */
 export const jsonNumpowby: CommandSpec = {
   name: "json.numpowby",
-  summary: "Raises the numeric value at path to the power of a value",
+  summary: "Raises each matched number to a power.",
   ...NUMBER,
   handler: calculating("power"),
 };

@@ -37,12 +37,12 @@ import {
 import { isResp3, replyEach } from "./_replies.ts";
 
 const O1 =
-  "O(1) when path is evaluated to a single value, O(N) when path is evaluated to multiple values, where N is the size of the key";
+  "O(1) per match, or a string's length, plus the path search and parsing an uncached document";
 
 /** `JSON.TYPE` */
 export const jsonType: CommandSpec = {
   name: "json.type",
-  summary: "Returns the type of the JSON value at path",
+  summary: "Names the JSON type of each match.",
   since: "1.0.0",
   group: "json",
   complexity: O1,
@@ -56,7 +56,7 @@ export const jsonType: CommandSpec = {
 /** `JSON.TOGGLE` */
 export const jsonToggle: CommandSpec = {
   name: "json.toggle",
-  summary: "Toggles a boolean value",
+  summary: "Negates each matched boolean.",
   since: "2.0.0",
   group: "json",
   complexity: O1,
@@ -70,7 +70,7 @@ export const jsonToggle: CommandSpec = {
 /** `JSON.STRAPPEND` */
 export const jsonStrappend: CommandSpec = {
   name: "json.strappend",
-  summary: "Appends a string to a JSON string value at path",
+  summary: "Extends each matched string.",
   since: "1.0.0",
   group: "json",
   complexity: O1,
@@ -84,7 +84,7 @@ export const jsonStrappend: CommandSpec = {
 /** `JSON.STRLEN` */
 export const jsonStrlen: CommandSpec = {
   name: "json.strlen",
-  summary: "Returns the length of the JSON String at path in key",
+  summary: "Measures each matched string.",
   since: "1.0.0",
   group: "json",
   complexity: O1,

@@ -45,11 +45,11 @@ import { perKey } from "../../../framework/forwarding_policy.ts";
 /** `JSON.SET` */
 export const jsonSet: CommandSpec = {
   name: "json.set",
-  summary: "Sets or updates the JSON value at a path",
+  summary: "Writes a document, or a value at a path.",
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(M+N) when path is evaluated to a single value where M is the size of the original value (if it exists) and N is the size of the new value, O(M+N) when path is evaluated to multiple values where M is the size of the key and N is the size of the new value * the number of original values in the key",
+    "O(N) for N bytes written, plus the path search and parsing an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],
@@ -70,11 +70,11 @@ export const jsonSet: CommandSpec = {
 /** `JSON.MSET` */
 export const jsonMset: CommandSpec = {
   name: "json.mset",
-  summary: "Sets or updates the JSON value of one or more keys",
+  summary: "Writes values to several documents or paths, either all or none.",
   since: "2.6.0",
   group: "json",
   complexity:
-    "O(K*(M+N)) where k is the number of keys in the command, when path is evaluated to a single value where M is the size of the original value (if it exists) and N is the size of the new value, or O(K*(M+N)) when path is evaluated to multiple values where M is the size of the key and N is the size of the new value * the number of original values in the key",
+    "O(N) for N bytes written, plus the path search and parsing an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyRange(1, -1, 3, "RW", "access", "update")],
@@ -88,12 +88,11 @@ export const jsonMset: CommandSpec = {
 /** `JSON.MERGE` */
 export const jsonMerge: CommandSpec = {
   name: "json.merge",
-  summary:
-    "Merges a given JSON value into matching paths. Consequently, JSON values at matching paths are updated, deleted, or expanded with new children",
+  summary: "Applies a JSON merge patch to each match.",
   since: "2.6.0",
   group: "json",
   complexity:
-    "O(M+N) when path is evaluated to a single value where M is the size of the original value (if it exists) and N is the size of the new value, O(M+N) when path is evaluated to multiple values where M is the size of the key and N is the size of the new value * the number of original values in the key",
+    "O(N) for N bytes of patch and target, plus the path search and parsing an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],

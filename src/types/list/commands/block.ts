@@ -21,16 +21,14 @@ import { readMultiPop, waitToPop } from "../../_pops.ts";
 export const blpop: CommandSpec = {
   name: "blpop",
   summary:
-    "Removes and returns the first element in a list. Blocks until an element is available otherwise. Deletes the list if the last element was popped.",
+    "Pops the head of the first non-empty list, waiting if all are empty.",
   since: "2.0.0",
   group: "list",
-  complexity: "O(N) where N is the number of provided keys.",
+  complexity: "O(N) for N keys",
   arity: -3,
   flags: ["write", "blocking"],
   acl: ["list"],
-  history: [
-    ["6.0.0", "`timeout` is interpreted as a double instead of an integer."],
-  ],
+  history: [["6.0.0", "The timeout can have a fraction."]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: {
@@ -45,16 +43,14 @@ export const blpop: CommandSpec = {
 export const brpop: CommandSpec = {
   name: "brpop",
   summary:
-    "Removes and returns the last element in a list. Blocks until an element is available otherwise. Deletes the list if the last element was popped.",
+    "Pops the tail of the first non-empty list, waiting if all are empty.",
   since: "2.0.0",
   group: "list",
-  complexity: "O(N) where N is the number of provided keys.",
+  complexity: "O(N) for N keys",
   arity: -3,
   flags: ["write", "blocking"],
   acl: ["list"],
-  history: [
-    ["6.0.0", "`timeout` is interpreted as a double instead of an integer."],
-  ],
+  history: [["6.0.0", "The timeout can have a fraction."]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: {
@@ -69,11 +65,10 @@ export const brpop: CommandSpec = {
 export const blmpop: CommandSpec = {
   name: "blmpop",
   summary:
-    "Pops the first element from one of multiple lists. Blocks until an element is available otherwise. Deletes the list if the last element was popped.",
+    "Pops elements from the first non-empty list, waiting if all are empty.",
   since: "7.0.0",
   group: "list",
-  complexity:
-    "O(N+M) where N is the number of provided keys and M is the number of elements returned.",
+  complexity: "O(K+N) for K keys and N elements popped",
   arity: -5,
   flags: ["write", "blocking"],
   acl: ["list"],

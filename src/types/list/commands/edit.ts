@@ -22,11 +22,10 @@ import { TYPE_LIST } from "../../../core/mod.ts";
 /** `LSET` */
 export const lset: CommandSpec = {
   name: "lset",
-  summary: "Sets the value of an element in a list by its index.",
+  summary: "Overwrites the list element at an index.",
   since: "1.0.0",
   group: "list",
-  complexity:
-    "O(N) where N is the length of the list. Setting either the first or the last element of the list is O(1).",
+  complexity: "O(N) for N elements in the list; O(1) at its ends",
   arity: 4,
   flags: ["write", "denyoom"],
   acl: ["list"],
@@ -38,11 +37,10 @@ export const lset: CommandSpec = {
 /** `LINSERT` */
 export const linsert: CommandSpec = {
   name: "linsert",
-  summary: "Inserts an element before or after another element in a list.",
+  summary: "Puts an element next to the first occurrence of a pivot.",
   since: "2.2.0",
   group: "list",
-  complexity:
-    "O(N) where N is the number of elements to traverse before seeing the value pivot. This means that inserting somewhere on the left end on the list (head) can be considered O(1) and inserting somewhere on the right end (tail) is O(N).",
+  complexity: "O(N) for N elements up to the pivot",
   arity: 5,
   flags: ["write", "denyoom"],
   acl: ["list"],
@@ -59,12 +57,10 @@ export const linsert: CommandSpec = {
 /** `LREM` */
 export const lrem: CommandSpec = {
   name: "lrem",
-  summary:
-    "Removes elements from a list. Deletes the list if the last element was removed.",
+  summary: "Deletes occurrences of a value from a list.",
   since: "1.0.0",
   group: "list",
-  complexity:
-    "O(N+M) where N is the length of the list and M is the number of elements removed.",
+  complexity: "O(N) for N elements in the list",
   arity: 4,
   flags: ["write"],
   acl: ["list"],

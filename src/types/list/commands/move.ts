@@ -28,8 +28,7 @@ export const KEY_ARGUMENTS = [
 /** `LMOVE` */
 export const lmove: CommandSpec = {
   name: "lmove",
-  summary:
-    "Returns an element after popping it from one list and pushing it to another. Deletes the list if the last element was moved.",
+  summary: "Transfers an element from an end of one list to an end of another.",
   since: "6.2.0",
   group: "list",
   complexity: "O(1)",
@@ -49,8 +48,7 @@ export const lmove: CommandSpec = {
 /** `RPOPLPUSH` */
 export const rpoplpush: CommandSpec = {
   name: "rpoplpush",
-  summary:
-    "Returns the last element of a list after removing and pushing it to another list. Deletes the list if the last element was popped.",
+  summary: "Transfers one list's tail to another's head.",
   since: "1.2.0",
   group: "list",
   complexity: "O(1)",
@@ -59,7 +57,7 @@ export const rpoplpush: CommandSpec = {
   acl: ["list"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  replacedBy: "`LMOVE` with the `RIGHT` and `LEFT` arguments",
+  replacedBy: "`LMOVE` with `RIGHT` and `LEFT`",
   keys: KEYS,
   arguments: KEY_ARGUMENTS,
   traits: { duration: "bounded", spanning: "list move" },
@@ -70,7 +68,7 @@ export const rpoplpush: CommandSpec = {
 export const blmove: CommandSpec = {
   name: "blmove",
   summary:
-    "Pops an element from a list, pushes it to another list and returns it. Blocks until an element is available otherwise. Deletes the list if the last element was moved.",
+    "Transfers an element from an end of one list to an end of another, waiting if there is none.",
   since: "6.2.0",
   group: "list",
   complexity: "O(1)",
@@ -96,7 +94,7 @@ export const blmove: CommandSpec = {
 export const brpoplpush: CommandSpec = {
   name: "brpoplpush",
   summary:
-    "Pops an element from a list, pushes it to another list and returns it. Block until an element is available otherwise. Deletes the list if the last element was popped.",
+    "Transfers one list's tail to another's head, waiting if there is none.",
   since: "2.2.0",
   group: "list",
   complexity: "O(1)",
@@ -105,10 +103,8 @@ export const brpoplpush: CommandSpec = {
   acl: ["list"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  replacedBy: "`BLMOVE` with the `RIGHT` and `LEFT` arguments",
-  history: [
-    ["6.0.0", "`timeout` is interpreted as a double instead of an integer."],
-  ],
+  replacedBy: "`BLMOVE` with `RIGHT` and `LEFT`",
+  history: [["6.0.0", "The timeout can have a fraction."]],
   keys: KEYS,
   arguments: [...KEY_ARGUMENTS, double("timeout")],
   traits: {

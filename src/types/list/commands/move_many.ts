@@ -32,11 +32,10 @@ const HOW_MANY: ArgumentSpec = block("how-many", [
 /** `LMOVEM` */
 export const lmovem: CommandSpec = {
   name: "lmovem",
-  summary:
-    "Moves up to (or exactly) a number of elements from one list to another and returns them. Deletes the source list if it becomes empty.",
+  summary: "Transfers several elements between the ends of lists.",
   since: "8.10.0",
   group: "list",
-  complexity: "O(N) where N is the number of elements moved.",
+  complexity: "O(N) for N elements moved",
   arity: -5,
   flags: ["write", "denyoom"],
   acl: ["list"],
@@ -55,10 +54,10 @@ export const lmovem: CommandSpec = {
 export const blmovem: CommandSpec = {
   name: "blmovem",
   summary:
-    "Moves up to (or exactly) a number of elements from one list to another and returns them. Blocks until the elements are available otherwise. Deletes the source list if it becomes empty.",
+    "Transfers several elements between the ends of lists, waiting if there are too few.",
   since: "8.10.0",
   group: "list",
-  complexity: "O(N) where N is the number of elements moved.",
+  complexity: "O(N) for N elements moved",
   arity: -6,
   flags: ["write", "denyoom", "blocking"],
   acl: ["list"],

@@ -17,15 +17,14 @@ import { type MultiPop, readMultiPop } from "../../_pops.ts";
 /** `LPOP` */
 export const lpop: CommandSpec = {
   name: "lpop",
-  summary:
-    "Returns the first elements in a list after removing it. Deletes the list if the last element was popped.",
+  summary: "Takes elements off a list's head.",
   since: "1.0.0",
   group: "list",
-  complexity: "O(N) where N is the number of elements returned",
+  complexity: "O(N) for N elements popped",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["list"],
-  history: [["6.2.0", "Added the `count` argument."]],
+  history: [["6.2.0", "Takes a count."]],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [
     key("key"),
@@ -38,15 +37,14 @@ export const lpop: CommandSpec = {
 /** `RPOP` */
 export const rpop: CommandSpec = {
   name: "rpop",
-  summary:
-    "Returns and removes the last elements of a list. Deletes the list if the last element was popped.",
+  summary: "Takes elements off a list's tail.",
   since: "1.0.0",
   group: "list",
-  complexity: "O(N) where N is the number of elements returned",
+  complexity: "O(N) for N elements popped",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["list"],
-  history: [["6.2.0", "Added the `count` argument."]],
+  history: [["6.2.0", "Takes a count."]],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [
     key("key"),
@@ -59,12 +57,10 @@ export const rpop: CommandSpec = {
 /** `LMPOP` */
 export const lmpop: CommandSpec = {
   name: "lmpop",
-  summary:
-    "Returns multiple elements from a list after removing them. Deletes the list if the last element was popped.",
+  summary: "Pops elements from the first non-empty list.",
   since: "7.0.0",
   group: "list",
-  complexity:
-    "O(N+M) where N is the number of provided keys and M is the number of elements returned.",
+  complexity: "O(K+N) for K keys and N elements popped",
   arity: -4,
   flags: ["write"],
   acl: ["list"],

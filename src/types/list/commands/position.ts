@@ -16,11 +16,10 @@ import { TYPE_LIST } from "../../../core/mod.ts";
 /** `LPOS` */
 export const lpos: CommandSpec = {
   name: "lpos",
-  summary: "Returns the index of matching elements in a list.",
+  summary: "Finds the positions of a value in a list.",
   since: "6.0.6",
   group: "list",
-  complexity:
-    "O(N) where N is the number of elements in the list, for the average case. When searching for elements near the head or the tail of the list, or when the MAXLEN option is provided, the command may run in constant time.",
+  complexity: "O(N) for N elements compared",
   arity: -3,
   flags: ["readonly"],
   acl: ["list"],

@@ -13,8 +13,7 @@ import { TYPE_LIST } from "../../../core/mod.ts";
 /** The metadata of all pushes. */
 const PUSHING = {
   group: "list",
-  complexity:
-    "O(1) for each element added, so O(N) to add N elements when the command is called with multiple arguments.",
+  complexity: "O(N) for N elements added",
   arity: -3,
   flags: ["write", "denyoom", "fast"],
   acl: ["list"],
@@ -26,10 +25,9 @@ const PUSHING = {
 export const lpush: CommandSpec = {
   ...PUSHING,
   name: "lpush",
-  summary:
-    "Prepends one or more elements to a list. Creates the key if it doesn't exist.",
+  summary: "Adds elements at the head of a list.",
   since: "1.0.0",
-  history: [["2.4.0", "Accepts multiple `element` arguments."]],
+  history: [["2.4.0", "Takes several elements."]],
   handler: (call) => push(call, true, false),
 };
 
@@ -37,10 +35,9 @@ export const lpush: CommandSpec = {
 export const rpush: CommandSpec = {
   ...PUSHING,
   name: "rpush",
-  summary:
-    "Appends one or more elements to a list. Creates the key if it doesn't exist.",
+  summary: "Adds elements at the tail of a list.",
   since: "1.0.0",
-  history: [["2.4.0", "Accepts multiple `element` arguments."]],
+  history: [["2.4.0", "Takes several elements."]],
   handler: (call) => push(call, false, false),
 };
 
@@ -48,9 +45,9 @@ export const rpush: CommandSpec = {
 export const lpushx: CommandSpec = {
   ...PUSHING,
   name: "lpushx",
-  summary: "Prepends one or more elements to a list only when the list exists.",
+  summary: "Adds elements at the head of a list that already exists.",
   since: "2.2.0",
-  history: [["4.0.0", "Accepts multiple `element` arguments."]],
+  history: [["4.0.0", "Takes several elements."]],
   handler: (call) => push(call, true, true),
 };
 
@@ -58,9 +55,9 @@ export const lpushx: CommandSpec = {
 export const rpushx: CommandSpec = {
   ...PUSHING,
   name: "rpushx",
-  summary: "Appends an element to a list only when the list exists.",
+  summary: "Adds elements at the tail of a list that already exists.",
   since: "2.2.0",
-  history: [["4.0.0", "Accepts multiple `element` arguments."]],
+  history: [["4.0.0", "Takes several elements."]],
   handler: (call) => push(call, false, true),
 };
 

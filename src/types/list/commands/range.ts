@@ -13,7 +13,7 @@ import { TYPE_LIST } from "../../../core/mod.ts";
 /** `LLEN` */
 export const llen: CommandSpec = {
   name: "llen",
-  summary: "Returns the length of a list.",
+  summary: "Counts a list's elements.",
   since: "1.0.0",
   group: "list",
   complexity: "O(1)",
@@ -28,11 +28,10 @@ export const llen: CommandSpec = {
 /** `LINDEX` */
 export const lindex: CommandSpec = {
   name: "lindex",
-  summary: "Returns an element from a list by its index.",
+  summary: "Reads the list element at an index.",
   since: "1.0.0",
   group: "list",
-  complexity:
-    "O(N) where N is the number of elements to traverse to get to the element at index. This makes asking for the first or the last element of the list O(1).",
+  complexity: "O(N) for N elements in the list; O(1) at its ends",
   arity: 3,
   flags: ["readonly"],
   acl: ["list"],
@@ -44,11 +43,10 @@ export const lindex: CommandSpec = {
 /** `LRANGE` */
 export const lrange: CommandSpec = {
   name: "lrange",
-  summary: "Returns a range of elements from a list.",
+  summary: "Reads an index range of a list.",
   since: "1.0.0",
   group: "list",
-  complexity:
-    "O(S+N) where S is the distance of start offset from HEAD for small lists, from nearest end (HEAD or TAIL) for large lists; and N is the number of elements in the specified range.",
+  complexity: "O(S+N) for S nodes skipped and N elements read",
   arity: 4,
   flags: ["readonly"],
   acl: ["list"],
@@ -60,12 +58,10 @@ export const lrange: CommandSpec = {
 /** `LTRIM` */
 export const ltrim: CommandSpec = {
   name: "ltrim",
-  summary:
-    "Removes elements from both ends a list. Deletes the list if all elements were trimmed.",
+  summary: "Cuts a list down to an index range.",
   since: "1.0.0",
   group: "list",
-  complexity:
-    "O(N) where N is the number of elements to be removed by the operation.",
+  complexity: "O(N) for N elements removed",
   arity: 4,
   flags: ["write"],
   acl: ["list"],

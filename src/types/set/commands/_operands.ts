@@ -5,10 +5,8 @@ import type { Call } from "../../../framework/call.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
 
 /** Complexities, as `COMMAND DOCS` tells them. */
-export const OF_ALL_MEMBERS =
-  "O(N) where N is the total number of elements in all given sets.";
-export const OF_THE_SMALLEST =
-  "O(N*M) worst case where N is the cardinality of the smallest set and M is the number of sets.";
+export const OF_ALL_MEMBERS = "O(N) for N members of all sets together";
+export const OF_THE_SMALLEST = "O(K*N) for K sets, the smallest with N members";
 
 /**
  * Names the sets of the keys from `first` on, before `end`, to the core. Returns

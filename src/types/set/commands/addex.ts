@@ -28,11 +28,10 @@ import { MEMBERS, MEMBERS_ARGUMENT } from "../members_kind.ts";
 /** `SADDEX` */
 export const saddex: CommandSpec = {
   name: "saddex",
-  summary:
-    "Add one or more members to a given set key, and optionally set their expiration.",
+  summary: "Puts members in a set, with an optional condition and TTL.",
   since: "8.12.0",
   group: "set",
-  complexity: "O(N) where N is the number of members being added.",
+  complexity: "O(log N) per member, for N members with a TTL",
   arity: -5,
   flags: ["write", "denyoom", "fast"],
   acl: ["set"],

@@ -14,7 +14,7 @@ import { gather, OF_ALL_MEMBERS, OF_THE_SMALLEST } from "./_operands.ts";
 /** `SUNION` */
 export const sunion: CommandSpec = {
   name: "sunion",
-  summary: "Returns the union of multiple sets.",
+  summary: "Lists the members that are in any of the sets.",
   since: "1.0.0",
   group: "set",
   complexity: OF_ALL_MEMBERS,
@@ -30,7 +30,7 @@ export const sunion: CommandSpec = {
 /** `SINTER` */
 export const sinter: CommandSpec = {
   name: "sinter",
-  summary: "Returns the intersect of multiple sets.",
+  summary: "Lists the members that all the sets share.",
   since: "1.0.0",
   group: "set",
   complexity: OF_THE_SMALLEST,
@@ -46,7 +46,7 @@ export const sinter: CommandSpec = {
 /** `SDIFF` */
 export const sdiff: CommandSpec = {
   name: "sdiff",
-  summary: "Returns the difference of multiple sets.",
+  summary: "Lists the members that only the first set has.",
   since: "1.0.0",
   group: "set",
   complexity: OF_ALL_MEMBERS,
@@ -67,7 +67,7 @@ const DESTINATION_AND_KEYS = [
 /** `SUNIONSTORE` */
 export const sunionstore: CommandSpec = {
   name: "sunionstore",
-  summary: "Stores the union of multiple sets in a key.",
+  summary: "Stores the members that are in any of the sets.",
   since: "1.0.0",
   group: "set",
   complexity: OF_ALL_MEMBERS,
@@ -82,7 +82,7 @@ export const sunionstore: CommandSpec = {
 /** `SINTERSTORE` */
 export const sinterstore: CommandSpec = {
   name: "sinterstore",
-  summary: "Stores the intersect of multiple sets in a key.",
+  summary: "Stores the members that all the sets share.",
   since: "1.0.0",
   group: "set",
   complexity: OF_THE_SMALLEST,
@@ -97,7 +97,7 @@ export const sinterstore: CommandSpec = {
 /** `SDIFFSTORE` */
 export const sdiffstore: CommandSpec = {
   name: "sdiffstore",
-  summary: "Stores the difference of multiple sets in a key.",
+  summary: "Stores the members that only the first set has.",
   since: "1.0.0",
   group: "set",
   complexity: OF_ALL_MEMBERS,

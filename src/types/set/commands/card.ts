@@ -22,7 +22,7 @@ const LIMIT = integer("limit", { token: "LIMIT", optional: true });
 /** `SINTERCARD` */
 export const sintercard: CommandSpec = {
   name: "sintercard",
-  summary: "Returns the number of members of the intersect of multiple sets.",
+  summary: "Counts the members that all the sets share.",
   since: "7.0.0",
   group: "set",
   complexity: OF_THE_SMALLEST,
@@ -37,7 +37,7 @@ export const sintercard: CommandSpec = {
 /** `SUNIONCARD` */
 export const sunioncard: CommandSpec = {
   name: "sunioncard",
-  summary: "Returns the number of members of the union of multiple sets.",
+  summary: "Counts the members that are in any of the sets.",
   since: "8.10.0",
   group: "set",
   complexity: OF_ALL_MEMBERS,
@@ -57,8 +57,7 @@ export const sunioncard: CommandSpec = {
 /** `SDIFFCARD` */
 export const sdiffcard: CommandSpec = {
   name: "sdiffcard",
-  summary:
-    "Returns the number of members of the difference between the first set and all successive sets.",
+  summary: "Counts the members that only the first set has.",
   since: "8.10.0",
   group: "set",
   complexity: OF_ALL_MEMBERS,

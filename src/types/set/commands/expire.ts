@@ -19,7 +19,7 @@ import { MEMBERS, MEMBERS_ARGUMENT } from "../members_kind.ts";
 const EXPIRING = {
   since: "8.12.0",
   group: "set",
-  complexity: "O(N) where N is the number of specified members",
+  complexity: "O(log N) per member, for N members with a TTL",
   arity: -6,
   flags: ["write", "fast"],
   acl: ["set"],
@@ -30,7 +30,7 @@ const EXPIRING = {
 export const sexpire: CommandSpec = {
   ...EXPIRING,
   name: "sexpire",
-  summary: "Set expiry for set member using relative time to expire (seconds)",
+  summary: "Makes set members expire after some seconds.",
   arguments: [key("key"), integer("seconds"), CONDITION, MEMBERS_ARGUMENT],
   handler: (call) => expireElements(call, MEMBERS, call.nowMs, 1000),
 };
@@ -39,8 +39,7 @@ export const sexpire: CommandSpec = {
 export const spexpire: CommandSpec = {
   ...EXPIRING,
   name: "spexpire",
-  summary:
-    "Set expiry for set member using relative time to expire (milliseconds)",
+  summary: "Makes set members expire after some milliseconds.",
   arguments: [key("key"), integer("milliseconds"), CONDITION, MEMBERS_ARGUMENT],
   handler: (call) => expireElements(call, MEMBERS, call.nowMs, 1),
 };
@@ -49,8 +48,7 @@ export const spexpire: CommandSpec = {
 export const sexpireat: CommandSpec = {
   ...EXPIRING,
   name: "sexpireat",
-  summary:
-    "Set expiry for set member using an absolute Unix timestamp (seconds)",
+  summary: "Makes set members expire at a Unix time in seconds.",
   arguments: [
     key("key"),
     unixTime("unix-time-seconds"),
@@ -64,8 +62,7 @@ export const sexpireat: CommandSpec = {
 export const spexpireat: CommandSpec = {
   ...EXPIRING,
   name: "spexpireat",
-  summary:
-    "Set expiry for set member using an absolute Unix timestamp (milliseconds)",
+  summary: "Makes set members expire at a Unix time in milliseconds.",
   arguments: [
     key("key"),
     unixTime("unix-time-milliseconds"),
@@ -79,10 +76,10 @@ export const spexpireat: CommandSpec = {
 /** `SPERSIST` */
 export const spersist: CommandSpec = {
   name: "spersist",
-  summary: "Removes the expiration time for each specified member",
+  summary: "Clears the TTLs of set members.",
   since: "8.12.0",
   group: "set",
-  complexity: "O(N) where N is the number of specified members",
+  complexity: "O(log N) per member, for N members with a TTL",
   arity: -5,
   flags: ["write", "fast"],
   acl: ["set"],
@@ -95,7 +92,7 @@ export const spersist: CommandSpec = {
 const READING = {
   since: "8.12.0",
   group: "set",
-  complexity: "O(N) where N is the number of specified members",
+  complexity: "O(N) for N members given",
   arity: -5,
   flags: ["readonly", "fast"],
   acl: ["set"],
@@ -107,7 +104,7 @@ const READING = {
 export const sttl: CommandSpec = {
   ...READING,
   name: "sttl",
-  summary: "Returns the TTL in seconds of a set member.",
+  summary: "Reports how many seconds set members have left.",
   tips: ["nondeterministic_output"],
   handler: (call) => replyTimes(call, MEMBERS, call.nowMs, 1000),
 };
@@ -116,7 +113,7 @@ export const sttl: CommandSpec = {
 export const spttl: CommandSpec = {
   ...READING,
   name: "spttl",
-  summary: "Returns the TTL in milliseconds of a set member.",
+  summary: "Reports how many milliseconds set members have left.",
   tips: ["nondeterministic_output"],
   handler: (call) => replyTimes(call, MEMBERS, call.nowMs, 1),
 };
@@ -125,8 +122,7 @@ export const spttl: CommandSpec = {
 export const sexpiretime: CommandSpec = {
   ...READING,
   name: "sexpiretime",
-  summary:
-    "Returns the expiration time of a set member as a Unix timestamp, in seconds.",
+  summary: "Reports when set members expire, in Unix seconds.",
   handler: (call) => replyTimes(call, MEMBERS, 0, 1000),
 };
 
@@ -134,7 +130,6 @@ export const sexpiretime: CommandSpec = {
 export const spexpiretime: CommandSpec = {
   ...READING,
   name: "spexpiretime",
-  summary:
-    "Returns the expiration time of a set member as a Unix timestamp, in msec.",
+  summary: "Reports when set members expire, in Unix milliseconds.",
   handler: (call) => replyTimes(call, MEMBERS, 0, 1),
 };

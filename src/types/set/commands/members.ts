@@ -16,16 +16,14 @@ import { TYPE_SET } from "../../../core/mod.ts";
 /** `SADD` */
 export const sadd: CommandSpec = {
   name: "sadd",
-  summary:
-    "Adds one or more members to a set. Creates the key if it doesn't exist.",
+  summary: "Puts members in a set, and counts the new ones.",
   since: "1.0.0",
   group: "set",
-  complexity:
-    "O(1) for each element added, so O(N) to add N elements when the command is called with multiple arguments.",
+  complexity: "O(N) for N members given",
   arity: -3,
   flags: ["write", "denyoom", "fast"],
   acl: ["set"],
-  history: [["2.4.0", "Accepts multiple `member` arguments."]],
+  history: [["2.4.0", "Takes several members."]],
   keys: [keyAt(1, "RW", "insert")],
   arguments: [key("key"), string("member", MULTIPLE)],
   handler: saddHandler,
@@ -34,15 +32,14 @@ export const sadd: CommandSpec = {
 /** `SREM` */
 export const srem: CommandSpec = {
   name: "srem",
-  summary:
-    "Removes one or more members from a set. Deletes the set if the last member was removed.",
+  summary: "Takes members out of a set.",
   since: "1.0.0",
   group: "set",
-  complexity: "O(N) where N is the number of members to be removed.",
+  complexity: "O(N) for N members given",
   arity: -3,
   flags: ["write", "fast"],
   acl: ["set"],
-  history: [["2.4.0", "Accepts multiple `member` arguments."]],
+  history: [["2.4.0", "Takes several members."]],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), string("member", MULTIPLE)],
   handler: sremHandler,
@@ -51,7 +48,7 @@ export const srem: CommandSpec = {
 /** `SISMEMBER` */
 export const sismember: CommandSpec = {
   name: "sismember",
-  summary: "Determines whether a member belongs to a set.",
+  summary: "Checks whether a set has a member.",
   since: "1.0.0",
   group: "set",
   complexity: "O(1)",
@@ -66,11 +63,10 @@ export const sismember: CommandSpec = {
 /** `SMISMEMBER` */
 export const smismember: CommandSpec = {
   name: "smismember",
-  summary: "Determines whether multiple members belong to a set.",
+  summary: "Checks which of the given members a set has.",
   since: "6.2.0",
   group: "set",
-  complexity:
-    "O(N) where N is the number of elements being checked for membership",
+  complexity: "O(N) for N members given",
   arity: -3,
   flags: ["readonly", "fast"],
   acl: ["set"],
@@ -82,10 +78,10 @@ export const smismember: CommandSpec = {
 /** `SMEMBERS` */
 export const smembers: CommandSpec = {
   name: "smembers",
-  summary: "Returns all members of a set.",
+  summary: "Lists a whole set.",
   since: "1.0.0",
   group: "set",
-  complexity: "O(N) where N is the set cardinality.",
+  complexity: "O(N) for N members",
   arity: 2,
   flags: ["readonly"],
   acl: ["set"],
@@ -98,7 +94,7 @@ export const smembers: CommandSpec = {
 /** `SCARD` */
 export const scard: CommandSpec = {
   name: "scard",
-  summary: "Returns the number of members in a set.",
+  summary: "Counts a set's members.",
   since: "1.0.0",
   group: "set",
   complexity: "O(1)",
@@ -113,7 +109,7 @@ export const scard: CommandSpec = {
 /** `SMOVE` */
 export const smove: CommandSpec = {
   name: "smove",
-  summary: "Moves a member from one set to another.",
+  summary: "Transfers a member between sets.",
   since: "1.0.0",
   group: "set",
   complexity: "O(1)",

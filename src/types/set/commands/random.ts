@@ -19,17 +19,15 @@ import { TYPE_SET } from "../../../core/mod.ts";
 /** `SPOP` */
 export const spop: CommandSpec = {
   name: "spop",
-  summary:
-    "Returns one or more random members from a set after removing them. Deletes the set if the last member was popped.",
+  summary: "Takes random members out of a set.",
   since: "1.0.0",
   group: "set",
-  complexity:
-    "Without the count argument O(1), otherwise O(N) where N is the value of the passed count.",
+  complexity: "O(N) for N members picked",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["set"],
   tips: ["nondeterministic_output"],
-  history: [["3.2.0", "Added the `count` argument."]],
+  history: [["3.2.0", "Takes a count."]],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [
     key("key"),
@@ -42,16 +40,15 @@ export const spop: CommandSpec = {
 /** `SRANDMEMBER` */
 export const srandmember: CommandSpec = {
   name: "srandmember",
-  summary: "Get one or multiple random members from a set",
+  summary: "Picks set members at random.",
   since: "1.0.0",
   group: "set",
-  complexity:
-    "Without the count argument O(1), otherwise O(N) where N is the absolute value of the passed count.",
+  complexity: "O(N) for N members picked",
   arity: -2,
   flags: ["readonly"],
   acl: ["set"],
   tips: ["nondeterministic_output"],
-  history: [["2.6.0", "Added the optional `count` argument."]],
+  history: [["2.6.0", "Takes a count."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

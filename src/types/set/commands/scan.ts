@@ -23,11 +23,10 @@ const MEMBER_SCAN: ElementScan = {
 /** `SSCAN` */
 export const sscan: CommandSpec = {
   name: "sscan",
-  summary: "Iterates over members of a set.",
+  summary: "Pages through a set with a cursor.",
   since: "2.8.0",
   group: "set",
-  complexity:
-    "O(1) for every call. O(N) for a complete iteration, including enough command calls for the cursor to return back to 0. N is the number of elements inside the collection.",
+  complexity: "O(COUNT) per call",
   arity: -3,
   flags: ["readonly"],
   acl: ["set"],

@@ -45,30 +45,22 @@ import {
 /** `XADD` */
 export const xadd: CommandSpec = {
   name: "xadd",
-  summary:
-    "Appends a new message to a stream. Creates the key if it doesn't exist.",
+  summary: "Writes an entry at the end of a stream, and can trim its start.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "O(1) when adding a new entry, O(N) when trimming where N being the number of entries evicted.",
+  complexity: "O(log N + M) for N entries, M of them trimmed",
   arity: -5,
   flags: ["write", "denyoom", "fast"],
   acl: ["stream"],
   tips: ["nondeterministic_output"],
   history: [
-    [
-      "6.2.0",
-      "Added the `NOMKSTREAM` option, `MINID` trimming strategy and the `LIMIT` option.",
-    ],
-    ["7.0.0", "Added support for the `<ms>-*` explicit ID form."],
-    [
-      "8.2.0",
-      "Added the `KEEPREF`, `DELREF` and `ACKED` options.",
-    ],
+    ["6.2.0", "Accepts `NOMKSTREAM`, `MINID` and `LIMIT`."],
+    ["7.0.0", "An ID can have `*` as its sequence number."],
+    ["8.2.0", "Accepts `KEEPREF`, `DELREF` and `ACKED`."],
   ],
   keys: [{
     ...keyAt(1, "RW", "update"),
-    notes: "UPDATE instead of INSERT because of the optional trimming feature",
+    notes: "Trimming changes existing data.",
   }],
   arguments: [
     key("key"),
@@ -98,19 +90,18 @@ export const xadd: CommandSpec = {
 /** `XTRIM` */
 export const xtrim: CommandSpec = {
   name: "xtrim",
-  summary: "Deletes messages from the beginning of a stream.",
+  summary: "Drops a stream's oldest entries, by length or by ID.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "O(N), with N being the number of evicted entries. Constant times are very small however, since entries are organized in macro nodes containing multiple entries that can be released with a single deallocation.",
+  complexity: "O(N) for N entries examined",
   arity: -4,
   flags: ["write"],
   acl: ["stream"],
   tips: ["nondeterministic_output"],
-  history: [[
-    "6.2.0",
-    "Added the `MINID` trimming strategy and the `LIMIT` option.",
-  ], ["8.2.0", "Added the `KEEPREF`, `DELREF` and `ACKED` options."]],
+  history: [["6.2.0", "Accepts `MINID` and `LIMIT`."], [
+    "8.2.0",
+    "Accepts `KEEPREF`, `DELREF` and `ACKED`.",
+  ]],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [
     key("key"),

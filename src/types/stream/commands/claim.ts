@@ -28,17 +28,17 @@ const DELETED_IDS_MAX = 2 ** 36;
 export const xautoclaim: CommandSpec = {
   name: "xautoclaim",
   summary:
-    "Changes, or acquires, ownership of messages in a consumer group, as if the messages were delivered to as consumer group member.",
+    "Scans a group for idle pending entries, and hands them to a consumer.",
   since: "6.2.0",
   group: "stream",
-  complexity: "O(1) if COUNT is small.",
+  complexity: "O(M log N) for M of N entries examined",
   arity: -6,
   flags: ["write", "fast"],
   acl: ["stream"],
   tips: ["nondeterministic_output"],
   history: [[
     "7.0.0",
-    "Added an element to the reply array, containing deleted entries the command cleared from the PEL",
+    "The reply lists the pending IDs whose entries were deleted.",
   ]],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [
@@ -58,11 +58,10 @@ export const xautoclaim: CommandSpec = {
 export const xclaim: CommandSpec = {
   name: "xclaim",
   summary:
-    "Changes, or acquires, ownership of a message in a consumer group, as if the message was delivered a consumer group member.",
+    "Hands the given pending entries to a consumer, if they are idle long enough.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "O(log N) with N being the number of messages in the PEL of the consumer group.",
+  complexity: "O(log N) per ID, for N entries",
   arity: -6,
   flags: ["write", "fast"],
   acl: ["stream"],

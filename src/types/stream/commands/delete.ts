@@ -31,10 +31,10 @@ const IDS_ARGUMENT: ArgumentSpec = block("ids", [
 export const xackdel: CommandSpec = {
   name: "xackdel",
   summary:
-    "Acknowledges and deletes one or multiple messages for a stream consumer group.",
+    "Acknowledges entries for a group, and removes them from the stream.",
   since: "8.2.0",
   group: "stream",
-  complexity: "O(1) for each message ID processed.",
+  complexity: "O(G log N) per ID, for G groups and N entries",
   arity: -6,
   flags: ["write", "fast"],
   acl: ["stream"],
@@ -51,11 +51,11 @@ export const xackdel: CommandSpec = {
 /** `XDELEX` */
 export const xdelex: CommandSpec = {
   name: "xdelex",
-  summary: "Deletes one or multiple entries from the stream.",
+  summary:
+    "Removes stream entries, with a policy for those that groups still need.",
   since: "8.2.0",
   group: "stream",
-  complexity:
-    "O(1) for each single item to delete in the stream, regardless of the stream size.",
+  complexity: "O(G log N) per ID, for G groups and N entries",
   arity: -5,
   flags: ["write", "fast"],
   acl: ["stream"],

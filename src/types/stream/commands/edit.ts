@@ -21,11 +21,10 @@ import { needIds, readId, START } from "./_ids.ts";
 /** `XDEL` */
 export const xdel: CommandSpec = {
   name: "xdel",
-  summary: "Returns the number of messages after removing them from a stream.",
+  summary: "Removes stream entries by ID.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "O(1) for each single item to delete in the stream, regardless of the stream size.",
+  complexity: "O(log N) per ID, for N entries",
   arity: -3,
   flags: ["write", "fast"],
   acl: ["stream"],
@@ -37,17 +36,14 @@ export const xdel: CommandSpec = {
 /** `XSETID` */
 export const xsetid: CommandSpec = {
   name: "xsetid",
-  summary: "An internal command for replicating stream values.",
+  summary: "Overwrites a stream's last ID and counters.",
   since: "5.0.0",
   group: "stream",
   complexity: "O(1)",
   arity: -3,
   flags: ["write", "denyoom", "fast"],
   acl: ["stream"],
-  history: [[
-    "7.0.0",
-    "Added the `entries_added` and `max_deleted_entry_id` arguments.",
-  ]],
+  history: [["7.0.0", "Accepts `ENTRIESADDED` and `MAXDELETEDID`."]],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),

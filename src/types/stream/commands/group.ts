@@ -25,14 +25,15 @@ const CONSUMER = 4;
 
 const xgroupCreate: CommandSpec = {
   name: "create",
-  summary: "Creates a consumer group.",
+  summary:
+    "Adds a group that reads after an ID. MKSTREAM creates a missing stream.",
   since: "5.0.0",
   group: "stream",
   complexity: "O(1)",
   arity: -5,
   flags: ["write", "denyoom"],
   acl: ["stream"],
-  history: [["7.0.0", "Added the `entries_read` named argument."]],
+  history: [["7.0.0", "Accepts `ENTRIESREAD`."]],
   keys: [keyAt(2, "RW", "insert")],
   arguments: [
     key("key"),
@@ -50,7 +51,7 @@ const xgroupCreate: CommandSpec = {
 
 const xgroupCreateconsumer: CommandSpec = {
   name: "createconsumer",
-  summary: "Creates a consumer in a consumer group.",
+  summary: "Adds a consumer to a group.",
   since: "6.2.0",
   group: "stream",
   complexity: "O(1)",
@@ -64,10 +65,10 @@ const xgroupCreateconsumer: CommandSpec = {
 
 const xgroupDelconsumer: CommandSpec = {
   name: "delconsumer",
-  summary: "Deletes a consumer from a consumer group.",
+  summary: "Removes a consumer and its pending entries.",
   since: "5.0.0",
   group: "stream",
-  complexity: "O(1)",
+  complexity: "O(M log N) for M of the group's N pending entries",
   arity: 5,
   flags: ["write"],
   acl: ["stream"],
@@ -78,11 +79,10 @@ const xgroupDelconsumer: CommandSpec = {
 
 const xgroupDestroy: CommandSpec = {
   name: "destroy",
-  summary: "Destroys a consumer group.",
+  summary: "Removes a group with its consumers and pending entries.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "O(N) where N is the number of entries in the group's pending entries list (PEL).",
+  complexity: "O(N) for N consumers and pending entries",
   arity: 4,
   flags: ["write"],
   acl: ["stream"],
@@ -93,7 +93,7 @@ const xgroupDestroy: CommandSpec = {
 
 const xgroupHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "stream",
   complexity: "O(1)",
@@ -105,14 +105,14 @@ const xgroupHelp: CommandSpec = {
 
 const xgroupSetid: CommandSpec = {
   name: "setid",
-  summary: "Sets the last-delivered ID of a consumer group.",
+  summary: "Changes the ID after which a group reads.",
   since: "5.0.0",
   group: "stream",
   complexity: "O(1)",
   arity: -5,
   flags: ["write"],
   acl: ["stream"],
-  history: [["7.0.0", "Added the optional `entries_read` argument."]],
+  history: [["7.0.0", "Accepts `ENTRIESREAD`."]],
   keys: [keyAt(2, "RW", "update")],
   arguments: [
     key("key"),
@@ -130,10 +130,10 @@ const xgroupSetid: CommandSpec = {
 /** `XGROUP` */
 export const xgroup: CommandSpec = {
   name: "xgroup",
-  summary: "A container for consumer groups commands.",
+  summary: "Manages a stream's consumer groups.",
   since: "5.0.0",
   group: "stream",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

@@ -22,17 +22,17 @@ const COUNT_DEFAULT = 10;
 
 const xinfoConsumers: CommandSpec = {
   name: "consumers",
-  summary: "Returns a list of the consumers in a consumer group.",
+  summary: "Reports each consumer's pending count and idle times.",
   since: "5.0.0",
   group: "stream",
-  complexity: "O(1)",
+  complexity: "O(N) for N consumers",
   arity: 4,
   flags: ["readonly"],
   acl: ["stream"],
   tips: ["nondeterministic_output"],
   history: [[
     "7.2.0",
-    "Added the `inactive` field, and changed the meaning of `idle`.",
+    "Shows `inactive`; `idle` counts from the last attempt to read.",
   ]],
   keys: [keyAt(2, "RO", "access")],
   arguments: [key("key"), string("group")],
@@ -41,14 +41,14 @@ const xinfoConsumers: CommandSpec = {
 
 const xinfoGroups: CommandSpec = {
   name: "groups",
-  summary: "Returns a list of the consumer groups of a stream.",
+  summary: "Reports each group's position, lag and pending count.",
   since: "5.0.0",
   group: "stream",
-  complexity: "O(1)",
+  complexity: "O(N) for N groups",
   arity: 3,
   flags: ["readonly"],
   acl: ["stream"],
-  history: [["7.0.0", "Added the `entries-read` and `lag` fields"]],
+  history: [["7.0.0", "Shows `entries-read` and `lag`."]],
   keys: [keyAt(2, "RO", "access")],
   arguments: [key("key")],
   handler: xinfoGroupsHandler,
@@ -56,7 +56,7 @@ const xinfoGroups: CommandSpec = {
 
 const xinfoHelp: CommandSpec = {
   name: "help",
-  summary: "Returns helpful text about the different subcommands.",
+  summary: "Lists the subcommands.",
   since: "5.0.0",
   group: "stream",
   complexity: "O(1)",
@@ -68,19 +68,20 @@ const xinfoHelp: CommandSpec = {
 
 const xinfoStream: CommandSpec = {
   name: "stream",
-  summary: "Returns information about a stream.",
+  summary:
+    "Reports a stream's length and IDs or, with FULL, its entries and groups too.",
   since: "5.0.0",
   group: "stream",
-  complexity: "O(1)",
+  complexity: "O(N) for N items in the reply",
   arity: -3,
   flags: ["readonly"],
   acl: ["stream"],
-  history: [["6.0.0", "Added the `FULL` modifier."], [
+  history: [["6.0.0", "Accepts `FULL`."], [
     "7.0.0",
-    "Added the `max-deleted-entry-id`, `entries-added`, `recorded-first-entry-id`, `entries-read` and `lag` fields",
+    "Shows the first and highest deleted IDs, the entries added and read, and the lag.",
   ], [
     "7.2.0",
-    "Added the `active-time` field, and changed the meaning of `seen-time`.",
+    "Shows `active-time`; `seen-time` is the last attempt to read.",
   ]],
   keys: [keyAt(2, "RO", "access")],
   arguments: [
@@ -96,10 +97,10 @@ const xinfoStream: CommandSpec = {
 /** `XINFO` */
 export const xinfo: CommandSpec = {
   name: "xinfo",
-  summary: "A container for stream introspection commands.",
+  summary: "Inspects streams, groups and consumers.",
   since: "5.0.0",
   group: "stream",
-  complexity: "Depends on subcommand.",
+  complexity: "Varies by subcommand",
   arity: -2,
   flags: [],
   traits: { scope: "node" },

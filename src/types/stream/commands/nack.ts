@@ -22,11 +22,10 @@ import { findGroup, needIds } from "./_ids.ts";
 /** `XNACK` */
 export const xnack: CommandSpec = {
   name: "xnack",
-  summary:
-    "Releases claimed messages back to the group's PEL without acknowledging them, making them available for re-delivery.",
+  summary: "Gives pending entries back to their group, for others to claim.",
   since: "8.8.0",
   group: "stream",
-  complexity: "O(1) for each message ID processed.",
+  complexity: "O(log N) per ID, for N entries",
   arity: -7,
   flags: ["write", "fast"],
   acl: ["stream"],

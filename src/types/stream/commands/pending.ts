@@ -18,11 +18,10 @@ import { TYPE_STREAM } from "../../../core/mod.ts";
 /** `XACK` */
 export const xack: CommandSpec = {
   name: "xack",
-  summary:
-    "Returns the number of messages that were successfully acknowledged by the consumer group member of a stream.",
+  summary: "Marks a group's pending entries as processed.",
   since: "5.0.0",
   group: "stream",
-  complexity: "O(1) for each message ID processed.",
+  complexity: "O(log N) per ID, for N entries",
   arity: -4,
   flags: ["write", "fast"],
   acl: ["stream"],
@@ -34,20 +33,16 @@ export const xack: CommandSpec = {
 /** `XPENDING` */
 export const xpending: CommandSpec = {
   name: "xpending",
-  summary:
-    "Returns the information and entries from a stream consumer group's pending entries list.",
+  summary: "Summarizes or lists a group's unacknowledged entries.",
   since: "5.0.0",
   group: "stream",
   complexity:
-    "O(N) with N being the number of elements returned, so asking for a small fixed number of entries per call is O(1). O(M), where M is the total number of entries scanned when used with the IDLE filter. When the command returns just the summary and the list of consumers is small, it runs in O(1) time; otherwise, an additional O(N) time for iterating every consumer.",
+    "O(log N + M) for M of N entries examined; the summary visits each consumer",
   arity: -3,
   flags: ["readonly"],
   acl: ["stream"],
   tips: ["nondeterministic_output"],
-  history: [[
-    "6.2.0",
-    "Added the `IDLE` option and exclusive range intervals.",
-  ]],
+  history: [["6.2.0", "Accepts `IDLE`, and `(` before a bound."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

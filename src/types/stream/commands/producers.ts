@@ -19,7 +19,7 @@ import { refuse } from "../../_arguments.ts";
 /** `XCFGSET` */
 export const xcfgset: CommandSpec = {
   name: "xcfgset",
-  summary: "Sets the IDMP configuration parameters for a stream.",
+  summary: "Limits how long and how many idempotent IDs a stream remembers.",
   since: "8.6.0",
   group: "stream",
   complexity: "O(1)",
@@ -38,8 +38,7 @@ export const xcfgset: CommandSpec = {
 /** `XIDMPRECORD` */
 export const xidmprecord: CommandSpec = {
   name: "xidmprecord",
-  summary:
-    "An internal command for setting IDMP metadata on an existing stream message.",
+  summary: "Links a producer's idempotent ID to an entry. For internal use.",
   since: "8.6.2",
   group: "stream",
   complexity: "O(1)",

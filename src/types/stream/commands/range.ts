@@ -15,7 +15,7 @@ import { TYPE_STREAM } from "../../../core/mod.ts";
 /** `XLEN` */
 export const xlen: CommandSpec = {
   name: "xlen",
-  summary: "Return the number of messages in a stream.",
+  summary: "Counts a stream's entries.",
   since: "5.0.0",
   group: "stream",
   complexity: "O(1)",
@@ -30,15 +30,14 @@ export const xlen: CommandSpec = {
 /** `XRANGE` */
 export const xrange: CommandSpec = {
   name: "xrange",
-  summary: "Returns the messages from a stream within a range of IDs.",
+  summary: "Reads the stream entries between two IDs, oldest first.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "O(N) with N being the number of elements being returned. If N is constant (e.g. always asking for the first 10 elements with COUNT), you can consider it O(1).",
+  complexity: "O(log N + M) for M of N entries read",
   arity: -4,
   flags: ["readonly"],
   acl: ["stream"],
-  history: [["6.2.0", "Added exclusive ranges."]],
+  history: [["6.2.0", "Accepts `(` before a bound."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
@@ -52,16 +51,14 @@ export const xrange: CommandSpec = {
 /** `XREVRANGE` */
 export const xrevrange: CommandSpec = {
   name: "xrevrange",
-  summary:
-    "Returns the messages from a stream within a range of IDs in reverse order.",
+  summary: "Reads the stream entries between two IDs, newest first.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "O(N) with N being the number of elements returned. If N is constant (e.g. always asking for the first 10 elements with COUNT), you can consider it O(1).",
+  complexity: "O(log N + M) for M of N entries read",
   arity: -4,
   flags: ["readonly"],
   acl: ["stream"],
-  history: [["6.2.0", "Added exclusive ranges."]],
+  history: [["6.2.0", "Accepts `(` before a bound."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

@@ -39,16 +39,13 @@ const BUDGET_ARGUMENTS = [
   integer("maxcount", { token: "MAXCOUNT", optional: true, since: "8.10.0" }),
   integer("maxsize", { token: "MAXSIZE", optional: true, since: "8.10.0" }),
 ];
-const BUDGET_HISTORY = [
-  "8.10.0",
-  "Added the `MAXCOUNT` and `MAXSIZE` options.",
-] as const;
+const BUDGET_HISTORY = ["8.10.0", "Accepts `MAXCOUNT` and `MAXSIZE`."] as const;
 
 /** `XREAD` */
 export const xread: CommandSpec = {
   name: "xread",
   summary:
-    "Returns messages from multiple streams with IDs greater than the ones requested. Blocks until a message is available otherwise.",
+    "Reads the entries after given IDs from streams, and can wait for new ones.",
   since: "5.0.0",
   group: "stream",
   arity: -4,
@@ -77,11 +74,10 @@ export const xread: CommandSpec = {
 export const xreadgroup: CommandSpec = {
   name: "xreadgroup",
   summary:
-    "Returns new or historical messages from a stream for a consumer in a group. Blocks until a message is available otherwise.",
+    "Delivers new or pending entries to a group's consumer, and can wait for new ones.",
   since: "5.0.0",
   group: "stream",
-  complexity:
-    "For each stream mentioned: O(M) with M being the number of elements returned. If M is constant (e.g. always asking for the first 10 elements with COUNT), you can consider it O(1). On the other side when XREADGROUP blocks, XADD will pay the O(N) time in order to serve the N clients blocked on the stream getting new data.",
+  complexity: "O(M log N) for M of N entries delivered",
   arity: -7,
   flags: ["write", "blocking"],
   acl: ["stream"],

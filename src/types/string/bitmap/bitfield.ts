@@ -42,16 +42,16 @@ const OVERFLOWS = ["wrap", "sat", "fail"] as const;
 /** `BITFIELD` */
 export const bitfield: CommandSpec = {
   name: "bitfield",
-  summary: "Performs arbitrary bitfield integer operations on strings.",
+  summary: "Reads, writes and increments integers at bit offsets of a string.",
   since: "3.2.0",
   group: "bitmap",
-  complexity: "O(1) for each subcommand specified",
+  complexity: "O(N) for N operations",
   arity: -2,
   flags: ["write", "denyoom"],
   acl: ["bitmap"],
   keys: [{
     ...keyAt(1, "RW", "access", "update", "variable_flags"),
-    notes: "This command allows both access and modification of the key",
+    notes: "Only SET and INCRBY write the key.",
   }],
   arguments: [
     key("key"),
@@ -87,11 +87,10 @@ export const bitfield: CommandSpec = {
 /** `BITFIELD_RO` */
 export const bitfieldRo: CommandSpec = {
   name: "bitfield_ro",
-  summary:
-    "Performs arbitrary read-only bitfield integer operations on strings.",
+  summary: "Reads integers at bit offsets of a string.",
   since: "6.0.0",
   group: "bitmap",
-  complexity: "O(1) for each subcommand specified",
+  complexity: "O(N) for N operations",
   arity: -2,
   flags: ["readonly", "fast"],
   acl: ["bitmap"],

@@ -28,11 +28,10 @@ const FIRST_SOURCE = 3;
 /** `BITOP` */
 export const bitop: CommandSpec = {
   name: "bitop",
-  summary:
-    "Performs bitwise operations on multiple strings, and stores the result.",
+  summary: "Combines strings bit by bit into a destination key.",
   since: "2.6.0",
   group: "bitmap",
-  complexity: "O(N)",
+  complexity: "O(K*N) for K strings of up to N bytes",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["bitmap"],

@@ -20,13 +20,12 @@ const BAD_BIT = "ERR bit is not an integer or out of range";
 /** No string can be longer, whatever `proto-max-bulk-len` says. */
 const STRING_BYTES_MAX = 0xffffffff;
 
-const ADDED_UNITS = ["7.0.0", "Added the `BYTE|BIT` option."] as const;
+const ADDED_UNITS = ["7.0.0", "Accepts `BYTE` and `BIT`."] as const;
 
 /** `SETBIT` */
 export const setbit: CommandSpec = {
   name: "setbit",
-  summary:
-    "Sets or clears the bit at offset of the string value. Creates the key if it doesn't exist.",
+  summary: "Writes one bit of a string, and returns the old bit.",
   since: "2.2.0",
   group: "bitmap",
   complexity: "O(1)",
@@ -41,7 +40,7 @@ export const setbit: CommandSpec = {
 /** `GETBIT` */
 export const getbit: CommandSpec = {
   name: "getbit",
-  summary: "Returns a bit value by offset.",
+  summary: "Reads one bit of a string.",
   since: "2.2.0",
   group: "bitmap",
   complexity: "O(1)",
@@ -56,10 +55,10 @@ export const getbit: CommandSpec = {
 /** `BITCOUNT` */
 export const bitcount: CommandSpec = {
   name: "bitcount",
-  summary: "Counts the number of set bits (population counting) in a string.",
+  summary: "Counts the 1 bits of a string or a range of it.",
   since: "2.6.0",
   group: "bitmap",
-  complexity: "O(N)",
+  complexity: "O(N) for N bytes examined",
   arity: -2,
   flags: ["readonly"],
   acl: ["bitmap"],
@@ -77,10 +76,10 @@ export const bitcount: CommandSpec = {
 /** `BITPOS` */
 export const bitpos: CommandSpec = {
   name: "bitpos",
-  summary: "Finds the first set (1) or clear (0) bit in a string.",
+  summary: "Locates the first 0 or 1 bit of a string or a range of it.",
   since: "2.8.7",
   group: "bitmap",
-  complexity: "O(N)",
+  complexity: "O(N) for N bytes examined",
   arity: -3,
   flags: ["readonly"],
   acl: ["bitmap"],

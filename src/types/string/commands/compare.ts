@@ -20,10 +20,10 @@ import { TYPE_STRING } from "../../../core/mod.ts";
 /** `DIGEST` */
 export const digest: CommandSpec = {
   name: "digest",
-  summary: "Returns the XXH3 hash of a string value.",
+  summary: "Hashes a string for use with IFDEQ and IFDNE.",
   since: "8.4.0",
   group: "string",
-  complexity: "O(N) where N is the length of the string value.",
+  complexity: "O(N) for N bytes",
   arity: 2,
   flags: ["readonly", "fast"],
   acl: ["string"],
@@ -36,11 +36,10 @@ export const digest: CommandSpec = {
 export const delex: CommandSpec = {
   name: "delex",
   summary:
-    "Conditionally removes the specified key based on value or digest comparison.",
+    "Deletes a key, optionally only if its value or digest passes a comparison.",
   since: "8.4.0",
   group: "string",
-  complexity:
-    "O(1) for IFEQ/IFNE, O(N) for IFDEQ/IFDNE where N is the length of the string value.",
+  complexity: "O(N) for N bytes compared",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["string"],
@@ -61,10 +60,10 @@ export const delex: CommandSpec = {
 /** `DELIFEQ`, Valkey's form of `DELEX key IFEQ value` */
 export const delifeq: CommandSpec = {
   name: "delifeq",
-  summary: "Delete key if value matches string.",
+  summary: "Deletes a string that has the given value.",
   since: "9.0.0",
   group: "string",
-  complexity: "O(1)",
+  complexity: "O(N) for N bytes compared",
   arity: 3,
   flags: ["write", "fast"],
   acl: ["string"],

@@ -31,7 +31,7 @@ import { TYPE_STRING } from "../../../core/mod.ts";
 /** `GET` */
 export const get: CommandSpec = {
   name: "get",
-  summary: "Returns the string value of a key.",
+  summary: "Reads a string.",
   since: "1.0.0",
   group: "string",
   complexity: "O(1)",
@@ -46,7 +46,7 @@ export const get: CommandSpec = {
 /** `GETDEL` */
 export const getdel: CommandSpec = {
   name: "getdel",
-  summary: "Returns the string value of a key after deleting the key.",
+  summary: "Reads a string and deletes its key.",
   since: "6.2.0",
   group: "string",
   complexity: "O(1)",
@@ -61,17 +61,16 @@ export const getdel: CommandSpec = {
 /** `GETEX` */
 export const getex: CommandSpec = {
   name: "getex",
-  summary:
-    "Returns the string value of a key after setting its expiration time.",
+  summary: "Reads a string, and can set or clear its TTL.",
   since: "6.2.0",
   group: "string",
-  complexity: "O(1)",
+  complexity: "O(1); O(log N) to change one of N TTLs",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["string"],
   keys: [{
     ...keyAt(1, "RW", "access", "update"),
-    notes: "RW and UPDATE because it changes the TTL",
+    notes: "Changing the TTL is a write.",
   }],
   arguments: [
     key("key"),
@@ -89,8 +88,7 @@ export const getex: CommandSpec = {
 /** `GETSET` */
 export const getset: CommandSpec = {
   name: "getset",
-  summary:
-    "Returns the previous string value of a key after setting it to a new value.",
+  summary: "Writes a string and returns the old one.",
   since: "1.0.0",
   group: "string",
   complexity: "O(1)",
@@ -99,7 +97,7 @@ export const getset: CommandSpec = {
   acl: ["string"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  replacedBy: "`SET` with the `!GET` argument",
+  replacedBy: "`SET` with `GET`",
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), string("value")],
   handler: getsetHandler,

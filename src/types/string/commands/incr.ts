@@ -25,8 +25,7 @@ const I64_MIN = -0x8000000000000000n;
 /** `INCR` */
 export const incr: CommandSpec = {
   name: "incr",
-  summary:
-    "Increments the integer value of a key by one. Uses 0 as initial value if the key doesn't exist.",
+  summary: "Adds 1 to a counter; a missing key counts as 0.",
   since: "1.0.0",
   group: "string",
   complexity: "O(1)",
@@ -41,8 +40,7 @@ export const incr: CommandSpec = {
 /** `DECR` */
 export const decr: CommandSpec = {
   name: "decr",
-  summary:
-    "Decrements the integer value of a key by one. Uses 0 as initial value if the key doesn't exist.",
+  summary: "Subtracts 1 from a counter; a missing key counts as 0.",
   since: "1.0.0",
   group: "string",
   complexity: "O(1)",
@@ -57,8 +55,7 @@ export const decr: CommandSpec = {
 /** `INCRBY` */
 export const incrby: CommandSpec = {
   name: "incrby",
-  summary:
-    "Increments the integer value of a key by a number. Uses 0 as initial value if the key doesn't exist.",
+  summary: "Adds an integer to a counter; a missing key counts as 0.",
   since: "1.0.0",
   group: "string",
   complexity: "O(1)",
@@ -73,8 +70,7 @@ export const incrby: CommandSpec = {
 /** `DECRBY` */
 export const decrby: CommandSpec = {
   name: "decrby",
-  summary:
-    "Decrements a number from the integer value of a key. Uses 0 as initial value if the key doesn't exist.",
+  summary: "Subtracts an integer from a counter; a missing key counts as 0.",
   since: "1.0.0",
   group: "string",
   complexity: "O(1)",
@@ -90,7 +86,7 @@ export const decrby: CommandSpec = {
 export const incrbyfloat: CommandSpec = {
   name: "incrbyfloat",
   summary:
-    "Increment the floating point value of a key by a number. Uses 0 as initial value if the key doesn't exist.",
+    "Adds a floating-point number to a counter; a missing key counts as 0.",
   since: "2.6.0",
   group: "string",
   complexity: "O(1)",

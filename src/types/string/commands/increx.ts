@@ -27,11 +27,10 @@ import { TYPE_STRING } from "../../../core/mod.ts";
 /** `INCREX` */
 export const increx: CommandSpec = {
   name: "increx",
-  summary:
-    "Increments the numeric value of a key by a number and sets its expiration time. Uses 0 as initial value if the key doesn't exist.",
+  summary: "Adds to a counter within bounds, and can set its TTL.",
   since: "8.8.0",
   group: "string",
-  complexity: "O(1)",
+  complexity: "O(1); O(log N) to change one of N TTLs",
   arity: -2,
   flags: ["write", "denyoom", "fast"],
   acl: ["string"],
@@ -44,19 +43,17 @@ export const increx: CommandSpec = {
     ], OPTIONAL),
     token("saturate", "SATURATE", {
       summary:
-        "Saturate the result to LBOUND/UBOUND (or the type limits when no explicit bound is given) when out of bounds. Without this option, out-of-bounds operations are rejected and reply [current_value, 0].",
+        "Clamps the result to the bounds instead of leaving the counter unchanged.",
       optional: true,
     }),
     string("lowerbound", {
       token: "LBOUND",
-      summary:
-        "Integer when used with BYINT, floating-point when used with BYFLOAT.",
+      summary: "The lowest allowed result.",
       optional: true,
     }),
     string("upperbound", {
       token: "UBOUND",
-      summary:
-        "Integer when used with BYINT, floating-point when used with BYFLOAT.",
+      summary: "The highest allowed result.",
       optional: true,
     }),
     oneOf("expiration", [
@@ -67,8 +64,7 @@ export const increx: CommandSpec = {
       token("persist", "PERSIST"),
     ], OPTIONAL),
     token("enx", "ENX", {
-      summary:
-        "Only set the expiration if the key currently has no TTL. Requires one of EX/PX/EXAT/PXAT; cannot be combined with PERSIST.",
+      summary: "Keeps a TTL that the key already has.",
       optional: true,
     }),
   ],

@@ -19,10 +19,10 @@ const NO_MEMORY =
 /** `LCS` */
 export const lcs: CommandSpec = {
   name: "lcs",
-  summary: "Finds the longest common substring.",
+  summary: "Computes the longest common subsequence of two strings.",
   since: "7.0.0",
   group: "string",
-  complexity: "O(N*M) where N and M are the lengths of s1 and s2, respectively",
+  complexity: "O(N*M) for strings of N and M bytes",
   arity: -3,
   flags: ["readonly"],
   acl: ["string"],

@@ -27,10 +27,10 @@ import { storePairs } from "./_pairs.ts";
 export const msetex: CommandSpec = {
   name: "msetex",
   summary:
-    "Atomically sets multiple string keys with a shared expiration in a single operation. Supports flexible argument parsing where condition and expiration flags can appear in any order.",
+    "Writes several strings, with an optional condition and a common TTL.",
   since: "8.4.0",
   group: "string",
-  complexity: "O(N) where N is the number of keys to set.",
+  complexity: "O(log N) per key, for N keys with a TTL",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["string"],

@@ -17,10 +17,10 @@ import { inGroups, perKey } from "../../../framework/forwarding_policy.ts";
 /** `MGET` */
 export const mget: CommandSpec = {
   name: "mget",
-  summary: "Atomically returns the string values of one or more keys.",
+  summary: "Reads several strings.",
   since: "1.0.0",
   group: "string",
-  complexity: "O(N) where N is the number of keys to retrieve.",
+  complexity: "O(N) for N keys",
   arity: -2,
   flags: ["readonly", "fast"],
   acl: ["string"],
@@ -34,11 +34,10 @@ export const mget: CommandSpec = {
 /** `MSET` */
 export const mset: CommandSpec = {
   name: "mset",
-  summary:
-    "Atomically creates or modifies the string values of one or more keys.",
+  summary: "Writes several strings at once.",
   since: "1.0.1",
   group: "string",
-  complexity: "O(N) where N is the number of keys to set.",
+  complexity: "O(N) for N keys",
   arity: -3,
   flags: ["write", "denyoom"],
   acl: ["string"],
@@ -52,11 +51,10 @@ export const mset: CommandSpec = {
 /** `MSETNX` */
 export const msetnx: CommandSpec = {
   name: "msetnx",
-  summary:
-    "Atomically modifies the string values of one or more keys only when all keys don't exist.",
+  summary: "Writes several strings, or none if any of the keys exists.",
   since: "1.0.1",
   group: "string",
-  complexity: "O(N) where N is the number of keys to set.",
+  complexity: "O(N) for N keys",
   arity: -3,
   flags: ["write", "denyoom"],
   acl: ["string"],

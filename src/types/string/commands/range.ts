@@ -18,11 +18,10 @@ const STRING_BYTES_MAX = 0xffffffff;
 /** `GETRANGE` */
 export const getrange: CommandSpec = {
   name: "getrange",
-  summary: "Returns a substring of the string stored at a key.",
+  summary: "Reads a byte range of a string.",
   since: "2.4.0",
   group: "string",
-  complexity:
-    "O(N) where N is the length of the returned string. The complexity is ultimately determined by the returned length, but because creating a substring from an existing string is very cheap, it can be considered O(1) for small strings.",
+  complexity: "O(N) for N bytes read",
   arity: 4,
   flags: ["readonly"],
   acl: ["string"],
@@ -35,12 +34,10 @@ export const getrange: CommandSpec = {
 /** `SETRANGE` */
 export const setrange: CommandSpec = {
   name: "setrange",
-  summary:
-    "Overwrites a part of a string value with another by an offset. Creates the key if it doesn't exist.",
+  summary: "Writes bytes at an offset of a string, padding any gap with zeros.",
   since: "2.2.0",
   group: "string",
-  complexity:
-    "O(1), not counting the time taken to copy the new string in place. Usually, this string is very small so the amortized complexity is O(1). Otherwise, complexity is O(M) with M being the length of the value argument.",
+  complexity: "O(N) for N bytes written, amortized",
   arity: 4,
   flags: ["write", "denyoom"],
   acl: ["string"],
@@ -52,11 +49,10 @@ export const setrange: CommandSpec = {
 /** `SUBSTR` */
 export const substr: CommandSpec = {
   name: "substr",
-  summary: "Returns a substring from a string value.",
+  summary: "Is the older name of GETRANGE.",
   since: "1.0.0",
   group: "string",
-  complexity:
-    "O(N) where N is the length of the returned string. The complexity is ultimately determined by the returned length, but because creating a substring from an existing string is very cheap, it can be considered O(1) for small strings.",
+  complexity: "O(N) for N bytes read",
   arity: 4,
   flags: ["readonly"],
   acl: ["string"],
@@ -72,12 +68,10 @@ export const substr: CommandSpec = {
 /** `APPEND` */
 export const append: CommandSpec = {
   name: "append",
-  summary:
-    "Appends a string to the value of a key. Creates the key if it doesn't exist.",
+  summary: "Adds bytes to the end of a string.",
   since: "2.0.0",
   group: "string",
-  complexity:
-    "O(1). The amortized time complexity is O(1) assuming the appended value is small and the already present value is of any size, since the dynamic string library used by Redis will double the free space available on every reallocation.",
+  complexity: "O(N) for N bytes added, amortized",
   arity: 3,
   flags: ["write", "denyoom", "fast"],
   acl: ["string"],
@@ -89,7 +83,7 @@ export const append: CommandSpec = {
 /** `STRLEN` */
 export const strlen: CommandSpec = {
   name: "strlen",
-  summary: "Returns the length of a string value.",
+  summary: "Measures a string in bytes.",
   since: "2.2.0",
   group: "string",
   complexity: "O(1)",

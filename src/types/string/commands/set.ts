@@ -45,23 +45,23 @@ import { TYPE_STRING } from "../../../core/mod.ts";
 export const set: CommandSpec = {
   name: "set",
   summary:
-    "Sets the string value of a key, ignoring its type. The key is created if it doesn't exist.",
+    "Writes a string over any old value, with an optional condition and TTL.",
   since: "1.0.0",
   group: "string",
-  complexity: "O(1)",
+  complexity: "O(1); O(log N) to change one of N TTLs",
   arity: -3,
   flags: ["write", "denyoom"],
   acl: ["string"],
   history: [
-    ["2.6.12", "Added the `EX`, `PX`, `NX` and `XX` options."],
-    ["6.0.0", "Added the `KEEPTTL` option."],
-    ["6.2.0", "Added the `GET`, `EXAT` and `PXAT` option."],
-    ["7.0.0", "Allowed the `NX` and `GET` options to be used together."],
-    ["8.4.0", "Added 'IFEQ', 'IFNE', 'IFDEQ', 'IFDNE' options."],
+    ["2.6.12", "Accepts `NX`, `XX`, `EX` and `PX`."],
+    ["6.0.0", "Accepts `KEEPTTL`."],
+    ["6.2.0", "Accepts `EXAT`, `PXAT` and `GET`."],
+    ["7.0.0", "`GET` can be combined with `NX`."],
+    ["8.4.0", "Accepts `IFEQ`, `IFNE`, `IFDEQ` and `IFDNE`."],
   ],
   keys: [{
     ...keyAt(1, "RW", "access", "update", "variable_flags"),
-    notes: "RW and ACCESS due to the optional `GET` argument",
+    notes: "With GET, the key is read too.",
   }],
   arguments: [
     key("key"),
@@ -94,14 +94,14 @@ export const set: CommandSpec = {
 /** `SETNX` */
 export const setnx: CommandSpec = {
   name: "setnx",
-  summary: "Set the string value of a key only when the key doesn't exist.",
+  summary: "Writes a string unless the key is present.",
   since: "1.0.0",
   group: "string",
   complexity: "O(1)",
   arity: 3,
   flags: ["write", "denyoom", "fast"],
   acl: ["string"],
-  replacedBy: "`SET` with the `NX` argument",
+  replacedBy: "`SET` with `NX`",
   deprecatedSince: "2.6.12",
   docFlags: ["deprecated"],
   keys: [keyAt(1, "OW", "insert")],
@@ -112,15 +112,14 @@ export const setnx: CommandSpec = {
 /** `SETEX` */
 export const setex: CommandSpec = {
   name: "setex",
-  summary:
-    "Sets the string value and expiration time of a key. Creates the key if it doesn't exist.",
+  summary: "Writes a string with a TTL in seconds.",
   since: "2.0.0",
   group: "string",
-  complexity: "O(1)",
+  complexity: "O(log N) for N keys with a TTL",
   arity: 4,
   flags: ["write", "denyoom"],
   acl: ["string"],
-  replacedBy: "`SET` with the `EX` argument",
+  replacedBy: "`SET` with `EX`",
   deprecatedSince: "2.6.12",
   docFlags: ["deprecated"],
   keys: [keyAt(1, "OW", "update")],
@@ -132,15 +131,14 @@ export const setex: CommandSpec = {
 /** `PSETEX` */
 export const psetex: CommandSpec = {
   name: "psetex",
-  summary:
-    "Sets both string value and expiration time in milliseconds of a key. The key is created if it doesn't exist.",
+  summary: "Writes a string with a TTL in milliseconds.",
   since: "2.6.0",
   group: "string",
-  complexity: "O(1)",
+  complexity: "O(log N) for N keys with a TTL",
   arity: 4,
   flags: ["write", "denyoom"],
   acl: ["string"],
-  replacedBy: "`SET` with the `PX` argument",
+  replacedBy: "`SET` with `PX`",
   deprecatedSince: "2.6.12",
   docFlags: ["deprecated"],
   keys: [keyAt(1, "OW", "update")],

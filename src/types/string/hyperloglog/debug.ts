@@ -16,10 +16,10 @@ const ENCODING_AT = 4;
 /** `PFDEBUG` */
 export const pfdebug: CommandSpec = {
   name: "pfdebug",
-  summary: "Internal commands for debugging HyperLogLog values.",
+  summary: "Inspects or converts a HyperLogLog's registers, for tests.",
   since: "2.8.9",
   group: "hyperloglog",
-  complexity: "N/A",
+  complexity: "O(N) for N registers",
   arity: 3,
   flags: ["write", "denyoom", "admin"],
   acl: ["hyperloglog"],
@@ -32,10 +32,10 @@ export const pfdebug: CommandSpec = {
 /** `PFSELFTEST` */
 export const pfselftest: CommandSpec = {
   name: "pfselftest",
-  summary: "An internal command for testing HyperLogLog values.",
+  summary: "Checks the HyperLogLog implementation.",
   since: "2.8.9",
   group: "hyperloglog",
-  complexity: "N/A",
+  complexity: "A fixed, large amount of work",
   arity: 1,
   flags: ["admin"],
   acl: ["hyperloglog"],

@@ -20,11 +20,10 @@ import {
 /** `PFADD` */
 export const pfadd: CommandSpec = {
   name: "pfadd",
-  summary:
-    "Adds elements to a HyperLogLog key. Creates the key if it doesn't exist.",
+  summary: "Records elements in a HyperLogLog.",
   since: "2.8.9",
   group: "hyperloglog",
-  complexity: "O(1) to add every element.",
+  complexity: "O(N) for N elements",
   arity: -2,
   flags: ["write", "denyoom", "fast"],
   acl: ["hyperloglog"],
@@ -39,19 +38,16 @@ export const pfadd: CommandSpec = {
 /** `PFCOUNT` */
 export const pfcount: CommandSpec = {
   name: "pfcount",
-  summary:
-    "Returns the approximated cardinality of the set(s) observed by the HyperLogLog key(s).",
+  summary: "Estimates the distinct elements of HyperLogLogs taken together.",
   since: "2.8.9",
   group: "hyperloglog",
-  complexity:
-    "O(1) with a very small average constant time when called with a single key. O(N) with N being the number of keys, and much bigger constant times, when called with multiple keys.",
+  complexity: "O(N) for N keys",
   arity: -2,
   flags: ["readonly", "may_replicate"],
   acl: ["hyperloglog"],
   keys: [{
     ...keyRange(1, -1, 1, "RW", "access"),
-    notes:
-      "RW because it may change the internal representation of the key, and propagate to replicas",
+    notes: "The estimate is cached in the value, and that write is replicated.",
   }],
   arguments: [key("key", MULTIPLE)],
   handler: pfcountHandler,
@@ -60,10 +56,10 @@ export const pfcount: CommandSpec = {
 /** `PFMERGE` */
 export const pfmerge: CommandSpec = {
   name: "pfmerge",
-  summary: "Merges one or more HyperLogLog values into a single key.",
+  summary: "Folds HyperLogLogs into a destination.",
   since: "2.8.9",
   group: "hyperloglog",
-  complexity: "O(N) to merge N HyperLogLogs, but with high constant times.",
+  complexity: "O(N) for N keys",
   arity: -2,
   flags: ["write", "denyoom"],
   acl: ["hyperloglog"],

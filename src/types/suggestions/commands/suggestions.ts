@@ -26,9 +26,8 @@ const COMMON = { since: "1.0.0", group: "suggestion" } as const;
 export const ftSugadd: CommandSpec = {
   ...COMMON,
   name: "ft.sugadd",
-  summary:
-    "Adds a string to a suggestion dictionary. Creates the key if it doesn't exist.",
-  complexity: "O(log(N)) where N is the number of suggestions",
+  summary: "Puts a scored string in a suggestion dictionary.",
+  complexity: "O(log N) for N suggestions",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "update")],
@@ -45,9 +44,8 @@ export const ftSugadd: CommandSpec = {
 export const ftSugdel: CommandSpec = {
   ...COMMON,
   name: "ft.sugdel",
-  summary:
-    "Removes a string from a suggestion dictionary. Deletes the key if it was the last.",
-  complexity: "O(log(N)) where N is the number of suggestions",
+  summary: "Takes a string out of a suggestion dictionary.",
+  complexity: "O(log N) for N suggestions",
   arity: 3,
   flags: ["write"],
   keys: [keyAt(1, "RW", "delete")],
@@ -58,8 +56,8 @@ export const ftSugdel: CommandSpec = {
 export const ftSugget: CommandSpec = {
   ...COMMON,
   name: "ft.sugget",
-  summary: "Returns the best completions of a prefix.",
-  complexity: "O(log(N)+M) where M is the number of suggestions that match",
+  summary: "Lists the best completions of a prefix.",
+  complexity: "O(log N + M) for M of N suggestions examined",
   arity: -3,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],
@@ -76,7 +74,7 @@ export const ftSugget: CommandSpec = {
 export const ftSuglen: CommandSpec = {
   ...COMMON,
   name: "ft.suglen",
-  summary: "Returns the number of strings in a suggestion dictionary.",
+  summary: "Counts a dictionary's suggestions.",
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly"],

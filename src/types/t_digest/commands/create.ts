@@ -31,7 +31,7 @@ const COMPRESSION = integer("compression", {
 export const tdigestCreate: CommandSpec = {
   ...TDIGEST,
   name: "tdigest.create",
-  summary: "Creates an empty t-digest.",
+  summary: "Makes an empty t-digest.",
   complexity: "O(1)",
   arity: -2,
   flags: ["write", "denyoom"],
@@ -45,10 +45,8 @@ export const tdigestCreate: CommandSpec = {
 export const tdigestMerge: CommandSpec = {
   ...TDIGEST,
   name: "tdigest.merge",
-  summary:
-    "Merges t-digests into another. Creates the key if it doesn't exist.",
-  complexity:
-    "O(N*log(N)) for each t-digest, where N is the number of centroids",
+  summary: "Folds t-digests into a destination.",
+  complexity: "O(N log N) for N centroids",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "update"), countedKeys(2, "RO", "access")],

@@ -13,8 +13,7 @@ import { needDigest, READING } from "./_digests.ts";
 
 const ESTIMATING = {
   ...READING,
-  complexity:
-    "O(C*log(C)) where C is the compression, and O(log(C)) for each argument",
+  complexity: "O(N log N) for N centroids, and up to O(N) per argument",
   arity: -3,
 } as const;
 
@@ -31,8 +30,7 @@ const RANK_EMPTY = -2;
 export const tdigestQuantile: CommandSpec = {
   ...ESTIMATING,
   name: "tdigest.quantile",
-  summary:
-    "Estimates the values below which given fractions of the observations lie.",
+  summary: "Estimates the values at given quantiles.",
   arguments: [key("key"), double("quantile", MULTIPLE)],
   handler: (call) =>
     replyDoubles(
@@ -46,8 +44,7 @@ export const tdigestQuantile: CommandSpec = {
 export const tdigestCdf: CommandSpec = {
   ...ESTIMATING,
   name: "tdigest.cdf",
-  summary:
-    "Estimates the fractions of the observations that lie below given values.",
+  summary: "Estimates the share of observations up to each value.",
   arguments: [key("key"), double("value", MULTIPLE)],
   handler: (call) =>
     replyDoubles(call, parseCdfValue, (all, value) => all.cdf(value)),
@@ -57,7 +54,7 @@ export const tdigestCdf: CommandSpec = {
 export const tdigestRank: CommandSpec = {
   ...ESTIMATING,
   name: "tdigest.rank",
-  summary: "Estimates the numbers of observations that lie below given values.",
+  summary: "Estimates how many observations lie below each value.",
   arguments: [key("key"), double("value", MULTIPLE)],
   handler: (call) =>
     replyRanks(
@@ -73,7 +70,7 @@ export const tdigestRank: CommandSpec = {
 export const tdigestRevrank: CommandSpec = {
   ...ESTIMATING,
   name: "tdigest.revrank",
-  summary: "Estimates the numbers of observations that lie above given values.",
+  summary: "Estimates how many observations lie above each value.",
   arguments: [key("key"), double("value", MULTIPLE)],
   handler: (call) =>
     replyRanks(
@@ -89,8 +86,7 @@ export const tdigestRevrank: CommandSpec = {
 export const tdigestByrank: CommandSpec = {
   ...ESTIMATING,
   name: "tdigest.byrank",
-  summary:
-    "Estimates the observations with given ranks, counted from the smallest.",
+  summary: "Estimates the values at given ranks, counted from the lowest.",
   arguments: [key("key"), integer("rank", MULTIPLE)],
   handler: (call) =>
     replyDoubles(
@@ -104,8 +100,7 @@ export const tdigestByrank: CommandSpec = {
 export const tdigestByrevrank: CommandSpec = {
   ...ESTIMATING,
   name: "tdigest.byrevrank",
-  summary:
-    "Estimates the observations with given ranks, counted from the largest.",
+  summary: "Estimates the values at given ranks, counted from the highest.",
   arguments: [key("key"), integer("reverse_rank", MULTIPLE)],
   handler: (call) =>
     replyDoubles(
@@ -120,8 +115,8 @@ export const tdigestByrevrank: CommandSpec = {
 export const tdigestTrimmedMean: CommandSpec = {
   ...READING,
   name: "tdigest.trimmed_mean",
-  summary: "Estimates the mean of the observations between two quantiles.",
-  complexity: "O(C*log(C)) where C is the compression",
+  summary: "Estimates the average between two quantiles.",
+  complexity: "O(N log N) for N centroids",
   arity: 4,
   acl: [],
   arguments: [

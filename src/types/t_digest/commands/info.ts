@@ -15,7 +15,7 @@ const DESCRIBING = {
 export const tdigestMin: CommandSpec = {
   ...DESCRIBING,
   name: "tdigest.min",
-  summary: "Returns the smallest observation of a t-digest.",
+  summary: "Reports a t-digest's lowest observation.",
   handler: (call) => {
     const entry = needDigest(call);
     if (entry !== undefined) call.reply.double(call.x.tDigestMin(entry));
@@ -26,7 +26,7 @@ export const tdigestMin: CommandSpec = {
 export const tdigestMax: CommandSpec = {
   ...DESCRIBING,
   name: "tdigest.max",
-  summary: "Returns the largest observation of a t-digest.",
+  summary: "Reports a t-digest's highest observation.",
   handler: (call) => {
     const entry = needDigest(call);
     if (entry !== undefined) call.reply.double(call.x.tDigestMax(entry));
@@ -37,7 +37,7 @@ export const tdigestMax: CommandSpec = {
 export const tdigestInfo: CommandSpec = {
   ...DESCRIBING,
   name: "tdigest.info",
-  summary: "Returns the compression, size and other properties of a t-digest.",
+  summary: "Reports a t-digest's compression, centroids and weight.",
   handler: infoHandler,
 };
 

@@ -21,8 +21,8 @@ import { needDigestToWrite, OVERFLOW, TDIGEST } from "./_digests.ts";
 export const tdigestAdd: CommandSpec = {
   ...TDIGEST,
   name: "tdigest.add",
-  summary: "Adds observations to a t-digest.",
-  complexity: "Amortized O(log(C)) for each value, where C is the compression",
+  summary: "Records observations in a t-digest.",
+  complexity: "O(log compression) per value, amortized",
   arity: -3,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "insert")],
@@ -34,7 +34,7 @@ export const tdigestAdd: CommandSpec = {
 export const tdigestReset: CommandSpec = {
   ...TDIGEST,
   name: "tdigest.reset",
-  summary: "Removes all observations from a t-digest.",
+  summary: "Discards a t-digest's observations.",
   complexity: "O(1)",
   arity: 2,
   flags: ["write", "denyoom"],

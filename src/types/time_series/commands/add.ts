@@ -33,8 +33,7 @@ import { inGroups } from "../../../framework/forwarding_policy.ts";
 const ADDING = {
   since: "1.0.0",
   group: "timeseries",
-  complexity:
-    "O(R) where R is the number of compaction rules, and the size of a chunk if the sample is not the latest",
+  complexity: "O(R) for R compaction rules; an older sample rewrites its chunk",
   flags: ["write", "denyoom"],
 } as const;
 
@@ -42,8 +41,7 @@ const ADDING = {
 export const tsAdd: CommandSpec = {
   ...ADDING,
   name: "ts.add",
-  summary:
-    "Adds a sample to a time series. Creates the key if it doesn't exist.",
+  summary: "Records a sample, creating the series if necessary.",
   arity: -4,
   keys: [keyAt(1, "RW", "insert")],
   arguments: [
@@ -61,8 +59,8 @@ export const tsAdd: CommandSpec = {
 export const tsMadd: CommandSpec = {
   ...ADDING,
   name: "ts.madd",
-  summary: "Adds samples to time series that exist.",
-  complexity: "That of TS.ADD for each sample",
+  summary: "Records samples in existing series.",
+  complexity: "That of TS.ADD, per sample",
   arity: -4,
   keys: [keyRange(1, -1, 3, "RW", "insert")],
   arguments: [
@@ -95,8 +93,7 @@ const INCREMENTING = {
 export const tsIncrby: CommandSpec = {
   ...INCREMENTING,
   name: "ts.incrby",
-  summary:
-    "Adds a sample that is greater than the last by an amount. Creates the key if it doesn't exist.",
+  summary: "Records the newest value plus an amount as a sample.",
   handler: (call) => increment(call, 1),
 };
 
@@ -104,8 +101,7 @@ export const tsIncrby: CommandSpec = {
 export const tsDecrby: CommandSpec = {
   ...INCREMENTING,
   name: "ts.decrby",
-  summary:
-    "Adds a sample that is less than the last by an amount. Creates the key if it doesn't exist.",
+  summary: "Records the newest value minus an amount as a sample.",
   handler: (call) => increment(call, -1),
 };
 

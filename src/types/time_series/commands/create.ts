@@ -20,7 +20,7 @@ import { needSeries } from "./_series.ts";
 /** `TS.CREATE` */
 export const tsCreate: CommandSpec = {
   name: "ts.create",
-  summary: "Creates an empty time series.",
+  summary: "Makes an empty time series.",
   since: "1.0.0",
   group: "timeseries",
   complexity: "O(1)",
@@ -35,10 +35,10 @@ export const tsCreate: CommandSpec = {
 /** `TS.ALTER` */
 export const tsAlter: CommandSpec = {
   name: "ts.alter",
-  summary: "Changes the settings of a time series, or replaces its labels.",
+  summary: "Changes a series' settings or labels.",
   since: "1.0.0",
   group: "timeseries",
-  complexity: "O(N) where N is the number of labels",
+  complexity: "O(N) for N labels",
   arity: -2,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "update")],
@@ -53,7 +53,7 @@ export const tsLoadchunk: CommandSpec = {
     "Adds an encoded chunk of older samples to a time series. AOF rewrites and slot migration use it.",
   since: "0.3.0",
   group: "timeseries",
-  complexity: "O(N) where N is the number of samples in the chunk",
+  complexity: "O(N) for N samples",
   arity: 3,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "insert")],

@@ -15,11 +15,10 @@ import { needSeries } from "./_series.ts";
 /** `TS.DEL` */
 export const tsDel: CommandSpec = {
   name: "ts.del",
-  summary:
-    "Deletes the samples between two timestamps, and updates the compactions.",
+  summary: "Removes a series' samples in a time range.",
   since: "1.6.0",
   group: "timeseries",
-  complexity: "O(N) where N is the number of chunks in the range",
+  complexity: "O(N) for N samples in the affected chunks",
   arity: 4,
   flags: ["write"],
   keys: [keyAt(1, "RW", "delete")],

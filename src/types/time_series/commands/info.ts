@@ -17,10 +17,10 @@ import { needSeries } from "./_series.ts";
 /** `TS.INFO` */
 export const tsInfo: CommandSpec = {
   name: "ts.info",
-  summary: "Returns the settings and statistics of a time series.",
+  summary: "Reports a series' size, settings, labels and rules.",
   since: "1.0.0",
   group: "timeseries",
-  complexity: "O(1), or with DEBUG O(N) where N is the number of chunks",
+  complexity: "At most O(N) for N labels, rules and chunks",
   arity: -2,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],

@@ -33,12 +33,10 @@ const AGGREGATOR_COUNT =
 /** `TS.NRANGE` */
 export const tsNrange: CommandSpec = {
   name: "ts.nrange",
-  summary:
-    "Returns a range of several time series, one row for each timestamp, oldest first.",
+  summary: "Joins several series on their timestamps, oldest first.",
   since: "8.10.0",
   group: "timeseries",
-  complexity:
-    "O(N log N + K*R) where N is the number of samples read, K the number of keys and R the number of rows",
+  complexity: "O(N log N + K*N) for K series and N samples",
   arity: -5,
   flags: ["readonly"],
   keys: [countedKeys(1, "RO", "access")],
@@ -51,8 +49,7 @@ export const tsNrange: CommandSpec = {
 export const tsNrevrange: CommandSpec = {
   ...tsNrange,
   name: "ts.nrevrange",
-  summary:
-    "Returns a range of several time series, one row for each timestamp, newest first.",
+  summary: "Joins several series on their timestamps, newest first.",
   traits: { spanning: "series read" },
   handler: withClientErrors((call: Call) => joinRanges(call, true)),
 };

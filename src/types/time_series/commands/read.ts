@@ -52,7 +52,7 @@ const READING = {
 export const tsGet: CommandSpec = {
   ...READING,
   name: "ts.get",
-  summary: "Returns the last sample of a time series.",
+  summary: "Reads a series' newest sample.",
   since: "1.0.0",
   complexity: "O(1)",
   arity: -2,
@@ -65,11 +65,9 @@ export const tsGet: CommandSpec = {
 export const tsRange: CommandSpec = {
   ...READING,
   name: "ts.range",
-  summary:
-    "Returns or aggregates the samples between two timestamps, oldest first.",
+  summary: "Reads or aggregates a time range of a series, oldest first.",
   since: "1.0.0",
-  complexity:
-    "O(log(C)+N) where C is the number of chunks and N the number of samples in the range",
+  complexity: "O(log C + N) for C chunks and N samples read",
   arity: -4,
   arguments: [key("key"), ...RANGE_ARGUMENTS],
   handler: (call) => range(call, false),
@@ -79,8 +77,7 @@ export const tsRange: CommandSpec = {
 export const tsRevrange: CommandSpec = {
   ...tsRange,
   name: "ts.revrange",
-  summary:
-    "Returns or aggregates the samples between two timestamps, newest first.",
+  summary: "Reads or aggregates a time range of a series, newest first.",
   since: "1.4.0",
   handler: (call) => range(call, true),
 };

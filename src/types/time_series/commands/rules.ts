@@ -28,7 +28,7 @@ import { isSeries, needSeries } from "./_series.ts";
 const LINKING = {
   since: "1.0.0",
   group: "timeseries",
-  complexity: "O(R) where R is the number of compaction rules",
+  complexity: "O(N) for N rules of the source",
   keys: [keyAt(1, "RW", "access", "update"), keyAt(2, "RW", "update")],
 } as const;
 
@@ -38,8 +38,7 @@ const KEYS = [key("source-key"), key("dest-key", { keySpecIndex: 1 })];
 export const tsCreaterule: CommandSpec = {
   ...LINKING,
   name: "ts.createrule",
-  summary:
-    "Makes a time series aggregate the samples that are added to another.",
+  summary: "Starts downsampling one series into another.",
   arity: -5,
   flags: ["write", "fast"],
   arguments: [
@@ -55,7 +54,7 @@ export const tsCreaterule: CommandSpec = {
 export const tsDeleterule: CommandSpec = {
   ...LINKING,
   name: "ts.deleterule",
-  summary: "Deletes a compaction rule. The destination keeps its samples.",
+  summary: "Stops downsampling one series into another.",
   arity: 3,
   flags: ["write"],
   acl: ["fast", "slow"],

@@ -30,12 +30,10 @@ const CANNOT_BLOCK =
 /** `TS.READ` */
 export const tsRead: CommandSpec = {
   name: "ts.read",
-  summary:
-    "Returns the samples from a timestamp on. Can block until there are enough.",
+  summary: "Reads the samples from a timestamp on, and can wait for them.",
   since: "8.10.0",
   group: "timeseries",
-  complexity:
-    "O(log(C)+N) where C is the number of chunks and N the number of samples returned",
+  complexity: "O(log C + N) for C chunks and N samples read",
   arity: -3,
   flags: ["readonly", "blocking"],
   keys: [keyAt(1, "RO", "access")],

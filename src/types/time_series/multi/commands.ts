@@ -44,16 +44,15 @@ const MULTI_RANGE_ARGUMENTS: readonly ArgumentSpec[] = [
 ];
 
 const RANGE_COMPLEXITY =
-  "O(N log N + M) where N is the number of matching series and M the number of samples read";
+  "O(N log N + M) for N matching series and M samples read";
 
 /** `TS.MGET`, `TS.MRANGE`, `TS.MREVRANGE`, `TS.QUERYINDEX`, and their part on one shard. */
 export const MULTI_COMMANDS: readonly CommandSpec[] = [
   {
     ...QUERYING,
     name: "ts.mget",
-    summary:
-      "Returns the last sample of each time series that matches a filter.",
-    complexity: "O(N log N) where N is the number of matching series",
+    summary: "Reads the newest sample of each series whose labels match.",
+    complexity: "O(N log N) for N matching series",
     arity: -3,
     arguments: [LATEST, SHOWN_LABELS, FILTER],
   },
@@ -61,7 +60,7 @@ export const MULTI_COMMANDS: readonly CommandSpec[] = [
     ...QUERYING,
     name: "ts.mrange",
     summary:
-      "Returns a range of samples from each time series that matches a filter.",
+      "Reads or aggregates a time range of the series whose labels match, oldest first.",
     complexity: RANGE_COMPLEXITY,
     arity: -4,
     arguments: MULTI_RANGE_ARGUMENTS,
@@ -71,7 +70,7 @@ export const MULTI_COMMANDS: readonly CommandSpec[] = [
     name: "ts.mrevrange",
     since: "1.4.0",
     summary:
-      "Returns a range of samples, newest first, from each time series that matches a filter.",
+      "Reads or aggregates a time range of the series whose labels match, newest first.",
     complexity: RANGE_COMPLEXITY,
     arity: -4,
     arguments: MULTI_RANGE_ARGUMENTS,
@@ -79,8 +78,8 @@ export const MULTI_COMMANDS: readonly CommandSpec[] = [
   {
     ...QUERYING,
     name: "ts.queryindex",
-    summary: "Returns the keys of the time series that match a filter.",
-    complexity: "O(N log N) where N is the number of matching series",
+    summary: "Names the series whose labels match.",
+    complexity: "O(N log N) for N matching series",
     arity: -2,
     arguments: [string("filter-expression", MULTIPLE)],
   },

@@ -30,10 +30,10 @@ const TEXT_BYTES = 64;
 export const tsQuerylabels: CommandSpec = {
   name: NAME,
   summary:
-    "Returns the label names, or the values of one label, of the time series that match a filter.",
+    "Lists the label names, or one label's values, of the matching series.",
   since: "8.10.0",
   group: "timeseries",
-  complexity: "O(N log N) where N is the number of matching series",
+  complexity: "O(N log N) for N matching series",
   arity: -2,
   flags: ["readonly"],
   traits: { scope: "cluster" },

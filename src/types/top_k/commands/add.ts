@@ -18,8 +18,7 @@ import { needSketchToWrite, TOPK } from "./_sketches.ts";
 
 const ADDING = {
   ...TOPK,
-  complexity:
-    "O(D+K) for each item, where D is the depth and K the number of top items",
+  complexity: "O(depth+k) per item, plus the decay of colliding counters",
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],
 } as const;
@@ -28,8 +27,7 @@ const ADDING = {
 export const topkAdd: CommandSpec = {
   ...ADDING,
   name: "topk.add",
-  summary:
-    "Counts items in a Top-K sketch, and returns those that they expel from the top.",
+  summary: "Counts items once in a Top-K sketch, and returns those displaced.",
   arity: -3,
   arguments: [key("key"), string("item", MULTIPLE)],
   handler: addHandler,
@@ -40,7 +38,7 @@ export const topkIncrby: CommandSpec = {
   ...ADDING,
   name: "topk.incrby",
   summary:
-    "Counts items several times in a Top-K sketch, and returns those that they expel from the top.",
+    "Counts items by given amounts in a Top-K sketch, and returns those displaced.",
   arity: -4,
   arguments: [
     key("key"),

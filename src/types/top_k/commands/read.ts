@@ -23,8 +23,8 @@ const READING = {
 export const topkQuery: CommandSpec = {
   ...READING,
   name: "topk.query",
-  summary: "Determines whether items are among the top items of a sketch.",
-  complexity: "O(K) for each item, where K is the number of top items",
+  summary: "Checks which items are currently among the top k.",
+  complexity: "O(k) per item",
   arity: -3,
   arguments: [key("key"), string("item", MULTIPLE)],
   handler: (call) =>
@@ -38,10 +38,8 @@ export const topkQuery: CommandSpec = {
 export const topkCount: CommandSpec = {
   ...READING,
   name: "topk.count",
-  summary:
-    "Returns the estimated counts of items in a Top-K sketch, which may be too low.",
-  complexity:
-    "O(D+K) for each item, where D is the depth and K the number of top items",
+  summary: "Estimates the frequencies of items in a Top-K sketch.",
+  complexity: "O(depth+k) per item",
   arity: -3,
   arguments: [key("key"), string("item", MULTIPLE)],
   handler: (call) =>
@@ -55,8 +53,8 @@ export const topkCount: CommandSpec = {
 export const topkList: CommandSpec = {
   ...READING,
   name: "topk.list",
-  summary: "Returns the top items of a sketch, the most frequent first.",
-  complexity: "O(K*log(K)) where K is the number of top items",
+  summary: "Lists the top k items, most frequent first.",
+  complexity: "O(k log k)",
   arity: -2,
   arguments: [key("key"), token("withcount", "WITHCOUNT", OPTIONAL)],
   handler: listHandler,
@@ -66,7 +64,7 @@ export const topkList: CommandSpec = {
 export const topkInfo: CommandSpec = {
   ...READING,
   name: "topk.info",
-  summary: "Returns the parameters of a Top-K sketch.",
+  summary: "Reports a Top-K sketch's settings.",
   complexity: "O(1)",
   arity: 2,
   acl: ["fast"],

@@ -25,8 +25,8 @@ import { TOPK } from "./_sketches.ts";
 export const topkReserve: CommandSpec = {
   ...TOPK,
   name: "topk.reserve",
-  summary: "Creates a sketch that tracks the most frequent items.",
-  complexity: "O(N) where N is the size of the sketch",
+  summary: "Allocates a Top-K sketch.",
+  complexity: "O(width*depth+k)",
   arity: -3,
   flags: ["write", "denyoom"],
   acl: ["fast"],

@@ -32,12 +32,10 @@ import { allOrNone } from "../../../framework/all_or_none.ts";
 /** `VADD` */
 export const vadd: CommandSpec = {
   name: "vadd",
-  summary:
-    "Add one or more elements to a vector set, or update its vector if it already exists",
+  summary: "Stores an element with its vector in a vector set.",
   since: "8.0.0",
   group: "vector_set",
-  complexity:
-    "O(log(N)) for each element added, where N is the number of elements in the vector set.",
+  complexity: "About O(EF log N) vector comparisons for N elements",
   arity: -5,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "update")],

@@ -13,10 +13,10 @@ import { allOrNone } from "../../../framework/all_or_none.ts";
 /** `VSETATTR` */
 export const vsetattr: CommandSpec = {
   name: "vsetattr",
-  summary: "Associate or remove the JSON attributes of elements",
+  summary: "Writes or clears an element's JSON attributes.",
   since: "8.0.0",
   group: "vector_set",
-  complexity: "O(1)",
+  complexity: "O(log N) for N elements",
   arity: 4,
   flags: ["write", "fast"],
   keys: [keyAt(1, "RW", "update")],
@@ -27,10 +27,10 @@ export const vsetattr: CommandSpec = {
 /** `VGETATTR` */
 export const vgetattr: CommandSpec = {
   name: "vgetattr",
-  summary: "Retrieve the JSON attributes of elements",
+  summary: "Reads an element's JSON attributes.",
   since: "8.0.0",
   group: "vector_set",
-  complexity: "O(1)",
+  complexity: "O(log N) for N elements",
   arity: 3,
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],

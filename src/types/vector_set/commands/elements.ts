@@ -19,11 +19,10 @@ import { TYPE_VECTOR_SET } from "../../../core/mod.ts";
 /** `VREM` */
 export const vrem: CommandSpec = {
   name: "vrem",
-  summary: "Remove an element from a vector set",
+  summary: "Takes an element out of a vector set.",
   since: "8.0.0",
   group: "vector_set",
-  complexity:
-    "O(log(N)) for each element removed, where N is the number of elements in the vector set.",
+  complexity: "O(log N) for N elements, plus relinking its neighbors",
   arity: 3,
   flags: ["write"],
   keys: [keyAt(1, "RW", "delete")],
@@ -34,10 +33,10 @@ export const vrem: CommandSpec = {
 /** `VISMEMBER` */
 export const vismember: CommandSpec = {
   name: "vismember",
-  summary: "Check if an element exists in a vector set",
+  summary: "Checks whether a vector set has an element.",
   since: "8.2.0",
   group: "vector_set",
-  complexity: "O(1)",
+  complexity: "O(log N) for N elements",
   arity: 3,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],
@@ -48,10 +47,10 @@ export const vismember: CommandSpec = {
 /** `VRANDMEMBER` */
 export const vrandmember: CommandSpec = {
   name: "vrandmember",
-  summary: "Return one or multiple random members from a vector set",
+  summary: "Picks elements of a vector set at random.",
   since: "8.0.0",
   group: "vector_set",
-  complexity: "O(N) where N is the absolute value of the count argument.",
+  complexity: "O(M log N) for M of N elements",
   arity: -2,
   flags: ["readonly"],
   tips: ["nondeterministic_output"],
@@ -63,11 +62,10 @@ export const vrandmember: CommandSpec = {
 /** `VRANGE` */
 export const vrange: CommandSpec = {
   name: "vrange",
-  summary: "Return vector set elements in a lex range",
+  summary: "Lists the element names between two bounds, in byte order.",
   since: "8.4.0",
   group: "vector_set",
-  complexity:
-    "O(log(K)+M) where K is the number of elements in the start prefix, and M is the number of elements returned. In practical terms, the command is just O(M)",
+  complexity: "O(log N + M) for M of N elements",
   arity: -4,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],

@@ -20,7 +20,7 @@ import {
 /** `VCARD` */
 export const vcard: CommandSpec = {
   name: "vcard",
-  summary: "Return the number of elements in a vector set",
+  summary: "Counts a vector set's elements.",
   since: "8.0.0",
   group: "vector_set",
   complexity: "O(1)",
@@ -34,7 +34,7 @@ export const vcard: CommandSpec = {
 /** `VDIM` */
 export const vdim: CommandSpec = {
   name: "vdim",
-  summary: "Return the dimension of vectors in the vector set",
+  summary: "Reports how many components a set's vectors have.",
   since: "8.0.0",
   group: "vector_set",
   complexity: "O(1)",
@@ -48,10 +48,10 @@ export const vdim: CommandSpec = {
 /** `VEMB` */
 export const vemb: CommandSpec = {
   name: "vemb",
-  summary: "Return the vector associated with an element",
+  summary: "Reads an element's vector, as far as quantization has kept it.",
   since: "8.0.0",
   group: "vector_set",
-  complexity: "O(1)",
+  complexity: "O(log N + D) for N elements of D dimensions",
   arity: -3,
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
@@ -62,10 +62,10 @@ export const vemb: CommandSpec = {
 /** `VLINKS` */
 export const vlinks: CommandSpec = {
   name: "vlinks",
-  summary: "Return the neighbors of an element at each layer in the HNSW graph",
+  summary: "Lists an element's HNSW links, layer by layer.",
   since: "8.0.0",
   group: "vector_set",
-  complexity: "O(1)",
+  complexity: "O(log N + L) for N elements and L links",
   arity: -3,
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
@@ -80,7 +80,7 @@ export const vlinks: CommandSpec = {
 /** `VINFO` */
 export const vinfo: CommandSpec = {
   name: "vinfo",
-  summary: "Return information about a vector set",
+  summary: "Reports a vector set's size, quantization and graph settings.",
   since: "8.0.0",
   group: "vector_set",
   complexity: "O(1)",

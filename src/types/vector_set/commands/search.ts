@@ -25,10 +25,11 @@ import { projectVector, readVector, replyMismatch } from "./_given.ts";
 /** `VSIM` */
 export const vsim: CommandSpec = {
   name: "vsim",
-  summary: "Return elements by vector similarity",
+  summary: "Finds the nearest neighbors of a vector or an element.",
   since: "8.0.0",
   group: "vector_set",
-  complexity: "O(log(N)) where N is the number of elements in the vector set.",
+  complexity:
+    "About O(EF log N) vector comparisons for N elements; O(N) with TRUTH",
   arity: -4,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],

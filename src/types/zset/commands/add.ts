@@ -47,19 +47,17 @@ const WORDS: readonly OptionWord[] = [
 /** `ZADD` */
 export const zadd: CommandSpec = {
   name: "zadd",
-  summary:
-    "Adds one or more members to a sorted set, or updates their scores. Creates the key if it doesn't exist.",
+  summary: "Puts members in a sorted set, or rescores them.",
   since: "1.2.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)) for each item added, where N is the number of elements in the sorted set.",
+  complexity: "O(M log N) for M of N members",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
   acl: ["sortedset"],
-  history: [["2.4.0", "Accepts multiple elements."], [
+  history: [["2.4.0", "Takes several members."], [
     "3.0.2",
-    "Added the `XX`, `NX`, `CH` and `INCR` options.",
-  ], ["6.2.0", "Added the `GT` and `LT` options."]],
+    "Accepts `CH`, `INCR`, `NX` and `XX`.",
+  ], ["6.2.0", "Accepts `GT` and `LT`."]],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
@@ -81,10 +79,10 @@ export const zadd: CommandSpec = {
 /** `ZINCRBY` */
 export const zincrby: CommandSpec = {
   name: "zincrby",
-  summary: "Increments the score of a member in a sorted set.",
+  summary: "Adds an amount to a member's score.",
   since: "1.2.0",
   group: "sorted-set",
-  complexity: "O(log(N)) where N is the number of elements in the sorted set.",
+  complexity: "O(log N) for N members",
   arity: 4,
   flags: ["write", "denyoom", "fast"],
   acl: ["sortedset"],

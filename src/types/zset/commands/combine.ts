@@ -36,7 +36,7 @@ const AGGREGATE = oneOf("aggregate", [
 ], { token: "AGGREGATE", optional: true });
 
 const COUNT_HISTORY: readonly HistoryEntry[] = [
-  ["8.8.0", "Added `COUNT` aggregate option."],
+  ["8.8.0", "Accepts `AGGREGATE COUNT`."],
 ];
 
 /** Operation of a command on its inputs. */
@@ -59,11 +59,11 @@ interface CombineOptions {
 /** `ZDIFF` */
 export const zdiff: CommandSpec = {
   name: "zdiff",
-  summary: "Returns the difference between multiple sorted sets.",
+  summary: "Lists the members that only the first sorted set has.",
   since: "6.2.0",
   group: "sorted-set",
   complexity:
-    "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the sets, N is the size of the first set, and K is the size of the result set.",
+    "O(K*N + M log M) for K inputs, N members in the first and M results",
   arity: -3,
   flags: ["readonly"],
   acl: ["sortedset"],
@@ -79,11 +79,11 @@ export const zdiff: CommandSpec = {
 /** `ZDIFFSTORE` */
 export const zdiffstore: CommandSpec = {
   name: "zdiffstore",
-  summary: "Stores the difference of multiple sorted sets in a key.",
+  summary: "Stores the members that only the first sorted set has.",
   since: "6.2.0",
   group: "sorted-set",
   complexity:
-    "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the sets, N is the size of the first set, and K is the size of the result set.",
+    "O(K*N + M log M) for K inputs, N members in the first and M results",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["sortedset"],
@@ -100,11 +100,12 @@ export const zdiffstore: CommandSpec = {
 /** `ZINTER` */
 export const zinter: CommandSpec = {
   name: "zinter",
-  summary: "Returns the intersect of multiple sorted sets.",
+  summary:
+    "Lists the members that all the sorted sets share, with combined scores.",
   since: "6.2.0",
   group: "sorted-set",
   complexity:
-    "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number of input sorted sets and M being the number of elements in the resulting sorted set.",
+    "O(K*N + M log M) for K inputs, N members in the smallest and M results",
   arity: -3,
   flags: ["readonly"],
   acl: ["sortedset"],
@@ -123,12 +124,10 @@ export const zinter: CommandSpec = {
 /** `ZINTERCARD` */
 export const zintercard: CommandSpec = {
   name: "zintercard",
-  summary:
-    "Returns the number of members of the intersect of multiple sorted sets.",
+  summary: "Counts the members that all the sorted sets share.",
   since: "7.0.0",
   group: "sorted-set",
-  complexity:
-    "O(N*K) worst case with N being the smallest input sorted set, K being the number of input sorted sets.",
+  complexity: "O(K*N) for K inputs, the smallest with N members",
   arity: -3,
   flags: ["readonly"],
   acl: ["sortedset"],
@@ -145,11 +144,12 @@ export const zintercard: CommandSpec = {
 /** `ZINTERSTORE` */
 export const zinterstore: CommandSpec = {
   name: "zinterstore",
-  summary: "Stores the intersect of multiple sorted sets in a key.",
+  summary:
+    "Stores the members that all the sorted sets share, with combined scores.",
   since: "2.0.0",
   group: "sorted-set",
   complexity:
-    "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number of input sorted sets and M being the number of elements in the resulting sorted set.",
+    "O(K*N + M log M) for K inputs, N members in the smallest and M results",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["sortedset"],
@@ -169,11 +169,11 @@ export const zinterstore: CommandSpec = {
 /** `ZUNION` */
 export const zunion: CommandSpec = {
   name: "zunion",
-  summary: "Returns the union of multiple sorted sets.",
+  summary:
+    "Lists the members that are in any of the sorted sets, with combined scores.",
   since: "6.2.0",
   group: "sorted-set",
-  complexity:
-    "O(N)+O(M*log(M)) with N being the sum of the sizes of the input sorted sets, and M being the number of elements in the resulting sorted set.",
+  complexity: "O(N log M) for N input members and M results",
   arity: -3,
   flags: ["readonly"],
   acl: ["sortedset"],
@@ -192,11 +192,11 @@ export const zunion: CommandSpec = {
 /** `ZUNIONSTORE` */
 export const zunionstore: CommandSpec = {
   name: "zunionstore",
-  summary: "Stores the union of multiple sorted sets in a key.",
+  summary:
+    "Stores the members that are in any of the sorted sets, with combined scores.",
   since: "2.0.0",
   group: "sorted-set",
-  complexity:
-    "O(N)+O(M log(M)) with N being the sum of the sizes of the input sorted sets, and M being the number of elements in the resulting sorted set.",
+  complexity: "O(N log M) for N input members and M results",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["sortedset"],

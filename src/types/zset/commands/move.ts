@@ -43,11 +43,10 @@ const COUNT = integer("count", { token: "COUNT", optional: true });
 export const zmove: CommandSpec = {
   name: "zmove",
   summary:
-    "Moves highest- or lowest-scoring members, or a score range of members, from one sorted set to another, preserving scores. Deletes the source sorted set if the last member was moved.",
+    "Transfers the lowest or highest members, or a range, to another sorted set.",
   since: "8.12.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N) + K*(log(N)+log(M))) where N and M are the source and destination sizes and K is the number of moved members.",
+  complexity: "O(M log N) for M of N members",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["sortedset"],
@@ -73,11 +72,10 @@ export const zmove: CommandSpec = {
 export const bzmove: CommandSpec = {
   name: "bzmove",
   summary:
-    "Moves highest- or lowest-scoring members from one sorted set to another, preserving scores. Blocks until a member is available otherwise. Deletes the source sorted set if the last member was moved.",
+    "Transfers the lowest or highest members to another sorted set, waiting if there are none.",
   since: "8.12.0",
   group: "sorted-set",
-  complexity:
-    "O(K*(log(N)+log(M))) where K is the number of moved members and N and M are the source and destination sizes.",
+  complexity: "O(M log N) for M of N members",
   arity: -5,
   flags: ["write", "denyoom", "blocking"],
   acl: ["sortedset"],
@@ -96,11 +94,10 @@ export const bzmove: CommandSpec = {
 export const zmovemember: CommandSpec = {
   name: "zmovemember",
   summary:
-    "Moves specified members from one sorted set to another, preserving scores. Can restrict moves to members absent from or present in the destination. Deletes the source sorted set if the last member was moved.",
+    "Transfers the given members to another sorted set, with their scores.",
   since: "8.12.0",
   group: "sorted-set",
-  complexity:
-    "O(K*(log(N)+log(M))) where K is the number of given members and N and M are the source and destination sizes.",
+  complexity: "O(M log N) for M of N members",
   arity: -6,
   flags: ["write", "denyoom"],
   acl: ["sortedset"],

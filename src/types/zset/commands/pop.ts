@@ -31,11 +31,10 @@ import { type MultiPop, readMultiPop, waitToPop } from "../../_pops.ts";
 export const bzmpop: CommandSpec = {
   name: "bzmpop",
   summary:
-    "Removes and returns a member by score from one or more sorted sets. Blocks until a member is available otherwise. Deletes the sorted set if the last element was popped.",
+    "Pops the lowest or highest members of the first non-empty sorted set, waiting if all are empty.",
   since: "7.0.0",
   group: "sorted-set",
-  complexity:
-    "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of elements in the sorted set, and M being the number of elements popped.",
+  complexity: "O(K + M log N) for K keys and M of N members",
   arity: -5,
   flags: ["write", "blocking"],
   acl: ["sortedset"],
@@ -55,18 +54,14 @@ export const bzmpop: CommandSpec = {
 export const bzpopmax: CommandSpec = {
   name: "bzpopmax",
   summary:
-    "Removes and returns the member with the highest score from one or more sorted sets. Blocks until a member available otherwise.  Deletes the sorted set if the last element was popped.",
+    "Pops the highest member of the first non-empty sorted set, waiting if all are empty.",
   since: "5.0.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)) with N being the number of elements in the sorted set.",
+  complexity: "O(K + log N) for K keys and N members",
   arity: -3,
   flags: ["write", "blocking", "fast"],
   acl: ["sortedset"],
-  history: [[
-    "6.0.0",
-    "`timeout` is interpreted as a double instead of an integer.",
-  ]],
+  history: [["6.0.0", "The timeout can have a fraction."]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
@@ -77,18 +72,14 @@ export const bzpopmax: CommandSpec = {
 export const bzpopmin: CommandSpec = {
   name: "bzpopmin",
   summary:
-    "Removes and returns the member with the lowest score from one or more sorted sets. Blocks until a member is available otherwise. Deletes the sorted set if the last element was popped.",
+    "Pops the lowest member of the first non-empty sorted set, waiting if all are empty.",
   since: "5.0.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)) with N being the number of elements in the sorted set.",
+  complexity: "O(K + log N) for K keys and N members",
   arity: -3,
   flags: ["write", "blocking", "fast"],
   acl: ["sortedset"],
-  history: [[
-    "6.0.0",
-    "`timeout` is interpreted as a double instead of an integer.",
-  ]],
+  history: [["6.0.0", "The timeout can have a fraction."]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
@@ -99,11 +90,10 @@ export const bzpopmin: CommandSpec = {
 export const zmpop: CommandSpec = {
   name: "zmpop",
   summary:
-    "Returns the highest- or lowest-scoring members from one or more sorted sets after removing them. Deletes the sorted set if the last member was popped.",
+    "Pops the lowest or highest members of the first non-empty sorted set.",
   since: "7.0.0",
   group: "sorted-set",
-  complexity:
-    "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of elements in the sorted set, and M being the number of elements popped.",
+  complexity: "O(K + M log N) for K keys and M of N members",
   arity: -4,
   flags: ["write"],
   acl: ["sortedset"],
@@ -121,12 +111,10 @@ export const zmpop: CommandSpec = {
 /** `ZPOPMAX` */
 export const zpopmax: CommandSpec = {
   name: "zpopmax",
-  summary:
-    "Returns the highest-scoring members from a sorted set after removing them. Deletes the sorted set if the last member was popped.",
+  summary: "Takes the highest members out of a sorted set.",
   since: "5.0.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)*M) with N being the number of elements in the sorted set, and M being the number of elements popped.",
+  complexity: "O(M log N) for M of N members",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["sortedset"],
@@ -139,12 +127,10 @@ export const zpopmax: CommandSpec = {
 /** `ZPOPMIN` */
 export const zpopmin: CommandSpec = {
   name: "zpopmin",
-  summary:
-    "Returns the lowest-scoring members from a sorted set after removing them. Deletes the sorted set if the last member was popped.",
+  summary: "Takes the lowest members out of a sorted set.",
   since: "5.0.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)*M) with N being the number of elements in the sorted set, and M being the number of elements popped.",
+  complexity: "O(M log N) for M of N members",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["sortedset"],

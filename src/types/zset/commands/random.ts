@@ -26,10 +26,10 @@ const SPARSE = 3;
 /** `ZRANDMEMBER` */
 export const zrandmember: CommandSpec = {
   name: "zrandmember",
-  summary: "Returns one or more random members from a sorted set.",
+  summary: "Picks members of a sorted set at random.",
   since: "6.2.0",
   group: "sorted-set",
-  complexity: "O(N) where N is the number of members returned",
+  complexity: "At most O(M log N) for M of N members",
   arity: -2,
   flags: ["readonly"],
   acl: ["sortedset"],
@@ -59,11 +59,10 @@ const MEMBER_SCAN: ElementScan = {
 /** `ZSCAN` */
 export const zscan: CommandSpec = {
   name: "zscan",
-  summary: "Iterates over members and scores of a sorted set.",
+  summary: "Pages through a sorted set with a cursor.",
   since: "2.8.0",
   group: "sorted-set",
-  complexity:
-    "O(1) for every call. O(N) for a complete iteration, including enough command calls for the cursor to return back to 0. N is the number of elements inside the collection.",
+  complexity: "O(COUNT) per call",
   arity: -3,
   flags: ["readonly"],
   acl: ["sortedset"],

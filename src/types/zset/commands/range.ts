@@ -49,18 +49,14 @@ const LIMIT = block("limit", [integer("offset"), integer("count")], {
 /** `ZRANGE` */
 export const zrange: CommandSpec = {
   name: "zrange",
-  summary: "Returns members in a sorted set within a range of indexes.",
+  summary: "Reads part of a sorted set by rank, score or name.",
   since: "1.2.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements returned.",
+  complexity: "O(log N + M) for M of N members",
   arity: -4,
   flags: ["readonly"],
   acl: ["sortedset"],
-  history: [[
-    "6.2.0",
-    "Added the `REV`, `BYSCORE`, `BYLEX` and `LIMIT` options.",
-  ]],
+  history: [["6.2.0", "Accepts `BYLEX`, `BYSCORE`, `LIMIT` and `REV`."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
@@ -84,8 +80,7 @@ export const zrange: CommandSpec = {
 /** The metadata of the deprecated commands that take a range of scores or members. */
 const BY_BOUNDS = {
   group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements being returned. If M is constant (e.g. always asking for the first 10 elements with LIMIT), you can consider it O(log(N)).",
+  complexity: "O(log N + M) for M of N members",
   arity: -4,
   flags: ["readonly"],
   acl: ["sortedset"],
@@ -98,9 +93,9 @@ const BY_BOUNDS = {
 export const zrangebylex: CommandSpec = {
   ...BY_BOUNDS,
   name: "zrangebylex",
-  summary: "Returns members in a sorted set within a lexicographical range.",
+  summary: "Reads the members between two names, in ascending byte order.",
   since: "2.8.9",
-  replacedBy: "`ZRANGE` with the `BYLEX` argument",
+  replacedBy: "`ZRANGE` with `BYLEX`",
   arguments: [
     key("key"),
     string("min"),
@@ -114,10 +109,10 @@ export const zrangebylex: CommandSpec = {
 export const zrangebyscore: CommandSpec = {
   ...BY_BOUNDS,
   name: "zrangebyscore",
-  summary: "Returns members in a sorted set within a range of scores.",
+  summary: "Reads the members between two scores, lowest first.",
   since: "1.0.5",
-  replacedBy: "`ZRANGE` with the `BYSCORE` argument",
-  history: [["2.0.0", "Added the `WITHSCORES` modifier."]],
+  replacedBy: "`ZRANGE` with `BYSCORE`",
+  history: [["2.0.0", "Accepts `WITHSCORES`."]],
   arguments: [
     key("key"),
     double("min"),
@@ -131,11 +126,10 @@ export const zrangebyscore: CommandSpec = {
 /** `ZRANGESTORE` */
 export const zrangestore: CommandSpec = {
   name: "zrangestore",
-  summary: "Stores a range of members from sorted set in a key.",
+  summary: "Copies part of a sorted set to another key.",
   since: "6.2.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements stored into the destination key.",
+  complexity: "O(M log N) for M of N members",
   arity: -5,
   flags: ["write", "denyoom"],
   acl: ["sortedset"],
@@ -160,17 +154,16 @@ export const zrangestore: CommandSpec = {
 export const zrevrange: CommandSpec = {
   name: "zrevrange",
   summary:
-    "Returns members in a sorted set within a range of indexes in reverse order.",
+    "Reads the members between two ranks, counted from the highest score.",
   since: "1.2.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements returned.",
+  complexity: "O(log N + M) for M of N members",
   arity: -4,
   flags: ["readonly"],
   acl: ["sortedset"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  replacedBy: "`ZRANGE` with the `REV` argument",
+  replacedBy: "`ZRANGE` with `REV`",
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
@@ -185,10 +178,9 @@ export const zrevrange: CommandSpec = {
 export const zrevrangebylex: CommandSpec = {
   ...BY_BOUNDS,
   name: "zrevrangebylex",
-  summary:
-    "Returns members in a sorted set within a lexicographical range in reverse order.",
+  summary: "Reads the members between two names, in descending byte order.",
   since: "2.8.9",
-  replacedBy: "`ZRANGE` with the `REV` and `BYLEX` arguments",
+  replacedBy: "`ZRANGE` with `REV` and `BYLEX`",
   arguments: [
     key("key"),
     string("max"),
@@ -202,11 +194,10 @@ export const zrevrangebylex: CommandSpec = {
 export const zrevrangebyscore: CommandSpec = {
   ...BY_BOUNDS,
   name: "zrevrangebyscore",
-  summary:
-    "Returns members in a sorted set within a range of scores in reverse order.",
+  summary: "Reads the members between two scores, highest first.",
   since: "2.2.0",
-  replacedBy: "`ZRANGE` with the `REV` and `BYSCORE` arguments",
-  history: [["2.1.6", "`min` and `max` can be exclusive."]],
+  replacedBy: "`ZRANGE` with `REV` and `BYSCORE`",
+  history: [["2.1.6", "Accepts `(` before a bound."]],
   arguments: [
     key("key"),
     double("max"),

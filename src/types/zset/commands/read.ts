@@ -19,7 +19,7 @@ import { refuseSyntax } from "../../_arguments.ts";
 /** `ZCARD` */
 export const zcard: CommandSpec = {
   name: "zcard",
-  summary: "Returns the number of members in a sorted set.",
+  summary: "Counts a sorted set's members.",
   since: "1.2.0",
   group: "sorted-set",
   complexity: "O(1)",
@@ -34,12 +34,10 @@ export const zcard: CommandSpec = {
 /** `ZCOUNT` */
 export const zcount: CommandSpec = {
   name: "zcount",
-  summary:
-    "Returns the count of members in a sorted set that have scores within a range.",
+  summary: "Counts the members between two scores.",
   since: "2.0.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)) with N being the number of elements in the sorted set.",
+  complexity: "O(log N) for N members",
   arity: 4,
   flags: ["readonly", "fast"],
   acl: ["sortedset"],
@@ -51,12 +49,10 @@ export const zcount: CommandSpec = {
 /** `ZLEXCOUNT` */
 export const zlexcount: CommandSpec = {
   name: "zlexcount",
-  summary:
-    "Returns the number of members in a sorted set within a lexicographical range.",
+  summary: "Counts the members between two names.",
   since: "2.8.9",
   group: "sorted-set",
-  complexity:
-    "O(log(N)) with N being the number of elements in the sorted set.",
+  complexity: "O(log N) for N members",
   arity: 4,
   flags: ["readonly", "fast"],
   acl: ["sortedset"],
@@ -68,10 +64,10 @@ export const zlexcount: CommandSpec = {
 /** `ZMSCORE` */
 export const zmscore: CommandSpec = {
   name: "zmscore",
-  summary: "Returns the score of one or more members in a sorted set.",
+  summary: "Reads the scores of several members.",
   since: "6.2.0",
   group: "sorted-set",
-  complexity: "O(N) where N is the number of members being requested.",
+  complexity: "O(N) for N members given",
   arity: -3,
   flags: ["readonly", "fast"],
   acl: ["sortedset"],
@@ -83,15 +79,14 @@ export const zmscore: CommandSpec = {
 /** `ZRANK` */
 export const zrank: CommandSpec = {
   name: "zrank",
-  summary:
-    "Returns the index of a member in a sorted set ordered by ascending scores.",
+  summary: "Reports a member's position, counted from the lowest score.",
   since: "2.0.0",
   group: "sorted-set",
-  complexity: "O(log(N))",
+  complexity: "O(log N) for N members",
   arity: -3,
   flags: ["readonly", "fast"],
   acl: ["sortedset"],
-  history: [["7.2.0", "Added the optional `WITHSCORE` argument."]],
+  history: [["7.2.0", "Accepts `WITHSCORE`."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
@@ -104,15 +99,14 @@ export const zrank: CommandSpec = {
 /** `ZREVRANK` */
 export const zrevrank: CommandSpec = {
   name: "zrevrank",
-  summary:
-    "Returns the index of a member in a sorted set ordered by descending scores.",
+  summary: "Reports a member's position, counted from the highest score.",
   since: "2.0.0",
   group: "sorted-set",
-  complexity: "O(log(N))",
+  complexity: "O(log N) for N members",
   arity: -3,
   flags: ["readonly", "fast"],
   acl: ["sortedset"],
-  history: [["7.2.0", "Added the optional `WITHSCORE` argument."]],
+  history: [["7.2.0", "Accepts `WITHSCORE`."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
@@ -125,7 +119,7 @@ export const zrevrank: CommandSpec = {
 /** `ZSCORE` */
 export const zscore: CommandSpec = {
   name: "zscore",
-  summary: "Returns the score of a member in a sorted set.",
+  summary: "Reads a member's score.",
   since: "1.2.0",
   group: "sorted-set",
   complexity: "O(1)",

@@ -17,16 +17,14 @@ import { TYPE_ZSET } from "../../../core/mod.ts";
 /** `ZREM` */
 export const zrem: CommandSpec = {
   name: "zrem",
-  summary:
-    "Removes one or more members from a sorted set. Deletes the sorted set if all members were removed.",
+  summary: "Takes members out of a sorted set.",
   since: "1.2.0",
   group: "sorted-set",
-  complexity:
-    "O(M*log(N)) with N being the number of elements in the sorted set and M the number of elements to be removed.",
+  complexity: "O(M log N) for M of N members",
   arity: -3,
   flags: ["write", "fast"],
   acl: ["sortedset"],
-  history: [["2.4.0", "Accepts multiple elements."]],
+  history: [["2.4.0", "Takes several members."]],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), string("member", MULTIPLE)],
   handler: zremHandler,
@@ -35,12 +33,10 @@ export const zrem: CommandSpec = {
 /** `ZREMRANGEBYLEX` */
 export const zremrangebylex: CommandSpec = {
   name: "zremrangebylex",
-  summary:
-    "Removes members in a sorted set within a lexicographical range. Deletes the sorted set if all members were removed.",
+  summary: "Deletes the members between two names.",
   since: "2.8.9",
   group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements removed by the operation.",
+  complexity: "At most O(M log N) for M of N members",
   arity: 4,
   flags: ["write"],
   acl: ["sortedset"],
@@ -52,12 +48,10 @@ export const zremrangebylex: CommandSpec = {
 /** `ZREMRANGEBYRANK` */
 export const zremrangebyrank: CommandSpec = {
   name: "zremrangebyrank",
-  summary:
-    "Removes members in a sorted set within a range of indexes. Deletes the sorted set if all members were removed.",
+  summary: "Deletes the members between two ranks.",
   since: "2.0.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements removed by the operation.",
+  complexity: "At most O(M log N) for M of N members",
   arity: 4,
   flags: ["write"],
   acl: ["sortedset"],
@@ -69,12 +63,10 @@ export const zremrangebyrank: CommandSpec = {
 /** `ZREMRANGEBYSCORE` */
 export const zremrangebyscore: CommandSpec = {
   name: "zremrangebyscore",
-  summary:
-    "Removes members in a sorted set within a range of scores. Deletes the sorted set if all members were removed.",
+  summary: "Deletes the members between two scores.",
   since: "1.2.0",
   group: "sorted-set",
-  complexity:
-    "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements removed by the operation.",
+  complexity: "At most O(M log N) for M of N members",
   arity: 4,
   flags: ["write"],
   acl: ["sortedset"],

@@ -24,16 +24,14 @@ const CH = 32;
 /** `GEOADD` */
 export const geoadd: CommandSpec = {
   name: "geoadd",
-  summary:
-    "Adds one or more members to a geospatial index. The key is created if it doesn't exist.",
+  summary: "Stores named positions in a sorted set.",
   since: "3.2.0",
   group: "geo",
-  complexity:
-    "O(log(N)) for each item added, where N is the number of elements in the sorted set.",
+  complexity: "O(M log N) for M of N members",
   arity: -5,
   flags: ["write", "denyoom"],
   acl: ["geo"],
-  history: [["6.2.0", "Added the `CH`, `NX` and `XX` options."]],
+  history: [["6.2.0", "Accepts `NX`, `XX` and `CH`."]],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),

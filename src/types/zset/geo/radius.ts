@@ -45,14 +45,13 @@ function searchArguments(anyOptions: ArgumentOptions): ArgumentSpec[] {
 /** The metadata of all forms of `GEORADIUS`. */
 const BY_RADIUS = {
   group: "geo",
-  complexity:
-    "O(N+log(M)) where N is the number of elements inside the bounding box of the circular area delimited by center and radius and M is the number of items inside the index.",
+  complexity: "O(log N + M) for M of N members in nearby cells, plus sorting",
   acl: ["geo"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  history: [["6.2.0", "Added the `ANY` option for `COUNT`."], [
+  history: [["6.2.0", "Accepts `ANY`."], [
     "7.0.0",
-    "Added support for uppercase unit names.",
+    "Units can be in upper case.",
   ]],
 } as const satisfies Partial<CommandSpec>;
 
@@ -60,12 +59,11 @@ const BY_RADIUS = {
 export const georadius: CommandSpec = {
   ...BY_RADIUS,
   name: "georadius",
-  summary:
-    "Queries a geospatial index for members within a distance from a coordinate, optionally stores the result.",
+  summary: "Lists or stores the members in a circle around a position.",
   since: "3.2.0",
   arity: -6,
   flags: ["write", "denyoom"],
-  replacedBy: "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` argument",
+  replacedBy: "`GEOSEARCH` or `GEOSEARCHSTORE` with `BYRADIUS`",
   keys: [
     keyAt(1, "RO", "access"),
     storedAt("STORE", 6),
@@ -87,12 +85,11 @@ export const georadius: CommandSpec = {
 export const georadiusRo: CommandSpec = {
   ...BY_RADIUS,
   name: "georadius_ro",
-  summary:
-    "Returns members from a geospatial index that are within a distance from a coordinate.",
+  summary: "Lists the members in a circle around a position.",
   since: "3.2.10",
   arity: -6,
   flags: ["readonly"],
-  replacedBy: "`GEOSEARCH` with the `BYRADIUS` argument",
+  replacedBy: "`GEOSEARCH` with `BYRADIUS`",
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
@@ -108,13 +105,12 @@ export const georadiusRo: CommandSpec = {
 export const georadiusbymember: CommandSpec = {
   ...BY_RADIUS,
   name: "georadiusbymember",
-  summary:
-    "Queries a geospatial index for members within a distance from a member, optionally stores the result.",
+  summary: "Lists or stores the members in a circle around a member.",
   since: "3.2.0",
   arity: -5,
   flags: ["write", "denyoom"],
   replacedBy:
-    "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` and `FROMMEMBER` arguments",
+    "`GEOSEARCH` or `GEOSEARCHSTORE` with `BYRADIUS` and `FROMMEMBER`",
   keys: [
     keyAt(1, "RO", "access"),
     storedAt("STORE", 5),
@@ -135,12 +131,11 @@ export const georadiusbymember: CommandSpec = {
 export const georadiusbymemberRo: CommandSpec = {
   ...BY_RADIUS,
   name: "georadiusbymember_ro",
-  summary:
-    "Returns members from a geospatial index that are within a distance from a member.",
+  summary: "Lists the members in a circle around a member.",
   since: "3.2.10",
   arity: -5,
   flags: ["readonly"],
-  replacedBy: "`GEOSEARCH` with the `BYRADIUS` and `FROMMEMBER` arguments",
+  replacedBy: "`GEOSEARCH` with `BYRADIUS` and `FROMMEMBER`",
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

@@ -16,7 +16,7 @@ import { TYPE_ZSET } from "../../../core/mod.ts";
 /** `GEODIST` */
 export const geodist: CommandSpec = {
   name: "geodist",
-  summary: "Returns the distance between two members of a geospatial index.",
+  summary: "Measures how far apart two members are.",
   since: "3.2.0",
   group: "geo",
   complexity: "O(1)",
@@ -36,10 +36,10 @@ export const geodist: CommandSpec = {
 /** `GEOHASH` */
 export const geohash: CommandSpec = {
   name: "geohash",
-  summary: "Returns members from a geospatial index as geohash strings.",
+  summary: "Encodes the positions of members as geohashes.",
   since: "3.2.0",
   group: "geo",
-  complexity: "O(1) for each member requested.",
+  complexity: "O(N) for N members given",
   arity: -2,
   flags: ["readonly"],
   acl: ["geo"],
@@ -51,11 +51,10 @@ export const geohash: CommandSpec = {
 /** `GEOPOS` */
 export const geopos: CommandSpec = {
   name: "geopos",
-  summary:
-    "Returns the longitude and latitude of members from a geospatial index.",
+  summary: "Reads the coordinates of members.",
   since: "3.2.0",
   group: "geo",
-  complexity: "O(1) for each member requested.",
+  complexity: "O(N) for N members given",
   arity: -2,
   flags: ["readonly"],
   acl: ["geo"],

@@ -37,19 +37,17 @@ const BY = oneOf("by", [
 ]);
 
 const SEARCH_HISTORY: CommandSpec["history"] = [
-  ["7.0.0", "Added support for uppercase unit names."],
-  ["9.0.0", "Added support for the BYPOLYGON option."],
+  ["7.0.0", "Units can be in upper case."],
+  ["9.0.0", "Accepts `BYPOLYGON`."],
 ];
 
 /** `GEOSEARCH` */
 export const geosearch: CommandSpec = {
   name: "geosearch",
-  summary:
-    "Queries a geospatial index for members inside an area of a box or a circle.",
+  summary: "Lists the members in a circle, box or polygon.",
   since: "6.2.0",
   group: "geo",
-  complexity:
-    "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area around the shape provided as the filter and M is the number of items inside the shape",
+  complexity: "O(log N + M) for M of N members in nearby cells, plus sorting",
   arity: -7,
   flags: ["readonly"],
   acl: ["geo"],
@@ -75,12 +73,10 @@ export const geosearch: CommandSpec = {
 /** `GEOSEARCHSTORE` */
 export const geosearchstore: CommandSpec = {
   name: "geosearchstore",
-  summary:
-    "Queries a geospatial index for members inside an area of a box or a circle, optionally stores the result.",
+  summary: "Stores the members in a circle, box or polygon.",
   since: "6.2.0",
   group: "geo",
-  complexity:
-    "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area around the shape provided as the filter and M is the number of items inside the shape",
+  complexity: "O(log N + M) for M of N members in nearby cells, plus sorting",
   arity: -8,
   flags: ["write", "denyoom"],
   acl: ["geo"],
