@@ -1,5 +1,9 @@
 /** Help on commands, from COMMAND DOCS. */
 
+import {
+  type ArgumentSyntax,
+  commandSyntax,
+} from "../src/base/command_syntax.ts";
 import type { Caller, Reply } from "./session.ts";
 
 /** Help on a command, for those who are about to send it. */
@@ -50,7 +54,7 @@ export async function readHelp(
         group: text("group"),
         complexity: text("complexity"),
         since: text("since"),
-        syntax: syntaxOf(facts.get("arguments")),
+        syntax: commandSyntax(argumentsOf(facts)).replaceAll("...", "…"),
       });
       add(facts.get("subcommands") ?? null);
     }
@@ -59,30 +63,20 @@ export async function readHelp(
   return help;
 }
 
-/** Arguments as people write them. */
-function syntaxOf(args: Reply | undefined, separator = " "): string {
-  if (!Array.isArray(args)) return "";
-  return args.map((arg) => arg instanceof Map ? argumentOf(arg) : "")
-    .join(separator);
-}
-
-function argumentOf(arg: ReadonlyMap<Reply, Reply>): string {
-  const flags = [...arg.get("flags") as Iterable<Reply> ?? []];
-  const type = arg.get("type");
-  const token = arg.get("token");
-  const name = String(arg.get("display_text") ?? arg.get("name"));
-  const inner = type === "oneof"
-    ? syntaxOf(arg.get("arguments"), " | ")
-    : type === "block"
-    ? syntaxOf(arg.get("arguments"))
-    : type === "pure-token"
-    ? ""
-    : name;
-  const isOptional = flags.includes("optional");
-  const isGroup = type === "oneof" && !isOptional;
-  const once = [token, isGroup ? `<${inner}>` : inner].filter(Boolean)
-    .join(" ");
-  const repeated = flags.includes("multiple_token") ? once : inner;
-  const text = flags.includes("multiple") ? `${once} [${repeated} …]` : once;
-  return isOptional ? `[${text}]` : text;
+/** The arguments of a command, or the parts of an argument. */
+function argumentsOf(docs: ReadonlyMap<Reply, Reply>): ArgumentSyntax[] {
+  const args = docs.get("arguments");
+  if (!Array.isArray(args)) return [];
+  return args.filter((arg) => arg instanceof Map).map((arg) => {
+    const flags = [...arg.get("flags") as Iterable<Reply> ?? []];
+    return {
+      name: String(arg.get("display_text") ?? arg.get("name")),
+      type: String(arg.get("type")),
+      token: String(arg.get("token") ?? ""),
+      optional: flags.includes("optional"),
+      multiple: flags.includes("multiple"),
+      multipleToken: flags.includes("multiple_token"),
+      arguments: argumentsOf(arg),
+    };
+  });
 }

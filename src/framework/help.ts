@@ -1,18 +1,33 @@
-/** First and last lines that the HELP of every container command has. */
+/** The HELP replies of commands with subcommands, and the errors that point to them. */
 
 import { upperCase } from "../base/byte_string.ts";
+import { commandSyntax } from "../base/command_syntax.ts";
 import type { Call } from "./call.ts";
 
-/** Replies with help: `lines` between the heading and the lines on HELP itself. */
-export function replyHelp(call: Call, lines: readonly string[]): void {
-  call.reply.help([
-    `${
-      calledName(call)
-    } <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`,
-    ...lines,
-    "HELP",
-    "    Print this help.",
+/** How a subcommand is written, and what it does. */
+export type HelpTopic = readonly [syntax: string, summary: string];
+
+/** Matches the words that fit in 80 columns after an indent of eight. */
+const LINE = /\S.{0,71}(?= |$)|\S+/g;
+
+/** Handles a container's HELP, from the specs of its subcommands. */
+export function helpHandler(call: Call): void {
+  const topics = call.entry.parent!.subcommands.map(({ spec }): HelpTopic => [
+    `${upperCase(spec.name)} ${commandSyntax(spec.arguments)}`.trimEnd(),
+    spec.summary,
   ]);
+  replyHelp(call, topics);
+}
+
+/** Replies with a heading and the topics. Only a topic's first line is not indented. */
+export function replyHelp(call: Call, topics: readonly HelpTopic[]): void {
+  const lines = [`${calledName(call)} <subcommand> is one of:`];
+  for (const [syntax, summary] of topics) {
+    const [first, ...rest] = syntax.match(LINE)!;
+    lines.push(first, ...rest.map((line) => `        ${line}`));
+    lines.push(...summary.match(LINE)!.map((line) => `    ${line}`));
+  }
+  call.reply.help(lines);
 }
 
 /** For commands that tell their subcommands apart themselves. */

@@ -2,7 +2,7 @@
 
 import type { CommandLog } from "../../monitoring/stats/command_log.ts";
 import type { Call } from "../../framework/call.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -38,7 +38,7 @@ const commandlogHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: (call) => replyHelp(call, HELP),
+  handler: helpHandler,
 };
 
 const commandlogLen: CommandSpec = {
@@ -84,22 +84,6 @@ export const commandlog: CommandSpec = {
   traits: { scope: "node" },
   subcommands: [commandlogGet, commandlogHelp, commandlogLen, commandlogReset],
 };
-
-const HELP = [
-  "GET <count> <type>",
-  "    Return top <count> entries of the specified <type> from the commandlog (-1 mean all).",
-  "    Entries are made of:",
-  "    id, timestamp,",
-  "        time in microseconds for type of slow,",
-  "        or size in bytes for type of large-request,",
-  "        or size in bytes for type of large-reply",
-  "    arguments array, client IP and port,",
-  "    client name",
-  "LEN <type>",
-  "    Return the length of the specified type of commandlog.",
-  "RESET <type>",
-  "    Reset the specified type of commandlog.",
-];
 
 /** The log whose type is an argument. */
 function logOrReply(call: Call, index: number): CommandLog | undefined {

@@ -2,7 +2,7 @@
 
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -34,7 +34,7 @@ const configHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: configHelpHandler,
+  handler: helpHandler,
 };
 
 const configResetstat: CommandSpec = {
@@ -158,17 +158,4 @@ function configRewriteHandler(call: Call): void {
   cluster?.settings.noteSaved("options");
   if (config.values.aclfile === "") cluster?.settings.noteSaved("users");
   call.reply.ok();
-}
-
-function configHelpHandler(call: Call): void {
-  replyHelp(call, [
-    "GET <pattern>",
-    "    Return parameters matching the glob-like <pattern> and their values.",
-    "SET <directive> <value>",
-    "    Set the configuration <directive> to <value>.",
-    "RESETSTAT",
-    "    Reset statistics reported by the INFO command.",
-    "REWRITE",
-    "    Rewrite the configuration file.",
-  ]);
 }

@@ -11,7 +11,7 @@ import type {
   RunningTotals,
 } from "../../monitoring/stats/hot_key_session.ts";
 import type { Call } from "../../framework/call.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -48,7 +48,7 @@ const hotkeysHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: (call) => replyHelp(call, HELP),
+  handler: helpHandler,
 };
 
 const hotkeysReset: CommandSpec = {
@@ -119,30 +119,6 @@ export const hotkeys: CommandSpec = {
     hotkeysStop,
   ],
 };
-
-const HELP = [
-  "START <METRICS count [CPU] [NET]> [COUNT k] [DURATION duration] [SAMPLE ratio] [SLOTS count slot...]",
-  "    Starts hotkeys tracking with specified metrics.",
-  "    * METRICS count [CPU] [NET]",
-  "        Specify count of metrics and choose amongst:",
-  "        - CPU: Track hotkeys by CPU time percentage",
-  "        - NET: Track hotkeys by network bytes percentage",
-  "    * COUNT k",
-  "        Specifies the value of K for the top-K hotkeys tracking. Default: 10",
-  "    * DURATION duration",
-  "        Specifies tracking duration in seconds. 0 means tracking will continue until manually stopped. Default: 0",
-  "    * SAMPLE ratio",
-  "        Keys are tracked with probability 1/ratio. Default: 1 (tracks every key)",
-  "    * SLOTS count slot...",
-  "        Specify which slots to track keys from. Only available in cluster mode. Default: empty (track all slots)",
-  "STOP",
-  "    Stop hotkeys tracking. Results are still available via GET",
-  "GET",
-  "    Return the results of hotkeys tracking or, without any, the top keys (hotkeys-top-k).",
-  "RESET",
-  "    Reset memory used for hotkeys tracking. Tracking must have been stopped.",
-  "    Results will no longer be available after this command.",
-];
 
 const SLOT_COUNT = 16384;
 const ALL_SLOTS = [{ first: 0, last: SLOT_COUNT - 1 }];

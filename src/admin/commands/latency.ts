@@ -3,7 +3,7 @@
 import { untilNul } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import { commandsInOrder } from "../../framework/info_text.ts";
 import { latencyReport } from "./latency_doctor.ts";
@@ -50,7 +50,7 @@ const latencyHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: latencyHelpHandler,
+  handler: helpHandler,
 };
 
 const latencyHistogram: CommandSpec = {
@@ -137,23 +137,6 @@ export const latency: CommandSpec = {
   ],
 };
 
-const HELP = [
-  "DOCTOR",
-  "    Return a human readable latency analysis report.",
-  "GRAPH <event>",
-  "    Return an ASCII latency graph for the <event> class.",
-  "HISTORY <event>",
-  "    Return time-latency samples for the <event> class.",
-  "LATEST",
-  "    Return the latest latency samples for all events.",
-  "RESET [<event> ...]",
-  "    Reset latency data of one or more <event> classes.",
-  "    (default: reset all data for all event classes)",
-  "HISTOGRAM [COMMAND ...]",
-  "    Return a cumulative distribution of latencies in the format of a histogram for the specified command names.",
-  "    If no commands are specified then all histograms are replied.",
-];
-
 function latencyDoctorHandler(call: Call): void {
   call.reply.verbatim(latencyReport(call.services));
 }
@@ -169,10 +152,6 @@ function latencyGraphHandler(call: Call): void {
   }
   const nowMs = call.services.clock.nowMs();
   call.reply.verbatim(latencyGraphText(event, series, nowMs));
-}
-
-function latencyHelpHandler(call: Call): void {
-  replyHelp(call, HELP);
 }
 
 function latencyHistogramHandler(call: Call): void {

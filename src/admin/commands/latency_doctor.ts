@@ -61,7 +61,7 @@ export function latencyReport(services: Services): string {
     const summary = latency.summary(series, nowMs);
     const period = (summary.periodSeconds / summary.samples).toFixed(2);
     lines.push(
-      `${++number}. ${event}: ${summary.samples} latency spikes (average ${summary.average}ms, mean deviation ${summary.deviation}ms, period ${period} sec). Worst all time event ${series.max}ms.`,
+      `${++number}. ${event}: spikes ${summary.samples}, one per ${period} s; mean ${summary.average} ms (+/- ${summary.deviation}), longest ever ${series.max} ms.`,
     );
   }
   const advices = ADVICES.filter((advice) =>

@@ -3,7 +3,7 @@
 import { EXPIRY_NODE_BYTES } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import { type CommandSpec, integer, key, keyAt } from "../../framework/spec.ts";
 import { allocatorReport } from "./memory_allocator.ts";
 import { memoryReport } from "./memory_doctor.ts";
@@ -39,7 +39,7 @@ const memoryHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: memoryHelpHandler,
+  handler: helpHandler,
 };
 
 const memoryMallocStats: CommandSpec = {
@@ -129,26 +129,8 @@ const SLOT_BYTES = 5;
 /** Entries freed between two looks at whether there are more. */
 const PURGE_BATCH = 1024;
 
-const HELP = [
-  "DOCTOR",
-  "    Return memory problems reports.",
-  "MALLOC-STATS",
-  "    Return internal statistics report from the memory allocator.",
-  "PURGE",
-  "    Attempt to purge dirty pages for reclamation by the allocator.",
-  "STATS",
-  "    Return information about the memory usage of the server.",
-  "USAGE <key> [SAMPLES <count>]",
-  "    Return memory in bytes used by <key> and its value. Nested values are",
-  "    sampled up to <count> times (default: 5, 0 means sample all).",
-];
-
 function memoryDoctorHandler(call: Call): void {
   call.reply.verbatim(memoryReport(call.services));
-}
-
-function memoryHelpHandler(call: Call): void {
-  replyHelp(call, HELP);
 }
 
 function memoryMallocStatsHandler(call: Call): void {

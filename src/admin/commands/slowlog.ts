@@ -2,7 +2,7 @@
 
 import type { CommandLogEntry } from "../../monitoring/stats/command_log.ts";
 import type { Call } from "../../framework/call.ts";
-import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
+import { helpHandler, replyUnknownSubcommand } from "../../framework/help.ts";
 import { type CommandSpec, integer, OPTIONAL } from "../../framework/spec.ts";
 
 const slowlogGet: CommandSpec = {
@@ -31,7 +31,7 @@ const slowlogHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: slowlogHelpHandler,
+  handler: helpHandler,
 };
 
 const slowlogLen: CommandSpec = {
@@ -77,18 +77,6 @@ export const slowlog: CommandSpec = {
 
 const COUNT_DEFAULT = 10;
 
-const HELP = [
-  "GET [<count>]",
-  "    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
-  "    Entries are made of:",
-  "    id, timestamp, time in microseconds, arguments array, client IP and port,",
-  "    client name",
-  "LEN",
-  "    Return the length of the slowlog.",
-  "RESET",
-  "    Reset the slowlog.",
-];
-
 function slowlogGetHandler(call: Call): void {
   if (call.argc > 3) {
     replyUnknownSubcommand(call);
@@ -129,10 +117,6 @@ export function replyEntry({ reply }: Call, entry: CommandLogEntry): void {
   reply.texts(entry.args);
   reply.text(entry.clientAddress);
   reply.text(entry.clientName);
-}
-
-function slowlogHelpHandler(call: Call): void {
-  replyHelp(call, HELP);
 }
 
 function slowlogLenHandler(call: Call): void {

@@ -6,7 +6,7 @@
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import { type CommandSpec, integer, string } from "../../framework/spec.ts";
 import { Replication } from "../../replication/node/replication.ts";
 import { Search } from "../../search/node/search.ts";
@@ -206,26 +206,6 @@ function fileHandler(call: Call): void {
   );
 }
 
-const HELP = [
-  "These subcommands are used by aikv-backup.",
-  "BEGIN <name>",
-  "    Keep the replication stream from now on, and return its position.",
-  "CHECKPOINT",
-  "    Return the files of a new LSM checkpoint, or null until it is complete.",
-  "FILE <file> <offset>",
-  "    Return a piece of such a file, or null until it has been read.",
-  "HOLD <name> <offset>",
-  "    Keep the replication stream from an offset on.",
-  "READ <replicationid> <offset> <unix-time-milliseconds>",
-  "    Return the replication stream after a position, with its times.",
-  "RELEASE <name>",
-  "    Stop keeping the replication stream.",
-  "REPORT <unix-time-milliseconds> (CONTINUOUS|ONCE)",
-  "    Record the latest time that can be restored.",
-  "STATUS",
-  "    Return the time, the storage engine and the topology.",
-];
-
 /** `ARCHIVE` */
 export const archive: CommandSpec = {
   name: "archive",
@@ -258,7 +238,7 @@ export const archive: CommandSpec = {
       ...subcommand(
         "help",
         "Lists the subcommands.",
-        (call) => replyHelp(call, HELP),
+        helpHandler,
       ),
       flags: ["loading", "stale"],
     },

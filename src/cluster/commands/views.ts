@@ -2,7 +2,7 @@
 
 import type { ReadyReply } from "../topology/ready_replies.ts";
 import type { Call } from "../../framework/call.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import { inCluster } from "./_in_cluster.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
@@ -156,10 +156,10 @@ export const clusterSlaves: CommandSpec = {
 /** `CLUSTER COUNT-FAILURE-REPORTS` */
 export const clusterCountFailureReports: CommandSpec = {
   name: "count-failure-reports",
-  summary: "Counts the reports that a node is unreachable.",
+  summary: "Returns 0 if a node is online, and 1 if not.",
   since: "3.0.0",
   group: "cluster",
-  complexity: "O(N) for N nodes",
+  complexity: "O(1)",
   arity: 3,
   flags: ["admin", "stale"],
   tips: ["nondeterministic_output"],
@@ -176,7 +176,7 @@ export const clusterHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: inCluster((call) => replyHelp(call, HELP)),
+  handler: inCluster(helpHandler),
 };
 
 function readyHandler(name: ReadyReply) {
@@ -206,66 +206,3 @@ function countFailureReportsHandler(
   if (node === undefined) call.reply.error(`ERR Unknown node ${id}`);
   else call.reply.integer(node.health === "online" ? 0 : 1);
 }
-
-const HELP = [
-  "COUNTKEYSINSLOT <slot>",
-  "    Return the number of keys in <slot>.",
-  "GETKEYSINSLOT <slot> <count>",
-  "    Return key names stored by current node in a slot.",
-  "INFO",
-  "    Return information about the cluster.",
-  "KEYSLOT <key>",
-  "    Return the hash slot for <key>.",
-  "MYID",
-  "    Return the node id.",
-  "MYSHARDID",
-  "    Return the node's shard id.",
-  "NODES",
-  "    Return cluster configuration seen by node. Output format:",
-  "    <id> <ip:port@bus-port[,hostname]> <flags> <master> <pings> <pongs> <epoch> <link> <slot> ...",
-  "REPLICAS <node-id>",
-  "    Return <node-id> replicas.",
-  "SLOTS",
-  "    Return information about slots range mappings. Each range is made of:",
-  "    start, end, master and replicas IP addresses, ports and ids",
-  "SLOT-STATS",
-  "    Return an array of slot usage statistics for slots assigned to the current node.",
-  "SHARDS",
-  "    Return information about slot range mappings and the nodes associated with them.",
-  "ADDSLOTS <slot> [<slot> ...]",
-  "    Assign slots to current node.",
-  "ADDSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
-  "    Assign slots which are between <start-slot> and <end-slot> to current node.",
-  "BUMPEPOCH",
-  "    Advance the cluster config epoch.",
-  "COUNT-FAILURE-REPORTS <node-id>",
-  "    Return number of failure reports for <node-id>.",
-  "DELSLOTS <slot> [<slot> ...]",
-  "    Delete slots information from current node.",
-  "DELSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
-  "    Delete slots information which are between <start-slot> and <end-slot> from current node.",
-  "FAILOVER [FORCE|TAKEOVER]",
-  "    Promote current replica node to being a master.",
-  "FORGET <node-id>",
-  "    Remove a node from the cluster.",
-  "FLUSHSLOTS",
-  "    Delete current node own slots information.",
-  "MEET <ip> <port> [<bus-port>]",
-  "    Connect nodes into a working cluster.",
-  "REPLICATE <node-id>",
-  "    Configure current node as replica to <node-id>.",
-  "RESET [HARD|SOFT]",
-  "    Reset current node (default: soft).",
-  "SET-CONFIG-EPOCH <epoch>",
-  "    Set config epoch of current node.",
-  "SETSLOT <slot> (IMPORTING <node-id>|MIGRATING <node-id>|STABLE|NODE <node-id>)",
-  "    Set slot state.",
-  "SAVECONFIG",
-  "    Force saving cluster configuration on disk.",
-  "LINKS",
-  "    Return information about all network links between this node and its peers.",
-  "    Output format is an array where each array element is a map containing attributes of a link",
-  "MIGRATION IMPORT <start-slot end-slot [start-slot end-slot ...]> |",
-  "          STATUS [ID <task-id> | ALL] | CANCEL [ID <task-id> | ALL]",
-  "    Start, monitor and cancel slot migration.",
-];

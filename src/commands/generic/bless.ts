@@ -4,7 +4,7 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import { readScanCursor } from "../../framework/scan_options.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -51,7 +51,7 @@ const blessHelp: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   acl: ["keyspace"],
-  handler: (call) => replyHelp(call, HELP),
+  handler: helpHandler,
 };
 
 const blessScan: CommandSpec = {
@@ -97,17 +97,6 @@ export const bless: CommandSpec = {
   traits: { scope: "node" },
   subcommands: [blessClear, blessGet, blessHelp, blessScan, blessSet],
 };
-
-const HELP = [
-  "SET <key> NO-EVICT",
-  "    Protect the key from eviction.",
-  "CLEAR <key> NO-EVICT",
-  "    Allow the key to be evicted again.",
-  "GET <key>",
-  "    Return the flags of the key.",
-  "SCAN <cursor> NO-EVICT [COUNT <count>]",
-  "    Iterate over the keys of the current database that have the flag.",
-];
 
 const FLAG = "NO-EVICT";
 

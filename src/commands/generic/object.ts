@@ -1,7 +1,7 @@
 /** Looking inside the representation of a value. */
 
 import type { Call } from "../../framework/call.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 import { ENCODING_INT } from "../../core/mod.ts";
 import { typeOfEntry } from "../../types/derived.ts";
@@ -46,7 +46,7 @@ const objectHelp: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   acl: ["keyspace"],
-  handler: objectHelpHandler,
+  handler: helpHandler,
 };
 
 const objectIdletime: CommandSpec = {
@@ -103,21 +103,6 @@ const SHARED_REFERENCES = 0x7fffffff;
 /** Redis shares the objects of the integers below. */
 const SHARED_INTEGERS = 10_000n;
 
-const HELP = [
-  "ENCODING <key>",
-  "    Return the kind of internal representation used in order to store the value",
-  "    associated with a <key>.",
-  "FREQ <key>",
-  "    Return the access frequency index of the <key>. The returned integer is",
-  "    proportional to the logarithm of the recent access frequency of the key.",
-  "IDLETIME <key>",
-  "    Return the idle time of the <key>, that is the approximated number of",
-  "    seconds elapsed since the last access to the key.",
-  "REFCOUNT <key>",
-  "    Return the number of references of the value associated with the specified",
-  "    <key>.",
-];
-
 /** The entry of argument 2; if there is none, replies null and returns 0. */
 function entryOrNull(call: Call): number {
   const entry = call.keyspace.inspect(
@@ -149,10 +134,6 @@ function objectFreqHandler(call: Call): void {
     return;
   }
   call.reply.integer(call.x.frequency(entry));
-}
-
-function objectHelpHandler(call: Call): void {
-  replyHelp(call, HELP);
 }
 
 function objectIdletimeHandler(call: Call): void {

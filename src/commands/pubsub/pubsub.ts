@@ -1,7 +1,7 @@
 /** Channels and patterns that are subscribed to. */
 
 import type { Call } from "../../framework/call.ts";
-import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
+import { helpHandler, replyUnknownSubcommand } from "../../framework/help.ts";
 import {
   type CommandFlag,
   type CommandSpec,
@@ -35,7 +35,7 @@ const help: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   traits: { scope: "node" },
-  handler: (call) => replyHelp(call, HELP),
+  handler: helpHandler,
 };
 
 const numpat: CommandSpec = {
@@ -100,20 +100,6 @@ export const pubsub: CommandSpec = {
   traits: { scope: "cluster" },
   subcommands: [channels, help, numpat, numsub, shardchannels, shardnumsub],
 };
-
-const HELP = [
-  "CHANNELS [<pattern>]",
-  "    Return the currently active channels matching a <pattern> (default: '*').",
-  "NUMPAT",
-  "    Return number of subscriptions to patterns.",
-  "NUMSUB [<channel> ...]",
-  "    Return the number of subscribers for the specified channels, excluding",
-  "    pattern subscriptions(default: no channels).",
-  "SHARDCHANNELS [<pattern>]",
-  "    Return the currently active shard level channels matching a <pattern> (default: '*').",
-  "SHARDNUMSUB [<shardchannel> ...]",
-  "    Return the number of subscribers for the specified shard level channel(s)",
-];
 
 function replyNames(call: Call, kind: "channels" | "shardChannels"): void {
   if (call.argc > 3) {

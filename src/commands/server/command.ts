@@ -3,7 +3,7 @@
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import {
   type CommandSpec,
   oneOf,
@@ -34,7 +34,7 @@ const commandHelp: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],
-  handler: commandHelpHandler,
+  handler: helpHandler,
 };
 
 const commandList: CommandSpec = {
@@ -134,27 +134,4 @@ function filterOf(call: Call): ((entry: CommandEntry) => boolean) | undefined {
       ));
   }
   return undefined;
-}
-
-function commandHelpHandler(call: Call): void {
-  replyHelp(call, [
-    "(no subcommand)",
-    "    Return details about all Redis commands.",
-    "COUNT",
-    "    Return the total number of commands in this Redis server.",
-    "LIST",
-    "    Return a list of all commands in this Redis server.",
-    "INFO [<command-name> ...]",
-    "    Return details about multiple Redis commands.",
-    "    If no command names are given, documentation details for all",
-    "    commands are returned.",
-    "DOCS [<command-name> ...]",
-    "    Return documentation details about multiple Redis commands.",
-    "    If no command names are given, documentation details for all",
-    "    commands are returned.",
-    "GETKEYS <full-command>",
-    "    Return the keys from a full Redis command.",
-    "GETKEYSANDFLAGS <full-command>",
-    "    Return the keys and the access flags from a full Redis command.",
-  ]);
 }

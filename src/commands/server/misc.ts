@@ -21,7 +21,7 @@ export const time: CommandSpec = {
 /** `LOLWUT` */
 export const lolwut: CommandSpec = {
   name: "lolwut",
-  summary: "Prints the server's version.",
+  summary: "Draws a picture, followed by the Redis version.",
   since: "5.0.0",
   group: "server",
   arity: -1,

@@ -1,7 +1,7 @@
 /** Modules: AiKv loads none, but has built in what some of them offer. */
 
 import type { Call } from "../../framework/call.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import { block, type CommandSpec, string } from "../../framework/spec.ts";
 import { replyModules } from "./_modules.ts";
 import { BUILT_IN_MODULES } from "../../types/derived.ts";
@@ -15,7 +15,7 @@ const moduleHelp: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["loading", "stale"],
-  handler: moduleHelpHandler,
+  handler: helpHandler,
 };
 
 /** `MODULE LIST` */
@@ -97,19 +97,6 @@ export const module: CommandSpec = {
   traits: { scope: "node" },
   subcommands: [moduleHelp, moduleList, moduleLoad, moduleLoadex, moduleUnload],
 };
-
-function moduleHelpHandler(call: Call): void {
-  replyHelp(call, [
-    "LIST",
-    "    Return a list of loaded modules.",
-    "LOAD <path> [<arg> ...]",
-    "    Load a module library from <path>, passing to it any optional arguments.",
-    "LOADEX <path> [[CONFIG NAME VALUE] [CONFIG NAME VALUE]] [ARGS ...]",
-    "    Load a module library from <path>, while passing it module configurations and optional arguments.",
-    "UNLOAD <name>",
-    "    Unload a module.",
-  ]);
-}
 
 function moduleListHandler(call: Call): void {
   replyModules(call.reply);

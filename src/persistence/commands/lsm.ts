@@ -1,7 +1,7 @@
 /** The LSM store: a container command of AiKv's own. */
 
 import type { Call } from "../../framework/call.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import type { LsmEngine } from "../node/lsm_engine.ts";
 import { Storage } from "../node/storage.ts";
@@ -89,21 +89,6 @@ function lsmStats(call: Call, engine: LsmEngine): void {
   }
 }
 
-const HELP = [
-  "BACKUP <directory>",
-  "    Back up the store, including all changes so far, to a new directory.",
-  "CHECKPOINT",
-  "    Write pending changes to the store.",
-  "COMPACT",
-  "    Compact all SSTables, discarding overwritten and deleted entries.",
-  "EVICT",
-  "    Evict from memory all keys whose current value is in the store.",
-  "SCRUB",
-  "    Verify the checksums of all SSTables.",
-  "STATS",
-  "    Return statistics about the store.",
-];
-
 /** `LSM` */
 export const lsm: CommandSpec = {
   name: "lsm",
@@ -147,7 +132,7 @@ export const lsm: CommandSpec = {
       () => {},
       {
         flags: ["loading", "stale"],
-        handler: (call) => replyHelp(call, HELP),
+        handler: helpHandler,
       },
     ),
     subcommand(

@@ -1,7 +1,7 @@
 /** The cache of scripts. */
 
 import type { Call } from "../../framework/call.ts";
-import { replyHelp } from "../../framework/help.ts";
+import { helpHandler } from "../../framework/help.ts";
 import {
   type CommandSpec,
   MULTIPLE,
@@ -81,7 +81,7 @@ const help: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   acl: ["scripting"],
-  handler: (call) => replyHelp(call, HELP),
+  handler: helpHandler,
 };
 
 const kill: CommandSpec = {
@@ -146,25 +146,6 @@ export const script: CommandSpec = {
   },
   subcommands: [debug, exists, flush, help, kill, load, show],
 };
-
-const HELP = [
-  "DEBUG (YES|SYNC|NO)",
-  "    Set the debug mode for subsequent scripts executed.",
-  "EXISTS <sha1> [<sha1> ...]",
-  "    Return information about the existence of the scripts in the script cache.",
-  "FLUSH [ASYNC|SYNC]",
-  "    Flush the Lua scripts cache. Very dangerous on replicas.",
-  "    When called without the optional mode argument, the behavior is determined by the",
-  "    lazyfree-lazy-user-flush configuration directive. Valid modes are:",
-  "    * ASYNC: Asynchronously flush the scripts cache.",
-  "    * SYNC: Synchronously flush the scripts cache.",
-  "KILL",
-  "    Kill the currently executing Lua script.",
-  "LOAD <script>",
-  "    Load a script into the scripts cache without executing it.",
-  "SHOW <sha1>",
-  "    Show a script from the scripts cache.",
-];
 
 function debugHandler(call: Call): void {
   // There is no debugger to be turned on; that it is off is the truth.

@@ -40,7 +40,7 @@ Deno.test("a slow command is a spike, with its histogram, graph and report", asy
     );
     assert.match(
       String(await client.call("LATENCY", "DOCTOR")),
-      /^1\. command: 1 latency spikes \(average \d+ms, mean deviation 0ms, period 1\.00 sec\)\. Worst all time event \d+ms\.$/m,
+      /^1\. command: spikes 1, one per 1\.00 s; mean \d+ ms \(\+\/- 0\), longest ever \d+ ms\.$/m,
     );
     const histogram = await client.call("LATENCY", "HISTOGRAM", "DEBUG") as [
       string,

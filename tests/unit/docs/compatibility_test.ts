@@ -25,13 +25,10 @@ function commandReference(): string {
     for (const { fullName, spec } of [entry, ...entry.subcommands]) {
       if (spec.handler === undefined) continue;
       const name = fullName.replace("|", " ").toUpperCase();
-      // `COMMAND DOCS` keeps a typo that Redis has.
-      const summary = spec.summary.replace(/\.?$/, ".").replace(
-        "Reids",
-        "Redis",
-      );
       assert(lines.has(spec.group), `the group ${spec.group} has a heading`);
-      lines.get(spec.group)!.push(`- \`${name}\` (${spec.since}): ${summary}`);
+      lines.get(spec.group)!.push(
+        `- \`${name}\` (${spec.since}): ${spec.summary}`,
+      );
     }
   }
   return [...HEADINGS].map(([group, heading]) =>

@@ -3,7 +3,7 @@
 import { FIELDSETS_BYTES_MAX } from "../../../base/limits.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
-import { replyHelp } from "../../../framework/help.ts";
+import { helpHandler } from "../../../framework/help.ts";
 import {
   type CommandSpec,
   key,
@@ -71,17 +71,7 @@ export const himport: CommandSpec = {
     complexity: "O(1)",
     arity: 2,
     flags: ["loading", "stale"],
-    handler: (call) =>
-      replyHelp(call, [
-        "PREPARE <fieldset> <field> [<field> ...]",
-        "    Name a list of fields for this connection.",
-        "SET <key> <fieldset> <value> [<value> ...]",
-        "    Create or replace a hash, with one value for each field.",
-        "DISCARD <fieldset>",
-        "    Remove a fieldset.",
-        "DISCARDALL",
-        "    Remove all fieldsets.",
-      ]),
+    handler: helpHandler,
   }, {
     ...COMMON,
     name: "prepare",

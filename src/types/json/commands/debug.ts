@@ -59,8 +59,8 @@ export const jsonDebug: CommandSpec = {
 const BYTES_A_STEP = 16;
 
 const HELP = [
-  "MEMORY <key> [path] - reports memory usage",
-  "HELP                - this message",
+  "MEMORY <key> [path] - measures values in bytes",
+  "HELP                - lists the subcommands",
 ];
 
 /** The first of them, for a legacy path. */

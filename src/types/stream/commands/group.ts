@@ -3,7 +3,10 @@
 import { STREAM_READ_UNKNOWN, TYPE_STREAM } from "../../../core/mod.ts";
 import { ambiguityOf } from "../../../framework/ambiguity.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
-import { replyHelp, replyUnknownSubcommand } from "../../../framework/help.ts";
+import {
+  helpHandler,
+  replyUnknownSubcommand,
+} from "../../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -100,7 +103,7 @@ const xgroupHelp: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   acl: ["stream"],
-  handler: xgroupHelpHandler,
+  handler: helpHandler,
 };
 
 const xgroupSetid: CommandSpec = {
@@ -146,27 +149,6 @@ export const xgroup: CommandSpec = {
     xgroupSetid,
   ],
 };
-
-const HELP = [
-  "CREATE <key> <groupname> <id|$> [option]",
-  "    Create a new consumer group. Options are:",
-  "    * MKSTREAM",
-  "      Create the empty stream if it does not exist.",
-  "    * ENTRIESREAD entries_read",
-  "      Set the group's entries_read counter (internal use).",
-  "CREATECONSUMER <key> <groupname> <consumer>",
-  "    Create a new consumer in the specified group.",
-  "DELCONSUMER <key> <groupname> <consumer>",
-  "    Remove the specified consumer.",
-  "DESTROY <key> <groupname>",
-  "    Remove the specified group.",
-  "SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]",
-  "    Set the current group ID and entries_read counter.",
-];
-
-function xgroupHelpHandler(call: Call): void {
-  replyHelp(call, HELP);
-}
 
 interface GroupOptions {
   readonly makeStream: boolean;

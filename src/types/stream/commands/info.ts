@@ -2,7 +2,10 @@
 
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
-import { replyHelp, replyUnknownSubcommand } from "../../../framework/help.ts";
+import {
+  helpHandler,
+  replyUnknownSubcommand,
+} from "../../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -63,7 +66,7 @@ const xinfoHelp: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale"],
   acl: ["stream"],
-  handler: xinfoHelpHandler,
+  handler: helpHandler,
 };
 
 const xinfoStream: CommandSpec = {
@@ -106,19 +109,6 @@ export const xinfo: CommandSpec = {
   traits: { scope: "node" },
   subcommands: [xinfoConsumers, xinfoGroups, xinfoHelp, xinfoStream],
 };
-
-const HELP = [
-  "CONSUMERS <key> <groupname>",
-  "    Show consumers of <groupname>.",
-  "GROUPS <key>",
-  "    Show the stream consumer groups.",
-  "STREAM <key> [FULL [COUNT <count>]",
-  "    Show information about the stream.",
-];
-
-function xinfoHelpHandler(call: Call): void {
-  replyHelp(call, HELP);
-}
 
 /** The stream, which must be there; 0 after an error. */
 function needStream(call: Call): number {

@@ -503,8 +503,8 @@ Deno.test("JSON.RESP and DEBUG", () =>
     ["JSON.RESP item:2 .nope", "(error) ERR Path does not exist"],
     ["JSON.RESP none", null],
     ["JSON.DEBUG HELP", [
-      "MEMORY <key> [path] - reports memory usage",
-      "HELP                - this message",
+      "MEMORY <key> [path] - measures values in bytes",
+      "HELP                - lists the subcommands",
     ]],
     [
       "JSON.DEBUG none",
