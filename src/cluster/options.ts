@@ -246,13 +246,13 @@ export const CLUSTER_OPTIONS = [
     "cluster-forward-parallel",
     false,
     "Let a client's pipelined commands for different shards take effect in any order, which saves a round trip and the locks. Commands on one key stay in order, but other clients can see a later write before an earlier one.",
-    { since: "aikv" },
+    { since: "aikv", scope: "cluster" },
   ),
   option.bool(
     "cluster-transaction-fsync",
     true,
     "Sync the log for each cross-shard transaction, whatever `appendfsync` says. With `no` it is only written, and a transaction can be split if all nodes of a shard lose power.",
-    { since: "aikv" },
+    { since: "aikv", scope: "cluster" },
   ),
   option.number(
     "cluster-shared-port",

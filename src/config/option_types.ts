@@ -1,7 +1,18 @@
 /** The kinds of options, and the builders the table is written with. */
 
+/**
+ * The nodes of a cluster that a change of an option concerns.
+ * - `cluster`: it changes what commands do, so all nodes take it.
+ * - `machine`: nodes may differ on purpose. All take it only from the shared port, where
+ *   a client cannot mean one of them.
+ * - `node`: it names the node's addresses, files, secrets or role.
+ */
+export type OptionScope = "cluster" | "machine" | "node";
+
 /** Properties of an option besides its kind and default. */
 export interface OptionTraits {
+  /** Overrides the scope of the option's group. */
+  readonly scope?: OptionScope;
   /** Another name, older or of Valkey, which is accepted and listed too. */
   readonly alias?: string;
   /** `CONFIG GET` shows the alias only when named exactly. */

@@ -1,7 +1,12 @@
 /** The options of the server, and the table that joins them to those of data types and subsystems. */
 import { strict as assert } from "node:assert";
 import { lowerCase } from "../base/byte_string.ts";
-import type { CamelCase, Option, ValueOf } from "./option_types.ts";
+import type {
+  CamelCase,
+  Option,
+  OptionScope,
+  ValueOf,
+} from "./option_types.ts";
 import { MEMORY_OPTIONS } from "./options_memory.ts";
 import { NETWORK_OPTIONS, TLS_OPTIONS } from "./options_network.ts";
 import { PERSISTENCE_OPTIONS } from "./options_persistence.ts";
@@ -19,6 +24,8 @@ const special = (...names: SpecialName[]) =>
 /** The options of one subject, for the reference and the console. */
 export interface OptionGroup {
   readonly title: string;
+  /** The scope of the options under this title that name none. The default is `node`. */
+  readonly scope?: OptionScope;
   readonly options: readonly Option[];
 }
 
@@ -35,20 +42,27 @@ const OWN_GROUPS: readonly OptionGroup[] = [
   { title: "TLS", options: TLS_OPTIONS },
   {
     title: "Process, log and shutdown",
+    scope: "machine",
     options: [
       ...SERVER_OPTIONS,
       ...special("log-levels", "latency-tracking-info-percentiles"),
       ...special("oom-score-adj-values"),
     ],
   },
-  { title: "Memory, eviction and expiry", options: MEMORY_OPTIONS },
-  { title: "Data types", options: [] },
+  {
+    title: "Memory, eviction and expiry",
+    scope: "machine",
+    options: MEMORY_OPTIONS,
+  },
+  { title: "Data types", scope: "cluster", options: [] },
   {
     title: "Storage engine, RDB and AOF",
+    scope: "machine",
     options: [...special("dir", "save"), ...PERSISTENCE_OPTIONS],
   },
   {
     title: "Replication",
+    scope: "machine",
     options: [...special("replicaof"), ...REPLICATION_OPTIONS],
   },
   { title: "Cluster", options: SHARED_CLUSTER_OPTIONS },
@@ -108,6 +122,7 @@ export class OptionTable {
     const all = [...OWN_GROUPS, ...added, LAST_GROUP];
     this.groups = [...new Set(all.map(({ title }) => title))].map((title) => ({
       title,
+      scope: all.find((one) => one.title === title)!.scope ?? "node",
       options: all.flatMap((one) => one.title === title ? one.options : []),
     }));
     this.options = this.groups.flatMap(({ options }) => options);
@@ -128,6 +143,14 @@ export class OptionTable {
       this.#entryByName.size === this.entries.length,
       "two options have one name",
     );
+  }
+
+  /** An option that is secret, or that `CONFIG SET` cannot freely change, never leaves its node. */
+  scopeOf(option: Option): OptionScope {
+    const { isImmutable, isProtected, isSensitive, noop, scope } = option;
+    if (isImmutable || isProtected || isSensitive || noop) return "node";
+    return scope ??
+      this.groups.find(({ options }) => options.includes(option))!.scope!;
   }
 
   /** The option of a name or alias, in any case. */

@@ -31,18 +31,21 @@ export const MEMORY_OPTIONS = [
       "noeviction",
     ],
     "Which keys to evict at the memory limit.",
+    { scope: "cluster" },
   ),
   number(
     "maxmemory-samples",
     5n,
     [1n, 64n],
     "Number of keys sampled to choose one for eviction.",
+    { scope: "cluster" },
   ),
   number(
     "maxmemory-eviction-tenacity",
     10n,
     [0n, 100n],
     "How long one round of eviction may run: 10 allows 500 microseconds, and 100 sets no limit.",
+    { scope: "cluster" },
   ),
   number(
     "maxmemory-clients",
@@ -70,12 +73,14 @@ export const MEMORY_OPTIONS = [
     10n,
     [0n, INT_MAX],
     "Logarithmic factor of the LFU counter: the higher it is, the more slowly the counter grows.",
+    { scope: "cluster" },
   ),
   number(
     "lfu-decay-time",
     1n,
     [0n, INT_MAX],
     "Minutes after which a key's LFU counter is decremented; 0 disables decay.",
+    { scope: "cluster" },
   ),
   number(
     "active-expire-effort",
@@ -123,6 +128,7 @@ export const MEMORY_OPTIONS = [
     "lazyfree-lazy-user-flush",
     false,
     "Make `ASYNC` the default of `FLUSHALL` and `FLUSHDB`.",
+    { scope: "cluster" },
   ),
   bool("jemalloc-bg-thread", true, "Let jemalloc purge in the background.", {
     noop: "AiKv does not use jemalloc.",

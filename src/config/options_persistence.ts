@@ -8,6 +8,7 @@ export const PERSISTENCE_OPTIONS = [
     "no",
     ["no", "yes", "clients"],
     "Which validations of RDB files and `RESTORE` payloads `INFO` counts in `dump_payload_sanitizations`: none, all, or those of clients' payloads. AiKv always validates them fully.",
+    { scope: "cluster" },
   ),
   oneOf(
     "storage-engine",

@@ -269,6 +269,7 @@ export const SPECIAL_OPTIONS = [
         }).join(" "),
       rewrite: rewriteOutputLimits,
     },
+    { scope: "cluster" },
   ),
   special(
     "oom-score-adj-values",
@@ -304,6 +305,7 @@ export const SPECIAL_OPTIONS = [
         isForced: bits !== 0,
       }],
     },
+    { scope: "cluster" },
   ),
   special(
     "log-levels",
@@ -368,5 +370,6 @@ export const SPECIAL_OPTIONS = [
         isForced: true,
       }],
     },
+    { scope: "cluster" },
   ),
 ] as const;

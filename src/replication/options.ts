@@ -35,6 +35,7 @@ export const REPLICATION_OPTIONS = [
     "replica-announced",
     true,
     "Whether Sentinel reports this replica to clients.",
+    { scope: "node" },
   ),
   option.bool(
     "replica-ignore-disk-write-errors",
@@ -48,6 +49,7 @@ export const REPLICATION_OPTIONS = [
     "Priority for promotion: Sentinel prefers the replica with the lowest value, and never promotes one with 0.",
     {
       alias: "slave-priority",
+      scope: "node",
     },
   ),
   option.string(
@@ -56,6 +58,7 @@ export const REPLICATION_OPTIONS = [
     "Address that this replica reports to its master, for use behind NAT.",
     {
       alias: "slave-announce-ip",
+      scope: "node",
     },
   ),
   option.number(
@@ -65,6 +68,7 @@ export const REPLICATION_OPTIONS = [
     "Port that this replica reports to its master; 0 means the port it listens on.",
     {
       alias: "slave-announce-port",
+      scope: "node",
     },
   ),
   option.bool(

@@ -20,7 +20,11 @@ export const SCRIPTING: Subsystem = {
     functionCommand,
     script,
   ],
-  options: [{ title: "Scripts and functions", options: SCRIPTING_OPTIONS }],
+  options: [{
+    title: "Scripts and functions",
+    scope: "cluster",
+    options: SCRIPTING_OPTIONS,
+  }],
   attach(server): void {
     const scripting = server.scripting = server.provide(new Scripting(server));
     server.admission.add({

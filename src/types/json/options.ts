@@ -17,7 +17,7 @@ const CACHE_SIZE = option.number(
   BigInt(CACHE_BYTES),
   [0n, BigInt(Number.MAX_SAFE_INTEGER)],
   "Memory for small JSON documents that stay expanded after a path has read or edited them, up to a sixteenth of `maxmemory`. Large documents have a separate budget. With 0, every command parses its documents again.",
-  { form: "memory", since: "aikv" },
+  { form: "memory", since: "aikv", scope: "machine" },
 );
 
 export const JSON_OPTIONS = [EXPORT_FORMAT, CACHE_SIZE] as const;

@@ -5,7 +5,6 @@ import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import type { PartName } from "../entries.ts";
-import { scopeOf } from "../option_scopes.ts";
 
 /** Reads and changes the items of one part on this node. Values are null for what is absent. */
 export interface Part {
@@ -46,7 +45,7 @@ function options({ config }: Server): Part {
   const { table } = config;
   const optionOf = (name: string) => {
     const option = table.find(name)?.option;
-    return option && scopeOf(table, option) !== "node" ? option : undefined;
+    return option && table.scopeOf(option) !== "node" ? option : undefined;
   };
   return {
     names: () => table.options.map(({ name }) => name).filter(optionOf),

@@ -12,7 +12,6 @@ import type {
 import { UnfinishedCommand } from "../../../server/clients/unfinished_command.ts";
 import type { Server } from "../../../server/server.ts";
 import { optionsOf } from "../../options.ts";
-import { scopeOf } from "../option_scopes.ts";
 import { Catalog, type Change } from "./catalog.ts";
 
 /** A client waits so long for the store and the other nodes. */
@@ -102,7 +101,7 @@ export class SharedSettings implements SettingsControl<Call> {
     );
     for (const option of new Set(options)) {
       const { name } = option;
-      const scope = scopeOf(config.table, option);
+      const scope = config.table.scopeOf(option);
       if (name === "requirepass") {
         // The option may be unchanged here, where only the password's hash was known.
         const password = config.values.requirepass;
