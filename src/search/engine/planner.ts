@@ -31,7 +31,7 @@ import {
   tagNamespace,
 } from "./layout.ts";
 import { allocated, type Store } from "./store.ts";
-import { documentCountOf, matchingTerms } from "./terms.ts";
+import { documentCountOf, expansionOf } from "./terms.ts";
 import type { View } from "./view.ts";
 
 /** The most nodes of a query once its patterns are expanded. Each takes up to 2 KiB. */
@@ -237,13 +237,16 @@ export class Planner {
       return yield* this.#term(namespace, pattern.text, mask, weight);
     }
     const { view, expansionsMax } = this.#context;
-    // One more term shows that there are too many, and one may be the empty term.
-    const countMax = Math.min(expansionsMax, PLAN_NODES_MAX) + 2;
-    const terms = (yield* matchingTerms(view, namespace, pattern, { countMax }))
-      .filter((term) => term !== "");
-    if (terms.length > expansionsMax) this.#context.isTruncated = true;
+    const termsMax = Math.min(expansionsMax, PLAN_NODES_MAX);
+    const { terms, isTruncated } = yield* expansionOf(
+      view,
+      namespace,
+      pattern,
+      termsMax,
+    );
+    if (isTruncated) this.#context.isTruncated = true;
     const union = this.#node(PLAN_EXPANSION, weight);
-    for (const term of terms.slice(0, expansionsMax)) {
+    for (const term of terms) {
       this.#x.planAddChild(
         union,
         yield* this.#term(namespace, term, mask, 1),

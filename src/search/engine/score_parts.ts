@@ -9,7 +9,7 @@ import type { Execution } from "./execution.ts";
 import type { Scorer } from "./interfaces.ts";
 import { SCORE_COLUMN } from "./layout.ts";
 import { inverseFrequency, selectionsOf } from "./planner.ts";
-import { documentCountOf, matchingTerms } from "./terms.ts";
+import { documentCountOf, expansionOf } from "./terms.ts";
 
 /** A node that a document matches. A filter is a leaf without a term. */
 export type Part =
@@ -123,7 +123,7 @@ class PartFinder {
 
   /** Of the terms of a pattern, only a document's first is scored. */
   *#termsOf(node: TermNode | TagNode): Work<Parts> {
-    const { view, expansionsMax: countMax } = this.execution;
+    const { view, expansionsMax } = this.execution;
     const selections = selectionsOf(view.store.layout, node);
     let termCount = 0;
     const lists: Parts[] = [];
@@ -131,7 +131,7 @@ class PartFinder {
       const parts: Parts = new Map();
       const texts = pattern.kind === "exact"
         ? [pattern.text]
-        : yield* matchingTerms(view, namespace, pattern, { countMax });
+        : (yield* expansionOf(view, namespace, pattern, expansionsMax)).terms;
       termCount += texts.length;
       for (const text of texts.toReversed()) {
         const count = yield* documentCountOf(view, namespace, text);

@@ -122,6 +122,53 @@ export function* matchingTerms(
   return terms;
 }
 
+/** The terms that a pattern of a query stands for. */
+export interface Expansion {
+  /** In byte order. */
+  readonly terms: readonly string[];
+  readonly isTruncated: boolean;
+}
+
+/** Patterns that match the terms nearest to a pattern's text, the narrowest first. */
+function narrowerPatterns(pattern: TermPattern): TermPattern[] {
+  const patterns: TermPattern[] = [];
+  if (pattern.kind === "wildcard") return patterns;
+  patterns.push({ kind: "exact", text: pattern.text });
+  if (pattern.kind !== "fuzzy") return patterns;
+  for (let distance = 1; distance < pattern.distance; distance++) {
+    patterns.push({ ...pattern, distance });
+  }
+  return patterns;
+}
+
+/** Expands a pattern to at most `termsMax` terms, keeping the nearest if there are more. */
+export function* expansionOf(
+  view: View,
+  namespace: string,
+  pattern: TermPattern,
+  termsMax: number,
+): Work<Expansion> {
+  function* first(one: TermPattern): Work<string[]> {
+    // One more term shows that there are too many, and one may be the empty term.
+    const range = {
+      countMax: termsMax + 2,
+      end: one.kind === "exact" ? `${one.text}\0` : undefined,
+    };
+    return (yield* matchingTerms(view, namespace, one, range)).filter((term) =>
+      term !== ""
+    );
+  }
+  const widest = yield* first(pattern);
+  if (widest.length <= termsMax) return { terms: widest, isTruncated: false };
+  const nearest = new Set<string>();
+  for (const narrower of narrowerPatterns(pattern)) {
+    if (nearest.size >= termsMax) break;
+    for (const term of yield* first(narrower)) nearest.add(term);
+  }
+  for (const term of widest) nearest.add(term);
+  return { terms: [...nearest].slice(0, termsMax).sort(), isTruncated: true };
+}
+
 /** The number of documents with a term. It is exact up to 4,096 postings in a segment, and without garbage. */
 export function* documentCountOf(
   { store, parts }: View,

@@ -5,11 +5,11 @@ import { STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
 import { SearchError } from "../model/errors.ts";
 import { isLanguage, type Stemmer, stemmerOf } from "../text/stemmer.ts";
 import { soundOf } from "../text/phonetics.ts";
-import { isUnspaced, wordsIn } from "../text/word_breaks.ts";
-import { isSeparator } from "../../base/words.ts";
+import { isUnspaced, wordsOfRun } from "../text/word_breaks.ts";
 import { QUERY_DEPTH_MAX } from "./limits.ts";
 import { tooDeep } from "./parser.ts";
 import { geoFilter, numericFilter } from "./predicates.ts";
+import { SplitSynonyms } from "./split_synonyms.ts";
 import type { QueryOptions, Syntax, TermSyntax } from "./syntax.ts";
 
 /**
@@ -25,8 +25,7 @@ function expandWord(
   const { pattern, fields, weight } = node;
   const children: TermSyntax[] = [{ ...node, weight: undefined }];
   const add = (text: string, fields: TermSyntax["fields"]): void => {
-    const pattern = { kind: "exact", text } as const;
-    children.push({ kind: "term", role: "expansion", pattern, fields });
+    children.push(exactTerm(text, "expansion", fields));
   };
   for (const id of synonyms.get(pattern.text) ?? []) {
     add(SYNONYM_MARK + id, fields);
@@ -49,25 +48,65 @@ function expandWord(
   return { kind: "or", fields, weight, children };
 }
 
+function exactTerm(
+  text: string,
+  role: TermSyntax["role"],
+  fields: TermSyntax["fields"],
+): TermSyntax {
+  return { kind: "term", role, fields, pattern: { kind: "exact", text } };
+}
+
 /** A run of characters stands for all of its words, and within quotes for their phrase. */
 function segmented(
   node: TermSyntax,
   language: string,
+  split: SplitSynonyms | undefined,
   expanded: (term: TermSyntax) => Syntax,
 ): Syntax {
   const { pattern: { kind, text }, fields, weight, role } = node;
   if (kind !== "exact") return node;
-  const isEscaped = [...text].some((_, at) => isSeparator(text, at));
-  const children: Syntax[] = [];
-  const words = wordsIn(isEscaped ? "" : text, language);
-  for (let word; (word = words.next()) !== undefined;) {
-    children.push(
-      expanded({ kind: "term", role, fields, pattern: { kind, text: word } }),
-    );
+  const words = wordsOfRun(text, language);
+  const all = (children: Syntax[]): Syntax =>
+    children.length === 1
+      ? children[0]
+      : { kind: role === "word" ? "and" : "phrase", fields, children };
+  const termOf = (word: string): Syntax =>
+    expanded(exactTerm(word, role, fields));
+  if (split === undefined || role !== "word") {
+    return { ...all(words.map(termOf)), weight };
   }
-  if (children.length === 0) return expanded(node);
-  if (children.length === 1) return { ...children[0], weight };
-  return { kind: role === "word" ? "and" : "phrase", fields, weight, children };
+  const children: Syntax[] = [];
+  for (let at = 0; at < words.length;) {
+    const unit = split.longestAt(words, at);
+    const own = all(unit.map(termOf));
+    const others = alternativesOf(unit, split, fields);
+    children.push(
+      others.length === 0
+        ? own
+        : { kind: "or", fields, children: [own, ...others] },
+    );
+    at += unit.length;
+  }
+  return { ...all(children), weight };
+}
+
+/** The synonyms of adjacent words that `expandWord` does not find. */
+function alternativesOf(
+  words: readonly string[],
+  split: SplitSynonyms,
+  fields: TermSyntax["fields"],
+): Syntax[] {
+  const text = words.join("");
+  const termOf = (word: string): Syntax => exactTerm(word, "expansion", fields);
+  const ids = words.length > 1 ? split.synonyms.get(text)! : [];
+  return [
+    ...ids.map((id) => termOf(SYNONYM_MARK + id)),
+    ...split.phrasesFor(text).map((phrase): Syntax => ({
+      kind: "phrase",
+      fields,
+      children: phrase.map(termOf),
+    })),
+  ];
 }
 
 /** Also bounds the depth, which attributes and dialect 1 raise without parentheses. */
@@ -75,6 +114,9 @@ export function expand(root: Syntax, options: QueryOptions): Syntax {
   const language = lowerCase(options.language ?? options.schema.language);
   if (!isLanguage(language)) throw new SearchError("No such language");
   const stemmer = stemmerOf(language);
+  const split = options.verbatim || options.synonyms.size === 0
+    ? undefined
+    : new SplitSynonyms(options.synonyms, language);
   const visit = (node: Syntax, depth: number, outer?: boolean): Syntax => {
     if (depth > QUERY_DEPTH_MAX) throw tooDeep(options);
     const { isPhonetic = outer } = node;
@@ -94,7 +136,7 @@ export function expand(root: Syntax, options: QueryOptions): Syntax {
         ? expandWord(term, options, stemmer, isPhonetic)
         : term;
     return isUnspaced(language)
-      ? segmented(node, language, expanded)
+      ? segmented(node, language, split, expanded)
       : expanded(node);
   };
   return visit(root, 1);

@@ -10,3 +10,5 @@ export const QUERY_DEPTH_MAX = 256;
 export const PATTERN_BYTES_MAX = 1024;
 /** A shorter prefix, suffix or infix matches nothing, unless an option says otherwise. */
 export const AFFIX_BYTES_MIN = 2;
+/** The words of an unspaced query that are recognized as one synonym. */
+export const SYNONYM_WORDS_MAX = 16;

@@ -1,7 +1,7 @@
 /** Finds the words of a text, also in a language that writes no spaces between them. */
 
 import { fromText, toText } from "../../base/byte_string.ts";
-import { normalize, Words } from "../../base/words.ts";
+import { isSeparator, normalize, Words } from "../../base/words.ts";
 
 /** A cursor as {@link Words} is. */
 export type WordCursor = Pick<Words, "start" | "end" | "next">;
@@ -18,6 +18,15 @@ export function isUnspaced(language: string): boolean {
 
 export function wordsIn(text: string, language: string): WordCursor {
   return isUnspaced(language) ? new SegmentedWords(text) : new Words(text);
+}
+
+/** The words of an unescaped term. One that had an escaped separator stays whole. */
+export function wordsOfRun(text: string, language: string): string[] {
+  if ([...text].some((_, at) => isSeparator(text, at))) return [text];
+  const all: string[] = [];
+  const words = wordsIn(text, language);
+  for (let word; (word = words.next()) !== undefined;) all.push(word);
+  return all.length === 0 ? [text] : all;
 }
 
 /** Splits the words that are not ASCII again, by the dictionary of ICU. */
