@@ -10,6 +10,7 @@ import type {
 } from "../base/interfaces.ts";
 import { HTTP_IDLE_MS_MAX } from "../base/limits.ts";
 import { addressText, isLoopbackHost } from "./_address.ts";
+import { requestTargetOf } from "./_http_target.ts";
 
 /** `waiting` has the connections that are not clients. */
 export function connectionOf(
@@ -54,7 +55,7 @@ export class Exchange implements HttpExchange {
   ) {
     this.connection = connection;
     this.method = message.method ?? "";
-    this.target = message.url ?? "";
+    this.target = requestTargetOf(message.url ?? "").path;
     this.#message = message;
     this.#response = response;
     // A command may block. Only a peer that does not read its response is given up.

@@ -24,6 +24,7 @@ import { ListenError } from "../base/listen_error.ts";
 import { addressText } from "./_address.ts";
 import { Handshakes } from "./_handshakes.ts";
 import { connectionOf, Exchange } from "./_http_exchange.ts";
+import { requestTargetOf } from "./_http_target.ts";
 import { keepAccepting } from "./_keep_accepting.ts";
 import { RequestQueue } from "./_request_queue.ts";
 import { SocketStream } from "./_socket_stream.ts";
@@ -270,17 +271,19 @@ async function answerOf(
   }
 }
 
-/** The request for a handler; undefined if no browser would send it. */
+/** The request for a handler; undefined if it names no path or is malformed. */
 function requestOf(message: IncomingMessage): Request | undefined {
   const { method, url = "", rawHeaders } = message;
-  if (!url.startsWith("/")) return undefined;
+  const { path, authority } = requestTargetOf(url);
+  if (!path.startsWith("/")) return undefined;
   const headers = new Headers();
   try {
     for (let at = 0; at < rawHeaders.length; at += 2) {
       headers.append(rawHeaders[at], rawHeaders[at + 1]);
     }
     // The name that was asked for is in the headers.
-    return new Request(`http://localhost${url}`, { method, headers });
+    if (authority !== undefined) headers.set("host", authority);
+    return new Request(`http://localhost${path}`, { method, headers });
   } catch {
     return undefined;
   }

@@ -3,21 +3,25 @@
 import { concatenated, toText } from "../base/byte_string.ts";
 import type { HttpConnection, HttpExchange } from "../base/interfaces.ts";
 import { REST_BODY_BYTES_MAX } from "../base/limits.ts";
-import type { Part } from "../base/resp/encoder.ts";
 import { elementsOf, isError } from "../base/resp/replies.ts";
 import { callKindOf } from "../server/clients/call_kinds.ts";
 import type { Server } from "../server/server.ts";
+import { runPipeline } from "./pipeline.ts";
 import {
   type Batch,
+  type Command,
   parseBatch,
   parseTarget,
   Refusal,
   tokenRefusal,
+  wellFormed,
 } from "./requests.ts";
 import { errorJson, eventOf, replyJson, textOf } from "./responses.ts";
 import { Session } from "./session.ts";
 
 const METHODS = ["GET", "POST", "PUT", "HEAD"];
+/** Either identifies Upstash's client. */
+const SDK_HEADERS = ["upstash-telemetry-sdk", "upstash-sync-token"];
 const NO_BODY = new Uint8Array(0);
 /** Bytes of V8's heap that a byte of JSON or of a reply may take: `[],` is an array. */
 const HEAP_PER_BYTE = { body: 24, reply: 8 };
@@ -88,6 +92,7 @@ export class RestApi {
       exchange.respond(error.status, {
         ...JSON_HEADERS,
         ...error.status === 401 && { "www-authenticate": "Bearer" },
+        ...error.status === 405 && { allow: METHODS.join(", ") },
         ...!isKept && { connection: "close" },
       }, errorJson(error.message));
     }
@@ -146,6 +151,7 @@ export class RestApi {
     const format = formatOf(exchange);
     let keepsState = false;
     for (const command of commands) {
+      if (typeof command === "string") continue;
       const kind = callKindOf(this.#server.table, command);
       if (kind === "feed" && form === "single" && exchange.method !== "HEAD") {
         return await this.#follow(exchange, session, command);
@@ -200,8 +206,9 @@ export class RestApi {
           : replyJson(reply, format === "base64"),
       );
     };
-    if (form === "multi-exec") await transact(session, commands, take);
-    else await session.run(commands, take);
+    if (form === "multi-exec") {
+      await transact(session, wellFormed(commands), take);
+    } else await runPipeline(session, commands, take);
     const status = hasFailed ? 400 : 200;
     if (format === "resp2") {
       const body = concatenated(results as Uint8Array[]);
@@ -215,15 +222,18 @@ export class RestApi {
   async #follow(
     exchange: HttpExchange,
     session: Session,
-    command: readonly Part[],
+    command: Command,
   ): Promise<void> {
     let write: ReturnType<HttpExchange["stream"]> | undefined;
+    const readsOneLine = SDK_HEADERS.some((name) =>
+      exchange.header(name) !== undefined
+    );
     const heartbeat = setInterval(() => write?.(":\n\n"), HEARTBEAT_MS);
     try {
       await session.run([command], (reply) => {
         if (isError(reply)) throw new Refusal(textOf(reply));
         write ??= exchange.stream(EVENT_HEADERS);
-        return write(eventOf(reply));
+        return write(eventOf(reply, readsOneLine));
       }, Infinity);
     } catch (error) {
       if (write === undefined) throw error;
@@ -237,7 +247,7 @@ export class RestApi {
 /** Passes on the reply of each command. Rejects with a `Refusal` if none has run. */
 async function transact(
   session: Session,
-  commands: Batch["commands"],
+  commands: readonly Command[],
   take: (reply: Uint8Array) => void,
 ): Promise<void> {
   // The commands must not be sent unless they will be queued.

@@ -26,11 +26,16 @@ export interface Target {
   readonly token: string | undefined;
 }
 
+export type Command = readonly Part[];
+
 export interface Batch {
   readonly form: "single" | "pipeline" | "multi-exec";
-  readonly commands: readonly (readonly Part[])[];
+  /** In a pipeline, the text of an error stands for a command with an invalid argument. */
+  readonly commands: readonly (Command | string)[];
 }
 
+const MALFORMED =
+  "ERR failed to parse command: a command is an array of strings and numbers";
 const TOKEN = "_token";
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
@@ -80,10 +85,20 @@ export function parseBatch(
     throw new Refusal("ERR only a command in the path takes parameters");
   }
   const commands = parseCommands(body, form === "single");
-  return { form, commands };
+  return {
+    form,
+    commands: form === "pipeline" ? commands : wellFormed(commands),
+  };
 }
 
-function parseCommands(body: Uint8Array, isSingle: boolean): Part[][] {
+/** Throws a `Refusal` unless all commands are valid. */
+export function wellFormed(commands: Batch["commands"]): readonly Command[] {
+  const problem = commands.find((command) => typeof command === "string");
+  if (problem !== undefined) throw new Refusal(problem);
+  return commands as readonly Command[];
+}
+
+function parseCommands(body: Uint8Array, isSingle: boolean): Batch["commands"] {
   const parse = (reviver?: typeof exactNumber): unknown[][] => {
     let value: unknown;
     try {
@@ -93,24 +108,18 @@ function parseCommands(body: Uint8Array, isSingle: boolean): Part[][] {
       throw new Refusal("ERR failed to parse command: the body is not JSON");
     }
     const commands = isSingle ? [value] : value;
-    if (isList(commands) && commands.every(isCommand)) return commands;
-    throw new Refusal(
-      "ERR failed to parse command: a command is an array of strings and numbers",
-    );
+    if (isList(commands) && commands.every(Array.isArray)) return commands;
+    throw new Refusal(MALFORMED);
   };
   let commands = parse();
   if (commands.some((command) => command.some(isInexact))) {
     commands = parse(exactNumber);
   }
-  return commands.map((command) => command.map(partOf));
+  return commands.map(commandOf);
 }
 
 function isList(value: unknown): value is unknown[] {
   return Array.isArray(value) && value.length > 0;
-}
-
-function isCommand(value: unknown): value is unknown[] {
-  return isList(value) && value.every((one) => typeof one !== "object");
 }
 
 function isInexact(value: unknown): boolean {
@@ -127,9 +136,12 @@ function exactNumber(
   return isInexact(value) ? context?.source ?? value : value;
 }
 
-function partOf(value: unknown): Part {
-  if (isInexact(value)) {
-    throw new Refusal("ERR a number beyond 2^53 must be sent as a string");
+/** The command, or the text of its error. */
+function commandOf(values: unknown[]): Command | string {
+  if (values.length === 0 || values.some((one) => typeof one === "object")) {
+    return MALFORMED;
   }
-  return fromText(String(value));
+  return values.some(isInexact)
+    ? "ERR a number beyond 2^53 must be sent as a string"
+    : values.map((value) => fromText(String(value)));
 }

@@ -10,6 +10,8 @@ import {
 } from "../base/resp/values.ts";
 
 const SIMPLE = 0x2b;
+/** Upstash's client fails on a line of over 2^20 characters, so a much longer message is not worth parsing. */
+const PARSED_LENGTH_MAX = 2 ** 22;
 
 const AS_TEXT: Strings<string> = { text: utf8At, error: utf8At };
 const base64At = (bytes: Uint8Array, start: number, end: number): string =>
@@ -37,12 +39,31 @@ export function replyJson(reply: Uint8Array, isBase64: boolean): string {
   return `{"result":${jsonOf(valueOf(reply, isPlain ? AS_TEXT : AS_BASE64))}}`;
 }
 
+/** A message in one line, from which `JSON.parse` gets what Upstash's client makes of the original. */
+function inOneLine(message: string): string {
+  if (!/[\r\n]/.test(message)) return message;
+  if (message.length > PARSED_LENGTH_MAX) {
+    return message.replace(/[\r\n]/g, " ");
+  }
+  try {
+    JSON.parse(message);
+    return message.replace(/[\r\n]/g, " ");
+  } catch {
+    return JSON.stringify(message);
+  }
+}
+
 /**
  * A server-sent event, such as `data: message,news,hello`. Upstash's client takes each line
  * that begins with `data: ` for an event, so further lines have no space that they can do without.
  */
-export function eventOf(reply: Uint8Array): string {
-  const data = textOf(reply)
+export function eventOf(reply: Uint8Array, readsOneLine: boolean): string {
+  const value = valueOf(reply, AS_TEXT);
+  const data = String(
+    readsOneLine && Array.isArray(value)
+      ? value.with(-1, inOneLine(String(value.at(-1))))
+      : value,
+  )
     .replace(/\r\n?|\n/g, "\ndata:").replaceAll("\ndata: ", "\ndata:  ");
   return `data: ${data}\n\n`;
 }

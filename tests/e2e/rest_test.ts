@@ -70,6 +70,8 @@ Deno.test("a bad request executes nothing", async () => {
     ["/set/k/%zz"],
     ["/pipeline", set],
     ["/pipeline", [set, {}]],
+    ["/pipeline", [["MULTI"], set, ["GET", null], ["EXEC"]]],
+    ["/multi-exec", [set, ["GET", null]]],
     ["/pipeline", [set, ["SUBSCRIBE", "a"]]],
     ["/pipeline", [set, ["client", "reply", "off"]]],
     ["/multi-exec", [set, ["EXEC"], set]],
@@ -88,6 +90,61 @@ Deno.test("a bad request executes nothing", async () => {
   const head = await ask("/subscribe/a", undefined, {}, { method: "HEAD" });
   assert.match(head, /^400/);
   assert.equal(await admin.call("DBSIZE"), 0);
+});
+
+Deno.test("an invalid argument fails only its command of a pipeline", async () => {
+  await using rest = await startRest();
+  const incr = ["INCR", "n"];
+  const text = await rest.ask("/pipeline", [["GET", null], incr, [], incr, [
+    "DEL",
+    "n",
+    {},
+  ]]);
+  assert.equal(
+    text.replace(/{"error":"ERR failed to parse[^}]*}/g, "error"),
+    '200 [error,{"result":1},error,{"result":2},error]',
+  );
+});
+
+Deno.test("SCAN WITHTYPE runs in its place in a pipeline, with the user's permissions", async () => {
+  await using rest = await startRest();
+  const scan = ["scan", 0, "WithType", "MATCH", "w*"];
+  const text = await rest.ask("/pipeline", [
+    scan,
+    ["SADD", "withtype", 1],
+    scan,
+    ["SCAN", 0, "MATCH", "withtype"],
+    ["SET", "withtype", 1],
+  ]);
+  assert.deepEqual(JSON.parse(text.slice(4)).map(({ result }) => result), [
+    ["0", []],
+    1,
+    ["0", ["withtype", "set"]],
+    ["0", ["withtype"]],
+    "OK",
+  ]);
+  assert.match(await rest.ask("/scan/x/withtype"), /^400 .*invalid cursor/);
+  await rest.admin.call("ACL", "SETUSER", "u", "on", ">p", "~a*", "+@all");
+  assert.match(await rest.ask("/", scan, bearer("u:p")), /^400 .*NOPERM/);
+});
+
+Deno.test("a target may be in absolute form, and a 405 names the methods", async () => {
+  await using rest = await startRest();
+  const send = async (line) => {
+    const socket = connect(rest.port, "127.0.0.1");
+    socket.write(
+      `${line}?_token=${TOKEN} HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n`,
+    );
+    return (await socket.toArray()).join("");
+  };
+  assert.match(
+    await send(`GET ${rest.url}/echo/..`),
+    /^HTTP\S+ 200 .*{"result":"\.\."}$/s,
+  );
+  assert.match(
+    await send("DELETE /ping"),
+    /^HTTP\S+ 405 .*\nallow: GET, POST, PUT, HEAD\r/is,
+  );
 });
 
 Deno.test("a token is required, maps to a user, and reaches no log", async () => {

@@ -30,6 +30,18 @@ for (const responseEncoding of ["base64", false]) {
       await redis.createScript("return ARGV[1]").exec([], ["é"]),
       "é",
     );
+    assert.deepEqual(await redis.scan(0, { match: "h", withType: true }), [
+      "0",
+      [{ key: "h", type: "hash" }],
+    ]);
+    const settled = await Promise.allSettled([
+      redis.get(undefined),
+      redis.get("user"),
+    ]);
+    assert.deepEqual(settled.map(({ status }) => status), [
+      "rejected",
+      "fulfilled",
+    ]);
     await assert.rejects(redis.incr("h"), /WRONGTYPE/);
     await assert.rejects(
       new Redis({ url: rest.url, token: "no" }).ping(),
@@ -48,6 +60,14 @@ for (const responseEncoding of ["base64", false]) {
       channel: "news.a",
       message: user,
     }]);
+    const lines = 'one\r\n "two"\ndata: message,b,c\n';
+    await redis.publish("news.a", lines);
+    await redis.publish("news.a", JSON.stringify(user, null, 2));
+    await until(() => events.length > 3);
+    assert.deepEqual(events.slice(2).map(({ message }) => message), [
+      lines,
+      user,
+    ]);
     await subscriber.unsubscribe();
     await until(async () => await redis.publish("news.a", "") === 0);
   });

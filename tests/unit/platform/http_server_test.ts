@@ -58,7 +58,7 @@ Deno.test("requests that no browser would send do not reach the handler", async 
     const request of [
       `GET /${long} ${rest}\r\n`,
       `GET / ${rest}X-Long: ${long}\r\n\r\n`,
-      `GET http://b/ ${rest}Connection: close\r\n\r\n`,
+      `GET http://user@b/ ${rest}Connection: close\r\n\r\n`,
       `OPTIONS * ${rest}Connection: close\r\n\r\n`,
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n",
       "*1\r\n$4\r\nPING\r\n",
@@ -73,6 +73,8 @@ Deno.test("requests that no browser would send do not reach the handler", async 
   );
   assert.match(answers, /^HTTP\/1.1 200 .*\r\n\r\ngood\n$/s);
   assert.deepEqual(asked, ["POST http://localhost/1 a"]);
+  await send(server, `GET http://b:1?c ${rest}Connection: close\r\n\r\n`);
+  assert.equal(asked[1], "GET http://localhost/?c b:1");
   await server.close();
 });
 
