@@ -8,7 +8,7 @@ import { LocalClient } from "../src/server/clients/local_client.ts";
 import { userContext } from "../src/server/execution/access.ts";
 import type { Server } from "../src/server/server.ts";
 
-/** Between two looks whether a script or a rewrite has ended. */
+/** Between two looks whether a script has ended. */
 const BUSY_LOOK_MS = 10;
 
 /** A client with all rights. */
@@ -24,10 +24,12 @@ export function connectOwner(server: Server): LocalClient {
 /** Begins the end of the server; false if it goes on, because it cannot save its data. */
 export async function stopServer(server: Server): Promise<boolean> {
   const { state } = server;
-  const { appendOnly } = server.get(Storage);
-  while ((state.isScriptBusy || appendOnly.isBeginning) && !state.isEnding) {
+  const storage = server.get(Storage);
+  while (!state.isEnding) {
+    if (!state.isScriptBusy) await storage.awaitBase();
+    if (!state.isScriptBusy) break;
     // What is half done must not be saved.
-    if (state.isScriptBusy) server.get(Scripting).giveUp();
+    server.get(Scripting).giveUp();
     await sleep(BUSY_LOOK_MS);
   }
   const options = { save: undefined, now: true, force: false };

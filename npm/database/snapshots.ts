@@ -43,18 +43,17 @@ export async function restoreSnapshot(
     close: () => {},
     whenReadable: () => Promise.resolve(),
   };
-  const { appendOnly, snapshots } = server.get(Storage);
-  const result = await snapshots.replaceData(source, {
+  const storage = server.get(Storage);
+  const result = await storage.snapshots.replaceData(source, {
     oldData: "serve",
     signal: new AbortController().signal,
     onProgress: () => {},
   });
-  if (result.kind !== "loaded") appendOnly.resume();
-  while (appendOnly.isBeginning && !server.state.isEnding) await sleep(1);
+  const isSaved = await storage.awaitBase();
   if (result.kind === "failed") {
     throw new Error(`AiKv: cannot restore the snapshot: ${result.reason}`);
   }
-  if (appendOnly.lacksBase) {
+  if (!isSaved) {
     throw new Error("AiKv: the snapshot is restored, but cannot be saved");
   }
 }

@@ -106,4 +106,9 @@ export type {
   SavedCatalog,
 } from "./snapshots/search_catalog.ts";
 export { decodeSearchData } from "./rdb/module_data.ts";
-export type { DiskDemand } from "./aof/disk_waits.ts";
+export {
+  type DiskDemand,
+  type DiskState,
+  type Medium,
+  Watermark,
+} from "./watermark.ts";

@@ -26,6 +26,8 @@ const SIGINT_COPIES_STEPS = 4;
 
 /** Saver of the data before the process ends. */
 export interface Saver {
+  /** Whether a shutdown saves unless it is told otherwise. */
+  readonly hasSavePoints: boolean;
   /** Gives up what is being saved in the background. */
   giveUp(): void;
   /** Saves all data; if it fails, the log says why. */
@@ -175,9 +177,7 @@ export class ServerLifecycle implements Lifecycle {
   #prepare(options: ShutdownOptions): boolean {
     this.replicas?.report();
     this.saver?.giveUp();
-    // The LSM engine's data are on the disk already.
-    const { storageEngine, save } = this.#parts.config.values;
-    return options.save ?? (storageEngine === "memory" && save.length > 0);
+    return options.save ?? this.saver?.hasSavePoints === true;
   }
 
   /** Ends the server; false if it must go on, and the log says why. */

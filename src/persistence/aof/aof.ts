@@ -4,11 +4,13 @@
  * manifest is switched, and what was before is history.
  */
 
+import { strict as assert } from "node:assert";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Confirmations, Effects } from "../../effects/mod.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
+import type { Watermark } from "../watermark.ts";
 import { SnapshotAborted } from "../snapshots/snapshot.ts";
 import {
   AofDirectory,
@@ -58,6 +60,7 @@ export interface AofParts {
   readonly settings: AofSettings;
   readonly effects: Effects;
   readonly confirmations: Confirmations;
+  readonly watermark: Watermark;
   /** Whether it has a base of its own; else a store has what is before the log. */
   readonly hasBase: boolean;
   /** Begins to write all data to a file, in the background. Throws `FileError`, `OutOfMemory`. */
@@ -72,8 +75,10 @@ export interface AofParts {
   position(): ReplicationPosition | undefined;
   /** Called when `problem` tells something else. */
   onProblem(): void;
-  /** The disk has got further. */
-  onSynced(): void;
+  /** A base is on the disk, and the log has everything since. */
+  onBase(): void;
+  /** The log lacks some effects. */
+  onGap(): void;
   /** A rewrite has ended, well or not, or has failed before its base was begun. */
   onRewriteEnd(hasBegun: boolean): void;
   afterWaitingEvents(callback: () => void): void;
@@ -87,8 +92,6 @@ export type RewriteStart = "started" | "scheduled" | "running" | "failed";
 
 /** A rewrite under way. */
 interface Rewrite {
-  /** It turns the file on. */
-  readonly isFirst: boolean;
   readonly base: BaseFile;
   /** With the base in it; replaces the manifest when that is done. */
   readonly suffix: "rdb" | "aof";
@@ -116,13 +119,13 @@ export interface AofFigures {
   readonly delayedSyncs: number;
 }
 
-/** See the top of the file. */
+/** Opens, rotates and rewrites the files of the log. */
 export class Aof {
   readonly directory: AofDirectory;
   readonly writer: AofWriter;
   readonly #parts: AofParts;
-  /** `waiting`: on as soon as a base is written. */
-  #state: "off" | "waiting" | "on" = "off";
+  /** Where effects go. A temporary file enters the manifest together with its base. */
+  #target: "nowhere" | "temporary" | "listed" = "nowhere";
   #rewrite: Rewrite | undefined = undefined;
   /** A rewrite begins as soon as the disk has the old file; which one it is. */
   #preparation: symbol | undefined = undefined;
@@ -142,34 +145,17 @@ export class Aof {
     this.#parts = parts;
     this.directory = new AofDirectory(parts);
     this.writer = new AofWriter({
-      core: parts.core,
-      clock: parts.clock,
-      log: parts.log,
-      settings: parts.settings,
-      confirmations: parts.confirmations,
-      position: () => parts.position(),
+      ...parts,
       isBackgroundBusy: () => parts.isSnapshotBusy() || this.isRewriting,
-      afterWaitingEvents: parts.afterWaitingEvents,
-      noteLatency: parts.noteLatency,
-      fatal: parts.fatal,
-      onMissed: () => this.#isScheduled = true,
-      onProblem: parts.onProblem,
-      onSynced: parts.onSynced,
+      onMissed: () => {
+        this.#isScheduled = true;
+        parts.onGap();
+      },
     });
   }
 
   get isOn(): boolean {
-    return this.#state !== "off";
-  }
-
-  /** On as soon as a base is written. */
-  get isWaiting(): boolean {
-    return this.#state === "waiting";
-  }
-
-  /** On, and past the first rewrite, which ends by syncing the manifest. */
-  get isEstablished(): boolean {
-    return this.#state === "on" && !this.#rewrite?.isFirst;
+    return this.#target !== "nowhere";
   }
 
   get isRewriting(): boolean {
@@ -188,7 +174,7 @@ export class Aof {
 
   /** Why writing commands are refused: `strerror` text. */
   get problem(): string | undefined {
-    return this.#state === "off" ? undefined : this.writer.error?.message;
+    return this.#target === "nowhere" ? undefined : this.writer.error?.message;
   }
 
   get figures(): AofFigures {
@@ -262,7 +248,7 @@ export class Aof {
       : Math.max(0, directory.sizeOf(manifest.base.name));
     this.writer.switchTo(file);
     this.#parts.effects.subscribe(this.writer);
-    this.#state = "on";
+    this.#target = "listed";
     this.#isScheduled = isDamaged;
     log.notice(
       `${isNew ? "Creating" : "Opening"} AOF incr file ${name} on server start`,
@@ -344,7 +330,7 @@ export class Aof {
   /** The first rewrite turns it on. */
   #begin(): boolean {
     const { log, isSnapshotBusy, isInTransaction } = this.#parts;
-    this.#state = "waiting";
+    this.#target = "temporary";
     if (isSnapshotBusy()) {
       this.#isScheduled = true;
       log.warning(
@@ -364,7 +350,7 @@ export class Aof {
         this.#abortRewrite();
       }
       if (!this.#startRewrite()) {
-        this.#state = "off";
+        this.#target = "nowhere";
         log.warning(
           "Redis needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above logs for more info about the error.",
         );
@@ -380,9 +366,9 @@ export class Aof {
     this.#parts.effects.close();
     this.#unsubscribe();
     this.#abortRewrite();
-    if (this.#state === "waiting") this.#dropTemporary();
+    if (this.#target === "temporary") this.#dropTemporary();
     else this.writer.close();
-    this.#state = "off";
+    this.#target = "nowhere";
     this.#isScheduled = false;
     this.#earlierBytes = 0;
     this.directory.unlock();
@@ -393,7 +379,7 @@ export class Aof {
     if (!this.isOn) return true;
     this.#abortRewrite();
     this.#parts.effects.close();
-    if (this.#state === "waiting") {
+    if (this.#target === "temporary") {
       this.#dropTemporary();
       return true;
     }
@@ -418,6 +404,10 @@ export class Aof {
     return this.#startRewrite() ? "started" : "failed";
   }
 
+  scheduleRewrite(): void {
+    if (!this.isRewriting) this.#isScheduled = true;
+  }
+
   /** To be called ten times a second or more. */
   cron(): void {
     this.writer.cron();
@@ -434,7 +424,7 @@ export class Aof {
     const { autoAofRewritePercentage, autoAofRewriteMinSize } = settings;
     const bytes = this.#currentBytes;
     if (
-      this.#state !== "on" || autoAofRewritePercentage === 0 ||
+      this.#target !== "listed" || autoAofRewritePercentage === 0 ||
       bytes <= autoAofRewriteMinSize
     ) return false;
     const growth = Math.trunc(bytes * 100 / (this.#baseBytes || 1)) - 100;
@@ -454,7 +444,7 @@ export class Aof {
   }
 
   #startRewrite(): boolean {
-    if (this.#state !== "on" || this.writer.isSynced) {
+    if (this.#target !== "listed" || this.writer.isSynced) {
       return this.#beginRewrite();
     }
     const preparation = Symbol();
@@ -473,7 +463,8 @@ export class Aof {
   }
 
   #beginRewrite(): boolean {
-    const { log, clock } = this.#parts;
+    const { log, clock, watermark } = this.#parts;
+    assert(watermark.state !== "unloaded", "a rewrite before loading");
     try {
       this.directory.make();
       // Effects from before belong to the old file.
@@ -484,8 +475,7 @@ export class Aof {
       const { manifest, prefix } = this.directory;
       const { name } = manifest.withBase(prefix, suffix, 0).base!;
       const base = this.#parts.startBase(this.#baseOptions(name));
-      const isFirst = this.isWaiting;
-      const rewrite = { base, suffix, isFirst, startedMs: clock.nowMs() };
+      const rewrite = { base, suffix, startedMs: clock.nowMs() };
       this.#rewrite = rewrite;
       this.#rewrites++;
       this.#isScheduled = false;
@@ -502,7 +492,7 @@ export class Aof {
         );
       }
       this.#isLastRewriteOk = false;
-      if (this.#state === "waiting") this.#dropTemporary();
+      if (this.#target === "temporary") this.#dropTemporary();
       return false;
     }
     log.notice("Background append only file rewriting started");
@@ -511,16 +501,16 @@ export class Aof {
 
   /** Effects go to another file from here on. */
   #openNext(): void {
-    if (this.#state === "off") return;
+    if (this.#target === "nowhere") return;
     const { core, files, log, effects, hasBase, settings } = this.#parts;
     const { directory, writer } = this;
-    const isWaiting = this.#state === "waiting";
+    const isTemporary = this.#target === "temporary";
     // Only under `everysec` do replies not wait for writes that are held back.
-    const isInBackground = !hasBase && !isWaiting &&
+    const isInBackground = !hasBase && !isTemporary &&
       settings.appendfsync === "everysec" && !this.#rotation?.isAtWork;
     if (!isInBackground) writer.endFile();
     const manifest = directory.manifest.withIncr(directory.prefix);
-    const name = isWaiting ? this.#temporaryName : manifest.incr.at(-1)!.name;
+    const name = isTemporary ? this.#temporaryName : manifest.incr.at(-1)!.name;
     let file: IncrFile;
     try {
       file = IncrFile.create(core, files, directory.path(name));
@@ -528,7 +518,7 @@ export class Aof {
       return this.#failOpen(name, error);
     }
     const onReady = (): void => {
-      if (!isWaiting) this.#earlierBytes = this.#currentBytes;
+      if (!isTemporary) this.#earlierBytes = this.#currentBytes;
       log.notice(`Creating AOF incr file ${name} on background rewrite`);
       writer.switchTo(file);
     };
@@ -543,7 +533,7 @@ export class Aof {
       });
     } else {
       try {
-        if (!isWaiting) directory.persist(manifest);
+        if (!isTemporary) directory.persist(manifest);
       } catch (error) {
         // It stays: the manifest on the disk may name it already.
         file.close();
@@ -597,17 +587,17 @@ export class Aof {
     const { files } = this.#parts;
     const { directory } = this;
     const { prefix } = directory;
-    const isWaiting = this.#state === "waiting";
-    const isOn = this.#state !== "off";
+    const isTemporary = this.#target === "temporary";
+    const isOn = this.#target !== "nowhere";
     const before = directory.manifest;
     const kept = isOn ? 1 : 0;
-    const whole = isWaiting ? before.withIncr(prefix) : before;
+    const whole = isTemporary ? before.withIncr(prefix) : before;
     const manifest = this.#parts.hasBase
       ? whole.withBase(prefix, rewrite.suffix, kept)
       : whole.withoutBase(kept);
     await directory.prepare(manifest);
     if (this.#rewrite !== rewrite) return;
-    if (isWaiting) {
+    if (isTemporary) {
       files.rename(
         directory.path(this.#temporaryName),
         directory.path(manifest.incr.at(-1)!.name),
@@ -616,14 +606,17 @@ export class Aof {
     const settled = directory.activate(manifest);
     if (isOn) {
       const { base } = manifest;
-      this.#state = "on";
+      this.#target = "listed";
       this.#earlierBytes = base === undefined
         ? 0
         : Math.max(0, directory.sizeOf(base.name));
       this.#baseBytes = base === undefined ? 0 : this.#currentBytes;
     }
     await settled;
-    if (this.#rewrite === rewrite) await directory.removeHistoryInBackground();
+    if (this.#rewrite !== rewrite) return;
+    // Effects that were missed meanwhile have scheduled another rewrite.
+    if (!this.#isScheduled) this.#parts.onBase();
+    await directory.removeHistoryInBackground();
   }
 
   #fail(rewrite: Rewrite, error: unknown): void {
@@ -637,7 +630,7 @@ export class Aof {
     this.#isLastRewriteOk = false;
     this.#limit.failures++;
     this.#endRewrite(rewrite);
-    if (this.#state === "waiting") {
+    if (this.#target === "temporary") {
       this.#dropTemporary();
       this.#isScheduled = true;
     }
@@ -655,7 +648,7 @@ export class Aof {
   postponeRewrite(): void {
     if (!this.isRewriting) return;
     this.#abortRewrite();
-    if (this.#state === "waiting") this.#dropTemporary();
+    if (this.#target === "temporary") this.#dropTemporary();
     this.#isScheduled = true;
   }
 

@@ -21,7 +21,7 @@ import { positionLine, SIGNATURE_LINE, timestampLine } from "./annotation.ts";
 import { Backlog } from "./backlog.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
-import { type DiskDemand, DiskWaits } from "./disk_waits.ts";
+import type { DiskDemand, Medium, Watermark } from "../watermark.ts";
 
 /** At most one line of the log so often about writes that fail. */
 const ERROR_LOG_MS = 30_000;
@@ -49,6 +49,7 @@ export interface WriterSettings {
 export interface WriterParts {
   /** Hears which positions are safe. */
   readonly confirmations: Confirmations;
+  readonly watermark: Watermark;
   readonly core: Core;
   readonly clock: Clock;
   readonly log: AofLog;
@@ -66,12 +67,11 @@ export interface WriterParts {
   onMissed(): void;
   /** `error` has changed. */
   onProblem(): void;
-  /** The disk has got further: see `hasSynced`. */
-  onSynced(): void;
 }
 
-/** See the top of the file. */
-export class AofWriter implements Sink {
+/** Appends effects to the log, and knows how far they are written and synced. */
+export class AofWriter implements Sink, Medium {
+  readonly isLog = true;
   readonly audience = "log";
   /** Writes that did not wait for a sync any longer. */
   delayedSyncs = 0;
@@ -82,7 +82,6 @@ export class AofWriter implements Sink {
   readonly #parts: WriterParts;
   readonly #feed: Feed;
   readonly #backlog = new Backlog();
-  readonly #waits = new DiskWaits();
   #file: IncrFile | undefined = undefined;
   #isPieceScheduled = false;
   #isCommitScheduled = false;
@@ -123,7 +122,7 @@ export class AofWriter implements Sink {
   }
 
   /** The position in the stream of effects behind the last that was appended. */
-  get offset(): number {
+  get head(): number {
     return this.#offset;
   }
 
@@ -186,7 +185,7 @@ export class AofWriter implements Sink {
 
   readonly #commit = (): void => {
     this.#isCommitScheduled = false;
-    if (this.#file === undefined) return this.#serveWaits(false);
+    if (this.#file === undefined) return;
     if (this.#parts.settings.appendfsync !== "always") {
       // If this fails, writes are refused from now on; those before are answered.
       this.flush(false);
@@ -446,25 +445,28 @@ export class AofWriter implements Sink {
     this.#serveWaits(true);
   }
 
-  /** Calls back when all that has been appended is as safe as demanded, whatever `appendfsync` says. */
-  whenKept(demand: DiskDemand, callback: () => void): void {
-    this.#waits.add(this.#offset, demand, callback);
+  reached(demand: DiskDemand): number {
+    if (demand !== "written") {
+      return this.isSynced ? Infinity : this.#syncedOffset;
+    }
+    return this.#feed.length === 0 ? Infinity : this.#writtenOffset;
+  }
+
+  catchUp(): void {
     this.scheduleCommit();
   }
 
   /** Ends the waits that are over, and starts one sync for all the others (group commit). */
   #serveWaits(isCron: boolean): void {
-    const waits = this.#waits;
-    if (waits.isEmpty) return;
-    const isWritten = this.#file === undefined || this.#feed.length === 0;
-    waits.release(
-      isWritten ? Infinity : this.#writtenOffset,
-      isWritten && this.isSynced ? Infinity : this.#syncedOffset,
-    );
+    const { watermark } = this.#parts;
+    if (!watermark.isAwaited) return;
+    // A node that restarts knows new data for its shard's only by their position.
+    if (this.#position === undefined) this.notePosition();
+    watermark.advance();
     const file = this.#file;
     if (
       file === undefined || file.isSyncing || this.#feed.length > 0 ||
-      this.error !== undefined || !waits.needsSync(isCron)
+      this.error !== undefined || !watermark.isDemanded(isCron)
     ) return;
     const { clock } = this.#parts;
     const startMs = clock.monotonicMs();
@@ -495,15 +497,12 @@ export class AofWriter implements Sink {
     return this.#feed.length === 0 && (this.#file?.isSynced ?? true);
   }
 
-  /** Whether the disk has everything up to a position in the stream of effects. */
-  hasSynced(offset: number): boolean {
-    return offset <= this.#syncedOffset || this.isSynced;
-  }
-
   #noteOnDisk(offset: number): void {
     this.#syncedOffset = Math.max(this.#syncedOffset, offset);
-    if (!this.#waits.isEmpty) this.scheduleCommit();
-    this.#parts.onSynced();
+    const { watermark } = this.#parts;
+    // This may be the middle of a command, in which no wait may end.
+    if (watermark.isAwaited) this.scheduleCommit();
+    else watermark.advance();
   }
 
   /** Has the disk take most of what is written; resolves also if that fails. */
@@ -574,6 +573,7 @@ export class AofWriter implements Sink {
     if (this.#confirmer === undefined) {
       this.#confirmer = this.#parts.confirmations.join(this.#hurry);
       this.#offset = this.#confirmer.offset;
+      this.#syncedOffset = -1;
     }
     this.#feed.unselect();
     this.#position = undefined;
@@ -623,7 +623,6 @@ export class AofWriter implements Sink {
     this.#feed.unselect();
     this.#confirmer?.leave();
     this.#confirmer = undefined;
-    if (!this.#waits.isEmpty) this.scheduleCommit();
     try {
       file?.close();
       return true;

@@ -7,7 +7,7 @@ import { Storage } from "../node/storage.ts";
 
 /** `# Persistence` */
 export function persistenceLines(services: Services): string[] {
-  const { appendOnly, snapshots } = services.get(Storage);
+  const { appendOnly, snapshots, watermark } = services.get(Storage);
   const now = snapshots.figures();
   const { figures: aof } = appendOnly;
   // A snapshot or a rewrite: both count their keys here, and only one is under way.
@@ -39,6 +39,7 @@ export function persistenceLines(services: Services): string[] {
     "module_fork_last_cow_size:0",
     ...aofSizeLines(aof),
     ...loadingLines(now),
+    `aikv_disk_state:${watermark.state}`,
   ];
 }
 

@@ -6,7 +6,6 @@
 import type { Client } from "../../framework/client.ts";
 import { LOG } from "../../framework/context.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
-import { WaitQueue } from "../../framework/wait.ts";
 import type { Server } from "../../server/server.ts";
 import {
   Aof,
@@ -32,10 +31,7 @@ import type { LsmEngine } from "./lsm_engine.ts";
 import type { ServerPersistence } from "./persistence.ts";
 import type { RdbLoading } from "./rdb_loading.ts";
 import type { CheckpointLog, StorageState } from "./storage_state.ts";
-import type { DiskDemand } from "../aof/disk_waits.ts";
-
-/** Between two tries to begin the file anew. */
-const RESUME_INTERVAL_MS = 1_000;
+import { LogControl } from "./log_control.ts";
 
 /** The log of an LSM store stands in its directory. */
 function settingsBesideStore(values: PersistenceValues): AofSettings {
@@ -47,14 +43,9 @@ function settingsBesideStore(values: PersistenceValues): AofSettings {
 
 /** Writes and loads the append-only file, or the write-ahead log of the LSM store. */
 export class AppendOnly implements CheckpointLog {
-  /** Called when the disk may have got further. */
-  onSynced: () => void = () => {};
+  readonly control: LogControl;
   /** Where replication stood behind what was loaded at the start, if the files tell. */
   loadedPosition: ReplicationPosition | undefined = undefined;
-  /** The data have been replaced, and no base has the new ones yet. */
-  lacksBase = false;
-  /** Clients whose writes wait for that base. */
-  readonly awaitingBase: WaitQueue = new WaitQueue("disk");
   readonly #server: Server;
   readonly #storage: StorageState<LsmEngine>;
   readonly #loading: RdbLoading;
@@ -64,9 +55,6 @@ export class AppendOnly implements CheckpointLog {
   readonly #log: AofLog;
   /** The LSM store has the data from before the log. */
   readonly #hasStore: boolean;
-  /** `resume` has failed: the cron tries again. */
-  #mustResume = false;
-  #resumedMs = 0;
   /** An append-only file of the memory engine, which a new LSM store imports. */
   #other: AofDirectory | undefined = undefined;
 
@@ -92,6 +80,7 @@ export class AppendOnly implements CheckpointLog {
       settings: this.#hasStore ? settingsBesideStore(values) : values,
       effects: server.effects,
       confirmations: server.replyGate,
+      watermark: storage.watermark,
       hasBase: !this.#hasStore,
       startBase: (options) => {
         if (this.#hasStore) return storage.engine!.startCheckpoint();
@@ -109,88 +98,34 @@ export class AppendOnly implements CheckpointLog {
       isInTransaction: () => server.effects.isInTransaction,
       position: () => storage.position(),
       onProblem: () => server.updateAdmission(),
-      onSynced: () => this.onSynced(),
+      onBase: () => this.control.noteBase(),
+      onGap: () => this.control.noteGap(),
       onRewriteEnd: (hasBegun) => {
         if (!hasBegun) storage.engine?.keys.disappoint();
         storage.engine?.resumeStalled();
-        this.#checkBase();
       },
       afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
       noteLatency: (event, ms) =>
         server.latency.note(event, ms, server.clock.nowMs()),
       fatal: (reason) => server.lifecycle.fatal(reason),
     });
+    this.control = new LogControl({
+      aof: this.#aof,
+      snapshots: snapshots.saving,
+      watermark: storage.watermark,
+      options: values,
+      clock: server.clock,
+      log: this.#log,
+      onChange: () => storage.reviewWrites(),
+    });
     writer.makeRoom = () => this.#aof.postponeRewrite();
     server.events.on("statisticsReset", () => this.#aof.resetStatistics());
-    config.onChange("appendonly", () => this.#follow());
+    config.onChange("appendonly", () => this.control.followOption());
     config.onChange("dir", () => this.#followDirectory());
     config.onChange("aof-disable-auto-gc", () => {
       this.#aof.directory.removeHistory();
       return null;
     });
-  }
-
-  #follow(): string | null {
-    // The LSM store is nothing without its log, whatever the option says.
-    if (this.#hasStore) return null;
-    if (!this.#storage.options.appendonly) this.#aof.stop();
-    else {
-      try {
-        if (!this.#aof.start()) {
-          return "Unable to turn on AOF. Check server logs.";
-        }
-      } catch (error) {
-        if (!(error instanceof AofError)) throw error;
-        return error.message;
-      }
-    }
-    this.#checkBase();
-    this.#server.updateAdmission();
-    return null;
-  }
-
-  /**
-   * All data are about to be replaced: the file ends with those there were, and is
-   * what a restart loads until `resume` has written the new ones. The log of an LSM
-   * store goes on.
-   */
-  suspend(): void {
-    if (!this.#hasStore) this.#aof.stop();
-  }
-
-  /** After `suspend`, or if the data are to stay as they are: begins anew, if it is to be on. */
-  resume(): void {
-    if (this.#hasStore || !this.#storage.options.appendonly) return;
-    this.#mustResume = false;
-    this.lacksBase = true;
-    try {
-      this.#mustResume = !this.#aof.start();
-    } catch (error) {
-      if (!(error instanceof AofError)) throw error;
-      this.#mustResume = true;
-    }
-    if (this.#mustResume) {
-      this.#log.warning(
-        "Cannot restart the append-only file after loading the received data; will retry",
-      );
-    }
-    this.#checkBase();
-  }
-
-  /** A restart would find the old data, and so lose writes that `always` has to keep. */
-  get holdsWrites(): boolean {
-    return this.lacksBase && !this.#server.state.followsMaster &&
-      this.#storage.options.appendfsync === "always";
-  }
-
-  /** Writes that wait are looked at again, because the role or an option may have changed too. */
-  #checkBase(): void {
-    if (!this.lacksBase) return;
-    this.lacksBase = this.#storage.options.appendonly &&
-      !this.#aof.isEstablished;
-    this.#server.updateAdmission();
-    this.awaitingBase.resumeAll();
-    if (!this.holdsWrites) this.#server.blocking.endPause();
   }
 
   /**
@@ -216,40 +151,12 @@ export class AppendOnly implements CheckpointLog {
     return this.#aof.isRewriting;
   }
 
-  /** The base that turns it on is being written, or will be next. */
-  get isBeginning(): boolean {
-    const { isOn, isEstablished, isRewriting, figures } = this.#aof;
-    return isOn && !isEstablished && (isRewriting || figures.isLastRewriteOk);
-  }
-
   /** The error for writes while the file cannot be written. */
   writeRefusal(): string | undefined {
     const problem = this.#aof.problem;
     return problem === undefined
       ? undefined
       : `MISCONF Errors writing to the AOF file: ${problem}`;
-  }
-
-  /**
-   * Whether the disk has everything up to a position in the stream of effects. Until a
-   * base is written, there is nothing that a restart would find.
-   */
-  hasSynced(position: number): boolean {
-    const { isEstablished, writer } = this.#aof;
-    return isEstablished && writer.hasSynced(position);
-  }
-
-  /** Calls back when the effects so far are as safe as demanded; at once if no log is kept. */
-  whenKept(demand: DiskDemand, callback: () => void): void {
-    if (this.#aof.isOn) this.#aof.writer.whenKept(demand, callback);
-    else callback();
-  }
-
-  /** Has the disk take what there is now; resolves also if that fails, or nothing is kept. */
-  async settle(): Promise<void> {
-    const { writer } = this.#aof;
-    writer.flush(true);
-    await writer.settle();
   }
 
   /** Replication has moved on, and the data have not changed. */
@@ -271,7 +178,7 @@ export class AppendOnly implements CheckpointLog {
   }
 
   get loggedOffset(): number {
-    return this.#aof.writer.offset;
+    return this.#aof.writer.head;
   }
 
   /** Waits before each write (DEBUG AOF-FLUSH-SLEEP). */
@@ -342,6 +249,7 @@ export class AppendOnly implements CheckpointLog {
       }
       const result = await this.#loadInSlices(this.#aof.directory);
       this.#aof.open(result.unchecked, result.holeBytes > 0);
+      this.control.noteLoaded();
       this.loadedPosition = result.position === "unchanged"
         ? this.#loading.loadedPosition
         : result.position;
@@ -377,6 +285,7 @@ export class AppendOnly implements CheckpointLog {
     this.#server.updateAdmission();
     await this.#aof.writeFirstBase();
     this.#aof.open(undefined);
+    this.control.noteLoaded();
     this.#loading.noteLogEnd();
     this.#server.updateAdmission();
     return true;
@@ -609,14 +518,9 @@ export class AppendOnly implements CheckpointLog {
 
   /** To be called by the cron. */
   cron(): void {
-    this.#checkBase();
     // Half the data are nothing to rewrite the file from.
     if (this.#server.state.isLoading) return;
-    const nowMs = this.#server.clock.monotonicMs();
-    if (this.#mustResume && nowMs - this.#resumedMs > RESUME_INTERVAL_MS) {
-      this.#resumedMs = nowMs;
-      this.resume();
-    }
+    this.control.cron();
     this.#aof.cron();
   }
 
@@ -626,7 +530,7 @@ export class AppendOnly implements CheckpointLog {
    */
   prepareExit(isForced: boolean): boolean {
     const { log } = this.#server;
-    if (this.#aof.isWaiting) {
+    if (this.#aof.isOn && this.#storage.watermark.needsBase) {
       if (!isForced) {
         log.storage.warning("Writing initial AOF, can't exit.");
         return false;
@@ -636,10 +540,5 @@ export class AppendOnly implements CheckpointLog {
     if (!this.#aof.isOn) return true;
     log.storage.notice("Calling fsync() on the AOF file.");
     return this.#aof.close() || isForced;
-  }
-
-  /** Whether a base is being written that turns it on. */
-  get isOn(): boolean {
-    return this.#aof.isOn;
   }
 }

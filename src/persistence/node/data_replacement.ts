@@ -35,9 +35,8 @@ export interface ReplaceOptions {
 
 /**
  * End of a replacement. Unless new data are loaded, the old ones are there, or after
- * `replace` none. Then the append-only file still has the old ones, and is off until
- * a replacement succeeds, or `AppendOnly.resume` is called as the server will take
- * no data from a master.
+ * `replace` none. A replica's files then keep the old ones until a replacement
+ * succeeds or it is promoted.
  */
 export type ReplaceResult =
   | {
@@ -128,10 +127,10 @@ export class DataReplacement {
         result?.kind === "loaded";
       this.#loading.end(load, isChanged);
     }
-    if (result.kind === "loaded") {
-      // No file has these data yet.
-      this.#server.core.x.dirtyAdd(1);
-      this.#storage.appendOnly.resume();
+    // No file has these data yet.
+    if (result.kind === "loaded") this.#server.core.x.dirtyAdd(1);
+    if (result.kind === "loaded" || !this.#server.state.followsMaster) {
+      this.#storage.appendOnly.control.endReplacement();
     }
     this.#serveWaiting();
     return result;
@@ -172,8 +171,7 @@ export class DataReplacement {
       return;
     }
     log.storage.notice("MASTER <-> REPLICA sync: Flushing old data");
-    // The file keeps the old data until it begins anew with the new ones.
-    appendOnly.suspend();
+    appendOnly.control.beginReplacement();
     engine?.maintenance.beginReplacement();
     this.#flush();
     if (this.#server.config.values.replicaLazyFlush) return;
@@ -209,7 +207,7 @@ export class DataReplacement {
       "MASTER <-> REPLICA sync: Swapping active DB with loaded DB",
     );
     this.#giveUpSnapshots();
-    this.#storage.appendOnly.suspend();
+    this.#storage.appendOnly.control.beginReplacement();
     const { databases } = keyspace;
     for (let db = 0; db < databases; db++) {
       watches.touchDatabase(db, databases + db);

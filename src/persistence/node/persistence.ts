@@ -65,7 +65,12 @@ export class ServerPersistence {
       storage,
       () => this.saving.noteLoaded(),
     );
-    this.saving = new RdbSaving(server, this.writer, this.#background);
+    this.saving = new RdbSaving(
+      server,
+      storage.watermark,
+      this.writer,
+      this.#background,
+    );
   }
 
   get isLoading(): boolean {

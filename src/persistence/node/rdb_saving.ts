@@ -3,10 +3,16 @@
  * refusal of writes after a save has failed.
  */
 
+import { strict as assert } from "node:assert";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Saver } from "../../server/lifecycle.ts";
 import type { Server } from "../../server/server.ts";
-import { SnapshotAborted } from "../mod.ts";
+import {
+  type DiskDemand,
+  type Medium,
+  SnapshotAborted,
+  type Watermark,
+} from "../mod.ts";
 import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
 import type { BackgroundSnapshot } from "./background_snapshot.ts";
 import type { PersistenceFigures } from "./figures.ts";
@@ -27,15 +33,19 @@ export interface SharedSave {
 }
 
 /** Decides when the RDB file is saved, and records the outcome. */
-export class RdbSaving implements Saver {
+export class RdbSaving implements Saver, Medium {
+  readonly isLog = false;
   /** A background save is to begin as soon as no other snapshot is in progress. */
   isScheduled = false;
   readonly #server: Server;
   readonly #options: PersistenceValues;
+  readonly #watermark: Watermark;
   readonly #writer: SnapshotWriter;
   readonly #background: BackgroundSnapshot;
   /** The core's count of changes when what was last saved was so. */
   #savedChanges = 0;
+  /** The same count for the data that the file has; -1 if memory was loaded from elsewhere. */
+  #fileChanges = 0;
   #lastSaveSeconds: number;
   #lastStatus: "ok" | "err" = "ok";
   #failures = 0;
@@ -43,11 +53,13 @@ export class RdbSaving implements Saver {
 
   constructor(
     server: Server,
+    watermark: Watermark,
     writer: SnapshotWriter,
     background: BackgroundSnapshot,
   ) {
     this.#server = server;
     this.#options = server.config.of(PERSISTENCE_OPTIONS).values;
+    this.#watermark = watermark;
     this.#writer = writer;
     this.#background = background;
     this.#lastSaveSeconds = Math.floor(server.turns.nowMs / 1000);
@@ -76,19 +88,36 @@ export class RdbSaving implements Saver {
   /** Loading has ended: what it changed does not count towards a save point. */
   noteLoaded(): void {
     this.#savedChanges = this.#server.core.x.dirtyCount();
+    const isFromFile = this.#watermark.state === "unloaded" &&
+      !this.#options.appendonly;
+    this.#fileChanges = isFromFile ? this.#savedChanges : -1;
   }
+
+  /** Positions count changes, because effects are recorded only for sinks. */
+  get head(): number {
+    return this.#server.core.x.dirtyCount();
+  }
+
+  reached(demand: DiskDemand): number {
+    return demand === "saved" && this.hasSavePoints
+      ? this.#fileChanges
+      : Infinity;
+  }
+
+  /** The next cron starts the save. */
+  catchUp(): void {}
 
   /** The error for writes after a save has failed. */
   writeRefusal(): string | undefined {
     return this.#lastStatus === "err" &&
         this.#options.stopWritesOnBgsaveError &&
-        this.#hasSavePoints
+        this.hasSavePoints
       ? MISCONF
       : undefined;
   }
 
   /** Whether the data are safe only where files are saved. The LSM engine has its log. */
-  get #hasSavePoints(): boolean {
+  get hasSavePoints(): boolean {
     return this.#server.engine === undefined &&
       this.#options.save.length > 0;
   }
@@ -96,7 +125,7 @@ export class RdbSaving implements Saver {
   /** Saves all data now. If that fails, the log says why. */
   save(): boolean {
     const { log, clock } = this.#server;
-    const changes = this.#server.core.x.dirtyCount();
+    const changes = this.#begin();
     const startMs = clock.monotonicMs();
     try {
       this.#writer.makeRoom();
@@ -113,8 +142,14 @@ export class RdbSaving implements Saver {
     return true;
   }
 
+  /** Returns the position of a save that begins now. */
+  #begin(): number {
+    assert(this.#watermark.state !== "unloaded", "a save before loading");
+    return this.head;
+  }
+
   #noteSaved(changes: number): void {
-    this.#savedChanges = changes;
+    this.#savedChanges = this.#fileChanges = changes;
     this.#lastSaveSeconds = this.#nowSeconds();
     this.#setStatus("ok");
     this.#server.stats.saves++;
@@ -136,7 +171,7 @@ export class RdbSaving implements Saver {
    * saved at all; undefined if not.
    */
   startSave(onFixed: OnFixed): SharedSave | undefined {
-    if (!this.#hasSavePoints) return undefined;
+    if (!this.hasSavePoints) return undefined;
     const path = this.#options.dbfilename;
     const background = this.#save(onFixed);
     if (background === undefined) throw new Error("the data cannot be saved");
@@ -150,7 +185,7 @@ export class RdbSaving implements Saver {
   /** Begins a save; undefined if that fails, and the log says why. */
   #save(onFixed: OnFixed): Background | undefined {
     const { log, lifecycle } = this.#server;
-    const changes = this.#server.core.x.dirtyCount();
+    const changes = this.#begin();
     this.isScheduled = false;
     this.#lastTrySeconds = this.#nowSeconds();
     let background: Background;
@@ -190,11 +225,13 @@ export class RdbSaving implements Saver {
   /** All databases have been emptied. */
   flushedAll(): void {
     this.#background.abort();
-    if (this.#hasSavePoints) this.save();
+    if (this.hasSavePoints) this.save();
   }
 
   /** Ten times a second or more: saves if a save point says so, or it was asked for. */
   cron(): void {
+    const watermark = this.#watermark;
+    if (!watermark.isLogged && watermark.isAwaited) watermark.advance();
     // A save is still running while its file is synced, after its snapshot has ended.
     const isBusy = this.#background.isRunning ||
       (this.#server.engine === undefined &&
@@ -204,12 +241,17 @@ export class RdbSaving implements Saver {
       this.saveInBackground();
       return;
     }
-    if (!this.#hasSavePoints) return;
+    if (!this.hasSavePoints || !watermark.isMemoryWhole) return;
     const { log } = this.#server;
     const nowSeconds = this.#nowSeconds();
     const changes = this.#changesSinceSave;
     const mayTry = this.#lastStatus === "ok" ||
       nowSeconds - this.#lastTrySeconds > RETRY_SECONDS;
+    if (mayTry && !watermark.isLogged && watermark.isDemanded(true)) {
+      log.storage.notice("Saving, because another node relies on this copy");
+      this.saveInBackground();
+      return;
+    }
     for (const point of this.#options.save) {
       if (
         changes >= point.changes && mayTry &&
@@ -233,11 +275,16 @@ export class RdbSaving implements Saver {
     this.#background.abort();
   }
 
+  /** Half the data, or none after a failed sync, must not take the place of a whole file. */
+  get #isPartial(): boolean {
+    return this.#server.state.isLoading || !this.#watermark.isMemoryWhole;
+  }
+
   async saveAtEndLater(): Promise<boolean> {
-    if (this.#server.state.isLoading) return true;
-    const { log, core } = this.#server;
+    if (this.#isPartial) return true;
+    const { log } = this.#server;
     log.storage.notice("Saving the final RDB snapshot before exiting.");
-    const changes = core.x.dirtyCount();
+    const changes = this.#begin();
     try {
       this.#writer.makeRoom();
       this.#background.current = this.#writer.startFile(
@@ -258,8 +305,7 @@ export class RdbSaving implements Saver {
   }
 
   saveAtEnd(): boolean {
-    // Half the data must not take the place of a whole file.
-    if (this.#server.state.isLoading) return true;
+    if (this.#isPartial) return true;
     this.#server.log.storage.notice(
       "Saving the final RDB snapshot before exiting.",
     );

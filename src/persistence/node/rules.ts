@@ -67,10 +67,10 @@ export function diskRules(
   ];
 }
 
-/** Writes wait until the log has a base with the data of a full sync, and fail if they cannot. */
+/** Writes wait for the base that the log needs, and fail if it cannot be written. */
 export function baseRule(
   { admission }: Server,
-  { appendOnly }: Storage,
+  storage: Storage,
 ): AdmissionRule {
   const refusal: Check<string | undefined> = (client, entry) =>
     (admission.flagsOf(client, entry) & (WRITE | MAY_REPLICATE)) !== 0 &&
@@ -80,12 +80,14 @@ export function baseRule(
   return {
     name: "log without a base",
     phase: "throttle",
-    isInForce: () => appendOnly.holdsWrites,
+    isInForce: () => storage.defersWrites,
     concerns: mayHave(WRITE),
     closesLane: "clients",
     client(client, entry): Verdict {
       const error = refusal(client, entry);
-      return error && appendOnly.isBeginning ? appendOnly.awaitingBase : error;
+      return error && storage.appendOnly.control.expectsBase
+        ? storage.heldWriters
+        : error;
     },
     holdsWoken: refusal,
     // The transaction itself has promoted the server.

@@ -1,5 +1,6 @@
 /** Everything that a server keeps on disk, and the loading of it at the start. */
 
+import { WaitQueue } from "../../framework/wait.ts";
 import type { Server } from "../../server/server.ts";
 import { removeAbandoned, type ReplicationPosition } from "../mod.ts";
 import { AppendOnly } from "./append_only.ts";
@@ -17,6 +18,9 @@ export class Storage extends StorageState<LsmEngine> {
   loadedPosition: ReplicationPosition | undefined = undefined;
   /** Called before a server without a log loads its RDB file. */
   beforeSnapshotLoad: () => void = () => {};
+  /** The clients whose writes wait for a base. */
+  readonly heldWriters: WaitQueue = new WaitQueue("disk");
+  #onReviewed: (() => void)[] = [];
   readonly #server: Server;
 
   constructor(server: Server) {
@@ -32,6 +36,29 @@ export class Storage extends StorageState<LsmEngine> {
       this.appendOnly.writeRefusal();
   }
 
+  /** Whether a write now would be less durable than the options promise. */
+  get defersWrites(): boolean {
+    const { state } = this.watermark;
+    // As in Redis, the other policies promise nothing until the log is on.
+    return !this.#server.state.followsMaster && (state === "stale" ||
+      state === "incomplete" && this.options.appendfsync === "always");
+  }
+
+  reviewWrites(): void {
+    this.#server.updateAdmission();
+    this.heldWriters.resumeAll();
+    if (!this.defersWrites) this.#server.blocking.endPause();
+    for (const resolve of this.#onReviewed.splice(0)) resolve();
+  }
+
+  /** Waits for a base that is under way. Resolves to whether the files are current then. */
+  async awaitBase(): Promise<boolean> {
+    while (this.appendOnly.control.expectsBase) {
+      await new Promise<void>((resolve) => this.#onReviewed.push(resolve));
+    }
+    return this.watermark.state === "current";
+  }
+
   /** Loads the data that there is. False if that fails, and the log says why. */
   async load(): Promise<boolean> {
     const server = this.#server;
@@ -42,12 +69,14 @@ export class Storage extends StorageState<LsmEngine> {
       engine !== undefined &&
       !await importAtStart(server, engine, appendOnly, snapshots.loading)
     ) return false;
-    const hasLog = this.options.appendonly || engine !== undefined;
+    const hasLog = appendOnly.control.isWanted;
     if (!hasLog) this.beforeSnapshotLoad();
     const loader = hasLog ? appendOnly : snapshots.loading;
     if (!await loader.loadAtStart()) return false;
     this.loadedPosition = loader.loadedPosition;
     reportUnread();
+    if (!hasLog) appendOnly.control.noteLoaded();
+    appendOnly.control.followOption();
     return true;
   }
 }

@@ -9,11 +9,14 @@ import {
   type RewriteStart,
   type SaveParts,
   TransactionLedger,
+  Watermark,
 } from "../mod.ts";
 import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
+import type { LogControl } from "./log_control.ts";
 
 /** The append-only file. It is also the log of an LSM store, whose checkpoints are its rewrites. */
 export interface CheckpointLog {
+  readonly control: LogControl;
   readonly figures: AofFigures;
   readonly isRewriting: boolean;
   /** The number of the file that is being written, or that will be the first. */
@@ -23,8 +26,6 @@ export interface CheckpointLog {
   /** The position in the stream of effects after the last one that was logged. */
   readonly loggedOffset: number;
   rewrite(): RewriteStart;
-  suspend(): void;
-  resume(): void;
 }
 
 /** The catalog of a server without search. */
@@ -38,6 +39,7 @@ const NO_CATALOG: CatalogKeeper = {
 export abstract class StorageState<Engine = unknown> {
   abstract readonly appendOnly: CheckpointLog;
   abstract readonly snapshots: { readonly writer: { saveParts(): SaveParts } };
+  readonly watermark: Watermark = new Watermark();
   /** The LSM engine, once it is open. */
   engine: Engine | undefined = undefined;
   readonly options: PersistenceValues;
@@ -54,6 +56,9 @@ export abstract class StorageState<Engine = unknown> {
     this.scripting = server.get(Scripting);
     this.ledger = new TransactionLedger(server.core, server.effects);
   }
+
+  /** Admits writes anew, after a change of the disk's state. */
+  abstract reviewWrites(): void;
 
   /** Removes the function libraries, the ledger's records and the definitions of indexes. */
   clearMetadata(): void {

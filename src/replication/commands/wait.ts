@@ -150,12 +150,12 @@ function waitaofHandler(call: Call): void {
     return;
   }
   const { writtenOffset, writtenPosition } = writtenBy(call);
-  const { appendOnly } = call.services.get(Storage);
-  const isOnDisk = () => appendOnly.hasSynced(writtenPosition);
+  const { watermark } = call.services.get(Storage);
+  const isOnDisk = () => watermark.covers(writtenPosition);
   const count = () =>
     countOnline(replication, (one) => one.syncedOffset >= writtenOffset);
   /** The file that the client waits for has been turned off. */
-  const isInVain = () => local > 0n && !appendOnly.figures.isEnabled;
+  const isInVain = () => local > 0n && !watermark.isLogged;
   const isDone = () =>
     isInVain() || (count() >= wanted && (local === 0n || isOnDisk()));
   const write = (to: Reply) => {

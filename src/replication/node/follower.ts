@@ -9,8 +9,7 @@ import type { Stream } from "../../base/interfaces.ts";
 import { VALKEY_VERSION } from "../../base/version.ts";
 import { Client } from "../../framework/client.ts";
 import * as errors from "../../framework/errors.ts";
-import type { ReplicationPosition } from "../../persistence/mod.ts";
-import type { AppendOnly } from "../../persistence/node/append_only.ts";
+import type { ReplicationPosition, Watermark } from "../../persistence/mod.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
 import { silentPort } from "../../server/execution/silent_port.ts";
@@ -51,7 +50,7 @@ export class Follower implements Copy {
   /** Called when a master has become a replica, or a replica a master. */
   onRoleChange: () => void = () => {};
   readonly #server: Server;
-  readonly #appendOnly: AppendOnly;
+  readonly #watermark: Watermark;
   readonly #log: Log;
   readonly #stream: ReplicationStream;
   readonly #replicas: Replicas;
@@ -82,7 +81,7 @@ export class Follower implements Copy {
     replicas: Replicas,
   ) {
     this.#server = server;
-    this.#appendOnly = server.get(Storage).appendOnly;
+    this.#watermark = server.get(Storage).watermark;
     this.#log = log;
     this.#stream = stream;
     this.#replicas = replicas;
@@ -294,8 +293,10 @@ export class Follower implements Copy {
     link.close();
     this.#link = undefined;
     server.config.assign("replicaof", ["no", "one"]);
-    // It may have been off since a sync that has failed.
-    this.#appendOnly.resume();
+    // A sync may have failed. One that is still loading ends by itself.
+    if (!server.state.isLoading) {
+      server.get(Storage).appendOnly.control.endReplacement();
+    }
     const stream = this.#stream;
     if (this.#isWhole) stream.branch(historyId);
     else stream.begin();
@@ -340,7 +341,7 @@ export class Follower implements Copy {
     this.#link?.acknowledge();
     const { effects } = this.#server;
     const { offset } = this.#stream;
-    if (!this.#appendOnly.isOn || this.#syncedOffset >= offset) return;
+    if (!this.#watermark.isLogged || this.#syncedOffset >= offset) return;
     this.#awaitedSync ??= { offset, position: effects.offset };
   }
 
@@ -348,7 +349,7 @@ export class Follower implements Copy {
   noteSynced(): void {
     const awaited = this.#awaitedSync;
     if (awaited === undefined) return;
-    if (!this.#appendOnly.hasSynced(awaited.position)) return;
+    if (!this.#watermark.covers(awaited.position)) return;
     this.#awaitedSync = undefined;
     this.#syncedOffset = Math.max(this.#syncedOffset, awaited.offset);
     queueMicrotask(() => this.#link?.acknowledge());
@@ -363,8 +364,8 @@ export class Follower implements Copy {
 
   get syncedOffset(): number | undefined {
     const { effects } = this.#server;
-    if (!this.#appendOnly.isOn) return undefined;
-    if (this.#appendOnly.hasSynced(effects.offset)) {
+    if (!this.#watermark.isLogged) return undefined;
+    if (this.#watermark.covers(effects.offset)) {
       this.#syncedOffset = this.#stream.offset;
     }
     return this.#syncedOffset;

@@ -195,7 +195,7 @@ export class Replication implements Replicator {
       if (this.master === undefined) this.output.open();
     };
     this.output.onRemark = () => storage.appendOnly.notePosition();
-    storage.appendOnly.onSynced = () => {
+    storage.watermark.onAdvance = () => {
       this.#awaitedCopies.checkSoon();
       this.follower.noteSynced();
     };

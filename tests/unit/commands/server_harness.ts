@@ -20,6 +20,8 @@ import {
   optionTable,
   SUBSYSTEMS,
 } from "../../../src/composition/mod.ts";
+import { Storage } from "../../../src/persistence/node/storage.ts";
+import { PERSISTENCE } from "../../../src/persistence/subsystem.ts";
 import { assemble } from "../../../src/server/assembly.ts";
 import { TYPE_TABLE } from "../../../src/types/derived.ts";
 
@@ -214,6 +216,10 @@ export class TestServer {
       TYPE_TABLE,
       subsystems,
     );
+    // It begins without data, unless the test loads some.
+    if (subsystems.includes(PERSISTENCE)) {
+      this.server.get(Storage).appendOnly.control.noteLoaded();
+    }
     this.server.effects.subscribe(this.#sink);
   }
 

@@ -54,6 +54,9 @@ export class IncomingCopy implements FlowEvents {
   #marks: Mark[] = [];
   /** The slots have no old keys any more. */
   #isReady = false;
+  /** The disk has the keys that precede the first mark. */
+  #isSaved = false;
+  #isAwaitingDisk = false;
   #isScheduled = false;
   #isClosed = false;
 
@@ -204,6 +207,7 @@ export class IncomingCopy implements FlowEvents {
    * node's, whatever `appendfsync` says of what is written from now on.
    */
   #passMarks(): void {
+    if (this.#isAwaitingDisk) return;
     let position: number | undefined = undefined;
     while (
       this.#marks.length > 0 && this.#marks[0].offset <= this.#doneOffset
@@ -211,9 +215,15 @@ export class IncomingCopy implements FlowEvents {
       position = this.#marks.shift()!.position;
     }
     if (position === undefined) return;
-    // The source will delete its keys, so no tail of them may be lost here (T11).
-    this.#server.get(Storage).appendOnly.whenKept("synced", () => {
-      if (!this.#isClosed) this.#events.onReceived(position);
+    // The source will delete its keys, so no tail of them may be lost here (S12, T11).
+    const demand = this.#isSaved ? "synced" : "saved";
+    this.#isAwaitingDisk = true;
+    this.#server.get(Storage).watermark.whenDurable(demand, () => {
+      this.#isSaved = true;
+      this.#isAwaitingDisk = false;
+      if (this.#isClosed) return;
+      this.#events.onReceived(position);
+      this.#passMarks();
     });
   }
 }

@@ -67,9 +67,12 @@ export class LeftOvers {
    * this node's disk. Else they would be back after a power cut, and seem to be wanted.
    */
   async forget(slots: readonly number[]): Promise<void> {
+    if (slots.length === 0) return;
     const { shard } = this.#node;
     const { leadingEpoch, offset } = shard;
-    await this.#node.server.get(Storage).appendOnly.settle();
+    const { watermark } = this.#node.server.get(Storage);
+    await new Promise<void>((saved) => watermark.whenDurable("saved", saved));
+    if (shard.leadingEpoch !== leadingEpoch) return;
     while (shard.committedOffset < offset && !this.#isClosed) {
       await new Promise((resolve) => setTimeout(resolve, COMMIT_MS));
       // Another leader deletes them again.

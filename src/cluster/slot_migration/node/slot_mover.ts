@@ -16,7 +16,7 @@ import { Arrivals } from "./arrivals.ts";
 import type { MoveStep } from "./move_tasks.ts";
 import { type CopyOrder, OutgoingCopy } from "./outgoing_copy.ts";
 import type { RemovalPermits } from "./removal_permits.ts";
-import { SafeLog } from "./safe_log.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
 import { SlotAccess } from "./slot_access.ts";
 import { SlotLedger } from "./slot_ledger.ts";
 import type { LocalNode } from "../../node/local_node.ts";
@@ -46,7 +46,8 @@ export class SlotMover {
   #moves: SlotMoves | undefined = undefined;
   #epoch: number | undefined = undefined;
   #shard = "";
-  #safeLog: SafeLog;
+  /** For this leadership: the offset that `#secure` has reached, and whether it is at work. */
+  #secured = { offset: 0, isPending: false };
   #offset = -1;
   #safeOffset = -1;
   #events: MoveEvent[] = [];
@@ -73,7 +74,6 @@ export class SlotMover {
     this.#onStep = onStep;
     this.#view = node.view;
     this.#access = new SlotAccess(node);
-    this.#safeLog = this.#newSafeLog();
     this.#ledger = new SlotLedger(node, leftOvers, (event) => this.tell(event));
     this.#arrivals = new Arrivals(node, leftOvers, permits, {
       onBegin: (move, slots, from) =>
@@ -119,14 +119,9 @@ export class SlotMover {
         this.#node.transactions.drain(slots),
     };
     this.#moves = new SlotMoves(settings, clock.monotonicMs());
-    this.#safeLog = this.#newSafeLog();
+    this.#secured = { offset: 0, isPending: false };
     this.#ledger.begin(this.#view);
     this.tell({ kind: "tick" });
-  }
-
-  /** For one leadership: the next one's log may be another. */
-  #newSafeLog(): SafeLog {
-    return new SafeLog(this.#node, () => this.noteGrowth());
   }
 
   #stepDown(): void {
@@ -147,10 +142,13 @@ export class SlotMover {
     if (this.#moves !== undefined) this.#stepDown();
   }
 
+  get #isBusy(): boolean {
+    return this.#copies.length > 0 || this.#arrivals.isAny;
+  }
+
   /** The log has grown, or more of it is safe. */
   noteGrowth(): void {
-    const isBusy = this.#copies.length > 0 || this.#arrivals.isAny;
-    if (!isBusy || this.#isScheduled) return;
+    if (!this.#isBusy || this.#isScheduled) return;
     const waitMs = this.#growthMs + GROWTH_MS -
       this.#node.server.clock.monotonicMs();
     if (waitMs <= 0) this.#schedule();
@@ -245,14 +243,33 @@ export class SlotMover {
 
   /** Tells how long the log is: later writes stand behind that. */
   #tellLog(): void {
-    const { shard: { offset }, server } = this.#node;
-    const safeOffset = this.#safeLog.measure(this.#copies.length > 0);
+    const { shard: { offset, committedOffset }, server } = this.#node;
+    this.#secure(offset);
+    const safeOffset = Math.min(committedOffset, this.#secured.offset);
     if (offset === this.#offset && safeOffset === this.#safeOffset) return;
     this.#offset = offset;
     this.#safeOffset = safeOffset;
     this.#growthMs = server.clock.monotonicMs();
     this.#handle({ kind: "log", offset, committedOffset: safeOffset });
     for (const copy of this.#copies) copy.mark();
+  }
+
+  /** Waits until the log so far is synced (T11d), and the replies about it have left (S4). */
+  #secure(offset: number): void {
+    const secured = this.#secured;
+    if (!this.#isBusy || secured.isPending || secured.offset === offset) return;
+    const { server } = this.#node;
+    let left = 2;
+    const pass = (isSafe: boolean = true): void => {
+      if (!isSafe) offset = secured.offset;
+      if (--left > 0) return;
+      secured.offset = offset;
+      secured.isPending = false;
+      queueMicrotask(() => this.noteGrowth());
+    };
+    secured.isPending = true;
+    server.get(Storage).watermark.whenDurable("synced", pass);
+    server.replyGate.whenCommitted(pass, () => pass(false));
   }
 
   #handle(event: MoveEvent): void {

@@ -24,7 +24,7 @@ import {
   statusReply,
 } from "../messages.ts";
 import { RedoLog } from "../redo_log.ts";
-import { type Session, whenKept } from "./session.ts";
+import { type Session, whenRecorded } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
 import { selectOf, slotsOf, type Trials, type Workspace } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
@@ -85,6 +85,7 @@ export class Participant {
   readonly #checks: SlotChecks;
   readonly #trials: Trials;
   readonly #onChange: () => void;
+  readonly #storage: Pick<Storage, "defersWrites">;
   readonly #ledger: TransactionLedger;
   readonly #branches = new TransientMap<string, Branch>();
   /** Decisions that every participant has applied; they are removed together. */
@@ -107,6 +108,7 @@ export class Participant {
     this.#checks = checks;
     this.#trials = trials;
     this.#onChange = onChange;
+    this.#storage = server.get(Storage);
     this.#ledger = server.get(Storage).ledger;
   }
 
@@ -157,6 +159,7 @@ export class Participant {
 
   /** A request finds no trial open but that of its own transaction. */
   #need(writes: boolean): void {
+    if (writes && this.#storage.defersWrites) throw new Retry(NOT_SERVING);
     const isOpen = this.#trials.open.redo !== undefined;
     if (isOpen ? this.#mayServe(writes) : this.isServing(writes)) return;
     throw new Retry(NOT_SERVING);
@@ -396,7 +399,7 @@ export class Participant {
     else {
       // Until the decision is on disk, no part of it may leave with a migration (T11b).
       this.#branches.take(id);
-      whenKept(this.#server, "synced", () => this.#release(branch));
+      whenRecorded(this.#server, "synced", () => this.#release(branch));
     }
     this.#publish(branch);
   }

@@ -10,7 +10,7 @@ import type { Participant } from "./participant.ts";
 import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { Server } from "../../../server/server.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
-import { whenKept } from "./session.ts";
+import { whenRecorded } from "./session.ts";
 
 /** A coordinator has this long to complete a decision, and a question to be answered. */
 const PATIENCE_MS = 1000;
@@ -78,7 +78,7 @@ export class Resolver {
       }
     };
     server.replyGate.whenCommitted(
-      () => whenKept(server, "synced", tell),
+      () => whenRecorded(server, "synced", tell),
       () => {},
     );
   }

@@ -37,14 +37,14 @@ export interface SessionOwner {
 }
 
 /** Calls back when a restart would find the records that the ledger has now (T11). */
-export function whenKept(
+export function whenRecorded(
   server: Server,
   demand: DiskDemand,
   callback: () => void,
 ): void {
   const isSynced = optionsOf(server).clusterTransactionFsync;
-  server.get(Storage).appendOnly
-    .whenKept(isSynced ? demand : "written", callback);
+  server.get(Storage).watermark
+    .whenDurable(isSynced ? demand : "written", callback);
 }
 
 /** Sends one coordinator its replies, and wakes its blocked clients. */
@@ -83,7 +83,7 @@ export class Session {
     const release = (): void => {
       if (--left === 0) this.reply(number, message);
     };
-    if (demand !== undefined) whenKept(this.#server, demand, release);
+    if (demand !== undefined) whenRecorded(this.#server, demand, release);
     this.#server.replyGate.whenCommitted(release, this.close);
   }
 

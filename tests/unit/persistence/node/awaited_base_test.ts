@@ -36,10 +36,15 @@ async function promoted(...parts) {
 const isRewriting = async (node) =>
   /aof_rewrite_in_progress:1/.test(await node.call("INFO", "persistence"));
 
-for (const write of WRITES) {
-  Deno.test(`under always, ${write[0]} waits for the base and survives a kill`, () =>
+for (
+  const [policy, write] of [["always", WRITES[0]], ["always", WRITES[1]], [
+    "no",
+    WRITES[0],
+  ]]
+) {
+  Deno.test(`under ${policy}, ${write[0]} waits for the base and survives a kill`, () =>
     simulate(async (world) => {
-      const node = await promoted(world, "always");
+      const node = await promoted(world, policy);
       assert.equal(await node.call("GET", "key:1"), "1");
       assert.ok(await isRewriting(node));
       assert.equal(await node.call(...write), "OK");
@@ -62,12 +67,22 @@ Deno.test("under always, a transaction that promotes cannot write", () =>
     assert.equal(await node.call("DBSIZE"), 20);
   }));
 
-Deno.test("under everysec, writes do not wait for the base", () =>
-  simulate(async (world) => {
-    const node = await promoted(world, "everysec");
-    assert.equal(await node.call(...WRITES[0]), "OK");
-    assert.ok(await isRewriting(node));
-  }));
+for (const [policy, waits] of [["always", true], ["everysec", false]]) {
+  Deno.test(`when the log is turned on under ${policy}, writes ${waits ? "wait" : "do not wait"} for its base`, () =>
+    simulate(async (world) => {
+      const node = await world.start(
+        "node",
+        `appendfsync ${policy}\nrdb-key-save-delay 100000\n`,
+      );
+      await node.call("DEBUG", "POPULATE", 20);
+      await node.call("CONFIG", "SET", "appendonly", "yes");
+      assert.equal(await node.call(...WRITES[0]), "OK");
+      assert.equal(
+        await node.info("aikv_disk_state"),
+        waits ? "current" : "incomplete",
+      );
+    }));
+}
 
 Deno.test("under always, writes fail while the base cannot be written", () =>
   simulate(async (world) => {

@@ -1,0 +1,133 @@
+/** Turns the log on and off, and moves the watermark through its states accordingly. */
+
+import type { Clock } from "../../base/interfaces.ts";
+import {
+  type Aof,
+  AofError,
+  type AofLog,
+  type DiskState,
+  type Medium,
+  type Watermark,
+} from "../mod.ts";
+import type { PersistenceValues } from "../options.ts";
+
+/** The pause between two attempts to open the log. */
+const RETRY_MS = 1_000;
+
+/** Dependencies of {@linkcode LogControl}. */
+export interface LogControlParts {
+  readonly aof: Aof;
+  /** The medium while the log is off. */
+  readonly snapshots: Medium;
+  readonly watermark: Watermark;
+  readonly options: PersistenceValues;
+  readonly clock: Clock;
+  readonly log: AofLog;
+  /** The state has changed, or the prospect of a base. */
+  onChange(): void;
+}
+
+/** Makes every transition of the {@linkcode DiskState}. */
+export class LogControl {
+  readonly #parts: LogControlParts;
+  #startedMs = -Infinity;
+
+  constructor(parts: LogControlParts) {
+    this.#parts = parts;
+  }
+
+  get #hasStore(): boolean {
+    return this.#parts.options.storageEngine === "lsm";
+  }
+
+  /** The LSM store needs its log, whatever `appendonly` says. */
+  get isWanted(): boolean {
+    return this.#hasStore || this.#parts.options.appendonly;
+  }
+
+  /** Whether the base that the log needs is being written, or will be next. */
+  get expectsBase(): boolean {
+    const { aof, watermark } = this.#parts;
+    return watermark.needsBase && aof.isOn &&
+      (aof.isRewriting || aof.figures.isLastRewriteOk);
+  }
+
+  #become(state: DiskState, isLogged: boolean = this.isWanted): void {
+    const { aof, snapshots, watermark, onChange } = this.#parts;
+    watermark.become(state, isLogged ? aof.writer : snapshots);
+    onChange();
+  }
+
+  /** Memory has what the files have. */
+  noteLoaded(): void {
+    this.#become("current", this.#parts.aof.isOn);
+  }
+
+  /** Applies `appendonly`, or returns why it cannot. While data are loading, that is put off. */
+  followOption(): string | null {
+    const { aof, watermark } = this.#parts;
+    if (this.#hasStore || !watermark.isMemoryWhole) return null;
+    if (this.isWanted === watermark.isLogged) return null;
+    if (this.isWanted) return this.#start("incomplete");
+    aof.stop();
+    this.#become("current");
+    return null;
+  }
+
+  #start(state: DiskState): string | null {
+    const { aof, clock } = this.#parts;
+    this.#startedMs = clock.monotonicMs();
+    try {
+      return aof.start() ? null : "Unable to turn on AOF. Check server logs.";
+    } catch (error) {
+      if (!(error instanceof AofError)) throw error;
+      return error.message;
+    } finally {
+      this.#become(state);
+    }
+  }
+
+  /** All data are about to be replaced. An append-only file keeps the old ones meanwhile. */
+  beginReplacement(): void {
+    const { aof, watermark } = this.#parts;
+    if (watermark.state === "lost") return;
+    if (!this.#hasStore) aof.stop();
+    this.#become("replacing");
+  }
+
+  /** The data in memory are the ones to keep, whether or not the replacement has succeeded. */
+  endReplacement(): void {
+    const { aof, log, watermark } = this.#parts;
+    if (watermark.state !== "replacing") return;
+    // The LSM engine ends a replacement with a checkpoint.
+    if (this.#hasStore ? aof.figures.isLastRewriteOk : !this.isWanted) {
+      this.#become("current");
+    } else if (this.#start("stale") !== null) {
+      log.warning(
+        "Cannot restart the append-only file after loading the received data; will retry",
+      );
+    }
+  }
+
+  /** A base or a checkpoint is on the disk, and the log has everything since. */
+  noteBase(): void {
+    const { aof, watermark } = this.#parts;
+    if (watermark.needsBase && aof.isOn) this.#become("current");
+  }
+
+  /** The log lacks some effects. */
+  noteGap(): void {
+    const { state, isLogged } = this.#parts.watermark;
+    if (state === "current" && isLogged) this.#become("incomplete");
+  }
+
+  cron(): void {
+    const { aof, clock, watermark, onChange } = this.#parts;
+    if (!watermark.needsBase) return;
+    if (aof.isOn) aof.scheduleRewrite();
+    else if (clock.monotonicMs() - this.#startedMs > RETRY_MS) {
+      this.#start(watermark.state);
+    }
+    onChange();
+  }
+}

@@ -1,0 +1,30 @@
+/** The catalog turned the log on before the data were loaded, and an empty base replaced them. */
+
+import { strict as assert } from "node:assert";
+import { simulate } from "../_support/simulation/mod.ts";
+import {
+  addReplicas,
+  shutDown,
+  startCluster,
+  untilAgreed,
+} from "../unit/cluster/node/_nodes.ts";
+
+const SETTINGS = 'cluster-forward yes\nsave ""\nappendonly no\n';
+
+Deno.test("a shard whose log was turned on at run time survives repeated restarts", () =>
+  simulate(async (world) => {
+    const [master] = await startCluster(world, 1, SETTINGS);
+    const nodes = [master, ...await addReplicas(world, master, 1, SETTINGS)];
+    for (let n = 0; n < 1000; n++) await master.call("SET", `key:${n}`, n);
+    await master.call("CONFIG", "SET", "appendonly", "yes");
+    for (let restart = 0; restart < 3; restart++) {
+      await world.run(2000);
+      for (const node of nodes) await shutDown(world, node);
+      for (const node of nodes) await node.start();
+      await untilAgreed(world, nodes);
+      await world.run(2000);
+      for (const node of nodes) {
+        assert.equal(node.server.keyspace.size(0), 1000);
+      }
+    }
+  }));
