@@ -7,6 +7,7 @@
  */
 
 import { FileError } from "../../src/base/file_error.ts";
+import { directoryOf } from "../../src/base/path.ts";
 import type {
   Files,
   FileStat,
@@ -81,11 +82,6 @@ export type Operation =
  * return how many bytes of it to write before failing with `ENOSPC`.
  */
 export type Hook = (operation: Operation, path: string) => number | void;
-
-function directoryOf(path: string): string {
-  const end = path.lastIndexOf("/");
-  return end < 0 ? "." : path.slice(0, end);
-}
 
 export class MemoryFiles implements Files {
   /** Failures to come. */

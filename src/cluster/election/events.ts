@@ -169,7 +169,10 @@ export type ShardAction =
   | { readonly kind: "step-down" }
   | ({ readonly kind: "serve" } & Service)
   /** Takes the leader's stream of that epoch from where the log ends, and nothing else. */
-  | ({ readonly kind: "take-stream" } & StreamSource)
+  | (
+    & { readonly kind: "take-stream"; readonly committedOffset: number }
+    & StreamSource
+  )
   /** Takes a snapshot and the stream behind it. */
   | ({
     readonly kind: "take-copy";

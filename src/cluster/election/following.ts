@@ -216,7 +216,8 @@ export class Following {
     const from = { leader: this.#leader.node, link, epoch };
     if (kind === "continue") {
       this.#phase = "following";
-      this.#state.act({ kind: "take-stream", ...from });
+      const { committedOffset } = message;
+      this.#state.act({ kind: "take-stream", ...from, committedOffset });
     } else {
       this.#phase = "loading";
       this.#accepted = message;

@@ -22,7 +22,7 @@ export interface AcknowledgedCopy extends ListedCopy {
   sentMs: number;
   /** When it last got further, or had everything. */
   progressMs: number;
-  /** It has no stream, so a write would not reach it. */
+  /** It may not join yet: it has no stream, or its disk lacks the data (R30a). */
   isDetached?: boolean;
   /** It asks to be waited for so much longer, as its machine is overloaded. */
   overloadMs?: number;

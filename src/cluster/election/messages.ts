@@ -64,7 +64,7 @@ export interface Acknowledgement {
   readonly offset: number;
   /** Of the heartbeat that it answers. */
   readonly sentMs: number;
-  /** Present while the replica waits for the leader to accept its partial resync. */
+  /** Present until the replica has its stream, and its disk has the data (R30a). */
   readonly isDetached?: true;
   /**
    * Present if the replica's machine is overloaded. Both sides wait so much longer for

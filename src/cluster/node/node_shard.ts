@@ -378,6 +378,7 @@ export class NodeShard {
         if (this.#executes !== undefined) this.#events.onLedRecord();
       },
       replication: this.#replication.directed,
+      watermark: server.get(Storage).watermark,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
       send: (node, message) =>
         this.#links.send(node, CHANNEL, JSON.stringify(message)),

@@ -30,6 +30,8 @@ import {
 import type { Entry, Outcome, Store, Watch } from "../metadata_store/store.ts";
 import { newerFormatOf } from "../topology/formats.ts";
 import { shardKey } from "../topology/store_keys.ts";
+import type { Watermark } from "../../persistence/mod.ts";
+import { ShardOutbox } from "./shard_outbox.ts";
 import { FailoverStory } from "./failover_story.ts";
 import type {
   Direction,
@@ -55,6 +57,7 @@ export interface ShardRunnerParts {
   /** The pauses of the process, which outlast its membership of a shard. */
   readonly pauses?: LocalPauses;
   readonly replication: ShardReplication;
+  readonly watermark: Pick<Watermark, "whenDurable">;
   /** Address of a node for replicas. */
   addressOf(node: string): MasterAddress;
   send(node: string, message: ShardMessage): void;
@@ -113,6 +116,7 @@ export class ShardRunner {
   readonly #parts: ShardRunnerParts;
   readonly #member: ShardMember;
   readonly #recordKey: string;
+  readonly #outbox: ShardOutbox;
   readonly #story: FailoverStory;
   #watch: Watch | undefined = undefined;
   /** It did not answer last. */
@@ -126,10 +130,6 @@ export class ShardRunner {
   #hasGrown = false;
   /** Data are being replaced: offsets mean nothing meanwhile. */
   #isLoading = false;
-  /** The leader has yet to accept the partial resync that this replica asks for. */
-  #isDetached = false;
-  /** The latest acknowledgement that has said so. */
-  #detachedAck: { to: string; message: ShardMessage } | undefined = undefined;
   #executes: Executable | undefined = undefined;
   #leaseEndMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
@@ -143,6 +143,7 @@ export class ShardRunner {
     this.#knowsRecord = memory !== undefined;
     this.#parts = parts;
     this.#recordKey = shardKey(parts.shard);
+    this.#outbox = new ShardOutbox(parts.watermark, parts.send);
     this.#story = new FailoverStory(parts.clock, parts.log, parts.onFailover);
     this.#member = new ShardMember(
       { settings, run, newCopy: () => parts.newId(), found, memory, pauses },
@@ -197,6 +198,7 @@ export class ShardRunner {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    this.#outbox.close();
     this.#watch?.close();
   }
 
@@ -286,7 +288,7 @@ export class ShardRunner {
     const { replication, save, onLeft } = this.#parts;
     switch (action.kind) {
       case "send":
-        return this.#send(action.to, action.message);
+        return this.#outbox.send(action.to, action.message);
       case "read":
         return this.#read();
       case "swap":
@@ -333,20 +335,6 @@ export class ShardRunner {
     }
   }
 
-  #send(to: string, message: ShardMessage): void {
-    const isMarked = this.#isDetached && message.kind === "ack";
-    if (isMarked) this.#detachedAck = { to, message };
-    this.#parts.send(to, isMarked ? { ...message, isDetached: true } : message);
-  }
-
-  /** Repeats the latest acknowledgement, so that joining does not wait for a heartbeat. */
-  #noteConnected(): void {
-    const ack = this.#detachedAck;
-    this.#isDetached = false;
-    this.#detachedAck = undefined;
-    if (ack !== undefined) this.#send(ack.to, ack.message);
-  }
-
   #serve(executes: Executable | undefined): void {
     if (executes === this.#executes) return;
     this.#executes = executes;
@@ -368,14 +356,16 @@ export class ShardRunner {
       replication.offset === this.#member.offset;
     if (copy === undefined && !isAsTold) return this.#disown();
     this.#isLoading = copy !== undefined;
-    this.#isDetached = copy === undefined;
-    this.#detachedAck = undefined;
+    this.#outbox.follow(
+      action.kind === "take-stream" ? action.committedOffset : 0,
+      copy !== undefined || replication.offset === 0,
+    );
     this.#story.noteFollowing();
     replication.follow(addressOf(leader), {
       historyId: this.#historyOf(epoch),
       copy,
       onLoaded: (offset) => this.tell({ kind: "loaded", link, offset }),
-      onConnected: () => this.#noteConnected(),
+      onConnected: () => this.#outbox.noteConnected(),
       onEnd: () => this.tell({ kind: "disconnected", link }),
     });
   }

@@ -9,7 +9,14 @@ import { countOf, takeLast } from "../local_cluster/mod.ts";
 import { planTransfers, type Transfer } from "./balance.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { Layout, type Survey } from "./layout.ts";
-import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";
+import {
+  inSyncCount,
+  isOnDisk,
+  isSaving,
+  isSyncing,
+  type Report,
+  type Shard,
+} from "./survey.ts";
 
 /** Slots of one migration. A failure repeats no more than these, and progress is visible. */
 const BATCH_SLOTS = 512;
@@ -233,11 +240,20 @@ function awaitReplicas(layout: Layout): Step | undefined {
     const running = nodes.filter(({ isFailed }) => !isFailed).length;
     const inSync = inSyncCount(node);
     if (inSync < running) {
+      const saving = nodes.flatMap((line) => layout.reportOf(line) ?? [])
+        .find((one) => one.self.master !== undefined && isSaving(one));
+      if (saving !== undefined) return awaitDisk(saving);
       return wait(
         `the shard of ${name} has ${inSync} of ${running} nodes in sync`,
       );
     }
   }
+}
+
+function awaitDisk(node: Report): Step {
+  return isSaving(node)
+    ? { kind: "copy", text: `${node.name} is writing its data to disk` }
+    : wait(`the disk of ${node.name} lacks its data; its log says why`);
 }
 
 function recordPreferences(layout: Layout, goal: Goal): Step | undefined {
@@ -340,8 +356,10 @@ function removeNodes(layout: Layout, goal: Goal): Step | undefined {
       leaving.at(0);
     if (node === undefined || node === master && slotCount > 0) continue;
     // The replica may have the only copy that is left.
-    if (slotCount > 0 && !layout.reportOf(master)) {
-      return unreachable(layout, shard);
+    if (slotCount > 0) {
+      const heir = layout.reportOf(master);
+      if (heir === undefined) return unreachable(layout, shard);
+      if (!isOnDisk(heir)) return awaitDisk(heir);
     }
     const keys = slotCount > 0 ? 0 : layout.reportOf(master)?.info.keys ?? 0;
     if (keys > 0) {

@@ -55,7 +55,8 @@ export async function replace(
     removes: (line) => isOld(line) && line.isFailed,
   });
   await reconcile(parts, { ...goal, shards: wanted(false), removes: isOld });
-  const after = await settledCensus(parts);
+  // The node that the tool was given may be an old one.
+  const after = await settledCensus({ ...parts, seeds: addresses });
   await promoteChosen(parts, after, ({ nodes }) => nodes.some(isNew));
   parts.screen.line(
     old.length === 0

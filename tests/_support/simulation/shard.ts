@@ -12,6 +12,7 @@ import {
 import { MemoryDatabase, MemoryStore } from "../memory_store.ts";
 import { ShardRunner } from "../../../src/cluster/node/shard_runner.ts";
 import type { SimulatedServer, World } from "./mod.ts";
+import { Storage } from "../../../src/persistence/node/storage.ts";
 import { Replication } from "../../../src/replication/node/replication.ts";
 
 const FAILOVER_MS = 500;
@@ -70,6 +71,7 @@ export class SimulatedShard {
       newId: () => `copy-${++this.#ids}`,
       found: undefined,
       replication: server.server!.get(Replication).directed,
+      watermark: server.server!.get(Storage).watermark,
       addressOf: (node) => {
         const { host, port } = this.#members.get(node)!.server;
         return { host, port };
