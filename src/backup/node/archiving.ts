@@ -92,6 +92,13 @@ export class Archiving {
     this.#stream = stream;
     this.#cluster = server.find(Cluster);
     stream.times.beforeMark = () => this.#observeSlots();
+    stream.times.onSetback = (fromMs, toMs) => {
+      this.#slots.setBack(toMs);
+      const last = this.#lastBackup;
+      if (last !== undefined && last.timeMs > toMs) {
+        last.timeMs -= fromMs - toMs;
+      }
+    };
     server.clients.onClose((client) => this.#forget(client));
   }
 
@@ -189,16 +196,17 @@ export class Archiving {
     if (offset < backlog.start) {
       return "the server no longer has the writes that were not archived (archive-buffer-size, or a restart)";
     }
+    this.#observeSlots();
+    const end = Math.min(backlog.end, offset + READ_BYTES_MAX);
+    // This reads the clock, which may make the index forget its marks.
+    const completeMs = times.completeMs(end);
     if (offset < times.startOffset || timeMs < this.#slots.startMs) {
       return "the server no longer has the times of the writes that were not archived";
     }
-    this.#observeSlots();
-    const end = Math.min(backlog.end, offset + READ_BYTES_MAX);
     const pieces: Uint8Array[] = [];
     for (let at = offset; at < end; at += pieces.at(-1)!.length) {
       pieces.push(backlog.read(at).subarray(0, end - at));
     }
-    const completeMs = times.completeMs(end);
     return {
       end: { id: history.id, offset: end, timeMs: completeMs },
       remainingBytes: backlog.end - end,
@@ -209,7 +217,9 @@ export class Archiving {
   }
 
   /** Records the latest time that can be restored. */
-  report(timeMs: number, isContinuous: boolean): void {
+  report(reportedMs: number, isContinuous: boolean): void {
+    // A future time would hide that later backups are missing.
+    const timeMs = Math.min(reportedMs, this.nowMs);
     if (timeMs < (this.#lastBackup?.timeMs ?? 0)) return;
     this.#lastBackup = { timeMs, isContinuous };
   }

@@ -75,6 +75,15 @@ export class SlotHistory {
     this.#bytes += bytesOf(change);
   }
 
+  /** Keeps the changes in order after the clock has been set back to a time. */
+  setBack(nowMs: number): void {
+    this.startMs = Math.min(this.startMs, nowMs - 1);
+    this.#changes = this.#changes.map((change) => ({
+      ...change,
+      timeMs: Math.min(change.timeMs, nowMs - 1),
+    }));
+  }
+
   /** Forgets the oldest changes beyond a size, but never the last one. */
   trim(bytesMax: number): void {
     let count = 0;

@@ -39,3 +39,4 @@ export {
   SEARCH_DEFINITIONS,
   typeCapabilities,
 } from "./announced_types.ts";
+export { SETBACK_MS_MAX } from "./stream_times.ts";

@@ -10,10 +10,15 @@
 /** A mark is a time and an offset. */
 const MARK_NUMBERS = 2;
 
+/** A clock that goes back by at most this is waited for. */
+export const SETBACK_MS_MAX = 1000;
+
 /** Marks in ascending order of both time and offset. */
 export class StreamTimes {
   /** Called before each write is marked. */
   beforeMark: () => void = () => {};
+  /** Called when the time has gone back, and all marks are forgotten. */
+  onSetback: (fromMs: number, toMs: number) => void = () => {};
   /** The end of the last write that was marked. */
   lastOffset = 0;
   /** Every write after this offset has its mark. */
@@ -28,10 +33,16 @@ export class StreamTimes {
     this.#clockMs = clockMs;
   }
 
-  /** Unix time in milliseconds. It stands still while the clock has been set back. */
+  /** Unix time in milliseconds. It stands still while the clock has been set back a little. */
   nowMs(): number {
     const clockMs = Math.floor(this.#clockMs());
-    if (clockMs > this.#latestMs) this.#latestMs = clockMs;
+    const latestMs = this.#latestMs;
+    if (clockMs > latestMs) this.#latestMs = clockMs;
+    else if (latestMs - clockMs > SETBACK_MS_MAX) {
+      this.#latestMs = clockMs;
+      this.restart(this.lastOffset);
+      this.onSetback(latestMs, clockMs);
+    }
     return this.#latestMs;
   }
 
@@ -46,8 +57,8 @@ export class StreamTimes {
   mark(offset: number): void {
     if (offset <= this.lastOffset) return;
     this.beforeMark();
-    this.lastOffset = offset;
     const nowMs = this.nowMs();
+    this.lastOffset = offset;
     const numbers = this.#numbers;
     const last = numbers.length - MARK_NUMBERS;
     if (last >= this.#first && numbers[last] === nowMs) {

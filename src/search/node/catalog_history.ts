@@ -12,25 +12,40 @@ const CATALOGS_MAX = 32;
 
 /** The catalogs that a node has taken from the cluster store, oldest first. */
 export class CatalogHistory {
-  readonly #catalogs: DatedCatalog[] = [];
-  /** The clients that have been sent the catalog of their starting time. */
-  readonly #readers = new WeakSet<object>();
+  #catalogs: DatedCatalog[] = [];
+  /** The commands that each client was sent last. */
+  readonly #sent = new WeakMap<object, DatedCatalog["commands"]>();
 
   add(timeMs: number, commands: readonly Command[]): void {
-    const catalogs = this.#catalogs;
-    catalogs.push({ timeMs, commands });
-    if (catalogs.length > CATALOGS_MAX) catalogs.shift();
+    this.#limitTo(timeMs);
+    this.#catalogs.push({ timeMs, commands });
+    if (this.#catalogs.length > CATALOGS_MAX) this.#catalogs.shift();
   }
 
-  /** The catalogs after one time and up to another; at first also the one in force at `afterMs`. */
-  between(reader: object, afterMs: number, untilMs: number): DatedCatalog[] {
+  /** Keeps the catalogs in order after the clock has been set back. */
+  #limitTo(nowMs: number): void {
+    this.#catalogs = this.#catalogs.map((one) =>
+      one.timeMs > nowMs ? { ...one, timeMs: nowMs } : one
+    );
+  }
+
+  /** The catalogs after one time and up to another, and the one in force at `afterMs` if the reader lacks it. */
+  between(
+    reader: object,
+    afterMs: number,
+    untilMs: number,
+    nowMs: number,
+  ): DatedCatalog[] {
+    this.#limitTo(nowMs);
     const catalogs = this.#catalogs;
     const changes = catalogs
       .filter(({ timeMs }) => timeMs > afterMs && timeMs <= untilMs);
-    if (this.#readers.has(reader)) return changes;
-    this.#readers.add(reader);
     // The reader may come from another node, whose times differ from this one's.
     const first = catalogs.findLast(({ timeMs }) => timeMs <= afterMs);
-    return first === undefined ? changes : [first, ...changes];
+    if (first && first.commands !== this.#sent.get(reader)) {
+      changes.unshift(first);
+    }
+    if (changes.length > 0) this.#sent.set(reader, changes.at(-1)!.commands);
+    return changes;
   }
 }

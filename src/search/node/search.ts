@@ -166,7 +166,13 @@ export class Search implements CatalogKeeper {
     afterMs: number,
     untilMs: number,
   ): DatedCatalog[] {
-    return this.#shared?.history.between(call.client, afterMs, untilMs) ?? [];
+    const nowMs = call.services.clock.nowMs();
+    return this.#shared?.history.between(
+      call.client,
+      afterMs,
+      untilMs,
+      nowMs,
+    ) ?? [];
   }
 
   dictionary(name: string): WordList | undefined {

@@ -2,31 +2,36 @@
 
 import { count, duration, megabytes } from "../common/words.ts";
 import type { Archive } from "./archive/archive.ts";
+import {
+  type Epoch,
+  epochsOf,
+  latestOf,
+  overlapsOf,
+  SKEW_MS_MAX,
+} from "./archive/epochs.ts";
 import { gapReasons, holeText, orphanTexts } from "./archive/gaps.ts";
 import {
   CHUNK_BYTES,
+  epochOf,
   isIdle,
   shardOf,
   type SnapshotName,
   streamBytes,
 } from "./archive/objects.ts";
-import { type Window, windowsOf } from "./archive/plan.ts";
+import type { Window } from "./archive/plan.ts";
 import { readAhead } from "./archive/read_ahead.ts";
-import { readTimeline, type Timeline } from "./archive/timeline.ts";
-import { userTimes } from "./archive/users.ts";
+import { readTimeline } from "./archive/timeline.ts";
+import { disorderTexts, jumpTexts } from "./archive/unchecked_times.ts";
+import { userVersions } from "./archive/users.ts";
 import { asDamage, Damage, Refusal } from "./errors.ts";
 import { type BackupParts, checkInterrupt } from "./parts.ts";
-import { barText, shardText, timeText } from "./words.ts";
+import { barText, shardText, timeText, windowText } from "./words.ts";
 
 const NOTHING =
   "Nothing can be restored: no snapshot of every shard is complete.";
 
-function windowText({ startMs, endMs }: Window): string {
-  return `${timeText(startMs)} to ${timeText(endMs)}`;
-}
-
 /** The times between the windows, and those after the last one that only some logs reach. */
-function gapsOf({ runs }: Timeline, windows: readonly Window[]) {
+function gapsOf({ runs, windows }: Epoch) {
   return windows.map(({ endMs }, index) => {
     const next = windows[index + 1];
     const gap = { startMs: endMs + 1, endMs: (next?.startMs ?? Infinity) - 1 };
@@ -34,9 +39,8 @@ function gapsOf({ runs }: Timeline, windows: readonly Window[]) {
   });
 }
 
-/** Lines on the times that can be restored, and on the gaps between them. */
-export function windowLines(timeline: Timeline): string[] {
-  const windows = windowsOf(timeline.runs);
+function epochLines(timeline: Epoch): string[] {
+  const { windows } = timeline;
   if (windows.length === 0) {
     const all = { startMs: 0, endMs: Infinity };
     return [
@@ -45,7 +49,7 @@ export function windowLines(timeline: Timeline): string[] {
       ...orphanTexts(timeline, -1),
     ];
   }
-  const gaps = gapsOf(timeline, windows);
+  const gaps = gapsOf(timeline);
   return windows.flatMap((window, index) => [
     `Restorable: ${windowText(window)}`,
     ...index + 1 < windows.length
@@ -55,9 +59,32 @@ export function windowLines(timeline: Timeline): string[] {
   ]).concat(orphanTexts(timeline, windows.at(-1)!.endMs));
 }
 
+/** Lines on the times that can be restored, and on the gaps between them. */
+export function windowLines(epochs: readonly Epoch[]): string[] {
+  if (epochs.length === 0) return [NOTHING];
+  if (epochs.length === 1) return epochLines(epochs[0]);
+  return [
+    ...epochs.flatMap((one, index) => {
+      const reason = index > 0 && one.runs[0]?.reason;
+      return [
+        `Epoch:      ${one.epoch}${reason ? `, because ${reason}` : ""}`,
+        ...epochLines(one),
+      ];
+    }),
+    ...overlapsOf(epochs).map((overlap) =>
+      `Ambiguous:  ${windowText(overlap)} needs --epoch`
+    ),
+  ];
+}
+
 async function describe(archive: Archive, snapshot: SnapshotName) {
   const { chain, timeMs, offset } = snapshot;
-  const place = { shard: shardOf(chain), time: timeText(timeMs), offset };
+  const place = {
+    shard: shardOf(chain),
+    epoch: epochOf(chain),
+    time: timeText(timeMs),
+    offset,
+  };
   try {
     const { engine, source, files } = await archive.readSnapshot(snapshot);
     const bytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
@@ -75,7 +102,8 @@ export async function list(
   isJson: boolean,
 ): Promise<void> {
   const timeline = await readTimeline(archive);
-  const windows = windowsOf(timeline.runs);
+  const epochs = epochsOf(timeline);
+  const warnings = epochs.flatMap((one) => disorderTexts(one, clock.nowMs()));
   const snapshots = [];
   const reads = readAhead(
     timeline.snapshots,
@@ -83,22 +111,32 @@ export async function list(
     (one) => describe(archive, one),
   );
   for await (const one of reads) snapshots.push(one);
-  const logs = timeline.runs.map(({ shard, start, end }) => ({
+  const logs = timeline.runs.map(({ chain, shard, start, end }) => ({
     shard,
+    epoch: epochOf(chain),
     from: timeText(start.timeMs),
     to: timeText(end.timeMs),
     fromOffset: start.offset,
     toOffset: end.offset,
   }));
-  const last = windows.at(-1);
+  const last = latestOf(epochs)?.windows.at(-1);
   const ageSeconds = last && Math.max(0, clock.nowMs() - last.endMs) / 1000;
   if (isJson) {
     const times = ({ startMs, endMs }: Window) => (
       { from: timeText(startMs), to: timeText(endMs) }
     );
-    const gaps = gapsOf(timeline, windows).slice(0, -1)
-      .map((gap) => ({ ...times(gap), reasons: gap.reasons }));
-    const all = { windows: windows.map(times), gaps, snapshots, logs };
+    const gaps = epochs.flatMap((one) =>
+      gapsOf(one).slice(0, -1)
+        .map((gap) => ({
+          ...times(gap),
+          epoch: one.epoch,
+          reasons: gap.reasons,
+        }))
+    );
+    const windows = epochs.flatMap(({ epoch, windows }) =>
+      windows.map((window) => ({ ...times(window), epoch }))
+    );
+    const all = { windows, gaps, snapshots, logs, warnings };
     return screen.line(JSON.stringify({ ageSeconds, ...all }, null, 2));
   }
   for (const one of snapshots) {
@@ -116,9 +154,13 @@ export async function list(
       `Log:        ${from} to ${to} of ${shardText(shard)}, ${offsets}`,
     );
   }
-  for (const line of windowLines(timeline)) screen.line(line);
+  for (const line of [...windowLines(epochs), ...warnings]) screen.line(line);
   if (ageSeconds === undefined) return;
-  screen.line(`The latest restorable time is ${duration(ageSeconds)} ago.`);
+  const aheadMs = last!.endMs - clock.nowMs();
+  const age = aheadMs > SKEW_MS_MAX
+    ? `${duration(aheadMs / 1000)} ahead of this machine's clock`
+    : `${duration(ageSeconds)} ago`;
+  screen.line(`The latest restorable time is ${age}.`);
 }
 
 /** Downloads and checks every object that a restore could need. Rejects with `Refusal`. */
@@ -128,7 +170,15 @@ export async function verify(
 ): Promise<void> {
   const { screen } = parts;
   const timeline = await readTimeline(archive);
+  const epochs = epochsOf(timeline);
+  const latest = latestOf(epochs);
+  const nowMs = parts.platform.clock.nowMs();
   const problems = new Set([
+    ...latest === undefined
+      ? []
+      : disorderTexts(latest, nowMs).map((text) =>
+        `${text} Take a new backup.`
+      ),
     ...timeline.runs.flatMap(holeText),
     ...orphanTexts(timeline, -1),
   ]);
@@ -157,9 +207,9 @@ export async function verify(
     },
   );
   await check(
-    await userTimes(archive),
+    await userVersions(archive),
     () => 0,
-    (timeMs) => archive.readUsers(timeMs),
+    (version) => archive.readUsers(version),
     () => {},
   );
   const segments = timeline.runs.flatMap((run) => run.segments)
@@ -185,8 +235,13 @@ export async function verify(
   if (problems.size > 0) {
     throw new Refusal(`Found ${count(problems.size, "problem")}.`);
   }
-  if (windowsOf(timeline.runs).length === 0) throw new Refusal(NOTHING);
-  for (const line of windowLines(timeline)) screen.line(line);
+  if (latest === undefined) throw new Refusal(NOTHING);
+  const lines = [
+    ...windowLines(epochs),
+    ...epochs.flatMap((one) => disorderTexts(one, nowMs)),
+    ...await jumpTexts(archive, timeline.runs),
+  ];
+  for (const line of lines) screen.line(line);
   const amounts = [
     count(timeline.snapshots.length, "snapshot"),
     count(segments.length, "log segment"),

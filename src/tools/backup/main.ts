@@ -51,7 +51,8 @@ async function pruneOnce(
   const { screen, platform } = parts;
   const lock = await archive.storage.lock(randomId(platform.random));
   try {
-    const deleted = await prune(archive, lock, keepMs, (done, total) => {
+    const nowMs = platform.clock.nowMs();
+    const deleted = await prune(archive, lock, keepMs, nowMs, (done, total) => {
       screen.status("prune", `Deleting: ${barText(done / total)}`);
       checkInterrupt(parts);
     });

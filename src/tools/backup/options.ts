@@ -42,7 +42,7 @@ const PLACE = ["--archive", "--endpoint"];
 const READING = [...PLACE, "--retry-for"];
 const TLS = ["--cacert", "--cert", "--key"];
 const BACKUP = ["--from", "--keep", "--compress", "--full", "--spool"];
-const POINT = ["--time", "--offset", "--shard"];
+const POINT = ["--time", "--offset", "--shard", "--epoch"];
 const STAGING = [...POINT, "--work-dir", "--low-memory"];
 const TARGET = ["--to", "--replace", "--force", "--users"];
 const OPTIONS = new Map<string, readonly string[]>([
@@ -76,6 +76,11 @@ function sizeBytes(name: string, text: string): number {
 function offsetOf(name: string, text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new UsageError(`${name} must be a replication offset`);
+}
+
+function epochOf(name: string, text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new UsageError(`${name} must be a number that aikv-backup list shows`);
 }
 
 function s3Of(
@@ -171,6 +176,7 @@ function stagingOf(
   return {
     timeMs: values.parse("--time", (_, text) => parsePointMs(text, nowMs)),
     offset: values.parse("--offset", offsetOf),
+    epoch: values.parse("--epoch", epochOf),
     shard: values.get("--shard"),
     workDirectory: values.get("--work-dir") ??
       (environment("TMPDIR") || "/tmp"),

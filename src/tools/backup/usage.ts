@@ -37,6 +37,7 @@ For restore and verify --drill:
                          local time unless it has a zone (default: the latest)
   --offset N             a replication offset instead
   --shard ID             the shard that the offset belongs to
+  --epoch N              the epoch to restore from, if a clock has jumped
   --work-dir DIR         place for temporary files (default: TMPDIR or /tmp)
   --low-memory           prepare the data on disk, with the LSM engine
 

@@ -14,6 +14,13 @@ export function timeText(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
+/** Two such times with `to` between them. */
+export function windowText(
+  { startMs, endMs }: { startMs: number; endMs: number },
+): string {
+  return `${timeText(startMs)} to ${timeText(endMs)}`;
+}
+
 /** `the server`, or `shard 3fa9c1d2`. */
 export function shardText(shard: string): string {
   return shard === STANDALONE

@@ -82,6 +82,11 @@ export class BackupMachine {
     this.#files.makeDirectory("/tmp");
   }
 
+  /** Sets how far the machine's wall clock is ahead of the world's. */
+  set aheadMs(aheadMs: number) {
+    this.#host.aheadMs = aheadMs;
+  }
+
   /** Starts `aikv-backup`, which then runs as time passes. */
   start(...args: string[]): ToolRun {
     return this.#start((platform) =>
@@ -101,7 +106,11 @@ export class BackupMachine {
     const random = world.random.fork();
     const write = (bytes: Uint8Array) => run.output += fromBytes(bytes);
     const platform = {
-      clock: this.#host,
+      clock: {
+        nowMs: () => this.#host.nowMs(),
+        // A test that moves all wall clocks together means that time has passed.
+        monotonicMs: () => this.#host.monotonicMs() + (world.wallClockMs ?? 0),
+      },
       files: this.#files,
       random: {
         fill: (bytes: Uint8Array) => bytes.set(random.bytes(bytes.length)),

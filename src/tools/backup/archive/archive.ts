@@ -4,16 +4,18 @@ import { concatenated } from "../../../base/byte_string.ts";
 import { sha256Hex } from "../../../base/sha256.ts";
 import { asDamage, Damage, Refusal } from "../errors.ts";
 import type { Storage } from "../storage/storage.ts";
-import { type Contents, seal, unseal } from "./envelope.ts";
+import { type Contents, FORMAT_VERSION, seal, unseal } from "./envelope.ts";
 import {
   CHAINS,
   CHUNK_BYTES,
   chunkName,
   decodeMarks,
   encodeMarks,
+  epochOf,
   IDENTITY,
   isIdle,
   MARK_BYTES,
+  type Moment,
   parseSegmentName,
   type Segment,
   type SegmentHeader,
@@ -23,7 +25,7 @@ import {
   type SnapshotName,
   snapshotName,
   streamBytes,
-  USERS,
+  usersName,
 } from "./objects.ts";
 import { readAhead } from "./read_ahead.ts";
 
@@ -36,6 +38,7 @@ const HASH = /^[0-9a-f]{64}$/;
 export class Archive {
   readonly storage: Storage;
   readonly #isCompressed: boolean;
+  #hasEpochs = false;
 
   constructor(storage: Storage, isCompressed = false) {
     this.storage = storage;
@@ -83,11 +86,24 @@ export class Archive {
     return id ?? newId;
   }
 
-  writeSegment(segment: Segment): Promise<void> {
+  /** A release that knows no epochs would overlook their objects, and so must refuse the archive. */
+  async #allowEpoch(epoch: number): Promise<void> {
+    if (epoch === 0 || this.#hasEpochs) return;
+    const identity = await this.#read<object>(IDENTITY);
+    await this.storage.put(
+      IDENTITY,
+      await seal(IDENTITY, identity, false, FORMAT_VERSION),
+    );
+    this.#hasEpochs = true;
+  }
+
+  async writeSegment(segment: Segment): Promise<void> {
+    await this.#allowEpoch(epochOf(segment.chain));
     const { id, marks, slots, reason, sightings, definitions, stream } =
       segment;
     const header: SegmentHeader = {
       id,
+      shiftMs: segment.shiftMs,
       markCount: marks.length,
       slots,
       reason,
@@ -95,7 +111,7 @@ export class Archive {
       definitions,
     };
     const body = concatenated([encodeMarks(marks), stream]);
-    return this.#write(segmentName(segment), header, body);
+    await this.#write(segmentName(segment), header, body);
   }
 
   async readSegment(segment: SegmentName): Promise<Segment> {
@@ -125,10 +141,11 @@ export class Archive {
           end.timeMs > segment.end.timeMs
         );
     if (successor === undefined) throw damage;
-    const { id, slots, sightings } = await this.readSegment(successor);
+    const { id, shiftMs, slots, sightings } = await this.readSegment(successor);
     return {
       ...segment,
       id,
+      shiftMs,
       slots: slots.slice(0, 1),
       sightings: sightings?.filter(({ offset }) =>
         offset <= segment.end.offset
@@ -160,13 +177,15 @@ export class Archive {
     return header;
   }
 
-  /** @param users the lines of `ACL LIST` from that time on */
-  writeUsers(timeMs: number, users: readonly string[]): Promise<void> {
-    return this.#write(USERS + timeMs, { users }, NO_BODY);
+  /** @param users the lines of `ACL LIST` from that moment on */
+  async writeUsers(moment: Moment, users: readonly string[]): Promise<void> {
+    await this.#allowEpoch(moment.epoch);
+    await this.#write(usersName(moment), { users }, NO_BODY);
   }
 
-  async readUsers(timeMs: number): Promise<readonly string[]> {
-    return (await this.#read<{ users: string[] }>(USERS + timeMs)).header.users;
+  async readUsers(moment: Moment): Promise<readonly string[]> {
+    return (await this.#read<{ users: string[] }>(usersName(moment))).header
+      .users;
   }
 
   /** @param hash the SHA-256 of `bytes` */

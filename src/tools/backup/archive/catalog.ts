@@ -5,6 +5,7 @@
 
 import type { StoredObject } from "../storage/storage.ts";
 import {
+  epochOf,
   parseSegmentName,
   parseSnapshotName,
   type Point,
@@ -28,7 +29,7 @@ export interface Run {
 
 /** The objects of all chains. */
 export interface Catalog {
-  /** In the order of their starts. An undamaged chain is one run. */
+  /** In the order of their epochs and starts. An undamaged chain is one run. */
   readonly runs: readonly Run[];
   /** All of them, also those that are superseded or without a log. */
   readonly segments: readonly SegmentName[];
@@ -41,6 +42,10 @@ function keyOf({ offset, timeMs }: Point): string {
 
 function byPoint(a: Point, b: Point): number {
   return a.timeMs - b.timeMs || a.offset - b.offset;
+}
+
+function byEpoch(a: { chain: string }, b: { chain: string }): number {
+  return epochOf(a.chain) - epochOf(b.chain);
 }
 
 function byChain<Item extends { readonly chain: string }>(
@@ -77,7 +82,7 @@ function link(segments: readonly SegmentName[]): SegmentName[][] {
 export function catalogOf(objects: readonly StoredObject[]): Catalog {
   const segments = objects.flatMap(({ name }) => parseSegmentName(name) ?? []);
   const snapshots = objects.flatMap(({ name }) => parseSnapshotName(name) ?? [])
-    .sort(byPoint);
+    .sort((a, b) => byEpoch(a, b) || byPoint(a, b));
   const snapshotsByChain = byChain(snapshots);
   const runs = [...byChain(segments)].flatMap(([chain, own]) =>
     link(own).map((linked, index, all): Run => {
@@ -97,6 +102,6 @@ export function catalogOf(objects: readonly StoredObject[]): Catalog {
       };
     })
   );
-  runs.sort((a, b) => a.start.timeMs - b.start.timeMs);
+  runs.sort((a, b) => byEpoch(a, b) || a.start.timeMs - b.start.timeMs);
   return { runs, segments, snapshots };
 }

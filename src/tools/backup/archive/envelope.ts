@@ -13,7 +13,8 @@ import { concatenated, fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { sha256Hex } from "../../../base/sha256.ts";
 import { Damage, Refusal } from "../errors.ts";
 
-export const FORMAT_VERSION = 1;
+/** Only the identity of an archive with several epochs has this version. All else has 1. */
+export const FORMAT_VERSION = 2;
 const MAGIC = "AiKvBak";
 const VERSION_AT = 7;
 const ENCODING_AT = 8;
@@ -35,6 +36,7 @@ export async function seal(
   name: string,
   { header, body }: Contents<object>,
   isCompressed: boolean,
+  version = 1,
 ): Promise<Uint8Array<ArrayBuffer>> {
   const json = new TextEncoder().encode(JSON.stringify({ ...header, name }));
   const stored = isCompressed
@@ -42,7 +44,7 @@ export async function seal(
     : body;
   const start = new Uint8Array(HEADER_AT);
   start.set(toBytes(MAGIC));
-  start[VERSION_AT] = FORMAT_VERSION;
+  start[VERSION_AT] = version;
   start[ENCODING_AT] = isCompressed ? DEFLATE : PLAIN;
   new DataView(start.buffer).setUint32(HEADER_LENGTH_AT, json.length, true);
   const room = new Uint8Array(CHECKSUM_BYTES);

@@ -11,6 +11,16 @@ export interface Point {
   readonly timeMs: number;
 }
 
+/** A time in an epoch. Unlike times alone, moments are in the order in which they happened. */
+export interface Moment {
+  readonly epoch: number;
+  readonly timeMs: number;
+}
+
+export function byMoment(a: Moment, b: Moment): number {
+  return a.epoch - b.epoch || a.timeMs - b.timeMs;
+}
+
 /** The slots of a shard from a point on, as ranges such as `0-99,200`. */
 export interface Slots extends Point {
   readonly owned: string;
@@ -40,6 +50,8 @@ export interface SegmentHeader {
   /** The replication ID at its end. */
   readonly id: string;
   readonly markCount: number;
+  /** The amount that was added to the server's times; absent if its clock was not checked. */
+  readonly shiftMs?: number;
   /** The slots at its start, and their changes. */
   readonly slots: readonly Slots[];
   /** In the first segment of a chain, why the chain before it could not be continued. */
@@ -90,15 +102,37 @@ export const CHUNKS = "chunks/";
 /** A chunk is closed when it has reached this size. */
 export const CHUNK_BYTES = 8 * 1024 * 1024;
 
-const CHAIN = /^chains\/([\w-]+\/\d+-[0-9a-f]+)\//.source;
+const CHAIN = /^chains\/([\w-]+\/\d+-[0-9a-f]+(?:-epoch\d{1,15})?)\//.source;
 const SEGMENT = new RegExp(
   `${CHAIN}log/(\\d{1,15})-(\\d{1,15})-(\\d{1,15})-(\\d{1,15})(-s)?$`,
 );
 const SNAPSHOT = new RegExp(`${CHAIN}snapshots/(\\d{1,15})-(\\d{1,15})$`);
 
-/** The name of a chain that begins at a time. */
-export function chainName(shard: string, timeMs: number, id: string): string {
-  return `${shard}/${timeMs}-${id.slice(0, 8)}`;
+function epochSuffix(epoch: number): string {
+  return epoch === 0 ? "" : `-epoch${epoch}`;
+}
+
+/** The epoch in the name of a chain, or of a version of the users. */
+export function epochOf(name: string): number {
+  return Number(/-epoch(\d+)$/.exec(name)?.[1] ?? 0);
+}
+
+/** The name of a chain that begins at a moment. */
+export function chainName(
+  shard: string,
+  { epoch, timeMs }: Moment,
+  id: string,
+): string {
+  return `${shard}/${timeMs}-${id.slice(0, 8)}${epochSuffix(epoch)}`;
+}
+
+export function usersName({ epoch, timeMs }: Moment): string {
+  return `${USERS}${timeMs}${epochSuffix(epoch)}`;
+}
+
+export function parseUsersName(name: string): Moment | undefined {
+  const match = /^users\/(\d{1,15})(?:-epoch\d{1,15})?$/.exec(name);
+  return match ? { epoch: epochOf(name), timeMs: Number(match[1]) } : undefined;
 }
 
 export function shardOf(chain: string): string {
@@ -125,6 +159,13 @@ export function parseSegmentName(name: string): SegmentName | undefined {
     end: { offset: end, timeMs: endMs },
     hasChanges: match[6] !== undefined,
   };
+}
+
+/** A segment of an earlier release has no sightings, so its server's clock is trusted. */
+export function sightingsOf({ sightings, end }: Segment): readonly Sighting[] {
+  const { offset, timeMs } = end;
+  return sightings ??
+    [{ offset, reachedMs: timeMs, heldMs: timeMs, serverMs: timeMs }];
 }
 
 /** The length of a segment's part of the stream. */

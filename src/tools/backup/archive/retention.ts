@@ -7,20 +7,29 @@
  * names. A pass that is killed therefore leaves only garbage, which the next one removes.
  */
 
+import { strict as assert } from "node:assert";
+import { Damage } from "../errors.ts";
 import type { Lock } from "../storage/storage.ts";
 import type { Archive } from "./archive.ts";
+import { type Epoch, epochsOf, latestOf } from "./epochs.ts";
 import {
+  byMoment,
   chunkName,
   CHUNKS,
+  epochOf,
+  type Moment,
   segmentName,
+  shardOf,
   type SnapshotName,
   snapshotName,
-  USERS,
+  usersName,
 } from "./objects.ts";
-import { windowsOf } from "./plan.ts";
+import { periodStart } from "./period.ts";
+import { shardsAt } from "./plan.ts";
 import { readAhead } from "./read_ahead.ts";
 import { readTimeline, type Timeline } from "./timeline.ts";
-import { userTimes } from "./users.ts";
+import { disorderTexts } from "./unchecked_times.ts";
+import { userVersions } from "./users.ts";
 
 /** The lock is confirmed after so many deletions. */
 const BATCH = 256;
@@ -56,6 +65,56 @@ function expiredOf(
   };
 }
 
+/** The time before which an epoch has expired. One whose order is in doubt expires only as a whole. */
+function cutoffOf(epoch: Epoch, start: Moment, nowMs: number): number {
+  if (epoch.epoch < start.epoch) return Infinity;
+  const isCut = epoch.epoch === start.epoch &&
+    disorderTexts(epoch, nowMs).length === 0;
+  return isCut ? start.timeMs : -Infinity;
+}
+
+/** The chunks that no kept snapshot names. The oldest of each shard replaces those that go, so it must be whole. */
+async function unusedChunks(
+  archive: Archive,
+  kept: readonly SnapshotName[],
+): Promise<string[]> {
+  const stored = new Set(
+    (await archive.storage.list(CHUNKS)).map(({ name }) => name),
+  );
+  const needed = new Set<string>();
+  const shards = new Set<string>();
+  const headers = readAhead(
+    kept,
+    () => 0,
+    async (one) => ({ ...one, ...await archive.readSnapshot(one) }),
+  );
+  for await (const { chain, files } of headers) {
+    const isOldest = !shards.has(shardOf(chain));
+    shards.add(shardOf(chain));
+    for (const name of files.flatMap(({ chunks }) => chunks).map(chunkName)) {
+      if (isOldest && !stored.has(name)) throw new Damage(name, "is missing");
+      needed.add(name);
+    }
+  }
+  return [...stored].filter((name) => CHUNK.test(name) && !needed.has(name));
+}
+
+function assertLatestStays(
+  { runs, windows }: Epoch,
+  expired: ReadonlySet<string>,
+): void {
+  for (const { track, snapshot } of shardsAt(runs, windows.at(-1)!.endMs)) {
+    const log = track.segments.filter(({ end }) =>
+      end.offset > snapshot.offset
+    );
+    const needed = [snapshotName(snapshot), ...log.map(segmentName)];
+    assert(
+      !needed.some((name) => expired.has(name)),
+      "retention keeps the latest backup",
+    );
+  }
+}
+
 /**
  * Runs one pass, during which no snapshot may be uploaded. Resolves to the number of
  * deleted objects. Rejects with `Damage`, before it deletes any, if a snapshot that
@@ -65,26 +124,26 @@ export async function prune(
   archive: Archive,
   lock: Lock,
   keepMs: number,
+  nowMs: number,
   onProgress: (done: number, total: number) => void,
 ): Promise<number> {
-  const timeline = await readTimeline(archive);
-  const latest = windowsOf(timeline.runs).at(-1);
-  if (latest === undefined) return 0;
-  const { names, kept } = expiredOf(timeline, latest.endMs - keepMs);
-  const needed = new Set<string>();
-  const headers = readAhead(kept, () => 0, (one) => archive.readSnapshot(one));
-  for await (const { files } of headers) {
-    for (const { chunks } of files) {
-      for (const hash of chunks) needed.add(chunkName(hash));
-    }
-  }
-  for (const { name } of await archive.storage.list(CHUNKS)) {
-    if (CHUNK.test(name) && !needed.has(name)) names.push(name);
-  }
-  const oldUsers = (await userTimes(archive)).filter((timeMs) =>
-    timeMs <= kept[0].timeMs
+  const epochs = epochsOf(await readTimeline(archive));
+  const start = periodStart(epochs, keepMs, nowMs);
+  if (start === undefined) return 0;
+  const expiries = epochs.map((one) =>
+    expiredOf(one, cutoffOf(one, start, nowMs))
   );
-  for (const timeMs of oldUsers.slice(0, -1)) names.push(USERS + timeMs);
+  const kept = expiries.flatMap((one) => one.kept);
+  const oldest = { epoch: epochOf(kept[0].chain), timeMs: kept[0].timeMs };
+  const oldUsers = (await userVersions(archive)).filter((one) =>
+    byMoment(one, oldest) <= 0
+  );
+  const names = [
+    ...expiries.flatMap((one) => one.names),
+    ...await unusedChunks(archive, kept),
+    ...oldUsers.slice(0, -1).map(usersName),
+  ];
+  assertLatestStays(latestOf(epochs)!, new Set(names));
   for (const [index, name] of names.entries()) {
     if (index % BATCH === 0) await lock.confirm();
     await archive.storage.remove(name);

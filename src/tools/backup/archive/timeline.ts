@@ -6,7 +6,6 @@ import { type Catalog, catalogOf, type Run } from "./catalog.ts";
 import {
   CHAINS,
   isIdle,
-  type Segment,
   type SegmentName,
   type Slots,
   streamBytes,
@@ -25,6 +24,8 @@ export interface Track extends Run {
   readonly slots: readonly Slots[];
   /** Why the chain before this one ended. */
   readonly reason: string | undefined;
+  /** If its clock was not checked, the replication ID and the program's time at its start. */
+  readonly unchecked?: { readonly id: string; readonly programMs: number };
   /** Why the slots are unknown from a time on, if they are. */
   readonly damage:
     | { readonly timeMs: number; readonly text: string }
@@ -43,11 +44,15 @@ export function haveSameSlots(a: Slots, b: Slots): boolean {
 }
 
 /** The part of a segment that the timeline needs. */
-type Changes = Pick<Segment, "slots" | "reason"> | Damage;
+type Changes = Pick<Track, "slots" | "reason" | "unchecked"> | Damage;
 
 function readChanges(archive: Archive, name: SegmentName): Promise<Changes> {
   return archive.readSegment(name)
-    .then(({ slots, reason }) => ({ slots, reason }), asDamage);
+    .then(({ slots, reason, id, shiftMs, sightings, start }) => {
+      const programMs = sightings?.[0]?.reachedMs ?? start.timeMs;
+      const unchecked = shiftMs === undefined ? { id, programMs } : undefined;
+      return { slots, reason, unchecked };
+    }, asDamage);
 }
 
 /** Reads the segments that are needed unless some are damaged. */
@@ -79,6 +84,7 @@ async function tracksOf(
   let first = 0;
   let slots: Slots[] = [];
   let reason: string | undefined;
+  let unchecked: Track["unchecked"];
   const close = (last: number, damage: Track["damage"]): void => {
     const segments = run.segments.slice(first, last + 1);
     const { start } = segments[0];
@@ -88,7 +94,7 @@ async function tracksOf(
     );
     const holeStart = first === 0 ? run.holeStart : undefined;
     const part = { segments, start, end, snapshots, holeStart };
-    tracks.push({ ...run, ...part, slots, reason, damage });
+    tracks.push({ ...run, ...part, slots, reason, unchecked, damage });
     [first, slots, reason] = [last + 1, [], undefined];
   };
   for (const [index, name] of run.segments.entries()) {
@@ -98,6 +104,7 @@ async function tracksOf(
       isStale ||= isIdle(name);
       close(index, { timeMs: name.start.timeMs, text: changes.message });
     } else {
+      if (index === first) unchecked = changes.unchecked;
       reason ??= changes.reason;
       slots.push(...changes.slots.slice(index === first ? 0 : 1));
     }

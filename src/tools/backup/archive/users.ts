@@ -1,25 +1,23 @@
-/** The versions of the ACL users in an archive. Each holds from its time until the next. */
+/** The versions of the ACL users in an archive. Each holds from its moment until the next. */
 
 import type { Archive } from "./archive.ts";
-import { USERS } from "./objects.ts";
+import { byMoment, type Moment, parseUsersName, USERS } from "./objects.ts";
 
-/** The times of all versions, oldest first. */
-export async function userTimes({ storage }: Archive): Promise<number[]> {
-  return (await storage.list(USERS))
-    .map(({ name }) => name.slice(USERS.length))
-    .filter((time) => /^\d{1,15}$/.test(time)).map(Number).sort((a, b) =>
-      a - b
-    );
+/** The moments of all versions, oldest first. */
+export async function userVersions({ storage }: Archive): Promise<Moment[]> {
+  return (await storage.list(USERS)).flatMap(({ name }) =>
+    parseUsersName(name) ?? []
+  ).sort(byMoment);
 }
 
-/** The lines of `ACL LIST` at a time; undefined if they were not backed up then. */
+/** The lines of `ACL LIST` at a moment; undefined if they were not backed up then. */
 export async function usersAt(
   archive: Archive,
-  timeMs: number,
+  moment: Moment,
 ): Promise<readonly string[] | undefined> {
-  const versionMs = (await userTimes(archive)).findLast((one) => one <= timeMs);
-  const users = versionMs === undefined
-    ? []
-    : await archive.readUsers(versionMs);
+  const version = (await userVersions(archive)).findLast((one) =>
+    byMoment(one, moment) <= 0
+  );
+  const users = version === undefined ? [] : await archive.readUsers(version);
   return users.length === 0 ? undefined : users;
 }

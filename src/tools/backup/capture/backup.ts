@@ -9,9 +9,9 @@ import type { Endpoint } from "../../common/address.ts";
 import { ServerError } from "../../common/server.ts";
 import { count, megabytes } from "../../common/words.ts";
 import type { Archive } from "../archive/archive.ts";
+import type { Moment } from "../archive/objects.ts";
 import { planAt } from "../archive/plan.ts";
 import { prune } from "../archive/retention.ts";
-import { readTimeline, type Track } from "../archive/timeline.ts";
 import { Damage, Interrupted, StorageError } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";
 import type { Lock } from "../storage/storage.ts";
@@ -19,6 +19,7 @@ import { progressText, shardText, timeText } from "../words.ts";
 import { Chain } from "./chain.ts";
 import { Holds } from "./holds.ts";
 import { Problems } from "./problems.ts";
+import { type Previous, resume } from "./resumption.ts";
 import { type CaptureParts, ShardLog } from "./shard_log.ts";
 import { SnapshotUpload } from "./snapshot_upload.ts";
 import { type Shard, Topology } from "./topology.ts";
@@ -76,19 +77,27 @@ export async function backUp(
   const shards = await topology.refresh(false);
   await archive.expectOwn();
   const lock = await archive.storage.lock(randomId(parts.platform.random));
-  const { clock } = parts.platform;
-  const originMs = clock.nowMs() - clock.monotonicMs();
   try {
+    const archiveId = await archive.create(randomId(parts.platform.random));
+    const problems = new Problems(parts);
+    const { previous, clocks, programMs } = await resume(
+      parts,
+      archive,
+      shards,
+      options.isContinuous,
+      (text) => problems.log(text),
+    );
     const capture: CaptureParts = {
       ...parts,
       archive,
-      archiveId: await archive.create(randomId(parts.platform.random)),
-      problems: new Problems(parts),
-      programMs: () => originMs + clock.monotonicMs(),
+      archiveId,
+      problems,
+      clocks,
+      programMs,
       intervalMs: options.isContinuous ? options.intervalMs : TICK_MS,
       spool: { freeBytes: options.spoolBytes },
     };
-    await new Backup(capture, options, topology, lock).run(shards);
+    await new Backup(capture, options, topology, lock).run(shards, previous);
   } finally {
     await lock.release();
   }
@@ -102,7 +111,8 @@ class Backup {
   readonly #holds: Holds;
   readonly #users: UserLog;
   readonly #members = new Map<string, Member>();
-  #restorableMs: number | undefined = undefined;
+  /** The latest moment that can be restored. */
+  #restorable: Moment | undefined = undefined;
   /** Whether `#restorableMs` is as late as the stored logs reach. */
   #isRestorable = false;
   /** The monotonic time at which a snapshot was last in progress. */
@@ -135,10 +145,16 @@ class Backup {
     return [...this.#members.values()].map(({ log }) => log);
   }
 
+  /** The latest time of the current epoch that can be restored. */
+  get #restorableMs(): number | undefined {
+    const last = this.#restorable;
+    return last?.epoch === this.#parts.clocks.epoch ? last.timeMs : undefined;
+  }
+
   /** Whether every change can be restored. Until then, the logs of all shards are needed. */
   get #isIdle(): boolean {
     if (!this.#isRestorable || this.#isPruning) return false;
-    const settledMs = this.#restorableMs! - SETTLE_MS;
+    const settledMs = (this.#restorableMs ?? 0) - SETTLE_MS;
     if (this.#users.changedMs >= settledMs) return false;
     return [...this.#members.values()].every(({ log: { chain }, upload }) =>
       upload === undefined && chain !== undefined &&
@@ -147,15 +163,9 @@ class Backup {
     );
   }
 
-  async run(shards: readonly Shard[]): Promise<void> {
-    const { archive, isInterrupted, problems } = this.#parts;
+  async run(shards: readonly Shard[], previous: Previous): Promise<void> {
+    const { isInterrupted, problems } = this.#parts;
     const { isContinuous, keepMs } = this.#options;
-    const { runs } = isContinuous ? await readTimeline(archive) : { runs: [] };
-    const previous = [];
-    for (const { id } of shards) {
-      const track = runs.findLast(({ shard }) => shard === id);
-      previous.push(track && await this.#resume(track));
-    }
     // They are stored first, so that every time that can be restored has them.
     await this.#saveUsers(shards).catch((error) =>
       problems.note(SAVING_USERS, error)
@@ -165,7 +175,7 @@ class Backup {
       USERS_MS,
       () => this.#saveUsers(this.#logs.map(({ shard }) => shard)),
     );
-    previous.forEach((chain, index) => this.#add(shards[index], chain));
+    for (const shard of shards) this.#add(shard, previous.get(shard.id));
     this.#repeat(FINDING, TOPOLOGY_MS, () => this.#followTopology());
     this.#repeat(LOCKING, LOCK_MS, async () => {
       if (!this.#isIdle) await this.#lock.confirm();
@@ -185,28 +195,15 @@ class Backup {
       // The holds of `run` stay, so that its next start continues the log.
       if (!isContinuous) await this.#holds.release();
     }
-    if (this.#restorableMs !== undefined) {
-      problems.log(`Backed up until ${timeText(this.#restorableMs)}`);
+    if (this.#restorable !== undefined) {
+      problems.log(`Backed up until ${timeText(this.#restorable.timeMs)}`);
     } else if (!isContinuous) throw new Interrupted();
     if (!isContinuous && keepMs !== undefined) await this.#prune(keepMs);
   }
 
   /** Users belong to a node, and those of the first master stand for all. */
   async #saveUsers(shards: readonly Shard[]): Promise<void> {
-    if (shards.length > 0) await this.#users.update(shards[0].master);
-  }
-
-  async #resume(track: Track): Promise<Chain | string> {
-    try {
-      const last = await this.#parts.archive.readSegment(
-        track.segments.at(-1)!,
-      );
-      return Chain.resume(track, last);
-    } catch (error) {
-      if (!(error instanceof Damage)) throw error;
-      this.#parts.problems.log(error.message);
-      return "the end of its log was damaged";
-    }
+    if (shards.length > 0) await this.#users.update(shards[0]);
   }
 
   #add(shard: Shard, previous?: Chain | string): void {
@@ -277,6 +274,8 @@ class Backup {
     const { problems } = this.#parts;
     const logs = this.#logs;
     this.#isOver = true;
+    // Every log is read once more before any ends, whatever the servers' clocks say.
+    if (this.#options.isContinuous && logs.length > 1) await sleep(2 * TICK_MS);
     for (const log of logs) log.stop();
     const done = Promise.all(logs.map((log) => log.done));
     if (await Promise.race([done, sleep(SHUTDOWN_MS)]) === undefined) {
@@ -312,13 +311,16 @@ class Backup {
   /** Updates the latest time that can be restored, by the rules that a restore applies. */
   #renewHolds(): void {
     const logs = this.#logs;
-    const tracks = logs.flatMap(({ chain }) => chain?.track ?? []);
+    const { epoch } = this.#parts.clocks;
+    const tracks = logs.flatMap(({ chain }) =>
+      chain?.epoch === epoch ? chain.track : []
+    );
     const owners = tracks.filter(({ slots }) => slots.at(-1)?.owned);
     const timeMs = Math.min(...owners.map(({ end }) => end.timeMs));
     const wasRestorable = this.#isRestorable;
     this.#isRestorable = owners.length > 0 &&
       typeof planAt(tracks, timeMs) !== "string";
-    if (this.#isRestorable) this.#restorableMs = timeMs;
+    if (this.#isRestorable) this.#restorable = { epoch, timeMs };
     if (this.#isRestorable && !wasRestorable && this.#options.isContinuous) {
       this.#parts.problems.log(
         `The archive can be restored until ${timeText(timeMs)}`,
@@ -331,7 +333,7 @@ class Backup {
     const { chain } = log;
     const isBlocked = upload !== undefined || this.#isPruning ||
       log.isFailing || this.#parts.platform.clock.monotonicMs() < retryMs;
-    if (chain === undefined || isBlocked) return false;
+    if (chain?.epoch !== this.#parts.clocks.epoch || isBlocked) return false;
     const last = chain.snapshots.at(-1);
     return isFullDue || last === undefined ||
       chain.position.timeMs - last.timeMs >= this.#options.snapshotMs;
@@ -370,7 +372,8 @@ class Backup {
     }
     this.#isPruning = true;
     try {
-      const deleted = await prune(archive, this.#lock, keepMs, () => {});
+      const nowMs = this.#parts.platform.clock.nowMs();
+      const deleted = await prune(archive, this.#lock, keepMs, nowMs, () => {});
       if (deleted > 0) {
         problems.log(`Deleted ${count(deleted, "expired object")}`);
       }

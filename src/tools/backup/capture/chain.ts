@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { concatenated, fromBytes } from "../../../base/byte_string.ts";
 import {
   type Definitions,
+  epochOf,
   type Point,
   type Segment,
   type SegmentName,
@@ -25,9 +26,28 @@ function hasWrites(stream: Uint8Array): boolean {
   return fromBytes(stream).toLowerCase() !== PING;
 }
 
+/** A piece with an amount added to all its times. */
+function shifted(piece: Piece, shiftMs: number): Piece {
+  if (shiftMs === 0) return piece;
+  const shift = <Item extends { timeMs: number }>(item: Item): Item => ({
+    ...item,
+    timeMs: item.timeMs + shiftMs,
+  });
+  return {
+    ...piece,
+    end: shift(piece.end),
+    marks: piece.marks.map(shift),
+    slots: piece.slots.map(shift),
+    definitions: piece.definitions?.map(shift),
+  };
+}
+
 /** The state of a chain, from what has been read to what has been stored. */
 export class Chain {
   readonly name: string;
+  readonly epoch: number;
+  /** The chain's times are those of the server plus this. */
+  readonly shiftMs: number;
   /** The end of what has been read. */
   position: Position;
   /** The end of what has been stored. */
@@ -53,7 +73,9 @@ export class Chain {
   #storedSlots: readonly Slots[] = [];
 
   /** @param reason why the shard's previous chain could not be continued */
-  constructor(name: string, position: Position, reason?: string) {
+  constructor(name: string, position: Position, reason?: string, shiftMs = 0) {
+    this.epoch = epochOf(name);
+    this.shiftMs = shiftMs;
     this.name = name;
     this.position = position;
     this.stored = this.#start = position;
@@ -63,7 +85,8 @@ export class Chain {
 
   /** Continues the chain of an earlier process after its last segment. */
   static resume(track: Track, last: Segment): Chain {
-    const chain = new Chain(track.chain, { ...last.end, id: last.id });
+    const position = { ...last.end, id: last.id };
+    const chain = new Chain(track.chain, position, undefined, last.shiftMs);
     chain.#isFirst = false;
     chain.#slots = last.slots.slice(-1);
     chain.#sightings = last.sightings?.slice(-1) ?? [];
@@ -83,12 +106,18 @@ export class Chain {
     return this.#sightings.at(-1)?.heldMs ?? 0;
   }
 
+  /** The program's time of the last read. */
+  get seenMs(): number {
+    return Math.max(this.completeMs, this.#sightings.at(-1)?.reachedMs ?? 0);
+  }
+
   /** Appends what the server has sent after `position`, between two times of the program. */
-  add(piece: Piece, askedMs: number, answeredMs: number): void {
+  add(sent: Piece, askedMs: number, answeredMs: number): void {
+    const piece = shifted(sent, this.shiftMs);
     const { end, stream, marks, slots } = piece;
     const before = this.position;
     assert(end.offset === before.offset + stream.length, "the log has no hole");
-    // After a failover the clock may be behind, but times in a chain never go back.
+    // After a failover the clock may be a little behind, but times in a chain never go back.
     const timeMs = Math.max(end.timeMs, before.timeMs);
     const clamped = (point: Point): Point => ({
       timeMs: Math.max(point.timeMs, before.timeMs + 1),
@@ -133,6 +162,7 @@ export class Chain {
       end: { offset, timeMs },
       hasChanges: this.#hasChanges,
       id,
+      shiftMs: this.shiftMs,
       slots: this.#slots,
       reason: this.#reason,
       sightings: this.#sightings,

@@ -52,7 +52,8 @@ export class Holds {
             await node.hold(this.#parts.archiveId, chain.stored.offset);
           }
           if (restorableMs === undefined) return;
-          await node.report(restorableMs, this.#isContinuous);
+          const timeMs = Math.max(0, restorableMs - (chain?.shiftMs ?? 0));
+          await node.report(timeMs, this.#isContinuous);
         });
       }
     }

@@ -6,7 +6,9 @@
 
 import { randomId } from "../../../base/random_id.ts";
 import { sleep } from "../../../base/sleep.ts";
+import { SETBACK_MS_MAX } from "../../../replication/protocol/mod.ts";
 import type { Archive } from "../archive/archive.ts";
+import { SKEW_MS_MAX } from "../archive/epochs.ts";
 import {
   chainName,
   isIdle,
@@ -18,6 +20,7 @@ import type { BackupParts } from "../parts.ts";
 import { IDLE_MS_MAX } from "../storage/storage.ts";
 import { shardText } from "../words.ts";
 import { Chain } from "./chain.ts";
+import type { Clocks } from "./clocks.ts";
 import type { Problems } from "./problems.ts";
 import { SourceNode } from "./source_node.ts";
 import type { Shard } from "./topology.ts";
@@ -36,6 +39,7 @@ export interface CaptureParts extends BackupParts {
   readonly archive: Archive;
   readonly archiveId: string;
   readonly problems: Problems;
+  readonly clocks: Clocks;
   /** Unix time by a clock that never steps, for the sightings of all shards. */
   programMs(): number;
   /** The longest time that writes wait before their upload begins. */
@@ -113,33 +117,70 @@ export class ShardLog {
     this.#wake();
   }
 
+  /** Connects to the master, whose clock may differ from the one that the chain began with. */
+  async #connect(): Promise<SourceNode> {
+    const { clocks, connect } = this.#parts;
+    const { id, master } = this.shard;
+    const node = this.#node = new SourceNode(master, connect);
+    await clocks.read(id, node);
+    if (this.chain?.epoch !== clocks.epoch) return node;
+    if (Math.abs(clocks.shiftOf(id) - this.chain.shiftMs) > SKEW_MS_MAX) {
+      clocks.beginEpoch(`the clock of ${shardText(id)} has changed`);
+    } else clocks.checkOrder(id, SETBACK_MS_MAX);
+    return node;
+  }
+
+  async #beginChain(node: SourceNode): Promise<Chain> {
+    const { archiveId, clocks, platform, programMs } = this.#parts;
+    const shard = this.shard.id;
+    const askedMs = programMs();
+    const { id, offset, timeMs: serverMs } = await node.begin(archiveId);
+    clocks.observe(shard, { serverMs, askedMs, answeredMs: programMs() });
+    clocks.checkOrder(shard, 0);
+    const shiftMs = clocks.shiftOf(shard);
+    const moment = { epoch: clocks.epoch, timeMs: serverMs + shiftMs };
+    const name = chainName(shard, moment, randomId(platform.random));
+    // More writes may follow in the same millisecond.
+    const start = { id, offset, timeMs: moment.timeMs - 1 };
+    return new Chain(name, start, this.#reason ?? clocks.reason, shiftMs);
+  }
+
   /** Reads one piece; true if there is more to read at once. */
   async #read(): Promise<boolean> {
-    const { archiveId, connect, platform, problems } = this.#parts;
-    const node = this.#node ??= new SourceNode(this.shard.master, connect);
-    if (this.chain === undefined) {
-      if (this.#isStopped) return false;
-      const { id, offset, timeMs } = await node.begin(archiveId);
-      const name = chainName(this.shard.id, timeMs, randomId(platform.random));
-      // More writes may follow in the same millisecond.
-      const start = { id, offset, timeMs: timeMs - 1 };
-      this.chain = new Chain(name, start, this.#reason);
+    const { clocks, programMs } = this.#parts;
+    const node = this.#node ?? await this.#connect();
+    if (this.chain === undefined && this.#isStopped) return false;
+    const chain = this.chain ??= await this.#beginChain(node);
+    const timeMs = Math.max(0, chain.position.timeMs - chain.shiftMs);
+    const askedMs = programMs();
+    const piece = await node.read({ ...chain.position, timeMs });
+    const answeredMs = programMs();
+    if (typeof piece === "string") await clocks.read(this.shard.id, node);
+    else {
+      const reading = { serverMs: piece.end.timeMs, askedMs, answeredMs };
+      clocks.observe(this.shard.id, reading, piece.remainingBytes === 0);
     }
-    const askedMs = this.#parts.programMs();
-    const piece = await node.read(this.chain.position);
-    if (typeof piece !== "string") {
-      this.chain.add(piece, askedMs, this.#parts.programMs());
+    if (chain.epoch !== clocks.epoch) {
+      this.#endChain(clocks.reason ?? "a clock jumped");
+    } else if (typeof piece === "string") this.#endChain(piece);
+    else {
+      chain.add(piece, askedMs, answeredMs);
+      clocks.extend(this.shard.id, chain.position.timeMs);
       return piece.remainingBytes > 0;
     }
+    return false;
+  }
+
+  #endChain(reason: string): void {
+    const { problems } = this.#parts;
     problems.log(
       `The log of ${
         shardText(this.shard.id)
-      } has a gap until its next snapshot, because ${piece}`,
+      } has a gap until its next snapshot, because ${reason}`,
     );
     this.#seal();
     this.chain = undefined;
-    this.#reason = piece;
-    return false;
+    this.#reason = reason;
   }
 
   /** A segment stays open while earlier ones wait, so that few are left after an outage. */

@@ -34,6 +34,8 @@ import { type Position, SourceNode } from "./source_node.ts";
 const WAIT_MS = 20;
 /** The server sends empty lines while a snapshot waits for another one. */
 const SILENCE_MS_MAX = 60_000;
+/** The time of a server up to 0.4.0 stands still until a clock that was set back has caught up. */
+const STANDSTILL_MS_MAX = 20_000;
 const STORE_ATTEMPTS_MAX = 5;
 const STORE_RETRY_MS = 1000;
 
@@ -71,7 +73,8 @@ export class SnapshotUpload {
    * @param isFull uploads every chunk again, which replaces damaged ones
    */
   async run(isFull: boolean): Promise<SnapshotName> {
-    const { archive } = this.#parts;
+    const { archive, clocks } = this.#parts;
+    const { shiftMs, position: before } = this.#chain;
     try {
       const { engine, databases } = await this.#node.status();
       const chunks = isFull ? [] : await archive.storage.list(CHUNKS);
@@ -79,8 +82,14 @@ export class SnapshotUpload {
       const { position, files } = engine === "lsm"
         ? await this.#takeTables()
         : await this.#takeRdb();
-      await this.#awaitLog(position);
-      const { offset, timeMs } = position;
+      // If the clock has jumped meanwhile, the snapshot's time is not one of its chain.
+      // The first connection may have timed out during the transfer.
+      this.#node.server.close();
+      await clocks.read(this.#log.shard.id, this.#node);
+      this.#checkChain();
+      const { offset } = position;
+      const timeMs = Math.max(position.timeMs + shiftMs, before.timeMs + 1);
+      await this.#awaitLog({ ...position, timeMs });
       const snapshot = { chain: this.#chain.name, offset, timeMs };
       const source = addressText(this.#master);
       const header = { engine, databases, source, files };
@@ -93,7 +102,8 @@ export class SnapshotUpload {
 
   /** Throws if the chain has ended, since the snapshot would be of no use. */
   #checkChain(): void {
-    if (this.#log.chain === this.#chain) return;
+    const isCurrent = this.#chain.epoch === this.#parts.clocks.epoch;
+    if (isCurrent && this.#log.chain === this.#chain) return;
     throw new ServerError("the log had a gap meanwhile");
   }
 
@@ -101,8 +111,14 @@ export class SnapshotUpload {
   async #awaitLog(position: Position): Promise<void> {
     const chain = this.#chain;
     const { offset, timeMs } = position;
+    const limitMs = this.#parts.programMs() + STANDSTILL_MS_MAX;
     while (chain.stored.offset < offset || chain.stored.timeMs < timeMs) {
       this.#checkChain();
+      if (chain.completeMs > limitMs && chain.position.timeMs < timeMs) {
+        throw new ServerError(
+          "the server's time stands still, as after its clock was set back. Restart or upgrade it",
+        );
+      }
       await sleep(WAIT_MS);
     }
     if (!chain.includes(position)) {

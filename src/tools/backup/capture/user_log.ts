@@ -1,20 +1,27 @@
 /** Archives the ACL users whenever they change. They are in no snapshot and no replication stream. */
 
+import { SETBACK_MS_MAX } from "../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../common/address.ts";
 import { ServerError, textsOf } from "../../common/server.ts";
-import { userTimes } from "../archive/users.ts";
+import { SKEW_MS_MAX } from "../archive/epochs.ts";
+import type { Moment } from "../archive/objects.ts";
+import { userVersions } from "../archive/users.ts";
 import { Damage } from "../errors.ts";
 import type { CaptureParts } from "./shard_log.ts";
 import { SourceNode } from "./source_node.ts";
+import type { Shard } from "./topology.ts";
+
+/** A version of the users. Its text is undefined if it is corrupt. */
+interface Version extends Moment {
+  readonly text: string | undefined;
+}
 
 /** Methods reject with `ServerError` and `StorageError`. */
 export class UserLog {
   readonly #parts: CaptureParts;
   #node: SourceNode | undefined = undefined;
-  /** The latest version in the archive; its text is undefined if it is corrupt. */
-  #stored:
-    | { readonly timeMs: number; readonly text: string | undefined }
-    | undefined = undefined;
+  /** The latest version in the archive. */
+  #stored: Version | undefined = undefined;
   /** A server that has refused is not asked again, which would fill its ACL log. */
   #isRefused = false;
 
@@ -22,21 +29,31 @@ export class UserLog {
     this.#parts = parts;
   }
 
-  /** The server's time of the last change. */
+  /** The time of the last change in the current epoch, or 0. */
   get changedMs(): number {
-    return this.#stored?.timeMs ?? 0;
+    const stored = this.#stored;
+    return stored?.epoch === this.#parts.clocks.epoch ? stored.timeMs : 0;
   }
 
-  /** Stores the users of a node, unless they are the latest in the archive. */
-  async update(endpoint: Endpoint): Promise<void> {
-    const node = this.#nodeAt(endpoint);
+  /** Stores the users of a shard's master, unless they are the latest in the archive. */
+  async update({ id, master }: Shard): Promise<void> {
+    const { archive, clocks } = this.#parts;
+    const node = this.#nodeAt(master);
+    const isFirst = this.#stored === undefined;
     const stored = this.#stored ??= await this.#readLatest();
     const users = await this.#usersOf(node);
+    const serverMs = await clocks.read(id, node);
+    // The users must not go into an epoch that the log is about to leave.
+    if (isFirst) clocks.checkOrder(id, SETBACK_MS_MAX);
+    if (this.changedMs > serverMs + clocks.shiftOf(id) + 2 * SKEW_MS_MAX) {
+      clocks.beginEpoch("the archive has ACL users of a future time");
+    }
     const text = users.join("\n");
     if (text === stored.text) return;
-    const timeMs = Math.max((await node.status()).nowMs, stored.timeMs + 1);
-    await this.#parts.archive.writeUsers(timeMs, users);
-    this.#stored = { timeMs, text };
+    const timeMs = Math.max(serverMs + clocks.shiftOf(id), this.changedMs + 1);
+    const version = { epoch: clocks.epoch, timeMs, text };
+    await archive.writeUsers(version, users);
+    this.#stored = version;
   }
 
   #nodeAt(endpoint: Endpoint): SourceNode {
@@ -48,14 +65,14 @@ export class UserLog {
     return this.#node = new SourceNode(endpoint, this.#parts.connect);
   }
 
-  async #readLatest(): Promise<{ timeMs: number; text: string | undefined }> {
+  async #readLatest(): Promise<Version> {
     const { archive } = this.#parts;
-    const timeMs = (await userTimes(archive)).at(-1);
-    if (timeMs === undefined) return { timeMs: 0, text: "" };
+    const last = (await userVersions(archive)).at(-1);
+    if (last === undefined) return { epoch: 0, timeMs: 0, text: "" };
     try {
-      return { timeMs, text: (await archive.readUsers(timeMs)).join("\n") };
+      return { ...last, text: (await archive.readUsers(last)).join("\n") };
     } catch (error) {
-      if (error instanceof Damage) return { timeMs, text: undefined };
+      if (error instanceof Damage) return { ...last, text: undefined };
       throw error;
     }
   }

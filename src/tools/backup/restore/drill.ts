@@ -66,7 +66,11 @@ export async function drill(
 ): Promise<void> {
   const { screen } = parts;
   const { workDirectory, stagesOnDisk } = options;
-  const chosen = await choosePoint(archive, options);
+  const chosen = await choosePoint(
+    archive,
+    options,
+    parts.platform.clock.nowMs(),
+  );
   const staging = new Staging(parts, workDirectory, stagesOnDisk, []);
   let process: PrivateServer | undefined;
   let target: Target | undefined;
@@ -86,7 +90,7 @@ export async function drill(
     const totals = await target.load(staged);
     for (const line of summaryOf(totals)) screen.line(line);
     await report(parts, process);
-    const users = await usersAt(archive, chosen.timeMs);
+    const users = await usersAt(archive, chosen.moment);
     screen.line(`ACL users: ${users?.length ?? "not backed up"}`);
     const omissions = new Set([
       ...omissionsOf(target, staged),

@@ -105,10 +105,11 @@ export async function restore(
 ): Promise<void> {
   const { screen } = parts;
   const { to, isReplacing } = options;
-  const chosen = archive && await choosePoint(archive, options);
+  const chosen = archive &&
+    await choosePoint(archive, options, parts.platform.clock.nowMs());
   const cluster = await findTarget(parts, to, isReplacing);
   const users = options.restoresUsers
-    ? await usersToRestore(archive!, chosen!.timeMs)
+    ? await usersToRestore(archive!, chosen!.moment)
     : undefined;
   if (users !== undefined) await checkUsers(cluster, users);
   const staging = await stagingFor(parts, cluster, options);

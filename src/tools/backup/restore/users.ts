@@ -4,6 +4,7 @@ import { ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import type { Cluster } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
+import type { Moment } from "../archive/objects.ts";
 import { usersAt } from "../archive/users.ts";
 import { Refusal } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";
@@ -17,9 +18,9 @@ type User = readonly [name: string, ...rules: string[]];
 /** Rejects with `Refusal` if the archive has none. */
 export async function usersToRestore(
   archive: Archive,
-  timeMs: number,
+  moment: Moment,
 ): Promise<User[]> {
-  const lines = await usersAt(archive, timeMs);
+  const lines = await usersAt(archive, moment);
   if (lines === undefined) {
     throw new Refusal(
       "The archive has no ACL users of that time. To back them up, the backup user needs +acl|list.",

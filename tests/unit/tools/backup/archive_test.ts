@@ -118,7 +118,7 @@ Deno.test("corrupt contents with a valid checksum are decoded or refused, and so
     const bytes = sealed.subarray(0, -32).with(at, byte);
     return concatenated([bytes, Uint8Array.fromHex(sha256Hex(bytes))]);
   };
-  assert.throws(() => unseal("name", resealed(7, 2)), /format version 2/);
+  assert.throws(() => unseal("name", resealed(7, 3)), /format version 3/);
   for (let round = scaled(500); round > 0; round--) {
     const bytes = resealed(
       random.integer(8, sealed.length - 33),
@@ -239,14 +239,14 @@ Deno.test("retention that is killed at any step keeps the period, and the next p
   ]);
   await new Archive(original).writeChunk("0".repeat(64), toBytes("abandoned"));
   const complete = new MemoryStorage(original.objects);
-  const deleted = await prune(new Archive(complete), LOCK, 500, () => {});
+  const deleted = await prune(new Archive(complete), LOCK, 500, 1500, () => {});
   // Two snapshots, six segments and three chunks.
   assert.equal(deleted, 11);
   for (let removals = 0; removals < deleted; removals++) {
     const storage = new MemoryStorage(original.objects);
     const archive = new Archive(storage);
     storage.removalsLeft = removals;
-    await assert.rejects(prune(archive, LOCK, 500, () => {}), /killed/);
+    await assert.rejects(prune(archive, LOCK, 500, 1500, () => {}), /killed/);
     const windows = windowsOf((await readTimeline(archive)).runs);
     assert(windows.at(-1)!.startMs <= 1000);
     for (const { startMs, endMs } of windows) {
@@ -254,7 +254,7 @@ Deno.test("retention that is killed at any step keeps the period, and the next p
       await assertRestorable(archive, endMs);
     }
     storage.removalsLeft = Infinity;
-    await prune(archive, LOCK, 500, () => {});
+    await prune(archive, LOCK, 500, 1500, () => {});
     assert.deepEqual([...storage.objects.keys()], [...complete.objects.keys()]);
   }
 });
@@ -285,6 +285,25 @@ Deno.test("the latest backup is not replaced by an older one in silence when a p
   const { timeMs, notes } = await chooseWithout("snapshots");
   assert.equal(timeMs, 200);
   assert.match(notes.join(), /snapshot .* unfinished or missing/);
+});
+
+Deno.test("retention deletes nothing while the snapshot that replaces the old ones lacks a chunk", async () => {
+  const storage = new MemoryStorage();
+  const archive = new Archive(storage);
+  await writeChain(archive, "server", [0, 1500], [50, 750]);
+  await storage.remove(`chunks/${sha256Hex(toBytes("server/0-0 750"))}`);
+  await assert.rejects(prune(archive, LOCK, 500, 1500, () => {}), Damage);
+  await assertRestorable(archive, 50);
+});
+
+Deno.test("an archive gets format version 2 with its second epoch", async () => {
+  const archive = new Archive(new MemoryStorage());
+  await archive.create("id");
+  for (const epoch of [0, 1]) {
+    await archive.writeUsers({ epoch, timeMs: 1 }, []);
+    assert.equal((await archive.storage.get("archive"))[7], 1 + epoch);
+    assert.equal(await archive.readId(), "id");
+  }
 });
 
 Deno.test("an idle segment can be read after a running backup has replaced it", async () => {

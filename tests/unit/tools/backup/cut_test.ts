@@ -140,15 +140,22 @@ Deno.test("with equal clocks, exactly the transactions that were decided by then
 Deno.test("the latest point and an offset are consistent, unlike the shards' own times", async () => {
   const random = new SeededRandom(testSeed());
   const { archive, history } = await archived(random, CALM);
+  const { timeMs } = await choosePoint(archive, LATEST);
   const plain = await dataAt(
     archive,
     history,
-    await choosePoint(archive, LATEST),
+    await choosePoint(archive, { timeMs }),
   );
   assert.throws(() => history.assertConsistent(plain), /lacks a part/);
-  const latest = await cut(archive, {});
-  assert.match(latest.notes.join(), /To split no transaction, shard/);
-  history.assertConsistent(await dataAt(archive, history, latest));
+  const timed = await cut(archive, { timeMs });
+  assert.match(timed.notes.join(), /To split no transaction, shard/);
+  history.assertConsistent(await dataAt(archive, history, timed));
+  const present = history.assertConsistent(
+    await dataAt(archive, history, await cut(archive, {})),
+  );
+  // All logs were read once more after this time.
+  const due = history.acknowledgedBy(START_MS + CALM.durationMs - 100);
+  assert.deepEqual(due.filter((id) => !present.has(id)), []);
   for (const { name, stream } of history.shards) {
     const offset = stream.indexOf("*1\r\n$5\r\nMULTI", stream.length / 2);
     const point = await cut(archive, { offset, shard: name });

@@ -21,6 +21,7 @@ import {
   type Segment,
   type SegmentName,
   segmentName,
+  sightingsOf,
   type Slots,
 } from "../../archive/objects.ts";
 import type { ShardPoint } from "../../archive/plan.ts";
@@ -38,13 +39,6 @@ export interface LogEvent {
   readonly end: number;
   readonly entries: readonly LedgerEntry[];
   readonly slots?: Slots;
-}
-
-/** A segment of an earlier release has no sightings, so its server's clock is trusted. */
-export function sightingsOf({ sightings, end }: Segment): readonly Sighting[] {
-  const { offset, timeMs } = end;
-  return sightings ??
-    [{ offset, reachedMs: timeMs, heldMs: timeMs, serverMs: timeMs }];
 }
 
 /** Reads a log forwards, as far as it is asked to. Methods reject with `Damage`. */
@@ -89,7 +83,7 @@ export class LogWindow {
     const { track, snapshot: { offset } } = point;
     this.#archive = archive;
     this.point = point;
-    this.#timeMs = timeMs;
+    this.#timeMs = "timeMs" in point.until ? point.until.timeMs : timeMs;
     this.#floorMs = floorMs;
     this.floor = this.#batchEnd = this.#markedOffset = offset;
     this.slots = track.slots[0];

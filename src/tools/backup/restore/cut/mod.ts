@@ -9,6 +9,7 @@
 import { SLOTS } from "../../../../base/key_slot.ts";
 import { count } from "../../../common/words.ts";
 import type { Archive } from "../../archive/archive.ts";
+import { sightingsOf } from "../../archive/objects.ts";
 import {
   maskOf,
   OWNED,
@@ -22,7 +23,7 @@ import { Damage, Refusal } from "../../errors.ts";
 import { shardText, STANDALONE, timeText } from "../../words.ts";
 import type { ChosenPoint } from "../point.ts";
 import { CutRules } from "./closure.ts";
-import { LogWindow, sightingsOf } from "./log_window.ts";
+import { LogWindow } from "./log_window.ts";
 import {
   addMigrationRules,
   slotsAfter,
