@@ -157,7 +157,7 @@ const HELP: readonly HelpTopic[] = [
     "Closes bus connections with a node.",
   ],
   ["CONFIG-REWRITE-FORCE-ALL", "Runs CONFIG REWRITE, and writes defaults too."],
-  ["DICT-RESIZING <0 | 1>", "Stops or resumes the resizing of key tables."],
+  ["DICT-RESIZING <0 | 1>", "Stops or resumes background rehashing."],
   ["DIGEST", "Hashes all data."],
   ["DIGEST-VALUE [key ...]", "Hashes each key's value."],
   ["ERROR text", "Replies with the text as an error."],
@@ -194,7 +194,7 @@ const HELP: readonly HelpTopic[] = [
   ],
   [
     "SET-SKIP-CHECKSUM-VALIDATION <0 | 1>",
-    "With 1, RDB checksums are ignored.",
+    "With 1, the checksums of DUMP payloads are ignored.",
   ],
   ["SLEEP seconds", "Stalls the whole server. Fractions are allowed."],
   ["STRINGMATCH-TEST", "Runs the glob matcher on random input."],
