@@ -60,8 +60,8 @@ export interface AiKv extends Address {
 }
 
 /**
- * Starts a server. Rejects with a `TypeError` for an unknown option or a wrong type, and
- * with what the server's log says if it cannot start.
+ * Starts a server. An unknown option causes a process warning. Rejects with a `TypeError`
+ * for a wrong type, and with what the server's log says if it cannot start.
  */
 export function start(options?: StartOptions): Promise<AiKv>;
 

@@ -1,5 +1,6 @@
 /** Checks the options of `start` and `open`, for callers without a type checker. */
 
+import process from "node:process";
 import { inspect } from "node:util";
 import { didYouMean } from "../src/base/suggestion.ts";
 import type { Config, OpenOptions, StartOptions } from "./aikv.d.ts";
@@ -43,7 +44,7 @@ function check(name: string, value: unknown, [expected, holds]: Rule): void {
   );
 }
 
-/** Throws a `TypeError` for an unknown option or a wrong type. The server checks the names in `config`. */
+/** Warns of an unknown option, and throws a `TypeError` for a wrong type. The server checks the names in `config`. */
 export function checkOptions(
   options: StartOptions,
   names: readonly string[] = Object.keys(RULES),
@@ -53,7 +54,11 @@ export function checkOptions(
     if (!names.includes(name)) {
       const advice = didYouMean(name, names, " ") ||
         ` The options are ${names.join(", ")}; the server's go in config.`;
-      throw new TypeError(`AiKv: unknown option '${name}'.${advice}`);
+      process.emitWarning(
+        `AiKv: ignoring the unknown option '${name}'.${advice}`,
+        { code: "AIKV_UNKNOWN_OPTION" },
+      );
+      continue;
     }
     // `Number(process.env.PORT)` and `isCi && "process"` select the default this way.
     if (value) check(name, value, RULES[name as keyof StartOptions]);

@@ -193,11 +193,23 @@ test("a server whose end nobody has asked for says so", async () => {
 await start();
 await start({ runAs: "process" });
 
-test("a mistyped option or a wrong type is an error", async () => {
+test("an unknown option is a warning", async () => {
+  const warnings = [];
+  const note = ({ code, message }) =>
+    code === "AIKV_UNKNOWN_OPTION" && warnings.push(message);
+  process.on("warning", note);
+  const redis = await start({ host: "127.0.0.1", prot: 1, maxmemory: "1mb" });
+  process.off("warning", note);
+  assert.match(await ask(redis.port, "PING"), /PONG/);
+  await redis.stop();
+  assert.match(warnings[0], /unknown option 'host'/);
+  assert.match(warnings[1], /'prot'. Did you mean 'port'\?/);
+  assert.match(warnings[2], /the server's go in config/);
+});
+
+test("a mistyped server option or a wrong type is an error", async () => {
   for (
     const [options, message] of [
-      [{ prot: 1 }, /unknown option 'prot'. Did you mean 'port'\?/],
-      [{ maxmemory: "1mb" }, /the server's go in config/],
       [6379, /the options must be an object, not 6379/],
       [null, /the options must be an object/],
       [{ port: "redis" }, /port must be an integer/],
