@@ -1,11 +1,13 @@
 /** Warnings about users whose rules may not do what their author expects. */
 
+import { recategorizedCommands } from "./recategorized.ts";
 import type { User } from "./user.ts";
 import { widenedCommands } from "./widened.ts";
 
 /** Warnings about a user that was loaded from a file. Byte strings. */
-export function loadWarnings({ name, selectors }: User): string[] {
-  const warnings: string[] = [];
+export function loadWarnings(user: User): string[] {
+  const { name, selectors } = user;
+  const warnings = categoryWarnings(user);
   const widened = new Set(
     selectors.flatMap(widenedCommands).map(({ fullName }) => fullName),
   );
@@ -28,4 +30,17 @@ export function loadWarnings({ name, selectors }: User): string[] {
     );
   }
   return warnings;
+}
+
+function categoryWarnings(user: User): string[] {
+  const { lost, gained } = recategorizedCommands(user);
+  const warn = (names: string[], verb: string, sign: string): string[] => {
+    if (names.length === 0) return [];
+    const list = names.join(", ");
+    const rules = names.map((name) => sign + name).join(" ");
+    return [
+      `The ACL user '${user.name}' ${verb} ${list}, whose categories changed in AiKv 0.4.0. To restore the earlier permissions, add the rules: ${rules}. The opposite rules keep the present ones and silence this warning.`,
+    ];
+  };
+  return [...warn(lost, "may not run", "+"), ...warn(gained, "may run", "-")];
 }

@@ -116,7 +116,7 @@ Deno.test("in every category, the new writes are reported if the old ones are de
 Deno.test("rules that mean what they say get no warning", () => {
   for (
     const rules of [
-      ...["+@all", "+@all -@dangerous", "+@read", "+@hash -@write"],
+      ...["+@all", "+@all -@dangerous -ft.tagvals", "+@read", "+@hash -@write"],
       ...["+@read -keys", "+get +hsetex", "+@array -json.set"],
       `${HASH_READER} -hgetdel -hgetex -himport +hsetex`,
       `${HASH_READER} -@write`,
@@ -128,6 +128,32 @@ Deno.test("rules that mean what they say get no warning", () => {
   ]);
 });
 
+Deno.test("a user whose commands have changed category is named with the rules to add", () => {
+  const advice = (rules) =>
+    loadWarnings(userOf(rules)).map((text) =>
+      /^The ACL user 'u' .*add the rules: (.*?)\. /.exec(text)[1]
+    ).join();
+  for (
+    const [rules, added] of [
+      [
+        "+@all -@admin -@dangerous",
+        "+ft._dump +ft._list +ft.config|get +ft.tagvals",
+      ],
+      ["+@read -@admin", "+ft._dump +ft._list"],
+      ["+ft.tagvals -@dangerous", "+ft.tagvals"],
+      ["+@fast -@write", "-ts.get -ts.info"],
+      ["+@all -@search -@admin -@dangerous", ""],
+      ["+@all -@dangerous (+@search)", ""],
+    ]
+  ) {
+    assert.equal(advice(rules), added, rules);
+    const opposite = added.replace(/[+-]/g, (sign) => sign === "+" ? "-" : "+");
+    for (const more of [added, opposite]) {
+      assert.equal(advice(`${rules} ${more}`), "");
+    }
+  }
+});
+
 Deno.test("the warning is logged for user lines, at start and by ACL LOAD", async () => {
   const warning = (name: string) =>
     new RegExp(
@@ -136,7 +162,8 @@ Deno.test("the warning is logged for user lines, at start and by ACL LOAD", asyn
   const path = `${await temporaryDirectory()}/users.acl`;
   await Deno.writeTextFile(path, `user first on ${HASH_READER}\n`);
   await using withLine = await startServer({
-    config: `user line on ${HASH_READER}\n`,
+    config:
+      `user line on ${HASH_READER}\nuser app on +@all -@admin -@dangerous\n`,
   });
   await using withFile = await startServer({ options: ["--aclfile", path] });
   await Deno.writeTextFile(path, `user second on ${HASH_READER}\n`);
@@ -144,6 +171,7 @@ Deno.test("the warning is logged for user lines, at start and by ACL LOAD", asyn
   await client.call("ACL", "LOAD");
   await Promise.all([withLine.stop(), withFile.stop()]);
   assert.match(withLine.logs, warning("line"));
+  assert.match(withLine.logs, /'app' may not run .* \+ft._list .*\+ft.tagvals/);
   assert.match(withFile.logs, warning("first"));
   assert.match(withFile.logs, warning("second"));
 });
