@@ -66,7 +66,6 @@ export class JsonDocuments {
   readonly #core: Core;
   /** Bytes all trees may take: V8 ends the process rather than refuse memory. */
   readonly #bytesMax: number;
-  readonly #nowMs: (() => number) | undefined;
   /** Edits recorded in the core's undo log, in order. */
   readonly #undoable: JsonEdit<JsonDocument>[] = [];
 
@@ -77,13 +76,11 @@ export class JsonDocuments {
 
   /**
    * @param bytesMax bytes that all trees may take of V8's heap
-   * @param nowMs a clock, see `JsonWork`
    */
-  constructor(core: Core, bytesMax: number, nowMs?: () => number) {
+  constructor(core: Core, bytesMax: number) {
     this.#core = core;
     this.#bytesMax = bytesMax;
-    this.#nowMs = nowMs;
-    this.work = new JsonWork(bytesMax, nowMs);
+    this.work = new JsonWork(bytesMax);
     this.trees = new TreeCache(core, bytesMax);
     this.paged = new PagedDocuments(core, this.work);
   }
@@ -312,7 +309,7 @@ export class JsonDocuments {
 
   /** A budget for reading one entry's document, apart from that of the running command. */
   newWork(entry: number): JsonWork {
-    const work = new JsonWork(this.#workBytes, this.#nowMs);
+    const work = new JsonWork(this.#workBytes);
     work.allow({ lookedAtBy: -1 }, this.#treeBytes(entry));
     return work;
   }

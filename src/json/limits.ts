@@ -53,7 +53,7 @@ export const PLACES_MAX = 2 ** 25;
 /** Levels of documents that a path and its filters may be in at once: what the stack has room for. */
 export const PATH_LEVELS_MAX = 2 * DOCUMENT_DEPTH_MAX;
 
-/** Steps that a millisecond of regular expressions counts. */
-export const STEPS_A_MILLISECOND = 2 ** 14;
+/** The steps of compiling one character of a path. */
+export const STEPS_PER_PATH_CHARACTER = 8;
 /** Longest regular expression. */
 export const REGEX_LENGTH_MAX = 1000;

@@ -6,12 +6,7 @@
  */
 
 import type { Ambiguity } from "../base/semantics.ts";
-import {
-  PATH_LEVELS_MAX,
-  PATH_STEPS_MAX,
-  PLACES_MAX,
-  STEPS_A_MILLISECOND,
-} from "./limits.ts";
+import { PATH_LEVELS_MAX, PATH_STEPS_MAX, PLACES_MAX } from "./limits.ts";
 import { JsonLimitError } from "./problems.ts";
 
 /** Bytes of a document that allow one step more: a path may look at all of it several times. */
@@ -23,7 +18,6 @@ export class JsonWork {
   isReplay = false;
   /** Present if that log does not name its release; set after `begin`. */
   ambiguity: Ambiguity | undefined = undefined;
-  readonly #nowMs: () => number;
   #stepsLeft = PATH_STEPS_MAX;
   #bytesLeft: number;
   #placesLeft = PLACES_MAX;
@@ -32,13 +26,9 @@ export class JsonWork {
   /** Tells the documents of this command from those of others. */
   #number = 0;
 
-  /**
-   * @param bytesMax of V8's heap that may be taken
-   * @param nowMs a clock for work that cannot be counted
-   */
-  constructor(bytesMax = Infinity, nowMs: () => number = () => 0) {
+  /** @param bytesMax of V8's heap that may be taken */
+  constructor(bytesMax = Infinity) {
     this.#bytesLeft = bytesMax;
-    this.#nowMs = nowMs;
   }
 
   /**
@@ -113,13 +103,5 @@ export class JsonWork {
 
   leave(): void {
     this.#levelsLeft++;
-  }
-
-  /** Does what takes steps by the time it needs. @throws JsonLimitError */
-  timed<T>(action: () => T): T {
-    const startMs = this.#nowMs();
-    const result = action();
-    this.step(1 + (this.#nowMs() - startMs) * STEPS_A_MILLISECOND);
-    return result;
   }
 }

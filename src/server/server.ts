@@ -235,11 +235,7 @@ export class Server implements Services, ServerFigures {
     capacity.jsonBytesMax = Math.floor(
       process.heapLimitBytes() * JSON_HEAP_SHARE,
     );
-    this.json = new JsonDocuments(
-      core,
-      capacity.jsonBytesMax,
-      () => clock.monotonicMs(),
-    );
+    this.json = new JsonDocuments(core, capacity.jsonBytesMax);
     this.memoryRelease = new MemoryRelease(this);
 
     this.#wallClock = new WallClock(clock);

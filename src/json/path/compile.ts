@@ -12,7 +12,11 @@ import {
   type JSONPathQuery,
 } from "json-p3";
 import { toText } from "../../base/byte_string.ts";
-import { CACHED_PATH_LENGTH_MAX, CACHED_PATHS_MAX } from "../limits.ts";
+import {
+  CACHED_PATH_LENGTH_MAX,
+  CACHED_PATHS_MAX,
+  STEPS_PER_PATH_CHARACTER,
+} from "../limits.ts";
 import { JsonPathError } from "../problems.ts";
 import type { JsonValue } from "../value.ts";
 import { JsonWork } from "../work.ts";
@@ -181,7 +185,8 @@ export function compilePath(
 ): JsonPath {
   let path = compiled.get(byteString);
   if (path !== undefined) return path;
-  path = work.timed(() => new JsonPath(toText(byteString)));
+  path = new JsonPath(toText(byteString));
+  work.step(byteString.length * STEPS_PER_PATH_CHARACTER);
   if (byteString.length > CACHED_PATH_LENGTH_MAX) return path;
   if (compiled.size >= CACHED_PATHS_MAX) {
     compiled.delete(compiled.keys().next().value!);

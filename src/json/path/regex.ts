@@ -1,7 +1,7 @@
 /** Regular expressions of filters. */
 
-import { LinearRegex } from "../../base/linear_regex.ts";
-import { REGEX_LENGTH_MAX } from "../limits.ts";
+import { LinearRegex, parsingSteps } from "../../base/linear_regex.ts";
+import { CHARACTERS_A_STEP, REGEX_LENGTH_MAX } from "../limits.ts";
 import { JsonLimitError } from "../problems.ts";
 import type { JsonWork } from "../work.ts";
 import { firstRegex, mayMatchDifferently } from "./first_regex.ts";
@@ -26,13 +26,15 @@ export function isMatch(
   if (pattern.length > REGEX_LENGTH_MAX) {
     throw new JsonLimitError("ERR regular expression too long");
   }
-  return work.timed(() => {
-    const expression = compiled(kind, pattern);
-    if (expression === null) return false;
-    const matches = expression.test(text);
-    if (matches !== undefined) return matches;
+  work.step(1 + pattern.length / CHARACTERS_A_STEP);
+  const expression = compiled(kind, pattern, work);
+  if (expression === null) return false;
+  const matches = expression.test(text);
+  if (matches === undefined) {
     throw new JsonLimitError("ERR text too long for the regular expression");
-  });
+  }
+  work.step(expression.lastSteps);
+  return matches;
 }
 
 /** The command has run before, perhaps elsewhere: no limit applies. */
@@ -40,9 +42,10 @@ function isMatchInReplay(
   kind: RegexKind,
   text: string,
   pattern: string,
-  { ambiguity }: JsonWork,
+  work: JsonWork,
 ): boolean {
-  const expression = compiled(kind, pattern);
+  const { ambiguity } = work;
+  const expression = compiled(kind, pattern, work);
   const matches = expression?.test(text, Infinity) ?? false;
   if (ambiguity === undefined) return matches;
   const first = firstRegex(kind, pattern);
@@ -60,21 +63,32 @@ function isMatchInReplay(
   return result;
 }
 
-function compiled(kind: RegexKind, pattern: string): LinearRegex | null {
+function compiled(
+  kind: RegexKind,
+  pattern: string,
+  work: JsonWork,
+): LinearRegex | null {
   const name = `${kind} ${pattern}`;
   let expression = cache.get(name);
   if (expression === undefined) {
-    expression = compile(kind, pattern);
+    expression = compile(kind, pattern, work);
     if (cache.size >= CACHE_MAX) cache.delete(cache.keys().next().value!);
     cache.set(name, expression);
   }
   return expression;
 }
 
-function compile(kind: RegexKind, pattern: string): LinearRegex | null {
+function compile(
+  kind: RegexKind,
+  pattern: string,
+  work: JsonWork,
+): LinearRegex | null {
   const source = kind === "contains" ? fromRust(pattern) : fromIRegexp(pattern);
+  work.step(parsingSteps(source ?? pattern));
   if (source === undefined) return null;
-  return LinearRegex.compile(
+  const expression = LinearRegex.compile(
     kind === "match" ? `\\A(?:${source})\\z` : source,
   );
+  work.step(expression?.compilingSteps ?? 0);
+  return expression;
 }

@@ -74,14 +74,10 @@ const REGEX_BYTES_MAX = 2048;
  */
 const INSTRUCTIONS_MAX = 2 ** 16;
 
-/**
- * Milliseconds that the regular expressions of one command may take, and how many more
- * for each value, and each character of it. Most need a tenth of that; some a hundred
- * times as long, which nobody can tell from their size.
- */
-const REGEX_MS_MAX = 1000;
-const VALUE_MS = 0.01;
-const CHARACTER_MS = 0.001;
+/** Steps that the regular expressions of one command may take, and how many more per value and character. */
+const REGEX_STEPS_MAX = 2 ** 24;
+const VALUE_STEPS = 160;
+const CHARACTER_STEPS = 16;
 
 const KINDS: ReadonlyMap<string, number> = new Map([
   ["exact", GREP_EXACT],
@@ -206,24 +202,25 @@ function replyFound(call: Call, entry: number, search: Search): void {
 
 /** Searches to the end; returns why it could not. */
 function run(call: Call, { regexes, flags }: Search): string | undefined {
-  const { core, services: { clock }, x } = call;
+  const { core, x } = call;
   const wantsAll = (flags & GREP_ALL) !== 0;
-  let endMs = clock.monotonicMs() + REGEX_MS_MAX;
+  let stepsLeft = REGEX_STEPS_MAX;
   for (;;) {
     const state = x.arrayGrepRun();
     if (state === GREP_OUT_OF_MEMORY) return errors.OUT_OF_MEMORY;
     if (state !== GREP_ASK) return undefined;
     const length = x.arrayGrepTextLength() >>> 0;
     const text = core.text(x.arrayGrepTextPtr(), length);
-    endMs += VALUE_MS + length * CHARACTER_MS;
-    if (clock.monotonicMs() > endMs) {
-      return "ERR regular expression is too expensive to evaluate";
-    }
+    stepsLeft += VALUE_STEPS + length * CHARACTER_STEPS;
     let matches: boolean | undefined = wantsAll;
     for (const regex of regexes) {
       matches = regex.test(text);
       if (matches === undefined) {
         return "ERR text too long for the regular expression";
+      }
+      stepsLeft -= regex.lastSteps;
+      if (stepsLeft < 0) {
+        return "ERR regular expression is too expensive to evaluate";
       }
       if (matches !== wantsAll) break;
     }

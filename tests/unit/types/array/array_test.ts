@@ -1,8 +1,6 @@
 /** Arrays of Redis 8.8, beside that. */
 
-import assert from "node:assert/strict";
 import { checkFacts } from "../../commands/reply_facts.ts";
-import { TestServer } from "../../commands/server_harness.ts";
 
 const WRONG_TYPE =
   "-WRONGTYPE Operation against a key holding the wrong kind of value";
@@ -250,22 +248,3 @@ checkFacts("regular expressions that few bytes make large are refused", [
   ],
   [`ARGREP k - + RE ${".{0,255}".repeat(20)}`, "*1 :0"],
 ], []);
-
-Deno.test("a search ends whose regular expression takes very long", async () => {
-  const test = await TestServer.start();
-  const client = test.connect();
-  await client.send(`ARSET k 0 ${"ab ".repeat(300).trimEnd()}`);
-  const { clock } = test.server;
-  let millisecondsALook = 1;
-  let nowMs = clock.monotonicMs();
-  clock.monotonicMs = () => nowMs += millisecondsALook;
-  const search = () => client.send("ARGREP k - + RE c");
-  assert.equal(await search(), "*0\r\n");
-  millisecondsALook = 10;
-  assert.equal(
-    await search(),
-    "-ERR regular expression is too expensive to evaluate\r\n",
-  );
-  // Nobody holds up the server by these.
-  assert.equal(await client.send("ARGREP k - + MATCH c"), "*0\r\n");
-});
