@@ -15,7 +15,6 @@ const PORT_TRIES = 10;
 const DEFAULTS = {
   bind: HOST,
   save: "",
-  appendonly: "no",
   loglevel: "warning",
   "enable-debug-command": "local",
 };

@@ -7,6 +7,7 @@ import { FileError } from "../../src/base/file_error.ts";
 import type { Files } from "../../src/base/interfaces.ts";
 import type { Platform } from "../../src/base/platform.ts";
 import { serve } from "../../src/bin/serve.ts";
+import { LIBRARY_LOCK } from "../../src/persistence/library_directory.ts";
 import { makeDurableDirectory } from "../../src/persistence/lsm/manifest.ts";
 import { NodeFiles } from "../../src/platform/node/files.ts";
 import type { Config, Database, OpenOptions } from "../aikv.d.ts";
@@ -20,15 +21,13 @@ import { ScratchFiles } from "./scratch_files.ts";
 const DEFAULTS: Config = { port: 0, bind: HOST, save: "", loglevel: "warning" };
 /** With `everysec`, a reply does not wait for a write that a slow sync has postponed. */
 const DURABLE: Config = { appendonly: true, appendfsync: "always" };
-/** Unlike the locks of the two engines, it keeps out an opener with any configuration. */
-const LOCK = "aikv.lock";
 
 /** Makes and locks a directory. Returns the options that its data need. */
 function claim(files: Files, path: string, config: Config): Config {
   try {
     makeDurableDirectory(files, path);
     files.changeDirectory(path);
-    if (!files.open(LOCK, { mode: "append" }).tryLock()) {
+    if (!files.open(LIBRARY_LOCK, { mode: "append" }).tryLock()) {
       throw new Error(
         `AiKv: ${path} is open already, in this or another process`,
       );

@@ -258,13 +258,20 @@ for (const [engine, config] of Object.entries(ENGINES)) {
       db = await open(directory);
       await check();
       await db.close();
-      const dir = { dir: directory, appendonly: true, ...config };
+      const dir = { dir: directory };
+      const other = { ...dir, appendonly: false, "storage-engine": "memory" };
+      await assert.rejects(start({ config: other }), /database of the library/);
       const server = await start({ config: dir, runAs: "process" });
-      await assert.rejects(open(directory), /in use by another/);
+      await assert.rejects(open(directory), /is open already/);
       const client = new Redis(server.port);
       assert.equal(await client.dbsize(), 2);
+      await client.set("served", "v");
       client.disconnect();
       await server.stop();
+      await (await start({ config: dir })).stop();
+      db = await open(directory);
+      assert.equal(await db.call("GET", "served"), "v");
+      await db.close();
     },
   );
 
@@ -283,7 +290,7 @@ for (const [engine, config] of Object.entries(ENGINES)) {
       await holder.printed(/^OK\n$/);
       await assert.rejects(open(directory), /is open already/);
       await assert.rejects(
-        start({ config: { dir: directory, appendonly: true, ...config } }),
+        start({ config: { dir: directory } }),
         /in use by another/,
       );
       await holder.kill();

@@ -10,7 +10,7 @@ import { DefinitionChecker } from "../acl/mod.ts";
 import { fromText, lowerCase } from "../base/byte_string.ts";
 import { EXIT_ENVIRONMENT } from "../base/exit_code.ts";
 import { fileErrorText } from "../base/file_error.ts";
-import type { Network } from "../base/interfaces.ts";
+import type { Network, OpenFile } from "../base/interfaces.ts";
 import type { Platform, Sockets } from "../base/platform.ts";
 import { AIKV_VERSION } from "../base/version.ts";
 import {
@@ -23,6 +23,7 @@ import { Config, type Directives, startUp } from "../config/mod.ts";
 import { Core } from "../core/mod.ts";
 import { MetricsPort } from "../admin/prometheus/mod.ts";
 import { Log } from "../monitoring/log/log.ts";
+import { adoptLibraryDirectory } from "../persistence/library_directory.ts";
 import { restPortOf } from "../rest/mod.ts";
 import { userContext } from "../server/execution/access.ts";
 import { ServerLifecycle } from "../server/lifecycle.ts";
@@ -281,6 +282,20 @@ async function openRest(platform: Platform, server: Server): Promise<void> {
   lifecycle.onExit(rest);
 }
 
+/** The locks that last as long as the process. A file that is collected would be closed. */
+const locks: OpenFile[] = [];
+
+/** The library has locked its directory before it starts a server. */
+function lockDirectory(platform: Platform, config: Config, log: Log): void {
+  if (platform.isEmbedded) return;
+  const lock = adoptLibraryDirectory(platform.files, config);
+  if (typeof lock === "string") {
+    log.warning(lock);
+    abort(platform);
+  }
+  if (lock !== undefined) locks.push(lock);
+}
+
 function hearSignals(
   platform: Platform,
   lifecycle: ServerLifecycle,
@@ -335,6 +350,7 @@ export async function serve(
   args: readonly string[],
 ): Promise<Server> {
   const { config, log, directives, noteServer } = configure(runtime, args);
+  lockDirectory(runtime, config, log);
   const reactor = await openReactor(runtime, config, log);
   const platform = { ...runtime, network: (reactor ?? runtime).network };
   const { clock, files, random, process } = platform;
