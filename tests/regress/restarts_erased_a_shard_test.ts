@@ -9,14 +9,20 @@ import {
   untilAgreed,
 } from "../unit/cluster/node/_nodes.ts";
 
-const SETTINGS = 'cluster-forward yes\nsave ""\nappendonly no\n';
+const SETTINGS =
+  'cluster-forward yes\ncluster-shared-port 8000\nsave ""\nappendonly no\n';
 
 Deno.test("a shard whose log was turned on at run time survives repeated restarts", () =>
   simulate(async (world) => {
     const [master] = await startCluster(world, 1, SETTINGS);
     const nodes = [master, ...await addReplicas(world, master, 1, SETTINGS)];
     for (let n = 0; n < 1000; n++) await master.call("SET", `key:${n}`, n);
-    await (await master.connect()).call("CONFIG", "SET", "appendonly", "yes");
+    await (await master.connect(8000)).call(
+      "CONFIG",
+      "SET",
+      "appendonly",
+      "yes",
+    );
     for (let restart = 0; restart < 3; restart++) {
       await world.run(2000);
       for (const node of nodes) await shutDown(world, node);
