@@ -79,6 +79,8 @@ export interface AofParts {
   onBase(): void;
   /** The log lacks some effects. */
   onGap(): void;
+  /** The file that effects go to was deleted or replaced. */
+  onUnlinked(): void;
   /** A rewrite has ended, well or not, or has failed before its base was begun. */
   onRewriteEnd(hasBegun: boolean): void;
   afterWaitingEvents(callback: () => void): void;
@@ -598,8 +600,8 @@ export class Aof {
     await directory.prepare(manifest);
     if (this.#rewrite !== rewrite) return;
     if (isTemporary) {
-      files.rename(
-        directory.path(this.#temporaryName),
+      this.writer.file!.rename(
+        files,
         directory.path(manifest.incr.at(-1)!.name),
       );
     }

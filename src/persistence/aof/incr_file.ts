@@ -18,7 +18,8 @@ export interface Unchecked {
 
 /** See the top of the file. Every method throws `FileError`. */
 export class IncrFile {
-  readonly path: string;
+  #path: string;
+  readonly #inode: number;
   readonly #core: Core;
   readonly #file: OpenFile;
   /** Bytes of whole writes. */
@@ -32,8 +33,10 @@ export class IncrFile {
   #syncsInFlight = 0;
   #isClosing = false;
 
-  private constructor(core: Core, path: string, file: OpenFile, size: number) {
-    this.path = path;
+  private constructor(core: Core, path: string, file: OpenFile) {
+    const { inode, sizeBytes: size } = file.stat();
+    this.#path = path;
+    this.#inode = inode;
     this.#core = core;
     this.#file = file;
     this.#size = size;
@@ -44,7 +47,7 @@ export class IncrFile {
   static create(core: Core, files: Files, path: string): IncrFile {
     const mode = "truncate";
     const file = files.open(path, { mode, permissions: 0o644 });
-    return new IncrFile(core, path, file, 0);
+    return new IncrFile(core, path, file);
   }
 
   /**
@@ -60,7 +63,7 @@ export class IncrFile {
   ): IncrFile {
     const mode = "append";
     const file = files.open(path, { mode, permissions: 0o644 });
-    const result = new IncrFile(core, path, file, file.stat().sizeBytes);
+    const result = new IncrFile(core, path, file);
     // A process that was killed may have left bytes that the disk does not have.
     if (result.#size > 0) result.sync();
     if (unchecked !== undefined) {
@@ -68,6 +71,22 @@ export class IncrFile {
       result.#crc = unchecked.crc;
     } else result.#isUnknown = result.#size > 0;
     return result;
+  }
+
+  rename(files: Files, path: string): void {
+    files.rename(this.#path, path);
+    this.#path = path;
+  }
+
+  /** Whether its name leads to another file or none, so that a restart would not find it. */
+  isUnlinked(files: Files): boolean {
+    try {
+      return files.stat(this.#path)?.inode !== this.#inode;
+    } catch (error) {
+      // Writes and syncs report the failures of the disk.
+      if (!(error instanceof FileError)) throw error;
+      return error.code === "ENOTDIR";
+    }
   }
 
   get size(): number {
@@ -127,7 +146,7 @@ export class IncrFile {
     } catch (error) {
       throw error instanceof FileError
         ? error
-        : new FileError("EIO", this.path, String(error));
+        : new FileError("EIO", this.#path, String(error));
     }
     this.#size += to - from;
   }

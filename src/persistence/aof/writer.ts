@@ -7,7 +7,7 @@
  */
 
 import { FileError, fileErrorText } from "../../base/file_error.ts";
-import type { Clock } from "../../base/interfaces.ts";
+import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import {
   type Confirmations,
@@ -51,6 +51,7 @@ export interface WriterParts {
   readonly confirmations: Confirmations;
   readonly watermark: Watermark;
   readonly core: Core;
+  readonly files: Files;
   readonly clock: Clock;
   readonly log: AofLog;
   readonly settings: WriterSettings;
@@ -65,6 +66,8 @@ export interface WriterParts {
   fatal(message: string): void;
   /** The file misses effects: only a rewrite helps. */
   onMissed(): void;
+  /** The file was deleted or replaced. */
+  onUnlinked(): void;
   /** `error` has changed. */
   onProblem(): void;
 }
@@ -94,6 +97,8 @@ export class AofWriter implements Sink, Medium {
   /** The same behind the last that was written, and the last that the disk has. */
   #writtenOffset = 0;
   #syncedOffset = 0;
+  /** The same when the file last had its name. */
+  #linkedOffset = 0;
   /** Duration of the last sync under `always`, or on demand. */
   #syncMs = Infinity;
   #isSyncBrief = false;
@@ -225,6 +230,7 @@ export class AofWriter implements Sink, Medium {
         return this.#failAlways(error);
       }
       this.#noteSync(startMs);
+      this.#checkLink();
       this.#noteOnDisk(this.#writtenOffset);
       return this.#confirm();
     }
@@ -245,6 +251,7 @@ export class AofWriter implements Sink, Medium {
   /** The disk has everything up to a position. */
   #onCommitted(offset: number): void {
     this.#isCommitting = false;
+    this.#checkLink();
     this.#noteOnDisk(offset);
     // Another sync may have taken more meanwhile.
     this.#confirm(this.isSynced ? this.#offset : offset);
@@ -424,6 +431,7 @@ export class AofWriter implements Sink, Medium {
 
   /** To be called ten times a second or more: writes and syncs what is due. */
   cron(): void {
+    if (this.#linkedOffset !== this.#offset) this.#checkLink();
     const file = this.#file;
     if (file === undefined) return;
     const { settings, clock } = this.#parts;
@@ -482,6 +490,7 @@ export class AofWriter implements Sink, Medium {
     const { log } = this.#parts;
     const offset = this.#writtenOffset;
     return file.syncInBackground().then(() => {
+      this.#checkLink();
       this.#noteOnDisk(offset);
       if (this.#syncError !== undefined) {
         this.#setErrors(this.#error, undefined);
@@ -495,6 +504,15 @@ export class AofWriter implements Sink, Medium {
   /** Whether the disk has all that was appended. */
   get isSynced(): boolean {
     return this.#feed.length === 0 && (this.#file?.isSynced ?? true);
+  }
+
+  /** Writes and syncs of a deleted file succeed. The replies that wait for them are dropped. */
+  #checkLink(): void {
+    this.#linkedOffset = this.#offset;
+    if (!this.#file?.isUnlinked(this.#parts.files)) return;
+    this.#confirmer?.abandon();
+    this.#confirmer = undefined;
+    this.#parts.onUnlinked();
   }
 
   #noteOnDisk(offset: number): void {

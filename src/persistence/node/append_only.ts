@@ -99,6 +99,7 @@ export class AppendOnly implements CheckpointLog {
       position: () => storage.position(),
       onProblem: () => server.updateAdmission(),
       onBase: () => this.control.noteBase(),
+      onUnlinked: () => this.control.noteUnlinked(),
       onGap: () => this.control.noteGap(),
       onRewriteEnd: (hasBegun) => {
         if (!hasBegun) storage.engine?.keys.disappoint();
@@ -144,16 +145,25 @@ export class AppendOnly implements CheckpointLog {
   }
 
   get figures(): AofFigures {
-    return this.#aof.figures;
+    const { figures } = this.#aof;
+    return this.#isLost
+      ? { ...figures, isEnabled: true, isLastWriteOk: false }
+      : figures;
   }
 
   get isRewriting(): boolean {
     return this.#aof.isRewriting;
   }
 
+  get #isLost(): boolean {
+    return this.#storage.watermark.state === "lost";
+  }
+
   /** The error for writes while the file cannot be written. */
   writeRefusal(): string | undefined {
-    const problem = this.#aof.problem;
+    const problem = this.#isLost
+      ? "it was deleted or replaced"
+      : this.#aof.problem;
     return problem === undefined
       ? undefined
       : `MISCONF Errors writing to the AOF file: ${problem}`;
@@ -165,7 +175,7 @@ export class AppendOnly implements CheckpointLog {
   }
 
   rewrite(): RewriteStart {
-    return this.#aof.rewrite();
+    return this.#isLost ? "failed" : this.#aof.rewrite();
   }
 
   get logSequence(): number {

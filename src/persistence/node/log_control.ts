@@ -121,6 +121,20 @@ export class LogControl {
     if (state === "current" && isLogged) this.#become("incomplete");
   }
 
+  /** New files could overwrite those that somebody has put there, so the operator decides. */
+  noteUnlinked(): void {
+    const { aof, log } = this.#parts;
+    aof.stop();
+    log.warning(
+      `The AOF was deleted or replaced while in use; refusing writes. ${
+        this.#hasStore
+          ? "Restore the LSM store, and restart."
+          : "The data is still in memory. To write it again, set appendonly to no, set dir if that is gone, and set appendonly to yes."
+      }`,
+    );
+    this.#become("lost");
+  }
+
   cron(): void {
     const { aof, clock, watermark, onChange } = this.#parts;
     if (!watermark.needsBase) return;
