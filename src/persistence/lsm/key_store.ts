@@ -22,7 +22,7 @@ import {
 import { blessedKeys } from "../snapshots/blessed.ts";
 import { Checkpoint } from "./checkpoint.ts";
 import { DueKeys } from "./due_keys.ts";
-import { LsmCorruption } from "./errors.ts";
+import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
 import type { OnMiss } from "./lookups.ts";
@@ -231,14 +231,22 @@ export class KeyStore implements ColdStore {
   }
 
   #place(databases: readonly StoredDatabase[]): void {
-    const held = databases.filter(({ database }) =>
-      database < this.#parts.keyspace.databases
-    );
-    for (const { database, space, keys, volatileKeys, isEstimated } of held) {
+    const needed = (databases.at(-1)?.database ?? 0) + 1;
+    // The next checkpoint would drop the databases that are left out.
+    if (needed > this.#parts.keyspace.databases) {
+      throw new LsmUnusable(
+        `it has keys in database ${
+          needed - 1
+        }; set 'databases' to at least ${needed}`,
+      );
+    }
+    for (
+      const { database, space, keys, volatileKeys, isEstimated } of databases
+    ) {
       this.#core.x.coldHolds(database, space, keys, volatileKeys);
       if (isEstimated) this.#core.x.coldSetEstimated(database);
     }
-    this.#slotCounts?.place(held);
+    this.#slotCounts?.place(databases);
   }
 
   /**
