@@ -319,10 +319,8 @@ export class Aof {
   /** `CONFIG SET appendonly yes`: false if it cannot be. Throws `AofError`. */
   start(): boolean {
     if (this.isOn) return true;
-    this.directory.lock();
     try {
-      // Another server may have written there meanwhile.
-      this.directory.readManifest();
+      this.directory.claim();
       return this.#begin();
     } finally {
       if (!this.isOn) this.directory.unlock();
@@ -468,7 +466,8 @@ export class Aof {
     const { log, clock, watermark } = this.#parts;
     assert(watermark.state !== "unloaded", "a rewrite before loading");
     try {
-      this.directory.make();
+      if (this.isOn) this.directory.make();
+      else this.directory.claim();
       // Effects from before belong to the old file.
       this.#parts.effects.close();
       if (!this.writer.flush(true)) throw this.writer.error;
@@ -495,6 +494,7 @@ export class Aof {
       }
       this.#isLastRewriteOk = false;
       if (this.#target === "temporary") this.#dropTemporary();
+      if (!this.isOn) this.directory.unlock();
       return false;
     }
     log.notice("Background append only file rewriting started");
@@ -643,6 +643,7 @@ export class Aof {
     this.#lastRewriteSeconds = Math.floor(
       (this.#parts.clock.nowMs() - startedMs) / 1000,
     );
+    if (!this.isOn) this.directory.unlock();
     this.#parts.onRewriteEnd(true);
   }
 

@@ -1,5 +1,6 @@
 /** The directory of an append-only file: manifest and files, on the disk. */
 
+import { strict as assert } from "node:assert";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
@@ -48,6 +49,8 @@ export class AofDirectory {
   readonly #settings: DirectorySettings;
   /** As it is on the disk. */
   manifest = new Manifest();
+  /** Its files may have data that were never loaded, so a new log must not delete them. */
+  hasUnreadData = false;
   #lock: OpenFile | undefined = undefined;
   /** Working directory in which it is locked: all paths are relative. */
   #home = "";
@@ -115,6 +118,15 @@ export class AofDirectory {
     this.#removeTemporary();
   }
 
+  /** Locks it for a new base while no log is open. Throws `AofError`. */
+  claim(): void {
+    this.lock();
+    // Another server may have written there meanwhile.
+    this.readManifest();
+    if (this.hasUnreadData) this.setAside("was not loaded at the start");
+    this.hasUnreadData = false;
+  }
+
   unlock(): void {
     this.#lock?.close();
     this.#lock = undefined;
@@ -137,6 +149,7 @@ export class AofDirectory {
 
   /** Reads the manifest, if there is one, and moves an old single file in. Throws `AofError`. */
   load(): void {
+    this.hasUnreadData = false;
     this.readManifest();
     if (this.#isSingleFile()) this.#upgrade();
   }
@@ -231,7 +244,11 @@ export class AofDirectory {
    * overwrite them or append to them. Throws `AofError`.
    */
   setOrphansAside(): void {
-    if (!this.manifest.isEmpty) return;
+    if (this.manifest.isEmpty) this.setAside("is missing");
+  }
+
+  /** Renames the files of the log, and leaves it empty. Throws `AofError`. */
+  setAside(reason: string): void {
     const { appenddirname } = this.#settings;
     const start = `${this.prefix}.`;
     try {
@@ -239,7 +256,11 @@ export class AofDirectory {
         name.startsWith(start) && LOG_SUFFIX.test(name.slice(start.length))
       );
       // A base alone is left by a first start that was interrupted.
-      if (!names.some((name) => name.endsWith(".incr.aof"))) return;
+      const isListed = !this.manifest.isEmpty;
+      if (!isListed && !names.some((name) => name.endsWith(".incr.aof"))) {
+        return;
+      }
+      if (isListed) names.unshift(`${start}manifest`);
       let suffix = ".orphaned";
       while (names.some((name) => this.exists(name + suffix))) suffix += "~";
       // The incremental files go last, so an interruption leaves them to be found.
@@ -249,14 +270,16 @@ export class AofDirectory {
       for (const name of names) {
         this.files.rename(this.path(name), this.path(name + suffix));
       }
+      this.files.syncDirectory(appenddirname);
+      this.manifest = new Manifest();
       this.#log.warning(
-        `The AOF manifest ${this.#manifestPath} is missing, so these files are not loaded, and were renamed to *${suffix}: ${
+        `The AOF manifest ${this.#manifestPath} ${reason}, so these files are not loaded, and were renamed to *${suffix}: ${
           names.join(", ")
         }`,
       );
     } catch (error) {
       this.#fail(
-        `Cannot set aside the AOF files in ${appenddirname} that have no manifest: ${
+        `Cannot set aside the AOF files in ${appenddirname}: ${
           fileErrorText(error)
         }`,
       );
@@ -357,6 +380,7 @@ export class AofDirectory {
   removeHistory(): void {
     const { history } = this.manifest;
     if (this.#settings.aofDisableAutoGc || history.length === 0) return;
+    this.#assertSuperseded();
     for (const { name } of history) {
       this.#log.notice(`Removing the history file ${name} in the background`);
       this.remove(this.path(name));
@@ -368,12 +392,17 @@ export class AofDirectory {
     }
   }
 
+  #assertSuperseded(): void {
+    assert(!this.hasUnreadData, "an AOF is deleted that was never loaded");
+  }
+
   /** `removeHistory` while the process goes on. */
   async removeHistoryInBackground(): Promise<void> {
     const { manifest } = this;
     if (this.#settings.aofDisableAutoGc || manifest.history.length === 0) {
       return;
     }
+    this.#assertSuperseded();
     for (const { name } of manifest.history) {
       this.#log.notice(`Removing the history file ${name} in the background`);
       await this.#removeInBackground(this.path(name));

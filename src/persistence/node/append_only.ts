@@ -26,6 +26,7 @@ import {
   StoreUnreadable,
 } from "../mod.ts";
 import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
+import { Retirement } from "../aof/retirement.ts";
 import { Apply } from "./apply.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
 import type { ServerPersistence } from "./persistence.ts";
@@ -46,6 +47,8 @@ export class AppendOnly implements CheckpointLog {
   readonly control: LogControl;
   /** Where replication stood behind what was loaded at the start, if the files tell. */
   loadedPosition: ReplicationPosition | undefined = undefined;
+  /** The start found a log that was older than the snapshot. */
+  wasOutdated = false;
   readonly #server: Server;
   readonly #storage: StorageState<LsmEngine>;
   readonly #loading: RdbLoading;
@@ -119,6 +122,7 @@ export class AppendOnly implements CheckpointLog {
       log: this.#log,
       onChange: () => storage.reviewWrites(),
     });
+    snapshots.saving.onSave = () => this.control.retirement.beginSnapshot();
     writer.makeRoom = () => this.#aof.postponeRewrite();
     server.events.on("statisticsReset", () => this.#aof.resetStatistics());
     config.onChange("appendonly", () => this.control.followOption());
@@ -255,7 +259,9 @@ export class AppendOnly implements CheckpointLog {
       if (this.#hasStore) this.#beginBehindStore();
       else {
         this.#aof.directory.setOrphansAside();
-        if (this.#hasOnlySnapshot) return await this.#beginFromSnapshot();
+        if (this.#prefersSnapshot(this.#aof.directory)) {
+          return await this.#beginFromSnapshot();
+        }
       }
       const result = await this.#loadInSlices(this.#aof.directory);
       this.#aof.open(result.unchecked, result.holeBytes > 0);
@@ -271,9 +277,15 @@ export class AppendOnly implements CheckpointLog {
     }
   }
 
-  get #hasOnlySnapshot(): boolean {
-    return this.#aof.directory.manifest.isEmpty &&
-      this.#server.files.stat(this.#storage.options.dbfilename) !== null;
+  /** Whether there is an RDB file, and no log with newer data. An older log is set aside. */
+  #prefersSnapshot(directory: AofDirectory): boolean {
+    const { dbfilename } = this.#storage.options;
+    if (this.#server.files.stat(dbfilename) === null) return false;
+    if (new Retirement(directory, this.#log).status === "superseded") {
+      this.wasOutdated = true;
+      directory.setAside(`is older than ${dbfilename}`);
+    }
+    return directory.manifest.isEmpty;
   }
 
   /**
@@ -400,7 +412,7 @@ export class AppendOnly implements CheckpointLog {
     ) return false;
     other.lock();
     other.load();
-    if (other.manifest.isEmpty) other.unlock();
+    if (this.#prefersSnapshot(other) || other.manifest.isEmpty) other.unlock();
     return !other.manifest.isEmpty;
   }
 

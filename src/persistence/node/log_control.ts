@@ -9,6 +9,7 @@ import {
   type Medium,
   type Watermark,
 } from "../mod.ts";
+import { Retirement } from "../aof/retirement.ts";
 import type { PersistenceValues } from "../options.ts";
 
 /** The pause between two attempts to open the log. */
@@ -29,11 +30,13 @@ export interface LogControlParts {
 
 /** Makes every transition of the {@linkcode DiskState}. */
 export class LogControl {
+  readonly retirement: Retirement;
   readonly #parts: LogControlParts;
   #startedMs = -Infinity;
 
   constructor(parts: LogControlParts) {
     this.#parts = parts;
+    this.retirement = new Retirement(parts.aof.directory, parts.log);
   }
 
   get #hasStore(): boolean {
@@ -58,9 +61,12 @@ export class LogControl {
     onChange();
   }
 
-  /** Memory has what the files have. */
-  noteLoaded(): void {
-    this.#become("current", this.#parts.aof.isOn);
+  /** Memory has what the files have, except perhaps those of a log that is off. */
+  noteLoaded(hasUnreadLog: boolean = false): void {
+    const { aof } = this.#parts;
+    aof.directory.hasUnreadData = hasUnreadLog;
+    if (aof.isOn) this.retirement.clear();
+    this.#become("current", aof.isOn);
   }
 
   /** Applies `appendonly`, or returns why it cannot. While data are loading, that is put off. */
@@ -68,8 +74,16 @@ export class LogControl {
     const { aof, watermark } = this.#parts;
     if (this.#hasStore || !watermark.isMemoryWhole) return null;
     if (this.isWanted === watermark.isLogged) return null;
-    if (this.isWanted) return this.#start("incomplete");
+    const { retirement } = this;
+    if (this.isWanted) {
+      const problem = this.#start("incomplete");
+      // Until the base is written, a restart must prefer the snapshot to an old log.
+      if (aof.isOn && !retirement.status) retirement.record("superseded");
+      return problem;
+    }
+    const { isOn } = aof;
     aof.stop();
+    if (isOn && !retirement.status) retirement.record("stopped");
     this.#become("current");
     return null;
   }
@@ -112,7 +126,10 @@ export class LogControl {
   /** A base or a checkpoint is on the disk, and the log has everything since. */
   noteBase(): void {
     const { aof, watermark } = this.#parts;
-    if (watermark.needsBase && aof.isOn) this.#become("current");
+    if (!aof.isOn) return this.retirement.record("stopped");
+    if (!watermark.needsBase) return;
+    this.retirement.clear();
+    this.#become("current");
   }
 
   /** The log lacks some effects. */

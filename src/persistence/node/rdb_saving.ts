@@ -37,6 +37,8 @@ export class RdbSaving implements Saver, Medium {
   readonly isLog = false;
   /** A background save is to begin as soon as no other snapshot is in progress. */
   isScheduled = false;
+  /** Called when a save begins; its result is called if the save succeeds. */
+  onSave: () => () => void = () => () => {};
   readonly #server: Server;
   readonly #options: PersistenceValues;
   readonly #watermark: Watermark;
@@ -62,6 +64,13 @@ export class RdbSaving implements Saver, Medium {
     this.#watermark = watermark;
     this.#writer = writer;
     this.#background = background;
+    server.config.of(PERSISTENCE_OPTIONS).onChange(
+      ["dir", "dbfilename"],
+      () => {
+        this.#fileChanges = -1;
+        return null;
+      },
+    );
     this.#lastSaveSeconds = Math.floor(server.turns.nowMs / 1000);
   }
 
@@ -125,7 +134,7 @@ export class RdbSaving implements Saver, Medium {
   /** Saves all data now. If that fails, the log says why. */
   save(): boolean {
     const { log, clock } = this.#server;
-    const changes = this.#begin();
+    const noteSaved = this.#begin();
     const startMs = clock.monotonicMs();
     try {
       this.#writer.makeRoom();
@@ -138,14 +147,19 @@ export class RdbSaving implements Saver, Medium {
     }
     const ms = Math.round(clock.monotonicMs() - startMs);
     log.storage.notice(`DB saved on disk in ${ms} ms`);
-    this.#noteSaved(changes);
+    noteSaved();
     return true;
   }
 
-  /** Returns the position of a save that begins now. */
-  #begin(): number {
+  /** A save begins. The result is to be called when it has succeeded. */
+  #begin(): () => void {
     assert(this.#watermark.state !== "unloaded", "a save before loading");
-    return this.head;
+    const { head } = this;
+    const onSaved = this.onSave();
+    return () => {
+      onSaved();
+      this.#noteSaved(head);
+    };
   }
 
   #noteSaved(changes: number): void {
@@ -185,7 +199,7 @@ export class RdbSaving implements Saver, Medium {
   /** Begins a save; undefined if that fails, and the log says why. */
   #save(onFixed: OnFixed): Background | undefined {
     const { log, lifecycle } = this.#server;
-    const changes = this.#begin();
+    const noteSaved = this.#begin();
     this.isScheduled = false;
     this.#lastTrySeconds = this.#nowSeconds();
     let background: Background;
@@ -207,7 +221,7 @@ export class RdbSaving implements Saver, Medium {
       () => {
         this.#background.end(background);
         log.storage.notice("Background saving terminated with success");
-        this.#noteSaved(changes);
+        noteSaved();
       },
       (error) => {
         this.#background.end(background);
@@ -284,7 +298,7 @@ export class RdbSaving implements Saver, Medium {
     if (this.#isPartial) return true;
     const { log } = this.#server;
     log.storage.notice("Saving the final RDB snapshot before exiting.");
-    const changes = this.#begin();
+    const noteSaved = this.#begin();
     try {
       this.#writer.makeRoom();
       this.#background.current = this.#writer.startFile(
@@ -300,7 +314,7 @@ export class RdbSaving implements Saver, Medium {
       this.#background.current = undefined;
     }
     log.storage.notice("DB saved on disk");
-    this.#noteSaved(changes);
+    noteSaved();
     return true;
   }
 

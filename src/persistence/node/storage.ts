@@ -74,8 +74,8 @@ export class Storage extends StorageState<LsmEngine> {
     const loader = hasLog ? appendOnly : snapshots.loading;
     if (!await loader.loadAtStart()) return false;
     this.loadedPosition = loader.loadedPosition;
-    reportUnread();
-    if (!hasLog) appendOnly.control.noteLoaded();
+    const hasUnreadLog = reportUnread(appendOnly.wasOutdated);
+    if (!hasLog) appendOnly.control.noteLoaded(hasUnreadLog);
     appendOnly.control.followOption();
     return true;
   }

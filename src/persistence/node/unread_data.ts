@@ -22,23 +22,26 @@ interface Source {
 
 /**
  * Looks at the directory before loading changes it. The result is to be called when the
- * data are loaded, and logs what was left unread.
+ * data are loaded, and logs what was left unread. It returns whether that includes an
+ * append-only file that may be the only copy of some data.
  */
 export function surveyData(
   { files, keyspace, log }: Server,
   values: PersistenceValues,
-): () => void {
+): (isLogOutdated: boolean) => boolean {
   const found = findSources(files, values);
   const [rdb, aof, lsm] = (["rdb", "aof", "lsm"] as const)
     .map((kind) => found.find((source) => source.kind === kind));
-  // A new LSM store imports what the memory engine would load.
-  const loaded = (values.storageEngine === "lsm" ? lsm : undefined) ??
-    (values.appendonly ? aof : undefined) ?? rdb;
-  return () => {
+  return (isLogOutdated) => {
+    // A new LSM store imports what the memory engine would load.
+    const loaded = (values.storageEngine === "lsm" ? lsm : undefined) ??
+      (values.appendonly && !isLogOutdated ? aof : undefined) ?? rdb;
+    let hasUnreadLog = false;
     const isEmpty = Array.from({ length: keyspace.databases })
       .every((_, db) => keyspace.size(db) === 0);
     for (const source of found) {
       if (source === loaded || !holdsData(files, source)) continue;
+      if (source === aof && isLogOutdated) continue;
       // A snapshot is written at every shutdown, so being newer says nothing about it.
       const isNewer = source.kind !== "rdb" &&
         source.modifiedMs > (loaded?.modifiedMs ?? 0);
@@ -47,7 +50,9 @@ export function surveyData(
       else if (isNewer) {
         log.storage.warning(`Starting with older data: ${text}`);
       } else log.storage.notice(text);
+      hasUnreadLog ||= source === aof && (isEmpty || isNewer);
     }
+    return hasUnreadLog;
   };
 }
 
