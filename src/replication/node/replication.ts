@@ -242,9 +242,10 @@ export class Replication implements Replicator {
     // Questions that are due come before whatever follows.
     this.output.askNow();
     const position = this.follower.settledPosition;
-    if (this.output.backlog === undefined || position === undefined) {
-      return undefined;
-    }
+    // A replica keeps the position that it has loaded, even before it has a backlog.
+    const isCounted = this.output.backlog !== undefined ||
+      this.master !== undefined && this.output.offset > 0;
+    if (!isCounted || position === undefined) return undefined;
     const { db } = this.master === undefined ? this.output : this.follower;
     return { ...position, db };
   }
