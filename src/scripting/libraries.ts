@@ -34,8 +34,6 @@ function bytesOf({ name, code, functions }: Library): number {
 
 /** See the top of the file. */
 export class Libraries {
-  /** Grows with each change. */
-  changeCount = 0;
   readonly #libraries = new Map<string, Library>();
   /** By name in lower case: FCALL does not mind the case. */
   readonly #functions = new Map<string, LibraryFunction>();
@@ -87,7 +85,6 @@ export class Libraries {
   delete(name: string): boolean {
     const library = this.#libraries.get(name);
     if (library === undefined) return false;
-    this.changeCount++;
     this.#last = undefined;
     this.#libraries.delete(name);
     this.#bytes -= bytesOf(library);
@@ -98,7 +95,6 @@ export class Libraries {
   }
 
   clear(): void {
-    this.changeCount++;
     this.#last = undefined;
     this.#libraries.clear();
     this.#functions.clear();
@@ -123,7 +119,6 @@ export class Libraries {
   }
 
   #link(library: Library): void {
-    this.changeCount++;
     this.#libraries.set(library.name, library);
     this.#bytes += bytesOf(library);
     for (const [name, one] of library.functions) {
@@ -132,12 +127,16 @@ export class Libraries {
   }
 
   /** Takes all libraries of `other`, or none, and returns the error. */
-  join(other: Libraries, isReplacing: boolean): string | undefined {
+  join(
+    other: Libraries,
+    mayReplace: (library: Library) => boolean,
+  ): string | undefined {
     const taken = new Set<LibraryFunction>();
-    for (const { name } of other.all()) {
+    for (const library of other.all()) {
+      const { name } = library;
       const old = this.#libraries.get(name);
       if (old === undefined) continue;
-      if (!isReplacing) return `Library ${name} already exists`;
+      if (!mayReplace(library)) return `Library ${name} already exists`;
       for (const one of old.functions.values()) taken.add(one);
     }
     for (const [key, { name }] of other.#functions) {

@@ -155,7 +155,7 @@ function configRewriteHandler(call: Call): void {
   const { cluster, config } = call.services;
   const problem = config.rewrite();
   if (problem !== null) return call.reply.error(problem);
-  cluster?.settings.noteSaved("options");
-  if (config.values.aclfile === "") cluster?.settings.noteSaved("users");
+  cluster?.settings.noteFile("options");
+  if (config.values.aclfile === "") cluster?.settings.noteFile("users");
   call.reply.ok();
 }

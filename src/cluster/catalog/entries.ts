@@ -6,16 +6,24 @@
 import { toHex } from "../../base/newer_builtins.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
-import { catalogPrefix } from "../topology/store_keys.ts";
+import { STORE_OPERATIONS_MAX } from "../../base/limits.ts";
+import { memberOf } from "../topology/formats.ts";
+import { catalogPrefix, searchKey } from "../topology/store_keys.ts";
 
 export const CATALOG_FORMAT = 1;
 /** The text of an entry, which must fit one request to the store. */
-export const ENTRY_BYTES_MAX = 512 * 1024;
+const ENTRY_BYTES_MAX = 512 * 1024;
 
-export const PART_NAMES = ["users", "options", "functions", "scripts"] as const;
+const PART_NAMES = [
+  "users",
+  "options",
+  "functions",
+  "scripts",
+  "search",
+] as const;
 export type PartName = typeof PART_NAMES[number];
 
-/** One user, option, library or script. Its name and value are byte strings. */
+/** One user, option, library or script, or all search definitions. Its name and value are byte strings. */
 export interface Item {
   readonly part: PartName;
   readonly name: string;
@@ -28,13 +36,99 @@ export interface CatalogEntry extends Item {
   readonly version: number;
 }
 
+/** The search definitions are one item, whose value is their commands as JSON. */
+export const SEARCH_ID: string = idOf({ part: "search", name: "" });
+/** The entry of `SCRIPT FLUSH`, which deletes all scripts with lower versions. */
+export const FLUSH_ID: string = idOf({ part: "scripts", name: "" });
+/** The value of a library that is too large for the catalog, which each shard has by itself. */
+export const OVERSIZED = "";
+/** The version of search definitions that were stored without one. */
+export const UNVERSIONED = -1;
+
+export function digestOf(text: string): string {
+  return toHex(sha1(toBytes(text)));
+}
+
 /** The key of an item, after the cluster's prefix. A name may be any bytes, of any length. */
 export function idOf({ part, name }: Pick<Item, "part" | "name">): string {
-  return `${part}/${toHex(sha1(toBytes(name)))}`;
+  return `${part}/${digestOf(name)}`;
 }
 
 export function keyOf(cluster: string, id: string): string {
-  return catalogPrefix(cluster) + id;
+  return id === SEARCH_ID ? searchKey(cluster) : catalogPrefix(cluster) + id;
+}
+
+/** Returns undefined for a key that is not of this cluster's catalog. */
+export function idOfKey(cluster: string, key: string): string | undefined {
+  if (key === searchKey(cluster)) return SEARCH_ID;
+  const prefix = catalogPrefix(cluster);
+  return key.startsWith(prefix) ? key.slice(prefix.length) : undefined;
+}
+
+export function isCode({ part }: Item): boolean {
+  return part === "functions" || part === "scripts";
+}
+
+/** The order of an item's entries (C1). Of equal versions, a deletion wins, and then the longer value. */
+export function outranks(
+  entry: CatalogEntry,
+  other: CatalogEntry | undefined,
+): boolean {
+  if (other === undefined) return true;
+  if (entry.version !== other.version) return entry.version > other.version;
+  const [a, b] = [entry.value, other.value];
+  if (a === null || b === null) return b !== null;
+  return a.length === b.length ? a > b : a.length > b.length;
+}
+
+/** Whether the store takes an item. */
+export function fits(item: Item): boolean {
+  return entryText({ ...item, version: 0 }).length <= ENTRY_BYTES_MAX;
+}
+
+/** Divides items into runs that each fit one request to the store. */
+export function batches<One extends Pick<Item, "value">>(
+  items: readonly One[],
+): One[][] {
+  const runs: One[][] = [];
+  let bytes = Infinity;
+  for (const item of items) {
+    const { length } = JSON.stringify(item.value);
+    bytes += length;
+    if (
+      bytes > ENTRY_BYTES_MAX || runs.at(-1)!.length === STORE_OPERATIONS_MAX
+    ) {
+      runs.push([]);
+      bytes = length;
+    }
+    runs.at(-1)!.push(item);
+  }
+  return runs;
+}
+
+/** The text of an entry in the store, where search definitions have their own format. */
+export function storedText(entry: CatalogEntry): string {
+  return entry.part === "search"
+    ? `{"format":1,"version":${entry.version},"commands":${entry.value}}`
+    : entryText(entry);
+}
+
+/** Reads a {@linkcode storedText}. Returns undefined if it is corrupt, or of a later format. */
+export function parseStored(
+  id: string,
+  text: string,
+): CatalogEntry | undefined {
+  if (id !== SEARCH_ID) return parseEntry(text);
+  const commands = memberOf(text, "commands");
+  const version = Number(memberOf(text, "version") ?? UNVERSIONED);
+  const isValid = memberOf(text, "format") === 1 &&
+    Number.isSafeInteger(version) && Array.isArray(commands) &&
+    commands.every((one) =>
+      Array.isArray(one) && one.length > 0 &&
+      one.every((word) => typeof word === "string")
+    );
+  if (!isValid) return undefined;
+  return { part: "search", name: "", version, value: JSON.stringify(commands) };
 }
 
 export function entryText(

@@ -28,8 +28,8 @@ export interface ShardPlace {
 /** The cluster's catalog, for the commands that change functions and scripts. */
 export interface CodeCatalog {
   readonly isOn: boolean;
-  /** Records a command that has succeeded in one shard; false if the others must still run it. */
-  record(command: readonly Uint8Array[], reply: Uint8Array): Promise<boolean>;
+  /** Whether the catalog takes a command's change from one shard to all nodes. */
+  spreads(command: readonly Uint8Array[]): boolean;
 }
 
 /** The cluster as it is known at the moment. */
@@ -167,13 +167,30 @@ async function changeCode(
 ): Promise<Uint8Array> {
   const [first, ...others] = places.shards()
     .toSorted(({ distance: a = 1 }, { distance: b = 1 }) => a - b);
+  const isSpread = catalog.spreads(command);
   const reply = await errands.run(first.slot, command);
-  if (isError(reply) || await catalog.record(command, reply)) return reply;
+  if (isError(reply) || isSpread && catalog.spreads(command)) return reply;
   if (at === "nodes") tellReplicas(places, errands, command);
+  // The catalog may have brought the other shards all or a part of the change.
+  const again = at === "nodes" ? command : replacing(command);
   const replies = await Promise.all(
-    others.map(({ slot }) => errands.run(slot, command)),
+    others.map(({ slot }) => errands.run(slot, again)),
   );
-  return join([reply, ...replies], "first");
+  return replies.find((one) =>
+    isError(one) && !fromBytes(one).startsWith("-ERR Library not found")
+  ) ?? reply;
+}
+
+/** The form of a `FUNCTION` command that does not mind libraries that exist. */
+function replacing(command: readonly Uint8Array[]): readonly Uint8Array[] {
+  const [container, name, payload, policy] = command;
+  const replace = toBytes("REPLACE");
+  if (/^load$/i.test(fromBytes(name))) {
+    return [container, name, replace, command.at(-1)!];
+  }
+  const isAppending = /^restore$/i.test(fromBytes(name)) &&
+    (policy === undefined || /^append$/i.test(fromBytes(policy)));
+  return isAppending ? [container, name, payload, replace] : command;
 }
 
 function runInAll(

@@ -179,8 +179,12 @@ export class StoreMirror {
    * Replaces entries, all or none. False: somebody else was faster, and what they did
    * is known now. Resolves when the outcome is certain, however long that takes.
    * Rejects with `StoreError` if the store is out of reach and nothing has been done.
+   * @param onRejected is told why the store refused, if nobody else was faster
    */
-  async swap(swaps: readonly Swap[]): Promise<boolean> {
+  async swap(
+    swaps: readonly Swap[],
+    onRejected?: (reason: string) => void,
+  ): Promise<boolean> {
     const conditions = swaps.map(({ key, revision }) => ({ key, revision }));
     const changes = swaps.map(({ key, value }) => ({ key, value }));
     for (let isAsked = false;; isAsked = true) {
@@ -188,6 +192,7 @@ export class StoreMirror {
       if (outcome.kind === "done") return true;
       if (outcome.kind === "refused" && !isAsked) {
         await this.refresh();
+        if (!this.#isOvertaken(swaps)) onRejected?.(outcome.reason);
         return false;
       }
       // From here on it may have been executed, or may be at any time.
@@ -210,6 +215,10 @@ export class StoreMirror {
       if (!(error instanceof StoreError)) throw error;
       return false;
     }
+    return this.#isOvertaken(swaps);
+  }
+
+  #isOvertaken(swaps: readonly Swap[]): boolean {
     return swaps.some(({ key, revision }) => this.revisionOf(key) !== revision);
   }
 

@@ -95,7 +95,7 @@ export class ClusterNode implements LocalNode, Sharding {
   readonly catalog: Catalog;
   readonly settings: SharedSettings;
   readonly sharedPort: SharedPort;
-  readonly #code: SharedCode;
+  readonly code: SharedCode;
   readonly #login: NodeLogin;
   readonly #documents: DeltaStore;
   readonly #compactor: StoreCompactor;
@@ -132,7 +132,7 @@ export class ClusterNode implements LocalNode, Sharding {
         this.#offsets.forget(node);
         this.#replies = this.#newReplies(this.view);
         if (!this.links.isLinked(node)) this.shard.doubt(node);
-        else this.catalog.askForEntries(node);
+        else this.catalog.peers.noteLinked(node);
       },
       onBusy: (busy) => {
         this.health.noteBusy();
@@ -163,17 +163,21 @@ export class ClusterNode implements LocalNode, Sharding {
     const mayWrite = (): boolean =>
       this.shard.isLeading && server.pause.mode === undefined &&
       !server.state.isLoading && !server.state.isEnding;
-    const catalog = this.catalog = new Catalog(server, keeper, links, mayWrite);
+    const isStoreWritable = (): boolean => health.storeState === "available";
+    const catalog = this.catalog = new Catalog(server, keeper, links, {
+      hasData: () => this.#hasData,
+      mayWrite,
+      isStoreWritable,
+    });
     this.settings = new SharedSettings(server, {
       catalog,
-      seesOneServer: (client) => routing.seesOneServer(client),
       shareEventClasses: (client) => this.events.shareSetting(client),
     });
-    this.#code = new SharedCode(server, {
+    this.code = new SharedCode(server, {
       catalog,
       links,
       mayWrite,
-      isStoreWritable: () => health.storeState === "available",
+      isStoreWritable,
     });
     this.#login = new NodeLogin(server, secrets);
     this.sharedPort = new SharedPort(server);
@@ -183,7 +187,7 @@ export class ClusterNode implements LocalNode, Sharding {
       links,
       transactions,
       () => catalog.document?.clear(),
-      this.#code,
+      this.code,
     );
     this.events = new ClusterEvents(server, links, view);
     receiveStandIns(
@@ -203,7 +207,7 @@ export class ClusterNode implements LocalNode, Sharding {
       {
         onLead: () => {
           transactions.lead(this.shard.leadingEpoch);
-          catalog.noteLead();
+          catalog.applyAgain("functions");
           this.journal.follow();
           this.moves.noteLead();
         },
@@ -254,6 +258,7 @@ export class ClusterNode implements LocalNode, Sharding {
       lifecycle.replicas!,
     );
     this.#hasData = true;
+    this.catalog.resume();
     this.shard.start();
     this.strayKeys.adopt();
     this.#updateSharedPort();
@@ -261,7 +266,7 @@ export class ClusterNode implements LocalNode, Sharding {
 
   cron(): void {
     this.catalog.resume();
-    this.#code.cron();
+    this.code.cron();
     this.#updateSharedPort();
   }
 
@@ -340,7 +345,7 @@ export class ClusterNode implements LocalNode, Sharding {
     this.#reach(view);
     this.transactions.follow(before);
     this.catalog.follow();
-    this.#code.follow(view, before);
+    this.code.follow(view, before);
     this.#updateSharedPort();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);

@@ -13,8 +13,8 @@ export type Formats = Readonly<Record<string, number>>;
 export const FORMATS = {
   /** Messages between nodes. Each connection negotiates its own version. */
   bus: 1,
-  /** The entries of the catalog, and the login of nodes (decision 0091). */
-  catalog: 1,
+  /** The entries of the catalog, and the login of nodes (decision 0091). Version 2 keeps every part on each node. */
+  catalog: 2,
   /** The cluster's document. Version 2 is a delta (document_delta.ts). */
   document: 2,
   /** Feeds of events and the question for key counts (decision 0077). Version 2 counts all subscribers. */

@@ -52,12 +52,13 @@ function aclLoadHandler(call: Call): void {
     .filter((line) => before.has(line) !== after.has(line))
     .map((line) => line.split(" ")[1]);
   replyWhenShared(call, { users });
+  call.services.cluster?.settings.noteFile("users");
 }
 
 function aclSaveHandler(call: Call): void {
   if (!hasFile(call)) return;
   if (call.services.access.saveFile()) {
-    call.services.cluster?.settings.noteSaved("users");
+    call.services.cluster?.settings.noteFile("users");
     call.reply.ok();
   } else {
     call.reply.error(

@@ -92,17 +92,31 @@ export interface SettingsChange {
   readonly options?: readonly string[];
 }
 
-/** The settings that all nodes have in common, for the clients of a forwarding port. */
+/** The settings that all nodes have in common. */
 export interface SettingsControl<Call> {
   /** Has the other nodes take a change, if it concerns them, and then replies. */
   share(call: Call, change: SettingsChange, reply: (call: Call) => void): void;
-  /** This node has written them to its files. */
-  noteSaved(part: "users" | "options"): void;
+  /** This node has just read or written their file. */
+  noteFile(part: "users" | "options"): void;
+}
+
+/** The code that all nodes have in common. The reply to a shared change waits for the other nodes. */
+export interface CodeControl<Call> {
+  /** The command has changed these libraries, and with `isFlush` has deleted all others. */
+  shareLibraries(call: Call, names: readonly string[], isFlush?: boolean): void;
+  /** The command has loaded a script. An empty name without a source stands for a flush. */
+  shareScript(call: Call, name: string, source: string | null): void;
+  /**
+   * Whether a library's last change came from another node. A client that sends each master
+   * the same command may then repeat that change here, once.
+   */
+  isRepeat(call: Call, name: string): boolean;
 }
 
 /** Shares the key space with other servers. */
 export interface Sharding<Call> {
   readonly settings: SettingsControl<Call>;
+  readonly code: CodeControl<Call>;
   /** The user and password for other nodes, if `masterauth` may be out of date. */
   readonly login:
     | { readonly user: string; readonly password: string }

@@ -1,5 +1,6 @@
 /** Libraries of functions. */
 
+import { fromBytes } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import { helpHandler, replyUnknownSubcommand } from "../../framework/help.ts";
 import {
@@ -194,10 +195,14 @@ export const functionCommand: CommandSpec = {
 };
 
 function deleteHandler(call: Call): void {
-  if (!call.services.get(Scripting).libraries.delete(call.argText(2))) {
+  const shared = call.services.cluster?.code;
+  const name = call.argText(2);
+  if (call.services.get(Scripting).libraries.delete(name)) {
+    call.addDirty(1);
+    shared?.shareLibraries(call, [name]);
+  } else if (!shared?.isRepeat(call, name)) {
     return call.reply.error("ERR Library not found");
   }
-  call.addDirty(1);
   call.reply.ok();
 }
 
@@ -208,7 +213,10 @@ function flushHandler(call: Call): void {
       "ERR FUNCTION FLUSH only supports SYNC|ASYNC option",
     );
   }
-  call.services.get(Scripting).libraries.clear();
+  const { libraries } = call.services.get(Scripting);
+  const names = [...libraries.all()].map(({ name }) => name);
+  libraries.clear();
+  call.services.cluster?.code.shareLibraries(call, names, true);
   call.addDirty(1);
   call.reply.ok();
 }
@@ -266,6 +274,13 @@ function matches(call: Call, pattern: number, name: string): boolean {
   ) !== 0;
 }
 
+/** Whether a library with this code has come from another master, to which the client sent it first. */
+function isRepeat(call: Call, name: string, code: Uint8Array): boolean {
+  const known = call.services.get(Scripting).libraries.get(name);
+  return known !== undefined && fromBytes(known.code) === fromBytes(code) &&
+    call.services.cluster?.code.isRepeat(call, name) === true;
+}
+
 function loadHandler(call: Call): void {
   let isReplacing = false;
   for (let i = 2; i < call.argc - 1; i++) {
@@ -278,9 +293,16 @@ function loadHandler(call: Call): void {
   }
   const last = call.argc - 1;
   const code = call.core.bytes(call.argPtr(last), call.argLength(last));
-  const result = call.services.get(Scripting).loadLibrary(code, isReplacing);
+  let isRepeated = false;
+  const result = call.services.get(Scripting).loadLibrary(
+    code,
+    (name) => isReplacing || (isRepeated = isRepeat(call, name, code)),
+  );
   if ("error" in result) return call.reply.error(result.error);
-  call.addDirty(1);
+  if (!isRepeated) {
+    call.addDirty(1);
+    call.services.cluster?.code.shareLibraries(call, [result.name]);
+  }
   call.reply.text(result.name);
 }
 
@@ -293,8 +315,22 @@ function restoreHandler(call: Call): void {
     );
   }
   const payload = call.core.bytes(call.argPtr(2), call.argLength(2));
-  const problem = call.services.get(Scripting).restore(payload, policy);
+  const scripting = call.services.get(Scripting);
+  const before = new Set(scripting.libraries.all());
+  let isRepeated = false;
+  const problem = scripting.restore(
+    payload,
+    policy,
+    ({ name, code }) => isRepeated = isRepeat(call, name, code),
+  );
   if (problem !== undefined) return call.reply.error(problem);
+  if (isRepeated) call.rewrite(["FUNCTION", "RESTORE", payload, "REPLACE"]);
+  const after = new Set(scripting.libraries.all());
+  const names = [...before, ...after]
+    .filter((one) => before.has(one) !== after.has(one)).map(({ name }) =>
+      name
+    );
+  call.services.cluster?.code.shareLibraries(call, names, policy === "flush");
   call.addDirty(1);
   call.reply.ok();
 }

@@ -173,6 +173,7 @@ function flushHandler(call: Call): void {
     return call.reply.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
   }
   call.services.get(Scripting).flushScripts();
+  call.services.cluster?.code.shareScript(call, "", null);
   call.reply.ok();
 }
 
@@ -189,8 +190,9 @@ function loadHandler(call: Call): void {
     call.argLength(2),
     true,
   );
-  if (typeof loaded === "string") call.reply.error(loaded);
-  else call.reply.text(loaded.name);
+  if (typeof loaded === "string") return call.reply.error(loaded);
+  call.services.cluster?.code.shareScript(call, loaded.name, call.argText(2));
+  call.reply.text(loaded.name);
 }
 
 function showHandler(call: Call): void {

@@ -39,6 +39,7 @@ import {
   spend,
   untagged,
 } from "../mod.ts";
+import type { Library } from "../libraries.ts";
 import { ScriptCaller, type ScriptState } from "./script_caller.ts";
 import { replyScriptError, startRefusal } from "./script_reply.ts";
 import {
@@ -197,12 +198,12 @@ export class Scripting implements ScriptRunner {
   /** Makes a library of its code. */
   loadLibrary(
     code: Uint8Array<ArrayBuffer>,
-    isReplacing: boolean,
+    mayReplace: (name: string) => boolean,
   ): { readonly name: string } | { readonly error: string } {
     return this.#loadInto(
       this.libraries,
       code,
-      isReplacing,
+      mayReplace,
       // It has loaded in time before, perhaps on a faster machine.
       this.#server.executor.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
     );
@@ -211,14 +212,14 @@ export class Scripting implements ScriptRunner {
   #loadInto(
     libraries: Libraries,
     code: Uint8Array<ArrayBuffer>,
-    isReplacing: boolean,
+    mayReplace: (name: string) => boolean,
     timeoutMs: number,
   ): { readonly name: string } | { readonly error: string } {
     const library = this.#functions.load(
       code,
       timeoutMs,
       (name) =>
-        isReplacing || libraries.get(name) === undefined
+        libraries.get(name) === undefined || mayReplace(name)
           ? undefined
           : `Library '${name}' already exists`,
     );
@@ -245,7 +246,7 @@ export class Scripting implements ScriptRunner {
     isReplacing: boolean,
     into = this.libraries,
   ): string | undefined {
-    const result = this.#loadInto(into, code, isReplacing, 0);
+    const result = this.#loadInto(into, code, () => isReplacing, 0);
     return "error" in result ? result.error.slice("ERR ".length) : undefined;
   }
 
@@ -265,15 +266,17 @@ export class Scripting implements ScriptRunner {
   restore(
     payload: Uint8Array<ArrayBuffer>,
     policy: "append" | "replace" | "flush",
+    mayReplace: (library: Library) => boolean = () => false,
   ): string | undefined {
     const restored = new Libraries();
     let problem = decodePayload(this.#server.core, payload, (code) => {
-      const result = this.#loadInto(restored, code, false, 0);
+      const result = this.#loadInto(restored, code, () => false, 0);
       return "error" in result ? result.error.slice("ERR ".length) : undefined;
     });
     if (problem === undefined) {
       if (policy === "flush") this.libraries.become(restored);
-      else problem = this.libraries.join(restored, policy === "replace");
+      else {problem = this.libraries.join(restored, (one) =>
+          policy === "replace" || mayReplace(one));}
     }
     return problem && `ERR ${problem}`;
   }

@@ -1,16 +1,15 @@
 /**
- * The search definitions of a cluster: a document of the cluster's catalog, with its own key
- * and format (decisions 0080 and 0091).
+ * The search definitions of a cluster: one item of the cluster's catalog
+ * (decisions 0080 and 0091).
  */
 
 import { StoreError } from "../../cluster/metadata_store/store.ts";
-import { memberOf, newerFormatOf } from "../../cluster/topology/formats.ts";
+import { newerFormatOf } from "../../cluster/topology/formats.ts";
 import { searchKey } from "../../cluster/topology/store_keys.ts";
 import type { Call } from "../../framework/call.ts";
 import {
   type Catalog,
   catalogCommands,
-  type Command,
   EMPTY_CATALOG,
   isEmpty,
 } from "../catalog/catalog.ts";
@@ -25,12 +24,11 @@ import type { ClusterNode } from "../../cluster/node/cluster_node.ts";
 import { deleteKeysInShards } from "./delete_keys.ts";
 import type { Server } from "../../server/server.ts";
 import { within } from "../../base/sleep.ts";
-import type { CatalogDocument } from "../../cluster/catalog/node/catalog.ts";
-import { formatsOf } from "../../cluster/catalog/node/catalog_store.ts";
+import type { CatalogDocument } from "../../cluster/catalog/node/parts.ts";
+import { type Item, SEARCH_ID } from "../../cluster/catalog/entries.ts";
+import { formatsOf } from "../../cluster/catalog/node/catalog_peers.ts";
 
 const FORMAT = 1;
-/** Asks a node to read the store now. */
-const QUESTION = "search-catalog";
 /** A client waits so long for the store. */
 const STORE_MS_MAX = 30_000;
 
@@ -46,84 +44,50 @@ export interface CatalogChange {
   onDone?(call: Call, before: Catalog, after: Catalog): void;
 }
 
-function isCommands(value: unknown): value is Command[] {
-  return Array.isArray(value) &&
-    value.every((one) =>
-      Array.isArray(one) && one.length > 0 &&
-      one.every((word) => typeof word === "string")
-    );
+function itemOf(catalog: Catalog): Item {
+  const value = JSON.stringify(catalogCommands(catalog));
+  return { part: "search", name: "", value };
 }
 
-/** Keeps this node's catalog in step with the store. */
+/** Keeps this node's catalog in step with the cluster's. */
 export class ClusterCatalog implements CatalogDocument {
   readonly history: CatalogHistory = new CatalogHistory();
   readonly #server: Server;
   readonly #node: ClusterNode;
   readonly #indexes: Indexes;
-  /** The store's value that was read last. */
-  #text: string | undefined = undefined;
-  /** The catalog in that value; a string says why it has none. */
-  #stored: Catalog | string = EMPTY_CATALOG;
-  #isPublishing = false;
+  /** The value of the entry that is in force. */
+  #adopted: string | undefined = undefined;
 
   constructor(node: ClusterNode, indexes: Indexes) {
     this.#server = node.server;
     this.#node = node;
     this.#indexes = indexes;
-    node.links.answer(QUESTION, async () => {
-      await node.keeper.mirror.refresh();
-      await this.#whenAdopted();
-      return "";
-    });
   }
 
-  /** Whether the store has a catalog, which takes precedence over those in files. */
+  get #value(): string | undefined {
+    return this.#node.catalog.copy.get(SEARCH_ID)?.value ?? undefined;
+  }
+
+  /** Whether the cluster has definitions, which take precedence over those in the data. */
   get isKnown(): boolean {
-    return this.#text !== undefined && typeof this.#stored !== "string";
+    return this.#value !== undefined;
   }
 
-  get #key(): string {
-    return searchKey(this.#node.keeper.membership.cluster);
+  adopt(): void {
+    const value = this.#value;
+    if (value === undefined || value === this.#adopted) return;
+    this.#adopted = value;
+    const catalog = this.#indexes.parse(JSON.parse(value));
+    this.#indexes.adopt(catalog);
+    this.history.add(this.#server.clock.nowMs(), catalogCommands(catalog));
   }
 
-  /** Takes the store's catalog. If the store has none, as after a loss, it is given this node's. */
-  follow(): void {
-    const { mirror } = this.#node.keeper;
-    const text = mirror.get(this.#key)?.value;
-    if (text === undefined) {
-      this.#text = undefined;
-      if (mirror.isRead && !isEmpty(this.#indexes.latest)) this.#publish();
-    } else if (text !== this.#text) {
-      this.#text = text;
-      const stored = this.#stored = this.#parse(text);
-      if (typeof stored === "string") this.#server.log.cluster.warning(stored);
-      else {
-        this.#server.whenSettled(() => {
-          if (stored !== this.#stored) return;
-          this.#indexes.adopt(stored);
-          this.history.add(this.#server.clock.nowMs(), catalogCommands(stored));
-        });
-      }
-    }
-  }
-
-  #parse(text: string): Catalog | string {
-    const commands = memberOf(text, "commands");
-    return newerFormatOf("search", text) ??
-      (isCommands(commands)
-        ? this.#indexes.parse(commands)
-        : `The search catalog in the cluster store is corrupt. Delete its key ${this.#key}`);
-  }
-
-  #whenAdopted(): Promise<void> {
-    return new Promise((resolve) => this.#server.whenSettled(resolve));
-  }
-
-  #publish(): void {
-    if (this.#isPublishing || !this.#isGateOpen) return;
-    this.#isPublishing = true;
-    this.#tryUpdate((catalog) => catalog)
-      .finally(() => this.#isPublishing = false);
+  offer(): void {
+    if (this.isKnown) return;
+    this.#adopted = undefined;
+    const { latest } = this.#indexes;
+    if (isEmpty(latest) || !this.#isGateOpen) return;
+    this.#node.catalog.merge({ ...itemOf(latest), version: 0 });
   }
 
   /** Empties the catalog. A failure is logged. */
@@ -185,26 +149,20 @@ export class ClusterCatalog implements CatalogDocument {
         null,
       );
     }
-    await this.#node.catalog.store.confirm(QUESTION, "");
-    await this.#whenAdopted();
     return result;
   }
 
   async #swap(
     edit: (catalog: Catalog) => Catalog,
   ): Promise<[Catalog, Catalog]> {
-    const { catalog, keeper } = this.#node;
     let result!: [Catalog, Catalog];
     try {
-      await keeper.mirror.refresh();
-      await catalog.store.update(() => {
+      await this.#node.catalog.transact(() => {
         const before = this.#current();
         const after = edit(before);
         checkSize(before, after, CLUSTER_CATALOG_BYTES_MAX);
         result = [before, after];
-        const commands = catalogCommands(after);
-        const value = JSON.stringify({ format: FORMAT, commands });
-        return [{ key: this.#key, value }];
+        return itemOf(after);
       });
       return result;
     } catch (error) {
@@ -224,9 +182,16 @@ export class ClusterCatalog implements CatalogDocument {
         null,
       );
     }
-    this.follow();
-    if (this.#text === undefined) return this.#indexes.latest;
-    if (typeof this.#stored !== "string") return this.#stored;
-    throw new SearchError(`ERR ${this.#stored}`, null);
+    const { catalog: { store }, keeper } = this.#node;
+    if (store.get(SEARCH_ID) === undefined) {
+      const key = searchKey(keeper.membership.cluster);
+      const problem = newerFormatOf("search", store.textOf(SEARCH_ID)!) ??
+        `The search catalog in the cluster store is corrupt. Delete its key ${key}`;
+      throw new SearchError(`ERR ${problem}`, null);
+    }
+    const value = this.#value;
+    return value === undefined || value === this.#adopted
+      ? this.#indexes.latest
+      : this.#indexes.parse(JSON.parse(value));
   }
 }

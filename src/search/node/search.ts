@@ -82,7 +82,7 @@ export class Search implements CatalogKeeper {
       this.#indexes,
     );
     this.#temporary.joinCluster(node, this.#shared);
-    this.#shared.follow();
+    this.#shared.adopt();
   }
 
   get options(): SearchOptions {
@@ -331,6 +331,5 @@ export class Search implements CatalogKeeper {
       ...moduleData.flatMap((data) => importedCommands(data, warn)),
     ];
     if (all.length > 0) this.#indexes.adopt(this.#indexes.parse(all));
-    this.#shared?.follow();
   }
 }

@@ -71,8 +71,8 @@ export class TemporaryIndexes {
   }
 
   async #othersHaveReached(stage: Stage, name: string): Promise<boolean> {
-    const store = this.#cluster?.node.catalog.store;
-    return (await store?.confirm(QUESTION, JSON.stringify([stage, name])))
+    const peers = this.#cluster?.node.catalog.peers;
+    return (await peers?.confirm(QUESTION, JSON.stringify([stage, name])))
       ?.isUnanimous ?? true;
   }
 

@@ -1,126 +1,133 @@
 /**
- * The cluster's catalog (decision 0091): the users, options, functions and scripts that have
- * been changed through a forwarding port. Each is an entry of the cluster store with a version,
- * which a node applies once. What has no entry stays as each node has it.
+ * The cluster's catalog: users, options, functions, scripts and search definitions. The store
+ * and every node have an entry for each item that has been changed, and the higher version wins
+ * wherever two entries meet. C1 to C6 are the rules of decision 0091 and model/catalog.c.
  */
 
-import { STORE_OPERATIONS_MAX } from "../../../base/limits.ts";
-import { sleep } from "../../../base/sleep.ts";
+import { strict as assert } from "node:assert";
+import { sleep, within } from "../../../base/sleep.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
-import { type Entry, StoreError } from "../../metadata_store/store.ts";
+import { StoreError } from "../../metadata_store/store.ts";
 import type { ViewKeeper } from "../../node/view_keeper.ts";
-import { catalogPrefix } from "../../topology/store_keys.ts";
+import { optionsOf } from "../../options.ts";
 import {
+  batches,
   type CatalogEntry,
-  ENTRY_BYTES_MAX,
-  entryText,
+  FLUSH_ID,
   idOf,
+  idOfKey,
+  isCode,
   type Item,
-  keyOf,
-  parseEntry,
-  PART_NAMES,
+  outranks,
   type PartName,
+  storedText,
+  UNVERSIONED,
 } from "../entries.ts";
-import { CatalogCopy, type Copied } from "./catalog_copy.ts";
-import { CatalogStore, type Confirmation, formatsOf } from "./catalog_store.ts";
-import { type Part, partsOf } from "./parts.ts";
+import { CatalogCopy } from "./catalog_copy.ts";
+import { CatalogPeers, formatsOf } from "./catalog_peers.ts";
+import { CatalogStore, type Repair } from "./catalog_store.ts";
+import { type CatalogDocument, type Parts, partsOf } from "./parts.ts";
 
-/** Carries entries of the store, and is answered when the node has applied them. */
-const CHANGED = "catalog-changed";
-/** Asks for the users and options from a position on. */
-const ENTRIES = "catalog-entries";
-const RETRY_MS = 500;
 const POLL_MS = 10;
+/** A repair waits so long, because the mirror may only be late. It doubles while repairs fail. */
+const REPAIR_MS = 100;
+const REPAIR_MS_MAX = 5000;
+/** After so long, a change goes to the other nodes before the store has it. */
+const WRITE_MS_MAX = 5000;
+/** A client waits so long for the store. */
+const STORE_MS_MAX = 15_000;
 const DELETIONS_MAX = 1000;
+/** The distance between the versions of changes, which leaves room for those of C5. */
+const STEP = 2 ** 10;
+/** The distance that outranks what an absent node may have, and the store may have lost. */
+const LEAP = 2 ** 30;
 
-/** A change of an item. */
+/** A change that a command has made on this node. */
 export interface Change extends Item {
-  /** Makes the value anew if another node has changed the item at the same time. */
+  /** Makes the value again if another change of the item has come first. */
   readonly redo?: ((value: string | null) => string | null) | undefined;
 }
 
-/** A value of the catalog with its own key and format: the definitions of search indexes. */
-export interface CatalogDocument {
-  /** The cluster store has changed. */
-  follow(): void;
-  /** A client has flushed database 0 in all shards. Resolves when the document is empty too. */
-  clear(): Promise<void>;
+/** What the catalog asks of its node. */
+export interface CatalogNode {
+  /** Whether the node has loaded its data since it started. */
+  hasData(): boolean;
+  /** Whether the node leads its shard, and may execute writes now. */
+  mayWrite(): boolean;
+  isStoreWritable(): boolean;
 }
 
-/** The newest entry that this node knows of an item. */
-interface Known extends Copied {
-  entry: CatalogEntry;
-  configured: string | null;
-  isSaved: boolean;
-}
-
-/** Keeps this node in step with the catalog, and writes changes to it. */
+/** Merges entries from the store and other nodes, applies them, and adds this node's changes. */
 export class Catalog {
   readonly store: CatalogStore;
-  readonly parts: Readonly<Record<PartName, Part>>;
+  readonly peers: CatalogPeers;
+  readonly copy: CatalogCopy;
+  readonly parts: Parts;
+  /** The libraries that the catalog has changed here, and no command since. */
+  readonly adopted: Set<string> = new Set();
   /** Search sets it when it opens. */
   document: CatalogDocument | undefined = undefined;
   /** Every node reads the catalog, and the cluster has slots. */
   isOn = false;
   /** It has read the store since it started, or has the entries of a node that has. */
   isCaughtUp = false;
-  /** Called when it has caught up, and when the leader has all functions. */
+  /** Called when it has applied entries. */
   onReady: () => void = () => {};
   readonly #server: Server;
   readonly #keeper: ViewKeeper;
-  readonly #links: Links;
-  readonly #mayWrite: () => boolean;
-  readonly #copy: CatalogCopy;
-  readonly #known = new Map<string, Known>();
+  readonly #node: CatalogNode;
   /** The items whose entries have not been applied. */
   readonly #pending = new Set<string>();
-  /** The values of users and options in this node's files. */
-  readonly #configured = new Map<PartName, Map<string, string | null>>();
-  /** Items whose files were edited while this node was down. */
-  readonly #edited = new Set<string>();
+  /** The items for which the store may need a repair. */
+  readonly #unchecked = new Set<string>();
+  /** The last change of each item that has been made here and has no entry yet. */
+  readonly #changing = new Map<string, Change>();
+  /** Entries that are merged when the data has been loaded. */
+  readonly #deferred: CatalogEntry[] = [];
   #cluster: string;
   #hadSlots = false;
   #hasReadStore = false;
-  #isCopyStale = false;
+  #leapedTo = Infinity;
   #isWorkDue = false;
-  /** This node's changes go to the store one after another. */
+  #isRepairing = false;
+  /** This node's changes get their entries one after another. */
   #writing: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
-  /** @param mayWrite whether this node leads its shard, and may execute writes now */
   constructor(
     server: Server,
     keeper: ViewKeeper,
     links: Links,
-    mayWrite: () => boolean,
+    node: CatalogNode,
   ) {
+    const warn = (message: string): void => server.log.cluster.warning(message);
+    const path = `${optionsOf(server).clusterConfigFile}.catalog`;
     this.#server = server;
     this.#keeper = keeper;
-    this.#links = links;
-    this.#mayWrite = mayWrite;
-    this.store = new CatalogStore(keeper, links);
-    this.parts = partsOf(server);
-    this.#copy = new CatalogCopy(server);
+    this.#node = node;
     this.#cluster = keeper.membership.cluster;
-    keeper.onKeys = (keys) => this.#takeKeys(keys);
-    links.answer(CHANGED, (text) => this.#confirm(JSON.parse(text)));
-    links.answer(ENTRIES, (text) => this.#entriesFrom(Number(text)));
+    this.parts = partsOf(server, node.mayWrite, () => this.document);
+    this.copy = new CatalogCopy(server.files, path, this.parts, warn);
+    this.store = new CatalogStore(keeper.mirror, () => this.#cluster, warn);
+    this.peers = new CatalogPeers(keeper, links, {
+      cluster: () => this.#cluster,
+      entries: () => this.isCaughtUp ? this.copy.all() : undefined,
+      merge: (entry) => this.merge(entry),
+      onPulled: () => this.isCaughtUp = true,
+      whenKept: (entries) => this.#whenKept(entries),
+    });
+    keeper.onKeys = (keys) => {
+      if (!this.#hasReadStore) return;
+      this.#mergeStored(
+        keys.flatMap((key) => idOfKey(this.#cluster, key) ?? []),
+      );
+    };
   }
 
-  /** Applies this node's copy, before any client can connect. */
+  /** Applies this node's copy, before the data is loaded and any client can connect. */
   start(): void {
-    for (const part of PART_NAMES) this.#readConfigured(part);
-    for (const copied of this.#copy.read(this.#cluster)) {
-      const { entry, configured, isSaved } = copied;
-      const id = idOf(entry);
-      const before = configured &&
-        (this.parts[entry.part].normalize?.(entry.name, configured) ??
-          configured);
-      this.#known.set(id, { ...copied });
-      if (this.#configuredOf(entry) !== before) this.#edited.add(id);
-      else if (!isSaved) this.#pending.add(id);
-    }
+    for (const id of this.copy.open(this.#cluster)) this.#pending.add(id);
     this.#work();
   }
 
@@ -128,171 +135,131 @@ export class Catalog {
     this.#isClosed = true;
   }
 
-  /** The entries of a part that this node knows. */
   entriesOf(part: PartName): CatalogEntry[] {
-    return [...this.#known.values()].map(({ entry }) => entry)
-      .filter((entry) => entry.part === part);
+    return this.copy.all().flatMap(([, one]) => one.part === part ? one : []);
   }
 
-  /** Whether some entry has not been applied. */
+  /** Whether an entry waits to be applied. */
   get isBehind(): boolean {
     return this.#pending.size > 0;
   }
 
-  // ------------------------------------------------------------ this node's files
-
-  #isConfigured({ part }: Pick<Item, "part">): boolean {
-    return this.parts[part].names !== undefined;
+  /** Whether an item has an entry, and that is its latest change on this node. */
+  isCurrent(id: string): boolean {
+    return this.copy.get(id) !== undefined && !this.#pending.has(id) &&
+      !this.#isChanging(id);
   }
 
-  #readConfigured(part: PartName): void {
-    const { names, valueOf } = this.parts[part];
-    if (names === undefined) return;
-    const values = names().map((name) => [name, valueOf(name)] as const);
-    this.#configured.set(part, new Map(values));
+  #isChanging(id: string): boolean {
+    return this.#changing.has(id) ||
+      id.startsWith("scripts/") && this.#changing.has(FLUSH_ID);
   }
 
-  #configuredOf({ part, name }: Item): string | null {
-    return this.#configured.get(part)?.get(name) ?? null;
+  /** The server has just read or written the file of a part. */
+  noteFile(part: PartName): void {
+    this.copy.noteFile(part, (id) => this.isCurrent(id));
+    this.copy.save(this.#cluster);
   }
 
-  /** A part has been written to this node's files, with whatever was changed here alone. */
-  noteSaved(part: PartName): void {
-    this.#readConfigured(part);
-    for (const [id, known] of this.#known) {
-      if (known.entry.part !== part) continue;
-      known.configured = this.#configuredOf(known.entry);
-      known.isSaved = !this.#pending.has(id);
-      this.#isCopyStale = true;
-    }
-    this.#saveCopy();
-  }
-
-  #saveCopy(): void {
-    if (!this.#isCopyStale) return;
-    const copied = [...this.#known.values()]
-      .filter(({ entry }) => this.#isConfigured(entry));
-    this.#isCopyStale = !this.#copy.write(this.#cluster, copied);
-  }
-
-  // ------------------------------------------------------------------ following
+  // -------------------------------------------------------------------- merging
 
   /** To be called with each new view. */
   follow(): void {
     const { membership: { cluster }, mirror, view } = this.#keeper;
-    const isNew = cluster !== this.#cluster ||
-      mirror.isRead && !this.#hasReadStore;
     if (cluster !== this.#cluster) this.#enter(cluster);
     this.#hadSlots = view.myShard.slotCount > 0;
     this.isOn = formatsOf(view).catalog >= 1 &&
       view.shards.some(({ slotCount }) => slotCount > 0);
-    if (isNew && mirror.isRead) this.#takeAll();
-    this.document?.follow();
+    if (this.#hasReadStore || !mirror.isRead) return;
+    this.#hasReadStore = this.isCaughtUp = true;
+    this.#mergeStored([
+      ...this.store.ids(),
+      ...this.copy.all().map(([id]) => id),
+    ]);
   }
 
   /** A node with slots brings its entries along, unless the other cluster has its own. */
   #enter(cluster: string): void {
     this.#cluster = cluster;
-    this.#isCopyStale ||= this.#known.size > 0;
-    for (const [id, known] of this.#known) {
-      if (this.#hadSlots) known.entry = { ...known.entry, version: 0 };
+    this.#hasReadStore = false;
+    this.#deferred.length = 0;
+    for (const [id, entry] of this.copy.all()) {
+      const isBrought = this.#hadSlots && this.store.get(id) === null &&
+        (entry.value ?? this.copy.configuredOf(entry)) !== null;
+      if (isBrought) this.copy.set(id, { ...entry, version: 0 });
       else this.#forget(id);
     }
+    this.#workSoon();
   }
 
-  #takeAll(): void {
-    const stored = this.#keeper.mirror.under(catalogPrefix(this.#cluster));
-    const ids = [...this.#known.keys(), ...[...stored].map(([id]) => id)];
-    this.#hasReadStore = true;
-    for (const id of new Set(ids)) this.#takeStored(id);
-    for (const id of [...this.#edited]) this.#publishEdit(id);
-    this.#catchUp();
-  }
-
-  #catchUp(): void {
-    this.#workWhenSettled();
-    this.isCaughtUp = true;
-    this.onReady();
-  }
-
-  #takeKeys(keys: readonly string[]): void {
-    if (!this.#hasReadStore) return;
-    const prefix = catalogPrefix(this.#cluster);
-    const own = keys.filter((key) => key.startsWith(prefix));
-    for (const key of own) this.#takeStored(key.slice(prefix.length));
-    if (own.length > 0) this.#workWhenSettled();
-  }
-
-  #storedOf(id: string): CatalogEntry | undefined {
-    const text = this.#keeper.mirror.get(keyOf(this.#cluster, id))?.value;
-    return text === undefined ? undefined : parseEntry(text);
-  }
-
-  #takeStored(id: string): void {
-    const stored = this.#storedOf(id);
-    const known = this.#known.get(id);
-    if (known !== undefined && this.#outranks(known, stored)) {
-      this.#restore(id);
-    } else if (stored !== undefined) this.#take(id, stored);
-    else if (known?.entry.part === "users") this.#trimDeletions();
-    else this.#forget(id);
-  }
-
-  /** The latest deletions stay known, in case the store is rolled back to before them. */
-  #trimDeletions(): void {
-    const deleted = [...this.#known].filter(([, { entry, configured }]) =>
-      entry.value === null && configured === null
-    ).sort(([, a], [, b]) => b.entry.version - a.entry.version);
-    for (const [id] of deleted.slice(DELETIONS_MAX)) {
-      if (!this.#pending.has(id) && !this.#storedOf(id)) this.#forget(id);
+  #mergeStored(ids: readonly string[]): void {
+    for (const id of ids) {
+      const [stored, known] = [this.store.get(id), this.copy.get(id)];
+      this.#check(id);
+      if (!stored) continue;
+      // Release 0.4.0 writes search definitions without a version.
+      const isNew = stored.version === UNVERSIONED &&
+        (!known || this.peers.isMixed && known.value !== stored.value);
+      this.merge(isNew ? { ...stored, version: this.#nextVersion() } : stored);
     }
   }
 
-  /**
-   * Whether the store has lost a user or an option. A deletion is kept only while some node's
-   * files would bring the user back. Functions and scripts have other copies than the store's.
-   */
-  #outranks(known: Known, stored: CatalogEntry | undefined): boolean {
-    const { entry, configured } = known;
-    if (!this.#isConfigured(entry)) return false;
-    return stored === undefined
-      ? entry.value !== null || configured !== null
-      : stored.version < entry.version;
+  /** Takes an entry unless a newer one is known (C1). Every entry comes in through here. */
+  merge(entry: CatalogEntry): void {
+    const id = idOf(entry);
+    if (!outranks(entry, this.copy.get(id)) || this.#isFlushed(entry)) return;
+    if (
+      !this.#node.hasData() &&
+      this.parts[entry.part].affectsLoading?.(entry.name)
+    ) {
+      return void this.#deferred.push(entry);
+    }
+    this.copy.set(id, entry);
+    this.#pending.add(id);
+    this.#check(id);
+    if (id === FLUSH_ID) this.applyAgain("scripts");
+    this.#workSoon();
   }
 
-  #take(id: string, entry: CatalogEntry): void {
-    const known = this.#known.get(id)?.entry;
-    if (known?.version === entry.version && known.value === entry.value) return;
-    const configured = this.#configuredOf(entry);
-    this.#known.set(id, { entry, configured, isSaved: false });
-    this.#pending.add(id);
-    this.#edited.delete(id);
-    this.#isCopyStale ||= this.#isConfigured(entry);
+  #isFlushed({ part, version }: CatalogEntry): boolean {
+    return part === "scripts" &&
+      version < (this.copy.get(FLUSH_ID)?.version ?? 0);
   }
 
   #forget(id: string): void {
-    const entry = this.#known.get(id)?.entry;
-    if (entry === undefined) return;
+    this.copy.delete(id);
     this.#pending.delete(id);
-    this.#known.delete(id);
-    this.#edited.delete(id);
-    this.#isCopyStale ||= this.#isConfigured(entry);
+    this.#check(id);
   }
 
-  /** A new leader's data may lack changes of functions, even those that it has applied before. */
-  noteLead(): void {
-    for (const [id, { entry }] of this.#known) {
-      if (entry.part === "functions") this.#pending.add(id);
+  // ------------------------------------------------------------------- applying
+
+  /** The server may lack entries of a part that it had, as a new leader may lack functions. */
+  applyAgain(part: PartName): void {
+    for (const [id, entry] of this.copy.all()) {
+      if (this.#isFlushed(entry)) this.#forget(id);
+      else if (entry.part === part) this.#pending.add(id);
     }
-    this.#workWhenSettled();
+    this.#workSoon();
   }
 
-  /** Applies what had to wait. */
+  /** Does what had to wait. */
   resume(): void {
-    if (this.isBehind && this.#mayWrite()) this.#workWhenSettled();
+    this.peers.pull();
+    if (this.#node.hasData()) {
+      for (const entry of this.#deferred.splice(0)) this.merge(entry);
+      if (this.#hasReadStore) this.document?.offer();
+    }
+    if (this.#applicable().length > 0) this.#workSoon();
   }
 
-  #workWhenSettled(): void {
+  #applicable(): CatalogEntry[] {
+    return [...this.#pending].filter((id) => !this.#isChanging(id))
+      .map((id) => this.copy.get(id)!)
+      .filter(({ part, name }) => this.parts[part].isReady?.(name) ?? true);
+  }
+
+  #workSoon(): void {
     if (this.#isWorkDue) return;
     this.#isWorkDue = true;
     queueMicrotask(() => this.#server.whenSettled(() => this.#work()));
@@ -301,235 +268,222 @@ export class Catalog {
   #work(): void {
     this.#isWorkDue = false;
     if (this.#isClosed) return;
-    // Deletions first, since a function may have moved to another library.
-    const entries = [...this.#pending].map((id) => this.#known.get(id)!.entry)
-      .filter(({ part }) => part !== "functions" || this.#mayWrite())
-      .sort((a, b) => Number(a.value !== null) - Number(b.value !== null));
-    for (const entry of entries) {
-      this.#pending.delete(idOf(entry));
-      this.#apply(entry);
+    // Deletions come first, since a function may have moved to another library.
+    const entries = this.#applicable().sort((a, b) =>
+      Number(a.value !== null) - Number(b.value !== null) ||
+      a.version - b.version
+    );
+    for (const { part, name, value } of entries) {
+      const { valueOf, apply } = this.parts[part];
+      this.#pending.delete(idOf({ part, name }));
+      if (valueOf(name) === value) continue;
+      if (part === "functions") this.adopted.add(name);
+      const problem = apply(name, value);
+      if (problem === undefined) continue;
+      this.#server.log.cluster.warning(
+        `Cannot apply ${
+          JSON.stringify(name)
+        } of the cluster's ${part}: ${problem}`,
+      );
     }
-    this.#saveCopy();
+    this.copy.save(this.#cluster);
     this.onReady();
   }
 
-  #apply({ part, name, value }: Item): void {
-    const { valueOf, apply } = this.parts[part];
-    const problem = valueOf(name) === value ? undefined : apply(name, value);
-    if (problem === undefined) return;
-    this.#server.log.cluster.warning(
-      `Cannot apply ${
-        JSON.stringify(name)
-      } of the cluster's ${part}: ${problem}`,
-    );
-  }
-
-  // ---------------------------------------------------------------- other nodes
-
-  /** A node that cannot read the store takes the users and options of one that has caught up. */
-  async askForEntries(node: string): Promise<void> {
-    for (let from = 0; !this.isCaughtUp && !this.#isClosed;) {
-      const text = await this.#links.ask(node, ENTRIES, String(from))
-        .catch(() => undefined);
-      if (text === undefined) return;
-      if (text === "") {
-        await sleep(RETRY_MS);
-        continue;
-      }
-      const [cluster, ...texts]: string[] = JSON.parse(text);
-      if (cluster !== this.#cluster) return;
-      for (const entry of texts.flatMap((one) => parseEntry(one) ?? [])) {
-        const version = this.#known.get(idOf(entry))?.entry.version ?? -1;
-        if (entry.version > version) this.#take(idOf(entry), entry);
-      }
-      if (texts.length === 0) this.#catchUp();
-      from += texts.length;
-    }
-  }
-
-  #entriesFrom(position: number): string {
-    if (!this.isCaughtUp) return "";
-    const all = [...this.entriesOf("users"), ...this.entriesOf("options")];
-    const texts = all.slice(position).map(entryText);
-    return JSON.stringify([this.#cluster, ...firstBatch(texts, (one) => one)]);
-  }
-
-  /** Answers with an empty text if this node's copy has the entries too. */
-  async #confirm(entries: readonly Entry[]): Promise<string> {
-    const { mirror } = this.#keeper;
-    this.#keeper.catchUp();
-    const prefix = catalogPrefix(this.#cluster);
-    const ids: string[] = [];
-    for (const stored of entries) {
-      if (!stored.key.startsWith(prefix)) throw new Error("another cluster");
-      const id = stored.key.slice(prefix.length);
-      mirror.note(stored);
-      this.#takeStored(id);
-      ids.push(id);
-      // A direct client may have flushed a script that is loaded again.
-      if (this.#known.get(id)?.entry.part === "scripts") this.#pending.add(id);
-    }
-    await this.#whenApplied(ids);
-    return this.#isCopyStale ? "unsaved" : "";
-  }
-
-  async #whenApplied(ids: readonly string[]): Promise<void> {
-    const { replyGate, whenSettled } = this.#server;
-    for (;;) {
+  /** Resolves when merged entries are in force, to whether they are also on disk (C2). */
+  async #whenKept(entries: readonly CatalogEntry[]): Promise<boolean> {
+    const { config, replyGate, whenSettled } = this.#server;
+    for (const ids = entries.map(idOf);; await sleep(POLL_MS)) {
       await new Promise<void>(whenSettled);
       this.#work();
       // A replica gets functions from its leader.
-      const isDone = !this.#keeper.view.isMaster || this.#isClosed ||
-        !ids.some((id) => this.#pending.has(id));
-      if (isDone) break;
-      await sleep(POLL_MS);
+      const isWaiting = (id: string): boolean =>
+        this.#pending.has(id) &&
+        (this.#keeper.view.isMaster || this.#isChanging(id));
+      if (this.#isClosed || !ids.some(isWaiting)) break;
     }
-    if (!ids.some((id) => id.startsWith("functions/"))) return;
-    await new Promise<void>((resolve) =>
-      replyGate.whenCommitted(resolve, resolve)
-    );
+    if (entries.some(({ part }) => part === "options")) await config.settling;
+    if (entries.some(({ part }) => part === "functions")) {
+      await new Promise<void>((resolve) =>
+        replyGate.whenCommitted(resolve, resolve)
+      );
+    }
+    return !this.#isClosed && this.copy.save(this.#cluster);
+  }
+
+  // -------------------------------------------------------- repairing the store
+
+  /** Writes an item's entry to the store soon, unless the store has it by then (C1). */
+  async #check(id: string): Promise<void> {
+    this.#unchecked.add(id);
+    if (this.#isRepairing) return;
+    this.#isRepairing = true;
+    for (let ms = REPAIR_MS; this.#unchecked.size > 0;) {
+      await sleep(ms);
+      if (this.#isClosed) return;
+      if (!this.#hasReadStore || !this.#node.isStoreWritable()) continue;
+      const expired = this.#expiredDeletions();
+      const repairs: Repair[] = [];
+      for (const one of [...this.#unchecked]) {
+        const entry = this.#repairOf(one, expired.has(one));
+        if (entry === undefined) this.#unchecked.delete(one);
+        else repairs.push([one, entry]);
+      }
+      const isDone = await this.store.repair(repairs);
+      ms = isDone ? REPAIR_MS : Math.min(2 * ms, REPAIR_MS_MAX);
+    }
+    this.#isRepairing = false;
+  }
+
+  /** Returns undefined if the store needs no change, and null if it should drop its entry. */
+  #repairOf(id: string, isExpired: boolean): Repair[1] | undefined {
+    const [stored, known] = [this.store.get(id), this.copy.get(id)];
+    if (stored === undefined) return undefined;
+    if (!known) return stored && this.#isFlushed(stored) ? null : undefined;
+    if (stored !== null) return outranks(known, stored) ? known : undefined;
+    // Release 0.4.0 removes the entries of code that is out of date.
+    const isRemoved = isExpired || isCode(known) && this.peers.isMixed;
+    return isRemoved ? void this.#forget(id) : known;
+  }
+
+  /** The deletions before the latest ones, except of users whom this node's files define. */
+  #expiredDeletions(): Set<string> {
+    const old = this.copy.all()
+      .filter(([id, { value }]) => value === null && id !== FLUSH_ID)
+      .sort(([one, a], [other, b]) =>
+        b.version - a.version || (one < other ? -1 : 1)
+      ).slice(DELETIONS_MAX)
+      .filter(([, entry]) => this.copy.configuredOf(entry) === null);
+    return new Set(old.map(([id]) => id));
   }
 
   // ------------------------------------------------------------------- changing
 
-  /** Whether the store takes an item. */
-  static fits(item: Item): boolean {
-    return entryText({ ...item, version: 0 }).length <= ENTRY_BYTES_MAX;
+  /** A version above all that the store and the running nodes have (C3). */
+  #nextVersion(): number {
+    const { version } = this.copy;
+    // Release 0.4.0 forgets versions, and relies on their being Unix times.
+    if (this.peers.isMixed) {
+      return Math.max(version + 2, this.#server.clock.nowMs());
+    }
+    if (this.peers.hasPulledAll || version >= this.#leapedTo) {
+      return version + STEP;
+    }
+    return this.#leapedTo = version + LEAP;
   }
 
   /**
-   * Writes changes, and resolves to the node that runs and has not confirmed them, if any.
-   * While the store is unreachable, that does not happen.
-   * @param isWanted is asked before each try
+   * Gives changes their entries, and resolves when the running nodes have those (C4). For
+   * users and options it also waits for the store. The result is an error for the client.
    */
-  async publish(
+  async publish(changes: readonly Change[]): Promise<string | undefined> {
+    const { clock } = this.#server;
+    const startMs = clock.monotonicMs();
+    const leftMs = (limitMs: number): number =>
+      startMs + limitMs - clock.monotonicMs();
+    const problems = await Promise.all(
+      batches(changes).map(async (some) => {
+        let { entries, isStored } = await this.#record(
+          some,
+          () => leftMs(WRITE_MS_MAX),
+        );
+        const silent = await this.#announce(entries);
+        while (!isStored && !isCode(some[0])) {
+          if (leftMs(STORE_MS_MAX) <= 0 || this.#isClosed) {
+            return "ERR The change holds on this node, but the cluster store has not confirmed it. The other nodes get it when the store does";
+          }
+          await sleep(REPAIR_MS);
+          isStored = entries.every((one) =>
+            this.store.textOf(idOf(one)) === storedText(one)
+          );
+        }
+        return silent &&
+          `ERR The change is stored, but node ${silent} has not confirmed it`;
+      }),
+    );
+    return problems.find((problem) => problem !== undefined);
+  }
+
+  /** Merges an entry for each change, after the store has taken it or has failed to. */
+  #record(
     changes: readonly Change[],
-    isWanted: () => boolean = () => true,
+    leftMs: () => number,
+  ): Promise<{ entries: CatalogEntry[]; isStored: boolean }> {
+    const ids = changes.map(idOf);
+    const bases = ids.map((id) => this.isCurrent(id) && this.copy.get(id));
+    ids.forEach((id, at) => this.#changing.set(id, changes[at]));
+    const entriesAt = (version: number | undefined): CatalogEntry[] =>
+      changes.map(({ part, name, value, redo }, at) => {
+        const known = this.copy.get(ids[at]);
+        if (redo && known && known !== bases[at]) value = redo(known.value);
+        const entry = {
+          part,
+          name,
+          value,
+          version: version ?? (known?.version ?? 0) + 1,
+        };
+        assert(outranks(entry, known), "a change has an old version");
+        return entry;
+      });
+    const recording = this.#writing.then(async () => {
+      let entries: CatalogEntry[] | undefined = undefined;
+      let isStored: boolean | undefined = undefined;
+      if (this.#hasReadStore && this.#node.isStoreWritable() && leftMs() > 0) {
+        await this.peers.whenPulled();
+        const writing = this.store.write(() =>
+          isStored === undefined ? entries = entriesAt(this.#nextVersion()) : []
+        ).then(() => true, (error) => {
+          if (!(error instanceof StoreError)) throw error;
+          return false;
+        });
+        isStored = await within(writing, Math.max(leftMs(), 0), false);
+      }
+      // C5. Code is acknowledged without the store, so it takes a whole step.
+      entries ??= entriesAt(
+        isCode(changes[0]) ? this.#nextVersion() : undefined,
+      );
+      for (const [at, id] of ids.entries()) {
+        this.merge(entries[at]);
+        if (this.#changing.get(id) === changes[at]) this.#changing.delete(id);
+        // A second flush would drop the scripts that have been cached since.
+        if (id === FLUSH_ID) this.#pending.delete(id);
+      }
+      return { entries, isStored: isStored === true };
+    });
+    this.#writing = recording;
+    return recording;
+  }
+
+  /**
+   * Makes a change that takes effect only if the store takes it. `make` is called again if
+   * another node was faster. Rejects with `StoreError`, and with what `make` throws.
+   */
+  async transact(make: () => Item): Promise<void> {
+    let entries: CatalogEntry[] = [];
+    await this.#keeper.mirror.refresh();
+    await this.peers.whenPulled();
+    await this.store.write(() =>
+      entries = [{ ...make(), version: this.#nextVersion() }]
+    );
+    this.merge(entries[0]);
+    await this.#announce(entries);
+  }
+
+  /** Resolves to a node that runs and has not confirmed the entries, if there is one. */
+  async #announce(
+    entries: readonly CatalogEntry[],
   ): Promise<string | undefined> {
-    const bases = new Map(changes.map((change) => [
-      change,
-      this.#known.get(idOf(change))?.entry.version,
-    ]));
-    let silent: string | undefined = undefined;
-    for (let rest = changes; rest.length > 0;) {
-      const some = firstBatch(rest, ({ value }) => JSON.stringify(value));
-      rest = rest.slice(some.length);
-      await this.#write(() =>
-        isWanted()
-          ? some.flatMap((one) => this.#entryOf(one, bases.get(one)) ?? [])
-          : []
+    const [isKept, { isUnanimous, silent }] = await Promise.all([
+      within(this.#whenKept(entries), STORE_MS_MAX, false),
+      this.peers.announce(entries),
+    ]);
+    // No node is away, so none needs the old deletions.
+    if (isKept && isUnanimous && entries.some(({ value }) => value === null)) {
+      const expired = [...this.#expiredDeletions()].filter((id) =>
+        this.store.get(id)
       );
-      const confirmation = await this.#announce(some.map(idOf));
-      silent ??= confirmation.silent;
-      // A node whose files define the user writes the entry back.
-      const deleted = some.filter(({ part, value }) =>
-        part === "users" && value === null
-      );
-      if (confirmation.isUnanimous) this.withdraw(deleted);
+      this.store.repair(expired.map((id) => [id, null]));
     }
     return silent;
   }
-
-  /** Undefined if the store needs no change. */
-  #entryOf(change: Change, base: number | undefined): CatalogEntry | undefined {
-    const { part, name, redo } = change;
-    const stored = this.#storedOf(idOf(change));
-    if (part === "scripts" && stored !== undefined) return undefined;
-    const isOvertaken = stored !== undefined && stored.version !== base;
-    const value = isOvertaken && redo ? redo(stored.value) : change.value;
-    return { part, name, value, version: this.#versionAfter(stored, base) };
-  }
-
-  /** A hybrid logical clock, so that an item that is made again outranks its forgotten deletion. */
-  #versionAfter(stored: CatalogEntry | undefined, known = 0): number {
-    const nowMs = this.#server.clock.nowMs();
-    return Math.max((stored?.version ?? 0) + 1, known + 1, nowMs);
-  }
-
-  async #announce(ids: readonly string[]): Promise<Confirmation> {
-    const entries = ids.flatMap((id) =>
-      this.#keeper.mirror.get(keyOf(this.#cluster, id)) ?? []
-    );
-    const [own, { isUnanimous, silent }] = await Promise.all([
-      this.#confirm(entries),
-      this.store.confirm(CHANGED, JSON.stringify(entries)),
-    ]);
-    return { isUnanimous: isUnanimous && own === "", silent };
-  }
-
-  /** Takes items out of the catalog, unless they have got other values. The nodes keep what they have. */
-  withdraw(items: readonly Item[]): Promise<unknown> {
-    const writes: Promise<void>[] = [];
-    for (let at = 0; at < items.length; at += STORE_OPERATIONS_MAX) {
-      const some = items.slice(at, at + STORE_OPERATIONS_MAX);
-      writes.push(
-        this.#swap(() =>
-          some.filter((item) =>
-            this.#storedOf(idOf(item))?.value === item.value
-          )
-            .map((item) => ({
-              key: keyOf(this.#cluster, idOf(item)),
-              value: null,
-            }))
-        ),
-      );
-    }
-    return Promise.all(writes);
-  }
-
-  #restore(id: string): void {
-    this.#write(() => {
-      const known = this.#known.get(id);
-      if (!known || !this.#outranks(known, this.#storedOf(id))) return [];
-      return [known.entry];
-    });
-  }
-
-  /** An edit of this node's files is a change like any other, unless the entry has changed since. */
-  #publishEdit(id: string): void {
-    const { entry } = this.#known.get(id)!;
-    const value = this.#configuredOf(entry);
-    this.#write(() => {
-      const stored = this.#storedOf(id);
-      if (!this.#edited.has(id)) return [];
-      const version = this.#versionAfter(stored, entry.version);
-      return [{ ...entry, value, version }];
-    });
-  }
-
-  #write(entries: () => readonly CatalogEntry[]): Promise<void> {
-    return this.#swap(() =>
-      entries().map((entry) => ({
-        key: keyOf(this.#cluster, idOf(entry)),
-        value: entryText(entry),
-      }))
-    );
-  }
-
-  #swap(edit: Parameters<CatalogStore["update"]>[0]): Promise<void> {
-    const writing = this.#writing.then(async () => {
-      while (!this.#isClosed) {
-        try {
-          return void await this.store.update(edit);
-        } catch (error) {
-          if (!(error instanceof StoreError)) throw error;
-        }
-        await sleep(RETRY_MS);
-      }
-    });
-    return this.#writing = writing;
-  }
-}
-
-/** The first items, as many as fit one request to the store, and at least one. */
-function firstBatch<One>(
-  items: readonly One[],
-  textOf: (item: One) => string,
-): readonly One[] {
-  let bytes = 0;
-  const end = items.findIndex((item, at) =>
-    (bytes += textOf(item).length) > ENTRY_BYTES_MAX && at > 0 ||
-    at === STORE_OPERATIONS_MAX
-  );
-  return end < 0 ? items : items.slice(0, end);
 }

@@ -1,89 +1,243 @@
 /**
- * A node's copy of the catalog's users and options, beside `cluster-config-file`. With it, a
- * node that starts without the store does not let a deleted user in, and can tell whether its
- * own files have been edited since.
+ * A node's copy of the catalog, beside `cluster-config-file` (C2). With each user and option it
+ * keeps what the node's files have said, to tell an edit from an old file (C6).
  */
 
-import { fileErrorText } from "../../../base/file_error.ts";
-import { FileError } from "../../../base/file_error.ts";
+import { fromBytes } from "../../../base/byte_string.ts";
+import { FileError, fileErrorText } from "../../../base/file_error.ts";
+import type { Files } from "../../../base/interfaces.ts";
 import { replaceFile } from "../../../base/replace_file.ts";
-import type { Server } from "../../../server/server.ts";
 import { parseChecked, withCheck } from "../../node/checked_json.ts";
-import { optionsOf } from "../../options.ts";
 import {
   CATALOG_FORMAT,
   type CatalogEntry,
+  digestOf,
   entryText,
+  idOf,
   parseEntry,
+  type PartName,
 } from "../entries.ts";
+import type { Parts } from "./parts.ts";
 
 /** An entry, and what the node's files say of its item. */
-export interface Copied {
+interface Copied {
   readonly entry: CatalogEntry;
   /** The item's value in those files. */
-  readonly configured: string | null;
-  /** They were rewritten after the node had this version, so they are no older. */
-  readonly isSaved: boolean;
+  configured: string | null;
+  /** The files have this node's own value, which holds until the entry changes. */
+  isSaved: boolean;
+  /** Digests of the latest values that the item has had, in entries and in the files. */
+  seen: readonly string[];
+  /** The files had no unread edit when the entry arrived, so any edit is newer than the entry. */
+  isEditable: boolean;
 }
 
-/** It holds password hashes. */
+/** The file of a part, as the node last read or wrote it. */
+interface Source {
+  readonly text: string | undefined;
+  readonly values: ReadonlyMap<string, string | null | undefined>;
+}
+
+/** The copy holds password hashes. */
 const ONLY_OWNER = 0o600;
+const SEEN_MAX = 100;
 
-/** Reads and replaces the file. A failure is logged. */
+function markOf(value: string | null): string {
+  return value === null ? "" : digestOf(value).slice(0, 12);
+}
+
+function withSeen(
+  seen: readonly string[],
+  ...values: (string | null)[]
+): string[] {
+  return [...new Set([...values.map(markOf), ...seen])].slice(0, SEEN_MAX);
+}
+
+/** The newest entry that this node knows of each item, by ID. */
 export class CatalogCopy {
-  readonly #server: Server;
+  /** The highest version of any entry so far. */
+  version = 0;
+  readonly #files: Files;
   readonly #path: string;
+  readonly #parts: Parts;
+  readonly #warn: (message: string) => void;
+  readonly #copied = new Map<string, Copied>();
+  readonly #sources = new Map<PartName, Source>();
+  /** The entries that have arrived since the last save. */
+  #arrived: Copied[] = [];
+  #isStale = false;
 
-  constructor(server: Server) {
-    this.#server = server;
-    const { clusterConfigFile } = optionsOf(server);
-    this.#path = `${clusterConfigFile}.catalog`;
+  constructor(
+    files: Files,
+    path: string,
+    parts: Parts,
+    warn: (message: string) => void,
+  ) {
+    this.#files = files;
+    this.#path = path;
+    this.#parts = parts;
+    this.#warn = warn;
   }
 
-  /** Nothing if the file is missing, corrupt or of another cluster. */
-  read(cluster: string): Copied[] {
-    const { files, log } = this.#server;
+  get(id: string): CatalogEntry | undefined {
+    return this.#copied.get(id)?.entry;
+  }
+
+  all(): [id: string, entry: CatalogEntry][] {
+    return [...this.#copied].map(([id, { entry }]) => [id, entry]);
+  }
+
+  /** The value that this node's files give an entry's item. */
+  configuredOf({ part, name }: CatalogEntry): string | null {
+    return this.#sources.get(part)?.values.get(name) ?? null;
+  }
+
+  set(id: string, entry: CatalogEntry): void {
+    const configured = this.configuredOf(entry);
+    const seen = this.#sources.has(entry.part)
+      ? withSeen(this.#copied.get(id)?.seen ?? [], entry.value, configured)
+      : [];
+    const copied = {
+      entry,
+      configured,
+      isSaved: false,
+      seen,
+      isEditable: false,
+    };
+    this.#copied.set(id, copied);
+    this.#arrived.push(copied);
+    this.version = Math.max(this.version, entry.version);
+    this.#isStale = true;
+  }
+
+  delete(id: string): void {
+    if (this.#copied.delete(id)) this.#isStale = true;
+  }
+
+  /** Reads the copy while the server has the values of its files. Returns the IDs of the entries to apply. */
+  open(cluster: string): string[] {
+    this.noteFile("users");
+    this.noteFile("options");
+    return this.#read(cluster).flatMap((copied) => {
+      const id = idOf(copied.entry);
+      const { entry, isSaved } = this.#weighFile(copied);
+      this.#copied.set(id, copied);
+      this.set(id, entry);
+      this.#copied.get(id)!.isSaved = isSaved;
+      return isSaved ? [] : id;
+    });
+  }
+
+  /** Decides between an entry and a file that may have changed since the node last ran (C6). */
+  #weighFile(copied: Copied): Pick<Copied, "entry" | "isSaved"> {
+    const { entry, configured, isSaved, seen, isEditable } = copied;
+    const { part, name, version } = entry;
+    const { normalize, mayDiffer } = this.#parts[part];
+    const value = this.configuredOf(entry);
+    const before = configured && (normalize?.(name, configured) ?? configured);
+    if (value === before) return copied;
+    if (value === entry.value) return { entry, isSaved: false };
+    const isFresh = isEditable && entry.value !== null &&
+      !seen.includes(markOf(value));
+    if (mayDiffer?.(name) && (isFresh || isSaved)) {
+      return { entry, isSaved: true };
+    }
+    // The smallest step loses to any change that the node has missed (C5).
+    if (isFresh) {
+      return {
+        entry: { ...entry, value, version: version + 1 },
+        isSaved: false,
+      };
+    }
+    this.#warn(
+      `Ignoring ${
+        JSON.stringify(name)
+      } in this node's ${part}, because the cluster's catalog may be newer than the file. Change it with a command`,
+    );
+    return { entry, isSaved: false };
+  }
+
+  /** The server has just read or written the file of a part, so that has the server's values. */
+  noteFile(
+    part: PartName,
+    isApplied: (id: string) => boolean = () => true,
+  ): void {
+    const { file, valueOf, mayDiffer } = this.#parts[part];
+    const values = new Map(file!.names().map((name) => [name, valueOf(name)]));
+    this.#sources.set(part, { text: this.#textOf(part), values });
+    for (const [id, { entry, isSaved }] of this.#copied) {
+      if (entry.part !== part) continue;
+      this.set(id, entry);
+      this.#copied.get(id)!.isSaved =
+        (isSaved || mayDiffer?.(entry.name) === true) &&
+        isApplied(id) && valueOf(entry.name) !== entry.value;
+    }
+  }
+
+  #textOf(part: PartName): string | undefined {
+    const path = this.#parts[part].file!.path();
+    try {
+      return path === null ? undefined : fromBytes(this.#files.readFile(path));
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      return undefined;
+    }
+  }
+
+  /** Returns nothing if the copy is missing, corrupt or of another cluster. */
+  #read(cluster: string): Copied[] {
     let content: ReturnType<typeof parseChecked>;
     try {
-      if (files.stat(this.#path) === null) return [];
+      if (this.#files.stat(this.#path) === null) return [];
       content = parseChecked(
-        new TextDecoder().decode(files.readFile(this.#path)),
+        new TextDecoder().decode(this.#files.readFile(this.#path)),
       );
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
     }
     if (content?.format !== CATALOG_FORMAT || !Array.isArray(content.entries)) {
-      log.cluster.warning(
+      this.#warn(
         `Cannot read ${this.#path}; taking the catalog from the cluster`,
       );
       return [];
     }
     if (content.cluster !== cluster) return [];
-    return content.entries.flatMap(([text, configured, isSaved]) => {
+    return content.entries.flatMap((fields) => {
+      const [text, configured, isSaved, seen = [], isEditable = false] = fields;
       const entry = parseEntry(text);
-      return entry === undefined ? [] : [{ entry, configured, isSaved }];
+      return entry ? { entry, configured, isSaved, seen, isEditable } : [];
     });
   }
 
-  /** Returns whether the disk has it. */
-  write(cluster: string, copied: readonly Copied[]): boolean {
-    const { files, log } = this.#server;
-    const entries = copied.map(({ entry, configured, isSaved }) => [
-      entryText(entry),
-      configured,
-      isSaved,
+  /** Returns whether the disk has every entry. A failure is logged. */
+  save(cluster: string): boolean {
+    if (!this.#isStale) return true;
+    for (const [part, { text }] of this.#sources) {
+      const arrived = this.#arrived.filter(({ entry }) => entry.part === part);
+      if (arrived.length === 0 || this.#textOf(part) !== text) continue;
+      for (const copied of arrived) copied.isEditable = true;
+    }
+    this.#arrived = [];
+    const entries = [...this.#copied.values()].map((
+      one,
+    ) => [
+      entryText(one.entry),
+      one.configured,
+      one.isSaved,
+      one.seen,
+      one.isEditable,
     ]);
     const json = JSON.stringify({ format: CATALOG_FORMAT, cluster, entries });
     try {
       const bytes = new TextEncoder().encode(withCheck(json));
-      replaceFile(files, this.#path, bytes, { permissions: ONLY_OWNER });
-      return true;
+      replaceFile(this.#files, this.#path, bytes, { permissions: ONLY_OWNER });
+      this.#isStale = false;
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      log.cluster.warning(
+      this.#warn(
         `Cannot save the catalog to ${this.#path}: ${fileErrorText(error)}`,
       );
-      return false;
     }
+    return !this.#isStale;
   }
 }

@@ -1,101 +1,105 @@
-/** The two steps of every change of the catalog: compare-and-swap, and the word of the other nodes. */
+/** The catalog's entries in the cluster store. */
 
-import { sleep, within } from "../../../base/sleep.ts";
-import type { Links } from "../../bus/links.ts";
-import type { Swap } from "../../metadata_store/store_mirror.ts";
-import type { ViewKeeper } from "../../node/view_keeper.ts";
-import { UNKNOWN_FACTS } from "../../topology/node_facts.ts";
-import { type Formats, writableFormats } from "../../topology/formats.ts";
-import type { ClusterView } from "../../topology/view.ts";
+import { StoreError } from "../../metadata_store/store.ts";
+import type { StoreMirror, Swap } from "../../metadata_store/store_mirror.ts";
+import { catalogPrefix } from "../../topology/store_keys.ts";
+import {
+  batches,
+  type CatalogEntry,
+  idOf,
+  keyOf,
+  parseStored,
+  SEARCH_ID,
+  storedText,
+} from "../entries.ts";
 
-/** Longer than it takes the store to notice that a node has gone. */
-const NODES_MS_MAX = 10_000;
-const ASK_AGAIN_MS = 100;
-/** A node that seems to have gone, but still has a link, gets so long. */
-const ABSENT_MS_MAX = 1000;
+/** The entry that the store should have for an ID, or null for none. */
+export type Repair = readonly [id: string, entry: CatalogEntry | null];
 
-/** The other nodes, by whether they have a change. */
-export interface Confirmation {
-  /** All have answered, and have it on disk. */
-  readonly isUnanimous: boolean;
-  /** A node that runs and has not answered. */
-  readonly silent: string | undefined;
-}
-
-/** The format gate (decision 0075). A node that is just joining has published nothing yet. */
-export function formatsOf({ nodes }: ClusterView): Formats {
-  return writableFormats(
-    [...nodes.values()].filter(({ facts }) => facts !== UNKNOWN_FACTS)
-      .map(({ facts }) => facts.formats),
-  );
-}
-
-/** See the top of the file. */
+/** Reads entries from the mirror, and writes them by compare-and-swap. */
 export class CatalogStore {
-  readonly #keeper: ViewKeeper;
-  readonly #links: Links;
+  readonly #mirror: StoreMirror;
+  readonly #cluster: () => string;
+  readonly #warn: (message: string) => void;
+  /** The last refusal that was logged, until a repair succeeds. */
+  #refusal: string | undefined = undefined;
 
-  constructor(keeper: ViewKeeper, links: Links) {
-    this.#keeper = keeper;
-    this.#links = links;
+  constructor(
+    mirror: StoreMirror,
+    cluster: () => string,
+    warn: (message: string) => void,
+  ) {
+    this.#mirror = mirror;
+    this.#cluster = cluster;
+    this.#warn = warn;
   }
 
-  /**
-   * Writes the values that `edit` makes of those in the mirror, which it is asked for again
-   * if another node was faster. Rejects with `StoreError`.
-   */
-  async update(
-    edit: () => readonly Omit<Swap, "revision">[],
-  ): Promise<readonly Omit<Swap, "revision">[]> {
-    const { mirror } = this.#keeper;
-    for (;;) {
-      const swaps = edit()
-        .map((one) => ({ ...one, revision: mirror.revisionOf(one.key) }));
-      if (swaps.length === 0 || await mirror.swap(swaps)) return swaps;
-    }
+  ids(): string[] {
+    const stored = this.#mirror.under(catalogPrefix(this.#cluster()));
+    return [SEARCH_ID, ...[...stored].map(([id]) => id)];
   }
 
-  /** Asks each other node until it answers, or has gone. An empty answer means "on disk". */
-  async confirm(question: string, text: string): Promise<Confirmation> {
-    this.#keeper.catchUp();
-    const { nodes, me } = this.#keeper.view;
-    const others = [...nodes.keys()].filter((node) => node !== me);
-    const answers = await Promise.all(
-      others.map((node) => this.#ask(node, question, text)),
-    );
+  textOf(id: string): string | undefined {
+    return this.#mirror.get(keyOf(this.#cluster(), id))?.value;
+  }
+
+  /** Returns null if the store has no entry, and undefined if this release cannot read it. */
+  get(id: string): CatalogEntry | null | undefined {
+    const text = this.textOf(id);
+    return text === undefined ? null : parseStored(id, text);
+  }
+
+  #swapOf([id, entry]: Repair): Swap {
+    const key = keyOf(this.#cluster(), id);
     return {
-      isUnanimous: answers.every((answer) => answer === ""),
-      silent: others.find((node, at) =>
-        answers[at] === undefined && this.#runs(node)
-      ),
+      key,
+      value: entry && storedText(entry),
+      revision: this.#mirror.revisionOf(key),
     };
   }
 
-  #runs(node: string): boolean {
-    return this.#keeper.view.nodes.get(node)?.health === "online";
+  /** Writes entries, which `make` is asked for again if another node was faster. Rejects with `StoreError`. */
+  async write(make: () => readonly CatalogEntry[]): Promise<void> {
+    const refuse = (reason: string): never => {
+      throw new StoreError(reason);
+    };
+    for (;;) {
+      const swaps = make().map((entry) => this.#swapOf([idOf(entry), entry]));
+      if (swaps.length === 0 || await this.#mirror.swap(swaps, refuse)) return;
+    }
   }
 
-  async #ask(
-    node: string,
-    question: string,
-    text: string,
-  ): Promise<string | undefined> {
-    let answer: Promise<string | undefined> | undefined = undefined;
-    for (let ms = 0; ms < NODES_MS_MAX; ms += ASK_AGAIN_MS) {
-      const isAwaited = this.#runs(node) ||
-        ms < ABSENT_MS_MAX && this.#links.isLinked(node);
-      if (!isAwaited) break;
-      answer ??= this.#links.ask(node, question, text).catch(() => undefined);
-      const found: string | undefined | null = await within(
-        answer,
-        ASK_AGAIN_MS,
-        null,
+  /** Tries each repair once. One that the store refuses is logged and skipped, and the result is false. */
+  async repair(repairs: readonly Repair[]): Promise<boolean> {
+    let refusal: string | undefined = undefined;
+    const attempt = async (all: readonly Swap[]): Promise<void> => {
+      const swaps = all.filter(({ key, revision }) =>
+        this.#mirror.revisionOf(key) === revision
       );
-      if (typeof found === "string") return found;
-      if (found === null) continue;
-      answer = undefined;
-      await sleep(ASK_AGAIN_MS);
+      if (swaps.length === 0) return;
+      let reason: string | undefined = undefined;
+      await this.#mirror.swap(swaps, (text) => reason = text);
+      if (reason === undefined) return;
+      if (swaps.length === 1) refusal = reason;
+      else {
+        // The store may allow fewer operations or bytes in a request than by default.
+        await attempt(swaps.slice(0, swaps.length >> 1));
+        await attempt(swaps.slice(swaps.length >> 1));
+      }
+    };
+    try {
+      const swaps = repairs.map((one) => this.#swapOf(one));
+      for (const some of batches(swaps)) await attempt(some);
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return false;
     }
-    return undefined;
+    if (refusal !== undefined && refusal !== this.#refusal) {
+      this.#warn(
+        `The cluster store refuses an entry of the catalog; retrying: ${refusal}`,
+      );
+    }
+    this.#refusal = refusal;
+    return refusal === undefined;
   }
 }

@@ -4,23 +4,45 @@ import { describeUser, userOfRules } from "../../../acl/mod.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
-import type { PartName } from "../entries.ts";
+import { OVERSIZED, type PartName } from "../entries.ts";
 
 /** Reads and changes the items of one part on this node. Values are null for what is absent. */
 export interface Part {
-  valueOf(name: string): string | null;
+  /** Returns undefined if an entry has to be applied in any case. */
+  valueOf(name: string): string | null | undefined;
   /** Returns what is wrong with the value, if anything. */
   apply(name: string, value: string | null): string | undefined;
-  /** For a part that configuration files define: the names of its items. */
-  readonly names?: () => string[];
+  /** For a part that configuration files define: the file, and the names of its items. */
+  readonly file?: { path(): string | null; names(): string[] };
+  /** Whether an item can be applied now. By default it can. */
+  readonly isReady?: (name: string) => boolean;
+  /** Whether a node must load its data with the value under which it wrote the files. */
+  readonly affectsLoading?: (name: string) => boolean;
+  /** Whether a node may have a value of its own. */
+  readonly mayDiffer?: (name: string) => boolean;
   /** A value that an earlier release may have written, in this one's words. */
   readonly normalize?: (name: string, value: string) => string;
+}
+
+export type Parts = Readonly<Record<PartName, Part>>;
+
+/** The search definitions, which a later subsystem owns. */
+export interface CatalogDocument {
+  /** Puts the definitions of the catalog's entry in force. */
+  adopt(): void;
+  /** Gives a catalog without definitions those in this node's data. */
+  offer(): void;
+  /** A client has flushed database 0 in all shards. Resolves when the document is empty too. */
+  clear(): Promise<void>;
 }
 
 function users({ access, config }: Server): Part {
   const { users } = access;
   return {
-    names: () => users.all().map(({ name }) => name),
+    file: {
+      path: () => config.values.aclfile || config.file,
+      names: () => users.all().map(({ name }) => name),
+    },
     valueOf(name) {
       const user = users.get(name);
       return user === undefined ? null : describeUser(user);
@@ -41,14 +63,25 @@ function users({ access, config }: Server): Part {
   };
 }
 
-function options({ config }: Server): Part {
+function options({ config, state }: Server): Part {
   const { table } = config;
   const optionOf = (name: string) => {
     const option = table.find(name)?.option;
     return option && table.scopeOf(option) !== "node" ? option : undefined;
   };
+  const affectsLoading = (name: string): boolean =>
+    optionOf(name)?.isDeniedLoading === true;
   return {
-    names: () => table.options.map(({ name }) => name).filter(optionOf),
+    file: {
+      path: () => config.file,
+      names: () => table.options.map(({ name }) => name).filter(optionOf),
+    },
+    isReady: (name) => !state.isLoading || !affectsLoading(name),
+    affectsLoading,
+    mayDiffer(name) {
+      const option = optionOf(name);
+      return option === undefined || table.scopeOf(option) === "machine";
+    },
     valueOf(name) {
       const option = optionOf(name);
       return option === undefined ? null : config.exactText(option);
@@ -64,15 +97,17 @@ function options({ config }: Server): Part {
 }
 
 /** Libraries are data of a shard, so its leader changes them with effects. */
-function functions(server: Server): Part {
+function functions(server: Server, mayWrite: () => boolean): Part {
   const { core, effects } = server;
   const scripting = server.get(Scripting);
   return {
+    isReady: mayWrite,
     valueOf(name) {
       const library = scripting.libraries.get(name);
       return library === undefined ? null : fromBytes(library.code);
     },
     apply(name, value) {
+      if (value === OVERSIZED) return undefined;
       if (value === null) scripting.libraries.delete(name);
       else {
         const problem = scripting.loadSaved(toBytes(value), true);
@@ -90,14 +125,14 @@ function functions(server: Server): Part {
   };
 }
 
-/** Entries only add to the cache. `SCRIPT FLUSH` is sent to each node. */
+/** The only deletion among scripts is that of `SCRIPT FLUSH`. */
 function scripts(server: Server): Part {
   const { core } = server;
   return {
     // EVAL may have cached the script, but not for good.
-    valueOf: () => null,
+    valueOf: () => undefined,
     apply(_name, value) {
-      if (value === null) return undefined;
+      if (value === null) return void server.get(Scripting).flushScripts();
       const ptr = core.putText(value);
       if (ptr === 0) return "out of memory";
       const script = server.get(Scripting).load(ptr, value.length, true);
@@ -106,11 +141,16 @@ function scripts(server: Server): Part {
   };
 }
 
-export function partsOf(server: Server): Readonly<Record<PartName, Part>> {
+export function partsOf(
+  server: Server,
+  mayWrite: () => boolean,
+  document: () => CatalogDocument | undefined,
+): Parts {
   return {
     users: users(server),
     options: options(server),
-    functions: functions(server),
+    functions: functions(server, mayWrite),
     scripts: scripts(server),
+    search: { valueOf: () => undefined, apply: () => void document()?.adopt() },
   };
 }

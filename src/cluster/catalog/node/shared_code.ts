@@ -1,23 +1,20 @@
-/** Functions and scripts in the catalog. Unlike users and options, they have other ways to spread. */
+/** Takes the changes that clients make of functions and scripts to the catalog. */
 
-import { fromBytes, lowerCase } from "../../../base/byte_string.ts";
+import { fromBytes } from "../../../base/byte_string.ts";
 import { LINK_MESSAGE_BYTES_MAX } from "../../../base/limits.ts";
-import { bulkOf } from "../../../base/resp/replies.ts";
-import { within } from "../../../base/sleep.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { CodeControl } from "../../../framework/services/roles.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
 import type { CodeCatalog } from "../../forwarding/divided.ts";
 import type { ClusterView } from "../../topology/view.ts";
-import type { Item } from "../entries.ts";
-import { Catalog } from "./catalog.ts";
-import { decodePayload } from "../../../scripting/mod.ts";
+import { fits, idOf, type Item, OVERSIZED } from "../entries.ts";
+import type { Catalog } from "./catalog.ts";
 
 /** Every node mirrors the whole store, so the code of each part is bounded. */
 const PART_BYTES_MAX = 4 * 1024 * 1024;
 const PART_ENTRIES_MAX = 1000;
-/** After so long, the command is sent to each shard instead. */
-const WAIT_MS_MAX = 12_000;
 /** Asks for libraries besides those that are named. */
 const LIBRARIES = "libraries";
 
@@ -31,11 +28,9 @@ export interface SharedCodeParts {
 }
 
 /** Records changes of code, and gives a new shard the libraries that the catalog lacks. */
-export class SharedCode implements CodeCatalog {
+export class SharedCode implements CodeCatalog, CodeControl<Call> {
   readonly #server: Server;
   readonly #parts: SharedCodeParts;
-  /** The count of changes of this node's libraries at the last look. */
-  #changeCount = 0;
   /** The leader from which this node's new shard is to take libraries. */
   #donor: string | undefined = undefined;
   #isAsking = false;
@@ -47,68 +42,86 @@ export class SharedCode implements CodeCatalog {
   }
 
   get isOn(): boolean {
-    return this.#parts.catalog.isOn && this.#parts.isStoreWritable();
+    return this.#parts.catalog.isOn;
   }
 
-  async record(
-    command: readonly Uint8Array[],
-    reply: Uint8Array,
-  ): Promise<boolean> {
-    const { catalog } = this.#parts;
+  spreads(command: readonly Uint8Array[]): boolean {
+    const { catalog, isStoreWritable } = this.#parts;
+    if (catalog.peers.isMixed || !isStoreWritable()) return false;
     const [container, name, ...args] = command.map(fromBytes);
     const part = /^script$/i.test(container) ? "scripts" : "functions";
-    const entries = catalog.entriesOf(part);
-    if (part === "scripts" && lowerCase(name) === "flush") {
-      await within(catalog.withdraw(entries), WAIT_MS_MAX, undefined);
-      return false;
-    }
-    const items = this.#itemsOf(part, lowerCase(name), args, command, reply);
-    const all = [
-      ...new Map([...entries, ...items].map((one) => [one.name, one])).values(),
-    ];
-    const fits = all.length <= PART_ENTRIES_MAX && items.every(Catalog.fits) &&
-      all.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) <=
-        PART_BYTES_MAX;
-    if (!fits) return false;
-    let isWanted = true;
-    const silent = await within(
-      catalog.publish(items, () => isWanted),
-      WAIT_MS_MAX,
-      "",
-    );
-    isWanted = false;
     // Shards may have libraries of which the catalog does not know.
-    return silent === undefined && lowerCase(name) !== "flush";
+    if (!/^load$/i.test(name)) {
+      return part === "scripts" || /^delete$/i.test(name);
+    }
+    // The first line of a library is longer than its name.
+    const value = args.at(-1)!;
+    return this.#hasRoom([{
+      part,
+      name: value.split("\n", 1)[0].padEnd(40),
+      value,
+    }]);
   }
 
-  #itemsOf(
-    part: "scripts" | "functions",
-    name: string,
-    args: readonly string[],
-    command: readonly Uint8Array[],
-    reply: Uint8Array,
-  ): Item[] {
-    if (name === "load") {
-      return [{ part, name: fromBytes(bulkOf(reply)!), value: args.at(-1)! }];
-    }
-    if (name === "delete") return [{ part, name: args[0], value: null }];
-    const values = new Map<string, string | null>();
-    if (name === "flush" || lowerCase(args[1] ?? "") === "flush") {
-      const { libraries } = this.#server.get(Scripting);
-      const known = [
-        ...this.#parts.catalog.entriesOf(part),
-        ...libraries.all(),
-      ];
-      for (const { name } of known) values.set(name, null);
-    }
-    if (name === "restore") {
-      decodePayload(this.#server.core, command[2], (code) => {
-        const text = fromBytes(code);
-        values.set(/^.*?\bname="?(\w+)/i.exec(text)![1], text);
-        return undefined;
-      });
-    }
-    return [...values].map(([name, value]) => ({ part, name, value }));
+  #hasRoom(items: readonly Item[]): boolean {
+    const all = [...this.#parts.catalog.entriesOf(items[0].part), ...items];
+    const values = [
+      ...new Map(all.map(({ name, value }) => [name, value])).values(),
+    ]
+      .flatMap((value) => value || []);
+    return items.every(fits) && values.length <= PART_ENTRIES_MAX &&
+      values.reduce((sum, { length }) => sum + length, 0) <= PART_BYTES_MAX;
+  }
+
+  isRepeat({ client, isReplay }: Call, name: string): boolean {
+    return !isReplay && client.origin === undefined &&
+      this.#parts.catalog.adopted.delete(name);
+  }
+
+  shareLibraries(call: Call, names: readonly string[], isFlush = false): void {
+    const { catalog } = this.#parts;
+    const part = "functions";
+    const flushed = isFlush
+      ? catalog.entriesOf(part).filter(({ value }) => value !== null)
+      : [];
+    const items = [...new Set([...names, ...flushed.map(({ name }) => name)])]
+      .map((name): Item => ({
+        part,
+        name,
+        value: catalog.parts[part].valueOf(name) ?? null,
+      }))
+      .filter((item) => this.#isShared(call, item));
+    if (items.length === 0) return;
+    for (const { name } of items) catalog.adopted.delete(name);
+    const hasRoom = this.#hasRoom(items);
+    this.#publish(
+      call,
+      hasRoom
+        ? items
+        : items.map((one) => ({ ...one, value: one.value && OVERSIZED })),
+    );
+  }
+
+  shareScript(call: Call, name: string, value: string | null): void {
+    const item: Item = { part: "scripts", name, value };
+    if (!this.#isShared(call, item)) return;
+    const isNeeded = value === null ||
+      !this.#parts.catalog.isCurrent(idOf(item)) && this.#hasRoom([item]);
+    if (isNeeded) this.#publish(call, [item]);
+  }
+
+  #isShared({ client, isReplay }: Call, item: Item): boolean {
+    if (isReplay) return false;
+    const isForwarded = client.origin !== undefined;
+    const { catalog } = this.#parts;
+    return catalog.isOn &&
+        (isForwarded || this.#server.config.values.clusterForward) ||
+      catalog.copy.get(idOf(item)) !== undefined;
+  }
+
+  /** A node that has not confirmed the code gets it later, so that is no error. */
+  #publish({ client }: Call, items: readonly Item[]): void {
+    client.port.holdReplies(this.#parts.catalog.publish(items).then(() => {}));
   }
 
   /** A shard takes libraries when it joins a cluster, and again with its first slots. */
@@ -131,22 +144,18 @@ export class SharedCode implements CodeCatalog {
     if (this.#donor !== undefined && !this.#isAsking) {
       this.#inherit(this.#donor);
     }
-    const { changeCount } = this.#server.get(Scripting).libraries;
-    if (changeCount === this.#changeCount || catalog.isBehind) return;
-    this.#changeCount = changeCount;
-    // A library that was changed in this shard alone must not be changed back by its next leader.
-    const { valueOf } = catalog.parts.functions;
-    catalog.withdraw(
-      catalog.entriesOf("functions")
-        .filter(({ name, value }) => valueOf(name) !== value),
-    );
   }
 
   async #inherit(donor: string): Promise<void> {
     const { catalog, links, mayWrite } = this.#parts;
     const { libraries } = this.#server.get(Scripting);
     const known = (): string[] =>
-      [...libraries.all(), ...catalog.entriesOf("functions")]
+      [
+        ...libraries.all(),
+        ...catalog.entriesOf("functions").filter(({ value }) =>
+          value !== OVERSIZED
+        ),
+      ]
         .map(({ name }) => name);
     const tried: string[] = [];
     this.#isAsking = true;

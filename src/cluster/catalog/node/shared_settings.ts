@@ -1,7 +1,6 @@
-/** Takes the changes that forwarding clients make of users and options to the catalog. */
+/** Takes the changes that clients make of users and options to the catalog. */
 
 import { DEFAULT_USER, describeUser, userOfRules } from "../../../acl/mod.ts";
-import { within } from "../../../base/sleep.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
 import type { Client } from "../../../framework/client.ts";
@@ -12,25 +11,20 @@ import type {
 import { UnfinishedCommand } from "../../../server/clients/unfinished_command.ts";
 import type { Server } from "../../../server/server.ts";
 import { optionsOf } from "../../options.ts";
-import { Catalog, type Change } from "./catalog.ts";
+import { fits, idOf } from "../entries.ts";
+import type { Catalog, Change } from "./catalog.ts";
 
-/** A client waits so long for the store and the other nodes. */
-const WAIT_MS_MAX = 15_000;
-const UNSTORED =
-  "ERR The change holds on this node, but the cluster store has not confirmed it. The other nodes get it when the store does";
 const TOO_LARGE =
   "ERR The change holds on this node only: the user is too large for the cluster's catalog";
 
 /** Dependencies of {@linkcode SharedSettings}. */
 export interface SharedSettingsParts {
   readonly catalog: Catalog;
-  /** Whether a client sees the cluster as one server. */
-  seesOneServer(client: Client): boolean;
   /** Shares `notify-keyspace-events` with nodes that have no catalog. */
   shareEventClasses(client: Client): void;
 }
 
-/** See the top of the file. The handler has made each change on this node already. */
+/** Shares changes that a handler has made on this node already. */
 export class SharedSettings implements SettingsControl<Call> {
   readonly #server: Server;
   readonly #parts: SharedSettingsParts;
@@ -40,18 +34,25 @@ export class SharedSettings implements SettingsControl<Call> {
     this.#parts = parts;
   }
 
+  /** A node that forwards serves all data, so a change through any of its ports concerns all nodes. */
   covers(client: Client): boolean {
-    return this.#parts.catalog.isOn && this.#parts.seesOneServer(client) &&
+    return this.#parts.catalog.isOn &&
+      this.#server.config.values.clusterForward &&
       !this.#server.replication.isRelay(client);
   }
 
-  noteSaved(part: "users" | "options"): void {
-    this.#parts.catalog.noteSaved(part);
+  noteFile(part: "users" | "options"): void {
+    this.#parts.catalog.noteFile(part);
   }
 
   share(call: Call, change: SettingsChange, reply: (call: Call) => void): void {
     const { client } = call;
-    const changes = this.covers(client) ? this.#changesOf(client, change) : [];
+    const { catalog } = this.#parts;
+    const changes = call.isReplay || this.#server.replication.isRelay(client)
+      ? []
+      : this.#changesOf(client, change).filter((one) =>
+        this.covers(client) || catalog.copy.get(idOf(one))
+      );
     if (changes.length === 0) {
       const isOfEvents = change.options?.some((name) =>
         lowerCase(name) === "notify-keyspace-events"
@@ -59,15 +60,8 @@ export class SharedSettings implements SettingsControl<Call> {
       if (isOfEvents) this.#parts.shareEventClasses(client);
       return reply(call);
     }
-    if (!changes.every(Catalog.fits)) return call.reply.error(TOO_LARGE);
-    const problem = within(
-      this.#parts.catalog.publish(changes).then((silent) =>
-        silent &&
-        `ERR The change is stored, but node ${silent} has not confirmed it`
-      ),
-      WAIT_MS_MAX,
-      UNSTORED,
-    );
+    if (!changes.every(fits)) return call.reply.error(TOO_LARGE);
+    const problem = catalog.publish(changes);
     if (call.canBlock && !client.closesAfterCommand) {
       return UnfinishedCommand.replyAfter(call, async () => {
         const text = await problem;
@@ -92,7 +86,7 @@ export class SharedSettings implements SettingsControl<Call> {
         const user = userOfRules(name, value ?? "", users.context, rules);
         return typeof user === "string" ? value : describeUser(user);
       });
-      const value = parts.users.valueOf(name);
+      const value = parts.users.valueOf(name) ?? null;
       changes.push({ part: "users", name, value, redo });
     };
     for (const name of new Set(change.users)) addUser(name, change.rules);
@@ -105,13 +99,13 @@ export class SharedSettings implements SettingsControl<Call> {
       if (name === "requirepass") {
         // The option may be unchanged here, where only the password's hash was known.
         const password = config.values.requirepass;
-        users.setDefaultPassword(password);
+        if (this.covers(client)) users.setDefaultPassword(password);
         addUser(DEFAULT_USER, [
           "resetpass",
           password ? `>${password}` : "nopass",
         ]);
       } else if (scope === "cluster" || scope === "machine" && isShared) {
-        const value = parts.options.valueOf(name);
+        const value = parts.options.valueOf(name) ?? null;
         changes.push({ part: "options", name, value });
       }
     }

@@ -55,3 +55,27 @@ export async function ask(node, lines: string[], port = undefined) {
   client.close();
   return reply instanceof Error ? `-${reply.message}` : reply;
 }
+
+export const library = (name, result, padding = "") =>
+  `#!lua name=${name}\nredis.register_function('${name}', function() return ${result} end) --${padding}`;
+
+/** Kills nodes, calls `meanwhile`, starts them, and lets the cluster settle. */
+export async function restart(world, nodes, meanwhile = () => {}) {
+  for (const node of nodes) node.kill();
+  meanwhile();
+  for (const node of nodes) await node.start();
+  const running = world.servers.filter(({ isAlive }) => isAlive);
+  await world.run(2000);
+  if (running.length === world.servers.length) {
+    await untilAgreed(world, running);
+  }
+}
+
+export function putText(node, path, text) {
+  node.files.put(path, new TextEncoder().encode(text));
+}
+
+export function addSetting(node, line) {
+  const text = new TextDecoder().decode(node.files.readFile("/redis.conf"));
+  putText(node, "/redis.conf", `${text}\n${line}\n`);
+}

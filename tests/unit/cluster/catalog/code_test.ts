@@ -1,10 +1,8 @@
 /** Functions and scripts in a cluster whose shards change. */
 
 import { strict as assert } from "node:assert";
-import { DIRECT_PORT, inCluster } from "./_catalog.ts";
+import { DIRECT_PORT, inCluster, library } from "./_catalog.ts";
 
-const library = (name, result, padding = "") =>
-  `#!lua name=${name}\nredis.register_function('${name}', function() return ${result} end) --${padding}`;
 /** A key of slot 0. */
 const KEY = "{06S}";
 
@@ -33,7 +31,9 @@ inCluster(
   async ({ world, servers, join, give }) => {
     for (const node of servers) {
       const direct = await node.connect(DIRECT_PORT);
+      await direct.call("CONFIG", "SET", "cluster-forward", "no");
       await direct.call("FUNCTION", "LOAD", library("direct", 1));
+      await direct.call("CONFIG", "SET", "cluster-forward", "yes");
     }
     await servers[0].call(
       "FUNCTION",

@@ -135,7 +135,7 @@ inCluster(
 );
 
 inCluster(
-  "options of a node, and changes on a direct port, stay on that node",
+  "options of a machine stay on their node, and a direct port shares the rest",
   async ({ servers }) => {
     await ask(servers[0], [
       "CONFIG SET maxmemory 1gb maxmemory-policy allkeys-lru",
@@ -151,8 +151,8 @@ inCluster(
       await values("maxmemory-policy"),
       Array(3).fill("allkeys-lru"),
     );
-    assert.deepEqual(await values("timeout"), ["77", "0", "0"]);
-    assert.deepEqual(await everywhere(servers, logsIn), [true, false, false]);
+    assert.deepEqual(await values("timeout"), ["77", "77", "77"]);
+    assert.deepEqual(await everywhere(servers, logsIn), [true, true, true]);
   },
 );
 

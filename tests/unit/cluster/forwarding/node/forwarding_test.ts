@@ -315,13 +315,7 @@ Deno.test("rights are those of the client's node: neither more nor less", async 
       ...["ACL", "SETUSER", "app", "on", ">pw", `~${mine}`, "+@all", "-incrby"],
     );
     // The same name means nobody there.
-    await (await two.connect(7000)).call(
-      "ACL",
-      "SETUSER",
-      "app",
-      "off",
-      "-@all",
-    );
+    two.server!.access.users.set("app", ["off", "-@all"]);
     const client = await one.connect();
     await client.call("AUTH", "app", "pw");
     const script = "return redis.pcall(ARGV[1], ARGV[2], 'x')";

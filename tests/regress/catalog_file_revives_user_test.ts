@@ -1,0 +1,86 @@
+/** A node that restarted took its old ACL file for an edit, and gave it to all nodes. */
+
+import { strict as assert } from "node:assert";
+import {
+  addSetting,
+  ask,
+  inCluster,
+  putText,
+  restart,
+} from "../unit/cluster/catalog/_catalog.ts";
+
+const FILE = "/users.acl";
+const OLD = "user guest on >guest ~* +@all\nuser app on >old ~* +@all\n";
+
+async function useAclFiles(world, servers) {
+  for (const node of servers) {
+    putText(node, FILE, "");
+    addSetting(node, `aclfile ${FILE}`);
+  }
+  await restart(world, servers);
+}
+
+async function assertLogins(servers, expected) {
+  for (const node of servers) {
+    for (const login of ["guest guest", "app old", "app new", "app edited"]) {
+      const reply = await ask(node, [`AUTH ${login}`]);
+      assert.equal(
+        reply === "OK",
+        login === expected,
+        `${node.name}: ${login}`,
+      );
+    }
+  }
+}
+
+inCluster(
+  "a deployed ACL file does not undo later changes",
+  async ({ world, servers }) => {
+    await useAclFiles(world, servers);
+    for (const node of servers) putText(node, FILE, OLD);
+    await ask(servers[0], [
+      "ACL LOAD",
+      "ACL DELUSER guest",
+      "ACL SETUSER app resetpass >new",
+    ]);
+    await servers[0].call("ACL", "SAVE");
+    await restart(world, [servers[1]]);
+    await assertLogins(servers, "app new");
+    await restart(world, servers, () => putText(servers[0], FILE, OLD));
+    await assertLogins(servers, "app new");
+    assert.match(servers[0].log.join("\n"), /Ignoring "app"/);
+    putText(servers[1], FILE, OLD.replace(">old", ">edited"));
+    await restart(world, [servers[1]]);
+    await assertLogins(servers, "app edited");
+  },
+);
+
+inCluster(
+  "an edit that was never loaded loses to a later command",
+  async ({ world, servers }) => {
+    await useAclFiles(world, servers);
+    await ask(servers[0], ["ACL SETUSER app on"]);
+    servers[2].kill();
+    for (const node of servers) putText(node, FILE, "user app on >edited\n");
+    await ask(servers[0], ["ACL SETUSER app >new"]);
+    await restart(world, servers);
+    await assertLogins(servers, "app new");
+  },
+);
+
+inCluster(
+  "a node keeps its own value of a machine's option once it is in its file",
+  async ({ world, servers }) => {
+    await world.run(500);
+    await ask(servers[0], ["CONFIG SET maxclients 100"], 8000);
+    await ask(servers[1], ["CONFIG SET maxclients 101", "CONFIG REWRITE"]);
+    addSetting(servers[2], "maxclients 102");
+    for (let round = 0; round < 2; round++) {
+      await restart(world, servers);
+      for (const [at, node] of servers.entries()) {
+        assert.equal(await node.info("maxclients"), `10${at}`);
+      }
+    }
+  },
+  "cluster-shared-port 8000",
+);
