@@ -40,6 +40,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # .ci/run builds the last release from the history.
+          fetch-depth: 0
       - name: Let Git read the checkout, which belongs to another user
         run: git config --global --add safe.directory '*'
       # .ci/run installs Redis 8.8, Valkey and the linters with it.

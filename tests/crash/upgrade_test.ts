@@ -1,15 +1,16 @@
 /**
  * A rolling upgrade of three shards with a replica each, under cross-shard transfers. It starts
- * from the built checkout that `AIKV_TEST_EARLIER_RELEASE` names, or else from this release.
+ * from the built checkout that `AIKV_TEST_EARLIER_RELEASE` names.
  */
 
 import { strict as assert } from "node:assert";
 import { TestCluster, untilInSync } from "../_support/cluster.ts";
+import { earlierRelease } from "../_support/earlier_release.ts";
 import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { Bank } from "../property/_bank.ts";
 import { connectionOf, work } from "./_bank_clients.ts";
 
-const EARLIER = Deno.env.get("AIKV_TEST_EARLIER_RELEASE");
+const EARLIER = earlierRelease();
 const CLIENTS = 4;
 const TRANSFERS_PER_STEP = 20;
 const LIBRARY =

@@ -5,7 +5,7 @@ import { strict as assert } from "node:assert";
 import "ioredis";
 import { type Container, type Engine, eventually } from "./_engine.ts";
 import type { LoadSettings, Progress } from "./_load_program.ts";
-import { EARLIER_RELEASE, IS_LONG, note } from "./_scenario.ts";
+import { IS_LONG, note } from "./_scenario.ts";
 
 const STOP_MS_MAX = 300_000;
 
@@ -73,14 +73,6 @@ export class Load {
     step: () => Promise<void>,
   ): Promise<void> {
     assert.deepEqual(await this.survives(what, step), [], what);
-  }
-
-  /** The same for an upgrade. A node of `acacf855` exits before its forwarded commands are answered. */
-  async isUpgradedUnder(step: () => Promise<void>): Promise<void> {
-    const problems = await this.survives("upgrading", step);
-    const isKnown = (text: string) =>
-      EARLIER_RELEASE !== undefined && text.endsWith("was repeated");
-    assert.deepEqual(problems.filter((text) => !isKnown(text)), []);
   }
 
   /** Stops writing, and checks that every acknowledged write is there. */

@@ -3,13 +3,7 @@
 import { strict as assert } from "node:assert";
 import { render, type Resource } from "../../unit/deploy/_chart.ts";
 import type { Kubernetes } from "./_kubernetes.ts";
-import {
-  assertShape,
-  EARLIER_RELEASE,
-  EARLIER_TAG,
-  IS_LONG,
-  PATIENCE,
-} from "./_scenario.ts";
+import { assertShape, EARLIER_TAG, IS_LONG, PATIENCE } from "./_scenario.ts";
 
 export const PASSWORD = 'a "b" \\ c';
 
@@ -21,11 +15,9 @@ export interface Values {
   readonly [name: string]: unknown;
 }
 
-/** Values for the earlier image. `acacf855` has no direct ports, and cannot run the jobs. */
+/** Values for the earlier image. */
 export function earlier(values: Values): Values {
-  const ports = EARLIER_RELEASE === undefined ? {} : { directPortOffset: 0 };
-  const cluster = { ...values.cluster, ...ports };
-  return { ...values, cluster, image: { tag: EARLIER_TAG } };
+  return { ...values, image: { tag: EARLIER_TAG } };
 }
 
 let revision = 0;

@@ -1,18 +1,11 @@
 /** What the tests of Compose and of the chart have in common. */
 
 import { strict as assert } from "node:assert";
+import { earlierRelease } from "../../_support/earlier_release.ts";
 import { repositoryRoot } from "../../_support/mod.ts";
 import { Namespaces } from "../../_support/namespaces.ts";
 import { programTest } from "../../unit/deploy/_programs.ts";
 import { type Container, Engine } from "./_engine.ts";
-
-/**
- * A built checkout of `acacf855`, from which the upgrades then start. Without it they
- * start from this release under another tag.
- */
-export const EARLIER_RELEASE: string | undefined = Deno.env.get(
-  "AIKV_TEST_EARLIER_RELEASE",
-);
 
 /** `AIKV_DEPLOY_LONG=1` adds scenarios, and keeps the delays that the chart sets. */
 export const IS_LONG: boolean = Deno.env.get("AIKV_DEPLOY_LONG") === "1";
@@ -44,8 +37,9 @@ export function deploymentTest(
     try {
       const earlier = `aikv:${EARLIER_TAG}`;
       const names = ["aikv", "aikv:current"];
-      if (EARLIER_RELEASE === undefined) names.push(earlier);
-      else await engine.build(EARLIER_RELEASE, earlier);
+      const checkout = earlierRelease();
+      if (checkout === undefined) names.push(earlier);
+      else await engine.build(checkout, earlier);
       await engine.build(repositoryRoot, ...names);
       await scenario(engine);
     } catch (error) {

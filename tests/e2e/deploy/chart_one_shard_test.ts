@@ -59,7 +59,10 @@ deploymentTest(
       tls: { ca: authority.certificate, servername: `any.${PODS}` },
     });
 
-    await load.isUpgradedUnder(() => deploy(kubernetes, values, CLI));
+    await load.isUndisturbedBy(
+      "upgrading",
+      () => deploy(kubernetes, values, CLI),
+    );
     for (const pod of ["shop-aikv-0-0", "shop-aikv-0-1"]) {
       const { container } = kubernetes.pods.get(pod)!;
       const ask = async (...words: string[]) =>

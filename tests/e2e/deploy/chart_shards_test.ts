@@ -9,11 +9,10 @@ import { testScale } from "../../_support/mod.ts";
 import { Kubernetes, MACHINES } from "./_kubernetes.ts";
 import { Load } from "./_load.ts";
 import { deploy, earlier, PASSWORD } from "./_release.ts";
-import { deploymentTest, EARLIER_RELEASE, IS_LONG } from "./_scenario.ts";
+import { deploymentTest, IS_LONG } from "./_scenario.ts";
 
 /** The other tests of the chart use IPv4. */
-const IS_IPV6 = EARLIER_RELEASE === undefined &&
-  existsSync("/proc/net/if_inet6");
+const IS_IPV6 = existsSync("/proc/net/if_inet6");
 const SHARDS = IS_LONG || testScale() > 1 ? 3 : 2;
 const INITIAL = { cluster: { shards: SHARDS, replicas: 1 } };
 const GROWN = { cluster: { shards: SHARDS + 1, replicas: 1 } };
@@ -30,7 +29,7 @@ deploymentTest(
     const address = await kubernetes.addressOf("shop-aikv");
     const load = new Load(engine, { ...address, password: PASSWORD });
 
-    await load.isUpgradedUnder(() => deploy(kubernetes, INITIAL));
+    await load.isUndisturbedBy("upgrading", () => deploy(kubernetes, INITIAL));
 
     // An upgrade leaves the masters on the second machine.
     for (const machine of IS_LONG ? MACHINES : [MACHINES[1]]) {

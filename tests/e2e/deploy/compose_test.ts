@@ -9,7 +9,6 @@ import { Load } from "./_load.ts";
 import {
   assertShape,
   deploymentTest,
-  EARLIER_RELEASE,
   EARLIER_TAG,
   IS_LONG,
   PATIENCE,
@@ -17,10 +16,8 @@ import {
 
 const FOURTH_SHARD = ["deploy/docker/fourth-shard.yml"];
 
-/** Without an earlier release every shard goes through the same steps, so one stands for all. */
-const UPGRADED = IS_LONG || testScale() > 1 || EARLIER_RELEASE !== undefined
-  ? NODES
-  : ["node5", "node1"];
+/** Every shard goes through the same steps, so one stands for all. */
+const UPGRADED = IS_LONG || testScale() > 1 ? NODES : ["node5", "node1"];
 
 const PASSWORD = "open sesame";
 
@@ -30,14 +27,11 @@ async function render(files: readonly string[] = []): Promise<Project> {
   return project;
 }
 
-/** The project with the earlier image on its nodes. `acacf855` has no direct ports. */
+/** The project with the earlier image on its nodes. */
 function earlier(project: Project): Project {
-  const { services, configs: { node } } = project;
+  const { services } = project;
   for (const name of NODES) {
     services[name] = { ...services[name], image: `aikv:${EARLIER_TAG}` };
-  }
-  if (EARLIER_RELEASE !== undefined) {
-    node.content = node.content.replace(/^cluster-direct-port.*\n/m, "");
   }
   return project;
 }
@@ -57,7 +51,7 @@ deploymentTest(
     });
 
     compose.project = await render();
-    await load.isUpgradedUnder(async () => {
+    await load.isUndisturbedBy("upgrading", async () => {
       for (const name of UPGRADED) {
         await compose.stop(name);
         await compose.up([name]);
