@@ -1,6 +1,7 @@
 /** S3, STS and a container's credential service on one loopback port, with faults on request. */
 
 import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import * as http from "node:http";
 import * as https from "node:https";
@@ -45,6 +46,11 @@ export class MockS3 {
   tokens = [];
   roleMs = 3_600_000;
   pageSize = 1000;
+  /**
+   * With a default retention, an upload needs a checksum. Requests without a version ID
+   * still overwrite and delete, because they only hide the locked version.
+   */
+  hasObjectLock = false;
   /** Returns `[status, code]`, "reset", or "cut" or "stall" for the middle of the body. */
   fault = (_request) => undefined;
   url;
@@ -144,7 +150,17 @@ export class MockS3 {
         });
       return { body: xml({ ListBucketResult }) };
     }
-    if (verb === "PUT") objects.set(name, sent);
+    if (verb === "PUT") {
+      const digest = headers["content-md5"];
+      if (
+        this.hasObjectLock && !digest &&
+        !headers["x-amz-sdk-checksum-algorithm"]
+      ) return failure(400, "InvalidRequest");
+      if (
+        digest && digest !== createHash("md5").update(sent).digest("base64")
+      ) return failure(400, "BadDigest");
+      objects.set(name, sent);
+    }
     if (verb === "DELETE") objects.delete(name);
     if (verb !== "GET") return {};
     const bytes = objects.get(name);

@@ -9,6 +9,7 @@ import {
   type S3Client,
   type S3ServiceException,
 } from "@aws-sdk/client-s3";
+import { createHash } from "node:crypto";
 import { concatenated } from "../../../base/byte_string.ts";
 import { within } from "../../../base/sleep.ts";
 import { clientOf } from "./s3_client.ts";
@@ -95,7 +96,12 @@ class S3Bucket implements Bucket {
   }
 
   async put(name: string, bytes: Uint8Array): Promise<void> {
-    const command = new PutObjectCommand({ ...this.#place(name), Body: bytes });
+    const command = new PutObjectCommand({
+      ...this.#place(name),
+      Body: bytes,
+      // Object Lock requires a checksum, and this is the one that all services know.
+      ContentMD5: createHash("md5").update(bytes).digest("base64"),
+    });
     await this.#send((options) => this.#client.send(command, options));
   }
 
