@@ -20,6 +20,10 @@ export const FORMS: Readonly<Record<string, readonly string[]>> = {
     ...["--lsm-paging-threshold", "1"],
   ],
   cluster: ["--appendonly", "yes", "--cluster-enabled", "yes"],
+  cluster_catalog: [...["--appendonly", "yes", "--cluster-enabled", "yes"], ...[
+    "--cluster-forward",
+    "yes",
+  ]],
 };
 
 /** Starts a server on a directory, and waits until it serves its data. */
@@ -28,7 +32,7 @@ export async function startOn(
   form: string,
   binary?: string,
 ): Promise<TestServer> {
-  const isNode = form === "cluster";
+  const isNode = form.startsWith("cluster");
   const store = isNode ? ["--cluster-store", `file:${directory}/store`] : [];
   const server = await startServer({
     binary,

@@ -7,6 +7,8 @@
  * It writes `golden/NAME`: a data directory of each form, what the release answered
  * about each before it stopped (`data.json`), and its public names (`names.json`).
  * If the release has `aikv-backup`, `backup` is an archive and `backup.json` its data.
+ * `backup_ahead` and `backup_jump` are archives that it wrote under a wrong clock.
+ * If it has a cluster catalog, that holds a user and an option.
  */
 
 import { strict as assert } from "node:assert";
@@ -31,9 +33,21 @@ async function record(binary: string, form: string, hasBless: boolean) {
   await Deno.mkdir(directory);
   await using server = await startOn(directory, form, binary);
   using client = await server.connect();
-  if (form === "cluster") {
+  if (form.startsWith("cluster")) {
     await client.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383);
     await until(server, ["CLUSTER", "INFO"], /cluster_state:ok/);
+  }
+  if (form === "cluster_catalog") {
+    await client.call("CONFIG", "SET", "slowlog-max-len", 77);
+    await client.call(
+      "ACL",
+      "SETUSER",
+      "app",
+      "on",
+      ">secret",
+      "~base:*",
+      "+get",
+    );
   }
   await writeData(client, "base");
   if (form !== "rdb") await rewrite(server);
@@ -43,8 +57,52 @@ async function record(binary: string, form: string, hasBless: boolean) {
   // An orderly end might move the log into tables.
   server.signal("SIGKILL");
   // A node makes a new one.
-  if (form === "cluster") await Deno.remove(`${directory}/store/secret`);
+  if (form.startsWith("cluster")) {
+    await Deno.remove(`${directory}/store/secret`);
+  }
   return data;
+}
+
+function backUp(command: string, archive: string, server) {
+  const places = ["--archive", `${golden}/${archive}`, "--from", urlOf(server)];
+  return new BackupProcess(
+    [command, ...places, "--compress"],
+    {},
+    `${checkout}/`,
+  );
+}
+
+/** A master's clock jumps 30 days ahead, and then its replica takes over with the true time. */
+async function recordWrongClock() {
+  const binary = `${checkout}/bin/aikv-server`;
+  const options = [
+    "--enable-debug-command",
+    "yes",
+    "--repl-diskless-sync-delay",
+    "0",
+  ];
+  await using master = await startServer({ binary, options });
+  await using replica = await startServer({ binary, options });
+  using first = await master.connect();
+  using second = await replica.connect();
+  await second.call("REPLICAOF", "127.0.0.1", master.port);
+  await until(replica, ["INFO"], /master_link_status:up/);
+  await using backup = backUp("run", "backup_jump", master);
+  await backup.untilPrinted(/can be restored/);
+  const snapshot = async (server) => {
+    await using once = backUp("snapshot", "backup_ahead", server);
+    assert.equal(await once.end(), 0, once.text);
+  };
+  await first.call("DEBUG", "ADVANCE-CLOCK", 30 * 86_400_000);
+  await first.call("SET", "key", "ahead");
+  await snapshot(master);
+  await first.call("WAIT", 1, 0);
+  master.signal("SIGKILL");
+  await second.call("REPLICAOF", "NO", "ONE");
+  await backup.untilPrinted(/Reading the log .* works again/);
+  await second.call("SET", "key", "last");
+  await snapshot(replica);
+  assert.equal(await backup.end("SIGTERM"), 0, backup.text);
 }
 
 /** Fills an archive; half of the data are in a snapshot, half in the log. */
@@ -54,18 +112,7 @@ async function recordBackup() {
   });
   using client = await server.connect();
   await writeData(client, "base");
-  const args = [
-    "run",
-    "--archive",
-    `${golden}/backup`,
-    "--from",
-    urlOf(server),
-  ];
-  await using backup = new BackupProcess(
-    [...args, "--compress"],
-    {},
-    `${checkout}/`,
-  );
+  await using backup = backUp("run", "backup", server);
   await backup.untilPrinted(/can be restored/);
   await writeData(client, "log");
   await untilArchived(server, backup);
@@ -91,6 +138,9 @@ await write("names", names);
 const data: Record<string, Record<string, string>> = {};
 for (const form of Object.keys(FORMS)) {
   if (form === "cluster" && !names.options.includes("cluster-store")) continue;
+  if (
+    form === "cluster_catalog" && !existsSync(`${checkout}/src/cluster/catalog`)
+  ) continue;
   if (form === "lsm_paged" && !names.options.includes("lsm-paging-threshold")) {
     continue;
   }
@@ -100,4 +150,5 @@ for (const form of Object.keys(FORMS)) {
 await write("data", data);
 if (existsSync(`${checkout}/bin/aikv-backup`)) {
   await write("backup", await recordBackup());
+  await recordWrongClock();
 }

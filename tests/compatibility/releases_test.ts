@@ -31,6 +31,12 @@ const IN_DOUBT: Readonly<Record<string, readonly string[]>> = {
   "c51d6d7 lsm": ["log:changed-json", "log:changed-stream"],
 };
 
+async function copyOfArchive(path: string): Promise<TestArchive> {
+  const archive = new TestArchive(await temporaryDirectory());
+  await cp(`${GOLDEN}/${path}`, archive.place, { recursive: true });
+  return archive;
+}
+
 for (const release of RELEASES) {
   const recorded: Record<string, Record<string, string>> = read(
     release,
@@ -41,7 +47,7 @@ for (const release of RELEASES) {
       const directory = await temporaryDirectory();
       await cp(`${GOLDEN}/${release}/${form}`, directory, { recursive: true });
       await using server = await startOn(directory, form);
-      if (form === "cluster") {
+      if (form.startsWith("cluster")) {
         await until(server, ["CLUSTER", "INFO"], /cluster_state:ok/);
       }
       const data = await readData(server, "blessed" in expected);
@@ -64,8 +70,7 @@ for (const release of RELEASES) {
   }
   if (!existsSync(`${GOLDEN}/${release}/backup.json`)) continue;
   Deno.test(`the backup archive of ${release} is verified and restored whole`, async () => {
-    const archive = new TestArchive(await temporaryDirectory());
-    await cp(`${GOLDEN}/${release}/backup`, archive.place, { recursive: true });
+    const archive = await copyOfArchive(`${release}/backup`);
     await using server = await startServer();
     await archive.expect(0, "verify");
     await archive.expect(0, "restore", "--to", urlOf(server));
@@ -87,6 +92,59 @@ Deno.test("a stream that dc183fd2 has paged takes many pending entries", async (
     await client.call("XPENDING", key, "group"),
     [3001, "2-1", "9-2999", [["ada", "1"], ["bob", "3000"]]],
   );
+});
+
+Deno.test("the cluster catalog of 76842b24 keeps its user and its option", async () => {
+  const directory = await temporaryDirectory();
+  await cp(`${GOLDEN}/76842b24/cluster_catalog`, directory, {
+    recursive: true,
+  });
+  await using server = await startOn(directory, "cluster_catalog");
+  await until(server, ["CLUSTER", "INFO"], /cluster_state:ok/);
+  using client = await server.connect();
+  assert.deepEqual(await client.call("CONFIG", "GET", "slowlog-max-len"), [
+    "slowlog-max-len",
+    "77",
+  ]);
+  await client.call("AUTH", "app", "secret");
+  assert.equal(await client.call("GET", "base:text"), "hello");
+  await assert.rejects(client.call("GET", "log:text"), /NOPERM/);
+});
+
+Deno.test("a log that 76842b24 wrote across a jump of the clock is restored to its end", async () => {
+  const archive = await copyOfArchive("76842b24/backup_jump");
+  await using server = await startServer();
+  using client = await server.connect();
+  const to = ["--to", urlOf(server)];
+  const [, skipped] = /jumped from (\S+)/.exec(
+    await archive.expect(0, "verify"),
+  );
+  const time = new Date(Date.parse(skipped) + 60_000).toISOString();
+  assert.match(
+    await archive.expect(3, "restore", ...to, "--time", time),
+    /Use --offset/,
+  );
+  await archive.expect(0, "restore", ...to);
+  assert.equal(await client.call("GET", "key"), "last");
+});
+
+Deno.test("backups that 76842b24 took out of order are kept, and a new one is the latest", async () => {
+  const archive = await copyOfArchive("76842b24/backup_ahead");
+  await using server = await startServer();
+  using client = await server.connect();
+  const to = ["--to", urlOf(server), "--replace"];
+  assert.match(await archive.expect(3, "verify"), /opposite order/);
+  assert.match(
+    await archive.expect(3, "restore", ...to),
+    /which backup is the latest/,
+  );
+  await client.call("SET", "key", "new");
+  await archive.expect(0, "snapshot", "--from", urlOf(server), "--keep", "7d");
+  const [, time] = /Restorable: (\S+)/.exec(await archive.expect(0, "verify"));
+  await archive.expect(0, "restore", ...to, "--time", time);
+  assert.equal(await client.call("GET", "key"), "last");
+  await archive.expect(0, "restore", ...to);
+  assert.equal(await client.call("GET", "key"), "new");
 });
 
 Deno.test("every public name of earlier releases is still there", async () => {
