@@ -36,6 +36,9 @@ function readLine(
   context: UserContext,
 ): string {
   const [keyword, name, ...args] = line.split(" ");
+  if (keyword === "role") {
+    return `${place}: AiKv has no ACL roles; give the role's rules to each of its users as a selector, in place of role=. `;
+  }
   if (keyword !== "user" || name === undefined) {
     return `${place} should start with user keyword followed by the username. `;
   }

@@ -1,12 +1,13 @@
 import { fileErrorText } from "../base/file_error.ts";
 import { didYouMean } from "../base/suggestion.ts";
 import { REDIS_VERSION } from "../base/version.ts";
-import { fromBytes, fromText, lowerCase, toText } from "../base/byte_string.ts";
+import { fromText, lowerCase, toText } from "../base/byte_string.ts";
 import { bundledModuleLine, isBundledModuleOption } from "./bundled_modules.ts";
 import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
+import { decodeTextFile } from "../base/text_file.ts";
 
 /** The process must end: what to print on standard error, and its exit code. */
 export class StartupError extends Error {
@@ -51,6 +52,8 @@ const IGNORED_DIRECTIVES: ReadonlyMap<string, number> = new Map([
 ]);
 
 const BAD_DIRECTIVE = "Bad directive or wrong number of arguments";
+const NO_MODULES =
+  "AiKv does not load modules. Remove the line if no client or key needs the module";
 /** Names that a line may begin with, besides those of options. */
 const DIRECTIVE_NAMES = ["include", "rename-command", "user", "loadmodule"];
 
@@ -88,7 +91,10 @@ export class Loader {
     let content = file === null ? "" : this.#readFiles(file);
     if (fromStandardInput) {
       this.#config.environment.log("warning", "Reading config from stdin");
-      content += fromBytes(this.#hooks.readStandardInput());
+      content = joinFiles(
+        content,
+        decodeTextFile(this.#hooks.readStandardInput()),
+      );
     }
     const fileLineCount = content.split("\n").length;
     if (options !== "") content += "\n" + options;
@@ -118,7 +124,7 @@ export class Loader {
     const paths = isGlob(path) ? globFiles(files, path) : [toText(path)];
     return paths.map((one) => {
       try {
-        return fromBytes(files.readFile(one));
+        return decodeTextFile(files.readFile(one));
       } catch (error) {
         this.#config.environment.log(
           "warning",
@@ -128,14 +134,19 @@ export class Loader {
         );
         throw new StartupError("");
       }
-    }).join("");
+    }).reduce(joinFiles, "");
   }
 
   /** Loads one line; returns what is wrong with it. */
   #loadLine(line: string): string | null {
     const words = splitArguments(line);
     if (!words) return "Unbalanced quotes in configuration line";
-    if (words.length === 0) return null;
+    // Words end at a NUL, which would hide the rest of the line.
+    if (words.length === 0) {
+      return /[^\0\s]/.test(line)
+        ? "The line begins with a NUL byte. Save the file as UTF-8"
+        : null;
+    }
     const [typedName, ...args] = words;
     const option = this.#config.table.find(typedName)?.option;
     if (!option) return this.#loadDirective(lowerCase(typedName), args);
@@ -179,7 +190,10 @@ export class Loader {
     if (name.includes(".")) {
       return args.length === 0
         ? "Module config specified without value"
-        : "AiKv does not load modules";
+        : NO_MODULES;
+    }
+    if (name === "role") {
+      return "AiKv has no ACL roles. Give the role's rules to each of its users as a selector, in place of role=";
     }
     if (name === "sentinel") {
       return args.length === 0
@@ -199,7 +213,7 @@ export class Loader {
   #loadModule(args: readonly string[]): string | null {
     const [path] = args;
     const line = bundledModuleLine(args);
-    if (line === undefined) return "AiKv does not load modules";
+    if (line === undefined) return NO_MODULES;
     const { configured, environment, table } = this.#config;
     const remarks = [line.remark];
     for (const { option, value, isLenient } of line.settings) {
@@ -285,6 +299,12 @@ export class Loader {
     }
     this.#config.clamp();
   }
+}
+
+/** Without a line end between them, a comment at the end of one file would hide a line of the next. */
+function joinFiles(first: string, second: string): string {
+  const isEnded = first === "" || first.endsWith("\n");
+  return isEnded ? first + second : `${first}\n${second}`;
 }
 
 /** A line that suggests the name that an unknown directive may stand for, or nothing. */

@@ -1,4 +1,4 @@
-import { fromBytes, lowerCase, toBytes } from "../base/byte_string.ts";
+import { lowerCase, toBytes } from "../base/byte_string.ts";
 import { isBundledModuleOption } from "./bundled_modules.ts";
 import type { ConfigEnvironment } from "./environment.ts";
 import type { Option } from "./option_types.ts";
@@ -6,6 +6,7 @@ import { type RawValue, rewriteRawValue } from "./option_value.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
 import { replaceFile } from "../base/replace_file.ts";
+import { decodeTextFile } from "../base/text_file.ts";
 
 /** The configuration, as `CONFIG REWRITE` reads it. */
 interface RewrittenConfig {
@@ -151,7 +152,7 @@ export function rewriteFile(
   const { files, log, temporarySuffix } = config.environment;
   const oldContent = files.stat(path) === null
     ? ""
-    : fromBytes(files.readFile(path));
+    : decodeTextFile(files.readFile(path));
   const content = toBytes(rewriteContent(oldContent, config, isComplete));
   replaceFile(files, path, content, {
     path: `${path}.${temporarySuffix()}`,

@@ -12,6 +12,7 @@ import { EtcdStore } from "./etcd/etcd_store.ts";
 import { FileStore } from "./files/file_store.ts";
 import { makeFolder, passOver } from "./files/log_folder.ts";
 import { type Store, StoreError } from "./store.ts";
+import { decodeTextFile } from "../../base/text_file.ts";
 
 /** Parts of the world that stores need. */
 export interface StoreWorld {
@@ -99,7 +100,7 @@ function openEtcd(
 function readPem(files: Files, path: string): string {
   let text: string;
   try {
-    text = new TextDecoder().decode(files.readFile(path));
+    text = decodeTextFile(files.readFile(path));
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new StoreError(`cannot read ${path}: ${error.message}`);

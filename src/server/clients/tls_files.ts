@@ -3,6 +3,7 @@
 import { fileErrorText } from "../../base/file_error.ts";
 import type { ConnectTarget, Files } from "../../base/interfaces.ts";
 import type { Config } from "../../config/mod.ts";
+import { decodeTextFile } from "../../base/text_file.ts";
 
 /** A file could not be read; the message says which, and why. */
 export class TlsFileError extends Error {
@@ -11,7 +12,7 @@ export class TlsFileError extends Error {
 
 /** The text of a PEM file. Throws `TlsFileError`. */
 export function readPem(files: Files, path: string): string {
-  return orFail(path, () => new TextDecoder().decode(files.readFile(path)));
+  return orFail(path, () => decodeTextFile(files.readFile(path)));
 }
 
 /** The authorities in `tls-ca-cert-file` and `tls-ca-cert-dir`, as PEM texts. Throws `TlsFileError`. */

@@ -28,12 +28,7 @@ import {
   Users,
 } from "../../acl/mod.ts";
 import type { CertificateNames } from "../../base/certificate_names.ts";
-import {
-  fromBytes,
-  fromText,
-  toBytes,
-  toText,
-} from "../../base/byte_string.ts";
+import { fromText, toBytes, toText } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import { getChannels } from "../../framework/channel_positions.ts";
 import type { Client } from "../../framework/client.ts";
@@ -53,6 +48,7 @@ import type { Core } from "../../core/mod.ts";
 import type { Connection } from "../clients/connection.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 import { CoreRights, permissionsFor } from "./core_rights.ts";
+import { decodeTextFile } from "../../base/text_file.ts";
 
 /** A user remembers so many passwords that other nodes have removed. */
 const RETIRED_MAX = 16;
@@ -498,7 +494,7 @@ export class Access implements AccessControl {
   #load(path: string): string | undefined {
     let text: string;
     try {
-      text = fromBytes(this.#services.files.readFile(path));
+      text = decodeTextFile(this.#services.files.readFile(path));
     } catch (error) {
       return fromText(
         `Error loading ACLs, opening file '${path}': ${fileErrorText(error)}`,

@@ -15,6 +15,8 @@ import { recordOf, type Server, ServerError } from "../common/server.ts";
 import { settledCensus } from "./discovery.ts";
 import type { Options } from "./options.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
+import { decodeTextFile } from "../../base/text_file.ts";
+import { toText } from "../../base/byte_string.ts";
 
 /** A node, and its `cluster-secret` at the start. */
 interface Holder {
@@ -91,7 +93,7 @@ function readSecret({ files }: AdminParts, path: string): string {
     if (!(error instanceof FileError)) throw error;
     throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
   }
-  const secret = new TextDecoder().decode(bytes).replace(/\r?\n$/, "");
+  const secret = toText(decodeTextFile(bytes)).replace(/\n$/, "");
   const { length } = secret;
   const isValid = length >= SECRET_BYTES_MIN && length <= SECRET_BYTES_MAX &&
     !/[\p{Cc}\ufffd]/u.test(secret);

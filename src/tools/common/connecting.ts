@@ -10,15 +10,15 @@ import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { pathMistake } from "../../base/typed_path.ts";
 import type { Endpoint, TlsPaths } from "./address.ts";
 import type { Connect } from "./server.ts";
+import { decodeTextFile } from "../../base/text_file.ts";
 
 const CONNECT_MS_MAX = 5000;
-const decoder = new TextDecoder();
 
 /** The text of a file; empty without a path. Throws {@linkcode UsageError}. */
 export function readPem(files: Files, path: string | undefined): string {
   if (path === undefined) return "";
   try {
-    return decoder.decode(files.readFile(path));
+    return decodeTextFile(files.readFile(path));
   } catch (error) {
     const mistake = pathMistake(path);
     const hint = mistake ? `. The path ${mistake.reason}.` : "";

@@ -28,6 +28,7 @@ import {
 import type { StartOptions } from "./options.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 import { loginOf } from "./login.ts";
+import { decodeTextFile } from "../../base/text_file.ts";
 
 /** Folder that cannot be used as it was asked to; the message says why. */
 export class FolderError extends Error {
@@ -119,7 +120,7 @@ export class ClusterFolder {
     return indexesOf(this.facts).map((index) => {
       const directory = this.#directoryOf(index);
       const configurationPath = `${directory}/redis.conf`;
-      const text = fromBytes(this.#files.readFile(configurationPath));
+      const text = decodeTextFile(this.#files.readFile(configurationPath));
       return {
         name: `node${index + 1}`,
         directory,
@@ -237,7 +238,7 @@ export class ClusterFolder {
     const path = `${directory}/redis.conf`;
     const old = files.stat(path) === null
       ? this.#newConfiguration(index)
-      : fromBytes(files.readFile(path));
+      : decodeTextFile(files.readFile(path));
     const given = withDirectives(old, [
       ...directives.map((directive) => forNode(directive, index)),
       // Whatever is here came with the folder, which may be a copy.
@@ -258,7 +259,7 @@ export class ClusterFolder {
   #newConfiguration(index: number): string {
     if (index === 0) return FIRST_CONFIGURATION;
     const path = `${this.#directoryOf(0)}/redis.conf`;
-    const text = fromBytes(this.#files.readFile(path));
+    const text = decodeTextFile(this.#files.readFile(path));
     const ports = directivesIn(text)
       .map((directive) => forNode(directive, index));
     return withDirectives(text, ports);
@@ -269,7 +270,7 @@ export class ClusterFolder {
     const path = `${this.#directoryOf(0)}/redis.conf`;
     const first = readConfiguration(
       this.#files,
-      fromBytes(this.#files.readFile(path)),
+      decodeTextFile(this.#files.readFile(path)),
     );
     const own = readConfiguration(this.#files, text);
     const isShared = (name: "pidfile" | "unixsocket") =>

@@ -64,3 +64,10 @@ Deno.test("all that is wrong with a file is told on one line", () => {
   );
   assert.match(errorsOf("user"), /^users\.acl:1 should start/);
 });
+
+Deno.test("a role of Valkey is refused by name", () => {
+  assert.match(
+    errorsOf("role reader +@read"),
+    /^users.acl:1: AiKv has no ACL roles/,
+  );
+});
