@@ -27,7 +27,7 @@ const DEPTH_MAX: u32 = 64;
 function peekSketch(): u32 {
   if (frameArgc > ELEMENTS_MAX || !areShort()) return 0;
   const entry = peekOf(TYPE_COUNT_MIN);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER) return 0;
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || sketchOf(entry).cellSize != 0) return 0;
   return sketchOf(entry).depth <= DEPTH_MAX && !entryIsPaged(entry) ? entry : 0;
 }
 

@@ -10,7 +10,7 @@ import { writePayload } from "../../rewrite/restore";
 import { registerFlatType } from "../flat_type";
 import { registerModule } from "../table";
 import { laneCmsIncrby, laneCmsQuery } from "./lane";
-import { loadSketchPart, MODULE_TYPE, saveBeforeCounters, VERSION } from "./rdb";
+import { loadSketchPart, MODULE_TYPE, saveBeforeCounters, VERSIONS_READ } from "./rdb";
 import { areValid, blockBytes, counterBytes, countersOf, Sketch, sketchFree, sketchNew, sketchOf } from "./sketch";
 import { TYPE_COUNT_MIN } from "./tag";
 
@@ -42,7 +42,7 @@ export class CountMinOperations {
 
   shell(value: u32, pages: u32): u32 {
     const sketch = changetype<Sketch>(value);
-    return changetype<u32>(sketchNew(sketch.width, sketch.depth, sketch.count, pages));
+    return changetype<u32>(sketchNew(sketch.width, sketch.depth, sketch.cellSize, sketch.count, pages));
   }
 
   saveBefore(value: u32, index: u32): void {
@@ -82,7 +82,7 @@ export class CountMinOperations {
 
   check(value: u32): u32 {
     const sketch = changetype<Sketch>(value);
-    if (!areValid(sketch.width, sketch.depth)) return CHECK_DIMENSIONS;
+    if (!areValid(sketch.width, sketch.depth, sketch.cellSize)) return CHECK_DIMENSIONS;
     return usableSize(value) < blockBytes(sketch) ? CHECK_BLOCK : 0;
   }
 }
@@ -95,7 +95,7 @@ function sketchDefrag(_encoding: u32, _value: u32, _cursor: DefragCursor): bool 
 export function registerCountMin(): void {
   const type = registerFlatType<CountMinOperations>();
   type.defrag = sketchDefrag;
-  registerModule(TYPE_COUNT_MIN, MODULE_TYPE, 1 << VERSION);
+  registerModule(TYPE_COUNT_MIN, MODULE_TYPE, VERSIONS_READ);
   addReadingKernel("cms.query", laneCmsQuery);
   addKeepingKernel("cms.incrby", laneCmsIncrby);
 }

@@ -59,42 +59,54 @@ export const cmsInfo: CommandSpec = {
 };
 
 /** The estimate of an item whose counters are all saturated. */
-const SATURATED = 2 ** 32 - 1;
+const SATURATED = 2n ** 32n - 1n;
+const NO_MEMORY = BigInt(COUNT_MIN_NO_MEMORY);
+const INCREMENT_MIN = 1n - 2n ** 63n;
 
 function incrbyHandler(call: Call): void {
   const { reply, x } = call;
   if (call.argc % 2 !== 0) return reply.error(errors.wrongArityOf(call.entry));
   const entry = needSketchToWrite(call);
   if (entry === undefined) return;
-  const increments = parseIncrements(call);
+  const isPlain = x.countMinCellSize(entry) === 0;
+  // Redis 8.12 also decrements the sketches that it has created without a cell size.
+  const increments = parseIncrements(call, !isPlain || call.isPropagated);
   if (typeof increments === "string") return reply.error(increments);
 
-  let estimates: number[] = [];
+  let estimates: bigint[] = [];
   const incrementAll = (): number => {
     estimates = increments.map((increment, i) =>
       x.countMinIncrement(entry, 2 + 2 * i, increment)
     );
-    return estimates.includes(COUNT_MIN_NO_MEMORY) ? -1 : 0;
+    return estimates.includes(NO_MEMORY) ? -1 : 0;
   };
   // Only an open undo log takes memory.
   if (x.undoIsOpen()) allOrNone(call, incrementAll);
   else incrementAll();
   x.countMinTouch(call.db, entry, 1);
   reply.array(estimates.length);
-  for (const estimate of estimates) {
-    // The increment has been applied all the same, and an error would stop a replay.
-    if (estimate !== SATURATED || call.isReplay) reply.integer(estimate);
+  for (const [i, estimate] of estimates.entries()) {
+    const isOutOfRange = estimate < 0 || isPlain && estimate === SATURATED;
+    // The command is propagated even then, and an error would stop its replay.
+    if (!isOutOfRange || call.isReplay) reply.bigInteger(estimate);
+    else if (increments[i] < 0) reply.error("CMS: INCRBY underflow");
     else reply.error("CMS: INCRBY overflow");
   }
 }
 
 /** The increment of each item, or the error in the first bad one. */
-function parseIncrements(call: Call): readonly bigint[] | string {
+function parseIncrements(
+  call: Call,
+  allowsNegative: boolean,
+): readonly bigint[] | string {
   const increments: bigint[] = [];
   for (let i = 3; i < call.argc; i += 2) {
     const increment = call.argInteger(i);
     if (increment === undefined) return "CMS: Cannot parse number";
-    if (increment < 0) return "CMS: Number cannot be negative";
+    if (increment < 0 && !allowsNegative) {
+      return "CMS: Number cannot be negative";
+    }
+    if (increment < INCREMENT_MIN) return "CMS: invalid increment";
     increments.push(increment);
   }
   return increments;
@@ -105,7 +117,7 @@ function queryHandler(call: Call): void {
   if (entry === undefined) return;
   call.reply.array(call.argc - 2);
   for (let i = 2; i < call.argc; i++) {
-    call.reply.integer(call.x.countMinQuery(entry, i));
+    call.reply.bigInteger(call.x.countMinQuery(entry, i));
   }
 }
 
@@ -113,11 +125,15 @@ function infoHandler(call: Call): void {
   const { reply, x } = call;
   const entry = needSketch(call, 1);
   if (entry === undefined) return;
-  reply.map(3);
+  const cellSize = x.countMinCellSize(entry);
+  reply.map(cellSize === 0 ? 3 : 4);
   reply.simple("width");
   reply.integer(x.countMinWidth(entry));
   reply.simple("depth");
   reply.integer(x.countMinDepth(entry));
   reply.simple("count");
   reply.bigInteger(x.countMinCount(entry));
+  if (cellSize === 0) return;
+  reply.simple("cell_size");
+  reply.integer(cellSize);
 }

@@ -1,6 +1,7 @@
 /** `CMS.INITBYDIM` and `CMS.INITBYPROB`: creating an empty sketch. */
 
 import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -16,23 +17,30 @@ import {
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { valueBytesMax } from "../../_bf_module.ts";
-import { CMS } from "./_sketches.ts";
+import { cellBytes, CMS } from "./_sketches.ts";
 
 const CREATING = {
   ...CMS,
   complexity: "O(width*depth)",
-  arity: 4,
+  arity: -4,
   flags: ["write", "denyoom"],
   acl: ["fast"],
   keys: [keyAt(1, "RW", "insert")],
 } as const;
+
+const CELL_SIZE = integer("cell_size", {
+  token: "CELL_SIZE",
+  optional: true,
+  since: "8.12.0",
+});
+const CELL_SIZES = [1, 2, 4, 8];
 
 /** `CMS.INITBYDIM` */
 export const cmsInitbydim: CommandSpec = {
   ...CREATING,
   name: "cms.initbydim",
   summary: "Allocates a Count-Min sketch by width and depth.",
-  arguments: [key("key"), integer("width"), integer("depth")],
+  arguments: [key("key"), integer("width"), integer("depth"), CELL_SIZE],
   handler: (call) => initHandler(call, parseDimensions),
 };
 
@@ -42,7 +50,7 @@ export const cmsInitbyprob: CommandSpec = {
   name: "cms.initbyprob",
   summary:
     "Allocates a Count-Min sketch for an error bound and the chance of exceeding it.",
-  arguments: [key("key"), double("error"), double("probability")],
+  arguments: [key("key"), double("error"), double("probability"), CELL_SIZE],
   handler: (call) => initHandler(call, parseTolerances),
 };
 
@@ -58,30 +66,50 @@ function initHandler(
   parse: (call: Call) => Dimensions | string,
 ): void {
   const { reply, x } = call;
+  const hasCellSize = call.argc === 6 && call.argIs(4, "cell_size");
+  if (call.argc !== 4 && !hasCellSize) {
+    return reply.error(errors.wrongArityOf(call.entry));
+  }
   if (call.lookupWrite(1) !== 0) return reply.error("CMS: key already exists");
   const dimensions = parse(call);
   if (typeof dimensions === "string") return reply.error(dimensions);
   const { depth, width } = dimensions;
   const counters = width * depth;
   if (counters >= 2n ** 64n) return reply.error(INVALID_ARGUMENTS);
+  const cellSize = hasCellSize ? Number(call.argInteger(5)) : 0;
+  if (hasCellSize && !CELL_SIZES.includes(cellSize)) {
+    return reply.error("CMS: CELL_SIZE must be 1, 2, 4 or 8");
+  }
+  const bytes = Number(counters) * cellBytes(cellSize);
   if (
-    counters >
+    bytes / COUNT_MIN_COUNTER_BYTES >
       (call.services.engine
         ? COUNT_MIN_PAGED_COUNTERS_MAX
         : COUNT_MIN_COUNTERS_MAX) ||
     depth > COUNT_MIN_DEPTH_MAX ||
-    Number(counters) * COUNT_MIN_COUNTER_BYTES > valueBytesMax(call, 0)
+    bytes > valueBytesMax(call, 0)
   ) {
     // A replay must not continue without the sketch.
     if (call.isReplay) throw new OutOfMemory();
     return reply.error("CMS: Insufficient memory to create the key");
   }
-  const entry = x.countMinCreate(call.db, Number(width), Number(depth));
+  const entry = x.countMinCreate(
+    call.db,
+    Number(width),
+    Number(depth),
+    cellSize,
+  );
   if (entry === 0) throw new OutOfMemory();
   x.countMinTouch(call.db, entry, 1);
   call.notify("new", "new", 1);
   // Another server's logarithm may round differently.
-  call.rewrite(["CMS.INITBYDIM", call.effectArg(1), width, depth]);
+  call.rewrite([
+    "CMS.INITBYDIM",
+    call.effectArg(1),
+    width,
+    depth,
+    ...call.effectArgs(4),
+  ]);
   reply.ok();
 }
 

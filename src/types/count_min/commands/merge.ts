@@ -17,7 +17,7 @@ import {
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { indexOfWord } from "../../_bf_module.ts";
 import { countedKeys } from "../../_arguments.ts";
-import { CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
+import { cellBytes, CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
 
 /** `CMS.MERGE`. Redis does not declare the sources as keys, and so checks no permission for them. */
 export const cmsMerge: CommandSpec = {
@@ -59,6 +59,12 @@ function mergeHandler(call: Call): void {
       x.countMinWidth(source) !== x.countMinWidth(target) ||
       x.countMinDepth(source) !== x.countMinDepth(target)
     ) return reply.error("CMS: width/depth is not equal");
+    if (
+      cellBytes(x.countMinCellSize(source)) !==
+        cellBytes(x.countMinCellSize(target))
+    ) {
+      return reply.error("CMS: cell size is not equal");
+    }
     terms.push([source, weight]);
   }
   const result = x.countMinMerge(target, putTerms(call, terms), terms.length);

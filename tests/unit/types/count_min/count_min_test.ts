@@ -190,3 +190,68 @@ Deno.test("the undo log of a script holds the counters that changed, not the ske
   assert(x.memoryPeak() - peakBytes < 2 ** 20);
   assert.equal(send(node, "CMS.QUERY k 1 100"), "0,0");
 });
+
+/** The RDB type and the module ID with encoding 1. */
+const SIZED_HEAD = `${HEAD.slice(0, -1)}\x01`;
+
+for (const size of [1, 2, 4, 8]) {
+  const most = size === 8 ? 2n ** 63n - 1n : 256n ** BigInt(size) - 1n;
+
+  Deno.test(`a sketch of Redis 8.12 with ${size}-byte cells loads, and is saved as it came`, async () => {
+    const node = await LocalNode.start({ rdbcompression: "no" });
+    // The counters of RECORDED.
+    const cells = [0, 5, 7, 0, 0, 12].map((cell) =>
+      String.fromCharCode(cell).padEnd(size, "\0")
+    ).join("");
+    assert.equal(
+      restore(node, SIZED_HEAD + moduleFields([3, 2, 12, size, cells])),
+      "OK",
+    );
+    assert.equal(send(node, "CMS.QUERY k a b"), "5,7");
+    assert.equal(
+      send(node, "CMS.INFO k"),
+      `width,3,depth,2,count,12,cell_size,${size}`,
+    );
+    send(node, `CMS.INITBYDIM ours 3 2 CELL_SIZE ${size}`);
+    send(node, "CMS.INCRBY ours a 5 b 7");
+    const dump = node.run("DUMP", "ours") as string;
+    assert.equal(dump, node.run("DUMP", "k"));
+    assert(dump.startsWith(SIZED_HEAD) && dump.includes(cells));
+  });
+
+  Deno.test(`${size}-byte cells refuse what is out of range, also in a replay`, async () => {
+    const [node, other] = [await LocalNode.start(), await LocalNode.start()];
+    node.recordEffects();
+    send(node, `CMS.INITBYPROB k 0.002 0.1 CELL_SIZE ${size}`);
+    assert.equal(
+      send(node, `CMS.INCRBY k a ${most} a 1 b -1 a -${most - 100n} b 3`),
+      `${most},Error: CMS: INCRBY overflow,Error: CMS: INCRBY underflow,100,3`,
+    );
+    assert.equal(send(node, "CMS.MERGE k 2 k k"), "OK");
+    assert.match(
+      send(node, `CMS.MERGE k 1 k WEIGHTS ${most}`),
+      /MERGE overflow/,
+    );
+    assert.equal(send(node, "CMS.QUERY k a b c"), "200,6,0");
+    send(node, "CMS.INITBYPROB plain 0.002 0.1");
+    assert.equal(
+      send(node, "CMS.MERGE plain 1 k"),
+      size === 4 ? "OK" : "Error: CMS: cell size is not equal",
+    );
+    other.replay(node.takeEffects());
+    assert.deepEqual(other.state(), node.state());
+  });
+}
+
+Deno.test("an invalid cell size is refused in a command and in a payload", async () => {
+  const node = await LocalNode.start();
+  for (const size of [0, 3, 16]) {
+    assert.match(
+      send(node, `CMS.INITBYDIM k 1 1 CELL_SIZE ${size}`),
+      /must be 1, 2, 4 or 8/,
+    );
+    const fields = moduleFields([1, 1, 0, size, "x".repeat(size || 4)]);
+    assert.match(restore(node, SIZED_HEAD + fields), /Bad data/);
+  }
+  assert.match(send(node, "CMS.INITBYDIM k 1 1 CELL_SIZE"), /wrong number/);
+});

@@ -25,12 +25,13 @@ function sample(
   width: number,
   depth: number,
   increment: number,
+  ...options: string[]
 ): Sample {
   return {
     name,
     encoding: "raw",
     commands: (key) => [
-      ["CMS.INITBYDIM", key, `${width}`, `${depth}`],
+      ["CMS.INITBYDIM", key, `${width}`, `${depth}`, ...options],
       ["CMS.INCRBY", key, ...MEMBERS.flatMap((item) => [item, `${increment}`])],
     ],
   };
@@ -44,6 +45,8 @@ export const fixture: Fixture = {
     sample("one counter", 1, 1, 70_000_000),
     sample("deep", 3, 100, 1),
     sample("wide", 20_000, 4, 1000),
+    sample("2-byte cells", 20, 3, 300, "CELL_SIZE", "2"),
+    sample("8-byte cells", 3000, 3, 2 ** 40, "CELL_SIZE", "8"),
   ],
   writes: WRITES,
   large: (
