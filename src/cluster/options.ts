@@ -151,6 +151,12 @@ export const CLUSTER_OPTIONS = [
     "Do not promote this replica automatically, unless no other node has the data.",
     {
       alias: "cluster-slave-no-failover",
+      substitution: {
+        words: ["if-empty"],
+        as: "no",
+        reason:
+          "A replica is only promoted automatically if it has its master's data.",
+      },
     },
   ),
   option.bool(

@@ -51,6 +51,15 @@ const MODULES: readonly BundledModule[] = [{
   fileName: /^libvalkeylua\b/i,
   subject: "Lua",
 }, {
+  fileName: /^lib(valkey[-_]?)?json\./i,
+  subject: "JSON commands",
+}, {
+  fileName: /^lib(valkey[-_]?)?search\./i,
+  subject: "search commands",
+}, {
+  fileName: /^libvalkey[-_]?bloom\./i,
+  subject: "Bloom filter commands",
+}, {
   fileName: /^(lib)?redisearch\b/i,
   subject: "search commands",
   lenientArguments: SEARCH_OPTION_NAMES,
@@ -135,5 +144,5 @@ export function bundledModuleLine(
 
 /** Whether a name, in lower case, is an option of one of these modules. Callers look in the option table first. */
 export function isBundledModuleOption(name: string): boolean {
-  return /^(search|ts|bf|cf)-[\w-]+$/.test(name);
+  return /^((search|ts|bf|cf)-|(search|json|bf)\.)[\w-]+$/.test(name);
 }

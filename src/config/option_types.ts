@@ -55,6 +55,12 @@ interface Named<Name extends string> extends OptionTraits {
 export interface BoolOption<Name extends string = string> extends Named<Name> {
   readonly kind: "bool";
   readonly default: boolean;
+  /** Further values of another server, which AiKv reads as `yes` or `no` with a warning. */
+  readonly substitution?: {
+    readonly words: readonly string[];
+    readonly as: "yes" | "no";
+    readonly reason: string;
+  };
 }
 
 /** How a number is written. */
@@ -191,7 +197,7 @@ export function bool<const Name extends string>(
   name: Name,
   default_: boolean,
   summary: string,
-  traits: OptionTraits = {},
+  traits: OptionTraits & Pick<BoolOption, "substitution"> = {},
 ): BoolOption<Name> {
   return {
     ...SINGLE,

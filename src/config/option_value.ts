@@ -12,6 +12,7 @@ import {
   parseMemory,
 } from "./numbers.ts";
 import type {
+  BoolOption,
   EnumOption,
   FlagsOption,
   NumberOption,
@@ -73,7 +74,7 @@ export function parseRawValue(
 ): Parsed<RawValue> {
   switch (option.kind) {
     case "bool":
-      return parseBool(args[0]);
+      return parseBool(option, args[0], context);
     case "number":
       return parseNumber(option, args[0]);
     case "string":
@@ -116,8 +117,18 @@ export function rewriteRawValue(
   return [{ line: `${option.name} ${text}`, isForced: raw !== option.default }];
 }
 
-function parseBool(arg: string): Parsed<boolean> {
-  const word = lowerCase(untilNul(arg));
+function parseBool(
+  { name, substitution }: BoolOption,
+  arg: string,
+  context: ParseContext<unknown>,
+): Parsed<boolean> {
+  let word = lowerCase(untilNul(arg));
+  if (substitution?.words.includes(word)) {
+    context.warn(
+      `'${name} ${word}' is read as '${substitution.as}': ${substitution.reason}`,
+    );
+    word = substitution.as;
+  }
   return word === "yes" || word === "no"
     ? { value: word === "yes" }
     : { error: "argument must be 'yes' or 'no'" };

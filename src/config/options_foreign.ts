@@ -4,7 +4,7 @@
  */
 
 import { untilNul } from "../base/byte_string.ts";
-import { INT_MAX, LONG_MAX, ULONG_MAX } from "./numbers.ts";
+import { INT_MAX, LONG_MAX, UINT_MAX, ULONG_MAX } from "./numbers.ts";
 import { bool, number, oneOf, special, string } from "./option_types.ts";
 import { quoteArgument } from "./split_arguments.ts";
 
@@ -23,6 +23,16 @@ const NO_REPLY_REFERENCES = "AiKv always copies values into replies.";
 const NO_MPTCP = "Multipath TCP is not supported; plain TCP is used.";
 const NO_RDMA =
   "RDMA is not supported; clients must use TCP or the Unix socket.";
+const NO_TEMPLATES = "Each hash stores its own field names.";
+const OWN_BACKUP = "AiKv has no `BACKUP` command; use `aikv-backup`.";
+const NO_FORK = "AiKv always saves without forking.";
+const NO_LINK_COMPRESSION = "Replication links are not compressed.";
+const NO_PRIORITIES = "All connections have the same priority.";
+const ONE_CERTIFICATE = "Every client is shown `tls-cert-file`.";
+
+/** Accepts only the empty value, for an option that would be unsafe to ignore. */
+const onlyEmpty = (refusal: string) => (value: string): string | null =>
+  value === "" ? null : refusal;
 
 const PORTS = [0n, 65535n] as const;
 
@@ -107,6 +117,207 @@ const REDIS_OPTIONS = [
     "Number of finished slot migrations to keep.",
     { ...redis(OWN_TASK_LOG), isHidden: true },
   ),
+] as const;
+
+const templateLimit = <const Name extends string>(
+  name: Name,
+  summary: string,
+) => number(name, 0n, [0n, LONG_MAX], summary, redis(NO_TEMPLATES));
+
+/** Options that Redis 8.10 and 8.12 have added. */
+const REDIS_8_12_OPTIONS = [
+  bool(
+    "bitmap-default-roaring",
+    false,
+    "Compress new bitmaps.",
+    redis("Bitmaps are always strings."),
+  ),
+  bool(
+    "stream-stats",
+    false,
+    "Keep histograms of consumer groups for `INFO`.",
+    redis("Use `metrics-streams` to monitor streams."),
+  ),
+  templateLimit(
+    "hash-min-template-entries",
+    "Fewest fields of a hash that shares its field names.",
+  ),
+  templateLimit(
+    "hash-max-template-entries",
+    "Most fields of a hash that shares its field names.",
+  ),
+  templateLimit(
+    "hash-rdb-load-min-template-entries",
+    "`hash-min-template-entries` for hashes from a snapshot.",
+  ),
+  templateLimit(
+    "hash-rdb-load-max-template-entries",
+    "`hash-max-template-entries` for hashes from a snapshot.",
+  ),
+  templateLimit(
+    "hash-rdb-load-template-disassembly-threshold",
+    "Fewest hashes from a snapshot for which sharing field names is kept.",
+  ),
+  string(
+    "backupdirname",
+    "backupdir",
+    "Directory of the `BACKUP` command.",
+    redis(OWN_BACKUP),
+  ),
+  number(
+    "backup-sealed-ttl",
+    0n,
+    [0n, LONG_MAX],
+    "Seconds for which a finished `BACKUP` is kept.",
+    redis(OWN_BACKUP),
+  ),
+  string("preload-file", null, "File to load in place of the usual ones.", {
+    ...redis("Only an empty value is accepted."),
+    validate: onlyEmpty(
+      "AiKv has no preload-file and would start without that data. Copy it to where dbfilename or appenddirname points, and remove the option",
+    ),
+  }),
+  string(
+    "repl-compression",
+    "no",
+    "Compression of replication links: a level in Redis, a codec in Valkey.",
+    redis(NO_LINK_COMPRESSION),
+  ),
+  number(
+    "repl-compression-max-latency",
+    100n,
+    [0n, INT_MAX],
+    "Milliseconds for which compression may delay replication.",
+    redis(NO_LINK_COMPRESSION),
+  ),
+  bool(
+    "cluster-bus-port-protected-mode",
+    true,
+    "Refuse to run a cluster bus without authentication.",
+    redis("Nodes always authenticate each other; see `cluster-secret`."),
+  ),
+  string(
+    "tls-groups",
+    null,
+    "Key exchange groups for TLS.",
+    redis("The runtime's TLS library chooses the groups."),
+  ),
+  string(
+    "tls-expected-peer-name",
+    null,
+    "Name that the certificates of other servers must have.",
+    {
+      ...redis("Only an empty value is accepted."),
+      validate: onlyEmpty(
+        "AiKv has no tls-expected-peer-name and would accept certificates with other names. Rely on tls-verify-hostname and cluster-secret, and remove the option",
+      ),
+    },
+  ),
+  oneOf(
+    "json-auto-create-deep-paths",
+    "no",
+    ["yes", "no"],
+    "Let JSON writes create missing parent objects.",
+    {
+      ...redis("Only `no` is accepted."),
+      refused: {
+        yes:
+          "AiKv does not create missing JSON paths, so such writes in a log or from a master would be lost. Migrate with an RDB file, let clients create the parent objects, and remove the option",
+      },
+    },
+  ),
+  bool(
+    "json-legacy-rdb-depth-limit",
+    false,
+    "Limit the nesting of documents in snapshots.",
+    redis("AiKv's own limit always applies."),
+  ),
+] as const;
+
+/** Options that Valkey 9.2 has added. */
+const VALKEY_9_2_OPTIONS = [
+  bool(
+    "forkless-infrastructure-enabled",
+    false,
+    "Allow saving without forking.",
+    valkey(NO_FORK),
+  ),
+  oneOf(
+    "forkless-policy",
+    "require-fork",
+    ["require-fork", "prefer-forkless"],
+    "Whether background saves fork.",
+    valkey(NO_FORK),
+  ),
+  oneOf(
+    "bgsave-default-method",
+    "fork",
+    ["fork", "forkless"],
+    "The form of `forkless-policy` in release candidates.",
+    valkey(NO_FORK),
+  ),
+  bool(
+    "repl-throttling-enabled",
+    false,
+    "Slow down writers while a replica lags.",
+    valkey(
+      "Use `min-replicas-to-acknowledge` to make writers wait for replicas.",
+    ),
+  ),
+  number(
+    "cluster-replica-priority",
+    0n,
+    [0n, INT_MAX],
+    "Rank of this replica in a failover.",
+    valkey("Use `replica-priority`."),
+  ),
+  string(
+    "priority-subnets",
+    null,
+    "Networks whose clients are preferred.",
+    valkey(NO_PRIORITIES),
+  ),
+  number(
+    "maxclients-reserved",
+    0n,
+    [0n, UINT_MAX],
+    "Part of `maxclients` that is kept for `priority-subnets`.",
+    valkey(NO_PRIORITIES),
+  ),
+  number(
+    "priority-preemptive-poll-interval-us",
+    2000n,
+    [0n, INT_MAX],
+    "Microseconds between polls of preferred connections.",
+    valkey(NO_PRIORITIES),
+  ),
+  number(
+    "maxmemory-scripts",
+    0n,
+    [-100n, LONG_MAX],
+    "Memory limit of the script cache.",
+    {
+      ...valkey("The script cache has fixed limits."),
+      form: "memory-or-percent",
+      isHidden: true,
+    },
+  ),
+  string(
+    "tls-alt-cert-file",
+    null,
+    "Second certificate of the server.",
+    valkey(ONE_CERTIFICATE),
+  ),
+  string(
+    "tls-alt-key-file",
+    null,
+    "Private key of the second certificate.",
+    valkey(ONE_CERTIFICATE),
+  ),
+  string("tls-alt-key-file-pass", null, "Passphrase of `tls-alt-key-file`.", {
+    ...valkey(ONE_CERTIFICATE),
+    isSensitive: true,
+  }),
 ] as const;
 
 /** Valkey's options for clusters. */
@@ -316,7 +527,9 @@ const VALKEY_OPTIONS = [
 /** Options of Redis 8 and Valkey 9 that have no effect in AiKv. */
 export const FOREIGN_OPTIONS = [
   ...REDIS_OPTIONS,
+  ...REDIS_8_12_OPTIONS,
   ...VALKEY_CLUSTER_OPTIONS,
   ...VALKEY_NETWORK_OPTIONS,
   ...VALKEY_OPTIONS,
+  ...VALKEY_9_2_OPTIONS,
 ] as const;

@@ -2,7 +2,13 @@ import { bool, number, oneOf } from "./option_types.ts";
 
 /** The options of storage that the layers below src/persistence read. */
 export const PERSISTENCE_OPTIONS = [
-  bool("rdbcompression", true, "Compress strings in RDB files with LZF."),
+  bool("rdbcompression", true, "Compress strings in RDB files with LZF.", {
+    substitution: {
+      words: ["lzf", "lz4", "zstd"],
+      as: "yes",
+      reason: "AiKv compresses snapshots with LZF only.",
+    },
+  }),
   oneOf(
     "sanitize-dump-payload",
     "no",

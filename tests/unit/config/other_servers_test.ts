@@ -103,6 +103,66 @@ Deno.test("settings whose absence would be unsafe are refused", () => {
   }
 });
 
+Deno.test("the options of Redis 8.12 and Valkey 9.2 are accepted and reported", () => {
+  const lines =
+    `tls-groups X25519:prime256v1; bitmap-default-roaring yes; stream-stats yes
+    hash-min-template-entries 4; hash-max-template-entries 64; backupdirname b
+    hash-rdb-load-min-template-entries 4; hash-rdb-load-max-template-entries 64
+    hash-rdb-load-template-disassembly-threshold 2; backup-sealed-ttl 60
+    repl-compression 3; repl-compression lz4; repl-compression-max-latency 5
+    cluster-bus-port-protected-mode no; json-legacy-rdb-depth-limit yes
+    json-auto-create-deep-paths no; bgsave-default-method forkless
+    forkless-policy prefer-forkless; forkless-infrastructure-enabled yes
+    repl-throttling-enabled yes; cluster-replica-priority 2; maxmemory-scripts 10%
+    priority-subnets 10.0.0.0/8; maxclients-reserved 8; tls-alt-cert-file a
+    priority-preemptive-poll-interval-us 0; tls-alt-key-file b; tls-alt-key-file-pass c
+    search.reader-threads 4; json.max-path-limit 64; bf.bloom-capacity 10`;
+  for (const line of lines.split(/[;\n] +/)) {
+    assert.match(
+      reasonsFor(line).join(),
+      new RegExp(`'${line.split(" ")[0]}' has no effect`),
+    );
+  }
+});
+
+Deno.test("Valkey's modules and further values are accepted and reported", () => {
+  const { config, logged } = newConfig();
+  for (const name of ["libsearch", "libjson", "libvalkey_bloom"]) {
+    loadText(config, `loadmodule /usr/lib/valkey/${name}.so`);
+    assert.match(logged.pop()!, /is not loaded: .* built in/);
+  }
+  for (
+    const [name, given, read] of [
+      ["rdbcompression", "lz4", "yes"],
+      ["rdbcompression", "zstd", "yes"],
+      ["cluster-replica-no-failover", "if-empty", "no"],
+    ]
+  ) {
+    loadText(
+      config,
+      `${name} ${read === "yes" ? "no" : "yes"}\n${name} ${given}`,
+    );
+    assert.equal(get(config, name), read);
+    assert(logged.pop()!.startsWith(`'${name} ${given}' is read as '${read}'`));
+  }
+});
+
+Deno.test("newer settings that would lose data or protection are refused with the way out", () => {
+  for (
+    const line of [
+      "preload-file rdb:/a.rdb",
+      "tls-expected-peer-name a",
+      "json-auto-create-deep-paths yes",
+    ]
+  ) {
+    assert.throws(() => reasonsFor(line), /would .* remove the option/);
+  }
+  assert.throws(
+    () => reasonsFor("role reader +@read"),
+    /no ACL roles.*selector/,
+  );
+});
+
 Deno.test("unusual values are read and written back", () => {
   for (
     const [name, given, shown] of [
