@@ -440,6 +440,7 @@ export {
   sortWeighFailed,
   sortWeight,
 } from "./commands/sort";
+export { lz4DecompressLinked } from "./base/lz4";
 export { lzfCompress, lzfDecompress } from "./base/lzf";
 export {
   fieldExpiresAny,

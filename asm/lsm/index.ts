@@ -28,7 +28,7 @@ export {
 } from "../base/decay";
 export { crc32c } from "../base/crc32c";
 export { heapPrepareFor } from "./heap_zones";
-export { lz4Compress, lz4Decompress } from "./lz4";
+export { lz4Compress, lz4Decompress } from "../base/lz4";
 export { xxh64 } from "../base/xxh64";
 export { filterBuild, filterBytes, filterIsSound, filterMayHold } from "./filter";
 export {

@@ -8,7 +8,7 @@
  */
 import { bufferData, bufferLength, bufferReserve, bufferSetLength } from "../base/buffer";
 import { crc32c } from "../base/crc32c";
-import { lz4Compress, lz4Decompress } from "./lz4";
+import { lz4Compress, lz4Decompress } from "../base/lz4";
 
 export const TRAILER_BYTES: u32 = 9;
 export const COMPRESSION_NONE: u32 = 0;

@@ -105,7 +105,7 @@ export type {
   CatalogKeeper,
   SavedCatalog,
 } from "./snapshots/search_catalog.ts";
-export { decodeSearchData } from "./rdb/module_data.ts";
+export { decodeModuleData } from "./rdb/module_data.ts";
 export {
   type DiskDemand,
   type DiskState,

@@ -71,6 +71,12 @@ export const PERSISTENCE_OPTIONS = [
       isImmutable: true,
     },
   ),
+  option.bool(
+    "rdb-skip-unsupported-module-data",
+    false,
+    "Load a snapshot of Redis or Valkey without the search indexes and other module data outside keys that AiKv does not support, and log what is skipped. Otherwise such a snapshot is refused.",
+    { since: "aikv" },
+  ),
   option.oneOf(
     "rdb-version-check",
     "strict",

@@ -150,6 +150,8 @@ latestTest(
         }
         // It also takes Valkey's NO ONE.
         if (name === "cluster|replicate") expected.arity = -3;
+        // It also takes Valkey's REPLACE.
+        if (name === "move") expected.arity = -3;
         assert.deepEqual(tableInfo(entry), expected);
       }
     });

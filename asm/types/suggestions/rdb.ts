@@ -35,8 +35,10 @@ import { walkPiece } from "./walk";
 export const MODULE_TYPE: string = "trietype0";
 /** The encoding version that is written. Version 0 has no payloads. */
 const VERSION: u32 = 1;
+/** This version adds a count of documents to each entry, which suggestions do not use. */
+const VERSION_WITH_COUNTS: u32 = 2;
 /** One bit for each version that is read: all of them. */
-export const VERSIONS_READ: u32 = (2 << VERSION) - 1;
+export const VERSIONS_READ: u32 = (2 << VERSION_WITH_COUNTS) - 1;
 
 /** Holds a text while its payload is read. */
 const TEXT: u32 = <u32>memory.data(SUGGESTION_BYTES_MAX, 16);
@@ -67,6 +69,7 @@ function loadSuggestion(encoding: u32, dictionary: u32, version: u32): void {
   bytesCopy(TEXT, textPtr, length);
   const score = <f32>readModuleDouble(PROBLEM_MODULE_CORRUPT);
   if (version > 0) readModuleString(PROBLEM_MODULE_CORRUPT);
+  if (version >= VERSION_WITH_COUNTS) readUnsigned();
   if (problem != 0) return;
   if (isNaN(score) || textLength == 0 || dictionaryFind(encoding, dictionary, TEXT, length) != 0) {
     return problemNote(PROBLEM_MODULE_CORRUPT);

@@ -33,6 +33,8 @@ export const DATA_COMMANDS: readonly string[] = commandSpecs()
 export const LEFT_OUT: Readonly<Record<string, string>> = {
   "bf.debug": "It is a debugging aid.",
   "bf.loadchunk": "It takes the output of BF.SCANDUMP, to restore a backup.",
+  bitconvert: "Only the logs and replication streams of Redis have it.",
+  bitroarop: "It is BITOP in the logs and replication streams of Redis.",
   "cf.debug": "It is a debugging aid.",
   "cf.loadchunk": "It takes the output of CF.SCANDUMP, to restore a backup.",
   migrate: "It waits for a second server.",

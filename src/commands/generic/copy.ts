@@ -53,11 +53,15 @@ export const move: CommandSpec = {
   since: "1.0.0",
   group: "generic",
   complexity: "O(1)",
-  arity: 3,
+  arity: -3,
   flags: ["write", "fast"],
   acl: ["keyspace"],
   keys: [keyAt(1, "RW", "access", "update")],
-  arguments: [key("key"), integer("db")],
+  arguments: [
+    key("key"),
+    integer("db"),
+    token("replace", "REPLACE", { ...OPTIONAL, since: "9.2.0" }),
+  ],
   traits: {
     databases: withOwnDatabase(databasesAt(2)),
     leavesDatabase: () => true,
@@ -152,6 +156,10 @@ function copyEntry(call: Call, source: number, toDb: number): number {
 
 function moveHandler(call: Call): void {
   const { keyspace } = call;
+  const replaces = call.argc === 4 && call.argIs(3, "replace");
+  if (call.argc > 3 && !replaces) {
+    return call.reply.error(errors.wrongArityOf(call.entry));
+  }
   const toDb = databaseOrReply(call, 2);
   if (toDb === undefined) return;
   if (toDb === call.db) {
@@ -161,13 +169,21 @@ function moveHandler(call: Call): void {
   const keyPtr = call.argPtr(1);
   const keyLength = call.argLength(1);
   const source = call.lookupWrite(1);
-  if (source === 0 || keyspace.lookupWrite(toDb, keyPtr, keyLength) !== 0) {
+  const old = source === 0 ? 0 : keyspace.lookupWrite(toDb, keyPtr, keyLength);
+  if (source === 0 || old !== 0 && !replaces) {
     call.reply.integer(0);
     return;
   }
+  const oldType = keyspace.typeOf(old);
   keyspace.need(call.x.moveEntry(call.db, source, toDb, keyPtr, keyLength));
   keyspace.notify("new", "new", toDb, keyPtr, keyLength);
   call.notify("generic", "move_from", 1);
   keyspace.notify("generic", "move_to", toDb, keyPtr, keyLength);
+  if (old !== 0) {
+    keyspace.notifyReplaced(oldType, toDb, keyPtr, keyLength);
+    call.services.effects.emit(toDb, ["DEL", call.effectArg(1)]);
+  }
+  // Only Valkey 9.2 knows REPLACE.
+  if (replaces) call.rewrite(call.effectArgs(0, 3));
   call.reply.integer(1);
 }

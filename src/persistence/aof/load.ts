@@ -300,7 +300,7 @@ class Loader {
         return false;
       case "unknownCommand":
         return this.#fail(
-          `Unknown command '${runner.unknownName}' reading the append only file ${name}`,
+          `Unknown command '${runner.unknownName}' reading the append only file ${name}. Check the rename-command lines. If another server wrote the file, run BGREWRITEAOF there, or migrate with its RDB file.`,
         );
       case "badFormat":
         return this.#badFormat(name);

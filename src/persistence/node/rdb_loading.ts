@@ -5,6 +5,7 @@
 
 import { toText } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
+import type { ModuleData } from "../../base/rdb_names.ts";
 import type { Server } from "../../server/server.ts";
 import {
   fileSource,
@@ -121,7 +122,22 @@ export class RdbLoading {
       log: (level, message) => log.storage.log(level, message),
       loadLibrary: (code) => scripting.loadSaved(code, replaces),
       loadLibraryParts: (parts) => scripting.loadSavedParts(parts, replaces),
+      checkModuleData: (data) => this.#checkModuleData(data),
     };
+  }
+
+  /** Nothing is left out of a snapshot unless the operator has allowed it. */
+  #checkModuleData(data: ModuleData): string | undefined {
+    const { catalog, options } = this.#storage;
+    const omissions = catalog.omissionsOf(data).join("; ");
+    if (omissions === "") return undefined;
+    if (!options.rdbSkipUnsupportedModuleData) {
+      return `AiKv cannot load ${omissions}. To load everything else, set 'rdb-skip-unsupported-module-data yes', and then create any missing indexes again`;
+    }
+    this.#server.log.storage.warning(
+      `The RDB file is loaded without ${omissions}`,
+    );
+    return undefined;
   }
 
   /** Opens the file; undefined if there is none. */

@@ -1,5 +1,6 @@
 /** The state that the classes of this folder share, and their view of the classes above them. */
 
+import { moduleDataText } from "../../base/rdb_names.ts";
 import { Scripting } from "../../scripting/node/scripting.ts";
 import type { Server } from "../../server/server.ts";
 import {
@@ -32,6 +33,7 @@ export interface CheckpointLog {
 const NO_CATALOG: CatalogKeeper = {
   save: () => new Uint8Array(0),
   clear: () => {},
+  omissionsOf: (data) => [moduleDataText(data)],
   load: () => {},
 };
 

@@ -5,7 +5,7 @@
 
 import { concatenated } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { type ModuleData, moduleTypeName } from "../../base/rdb_names.ts";
+import type { ModuleData } from "../../base/rdb_names.ts";
 import {
   type Core,
   lastProblemText,
@@ -43,8 +43,13 @@ import {
   OBSERVER_STATE_AUX,
   type ReplicationPosition,
 } from "./bytes.ts";
-import { decodeSearchData } from "./module_data.ts";
-import { MAGIC_BYTES, parseMagic } from "./signature.ts";
+import {
+  CompressedSource,
+  CompressionError,
+  HEADER_BYTES,
+} from "./compressed.ts";
+import { decodeModuleData, undecodedModuleData } from "./module_data.ts";
+import { COMPRESSED_SIGNATURE, MAGIC_BYTES, parseMagic } from "./signature.ts";
 
 /** Bytes read at a time; a string that is larger makes the window larger. */
 const WINDOW_BYTES = 1024 * 1024;
@@ -116,6 +121,8 @@ export interface RdbLoadOptions {
   loadLibrary(source: Uint8Array<ArrayBuffer>): string | undefined;
   /** As `loadLibrary`, of name, engine, description and code as RDB has them. */
   loadLibraryParts(parts: Uint8Array<ArrayBuffer>): string | undefined;
+  /** Returns the reason to refuse a module's auxiliary data, if there is one. */
+  checkModuleData?(data: ModuleData): string | undefined;
 }
 
 /** An RDB being loaded. Methods throw {@linkcode RdbError}, and the errors of the source. */
@@ -124,6 +131,8 @@ export class RdbLoad {
   readonly #core: Core;
   readonly #options: RdbLoadOptions;
   readonly #source: RdbSource;
+  /** Expands the source, if the file is compressed as a whole. */
+  #compressed: CompressedSource | undefined;
   readonly #segments: RecordSegments;
   #window = 0;
   #windowBytes = 0;
@@ -169,7 +178,7 @@ export class RdbLoad {
   }
 
   get loadedBytes(): number {
-    return this.#offset;
+    return this.#compressed?.consumedBytes ?? this.#offset;
   }
 
   get loadedKeys(): number {
@@ -246,6 +255,16 @@ export class RdbLoad {
    * has nothing yet; true while there is more.
    */
   step(isTimeUp: () => boolean): boolean {
+    try {
+      return this.#step(isTimeUp);
+    } catch (error) {
+      throw error instanceof CompressionError
+        ? this.#error(error.message)
+        : error;
+    }
+  }
+
+  #step(isTimeUp: () => boolean): boolean {
     this.#isWaiting = false;
     if (this.#version === 0 && !this.#readMagic()) return true;
     const { x } = this.#core;
@@ -332,6 +351,7 @@ export class RdbLoad {
     x.loadEnd();
     x.free(this.#window);
     this.#window = 0;
+    this.#compressed?.close();
     this.#source.close();
   }
 
@@ -376,18 +396,14 @@ export class RdbLoad {
   #hearModuleData(): void {
     const core = this.#core;
     const { x } = core;
-    const type = moduleTypeName(x.loadModuleType());
     // A record that is cut into segments is far larger than any catalog may be.
     const data = this.#segments.count === 0
-      ? decodeSearchData(core, core.bytes(x.loadParts(), x.loadPartsLength()))
-      : undefined;
-    if (data !== undefined) this.#searchData.push(data);
-    else {
-      this.#options.log(
-        "warning",
-        `The RDB file contains AUX module data of the type '${type}', which was skipped`,
-      );
-    }
+      ? decodeModuleData(core, core.bytes(x.loadParts(), x.loadPartsLength()))
+      : undecodedModuleData(x.loadModuleType());
+    if (data === undefined) return;
+    const problem = this.#options.checkModuleData?.(data);
+    if (problem !== undefined) throw this.#error(problem);
+    if (data.values !== undefined) this.#searchData.push(data);
   }
 
   #hearLibrary(problem: string | undefined): void {
@@ -462,9 +478,20 @@ export class RdbLoad {
 
   #readMagic(): boolean {
     if (!this.#fill(MAGIC_BYTES)) return false;
-    const magic = parseMagic(
-      this.#core.text(this.#window + this.#start, MAGIC_BYTES),
-    );
+    const text = this.#core.text(this.#window + this.#start, MAGIC_BYTES);
+    if (text.startsWith(COMPRESSED_SIGNATURE) && !this.#compressed) {
+      if (!this.#fill(HEADER_BYTES)) return false;
+      const { checks } = this.#options;
+      this.#compressed = new CompressedSource(
+        this.#core,
+        this.rest,
+        this.#source,
+        checks,
+      );
+      this.#filled = this.#start;
+      return this.#readMagic();
+    }
+    const magic = parseMagic(text);
     if (magic === undefined) {
       throw this.#error("Wrong signature trying to load DB from file");
     }
@@ -487,11 +514,13 @@ export class RdbLoad {
     if (this.#version < VERSION_CHECKSUM_MIN) return true;
     const crc = BigInt.asUintN(64, this.#crc);
     if (!this.#fill(CHECKSUM_BYTES)) return false;
+    this.#isWaiting = this.#compressed?.finish() === false;
+    if (this.#isWaiting) return false;
     const bytes = this.#core.bytes(this.#window + this.#start, CHECKSUM_BYTES);
     const stated = new DataView(bytes.buffer).getBigUint64(0, true);
     this.#start += CHECKSUM_BYTES;
     this.#offset += CHECKSUM_BYTES;
-    if (!this.#options.checks) return true;
+    if (!this.#options.checks || this.#compressed?.hasChecksums) return true;
     if (stated === 0n) {
       this.#options.log(
         "notice",
@@ -536,7 +565,7 @@ export class RdbLoad {
       this.#start + bytes > this.#windowBytes
     ) this.#makeRoom(Math.max(bytes, this.#nextWindowBytes(have)));
     while (this.#filled < this.#windowBytes) {
-      const read = this.#source.read(
+      const read = (this.#compressed ?? this.#source).read(
         this.#core.view(
           this.#window + this.#filled,
           this.#windowBytes - this.#filled,

@@ -1,4 +1,4 @@
-/** Decodes the auxiliary data of RediSearch, whose framing the core has checked. */
+/** Decodes the auxiliary data of modules, whose framing the core has checked. */
 
 import { fromBytes } from "../../base/byte_string.ts";
 import {
@@ -37,8 +37,9 @@ class Reader {
     return this.bytes.subarray(this.#take(count), this.#at);
   }
 
-  /** The ID of a module's type, which is a length of 64 bits. */
+  /** The ID of a module's type, which is a length of up to 64 bits. */
   id(): bigint {
+    if (this.bytes[this.#at] !== LENGTH_64) return BigInt(this.length());
     return this.#view.getBigUint64(this.#take(9) + 1);
   }
 
@@ -84,25 +85,36 @@ class Reader {
   }
 }
 
-/** The record behind its opcode; undefined unless it is RediSearch's and can be decoded. */
-export function decodeSearchData(
+/** The data of the type with this ID, without its values. */
+export function undecodedModuleData(id: bigint): ModuleData {
+  const version = Number(BigInt.asUintN(MODULE_VERSION_BITS, id));
+  return { type: moduleTypeName(id), version, values: undefined };
+}
+
+/**
+ * Decodes the record behind its opcode. Only RediSearch's values are kept. Returns undefined
+ * for a record with no values or only zeros, which a module writes when it holds nothing.
+ */
+export function decodeModuleData(
   core: Core,
   bytes: Uint8Array<ArrayBuffer>,
 ): ModuleData | undefined {
   const reader = new Reader(core, bytes);
+  const data = undecodedModuleData(reader.id());
+  const isSearch = SEARCH_TYPES.includes(data.type);
+  const values: (number | string)[] = [];
   try {
-    const id = reader.id();
-    const type = moduleTypeName(id);
-    if (!SEARCH_TYPES.includes(type)) return undefined;
-    const values: (number | string)[] = [];
-    for (let opcode; (opcode = reader.length()) !== OPCODE.end;) {
-      values.push(reader.value(opcode));
-    }
     // The first value says whether the record stands before the keys or behind them.
-    const version = Number(BigInt.asUintN(MODULE_VERSION_BITS, id));
-    return { type, version, values: values.slice(1) };
+    reader.value(reader.length());
+    for (let opcode; (opcode = reader.length()) !== OPCODE.end;) {
+      if (isSearch) values.push(reader.value(opcode));
+      else if (opcode === OPCODE.string || reader.value(opcode) !== 0) {
+        return data;
+      }
+    }
   } catch (error) {
-    if (error instanceof RangeError) return undefined;
+    if (error instanceof RangeError) return data;
     throw error;
   }
+  return values.some((value) => value !== 0) ? { ...data, values } : undefined;
 }

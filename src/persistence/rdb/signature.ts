@@ -3,13 +3,16 @@
 /** Bytes that tell an RDB from other files. */
 export const SIGNATURE_BYTES = 5;
 export const MAGIC_BYTES = 9;
+/** The start of a file that Valkey has compressed as a whole. */
+export const COMPRESSED_SIGNATURE = "VCS";
 
 const MAGIC = /^(REDIS|VALKEY)(.*)$/s;
 
 /** Whether a file that begins so is an RDB. */
 export function isRdb(start: Uint8Array): boolean {
   const text = String.fromCharCode(...start.subarray(0, SIGNATURE_BYTES));
-  return text === "REDIS" || text === "VALKE";
+  return text === "REDIS" || text === "VALKE" ||
+    text.startsWith(COMPRESSED_SIGNATURE);
 }
 
 /** The magic of a file. */

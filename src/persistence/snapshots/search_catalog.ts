@@ -15,6 +15,8 @@ export interface CatalogKeeper {
   /** Its commands at this moment; empty if it has none. */
   save(): Uint8Array;
   clear(): void;
+  /** Names the parts of a module's auxiliary data that `load` would leave out. */
+  omissionsOf(data: ModuleData): readonly string[];
   /** Replaces it, unless the file has none. The state of observers is restored afterwards. */
   load(saved: SavedCatalog): void;
 }

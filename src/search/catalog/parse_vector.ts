@@ -17,6 +17,7 @@ const PARAMETERS = {
   HNSW: [
     ...MANDATORY,
     ...["INITIAL_CAP", "M", "EF_CONSTRUCTION", "EF_RUNTIME", "EPSILON"],
+    ...["COMPRESSION", "TRAINING_THRESHOLD"],
   ],
   "SVS-VAMANA": [
     ...MANDATORY,
@@ -139,10 +140,13 @@ function parseParameter(
       field.epsilon = args.magnitude(subject);
       break;
     case "COMPRESSION":
-      vamana.compression = args.oneOf(subject, ...COMPRESSIONS);
+      // Every index holds 8-bit codes, so HNSW only checks these two parameters.
+      if (algorithm === "HNSW") args.oneOf(subject, "SQ8");
+      else vamana.compression = args.oneOf(subject, ...COMPRESSIONS);
       break;
     case "TRAINING_THRESHOLD":
-      vamana.trainingThreshold = args.positive(subject);
+      if (algorithm === "HNSW") args.integer(subject, 0);
+      else vamana.trainingThreshold = args.positive(subject);
       break;
     case "REDUCE":
       vamana.reducedDimension = args.positive(subject);

@@ -3,9 +3,11 @@
  * define the same indexes and dictionaries (docs/internals/formats/search.md).
  */
 
-import type { ModuleData } from "../../base/rdb_names.ts";
+import { toText } from "../../base/byte_string.ts";
+import { type ModuleData, moduleDataText } from "../../base/rdb_names.ts";
 import { OMISSIONS } from "../model/schema.ts";
 import type { Command } from "./catalog.ts";
+import { catalogOf } from "./changes.ts";
 
 /** The encodings of indexes that are known, and the first with each change. */
 const ENCODING = {
@@ -17,7 +19,9 @@ const ENCODING = {
   indexAll: 24,
   vamana: 25,
   rerank: 27,
-  last: 27,
+  quantization: 28,
+  // This one changes only the indexes that Redis Enterprise keeps on disk.
+  last: 29,
 };
 
 const INDEX = { stopWords: 0x8, synonyms: 0x100, temporary: 0x200 };
@@ -49,7 +53,7 @@ const METRICS = ["L2", "IP", "COSINE"];
 const LANGUAGES = `english arabic basque catalan chinese danish dutch finnish
   french german greek hindi hungarian italian indonesian irish lithuanian nepali
   norwegian portuguese romanian russian spanish swedish tamil turkish armenian
-  serbian yiddish`.split(/\s+/);
+  serbian yiddish tagalog malay`.split(/\s+/);
 
 class UnknownLayout extends Error {}
 
@@ -60,11 +64,11 @@ class Values {
   constructor(readonly data: ModuleData) {}
 
   get isAtEnd(): boolean {
-    return this.#at === this.data.values.length;
+    return this.#at === this.data.values?.length;
   }
 
   number(): number {
-    const value = this.data.values[this.#at++];
+    const value = this.data.values?.[this.#at++];
     if (typeof value !== "number") throw new UnknownLayout();
     return value;
   }
@@ -76,7 +80,7 @@ class Values {
 
   /** A string, without the NUL that most are saved with. */
   text(): string {
-    const value = this.data.values[this.#at++];
+    const value = this.data.values?.[this.#at++];
     if (typeof value !== "string") throw new UnknownLayout();
     return value.endsWith("\0") ? value.slice(0, -1) : value;
   }
@@ -94,25 +98,44 @@ class Values {
   }
 }
 
-/** The commands for the data of `ft_index0` or `scdtype00`. Other layouts are reported and skipped. */
-export function importedCommands(
-  data: ModuleData,
-  warn: (message: string) => void,
-): Command[] {
-  const values = new Values(data);
-  // The dictionaries' part before the keys is empty.
-  if (values.isAtEnd) return [];
-  try {
-    const read = data.type === "ft_index0" ? readIndex : readDictionary;
-    const commands = values.list(() => read(values)).flat();
-    if (values.isAtEnd) return commands;
-  } catch (error) {
-    if (!(error instanceof UnknownLayout)) throw error;
+/** The result of translating a module's auxiliary data. */
+export interface Import {
+  /** The commands that define what AiKv supports. */
+  readonly commands: readonly Command[];
+  /** The name of each part that it does not support, with the reason. */
+  readonly omissions: readonly string[];
+}
+
+/** Translates the data of `ft_index0` or `scdtype00`. Any other data is one omission. */
+export function importModuleData(data: ModuleData): Import {
+  const commands = readCommands(new Values(data));
+  if (commands === undefined) {
+    return { commands: [], omissions: [moduleDataText(data)] };
   }
-  warn(
-    `The RDB file contains RediSearch data of the type '${data.type}' in an unknown layout (encoding ${data.version}), which was skipped. Create the indexes and dictionaries again`,
-  );
-  return [];
+  const refused = new Map<Command, string>();
+  catalogOf(commands, (command, problem) => {
+    const [name, subject] = command;
+    refused.set(
+      command,
+      toText(`the search definition ${name} ${subject} (${problem})`),
+    );
+  });
+  return {
+    commands: commands.filter((command) => !refused.has(command)),
+    omissions: [...new Set(refused.values())],
+  };
+}
+
+/** Returns undefined if the layout is unknown. */
+function readCommands(values: Values): Command[] | undefined {
+  try {
+    const read = values.data.type === "ft_index0" ? readIndex : readDictionary;
+    const commands = values.list(() => read(values)).flat();
+    return values.isAtEnd ? commands : undefined;
+  } catch (error) {
+    if (error instanceof UnknownLayout) return undefined;
+    throw error;
+  }
 }
 
 function readDictionary(values: Values): Command[] {
@@ -122,7 +145,7 @@ function readDictionary(values: Values): Command[] {
     values.skip(1);
     return word;
   });
-  return [["FT.DICTADD", name, ...words]];
+  return words.length === 0 ? [] : [["FT.DICTADD", name, ...words]];
 }
 
 function readIndex(values: Values): Command[] {
@@ -235,6 +258,8 @@ function readVector(values: Values): string[] {
   // 0 stands for the default.
   const epsilon = hasCapacity ? 0 : values.number();
   if (epsilon !== 0) words.push("EPSILON", String(epsilon));
+  // The compression and its training threshold have no effect in AiKv.
+  if (version >= ENCODING.quantization) values.skip(2);
   if (version >= ENCODING.rerank) values.skip(1);
   return counted("HNSW", words);
 }

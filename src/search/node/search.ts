@@ -3,6 +3,7 @@
 import * as errors from "../../framework/errors.ts";
 import { type PrefixUse, READ } from "../../acl/mod.ts";
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import type { ModuleData } from "../../base/rdb_names.ts";
 import { commandsOf } from "../../base/resp/commands.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
@@ -23,7 +24,7 @@ import {
 import { checkSize } from "../catalog/changes.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
-import { importedCommands } from "../catalog/redisearch_rdb.ts";
+import { importModuleData } from "../catalog/redisearch_rdb.ts";
 import { noSuchIndex, SearchError } from "../model/errors.ts";
 import type { WordList } from "../model/word_lists.ts";
 import type { Work } from "../../base/work.ts";
@@ -319,6 +320,10 @@ export class Search implements CatalogKeeper {
     );
   }
 
+  omissionsOf(data: ModuleData): readonly string[] {
+    return importModuleData(data).omissions;
+  }
+
   load({ commands, moduleData }: SavedCatalog): void {
     if (this.#shared?.isKnown) return;
     const warn = (text: string): void => this.#server.log.storage.warning(text);
@@ -328,7 +333,7 @@ export class Search implements CatalogKeeper {
     }
     const all = [
       ...own ?? [],
-      ...moduleData.flatMap((data) => importedCommands(data, warn)),
+      ...moduleData.flatMap((data) => importModuleData(data).commands),
     ];
     if (all.length > 0) this.#indexes.adopt(this.#indexes.parse(all));
   }

@@ -28,6 +28,8 @@ const COPIED_SETTINGS = [
 ];
 /** Redis replicates a command that creates a key of these types without their effect. */
 const TYPE_DEFAULTS = /^(?:bf|cf|ts)-(?!num-threads|libmr)/;
+/** Redis 8.12 replicates JSON writes without the paths that this option has created for them. */
+const DEEP_PATHS = "json-auto-create-deep-paths";
 const NOTHING: Found = [];
 
 /** Results of all checks, the gravest first. */
@@ -286,6 +288,15 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
       kind: "copy",
       text: "requirepass: the new server has no password",
     });
+  }
+  if (
+    from.settings.get(DEEP_PATHS) === "yes" &&
+    to.settings.get(DEEP_PATHS) !== "yes"
+  ) {
+    found.push(...stop(
+      `The old server has ${DEEP_PATHS} yes, so the new one would lose JSON writes below a missing path. ` +
+        "Restart the old one without that option, or migrate with an RDB file.",
+    ));
   }
   const defaults = [...from.settings.keys()]
     .filter((name) => TYPE_DEFAULTS.test(name)).sort();

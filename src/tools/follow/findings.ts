@@ -2,7 +2,7 @@
 
 import type { Screen } from "../common/screen.ts";
 import { type Finding, KINDS } from "./finding.ts";
-import type { MovingOptions, Risk } from "./options.ts";
+import { isWaived, type MovingOptions } from "./options.ts";
 import { EXIT } from "./parts.ts";
 
 const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
@@ -17,29 +17,28 @@ const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
 export function tellFindings(
   screen: Screen,
   findings: readonly Finding[],
-  { isForced, onlyChecks, waived }: MovingOptions,
+  options: MovingOptions,
 ): number | undefined {
-  const isWaived = (risk: Risk) => isForced || waived.has(risk);
   for (const kind of KINDS) {
     const texts = findings.filter((finding) => finding.kind === kind);
     if (texts.length > 0) screen.line(HEADINGS[kind]);
     for (const { text, risk } of texts) {
       const hint = risk === undefined
         ? ""
-        : isWaived(risk)
+        : isWaived(options, risk)
         ? " (waived)"
         : ` (--waive ${risk})`;
       screen.line(`  - ${text}${hint}`);
     }
   }
   const isStopped = findings.some(({ kind, risk }) =>
-    kind === "stop" || risk !== undefined && !isWaived(risk)
+    kind === "stop" || risk !== undefined && !isWaived(options, risk)
   );
   if (isStopped) {
     screen.line("Nothing was changed.");
     return EXIT.checkFailed;
   }
-  if (!onlyChecks) return undefined;
+  if (!options.onlyChecks) return undefined;
   screen.line("All checks passed. Nothing was changed.");
   return EXIT.done;
 }

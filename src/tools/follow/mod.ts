@@ -13,6 +13,7 @@ import { check, isFollowing } from "./checks.ts";
 import { datatypeNotes } from "./datatypes.ts";
 import { factsOf } from "./facts.ts";
 import { tellFindings } from "./findings.ts";
+import { compareIndexes, needsSkipOption, SKIP_OPTION } from "./indexes.ts";
 import {
   MODULE_SETTING,
   needsModuleFormat,
@@ -151,6 +152,12 @@ class Move {
         `To allow switching back, the new server was set to ${MODULE_SETTING}.`,
       );
     }
+    if (needsSkipOption(from, to, this.#options)) {
+      await this.#to.call("CONFIG", "SET", SKIP_OPTION, "yes");
+      this.#screen.line(
+        `The new server was set to ${SKIP_OPTION} yes. Its log names what it skips.`,
+      );
+    }
     await this.#follow(from.info, to.info);
     return await this.#watch() ?? await this.#switch();
   }
@@ -221,7 +228,7 @@ class Move {
       if (standing.isHopeless) return await this.#giveUp(false);
       if (standing.isInSync && !wasInSync) {
         wasInSync = true;
-        const exitCode = this.#onSync(info);
+        const exitCode = await this.#onSync(info);
         if (exitCode !== "watch") return exitCode;
       }
     }
@@ -247,7 +254,14 @@ class Move {
   }
 
   /** Continues once the new server has everything. */
-  #onSync(from: Info): number | undefined | "watch" {
+  async #onSync(from: Info): Promise<number | undefined | "watch"> {
+    const problem = await compareIndexes(
+      this.#parts,
+      this.#from,
+      this.#to,
+      this.#options,
+    );
+    if (problem !== undefined) throw new SwitchError(problem);
     const text = `In sync: the new server has all ${count(from.keys, "key")}.`;
     if (this.#options.isSwitching) {
       this.#screen.line(text);

@@ -11,6 +11,7 @@ import {
 export const RISKS = [
   "compactions",
   "defaults",
+  "indexes",
   "memory",
   "modules",
   "scripts",
@@ -35,6 +36,14 @@ export interface MovingOptions {
   /** Longest time that writes are held back by the switch. */
   readonly holdMs: number;
   readonly tls: TlsPaths;
+}
+
+/** Whether the operator has accepted a risk. */
+export function isWaived(
+  { isForced, waived }: MovingOptions,
+  risk: Risk,
+): boolean {
+  return isForced || waived.has(risk);
 }
 
 export const USAGE = `Usage: aikv-follow --from URL --to URL [OPTION]...

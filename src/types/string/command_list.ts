@@ -4,6 +4,7 @@ import type { CommandSpec } from "../../framework/spec.ts";
 import { bitfield, bitfieldRo } from "./bitmap/bitfield.ts";
 import { bitop } from "./bitmap/bitop.ts";
 import { bitcount, bitpos, getbit, setbit } from "./bitmap/bits.ts";
+import { bitconvert, bitroarop } from "./bitmap/replicated.ts";
 import { delex, delifeq, digest } from "./commands/compare.ts";
 import { get, getdel, getex, getset } from "./commands/get.ts";
 import { decr, decrby, incr, incrby, incrbyfloat } from "./commands/incr.ts";
@@ -24,11 +25,13 @@ import { pfadd, pfcount, pfmerge } from "./hyperloglog/hyperloglog.ts";
 
 export const STRING_COMMANDS: readonly CommandSpec[] = [
   append,
+  bitconvert,
   bitcount,
   bitfield,
   bitfieldRo,
   bitop,
   bitpos,
+  bitroarop,
   decr,
   decrby,
   delex,

@@ -8,8 +8,7 @@ import { LogFeed, LOOPBACK } from "./log_feed.ts";
 import { PrivateServer, type PrivateSettings } from "./private_server.ts";
 
 /** The warnings of a server about the parts of an RDB file that it does not load. */
-const OMISSION =
-  /which was skipped|is loaded without|search (index )?definition/;
+const OMISSION = /is loaded without|search (index )?definition/;
 
 /** The outcome of staging. */
 export interface Staged {
@@ -43,6 +42,8 @@ export class StagingServer {
       ...settings.lines,
       ...[`replicaof ${LOOPBACK} ${port}`, `masterauth ${password}`],
       "repl-timeout 1000000",
+      // The restore names what is skipped, and exits as incomplete.
+      "rdb-skip-unsupported-module-data yes",
     ];
     this.#process = new PrivateServer(parts, directory, subject, {
       ...settings,

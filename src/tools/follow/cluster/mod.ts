@@ -32,6 +32,7 @@ import { ClusterProgress, type ShardFigures } from "./progress.ts";
 import { RdbCodec } from "./snapshot/codec.ts";
 import { intakeOf } from "./snapshot/intake.ts";
 import { switchClusters } from "./switch.ts";
+import { compareIndexes } from "../indexes.ts";
 
 const POLL_MS = 500;
 /** Commands that moving needs, and providers may forbid. */
@@ -228,6 +229,12 @@ class ClusterMove {
         screen.line(text);
         return await this.#switch(copy, holdMs, (line) => screen.line(line));
       }
+      const problem = await this.#compareIndexes();
+      if (problem !== undefined) {
+        screen.line(`${text} It is not safe to switch. ${problem}`);
+        if (endsInSync) return EXIT.notSwitched;
+        continue;
+      }
       screen.line(
         `${text} It is safe to switch: leave this process running, and run the same command with --switch.`,
       );
@@ -237,6 +244,25 @@ class ClusterMove {
       "Replication to the new cluster has stopped. To start over, add --replace.",
     );
     return wasInSync ? EXIT.done : EXIT.interrupted;
+  }
+
+  /** Any master knows the indexes of its whole cluster. Resolves to the reason not to switch. */
+  async #compareIndexes(): Promise<string | undefined> {
+    const [from, to] = [this.#from, this.#to].map((cluster) =>
+      new Server(
+        cluster.endpointOf(cluster.map.masters[0]),
+        this.#parts.connect,
+      )
+    );
+    try {
+      return await compareIndexes(this.#parts, from, to, this.#options);
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error;
+      return error.message;
+    } finally {
+      from.close();
+      to.close();
+    }
   }
 
   /** Switches as another run asks, which is told all. */
@@ -265,6 +291,8 @@ class ClusterMove {
     const to = this.#to;
     let heldMs: number;
     try {
+      const problem = await this.#compareIndexes();
+      if (problem !== undefined) throw new SwitchError(problem);
       heldMs = await switchClusters({ ...this.#parts, from, to, copy }, holdMs);
     } catch (error) {
       if (!(error instanceof SwitchError)) throw error;

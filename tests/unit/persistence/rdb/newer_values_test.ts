@@ -197,6 +197,7 @@ function load(test: TestServer, bytes: Uint8Array, pieceBytes = 1e6): string[] {
     dropsExpired: true,
     checks: true,
     log: (_, message) => log.push(message),
+    checkModuleData: ({ type }) => void log.push(`type '${type}'`),
     loadLibrary: () => undefined,
     loadLibraryParts: () => undefined,
   });
@@ -334,7 +335,7 @@ Deno.test("a key that Redis exempts from eviction is blessed", async () => {
   assert.deepEqual(flags, [true, false, true, true]);
 });
 
-Deno.test("data that modules keep beside values is skipped", async () => {
+Deno.test("data that modules keep beside values is reported, and can be skipped", async () => {
   const { test, reply, restore } = await start();
   const aux = (name: string) => [
     247,

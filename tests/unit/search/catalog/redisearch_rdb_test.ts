@@ -1,13 +1,14 @@
 /** Snapshots with RediSearch's auxiliary data, built after docs/internals/formats/search.md. */
 
 import { strict as assert } from "node:assert";
-import { importedCommands } from "../../../../src/search/catalog/redisearch_rdb.ts";
+import { importModuleData } from "../../../../src/search/catalog/redisearch_rdb.ts";
 import { SeededRandom } from "../../../_support/mod.ts";
 import { startCodec } from "../../../_support/rdb_codec.ts";
 import {
   doublePart,
   file,
   moduleData,
+  string,
   stringPart,
   unsignedPart,
 } from "../../persistence/rdb/_format.ts";
@@ -22,13 +23,17 @@ const text = (
 const HNSW_BEFORE_25 = [2, 1, 1024, 3, 4, 2, 0, 500, 8, 100, 20];
 const HNSW = [2, 1, 1024, 3, 4, 2, 0, 8, 100, 20, { double: 0 }];
 
-function index(version: number): Value[] {
+const GERMAN = 9;
+const MALAY = 30;
+
+function index(version: number, language = GERMAN): Value[] {
   return [
     ...[1, "idx\0", 0x14b, 4],
     ...text("t", 0x2 | 0x1 | 0x8),
     ...["tags\0", 1, "g\0", 0x8, 0x200, 0, 0x3, ";"],
     ...["shape\0", 0, 0x20, 0, 0, 1],
     ...["v\0", 0, 0x10, 0, 0, 8, ...version < 25 ? HNSW_BEFORE_25 : HNSW],
+    ...version >= 28 ? [1, 10_240] : [],
     ...version >= 27 ? [1] : [],
     ...[
       "HASH\0",
@@ -41,7 +46,7 @@ function index(version: number): Value[] {
       "s\0",
       0,
       { double: 0.5 },
-      9,
+      language,
     ],
     ...version >= 24 ? [0] : [],
     ...[1, "the", 1, "boy\0", 1, "7\0", 0, 1, "alias\0"],
@@ -80,34 +85,106 @@ const joined = (commands: string[][]) =>
   commands.map((words) => words.join(" "));
 
 serverTest(
-  "the definitions in a snapshot of RediSearch are loaded, unless their layout is unknown",
+  "the definitions in a snapshot of RediSearch are loaded",
   async (server) => {
     const load = async (version: number) => {
       server.files.put("dump.rdb", snapshot(version));
       await run(server, "DEBUG RELOAD NOSAVE");
       return joined(await run(server, "FT._DUMP"));
     };
-    for (const version of [23, 24, 25, 27]) {
+    for (const version of [23, 24, 25, 27, 28, 29]) {
       assert.deepEqual(await load(version), COMMANDS);
     }
     await run(server, "HSET d:1 t boy");
     assert.deepEqual(await keysOf(server, "alias", "boy"), ["d:1"]);
-    assert.deepEqual(await load(28), COMMANDS.slice(-1));
-    assert.match(
+  },
+);
+
+const KEY = [0, ...string("k"), ...string("v")];
+
+for (
+  const [name, data] of [
+    [
+      "the indexes of RediSearch (type 'ft_index0', encoding 30)",
+      record("ft_index0", 30, index(29)),
+    ],
+    [
+      "the search definition FT.CREATE idx (",
+      record("ft_index0", 28, index(28, MALAY)),
+    ],
+    [
+      "the indexes of Valkey's search module",
+      record("Vk-Search", 1, [65536, 1, "schema"]),
+    ],
+    [
+      "the data of a module (type 'GearsType', encoding 1)",
+      record("GearsType", 1, [0, "code"]),
+    ],
+  ] as const
+) {
+  serverTest(`only the operator can leave out ${name}`, async (server) => {
+    const bytes = file("REDIS0017", data, KEY);
+    const isLogged = (...parts: string[]) =>
+      server.log.some((line) => parts.every((part) => line.includes(part)));
+    server.files.put("dump.rdb", bytes);
+    await assert.rejects(run(server, "DEBUG RELOAD NOSAVE"));
+    assert(
+      isLogged(`cannot load ${name}`, "rdb-skip-unsupported-module-data yes"),
       server.log.join("\n"),
-      /'ft_index0' in an unknown layout \(encoding 28\)/,
     );
+    await run(server, "CONFIG SET rdb-skip-unsupported-module-data yes");
+    await run(server, "DEBUG RELOAD NOSAVE");
+    assert(isLogged(`without ${name}`));
+    assert.equal(await run(server, "GET k"), "v");
+
+    const reader = await (await startCodec()).openSnapshot();
+    reader.add(bytes);
+    reader.next();
+    assert(reader.omissions[0].startsWith(name));
+  });
+}
+
+serverTest(
+  "the record of a module that holds nothing needs no consent",
+  async (server) => {
+    const empty = [
+      record("ft_index0", 30, [0]),
+      record("graphdata", 13, [0]),
+      record("TSDB-TYPE", 5, []),
+    ];
+    server.files.put("dump.rdb", file("REDIS0017", ...empty, KEY));
+    await run(server, "DEBUG RELOAD NOSAVE");
+    assert.equal(await run(server, "GET k"), "v");
+  },
+);
+
+serverTest(
+  "a suggestion dictionary with document counts loads",
+  async (server) => {
+    const entry = [
+      stringPart("hello\0"),
+      doublePart(2),
+      stringPart("load\0"),
+      unsignedPart(0),
+    ];
+    const value = moduleData("trietype0", 2, unsignedPart(1), ...entry);
+    server.files.put("dump.rdb", file("REDIS0014", [7], string("s"), value));
+    await run(server, "DEBUG RELOAD NOSAVE");
+    assert.deepEqual(await run(server, "FT.SUGGET s he WITHPAYLOADS"), [
+      "hello",
+      "load",
+    ]);
   },
 );
 
 Deno.test("aikv-follow finds the same definitions in a snapshot", async () => {
   const reader = await (await startCodec()).openSnapshot();
-  reader.add(snapshot(25));
+  reader.add(snapshot(28));
   assert.equal(reader.next(), undefined);
   assert.deepEqual(joined(reader.definitions), COMMANDS);
 });
 
-Deno.test("changed values give commands or a warning, never an exception", () => {
+Deno.test("changed values give commands or an omission, never an exception", () => {
   const random = new SeededRandom(1);
   for (let round = 0; round < 2000; round++) {
     const values = index(25).map((value) =>
@@ -115,12 +192,11 @@ Deno.test("changed values give commands or a warning, never an exception", () =>
     );
     const others = random.pick([[], [0], [2 ** 60], [-1], [NaN], ["x"]]);
     values.splice(random.integer(0, values.length - 1), 1, ...others);
-    let warnings = 0;
-    const commands = importedCommands({
+    const { commands, omissions } = importModuleData({
       type: "ft_index0",
       version: 25,
       values,
-    }, () => warnings++);
-    assert(commands.length > 0 || warnings > 0);
+    });
+    assert(commands.length > 0 || omissions.length > 0);
   }
 });

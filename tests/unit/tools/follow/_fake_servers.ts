@@ -44,6 +44,7 @@ export class FakeServer {
   extra: readonly string[] = [];
   version = "7.0.15";
   keys = 0;
+  indexes: readonly string[] = [];
   offset = 0;
   historyId = "a";
   master: FakeServer | undefined = undefined;
@@ -115,6 +116,7 @@ export class FakeServer {
     if (["CLIENT", "PSYNC", "REPLICAOF"].includes(command)) {
       return new RespError("ERR wrong number of arguments");
     }
+    if (command === "FT._LIST") return this.indexes.map(toBytes);
     if (args[0] === "PUBSUB") return [toBytes(args[2]), 0n];
     if (command === "MULTI") this.#queue = [];
     else if (command === "CONFIG GET *") {

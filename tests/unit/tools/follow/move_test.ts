@@ -176,3 +176,55 @@ Deno.test("--waive accepts one warning, and --force all", async () => {
     assert.ok(output().includes(`use their data types. (${hint})`), output());
   }
 });
+
+/** A Redis with two indexes, and an AiKv with one of them. */
+function programWithIndexes() {
+  const parts = program();
+  const { from, to } = parts;
+  Object.assign(from, {
+    extra: ["module:name=search,ver=81200"],
+    indexes: ["a", "b"],
+  });
+  Object.assign(to, {
+    extra: ["aikv_version:0.4.0", "suggestion_dictionaries:0"],
+    indexes: ["a"],
+  });
+  to.settings.set("rdb-skip-unsupported-module-data", "no");
+  return parts;
+}
+
+Deno.test("a missing index prevents the cutover until it is waived", async () => {
+  const { from, to, run, output } = programWithIndexes();
+  assert.equal(await run("--until-synced"), EXIT.notSwitched, output());
+  assert.equal(await run("--switch"), EXIT.notSwitched);
+  assert.match(output(), /Search indexes missing on .*: b\..*--waive indexes/);
+  assert.doesNotMatch(output(), /It is safe/);
+  assert.equal(from.role, "master");
+  assert.equal(to.settings.get("rdb-skip-unsupported-module-data"), "no");
+  assert.equal(await run("--switch --waive indexes"), EXIT.done);
+  assert.equal(from.master, to);
+  assert.equal(to.settings.get("rdb-skip-unsupported-module-data"), "yes");
+});
+
+Deno.test("an index that is on its way is waited for", async () => {
+  const { from, to, clock, run } = programWithIndexes();
+  to.before = () => {
+    if (clock.nowMs() > 3000) to.indexes = from.indexes;
+  };
+  assert.equal(await run("--switch"), EXIT.done);
+});
+
+Deno.test("indexes that cannot be listed are not taken for copied", async () => {
+  const { from, run, output } = programWithIndexes();
+  from.before = (command) =>
+    command === "FT._LIST" ? new RespError("NOPERM no") : undefined;
+  assert.equal(await run("--switch"), EXIT.notSwitched);
+  assert.match(output(), /cannot be compared: .*NOPERM/);
+});
+
+Deno.test("a source that creates JSON paths by itself is refused", async () => {
+  const { from, run, output } = program();
+  from.settings.set("json-auto-create-deep-paths", "yes");
+  assert.equal(await run("--force"), EXIT.checkFailed);
+  assert.match(output(), /would lose JSON writes/);
+});

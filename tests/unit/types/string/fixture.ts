@@ -42,6 +42,8 @@ const WRITES: readonly Maker[] = [
     return ["MSETEX", String(names.length), ...pairs, ...options];
   },
   (r) => ["BITOP", r.pick(BIT_OPERATIONS), r.key(), ...r.many(r.key)],
+  (r) => ["BITROAROP", r.pick(BIT_OPERATIONS), r.key(), ...r.many(r.key)],
+  (r) => ["BITCONVERT", r.key()],
   (r) => ["BITFIELD", r.key(), "INCRBY", "u8", "#1", r.number()],
   (r) => ["PFADD", r.key(), ...r.many(r.value)],
   (r) => ["PFMERGE", r.key(), ...r.many(r.key)],

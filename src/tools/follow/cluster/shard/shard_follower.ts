@@ -207,6 +207,9 @@ export class ShardFollower {
       }
       loader.finish();
       reader.definitions.forEach(this.#context.onDefinition);
+      for (const omission of reader.omissions) {
+        this.#context.onWarning(`Not copied: ${omission}`);
+      }
     } catch (error) {
       this.doubts.restart(true);
       throw error;

@@ -22,12 +22,12 @@ import {
   EXTRACT_SKIPPED,
 } from "../../../../core/mod.ts";
 import {
-  decodeSearchData,
+  decodeModuleData,
   lastProblemText,
   MAGIC_BYTES,
   parseMagic,
 } from "../../../../persistence/mod.ts";
-import { importedCommands } from "../../../../search/catalog/redisearch_rdb.ts";
+import { importModuleData } from "../../../../search/catalog/redisearch_rdb.ts";
 import { streamCommandsOf } from "../source/stream_command.ts";
 import {
   chunkCommands,
@@ -89,6 +89,8 @@ export class SnapshotReader {
   isOver = false;
   /** The commands for the indexes and dictionaries of RediSearch that it has had, as texts. */
   readonly definitions: string[][] = [];
+  /** The names of the module data that AiKv does not support. */
+  readonly omissions: string[] = [];
   /** AiKv names its blessed keys after all keys. The name is valid during the call. */
   onBlessed: (db: number, name: Uint8Array) => void = () => {};
 
@@ -141,11 +143,11 @@ export class SnapshotReader {
     const core = this.#core;
     const at = this.#window + this.#start;
     if (recordBytes === 0 || core.u8[at] !== OPCODE_MODULE_AUX) return;
-    const data = decodeSearchData(core, core.bytes(at + 1, recordBytes - 1));
-    // Data in an unknown layout is left out, as is that of all other modules.
-    for (const words of data ? importedCommands(data, () => {}) : []) {
-      this.definitions.push(words.map(toText));
-    }
+    const data = decodeModuleData(core, core.bytes(at + 1, recordBytes - 1));
+    if (data === undefined) return;
+    const { commands, omissions } = importModuleData(data);
+    for (const words of commands) this.definitions.push(words.map(toText));
+    this.omissions.push(...omissions);
   }
 
   /** Moves the unread bytes to the front of the window, and grows it if necessary. */

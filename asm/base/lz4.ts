@@ -10,7 +10,7 @@
  * match begins at least 12 bytes before the end, and the last 5 bytes are
  * literals. Matches are found by a hash of the next four bytes.
  */
-import { bytesCopy } from "../base/bytes";
+import { bytesCopy } from "./bytes";
 
 const HASH_BITS: u32 = 12;
 const TABLE_BYTES: u32 = 2 << HASH_BITS;
@@ -179,6 +179,12 @@ export function lz4Decompress(
   target: u32,
   room: u32,
 ): u32 {
+  return lz4DecompressLinked(ptr, length, target, room, 0);
+}
+
+/** `lz4Decompress` for a block whose matches may begin in the `historyBytes` before `target`. */
+export function lz4DecompressLinked(ptr: u32, length: u32, target: u32, room: u32, historyBytes: u32): u32 {
+  const first = target - historyBytes;
   const inputEnd = ptr + length;
   const targetEnd = target + room;
   let input = ptr;
@@ -207,7 +213,7 @@ export function lz4Decompress(
     to += count;
     const distance = <u32>load<u16>(input);
     input += 2;
-    if (distance - 1 >= to - target) return LZ4_UNSOUND;
+    if (distance - 1 >= to - first) return LZ4_UNSOUND;
     let matched = (token & 15) + MATCH_BYTES_MIN;
     for (let more = (token & 15) == 15; more;) {
       if (input == inputEnd || matched > room) return LZ4_UNSOUND;

@@ -1,0 +1,72 @@
+/** Whether the search indexes of the old side have reached the new one. */
+
+import { type Server, ServerError, textsOf } from "../common/server.ts";
+import type { ServerFacts } from "./facts.ts";
+import { modulesOf } from "./modules.ts";
+import { isWaived, type MovingOptions } from "./options.ts";
+import type { MovingParts } from "./parts.ts";
+
+/** The option that lets an AiKv load a snapshot without the indexes that it does not support. */
+export const SKIP_OPTION = "rdb-skip-unsupported-module-data";
+
+/** An index that has just been created needs a moment to arrive. */
+const TRIES_MAX = 10;
+const RETRY_MS = 500;
+
+/** Whether the operator has accepted the loss of module data that the new server would refuse. */
+export function needsSkipOption(
+  from: ServerFacts,
+  to: ServerFacts,
+  options: MovingOptions,
+): boolean {
+  return !from.info.isAikv && modulesOf(from.info).length > 0 &&
+    to.settings.get(SKIP_OPTION) === "no" &&
+    (isWaived(options, "indexes") || isWaived(options, "modules"));
+}
+
+/**
+ * Compares the indexes of two sides that are in sync. Resolves to the reason not to switch,
+ * if there is one and it is not waived. A Redis is sent no indexes, which the checks report.
+ */
+export async function compareIndexes(
+  { screen, sleep }: Pick<MovingParts, "screen" | "sleep">,
+  from: Server,
+  to: Server,
+  options: MovingOptions,
+): Promise<string | undefined> {
+  const info = await from.info();
+  const hasSearch = info.isAikv || modulesOf(info).includes("search");
+  if (!hasSearch || !(await to.info()).isAikv) return undefined;
+  let problem: string;
+  try {
+    let missing = await missingIndexes(from, to);
+    for (let tries = 1; missing.length > 0 && tries < TRIES_MAX; tries++) {
+      await sleep(RETRY_MS);
+      const later = await missingIndexes(from, to);
+      missing = missing.filter((name) => later.includes(name));
+    }
+    if (missing.length === 0) return undefined;
+    problem = `Search indexes missing on ${to.name}: ${missing.join(", ")}.`;
+  } catch (error) {
+    if (!(error instanceof ServerError) || error.isAbsence) throw error;
+    problem = `The search indexes cannot be compared: ${error.message}.`;
+    // The definitions of an AiKv need no translation, so this alone is no reason to stop.
+    if (info.isAikv) return void screen.line(problem);
+  }
+  if (isWaived(options, "indexes")) {
+    return void screen.line(`${problem} (waived)`);
+  }
+  return `${problem} To switch anyway and create them afterwards, add --waive indexes.`;
+}
+
+async function missingIndexes(from: Server, to: Server): Promise<string[]> {
+  const wanted = await indexesOf(from);
+  const present = new Set(wanted.length === 0 ? [] : await indexesOf(to));
+  return wanted.filter((name) => !present.has(name));
+}
+
+async function indexesOf(server: Server): Promise<readonly string[]> {
+  return await server.hasCommand("FT._LIST")
+    ? textsOf(await server.call("FT._LIST"))
+    : [];
+}
