@@ -8,6 +8,7 @@ import { parseArgs } from "node:util";
 
 const GENERATED = [
   "tests/metamorphic",
+  "tests/operator",
   "tests/property",
   "tests/differential",
   "tests/crash",
@@ -19,6 +20,7 @@ const LONGER: Readonly<Record<string, string>> = {
   AIKV_DIFF_LUA_PROGRAMS: "20000",
   AIKV_DIFF_SEQUENCES: "200",
   AIKV_DIFF_ROUNDS: "30",
+  AIKV_OPERATOR_RUNS: "50",
   AIKV_PROPERTY_RUNS: "30",
   AIKV_ROLLBACK_SCRIPTS: "20000",
   AIKV_CRASH_ROUNDS: "10",

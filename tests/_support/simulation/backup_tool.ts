@@ -71,7 +71,7 @@ export function synchronousWasm(): Disposable {
 
 /** A machine with a disk, on which the program can run many times. */
 export class BackupMachine {
-  readonly #files = new NestedFiles();
+  readonly files = new NestedFiles();
   /** It is never started, and only supplies the address and the clock. */
   readonly #host: SimulatedServer;
   /** Private servers by their directory. */
@@ -79,7 +79,7 @@ export class BackupMachine {
 
   constructor(readonly world: World) {
     this.#host = new SimulatedServer(world, "backup", "");
-    this.#files.makeDirectory("/tmp");
+    this.files.makeDirectory("/tmp");
   }
 
   /** Sets how far the machine's wall clock is ahead of the world's. */
@@ -111,7 +111,7 @@ export class BackupMachine {
         // A test that moves all wall clocks together means that time has passed.
         monotonicMs: () => this.#host.monotonicMs() + (world.wallClockMs ?? 0),
       },
-      files: this.#files,
+      files: this.files,
       random: {
         fill: (bytes: Uint8Array) => bytes.set(random.bytes(bytes.length)),
         fraction: () => random.nextUint32() / 2 ** 32,
@@ -154,7 +154,7 @@ export class BackupMachine {
 
   #serve(directory: string, configFile: string) {
     const { world } = this;
-    const files = within(this.#files, directory);
+    const files = within(this.files, directory);
     const settings = fromBytes(files.readFile(configFile))
       .replace(/^(port|unixsocket|logfile) .*/gm, "")
       .replace("127.0.0.1", this.#host.host);

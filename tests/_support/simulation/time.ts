@@ -87,6 +87,11 @@ export class VirtualTime {
     return this.#nowMs;
   }
 
+  /** The number of tasks so far, as a measure of work that is the same on every computer. */
+  get taskCount(): number {
+    return this.#count;
+  }
+
   /** Nothing is under way: all that is to come are timers. */
   get isQuiet(): boolean {
     return this.#workCount === 0;
