@@ -172,6 +172,15 @@ export class Pipeline implements SessionUser {
     if (this.#sentCount > 0) this.#session?.unblock(how);
   }
 
+  /** Has the orders that wait at the other node checked against the client's present permissions. */
+  renewPersona(): void {
+    // A persona would also undo the SELECT of a transaction that is under way.
+    if (
+      this.#sentCount === 0 || this.#orders.some((one) => one.changesClient)
+    ) return;
+    this.#session?.become(this.#parts.persona());
+  }
+
   /** No keys are watched any more. To be called while nothing is under way. */
   unwatch(): void {
     this.#isWatchLost = false;

@@ -6,19 +6,21 @@ import {
 } from "../../server/execution/admission_rule.ts";
 import type { ClusterNode } from "./cluster_node.ts";
 import { DOWN } from "./routing.ts";
+import { idOf } from "../catalog/entries.ts";
 import { WaitQueue } from "../../framework/wait.ts";
-import { DEFAULT_USER } from "../../acl/mod.ts";
+import { DEFAULT_USER, userWithRights } from "../../acl/mod.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 
 const BEHIND = "CLUSTERDOWN This node has not read the cluster's users yet";
 
 /** Rules about the cluster's catalog (decision 0091). */
 export function catalogRules(
-  { server, catalog, routing, settings, shard }: ClusterNode,
+  { server, catalog, forwarding, routing, settings, shard }: ClusterNode,
 ): AdmissionRule[] {
   const { access, core } = server;
   const callers = new WaitQueue("work");
   catalog.onReady = () => {
+    forwarding.renewPersonas();
     if (!catalog.isBehind || !shard.isLeading) callers.resumeAll();
   };
   return [
@@ -48,6 +50,22 @@ export function catalogRules(
           routing.seesOneServer(client)
           ? BEHIND
           : undefined,
+    },
+    {
+      // The client's node reports new permissions too, but that may be cut off or come too late.
+      name: "permissions of a forwarded client that was blocked",
+      phase: "request",
+      woken: (client, entry) => {
+        const { origin, user } = client;
+        if (origin === undefined) return undefined;
+        const id = idOf({ part: "users", name: user.name });
+        if (catalog.copy.get(id) === undefined) return undefined;
+        client.user = access.users.get(user.name) ??
+          userWithRights(user.name, "-@all", access.users.context);
+        const refusal = access.refusal(client, entry);
+        client.user = user;
+        return refusal;
+      },
     },
     {
       name: "functions that a new leader has not loaded",

@@ -524,6 +524,14 @@ export class Forwarding implements Hold {
       .run(target, ["SCRIPT", "LOAD", script.source]).catch(() => {});
   }
 
+  /** Users may have changed while their commands wait at other nodes. */
+  renewPersonas(): void {
+    for (const { client, pipeline } of this.#clients) {
+      // The client of a deleted user has the default user until it is closed.
+      if (client.isAuthenticated) pipeline.renewPersona();
+    }
+  }
+
   /** A way to run commands at other nodes as a client. */
   errandsOf(client: Client, isRepeatable: boolean): Errands {
     return new Errands(this.#errandParts(client), isRepeatable);

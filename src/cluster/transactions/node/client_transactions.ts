@@ -483,6 +483,17 @@ export class ClientTransactions {
     return { reply, unblock: (reason) => waiter.end(reason), cancel };
   }
 
+  /** Throws `Refusal` if the client's user has lost a permission while its command was blocked. */
+  #checkPermissions(client: Client, { name, args }: Statement): void {
+    if (client.isClosed) return;
+    const detached = this.#detached;
+    const refusal = detached.inFrame(() => {
+      detached.load(args);
+      return this.#server.access.refusal(client, detached.entryOf(name)!);
+    });
+    if (refusal !== undefined) throw new Refusal(refusal);
+  }
+
   async #serve(
     client: Client,
     job: Job,
@@ -490,10 +501,16 @@ export class ClientTransactions {
     statement: Statement,
     untilMs: number | undefined,
   ): Promise<string> {
-    const { clock, random } = this.#server;
+    const { access, clock, random, whenSettled } = this.#server;
+    let checkedVersion = access.version;
     const startMs = clock.monotonicMs();
     let mayBeIdle = !this.#busyWorkers.has(client);
     const attempt = async ({ context }: Attempt): Promise<Outcome> => {
+      if (access.version !== checkedVersion) {
+        await new Promise<void>(whenSettled);
+        checkedVersion = access.version;
+        this.#checkPermissions(client, statement);
+      }
       const idle = mayBeIdle && await probe(context, statement, random);
       if (idle) return idle;
       mayBeIdle = false;
