@@ -1,6 +1,6 @@
 /** `restore --users`: gives every node of the target the ACL users of the backup. */
 
-import { ServerError } from "../../common/server.ts";
+import { type Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import type { Cluster } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
@@ -60,21 +60,45 @@ export async function restoreUsers(
   cluster: Cluster,
   users: readonly User[],
 ): Promise<string[]> {
-  // The user of the restore may lose the permission for this, so it is the last.
-  const isOwn = ([name]: User): number =>
-    Number(name === (cluster.endpoint.user || "default"));
-  const ordered = [...users].sort((a, b) => isOwn(a) - isOwn(b));
-  const omissions: string[] = [];
+  // The user of the restore may lose its password or permissions, so it is the last.
+  const isOwn = ([name]: User): boolean =>
+    name === (cluster.endpoint.user || "default");
+  const failures = new Map<Server, string>();
   let isSaved = true;
-  await cluster.tell(cluster.nodes, async (server) => {
+  let hasChangedOwn = false;
+  let turn: Promise<unknown> = Promise.resolve();
+  const set = async (server: Server, some: readonly User[]): Promise<void> => {
     try {
-      for (const user of ordered) await server.call("ACL", "SETUSER", ...user);
-      await server.call("ACL", "SAVE").catch(() => isSaved = false);
+      for (const user of some) {
+        await server.call("ACL", "SETUSER", ...user);
+        hasChangedOwn ||= isOwn(user);
+      }
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
-      omissions.push(`The ACL users of one node: ${error.message}`);
+      // The cluster's catalog has brought this node the change already.
+      if (hasChangedOwn && error.message.includes("NOPERM")) return;
+      failures.set(server, error.message);
     }
-  });
+  };
+  const crew = cluster.crewOf(cluster.nodes);
+  try {
+    // A change on one node can reach all, so each connection logs in before the first.
+    await crew.each((server) => server.call("PING").catch(() => {}));
+    for (
+      const some of [users.filter((one) => !isOwn(one)), users.filter(isOwn)]
+    ) {
+      // Nodes that changed one user at the same time would contend for its entry.
+      await crew.each((server) => turn = turn.then(() => set(server, some)));
+    }
+    await crew.each((server) =>
+      server.call("ACL", "SAVE").catch(() => isSaved = false)
+    );
+  } finally {
+    crew.close();
+  }
+  const omissions = [...failures.values()].map((text) =>
+    `The ACL users of one node: ${text}`
+  );
   const nodes = count(cluster.nodes.length - omissions.length, "node");
   screen.line(`Restored ${count(users.length, "ACL user")} on ${nodes}.`);
   if (!isSaved) {
