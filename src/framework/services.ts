@@ -28,4 +28,4 @@ export type Blocking = changes.Blocking<Call>;
 export type Executor = execution.Executor<Call>;
 export type Replicator = roles.Replicator<Call>;
 export type Sharding = roles.Sharding<Call>;
-export type DiskEngine = storage.DiskEngine<Call>;
+export type Engine = storage.Engine<Call>;

@@ -34,7 +34,7 @@ export const PERSISTENCE: Subsystem = {
       title: "LSM",
       isDefault: true,
       after: "Latencystats",
-      isPresent: ({ engine }) => engine !== undefined,
+      isPresent: ({ engine }) => engine.evictsToDisk,
       lines: lsmLines,
     },
   ],

@@ -56,7 +56,7 @@ export function followConfiguration(server: Server): void {
     () => setCapacity(server),
   );
   follow("maxmemory", () => {
-    if (server.engine !== undefined) ensureMemoryLimit(config, server.log);
+    if (server.engine.evictsToDisk) ensureMemoryLimit(config, server.log);
     server.limitLane(0);
     logLimit(server);
     if (config.values.maxmemory === 0) {

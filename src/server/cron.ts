@@ -132,9 +132,7 @@ export class Cron {
     if (server.debug.activeExpire && !isPaused) {
       isBehind = this.#expire(isTimeUp) || isBehind;
     }
-    if (server.engine !== undefined) {
-      isBehind = server.engine.cron(isTimeUp) || isBehind;
-    }
+    isBehind = server.engine.cron(isTimeUp) || isBehind;
     isBehind = this.#demote(isTimeUp) || isBehind;
     if (server.state.isEvictionBehind && server.memoryCheck.isAllowed) {
       isBehind = this.#evict() || isBehind;

@@ -74,7 +74,7 @@ export class MemoryRelease implements MemoryReleaseControl {
 
   #heaps(): DecayingHeap[] {
     const { core, engine } = this.#services;
-    return [core, engine?.keys.store.heap, ...this.heaps.map((get) => get())]
+    return [core, engine.heap, ...this.heaps.map((get) => get())]
       .filter((heap) => heap !== undefined);
   }
 

@@ -15,7 +15,7 @@ import { JSON_HEAP_SHARE, OUTPUT_STALL_BYTES } from "../base/limits.ts";
 import type { Client } from "../framework/client.ts";
 import type {
   DebugSwitches,
-  DiskEngine,
+  Engine,
   Environment,
   ProcessFigures,
   Replicator,
@@ -53,6 +53,7 @@ import { Watches } from "./changes/watch.ts";
 import { ClientEviction } from "./clients/client_eviction.ts";
 import { RetainedMemory } from "./clients/retained_memory.ts";
 import { Registry } from "./clients/registry.ts";
+import { MEMORY_ENGINE } from "./memory_engine.ts";
 import { MemoryRelease } from "./memory_release.ts";
 import type { ReplyGate } from "./clients/reply_gate.ts";
 import { Access } from "./execution/access.ts";
@@ -140,7 +141,7 @@ export class Server implements Services, ServerFigures {
   readonly #provided = new Instances();
   scripting: ScriptRunner | undefined = undefined;
   replication: Replicator = NO_REPLICAS;
-  engine: DiskEngine | undefined = undefined;
+  engine: Engine = MEMORY_ENGINE;
   cluster: Sharding | undefined = undefined;
 
   // The data, and the record of what happens to it.
@@ -404,7 +405,7 @@ export class Server implements Services, ServerFigures {
     const coreMax = limit === Infinity ? 0 : Math.max(1, limit - outsideBytes);
     this.core.x.laneLimits(
       bytes + OUTPUT_STALL_BYTES,
-      this.engine?.memoryMax ?? coreMax,
+      this.engine.memoryMax ?? coreMax,
     );
   }
 

@@ -57,7 +57,7 @@ const OVERDRAFT_BYTES = 64 * 1024;
  */
 export function valueBytesMax(call: Call, sizeBytes: number): number {
   const { x, services: { config, engine } } = call;
-  if (call.isReplay || engine !== undefined) return Infinity;
+  if (call.isReplay || engine.evictsToDisk) return Infinity;
   const { maxmemory, maxmemoryPolicy } = config.values;
   const { heapBytesMax } = call.keyspace.capacity;
   if (maxmemory === 0) return heapBytesMax;

@@ -56,7 +56,7 @@ function addEntry(call: Call, entry: number): void {
 /** Adds the keys that are in the LSM store only; they come into memory one by one. */
 function addCold(call: Call, db: number): void {
   const { core, x, services: { engine } } = call;
-  engine?.keys.stored.eachCold(db, undefined, (name) => {
+  engine.stored.eachCold(db, undefined, (name) => {
     const entry = x.find(db, core.putBytes(name), name.length);
     addEntry(call, entry);
     x.coldDrop(db, entry);

@@ -167,7 +167,7 @@ function replyFromStore<Result>(
   get: () => Result | undefined,
   replyWith: (result: Result) => void,
 ): void {
-  if (call.services.engine === undefined) {
+  if (!call.services.engine.evictsToDisk) {
     return call.reply.error("ERR this command requires storage-engine lsm");
   }
   let result: Result | undefined;

@@ -43,7 +43,7 @@ function namesOf(
       }
     }
   } while (cursor !== 0);
-  engine?.keys.stored.eachCold(db, undefined, (name) => {
+  engine.stored.eachCold(db, undefined, (name) => {
     if (slots.has(keySlot(name))) names.push(name.slice());
   });
   return names;

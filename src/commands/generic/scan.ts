@@ -9,7 +9,7 @@ import {
   type ScanOptions,
 } from "../../framework/scan_options.ts";
 import type { Call } from "../../framework/call.ts";
-import type { DiskEngine, KeyFilter } from "../../framework/services.ts";
+import type { Engine, KeyFilter } from "../../framework/services.ts";
 import {
   type CommandSpec,
   integer,
@@ -124,7 +124,7 @@ function scanHandler(call: Call): void {
   const cursor = readScanCursor(
     call,
     1,
-    engine === undefined ? memoryBits : 64,
+    engine.evictsToDisk ? 64 : memoryBits,
   );
   if (cursor === undefined) return;
   const options = readScanOptions(call, 2, SCAN_TYPE);
@@ -219,7 +219,7 @@ export function stepThrough(
   filter: KeyFilter,
 ): Found {
   const { engine } = call.services;
-  if (engine !== undefined) {
+  if (engine.evictsToDisk) {
     return stepWithStore(call, engine, cursor, count, filter);
   }
   const { next, looked, kept } = stepInMemory(call, cursor, count, filter, 0);
@@ -234,7 +234,7 @@ export function stepThrough(
  */
 function stepWithStore(
   call: Call,
-  { keys: { stored } }: DiskEngine,
+  { stored }: Engine,
   cursor: number,
   count: number,
   filter: KeyFilter,
@@ -261,7 +261,7 @@ function stepWithStore(
 
 function keysHandler(call: Call): void {
   const { engine } = call.services;
-  const mayYield = engine !== undefined && call.canBlock && !call.isReplay &&
+  const mayYield = call.canBlock && !call.isReplay &&
     call.x.coldKeys(call.db) >= YIELDING_KEYS_MIN &&
     slotOfPattern(call, 1) === ANY_SLOT;
   if (mayYield) engine.listKeys(call, replyKeys);
@@ -282,7 +282,7 @@ function replyKeys(call: Call): void {
     type: ANY_TYPE,
     slot: slotOfPattern(call, 1),
   };
-  engine?.keys.stored.eachCold(db, filter, (name) => {
+  engine.stored.eachCold(db, filter, (name) => {
     reply.bytes(name);
     found++;
   });
@@ -303,10 +303,10 @@ function randomEntry(call: Call): number {
 /** One that is in the store only, if the lot falls on those. */
 function randomColdKey(call: Call): Uint8Array | undefined {
   const { x, db, services: { engine, random } } = call;
-  if (engine === undefined) return undefined;
+  if (!engine.stored.has(db)) return undefined;
   const share = x.coldKeys(db) / call.keyspace.size(db);
   return random.fraction() < share
-    ? engine.keys.stored.random(db, () => random.fraction())
+    ? engine.stored.random(db, () => random.fraction())
     : undefined;
 }
 

@@ -28,8 +28,8 @@ function averageTtlMs(services: Services, db: number): number {
   const { core, engine, clock, random } = services;
   const inMemoryMs = sampleExpiry(core, db).averageTtlMs;
   const cold = core.x.coldVolatileKeys(db);
-  if (engine === undefined || cold === 0) return inMemoryMs;
-  const onDiskMs = engine.keys.stored.averageTtlMs(
+  if (cold === 0) return inMemoryMs;
+  const onDiskMs = engine.stored.averageTtlMs(
     db,
     clock.nowMs(),
     () => random.fraction(),

@@ -36,7 +36,7 @@ import type {
   ServerState,
 } from "./process.ts";
 import type { Replicator, ScriptRunner, Sharding } from "./roles.ts";
-import type { DiskEngine } from "./storage.ts";
+import type { Engine } from "./storage.ts";
 
 /** Events of the whole server, with the arguments of their listeners. */
 export interface ServerEvents<Call> {
@@ -93,7 +93,7 @@ export interface Services<Call> extends Environment<Call> {
   readonly scripting: ScriptRunner | undefined;
   readonly replication: Replicator<Call>;
   /** Undefined where all data is in memory. */
-  readonly engine: DiskEngine<Call> | undefined;
+  readonly engine: Engine<Call>;
   /** Undefined on a standalone server. */
   readonly cluster: Sharding<Call> | undefined;
 

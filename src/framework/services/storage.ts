@@ -63,25 +63,31 @@ export interface StoredKeys {
   averageTtlMs(db: number, nowMs: number, fraction: () => number): number;
 }
 
-/** The LSM engine, as the server and the commands of other subsystems see it. */
-export interface DiskEngine<Call> {
-  /** The part of `maxmemory` that is left for data. */
-  readonly memoryMax: number;
-  /** The part of `maxmemory` that search indexes keep within. */
-  readonly indexBytesMax: number;
-  readonly keys: {
-    readonly pageFiles: PageFiles;
-    readonly stored: StoredKeys;
-    readonly store: { readonly lookups: number; readonly heap: DecayingHeap };
-    /** Runs `read`, whose fetches are not counted as those of clients. */
-    uncounted(read: () => void): void;
-  };
+/** What the server and its commands need of either engine. */
+export interface Engine<Call> {
+  /** Any lookup may read the disk, and so take long or fail. */
+  readonly readsDisk: boolean;
+  /** Keys and pages that leave memory are kept, so values and databases can outgrow it. */
+  readonly evictsToDisk: boolean;
+  /** The parts of `maxmemory` for data and for search indexes, if the engine divides it. */
+  readonly memoryMax: number | undefined;
+  readonly indexBytesMax: number | undefined;
+  /** Where derived data can be kept outside memory. */
+  readonly pageFiles: PageFiles | undefined;
+  /** The engine's own memory. */
+  readonly heap: DecayingHeap | undefined;
+  readonly stored: StoredKeys;
+  /** The number of lookups on disk so far. */
+  readonly lookups: number;
   /** Writes have to wait until the disk has caught up. */
-  readonly throttle: { readonly isHolding: boolean };
-  readonly prefetch: {
-    /** Reads the keys of the command in the current frame, whose fetch would have blocked. */
-    afterMiss(client: Client, entry: CommandEntry): Promise<unknown>;
-  };
+  readonly isThrottling: boolean;
+  readonly isDiskFull: boolean;
+  /** Runs `read`, whose fetches are not counted as those of clients. */
+  uncounted(read: () => void): void;
+  /** Reads the keys of the command in the current frame, whose fetch would have blocked. */
+  afterMiss(client: Client, entry: CommandEntry): Promise<unknown>;
+  /** Parks a client until a write stall ends. */
+  add(client: Client): void;
   /**
    * Replies to KEYS later, while other clients are served; only where `call.canBlock`.
    * `replyNow` replies instead if there can be no checkpoint.

@@ -83,7 +83,7 @@ export class DataReplacement {
     this.#source = source;
     this.#options = options;
     this.#isAside = options.oldData !== "replace" &&
-      server.engine === undefined;
+      storage.canLoadAside;
     this.#libraries = this.#isAside
       ? new Libraries()
       : storage.scripting.libraries;

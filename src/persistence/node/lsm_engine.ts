@@ -14,7 +14,8 @@ import {
 } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
-import type { DiskEngine } from "../../framework/services.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import type { Engine } from "../../framework/services.ts";
 import { WaitQueue } from "../../framework/wait.ts";
 import type {
   ColdKeys,
@@ -90,7 +91,11 @@ export interface EngineOptions {
 }
 
 /** Keeps the data in an LSM store, and the keys that are in use in memory. */
-export class LsmEngine implements StorageEngine, DiskEngine {
+export class LsmEngine implements StorageEngine, Engine {
+  readonly readsDisk = true;
+  readonly evictsToDisk = true;
+  readonly stored: Engine["stored"];
+  readonly pageFiles: Engine["pageFiles"];
   readonly keys: KeyStore;
   readonly prefetch: Prefetch;
   readonly maintenance: LsmMaintenance;
@@ -116,6 +121,8 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     this.#server = server;
     this.#storage = storage;
     this.keys = keys;
+    this.stored = keys.stored;
+    this.pageFiles = keys.pageFiles;
     this.prefetch = new Prefetch(server, keys);
     this.#shareMemory();
     this.#configurePages();
@@ -209,6 +216,30 @@ export class LsmEngine implements StorageEngine, DiskEngine {
     server.limitLane(0);
     server.updateAdmission();
     return engine;
+  }
+
+  get heap(): Engine["heap"] {
+    return this.keys.store.heap;
+  }
+
+  get lookups(): number {
+    return this.keys.store.lookups;
+  }
+
+  get isThrottling(): boolean {
+    return this.throttle.isHolding;
+  }
+
+  get isDiskFull(): boolean {
+    return this.diskLimit.isFull;
+  }
+
+  uncounted(read: () => void): void {
+    this.keys.uncounted(read);
+  }
+
+  afterMiss(client: Client, entry: CommandEntry): Promise<unknown> {
+    return this.prefetch.afterMiss(client, entry);
   }
 
   #budget(): Budget {

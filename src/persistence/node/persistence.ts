@@ -129,7 +129,7 @@ export class ServerPersistence {
   /** Whether {@linkcode startStream} would throw, as another snapshot is under way. */
   get isSnapshotBusy(): boolean {
     return this.isSavingInBackground ||
-      (this.#server.engine === undefined &&
+      (!this.#server.engine.evictsToDisk &&
         this.writer.snapshots.current !== undefined);
   }
 

@@ -115,7 +115,7 @@ export class RdbLoading {
     const { options, scripting } = this.#storage;
     return {
       documents: json,
-      observerState: new Spool(this.#server.engine?.keys.pageFiles),
+      observerState: new Spool(this.#server.engine.pageFiles),
       replaces,
       dropsExpired: !state.followsMaster,
       checks: options.rdbchecksum,

@@ -127,7 +127,7 @@ export class RdbSaving implements Saver, Medium {
 
   /** Whether the data are safe only where files are saved. The LSM engine has its log. */
   get hasSavePoints(): boolean {
-    return this.#server.engine === undefined &&
+    return !this.#server.engine.evictsToDisk &&
       this.#options.save.length > 0;
   }
 
@@ -248,7 +248,7 @@ export class RdbSaving implements Saver, Medium {
     if (!watermark.isLogged && watermark.isAwaited) watermark.advance();
     // A save is still running while its file is synced, after its snapshot has ended.
     const isBusy = this.#background.isRunning ||
-      (this.#server.engine === undefined &&
+      (!this.#server.engine.evictsToDisk &&
         this.#writer.snapshots.current !== undefined);
     if (isBusy || this.#server.state.isLoading) return;
     if (this.isScheduled) {

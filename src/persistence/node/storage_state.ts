@@ -59,6 +59,16 @@ export abstract class StorageState<Engine = unknown> {
     this.ledger = new TransactionLedger(server.core, server.effects);
   }
 
+  /** Whether new data can be loaded beside the old. The LSM store has room for one set. */
+  get canLoadAside(): boolean {
+    return this.engine === undefined;
+  }
+
+  /** Whether a later start may have a use for the RDB file. */
+  get startsFromSnapshot(): boolean {
+    return this.engine === undefined;
+  }
+
   /** Admits writes anew, after a change of the disk's state. */
   abstract reviewWrites(): void;
 

@@ -176,10 +176,9 @@ export class MasterStream {
    * checkpoint makes room for what it sends.
    */
   #hasMemory(client: Client): boolean {
-    const { memoryCheck } = this.#server;
-    const { engine } = this.#storage;
+    const { engine, memoryCheck } = this.#server;
     memoryCheck.isExceeded();
-    if (!memoryCheck.isStalled || engine === undefined) return true;
+    if (!memoryCheck.isStalled) return true;
     // Nor is more taken in meanwhile.
     this.#isBehind = true;
     engine.add(client);

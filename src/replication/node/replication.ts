@@ -252,8 +252,8 @@ export class Replication implements Replicator {
 
   /** Nobody knows what streams have that are on disk only. */
   #hasNewStreams(): boolean {
-    const { config, core } = this.#server;
-    return config.values.storageEngine === "lsm" ||
+    const { core, engine } = this.#server;
+    return engine.evictsToDisk ||
       core.x.featureWasUsed(FEATURE_STREAM_8_8) !== 0;
   }
 

@@ -91,8 +91,7 @@ export class SnapshotIntake {
     if (!isDirect) return await this.#takeByFile(transfer, signal, onReplace);
     const isSwapped = isInPlace || this.#options.replDisklessLoad === "swapdb";
     const oldData = isSwapped ? isSameHistory ? "serve" : "keep" : "replace";
-    // The LSM store has room for one data set: the old data go first.
-    const isAside = isSwapped && this.#storage.engine === undefined;
+    const isAside = isSwapped && this.#storage.canLoadAside;
     if (!isAside) onReplace();
     const source = new TransferSource(transfer);
     const db = await this.#load(source, oldData, signal, "socket");
@@ -145,15 +144,14 @@ export class SnapshotIntake {
     onReplace: () => void,
   ): Promise<number> {
     const { files } = this.#server;
-    const { engine, options: values } = this.#storage;
+    const { startsFromSnapshot, options: values } = this.#storage;
     const received = await this.#download(transfer).catch((error) => {
       throw lostBy(
         error,
         "Write error writing to the DB dump file needed for MASTER <-> REPLICA synchronization",
       );
     });
-    // The LSM store is what the next start begins with.
-    const isTemporary = engine !== undefined;
+    const isTemporary = !startsFromSnapshot;
     const path = isTemporary ? received : values.dbfilename;
     if (!isTemporary) this.#install(received, path);
     let source: RdbSource;

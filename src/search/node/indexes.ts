@@ -54,8 +54,8 @@ export class Indexes implements IndexHost {
     server.random.fill(seed);
     const module = server.compileModule("wasm/aikv_search.wasm");
     return this.#pool = new Pool(new SearchCore(module, seed), () => ({
-      files: server.engine?.keys.pageFiles,
-      bytesMax: server.engine?.indexBytesMax ??
+      files: server.engine.pageFiles,
+      bytesMax: server.engine.indexBytesMax ??
         (server.config.values.maxmemory || Infinity),
     }));
   }

@@ -52,7 +52,7 @@ export class RetainedMemory {
 
   get #serverBytes(): number {
     const { config, engine } = this.#services;
-    const bytes = engine?.memoryMax ?? config.values.maxmemory;
+    const bytes = engine.memoryMax ?? config.values.maxmemory;
     return Math.min(bytes || Infinity, this.#heapBytes);
   }
 

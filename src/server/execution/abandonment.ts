@@ -46,7 +46,7 @@ export class Abandonment {
     this.#dirty = dirty;
     this.#hits = x.hitsCount();
     this.#misses = x.missesCount();
-    this.#lookups = this.#services.engine!.keys.store.lookups;
+    this.#lookups = this.#services.engine.lookups;
     this.#replyStart = x.outputWritten() >>> 0;
     core.isAbandonable = this.#isAbandonable;
   }
@@ -60,7 +60,7 @@ export class Abandonment {
       x.missesCount() !== this.#misses;
     return !hasChanged && !hasNotified &&
       this.#attemptsOf(this.#client!) < ATTEMPTS_MAX &&
-      this.#services.engine!.keys.store.lookups - this.#lookups <=
+      this.#services.engine.lookups - this.#lookups <=
         LOOKUPS_MAX &&
       (x.outputWritten() >>> 0) - this.#replyStart <= REPLY_BYTES_MAX;
   };
@@ -78,7 +78,7 @@ export class Abandonment {
       command: client.commandsProcessed,
       count: this.#attemptsOf(client) + 1,
     });
-    const reads = engine!.prefetch.afterMiss(client, entry);
+    const reads = engine.afterMiss(client, entry);
     executor.postpone(client, entry, until("disk", reads));
   }
 }

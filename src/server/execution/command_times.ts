@@ -185,8 +185,7 @@ export class CommandTimes {
 
   /** Whether nothing needs the time of each short command. */
   #maySample(): boolean {
-    // With the LSM engine, any command may have to wait for the disk.
-    return this.#isSampling && this.#services.engine === undefined;
+    return this.#isSampling && !this.#services.engine.readsDisk;
   }
 }
 

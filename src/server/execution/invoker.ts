@@ -135,7 +135,7 @@ export class Invoker {
 
   #backing(): number {
     const { core, engine } = this.#services;
-    return (engine === undefined ? HEAP : DISK) |
+    return (engine.readsDisk ? DISK : HEAP) |
       (core.x.tierIsOn() === 0 ? HEAP : TIER);
   }
 
@@ -219,7 +219,7 @@ export class Invoker {
   /** The LSM store may have paged values that are not in memory. */
   #hasPagedValues(): boolean {
     const { x } = this.#services.core;
-    return this.#services.engine !== undefined
+    return this.#services.engine.evictsToDisk
       ? x.pagedNextId() > 1
       : x.pagedValues() !== 0;
   }

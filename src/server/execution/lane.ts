@@ -117,7 +117,9 @@ export class Lane {
       ? 0
       : this.#commandSizes.requestMin;
     this.#slots = cluster === undefined ? 0 : LANE_SLOTS;
-    this.#transactions = (cluster ?? engine) ? 0 : LANE_TRANSACTIONS;
+    this.#transactions = cluster !== undefined || engine.readsDisk
+      ? 0
+      : LANE_TRANSACTIONS;
     x.laneExpiryHeard(keyspace.isHeard("generic"));
     this.#ids.forEach((id, kernel) => {
       if (id < 0) return;

@@ -31,7 +31,7 @@ export class MemoryCheck {
     const services = this.#services;
     const { maxmemory, replicaIgnoreMaxmemory } = services.config.values;
     // A store loses no keys by that, and nothing is propagated.
-    if (services.engine !== undefined) return true;
+    if (services.engine.evictsToDisk) return true;
     return maxmemory !== 0 && services.pause.mode === undefined &&
       !(services.state.followsMaster && replicaIgnoreMaxmemory);
   }
@@ -40,7 +40,7 @@ export class MemoryCheck {
   get mayEvict(): boolean {
     const { config, engine, keyspace, state } = this.#services;
     return this.isAllowed && isEvicting(keyspace, config.values) &&
-      !state.isScriptBusy && (engine !== undefined || !state.isLoading);
+      !state.isScriptBusy && (engine.evictsToDisk || !state.isLoading);
   }
 
   /** Whether `isExceeded` would do nothing and return false. */
@@ -57,7 +57,7 @@ export class MemoryCheck {
   /** Whether eviction has nothing to do or to report, with `used_memory` below `limit`. */
   #isEvictionIdle(limit: number): boolean {
     const { config, engine, keyspace, state, stats } = this.#services;
-    return engine === undefined && !state.isEvictionBehind &&
+    return !engine.evictsToDisk && !state.isEvictionBehind &&
       stats.evictionExceededSinceMs === undefined &&
       keyspace.core.x.jsonUnpackedBytes() <= limit * TREES_SHARE &&
       (!isEvicting(keyspace, config.values) ||
@@ -84,7 +84,7 @@ export class MemoryCheck {
     // No part of the command's transaction.
     services.effects.close();
     this.isStalled = result === "stalled" ||
-      services.engine?.throttle.isHolding === true;
+      services.engine.isThrottling;
     this.isOutOfMemory = result === "fail";
     return this.isOutOfMemory;
   }
@@ -148,7 +148,7 @@ export class MemoryCheck {
   /** Edited JSON documents count several times their text until they are packed. */
   #packDocuments(): boolean {
     const { config, json, keyspace } = this.#services;
-    const maxmemory = keyspace.engine?.memoryMax ??
+    const maxmemory = this.#services.engine.memoryMax ??
       keyspace.capacity.checkedLimit(config.values.maxmemory);
     return json.writeBack(() => bytesOver(keyspace, maxmemory) > 0);
   }

@@ -82,8 +82,7 @@ export class Turns {
 
   /** The turns from here on, or up to here, are of queries that were all read before the first. */
   setCohort(isOn: boolean): void {
-    // With the LSM engine, any command may have to wait for the disk.
-    this.#isInCohort = isOn && this.#services.engine === undefined;
+    this.#isInCohort = isOn && !this.#services.engine.readsDisk;
     this.#isFresh = false;
   }
 
@@ -111,10 +110,10 @@ export class Turns {
     this.#client = client;
     this.bytes = bytes;
     const { clock, engine } = this.#services;
-    engine?.churn();
+    engine.churn();
     client.lastInteractionMs = this.nowMs;
     if (isTimed) this.#timedTurns++;
-    const mayBeLong = engine !== undefined || this.#observers.isActive;
+    const mayBeLong = engine.readsDisk || this.#observers.isActive;
     const nowMs = isTimed || mayBeLong ? clock.monotonicMs() : UNTIMED;
     this.#startMs = isTimed ? nowMs : UNTIMED;
     this.#dueMs = mayBeLong ? nowMs + SLICE_MS : Infinity;
@@ -149,7 +148,7 @@ export class Turns {
     this.#client = undefined;
     this.#tracking.broadcast();
     // It covers kernels, which may be many or wait for a disk. The clock counts whole milliseconds.
-    if (latency.thresholdMs !== 0 && (this.isTimed || engine !== undefined)) {
+    if (latency.thresholdMs !== 0 && (this.isTimed || engine.readsDisk)) {
       latency.note("command-batch", this.microseconds / 1000 - 1, this.nowMs);
     }
     if (lane.calls === 0) return;

@@ -151,9 +151,8 @@ export class IncomingCopy implements FlowEvents {
       setTimeout(() => this.#goOn(), HELD_MS);
       return;
     }
-    const { engine } = this.#server.get(Storage);
-    const { memoryCheck } = this.#server;
-    if (memoryCheck.isOutOfMemory || engine?.diskLimit.isFull === true) {
+    const { engine, memoryCheck } = this.#server;
+    if (memoryCheck.isOutOfMemory || engine.isDiskFull) {
       return this.#closeFull();
     }
     // The events are those of the source, where its clients are.

@@ -49,7 +49,7 @@ export class Backfill {
 
   #stepInMemory(): void {
     const { core: { x }, engine, keyspace } = this.#services;
-    const flags = engine === undefined ? 0 : SCAN_NEW;
+    const flags = engine.evictsToDisk ? SCAN_NEW : 0;
     const next = x.scanRun(this.#db, this.#cursor, STEP_KEYS, flags);
     keyspace.need(x.observedAppendEmitted(this.#address));
     this.#scannedKeys += x.emittedTotal();
@@ -58,13 +58,13 @@ export class Backfill {
   }
 
   #leaveMemory(): void {
-    const hasStore = this.#services.engine?.keys.stored.has(this.#db) === true;
+    const hasStore = this.#services.engine.stored.has(this.#db);
     this.#phase = hasStore ? "store" : "done";
   }
 
   #stepInStore(): void {
     const { core: { x }, engine } = this.#services;
-    const { next, looked, isPartial } = engine!.keys.stored.visit(
+    const { next, looked, isPartial } = engine.stored.visit(
       this.#db,
       this.#cursor,
       STEP_KEYS,

@@ -114,8 +114,7 @@ export class Observers implements ObserverControl {
     const wasHeld = x.isReplaying();
     x.holdExpiry(1);
     try {
-      if (engine === undefined) this.#reportAll();
-      else engine.keys.uncounted(() => this.#reportAll());
+      engine.uncounted(() => this.#reportAll());
     } finally {
       x.holdExpiry(wasHeld);
       this.#isDraining = false;

@@ -83,7 +83,7 @@ function initHandler(
   const bytes = Number(counters) * cellBytes(cellSize);
   if (
     bytes / COUNT_MIN_COUNTER_BYTES >
-      (call.services.engine
+      (call.services.engine.evictsToDisk
         ? COUNT_MIN_PAGED_COUNTERS_MAX
         : COUNT_MIN_COUNTERS_MAX) ||
     depth > COUNT_MIN_DEPTH_MAX ||

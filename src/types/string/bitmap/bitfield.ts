@@ -273,7 +273,7 @@ function runWriting(call: Call, operations: readonly Operation[]): void {
   if (old === WRONG) return;
   if (bytes > STRING_BYTES_MAX) throw new OutOfMemory();
   // Writes to pages can fail halfway, and the first paged value has no savepoint.
-  const needsLog = engine !== undefined && x.undoIsOpen() === 0 &&
+  const needsLog = engine.evictsToDisk && x.undoIsOpen() === 0 &&
     bytes - (old === 0 ? 0 : x.stringLength(old) >>> 0) >
       config.values.lsmPagingThreshold;
   if (!needsLog) return writeAll(call, operations, old, bytes);

@@ -90,7 +90,7 @@ function incrbyHandler(call: Call): void {
 
 /** Whether the LSM engine, which stores a sketch's items together, could hold all of these too; if not, replies an error. */
 function checkSize(call: Call, entry: number, step: number): boolean {
-  if (call.services.engine === undefined || call.isReplay) return true;
+  if (!call.services.engine.evictsToDisk || call.isReplay) return true;
   const bytesMax = call.keyspace.capacity.wholeValueBytesMax;
   let bytes = call.x.topKSize(entry);
   for (let i = FIRST_ITEM; i < call.argc; i += step) bytes += call.argLength(i);

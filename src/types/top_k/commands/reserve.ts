@@ -66,7 +66,9 @@ function reserveHandler(call: Call): void {
   if (
     k > TOP_K_ITEMS_MAX || depth > TOP_K_DEPTH_MAX ||
     width * depth >
-      (call.services.engine ? TOP_K_PAGED_BUCKETS_MAX : TOP_K_BUCKETS_MAX) ||
+      (call.services.engine.evictsToDisk
+        ? TOP_K_PAGED_BUCKETS_MAX
+        : TOP_K_BUCKETS_MAX) ||
     x.topKBytes(k, width, depth) > valueBytesMax(call, 0)
   ) {
     // A replay must not continue without the sketch.

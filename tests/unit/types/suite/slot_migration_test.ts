@@ -37,7 +37,7 @@ async function moveAndReturn(
   const slot = await first.call("CLUSTER", "KEYSLOT", TAG) as number;
   await populate(first, fixture);
   const samples = nodeOf(first).state();
-  if (first.server!.engine !== undefined) {
+  if (first.server!.engine.evictsToDisk) {
     await checkpoint(world, first);
     await first.call("LSM", "EVICT");
   }

@@ -44,7 +44,7 @@ export async function moveToDisk(
   world: World,
   node: SimulatedServer,
 ): Promise<void> {
-  if (node.server!.engine === undefined) return;
+  if (!node.server!.engine.evictsToDisk) return;
   await checkpoint(world, node);
   node.server!.get(Storage).engine!.evictAll();
 }
