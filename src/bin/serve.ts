@@ -23,7 +23,7 @@ import { Config, type Directives, startUp } from "../config/mod.ts";
 import { Core } from "../core/mod.ts";
 import { MetricsPort } from "../admin/prometheus/mod.ts";
 import { Log } from "../monitoring/log/log.ts";
-import { adoptLibraryDirectory } from "../persistence/library_directory.ts";
+import { adoptLibraryDirectory } from "../persistence/mod.ts";
 import { restPortOf } from "../rest/mod.ts";
 import { userContext } from "../server/execution/access.ts";
 import { ServerLifecycle } from "../server/lifecycle.ts";

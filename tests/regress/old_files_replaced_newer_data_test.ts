@@ -108,3 +108,14 @@ Deno.test("an LSM store with keys beyond `databases` is refused, and kept", () =
     await node.start();
     assert.equal(node.server.keyspace.size(9), 1);
   }));
+
+Deno.test("replaying FLUSHALL leaves the snapshot alone", () =>
+  simulate(async (world) => {
+    const node = await world.start("node", "appendonly yes\n");
+    await node.call("FLUSHALL");
+    await node.call("SET", "key", "v");
+    await shutDown(world, node);
+    const saved = node.files.readFile("dump.rdb");
+    await node.start();
+    assert.deepEqual(node.files.readFile("dump.rdb"), saved);
+  }));

@@ -239,7 +239,7 @@ export class RdbSaving implements Saver, Medium {
   /** All databases have been emptied. */
   flushedAll(): void {
     this.#background.abort();
-    if (this.hasSavePoints) this.save();
+    if (this.hasSavePoints && !this.#isPartial) this.save();
   }
 
   /** Ten times a second or more: saves if a save point says so, or it was asked for. */
