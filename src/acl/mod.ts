@@ -28,6 +28,7 @@ export {
 } from "./describe.ts";
 export { parseAclFile } from "./file.ts";
 export { type AclEvent, AclLog, type AclLogEntry } from "./log.ts";
+export { hashPassword } from "./password.ts";
 export { hasSpace, type Pattern, READ, WRITE } from "./pattern.ts";
 export { rightsOf, userOfRules, userWithRights } from "./rights.ts";
 export type { Selector } from "./selector.ts";

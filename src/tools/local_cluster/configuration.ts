@@ -79,6 +79,15 @@ export type NodeSettings =
 
 /** Values of all options, as a node reads them. Throws {@linkcode ConfigurationError}. */
 export function readConfiguration(files: Files, text: string): NodeSettings {
+  return loadConfiguration(files, text).of([
+    ...PERSISTENCE_OPTIONS,
+    ...REPLICATION_OPTIONS,
+    ...CLUSTER_OPTIONS,
+  ]).values;
+}
+
+/** The configuration that a node would make of a text. Throws {@linkcode ConfigurationError}. */
+export function loadConfiguration(files: Files, text: string): Config {
   const warnings: string[] = [];
   const config = new Config({
     files: unchanged(files),
@@ -96,11 +105,7 @@ export function readConfiguration(files: Files, text: string): NodeSettings {
     const reason = toText(error.stderr).trim() || warnings.join("\n");
     throw new ConfigurationError(reason);
   }
-  return config.of([
-    ...PERSISTENCE_OPTIONS,
-    ...REPLICATION_OPTIONS,
-    ...CLUSTER_OPTIONS,
-  ]).values;
+  return config;
 }
 
 /**

@@ -28,6 +28,7 @@ import {
 import type { StartOptions } from "./options.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 import { loginOf } from "./login.ts";
+import { passwordDirectives } from "./overrides.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
 
 /** Folder that cannot be used as it was asked to; the message says why. */
@@ -241,6 +242,7 @@ export class ClusterFolder {
       : decodeTextFile(files.readFile(path));
     const given = withDirectives(old, [
       ...directives.map((directive) => forNode(directive, index)),
+      ...passwordDirectives(files, directory, old, directives),
       // Whatever is here came with the folder, which may be a copy.
       ["dir", fromText(directory)],
       ["cluster-enabled", "yes"],

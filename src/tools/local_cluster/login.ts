@@ -4,6 +4,7 @@ import { toBytes } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { NODE_USER, nodePassword } from "../../cluster/bus/node_login.ts";
 import { readSecret } from "../../cluster/bus/secret.ts";
+import { catalogPathOf } from "../../cluster/catalog/node/copy_file.ts";
 import type { NodeSettings } from "./configuration.ts";
 
 /**
@@ -15,7 +16,9 @@ export function loginOf(
   { directory, settings }: { directory: string; settings: NodeSettings },
 ): { readonly user: string | null; readonly password: string | null } {
   const { clusterConfigFile, clusterSecret, clusterStore } = settings;
-  const hasCatalog = files.stat(`${directory}/${clusterConfigFile}.catalog`);
+  const hasCatalog = files.stat(
+    `${directory}/${catalogPathOf(clusterConfigFile)}`,
+  );
   const secret = hasCatalog &&
     (clusterSecret
       ? toBytes(clusterSecret)

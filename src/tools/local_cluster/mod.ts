@@ -11,6 +11,7 @@ import { ClusterFolder, type LocalNode } from "./folder.ts";
 import type { Host } from "./host.ts";
 import { NodeClient, NodeError } from "./node_client.ts";
 import type { Request, StartOptions } from "./options.ts";
+import { overrideCatalog } from "./overrides.ts";
 import { awaitReplication } from "./replication.ts";
 import { Service } from "./service.ts";
 import { awaitNodes } from "./waiting.ts";
@@ -64,6 +65,9 @@ async function start(
     return await extend(parts, folder, options);
   }
   folder.configure(options, cores);
+  for (
+    const line of overrideCatalog(parts.files, folder.nodes, options.directives)
+  ) printError(line);
   if (options.isInBackground) return await startInBackground(parts, folder);
   if (folder.facts.joined > 0) await endOrphans(parts, folder);
   if (!folder.lock()) {

@@ -27,6 +27,7 @@ import {
 import { CatalogCopy } from "./catalog_copy.ts";
 import { CatalogPeers, formatsOf } from "./catalog_peers.ts";
 import { CatalogStore, type Repair } from "./catalog_store.ts";
+import { catalogPathOf } from "./copy_file.ts";
 import { type CatalogDocument, type Parts, partsOf } from "./parts.ts";
 
 const POLL_MS = 10;
@@ -102,7 +103,7 @@ export class Catalog {
     node: CatalogNode,
   ) {
     const warn = (message: string): void => server.log.cluster.warning(message);
-    const path = `${optionsOf(server).clusterConfigFile}.catalog`;
+    const path = catalogPathOf(optionsOf(server).clusterConfigFile);
     this.#server = server;
     this.#keeper = keeper;
     this.#node = node;

@@ -6,31 +6,14 @@
 import { fromBytes } from "../../../base/byte_string.ts";
 import { FileError, fileErrorText } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
-import { replaceFile } from "../../../base/replace_file.ts";
-import { parseChecked, withCheck } from "../../node/checked_json.ts";
 import {
-  CATALOG_FORMAT,
   type CatalogEntry,
   digestOf,
-  entryText,
   idOf,
-  parseEntry,
   type PartName,
 } from "../entries.ts";
+import { type Copied, readCopy, writeCopy } from "./copy_file.ts";
 import type { Parts } from "./parts.ts";
-
-/** An entry, and what the node's files say of its item. */
-interface Copied {
-  readonly entry: CatalogEntry;
-  /** The item's value in those files. */
-  configured: string | null;
-  /** The files have this node's own value, which holds until the entry changes. */
-  isSaved: boolean;
-  /** Digests of the latest values that the item has had, in entries and in the files. */
-  seen: readonly string[];
-  /** The files had no unread edit when the entry arrived, so any edit is newer than the entry. */
-  isEditable: boolean;
-}
 
 /** The file of a part, as the node last read or wrote it. */
 interface Source {
@@ -38,8 +21,6 @@ interface Source {
   readonly values: ReadonlyMap<string, string | null | undefined>;
 }
 
-/** The copy holds password hashes. */
-const ONLY_OWNER = 0o600;
 const SEEN_MAX = 100;
 
 function markOf(value: string | null): string {
@@ -185,28 +166,14 @@ export class CatalogCopy {
   }
 
   /** Returns nothing if the copy is missing, corrupt or of another cluster. */
-  #read(cluster: string): Copied[] {
-    let content: ReturnType<typeof parseChecked>;
-    try {
-      if (this.#files.stat(this.#path) === null) return [];
-      content = parseChecked(
-        new TextDecoder().decode(this.#files.readFile(this.#path)),
-      );
-    } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-    }
-    if (content?.format !== CATALOG_FORMAT || !Array.isArray(content.entries)) {
+  #read(cluster: string): readonly Copied[] {
+    const copy = readCopy(this.#files, this.#path);
+    if (copy === undefined) {
       this.#warn(
         `Cannot read ${this.#path}; taking the catalog from the cluster`,
       );
-      return [];
     }
-    if (content.cluster !== cluster) return [];
-    return content.entries.flatMap((fields) => {
-      const [text, configured, isSaved, seen = [], isEditable = false] = fields;
-      const entry = parseEntry(text);
-      return entry ? { entry, configured, isSaved, seen, isEditable } : [];
-    });
+    return copy?.cluster === cluster ? copy.items : [];
   }
 
   /** Returns whether the disk has every entry. A failure is logged. */
@@ -218,19 +185,9 @@ export class CatalogCopy {
       for (const copied of arrived) copied.isEditable = true;
     }
     this.#arrived = [];
-    const entries = [...this.#copied.values()].map((
-      one,
-    ) => [
-      entryText(one.entry),
-      one.configured,
-      one.isSaved,
-      one.seen,
-      one.isEditable,
-    ]);
-    const json = JSON.stringify({ format: CATALOG_FORMAT, cluster, entries });
     try {
-      const bytes = new TextEncoder().encode(withCheck(json));
-      replaceFile(this.#files, this.#path, bytes, { permissions: ONLY_OWNER });
+      const items = [...this.#copied.values()];
+      writeCopy(this.#files, this.#path, { cluster, items });
       this.#isStale = false;
     } catch (error) {
       if (!(error instanceof FileError)) throw error;

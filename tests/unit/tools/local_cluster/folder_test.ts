@@ -155,3 +155,22 @@ Deno.test("one process at a time has the folder", () => {
   assert.equal(other.isLocked(), false);
   assert.equal(other.lock(), true);
 });
+
+Deno.test("--requirepass is refused if an ACL file contradicts it", () => {
+  const files = new MemoryFiles();
+  files.put(
+    "/users.acl",
+    new TextEncoder().encode("user default on >old +@all\n"),
+  );
+  const folder = configure(files, {
+    directives: [["aclfile", "/users.acl"], ["requirepass", "old"]],
+  });
+  assert.throws(
+    () => configure(files, { directives: [["requirepass", "new"]] }),
+    /no effect, because .users.acl defines/,
+  );
+  assert.deepEqual(settingsOf(folder).map((one) => one.masterauth), [
+    "old",
+    "old",
+  ]);
+});
