@@ -1,5 +1,6 @@
 /** The catalog's entries in the cluster store. */
 
+import { within } from "../../../base/sleep.ts";
 import { StoreError } from "../../metadata_store/store.ts";
 import type { StoreMirror, Swap } from "../../metadata_store/store_mirror.ts";
 import { catalogPrefix } from "../../topology/store_keys.ts";
@@ -12,6 +13,9 @@ import {
   SEARCH_ID,
   storedText,
 } from "../entries.ts";
+
+/** A repair with an unknown outcome holds up the others for so long. */
+const REPAIR_MS_MAX = 10_000;
 
 /** The entry that the store should have for an ID, or null for none. */
 export type Repair = readonly [id: string, entry: CatalogEntry | null];
@@ -78,7 +82,11 @@ export class CatalogStore {
       );
       if (swaps.length === 0) return;
       let reason: string | undefined = undefined;
-      await this.#mirror.swap(swaps, (text) => reason = text);
+      await within(
+        this.#mirror.swap(swaps, (text) => reason = text),
+        REPAIR_MS_MAX,
+        false,
+      );
       if (reason === undefined) return;
       if (swaps.length === 1) refusal = reason;
       else {

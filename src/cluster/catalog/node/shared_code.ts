@@ -34,6 +34,7 @@ export class SharedCode implements CodeCatalog, CodeControl<Call> {
   /** The leader from which this node's new shard is to take libraries. */
   #donor: string | undefined = undefined;
   #isAsking = false;
+  #leadsSlots = false;
 
   constructor(server: Server, parts: SharedCodeParts) {
     this.#server = server;
@@ -111,8 +112,9 @@ export class SharedCode implements CodeCatalog, CodeControl<Call> {
   }
 
   #isShared({ client, isReplay }: Call, item: Item): boolean {
-    if (isReplay) return false;
     const isForwarded = client.origin !== undefined;
+    // A broadcast waits only for the shards, so an entry from another node could undo a later change.
+    if (isReplay || isForwarded && !this.#leadsSlots) return false;
     const { catalog } = this.#parts;
     return catalog.isOn &&
         (isForwarded || this.#server.config.values.clusterForward) ||
@@ -126,6 +128,7 @@ export class SharedCode implements CodeCatalog, CodeControl<Call> {
 
   /** A shard takes libraries when it joins a cluster, and again with its first slots. */
   follow(view: ClusterView, before: ClusterView): void {
+    this.#leadsSlots = view.isMaster && view.myShard.slotCount > 0;
     const donorOf = ({ shards, myShard }: ClusterView): string | undefined =>
       shards.find((one) => one !== myShard && one.slotCount > 0)?.master.id;
     const isNew = view.myShard.slotCount === 0
