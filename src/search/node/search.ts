@@ -2,7 +2,7 @@
 
 import * as errors from "../../framework/errors.ts";
 import { type PrefixUse, READ } from "../../acl/mod.ts";
-import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
 import type { ModuleData } from "../../base/rdb_names.ts";
 import { commandsOf } from "../../base/resp/commands.ts";
 import type { Call } from "../../framework/call.ts";
@@ -325,16 +325,27 @@ export class Search implements CatalogKeeper {
   }
 
   load({ commands, moduleData }: SavedCatalog): void {
-    if (this.#shared?.isKnown) return;
     const warn = (text: string): void => this.#server.log.storage.warning(text);
+    const imported = moduleData.flatMap((data) =>
+      importModuleData(data).commands
+    );
+    if (this.#shared?.isKnown) {
+      // This is no reason to refuse the file: the index may have been dropped since its import.
+      for (const [command, name] of imported) {
+        if (command !== "FT.CREATE" || this.catalog.indexes.has(name)) continue;
+        warn(
+          `The RDB file is loaded without the index ${
+            toText(name)
+          }, which the cluster does not have. Create it again, or import the file with aikv-backup restore --rdb`,
+        );
+      }
+      return;
+    }
     const own = commandsOf(commands)?.map((words) => words.map(fromBytes));
     if (own === undefined) {
       warn("The saved search index definitions are corrupt; create them again");
     }
-    const all = [
-      ...own ?? [],
-      ...moduleData.flatMap((data) => importModuleData(data).commands),
-    ];
+    const all = [...own ?? [], ...imported];
     if (all.length > 0) this.#indexes.adopt(this.#indexes.parse(all));
   }
 }

@@ -13,6 +13,8 @@ import {
   unsignedPart,
 } from "../../persistence/rdb/_format.ts";
 import { keysOf, run, serverTest } from "./_server.ts";
+import { simulate } from "../../../_support/simulation/mod.ts";
+import { startCluster } from "../../cluster/node/_nodes.ts";
 
 type Value = number | string | { double: number };
 
@@ -200,3 +202,13 @@ Deno.test("changed values give commands or an omission, never an exception", () 
     assert(commands.length > 0 || omissions.length > 0);
   }
 });
+
+Deno.test("a node names the indexes of a snapshot that its cluster does not have", () =>
+  simulate(async (world) => {
+    const [node] = await startCluster(world, 1, 'save ""\n');
+    await run(node, "FT.CREATE other SCHEMA t TEXT");
+    node.files.put("dump.rdb", snapshot(28));
+    await run(node, "DEBUG RELOAD NOSAVE");
+    assert.deepEqual(await run(node, "FT._LIST"), ["other"]);
+    assert.match(node.log.join("\n"), /without the index idx, .*restore --rdb/);
+  }));
