@@ -1,5 +1,6 @@
 /** Atomic, durable replacement of a file: write a temporary one, sync it, and rename it. */
 
+import { strict as assert } from "node:assert";
 import type { Files, OpenFile, OpenOptions } from "./interfaces.ts";
 import { directoryOf } from "./path.ts";
 
@@ -45,6 +46,25 @@ export function replaceAndKeepOpen(
     }
     throw error;
   }
+}
+
+/**
+ * Creates a directory and those above it, so that a power cut does not take them away
+ * with the synced files inside. Throws `FileError`.
+ *
+ * @param isOwn only this user may use the directory itself
+ */
+export function makeDurableDirectory(
+  files: Files,
+  path: string,
+  isOwn = false,
+): void {
+  const parent = directoryOf(path);
+  const isNew = parent !== path && files.stat(path) === null;
+  if (isNew && files.stat(parent) === null) makeDurableDirectory(files, parent);
+  if (isOwn) files.makeOwnDirectory(path);
+  else files.makeDirectory(path);
+  if (isNew) files.syncDirectory(parent);
 }
 
 /** Creates or empties a file, and resolves when these bytes of it are on the disk. */
@@ -97,6 +117,7 @@ export class Replacement {
   #syncing: Promise<void> | undefined = undefined;
   #syncError: unknown = undefined;
   #isClosed = false;
+  #isSynced = false;
 
   /** @param syncsIncrementally syncs while it is written, so that the last sync is short */
   constructor(
@@ -140,8 +161,11 @@ export class Replacement {
   /** Writes the last bytes, and closes the file when all are on the disk. */
   sync(rest: Iterable<Uint8Array>): void {
     for (const bytes of rest) this.#file.write(bytes);
+    // The kernel reports a failed write only once, so another sync would succeed.
+    if (this.#syncError !== undefined) throw this.#syncError;
     this.#file.sync();
     this.#close();
+    this.#isSynced = true;
   }
 
   /** `sync` while the process continues; false if the file was discarded meanwhile. */
@@ -157,14 +181,17 @@ export class Replacement {
     await this.#file.syncInBackground();
     if (this.#isClosed) return false;
     this.#close();
+    this.#isSynced = true;
     return true;
   }
 
   rename(): void {
+    assert(this.#isSynced, "only a synced file replaces another");
     this.#files.rename(this.#temporary, this.#path);
   }
 
   renameInBackground(): Promise<void> {
+    assert(this.#isSynced, "only a synced file replaces another");
     return this.#files.renameInBackground(this.#temporary, this.#path);
   }
 

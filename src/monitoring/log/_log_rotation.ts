@@ -1,4 +1,5 @@
 import type { Files, FileStat, OpenFile } from "../../base/interfaces.ts";
+import { directoryOf } from "../../base/path.ts";
 
 /** Options of rotation, read each time, so that a change counts at once. */
 export interface RotationSettings {
@@ -149,6 +150,7 @@ async function compress(files: Files, path: string): Promise<void> {
     for await (const bytes of pieces) await target.writeInBackground(bytes);
     await target.syncInBackground();
     files.rename(part, `${path}.gz`);
+    await files.syncDirectoryInBackground(directoryOf(path));
     await files.removeInBackground(path);
   } catch (error) {
     // The disk may be full: this is no time to take up room.

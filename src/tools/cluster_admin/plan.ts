@@ -5,18 +5,12 @@
 
 import { isIP } from "node:net";
 import { rangesText, type SlotRange } from "../../base/slot_ranges.ts";
+import { isOnDisk, isSaving } from "../common/disk.ts";
 import { countOf, takeLast } from "../local_cluster/mod.ts";
 import { planTransfers, type Transfer } from "./balance.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { Layout, type Survey } from "./layout.ts";
-import {
-  inSyncCount,
-  isOnDisk,
-  isSaving,
-  isSyncing,
-  type Report,
-  type Shard,
-} from "./survey.ts";
+import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";
 
 /** Slots of one migration. A failure repeats no more than these, and progress is visible. */
 const BATCH_SLOTS = 512;

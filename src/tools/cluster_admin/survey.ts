@@ -207,13 +207,3 @@ export function isSyncing({ info }: Report): boolean {
   return info.get("master_sync_in_progress") === "1" ||
     info.get("loading") === "1";
 }
-
-export function isSaving({ info }: Report): boolean {
-  return info.get("aof_rewrite_in_progress") === "1" ||
-    info.get("rdb_bgsave_in_progress") === "1";
-}
-
-/** Whether a node's files have its data. Releases before 0.5.0 do not say. */
-export function isOnDisk({ info }: Report): boolean {
-  return (info.get("aikv_disk_state") ?? "current") === "current";
-}

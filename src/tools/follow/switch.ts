@@ -11,11 +11,15 @@
  * 5. The old one closes its clients, so that they look for the master again, and
  *    holds back nothing any more.
  *
+ * Before 1 the new server's files get the data: if it restarted without them, its replica
+ * would lose them too.
+ *
  * Up to 4 all can be as before. Should this program die, the pause ends by itself.
  */
 
 import type { Clock } from "../../base/interfaces.ts";
 import type { Address } from "../common/address.ts";
+import { awaitDisk } from "../common/disk.ts";
 import { Info, type Server, ServerError, textOf } from "../common/server.ts";
 import { count } from "../common/words.ts";
 
@@ -53,6 +57,7 @@ export async function switchOver(
   holdMs: number,
 ): Promise<number> {
   const { from, clock } = cutover;
+  await saveFirst(cutover);
   const startMs = clock.monotonicMs();
   const deadlineMs = startMs + holdMs;
   try {
@@ -77,6 +82,19 @@ export async function switchOver(
   }
   await release(from);
   return clock.monotonicMs() - startMs;
+}
+
+async function saveFirst({ to, sleep, isInterrupted }: Cutover): Promise<void> {
+  try {
+    await awaitDisk(to, (durationMs) => {
+      if (isInterrupted()) {
+        throw new SwitchError("The cutover was interrupted.");
+      }
+      return sleep(durationMs);
+    });
+  } catch (error) {
+    throw switchErrorOf(error);
+  }
 }
 
 function switchErrorOf(error: unknown): SwitchError {

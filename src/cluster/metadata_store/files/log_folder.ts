@@ -8,6 +8,7 @@ import { FileError } from "../../../base/file_error.ts";
 import type { Files, Random } from "../../../base/interfaces.ts";
 import { directoryOf } from "../../../base/path.ts";
 import { randomId } from "../../../base/random_id.ts";
+import { makeDurableDirectory } from "../../../base/replace_file.ts";
 import { StoreError } from "../store.ts";
 import type { TableImage } from "../table.ts";
 import { LogFile } from "./log_file.ts";
@@ -90,7 +91,7 @@ export class LogFolder {
    * @param number of the other; 0 for the last file, whatever its number
    */
   async openAfter(number: number, image: TableImage): Promise<OpenLog> {
-    await this.#prepare();
+    makeFolder(this.#path, this.#parts);
     let next = number === 0 ? this.last : number + 1;
     for (let tries = 0; tries < TRIES_MAX; tries++) {
       if (this.last <= number) {
@@ -130,12 +131,6 @@ export class LogFolder {
     }
     file.close();
     return undefined;
-  }
-
-  async #prepare(): Promise<void> {
-    const isNew = makeFolder(this.#path, this.#parts);
-    if (!isNew) return;
-    await this.#parts.files.syncDirectoryInBackground(directoryOf(this.#path));
   }
 
   /** Does nothing if another process is faster. */
@@ -180,29 +175,26 @@ export class LogFolder {
 }
 
 /**
- * Makes the folder, unless it is there; returns whether it was not. Throws `FileError`
+ * Makes the folder, unless it is there. Throws `FileError`
  * or {@linkcode StoreError}.
  */
 export function makeFolder(
   path: string,
   { files, isOwn }: Pick<FolderParts, "files" | "isOwn">,
-): boolean {
+): void {
   const parent = directoryOf(path);
-  const isThere = files.stat(path) !== null;
   // One that is missing may be of a disk that is not mounted yet.
   if (files.stat(parent) === null) {
     throw new StoreError(`the directory ${parent} does not exist`);
   }
   try {
-    if (isOwn) files.makeOwnDirectory(path);
-    else files.makeDirectory(path);
+    makeDurableDirectory(files, path, isOwn);
   } catch (error) {
     if (!isFileError(error, "EPERM")) throw error;
     throw new StoreError(
       "it must be owned by this user and inaccessible to other users",
     );
   }
-  return !isThere;
 }
 
 /** 0 for what is no file of the log. */

@@ -17,6 +17,7 @@ import {
 } from "../../follow/mod.ts";
 import { Refusal } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";
+import { makeDurable } from "./durability.ts";
 import { untilSettled, untilWritable } from "./settling.ts";
 import { visitKeys } from "./staged_keys.ts";
 import type { Part } from "./staging.ts";
@@ -158,7 +159,6 @@ export class Target {
 
   /** Deletes the target's data if that is allowed, and loads the parts. */
   async load(staged: readonly Part[]): Promise<Totals> {
-    const { cluster } = this;
     const omissions = await this.#prepare(staged);
     const evictedKeys = () =>
       sum(
@@ -172,15 +172,7 @@ export class Target {
       ) => ["FUNCTION", "RESTORE", functions, "REPLACE"]),
     );
     const { sent, expired, blessError } = await this.#sendKeys(staged);
-    for (const { definitions } of staged) {
-      omissions.push(
-        ...await this.#define((server) => defineMissing(definitions, server)),
-      );
-    }
-    await cluster.tell(
-      cluster.map.masters,
-      (server) => untilSettled(this.#parts, server),
-    );
+    omissions.push(...await this.#complete(staged));
     if (blessError !== undefined) {
       omissions.push(`The BLESS flags of keys: ${blessError}`);
     }
@@ -222,6 +214,28 @@ export class Target {
       await this.#define((server) => defineMissing(early, server));
     }
     return omissions;
+  }
+
+  /** Does all that follows the keys, until they are on disk; resolves to the problems. */
+  async #complete(staged: readonly Part[]): Promise<string[]> {
+    const { masters } = this.cluster.map;
+    const crew = this.cluster.crewOf(masters);
+    const omissions: string[] = [];
+    try {
+      // Only the connection that has made the definitions can wait for their sync.
+      await crew.each(async (server, node) => {
+        for (const { definitions } of node === masters[0] ? staged : []) {
+          omissions.push(...await defineMissing(definitions, server));
+        }
+      });
+      await crew.each(async (server, node) => {
+        await untilSettled(this.#parts, server);
+        await makeDurable(this.#parts, server, this.links.get(node)!);
+      });
+      return omissions;
+    } finally {
+      crew.close();
+    }
   }
 
   async #sendKeys(

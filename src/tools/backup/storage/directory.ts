@@ -3,7 +3,10 @@
 import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { directoryOf } from "../../../base/path.ts";
-import { replaceFileInBackground } from "../../../base/replace_file.ts";
+import {
+  makeDurableDirectory,
+  replaceFileInBackground,
+} from "../../../base/replace_file.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { Refusal, StorageError } from "../errors.ts";
 import {
@@ -109,7 +112,7 @@ export class DirectoryStorage implements Storage {
   lock(): Promise<Lock> {
     const files = this.#files;
     return this.#guarded(async () => {
-      files.makeDirectory(this.location);
+      makeDurableDirectory(files, this.location);
       const file = files.open(`${this.location}/${LOCK_FILE}`, {
         mode: "append",
       });

@@ -11,6 +11,7 @@
  * Up to 3 all can be as before. Should this program die, the pause ends by itself.
  */
 
+import { isOnDisk } from "../../common/disk.ts";
 import { type Info, type Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import { type Cutover, SwitchError } from "../switch.ts";
@@ -78,7 +79,9 @@ async function hold(
       return await server.info();
     });
     await catchUp(cutover, ends, startMs + holdMs);
-    compare(ends, await targets.each((server) => server.info()));
+    const copies = await targets.each((server) => server.info());
+    compare(ends, copies);
+    checkDisks(copies);
     await masters.each((server, node) => fence(server, settings.get(node)!));
   } catch (error) {
     copy.isFinal = false;
@@ -147,6 +150,15 @@ function compare(
       present.toLocaleString("en-US")
     }. Check whether another client is writing to the new cluster.`,
   );
+}
+
+function checkDisks(infos: ReadonlyMap<ClusterNode, Info>): void {
+  for (const [{ host, port }, info] of infos) {
+    if (isOnDisk({ info })) continue;
+    throw new SwitchError(
+      `${host}:${port} has not written its data to disk yet. Try again when it has.`,
+    );
+  }
 }
 
 function lastingKeys(info: Info): number {

@@ -150,3 +150,30 @@ Deno.test("an old server that cannot be reached any more is not replaced unasked
   await assertNotSwitched(run, /If it is permanently lost/);
   assert.equal(to.master, from);
 });
+
+Deno.test("the old server is not touched while the new one's files lack the data", async () => {
+  const { from, to, clock, run } = syncedPair();
+  to.extra = ["aikv_disk_state:stale"];
+  await assertNotSwitched(run, /cannot write its data to disk/);
+  to.extra = ["aikv_disk_state:stale", "aof_rewrite_in_progress:1"];
+  to.before = () => {
+    if (clock.monotonicMs() > 100_000) to.extra = ["aikv_disk_state:current"];
+    else assert.deepEqual(from.commands, []);
+  };
+  await run();
+  assert.equal(from.master, to);
+});
+
+Deno.test("a new server that keeps only snapshots saves one before the switch", async () => {
+  const { from, to, run } = syncedPair();
+  to.settings.set("save", "3600 1");
+  to.extra = ["aof_enabled:0", "rdb_last_bgsave_status:err"];
+  await assertNotSwitched(run, /cannot write its data to disk/);
+  to.before = (command) => {
+    if (command === "BGSAVE") {
+      to.extra = ["aof_enabled:0", "rdb_last_bgsave_status:ok"];
+    }
+  };
+  await run();
+  assert.equal(from.master, to);
+});
