@@ -26,7 +26,7 @@ import {
   withDirectives,
 } from "./configuration.ts";
 import type { StartOptions } from "./options.ts";
-import { replaceFile } from "../../base/replace_file.ts";
+import { makeDurableDirectory, replaceFile } from "../../base/replace_file.ts";
 import { loginOf } from "./login.ts";
 import { passwordDirectives } from "./overrides.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
@@ -207,7 +207,7 @@ export class ClusterFolder {
     const facts = this.isUsed
       ? changedFacts(this.facts, options)
       : newFacts(options, cores);
-    this.#files.makeDirectory(this.path);
+    makeDurableDirectory(this.#files, this.path);
     for (const index of indexesOf(facts)) {
       this.#configureNode(index, directives);
     }
@@ -235,7 +235,7 @@ export class ClusterFolder {
   #configureNode(index: number, directives: readonly Directive[]): void {
     const files = this.#files;
     const directory = this.#directoryOf(index);
-    files.makeOwnDirectory(directory);
+    makeDurableDirectory(files, directory, true);
     const path = `${directory}/redis.conf`;
     const old = files.stat(path) === null
       ? this.#newConfiguration(index)
