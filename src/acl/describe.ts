@@ -1,5 +1,6 @@
 /** Users as text: the rules that would make them, in the form that Redis 7.4 shows. */
 
+import { quoteArgument } from "../config/mod.ts";
 import { type KeyPattern, READ, READ_WRITE } from "./pattern.ts";
 import { Selector } from "./selector.ts";
 import type { User } from "./user.ts";
@@ -69,8 +70,18 @@ export function describeSelectors({ selectors }: User): string {
   const [root, ...others] = selectors;
   return [
     describeSelector(root),
-    ...others.map((selector) => `(${describeSelector(selector)})`),
+    ...others.map(describeInParentheses),
   ].join(" ");
+}
+
+/**
+ * A rule that ends in `)` would close the selector when it is read again, and give the rules
+ * after it to the root. Such a rule is quoted, and so is one that contains a quote.
+ */
+function describeInParentheses(selector: Selector): string {
+  const rules = describeSelector(selector).split(" ")
+    .map((rule) => /["']|\)$/.test(rule) ? quoteArgument(rule) : rule);
+  return `(${rules.join(" ")})`;
 }
 
 function describeSelector(selector: Selector): string {

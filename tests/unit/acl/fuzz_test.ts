@@ -19,7 +19,16 @@ function randomRule(random: SeededRandom): string {
   const { entries } = COMMAND_TABLE;
   const name = random.pick(entries).fullName;
   const category = random.pick(wholeContext().catalogue.categories);
-  const pattern = random.pick(["a", "a*", "b?", "[a-c]", "\\*", "a\x80"]);
+  const pattern = random.pick([
+    "a",
+    "a*",
+    "b?",
+    "[a-c]",
+    "\\*",
+    "a\x80",
+    "f(x)",
+    `"it's"`,
+  ]);
   const sign = random.pick(["+", "-"]);
   return random.pickWeighted<() => string>([
     [4, () => random.pick(WORDS)],
@@ -30,22 +39,6 @@ function randomRule(random: SeededRandom): string {
     [2, () => `(${randomRule(random)} ${randomRule(random)})`],
     [1, () => String.fromCharCode(...random.bytes(random.integer(0, 6)))],
   ])();
-}
-
-/**
- * As in Redis, a selector with a word that holds a parenthesis has no text
- * that makes it again.
- */
-function hasParenthesis(users: Users): boolean {
-  return users.all().some(({ selectors }) =>
-    selectors.some(({ keyPatterns, channelPatterns, firstArguments }) =>
-      [
-        ...keyPatterns.map(({ text }) => text),
-        ...channelPatterns.map(({ text }) => text),
-        ...[...firstArguments.values()].flat(),
-      ].some((text) => /[()]/.test(text))
-    )
-  );
 }
 
 Deno.test("rules made at random are applied whole or not at all, and can be described", () => {
@@ -68,7 +61,6 @@ Deno.test("rules made at random are applied whole or not at all, and can be desc
       continue;
     }
     applied++;
-    if (hasParenthesis(users)) continue;
     const text = described(users, "u");
     const again = new Users(context);
     assert.equal(again.set("u", text.split(" ")), undefined, where);
@@ -100,7 +92,6 @@ Deno.test("files made at random are read, and what is saved is read the same", (
     if ("errors" in file) continue;
     const users = new Users(context);
     users.replace(file.users);
-    if (hasParenthesis(users)) continue;
     const saved = users.lines();
     const again = parseAclFile(`${saved.join("\n")}\n`, "f", context);
     assert.ok("users" in again, `seed ${seed}: ${saved}`);
