@@ -7,7 +7,7 @@ import { nodeOf } from "../unit/types/suite/_simulated.ts";
 import { type Clients, INVALIDATIONS, takeMessages } from "./_clients.ts";
 import { type Configuration, TIGHT_BYTES } from "./_configuration.ts";
 import type { Deployment } from "./_deployment.ts";
-import { eventsOfSpanningKey, mayExceedMemory } from "./_known_limits.ts";
+import { eventsOfSpanningKey } from "./_differences.ts";
 import type { Run } from "../unit/types/suite/_fixture.ts";
 import { Replication } from "../../src/replication/node/replication.ts";
 
@@ -180,7 +180,6 @@ export async function checkMemory(
   { memory, engine }: Configuration,
 ) {
   for (const node of memory === "tight" ? nodes : []) {
-    if (mayExceedMemory(node)) continue;
     const info = await node.call("INFO", "memory");
     const field = (name: string) => Number(info.match(`${name}:(\\d+)`)![1]);
     const bytes = field(engine === "lsm" ? "used_memory" : "first_tier_bytes") -

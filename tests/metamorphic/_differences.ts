@@ -1,4 +1,4 @@
-/** Calls that a workload leaves out, because the manual allows their results to differ. */
+/** Calls and events whose results the manual allows to differ. */
 
 import { slotOfKey } from "../_support/slots.ts";
 import type { Configuration } from "./_configuration.ts";
@@ -17,6 +17,7 @@ export interface Use extends Configuration {
 export const spansSlots = ({ shards, keys }: Pick<Use, "shards" | "keys">) =>
   shards > 0 && new Set(keys.map(slotOfKey)).size > 1;
 
+/** Calls that a workload leaves out. */
 export const DIFFERENCES: Readonly<Record<string, (use: Use) => boolean>> = {
   "SPOP chooses at random": ({ text }) => /^SPOP \S+( [1-9]\d*)?$/.test(text),
   "ranges by name are unspecified among different scores": ({ text }) =>
@@ -53,3 +54,11 @@ export const DIFFERENCES: Readonly<Record<string, (use: Use) => boolean>> = {
       text,
     ),
 };
+
+/**
+ * A command over several shards is notified by the shard that evaluates it, on copies of the
+ * other keys. For its keys, the order of events and `type_changed` are therefore unreliable.
+ */
+export function eventsOfSpanningKey(events: readonly string[]): string[] {
+  return events.filter((event) => event !== "type_changed").sort();
+}

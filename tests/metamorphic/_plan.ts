@@ -13,7 +13,6 @@ import { DIALOGUES } from "./_dialogues.ts";
 import { DIFFERENCES } from "./_differences.ts";
 import { EVENTS } from "./_events.ts";
 import { callOf } from "./_grammar.ts";
-import { KNOWN_LIMITS } from "./_known_limits.ts";
 import { drawFor, GENERAL, keysFor, type Topic, TOPICS } from "./_topics.ts";
 import { TRANSPORTS } from "./_transports.ts";
 import { WAYS } from "./_ways.ts";
@@ -116,9 +115,7 @@ class Planner {
       topics: this.topics.map(({ name }) => name),
       events: this.events,
     };
-    return !Object.values({ ...DIFFERENCES, ...KNOWN_LIMITS }).some((applies) =>
-      applies(use)
-    );
+    return !Object.values(DIFFERENCES).some((applies) => applies(use));
   }
 
   #comparable(make: () => Command, isNested: boolean): Command[] {

@@ -23,7 +23,6 @@ import { DIALOGUES } from "./_dialogues.ts";
 import { spansSlots } from "./_differences.ts";
 import { EVENTS } from "./_events.ts";
 import { START_MS } from "./_grammar.ts";
-import { NOT_DURING_MIGRATION } from "./_known_limits.ts";
 import type { Plan, Step } from "./_plan.ts";
 import { comparable, isError, type Reply } from "./_replies.ts";
 import { SECRET } from "./_search.ts";
@@ -244,7 +243,7 @@ class Run {
     if (name === "populate") await this.#checkData(commands.flatMap(keysOf));
     if (commands.some(([word]) => /^FLUSH/.test(word))) await this.#checkData();
     // A watched key that migrates counts as changed.
-    if (name.includes("watched") || NOT_DURING_MIGRATION.includes(name)) {
+    if (name.includes("watched")) {
       await this.subject.finish();
     }
     if (name === "populate") await this.#pipeline("admin", commands);

@@ -370,7 +370,7 @@ export class ClusterEvents
   }
 
   remoteNames(client: Client, kind: SubscriptionKind): Iterable<string> {
-    return this.covers(client) ? this.#local.names(COUNTED[kind]) : [];
+    return this.#counts(client) ? this.#local.names(COUNTED[kind]) : [];
   }
 
   remoteReceivers(client: Client, channel: () => string): number {
