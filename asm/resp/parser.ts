@@ -13,7 +13,7 @@
  * may or may not notice, depending on how the bytes arrive, this parser always
  * does.
  */
-import { bytesIndexOfOrNul } from "../base/bytes";
+import { bytesIndexOf, bytesIndexOfOrNul } from "../base/bytes";
 import { parsedI64, parseI64 } from "../base/number";
 import {
   ERROR_BIG_BULK_COUNT,
@@ -219,7 +219,10 @@ function lineEnd(state: u32, input: u32, length: u32, scan: u32): u32 {
   const reach = length - scan > LINE_BYTES_MAX
     ? scan + LINE_BYTES_MAX + 1
     : length;
-  const end = bytesIndexOfOrNul(input, from, reach, 0x0d);
+  // As in Redis, a NUL hides the end of the first line, but not that of a bulk's header.
+  const end = scan == 0
+    ? bytesIndexOfOrNul(input, from, reach, 0x0d)
+    : from + bytesIndexOf(input + from, reach - from, 0x0d);
   if (end == reach || load<u8>(input + end) == 0) {
     if (length - scan > LINE_BYTES_MAX) return 0xffffffff;
     // Behind a NUL nothing counts any more but the length of it all.

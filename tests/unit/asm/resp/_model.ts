@@ -69,7 +69,7 @@ function lineEnd(
   byte: string,
 ): number | "more" | "long" {
   const end = data.indexOf(byte, from);
-  const nul = data.indexOf("\0", from);
+  const nul = from === 0 ? data.indexOf("\0") : -1;
   const found = end >= 0 && end - from <= LINE_BYTES_MAX &&
     (nul < 0 || nul > end);
   if (!found) return data.length - from > LINE_BYTES_MAX ? "long" : "more";

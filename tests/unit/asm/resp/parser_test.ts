@@ -97,13 +97,14 @@ Deno.test("an error is found as soon as its line is there", () => {
   client.free();
 });
 
-Deno.test("a line must end within 64 KiB, and never ends behind a NUL", () => {
+Deno.test("a line must end within 64 KiB, and a first line never ends behind a NUL", () => {
   const fill = "A".repeat(65536);
   assert.equal(error(fill), undefined);
   assert.equal(error(fill + "A"), "too big inline request");
   assert.equal(args(`${fill}\n`)[0][0].length, 65536);
   assert.equal(error(`\0${fill}\n`), "too big inline request");
   assert.equal(error("\0\r\n"), undefined);
+  assert.equal(error("*1\r\n$\0\r\n"), "invalid bulk length");
   assert.equal(error(`*\0${fill}\r\n`), "too big mbulk count string");
   assert.equal(error(`*1\r\n$\0${fill}\r\n`), "too big bulk count string");
   assert.equal(error(`*1\r\n$1${fill}\r\n`), "too big bulk count string");
