@@ -31,8 +31,8 @@ function checkHostname(name: string): string | null {
 }
 
 function checkNodename(name: string): string | null {
-  return /^[\x21-\x7e]*$/.test(name) &&
-      !/[!#$%&()*+:;<>?@[\]^{|}~,="'/\\]/.test(name)
+  return /^[\x21-\x7e\x80-\xff]*$/.test(name) &&
+      !/[!#$%&()*+:;<>?@[\]^{|}~,="'\\]/.test(name)
     ? null
     : "Announced human node name contained invalid character";
 }

@@ -187,11 +187,7 @@ export class Loader {
     if (name === "loadmodule" && args.length >= 1) {
       return this.#loadModule(args);
     }
-    if (name.includes(".")) {
-      return args.length === 0
-        ? "Module config specified without value"
-        : NO_MODULES;
-    }
+    if (name.includes(".") && args.length > 0) return NO_MODULES;
     if (name === "role") {
       return "AiKv has no ACL roles. Give the role's rules to each of its users as a selector, in place of role=";
     }

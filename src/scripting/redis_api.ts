@@ -168,7 +168,7 @@ export class RedisApi {
       raise(state, "First argument must be a number (log level).");
     }
     const level = intOf(argument(state, 1));
-    if (level < 0 || level > 3) raise(state, "Invalid debug level.");
+    if (level < 0 || level > 3) raise(state, "Invalid log level.");
     const { environment } = this.#parts;
     if (level < environment.logLevel()) return 0;
     const words: string[] = [];
@@ -223,7 +223,7 @@ export class RedisApi {
   #setRepl(state: LuaState): number {
     const host = this.#needHost(state, "redis.set_repl");
     if (argumentCount(state) !== 1) {
-      raise(state, "redis.set_repl() requires two arguments.");
+      raise(state, "redis.set_repl() requires one argument.");
     }
     const flags = intOf(argument(state, 1));
     if ((flags & ~(REPL_AOF | REPL_REPLICA)) !== 0) {

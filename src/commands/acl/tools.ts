@@ -137,7 +137,7 @@ function aclDryrunHandler(call: Call): void {
   }
   const object = denial.prefix !== undefined
     ? `${denial.prefix}*`
-    : call.argPrinted(denial.index + DRYRUN_OFFSET);
+    : call.argText(denial.index + DRYRUN_OFFSET);
   reply.text(
     `User ${user.name} has no permissions to access the '${object}' ${denial.reason}`,
   );

@@ -1,6 +1,5 @@
 /** Waiting until what a client has written is safe elsewhere, or on the disk. */
 
-import { INT64_MAX } from "../../base/int64.ts";
 import type { Reply } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
@@ -117,29 +116,18 @@ function countOnline(
   return count;
 }
 
-/**
- * Reads an argument that has a least and a greatest value; if it is no such
- * integer, replies so and returns undefined.
- */
-function readCount(
-  call: Call,
-  index: number,
-  max: bigint,
-  problem: string,
-): bigint | undefined {
-  const count = call.needInteger(index);
-  if (count === undefined || (count >= 0n && count <= max)) return count;
-  call.reply.error(`ERR value is out of range, ${problem}`);
-  return undefined;
-}
-
 function waitaofHandler(call: Call): void {
   const { client, reply, services: { blocking } } = call;
   const replication = call.services.get(Replication);
-  const local = readCount(call, 1, 1n, "value must between 0 and 1");
+  const local = call.needInteger(1);
   if (local === undefined) return;
-  const wanted = readCount(call, 2, INT64_MAX, "must be positive");
-  if (wanted === undefined) return;
+  if (local !== 0n && local !== 1n) {
+    return reply.error("ERR value is out of range, value must between 0 and 1");
+  }
+  const wanted = call.argInteger(2);
+  if (wanted === undefined || wanted < 0n) {
+    return reply.error("ERR value is out of range, must be positive");
+  }
   const timeoutMs = readTimeoutMs(call, 3);
   if (timeoutMs === undefined) return;
   if (replication.master !== undefined) {

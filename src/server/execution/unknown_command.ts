@@ -22,6 +22,7 @@ export function isHttp(core: Core): boolean {
 export function unknownCommand(core: Core): string {
   const name = shownArgument(core, 0, NAME_BYTES_MAX);
   const argc = core.x.frameCount();
+  if (argc === 1) return `ERR unknown command '${name}'`;
   let args = "";
   for (let i = 1; i < argc && args.length < ARGUMENTS_BYTES_MAX; i++) {
     args += `'${shownArgument(core, i, ARGUMENTS_BYTES_MAX - args.length)}' `;

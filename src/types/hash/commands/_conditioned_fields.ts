@@ -27,12 +27,11 @@ export function readConditionedFields(
   const name = elements === "fields" ? "FIELDS" : "MEMBERS";
   let fields: FieldList | undefined;
   let condition = 0;
+  let hasConflict = false;
   for (let index = 3; index < call.argc; index++) {
     const word = call.argIs(index, elements) ? elements : call.argWord(index);
     if (CONDITIONS.includes(word)) {
-      if (condition !== 0 && call.argWord(condition) !== word) {
-        return refuse(call, "ERR Multiple condition flags specified");
-      }
+      hasConflict ||= condition !== 0 && call.argWord(condition) !== word;
       condition = index;
       continue;
     }
@@ -66,5 +65,8 @@ export function readConditionedFields(
     index = first + fields.count - 1;
   }
   if (fields === undefined) return refuse(call, `ERR missing ${name} argument`);
+  if (hasConflict) {
+    return refuse(call, "ERR Multiple condition flags specified");
+  }
   return { fields, condition };
 }

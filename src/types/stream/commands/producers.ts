@@ -131,14 +131,14 @@ function takeFigures(call: Call, stream: number): void {
 
 function xidmprecordHandler(call: Call): void {
   const { x } = call;
-  const stream = needStream(call);
-  if (stream === 0) return;
   if (!readId(call, 4)) return;
   for (const [index, what] of [[2, "producer"], [3, "idempotent"]] as const) {
     if (x.argLength(index) > 0) continue;
     call.reply.error(`ERR ${what} ID must be non-empty`);
     return;
   }
+  const stream = needStream(call);
+  if (stream === 0) return;
   // An entry that has gone since must not be added again either.
   if (!call.isPropagated && x.streamHasId(stream) === 0) {
     call.reply.error("ERR No such message in stream");

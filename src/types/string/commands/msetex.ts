@@ -68,8 +68,7 @@ function msetexHandler(call: Call): void {
     1,
     1,
     COUNT_MAX,
-    // As Valkey says it; Redis stops after "value".
-    "ERR invalid numkeys value or out of range",
+    "ERR invalid numkeys value",
   );
   if (count === undefined) return;
   const end = FIRST + 2 * count;

@@ -6,7 +6,7 @@ import { NOW_MS } from "../_type_server.ts";
 import { check, limitMemory, snapshot, startStrings } from "./_strings.ts";
 
 const SYNTAX = "-ERR syntax error";
-const NO_COUNT = "-ERR invalid numkeys value or out of range";
+const NO_COUNT = "-ERR invalid numkeys value";
 const TOO_FEW = "-ERR wrong number of key-value pairs";
 
 checkFacts("MSETEX gives strings one expiry", [
@@ -53,10 +53,10 @@ checkFacts("MSETEX refuses what it cannot mean", [
   ["MSETEX 2 a b", TOO_FEW, ["redis"]],
   ["MSETEX 2 a b c", TOO_FEW, ["redis"]],
   ["MSETEX 2147483647 a b", TOO_FEW, ["redis"]],
-  ["MSETEX 2147483648 a b", NO_COUNT, ["valkey"]],
-  ["MSETEX 0 a b", NO_COUNT, ["valkey"]],
-  ["MSETEX -1 a b", NO_COUNT, ["valkey"]],
-  ["MSETEX x a b", NO_COUNT, ["valkey"]],
+  ["MSETEX 2147483648 a b", NO_COUNT, ["redis"]],
+  ["MSETEX 0 a b", NO_COUNT, ["redis"]],
+  ["MSETEX -1 a b", NO_COUNT, ["redis"]],
+  ["MSETEX x a b", NO_COUNT, ["redis"]],
   ["MSETEX 1 a b c d", SYNTAX],
   ["MSETEX 1 a b NX XX", SYNTAX],
   ["MSETEX 1 a b EX", SYNTAX],

@@ -50,7 +50,7 @@ Deno.test("commands of a pipeline run one after another, wherever they run", asy
       ),
       [
         ...["OK", "1", "PONG"],
-        "-ERR unknown command 'NOSUCH', with args beginning with: ",
+        "-ERR unknown command 'NOSUCH'",
         ...[1, "-ERR wrong number of arguments for 'get' command"],
         ...[1, 2, [c], 3],
       ],
@@ -441,6 +441,15 @@ Deno.test("PUBSUB counts the subscribers of all nodes, and on a direct port thos
       pipeline(await servers[2].connect(port), ...questions);
     assert.deepEqual(await answersAt(6379), [["room", 3], ["room"], 1, 6]);
     assert.deepEqual(await answersAt(7000), [["room", 0], [], 0, 0]);
+    // A transaction runs in the shard of its key, which may have no subscriber.
+    for (const key of ["a", "b", "c"]) {
+      const transaction = ["MULTI", `GET ${key}`, ...questions, "EXEC"];
+      const replies = await pipeline(
+        await servers[0].connect(),
+        ...transaction,
+      );
+      assert.deepEqual(replies.at(-1), [null, ["room", 3], ["room"], 1, 6]);
+    }
     clients[0].close();
     await world.run(200);
     assert.deepEqual(await answersAt(6379), [["room", 2], ["room"], 1, 4]);
