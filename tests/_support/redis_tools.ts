@@ -7,7 +7,12 @@
  * build machine cannot pass by lacking them.
  */
 
-import { isRedisChosen, redisBinary, REFERENCE_VERSION } from "./server.ts";
+import {
+  besideReference,
+  oldRedisBinary,
+  redisBinary,
+  REFERENCE_VERSION,
+} from "./server.ts";
 
 const INSTALL_HINT =
   "Debian packages redis-server, redis-tools and redis-sentinel";
@@ -43,31 +48,8 @@ export function programVersion(program: string): string | undefined {
   return versions.get(program);
 }
 
-/**
- * Whether the reference `redis-server` is there, in the reference version unless
- * `AIKV_TEST_REDIS` names another one.
- */
-export function hasRedis(): boolean {
-  const version = programVersion(redisBinary());
-  return isRedisChosen()
-    ? version !== undefined
-    : version === REFERENCE_VERSION;
-}
-
-function referenceVersion(): readonly [major: number, minor: number] {
-  const [major, minor] = (programVersion(redisBinary()) ?? "0.0").split(".");
-  return [Number(major), Number(minor)];
-}
-
-/** Whether the reference answers as Redis 7.4, which AiKv follows; see _newer.ts. */
-export function isReferenceNew(): boolean {
-  const [major, minor] = referenceVersion();
-  return major > 7 || major === 7 && minor >= 4;
-}
-
-/** Whether the reference is one of Redis 8 or Valkey 8, or newer. */
-export function isReferenceLatest(): boolean {
-  return referenceVersion()[0] >= 8;
+function hasVersion(program: string, version: string): boolean {
+  return programVersion(program)?.startsWith(`${version}.`) ?? false;
 }
 
 /** Whether another Redis program (`redis-cli`, `redis-benchmark`) is there. */
@@ -77,10 +59,8 @@ export function hasProgram(program: string): boolean {
 
 function requirement(program: string): string | undefined {
   if (program === redisBinary()) {
-    if (hasRedis()) return undefined;
-    const found = programVersion(program);
-    const what = found === undefined ? "is not installed" : `is ${found}`;
-    return `${program} ${REFERENCE_VERSION} is needed, but ${what} (${INSTALL_HINT})`;
+    if (hasVersion(program, REFERENCE_VERSION)) return undefined;
+    return `needs Redis ${REFERENCE_VERSION}, by AIKV_TEST_REDIS_8`;
   }
   if (hasProgram(program)) return undefined;
   const debianPackage = OTHER_PACKAGES[program];
@@ -97,12 +77,15 @@ function requirement(program: string): string | undefined {
 export function redisIgnore(
   programs: readonly string[] = [redisBinary()],
 ): string | undefined {
-  if (Deno.env.get("CI") === "true") return undefined;
-  for (const program of programs) {
-    const reason = requirement(program);
-    if (reason !== undefined) return reason;
-  }
-  return undefined;
+  return unlessOnCi(firstMissing(programs));
+}
+
+function firstMissing(programs: readonly string[]): string | undefined {
+  return programs.map(requirement).find((reason) => reason !== undefined);
+}
+
+function unlessOnCi(reason: string | undefined): string | undefined {
+  return Deno.env.get("CI") === "true" ? undefined : reason;
 }
 
 /** `Deno.test` for a test that needs Redis programs; see the top of the file. */
@@ -111,15 +94,43 @@ export function redisTest(
   run: (context: Deno.TestContext) => Promise<void>,
   programs: readonly string[] = [redisBinary()],
 ): void {
-  const reason = redisIgnore(programs);
+  declareTest(name, run, firstMissing(programs));
+}
+
+/** `Deno.test` for a test that exchanges data with {@linkcode oldRedisBinary}. */
+export function oldRedisTest(
+  name: string,
+  run: (context: Deno.TestContext) => Promise<void>,
+): void {
+  const missing = hasVersion(oldRedisBinary(), "7.0")
+    ? undefined
+    : "needs Redis 7.0, by AIKV_TEST_REDIS";
+  declareTest(name, run, missing);
+}
+
+/** Declares a test twice: with the reference as `redisBinary()`, and with Redis 7.0. */
+export function interoperabilityTest(
+  name: string,
+  run: (context: Deno.TestContext) => Promise<void>,
+): void {
+  redisTest(name, run);
+  oldRedisTest(`${name}, with Redis 7.0`, async (context) => {
+    using _ = besideReference(oldRedisBinary());
+    await run(context);
+  });
+}
+
+function declareTest(
+  name: string,
+  run: (context: Deno.TestContext) => Promise<void>,
+  missing: string | undefined,
+): void {
+  const reason = unlessOnCi(missing);
   Deno.test({
     name: reason === undefined ? name : `${name} (ignored: ${reason})`,
     ignore: reason !== undefined,
     async fn(context) {
-      for (const program of programs) {
-        const missing = requirement(program);
-        if (missing !== undefined) throw new Error(missing);
-      }
+      if (missing !== undefined) throw new Error(missing);
       await run(context);
     },
   });

@@ -4,7 +4,7 @@
  *
  * Which binary stands for AiKv is `bin/aikv-server` unless the environment
  * variable `AIKV_TEST_SERVER` names another; the reference is `redis-server`
- * unless `AIKV_TEST_REDIS` does. With `AIKV_TEST_IO_THREADS`, both have so many
+ * unless `AIKV_TEST_REDIS_8` does. With `AIKV_TEST_IO_THREADS`, AiKv has so many
  * threads for the network.
  */
 
@@ -25,7 +25,7 @@ export const repositoryRoot = fileURLToPath(
 );
 
 /** The version of Redis whose replies are the reference. */
-export const REFERENCE_VERSION = "7.0.15";
+export const REFERENCE_VERSION = "8.8";
 
 /** Path of the server under test. */
 export function aikvBinary(): string {
@@ -42,12 +42,12 @@ export function besideReference(binary: string): Disposable {
 
 /** Name or path of the reference server. */
 export function redisBinary(): string {
-  return besideBinary ?? Deno.env.get("AIKV_TEST_REDIS") ?? "redis-server";
+  return besideBinary ?? Deno.env.get("AIKV_TEST_REDIS_8") ?? "redis-server";
 }
 
-/** Whether the reference server was chosen, whatever its version. */
-export function isRedisChosen(): boolean {
-  return Deno.env.get("AIKV_TEST_REDIS") !== undefined;
+/** Name or path of the oldest Redis with which AiKv exchanges data. */
+export function oldRedisBinary(): string {
+  return Deno.env.get("AIKV_TEST_REDIS") ?? "redis-server";
 }
 
 /** `io-threads` for all servers of this run, if it says so. */
@@ -308,7 +308,7 @@ export async function spawnServer(
   args.push("--enable-debug-command", "yes");
   if (socketPath !== undefined) args.push("--unixsocket", socketPath);
   // With threads, Redis 8 may reply before it has written to its append-only file.
-  if (binary !== besideBinary) args.push(...ioThreadsOptions());
+  if (binary !== redisBinary()) args.push(...ioThreadsOptions());
   const firstTier = chosenFirstTier();
   if (firstTier !== undefined && binary === aikvBinary()) {
     args.push("--first-tier-size", firstTier);

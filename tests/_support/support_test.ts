@@ -100,6 +100,6 @@ redisTest(
       options: ["--nosuch-option", "1"],
     });
     assert.equal((await server.waitForExit()).code, 1);
-    assert.match(server.logs, /FATAL CONFIG FILE ERROR/);
+    assert.match(server.logs, />>> 'nosuch-option 1'/);
   },
 );

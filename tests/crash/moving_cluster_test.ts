@@ -15,8 +15,8 @@ import { DenoNetwork } from "../../src/platform/deno/network.ts";
 import type { Endpoint } from "../../src/tools/common/address.ts";
 import { TestCluster } from "../_support/cluster.ts";
 import {
-  redisBinary,
-  redisTest,
+  oldRedisBinary,
+  oldRedisTest,
   type RespClient,
   SeededRandom,
   sleep,
@@ -126,14 +126,14 @@ async function contentsOf({ nodes }: TestCluster): Promise<string[]> {
 }
 
 for (const isBack of [false, true]) {
-  redisTest(
+  oldRedisTest(
     `${
       isBack ? "a Redis Cluster" : "AiKv's cluster"
     } is kept like the other over connections that break`,
     async () => {
       const options = ["--repl-diskless-sync-delay", "0"];
       await using redis = await TestCluster.create(2, {
-        binary: redisBinary(),
+        binary: oldRedisBinary(),
         options,
       });
       await using aikv = await TestCluster.create(2, { options });

@@ -10,7 +10,6 @@ import {
   type RespClient,
   sleep,
 } from "../_support/mod.ts";
-import { inCommonWords } from "./_newer.ts";
 
 /** Masters on each side. */
 export const NODE_COUNT = 3;
@@ -196,7 +195,7 @@ async function answerOf(side: Side, step: ClusterStep): Promise<string> {
       .replaceAll(portPattern(port), `$port${index}`);
   }
   const bytes = new TextEncoder().encode(inOrder(step.command, text));
-  return inCommonWords(printableBytes(bytes, Infinity));
+  return printableBytes(bytes, Infinity);
 }
 
 /** Without what has no order, or tells of times and messages. */

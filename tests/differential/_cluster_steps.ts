@@ -1,6 +1,6 @@
 /** Commands for a pair of clusters while a slot moves. */
 
-import { isReferenceNew, type SeededRandom } from "../_support/mod.ts";
+import { type SeededRandom } from "../_support/mod.ts";
 import {
   type ClusterPair,
   type ClusterStep,
@@ -87,9 +87,9 @@ export function generate(random: SeededRandom, count: number): ClusterStep[] {
       () =>
         `EVAL #!lua\nredis.call('get',ARGV[1]);return_redis.call('get',ARGV[2]) 0 ${keys()}`,
     ],
-    // Redis 7.0 allows no patterns, 7.4 those that stay in the slot.
+    // Patterns are allowed if they stay in the slot.
     [
-      isReferenceNew() ? 1 : 0,
+      1,
       () => `SORT ${key()} BY ${key()}* GET ${key()}*`,
     ],
     [3, () => "ASKING"],

@@ -1,11 +1,12 @@
 /**
- * Digests that mean the same on Redis 7.0 and on what follows 7.4. DEBUG DIGEST
+ * Digests that mean the same on Redis 7.0 and on later servers. DEBUG DIGEST
  * has scores as they are printed, which is not the same; XINFO differs in
- * consumers (_newer.ts).
+ * consumers (_old_redis.ts).
  */
 
 import { bytesToLatin1, type RespClient, toPlain } from "../_support/mod.ts";
-import { commonEncoding, commonReply, commonScore } from "./_newer.ts";
+import { commonScore } from "./_intended.ts";
+import { commonEncoding, commonStreamInfo } from "./_old_redis.ts";
 import { describe } from "./_normalise.ts";
 import { readState } from "./_state.ts";
 
@@ -35,7 +36,7 @@ export async function valueDigest(
   if (type !== "stream") return digest;
   const command = ["XINFO", "GROUPS", key];
   const { value } = await client.send(...command);
-  return digest + describe(commonReply(command, value));
+  return digest + describe(commonStreamInfo(value));
 }
 
 /** All data of a server, without the times that are left to keys. */

@@ -26,14 +26,19 @@ import {
 } from "./_pair.ts";
 import { PROPAGATION_OPTIONS, runPropagating } from "./_propagation.ts";
 import { shrink } from "./_shrink.ts";
-import { argumentText, formatStep, type Step } from "./_step.ts";
+import {
+  argumentText,
+  formatStep,
+  type Step,
+  withLoginsOutsideTransactions,
+} from "./_step.ts";
 
 /** One group of commands. */
 export interface Group {
   readonly name: string;
   /** Makes one sequence of about `length` steps. */
   readonly generate: (random: SeededRandom, length: number) => Step[];
-  /** The latest server of this name is the reference, for what 7.0.15 lacks. */
+  /** The latest server of this name is the reference, instead of Redis. */
   readonly beside?: LatestServer;
   /** Options of both servers. */
   readonly server?: StartOptions;
@@ -123,7 +128,9 @@ async function runGroup(
   const differences: string[] = [];
   const random = new SeededRandom(seed);
   for (let done = 0; done < commandCount;) {
-    const steps = group.generate(random.fork(), length);
+    const steps = withLoginsOutsideTransactions(
+      group.generate(random.fork(), length),
+    );
     const options = {
       protocol,
       pipelineSteps: random.chance(pipelinedShare) ? pipelineSteps : 1,

@@ -12,13 +12,8 @@ import {
   printableBytes,
   type RespValue,
 } from "../_support/mod.ts";
-import {
-  sameAclLog,
-  sameCommandNames,
-  sameUser,
-  sameUserLines,
-} from "./_acl.ts";
-import { commonReply, inCommonWords, isNewerAnswer } from "./_newer.ts";
+import { sameAclLog, sameCommandNames } from "./_acl.ts";
+import { isIntended } from "./_intended.ts";
 import { argumentText } from "./_step.ts";
 
 /**
@@ -81,7 +76,7 @@ export function isSameTime(
  * - XPENDING, XINFO STREAM, XINFO CONSUMERS, XREADGROUP with CLAIM: say when
  *   entries were delivered and consumers seen, or how long ago.
  * - MEMORY, LATENCY reports, LOLWUT: figures and prose; compared by shape.
- * - ACL GETUSER, LIST, CAT: the servers have different commands, see _acl.ts.
+ * - ACL CAT: the servers have different commands, see _acl.ts.
  * - ACL LOG: times and clients; compared by what was denied to whom.
  * - ACL GENPASS: a random choice.
  * - COMMAND without subcommand, COUNT, LIST, DOCS, INFO: another test compares
@@ -139,17 +134,14 @@ const RULES: Readonly<Record<string, Comparator>> = {
   "LATENCY LATEST": sameShape,
   "LOLWUT": sameShape,
   "ACL CAT": sameCommandNames,
-  "ACL DRYRUN": exactly,
   "ACL GENPASS": sameShape,
-  "ACL GETUSER": sameUser,
-  "ACL LIST": sameUserLines,
   "ACL LOG": sameAclLog,
   "COMMAND": sameShape,
   "COMMAND COUNT": sameShape,
   "COMMAND LIST": sameShape,
   "COMMAND DOCS": sameShape,
   "COMMAND INFO": sameShape,
-  // Help texts of 7.4 name more subcommands than those of 7.0.
+  // Help texts are in each server's own words.
   "CLIENT HELP": sameShape,
   "CONFIG HELP": sameShape,
   "COMMAND HELP": sameShape,
@@ -158,12 +150,12 @@ const RULES: Readonly<Record<string, Comparator>> = {
   "LATENCY HELP": sameShape,
   "SLOWLOG HELP": sameShape,
   "DEBUG HELP": sameShape,
-  "ACL HELP": exactly,
-  "FUNCTION HELP": exactly,
-  "PUBSUB HELP": exactly,
-  "SCRIPT HELP": exactly,
-  "XGROUP HELP": exactly,
-  "XINFO HELP": exactly,
+  "ACL HELP": sameShape,
+  "FUNCTION HELP": sameShape,
+  "PUBSUB HELP": sameShape,
+  "SCRIPT HELP": sameShape,
+  "XGROUP HELP": sameShape,
+  "XINFO HELP": sameShape,
 };
 
 /** The rule for a command; most are compared as they are. */
@@ -171,11 +163,11 @@ export function comparatorFor(command: readonly Argument[]): Comparator {
   const rule = ruleFor(command) ?? exactly;
   return (reference, subject, elapsedMs) => {
     const problem = rule(
-      commonReply(command, reference),
-      commonReply(command, subject),
+      reference,
+      subject,
       elapsedMs,
     );
-    return problem !== undefined && isNewerAnswer(command, reference, subject)
+    return problem !== undefined && isIntended(command, reference, subject)
       ? undefined
       : problem;
   };
@@ -199,13 +191,13 @@ function unlessError(rule: Comparator): Comparator {
       : rule(reference, subject, elapsedMs);
 }
 
-/** Compares whole values, wire types included, apart from words that are newer. */
+/** Compares whole values, wire types included. */
 export function exactly(
   reference: RespValue,
   subject: RespValue,
 ): string | undefined {
-  const expected = inCommonWords(describe(reference));
-  const got = inCommonWords(describe(subject));
+  const expected = describe(reference);
+  const got = describe(subject);
   return expected === got ? undefined : `expected ${expected}, got ${got}`;
 }
 
@@ -429,11 +421,9 @@ function textOf(value: RespValue): string | undefined {
     : undefined;
 }
 
-/**
- * Fields of 7.0.15's INFO that say how Redis itself is built, and so have no
- * true value elsewhere.
- */
-const INFO_FIELDS_OF_REDIS = new Set<string>([]);
+/** Fields and default sections of INFO that AiKv lacks, as docs/reference/differences.md says. */
+export const MISSING_FROM_INFO =
+  /^(# (Threads|Hotkeys|Keysizes)|db\d+_distrib_\w+|io_thread_0|io_threaded_total_prefetch_\w+|mem_cluster_slot_\w+|eventloop_cycles_with_clients_processing|total_client_processing_events)$/;
 
 function infoFields(text: string): string[] {
   const names: string[] = [];
@@ -458,7 +448,7 @@ function hasInfoFields(
   if (reference.kind !== subject.kind) return sameShape(reference, subject);
   const present = new Set(infoFields(got));
   const missing = infoFields(expected).filter((name) =>
-    !present.has(name) && !INFO_FIELDS_OF_REDIS.has(name)
+    !present.has(name) && !MISSING_FROM_INFO.test(name)
   );
   return missing.length === 0 ? undefined : `lacks ${missing.join(", ")}`;
 }

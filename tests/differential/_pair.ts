@@ -20,9 +20,9 @@ import {
   describe,
   exactly,
 } from "./_normalise.ts";
-import { commonScore, inCommonWords, runsScript } from "./_newer.ts";
+import { commonScore } from "./_intended.ts";
 import { compareStates, readState } from "./_state.ts";
-import { CONNECTION_COUNT, type Step } from "./_step.ts";
+import { CONNECTION_COUNT, isLogin, type Step } from "./_step.ts";
 
 /** A difference between the two servers. */
 export interface Mismatch {
@@ -102,7 +102,6 @@ export class Pair {
         expected,
         got,
         performance.now() - startMs,
-        steps.some(({ command }) => runsScript(command)),
       );
       if (differences.length === 0) return undefined;
       const problem = `data differ at the end:\n${differences.join("\n")}`;
@@ -189,6 +188,7 @@ function batchEnd(
   while (end < steps.length && end - start < stepsMax) {
     const { connection, iterate, sleepMs } = steps[end];
     if ((connection ?? 0) !== (steps[start].connection ?? 0)) break;
+    if (end > start && isLogin(steps[end])) break;
     if (iterate) return Math.max(end, start + 1);
     end++;
     if (sleepMs !== undefined) break;
@@ -266,12 +266,8 @@ function compareReplies(
   if (comparator !== undefined) {
     return comparator(expected.value, got.value, elapsedMs);
   }
-  const texts = [expected.raw, got.raw].map((raw) =>
-    inCommonWords(printableBytes(raw))
-  );
-  return texts[0] === texts[1]
-    ? undefined
-    : `expected ${texts[0]}, got ${texts[1]}`;
+  const texts = [expected.raw, got.raw].map((raw) => printableBytes(raw));
+  return `expected ${texts[0]}, got ${texts[1]}`;
 }
 
 function isQueued({ value }: Reply): boolean {

@@ -7,11 +7,7 @@ import {
   type LoggedCommand,
   parseAofCommands,
 } from "../_support/aof_commands.ts";
-import {
-  isReferenceLatest,
-  isReferenceNew,
-  type TestServer,
-} from "../_support/mod.ts";
+import { type TestServer } from "../_support/mod.ts";
 import { isSameTime } from "./_normalise.ts";
 import type { Mismatch, Pair, SequenceOptions } from "./_pair.ts";
 import type { Step } from "./_step.ts";
@@ -78,10 +74,10 @@ function comparable(
   elapsedMs: number,
 ): [LoggedCommand[], LoggedCommand[]] {
   const ours: LoggedCommand[] = [];
-  const theirs = withoutNewer(
-    selectedWithin(withoutConsumers(expected).map(withoutLimit)),
-  );
-  for (const command of withoutNewer(withoutConsumers(got))) {
+  const theirs = withoutInterimIds(withoutConsumers(expected)).map(withoutLimit)
+    .map(asPlainHashWrite).map(asPlainSet);
+  const joined = withPopsJoined(withoutInterimIds(withoutConsumers(got)));
+  for (const command of joined.map(asPlainHashWrite)) {
     const isExtra = isOnlyOurs(command) &&
       !isSame(theirs[ours.length], command, elapsedMs);
     if (!isExtra) ours.push(command);
@@ -89,32 +85,13 @@ function comparable(
   return [theirs, ours];
 }
 
-function withoutNewer(commands: readonly LoggedCommand[]): LoggedCommand[] {
-  const common = isReferenceLatest()
-    ? [...commands]
-    : commands.map(withoutEntriesRead);
-  return isReferenceNew() ? common : withoutProgress(common);
-}
-
-/** Redis counts since 8 what a group has read where entries are gone, as AiKv does. */
-function withoutEntriesRead(command: LoggedCommand): LoggedCommand {
-  const isProgress = /^xgroup$/i.test(command[0]) &&
-    /^setid$/i.test(command[1]) && command[5] === "ENTRIESREAD";
-  return isProgress ? command.toSpliced(6, 1) : command;
-}
-
 /** Whether AiKv may propagate a command where the reference does not. */
 function isOnlyOurs(command: LoggedCommand): boolean {
-  const [name, subcommand] = command;
+  const [name] = command;
   // One that only makes a string longer.
   if (/^bitfield$/i.test(name)) return true;
   // An entry that a consumer has read again from its history.
-  if (/^xclaim$/i.test(name)) {
-    return Number(optionOf(command, "RETRYCOUNT")) > 1;
-  }
-  // In Redis 7.0 there is no consumer yet that has read in vain.
-  return !isReferenceNew() && /^xgroup$/i.test(name) &&
-    /^delconsumer$/i.test(subcommand);
+  return /^xclaim$/i.test(name) && Number(optionOf(command, "RETRYCOUNT")) > 1;
 }
 
 /** The argument that follows an option's name. */
@@ -173,31 +150,57 @@ function lackingConsumer(
   );
 }
 
-/**
- * Redis 7.4 adds how far a group has read to the claims of XREADGROUP, which makes
- * a transaction of them.
- */
-function withoutProgress(commands: readonly LoggedCommand[]): LoggedCommand[] {
-  const isClaim = (command?: LoggedCommand) =>
-    command !== undefined && /^xclaim$/i.test(command[0]);
-  const kept = commands.filter((command, i) =>
-    !(/^xgroup$/i.test(command[0]) && /^setid$/i.test(command[1]) &&
-      isClaim(commands[i - 1]))
-  );
-  return kept.filter((command, i) =>
-    !(/^multi$/i.test(command[0]) && isClaim(kept[i + 1])) &&
-    !(/^exec$/i.test(command[0]) && isClaim(kept[i - 1]))
-  );
+/** Redis propagates HINCRBYFLOAT as HSETEX, and AiKv as HSET, which older replicas know. */
+function asPlainHashWrite(command: LoggedCommand): LoggedCommand {
+  const [name, key, ...rest] = command;
+  return name === "HSETEX" && rest.slice(0, 3).join(" ") === "KEEPTTL FIELDS 1"
+    ? ["HSET", key, ...rest.slice(3)]
+    : command;
 }
 
-/** Redis 7.0 selects the database of a transaction before it, 7.2 within it. */
-function selectedWithin(log: readonly LoggedCommand[]): LoggedCommand[] {
-  const result = [...log];
-  for (let i = 1; i < result.length; i++) {
-    if (result[i][0] !== "MULTI" || result[i - 1][0] !== "SELECT") continue;
-    [result[i - 1], result[i]] = [result[i], result[i - 1]];
+/** Stands for a member that SPOP has chosen. */
+const ANY_MEMBER = "<any member>";
+
+/** AiKv propagates SPOP with a count as a transaction of SREMs, and Redis as one SREM. */
+function withPopsJoined(log: readonly LoggedCommand[]): LoggedCommand[] {
+  const result: LoggedCommand[] = [];
+  for (const command of log) {
+    result.push(command);
+    if (command[0] !== "EXEC") continue;
+    const start = result.findLastIndex(([name]) => name === "MULTI");
+    const body = result.slice(start + 1, -1);
+    const key = body[0]?.[1];
+    if (
+      body.length > 1 &&
+      body.every((one) => isRandomRemoval(one) && one[1] === key)
+    ) {
+      result.splice(start, Infinity, [
+        "SREM",
+        key,
+        ...body.map(() => ANY_MEMBER),
+      ]);
+    }
   }
   return result;
+}
+
+/** Redis propagates a SET with PXAT as it came, and AiKv without its other options. */
+function asPlainSet(command: LoggedCommand): LoggedCommand {
+  const at = command.findLastIndex((arg) => /^pxat$/i.test(arg));
+  return /^set$/i.test(command[0]) && at >= 3
+    ? [...command.slice(0, 3), "PXAT", command[at + 1]]
+    : command;
+}
+
+/** Drops the LASTID of the claims of XREADGROUP, which the XGROUP SETID after them replaces. */
+function withoutInterimIds(log: readonly LoggedCommand[]): LoggedCommand[] {
+  return log.map((command, at) => {
+    if (command[0] !== "XCLAIM") return command;
+    const next = log.slice(at).find(([name]) => name !== "XCLAIM");
+    const isReplaced = next?.[1] === "SETID" && next[2] === command[1] &&
+      next[3] === command[2];
+    return isReplaced ? command.slice(0, -2) : command;
+  });
 }
 
 /** Redis leaves the LIMIT of a trimming that it has made exact. */
@@ -249,8 +252,14 @@ function isSame(
   }
   return expected.length === got.length &&
     expected.every((arg, i) =>
-      arg === got[i] || isSameMoment(arg, got[i], elapsedMs)
+      arg === got[i] || got[i] === ANY_MEMBER || isSameName(arg, got[i], i) ||
+      isSameMoment(arg, got[i], elapsedMs)
     );
+}
+
+/** Where Redis rewrites a command in place, it keeps the client's spelling of the name. */
+function isSameName(expected: string, got: string, index: number): boolean {
+  return index === 0 && expected.toUpperCase() === got;
 }
 
 /** What SPOP amounts to; clients of the tests mix cases. */

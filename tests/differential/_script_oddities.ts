@@ -6,8 +6,8 @@ import type { Argument } from "../_support/mod.ts";
 const SCRIPTS = [
   // What the host shows of itself.
   "local r = {} for k, v in pairs(redis) do if k ~= 'SERVER_NAME' then r[#r + 1] = k .. ':' .. type(v) end end table.sort(r) return r",
-  // `os` came with Redis 7.4, `server` and its name with Valkey 8.
-  "local r = {} for k, v in pairs(_G) do if k ~= 'os' and k ~= 'server' then r[#r + 1] = k .. ':' .. type(v) end end table.sort(r) return r",
+  // `server` and its name are Valkey's.
+  "local r = {} for k, v in pairs(_G) do if k ~= 'server' then r[#r + 1] = k .. ':' .. type(v) end end table.sort(r) return r",
   "return tostring(getfenv() == _G)",
   "setfenv(1, {}) return redis",
   "setfenv(0, {})",
@@ -19,7 +19,7 @@ const SCRIPTS = [
   "return redis.set_repl(1.5)",
   "return redis.acl_check_cmd('config', 'nosuch')",
   "return redis.acl_check_cmd('config|get', 'x')",
-  "return redis.acl_check_cmd('set')",
+  "return redis.acl_check_cmd('set', 'k', 'v')",
   "return redis.acl_check_cmd({})",
   "redis.log(redis.LOG_WARNING, 'a', 'b')",
   "redis.log(4, 'b')",
@@ -55,8 +55,10 @@ const SCRIPTS = [
   "local t = {} t[1] = 'x' t[2] = t return t",
   "local m = {} m.map = {a = m} return m",
   "local m = {} m[1] = {set = {[m] = 1}} return m",
-  // Errors of all shapes; Redis 7.0.15 dies of tables without `err`.
-  ...["nil", "1", "true", "'x', 0", "'x', 2"].map((args) => `error(${args})`),
+  // Errors of all shapes.
+  ...["nil", "1", "true", "{}", "{x = 1}", "'x', 0", "'x', 2"].map((args) =>
+    `error(${args})`
+  ),
   "error({err = 'FOO bar', x = 1})",
   "error({err = 'FOO bar', source = 's', line = 7})",
   "error({err = 'FOO bar', source = 's', line = '7', ignore_error_stats_update = true})",

@@ -8,7 +8,7 @@ import {
   type RespClient,
   toPlain,
 } from "../_support/mod.ts";
-import { commonScore, isNewerEncoding, isNewerScriptData } from "./_newer.ts";
+import { commonScore, isEquivalentEncoding } from "./_intended.ts";
 import { describe, isSameTime, pairsOf } from "./_normalise.ts";
 
 const DATABASE_COUNT = 16;
@@ -120,13 +120,11 @@ function contentText(
 
 /**
  * Every difference between two states, one sentence each; see `Comparator`.
- * `hasRunScripts` says whether data may be what scripts have computed.
  */
 export function compareStates(
   reference: ServerState,
   subject: ServerState,
   elapsedMs: number,
-  hasRunScripts: boolean,
 ): string[] {
   const differences: string[] = [];
   for (const label of new Set([...reference.keys(), ...subject.keys()])) {
@@ -136,7 +134,7 @@ export function compareStates(
       differences.push(
         `${label}: only ${expected === undefined ? "AiKv" : "Redis"} has it`,
       );
-    } else if (!isSameValue(expected, got, hasRunScripts)) {
+    } else if (!isSameValue(expected, got)) {
       differences.push(
         `${label}: expected ${describeKey(expected)}, got ${describeKey(got)}`,
       );
@@ -152,13 +150,11 @@ export function compareStates(
 function isSameValue(
   expected: KeyState,
   got: KeyState,
-  hasRunScripts: boolean,
 ): boolean {
   return expected.type === got.type &&
-    (expected.content === got.content ||
-      hasRunScripts && isNewerScriptData(expected.content, got.content)) &&
+    expected.content === got.content &&
     (expected.encoding === got.encoding ||
-      isNewerEncoding(got.type, expected.encoding, got.encoding));
+      isEquivalentEncoding(expected.encoding, got.encoding));
 }
 
 function describeKey({ type, encoding, content }: KeyState): string {

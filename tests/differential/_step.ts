@@ -36,6 +36,26 @@ export function argumentText(argument: Argument): string {
       .join("");
 }
 
+/**
+ * Whether a step tries to authenticate. Redis 8.8 sends no reply for a wrong password
+ * while it has other replies to write, so such a step must begin its pipeline.
+ */
+export function isLogin({ command }: Step): boolean {
+  return command.slice(0, 3).some((word) => /^auth$/i.test(argumentText(word)));
+}
+
+/** Ends any transaction before each login, for the reason given at {@linkcode isLogin}. */
+export function withLoginsOutsideTransactions(steps: readonly Step[]): Step[] {
+  const open = new Set<number>();
+  return steps.flatMap((one) => {
+    const { command: [name], connection = 0 } = one;
+    if (/^multi$/i.test(argumentText(name))) open.add(connection);
+    return isLogin(one) && open.delete(connection)
+      ? [{ connection, command: ["EXEC"] }, one]
+      : [one];
+  });
+}
+
 /** One line that can be typed into `redis-cli`. */
 export function formatStep(step: Step): string {
   const words = step.command.map((argument) => {

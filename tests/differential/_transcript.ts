@@ -1,8 +1,6 @@
 /**
  * Compares everything that several connections receive, messages included:
- * byte for byte, replies in order and messages in order. Redis 7.0 writes
- * messages before or within the reply of the command that causes them, 7.4 and
- * AiKv behind it (push_order_test.ts). Each step waits until its connection has received
+ * byte for byte, and in order. Each step waits until its connection has received
  * all that came before its end, so that both servers run the steps in one order.
  */
 
@@ -35,9 +33,9 @@ const TIMED_ID = /\d{13}-\d+/g;
 /** What HELLO tells of the server. */
 const VERSION =
   /(version\r\n)\$\d+\r\n[\d.]+(\r\n\$5\r\nproto\r\n:\d\r\n\$2\r\nid\r\n):\d+/g;
-/** The modules in HELLO whose commands are built in, and which the reference lacks. */
+/** The modules in HELLO. AiKv has built in those that the reference does not load. */
 const MODULES =
-  /(modules\r\n\*)5\r\n(?:(?:%4|\*8)\r\n\$4\r\nname\r\n\$\d+\r\n(?:ReJSON|vectorset|bf|search|timeseries)\r\n\$3\r\nver\r\n:\d+\r\n\$4\r\npath\r\n\$0\r\n\r\n\$4\r\nargs\r\n\*0\r\n){5}/g;
+  /(modules\r\n\*)\d\r\n(?:(?:%4|\*8)\r\n\$4\r\nname\r\n\$\d+\r\n(?:ReJSON|vectorset|bf|search|timeseries)\r\n\$3\r\nver\r\n:\d+\r\n\$4\r\npath\r\n\$0\r\n\r\n\$4\r\nargs\r\n\*0\r\n)+/g;
 /**
  * "Everything": Redis writes the null of the protocol of the client that
  * tracks, AiKv that of the client that reads it.
@@ -93,56 +91,19 @@ async function transcripts(
     const received = clients.map(() => "");
     for (const [number, { connection, commands }] of acts.entries()) {
       const sent = commands.map((command) => command.map(withId(ids)));
-      received[connection] += messagesApart(
-        await exchange(clients[connection], sent, `end-${number}`),
+      received[connection] += await exchange(
+        clients[connection],
+        sent,
+        `end-${number}`,
       );
     }
     for (const [index, client] of clients.entries()) {
-      received[index] += messagesApart(await exchange(client, [], "end"));
+      received[index] += await exchange(client, [], "end");
     }
     return received.map((text) => normalised(text, ids));
   } finally {
     for (const client of [...clients, admin]) client.close();
   }
-}
-
-/** How a message begins. Confirmations of subscriptions are replies. */
-const MESSAGE =
-  /[*>]\d\r\n\$\d+\r\n(?:[ps]?message|invalidate|tracking-redir-broken)\r\n/y;
-const HEADER = /[^\r]*\r\n/y;
-
-/** What was received, the messages behind all replies. */
-function messagesApart(text: string): string {
-  let replies = "";
-  let messages = "";
-  for (let at = 0; at < text.length;) {
-    MESSAGE.lastIndex = at;
-    const isMessage = MESSAGE.test(text);
-    const end = isMessage ? endOfValue(text, at) : endOfHeader(text, at);
-    if (isMessage) messages += text.slice(at, end);
-    else replies += text.slice(at, end);
-    at = end;
-  }
-  return replies + messages;
-}
-
-/** Behind a value without its elements. */
-function endOfHeader(text: string, at: number): number {
-  HEADER.lastIndex = at;
-  const header = HEADER.exec(text)?.[0];
-  if (header === undefined) return text.length;
-  const length = Number(header.slice(1));
-  const isBulk = "$=!".includes(header[0]) && length >= 0;
-  return at + header.length + (isBulk ? length + 2 : 0);
-}
-
-/** Behind a value with all its elements. */
-function endOfValue(text: string, at: number): number {
-  let end = endOfHeader(text, at);
-  if (!"*>~%".includes(text[at])) return end;
-  const length = parseInt(text.slice(at + 1)) * (text[at] === "%" ? 2 : 1);
-  for (let i = 0; i < length; i++) end = endOfValue(text, end);
-  return end;
 }
 
 function normalised(text: string, ids: readonly string[]): string {

@@ -1,7 +1,7 @@
 /**
  * What rules allow, beside a live `redis-server`: with the commands Redis has,
- * the same rules must make the same rights. Redis 7.0 shows rights by rules of
- * its own choice, which are applied here to compare them.
+ * the same rules must make the same rights. Redis shows rights as rules,
+ * which are applied here to compare them.
  */
 
 import assert from "node:assert/strict";
@@ -44,7 +44,7 @@ function catalogueOf(reply: PlainValue): Catalogue {
     }
     const command = {
       id: entries.length,
-      fullName: fullName as string,
+      fullName: (fullName as string).toLowerCase(),
       parent,
       subcommands: subs,
       aclBits,
@@ -133,7 +133,11 @@ redisTest(
       const bit = catalogue.categoryBit(category);
       const names = catalogue.commands.filter(({ aclBits }) => aclBits & bit)
         .map(({ fullName }) => fullName);
-      assert.deepEqual(names.sort(), listed.sort(), category);
+      assert.deepEqual(
+        names.sort(),
+        listed.map((name) => name.toLowerCase()).sort(),
+        category,
+      );
     }
   },
 );

@@ -17,7 +17,6 @@ import { COMMON_COMMANDS } from "./_acl.ts";
 import { Sample } from "./_generators.ts";
 import { describe } from "./_normalise.ts";
 import { differentialGroup } from "./_group.ts";
-import { inCommonWords } from "./_newer.ts";
 import { startPair } from "./_pair.ts";
 import type { Step } from "./_step.ts";
 
@@ -25,21 +24,12 @@ const USERS = ["u1", "u2", "u3"];
 const PASSWORDS = ["p", "q", "", "p\xff\0"];
 const PATTERNS = ["*", "a", "b", "key:*", "?", "[ab]*", "{t}1", "\\*", "text*"];
 
-/**
- * Options of Redis 7.2 and Valkey 9 have changed how many arguments the others take. Redis
- * 7.0 also overlooks the key of a PFMERGE without sources, which 8.8 checks.
- */
+/** CLUSTER REPLICATE takes more arguments, as in Valkey. */
 const UNCHANGED_COMMANDS = COMMON_COMMANDS.filter((name) =>
-  !/^(zrank|zrevrank|cluster\|replicate|command\|getkeys.*|pfmerge)$/.test(name)
+  name !== "cluster|replicate"
 );
 
-/**
- * A selector in two arguments. One that is opened twice is another mistake in
- * Redis 7.0 than in 7.4; that is tested beside the users.
- */
-const SPLIT_SELECTOR = ["( +get", "~a )"];
-
-/** What one rule may be. Redis 7.0 crashes when it is to show `%~pattern`. */
+/** Generators of one rule, with their weights. */
 const RULES: readonly (readonly [number, (it: Sample) => Argument])[] = [
   [3, (it) => it.random.pick(["on", "off", "nopass", "ON", "resetpass"])],
   [1, (it) => it.random.pick(["sanitize-payload", "skip-sanitize-payload"])],
@@ -53,7 +43,8 @@ const RULES: readonly (readonly [number, (it: Sample) => Argument])[] = [
   [1, (it) => it.random.pick(["+client|id", "-client|id", "+config|GET"])],
   [
     4,
-    (it) => it.random.pick(["~", "%R~", "%W~", "%RW~", "%wr~"]) + pattern(it),
+    (it) =>
+      it.random.pick(["~", "%R~", "%W~", "%RW~", "%wr~", "%~"]) + pattern(it),
   ],
   [2, (it) => it.random.pick(["allkeys", "~*", "resetkeys"])],
   [1, (it) => `&${pattern(it)}`],
@@ -107,7 +98,7 @@ function setUser(it: Sample): Argument[] {
   const rules = Array.from(
     { length: it.random.integer(0, 5) },
     () => pick(RULES, it),
-  ).flatMap((rule) => rule === SPLIT_SELECTOR[0] ? SPLIT_SELECTOR : [rule]);
+  );
   return ["ACL", "SETUSER", it.random.pick(USERS), ...rules];
 }
 
@@ -284,7 +275,7 @@ redisTest("clients are affected by changes of users as in Redis", async () => {
     changingUsers(pair.reference),
     changingUsers(pair.subject),
   ]);
-  assert.deepEqual(got.map(inCommonWords), expected.map(inCommonWords));
+  assert.deepEqual(got, expected);
 });
 
 /** Rules go by the names of commands, whatever they are called by. */
@@ -303,8 +294,9 @@ async function renamedCommands(server: TestServer): Promise<string[]> {
     "AUTH u x",
     "FETCH a",
     "FETCH b",
-    "GET a",
+    // Redis 8.8 takes the old name right after a call by the new one.
     "DBSIZE",
+    "GET a",
   ];
   for (const command of commands) {
     const { value } = await client.send(...command.split(" "));
@@ -321,7 +313,7 @@ redisTest("rules know commands that are renamed", async () => {
     renamedCommands(pair.reference),
     renamedCommands(pair.subject),
   ]);
-  assert.deepEqual(got.map(inCommonWords), expected.map(inCommonWords));
+  assert.deepEqual(got, expected);
 });
 
 const ACL_FILE = [
@@ -389,7 +381,7 @@ redisTest("the file of users is loaded and saved as by Redis", async () => {
     usingFile(redisBinary()),
     usingFile(aikvBinary()),
   ]);
-  assert.deepEqual(got.map(inCommonWords), expected.map(inCommonWords));
+  assert.deepEqual(got, expected);
 });
 
 const CONFIGURED = `
@@ -425,7 +417,7 @@ redisTest(
       configuredUsers(redisBinary()),
       configuredUsers(aikvBinary()),
     ]);
-    assert.deepEqual(got.map(inCommonWords), expected.map(inCommonWords));
+    assert.deepEqual(got, expected);
   },
 );
 
@@ -525,5 +517,5 @@ redisTest("SORT follows patterns for those who may read any key", async () => {
     sortingByPatterns(pair.reference),
     sortingByPatterns(pair.subject),
   ]);
-  assert.deepEqual(got.map(inCommonWords), expected.map(inCommonWords));
+  assert.deepEqual(got, expected);
 });

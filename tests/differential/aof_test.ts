@@ -6,8 +6,8 @@
 import { strict as assert } from "node:assert";
 import {
   aikvBinary,
+  interoperabilityTest,
   redisBinary,
-  redisTest,
   type RespClient,
   SeededRandom,
   sleep,
@@ -17,7 +17,7 @@ import {
   toPlain,
 } from "../_support/mod.ts";
 import { dataDigest } from "./_digest.ts";
-import { commonReply } from "./_newer.ts";
+import { commonStreamInfo } from "./_old_redis.ts";
 import { describe } from "./_normalise.ts";
 import { KINDS, valueCommands } from "./_values.ts";
 
@@ -39,7 +39,7 @@ async function stateOf(client: RespClient): Promise<string> {
   if (isRdb.endsWith("yes")) command.push("FULL");
   const { value } = await client.send(...command);
   // Consumers were seen when they were made again.
-  const shown = describe(commonReply(command, value)).replaceAll(
+  const shown = describe(commonStreamInfo(value)).replaceAll(
     /("(?:seen-time|active-time|radix-tree-(?:keys|nodes))", integer )-?\d+/g,
     "$1",
   );
@@ -95,7 +95,7 @@ async function handOver(
 }
 
 for (const preamble of ["yes", "no"]) {
-  redisTest(
+  interoperabilityTest(
     `append-only files go to Redis and back (aof-use-rdb-preamble ${preamble})`,
     async () => {
       const options = ["--aof-use-rdb-preamble", preamble];

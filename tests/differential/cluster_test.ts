@@ -1,13 +1,7 @@
 /** Nodes of a cluster answer as Redis's do, and send clients to the same places. */
 
 import { strict as assert } from "node:assert";
-import {
-  isReferenceNew,
-  redisTest,
-  scaled,
-  SeededRandom,
-  testSeed,
-} from "../_support/mod.ts";
+import { redisTest, scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { ClusterPair } from "./_cluster_pair.ts";
 import {
   compare,
@@ -24,6 +18,7 @@ const COMMAND_COUNT = scaled(1000, "AIKV_DIFF_COMMANDS");
 const SUBCOMMANDS = `
 CLUSTER NODES
 CLUSTER SLOTS
+CLUSTER SHARDS
 CLUSTER INFO
 CLUSTER KEYSLOT foo
 CLUSTER KEYSLOT {}foo
@@ -98,9 +93,6 @@ FAILOVER
 SWAPDB 0 1
 `.trim().split("\n");
 
-/** The same of what Redis 7.0 does not have, or tells otherwise. */
-const NEW_SUBCOMMANDS = ["CLUSTER SHARDS"];
-
 for (const protocol of [2, 3] as const) {
   redisTest(
     `nodes of a cluster reply as Redis's do in RESP${protocol}`,
@@ -109,10 +101,7 @@ for (const protocol of [2, 3] as const) {
 
       await context.step("to CLUSTER and its kin", async () => {
         const problems: string[] = [];
-        const lines = isReferenceNew()
-          ? [...SUBCOMMANDS, ...NEW_SUBCOMMANDS]
-          : SUBCOMMANDS;
-        for (const line of lines) {
+        for (const line of SUBCOMMANDS) {
           for (const node of [0, 1]) {
             const problem = await pair.run(stepOf(node, line));
             if (problem !== undefined) {

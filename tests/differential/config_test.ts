@@ -20,15 +20,15 @@ import { startPair } from "./_pair.ts";
 /** Options that may be set at run time without harm, with telling values. */
 const OPTIONS: Readonly<Record<string, readonly string[]>> = {
   "maxmemory": ["0", "1gb", "100mb", "2GB", "1k", "1kb", "-1", "x", "50%", ""],
-  // Redis 8.6 has two more, and names them in the error.
   "maxmemory-policy": [
     ..."noeviction allkeys-lru volatile-lru allkeys-lfu VOLATILE-TTL".split(
       " ",
     ),
-    ..."allkeys-random volatile-random volatile-lfu".split(" "),
+    ..."allkeys-random volatile-random volatile-lfu allkeys-lrm nosuch".split(
+      " ",
+    ),
   ],
-  // Its range is another in 7.4, and named in the error.
-  "maxmemory-samples": ["1", "5", "10", "x"],
+  "maxmemory-samples": ["1", "5", "10", "0", "65", "x"],
   "maxclients": ["100", "1000", "0", "-1", "x"],
   "timeout": ["0", "100", "-1", "x", "2147483648"],
   "tcp-keepalive": ["0", "300", "-1", "x"],
@@ -53,8 +53,7 @@ const OPTIONS: Readonly<Record<string, readonly string[]>> = {
     "slave 1gb 1 1",
     "",
   ],
-  // 7.4 names one level more in the error.
-  "loglevel": ["debug", "notice", "warning", "verbose"],
+  "loglevel": ["debug", "notice", "warning", "verbose", "nothing", "nosuch"],
   "active-expire-effort": ["1", "10", "0", "11"],
   "hash-max-listpack-entries": ["1", "512", "-1", "x"],
   "set-max-intset-entries": ["1", "512", "x"],
@@ -165,7 +164,6 @@ interface BadStart {
 }
 
 const BAD_STARTS: readonly BadStart[] = [
-  { config: "nosuch-option 1\n" },
   { config: "port\n" },
   { config: "port x\n" },
   { config: "hz 10\nmaxmemory 1zb\n" },
@@ -174,7 +172,6 @@ const BAD_STARTS: readonly BadStart[] = [
   { config: "databases 0\n" },
   { config: "appendonly maybe\n" },
   { config: "include /nosuch/file.conf\n" },
-  { options: ["--nosuch", "1"] },
   { options: ["--maxclients"] },
   { options: ["--hz", "x"] },
 ];
@@ -202,6 +199,22 @@ redisTest("a bad option stops the start as Redis's does", async (context) => {
     });
   }
 });
+
+redisTest(
+  "an unknown option stops the start, and AiKv names its line",
+  async () => {
+    for (
+      const start of [{ config: "nosuch 1\n" }, { options: ["--nosuch", "1"] }]
+    ) {
+      // Redis takes it for an option of a module, and reports it only in its log.
+      assert.equal(await failure(redisBinary(), start), "exit 1\n");
+      assert.match(
+        await failure(aikvBinary(), start),
+        /^exit 1\n.*at line \d+\n>>> 'nosuch "?1"?'\nBad directive or wrong number of arguments$/s,
+      );
+    }
+  },
+);
 
 const GOOD_CONFIG = `# a comment
 maxmemory 100mb
@@ -274,7 +287,7 @@ redisTest("CONFIG RESETSTAT clears the figures Redis clears", async () => {
   };
   const expected = await read(pair.reference);
   const names = new Set(expected.map((line) => line.split(":")[0]));
-  // AiKv has the fields of 7.4, too.
+  // AiKv has the fields of Valkey, too.
   const got = (await read(pair.subject)).filter((line) =>
     names.has(line.split(":")[0])
   );

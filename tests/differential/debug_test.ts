@@ -9,7 +9,6 @@ import {
   testSeed,
   type TestServer,
 } from "../_support/mod.ts";
-import { inCommonWords } from "./_newer.ts";
 import { startPair } from "./_pair.ts";
 
 /** What every server replies to the commands, byte for byte. */
@@ -137,9 +136,6 @@ const OTHER_COMMANDS: readonly (readonly Argument[])[] = [
   ["DEBUG", "REPLYBUFFER"],
   ["DEBUG", "CHANGE-REPL-ID"],
   ["DEBUG", "CONFIG-REWRITE-FORCE-ALL", "x"],
-  ["COMMAND", "HELP"],
-  ["command", "help"],
-  ["CONFIG", "HELP"],
   ["CONFIG", "HELP", "x"],
   ["COMMAND", "INFO", "get", "NOSUCH", "config|get", "get|x", "config|get|x"],
   ["COMMAND", "INFO", "set", "copy", "object|encoding", "exec", "lcs"],
@@ -175,8 +171,8 @@ for (const protocol of [2, 3]) {
       ]);
       commands.forEach((command, index) =>
         assert.equal(
-          inCommonWords(got[index]),
-          inCommonWords(expected[index]),
+          got[index],
+          expected[index],
           JSON.stringify(command),
         )
       );

@@ -6,7 +6,7 @@
 import { strict as assert } from "node:assert";
 import {
   type Argument,
-  isReferenceNew,
+  interoperabilityTest,
   printableBytes,
   redisTest,
   type RespClient,
@@ -16,6 +16,7 @@ import {
   toPlain,
 } from "../_support/mod.ts";
 import { dataDigest, valueDigest } from "./_digest.ts";
+import { isReferenceOld } from "./_old_redis.ts";
 import { startPair } from "./_pair.ts";
 import { KINDS, valueCommands } from "./_values.ts";
 
@@ -40,11 +41,11 @@ async function textOf(
 
 /**
  * Values whose bytes are the same, as neither order nor time is ours to choose. In
- * small sorted sets stand scores as they are printed, and 7.4 has another version.
+ * small sorted sets stand scores as they are printed, and Redis 8.8 writes a later version.
  * Redis 7.0 begins a new node of a list some bytes earlier than those since.
  */
 function hasOneForm(kind: string, encoding: string): boolean {
-  if (isReferenceNew() || kind === "zset" && encoding === "listpack") {
+  if (!isReferenceOld() || kind === "zset" && encoding === "listpack") {
     return false;
   }
   return kind === "string" ||
@@ -52,7 +53,7 @@ function hasOneForm(kind: string, encoding: string): boolean {
 }
 
 for (const kind of KINDS) {
-  redisTest(
+  interoperabilityTest(
     `DUMP (${kind}) is restored by Redis, and Redis's by AiKv`,
     async () => {
       await using pair = await startPair(NOT_COMPRESSED);
@@ -93,7 +94,7 @@ for (const kind of KINDS) {
   );
 }
 
-redisTest(
+interoperabilityTest(
   "a data set goes from AiKv to Redis and back by RDB files",
   async () => {
     for (
@@ -141,32 +142,35 @@ redisTest(
   },
 );
 
-redisTest("libraries move between Redis and AiKv by RDB files", async () => {
-  await using pair = await startPair();
-  const codeOf = (library: string, name: string) =>
-    `#!lua name=${library}\nredis.register_function('${name}', function() return redis.call('INCR', 'n') end)${
-      "\n-- long enough to be compressed".repeat(20)
-    }`;
-  const servers = [pair.subject, pair.reference];
-  for (const [from, to] of [servers, servers.toReversed()]) {
-    using source = await from.connect();
-    using target = await to.connect();
-    await source.call("FUNCTION", "FLUSH");
-    await source.call("FUNCTION", "LOAD", codeOf("a", "f"));
-    await source.call("FUNCTION", "LOAD", codeOf("b", "g"));
-    await source.call("SET", "n", 41);
-    assert.equal(await textOf(source, "SAVE"), "OK");
-    await Deno.copyFile(
-      `${from.directory}/dump.rdb`,
-      `${to.directory}/dump.rdb`,
-    );
-    await target.call("DEBUG", "RELOAD", "NOSAVE");
-    assert.equal(await textOf(target, "FCALL", "g", 0), "42");
-    assert.equal(await textOf(target, "FCALL", "f", 0), "43");
-  }
-});
+interoperabilityTest(
+  "libraries move between Redis and AiKv by RDB files",
+  async () => {
+    await using pair = await startPair();
+    const codeOf = (library: string, name: string) =>
+      `#!lua name=${library}\nredis.register_function('${name}', function() return redis.call('INCR', 'n') end)${
+        "\n-- long enough to be compressed".repeat(20)
+      }`;
+    const servers = [pair.subject, pair.reference];
+    for (const [from, to] of [servers, servers.toReversed()]) {
+      using source = await from.connect();
+      using target = await to.connect();
+      await source.call("FUNCTION", "FLUSH");
+      await source.call("FUNCTION", "LOAD", codeOf("a", "f"));
+      await source.call("FUNCTION", "LOAD", codeOf("b", "g"));
+      await source.call("SET", "n", 41);
+      assert.equal(await textOf(source, "SAVE"), "OK");
+      await Deno.copyFile(
+        `${from.directory}/dump.rdb`,
+        `${to.directory}/dump.rdb`,
+      );
+      await target.call("DEBUG", "RELOAD", "NOSAVE");
+      assert.equal(await textOf(target, "FCALL", "g", 0), "42");
+      assert.equal(await textOf(target, "FCALL", "f", 0), "43");
+    }
+  },
+);
 
-redisTest(
+interoperabilityTest(
   "a document is AiKv's only: Redis refuses its payload, and a file that has one",
   async () => {
     await using pair = await startPair();

@@ -6,8 +6,8 @@
 
 import { strict as assert } from "node:assert";
 import {
-  redisBinary,
-  redisTest,
+  oldRedisBinary,
+  oldRedisTest,
   type RespClient,
   scaled,
   SeededRandom,
@@ -107,13 +107,16 @@ async function digestsOfKeys(
   return digests;
 }
 
-redisTest("a Redis 7.0 can follow, whatever commands clients use", async () => {
-  await using redis = await startServer({
-    binary: redisBinary(),
-    options: OPTIONS,
-  });
-  await follow(redis, LATER_DATA);
-});
+oldRedisTest(
+  "a Redis 7.0 can follow, whatever commands clients use",
+  async () => {
+    await using redis = await startServer({
+      binary: oldRedisBinary(),
+      options: OPTIONS,
+    });
+    await follow(redis, LATER_DATA);
+  },
+);
 
 latestTest(
   "redis",

@@ -145,7 +145,6 @@ const COMMANDS: CommandChoices = [
 ];
 
 differentialGroup({
-  beside: "redis",
   propagates: true,
   name: "array commands",
   generate: (random, length) => generateSequence(random, length, COMMANDS),

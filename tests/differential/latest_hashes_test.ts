@@ -82,7 +82,6 @@ for (
   const prelude of [[], [["CONFIG", "SET", "hash-max-listpack-entries", "3"]]]
 ) {
   differentialGroup({
-    beside: "redis",
     name: `commands on expiring fields of ${
       prelude.length > 0 ? "tables" : "small hashes"
     }`,

@@ -151,7 +151,6 @@ const COMMANDS: CommandChoices = [
 ];
 
 differentialGroup({
-  beside: "redis",
   name: "newer stream commands",
   generate: (random, length) => generateSequence(random, length, COMMANDS),
   sequenceLength: 100,

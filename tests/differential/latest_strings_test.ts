@@ -96,7 +96,6 @@ const COMMANDS: CommandChoices = [
 ];
 
 differentialGroup({
-  beside: "redis",
   name: "newer string commands",
   generate: (random, length) => generateSequence(random, length, COMMANDS),
 });

@@ -7,6 +7,7 @@ import {
   type Sample,
 } from "./_generators.ts";
 import { differentialGroup } from "./_group.ts";
+import { step } from "./_step.ts";
 
 const POINTS = [..."abcdefghijkl"];
 
@@ -38,6 +39,7 @@ function search(sample: Sample): Argument[] {
       ["COUNT", "3"],
       ["WITHDIST"],
       ["WITHHASH"],
+      ["WITHCOORD"],
     ]),
   ];
 }
@@ -58,6 +60,8 @@ const COMMANDS: CommandChoices = [
     ...["SET", it.key(), value(it), "IFEQ", value(it)],
     ...it.options([["GET"], ["KEEPTTL"]]),
   ]],
+  // Redis would check the number of arguments.
+  [1, () => step("EVAL", "return redis.acl_check_cmd('set')", 0)],
   [1, () => ["SET", "text", "x"]],
   [1, (it) => ["DEL", key(it)]],
 ];

@@ -1,7 +1,6 @@
 import { strict as assert } from "node:assert";
 import {
   type Argument,
-  isReferenceNew,
   redisTest,
   scaled,
   SeededRandom,
@@ -35,11 +34,9 @@ function index(sample: Sample): string {
     : sample.integer();
 }
 
-/** Redis 7.4 cuts an index of LSET off at 32 bits, and sets another element. */
+/** Redis cuts an index of LSET off at 32 bits, and sets another element. */
 function indexToSet(sample: Sample): string {
-  return isReferenceNew()
-    ? String(sample.random.integer(-12, 12))
-    : index(sample);
+  return String(sample.random.integer(-12, 12));
 }
 
 function end(sample: Sample): Argument {
@@ -203,11 +200,6 @@ redisTest("nodes are filled at both ends as Redis fills them", async () => {
     }
     const expected = await nodeFigures(pair.reference, commands);
     const got = await nodeFigures(pair.subject, commands);
-    for (const [i, figures] of got.entries()) {
-      // Redis 7.0 keeps a small list in a single node.
-      const isSmall = /^ql_nodes:1 /.test(expected[i]) && !isReferenceNew();
-      if (figures === "a listpack" && isSmall) expected[i] = figures;
-    }
     assert.deepEqual(got, expected, `AIKV_TEST_SEED=${seed}, ${options}`);
   }
 });

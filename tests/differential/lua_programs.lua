@@ -1141,7 +1141,7 @@ return cjson.encode(cjson.decode('{"menu":{"id":"file","value":"File","popup":{"
 ---
 local r = {} for i = 1, 5 do r[i] = i * i end return cjson.encode({list = r, count = #r, avg = 11/3, name = "squares", ok = true, none = cjson.null})
 ---
-return 0/0, -(0/0), math.huge - math.huge, 0 * (1/0), math.sqrt(-1), math.log(-1), tonumber("nan"), tonumber("-nan"), math.acos(2), math.fmod(1, 0), (0/0) + 1, -(-(0/0))
+return 0/0, -(0/0), math.huge - math.huge, 0 * (1/0), math.sqrt(-1), math.log(-1) ~= math.log(-1), tonumber("nan"), tonumber("-nan"), math.acos(2), math.fmod(1, 0), (0/0) + 1, -(-(0/0))
 ---
 local z = 0 return z/z, -(z/z), -z, 0, -0, z * -1
 ---

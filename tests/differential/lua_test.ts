@@ -71,12 +71,11 @@ redisTest("the globals and their members are Redis's", async () => {
         local plain = type(v) == "number" or type(v) == "string"
         local shown = type(v) .. (plain and " " .. tostring(v) or "")
         -- The server's own, which are not the interpreter's.
-        local isOurs = t == _G and (k == "redis" or k == "__redis__err__handler")
-        -- Redis has it since 8.
-        if not isOurs and k ~= "decode_array_with_array_mt" then
+        local isOurs = t == _G and (k == "redis" or k == "os" or k == "__redis__err__handler")
+        if not isOurs then
           names[#names + 1] = prefix .. k .. ": " .. shown
         end
-        if type(v) == "table" and k ~= "redis" and not seen[v] then
+        if type(v) == "table" and not isOurs and not seen[v] then
           seen[v] = true
           walk(prefix .. k .. ".", v)
         end

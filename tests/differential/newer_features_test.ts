@@ -1,7 +1,4 @@
-/**
- * Features of Redis 7.2 and 7.4 which the reference server, 7.0.15, lacks. What
- * is expected is taken from Redis's documentation of these commands.
- */
+/** Features of Redis 7.2 and 7.4 for clients, as Redis's documentation describes them. */
 
 import assert from "node:assert/strict";
 import { until } from "../_support/contents.ts";

@@ -1,10 +1,12 @@
-/**
- * Replies in which Redis 7.4 and the reference server, 7.0.15, differ: commands,
- * and what 7.4.1 answers to them.
- */
+/** Edge cases that generated commands rarely reach, with the replies of Redis 8.8. */
 
 import assert from "node:assert/strict";
-import { startServer } from "../_support/mod.ts";
+import {
+  aikvBinary,
+  redisBinary,
+  redisTest,
+  startServer,
+} from "../_support/mod.ts";
 
 /** By name: commands, each with its reply as JSON. Keys are deleted in between. */
 const FACTS: Readonly<Record<string, readonly string[]>> = {
@@ -167,8 +169,11 @@ const FACTS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-Deno.test("replies are those of Redis 7.4 where 7.0 has others", async (context) => {
-  await using server = await startServer();
+async function checkReplies(
+  context: Deno.TestContext,
+  binary: string,
+): Promise<void> {
+  await using server = await startServer({ binary });
   using client = await server.connect();
   for (const [name, lines] of Object.entries(FACTS)) {
     await context.step(name, async () => {
@@ -181,13 +186,12 @@ Deno.test("replies are those of Redis 7.4 where 7.0 has others", async (context)
       }
     });
   }
-});
+}
 
-Deno.test("HELLO without a password is told how to give one in the words of Redis 7.4", async () => {
-  await using server = await startServer({ options: ["--requirepass", "x"] });
-  using client = await server.connect();
-  await assert.rejects(client.call("HELLO", "3"), {
-    message:
-      "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time",
-  });
-});
+Deno.test("AiKv gives the expected replies in edge cases", (context) =>
+  checkReplies(context, aikvBinary()));
+
+redisTest(
+  "Redis gives the expected replies in edge cases",
+  (context) => checkReplies(context, redisBinary()),
+);

@@ -13,12 +13,10 @@ import {
   SeededRandom,
   testSeed,
 } from "../_support/mod.ts";
-import { isNewerAnswer } from "./_newer.ts";
+import { isIntended } from "./_intended.ts";
 import { exactly } from "./_normalise.ts";
 import { startPair } from "./_pair.ts";
 
-/** Redis 7.4 takes other arguments than 7.0. */
-const CHANGED_SINCE = new Set(["zrank", "zrevrank"]);
 /** They end, hold or change the connection or the server, or are not compared. */
 const LEFT_OUT = new Set(
   ("shutdown monitor subscribe psubscribe ssubscribe unsubscribe " +
@@ -54,12 +52,10 @@ async function readShapes(client: RespClient): Promise<Shape[]> {
   }
   const visit = (info: unknown[], tokens: readonly string[]) => {
     const name = String(info[0]);
-    if (CHANGED_SINCE.has(name)) return;
     if (LEFT_OUT.has(name) || LEFT_OUT.has(name.split("|")[0])) return;
     const words = name.split("|");
     const argumentsMin = Math.abs(Number(info[1])) - words.length;
-    const mayWait = name === "wait" ||
-      (info[2] as string[]).includes("blocking");
+    const mayWait = (info[2] as string[]).includes("blocking");
     // Redis finds such a name of a command only if its random hash seed has it collide.
     const names = [...infos, ...info[9] as unknown[][]]
       .map(([name]) => String(name).replace(/.*\|/, "").toUpperCase());
@@ -124,7 +120,7 @@ function isSameAnswer(
 ): boolean {
   const isError = isErrorValue(expected) || isErrorValue(got);
   return !isError && !inTransaction || exactly(expected, got) === undefined ||
-    isNewerAnswer(command, expected, got);
+    isIntended(command, expected, got);
 }
 
 /**

@@ -12,10 +12,10 @@ import {
   scaled,
   SeededRandom,
   sleep,
+  startServer,
   testSeed,
   type TestServer,
 } from "../_support/mod.ts";
-import { inCommonWords } from "./_newer.ts";
 import { startPair } from "./_pair.ts";
 import { shrink } from "./_shrink.ts";
 
@@ -113,7 +113,8 @@ const FIXED_REQUESTS: readonly (readonly [text: string, complete: boolean])[] =
     ["*1\r\n$4\r\nP\x00NG\r\n", true],
     ["A".repeat(65_537), false],
     ["*1" + "0".repeat(65_537), false],
-    ["*1\r\n$" + "0".repeat(65_537), false],
+    ["*1\r\n$\x004\r\nPING\r\n", true],
+    ["*1\r\n\x00$4\r\nPING\r\n", true],
     ["*2\r\n$3\r\nGET\r\n$3\r\nabc\r\nPING\r\n*1\r\n$4\r\nPING\r\n", true],
     ["GET / HTTP/1.1\r\nHost: x\r\n\r\n", true],
     ["POST / HTTP/1.1\r\n", true],
@@ -142,6 +143,16 @@ redisTest("each kind of broken request ends as in Redis", async () => {
   }
 });
 
+// Redis 8.8 overlooks this error, because the request takes several reads.
+Deno.test("an overlong bulk header ends the connection", async () => {
+  await using server = await startServer();
+  const pieces = [encoder.encode("*1\r\n$" + "0".repeat(65_537))];
+  assert.match(
+    await answer(server, { pieces, complete: false }),
+    /too big bulk count string.*then closed$/,
+  );
+});
+
 redisTest("an unauthenticated client is limited as in Redis", async () => {
   await using pair = await startPair({ options: ["--requirepass", "x"] });
   const requests = [
@@ -163,7 +174,7 @@ redisTest("an unauthenticated client is limited as in Redis", async () => {
       answer(pair.reference, { pieces, complete: false }),
       answer(pair.subject, { pieces, complete: false }),
     ]);
-    assert.equal(inCommonWords(got), inCommonWords(expected), text);
+    assert.equal(got, expected, text);
   }
 });
 
@@ -231,7 +242,11 @@ redisTest("damaged and split requests are answered as in Redis", async () => {
   await using pair = await startPair();
   const compare = async (exchange: Exchange) =>
     await Promise.all([
-      answer(pair.reference, exchange),
+      // Redis 8.8 can overlook an error in a request that arrives in pieces.
+      answer(pair.reference, {
+        ...exchange,
+        pieces: [concatBytes([...exchange.pieces])],
+      }),
       answer(pair.subject, exchange),
     ]);
   for (let index = 0; index < count; index++) {

@@ -11,9 +11,9 @@ import { strict as assert } from "node:assert";
 import {
   aikvBinary,
   type Argument,
+  interoperabilityTest,
   isErrorValue,
   redisBinary,
-  redisTest,
   type RespClient,
   scaled,
   SeededRandom,
@@ -68,8 +68,9 @@ interface Step {
  * They change where the next ones go, leave nothing, or let a key end at a moment
  * that decides how much a link has seen when it breaks. Scores of places add up to
  * numbers that need 17 digits; digests of Redis 7.0 and later differ by those.
+ * The first array or vector set costs a Redis replica of AiKv a full sync, as the manual says.
  */
-const LEFT_OUT = /^(SELECT|FLUSH|GEOADD|PEXPIRE \S+ 1$)/;
+const LEFT_OUT = /^(SELECT|FLUSH|GEOADD|PEXPIRE \S+ 1$|AR|VADD)/;
 
 /** Commands that a server accepts, one after another: it knows them and their options. */
 async function acceptedWrites(
@@ -271,7 +272,7 @@ async function historyOf(
   }
 }
 
-redisTest(
+interoperabilityTest(
   "in a chain with redis-server, who needs a full sync is who would among redis-servers",
   async () => {
     const seed = testSeed();

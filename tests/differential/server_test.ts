@@ -220,7 +220,7 @@ redisTest("INFO counts commands and errors as Redis does", async () => {
       /^(keyspace_(hits|misses)|expired_keys|total_error_replies|errorstat_\w+|cmdstat_\S+?|total_commands_processed|total_connections_received|db\d+|role|redis_mode|maxmemory_policy):/;
     return text.split("\r\n").filter((line) => wanted.test(line)).map((line) =>
       line.replace(/usec=\d+,usec_per_call=[\d.]+/, "usec=*")
-        // On a busy machine a call may be a slow one, which only Redis 8 counts.
+        // On a busy machine a call may be a slow one.
         .replace(/,slowlog_count=.*/, "")
     ).sort();
   };

@@ -11,9 +11,9 @@ import {
 } from "../../src/tools/follow/cluster/snapshot/snapshot_reader.ts";
 import {
   type Argument,
+  interoperabilityTest,
   isErrorValue,
   printableBytes,
-  redisTest,
   type RespClient,
   SeededRandom,
   testSeed,
@@ -59,7 +59,7 @@ async function load(client: RespClient, commands: Argument[][]): Promise<void> {
   }
 }
 
-redisTest(
+interoperabilityTest(
   "the keys of a snapshot are the same wherever they are sent",
   async () => {
     await using pair = await startPair();

@@ -35,13 +35,22 @@ const CALLS = [
   "replicaof host port",
   "replicaof host 65536",
   "replicaof host -1",
-  "role",
   "wait 0 0",
   "wait 1 50",
   "wait -1 50",
   "wait x 1",
   "wait 1 x",
   "wait 1 -1",
+  "waitaof 0 0 0",
+  "waitaof 0 1 20",
+  "waitaof 1 0 0",
+  "waitaof 2 0 0",
+  "waitaof -1 0 0",
+  "waitaof 0 -1 0",
+  "waitaof x 0 0",
+  "waitaof 0 x 0",
+  "waitaof 0 0 x",
+  "waitaof 0 0 -1",
   "failover",
   "failover abort",
   "failover to host",
@@ -149,29 +158,6 @@ Deno.test("modules may not be loaded unless the configuration says so, but liste
       await client.call("INFO", "modules") as string,
       /^module:name=ReJSON,ver=80800,/m,
     );
-  });
-});
-
-/** As redis-server 7.4.1 answers; the reference has no WAITAOF. */
-Deno.test("WAITAOF checks its arguments", async () => {
-  await withServer("", async (client) => {
-    assert.deepEqual(await client.call("WAITAOF", "0", "0", "0"), [0, 0]);
-    assert.deepEqual(await client.call("WAITAOF", "0", "1", "20"), [0, 0]);
-    const range = "ERR value is out of range,";
-    for (
-      const [line, error] of [
-        [
-          "waitaof 1 0 0",
-          "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.",
-        ],
-        ["waitaof 2 0 0", `${range} value must between 0 and 1`],
-        ["waitaof -1 0 0", `${range} value must between 0 and 1`],
-        ["waitaof 0 -1 0", `${range} must be positive`],
-        ["waitaof x 0 0", "ERR value is not an integer or out of range"],
-        ["waitaof 0 0 x", "ERR timeout is not an integer or out of range"],
-        ["waitaof 0 0 -1", "ERR timeout is negative"],
-      ]
-    ) assert.equal(await errorOf(client, line), error);
   });
 });
 

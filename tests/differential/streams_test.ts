@@ -1,11 +1,11 @@
-import { type Argument, isReferenceNew } from "../_support/mod.ts";
+import { type Argument } from "../_support/mod.ts";
 import {
   type CommandChoices,
   generateSequence,
   type Sample,
 } from "./_generators.ts";
 import { differentialGroup } from "./_group.ts";
-import { type Step, step } from "./_step.ts";
+import type { Step } from "./_step.ts";
 
 const KEYS = ["s", "t", "u", "stream:1"];
 const GROUPS = ["g", "g2", "group"];
@@ -142,10 +142,8 @@ function range(sample: Sample): Argument[] {
   ];
 }
 
-/** `+` is an ID to XREAD since 7.4. */
 function idToRead(sample: Sample): Argument {
-  const id = sample.random.chance(0.1) ? "$" : ids(sample).some(sample);
-  return id === "+" ? "1" : id;
+  return sample.random.chance(0.1) ? "$" : ids(sample).some(sample);
 }
 
 function read(sample: Sample): Argument[] {
@@ -279,12 +277,11 @@ function info(sample: Sample): Argument[] {
   ])();
 }
 
-/** Redis 7.0 takes one below the greatest that was deleted, and goes on from there. */
 function setId(sample: Sample): Argument[] {
   return [
     "XSETID",
     key(sample),
-    !isReferenceNew() || sample.random.chance(0.5)
+    sample.random.chance(0.5)
       ? ids(sample).next(sample)
       : ids(sample).some(sample),
     ...sample.options([
@@ -325,14 +322,11 @@ const COMMANDS: CommandChoices = [
     "stream-node-max-entries",
     it.random.pick(["0", "1", "2", "5", "10", "100", "300"]),
   ]],
-  // Redis 7.0.15 crashes when it reads a long entry that was added after this was
-  // lowered to a stream with a node from before: so there is none.
   [1, (it) => [
-    step("FLUSHALL"),
-    step(
-      ...["CONFIG", "SET", "stream-node-max-bytes"],
-      it.random.pick(["0", "50", "200", "4096"]),
-    ),
+    "CONFIG",
+    "SET",
+    "stream-node-max-bytes",
+    it.random.pick(["0", "50", "200", "4096"]),
   ]],
 ];
 

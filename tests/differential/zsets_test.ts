@@ -1,4 +1,4 @@
-import { type Argument, isReferenceNew } from "../_support/mod.ts";
+import { type Argument } from "../_support/mod.ts";
 import {
   type CommandChoices,
   generateSequence,
@@ -116,14 +116,10 @@ function lexBound(sample: Sample): Argument {
   ])();
 }
 
-/**
- * A negative offset selects nothing, but in large sets of Redis 7.4, where it
- * counts from the end.
- */
 function limit(sample: Sample): Argument[][] {
   return [[
     "LIMIT",
-    String(sample.random.integer(isReferenceNew() ? 0 : -1, 4)),
+    String(sample.random.integer(-1, 4)),
     String(sample.random.integer(-2, 4)),
   ]];
 }
@@ -191,12 +187,8 @@ function inputs(sample: Sample): Argument[] {
 }
 
 const WEIGHTS = ["1", "2", "-1", "0", "0.5", "inf", "nan", "-inf"];
-/** Without those that would turn a zero into one that Redis 7.0 has and 7.4 has not. */
-const WEIGHTS_OF_ZEROS = isReferenceNew()
-  ? WEIGHTS
-  : WEIGHTS.filter((weight) => !weight.startsWith("-"));
 
-function combine(sample: Sample, weights = WEIGHTS): Argument[] {
+function combine(sample: Sample): Argument[] {
   const name = sample.random.pick(["ZUNION", "ZINTER", "ZDIFF"]);
   const isStore = sample.random.chance(0.4);
   const given = inputs(sample);
@@ -205,7 +197,7 @@ function combine(sample: Sample, weights = WEIGHTS): Argument[] {
     if (sample.random.chance(0.3)) {
       words.push([
         "WEIGHTS",
-        ...given.slice(1).map(() => sample.random.pick(weights)),
+        ...given.slice(1).map(() => sample.random.pick(WEIGHTS)),
       ]);
     }
     if (sample.random.chance(0.4)) {
@@ -248,9 +240,11 @@ const COMMANDS: CommandChoices = [
   [2, (it) => ["ZMSCORE", key(it), ...members(it, 4)]],
   [2, (it) => ["ZCARD", key(it)]],
   [4, (it) => ["ZCOUNT", key(it), scoreBound(it), scoreBound(it)]],
-  // One more argument means something to AiKv, but not to Redis 7.0.
-  [3, (it) => step("ZRANK", key(it), member(it))],
-  [3, (it) => step("ZREVRANK", key(it), member(it))],
+  [3, (it) => ["ZRANK", key(it), member(it), ...it.options([["WITHSCORE"]])]],
+  [
+    3,
+    (it) => ["ZREVRANK", key(it), member(it), ...it.options([["WITHSCORE"]])],
+  ],
   [14, (it) => zrange(it, "ZRANGE", [key(it)])],
   [5, (it) => zrange(it, "ZRANGESTORE", [key(it), key(it)])],
   [8, (it) => oldRange(it, OLD_RANGES)],
@@ -281,14 +275,7 @@ const COMMANDS: CommandChoices = [
   [3, (it) => zscan(it)],
   [1, (it) => zscan(it, "MATCH", "a*", "COUNT", "1000")],
   [3, (it) => ["OBJECT", "ENCODING", key(it)]],
-  // Redis 7.0 has scores in it as it prints them.
-  [
-    3,
-    (it) =>
-      isReferenceNew()
-        ? ["DEBUG", "DIGEST-VALUE", key(it)]
-        : ["ZCARD", key(it)],
-  ],
+  [3, (it) => ["DEBUG", "DIGEST-VALUE", key(it)]],
   [1, (it) => ["COPY", key(it), key(it), "REPLACE"]],
   [1, (it) => ["DEL", key(it)]],
   [1, (it) => ["TYPE", key(it)]],
@@ -321,7 +308,7 @@ const ZERO_COMMANDS: CommandChoices = [
   [3, (it) => ["ZINCRBY", key(it), it.random.pick(["0", "-0", "-1"]), "a"]],
   [6, (it) => ["ZRANGE", key(it), "0", "-1", "WITHSCORES"]],
   [4, (it) => zrange(it, "ZRANGESTORE", [key(it), key(it)])],
-  [8, (it) => combine(it, WEIGHTS_OF_ZEROS)],
+  [8, (it) => combine(it)],
   [2, (it) => ["ZPOPMIN", key(it)]],
   [1, (it) => ["COPY", key(it), key(it), "REPLACE"]],
 ];

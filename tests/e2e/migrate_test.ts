@@ -7,6 +7,7 @@ import {
   aikvBinary,
   encodeCommand,
   findFreePort,
+  interoperabilityTest,
   redisBinary,
   redisTest,
   type RespClient,
@@ -33,7 +34,8 @@ for (
 ) {
   const start = (name: string) =>
     startServer({ binary: name === "AiKv" ? aikvBinary() : redisBinary() });
-  redisTest(
+  const test = from === to ? redisTest : interoperabilityTest;
+  test(
     `values of all types migrate from ${from} to ${to} as they are`,
     async () => {
       await using source = await start(from);
@@ -57,7 +59,7 @@ for (
   );
 }
 
-redisTest("a document that Redis cannot hold stays", async () => {
+interoperabilityTest("a document that Redis cannot hold stays", async () => {
   await using source = await startServer();
   await using target = await startServer({ binary: redisBinary() });
   using here = await source.connect();

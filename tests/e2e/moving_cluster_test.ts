@@ -6,8 +6,8 @@
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
 import {
-  redisBinary,
-  redisTest,
+  oldRedisBinary,
+  oldRedisTest,
   repositoryRoot,
   RespClient,
   sleep,
@@ -158,12 +158,12 @@ async function assertRefuses(cluster: TestCluster): Promise<void> {
 }
 
 for (const forwards of ["no", "yes"]) {
-  redisTest(
+  oldRedisTest(
     `a live cluster moves to AiKv and back, and every write is there once (cluster-forward ${forwards})`,
     async () => {
       const options = ["--repl-diskless-sync-delay", "0"];
       await using redis = await TestCluster.create(3, {
-        binary: redisBinary(),
+        binary: oldRedisBinary(),
         options,
       });
       await using aikv = await TestCluster.create(2, {

@@ -3,8 +3,8 @@
 import { strict as assert } from "node:assert";
 import { until } from "../_support/contents.ts";
 import {
-  redisBinary,
-  redisTest,
+  oldRedisBinary,
+  oldRedisTest,
   repositoryRoot,
   sleep,
   startServer,
@@ -110,11 +110,14 @@ async function assertNothingLost(
   assert.equal(await digestOf(replica), await digestOf(master));
 }
 
-redisTest(
+oldRedisTest(
   "a running Redis moves to AiKv and back without losing a write",
   async () => {
     const options = ["--requirepass", PASSWORD];
-    await using redis = await startServer({ binary: redisBinary(), options });
+    await using redis = await startServer({
+      binary: oldRedisBinary(),
+      options,
+    });
     await using aikv = await startServer({ options });
     {
       using client = await redis.connect();
@@ -153,10 +156,10 @@ redisTest(
   },
 );
 
-redisTest(
+oldRedisTest(
   "no list of processes shows the passwords given to aikv-follow",
   async () => {
-    await using redis = await startServer({ binary: redisBinary() });
+    await using redis = await startServer({ binary: oldRedisBinary() });
     const { port } = redis;
     // It never answers, which keeps the program running.
     using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });

@@ -8,7 +8,7 @@ import {
 import {
   aikvBinary,
   findFreePort,
-  redisBinary,
+  oldRedisBinary,
   type RespClient,
   sleep,
   startServer,
@@ -102,7 +102,7 @@ async function startReplica(
 }
 
 const AIKV = { name: "AiKv", binary: aikvBinary() };
-const REDIS = { name: "Redis", binary: redisBinary() };
+const REDIS = { name: "Redis", binary: oldRedisBinary() };
 
 for (
   const [master, replica] of [[AIKV, AIKV], [AIKV, REDIS], [REDIS, AIKV]]

@@ -7,6 +7,7 @@ import {
   startServer,
   type TestServer,
 } from "../../_support/mod.ts";
+import { MISSING_FROM_INFO } from "../../differential/_normalise.ts";
 
 /** The text of INFO, without what the wire puts around it. */
 async function infoText(client: RespClient, ...sections: string[]) {
@@ -25,14 +26,21 @@ async function infoFields(client: RespClient, ...sections: string[]) {
   );
 }
 
-/** Headings and field names, in order. */
+/** Headings and field names, in order, with one line for all modules. */
 function names(text: string): string[] {
-  return text.split("\r\n").map((line) => line.split(":")[0]);
+  return withoutOwnSections(text).split("\r\n").map((line) =>
+    line.split(":")[0]
+  )
+    .filter((name, at, all) => name !== "module" || all[at - 1] !== name)
+    .filter((name) => !MISSING_FROM_INFO.test(name));
 }
 
-/** Without the section that Redis 8 added, and that of AiKv alone. */
-function withoutNewSections(text: string): string {
-  return text.replace(/\r\n# (Keysizes|Paths)\r\n/g, "");
+/** Without the sections that only one of the servers has, or has by default. */
+function withoutOwnSections(text: string): string {
+  return text.replace(
+    /\r\n# (Threads|Hotkeys|Keysizes|Paths)\r\n(.+\r\n)*/g,
+    "",
+  );
 }
 
 async function withServer(
@@ -75,7 +83,7 @@ redisTest("INFO has Redis's sections and fields in Redis's order", async () => {
     const headings = (text: string) =>
       names(text).filter((name) => name.startsWith("#") || name === "");
     assert.deepEqual(
-      headings(withoutNewSections(await infoText(client, word))),
+      headings(await infoText(client, word)),
       headings(await infoText(expecting, word)),
     );
   }

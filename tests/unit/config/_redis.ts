@@ -1,32 +1,6 @@
 import { fromBytes, toBytes } from "../../../src/config/mod.ts";
 import { findFreePort } from "../../_support/ports.ts";
-
-/** Found on PATH. */
-const REDIS_SERVER = "redis-server";
-
-/** Why the tests cannot run beside Redis; `null` if they can. */
-const OBSTACLE: string | null = findObstacle();
-
-function findObstacle(): string | null {
-  try {
-    const { stdout } = new Deno.Command(REDIS_SERVER, { args: ["--version"] })
-      .outputSync();
-    const version = new TextDecoder().decode(stdout);
-    // Texts and defaults are compared with this series.
-    return /v=7\.0\./.test(version) ? null : "redis-server is not 7.0";
-  } catch {
-    return "no redis-server on PATH";
-  }
-}
-
-/** For tests that need the real Redis: ignored, with the reason in the name, without it. */
-export function redisTest(name: string, fn: () => Promise<void>): void {
-  Deno.test({
-    name: OBSTACLE ? `${name} (ignored: ${OBSTACLE})` : name,
-    ignore: OBSTACLE !== null,
-    fn,
-  });
-}
+import { redisBinary } from "../../_support/server.ts";
 
 export type Reply = string | null | Reply[];
 
@@ -98,7 +72,7 @@ export async function withRedis(
   use: (client: RedisClient) => Promise<void>,
 ): Promise<void> {
   const port = findFreePort();
-  const server = new Deno.Command(REDIS_SERVER, {
+  const server = new Deno.Command(redisBinary(), {
     args: args(port),
     cwd: directory,
     stdin: "null",
@@ -129,11 +103,9 @@ async function connectWhenUp(port: number): Promise<RedisClient> {
   }
 }
 
-/** A text as Redis 7.0 has it, which knows fewer classes of keyspace events and policies. */
-export function textOf70(text: string): string {
-  return text.replace(/KEtmdn\w+'/, "KEtmdn'")
-    .replaceAll(/(allkeys|volatile)-lrm, /g, "")
-    .replace(/, (flushdb, flush-before-load|safe, failover)\b/, "");
+/** An error without the values that AiKv has from Valkey. */
+export function withoutValkeyValues(text: string): string {
+  return text.replace(/, (flush-before-load|safe, failover|URI)\b/, "");
 }
 
 /** Runs redis-server to its end. */
@@ -142,7 +114,7 @@ export async function runRedis(
   args: string[],
   input = "",
 ): Promise<{ exitCode: number; stdout: string; stderr: string }> {
-  const child = new Deno.Command(REDIS_SERVER, {
+  const child = new Deno.Command(redisBinary(), {
     args,
     cwd: directory,
     stdin: "piped",

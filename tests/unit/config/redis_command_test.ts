@@ -1,41 +1,34 @@
-/** AiKv's configuration beside that of a real redis-server 7.0. */
+/** AiKv's configuration beside that of a real redis-server. */
 import assert from "node:assert/strict";
-import type { OptionEntry } from "../../../src/config/mod.ts";
 import { configAsRedis, get } from "./_support.ts";
 import {
   configGet,
   type RedisClient,
-  redisTest,
-  textOf70,
+  withoutValkeyValues,
   withRedis,
 } from "./_redis.ts";
+import { redisTest } from "../../_support/redis_tools.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
 import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 
 const LOCAL = { isLocalClient: true, isLoading: false } as const;
 
-/** Defaults or texts that differ from 7.0 on purpose. */
+/** Defaults or texts that differ from Redis on purpose. */
 const EXPLAINED: Readonly<Record<string, string>> = {
-  loglevel: "7.4 has the level 'nothing'",
-  "maxmemory-samples": "7.4 accepts at most 64",
+  "locale-collate": "it has no effect, and takes any name",
+  "key-memory-histograms": "it has no effect, and can be set at any time",
+  "cluster-slot-stats-enabled": "it can be turned on at any time",
+  "cluster-announce-ip": "AiKv refuses only white space",
+  "array-sparse-kmax": "the running server compares it with the minimum",
+  "array-sparse-kmin": "the running server compares it with the maximum",
   activedefrag: "Redis refuses it if it was built without its own jemalloc",
   "propagation-error-behavior": "AiKv has 'stop' as well, and as its default",
 };
 
-/** Newer names of options whose aliases Redis 7.0 has. */
-const NEWER_NAMES = new Set([
-  ...["server", "bio", "aof-rewrite", "bgsave"].map((one) => `${one}-cpulist`),
-  ...["execution-slower-than", "slow-execution-max-len"].map((one) =>
-    `commandlog-${one}`
-  ),
-  // AiKv's name for cluster-enabled.
-  "multi-raft",
-  // Valkey's.
-  ...["primaryauth", "primaryuser", "lua-enable-insecure-api"],
-]);
-
-function isNewer({ name, option }: OptionEntry): boolean {
-  return option.since !== undefined || NEWER_NAMES.has(name);
+/** The names of AiKv's options that Redis has too, including its hidden ones. */
+async function commonNames(client: RedisClient): Promise<Set<string>> {
+  const names = OPTION_TABLE.entries.map(({ name }) => name);
+  return new Set((await configGet(client, ...names)).keys());
 }
 
 redisTest(
@@ -52,14 +45,6 @@ redisTest(
         const ours = new Map(config.get(["*"]));
         for (const [name, value] of theirs) {
           assert.equal(ours.get(name), value, `default of ${name}`);
-        }
-        const extra = [...ours.keys()].filter((name) => !theirs.has(name));
-        for (const name of extra) {
-          const entry = OPTION_TABLE.entries.find((e) => e.name === name)!;
-          assert(
-            isNewer(entry),
-            `${name} is not in Redis 7.0 and not marked as newer`,
-          );
         }
       },
     );
@@ -91,17 +76,15 @@ redisTest("CONFIG GET finds the same names by pattern", async () => {
     directory,
     (port) => ["--port", `${port}`],
     async (client) => {
+      const common = await commonNames(client);
+      // Redis hides these from patterns.
+      common.delete("aof-disable-auto-gc");
+      common.delete("prefetch-batch-max-size");
       for (const request of requests) {
         const theirs = [...(await configGet(client, ...request)).keys()];
         const ours = config.get(request).map(([name]) => name);
-        const isOld = (name: string) => {
-          const entry = OPTION_TABLE.entries.find((e) =>
-            e.name === name.toLowerCase()
-          );
-          return entry === undefined || !isNewer(entry);
-        };
         assert.deepEqual(
-          ours.filter(isOld).sort(),
+          ours.filter((name) => common.has(name.toLowerCase())).sort(),
           theirs.sort(),
           `CONFIG GET ${request.join(" ")}`,
         );
@@ -250,7 +233,7 @@ async function trySet(
   const ours = config.set(pairs, LOCAL);
   const shown = JSON.stringify(pairs);
   assert.equal(
-    ours === null ? "OK" : `-${textOf70(ours)}`,
+    ours === null ? "OK" : `-${withoutValkeyValues(ours)}`,
     theirs,
     `CONFIG SET ${shown}`,
   );
@@ -271,19 +254,17 @@ redisTest(
       "",
     ];
     await withRedis(directory, args, async (client) => {
+      const common = await commonNames(client);
       let tried = 0;
       for (const entry of OPTION_TABLE.entries) {
         const { name, option } = entry;
         if (
-          isNewer(entry) || NOT_TRIED.has(option.name) || EXPLAINED[option.name]
+          !common.has(name) || NOT_TRIED.has(option.name) ||
+          EXPLAINED[option.name]
         ) continue;
         for (const value of VALUES) {
-          // Letters of classes that Redis 7.0 does not have.
-          if (name === "notify-keyspace-events" && /[aoc]/.test(value)) {
-            continue;
-          }
-          // Redis 7.0 takes white space there, and 8.8 does not.
-          if (name === "cluster-announce-ip" && /\s/.test(value)) continue;
+          // AiKv cuts every value at a zero byte, and Redis all but this one.
+          if (name.endsWith("-nodename") && value.includes("\0")) continue;
           await trySet(client, config, [[name, value]]);
           tried++;
         }

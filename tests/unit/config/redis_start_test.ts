@@ -1,14 +1,14 @@
-/** Files, arguments and rewriting beside a real redis-server 7.0. */
+/** Files, arguments and rewriting beside a real redis-server. */
 import assert from "node:assert/strict";
 import { startUp } from "../../../src/config/mod.ts";
 import { configAsRedis, get, HOOKS, newConfig, REMOTE } from "./_support.ts";
 import {
   configGet,
-  redisTest,
   runRedis,
-  textOf70,
+  withoutValkeyValues,
   withRedis,
 } from "./_redis.ts";
+import { redisTest } from "../../_support/redis_tools.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
 
 /** Configuration lines that end redis-server, and some that do not when `port` is wrong after them. */
@@ -19,7 +19,6 @@ const BAD_LINES = [
   "port 65536",
   'port "1',
   "port '1'x",
-  "nosuch 1",
   "nosuch",
   "maxmemory 1tb",
   "maxmemory-clients 101%",
@@ -57,14 +56,12 @@ const BAD_LINES = [
   "maxmemory-policy x",
   "supervised maybe",
   "rename-command nosuch x",
-  "rename-command get",
   "rename-command get set",
   "user",
   "include",
   "loadmodule",
   "sentinel monitor x",
   "a.b",
-  "list-max-ziplist-entries 1 2\nport x",
   "list-max-ziplist-entries 1",
   "lua-replicate-commands yes\nport x",
   "# a comment\n\n  \t\nPORT 'x' # y",
@@ -86,11 +83,14 @@ const BAD_LINES = [
   'requirepass "\\x41\\',
   "\x0b",
   'port\t"6\\x35"\t7',
-  "caf\xc3\xa9 1",
+  "caf\xc3\xa9",
 ];
 
 function normalize(text: string): string {
-  return textOf70(text).replace(/Redis \d+\.\d+\.\d+/, "Redis VERSION");
+  return withoutValkeyValues(text).replace(
+    /Redis \d+\.\d+\.\d+/,
+    "Redis VERSION",
+  );
 }
 
 async function compareFatal(
@@ -128,6 +128,26 @@ redisTest(
   },
 );
 
+// Redis takes these for options of modules, and stops only after it has loaded those.
+Deno.test("an unknown directive with a value is reported with its line", async () => {
+  const directory = await temporaryDirectory();
+  for (
+    const line of [
+      "nosuch 1",
+      "rename-command get",
+      "list-max-ziplist-entries 1 2",
+    ]
+  ) {
+    await Deno.writeTextFile(`${directory}/bad.conf`, line);
+    const result = startUp(newConfig(directory).config, ["bad.conf"], HOOKS);
+    assert.equal(result.action, "exit");
+    assert.match(
+      result.stderr,
+      new RegExp(`line 1\n>>> '${line}'\nBad directive`),
+    );
+  }
+});
+
 redisTest("bad arguments end with Redis's text and exit code", async () => {
   const directory = await temporaryDirectory();
   await Deno.writeTextFile(
@@ -145,7 +165,6 @@ redisTest("bad arguments end with Redis's text and exit code", async () => {
     [["--port", "x"]],
     [["--port x"]],
     [["--nosuch"]],
-    [["--nosuch", "1", "2"]],
     [["x.conf"]],
     [["good.conf", "--hz", "x"]],
     [["good.conf", "x"]],
