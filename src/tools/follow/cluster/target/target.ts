@@ -4,6 +4,7 @@
  */
 
 import { SLOTS } from "../../../../base/key_slot.ts";
+import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
 import type { Server } from "../../../common/server.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClusterMap, ClusterNode } from "../cluster_map.ts";
@@ -98,7 +99,10 @@ export class Target {
     const node = this.nodes.find(({ endpoint }) =>
       endpoint.host === host && endpoint.port === port
     );
-    for (const [name, value] of node?.settingsBefore ?? []) {
+    if (node === undefined || node.settingsBefore.size === 0) return;
+    // AiKv keeps a relay's settings on the node, and out of the cluster's catalog.
+    await server.call("REPLCONF", "capa", RELAY_CAPABILITY).catch(() => {});
+    for (const [name, value] of node.settingsBefore) {
       await server.call("CONFIG", "SET", name, value);
     }
   }
