@@ -7,6 +7,12 @@ import {
   library,
   restart,
 } from "../unit/cluster/catalog/_catalog.ts";
+import {
+  readCopy,
+  writeCopy,
+} from "../../src/cluster/catalog/node/copy_file.ts";
+
+const COPY = "nodes.conf.catalog";
 
 for (const engine of ["appendonly yes", "storage-engine lsm"]) {
   for (const damage of ["wiped", "restored"]) {
@@ -89,4 +95,42 @@ inCluster(
     assert.equal(await servers[2].info("aof_enabled"), "0");
   },
   "appendonly yes\ncluster-shared-port 8000",
+);
+
+inCluster(
+  "a node keeps its entries if it stops before it has saved them for its new cluster",
+  async ({ world, servers }) => {
+    await ask(servers[0], ["ACL SETUSER app"]);
+    await restart(world, servers, () => {
+      world.store.lose();
+      for (const { files } of servers) {
+        writeCopy(files, COPY, { ...readCopy(files, COPY), cluster: "former" });
+      }
+    });
+    assert.deepEqual(await servers[1].call("ACL", "USERS"), ["app", "default"]);
+  },
+);
+
+inCluster(
+  "scripts beyond the bound of a node's copy come from the store",
+  async ({ world, servers }) => {
+    const digests = [];
+    for (let at = 0; at < 4; at++) {
+      digests.push(
+        await servers[0].call(
+          "SCRIPT",
+          "LOAD",
+          `return ${at} --${"x".repeat(50_000)}`,
+        ),
+      );
+    }
+    assert.equal(readCopy(servers[1].files, COPY).items.length, 2);
+    await restart(world, servers);
+    assert.deepEqual(await servers[1].call("SCRIPT", "EXISTS", ...digests), [
+      1,
+      1,
+      1,
+      1,
+    ]);
+  },
 );

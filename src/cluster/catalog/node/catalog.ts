@@ -21,7 +21,6 @@ import {
   type Item,
   outranks,
   type PartName,
-  storedText,
   UNVERSIONED,
 } from "../entries.ts";
 import { CatalogCopy } from "./catalog_copy.ts";
@@ -128,8 +127,14 @@ export class Catalog {
 
   /** Applies this node's copy, before the data is loaded and any client can connect. */
   start(): void {
-    for (const id of this.copy.open(this.#cluster)) this.#pending.add(id);
+    const { cluster, ids } = this.copy.open(this.#owner);
+    this.#cluster = cluster;
+    for (const id of ids) this.#pending.add(id);
     this.#work();
+  }
+
+  get #owner(): { cluster: string; node: string } {
+    return { cluster: this.#cluster, node: this.#keeper.view.me };
   }
 
   close(): void {
@@ -159,7 +164,7 @@ export class Catalog {
   /** The server has just read or written the file of a part. */
   noteFile(part: PartName): void {
     this.copy.noteFile(part, (id) => this.isCurrent(id));
-    this.copy.save(this.#cluster);
+    this.copy.save(this.#owner);
   }
 
   // -------------------------------------------------------------------- merging
@@ -167,8 +172,10 @@ export class Catalog {
   /** To be called with each new view. */
   follow(): void {
     const { membership: { cluster }, mirror, view } = this.#keeper;
-    if (cluster !== this.#cluster) this.#enter(cluster);
-    this.#hadSlots = view.myShard.slotCount > 0;
+    const hasSlots = view.myShard.slotCount > 0;
+    if (!this.#hasReadStore) this.#hadSlots = hasSlots;
+    if (cluster !== this.#cluster && mirror.isRead) this.#enter(cluster);
+    this.#hadSlots = hasSlots;
     this.isOn = formatsOf(view).catalog >= 1 &&
       view.shards.some(({ slotCount }) => slotCount > 0);
     if (this.#hasReadStore || !mirror.isRead) return;
@@ -287,7 +294,7 @@ export class Catalog {
         } of the cluster's ${part}: ${problem}`,
       );
     }
-    this.copy.save(this.#cluster);
+    this.copy.save(this.#owner);
     this.onReady();
   }
 
@@ -309,7 +316,7 @@ export class Catalog {
         replyGate.whenCommitted(resolve, resolve)
       );
     }
-    return !this.#isClosed && this.copy.save(this.#cluster);
+    return !this.#isClosed && this.copy.save(this.#owner);
   }
 
   // -------------------------------------------------------- repairing the store
@@ -394,9 +401,17 @@ export class Catalog {
             return "ERR The change holds on this node, but the cluster store has not confirmed it. The other nodes get it when the store does";
           }
           await sleep(REPAIR_MS);
-          isStored = entries.every((one) =>
-            this.store.textOf(idOf(one)) === storedText(one)
+          const stored = entries.map((one) =>
+            this.store.get(idOf(one)) ?? undefined
           );
+          isStored = !entries.some((one, at) => outranks(one, stored[at]));
+          // The higher entry may be an earlier change that this node had missed.
+          if (
+            isStored &&
+            entries.some(({ value }, at) => value !== stored[at]!.value)
+          ) {
+            return "ERR Another change has replaced this one before the cluster store confirmed it";
+          }
         }
         return silent &&
           `ERR The change is stored, but node ${silent} has not confirmed it`;

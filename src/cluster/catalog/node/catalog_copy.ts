@@ -12,8 +12,15 @@ import {
   idOf,
   type PartName,
 } from "../entries.ts";
-import { type Copied, readCopy, writeCopy } from "./copy_file.ts";
+import {
+  type Copied,
+  type CopyFile,
+  readCopy,
+  writeCopy,
+} from "./copy_file.ts";
 import type { Parts } from "./parts.ts";
+
+type Owner = Omit<CopyFile, "items">;
 
 /** The file of a part, as the node last read or wrote it. */
 interface Source {
@@ -22,9 +29,15 @@ interface Source {
 }
 
 const SEEN_MAX = 100;
+/** Each change rewrites the file, so one of this size takes no more scripts, which are only a cache. */
+const SCRIPTS_UNTIL_BYTES = 128 * 1024;
 
 function markOf(value: string | null): string {
   return value === null ? "" : digestOf(value).slice(0, 12);
+}
+
+function bytesOf({ value }: CatalogEntry): number {
+  return 150 + (value?.length ?? 0);
 }
 
 function withSeen(
@@ -47,6 +60,9 @@ export class CatalogCopy {
   /** The entries that have arrived since the last save. */
   #arrived: Copied[] = [];
   #isStale = false;
+  /** The scripts that are not saved, and about the size of all other entries. */
+  readonly #unsaved = new Set<string>();
+  #bytes = 0;
 
   constructor(
     files: Files,
@@ -88,18 +104,28 @@ export class CatalogCopy {
     this.#copied.set(id, copied);
     this.#arrived.push(copied);
     this.version = Math.max(this.version, entry.version);
+    const bytes = this.#bytes + bytesOf(entry);
+    if (
+      entry.part === "scripts" && entry.value !== null &&
+      bytes > SCRIPTS_UNTIL_BYTES
+    ) {
+      return void this.#unsaved.add(id);
+    }
+    this.#bytes = bytes;
     this.#isStale = true;
   }
 
   delete(id: string): void {
+    this.#unsaved.delete(id);
     if (this.#copied.delete(id)) this.#isStale = true;
   }
 
-  /** Reads the copy while the server has the values of its files. Returns the IDs of the entries to apply. */
-  open(cluster: string): string[] {
+  /** Reads the copy while the server has the values of its files. Returns its cluster, and the entries to apply. */
+  open(owner: Owner): { cluster: string; ids: string[] } {
     this.noteFile("users");
     this.noteFile("options");
-    return this.#read(cluster).flatMap((copied) => {
+    const { cluster, items } = this.#read(owner);
+    const ids = items.flatMap((copied) => {
       const id = idOf(copied.entry);
       const { entry, isSaved } = this.#weighFile(copied);
       this.#copied.set(id, copied);
@@ -107,6 +133,7 @@ export class CatalogCopy {
       this.#copied.get(id)!.isSaved = isSaved;
       return isSaved ? [] : id;
     });
+    return { cluster, ids };
   }
 
   /** Decides between an entry and a file that may have changed since the node last ran (C6). */
@@ -165,19 +192,22 @@ export class CatalogCopy {
     }
   }
 
-  /** Returns nothing if the copy is missing, corrupt or of another cluster. */
-  #read(cluster: string): readonly Copied[] {
+  /** Returns no items if the copy is missing, corrupt or a stranger's. */
+  #read(owner: Owner): CopyFile {
     const copy = readCopy(this.#files, this.#path);
     if (copy === undefined) {
       this.#warn(
         `Cannot read ${this.#path}; taking the catalog from the cluster`,
       );
     }
-    return copy?.cluster === cluster ? copy.items : [];
+    // The node may have stopped just after it entered another cluster.
+    return copy && (copy.cluster === owner.cluster || copy.node === owner.node)
+      ? copy
+      : { ...owner, items: [] };
   }
 
   /** Returns whether the disk has every entry. A failure is logged. */
-  save(cluster: string): boolean {
+  save(owner: Owner): boolean {
     if (!this.#isStale) return true;
     for (const [part, { text }] of this.#sources) {
       const arrived = this.#arrived.filter(({ entry }) => entry.part === part);
@@ -186,8 +216,11 @@ export class CatalogCopy {
     }
     this.#arrived = [];
     try {
-      const items = [...this.#copied.values()];
-      writeCopy(this.#files, this.#path, { cluster, items });
+      const items = [...this.#copied].flatMap(([id, one]) =>
+        this.#unsaved.has(id) ? [] : one
+      );
+      this.#bytes = items.reduce((sum, { entry }) => sum + bytesOf(entry), 0);
+      writeCopy(this.#files, this.#path, { ...owner, items });
       this.#isStale = false;
     } catch (error) {
       if (!(error instanceof FileError)) throw error;

@@ -26,6 +26,8 @@ export interface Copied {
 
 export interface CopyFile {
   readonly cluster: string;
+  /** The ID of the node that wrote it, which release 0.4.0 leaves out. */
+  readonly node: string;
   readonly items: readonly Copied[];
 }
 
@@ -56,14 +58,18 @@ export function readCopy(
     const entry = parseEntry(text);
     return entry ? { entry, configured, isSaved, seen, isEditable } : [];
   });
-  return { cluster: String(content.cluster), items };
+  return {
+    cluster: String(content.cluster),
+    node: String(content.node ?? ""),
+    items,
+  };
 }
 
 /** Throws `FileError`. */
 export function writeCopy(
   files: Files,
   path: string,
-  { cluster, items }: CopyFile,
+  { cluster, node, items }: CopyFile,
 ): void {
   const entries = items.map((
     one,
@@ -74,7 +80,12 @@ export function writeCopy(
     one.seen,
     one.isEditable,
   ]);
-  const json = JSON.stringify({ format: CATALOG_FORMAT, cluster, entries });
+  const json = JSON.stringify({
+    format: CATALOG_FORMAT,
+    cluster,
+    node,
+    entries,
+  });
   const bytes = new TextEncoder().encode(withCheck(json));
   replaceFile(files, path, bytes, { permissions: ONLY_OWNER });
 }
