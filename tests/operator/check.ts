@@ -84,8 +84,10 @@ export async function check(site: Site): Promise<void> {
   for (const node of site.nodes) {
     await checkCatalog(site, node);
     const info = await node.call("INFO", "persistence");
-    const isRewriting = /aof_rewrite_(in_progress|scheduled):1/.test(info);
+    const isRewriting = !info.includes("aikv_disk_state:current");
     node.disk.noteRunning(node.options, isRewriting);
   }
+  const names = site.nodes.map(({ name }) => name);
+  for (const setting of site.model.settings) setting.checkAgreement(names);
   await checkIndexes(site, documents);
 }

@@ -48,6 +48,8 @@ export const SETTABLE = OPTION_TABLE.options
 
 export const optionOf = (name: string) => OPTION_TABLE.find(name)!.option;
 
+export const scopeOf = (name: string) => OPTION_TABLE.scopeOf(optionOf(name));
+
 function valuesOf(option: Option): readonly string[] {
   if (option.name in VALUES) return VALUES[option.name];
   if (Object.values(KEPT).some((names) => names.test(option.name))) return [];

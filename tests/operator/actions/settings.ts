@@ -1,10 +1,9 @@
 /** Changes of users and options, by command and in files. */
 
-import { OPTION_TABLE } from "../../../src/composition/mod.ts";
 import type { Value } from "../model/register.ts";
 import type { Setting } from "../model/settings.ts";
 import type { Node } from "../node.ts";
-import { drawValue, optionOf } from "../options.ts";
+import { drawValue } from "../options.ts";
 import type { Site } from "../site.ts";
 import type { Port } from "../swarm.ts";
 import { rulesOf } from "../users.ts";
@@ -16,10 +15,8 @@ const oneOrAll = (site: Site) =>
 const drawUser = ({ random, model }: Site): Value =>
   random.chance(0.3) ? null : model.newValue();
 
-function spreads(site: Site, setting: Setting, port: Port): boolean {
+function spreads(site: Site, { scope }: Setting, port: Port): boolean {
   if (!site.isCluster) return false;
-  if (site.model.users.includes(setting)) return true;
-  const scope = OPTION_TABLE.scopeOf(optionOf(setting.name));
   return scope === "cluster" || scope === "machine" && port === "shared";
 }
 

@@ -24,6 +24,8 @@ export class DiskModel {
   #isLogging = false;
   /** A log may be on the disk, and it takes precedence over the snapshot even if it is stale. */
   #mayHaveLog = false;
+  /** This process has turned the log off, so its next snapshot takes precedence. */
+  #wasTurnedOff = false;
   #wasLsm = false;
   #syncedMs = 0;
   #savedMs = 0;
@@ -32,6 +34,7 @@ export class DiskModel {
 
   /** Notes the options of a running node. */
   noteRunning(options: Durability, isRewriting: boolean): void {
+    this.#wasTurnedOff = !hasLog(options) && (this.#wasTurnedOff || this.#isLogging);
     this.#isLogging = hasLog(options) && (this.#isLogging || !isRewriting);
     this.#wasLsm = options.storageEngine === "lsm";
     this.#mayHaveLog ||= hasLog(options);
@@ -39,6 +42,7 @@ export class DiskModel {
 
   noteSaved(sentMs: number): void {
     this.#savedMs = sentMs;
+    if (this.#wasTurnedOff) this.#mayHaveLog = false;
   }
 
   /** `WAITAOF` has confirmed a write. */
@@ -48,6 +52,7 @@ export class DiskModel {
 
   /** `BGREWRITEAOF` leaves a log even while `appendonly` is off. */
   noteRewrite(): void {
+    this.#wasTurnedOff = false;
     this.#mayHaveLog = true;
   }
 
@@ -61,6 +66,7 @@ export class DiskModel {
     this.noteRunning(last, true);
     const saves = ending === "saved" ||
       ending === "shutdown" && last.save.length > 0;
+    if (saves && this.#wasTurnedOff) this.#mayHaveLog = false;
     const logged = inForce.map((one) => this.#loggedMs(ending, one, nowMs));
     this.#left = {
       logMs: this.#isLogging ? Math.min(...logged) : 0,
@@ -87,6 +93,7 @@ export class DiskModel {
     const readsLog = (this.#wasLsm || options.appendonly) && this.#mayHaveLog;
     const isFromLog = readsLog && this.#isLogging;
     const keptMs = readsLog ? this.#left.logMs : this.#left.snapshotMs;
+    this.#isLogging = this.#wasTurnedOff = false;
     this.noteRunning(options, false);
     return { keptMs, isFromLog };
   }

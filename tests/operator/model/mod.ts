@@ -1,5 +1,6 @@
 /** A plain model of everything that a deployment has promised to keep. */
 
+import { scopeOf } from "../options.ts";
 import { type Period, type Register, Registers } from "./register.ts";
 import { Setting } from "./settings.ts";
 
@@ -22,8 +23,8 @@ export class Model {
   ) {
     this.keys = new Registers(clock);
     this.definitions = new Registers(clock);
-    this.users = users.map((name) => new Setting(name));
-    this.options = options.map((name) => new Setting(name));
+    this.users = users.map((name) => new Setting(name, "cluster"));
+    this.options = options.map((name) => new Setting(name, scopeOf(name)));
   }
 
   get settings(): Setting[] {

@@ -10,8 +10,13 @@ import type { Value } from "./register.ts";
 interface Copy {
   running: Value[];
   inFile: Value[];
-  /** The file was edited after the last change of the cluster's value. */
-  isEdited: boolean;
+  /**
+   * An edit of the file that no start has read. A `new` one wins over the catalog, and an
+   * `outdated` one loses. One with an earlier value, or beside other changes, is `unclear`.
+   */
+  edit?: "new" | "unclear" | "outdated";
+  /** The file may have a value for this machine that is newer than the catalog's. */
+  mayKeepOwn?: boolean;
 }
 
 /** One user or option. Nodes are known by their names. */
@@ -19,13 +24,14 @@ export class Setting {
   readonly #copies = new Map<string, Copy>();
   /** The possible values in the catalog. Undefined stands for no entry. */
   #entry: (Value | undefined)[] = [undefined];
+  readonly #seen = new Set<Value>();
 
-  constructor(readonly name: string) {}
+  constructor(readonly name: string, readonly scope: "cluster" | "machine" | "node") {}
 
   /** A new node has started with this value, and will join the others. */
   noteNode(node: string, value: Value): void {
     const running = this.#entry.map((one) => one === undefined ? value : one);
-    this.#copies.set(node, { running, inFile: [value], isEdited: false });
+    this.#copies.set(node, { running, inFile: [value] });
   }
 
   running(node: string): readonly Value[] {
@@ -46,12 +52,14 @@ export class Setting {
   /** Begins a change of the whole cluster. Call the result when it is acknowledged. */
   changeAll(...values: Value[]): () => void {
     this.#entry = [...this.#entry, ...values];
+    this.#doubtEdits();
     for (const node of this.#copies.keys()) this.change(node, ...values);
     return () => {
       this.#entry = values;
       for (const copy of this.#copies.values()) {
         copy.running = values;
-        copy.isEdited = false;
+        copy.edit &&= "outdated";
+        copy.mayKeepOwn = false;
       }
     };
   }
@@ -61,27 +69,53 @@ export class Setting {
     const copy = this.#copies.get(node)!;
     const { running } = copy;
     copy.inFile = [...copy.inFile, ...running];
+    copy.mayKeepOwn = this.scope === "machine";
+    this.#doubtEdits();
     return () => {
       copy.inFile = running;
-      copy.isEdited = false;
+      copy.edit = undefined;
     };
   }
 
   noteEdit(node: string, value: Value): void {
-    Object.assign(this.#copies.get(node)!, { inFile: [value], isEdited: true });
+    const isAlone = [...this.#copies.values()].every(({ edit, inFile }) =>
+      edit === undefined || edit === "new" && inFile[0] === value
+    );
+    if (!isAlone) this.#doubtEdits();
+    const isNew = isAlone && value !== null && !this.#seen.has(value);
+    const edit = isNew ? "new" : "unclear";
+    Object.assign(this.#copies.get(node)!, { inFile: [value], edit });
+  }
+
+  #doubtEdits(): void {
+    for (const copy of this.#copies.values()) {
+      if (copy.edit === "new") copy.edit = "unclear";
+    }
   }
 
   noteRestart(node: string): void {
     const copy = this.#copies.get(node)!;
-    const { inFile, isEdited } = copy;
-    copy.isEdited = false;
-    if (isEdited && this.#entry.some((one) => one !== undefined)) {
-      this.changeAll(...inFile);
+    const { inFile, edit } = copy;
+    copy.edit = undefined;
+    // No file revives a deleted user.
+    const mayWin = edit !== undefined && edit !== "outdated" &&
+      this.#entry.some((one) => typeof one === "string");
+    if (mayWin && this.scope === "cluster") {
+      const isCertain = edit === "new" && this.#entry.length === 1;
+      const acknowledge = this.changeAll(...inFile);
+      if (isCertain) acknowledge();
     }
-    const isOwn = copy.running.some((one) => !this.#entry.includes(one));
+    copy.mayKeepOwn ||= mayWin && this.scope === "machine";
     copy.running = this.#entry
       .flatMap((one) => one === undefined ? inFile : [one])
-      .concat(isOwn ? inFile : []);
+      .concat(copy.mayKeepOwn ? inFile : []);
+  }
+
+  /** Checks, after all nodes are observed, that they agree on what the catalog has. */
+  checkAgreement(nodes: readonly string[]): void {
+    if (this.scope !== "cluster" || this.#entry.includes(undefined)) return;
+    this.#entry = [...new Set(nodes.flatMap((node) => this.running(node)))];
+    assert(this.#entry.length === 1, `the nodes differ on ${this.name}: ${this.#entry}`);
   }
 
   /** Checks the value that a node has, and rules out the others. */
@@ -93,5 +127,6 @@ export class Setting {
       `${this.name} is ${found} at ${node}, not ${expected}`,
     );
     copy.running = [found];
+    this.#seen.add(found);
   }
 }
