@@ -144,7 +144,7 @@ export const REPLICATION_OPTIONS = [
     "repl-backlog-ttl",
     3600n,
     [0n, LONG_MAX],
-    "Seconds for which a master keeps the backlog after its last replica disconnects; 0 keeps it forever.",
+    "Seconds for which a master keeps the backlog after its last replica disconnects; 0 keeps it forever, as a cluster always does.",
   ),
   option.number(
     "min-replicas-to-write",

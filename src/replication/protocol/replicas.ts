@@ -51,6 +51,7 @@ export interface MasterSettings {
   readonly replBacklogSize: number;
   readonly minReplicasMaxLag: number;
   readonly minReplicasToAcknowledge: number;
+  readonly clusterEnabled: boolean;
   readonly clientOutputBufferLimit: { readonly replica: OutputLimit };
 }
 
@@ -627,6 +628,8 @@ export class Replicas {
     const { replBacklogTtl, minReplicasToAcknowledge } = settings;
     if (
       this.#links.size > 0 || stream.isHeld || replBacklogTtl === 0 ||
+      // A shard commits its writes by their offsets in it, even without replicas.
+      settings.clusterEnabled ||
       // Replies wait until replicas have read what is in it.
       minReplicasToAcknowledge > 0 || stream.backlog === undefined ||
       clock.nowMs() - this.#aloneSinceMs <= replBacklogTtl * 1000
