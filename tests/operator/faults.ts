@@ -8,7 +8,7 @@ import { someOf } from "./swarm.ts";
 const spread = ({ random }: Site, max: number) =>
   Math.floor(max ** (random.integer(0, 1000) / 1000));
 
-export function crash(site: Site, first?: Node): void {
+function crash(site: Site, first?: Node): void {
   const { random, nodes } = site;
   const ending = random.pick(["power", "power", "kill"] as const);
   const victims = new Set([
@@ -19,6 +19,7 @@ export function crash(site: Site, first?: Node): void {
   site.note(`${ending === "kill" ? "kill -9" : "the power fails"}: ${names}`);
   site.isDisturbed = true;
   for (const node of victims) node.crash(ending);
+  if (random.chance(0.3)) site.administration?.kill();
 }
 
 /** Plans a crash for some time or change of a file. The result causes it now, if it is still due. */

@@ -28,6 +28,8 @@ export class Site {
   readonly journal: string[] = [];
   /** A fault has hit the current action, so its commands and tools may fail. */
   isDisturbed = false;
+  /** The last process of `aikv-cluster` that has changed anything. */
+  administration: ToolRun | undefined = undefined;
   hasHadWrongClock = false;
   onFileChange: (node: Node) => void = () => {};
   /** The layout when the deployment was last healthy. */
@@ -148,6 +150,7 @@ export class Site {
     for (let attempt = 1;; attempt++) {
       this.note(`aikv-cluster ${args.join(" ")}`);
       const run = this.tools.startAdmin(...args, "--wait", "60");
+      this.administration = run;
       const { exitCode, output } = await this.finish(run);
       if (exitCode === 0) return;
       this.note(`  ${output.trim().split("\n").at(-1)}`);

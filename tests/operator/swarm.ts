@@ -77,7 +77,7 @@ export function drawSwarm(random: SeededRandom): Swarm {
     options: [...new Set(options)],
     ports: isCluster ? someOf(random, Object.keys(PORTS) as Port[]) : ["own"],
     diskDelayMs: random.pick([0, 0, 20, 200, 1000]),
-    crashChance: random.pick([0, 0.2, 0.6]),
+    crashChance: random.pick([0, 0.3, 0.7]),
     storeAwayChance: isCluster ? random.pick([0, 0, 0.2]) : 0,
   };
 }

@@ -9,12 +9,16 @@ import { MemoryFiles } from "../memory_files.ts";
 import { SimulatedServer, type World } from "./mod.ts";
 import { Actor, ProcessEnded } from "./time.ts";
 
+const EXIT_KILLED = 137;
+
 /** One process of the program. */
 export interface ToolRun {
   output: string;
   /** Undefined while it runs. */
   exitCode: number | undefined;
   interrupt(): void;
+  /** As kill -9, except that its file locks stay until `files.killProcesses()`. */
+  kill(): void;
 }
 
 /** Files whose directories are listed and can be removed. */
@@ -101,8 +105,19 @@ export class BackupMachine {
 
   #start(main: (platform) => Promise<void>): ToolRun {
     const { world } = this;
-    const run: ToolRun = { output: "", exitCode: undefined, interrupt() {} };
     const actor = new Actor();
+    const end = (code: number) => {
+      run.exitCode ??= code;
+      actor.isAlive = false;
+      world.network.end(this.#host.machine, actor, true);
+    };
+    const kill = () => end(EXIT_KILLED);
+    const run: ToolRun = {
+      output: "",
+      exitCode: undefined,
+      interrupt() {},
+      kill,
+    };
     const random = world.random.fork();
     const write = (bytes: Uint8Array) => run.output += fromBytes(bytes);
     const platform = {
@@ -124,8 +139,7 @@ export class BackupMachine {
       writeStandardError: write,
       onSignal: (_, handle) => run.interrupt = handle,
       exit: (code: number) => {
-        run.exitCode = code;
-        world.network.end(this.#host.machine, actor, true);
+        end(code);
         throw new ProcessEnded();
       },
       programs: {
@@ -134,7 +148,9 @@ export class BackupMachine {
       programPath: (name: string) => name,
       terminalColumns: () => undefined,
     };
-    main(platform).catch((error) => world.time.fail(error));
+    world.time.schedule(0, actor, () => {
+      main(platform).catch((error) => world.time.fail(error));
+    });
     return run;
   }
 

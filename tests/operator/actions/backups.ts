@@ -125,9 +125,11 @@ class Backups {
 
   async #stopArchiver(): Promise<void> {
     if (this.#archiver === undefined) return;
-    this.#site.note("aikv-backup run is stopped");
-    this.#archiver.interrupt();
+    const how = this.#site.random.pick(["interrupt", "kill"] as const);
+    this.#site.note(`aikv-backup run ends: ${how}`);
+    this.#archiver[how]();
     await this.#site.finish(this.#archiver);
+    this.#site.tools.files.killProcesses();
     this.#archiver = undefined;
     this.#archivedMs = this.#site.nowMs;
   }

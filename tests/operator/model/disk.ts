@@ -34,7 +34,8 @@ export class DiskModel {
 
   /** Notes the options of a running node. */
   noteRunning(options: Durability, isRewriting: boolean): void {
-    this.#wasTurnedOff = !hasLog(options) && (this.#wasTurnedOff || this.#isLogging);
+    this.#wasTurnedOff = !hasLog(options) &&
+      (this.#wasTurnedOff || this.#isLogging);
     this.#isLogging = hasLog(options) && (this.#isLogging || !isRewriting);
     this.#wasLsm = options.storageEngine === "lsm";
     this.#mayHaveLog ||= hasLog(options);

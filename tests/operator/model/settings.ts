@@ -26,7 +26,10 @@ export class Setting {
   #entry: (Value | undefined)[] = [undefined];
   readonly #seen = new Set<Value>();
 
-  constructor(readonly name: string, readonly scope: "cluster" | "machine" | "node") {}
+  constructor(
+    readonly name: string,
+    readonly scope: "cluster" | "machine" | "node",
+  ) {}
 
   /** A new node has started with this value, and will join the others. */
   noteNode(node: string, value: Value): void {
@@ -115,7 +118,10 @@ export class Setting {
   checkAgreement(nodes: readonly string[]): void {
     if (this.scope !== "cluster" || this.#entry.includes(undefined)) return;
     this.#entry = [...new Set(nodes.flatMap((node) => this.running(node)))];
-    assert(this.#entry.length === 1, `the nodes differ on ${this.name}: ${this.#entry}`);
+    assert(
+      this.#entry.length === 1,
+      `the nodes differ on ${this.name}: ${this.#entry}`,
+    );
   }
 
   /** Checks the value that a node has, and rules out the others. */
