@@ -86,7 +86,10 @@ export class StoredOrders {
       conditions: [{ key: record.key, value: record.value }],
       changes: [{ key, value }],
     });
-    return kind === "done";
+    if (kind === "done") return true;
+    // This leader's own journal changes the record too, which is no reason to pause.
+    const hasChanged = this.#mirror.get(record.key)?.value !== record.value;
+    return hasChanged && await this.#write(shard, key, value);
   }
 
   #settle(key: string, isStored: boolean): void {
