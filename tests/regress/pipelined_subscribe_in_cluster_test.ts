@@ -101,3 +101,22 @@ distant(
     assert.equal(await node.call("PUBLISH", "x", ""), 0);
   },
 );
+
+Deno.test("a slow turn does not yield between two subscriptions", async () => {
+  await simulate(async (world) => {
+    const node = await world.start("server", "storage-engine lsm");
+    const client = await node.connect();
+    const { pubsub } = node.server;
+    const subscribe = pubsub.subscribe.bind(pubsub);
+    const events = [];
+    pubsub.subscribe = (subscriber, kind, name) => {
+      world.time.spend(100);
+      events.push(name);
+      queueMicrotask(() => events.push("turn ended"));
+      return subscribe(subscriber, kind, name);
+    };
+    client.postBytes("SUBSCRIBE x\r\nSUBSCRIBE y\r\n");
+    await world.run(1000);
+    assert.deepEqual(events.slice(0, 2), ["x", "y"]);
+  });
+});

@@ -34,6 +34,9 @@ import { Input, type InputTaker } from "./input.ts";
 import { QueryBuffer } from "./query_buffer.ts";
 import type { ReplySender } from "./reply_sender.ts";
 
+/** Redis executes this much of a pipeline at a time. */
+const UNSPLIT_SUBSCRIPTIONS_BYTES_MAX = 16 * 1024;
+
 /** Under `maxmemory`, a larger query buffer does not wait for the cron: keys would be evicted for it. */
 const KEPT_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -326,8 +329,18 @@ export class CommandLoop implements InputTaker {
       }
       if (this.#isHeldUp()) return;
       if (this.#sender.stallIfFull(next === OUTPUT_FULL)) return;
-      if (parts.turns.isOverdue && parts.lane.left > 0) return this.#yield();
+      if (
+        parts.turns.isOverdue && parts.lane.left > 0 &&
+        this.#mayYieldAfter(next)
+      ) return this.#yield();
     }
+  }
+
+  /** Clients publish without awaiting a subscription's reply, so a short run of those is not split. */
+  #mayYieldAfter(next: number): boolean {
+    return next < 0 || this.#turnBytes > UNSPLIT_SUBSCRIPTIONS_BYTES_MAX ||
+      !this.#parts.executor.call.services.table.entries[next].traits
+        .isForSubscribers;
   }
 
   #yield(): void {
