@@ -1,4 +1,4 @@
-/** The faults that can meet any action: crashes during it or right after it, and a store that is away. */
+/** The faults that can meet any action: crashes during it or right after it, and a store that is away or wiped. */
 
 import type { Node } from "./node.ts";
 import type { Site } from "./site.ts";
@@ -51,8 +51,18 @@ export function cutOffStore(site: Site, nodes: readonly Node[]): void {
   }
 }
 
+export function wipeStore(site: Site): void {
+  site.note("the store loses its data");
+  site.isDisturbed = true;
+  site.world.store.lose();
+}
+
 async function storeOutage(site: Site): Promise<void> {
   const { random, nodes, world } = site;
+  if (random.chance(0.3)) {
+    await world.run(spread(site, 2_000));
+    return wipeStore(site);
+  }
   cutOffStore(site, random.pick([nodes, someOf(random, nodes)]));
   await world.run(random.pick([300, 4_000, 17_000]));
   site.note("the store is back");
@@ -66,7 +76,7 @@ export async function withFaults(
   needsStore: boolean,
 ): Promise<void> {
   const { random, swarm } = site;
-  const outage = !needsStore && random.chance(swarm.storeAwayChance) &&
+  const outage = !needsStore && random.chance(swarm.storeFaultChance) &&
     storeOutage(site);
   const strike = random.chance(swarm.crashChance) && planCrash(site);
   await act();

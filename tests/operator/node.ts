@@ -128,12 +128,17 @@ export class Node {
 
   /** Repeats `SHUTDOWN` while it is refused. Returns false if the node crashes instead. */
   async shutDown(ending: "saved" | "shutdown"): Promise<boolean> {
+    const { files } = this.server;
     await this.#world.until(`${this.name} shuts down`, async () => {
       await this.send(ending === "saved" ? ["SHUTDOWN", "SAVE"] : ["SHUTDOWN"]);
       return await this.#world.time.runUntil(() => !this.server.isAlive, 500);
     });
     if (this.isDown) return false;
     this.#noteEnd(ending);
+    // A shutdown syncs what it needs, so the power may fail right after it.
+    if (this.#world.random.chance(this.#swarm.crashChance)) {
+      this.server.files = files.afterCrash(() => 0);
+    }
     return true;
   }
 

@@ -16,6 +16,7 @@ import { Load } from "./load.ts";
 import { Site } from "./site.ts";
 import { drawSwarm, someOf } from "./swarm.ts";
 
+const ACTIONS_MAX = 9;
 const STEPS_MAX = 20;
 /** No step begins after this much simulated work, so that runs of costly actions are shorter. */
 const TASKS_MAX = 50_000;
@@ -26,7 +27,7 @@ const SUBJECTS = [
   [0.3, users],
   [0.3, definitions],
   [0.2, storage],
-  [0.3, layout],
+  [0.45, layout],
   [0.25, store],
   [0.3, backups],
   [0.3, clocks],
@@ -50,13 +51,14 @@ async function deploy(site: Site, load: Load): Promise<void> {
 function drawActions(site: Site, load: Load) {
   const { random } = site;
   for (;;) {
+    const share = random.pick([0.35, 0.6, 0.9]);
     const actions = SUBJECTS.filter(([chance]) => random.chance(chance))
       .flatMap(([, subject]) =>
         Object.entries(subject(site, load))
-          .filter(() => random.chance(0.75))
+          .filter(() => random.chance(share))
           .map(([name, act]) => [random.integer(1, 4), { name, act, subject }])
       );
-    if (actions.length >= 3) return actions;
+    if (actions.length >= 2 && actions.length <= ACTIONS_MAX) return actions;
   }
 }
 
@@ -65,6 +67,8 @@ async function operate(site: Site): Promise<void> {
   const load = new Load(site);
   const actions = drawActions(site, load);
   site.note(`actions: ${actions.map(([, { name }]) => name).join(", ")}`);
+  // Each step has its own choices, so that a change of timing leaves the sequence as it is.
+  site.random = random.fork();
   await deploy(site, load);
   for (
     let step = 1;
@@ -73,6 +77,7 @@ async function operate(site: Site): Promise<void> {
   ) {
     const { name, act, subject } = random.pickWeighted(actions);
     site.journal.push(`${step}. ${name}`);
+    site.random = random.fork();
     site.isDisturbed = false;
     // A write can repair what an action has broken, so some actions run without any.
     if (random.chance(0.8)) load.start();

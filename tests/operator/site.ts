@@ -38,7 +38,7 @@ export class Site {
 
   constructor(
     readonly world: World,
-    readonly random: SeededRandom,
+    public random: SeededRandom,
     readonly swarm: Swarm,
   ) {
     const { users, options } = swarm;

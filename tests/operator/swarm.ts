@@ -24,9 +24,9 @@ export interface Swarm {
   readonly ports: readonly Port[];
   /** The longest background write. It stands in for a data set that takes long to save. */
   readonly diskDelayMs: number;
-  /** The probabilities that an action meets a crash, and an unreachable store. */
+  /** The probabilities that an action meets a crash, and a fault of the store. */
   readonly crashChance: number;
-  readonly storeAwayChance: number;
+  readonly storeFaultChance: number;
 }
 
 /** Returns from `min` to `max` of the items. */
@@ -76,8 +76,8 @@ export function drawSwarm(random: SeededRandom): Swarm {
     users: someOf(random, ["app", "guest"]),
     options: [...new Set(options)],
     ports: isCluster ? someOf(random, Object.keys(PORTS) as Port[]) : ["own"],
-    diskDelayMs: random.pick([0, 0, 20, 200, 1000]),
+    diskDelayMs: random.pick([0, 0, 20, 300, 2000]),
     crashChance: random.pick([0, 0.3, 0.7]),
-    storeAwayChance: isCluster ? random.pick([0, 0, 0.2]) : 0,
+    storeFaultChance: isCluster ? random.pick([0, 0, 0.3]) : 0,
   };
 }

@@ -1,6 +1,6 @@
 /** The procedures for etcd in docs/operating/cluster.md. */
 
-import { cutOffStore } from "../faults.ts";
+import { cutOffStore, wipeStore } from "../faults.ts";
 import type { Subject } from "./action.ts";
 import { stop } from "./restarts.ts";
 
@@ -23,10 +23,7 @@ export const store: Subject = (site) => {
       restore();
       world.network.heal();
     },
-    "wipe the store"() {
-      site.isDisturbed = true;
-      world.store.lose();
-    },
+    "wipe the store": () => wipeStore(site),
     // To stopped nodes, another store is one that has nothing.
     async "move to another store"() {
       await stop(site, site.nodes);
