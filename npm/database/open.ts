@@ -8,7 +8,7 @@ import type { Files } from "../../src/base/interfaces.ts";
 import type { Platform } from "../../src/base/platform.ts";
 import { serve } from "../../src/bin/serve.ts";
 import { LIBRARY_LOCK } from "../../src/persistence/library_directory.ts";
-import { makeDurableDirectory } from "../../src/persistence/lsm/manifest.ts";
+import { makeDurableDirectory } from "../../src/base/replace_file.ts";
 import { NodeFiles } from "../../src/platform/node/files.ts";
 import type { Config, Database, OpenOptions } from "../aikv.d.ts";
 import { checkOpenOptions } from "../options.ts";

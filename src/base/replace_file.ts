@@ -49,7 +49,7 @@ export function replaceAndKeepOpen(
 }
 
 /**
- * Creates a directory and those above it, so that a power cut does not take them away
+ * Creates a directory unless it exists, so that a power cut does not take it away
  * with the synced files inside. Throws `FileError`.
  *
  * @param isOwn only this user may use the directory itself
@@ -59,12 +59,19 @@ export function makeDurableDirectory(
   path: string,
   isOwn = false,
 ): void {
-  const parent = directoryOf(path);
-  const isNew = parent !== path && files.stat(path) === null;
-  if (isNew && files.stat(parent) === null) makeDurableDirectory(files, parent);
+  const isNew = files.stat(path) === null;
   if (isOwn) files.makeOwnDirectory(path);
   else files.makeDirectory(path);
-  if (isNew) files.syncDirectory(parent);
+  if (isNew) files.syncDirectory(directoryOf(path));
+}
+
+/** {@linkcode makeDurableDirectory} that also creates the directories above it. */
+export function makeDurablePath(files: Files, path: string): void {
+  const parent = directoryOf(path);
+  if (parent !== path && files.stat(parent) === null) {
+    makeDurablePath(files, parent);
+  }
+  makeDurableDirectory(files, path);
 }
 
 /** Creates or empties a file, and resolves when these bytes of it are on the disk. */

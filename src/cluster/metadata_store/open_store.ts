@@ -1,7 +1,7 @@
 /** The store that the option `cluster-store` names. */
 
 import { FileError } from "../../base/file_error.ts";
-import { makeDurableDirectory } from "../../base/replace_file.ts";
+import { makeDurablePath } from "../../base/replace_file.ts";
 import type {
   Files,
   HttpClient,
@@ -58,7 +58,7 @@ function ownFolder({ files, homePath }: StoreWorld): string {
   const parent = `${homePath}/.local/state`;
   try {
     if (files.stat(homePath) !== null) {
-      makeDurableDirectory(files, parent);
+      makeDurablePath(files, parent);
       return `${parent}/aikv-cluster`;
     }
   } catch (error) {

@@ -1,12 +1,12 @@
 /** Copies of a store in other directories. */
 
+import { makeDurableDirectory } from "../../base/replace_file.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { Files, FileStat, PositionedFile } from "../../base/interfaces.ts";
 import type { State } from "./edit.ts";
 import { LsmUnusable } from "./errors.ts";
 import {
   type Checksum,
-  makeDurableDirectory,
   wholeManifest,
   writeWholeManifest,
 } from "./manifest.ts";

@@ -11,7 +11,6 @@
  */
 
 import { concatenated } from "../../base/byte_string.ts";
-import { directoryOf } from "../../base/path.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import {
   replaceFileInBackground,
@@ -279,13 +278,6 @@ export async function writeWholeManifest(
     { path: `${directory}/${CURRENT_NEW}` },
   );
   return bytes.length;
-}
-
-/** Makes a directory that is there after a crash, unless it is there already. */
-export function makeDurableDirectory(files: Files, directory: string): void {
-  if (files.stat(directory)?.isDirectory === true) return;
-  files.makeDirectory(directory);
-  files.syncDirectory(directoryOf(directory));
 }
 
 /** Removes a file; that it is gone already is fine. */

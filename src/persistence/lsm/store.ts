@@ -21,7 +21,7 @@ import { Compactor, type ReclaimOutcome } from "./compactor.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import type { LiveBytes } from "./live_bytes.ts";
 import { Lookups, type OnMiss } from "./lookups.ts";
-import { makeDurableDirectory } from "./manifest.ts";
+import { makeDurableDirectory } from "../../base/replace_file.ts";
 import { ASIDE, LOCK, parseName, tableName } from "./names.ts";
 import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
 import { type Pressure, pressureOf } from "./pick.ts";

@@ -26,7 +26,11 @@ import {
   withDirectives,
 } from "./configuration.ts";
 import type { StartOptions } from "./options.ts";
-import { makeDurableDirectory, replaceFile } from "../../base/replace_file.ts";
+import {
+  makeDurableDirectory,
+  makeDurablePath,
+  replaceFile,
+} from "../../base/replace_file.ts";
 import { loginOf } from "./login.ts";
 import { passwordDirectives } from "./overrides.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
@@ -207,7 +211,7 @@ export class ClusterFolder {
     const facts = this.isUsed
       ? changedFacts(this.facts, options)
       : newFacts(options, cores);
-    makeDurableDirectory(this.#files, this.path);
+    makeDurablePath(this.#files, this.path);
     for (const index of indexesOf(facts)) {
       this.#configureNode(index, directives);
     }

@@ -4,7 +4,7 @@ import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { directoryOf } from "../../../base/path.ts";
 import {
-  makeDurableDirectory,
+  makeDurablePath,
   replaceFileInBackground,
 } from "../../../base/replace_file.ts";
 import { sleep } from "../../../base/sleep.ts";
@@ -112,7 +112,7 @@ export class DirectoryStorage implements Storage {
   lock(): Promise<Lock> {
     const files = this.#files;
     return this.#guarded(async () => {
-      makeDurableDirectory(files, this.location);
+      makeDurablePath(files, this.location);
       const file = files.open(`${this.location}/${LOCK_FILE}`, {
         mode: "append",
       });
