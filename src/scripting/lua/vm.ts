@@ -13,7 +13,13 @@ import {
   Metamethod,
   TaggedValue,
 } from "./fengari.ts";
-import { callFunction, enterLua, leave, renewSlots } from "./frames.ts";
+import {
+  callFunction,
+  enterLua,
+  fillSlots,
+  leave,
+  renewSlots,
+} from "./frames.ts";
 import {
   callIterator,
   getVararg,
@@ -558,6 +564,8 @@ export function execute(state: LuaState): void {
           const b = code[at + 2];
           const count = b === 0 ? state.top - a - 1 : b;
           setList(stack, a, count, code[at + 3]);
+          // A call that kept all its results may have deleted the registers above them.
+          if (b === 0) fillSlots(stack, state.top, ci.top);
           state.top = ci.top;
           continue;
         }
