@@ -5,10 +5,18 @@ import type { LuaState } from "./fengari.ts";
 import { countValue } from "./interrupt.ts";
 import { textToNumber } from "./number_text.ts";
 
-const SIMPLE_TOKENS: Readonly<Record<string, string>> = {
-  ...{ "{": "T_OBJ_BEGIN", "}": "T_OBJ_END" },
-  ...{ "[": "T_ARR_BEGIN", "]": "T_ARR_END", ":": "T_COLON", ",": "T_COMMA" },
-};
+/** The tokens with a fixed spelling, by their first byte. Error messages show their kinds. */
+const FIXED_TOKENS = new Map([
+  { spelling: "{", kind: "T_OBJ_BEGIN", value: null },
+  { spelling: "}", kind: "T_OBJ_END", value: null },
+  { spelling: "[", kind: "T_ARR_BEGIN", value: null },
+  { spelling: "]", kind: "T_ARR_END", value: null },
+  { spelling: ":", kind: "T_COLON", value: null },
+  { spelling: ",", kind: "T_COMMA", value: null },
+  { spelling: "null", kind: "T_NULL", value: null },
+  { spelling: "true", kind: "T_BOOLEAN", value: true },
+  { spelling: "false", kind: "T_BOOLEAN", value: false },
+].map((token) => [token.spelling.charCodeAt(0), token]));
 const ESCAPES: Readonly<Record<string, string>> = {
   ...{ '"': '"', "\\": "\\", "/": "/", b: "\b", t: "\t", n: "\n", f: "\f" },
   r: "\r",
@@ -19,7 +27,11 @@ const NUMBERS = [
   /[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?/y,
   /[+-]?(?:inf(?:inity)?|nan(?:\(\w*\))?)/iy,
 ];
-const HEX4 = /^[\da-fA-F]{4}$/;
+/** The start of a number that only `decode_invalid_numbers` allows. */
+const EXTENDED_NUMBER = /\+|-?(?:0[x\d]|inf|nan)/iy;
+/** The escape of a code point: one UTF-16 unit that is not a surrogate, or a surrogate pair. */
+const CODE_POINT =
+  /\\u(?![dD][89a-fA-F])[\da-fA-F]{4}|\\u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}/y;
 const PLAIN_INTEGER = /-?(?:0|[1-9]\d{0,14})(?![\d.eExX])/y;
 
 /** Bytes that joining one more piece to a string takes, about. */
@@ -63,51 +75,23 @@ export class Tokens {
       return;
     }
     if (code === 34) return this.#nextString();
-    const letter = text.charAt(this.position);
-    const simple = SIMPLE_TOKENS[letter];
-    if (simple !== undefined) {
-      this.kind = simple;
-      this.position++;
-      return;
+    const fixed = FIXED_TOKENS.get(code);
+    if (fixed !== undefined && text.startsWith(fixed.spelling, this.position)) {
+      this.position += fixed.spelling.length;
+      return this.#set(fixed.kind, fixed.value);
     }
-    if (letter === "-" || (letter >= "0" && letter <= "9")) {
-      if (this.settings.decodeInvalidNumbers === 0 && this.#isInvalidNumber()) {
-        return this.#setError("invalid number");
-      }
-      return this.#nextNumber();
-    }
-    this.#nextWord();
+    const looksNumeric = code === 45 || (code >= 48 && code <= 57);
+    const isNumber = this.settings.decodeInvalidNumbers === 0
+      ? looksNumeric && !this.#isAt(EXTENDED_NUMBER)
+      : looksNumeric || this.#isAt(EXTENDED_NUMBER);
+    if (isNumber) this.#nextNumber();
+    else this.#setError(looksNumeric ? "invalid number" : "invalid token");
   }
 
-  #nextWord(): void {
-    const { text } = this;
-    const at = this.position;
-    if (text.startsWith("true", at)) {
-      this.#set("T_BOOLEAN", true);
-      this.position += 4;
-    } else if (text.startsWith("false", at)) {
-      this.#set("T_BOOLEAN", false);
-      this.position += 5;
-    } else if (text.startsWith("null", at)) {
-      this.#set("T_NULL", null);
-      this.position += 4;
-    } else if (
-      "iInN+".includes(text.charAt(at)) &&
-      this.settings.decodeInvalidNumbers !== 0 && this.#isInvalidNumber()
-    ) this.#nextNumber();
-    else this.#setError("invalid token");
-  }
-
-  /** Numbers that C reads but that are not JSON's. */
-  #isInvalidNumber(): boolean {
-    const { text } = this;
-    let at = this.position;
-    if (text.charAt(at) === "+") return true;
-    if (text.charAt(at) === "-") at++;
-    const first = text.charAt(at);
-    if (first === "0") return /^[xX\d]/.test(text.charAt(at + 1));
-    if (first <= "9") return false;
-    return /^(?:inf|nan)/i.test(text.slice(at, at + 3));
+  /** Whether a sticky pattern matches at the position. */
+  #isAt(pattern: RegExp): boolean {
+    pattern.lastIndex = this.position;
+    return pattern.test(this.text);
   }
 
   #nextNumber(): void {
@@ -188,24 +172,13 @@ export class Tokens {
 
   /** The UTF-8 of `\uXXXX`, or of two that are a surrogate pair. */
   #unicodeEscape(): string | undefined {
-    let code = this.#hex4(this.position + 2);
-    if (code === undefined) return undefined;
-    let length = 6;
-    if ((code & 0xf800) === 0xd800) {
-      if ((code & 0x400) !== 0) return undefined;
-      if (!this.text.startsWith("\\u", this.position + 6)) return undefined;
-      const low = this.#hex4(this.position + 8);
-      if (low === undefined || (low & 0xfc00) !== 0xdc00) return undefined;
-      code = (((code & 0x3ff) << 10) | (low & 0x3ff)) + 0x10000;
-      length = 12;
+    if (!this.#isAt(CODE_POINT)) return undefined;
+    let units = "";
+    while (this.position < CODE_POINT.lastIndex) {
+      const digits = this.text.slice(this.position + 2, this.position += 6);
+      units += String.fromCharCode(parseInt(digits, 16));
     }
-    this.position += length;
-    return utf8(code);
-  }
-
-  #hex4(position: number): number | undefined {
-    const digits = this.text.slice(position, position + 4);
-    return HEX4.test(digits) ? parseInt(digits, 16) : undefined;
+    return utf8(units.codePointAt(0)!);
   }
 }
 

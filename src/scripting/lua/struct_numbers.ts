@@ -1,11 +1,32 @@
 /** Numbers of C structures as bytes, in text. */
 
+import type { Field } from "./struct_format.ts";
+
 const { fromCharCode } = String;
 
 const view = new DataView(new ArrayBuffer(8));
 
+export function packNumber(
+  { kind, size, isLittle }: Field,
+  value: number,
+): string {
+  return kind === "float"
+    ? packFloat(value, size, isLittle)
+    : packInteger(value, size, isLittle);
+}
+
+export function unpackNumber(
+  { kind, size, isLittle }: Field,
+  data: string,
+  place: number,
+): number {
+  return kind === "float"
+    ? unpackFloat(data, place, size, isLittle)
+    : unpackInteger(data, place, size, isLittle, kind === "signed");
+}
+
 /** A number as a `long`, of which the bytes above the eighth are 0. */
-export function packInteger(
+function packInteger(
   value: number,
   size: number,
   isLittle: boolean,
@@ -29,7 +50,7 @@ function toLong(value: number): bigint {
   return value >= -(2 ** 63) ? BigInt(Math.trunc(value)) : -(2n ** 63n);
 }
 
-export function packFloat(
+function packFloat(
   value: number,
   size: number,
   isLittle: boolean,
@@ -43,7 +64,7 @@ export function packFloat(
   return text;
 }
 
-export function unpackFloat(
+function unpackFloat(
   data: string,
   place: number,
   size: number,
@@ -57,7 +78,7 @@ export function unpackFloat(
     : view.getFloat64(0, isLittle);
 }
 
-export function unpackInteger(
+function unpackInteger(
   data: string,
   place: number,
   size: number,

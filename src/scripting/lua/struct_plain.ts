@@ -4,129 +4,53 @@
  */
 
 import { newPlaces } from "./items.ts";
-import { allocate, spend } from "./meter.ts";
-import {
-  packFloat,
-  packInteger,
-  unpackFloat,
-  unpackInteger,
-} from "./struct_numbers.ts";
+import { allocate, announceText, spend } from "./meter.ts";
+import { FIELD_BYTES, FIELD_STEPS, shortFormat } from "./struct_format.ts";
+import { packNumber, unpackNumber } from "./struct_numbers.ts";
 
-const enum Kind {
-  Unsigned,
-  Signed,
-  Float,
-  Text,
+function announce(fieldCount: number): void {
+  allocate(fieldCount * FIELD_BYTES);
+  spend(fieldCount * FIELD_STEPS);
 }
 
-interface Item {
-  readonly kind: Kind;
-  readonly size: number;
-  readonly isLittle: boolean;
-}
-
-interface Format {
-  readonly items: readonly Item[];
-  readonly size: number;
-}
-
-const SIZES: Readonly<Record<string, number>> = {
-  ...{ b: 1, B: 1, h: 2, H: 2, i: 4, I: 4, l: 8, L: 8, f: 4, d: 8, c: 1 },
-};
-const OPTION =
-  / *([<>]?) *([bBhHlLfd]|[iI][1-8]?(?!\d)|c(?:[1-9]\d{0,2})?(?!\d))/y;
-const FORMAT_LENGTH_MAX = 64;
-const FORMATS_MAX = 256;
-/** Bytes that an item takes at most, as a value and as a piece of a string. */
-const ITEM_BYTES = 64;
-const ITEM_STEPS = 8;
-
-/** By their texts; `null`: the library has to read it. */
-const formats = new Map<string, Format | null>();
-
-function formatOf(text: unknown): Format | null {
-  if (typeof text !== "string" || text.length > FORMAT_LENGTH_MAX) return null;
-  let format = formats.get(text);
-  if (format === undefined) {
-    if (formats.size === FORMATS_MAX) formats.clear();
-    format = readFormat(text);
-    formats.set(text, format);
-  }
-  return format;
-}
-
-function readFormat(text: string): Format | null {
-  const items: Item[] = [];
-  let isLittle = true;
-  let total = 0;
-  for (OPTION.lastIndex = 0; OPTION.lastIndex < text.length;) {
-    const found = OPTION.exec(text);
-    if (found === null) return null;
-    const [, order, option] = found;
-    if (order !== "") isLittle = order === "<";
-    const letter = option.charAt(0);
-    const size = Number(option.slice(1)) || SIZES[letter];
-    items.push({ kind: kindOf(letter), size, isLittle });
-    total += size;
-  }
-  return { items, size: total };
-}
-
-function kindOf(letter: string): Kind {
-  if (letter === "c") return Kind.Text;
-  if (letter === "f" || letter === "d") return Kind.Float;
-  return letter >= "a" ? Kind.Signed : Kind.Unsigned;
-}
-
-function announce({ items: { length } }: Format): void {
-  allocate(length * ITEM_BYTES);
-  spend(length * ITEM_STEPS);
-}
-
-/** `struct.pack` of a format and values; `undefined`: see the top of the file. */
+/** `struct.pack` of a format and values; `undefined` if the library has to do it. */
 export function packPlain(args: readonly unknown[]): string | undefined {
-  const format = formatOf(args[0]);
-  if (format === null) return undefined;
-  const { items } = format;
-  if (args.length <= items.length) return undefined;
-  announce(format);
+  const fields = shortFormat(args[0])?.packed;
+  if (fields === undefined || args.length <= fields.length) return undefined;
+  announce(fields.length);
   let text = "";
-  for (let index = 0; index < items.length; index++) {
-    const { isLittle, kind, size } = items[index];
+  for (let index = 0; index < fields.length; index++) {
+    const field = fields[index];
+    const { size } = field;
     const value = args[index + 1];
-    if (kind === Kind.Text) {
+    if (field.kind === "text") {
       if (typeof value !== "string" || value.length < size) return undefined;
+      announceText(value);
       text += value.length === size ? value : value.slice(0, size);
     } else if (typeof value !== "number" || value !== value) return undefined;
-    else if (kind === Kind.Float) text += packFloat(value, size, isLittle);
-    else text += packInteger(value, size, isLittle);
+    else text += packNumber(field, value);
   }
   return text;
 }
 
-/** `struct.unpack` of a format and a string; `undefined`: see the top of the file. */
+/** `struct.unpack` of a format and a string; `undefined` if the library has to do it. */
 export function unpackPlain(args: readonly unknown[]): unknown[] | undefined {
-  const format = formatOf(args[0]);
+  const format = shortFormat(args[0]);
   const data = args[1];
-  if (format === null || args.length !== 2 || typeof data !== "string") {
-    return undefined;
-  }
-  const { items } = format;
-  if (data.length < format.size) return undefined;
-  announce(format);
-  const values = newPlaces(items.length + 1);
+  if (format?.packed === undefined || args.length !== 2) return undefined;
+  if (typeof data !== "string" || data.length < format.size) return undefined;
+  const fields = format.packed;
+  announce(fields.length);
+  announceText(data);
+  const values = newPlaces(fields.length + 1);
   let place = 0;
-  for (let index = 0; index < items.length; index++) {
-    const { isLittle, kind, size } = items[index];
-    if (kind === Kind.Text) values[index] = data.slice(place, place + size);
-    else if (kind === Kind.Float) {
-      values[index] = unpackFloat(data, place, size, isLittle);
-    } else {
-      const isSigned = kind === Kind.Signed;
-      values[index] = unpackInteger(data, place, size, isLittle, isSigned);
-    }
-    place += size;
+  for (let index = 0; index < fields.length; index++) {
+    const field = fields[index];
+    if (field.kind === "text") {
+      values[index] = data.slice(place, place + field.size);
+    } else values[index] = unpackNumber(field, data, place);
+    place += field.size;
   }
-  values[items.length] = place + 1;
+  values[fields.length] = place + 1;
   return values;
 }

@@ -51,18 +51,9 @@ export function arraySize(
   counts: Int32Array,
   integers: number,
 ): { size: number; used: number } {
-  let sum = 0;
-  let size = 0;
-  let used = 0;
-  for (let bits = 0, power = 1; power / 2 < integers; bits++, power *= 2) {
-    if (counts[bits] > 0) {
-      sum += counts[bits];
-      if (sum > power / 2) {
-        size = power;
-        used = sum;
-      }
-    }
-    if (sum === integers) break;
+  let used = integers;
+  for (let bits = ARRAY_BITS_MAX; used > 0; used -= counts[bits--]) {
+    if (2 * used > 1 << bits) return { size: 1 << bits, used };
   }
-  return { size, used };
+  return { size: 0, used: 0 };
 }
