@@ -1,9 +1,20 @@
-/** How deep stars may nest before a pattern is taken as hostile. */
-const NESTING_MAX = 1000;
+/** A pattern with more segments after a star than this matches nothing. */
+const SEGMENTS_MAX = 1000;
+
+/** The result of an atom that does not match, instead of the index after it. */
+const MISMATCH = -1;
+
+const enum Code {
+  Star = 42,
+  QuestionMark = 63,
+  SetStart = 91,
+  Backslash = 92,
+}
 
 /**
- * Redis's glob match over byte strings (`stringmatchlen`): `*`, `?`, `[a-z]`,
- * `[^a]`, and `\` to take the next character as it is.
+ * Matches a byte string against a glob pattern: `*`, `?`, `[a-z]`, `[^a]`, and `\` to
+ * take the next character as it is. This is the algorithm of asm/base/glob.ts, for code
+ * that has no core.
  *
  * @example
  * ```ts
@@ -20,72 +31,65 @@ export function globMatches(
   text: string,
   options: { ignoreCase?: boolean } = {},
 ): boolean {
-  const ignoreCase = options.ignoreCase ?? false;
-  const fold = (s: string) =>
-    ignoreCase ? s.replace(/[A-Z]+/g, (upper) => upper.toLowerCase()) : s;
-  return matchFrom(fold(pattern), 0, fold(text), 0, { giveUp: false }, 0);
+  if (text === "") return pattern === "";
+  if (options.ignoreCase) return globMatches(lowered(pattern), lowered(text));
+  let at = 0;
+  let segmentCount = 0;
+  let segment = 0;
+  let segmentPlace = 0;
+  for (let place = 0; place < text.length;) {
+    const atom = afterStars(pattern, at);
+    if (atom > at) {
+      if (atom === pattern.length) break;
+      if (++segmentCount > SEGMENTS_MAX) return false;
+      segment = atom;
+      segmentPlace = place;
+    }
+    at = afterAtom(pattern, atom, text.charCodeAt(place++));
+    if (at !== MISMATCH) continue;
+    if (segmentCount === 0) return false;
+    at = segment;
+    place = ++segmentPlace;
+  }
+  return afterStars(pattern, at) === pattern.length;
 }
 
-function matchFrom(
-  pattern: string,
-  patternStart: number,
-  text: string,
-  textStart: number,
-  state: { giveUp: boolean },
-  nesting: number,
-): boolean {
-  if (nesting > NESTING_MAX) return false;
-  let p = patternStart;
-  let t = textStart;
-  while (p < pattern.length && t < text.length) {
-    const char = pattern[p];
-    if (char === "*") {
-      while (pattern[p + 1] === "*") p++;
-      if (p + 1 === pattern.length) return true;
-      for (; t < text.length; t++) {
-        if (matchFrom(pattern, p + 1, text, t, state, nesting + 1)) return true;
-        if (state.giveUp) return false;
-      }
-      // The part behind this star occurs nowhere in the rest: a longer match of
-      // an earlier star cannot help, which keeps the search polynomial.
-      state.giveUp = true;
-      return false;
-    }
-    if (char === "[") {
-      const set = matchSet(pattern, p + 1, text[t]);
-      if (!set.isMatch) return false;
-      p = set.end;
-    } else if (char !== "?") {
-      if (char === "\\" && p + 1 < pattern.length) p++;
-      if (pattern[p] !== text[t]) return false;
-    }
-    p++;
-    t++;
-  }
-  // Stars that are left match nothing, but only after some text: "*" does
-  // not match the empty text in Redis.
-  if (t === text.length && t > textStart) { while (pattern[p] === "*") p++; }
-  return p >= pattern.length && t === text.length;
+function lowered(text: string): string {
+  return text.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
 }
 
-/** Matches one character against the set that starts at `start`, just after `[`. */
-function matchSet(
-  pattern: string,
-  start: number,
-  char: string,
-): { isMatch: boolean; end: number } {
-  const isNegated = pattern[start] === "^";
-  let p = isNegated ? start + 1 : start;
-  let isMatch = false;
-  for (; p < pattern.length && pattern[p] !== "]"; p++) {
-    if (pattern[p] === "\\" && p + 1 < pattern.length) {
-      p++;
-      if (pattern[p] === char) isMatch = true;
-    } else if (pattern[p + 1] === "-" && p + 2 < pattern.length) {
-      const [low, high] = [pattern[p], pattern[p + 2]].sort();
-      if (char >= low && char <= high) isMatch = true;
-      p += 2;
-    } else if (pattern[p] === char) isMatch = true;
+function afterStars(pattern: string, at: number): number {
+  while (at < pattern.length && pattern.charCodeAt(at) === Code.Star) at++;
+  return at;
+}
+
+/** Returns the index after the atom at `at` if that matches the byte, or MISMATCH. */
+function afterAtom(pattern: string, at: number, byte: number): number {
+  if (at === pattern.length) return MISMATCH;
+  let atom = pattern.charCodeAt(at++);
+  if (atom === Code.SetStart) return afterSet(pattern, at, byte);
+  if (atom === Code.QuestionMark) return at;
+  if (atom === Code.Backslash && at < pattern.length) {
+    atom = pattern.charCodeAt(at++);
   }
-  return { isMatch: isMatch !== isNegated, end: p };
+  return atom === byte ? at : MISMATCH;
+}
+
+/** `afterAtom` for the set whose content starts at `start`. A single member is a range of one. */
+function afterSet(pattern: string, start: number, byte: number): number {
+  const { length } = pattern;
+  const isComplement = pattern[start] === "^";
+  let isMember = false;
+  let at = isComplement ? start + 1 : start;
+  while (at < length && pattern[at] !== "]") {
+    const first = pattern[at] === "\\" && at + 1 < length ? at + 1 : at;
+    const isRange = first === at && at + 2 < length && pattern[at + 1] === "-";
+    const last = isRange ? at + 2 : first;
+    // The ends of a range may come in either order.
+    isMember ||=
+      (byte - pattern.charCodeAt(first)) * (byte - pattern.charCodeAt(last)) <=
+        0;
+    at = last + 1;
+  }
+  return isMember === isComplement ? MISMATCH : Math.min(at + 1, length);
 }

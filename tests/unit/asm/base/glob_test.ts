@@ -7,78 +7,40 @@ const { call } = kernels;
 const lower = (byte: number) => byte >= 65 && byte <= 90 ? byte + 32 : byte;
 const signed = (byte: number) => byte << 24 >> 24;
 
-/** Reads one set behind `[` at `p`; where it ends, and whether it matches. */
-function matchSet(pat: Uint8Array, p: number, byte: number, noCase: boolean) {
-  const fold = noCase ? lower : (b: number) => b;
-  let i = p + 1;
-  const negated = pat[i] === 0x5e;
-  if (negated) i++;
-  let match = false;
-  for (;; i++) {
-    const left = pat.length - i;
-    if (left <= 0) {
-      i--;
-      break;
-    }
-    if (pat[i] === 0x5c && left >= 2) {
-      if (pat[++i] === byte) match = true;
-    } else if (pat[i] === 0x5d) {
-      break;
-    } else if (left >= 3 && pat[i + 1] === 0x2d) {
-      let [low, high] = [pat[i], pat[i + 2]];
-      if (signed(low) > signed(high)) [low, high] = [high, low];
-      const wanted = signed(fold(byte));
-      if (wanted >= signed(fold(low)) && wanted <= signed(fold(high))) {
-        match = true;
-      }
-      i += 2;
-    } else if (fold(pat[i]) === fold(byte)) match = true;
-  }
-  return { end: i, match: match !== negated };
+const ATOM = /\[(\^?)((?:\\.|[^\]]-.|[^\]])*)\]?|\\?(.)/gs;
+const MEMBER = /\\(.)|(.)(?:-(.))?/gs;
+
+type Fold = (byte: number) => number;
+
+function isMember(members: string, byte: number, fold: Fold): boolean {
+  const rank = (each: number) => signed(fold(each));
+  return [...members.matchAll(MEMBER)].some(([, escaped, from, to = from]) => {
+    if (escaped !== undefined) return escaped.charCodeAt(0) === byte;
+    const ends = [from, to].map((end) => signed(end.charCodeAt(0)));
+    return rank(Math.min(...ends)) <= rank(byte) &&
+      rank(byte) <= rank(Math.max(...ends));
+  });
 }
 
-/** The recursive definition, star by star. */
-function model(
-  pat: Uint8Array,
-  str: Uint8Array,
-  noCase: boolean,
-  give: { up: boolean } = { up: false },
-  depth = 0,
-): boolean {
-  if (depth > 1000) return false;
-  const fold = noCase ? lower : (b: number) => b;
-  let p = 0;
-  let s = 0;
-  while (p < pat.length && s < str.length) {
-    if (pat[p] === 0x2a) {
-      while (pat[p + 1] === 0x2a) p++;
-      if (pat.length - p === 1) return true;
-      for (; s < str.length; s++) {
-        if (
-          model(pat.subarray(p + 1), str.subarray(s), noCase, give, depth + 1)
-        ) {
-          return true;
-        }
-        if (give.up) return false;
-      }
-      give.up = true;
-      return false;
-    } else if (pat[p] === 0x5b) {
-      const { end, match } = matchSet(pat, p, str[s], noCase);
-      if (!match) return false;
-      p = end;
-    } else if (pat[p] !== 0x3f) {
-      if (pat[p] === 0x5c && pat.length - p >= 2) p++;
-      if (fold(pat[p]) !== fold(str[s])) return false;
-    }
-    p++;
-    s++;
-    if (s === str.length) {
-      while (pat[p] === 0x2a) p++;
-      break;
-    }
+/** Tracks all places in the text that the atoms so far can reach. */
+function model(pattern: Uint8Array, text: Uint8Array, noCase: boolean) {
+  if (text.length === 0) return pattern.length === 0;
+  const fold: Fold = noCase ? lower : (byte) => byte;
+  const atoms = String.fromCharCode(...pattern).matchAll(ATOM);
+  let places = [0];
+  for (const [atom, caret, members, literal] of atoms) {
+    const accepts = (byte: number) =>
+      literal === undefined
+        ? isMember(members, byte, fold) !== (caret === "^")
+        : atom === "?" || fold(literal.charCodeAt(0)) === fold(byte);
+    places = atom === "*"
+      ? [...text.keys(), text.length].slice(places[0])
+      : places.filter((at) => at < text.length && accepts(text[at])).map((at) =>
+        at + 1
+      );
+    if (places.length === 0) return false;
   }
-  return p >= pat.length && s === str.length;
+  return places.includes(text.length);
 }
 
 function match(pattern: string, text: string, noCase = false): boolean {
@@ -123,7 +85,7 @@ Deno.test("patterns match as in Redis", () => {
   assert.ok(!match("[\x01-\xff]", "a"));
 });
 
-Deno.test("random patterns match as the recursive definition does", () => {
+Deno.test("random patterns match as their automaton does", () => {
   const next = random(1);
   const alphabet = bytes("aAbB**??[[]]^-\\z\xe9\x00");
   for (let i = 0; i < 300_000; i++) {
