@@ -1,164 +1,106 @@
 /**
- * Glob patterns as Redis matches them (KEYS, SCAN, PSUBSCRIBE, CONFIG GET):
- * `*`, `?`, `[set]` with ranges and `^`, and `\` before any of them.
+ * Glob patterns (KEYS, SCAN, PSUBSCRIBE): `*`, `?`, `[set]` with ranges and `^`, and `\`
+ * before any of them.
  *
- * Redis recurses at each `*` and gives up once the last star has failed; the
- * same answers come from going back to the last star only, which needs no
- * stack. Reading behind the end of a pattern gives NUL, as Redis's strings
- * have one there. Oddities kept: nothing matches the empty string but the
- * empty pattern; the part behind a star never matches nothing; ranges compare
- * signed bytes; more than 1000 stars never match.
+ * Stars divide a pattern into segments of atoms, and an atom matches one byte. Each
+ * segment takes the earliest place at which it fits, so only the latest segment is ever
+ * moved, and a match takes O(pattern * text) time and no memory.
+ *
+ * For compatibility with Redis, only the empty pattern matches the empty string, ranges
+ * compare signed bytes, and a set may lack its `]`.
  */
 import { lowerByte } from "./bytes";
 
-/** Stars that have something behind them; beyond, Redis refuses to match. */
-const STARS_MAX: u32 = 1000;
+/** A pattern with more segments after a star than this matches nothing. */
+const SEGMENTS_MAX: u32 = 1000;
 
-let pattern: u32 = 0;
-let patternLength: u32 = 0;
-let noCase: bool = false;
-/** Where `matchSet` stopped: the set's last byte. */
-let setEnd: u32 = 0;
+const STAR: u32 = 0x2a;
+const DASH: u32 = 0x2d;
+const QUESTION_MARK: u32 = 0x3f;
+const SET_START: u32 = 0x5b;
+const BACKSLASH: u32 = 0x5c;
+const SET_END: u32 = 0x5d;
+const CARET: u32 = 0x5e;
 
-// @ts-ignore: decorator
-@inline
-function at(index: u32): u32 {
-  return index < patternLength ? <u32> load<u8>(pattern + index) : 0;
-}
-
-// @ts-ignore: decorator
-@inline
-function same(a: u32, b: u32): bool {
-  return a == b || noCase && lowerByte(a) == lowerByte(b);
-}
-
-/** A byte as C's plain char sees it, in lower case when case is ignored. */
-// @ts-ignore: decorator
-@inline
-function signed(byte: u32): i32 {
-  return <i32> extend8(noCase ? lowerByte(byte) : byte);
-}
+/** The result of an atom that does not match, instead of the address after it. */
+const MISMATCH: u32 = 0;
 
 // @ts-ignore: decorator
 @inline
-function extend8(byte: u32): i32 {
-  return <i32> <i8> byte;
+function byteAt(ptr: u32): u32 {
+  return <u32>load<u8>(ptr);
 }
 
-/** Whether `byte` is in the range `from`-`to`, given in either order. */
-function inRange(from: u32, to: u32, byte: u32): bool {
-  // Redis swaps by the bytes as written, before it looks at case.
-  const swap = extend8(from) > extend8(to);
-  const low = signed(swap ? to : from);
-  const high = signed(swap ? from : to);
-  const wanted = signed(byte);
-  return wanted >= low && wanted <= high;
+/** The value by which ranges compare a byte. */
+// @ts-ignore: decorator
+@inline
+function rankOf(byte: u32, ignoreCase: bool): i32 {
+  return <i32><i8>(ignoreCase ? lowerByte(byte & 255) : byte);
 }
 
-/** Whether `byte` is in the set that starts behind the `[` at `index`. */
-function matchSet(index: u32, byte: u32): bool {
-  let i = index + 1;
-  const negated = at(i) == 0x5e;
-  if (negated) i++;
-  let match = false;
-  while (true) {
-    const member = at(i);
-    const left = i < patternLength ? patternLength - i : 0;
-    if (member == 0x5c && left >= 2) {
-      i++;
-      // Even when case is ignored an escaped byte must be the same byte.
-      if (at(i) == byte) match = true;
-    } else if (left == 0) {
-      i--;
-      break;
-    } else if (member == 0x5d) {
-      break;
-    } else if (left >= 3 && at(i + 1) == 0x2d) {
-      if (inRange(member, at(i + 2), byte)) match = true;
-      i += 2;
-    } else if (same(member, byte)) {
-      match = true;
+/** `afterAtom` for the set whose content starts at `at`. A single member is a range of one. */
+function afterSet(at: u32, end: u32, byte: u32, ignoreCase: bool): u32 {
+  const isComplement = at < end && byteAt(at) == CARET;
+  const rank = rankOf(byte, ignoreCase);
+  let hits: u32 = 0;
+  for (at += u32(isComplement); at < end && byteAt(at) != SET_END; at++) {
+    if (byteAt(at) == BACKSLASH && at + 1 < end) {
+      // An escaped member is always case-sensitive.
+      hits |= u32(byteAt(++at) == byte);
+      continue;
     }
-    i++;
+    const first = <i32>load<i8>(at);
+    if (at + 2 < end && byteAt(at + 1) == DASH) at += 2;
+    const last = <i32>load<i8>(at);
+    hits |= u32(rankOf(min(first, last), ignoreCase) <= rank) & u32(rank <= rankOf(max(first, last), ignoreCase));
   }
-  setEnd = i;
-  return match != negated;
+  return hits == u32(isComplement) ? MISMATCH : min(at + 1, end);
 }
 
-/**
- * Whether the pattern at `index` matches one byte; leaves the index behind
- * what it used in `setEnd`.
- */
+/** Returns the address after the atom at `at` if that matches the byte, or MISMATCH. */
 // @ts-ignore: decorator
 @inline
-function matchOne(index: u32, byte: u32): bool {
-  let wanted = at(index);
-  setEnd = index;
-  if (wanted == 0x3f) return true;
-  if (wanted == 0x5b) return matchSet(index, byte);
-  if (wanted == 0x5c && patternLength - index >= 2) {
-    setEnd = index + 1;
-    wanted = at(setEnd);
-  }
-  return same(wanted, byte);
+function afterAtom(at: u32, end: u32, byte: u32, ignoreCase: bool): u32 {
+  let atom = byteAt(at++);
+  if (atom == SET_START) return afterSet(at, end, byte, ignoreCase);
+  if (atom == QUESTION_MARK) return at;
+  if (atom == BACKSLASH && at < end) atom = byteAt(at++);
+  return atom == byte || ignoreCase && lowerByte(atom) == lowerByte(byte) ? at : MISMATCH;
 }
 
-/** Whether a byte is `*`, `?`, `[` or a backslash. */
 // @ts-ignore: decorator
 @inline
-function isSpecial(byte: u32): bool {
-  return byte == 0x2a || byte == 0x3f || byte == 0x5b || byte == 0x5c;
+function afterStars(at: u32, end: u32): u32 {
+  while (at < end && byteAt(at) == STAR) at++;
+  return at;
 }
 
-/** Whether the string matches the pattern. */
-export function globMatch(
-  patternPtr: u32,
-  patternBytes: u32,
-  ptr: u32,
-  length: u32,
-  ignoreCase: bool,
-): bool {
-  // Most patterns begin with plain bytes, at which most strings fail. The loop below must see the string's last byte.
-  let p: u32 = 0;
-  for (; !ignoreCase && p < patternBytes && p + 1 < length; p++) {
-    const wanted = <u32> load<u8>(patternPtr + p);
-    if (isSpecial(wanted)) break;
-    if (wanted != <u32> load<u8>(ptr + p)) return false;
+/** Whether the text matches the pattern. */
+export function globMatch(pattern: u32, patternBytes: u32, text: u32, textBytes: u32, ignoreCase: bool): bool {
+  if (textBytes == 0) return patternBytes == 0;
+  const patternEnd = pattern + patternBytes;
+  const textEnd = text + textBytes;
+  // Most patterns begin with plain bytes, at which most texts fail.
+  for (const end = pattern + (ignoreCase ? 0 : min(patternBytes, textBytes)); pattern < end; pattern++) {
+    const atom = byteAt(pattern);
+    if (atom == STAR || atom == QUESTION_MARK || atom == SET_START || atom == BACKSLASH) break;
+    if (atom != byteAt(text++)) return false;
   }
-  let s = p;
-  pattern = patternPtr;
-  patternLength = patternBytes;
-  noCase = ignoreCase;
-  let stars: u32 = 0;
-  /** Pattern behind the last star, and where the string is tried from. */
-  let starPattern: u32 = 0;
-  let starString: u32 = 0;
-  while (true) {
-    let failed = false;
-    while (p < patternLength && s < length) {
-      if (at(p) == 0x2a) {
-        while (at(p + 1) == 0x2a) p++;
-        if (patternLength - p == 1) return true;
-        if (++stars > STARS_MAX) return false;
-        starPattern = ++p;
-        starString = s;
-        continue;
-      }
-      if (!matchOne(p, <u32> load<u8>(ptr + s))) {
-        failed = true;
-        break;
-      }
-      p = setEnd + 1;
-      s++;
-      if (s == length) {
-        while (at(p) == 0x2a) p++;
-        break;
-      }
+  let segmentCount: u32 = 0;
+  let segment: u32 = 0;
+  let segmentPlace: u32 = 0;
+  while (text < textEnd) {
+    if (pattern < patternEnd && byteAt(pattern) == STAR) {
+      segment = pattern = afterStars(pattern, patternEnd);
+      segmentPlace = text;
+      if (segment == patternEnd) break;
+      if (++segmentCount > SEGMENTS_MAX) return false;
     }
-    if (!failed && p >= patternLength && s == length) return true;
-    if (stars == 0 || ++starString >= length) break;
-    p = starPattern;
-    s = starString;
+    pattern = pattern < patternEnd ? afterAtom(pattern, patternEnd, byteAt(text++), ignoreCase) : MISMATCH;
+    if (pattern != MISMATCH) continue;
+    if (segmentCount == 0) return false;
+    pattern = segment;
+    text = ++segmentPlace;
   }
-  return false;
+  return afterStars(pattern, patternEnd) == patternEnd;
 }

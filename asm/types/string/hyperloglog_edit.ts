@@ -41,7 +41,7 @@ const SPARSE_VALUE_MAX: u32 = 32;
 const VAL_LENGTH_MAX: u32 = 4;
 const ZERO_LENGTH_MAX: u32 = 64;
 /** Setting a register makes a sparse one at most this much longer. */
-const SPLIT_BYTES: u32 = 3;
+export const SPLIT_BYTES: u32 = 3;
 /** Room for that, and for a last XZERO that lacks its second byte. */
 const SPLIT_ROOM_BYTES: u32 = 4;
 /** Runs looked at for two that can be joined. */

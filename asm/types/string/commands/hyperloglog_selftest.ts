@@ -1,20 +1,21 @@
-/** PFSELFTEST: the tests Redis runs on registers and on the estimate. */
+/**
+ * PFSELFTEST: grows a HyperLogLog beside a model, which has one byte per register, and
+ * compares the two whenever the number of elements has doubled. It is deterministic.
+ */
 import { alloc, free } from "../../../base/memory";
-import { random32 } from "../../../keyspace/random";
 import {
   cardinality,
   countOf,
-  DENSE_BYTES,
-  denseGet,
-  denseSet,
+  countUnion,
   elementIndex,
   elementValue,
   EMPTY_BYTES,
-  HEADER_BYTES,
   isDense,
   lookAt,
   REGISTERS,
-  sparseToDense,
+  union,
+  unionClear,
+  unionMerge,
   writeEmpty,
 } from "../../../structures/hyperloglog";
 import {
@@ -22,6 +23,7 @@ import {
   editData,
   editLength,
   editSet,
+  SPLIT_BYTES,
 } from "../hyperloglog_edit";
 
 /** Results of `hllSelfTest`. */
@@ -32,8 +34,14 @@ const DISAGREEMENT: u32 = 3;
 const BIG_ERROR: u32 = 4;
 const OUT_OF_MEMORY: u32 = 5;
 
-const REGISTER_CYCLES: u32 = 1000;
-const ELEMENTS: u32 = 10_000_000;
+const ELEMENTS: u32 = 1 << 22;
+/** The relative error that is accepted: about four times the standard error. */
+const TOLERANCE: f64 = 0.03;
+const REGISTER_MAX: u32 = 63;
+/** Additions to the sparse encoding take linear time, so the test leaves it at this size. */
+const SPARSE_BYTES_MAX: u32 = 8192;
+
+const ELEMENT: u32 = <u32>memory.data(8, 8);
 
 /** Figures of the fault that was found, for the error reply. */
 let detailFirst: f64 = 0;
@@ -52,81 +60,66 @@ function fail(code: u32, first: f64, second: f64, third: f64): u32 {
   return code;
 }
 
-/** Each register keeps what it is given, whatever its neighbours get. */
-function testRegisters(registers: u32, expected: u32): u32 {
-  for (let cycle: u32 = 0; cycle < REGISTER_CYCLES; cycle++) {
-    for (let i: u32 = 0; i < REGISTERS; i++) {
-      const value = random32() & 63;
-      store<u8>(expected + i, <u8>value);
-      denseSet(registers, i, value);
-    }
-    for (let i: u32 = 0; i < REGISTERS; i++) {
-      const wanted = <u32>load<u8>(expected + i);
-      const value = denseGet(registers, i);
-      if (value != wanted) {
-        return fail(BAD_REGISTER, <f64>i, <f64>wanted, <f64>value);
-      }
-    }
-  }
-  return PASSED;
+/** Raises a register in both the model and the HyperLogLog; false when out of memory. */
+function raise(model: u32, index: u32, value: u32): bool {
+  store<u8>(model + index, max<u32>(load<u8>(model + index), value));
+  return editSet(index, value) >= 0;
 }
 
-/** Compares the dense one at `dense` with what is edited after `count` elements. */
-function testEstimate(dense: u32, count: u32, bytesMax: u32): u32 {
-  if (count < bytesMax / 2 && isDense(editData)) {
-    return fail(SPARSE_NOT_USED, 0, 0, 0);
+/** Compares the registers and the estimate with the model's, and leaves the estimate in `cardinality`. */
+function compare(model: u32): u32 {
+  unionClear();
+  if (!unionMerge(editData, editLength)) return DISAGREEMENT;
+  for (let i: u32 = 0; i < REGISTERS; i++) {
+    const expected = load<u8>(model + i);
+    const actual = load<u8>(union + i);
+    if (actual != expected) return fail(BAD_REGISTER, <f64>i, <f64>expected, <f64>actual);
   }
-  countOf(editData, editLength);
-  const other = cardinality;
-  countOf(dense, DENSE_BYTES);
-  if (cardinality != other) return fail(DISAGREEMENT, 0, 0, 0);
-  // Six times the standard error. Of ten elements two may collide.
-  const standard = 1.04 / sqrt<f64>(<f64>REGISTERS);
-  const limit = count == 10 ? 1 : ceil<f64>(standard * 6 * <f64>count);
-  const error = abs<f64>(<f64>count - <f64>cardinality);
-  return error > limit ? fail(BIG_ERROR, <f64>count, error, 0) : PASSED;
+  countUnion();
+  const estimate = cardinality;
+  return countOf(editData, editLength) && cardinality == estimate ? PASSED : DISAGREEMENT;
 }
 
-/** Adds elements that differ to a dense and to a sparse one. */
-function testElements(dense: u32, element: u32, bytesMax: u32): u32 {
-  const seed = <u64>random32() << 32 | <u64>random32();
-  let checkpoint: u32 = 1;
+function testGrowth(model: u32, bytesMax: u32): u32 {
   for (let count: u32 = 1; count <= ELEMENTS; count++) {
-    store<u64>(element, <u64>count ^ seed);
-    lookAt(element, 8);
-    const registers = dense + HEADER_BYTES;
-    if (denseGet(registers, elementIndex) < elementValue) {
-      denseSet(registers, elementIndex, elementValue);
-    }
-    if (editSet(elementIndex, elementValue) < 0) {
-      return fail(OUT_OF_MEMORY, 0, 0, 0);
-    }
-    if (count != checkpoint) continue;
-    const result = testEstimate(dense, count, bytesMax);
+    store<u32>(ELEMENT, count);
+    lookAt(ELEMENT, 4);
+    if (!raise(model, elementIndex, elementValue)) return OUT_OF_MEMORY;
+    if (popcnt(count) != 1) continue;
+    const result = compare(model);
     if (result != PASSED) return result;
-    checkpoint *= 10;
+    const error = abs(<f64>cardinality - <f64>count);
+    if (error > ceil(TOLERANCE * <f64>count)) return fail(BIG_ERROR, <f64>count, error, 0);
+    if (isDense(editData) && EMPTY_BYTES + count * SPLIT_BYTES <= bytesMax) return SPARSE_NOT_USED;
   }
   return PASSED;
 }
 
-/** Runs all tests, which takes a while: 0, or what failed. */
-export function hllSelfTest(bytesMax: u32): u32 {
-  const dense = alloc(DENSE_BYTES);
-  const expected = alloc(REGISTERS);
-  const sparse = alloc(EMPTY_BYTES);
-  let result = OUT_OF_MEMORY;
-  editBlock(sparse, EMPTY_BYTES, bytesMax);
-  if (dense != 0 && expected != 0 && sparse != 0) {
-    writeEmpty(sparse);
-    sparseToDense(sparse, EMPTY_BYTES, dense);
-    result = testRegisters(dense + HEADER_BYTES, expected);
-    if (result == PASSED) {
-      sparseToDense(sparse, EMPTY_BYTES, dense);
-      result = testElements(dense, expected, bytesMax);
+/** Covers the values that hashes rarely give. A stride of three meets every alignment in a byte. */
+function testHighValues(model: u32): u32 {
+  let result = PASSED;
+  for (let value: u32 = 1; value <= REGISTER_MAX && result == PASSED; value++) {
+    for (let index = value % 3; index < REGISTERS; index += 3) {
+      if (!raise(model, index, value)) return OUT_OF_MEMORY;
     }
+    result = compare(model);
   }
-  free(dense);
-  free(expected);
+  return result;
+}
+
+/** Runs the test with a limit for the sparse encoding. Returns 0, or what failed. */
+export function hllSelfTest(bytesMax: u32): u32 {
+  bytesMax = min(bytesMax, SPARSE_BYTES_MAX);
+  const model = alloc(REGISTERS);
+  editBlock(alloc(EMPTY_BYTES), EMPTY_BYTES, bytesMax);
+  let result = OUT_OF_MEMORY;
+  if (model != 0 && editData != 0) {
+    memory.fill(model, 0, REGISTERS);
+    writeEmpty(editData);
+    result = testGrowth(model, bytesMax);
+    if (result == PASSED) result = testHighValues(model);
+  }
+  free(model);
   free(editData);
   return result;
 }

@@ -7,21 +7,17 @@
 import { arcSine, cosine, sine } from "../../../base/trigonometry";
 
 /** Ends of the coordinates that can be stored (EPSG:900913). */
-const LONGITUDE_MAX: f64 = 180;
-const LATITUDE_MAX: f64 = 85.05112878;
+export const LONGITUDE_MAX: f64 = 180;
+export const LATITUDE_MAX: f64 = 85.05112878;
 
 export const STEP_MAX: u32 = 26;
 
 const EARTH_RADIUS_M: f64 = 6372797.560856;
 const RADIANS_A_DEGREE: f64 = Math.PI / 180.0;
 
-/** Where `geoDecode` found the middle of a cell, and the ends of `cellOf`. */
+/** Where `geoDecode` found the middle of a cell. */
 export let longitude: f64 = 0;
 export let latitude: f64 = 0;
-export let west: f64 = 0;
-export let east: f64 = 0;
-export let south: f64 = 0;
-export let north: f64 = 0;
 
 export function geoLongitude(): f64 {
   return longitude;
@@ -56,37 +52,35 @@ function gather(bits: u64): u32 {
   return <u32>(bits | bits >> 16);
 }
 
-/** The hash of a place in so many bits a coordinate; latitudes reach to `latitudeMax`. */
-function encode(x: f64, y: f64, step: u32, latitudeMax: f64): u64 {
-  const cells = <f64>(<u64>1 << step);
-  const fromSouth = (y + latitudeMax) / (latitudeMax + latitudeMax) * cells;
-  const fromWest = (x + LONGITUDE_MAX) / (LONGITUDE_MAX + LONGITUDE_MAX) *
-    cells;
-  return spread(<u32>fromSouth) | spread(<u32>fromWest) << 1;
+/** The hash of a cell of the grid. */
+export function interleave(column: u32, row: u32): u64 {
+  return spread(row) | spread(column) << 1;
 }
 
-/** The hash of a place in so many bits a coordinate. */
-export function hashOf(x: f64, y: f64, step: u32): u64 {
-  return encode(x, y, step, LATITUDE_MAX);
+/** The column or row of a coordinate, on an axis from `-limit` to `limit` that has 2^step of them. */
+// @ts-ignore: decorator
+@inline
+export function gridIndex(degrees: f64, limit: f64, step: u32): u32 {
+  return <u32>((degrees + limit) / (limit + limit) * <f64>(<u64>1 << step));
+}
+
+/** The coordinate at which such a column or row begins. */
+// @ts-ignore: decorator
+@inline
+export function gridEdge(index: f64, limit: f64, step: u32): f64 {
+  // This is 2^-step, so multiplying by it is exact.
+  const share = reinterpret<f64>(<u64>(1023 - step) << 52);
+  return index * share * (limit + limit) - limit;
+}
+
+/** The hash of a place in the finest grid; latitudes reach to `latitudeMax`. */
+function encode(x: f64, y: f64, latitudeMax: f64): u64 {
+  return interleave(gridIndex(x, LONGITUDE_MAX, STEP_MAX), gridIndex(y, latitudeMax, STEP_MAX));
 }
 
 /** The score of a place. */
 export function geoEncode(x: f64, y: f64): f64 {
-  return <f64>hashOf(x, y, STEP_MAX);
-}
-
-/** Finds the ends of the cell of a hash: `west`, `east`, `south`, `north`. */
-export function cellOf(hash: u64, step: u32): void {
-  // This is 2^-step, so multiplying by it is exact.
-  const share = reinterpret<f64>(<u64>(1023 - step) << 52);
-  const row = <f64>gather(hash);
-  const column = <f64>gather(hash >> 1);
-  const height = LATITUDE_MAX + LATITUDE_MAX;
-  const width = LONGITUDE_MAX + LONGITUDE_MAX;
-  south = row * share * height - LATITUDE_MAX;
-  north = (row + 1) * share * height - LATITUDE_MAX;
-  west = column * share * width - LONGITUDE_MAX;
-  east = (column + 1) * share * width - LONGITUDE_MAX;
+  return <f64>encode(x, y, LATITUDE_MAX);
 }
 
 /**
@@ -108,18 +102,25 @@ function clamp(value: f64, most: f64): f64 {
   return abs<f64>(value) > most ? copysign<f64>(most, value) : value;
 }
 
+/** The coordinate in the middle of a column or row of the finest grid. */
+// @ts-ignore: decorator
+@inline
+function gridMiddle(index: f64, limit: f64): f64 {
+  return clamp((gridEdge(index, limit, STEP_MAX) + gridEdge(index + 1, limit, STEP_MAX)) / 2, limit);
+}
+
 /** Finds the place that a score stands for: `longitude`, `latitude`. */
 export function geoDecode(score: f64): void {
-  cellOf(bitsOf(score), STEP_MAX);
-  longitude = clamp((west + east) / 2, LONGITUDE_MAX);
-  latitude = clamp((south + north) / 2, LATITUDE_MAX);
+  const hash = bitsOf(score);
+  longitude = gridMiddle(<f64>gather(hash >> 1), LONGITUDE_MAX);
+  latitude = gridMiddle(<f64>gather(hash), LATITUDE_MAX);
 }
 
 /** The 52 bits of the standard geohash of a score. */
 export function standardHash(score: f64): u64 {
   geoDecode(score);
   // Latitudes of the standard reach to the poles.
-  return encode(longitude, latitude, STEP_MAX, 90);
+  return encode(longitude, latitude, 90);
 }
 
 // @ts-ignore: decorator
