@@ -74,7 +74,7 @@ const NO_SENTINEL =
 const NO_MEMORY_TEST =
   "AiKv has no memory test. Use memtester or memtest86+ instead.\n";
 const MEMORY_TEST_USAGE =
-  "Please specify the amount of memory to test in megabytes.\nExample: aikv-server --test-memory 4096\n\n";
+  "--test-memory needs a size in megabytes.\nExample: aikv-server --test-memory 4096\n\n";
 const CHECK_SYSTEM =
   "AiKv does not fork, so overcommit, huge pages and copy-on-write need no check.\n";
 

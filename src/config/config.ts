@@ -396,7 +396,7 @@ export class Config<Own extends Option = never> {
       if (reason === null) continue;
       this.environment.log(
         "warning",
-        `Failed applying new configuration. Possibly related to new ${name} setting. Restoring previous settings.`,
+        `CONFIG SET could not apply ${name}, and rolls back its changes.`,
       );
       this.#restore(assignments, before, [...pending.keys()]);
       return { name, reason };
@@ -415,7 +415,7 @@ export class Config<Own extends Option = never> {
       if (error) {
         this.environment.log(
           "warning",
-          `Failed restoring failed CONFIG SET command. Error setting ${name} to '${
+          `CONFIG SET could not roll ${name} back to '${
             before[index]
           }': ${error}`,
         );

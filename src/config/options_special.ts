@@ -144,7 +144,7 @@ function parseOomScores(
   const [master, replica, child] = values.map((v) => Number(v.value));
   if (replica < master || child < replica) {
     warn(
-      "The oom-score-adj-values configuration may not work for non-privileged processes! Please consult the documentation.",
+      "oom-score-adj-values are not in ascending order. Lowering a score may need the CAP_SYS_RESOURCE capability.",
     );
   }
   return { value: [master, replica, child] };

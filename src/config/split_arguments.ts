@@ -1,6 +1,6 @@
 /**
- * Redis's way to split a line into arguments and to quote one
- * (`sdssplitargs` and `sdscatrepr`). Byte strings in, byte strings out.
+ * Splits a line into arguments, and quotes one, in the syntax of redis.conf.
+ * All texts are byte strings.
  */
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -58,7 +58,7 @@ function readSingleQuoted(line: string, start: number): Quoted | null {
   return null;
 }
 
-/** A closing quote must be followed by a space or by nothing. */
+/** Ends a quoted part, which also has to be the end of its argument. */
 function closing(line: string, end: number, text: string): Quoted | null {
   const next = line[end + 1];
   return next === undefined || isSpace(next) ? { text, end } : null;

@@ -1,4 +1,4 @@
-/** Texts for the core's problems with RDB bytes, in Redis's words where it has any. */
+/** Texts for the core's problems with RDB bytes. Redis's test suite matches several of them. */
 
 import {
   keyMetadataText,
@@ -36,16 +36,16 @@ const TEXTS: readonly string[] = [
   "Duplicate zset fields detected",
   "Zset with NAN score detected",
   "Duplicate hash fields detected",
-  "Stream node key entry is not the size of a stream ID",
+  "A stream node has an ID of the wrong length",
   "Stream listpack integrity check failed.",
   "Empty listpack inside stream",
   "Listpack re-added with existing key",
   "Stream length inconsistent with rax entries",
   "Duplicated consumer group name",
-  "Duplicated global PEL entry loading stream consumer group",
+  "A consumer group has the same pending entry twice",
   "Duplicate stream consumer detected.",
-  "Consumer entry not found in group global PEL",
-  "Stream consumer PEL entry already has a consumer assigned",
+  "A consumer has a pending entry that its group lacks",
+  "A pending entry is assigned twice",
   "Stream CG PEL entry without consumer",
   "Invalid length",
   "Invalid expiry of a hash field",

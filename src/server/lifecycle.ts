@@ -186,7 +186,7 @@ export class ServerLifecycle implements Lifecycle {
     if (!isSaved) {
       log.warning(
         options.force
-          ? "Error trying to save the DB. Exit anyway."
+          ? "The final snapshot failed, but the shutdown is forced."
           : "Error trying to save the DB, can't exit.",
       );
     }
@@ -197,7 +197,7 @@ export class ServerLifecycle implements Lifecycle {
       )
     ) {
       log.warning(
-        "Errors trying to shut down the server. Check the logs for more information.",
+        "Errors trying to shut down, as logged above. The server keeps running.",
       );
       return false;
     }
@@ -285,7 +285,7 @@ export class ServerLifecycle implements Lifecycle {
     if (this.#awaited !== undefined || this.#begin(options)) return;
     if (await this.#endLater(options)) return;
     log.warning(
-      `${signal} received but errors trying to shut down the server, check the logs for more information`,
+      `${signal} received, but the shutdown failed, as logged above`,
     );
   }
 
@@ -305,12 +305,12 @@ export class ServerLifecycle implements Lifecycle {
     const what = `AiKv ${AIKV_VERSION} crashed: ${headline}`;
     const report = config.values.crashLogEnabled
       ? [
-        "=== AIKV BUG REPORT START: Cut & paste starting from here ===",
+        "=== AIKV BUG REPORT START ===",
         what,
         ...facts,
         "------ STACK TRACE ------",
         ...stackOf(error),
-        "=== AIKV BUG REPORT END. Make sure to include from START to END. ===",
+        "=== AIKV BUG REPORT END: please report all lines of this block ===",
       ]
       : [what];
     for (const line of report) log.warning(line);

@@ -33,7 +33,7 @@ export class Supervision {
     this.manager = this.#send === undefined ? "no" : "systemd";
     if (this.#send === undefined) return;
     log.notice(
-      "Supervised by systemd. Please make sure you set appropriate values for TimeoutStartSec and TimeoutStopSec in your service unit.",
+      "Supervised by systemd. The unit's TimeoutStartSec must allow for loading the data, and its TimeoutStopSec for saving it.",
     );
     this.#tell("STATUS=AiKv is loading...");
   }
@@ -43,7 +43,7 @@ export class Supervision {
     this.#tell(
       "READY=1\n" +
         (isReplica
-          ? "STATUS=Ready to accept connections in read-only mode, as a replica"
+          ? "STATUS=Ready to accept connections, as a read-only replica"
           : "STATUS=Ready to accept connections"),
     );
     if (this.#send === undefined || !(this.#periodMs > 0)) return;

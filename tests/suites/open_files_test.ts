@@ -56,7 +56,7 @@ for (const { name, options, files } of SERVERS) {
       assert.match(
         server.logs,
         new RegExp(
-          `Current maximum open files is ${files}. maxclients has been reduced to ${maxclients} to compensate for low ulimit`,
+          `The limit is ${files} open files, so maxclients is lowered to ${maxclients}.`,
         ),
       );
       await assert.rejects(

@@ -88,13 +88,13 @@ Deno.test("a shutdown that must save is refused while AiKv cannot save", async (
     { message: "ERR Errors trying to SHUTDOWN. Check logs." },
   );
   server.signal("SIGTERM");
-  while (!server.logs.includes("SIGTERM received but errors")) await sleep(10);
+  await server.waitForLog(/SIGTERM received, but the shutdown failed/);
   assert.equal(await client.call("PING"), "PONG");
   using another = await server.connect();
   assert.equal(await another.call("PING"), "PONG");
   await sendLast(server, "SHUTDOWN", "SAVE", "FORCE");
   assert.equal((await server.waitForExit()).code, 0);
-  assert.match(server.logs, /Error trying to save the DB\. Exit anyway\./);
+  assert.match(server.logs, /snapshot failed, but the shutdown is forced/);
 });
 
 Deno.test("a plain SHUTDOWN with save points saves", async () => {
@@ -249,7 +249,7 @@ Deno.test("a port that is taken stops the start with exit code 1", async () => {
   assert.equal(code, 1);
   assert.match(
     logs,
-    /# Warning: Could not create server TCP listening socket 127\.0\.0\.1:\d+: bind: Address already in use/,
+    /# Could not create server TCP listening socket 127\.0\.0\.1:\d+: bind: Address already in use/,
   );
   assert.match(logs, /# Failed listening on port \d+ \(TCP\), aborting\./);
 });
@@ -259,11 +259,11 @@ Deno.test("TLS without a certificate, or without authorities to check clients wi
   const none = await failedStart(["--tls-port", port]);
   assert.equal(none.code, 1);
   assert.match(none.logs, /# No tls-cert-file configured!/);
-  assert.match(none.logs, /# Failed to configure TLS\./);
+  assert.match(none.logs, /# Failed to configure TLS,/);
   const files = ["--tls-cert-file", "x", "--tls-key-file", "x"];
   const unchecked = await failedStart(["--tls-port", port, ...files]);
   assert.equal(unchecked.code, 1);
-  assert.match(unchecked.logs, /Either tls-ca-cert-file or tls-ca-cert-dir/);
+  assert.match(unchecked.logs, /needs a CA: set tls-ca-cert-file/);
 });
 
 Deno.test("a server with nowhere to listen does not start", async () => {

@@ -241,7 +241,7 @@ function debugRestart(call: Call): void {
   if (call.argc > 2 && call.needInteger(2) === undefined) return;
   const { log, lifecycle } = call.services;
   log.commands.warning(
-    `Can't restart: this process has no permissions to execute ${lifecycle.executable}`,
+    `Cannot restart: ${lifecycle.executable} is not executable for this process`,
   );
   call.reply.error("ERR failed to restart the server. Check server logs.");
 }
@@ -277,7 +277,7 @@ function debugReload(call: Call): void {
 
 function debugChangeReplId(call: Call): void {
   call.services.log.commands.warning(
-    "Changing replication IDs after receiving DEBUG change-repl-id",
+    "DEBUG CHANGE-REPL-ID starts a new replication history",
   );
   call.services.get(Replication).changeId();
   call.reply.ok();

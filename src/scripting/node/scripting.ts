@@ -571,11 +571,9 @@ export class Scripting implements ScriptRunner {
       if (!isYieldable) return this.#endIfStuck(run, elapsedMs - threshold);
       const { name, isEval } = run.script;
       this.#server.log.scripting.warning(
-        `Slow script detected: still in execution after ${
+        `Slow script detected: ${name} has been running for ${
           Math.floor(elapsedMs)
-        } milliseconds. You can try killing the script using the ${
-          isEval ? "SCRIPT KILL" : "FUNCTION KILL"
-        } command. Script name is: ${name}.`,
+        } ms. To stop it, use ${isEval ? "SCRIPT KILL" : "FUNCTION KILL"}.`,
       );
       run.sliceStartMs = nowMs;
       this.#server.state.isScriptBusy = true;

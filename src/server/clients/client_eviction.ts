@@ -130,7 +130,7 @@ export class ClientEviction {
     this.#isHelpless = this.#total >= this.#limit;
     if (this.#isHelpless && !wasHelpless) {
       this.#services.log.clients.warning(
-        "Over client maxmemory after evicting all evictable clients",
+        "Clients still exceed maxmemory-clients, and none of them can be evicted",
       );
     }
   }

@@ -182,7 +182,7 @@ export class CommandLoop implements InputTaker {
       parts.stats.queryLimitDisconnections++;
       this.#owner.close(
         this.#connection,
-        "Closing client that reached max query buffer length",
+        "Closing a client whose query buffer exceeds its limit",
         "warning",
       );
       return;

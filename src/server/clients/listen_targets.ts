@@ -47,7 +47,7 @@ export function tlsMaterial(
   const clientCertificates = values.tlsAuthClients;
   if (clientCertificates !== "no" && !tlsCaCertFile && !tlsCaCertDir) {
     return fail(
-      "Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or tls-auth-clients are enabled!",
+      "Verifying peers needs a CA: set tls-ca-cert-file (or a folder in tls-ca-cert-dir), or turn off tls-auth-clients, tls-replication and tls-cluster.",
     );
   }
   try {

@@ -61,7 +61,9 @@ export class Listeners {
     const { log, config } = this.#services;
     const { port, tlsPort } = config.values;
     if (tlsPort !== 0 && tlsMaterial(this.#services) === undefined) {
-      log.clients.warning("Failed to configure TLS. Check logs for more info.");
+      log.clients.warning(
+        "Failed to configure TLS, for the reason logged above.",
+      );
       return false;
     }
     if (!this.#reopen("tls")) {

@@ -89,15 +89,15 @@ export function limitClients(
   if (limit >= wanted) return true;
   if (possible < 1) {
     log.clients.warning(
-      `Your current 'ulimit -n' of ${limit} is not enough for the server to start. Please increase your open file limit to at least ${wanted}. Exiting.`,
+      `The limit of ${limit} open files leaves none for clients. Raise 'ulimit -n' to ${wanted} or more. Exiting.`,
     );
     return false;
   }
   log.clients.warning(
-    `You requested maxclients of ${maxclients} requiring at least ${wanted} max file descriptors.`,
+    `maxclients ${maxclients} needs a limit of ${wanted} open files.`,
   );
   log.clients.warning(
-    `Current maximum open files is ${limit}. maxclients has been reduced to ${possible} to compensate for low ulimit. If you need higher maxclients increase 'ulimit -n'.`,
+    `The limit is ${limit} open files, so maxclients is lowered to ${possible}. Raise 'ulimit -n' to serve more clients.`,
   );
   config.assign("maxclients", [String(possible)]);
   return true;

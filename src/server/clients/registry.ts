@@ -275,7 +275,7 @@ export class Registry implements ClientRegistry {
     this.#services.stats.outputLimitDisconnections++;
     this.close(
       connection,
-      "Client scheduled to be closed ASAP for overcoming of output buffer limits.",
+      "Client is closed now for overcoming of output buffer limits.",
       "warning",
     );
   }

@@ -133,7 +133,7 @@ export class SocketSet {
         return this.#listenOn({ ...target, host: "0.0.0.0" });
       }
       log.clients.warning(
-        `Warning: Could not create server TCP listening socket ${target.host}:${target.port}: bind: ${error.message}`,
+        `Could not create server TCP listening socket ${target.host}:${target.port}: bind: ${error.message}`,
       );
       const isOptional = config.values.bind.some((address) =>
         address.startsWith("-") && hostOf(address) === target.host

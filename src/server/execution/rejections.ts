@@ -102,7 +102,7 @@ export class Rejections {
     if (Math.abs(nowMs - this.#lastHttpMs) > HTTP_LOG_INTERVAL_MS) {
       this.#lastHttpMs = nowMs;
       this.#services.log.commands.warning(
-        "Possible SECURITY ATTACK detected. It looks like somebody is sending POST or Host: commands to Redis. This is likely due to an attacker attempting to use Cross Protocol Scripting to compromise your Redis instance. Connection aborted.",
+        "Possible SECURITY ATTACK: closed a connection that sent an HTTP request (POST or Host:). A web page or a proxy may be trying to run commands on this server.",
       );
     }
     client.port.close();

@@ -35,7 +35,7 @@ Deno.test("a NO-EVICT client is spared, however much it needs", async () => {
   await other.send("PING");
   assert.ok(other.isClosed);
   assert.ok(
-    server.log.some((line) => line.startsWith("Over client maxmemory")),
+    server.log.some((line) => line.startsWith("Clients still exceed")),
   );
 });
 

@@ -109,7 +109,7 @@ Deno.test("a listener that refuses brings every old value back", () => {
   assert.equal(config.values.timeout, 0);
   assert.match(
     logged[0],
-    /^Failed applying new configuration\. Possibly related to new port/,
+    /^CONFIG SET could not apply port/,
   );
 });
 

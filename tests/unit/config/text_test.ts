@@ -160,7 +160,7 @@ Deno.test("command lines that only print say what and how they exit", () => {
     /does not run as a Sentinel/,
   );
   assert.match(exit("--test-memory", "5").stderr, /no memory test/);
-  assert.match(exit("--test-memory").stderr, /amount of memory/);
+  assert.match(exit("--test-memory").stderr, /size in megabytes/);
   assert.equal(exit("--check-system").exitCode, 0);
 });
 
