@@ -143,15 +143,14 @@ export class Users {
       for (const rule of mergeSelectors(args).rules) {
         const problem = user.apply(rule);
         if (problem === undefined) continue;
-        const error =
-          `Error loading ACL rule '${rule}' for the user named '${name}': ${
-            problemText(problem)
-          }`;
+        const error = `User '${name}' has an invalid ACL rule '${rule}': ${
+          problemText(problem)
+        }`;
         return { notices, error };
       }
       if (!user.isEnabled) {
         notices.push(
-          `The user '${name}' is disabled (there is no 'on' modifier in the user description). Make sure this is not a configuration error.`,
+          `User '${name}' is disabled and cannot authenticate. If that is not intended, add 'on' to its rules.`,
         );
       }
     }

@@ -103,7 +103,7 @@ function configure(platform: Platform, args: readonly string[]): Beginning {
   if (startup.isConfigured) log.notice("Configuration loaded");
   else {
     log.warning(
-      "Warning: no config file specified, using the default config. In order to specify a config file use aikv-server /path/to/redis.conf",
+      "No config file specified, so options that are not on the command line have their defaults. To read one, run aikv-server /path/to/redis.conf",
     );
   }
   for (const { reason } of config.ineffective()) log.warning(reason);
@@ -143,7 +143,7 @@ function warnIfOpen({ access, config, log }: Server): void {
   );
   log.warning(
     isEverywhere
-      ? "WARNING: Redis does not require authentication and is not protected by network restrictions. It accepts connections from any address on any network interface."
+      ? "WARNING: Redis does not require authentication and is not protected by network restrictions. Anyone who can reach this machine can connect."
       : "WARNING: Redis does not require authentication. It accepts connections from any address on the configured network interface.",
   );
 }

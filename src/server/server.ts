@@ -458,7 +458,7 @@ export class Server implements Services, ServerFigures {
 /** Logs that INFO errorstats has reached its limit of distinct error codes. */
 function warnOfErrorLimit(log: Log, codes: readonly string[]): void {
   log.warning(
-    "Errorstats stopped adding new errors because the number of errors reached the limit, may be misuse of lua error_reply, please check INFO ERRORSTATS, this can be re-enabled via CONFIG RESETSTAT.",
+    "Errorstats stopped adding new errors: there are too many distinct error codes, perhaps from a script's redis.error_reply. CONFIG RESETSTAT resumes the counting.",
   );
   log.warning(`Current errors code list: ${codes.join(", ")}`);
 }

@@ -406,7 +406,7 @@ async function configuredUsers(binary: string): Promise<string[]> {
     ...text.split("\n").filter((line) => /^(user|acl|#)/i.test(line)),
     ...await again.call("ACL", "LIST") as string[],
     ...server.logs.split("\n").filter((line) => line.includes("'bob'"))
-      .map((line) => line.slice(line.indexOf("The user"))),
+      .map((line) => line.replace(/.*('bob' is disabled).*/, "$1")),
   ];
 }
 
@@ -438,6 +438,17 @@ const BAD_STARTS: readonly (readonly [config: string, file?: string])[] = [
   ["aclfile nosuch.acl\n"],
 ];
 
+/** The facts of a message that the two servers word differently. Other lines stay whole. */
+function factsOf(line: string): string {
+  return line
+    .replace(/Error loading ACL rule (\S+) for the user named (\S+):/, "$2 $1:")
+    .replace(/User (\S+) has an invalid ACL rule (\S+):/, "$1 $2:")
+    .replace(
+      /.*(but not both|both aclfile and user).*/,
+      "two sources of users",
+    );
+}
+
 /** What a server says that does not start: to the user, and in its log. */
 async function failure(
   binary: string,
@@ -456,7 +467,7 @@ async function failure(
   await Deno.remove(directory, { recursive: true });
   const lines = server.logs.split("\n")
     .filter((line) => /^\d+:M .* # .*(ACL|Spaces)|^[^\d]/.test(line))
-    .map((line) => line.replace(/^\d+:M .*? # /, "# "));
+    .map((line) => line.replace(/^\d+:M .*? # /, "# ")).map(factsOf);
   return `exit ${code}\n${lines.join("\n")}`
     .replaceAll(/Redis \d\S+|AiKv \d\S+/g, "<name>");
 }

@@ -23,7 +23,7 @@ const AGREEMENT_MS_MAX = 1_200_000;
 const CLIENTS_PER_SERVER = 3;
 const PROBLEM = /Cannot apply the replication stream|== CRITICAL ==/;
 const SYNC_STEP =
-  /DB loaded from (?:disk|append only)|sync: receiving|accepted a Partial/;
+  /DB loaded from (?:disk|append only)|sync: (?:receiving|Resuming)/;
 const LIBRARIES = ["one", "two"];
 
 /** Databases that the commands use. */
@@ -248,7 +248,7 @@ export class ReplicationGroup {
   }
 
   get partialSyncs(): number {
-    return this.count("Master accepted a Partial Resynchronization");
+    return this.count("Resuming from the master's backlog");
   }
 
   /** Times that a server went on with a master from where its disk had ended. */
@@ -257,7 +257,7 @@ export class ReplicationGroup {
     for (const { log } of this.servers) {
       const steps = log.flatMap((line) => SYNC_STEP.exec(line) ?? []);
       steps.forEach((step, index) => {
-        if (/^DB/.test(step) && /^accepted/.test(steps[index + 1])) count++;
+        if (/^DB/.test(step) && /Resuming/.test(steps[index + 1])) count++;
       });
     }
     return count;

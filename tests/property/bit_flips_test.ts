@@ -41,7 +41,7 @@ import { Storage } from "../../src/persistence/node/storage.ts";
 /** Flips in each file, besides those that are aimed. */
 const FLIPS = scaled(5, "AIKV_PROPERTY_ROUNDS");
 const REFUSAL =
-  /corrupt|missing|checksum|CRC|Bad file format|manifest|Unknown command|Unable to obtain|Fatal error|Unexpected end|RDB/i;
+  /corrupt|missing|checksum|CRC|Bad file format|manifest|Unknown command|Cannot (read|repair) the AOF|Fatal error|Unexpected end|RDB/i;
 const AOF = 'appendonly yes\nsave ""\n';
 
 /** Commands that write a key of each type, whose name is the second word. */

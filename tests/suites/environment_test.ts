@@ -55,7 +55,7 @@ Deno.test("a replica that cannot rename its snapshot lives, backs off, leaves no
   await until(() => replica.logs.split("keeps failing").length > 3);
   assert.match(
     replica.logs,
-    /Failed trying to rename the temp DB into dump.rdb.*Is a directory/,
+    /Cannot rename the master's snapshot to dump.rdb.*Is a directory/,
   );
   await Deno.remove(dump);
   await until(async () =>

@@ -105,7 +105,7 @@ function lock(files: Files, path: string): OpenFile {
   if (file.tryLock()) return file;
   file.close();
   throw new IdentityError(
-    `Sorry, the cluster configuration file ${path} is already used by a different Redis Cluster node. Please make sure that different nodes use different cluster configuration files.`,
+    `The cluster configuration file ${path} is in use by another node. Give each node its own dir or cluster-config-file.`,
   );
 }
 

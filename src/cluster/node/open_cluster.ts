@@ -87,7 +87,7 @@ async function openNode(
   const port = values.tlsCluster ? values.tlsPort : values.port;
   if (values.clusterPort === 0 && port > PORT_MAX - BUS_PORT_DISTANCE) {
     log.cluster.warning(
-      "Redis port number too high. Cluster communication port is 10,000 port numbers higher than your Redis port. Your Redis port number must be 55535 or less.",
+      "The port number is too high for a cluster node, whose bus listens 10000 above it. Choose a port up to 55535, or set cluster-port.",
     );
     return undefined;
   }

@@ -95,7 +95,7 @@ export class VoluntaryMoves {
     if ("error" in result) return;
     log.cluster.notice(
       id === this.#successor
-        ? `Configuration change detected. Reconfiguring myself as a replica of ${master.id} (${master.facts.nodename})`
+        ? `The topology has changed: this node becomes a replica of ${master.id} (${master.facts.nodename})`
         : `Migrating to orphaned master ${master.id}`,
     );
   }

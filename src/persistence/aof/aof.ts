@@ -334,25 +334,25 @@ export class Aof {
     if (isSnapshotBusy()) {
       this.#isScheduled = true;
       log.warning(
-        "AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.",
+        "AOF background was scheduled: the first rewrite waits for the running snapshot.",
       );
     } else if (isInTransaction()) {
       this.#isScheduled = true;
       log.warning(
-        "AOF was enabled during a transaction. An AOF background was scheduled to start when possible.",
+        "AOF background was scheduled: the first rewrite waits for the end of the transaction.",
       );
     } else {
       if (this.#rewrite !== undefined) {
         // It does not gather what changes meanwhile.
         log.warning(
-          "AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.",
+          "Restarting the running AOF rewrite, because appendonly was turned on.",
         );
         this.#abortRewrite();
       }
       if (!this.#startRewrite()) {
         this.#target = "nowhere";
         log.warning(
-          "Redis needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above logs for more info about the error.",
+          "Cannot turn on appendonly: its first rewrite did not start, for the reason logged above.",
         );
         return false;
       }
@@ -439,7 +439,7 @@ export class Aof {
     const { clock, log } = this.#parts;
     return this.#limit.isLimited(clock.nowMs(), (minutes) =>
       log.warning(
-        `Background AOF rewrite has repeatedly failed and triggered the limit, will retry in ${minutes} minutes`,
+        `Consecutive AOF rewrite failures triggered the limit; the next automatic attempt is in ${minutes} minutes`,
       ));
   }
 
@@ -558,7 +558,7 @@ export class Aof {
     this.writer.discard();
     const path = this.directory.path(this.#temporaryName);
     this.#parts.log.notice(
-      `Removing the temp incr aof file ${path} in the background`,
+      `Removing the temp incr aof file ${path}`,
     );
     this.directory.remove(path);
   }

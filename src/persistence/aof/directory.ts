@@ -173,7 +173,7 @@ export class AofDirectory {
       bytes = this.files.readFile(this.#manifestPath);
     } catch (error) {
       return this.#fail(
-        `Fatal error: can't open the AOF manifest file ${this.#manifestPath} for reading: ${
+        `Cannot read the AOF manifest ${this.#manifestPath}: ${
           fileErrorText(error)
         }`,
       );
@@ -229,13 +229,13 @@ export class AofDirectory {
       this.files.syncDirectory(appenddirname);
     } catch (error) {
       this.#fail(
-        `Error trying to move the old AOF file ${appendfilename} into dir ${appenddirname}: ${
+        `Cannot move the single-file AOF ${appendfilename} to ${appenddirname}: ${
           fileErrorText(error)
         }`,
       );
     }
     this.#log.notice(
-      `Successfully migrated an old-style AOF file (${appendfilename}) into the AOF directory (${appenddirname}).`,
+      `Moved the single-file AOF ${appendfilename} to ${appenddirname}, with a manifest.`,
     );
   }
 
@@ -335,9 +335,7 @@ export class AofDirectory {
       );
     } catch (error) {
       this.#fail(
-        `Error trying to write the temporary AOF manifest file ${path}: ${
-          fileErrorText(error)
-        }`,
+        `Cannot write the new AOF manifest ${path}: ${fileErrorText(error)}`,
       );
     }
   }

@@ -114,7 +114,7 @@ class Loader {
     for (const { name } of directory.manifest.files) {
       if (directory.sizeOf(name) >= 0) continue;
       const message =
-        `Unable to obtain the AOF file ${name} length. stat: No such file or directory`;
+        `The AOF file ${name} is missing: No such file or directory`;
       log.warning(message);
       throw new AofError(message);
     }
@@ -181,10 +181,9 @@ class Loader {
     try {
       return directory.files.openToRead(directory.path(name));
     } catch (error) {
-      const message =
-        `Fatal error: can't open the append log file ${name} for reading: ${
-          fileErrorText(error)
-        }`;
+      const message = `Cannot read the AOF file ${name}: ${
+        fileErrorText(error)
+      }`;
       log.warning(message);
       throw new AofError(message);
     }
@@ -204,8 +203,8 @@ class Loader {
     const isOld = name === directory.prefix;
     log.notice(
       isOld
-        ? "Reading RDB preamble from AOF file..."
-        : "Reading RDB base file on AOF loading...",
+        ? "Loading the AOF's RDB preamble"
+        : "Loading the AOF's RDB base file",
     );
     try {
       const offset = yield* loadRdb(directory.path(name));
@@ -272,7 +271,7 @@ class Loader {
         return true;
       case "openTransaction":
         log.warning(
-          `Revert incomplete MULTI/EXEC transaction in AOF file ${name}`,
+          `Discarding a transaction without EXEC at the end of ${name}`,
         );
         this.#truncate(name, isLast, end.validBytes, "incomplete transaction");
         // Of what has been cut off with it, the checksum is not known.
@@ -345,7 +344,7 @@ class Loader {
 
   #badFormat(name: string): never {
     return this.#fail(
-      `Bad file format reading the append only file ${name}: make a backup of your AOF file, then use bin/aikv-check <filename.manifest> to see what can be recovered and how`,
+      `Bad file format reading the append only file ${name}. Back it up, then run bin/aikv-check <filename.manifest> to see what can be recovered and how`,
     );
   }
 
@@ -359,18 +358,18 @@ class Loader {
     const { log, directory, mayTruncate } = this.#parts;
     if (!mayTruncate) {
       this.#fail(
-        `Unexpected end of file reading the append only file ${name}. You can: 1) Make a backup of your AOF file, then use bin/aikv-check --fix <filename.manifest>. 2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart the server.`,
+        `Unexpected end of file reading the append only file ${name}. To drop the incomplete end, start with aof-load-truncated yes, or back the file up and run bin/aikv-check --fix <filename.manifest>.`,
       );
     }
     const bytes = directory.sizeOf(name);
     log.warning(
-      `!!! Warning: short read while loading the AOF file ${name}!!!`,
+      `The AOF file ${name} ends with an incomplete write`,
     );
     log.warning(
       `!!! Truncating the AOF ${name} at offset ${validBytes} !!!`,
     );
     if (!isLast) {
-      this.#fail("Fatal error: the truncated file is not the last file");
+      this.#fail("Cannot repair the AOF: more files follow the truncated one");
     }
     try {
       directory.files.truncate(directory.path(name), validBytes);
@@ -382,7 +381,7 @@ class Loader {
     this.#truncatedBytes += bytes - validBytes;
     this.#truncatedWhy = [this.#truncatedWhy, why].filter(Boolean).join(", ");
     log.warning(
-      `AOF ${name} loaded anyway because aof-load-truncated is enabled`,
+      `Loaded ${name} without its incomplete end, as aof-load-truncated allows`,
     );
   }
 }

@@ -228,7 +228,7 @@ function parseLine(line: string, fail: (message: string) => void): AofFile {
     const key = words![i].toLowerCase();
     if (key === "file") {
       name = toText(value);
-      if (/[/\\]/.test(name)) fail("File can't be a path, just a filename");
+      if (/[/\\]/.test(name)) fail("A file name must not include a directory");
     } else if (key === "seq") sequence = Number.parseInt(value, 10) || 0;
     else if (key === "type") type = value.slice(0, 1);
   }

@@ -260,7 +260,7 @@ export class AofWriter implements Sink, Medium {
 
   #failAlways(error: unknown): void {
     this.#parts.fatal(
-      `Can't persist AOF for fsync error when the AOF fsync policy is 'always': ${
+      `An fsync of the AOF failed, which is fatal with appendfsync always: ${
         fileErrorText(error)
       }. Exiting...`,
     );
@@ -296,7 +296,7 @@ export class AofWriter implements Sink, Medium {
     if (isSyncing && !isForced) {
       this.delayedSyncs++;
       log.notice(
-        "Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down Redis.",
+        "The disk is slow: an fsync of the AOF is still running. Writes continue beside it, and may stall clients.",
       );
     }
     this.#endHold?.();
@@ -355,7 +355,9 @@ export class AofWriter implements Sink, Medium {
     }
     if (this.#error !== undefined) {
       this.#setErrors(undefined, this.#syncError);
-      log.warning("AOF write error looks solved, Redis can write again.");
+      log.warning(
+        "The AOF is writable again, and write commands are accepted.",
+      );
     }
     return true;
   }
@@ -412,7 +414,7 @@ export class AofWriter implements Sink, Medium {
     }
     if (settings.appendfsync === "always") {
       fatal(
-        "Can't recover from AOF write error when the AOF fsync policy is 'always'. Exiting...",
+        "A write to the AOF failed, which is fatal with appendfsync always. Exiting...",
       );
     }
     this.#setErrors(error, this.#syncError);

@@ -338,7 +338,7 @@ export class Apply implements LogRunner {
       behavior === "panic-on-replicas" && this.#isLive;
     if (isPanic && !mayDiffer) {
       lifecycle.fatal(
-        `This ${self} panicked sending an error to its ${sender} after processing the command '${command}'`,
+        `This ${self} panicked, as propagation-error-behavior demands: '${command}' from its ${sender} failed`,
       );
     }
     const isSkipped = mayDiffer || behavior === "ignore" ||

@@ -204,7 +204,7 @@ export class DataReplacement {
   #swap(load: RdbLoad): void {
     const { core, keyspace, log, watches } = this.#server;
     log.storage.notice(
-      "MASTER <-> REPLICA sync: Swapping active DB with loaded DB",
+      "MASTER <-> REPLICA sync: Switching to the received data",
     );
     this.#giveUpSnapshots();
     this.#storage.appendOnly.control.beginReplacement();
@@ -221,7 +221,7 @@ export class DataReplacement {
     this.#server.tracking.flushed();
     core.x.sparesEnd();
     log.storage.notice(
-      "MASTER <-> REPLICA sync: Discarding old DB in background",
+      "MASTER <-> REPLICA sync: Freeing the previous data",
     );
   }
 
@@ -233,7 +233,7 @@ export class DataReplacement {
     if (this.#isAside) {
       core.x.sparesEnd();
       log.storage.notice(
-        "MASTER <-> REPLICA sync: Discarding temporary DB in background",
+        "MASTER <-> REPLICA sync: Freeing the partly received data",
       );
       return;
     }

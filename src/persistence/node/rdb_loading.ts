@@ -196,7 +196,7 @@ export class RdbLoading {
     this.loadedPosition = load.position;
     if (!this.#isSpare) this.restoreState(load);
     this.#server.log.storage.notice(
-      `Done loading RDB, keys loaded: ${load.loadedKeys}, keys expired: ${load.expiredKeys}, empty keys skipped: ${load.emptyKeys}.`,
+      `Done loading RDB, keys loaded: ${load.loadedKeys}, already expired: ${load.expiredKeys}, empty keys skipped: ${load.emptyKeys}.`,
     );
   }
 
@@ -243,7 +243,7 @@ export class RdbLoading {
       log.storage.warning(
         error instanceof RdbError
           ? "Terminating server after rdb file reading failure."
-          : "Fatal error loading the DB, check server logs. Exiting.",
+          : "Fatal error loading the DB, for the reason logged above. Exiting.",
       );
       return false;
     } finally {

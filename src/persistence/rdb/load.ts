@@ -493,7 +493,7 @@ export class RdbLoad {
     }
     const magic = parseMagic(text);
     if (magic === undefined) {
-      throw this.#error("Wrong signature trying to load DB from file");
+      throw this.#error("Wrong signature: this is not an RDB file");
     }
     const { isValkey } = magic;
     const version = Number(magic.version);
@@ -524,7 +524,7 @@ export class RdbLoad {
     if (stated === 0n) {
       this.#options.log(
         "notice",
-        "RDB file was saved with checksum disabled: no check performed.",
+        "The RDB file has no checksum, so it was not verified.",
       );
     } else if (stated !== crc) {
       const hex = (value: bigint) => value.toString(16);

@@ -93,7 +93,7 @@ function replicaofHandler(call: Call): void {
     master.port === Number(port)
   ) {
     log.replication.notice(
-      "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.",
+      "REPLICAOF names the current master, and changes nothing.",
     );
     reply.simple("OK Already connected to specified master");
     return;

@@ -66,7 +66,7 @@ export class CatchUp implements LateReplicas {
     log.replication.notice(
       `${
         links.length - lagging.length
-      } of ${links.length} replicas are in sync when shutting down.`,
+      } of ${links.length} replicas are in sync at shutdown.`,
     );
   }
 }

@@ -138,7 +138,7 @@ export class Follower implements Copy {
     this.#link?.close();
     if (wasMaster) {
       this.#log.notice(
-        "Before turning into a replica, using my own master parameters to synthesize a cached master: I may be able to synchronize with the new master with just a partial transfer.",
+        "Keeping this server's replication ID and offset, to ask the new master for a partial resync.",
       );
     }
     this.#disconnectBlocked(address);

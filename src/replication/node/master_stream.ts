@@ -240,13 +240,15 @@ export class MasterStream {
     if (this.#storage.diskText === undefined) return;
     const { config, lifecycle, log, clock } = this.#server;
     if (!config.of(REPLICATION_OPTIONS).values.replicaIgnoreDiskWriteErrors) {
-      return lifecycle.fatal("Replica was unable to write command to disk.");
+      return lifecycle.fatal(
+        "This replica cannot persist its master's writes.",
+      );
     }
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#diskLogMs < DISK_LOG_MS) return;
     this.#diskLogMs = nowMs;
     log.replication.warning(
-      "Replica is applying a command even though it is unable to write to disk.",
+      "This replica keeps applying its master's writes, but cannot persist them.",
     );
   }
 

@@ -86,7 +86,7 @@ export class SnapshotIntake {
     this.#log.notice(
       transfer.mark === ""
         ? `MASTER <-> REPLICA sync: receiving ${transfer.totalBytes} bytes from master ${to}`
-        : `MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF ${to}`,
+        : `MASTER <-> REPLICA sync: receiving a snapshot of unknown size ${to}`,
     );
     if (!isDirect) return await this.#takeByFile(transfer, signal, onReplace);
     const isSwapped = isInPlace || this.#options.replDisklessLoad === "swapdb";
@@ -131,7 +131,7 @@ export class SnapshotIntake {
     throw new LinkLost(
       result.kind === "aborted"
         ? "Loading the MASTER synchronization DB was aborted"
-        : `Failed trying to load the MASTER synchronization DB from ${from}, check server logs.`,
+        : `Failed trying to load the MASTER synchronization DB from ${from}, for the reason logged above.`,
       true,
     );
   }
@@ -148,7 +148,7 @@ export class SnapshotIntake {
     const received = await this.#download(transfer).catch((error) => {
       throw lostBy(
         error,
-        "Write error writing to the DB dump file needed for MASTER <-> REPLICA synchronization",
+        "Cannot write the master's snapshot to disk",
       );
     });
     const isTemporary = !startsFromSnapshot;
@@ -180,7 +180,7 @@ export class SnapshotIntake {
         values.rdbDelSyncFiles && values.save.length === 0 && !values.appendonly
       ) {
         this.#log.notice(
-          "Removing the RDB file obtained from the master. This replica has persistence disabled",
+          "Deleting the master's snapshot, because this replica does not persist its data",
         );
         this.#remove(path);
       }
@@ -196,7 +196,7 @@ export class SnapshotIntake {
       this.#remove(received);
       throw lostBy(
         error,
-        `Failed trying to rename the temp DB into ${path} in MASTER <-> REPLICA synchronization`,
+        `Cannot rename the master's snapshot to ${path}`,
       );
     }
     try {

@@ -142,14 +142,14 @@ const FAILED_CHANNELS_MAX = 2;
 /** How the log begins to tell why a link could not be made. */
 const FAILED_STEPS: Readonly<Partial<Record<MasterLinkState, string>>> = {
   connecting: "Error condition on socket for SYNC",
-  handshake: "Master did not respond to command during SYNC handshake",
-  sync: "I/O error trying to sync with MASTER",
+  handshake: "The handshake with the master failed",
+  sync: "The full sync from the master failed",
 };
 const TIMEOUTS: Readonly<Partial<Record<MasterLinkState, string>>> = {
   connecting: "Timeout connecting to the MASTER...",
   handshake: "Timeout connecting to the MASTER...",
   sync:
-    "Timeout receiving bulk data from MASTER... If the problem persists try to set the 'repl-timeout' parameter in redis.conf to a larger value.",
+    "Timeout waiting for the master's snapshot. Raise repl-timeout if this repeats.",
   connected: "MASTER timeout: no data nor PING received...",
 };
 
@@ -302,7 +302,7 @@ export class MasterLink {
       stream.close();
       return;
     }
-    log.notice("Non blocking connect for SYNC fired the event.");
+    log.notice("Connected to the master; starting the handshake.");
     const session = new MasterSession(stream, log, {
       onHeard: () => {
         // Nothing stands in for a snapshot that does not come.
@@ -375,7 +375,7 @@ export class MasterLink {
     const { input } = session;
     if (answer.kind === "continue") {
       this.#parts.log.notice(
-        "MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.",
+        "MASTER <-> REPLICA sync: Resuming from the master's backlog.",
       );
       return { source: input, id: answer.id };
     }

@@ -234,13 +234,13 @@ export class MasterSession {
     }
     if (/^-(NOMASTERLINK|LOADING)/.test(line)) {
       log.notice(
-        `Master is currently unable to PSYNC but should be in the future: ${line}`,
+        `The master is not ready for PSYNC yet: ${line}`,
       );
       return { kind: "later" };
     }
     if (line.startsWith("-ERR")) {
       log.notice(
-        `Master does not support PSYNC or is in error state (reply: ${line})`,
+        `The master refused PSYNC (reply: ${line})`,
       );
     } else log.warning(`Unexpected reply to PSYNC from master: ${line}`);
     return { kind: "refused" };

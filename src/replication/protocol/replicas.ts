@@ -168,7 +168,7 @@ export class Replicas {
       () => link.close(),
     );
     log.notice(
-      `Partial resynchronization request from ${link.name} accepted. Sending ${link.pendingBytes} bytes of backlog starting from offset ${
+      `Partial resynchronization of ${link.name} accepted: it gets ${link.pendingBytes} bytes from offset ${
         offset + 1
       }.`,
     );
@@ -182,10 +182,10 @@ export class Replicas {
         id === "?"
           ? `Full resync requested by replica ${link.name}`
           : history.endOf(id) !== undefined
-          ? `Partial resynchronization not accepted: Requested offset for second ID was ${
+          ? `Partial resynchronization not accepted: the replica asks for offset ${
             offset + 1
-          }, but I can reply up to ${history.endOf(id)! + 1}`
-          : `Partial resynchronization not accepted: Replication ID mismatch (Replica asked for '${id}', my replication IDs are '${history.id}' and '${
+          }, but its history ends here at ${history.endOf(id)! + 1}`
+          : `Partial resynchronization not accepted: unknown replication ID '${id}' (this server has '${history.id}' and '${
             history.previous?.id ?? "0".repeat(40)
           }')`,
       );
@@ -207,13 +207,13 @@ export class Replicas {
       offset <= stream.offset
     ) return true;
     log.notice(
-      `Unable to partial resync with replica ${link.name} for lack of backlog (Replica request was: ${
+      `Replica ${link.name} needs a full sync: the backlog lacks its position (offset ${
         offset + 1
       }).`,
     );
     if (offset > stream.offset) {
       log.warning(
-        `Warning: replica ${link.name} tried to PSYNC with an offset that is greater than the master replication offset.`,
+        `Replica ${link.name} claims an offset that this master has not reached.`,
       );
     }
     return false;
@@ -243,7 +243,7 @@ export class Replicas {
       stream.begin();
       stream.open();
       log.notice(
-        `Replication backlog created, my new replication IDs are '${stream.history.id}' and '${
+        `Replication backlog created, with the IDs '${stream.history.id}' and '${
           "0".repeat(40)
         }'`,
       );
@@ -260,7 +260,7 @@ export class Replicas {
       log.notice("Waiting for end of BGSAVE for SYNC");
     } else if (this.#syncs.size > 0) {
       log.notice(
-        "Current BGSAVE has socket target. Waiting for next BGSAVE for SYNC",
+        "The full sync waits: the running snapshot is streamed to other replicas",
       );
     } else if (
       settings.replDisklessSync && traits.capabilities.has("eof") &&
@@ -268,7 +268,7 @@ export class Replicas {
     ) log.notice("Delay next BGSAVE for diskless SYNC");
     else if (parts.isSnapshotBusy()) {
       log.notice(
-        "No BGSAVE in progress, but another BG operation is active. BGSAVE for replication delayed",
+        "The full sync waits for another background job to finish",
       );
     } else this.#startSync();
     return undefined;
@@ -477,7 +477,7 @@ export class Replicas {
     const { log } = this.#parts;
     if (link.traits.isSnapshotOnly) {
       log.notice(
-        `RDB transfer completed, rdb only replica (${link.name}) should be disconnected asap`,
+        `Disconnecting ${link.name}, which asked only for the snapshot and has received it`,
       );
       // It waits for nothing more, and is given time to notice that this was the end.
       link.state = "send_bulk";
@@ -638,7 +638,7 @@ export class Replicas {
     stream.begin();
     stream.close();
     log.notice(
-      `Replication backlog freed after ${replBacklogTtl} seconds without connected replicas.`,
+      `Replication backlog freed: there has been no replica for ${replBacklogTtl} seconds.`,
     );
   }
 

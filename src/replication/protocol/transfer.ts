@@ -39,8 +39,8 @@ export class Transfer {
     if (bytes !== undefined) return new Transfer(input, Number(bytes), "");
     throw new LinkLost(
       line.startsWith("-")
-        ? `MASTER aborted replication with an error: ${line.slice(1)}`
-        : `Bad protocol from MASTER, the first byte is not '$' (we received '${line}'), are you sure the host and port are right?`,
+        ? `The master sent an error instead of its snapshot: ${line.slice(1)}`
+        : `Bad protocol from MASTER: expected a snapshot, but got '${line}'. Check the address in replicaof.`,
       true,
     );
   }

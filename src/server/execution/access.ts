@@ -467,7 +467,7 @@ export class Access implements AccessControl {
     const { aclfile } = this.#services.config.values;
     if (aclfile !== "" && definitions.length > 0) {
       return [
-        "Configuring Redis with users defined in redis.conf and at the same setting an ACL file path is invalid. This setup is very likely to lead to configuration errors and security holes, please define either an ACL file or declare users directly in your redis.conf, but not both.",
+        "The configuration has both aclfile and user directives. Move the users to the ACL file, or remove aclfile.",
       ];
     }
     const { notices, error } = this.users.loadConfigured(definitions);

@@ -297,7 +297,7 @@ Deno.test("users of the configuration are checked line by line, then made", () =
     ]),
     {
       notices: [
-        "The user 'bob' is disabled (there is no 'on' modifier in the user description). Make sure this is not a configuration error.",
+        "User 'bob' is disabled and cannot authenticate. If that is not intended, add 'on' to its rules.",
       ],
     },
   );
@@ -311,7 +311,7 @@ Deno.test("users of the configuration are checked line by line, then made", () =
   );
   assert.equal(
     users.loadConfigured([["eve", "+later"]]).error,
-    "Error loading ACL rule '+later' for the user named 'eve': Unknown command or category name in ACL",
+    "User 'eve' has an invalid ACL rule '+later': Unknown command or category name in ACL",
   );
   assert.equal(
     users.loadConfigured([["a b"]]).error,

@@ -43,7 +43,9 @@ Deno.test("a full sync waits for a script that goes on", async () => {
       await master.call("CLIENT", "KILL", "TYPE", "replica");
       await master.call("SET", "key", load);
       const isComing = () =>
-        replica.log.filter((line) => line.includes("receiving streamed RDB"))
+        replica.log.filter((line) =>
+          line.includes("receiving a snapshot of unknown size")
+        )
           .length === 2;
       await world.until("a snapshot comes", isComing);
       await world.run(20);

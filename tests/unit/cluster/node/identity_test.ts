@@ -28,10 +28,10 @@ Deno.test("a node keeps its ids, and nobody else gets them while it runs", () =>
   const files = new MemoryFiles();
   const { identity, isNew } = open(files);
   assert(isNew);
-  assert.throws(() => open(files), /already used by a different Redis Cluster/);
+  assert.throws(() => open(files), /in use by another node/);
   const ids = { node: nodeId(1), cluster: nodeId(2) };
   assert.equal(identity.become(ids), undefined);
-  assert.throws(() => open(files), /already used by a different Redis Cluster/);
+  assert.throws(() => open(files), /in use by another node/);
   identity.close();
   const again = open(files);
   assert(!again.isNew);

@@ -59,7 +59,7 @@ Deno.test("a manifest that is wrong says where and why", () => {
     ["file a seq 1 type x\n", "1 Unknown AOF file type"],
     [
       "file ../a seq 1 type i\n",
-      "1 File can't be a path, just a filename",
+      "1 A file name must not include a directory",
     ],
     [
       "file a seq 1 type b\nfile b seq 2 type b\n",

@@ -241,7 +241,7 @@ Deno.test("under always, a write that fails ends the server before it replies", 
   files.failures.set("write", "EIO");
   assert.equal(await client.send("SET k v"), "");
   globalThis.removeEventListener("error", listener);
-  assert.match(fatal[0], /Can't recover from AOF write error/);
+  assert.match(fatal[0], /A write to the AOF failed/);
   assert.equal(uncaught.length, 1);
 });
 
