@@ -84,3 +84,44 @@ inCluster(
   },
   "cluster-shared-port 8000",
 );
+
+inCluster(
+  "a new requirepass in a file keeps the default user's restrictions",
+  async ({ world, servers }) => {
+    await ask(servers[0], ["ACL SETUSER default -keys"]);
+    servers[1].kill();
+    addSetting(servers[1], "requirepass edited");
+    await servers[1].start();
+    await world.run(2000);
+    for (const node of servers) {
+      assert.match(await ask(node, ["PING"]), /NOAUTH/);
+      assert.match(await ask(node, ["AUTH edited", "KEYS *"]), /NOPERM/);
+    }
+  },
+);
+
+inCluster(
+  "an edit of a user brings back no password or permission",
+  async ({ world, servers }) => {
+    await useAclFiles(world, servers);
+    const deploy = (rules) =>
+      restart(
+        world,
+        servers,
+        () => putText(servers[1], FILE, `user app on ${rules}\n`),
+      );
+    await deploy(">old ~* +@all");
+    await ask(servers[1], ["ACL SETUSER app <old -get"]);
+    for (
+      const rules of [">old >edited ~* +@all", ">old >edited ~* +@all -set"]
+    ) {
+      await deploy(rules);
+      await assertLogins(servers, "app edited");
+      assert.match(
+        await ask(servers[0], ["AUTH app edited", "GET a"]),
+        /NOPERM/,
+      );
+    }
+    assert.match(servers[1].log.join("\n"), /Ignoring "app"/);
+  },
+);

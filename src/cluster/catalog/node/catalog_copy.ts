@@ -140,20 +140,24 @@ export class CatalogCopy {
   #weighFile(copied: Copied): Pick<Copied, "entry" | "isSaved"> {
     const { entry, configured, isSaved, seen, isEditable } = copied;
     const { part, name, version } = entry;
-    const { normalize, mayDiffer } = this.#parts[part];
+    const { normalize, mayDiffer, mergeEdit } = this.#parts[part];
     const value = this.configuredOf(entry);
     const before = configured && (normalize?.(name, configured) ?? configured);
     if (value === before) return copied;
-    if (value === entry.value) return { entry, isSaved: false };
+    const rules = mergeEdit && entry.value && before && value
+      ? mergeEdit(entry.value, before, value)
+      : value;
+    const merged = rules && (normalize?.(name, rules) ?? rules);
+    if (merged === entry.value) return { entry, isSaved: false };
     const isFresh = isEditable && entry.value !== null &&
       !seen.includes(markOf(value));
     if (mayDiffer?.(name) && (isFresh || isSaved)) {
       return { entry, isSaved: true };
     }
     // The smallest step loses to any change that the node has missed (C5).
-    if (isFresh) {
+    if (isFresh && merged !== undefined) {
       return {
-        entry: { ...entry, value, version: version + 1 },
+        entry: { ...entry, value: merged, version: version + 1 },
         isSaved: false,
       };
     }

@@ -5,6 +5,7 @@ import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import { OVERSIZED, type PartName } from "../entries.ts";
+import { mergeUserEdit } from "../user_edits.ts";
 
 /** Reads and changes the items of one part on this node. Values are null for what is absent. */
 export interface Part {
@@ -20,6 +21,8 @@ export interface Part {
   readonly affectsLoading?: (name: string) => boolean;
   /** Whether a node may have a value of its own. */
   readonly mayDiffer?: (name: string) => boolean;
+  /** Applies an edit of a file to the current value. Returns undefined if the two conflict. */
+  readonly mergeEdit?: typeof mergeUserEdit;
   /** A value that an earlier release may have written, in this one's words. */
   readonly normalize?: (name: string, value: string) => string;
 }
@@ -47,6 +50,7 @@ function users({ access, config }: Server): Part {
       const user = users.get(name);
       return user === undefined ? null : describeUser(user);
     },
+    mergeEdit: mergeUserEdit,
     normalize(name, value) {
       const user = userOfRules(name, value, users.context);
       return typeof user === "string" ? value : describeUser(user);
