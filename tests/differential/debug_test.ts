@@ -11,6 +11,11 @@ import {
 } from "../_support/mod.ts";
 import { startPair } from "./_pair.ts";
 
+/** The notes of key specifications are in each server's own words. */
+function withoutNotes(reply: string): string {
+  return reply.replace(/notes\r\n\$\d+\r\n.*/g, "notes");
+}
+
 /** What every server replies to the commands, byte for byte. */
 async function replies(
   server: TestServer,
@@ -171,8 +176,8 @@ for (const protocol of [2, 3]) {
       ]);
       commands.forEach((command, index) =>
         assert.equal(
-          got[index],
-          expected[index],
+          withoutNotes(got[index]),
+          withoutNotes(expected[index]),
           JSON.stringify(command),
         )
       );

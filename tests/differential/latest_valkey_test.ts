@@ -44,15 +44,23 @@ function search(sample: Sample): Argument[] {
   ];
 }
 
+const MILLIMETERS = `
+  local items = redis.call('ZRANGE', KEYS[1], 0, -1, 'WITHSCORES')
+  for i = 2, #items, 2 do items[i] = items[i] * 1000 end
+  return items`;
+
 const VALUES = ["1", "2", "abc", ""];
 const value = (it: Sample) => it.random.pick(VALUES);
 
 const COMMANDS: CommandChoices = [
   [12, (it) => ["GEOADD", key(it), ...place(it), it.random.pick(POINTS)]],
   [16, search],
-  [4, (it) => [
-    ...["GEOSEARCHSTORE", key(it), key(it), ...polygon(it)],
-    ...it.options([["STOREDIST"]]),
+  [3, (it) => ["GEOSEARCHSTORE", key(it), key(it), ...polygon(it)]],
+  // A stored distance can differ in its last digit, so it is compared in millimeters.
+  [2, (it) => [
+    step("GEOSEARCHSTORE", "far", key(it), ...polygon(it), "STOREDIST"),
+    step("EVAL", MILLIMETERS, 1, "far"),
+    step("DEL", "far"),
   ]],
   [4, (it) => ["SET", it.key(), value(it)]],
   [6, (it) => ["DELIFEQ", it.key(), value(it)]],
