@@ -37,7 +37,6 @@ function drawWrite(random: SeededRandom, value: string): Write {
 }
 
 export class Load {
-  acknowledgedCount = 0;
   readonly #site: Site;
   readonly #random: SeededRandom;
   #clients: Promise<void>[] = [];
@@ -73,17 +72,18 @@ export class Load {
     }
   }
 
-  async write(): Promise<void> {
+  /** Returns whether the write was acknowledged. */
+  async write(): Promise<boolean> {
     const { model, members } = this.#site;
     const node = this.#random.pick(members.filter(({ isDown }) => !isDown));
-    if (node === undefined) return;
+    if (node === undefined) return false;
     const { keys, value, commands } = drawWrite(this.#random, model.newValue());
     const writes = keys.map((key) => model.keys.of(key).write(value));
     const replies = await node.pipeline(commands);
     if (replies.flat().some((one) => one instanceof Error || one === null)) {
-      return;
+      return false;
     }
     for (const acknowledge of writes) acknowledge();
-    this.acknowledgedCount++;
+    return true;
   }
 }

@@ -1,5 +1,6 @@
 /** One run of the generated operator: a deployment and a sequence of actions, all from one seed. */
 
+import assert from "node:assert/strict";
 import { SeededRandom } from "../_support/random.ts";
 import { synchronousWasm } from "../_support/simulation/backup_tool.ts";
 import { World } from "../_support/simulation/mod.ts";
@@ -33,6 +34,14 @@ const SUBJECTS = [
   [0.3, clocks],
 ] as const;
 
+/** A deployment that acknowledged nothing would lose nothing, so these writes must succeed. */
+async function writeAndCheck(site: Site, load: Load): Promise<void> {
+  for (let count = 0; count < 20; count++) {
+    assert(await load.write(), "a healthy deployment refuses a write");
+  }
+  await check(site);
+}
+
 async function deploy(site: Site, load: Load): Promise<void> {
   const { shardCount, replicaCount } = site.swarm;
   do site.shards.push(await site.addNodes(1 + replicaCount)); while (
@@ -43,8 +52,7 @@ async function deploy(site: Site, load: Load): Promise<void> {
   for (const name of someOf(site.random, Object.keys(DEFINITIONS), 0)) {
     await redefine(site, name);
   }
-  for (let count = 0; count < 20; count++) await load.write();
-  await check(site);
+  await writeAndCheck(site, load);
 }
 
 /** Returns the few actions of this run, with their weights. */
@@ -92,6 +100,7 @@ async function operate(site: Site): Promise<void> {
     }
     await check(site);
   }
+  await writeAndCheck(site, load);
 }
 
 /** Rejects with the seed, the deployment and the actions, if anything breaks a promise. */

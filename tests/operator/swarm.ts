@@ -64,6 +64,8 @@ export function drawSwarm(random: SeededRandom): Swarm {
         "no",
       ]),
       "repl-diskless-sync-delay": "0",
+      // The default depends on the engine.
+      ...options.includes("maxmemory") && { "maxmemory": "1gb" },
       ...isCluster && {
         "cluster-enabled": "yes",
         "cluster-forward": "yes",
