@@ -12,7 +12,8 @@ const KEPT: Readonly<Record<string, RegExp>> = {
     /^(min-replicas-to-.*|cluster-min-in-sync|cluster-replica-no-failover)$/,
   "the node would refuse to start after a power cut": /^aof-load-truncated$/,
   "a failover could lose any write": /^cluster-acknowledge$/,
-  "aikv-cluster sets it": /^cluster-allow-replica-migration$/,
+  "the model knows only the layout that the operator has chosen":
+    /^cluster-allow-replica-migration$/,
 };
 
 const GIB = String(2 ** 30);

@@ -69,6 +69,7 @@ export function drawSwarm(random: SeededRandom): Swarm {
       ...isCluster && {
         "cluster-enabled": "yes",
         "cluster-forward": "yes",
+        "cluster-allow-replica-migration": "no",
         "cluster-node-timeout": "5000",
         "cluster-direct-port-offset": String(PORTS.direct - PORTS.own),
         "cluster-shared-port": String(PORTS.shared),
