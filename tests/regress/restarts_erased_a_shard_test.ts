@@ -34,3 +34,18 @@ Deno.test("a shard whose log was turned on at run time survives repeated restart
       }
     }
   }));
+
+Deno.test("a node that has returned to its file's option keeps it against an older entry", () =>
+  simulate(async (world) => {
+    const [node] = await startCluster(
+      world,
+      1,
+      `${SETTINGS}appendonly yes\nappendfsync always\n`,
+    );
+    await (await node.connect(8000)).call("CONFIG", "SET", "appendonly", "no");
+    await node.call("CONFIG", "SET", "appendonly", "yes");
+    await node.call("SET", "key", "v");
+    node.kill();
+    await node.start();
+    assert.equal(node.server.keyspace.size(0), 1);
+  }));

@@ -49,6 +49,8 @@ export class Setting {
   change(node: string, ...values: Value[]): () => void {
     const copy = this.#copies.get(node)!;
     copy.running = [...copy.running, ...values];
+    copy.mayKeepOwn ||= this.scope === "machine" &&
+      values.some((one) => copy.inFile.includes(one));
     return () => copy.running = values;
   }
 

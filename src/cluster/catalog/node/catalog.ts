@@ -161,6 +161,12 @@ export class Catalog {
       id.startsWith("scripts/") && this.#changing.has(FLUSH_ID);
   }
 
+  /** A command has changed an option for this node alone. */
+  noteOwn(name: string): void {
+    this.copy.noteOwn(idOf({ part: "options", name }));
+    this.copy.save(this.#owner);
+  }
+
   /** The server has just read or written the file of a part. */
   noteFile(part: PartName): void {
     this.copy.noteFile(part, (id) => this.isCurrent(id));

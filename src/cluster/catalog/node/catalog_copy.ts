@@ -186,6 +186,16 @@ export class CatalogCopy {
     }
   }
 
+  /** This node alone has changed an item. If its file says the same, that outlasts a restart. */
+  noteOwn(id: string): void {
+    const copied = this.#copied.get(id);
+    if (copied === undefined || copied.isSaved) return;
+    const { part, name, value } = copied.entry;
+    const own = this.#parts[part].valueOf(name);
+    copied.isSaved = own === copied.configured && own !== value;
+    this.#isStale ||= copied.isSaved;
+  }
+
   #textOf(part: PartName): string | undefined {
     const path = this.#parts[part].file!.path();
     try {

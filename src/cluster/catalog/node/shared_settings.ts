@@ -107,7 +107,7 @@ export class SharedSettings implements SettingsControl<Call> {
       } else if (scope === "cluster" || scope === "machine" && isShared) {
         const value = parts.options.valueOf(name) ?? null;
         changes.push({ part: "options", name, value });
-      }
+      } else if (scope === "machine") this.#parts.catalog.noteOwn(name);
     }
     return changes;
   }
