@@ -70,6 +70,10 @@ export const PERSISTENCE: Subsystem = {
     // It closes the log, so checks that may refuse the exit are added in `open`.
     server.lifecycle.beforeExit((isForced) => appendOnly.prepareExit(isForced));
   },
+  // Without the base, the exit would be refused and the signal forgotten.
+  delaysShutdown: (server) =>
+    server.get(Storage).appendOnly.control.expectsBase &&
+    !server.lifecycle.signalWords.includes("force"),
   cron(server): void {
     const { appendOnly, ledger, snapshots } = server.get(Storage);
     const { debug, state } = server;

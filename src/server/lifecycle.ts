@@ -265,15 +265,21 @@ export class ServerLifecycle implements Lifecycle {
       !this.#isAwaitingCopies;
   }
 
+  /** The value of `shutdown-on-sigint` or `shutdown-on-sigterm`, for the signal that came. */
+  get signalWords(): readonly string[] {
+    const { values } = this.#parts.config;
+    return this.#signal === "SIGINT"
+      ? values.shutdownOnSigint
+      : values.shutdownOnSigterm;
+  }
+
   /** Ends the server as the options say for the signal that came. */
   async followSignal(): Promise<void> {
     const signal = this.#signal;
     if (signal === undefined) return;
     this.#isFollowing = true;
-    const { log, config: { values } } = this.#parts;
-    const words = signal === "SIGINT"
-      ? values.shutdownOnSigint
-      : values.shutdownOnSigterm;
+    const { log } = this.#parts;
+    const words = this.signalWords;
     const nosave = words.includes("nosave");
     const options = {
       save: words.includes("save") ? true : nosave ? false : undefined,

@@ -89,6 +89,9 @@ Deno.test("a replica whose full sync broke off keeps its snapshot", () =>
     await world.until("it is empty", () => node.server.keyspace.size(0) !== 1);
     master.kill();
     await world.run(3000);
+    for (const command of ["SAVE", "BGSAVE", "BGREWRITEAOF"]) {
+      await assert.rejects(node.call(command), /ERR/);
+    }
     await shutDown(world, node);
     await node.start();
     assert.equal(await node.call("GET", "key"), "old");
@@ -118,4 +121,39 @@ Deno.test("replaying FLUSHALL leaves the snapshot alone", () =>
     const saved = node.files.readFile("dump.rdb");
     await node.start();
     assert.deepEqual(node.files.readFile("dump.rdb"), saved);
+  }));
+
+Deno.test("writes survive when restarts turn the log off and on again", () =>
+  simulate(async (world) => {
+    const node = await world.start("node", "appendonly yes\n");
+    for (const [count, value] of ["no", "yes", "yes", "no"].entries()) {
+      assert.equal(await node.call("INCR", "key"), count + 1);
+      await shutDown(world, node);
+      append(node, CONFIG_FILE, `appendonly ${value}\n`);
+      await node.start();
+    }
+  }));
+
+Deno.test("writes are refused once the log's base is found to be deleted", () =>
+  simulate(async (world) => {
+    const node = await world.start("node", "appendonly yes\n");
+    node.files.remove("appendonlydir/appendonly.aof.1.base.rdb");
+    await node.call("SET", "key", "v");
+    await world.run(200);
+    await assert.rejects(node.call("SET", "key", "w"), /MISCONF/);
+  }));
+
+Deno.test("SIGTERM waits for the log's first base", () =>
+  simulate(async (world) => {
+    const node = await world.start(
+      "node",
+      'save ""\nrdb-key-save-delay 100000\n',
+    );
+    await node.call("DEBUG", "POPULATE", 20);
+    await node.call("CONFIG", "SET", "appendonly", "yes");
+    node.server.lifecycle.takeSignal("SIGTERM");
+    await world.until("it has exited", () => !node.isAlive);
+    append(node, CONFIG_FILE, "appendonly yes\n");
+    await node.start();
+    assert.equal(await node.call("DBSIZE"), 20);
   }));

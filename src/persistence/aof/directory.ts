@@ -1,7 +1,7 @@
 /** The directory of an append-only file: manifest and files, on the disk. */
 
 import { strict as assert } from "node:assert";
-import { fileErrorText } from "../../base/file_error.ts";
+import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
 import { replaceFile, writeSynced } from "../../base/replace_file.ts";
@@ -200,6 +200,18 @@ export class AofDirectory {
 
   #isDirectory(path: string): boolean {
     return this.files.stat(path)?.isDirectory ?? false;
+  }
+
+  /** Whether the manifest is gone, or a file that it names. */
+  get lacksFiles(): boolean {
+    try {
+      return this.files.stat(this.#manifestPath) === null ||
+        this.manifest.files.some(({ name }) => !this.exists(name));
+    } catch (error) {
+      // Writes and syncs report the failures of the disk.
+      if (!(error instanceof FileError)) throw error;
+      return false;
+    }
   }
 
   exists(name: string): boolean {

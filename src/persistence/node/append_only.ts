@@ -179,7 +179,15 @@ export class AppendOnly implements CheckpointLog {
   }
 
   rewrite(): RewriteStart {
-    return this.#isLost ? "failed" : this.#aof.rewrite();
+    const { isMemoryWhole, state } = this.#storage.watermark;
+    // The LSM engine needs checkpoints to take in the new data.
+    if (!this.#isLost && (isMemoryWhole || this.#hasStore)) {
+      return this.#aof.rewrite();
+    }
+    this.#log.warning(
+      `Not rewriting the AOF, because aikv_disk_state is ${state}`,
+    );
+    return "failed";
   }
 
   get logSequence(): number {
@@ -561,6 +569,8 @@ export class AppendOnly implements CheckpointLog {
     }
     if (!this.#aof.isOn) return true;
     log.storage.notice("Calling fsync() on the AOF file.");
-    return this.#aof.close() || isForced;
+    if (!this.#aof.close()) return isForced;
+    this.control.noteClosed();
+    return true;
   }
 }

@@ -19,7 +19,7 @@ const RETRY_MS = 1_000;
 export interface LogControlParts {
   readonly aof: Aof;
   /** The medium while the log is off. */
-  readonly snapshots: Medium;
+  readonly snapshots: Medium & { readonly isCurrent: boolean };
   readonly watermark: Watermark;
   readonly options: PersistenceValues;
   readonly clock: Clock;
@@ -33,6 +33,7 @@ export class LogControl {
   readonly retirement: Retirement;
   readonly #parts: LogControlParts;
   #startedMs = -Infinity;
+  #checkedHead = 0;
 
   constructor(parts: LogControlParts) {
     this.#parts = parts;
@@ -63,10 +64,20 @@ export class LogControl {
 
   /** Memory has what the files have, except perhaps those of a log that is off. */
   noteLoaded(hasUnreadLog: boolean = false): void {
-    const { aof } = this.#parts;
+    const { aof, options } = this.#parts;
     aof.directory.hasUnreadData = hasUnreadLog;
-    if (aof.isOn) this.retirement.clear();
+    // Data that did not come from a snapshot cannot supersede the log.
+    if (aof.isOn || aof.directory.files.stat(options.dbfilename) === null) {
+      this.retirement.clear();
+    }
     this.#become("current", aof.isOn);
+  }
+
+  /** The process ends. If the snapshot has everything too, the next one may go on without the log. */
+  noteClosed(): void {
+    const { snapshots, watermark } = this.#parts;
+    if (this.#hasStore || watermark.state !== "current") return;
+    if (snapshots.isCurrent) this.retirement.record("stopped");
   }
 
   /** Applies `appendonly`, or returns why it cannot. While data are loading, that is put off. */
@@ -152,9 +163,17 @@ export class LogControl {
     this.#become("lost");
   }
 
+  /** The writer watches only its own file. After writes, this looks for the others. */
+  #checkFiles(): void {
+    const { aof: { directory, isOn, isRewriting, writer } } = this.#parts;
+    if (!isOn || isRewriting || writer.head === this.#checkedHead) return;
+    this.#checkedHead = writer.head;
+    if (directory.lacksFiles) this.noteUnlinked();
+  }
+
   cron(): void {
     const { aof, clock, watermark, onChange } = this.#parts;
-    if (!watermark.needsBase) return;
+    if (!watermark.needsBase) return this.#checkFiles();
     if (aof.isOn) aof.scheduleRewrite();
     else if (clock.monotonicMs() - this.#startedMs > RETRY_MS) {
       this.#start(watermark.state);

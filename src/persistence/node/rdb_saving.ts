@@ -113,6 +113,11 @@ export class RdbSaving implements Saver, Medium {
       : Infinity;
   }
 
+  /** Whether the file has all the data. */
+  get isCurrent(): boolean {
+    return this.#fileChanges === this.head;
+  }
+
   /** The next cron starts the save. */
   catchUp(): void {}
 
@@ -133,6 +138,7 @@ export class RdbSaving implements Saver, Medium {
 
   /** Saves all data now. If that fails, the log says why. */
   save(): boolean {
+    if (this.#keepsFile()) return false;
     const { log, clock } = this.#server;
     const noteSaved = this.#begin();
     const startMs = clock.monotonicMs();
@@ -148,6 +154,14 @@ export class RdbSaving implements Saver, Medium {
     const ms = Math.round(clock.monotonicMs() - startMs);
     log.storage.notice(`DB saved on disk in ${ms} ms`);
     noteSaved();
+    return true;
+  }
+
+  #keepsFile(): boolean {
+    if (this.#watermark.state !== "replacing") return false;
+    this.#server.log.storage.warning(
+      "Not saving, because a full sync has removed the data and has not finished",
+    );
     return true;
   }
 
@@ -199,8 +213,9 @@ export class RdbSaving implements Saver, Medium {
   /** Begins a save; undefined if that fails, and the log says why. */
   #save(onFixed: OnFixed): Background | undefined {
     const { log, lifecycle } = this.#server;
-    const noteSaved = this.#begin();
     this.isScheduled = false;
+    if (this.#keepsFile()) return undefined;
+    const noteSaved = this.#begin();
     this.#lastTrySeconds = this.#nowSeconds();
     let background: Background;
     try {
