@@ -50,8 +50,8 @@ const DEBT_FACTOR: f64 = 1.25;
 /** Unless it is urgent, it demotes at most so many bytes, in so many steps. */
 const DEBT_BYTES_MAX: f64 = 128 * 1024;
 const STEPS_MAX: u32 = 256;
-/** When no key can leave, the search is repeated after the heap has grown by this much. */
-const RETRY_BYTES: f64 = 16 * 1024 * 1024;
+/** When no key can leave, the search is repeated after the heap has changed by this share of the first tier. */
+const RETRY_SHARE: f64 = 1.0 / 192;
 /** Larger values that are loaded wait for the CLOCK, which may page them. */
 const LOADED_BYTES_MAX: f64 = 16 * 1024;
 /** The free pages of the heap that `tierMakeRoom` leaves resident. */
@@ -71,8 +71,8 @@ let watchedPages: u32 = u32.MAX_VALUE;
 /** The bytes of the heap after the last balance, and those that commands have yet to demote. */
 let lastBytes: f64 = 0;
 let debtBytes: f64 = 0;
-/** No key is looked for while the heap has fewer bytes. */
-let retryAtBytes: f64 = 0;
+/** The bytes of the heap when no key could leave, or 0. */
+let stuckAtBytes: f64 = 0;
 /** Bytes of pages that are to leave before the next key. */
 let pageDebtBytes: f64 = 0;
 /** Whether a value is being loaded that will not fit the first tier. */
@@ -82,7 +82,7 @@ let expectsMore: bool = false;
 export function tierConfigure(second: f64, first: f64): void {
   secondBytesMax = second;
   chosenBytes = first;
-  retryAtBytes = 0;
+  stuckAtBytes = 0;
   const watched = first != 0 ? 0 : <u32>(<u64>(memoryDataMax() * WATCHED_SHARE) >> PAGE_SHIFT);
   watchedPages = second == 0 ? u32.MAX_VALUE : watched;
   if (!pagingIsOn || coldOn) return;
@@ -166,7 +166,7 @@ function pageStep(): bool {
 /** One step of demotion; false if there is nothing that can leave. */
 function step(spares: bool): bool {
   if (oldFormStep()) return true;
-  if (!hasRoom() || heapBytes() < retryAtBytes) return false;
+  if (!hasRoom() || stuckAtBytes != 0 && abs(heapBytes() - stuckAtBytes) < tierFirstMax() * RETRY_SHARE) return false;
   startPaging();
   const hasPages = <f64>blockBytes > tierFirstMax() * POOL_SHARE;
   if (hasPages && pageDebtBytes > 0 && pageStep()) return true;
@@ -177,7 +177,7 @@ function step(spares: bool): bool {
     pageDebtBytes += keyBytes * <f64>blockBytes / max<f64>(before - pagesBytes(), before * POOL_SHARE);
   }
   if (hasKeys || pageStep()) return true;
-  retryAtBytes = heapBytes() + RETRY_BYTES;
+  stuckAtBytes = heapBytes();
   return false;
 }
 
@@ -185,7 +185,7 @@ function step(spares: bool): bool {
 export function tierConvert(): bool {
   if (undoOpen) unreachable();
   if (!convertPiece()) return false;
-  retryAtBytes = 0;
+  stuckAtBytes = 0;
   return true;
 }
 
@@ -245,7 +245,7 @@ export function tierWork(steps: u32): bool {
 
 /** Lets the search for keys to demote begin again, if it has found none. */
 export function tierRetry(): void {
-  retryAtBytes = 0;
+  stuckAtBytes = 0;
 }
 
 /** For a command that has run out of memory: demotes so many bytes at once; true if any key or page has left. */
@@ -254,7 +254,7 @@ export function tierMakeRoom(bytes: f64): bool {
   const before = tierDemotions();
   const tieredBefore = tieredBytes();
   const goal = memoryDataFree() + bytes;
-  retryAtBytes = 0;
+  stuckAtBytes = 0;
   settleArrivals();
   while (memoryDataFree() < goal && (tierConvert() || step(false))) {
     if (memoryDirty() > DIRTY_BYTES_MAX) hostRelease(true);
