@@ -24,9 +24,9 @@ const USERS = ["u1", "u2", "u3"];
 const PASSWORDS = ["p", "q", "", "p\xff\0"];
 const PATTERNS = ["*", "a", "b", "key:*", "?", "[ab]*", "{t}1", "\\*", "text*"];
 
-/** CLUSTER REPLICATE takes more arguments, as in Valkey. */
+/** CLUSTER REPLICATE and MOVE take more arguments, as in Valkey. */
 const UNCHANGED_COMMANDS = COMMON_COMMANDS.filter((name) =>
-  name !== "cluster|replicate"
+  name !== "cluster|replicate" && name !== "move"
 );
 
 /** Generators of one rule, with their weights. */

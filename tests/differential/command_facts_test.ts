@@ -32,6 +32,7 @@ const ADDED_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   geosearch: ["polygon"],
   geosearchstore: ["polygon"],
   hsetex: ["key-condition"],
+  move: ["replace"],
   shutdown: ["safe", "failover"],
   xread: ["maxcount", "maxsize"],
   xreadgroup: ["maxcount", "maxsize"],
