@@ -1,37 +1,39 @@
 /** Presence of the other nodes, as far as the store tells, and since when. */
 
+import type { Clock } from "../../base/interfaces.ts";
 import type { Attendance } from "../topology/view.ts";
 
 /** See the top of the file. */
 export class AttendanceList {
-  readonly #nodes = new Map<string, Attendance>();
+  /** `sinceMs` is only shown. The timeout runs from `changedMs`, on the monotonic clock. */
+  readonly #nodes = new Map<string, Attendance & { changedMs: number }>();
 
   /**
    * Takes note of who is here. Returns after how many milliseconds a node that is
    * missing will count as failed; undefined if there is none.
    * @param present ids of nodes that keep a lease
    * @param expected ids of all nodes
-   * @param nowMs Unix time
    */
   note(
     present: ReadonlySet<string>,
     expected: readonly string[],
-    nowMs: number,
+    clock: Clock,
     timeoutMs: number,
   ): number | undefined {
     let nextMs: number | undefined = undefined;
+    const nowMs = clock.monotonicMs();
     for (const node of expected) {
       const before = this.#nodes.get(node);
       const isHere = present.has(node);
       const wasHere = before === undefined || before.health === "online";
-      const sinceMs = before !== undefined && isHere === wasHere
-        ? before.sinceMs
-        : nowMs;
-      const leftMs = sinceMs + timeoutMs - nowMs;
+      const { sinceMs, changedMs } = before !== undefined && isHere === wasHere
+        ? before
+        : { sinceMs: clock.nowMs(), changedMs: nowMs };
+      const leftMs = changedMs + timeoutMs - nowMs;
       if (!isHere && leftMs > 0) nextMs = Math.min(nextMs ?? leftMs, leftMs);
       const missing = leftMs > 0 ? "suspected" : "failed";
       const health = isHere ? "online" : missing;
-      this.#nodes.set(node, { health, sinceMs });
+      this.#nodes.set(node, { health, sinceMs, changedMs });
     }
     return nextMs;
   }

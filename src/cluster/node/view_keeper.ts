@@ -285,7 +285,7 @@ export class ViewKeeper {
     const nextMs = this.#attendance.note(
       present,
       nodes,
-      clock.nowMs(),
+      clock,
       values.clusterNodeTimeout,
     );
     clearTimeout(this.#timer);

@@ -25,7 +25,9 @@ export class RewriteLimit {
       return false;
     }
     if (this.#nextMs !== 0) {
-      if (nowMs < this.#nextMs) return true;
+      // More than the delay is left only if the clock was set back.
+      const leftMs = this.#nextMs - nowMs;
+      if (leftMs > 0 && leftMs <= this.#delayMinutes * MINUTE_MS) return true;
       this.#nextMs = 0;
       return false;
     }

@@ -274,8 +274,9 @@ export class RdbSaving implements Saver, Medium {
     const { log } = this.#server;
     const nowSeconds = this.#nowSeconds();
     const changes = this.#changesSinceSave;
+    // A clock that was set back must not put off the next save.
     const mayTry = this.#lastStatus === "ok" ||
-      nowSeconds - this.#lastTrySeconds > RETRY_SECONDS;
+      Math.abs(nowSeconds - this.#lastTrySeconds) > RETRY_SECONDS;
     if (mayTry && !watermark.isLogged && watermark.isDemanded(true)) {
       log.storage.notice("Saving, because another node relies on this copy");
       this.saveInBackground();
@@ -284,7 +285,7 @@ export class RdbSaving implements Saver, Medium {
     for (const point of this.#options.save) {
       if (
         changes >= point.changes && mayTry &&
-        nowSeconds - this.#lastSaveSeconds > point.seconds
+        Math.abs(nowSeconds - this.#lastSaveSeconds) > point.seconds
       ) {
         log.storage.notice(
           `${point.changes} changes in ${point.seconds} seconds. Saving...`,
