@@ -48,7 +48,10 @@ export const REPLICATION: Subsystem = {
     addRules(server, replication);
   },
   load(server): Promise<boolean> {
-    server.get(Replication).start(server.get(Storage).loadedPosition);
+    const { appendOnly, loadedPosition } = server.get(Storage);
+    server.get(Replication).start(loadedPosition);
+    // A log that was made from other files does not have the position yet.
+    if (server.state.followsMaster) appendOnly.syncPosition();
     return Promise.resolve(true);
   },
   start(server): void {

@@ -178,6 +178,12 @@ export class AppendOnly implements CheckpointLog {
     this.#aof.writer.notePosition();
   }
 
+  /** `notePosition`, and returns when the disk has it. */
+  syncPosition(): void {
+    this.notePosition();
+    this.#aof.writer.endFile();
+  }
+
   rewrite(): RewriteStart {
     const { isMemoryWhole, state } = this.#storage.watermark;
     // The LSM engine needs checkpoints to take in the new data.
@@ -298,7 +304,7 @@ export class AppendOnly implements CheckpointLog {
 
   /**
    * Loads the RDB file and makes its data the base of a new log, while clients are still
-   * answered `-LOADING`. Its replication offset is dropped, so replicas get a full sync.
+   * answered `-LOADING`.
    */
   async #beginFromSnapshot(): Promise<boolean> {
     const { dbfilename } = this.#storage.options;
@@ -315,6 +321,10 @@ export class AppendOnly implements CheckpointLog {
     this.#server.updateAdmission();
     await this.#aof.writeFirstBase();
     this.#aof.open(undefined);
+    // A master has dropped expired keys, so its replicas need a full sync.
+    if (this.#server.state.followsMaster) {
+      this.loadedPosition = this.#loading.loadedPosition;
+    }
     this.control.noteLoaded();
     this.#loading.noteLogEnd();
     this.#server.updateAdmission();
@@ -429,6 +439,10 @@ export class AppendOnly implements CheckpointLog {
     const startMs = this.#server.clock.monotonicMs();
     try {
       const result = await this.#loadInSlices(this.#other!);
+      // The store's empty log continues from here, and not from that log's base.
+      if (result.position !== "unchanged") {
+        this.#loading.loadedPosition = result.position;
+      }
       this.#report(result, this.#server.clock.monotonicMs() - startMs);
       return true;
     } catch (error) {
