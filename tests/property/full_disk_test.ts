@@ -167,7 +167,7 @@ class Run {
   async #readTwice(life: Life, step: number): Promise<void> {
     const caller = life.caller();
     const { engine } = life.test.server.get(Storage);
-    for (let time = 0; time < (!engine.evictsToDisk ? 1 : 2); time++) {
+    for (let time = 0; time < (engine === undefined ? 1 : 2); time++) {
       assert.deepEqual(await actualState(caller, OWNER), expectedState(step));
       engine?.evictAll();
     }
