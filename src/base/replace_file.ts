@@ -74,12 +74,14 @@ export function makeDurablePath(files: Files, path: string): void {
   makeDurableDirectory(files, path);
 }
 
-/** Creates or empties a file, and resolves when these bytes of it are on the disk. */
+/** Creates a new file at a path, and resolves when these bytes of it are on the disk. */
 export async function writeSynced(
   files: Files,
   path: string,
   bytes: Uint8Array<ArrayBuffer>,
 ): Promise<void> {
+  // An abandoned write to the old file may still arrive.
+  if (files.stat(path) !== null) files.remove(path);
   const file = files.open(path, { mode: "truncate" });
   try {
     await file.writeInBackground(bytes);
