@@ -110,7 +110,7 @@ export class Mirror implements KeyObserver {
       }
     } while (cursor !== 0);
     const cold = new Set<string>();
-    engine?.keys.stored.eachCold(
+    engine.stored.eachCold(
       db,
       undefined,
       (name) => cold.add(fromBytes(name)),
