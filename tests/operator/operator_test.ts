@@ -14,6 +14,7 @@ const CHOSEN = {
   "a restore of backups under a wrong clock": 4396,
   "a restart with an outdated ACL file": 6607,
   "a move of indexes to another store": 982,
+  "CLUSTER MEET before a node has registered": 2853724875,
 };
 
 function seeds(): number[] {

@@ -21,7 +21,11 @@ import {
 import { newerFormatOf } from "../topology/formats.ts";
 import { changedText, migrationTarget } from "../topology/generations.ts";
 import { joined, withoutNode } from "../topology/members.ts";
-import { factsText, parseFacts } from "../topology/node_facts.ts";
+import {
+  factsText,
+  parseFacts,
+  UNKNOWN_FACTS,
+} from "../topology/node_facts.ts";
 import {
   aliveKey,
   CLUSTER_PREFIX,
@@ -312,15 +316,17 @@ export class ClusterChanges {
     return anotherStore(other);
   }
 
-  /** Publishes the address of a node that has none. */
+  /** Publishes the address of a node that has none. One that has yet to register adds its other facts. */
   #addressOf({ node, ip }: Acquaintance): readonly Swap[] {
-    const { mirror } = this.#node.keeper;
+    const { mirror, view } = this.#node.keeper;
     const key = nodeKey(node);
     const entry = mirror.get(key);
-    const facts = parseFacts(entry?.value ?? "");
-    if (entry === undefined || facts.ip !== "") return [];
+    const facts = entry === undefined
+      ? view.nodes.get(node)?.facts ?? UNKNOWN_FACTS
+      : parseFacts(entry.value);
+    if (facts.ip !== "") return [];
     const value = factsText({ ...facts, ip });
-    return [{ key, revision: entry.revision, value }];
+    return [{ key, revision: mirror.revisionOf(key), value }];
   }
 
   /** Leaves the cluster; hard: as another node. */
