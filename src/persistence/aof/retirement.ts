@@ -60,6 +60,12 @@ export class Retirement {
     if (this.#read() !== undefined) this.#directory.remove(this.#path);
   }
 
+  /** Data that did not come from a snapshot cannot supersede the log. */
+  clearIfMissing(snapshotPath: string): void {
+    const { files } = this.#directory;
+    if (this.#attempt(() => files.stat(snapshotPath)) === null) this.clear();
+  }
+
   #read(): string | undefined {
     const { files } = this.#directory;
     return this.#attempt(() =>

@@ -66,10 +66,8 @@ export class LogControl {
   noteLoaded(hasUnreadLog: boolean = false): void {
     const { aof, options } = this.#parts;
     aof.directory.hasUnreadData = hasUnreadLog;
-    // Data that did not come from a snapshot cannot supersede the log.
-    if (aof.isOn || aof.directory.files.stat(options.dbfilename) === null) {
-      this.retirement.clear();
-    }
+    if (aof.isOn) this.retirement.clear();
+    else this.retirement.clearIfMissing(options.dbfilename);
     this.#become("current", aof.isOn);
   }
 
