@@ -574,6 +574,8 @@ export class Aof {
       return;
     }
     if (this.#rewrite !== rewrite) return;
+    // Effects that were missed meanwhile have scheduled another rewrite.
+    if (!this.#isScheduled) this.#parts.onBase();
     this.#endRewrite(rewrite);
     this.#isLastRewriteOk = true;
     this.#limit.failures = 0;
@@ -615,10 +617,7 @@ export class Aof {
       this.#baseBytes = base === undefined ? 0 : this.#currentBytes;
     }
     await settled;
-    if (this.#rewrite !== rewrite) return;
-    // Effects that were missed meanwhile have scheduled another rewrite.
-    if (!this.#isScheduled) this.#parts.onBase();
-    await directory.removeHistoryInBackground();
+    await directory.removeHistoryInBackground(() => this.#rewrite !== rewrite);
   }
 
   #fail(rewrite: Rewrite, error: unknown): void {

@@ -406,8 +406,12 @@ export class AofDirectory {
     assert(!this.hasUnreadData, "an AOF is deleted that was never loaded");
   }
 
-  /** `removeHistory` while the process goes on. */
-  async removeHistoryInBackground(): Promise<void> {
+  /**
+   * `removeHistory` while the process goes on. It stops when its rewrite is aborted,
+   * because the next one prepares its manifest under the same name.
+   */
+  async removeHistoryInBackground(isAborted: () => boolean): Promise<void> {
+    if (isAborted()) return;
     const { manifest } = this;
     if (this.#settings.aofDisableAutoGc || manifest.history.length === 0) {
       return;
@@ -416,12 +420,13 @@ export class AofDirectory {
     for (const { name } of manifest.history) {
       this.#log.notice(`Removing the history file ${name} in the background`);
       await this.#removeInBackground(this.path(name));
+      if (isAborted()) return;
     }
     const next = manifest.withoutHistory();
     try {
       await this.prepare(next);
       // If there is another one by now, the next rewrite tries again.
-      if (this.manifest === manifest) await this.activate(next);
+      if (this.manifest === manifest && !isAborted()) await this.activate(next);
     } catch (error) {
       if (error instanceof AofError) return;
       this.#log.warning(
