@@ -359,7 +359,6 @@ test("what cannot be opened says why, and holds nothing", async () => {
     [[""], /must be a path/],
     [[null], /must be a path/],
     [[`${directory}/file`], /cannot open .*file: File exists/],
-    [[directory, { cofig: {} }], /Did you mean/i],
     [[{ config: { dir: directory } }], /first argument/],
     [[{ config: { "cluster-enabled": true } }], /cluster/],
     [
@@ -377,6 +376,17 @@ test("what cannot be opened says why, and holds nothing", async () => {
     open(directory, { config: { logfile: "own.log" } }),
     /did not open[^]*own\.log/,
   );
+});
+
+test("an unknown option causes a warning", async () => {
+  const warnings = [];
+  const note = ({ code, message }) =>
+    code === "AIKV_UNKNOWN_OPTION" && warnings.push(message);
+  process.on("warning", note);
+  await (await open(temporary(), { cofig: {} })).close();
+  await until(() => warnings.length > 0);
+  process.off("warning", note);
+  assert.match(warnings[0], /Did you mean 'config'/);
 });
 
 test("closing waits for the rewrite that turns the AOF on", async () => {
