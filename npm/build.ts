@@ -134,14 +134,19 @@ export * from "../../npm/server.ts";
 }
 
 /**
- * Shortens the names of local variables alone. Without a `format`, esbuild keeps those at
- * the top level. It would shorten private members, so they pass as public ones meanwhile.
+ * Shortens the names of local variables and private fields, which no stack shows. Without a
+ * `format`, esbuild keeps those at the top level. It would shorten private methods, so they
+ * pass as public ones meanwhile.
  */
 async function shortenLocals(source: string): Promise<string> {
   const mark = "__private__";
   assert(!source.includes(mark), "the mark of private members is in use");
+  const methods = new Set(source.match(/#[a-zA-Z]\w*(?=\()/g));
   const { code } = await esbuild.transform(
-    source.replaceAll(/#(?=[a-zA-Z])/g, mark),
+    source.replaceAll(
+      /#\w+/g,
+      (name) => methods.has(name) ? mark + name.slice(1) : name,
+    ),
     { minifyIdentifiers: true },
   );
   return code.replaceAll(mark, "#");
