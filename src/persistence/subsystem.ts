@@ -72,8 +72,8 @@ export const PERSISTENCE: Subsystem = {
   },
   // Without the base, the exit would be refused and the signal forgotten.
   delaysShutdown: (server) =>
-    server.get(Storage).appendOnly.control.expectsBase &&
-    !server.lifecycle.signalWords.includes("force"),
+    !server.lifecycle.signalWords.includes("force") &&
+    server.get(Storage).appendOnly.control.delaysExit(),
   cron(server): void {
     const { appendOnly, ledger, snapshots } = server.get(Storage);
     const { debug, state } = server;

@@ -34,6 +34,7 @@ export class LogControl {
   readonly #parts: LogControlParts;
   #startedMs = -Infinity;
   #checkedHead = 0;
+  #isExitDelayed = false;
 
   constructor(parts: LogControlParts) {
     this.#parts = parts;
@@ -54,6 +55,16 @@ export class LogControl {
     const { aof, watermark } = this.#parts;
     return watermark.needsBase && aof.isOn &&
       (aof.isRewriting || aof.figures.isLastRewriteOk);
+  }
+
+  /** Whether a signal to exit must wait for the base. The log says so once. */
+  delaysExit(): boolean {
+    if (this.expectsBase && !this.#isExitDelayed) {
+      this.#parts.log.warning(
+        "Writing initial AOF, can't exit. Waiting for it.",
+      );
+    }
+    return this.#isExitDelayed = this.expectsBase;
   }
 
   #become(state: DiskState, isLogged: boolean = this.isWanted): void {
