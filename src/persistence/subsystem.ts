@@ -67,6 +67,7 @@ export const PERSISTENCE: Subsystem = {
   start(server): void {
     const { appendOnly, snapshots } = server.get(Storage);
     server.lifecycle.saver = snapshots.saving;
+    server.lifecycle.isExitPremature = () => appendOnly.control.expectsBase;
     // It closes the log, so checks that may refuse the exit are added in `open`.
     server.lifecycle.beforeExit((isForced) => appendOnly.prepareExit(isForced));
   },

@@ -71,6 +71,8 @@ export interface LifecycleParts {
 
 /** The process as commands see it. */
 export class ServerLifecycle implements Lifecycle {
+  /** Whether a check will refuse the exit because of work that a final save would abort. */
+  isExitPremature: () => boolean = () => false;
   readonly startedMs: number;
   readonly runId: string;
   readonly processId: number;
@@ -176,6 +178,7 @@ export class ServerLifecycle implements Lifecycle {
   /** Whether the data are to be saved. */
   #prepare(options: ShutdownOptions): boolean {
     this.replicas?.report();
+    if (!options.force && this.isExitPremature()) return false;
     this.saver?.giveUp();
     return options.save ?? this.saver?.hasSavePoints === true;
   }

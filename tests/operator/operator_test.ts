@@ -15,6 +15,7 @@ const CHOSEN = {
   "a restart with an outdated ACL file": 6607,
   "a move of indexes to another store": 982,
   "CLUSTER MEET before a node has registered": 2853724875,
+  "SHUTDOWN repeated during the first rewrite": 553257549,
 };
 
 function seeds(): number[] {
