@@ -27,6 +27,8 @@ export class Registration {
   #lease: Lease | undefined = undefined;
   /** Node that the lease speaks for. */
   #aliveNode: string | undefined = undefined;
+  /** Addresses that the entries of other nodes lack, by node. */
+  readonly #lostAddresses = new Map<string, string>();
   #isWriting = false;
   #isClosed = false;
 
@@ -51,12 +53,32 @@ export class Registration {
       try {
         await this.#publish();
         await this.#live();
+        if (this.#lostAddresses.size > 0) await this.#publishAddresses();
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       }
     }
     this.#isWriting = false;
+  }
+
+  /** Has the next `update` publish another node's address, unless it has one by then. */
+  restoreAddress(node: string, ip: string): void {
+    this.#lostAddresses.set(node, ip);
+  }
+
+  async #publishAddresses(): Promise<void> {
+    for (const [node, ip] of this.#lostAddresses) {
+      const key = nodeKey(node);
+      const now = this.#mirror.get(key);
+      const facts = parseFacts(now?.value ?? "");
+      if (now === undefined || facts.ip !== "") {
+        this.#lostAddresses.delete(node);
+        continue;
+      }
+      const value = factsText({ ...facts, ip });
+      await this.#mirror.swap([{ key, revision: now.revision, value }]);
+    }
   }
 
   get #node(): string {
@@ -73,7 +95,8 @@ export class Registration {
 
   #isDone(): boolean {
     const { now, value } = this.#entry();
-    return now?.value === value && this.#aliveNode === this.#node;
+    return now?.value === value && this.#aliveNode === this.#node &&
+      this.#lostAddresses.size === 0;
   }
 
   async #publish(): Promise<void> {

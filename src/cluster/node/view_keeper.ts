@@ -298,10 +298,13 @@ export class ViewKeeper {
 
   #factsOf(node: string): NodeFacts {
     const entry = this.mirror.get(nodeKey(node));
-    const facts = entry === undefined
-      ? this.#remembered.get(node) ?? UNKNOWN_FACTS
-      : this.#parsed(node, entry.value);
-    return node === this.identity.ids.node ? this.#facts(facts) : facts;
+    const known = this.#remembered.get(node) ?? UNKNOWN_FACTS;
+    const facts = entry === undefined ? known : this.#parsed(node, entry.value);
+    if (node === this.identity.ids.node) return this.#facts(facts);
+    if (facts.ip !== "" || known.ip === "") return facts;
+    // The store has lost the address by which that node was met, before the node read it.
+    this.#registration.restoreAddress(node, known.ip);
+    return { ...facts, ip: known.ip };
   }
 
   #parsed(node: string, text: string): NodeFacts {
