@@ -4,7 +4,11 @@ import { strict as assert } from "node:assert";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
-import { replaceFile, writeSynced } from "../../base/replace_file.ts";
+import {
+  makeDurableDirectory,
+  replaceFile,
+  writeSynced,
+} from "../../base/replace_file.ts";
 
 /** Where to write lines for people. */
 export interface AofLog {
@@ -303,8 +307,7 @@ export class AofDirectory {
     const { appenddirname } = this.#settings;
     if (this.#isDirectory(appenddirname)) return;
     try {
-      this.files.makeDirectory(appenddirname);
-      this.files.syncDirectory(".");
+      makeDurableDirectory(this.files, appenddirname);
     } catch (error) {
       this.#fail(
         `Can't open or create append-only dir ${appenddirname}: ${
