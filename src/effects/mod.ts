@@ -168,13 +168,9 @@ export class Effects {
     core.x.effectEnd();
   }
 
-  /**
-   * Records the command in the current argument frame as it came, although it concerns
-   * keys of several slots: whoever takes those of some slots has missed it.
-   */
-  emitMixed(db: number): void {
+  /** The next effect concerns keys of several slots: whoever takes those of some slots misses it. */
+  noteMixed(): void {
     this.#isMixed = true;
-    this.emitFrame(db);
   }
 
   /** Effects that `record` emits are for replicas only; without any it is not called. */

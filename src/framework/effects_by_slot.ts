@@ -22,20 +22,35 @@ function slotOf({ x }: Call, index: number): number {
   return x.keySlot(x.argPtr(index), x.argLength(index));
 }
 
-/** Records what the command has done. */
-export function recordBySlot(call: Call, effects: Effects): void {
-  const { core, db, entry } = call;
-  const keys = getKeys(entry.spec, new FrameArguments(core, 0));
+/** Whether the command, or one that it is rewritten to, names keys of several slots. */
+function mixesSlots(call: Call, keys: ReturnType<typeof getKeys>): boolean {
   if (!keys.some(({ index }) => areApart(call, keys[0].index, index))) {
-    return effects.emitFrame(db);
+    return false;
   }
+  const { rewrites } = call.effect;
+  if (rewrites === undefined) return true;
+  const slots = new Map(
+    keys.map(({ index }) => [call.argPtr(index), slotOf(call, index)]),
+  );
+  const slotsIn = (arg: EffectArgument): number | number[] =>
+    typeof arg === "object" && "ptr" in arg ? slots.get(arg.ptr) ?? [] : [];
+  return rewrites.some((args) => new Set(args.flatMap(slotsIn)).size > 1);
+}
+
+/** Records what the command has done, key by key. False if its own effects are to be recorded. */
+export function recordBySlot(call: Call, effects: Effects): boolean {
+  const { core, entry } = call;
+  const keys = getKeys(entry.spec, new FrameArguments(core, 0));
+  if (!mixesSlots(call, keys)) return false;
   const mark = effects.mark();
   try {
     recordKeys(call, effects, keys);
+    return true;
   } catch (error) {
     if (!(error instanceof OutOfMemory)) throw error;
     effects.truncate(mark);
-    effects.emitMixed(db);
+    effects.noteMixed();
+    return false;
   }
 }
 

@@ -20,8 +20,7 @@ function recordForReplicas(call: Call): void {
 /** Records the command as it came, or what its handler has rewritten it to. */
 export function recordEffect(call: Call): void {
   const { db, effect: { rewrites }, services: { effects } } = call;
-  if (rewrites !== undefined) {
-    for (const args of rewrites) effects.emit(db, args);
-  } else if (effects.keepsSlotsApart) recordBySlot(call, effects);
-  else effects.emitFrame(db);
+  if (effects.keepsSlotsApart && recordBySlot(call, effects)) return;
+  if (rewrites === undefined) return effects.emitFrame(db);
+  for (const args of rewrites) effects.emit(db, args);
 }

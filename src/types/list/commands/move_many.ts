@@ -3,7 +3,6 @@
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import { readTimeout } from "../../../framework/timeout.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
-import { areApart } from "../../../framework/effects_by_slot.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
   type ArgumentSpec,
@@ -135,7 +134,7 @@ function blmovemHandler(call: Call): void {
   if (source === WRONG) return;
   const count = movable(call, source, wanted);
   if (count === 0) return waitToMove(call, TYPE_LIST, timeoutMs);
-  if (!moveMany(call, source, wanted, count) || areApart(call, 1, 2)) return;
+  if (!moveMany(call, source, wanted, count)) return;
   call.rewrite([
     "LMOVEM",
     ...[1, 2, 3, 4].map((index) => call.effectArg(index)),

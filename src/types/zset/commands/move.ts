@@ -5,7 +5,6 @@ import type { EffectArgument } from "../../../effects/mod.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import { readTimeout } from "../../../framework/timeout.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
-import { areApart } from "../../../framework/effects_by_slot.ts";
 import {
   block,
   type CommandSpec,
@@ -173,7 +172,7 @@ function bzmoveHandler(call: Call): void {
     if (call.argText(1) === call.argText(2)) return call.reply.nullArray();
     return waitToMove(call, TYPE_ZSET, timeoutMs);
   }
-  if (!moveSelected(call, source, selection) || areApart(call, 1, 2)) return;
+  if (!moveSelected(call, source, selection)) return;
   const indexes = call.argc === 7 ? [1, 2, 3, 5, 6] : [1, 2, 3];
   call.rewrite(["ZMOVE", ...indexes.map((index) => call.effectArg(index))]);
 }

@@ -208,6 +208,8 @@ Deno.test("what a command does to several slots is not lost where one of them le
         ...["BLMOVEM", `${stays}many`, `${leaves}many`, "LEFT", "RIGHT", 0],
         ...["COUNT", 2, "BULK"],
       ],
+      ["ZRANGESTORE", `${leaves}range`, `${stays}zset`, "-", "+", "BYLEX"],
+      ["BITROAROP", "OR", `${leaves}bits`, `${stays}old`],
       ["BZMOVE", `${stays}zset`, `${leaves}zset`, "MAX", 0],
       ["SMOVE", `${stays}set`, `${leaves}set`, 3],
       ["SMOVE", `${leaves}set`, `${stays}set`, 1],
@@ -241,6 +243,8 @@ Deno.test("what a command does to several slots is not lost where one of them le
     assert.deepEqual(await client.call("ZRANGE", `${leaves}zset`, 0, -1), [
       "b",
     ]);
+    assert.equal(await client.call("ZCARD", `${leaves}range`), 2);
+    assert.equal(await client.call("GET", `${leaves}bits`), stays);
     const members = ["2", "3"];
     assert.deepEqual(await client.call("SMEMBERS", `${leaves}set`), members);
     assert.equal(await client.call("SCARD", `${leaves}union`), 3);
@@ -251,6 +255,29 @@ Deno.test("what a command does to several slots is not lost where one of them le
       const whenMs = await client.call("PEXPIRETIME", `${leaves}copy`);
       assert.equal(whenMs, 9_000_000_000_000);
     }
+  });
+});
+
+Deno.test("MIGRATE sends a key away while another slot leaves", async () => {
+  await simulate(async (world) => {
+    const cluster = await ForwardingCluster.start(world, 2);
+    const [first, second] = cluster.servers;
+    const other = await world.start("other");
+    await cluster.moveAtOnce(slotOfKey(LEAVES), 0);
+    await first.call("MSET", STAYS, 1, LEAVES, 2);
+    world.network.setQuality(first.machine, second.machine, { latencyMs: 50 });
+    const moving = cluster.moveAtOnce(slotOfKey(LEAVES), 1);
+    await world.time.runUntil(
+      () => first.server!.effects.keepsSlotsApart,
+      1000,
+    );
+    await world.run(5);
+    await first.call("MIGRATE", other.host, 6379, "", 0, 1000, "KEYS", STAYS);
+    const { view } = first.server!.cluster!;
+    assert.equal(view.ownerOf(slotOfKey(LEAVES)), view.myShard, "too late");
+    await moving;
+    assert.deepEqual(await other.call("MGET", STAYS, LEAVES), ["1", null]);
+    assert.deepEqual(await second.call("MGET", STAYS, LEAVES), [null, "2"]);
   });
 });
 
