@@ -17,7 +17,12 @@ export function adoptLibraryDirectory(
   files: Files,
   anyConfig: Config,
 ): OpenFile | string | undefined {
-  if (files.stat(LIBRARY_LOCK) === null) return undefined;
+  try {
+    if (files.stat(LIBRARY_LOCK) === null) return undefined;
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    return `Cannot read the working directory: ${error.message}. Set 'dir' to another.`;
+  }
   const config = anyConfig.of(PERSISTENCE_OPTIONS);
   const { appenddirname, appendfilename, dir, lsmDir } = config.values;
   /** Sets an option unless the operator has; false if it has another value. */
