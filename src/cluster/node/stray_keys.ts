@@ -67,7 +67,8 @@ export class StrayKeys {
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
     this.#isAdopted = true;
-    this.removeAll();
+    // A replica may just lack its master's last deletions.
+    if (this.#node.shard.isLeading) this.removeAll();
   }
 
   /** False if the store could not be asked. */
