@@ -15,6 +15,7 @@ const CHOSEN = {
   "a restart with an outdated ACL file": 6607,
   "a move of indexes to another store": 982,
   "CLUSTER MEET before a node has registered": 2853724875,
+  "a power cut with torn logs after a migration": 4166926486,
   "SHUTDOWN repeated during the first rewrite": 553257549,
 };
 

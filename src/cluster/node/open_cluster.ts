@@ -18,6 +18,7 @@ import type { StartHeartbeatThread } from "../bus/node/heartbeat_thread.ts";
 import type { Server } from "../../server/server.ts";
 import { optionsOf } from "../options.ts";
 import { LabelIndexes } from "../../types/time_series/multi/node/label_indexes.ts";
+import { Storage } from "../../persistence/node/storage.ts";
 import { Cluster } from "./cluster.ts";
 
 /** A store that takes longer to answer is followed while the server starts. */
@@ -56,6 +57,8 @@ export async function joinCluster(
   node.neighbours.heartbeats.open(startHeartbeatThread);
   server.cluster = server.get(Cluster).node = node;
   server.get(LabelIndexes).shards = node.queries;
+  server.get(Storage).isElectedByPosition = () =>
+    node.view.myShard.replicas.length > 0;
   admission.add(
     ...catalogRules(node),
     ...routingRules(node),

@@ -30,6 +30,8 @@ export interface LoadParts {
   readonly runner: LogRunner;
   /** `aof-load-truncated` */
   readonly mayTruncate: boolean;
+  /** The position matters more than the complete commands of a torn write, which was never synced. */
+  readonly needsPosition?: boolean;
   /**
    * Reads an RDB at the start of a file; gives the offset of what follows it,
    * yields how far it is.
@@ -256,9 +258,29 @@ class Loader {
     this.#truncate(name, isLast, validBytes, "unwritten space");
   }
 
+  /** Whether a torn write is to go as a whole, so that the position before it holds. */
+  #hidesPosition(name: string, end: LogEnd): boolean {
+    const { directory, isSigned, mayTruncate, needsPosition } = this.#parts;
+    if (!needsPosition || !mayTruncate || end.positionedBytes === undefined) {
+      return false;
+    }
+    // A file without any checksum may be all that a Redis has appended.
+    if (end.positionedBytes === 0 && typeof this.#position !== "object") {
+      return false;
+    }
+    if (!isSigned() || name === directory.manifest.base?.name) return false;
+    return end.reason === "end" || end.reason === "openTransaction" ||
+      end.reason === "cutOff" && !this.#hasCommands(name, end.offset);
+  }
+
   /** Reacts to how a file ended; false if all is to be loaded once more. */
   #handle(name: string, isLast: boolean, end: LogEnd): boolean {
     const { log, runner } = this.#parts;
+    if (isLast && this.#hidesPosition(name, end)) {
+      this.#truncate(name, isLast, end.positionedBytes!, "incomplete write");
+      this.#parts.flushAll();
+      return false;
+    }
     this.#unchecked = end.unchecked;
     if (end.position !== "unchanged") this.#position = end.position;
     switch (end.reason) {

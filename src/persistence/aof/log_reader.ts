@@ -92,6 +92,8 @@ export interface LogEnd {
   readonly validBytes: number;
   /** Of what is whole. */
   readonly position: LogPosition;
+  /** The end of the last checksum, if the position was known there and commands behind it have none. */
+  readonly positionedBytes: number | undefined;
   /** Where it is not whole; the length of the file otherwise. */
   readonly offset: number;
   /** Behind what is wrong there is nothing more. */
@@ -380,6 +382,10 @@ export class LogReader {
       reason,
       validBytes,
       position: this.#positionEnd === validBytes ? this.#position : undefined,
+      positionedBytes: this.#checkedOffset <= this.#positionEnd &&
+          this.#positionEnd < validBytes
+        ? this.#checkedOffset
+        : undefined,
       offset: this.#offset,
       isAtEnd: this.#isAtEnd,
       unchecked: { bytes: this.#uncheckedBytes, crc: this.#crc },

@@ -505,6 +505,7 @@ export class AppendOnly implements CheckpointLog {
       directory,
       runner: this.#runner,
       mayTruncate: this.#storage.options.aofLoadTruncated,
+      needsPosition: this.#storage.isElectedByPosition(),
       loadRdb: (path) => {
         provenance.readBase(directory.files, path);
         followProvenance();

@@ -47,6 +47,8 @@ export abstract class StorageState<Engine = unknown> {
   readonly options: PersistenceValues;
   /** Where replication stands between turns; undefined where that is of no use later. */
   position: () => ReplicationPosition | undefined = () => undefined;
+  /** Whether data without a position would be replaced by that of any other node. */
+  isElectedByPosition: () => boolean = () => false;
 
   // The data that is saved beside the keys.
   readonly scripting: Scripting;
