@@ -59,6 +59,13 @@ withTexts("a capped pattern keeps the nearest terms", "english", [
   assert.deepEqual(await found("%%wing%%"), ["wing", "wings"]);
   assert.deepEqual(await found("*wing"), ["aawing", "wing"]);
   assert.deepEqual(await found("*wing*"), ["aawing", "wing"]);
+  for (const query of ["w'*wing'", "w'*w*ing*'", "w'*\\wing'"]) {
+    assert.deepEqual(await found(query, "DIALECT", 2), ["aawing", "wing"]);
+  }
+  assert.deepEqual(await found("w'?*wing'", "DIALECT", 2), [
+    "aawing",
+    "abwing",
+  ]);
   const explained = await server.call(
     "FT.SEARCH",
     "i",

@@ -129,11 +129,21 @@ export interface Expansion {
   readonly isTruncated: boolean;
 }
 
+/** The word that a wildcard matches if its stars stand for nothing. One with a `?` has none. */
+function wordOfWildcard(wildcard: string): string | undefined {
+  const parts: string[] = wildcard.match(/\\?./gs) ?? [];
+  if (parts.includes("?")) return undefined;
+  return parts.filter((part) => part !== "*").map((part) => part.at(-1))
+    .join("");
+}
+
 /** Patterns that match the terms nearest to a pattern's text, the narrowest first. */
 function narrowerPatterns(pattern: TermPattern): TermPattern[] {
-  const patterns: TermPattern[] = [];
-  if (pattern.kind === "wildcard") return patterns;
-  patterns.push({ kind: "exact", text: pattern.text });
+  const text = pattern.kind === "wildcard"
+    ? wordOfWildcard(pattern.text)
+    : pattern.text;
+  if (text === undefined) return [];
+  const patterns: TermPattern[] = [{ kind: "exact", text }];
   if (pattern.kind !== "fuzzy") return patterns;
   for (let distance = 1; distance < pattern.distance; distance++) {
     patterns.push({ ...pattern, distance });
