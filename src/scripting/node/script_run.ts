@@ -16,7 +16,7 @@ import type { ScriptRights } from "../../server/execution/admission_rule.ts";
 /** Texts for the log and for the script's client when a script is ended. */
 export const KILLED = {
   user: {
-    log: "Lua script killed by user with SCRIPT KILL.",
+    log: "Killing a script: a client has asked for it with SCRIPT KILL.",
     error: "Script killed by user with SCRIPT KILL...",
   },
   shutdown: {
