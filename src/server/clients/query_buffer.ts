@@ -79,6 +79,8 @@ export class QueryBuffer {
    * from there without a copy, if it is called at once. The view is kept while it is right.
    */
   freeSpace(): Uint8Array | undefined {
+    // The small block of a login would split a short pipeline between two reads.
+    if (this.room < QUERY_BYTES_MIN) return undefined;
     const used = this.#start + this.length;
     const free = Math.min(this.room - used, READ_BYTES_MAX);
     if (free <= this.#lastCount && free < READ_BYTES_MAX) return undefined;
