@@ -56,6 +56,34 @@ inCluster(
 );
 
 inCluster(
+  "a user is deleted by an edit of a saved file, but not by the file from before",
+  async ({ world, servers }) => {
+    await useAclFiles(world, servers);
+    await ask(servers[0], ["ACL SETUSER app on >new"]);
+    for (const node of servers) await node.call("ACL", "SAVE");
+    await restart(world, [servers[0]], () => putText(servers[0], FILE, ""));
+    await assertLogins(servers, "app new");
+    const edited = "user default on nopass ~* &* +@all\n";
+    await restart(world, [servers[1]], () => putText(servers[1], FILE, edited));
+    await assertLogins(servers, undefined);
+  },
+);
+
+inCluster(
+  "ACL LOAD names the users whose later changes it reverts",
+  async ({ world, servers }) => {
+    await useAclFiles(world, servers);
+    putText(servers[1], FILE, OLD);
+    await ask(servers[1], ["ACL LOAD"]);
+    await ask(servers[0], ["ACL DELUSER guest"]);
+    putText(servers[1], FILE, OLD.replace(">old", ">edited"));
+    await ask(servers[1], ["ACL LOAD"]);
+    const reverted = servers[1].log.join().match(/(?<=reverts the user )\S+/g);
+    assert.deepEqual(reverted, ['"guest"']);
+  },
+);
+
+inCluster(
   "an edit that was never loaded loses to a later command",
   async ({ world, servers }) => {
     await useAclFiles(world, servers);

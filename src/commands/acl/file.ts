@@ -51,7 +51,7 @@ function aclLoadHandler(call: Call): void {
   const users = [...before, ...after]
     .filter((line) => before.has(line) !== after.has(line))
     .map((line) => line.split(" ")[1]);
-  replyWhenShared(call, { users });
+  replyWhenShared(call, { users, isFromFile: true });
   call.services.cluster?.settings.noteFile("users");
 }
 

@@ -89,6 +89,8 @@ export interface SettingsChange {
   readonly users?: readonly string[];
   /** The arguments of ACL SETUSER, if that made the change. */
   readonly rules?: readonly string[];
+  /** ACL LOAD made the change. */
+  readonly isFromFile?: boolean;
   readonly options?: readonly string[];
 }
 

@@ -25,6 +25,8 @@ type Owner = Omit<CopyFile, "items">;
 /** The file of a part, as the node last read or wrote it. */
 interface Source {
   readonly text: string | undefined;
+  /** The mark of an item that the file lacks. */
+  readonly absence: string;
   readonly values: ReadonlyMap<string, string | null | undefined>;
 }
 
@@ -32,19 +34,12 @@ const SEEN_MAX = 100;
 /** Each change rewrites the file, so one of this size takes no more scripts, which are only a cache. */
 const SCRIPTS_UNTIL_BYTES = 128 * 1024;
 
-function markOf(value: string | null): string {
-  return value === null ? "" : digestOf(value).slice(0, 12);
+function markOf(text: string): string {
+  return digestOf(text).slice(0, 12);
 }
 
 function bytesOf({ value }: CatalogEntry): number {
   return 150 + (value?.length ?? 0);
-}
-
-function withSeen(
-  seen: readonly string[],
-  ...values: (string | null)[]
-): string[] {
-  return [...new Set([...values.map(markOf), ...seen])].slice(0, SEEN_MAX);
 }
 
 /** The newest entry that this node knows of each item, by ID. */
@@ -89,10 +84,20 @@ export class CatalogCopy {
     return this.#sources.get(part)?.values.get(name) ?? null;
   }
 
+  #markOf(part: PartName, value: string | null): string {
+    return value === null ? this.#sources.get(part)!.absence : markOf(value);
+  }
+
   set(id: string, entry: CatalogEntry): void {
     const configured = this.configuredOf(entry);
     const seen = this.#sources.has(entry.part)
-      ? withSeen(this.#copied.get(id)?.seen ?? [], entry.value, configured)
+      ? [
+        ...new Set([
+          this.#markOf(entry.part, entry.value),
+          this.#markOf(entry.part, configured),
+          ...this.#copied.get(id)?.seen ?? [],
+        ]),
+      ].slice(0, SEEN_MAX)
       : [];
     const copied = {
       entry,
@@ -150,7 +155,7 @@ export class CatalogCopy {
     const merged = rules && (normalize?.(name, rules) ?? rules);
     if (merged === entry.value) return { entry, isSaved: false };
     const isFresh = isEditable && entry.value !== null &&
-      !seen.includes(markOf(value));
+      !seen.includes(this.#markOf(part, value));
     if (mayDiffer?.(name) && (isFresh || isSaved)) {
       return { entry, isSaved: true };
     }
@@ -176,7 +181,10 @@ export class CatalogCopy {
   ): void {
     const { file, valueOf, mayDiffer } = this.#parts[part];
     const values = new Map(file!.names().map((name) => [name, valueOf(name)]));
-    this.#sources.set(part, { text: this.#textOf(part), values });
+    const text = this.#textOf(part);
+    // Every file from before a user's creation lacks that user, but a new ACL file means it.
+    const absence = file!.isOnlyForPart?.() ? markOf(`\n${text}`) : "";
+    this.#sources.set(part, { text, absence, values });
     for (const [id, { entry, isSaved }] of this.#copied) {
       if (entry.part !== part) continue;
       this.set(id, entry);

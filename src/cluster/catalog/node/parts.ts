@@ -14,7 +14,12 @@ export interface Part {
   /** Returns what is wrong with the value, if anything. */
   apply(name: string, value: string | null): string | undefined;
   /** For a part that configuration files define: the file, and the names of its items. */
-  readonly file?: { path(): string | null; names(): string[] };
+  readonly file?: {
+    path(): string | null;
+    names(): string[];
+    /** Whether the file holds nothing but this part. */
+    isOnlyForPart?(): boolean;
+  };
   /** Whether an item can be applied now. By default it can. */
   readonly isReady?: (name: string) => boolean;
   /** Whether a node must load its data with the value under which it wrote the files. */
@@ -44,6 +49,7 @@ function users({ access, config }: Server): Part {
   return {
     file: {
       path: () => config.values.aclfile || config.file,
+      isOnlyForPart: () => config.values.aclfile !== "",
       names: () => users.all().map(({ name }) => name),
     },
     valueOf(name) {

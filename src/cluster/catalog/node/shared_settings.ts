@@ -61,6 +61,7 @@ export class SharedSettings implements SettingsControl<Call> {
       return reply(call);
     }
     if (!changes.every(fits)) return call.reply.error(TOO_LARGE);
+    if (change.isFromFile) this.#reportReverts(changes);
     const problem = catalog.publish(changes);
     if (call.canBlock && !client.closesAfterCommand) {
       return UnfinishedCommand.replyAfter(call, async () => {
@@ -73,6 +74,20 @@ export class SharedSettings implements SettingsControl<Call> {
       if (text !== undefined) client.port.close();
     }));
     reply(call);
+  }
+
+  /** A node's file lacks the changes that only other nodes have saved, which its operator may not know. */
+  #reportReverts(changes: readonly Change[]): void {
+    const { copy } = this.#parts.catalog;
+    for (const change of changes) {
+      const entry = copy.get(idOf(change));
+      if (!entry || copy.configuredOf(entry) !== change.value) continue;
+      this.#server.log.cluster.warning(
+        `ACL LOAD reverts the user ${
+          JSON.stringify(change.name)
+        } on all nodes, because this node's ACL file lacks the latest change`,
+      );
+    }
   }
 
   #changesOf(client: Client, change: SettingsChange): Change[] {
