@@ -50,9 +50,21 @@ for (const [name, settings] of Object.entries({ LOGGED, SNAPSHOTS, LSM })) {
         .startAdmin("replace", "--node", from, "--old", from, "--new", to);
       await world.until("the tool ends", () => run.exitCode !== undefined);
       assert.equal(run.exitCode, 0, run.output);
+      assert.doesNotMatch(run.output, /Warning/);
       assert.equal(await keysAfterPowerCut(fresh), KEYS);
     }));
 }
+
+Deno.test("replace warns of a new node that writes nothing to disk", () =>
+  simulate(async (world) => {
+    const [old] = await startCluster(world, 1, LOGGED);
+    const fresh = await startNode(world, "fresh", `${COMMON}save ""\n`);
+    const [from, to] = [old, fresh].map(({ host }) => `${host}:6379`);
+    const run = new BackupMachine(world)
+      .startAdmin("replace", "--node", from, "--old", from, "--new", to);
+    await world.until("the tool ends", () => run.exitCode !== undefined);
+    assert.match(run.output, /Warning: .* neither the AOF nor save points/);
+  }));
 
 for (
   const [name, settings] of [["snapshots", SNAPSHOTS], [

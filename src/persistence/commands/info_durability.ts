@@ -14,6 +14,7 @@ export function persistenceLines(services: Services): string[] {
   const keysTotal = now.keysTotal || aof.keysTotal;
   const keysDone = now.keysTotal > 0 ? now.keysDone : aof.keysDone;
   const percent = keysTotal === 0 ? 0 : keysDone / keysTotal * 100;
+  const isPersistent = watermark.isLogged || snapshots.saving.hasSavePoints;
   return [
     `loading:${Number(now.loading?.isAside === false)}`,
     `async_loading:${Number(now.loading?.isAside === true)}`,
@@ -40,6 +41,7 @@ export function persistenceLines(services: Services): string[] {
     ...aofSizeLines(aof),
     ...loadingLines(now),
     `aikv_disk_state:${watermark.state}`,
+    `aikv_persistent:${Number(isPersistent)}`,
   ];
 }
 

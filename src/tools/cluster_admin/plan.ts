@@ -5,7 +5,8 @@
 
 import { isIP } from "node:net";
 import { rangesText, type SlotRange } from "../../base/slot_ranges.ts";
-import { isOnDisk, isSaving } from "../common/disk.ts";
+import { isOnDisk, isOnlyInMemory, isSaving } from "../common/disk.ts";
+import type { NodeLine } from "../common/node_lines.ts";
 import { countOf, takeLast } from "../local_cluster/mod.ts";
 import { planTransfers, type Transfer } from "./balance.ts";
 import type { Action, Goal, Step } from "./goal.ts";
@@ -339,6 +340,25 @@ function migrateSlots(layout: Layout, goal: Goal): Step | undefined {
   };
 }
 
+/** Says if the last node of a shard that writes to disk is about to erase its data. */
+function volatilityWarning(
+  layout: Layout,
+  shard: Shard,
+  node: NodeLine,
+): string {
+  const isVolatile = (line: NodeLine): boolean => {
+    const report = layout.reportOf(line);
+    return report !== undefined && isOnlyInMemory(report);
+  };
+  const isLast = shard.slotCount > 0 && !isVolatile(node) &&
+    shard.nodes.every((one) => one.id === node.id || isVolatile(one));
+  return isLast
+    ? `. Warning: ${
+      layout.nameOf(shard.master)
+    } has neither the AOF nor save points, so a restart will lose the shard's keys`
+    : "";
+}
+
 function removeNodes(layout: Layout, goal: Goal): Step | undefined {
   for (const shard of layout.shards) {
     const { master, nodes, slotCount } = shard;
@@ -366,7 +386,8 @@ function removeNodes(layout: Layout, goal: Goal): Step | undefined {
     // A node refuses to forget its own master.
     const asked = layout.listed.find(({ self }) => self.master !== node.id) ??
       layout.anchor;
-    const text = `Removing ${layout.nameOf(node)} from the cluster`;
+    const text = `Removing ${layout.nameOf(node)} from the cluster` +
+      volatilityWarning(layout, shard, node);
     return { ...act(text, asked, "FORGET", node.id), removed: node };
   }
 }

@@ -19,6 +19,11 @@ export function isOnDisk({ info }: { readonly info: Info }): boolean {
   return (info.get("aikv_disk_state") || "current") === "current";
 }
 
+/** Whether a node has neither a log nor save points. Releases before 0.5.0 do not say. */
+export function isOnlyInMemory({ info }: { readonly info: Info }): boolean {
+  return info.get("aikv_persistent") === "0";
+}
+
 /** Whether an error says that the user or the server does not have a command. */
 export function isUnavailable(errorText: string): boolean {
   return /NOPERM|unknown command/.test(errorText);
