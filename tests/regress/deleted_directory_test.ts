@@ -54,3 +54,26 @@ for (
     assert.deepEqual(await reader.call("MGET", "old", "k"), ["v", "v"]);
   });
 }
+
+Deno.test("the only copy survives SHUTDOWN, and is written to a directory that is created again", async () => {
+  const dir = `${await temporaryDirectory()}/deleted`;
+  await Deno.mkdir(dir);
+  const options = ["--appendonly", "yes", "--save", "", "--dir", dir];
+  await using server = await startServer({
+    options: [...options, "--enable-protected-configs", "no"],
+  });
+  using client = await server.connect();
+  await client.call("SET", "old", "v");
+  await Deno.remove(dir, { recursive: true });
+  await client.call("SET", "new", "v").catch(String);
+  await until("the loss is logged", () => /AOF was deleted/.test(server.logs));
+  using operator = await server.connect();
+  await assert.rejects(operator.call("SHUTDOWN"), /AOF was deleted/);
+  await Deno.mkdir(dir);
+  await operator.call("CONFIG", "SET", "appendonly", "no");
+  await operator.call("CONFIG", "SET", "appendonly", "yes");
+  await server.stop();
+  await using again = await startServer({ options });
+  using reader = await again.connect();
+  assert.equal(await reader.call("GET", "old"), "v");
+});

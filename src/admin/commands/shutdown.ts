@@ -8,6 +8,7 @@ import {
   OPTIONAL,
   token,
 } from "../../framework/spec.ts";
+import { Storage } from "../../persistence/node/storage.ts";
 import { Scripting } from "../../scripting/node/scripting.ts";
 
 /** `SHUTDOWN` */
@@ -83,6 +84,10 @@ function shutdownHandler(call: Call): void {
   }
   const busyText = nosave ? undefined : call.services.get(Scripting).busyText();
   if (busyText !== undefined) return call.reply.error(busyText);
+  const { appendOnly, snapshots } = call.services.get(Storage);
+  const discards = !save && !snapshots.saving.hasSavePoints &&
+    appendOnly.control.hasOnlyCopy;
+  if (discards && !nosave && !force) return call.reply.error(ONLY_COPY);
   // A client that ends the server gets no reply. If it failed, the log has the reason.
   const outcome = lifecycle.shutdown({
     save: save ? true : nosave ? false : undefined,
@@ -94,6 +99,8 @@ function shutdownHandler(call: Call): void {
   else if (outcome === "waiting") awaitEnd(call);
 }
 
+const ONLY_COPY =
+  "ERR The AOF was deleted or replaced, so a shutdown would lose the data. The log says how to save it; SHUTDOWN NOSAVE discards it";
 const FAILED = "ERR Errors trying to SHUTDOWN. Check logs.";
 
 function awaitEnd(call: Call): void {

@@ -118,6 +118,7 @@ export class AppendOnly implements CheckpointLog {
       snapshots: snapshots.saving,
       watermark: storage.watermark,
       options: values,
+      directory: () => server.config.values.dir,
       clock: server.clock,
       log: this.#log,
       onChange: () => storage.reviewWrites(),
@@ -581,6 +582,9 @@ export class AppendOnly implements CheckpointLog {
         return false;
       }
       log.storage.warning("Writing initial AOF. Exit anyway.");
+    }
+    if (this.control.hasOnlyCopy) {
+      log.storage.warning("Exiting with data that was only in the deleted AOF");
     }
     if (!this.#aof.isOn) return true;
     log.storage.notice("Calling fsync() on the AOF file.");

@@ -1,5 +1,6 @@
 /** Turns the log on and off, and moves the watermark through its states accordingly. */
 
+import { FileError } from "../../base/file_error.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import {
   type Aof,
@@ -22,6 +23,8 @@ export interface LogControlParts {
   readonly snapshots: Medium & { readonly isCurrent: boolean };
   readonly watermark: Watermark;
   readonly options: PersistenceValues;
+  /** The value of `dir`. */
+  directory(): string;
   readonly clock: Clock;
   readonly log: AofLog;
   /** The state has changed, or the prospect of a base. */
@@ -55,6 +58,13 @@ export class LogControl {
     const { aof, watermark } = this.#parts;
     return watermark.needsBase && aof.isOn &&
       (aof.isRewriting || aof.figures.isLastRewriteOk);
+  }
+
+  /** Whether memory has the only copy of data that the operator can still write to a new log. */
+  get hasOnlyCopy(): boolean {
+    const { snapshots, watermark } = this.#parts;
+    return watermark.state === "lost" && !this.#hasStore &&
+      !snapshots.isCurrent;
   }
 
   /** Whether a signal to exit must wait for the base. The log says so once. */
@@ -96,6 +106,7 @@ export class LogControl {
     if (this.isWanted === watermark.isLogged) return null;
     const { retirement } = this;
     if (this.isWanted) {
+      this.#reenterDirectory();
       const problem = this.#start("incomplete");
       // Until the base is written, a restart must prefer the snapshot to an old log.
       if (aof.isOn && !retirement.status) retirement.record("superseded");
@@ -106,6 +117,23 @@ export class LogControl {
     if (isOn && !retirement.status) retirement.record("stopped");
     this.#become("current");
     return null;
+  }
+
+  /** A deleted working directory stays unusable even if it is created again, and `dir` is protected. */
+  #reenterDirectory(): void {
+    const { files } = this.#parts.aof.directory;
+    const fails = (action: () => unknown): boolean => {
+      try {
+        action();
+        return false;
+      } catch (error) {
+        if (!(error instanceof FileError)) throw error;
+        return true;
+      }
+    };
+    // If the directory is still missing, opening the log reports that.
+    if (!fails(() => files.currentDirectory())) return;
+    fails(() => files.changeDirectory(this.#parts.directory()));
   }
 
   #start(state: DiskState): string | null {
@@ -166,7 +194,7 @@ export class LogControl {
       `The AOF was deleted or replaced while in use; refusing writes. ${
         this.#hasStore
           ? "Restore the LSM store, and restart."
-          : "The data is still in memory. To write it again, set appendonly to no, set dir if that is gone, and set appendonly to yes."
+          : "The data is still in memory. To write it again, create dir if that is gone, set appendonly to no, and then to yes."
       }`,
     );
     this.#become("lost");
