@@ -5,8 +5,9 @@
  */
 
 import { FREE_BATCH, RESIZE_BATCH, SLICE_MS } from "../base/limits.ts";
-import type { Client } from "../framework/client.ts";
 import { evict } from "../keyspace/mod.ts";
+import { ClientSweep, frequencyFor, isIdle } from "./clients/client_sweep.ts";
+import type { Connection } from "./clients/connection.ts";
 import { Defragmenter } from "./defragmenter.ts";
 import type { Server } from "./server.ts";
 
@@ -19,6 +20,7 @@ const DEMOTION_STEPS = 8;
 export class Cron {
   readonly #server: Server;
   readonly #defragmenter: Defragmenter;
+  readonly #sweep: ClientSweep;
   #cancelDefrag: (() => void) | undefined = undefined;
   #cancel: (() => void) | undefined = undefined;
   /** Time for which the timer was set, on the monotonic clock. */
@@ -30,6 +32,7 @@ export class Cron {
   constructor(server: Server) {
     this.#server = server;
     this.#defragmenter = new Defragmenter(server);
+    this.#sweep = new ClientSweep(server.clients.connections);
   }
 
   start(): void {
@@ -44,14 +47,8 @@ export class Cron {
 
   #schedule(): void {
     const { hz, dynamicHz } = this.#server.config.values;
-    let frequency = hz;
-    if (dynamicHz) {
-      // As in Redis: at most 200 clients a run (CONFIG_DEFAULT_HZ and friends).
-      while (
-        this.#server.clients.count / frequency > 200 && frequency < 500
-      ) frequency *= 2;
-    }
-    frequency = Math.min(500, frequency);
+    const { count } = this.#server.clients;
+    const frequency = Math.min(500, dynamicHz ? frequencyFor(count, hz) : hz);
     this.#server.state.hz = frequency;
     const delayMs = 1000 / frequency;
     this.#dueMs = this.#server.clock.monotonicMs() + delayMs;
@@ -243,24 +240,24 @@ export class Cron {
   }
 
   #checkClients(): void {
-    const server = this.#server;
-    const { timeout } = server.config.values;
-    for (const connection of server.clients.connections.values()) {
-      const { client } = connection;
-      if (timeout > 0 && isIdle(client, server.turns.nowMs, timeout)) {
-        server.clients.close(connection, "Closing idle client");
-        continue;
-      }
-      connection.checkLimits();
-      server.bufferPeaks.note(
-        server.turns.nowMs,
-        connection.inputBytes(),
-        connection.outputBytes(),
-      );
-    }
-    server.clientEviction.noteAll();
-    server.clientEviction.enforce();
+    const { clientEviction, clients, state } = this.#server;
+    this.#sweep.run(state.hz, this.#checkClient);
+    for (const client of clients.adopted.values()) clientEviction.note(client);
+    clientEviction.enforce();
   }
+
+  readonly #checkClient = (connection: Connection): void => {
+    const { bufferPeaks, clientEviction, clients, config } = this.#server;
+    const { nowMs } = this.#server.turns;
+    const { timeout } = config.values;
+    if (timeout > 0 && isIdle(connection.client, nowMs, timeout)) {
+      return clients.close(connection, "Closing idle client");
+    }
+    connection.checkLimits();
+    if (connection.client.isClosed) return;
+    bufferPeaks.note(nowMs, connection.inputBytes(), connection.outputBytes());
+    clientEviction.note(connection.client);
+  };
 
   #sample(): void {
     const { core, stats, commandStats, turns: { nowMs } } = this.#server;
@@ -283,16 +280,4 @@ export class Cron {
     stats.turnRate.sample(nowMs, stats.turns);
     stats.busyRate.sample(nowMs, stats.loopMicroseconds(commandStats));
   }
-}
-
-/** Clients that wait on purpose are never idle, nor are masters and replicas. */
-function isIdle(
-  client: Client,
-  nowMs: number,
-  timeoutSeconds: number,
-): boolean {
-  return !client.isMonitor && !client.isReplica && !client.isMaster &&
-    client.wait === undefined &&
-    !client.isSubscriber && client.origin === undefined &&
-    nowMs - client.lastInteractionMs > timeoutSeconds * 1000;
 }

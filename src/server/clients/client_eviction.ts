@@ -95,7 +95,7 @@ export class ClientEviction {
     need.from = from;
   }
 
-  /** Looks anew at all clients; for the cron. */
+  /** Looks anew at all clients. */
   noteAll(): void {
     if (this.#limit === 0) return;
     for (const client of this.#services.clients.all()) this.note(client);

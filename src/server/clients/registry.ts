@@ -113,6 +113,11 @@ export class Registry implements ClientRegistry {
     return this.#connections;
   }
 
+  /** The clients that this server has connected to, by their IDs. */
+  get adopted(): ReadonlyMap<number, Client> {
+    return this.#adopted;
+  }
+
   *all(): Iterable<Client> {
     for (const { client } of this.#connections.values()) yield client;
     yield* this.#adopted.values();

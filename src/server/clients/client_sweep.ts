@@ -1,0 +1,56 @@
+/** The cron's checks of clients: timeouts, buffers and limits. A run takes only a share of a large crowd. */
+
+import type { Client } from "../../framework/client.ts";
+import type { Connection } from "./connection.ts";
+
+/** A run checks at least so many connections, or all if there are fewer. */
+const CHECKS_MIN = 200;
+/** With `dynamic-hz`, the cron runs so often that it checks no more than these, in about a millisecond. */
+const CHECKS_MAX = 1000;
+const HZ_MAX = 500;
+
+/** The runs per second of a cron that has so many clients to check. */
+export function frequencyFor(clientCount: number, hz: number): number {
+  while (clientCount / hz > CHECKS_MAX && hz < HZ_MAX) hz *= 2;
+  return hz;
+}
+
+/** Clients that wait on purpose are never idle, nor are masters and replicas. */
+export function isIdle(
+  client: Client,
+  nowMs: number,
+  timeoutSeconds: number,
+): boolean {
+  return !client.isMonitor && !client.isReplica && !client.isMaster &&
+    client.wait === undefined &&
+    !client.isSubscriber && client.origin === undefined &&
+    nowMs - client.lastInteractionMs > timeoutSeconds * 1000;
+}
+
+/** Visits the connections round-robin, each at least once per second. */
+export class ClientSweep {
+  readonly #connections: ReadonlyMap<number, Connection>;
+  #cursor: Iterator<Connection, undefined>;
+
+  constructor(connections: ReadonlyMap<number, Connection>) {
+    this.#connections = connections;
+    this.#cursor = connections.values();
+  }
+
+  /** One run of a cron with this frequency. `check` may close any connection. */
+  run(hz: number, check: (connection: Connection) => void): void {
+    const connections = this.#connections;
+    const count = Math.max(CHECKS_MIN, Math.ceil(connections.size / hz));
+    if (connections.size <= count) {
+      // A cursor that does not move would keep each table that the map has outgrown.
+      this.#cursor = connections.values();
+      for (const connection of connections.values()) check(connection);
+      return;
+    }
+    for (let left = count; left > 0; left--) {
+      const { value } = this.#cursor.next();
+      if (value === undefined) this.#cursor = connections.values();
+      else check(value);
+    }
+  }
+}
