@@ -133,11 +133,12 @@ function bindAndRevoke(): SystemCalls {
   try {
     if (Deno.build.os !== "linux") return {};
     const { symbols } = Deno.dlopen(LIBRARY, SYMBOLS);
+    const monotonicMs = bindMonotonicMs(symbols);
     return {
       cachedRead: bindCachedRead(symbols),
-      monotonicMs: bindMonotonicMs(symbols),
+      monotonicMs,
       releasePages: bindReleasePages(symbols),
-      socketCalls: new SocketCalls(symbols),
+      socketCalls: new SocketCalls(symbols, monotonicMs),
     };
   } catch {
     // The permission was withheld, or this libc is not glibc 2.26 or later.
