@@ -24,6 +24,8 @@ export interface SideResult extends Side {
 export interface Measured {
   readonly label: string;
   readonly pipeline?: number;
+  /** The operations per second that were offered, if the row compares costs at a fixed rate. */
+  readonly fixedRate?: number;
   /** Rows with a group are published as one line per group. */
   readonly group?: string;
   readonly sides: readonly SideResult[];
@@ -49,7 +51,8 @@ export function medianOf(side: SideResult | undefined, figure: string): number {
 
 /** A side's speed in each round: its rate, or else the inverse of its CPU time. */
 function speedsOf({ figures }: SideResult): readonly number[] {
-  return figures.perSecond ?? figures.cpuUs?.map((us) => 1 / us) ?? [];
+  const costs = figures.cpuUs ?? figures.corePercent ?? [];
+  return figures.perSecond ?? costs.map((cost) => 1 / cost);
 }
 
 /** The peer with the highest median speed, if the row has one and measures speed. */
@@ -76,6 +79,16 @@ export function ratioOf(
   const ratios = ours.map((speed, round) => speed / theirs[round]);
   const value = median(ours) / median(theirs);
   return { value, low: Math.min(...ratios), high: Math.max(...ratios) };
+}
+
+/** A side's CPU time as a multiple of the better peer's, in a row at a fixed rate. */
+export function multipleOf(
+  row: Measured,
+  side?: SideResult,
+): Ratio | undefined {
+  const ratio = ratioOf(row, side);
+  return ratio &&
+    { value: 1 / ratio.value, low: 1 / ratio.high, high: 1 / ratio.low };
 }
 
 /** The rows of both, sorted. A newer row replaces an older one of the same measurement. */

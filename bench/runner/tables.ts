@@ -4,6 +4,7 @@ import { markdownTable, rate, rounded } from "./format.ts";
 import {
   type Measured,
   medianOf,
+  multipleOf,
   type Ratio,
   ratioOf,
   type Row,
@@ -15,6 +16,8 @@ import { geometricMean, spread } from "./statistics.ts";
 const HEADINGS: Readonly<Record<string, string>> = {
   perSecond: "operations/s",
   cpuUs: "server CPU, µs",
+  corePercent: "server CPU, % of a core",
+  donePerSecond: "completed/s",
   generatorUs: "generator CPU, µs",
   p50Ms: "p50, ms",
   p99Ms: "p99, ms",
@@ -32,7 +35,8 @@ function ratioText({ value, low, high }: Ratio): string {
 }
 
 function ratiosText(row: Measured): string {
-  return row.sides.flatMap((side) => ratioOf(row, side) ?? [])
+  const compare = row.fixedRate === undefined ? ratioOf : multipleOf;
+  return row.sides.flatMap((side) => compare(row, side) ?? [])
     .map(ratioText).join(" / ");
 }
 
@@ -66,7 +70,7 @@ function caption(row: Row): string {
   const { sides, seconds, machine } = row;
   const rounds = Object.values(sides[0].figures)[0].length;
   const isTimed = seconds !== undefined &&
-    /^(perSecond|cpuUs)$/.test(figuresOf(row)[0]);
+    /^(perSecond|cpuUs|corePercent)$/.test(figuresOf(row)[0]);
   const length = isTimed ? ` of ${seconds} s` : "";
   const method = rounds === 1
     ? `One round${length}`
@@ -80,7 +84,10 @@ function table(rows: readonly Row[]): string {
   const columns: [string, (row: Row) => string][] = [
     ["workload", ({ label }) => label],
     ["pipeline", ({ pipeline }) => `${pipeline ?? ""}`],
-    ["ratio", ratiosText],
+    [
+      rows[0].fixedRate === undefined ? "ratio" : "relative CPU time",
+      ratiosText,
+    ],
     ...figures.map((figure): [string, (row: Row) => string] => [
       HEADINGS[figure] ?? figure,
       (row) => figuresOf(row).includes(figure) ? cells(row, figure) : "",

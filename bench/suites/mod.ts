@@ -10,6 +10,7 @@ import { EMBEDDED } from "./embedded/mod.ts";
 import { FILTERS } from "./filters.ts";
 import { JSON_SUITE } from "./json.ts";
 import { LATENCY } from "./latency.ts";
+import { LIBRARIES } from "./libraries.ts";
 import { LSM, LSM_DEVICE } from "./lsm.ts";
 import { LSM_SCALE } from "./lsm_scale.ts";
 import { LSM_TYPES } from "./lsm_types.ts";
@@ -33,6 +34,7 @@ export const DEFAULT_SUITES: readonly Suite[] = [APPLICATIONS, SETTINGS];
 
 export const SUITES: readonly Suite[] = [
   ...DEFAULT_SUITES,
+  LIBRARIES,
   ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY, EMBEDDED],
   ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY],
   ...[
