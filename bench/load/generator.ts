@@ -30,9 +30,9 @@ export class Generator {
   #input: Bytes = new Uint8Array(2 * READ_BYTES);
   #silentMs = 0;
 
-  constructor() {
+  constructor(usesTls = false) {
     if (UNSUPPORTED !== undefined) throw new Error(UNSUPPORTED);
-    this.#sockets = new Sockets();
+    this.#sockets = new Sockets(usesTls);
     this.nowMs = nowMs();
   }
 
@@ -61,6 +61,16 @@ export class Generator {
     while (answered < commands.length) this.#read(connection);
     this.#receivers[connection] = receiver;
     return connection;
+  }
+
+  /** Closes a connection that awaits no reply. It keeps its number and its receiver. */
+  disconnect(connection: number): void {
+    this.#sockets.close(connection);
+  }
+
+  /** Opens that connection again, without a handshake. */
+  reconnect(connection: number, port: number): void {
+    this.#sockets.open(connection, port);
   }
 
   /** Sends the first `length` bytes. */

@@ -33,7 +33,7 @@ export interface Hooks {
 
 /** The open connections of a load. `using` closes them. */
 export class Load implements Deliveries {
-  readonly generator: Generator = new Generator();
+  readonly generator: Generator;
   readonly messageBytes: number;
   unanswered = 0;
   readonly #senders: Sender[] = [];
@@ -60,6 +60,7 @@ export class Load implements Deliveries {
 
   constructor(targets: readonly Target[], traffic: Traffic, clients: Clients) {
     const { operations, consumers } = traffic;
+    this.generator = new Generator(clients.transport === "tls");
     this.#pipeline = clients.pipeline;
     this.#fanOut = consumers?.fanOut ?? 0;
     this.#backlogMax = Math.max(consumers?.backlogMax ?? 0, clients.pipeline);

@@ -25,6 +25,8 @@ export class Sender implements Receiver {
   /** The connection to each port that it has used. */
   readonly #connections = new Map<number, number>();
   #connection: number;
+  /** The port to connect to for each pipeline, or 0 if the connection lasts. */
+  readonly #reconnectPort: number = 0;
   readonly #output: Bytes;
   #outputLength = 0;
   /** The template and the values of each operation in the pipeline. */
@@ -50,6 +52,10 @@ export class Sender implements Receiver {
     this.#output = new Uint8Array(clients.pipeline * mix.bytesMax);
     this.#values = new Int32Array(clients.pipeline * mix.variableCount);
     this.#connection = this.#connectionTo(port);
+    if (clients.transport === "connection per request") {
+      this.#reconnectPort = port;
+      generator.disconnect(this.#connection);
+    }
   }
 
   /** Sends the follow-ups, and so many new operations, numbered from `first`. */
@@ -69,6 +75,9 @@ export class Sender implements Receiver {
     this.operations = operations;
     this.followUps = this.#slot = 0;
     this.#outputLength = length;
+    if (this.#reconnectPort !== 0) {
+      this.#generator.reconnect(this.#connection, this.#reconnectPort);
+    }
     this.#generator.send(this.#connection, this.#output, length);
   }
 
@@ -85,7 +94,9 @@ export class Sender implements Receiver {
       throw reply.unexpected(template.text);
     }
     this.#replies = 0;
-    if (++this.#slot === this.#count) this.#onAnswered(this);
+    if (++this.#slot < this.#count) return;
+    if (this.#reconnectPort !== 0) this.#generator.disconnect(this.#connection);
+    this.#onAnswered(this);
   }
 
   /** Follows a redirection only now, because a handshake overwrites the input. */

@@ -1,6 +1,7 @@
 /** Loopback TCP connections and an epoll set. */
 
 import { checked, libc, NANOSECONDS_WORD } from "./libc.ts";
+import { TlsSession } from "./tls.ts";
 
 const AF_INET = 2;
 const SOCK_STREAM = 1;
@@ -20,6 +21,7 @@ const LOOPBACK = [127, 0, 0, 1];
 /** 32-bit words of `struct epoll_event`, which is packed on x86-64. The last two are its data. */
 const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
 const DATA_WORD = EVENT_WORDS - 2;
+const CLOSED = -1;
 const SOCKETS_MAX = 2048;
 /** The longest that one wait for replies lasts. */
 export const WAIT_MS_MAX = 100;
@@ -45,19 +47,29 @@ function setOption(
 export class Sockets {
   readonly #epoll = checked(libc.epoll_create1(CLOSE_ON_EXEC), "epoll_create1");
   readonly #fds: number[] = [];
+  readonly #usesTls: boolean;
+  readonly #sessions: (TlsSession | undefined)[] = [];
   readonly #events = new Int32Array(SOCKETS_MAX * EVENT_WORDS);
   readonly #eventBytes = new Uint8Array(this.#events.buffer);
 
-  constructor() {
+  constructor(usesTls: boolean) {
+    this.#usesTls = usesTls;
     // By default, Linux may end a wait of this thread 50 µs late.
     checked(libc.prctl(PR_SET_TIMERSLACK, 1n), "prctl");
   }
 
   /** Opens one more connection and returns its number. */
   connect(port: number): number {
+    const index = this.#fds.length;
+    this.open(index, port);
+    return index;
+  }
+
+  /** Opens a connection under a number that is new or has been closed. */
+  open(index: number, port: number): void {
     const fd = libc.socket(AF_INET, SOCK_STREAM | CLOSE_ON_EXEC, 0);
     checked(fd, "socket (is `ulimit -n` too low?)");
-    const index = this.#fds.push(fd) - 1;
+    this.#fds[index] = fd;
     const timeout = BigInt64Array.of(BigInt(STALL_MS_MAX / 1000), 0n);
     setOption(fd, SOL_SOCKET, SO_RCVTIMEO, timeout);
     setOption(fd, SOL_SOCKET, SO_SNDTIMEO, timeout);
@@ -65,11 +77,20 @@ export class Sockets {
     const address = new Uint8Array(SOCKADDR_BYTES);
     address.set([AF_INET, 0, port >> 8, port & 0xff, ...LOOPBACK]);
     checked(libc.connect(fd, address, address.length), `connect to ${port}`);
+    this.#sessions[index] = this.#usesTls ? new TlsSession(fd) : undefined;
     const event = new Int32Array(EVENT_WORDS);
     event[0] = EPOLLIN;
     event[DATA_WORD] = index;
     checked(libc.epoll_ctl(this.#epoll, EPOLL_CTL_ADD, fd, event), "epoll_ctl");
-    return index;
+  }
+
+  /** Closes a connection, unless it is closed. */
+  close(index: number): void {
+    if (this.#fds[index] === CLOSED) return;
+    this.#sessions[index]?.free();
+    this.#sessions[index] = undefined;
+    libc.close(this.#fds[index]);
+    this.#fds[index] = CLOSED;
   }
 
   /**
@@ -102,7 +123,8 @@ export class Sockets {
     bytes: Uint8Array<ArrayBuffer>,
     length: number = bytes.length,
   ): void {
-    const sent = libc.send(this.#fds[index], bytes, length, MSG_NOSIGNAL);
+    const sent = this.#sessions[index]?.send(bytes, length) ??
+      libc.send(this.#fds[index], bytes, length, MSG_NOSIGNAL);
     if (sent === length) return;
     if (sent <= 0) throw new Error("the server does not read requests");
     this.send(index, bytes.subarray(sent, length));
@@ -110,12 +132,14 @@ export class Sockets {
 
   /** Reads at least one byte and returns how many. */
   receive(index: number, into: Uint8Array<ArrayBuffer>): number {
-    const length = libc.recv(this.#fds[index], into, into.length, 0);
+    const length = this.#sessions[index]?.receive(into) ??
+      libc.recv(this.#fds[index], into, into.length, 0);
     if (length > 0) return length;
     throw new Error("the server closed a connection or does not answer");
   }
 
   [Symbol.dispose](): void {
-    for (const fd of [...this.#fds, this.#epoll]) libc.close(fd);
+    for (const index of this.#fds.keys()) this.close(index);
+    libc.close(this.#epoll);
   }
 }

@@ -80,6 +80,8 @@ export interface Clients {
   readonly handshake?: readonly Command[];
   /** Whether `-MOVED` is followed. It needs single commands without pipelining. */
   readonly followsRedirects?: boolean;
+  /** Lasting TCP connections by default. A connection per request repeats no handshake. */
+  readonly transport?: "tls" | "connection per request";
 }
 
 /** The end and the pace of a run. */
