@@ -149,7 +149,7 @@ export class ServerProcess extends Server {
 let nextPort = FIRST_PORT;
 
 /** A loopback port of the benchmark's range that was free a moment ago, as was its bus port. */
-function findFreePort(): number {
+export function findFreePort(): number {
   for (let attempt = FIRST_PORT; attempt <= LAST_PORT; attempt++) {
     const port = nextPort;
     nextPort = nextPort === LAST_PORT ? FIRST_PORT : nextPort + 1;

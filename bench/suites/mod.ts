@@ -16,6 +16,7 @@ import { LSM_SCALE } from "./lsm_scale.ts";
 import { LSM_TYPES } from "./lsm_types.ts";
 import { MEMBERS, MEMORY } from "./memory.ts";
 import { BACKUP, PERSISTENCE } from "./persistence.ts";
+import { RATES } from "./rates.ts";
 import { DEFRAG, RELEASE } from "./release.ts";
 import { SCRIPTS } from "./scripts.ts";
 import {
@@ -34,7 +35,7 @@ export const DEFAULT_SUITES: readonly Suite[] = [APPLICATIONS, SETTINGS];
 
 export const SUITES: readonly Suite[] = [
   ...DEFAULT_SUITES,
-  LIBRARIES,
+  ...[RATES, LIBRARIES],
   ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY, EMBEDDED],
   ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY],
   ...[
