@@ -1,4 +1,4 @@
-# Enqueues jobs one by one from a thread of the Sidekiq process that performs them.
+# Enqueues jobs one by one from threads of the Sidekiq process that performs them.
 # bench/load/client_program.ts describes the protocol.
 
 Thread.abort_on_exception = true
@@ -23,13 +23,15 @@ class BenchJob
   end
 end
 
+# As in a web server, several threads enqueue, so one slow reply does not delay the next job.
+PRODUCERS = 5
+
 def now
   Process.clock_gettime(Process::CLOCK_MONOTONIC)
 end
 
-def enqueue_at_rate(rate)
-  start = now
-  0.step do |index|
+def enqueue_at_rate(rate, start, first)
+  first.step(by: PRODUCERS) do |index|
     wait = start + index / rate - now
     sleep(wait) if wait > 0
     BenchJob.perform_async(index, BenchJob::TEXT)
@@ -41,7 +43,8 @@ Sidekiq.configure_server do |config|
   config.redis = { url: "redis://127.0.0.1:#{ENV.fetch("BENCH_PORT")}" }
   config.error_handlers << proc { exit!(1) }
   config.on(:startup) do
-    Thread.new { enqueue_at_rate(Float(ENV.fetch("BENCH_RATE"))) }
+    rate, start = Float(ENV.fetch("BENCH_RATE")), now
+    PRODUCERS.times { |first| Thread.new { enqueue_at_rate(rate, start, first) } }
     Thread.new do
       puts BenchJob.completed while $stdin.gets
       exit!(0)
