@@ -91,18 +91,40 @@ export function drawChart({ sides, rows, labelsWidth, panels }: Chart): string {
 /** One plot, with the points of each side. Its y axis is logarithmic. */
 export interface Plot {
   readonly title: string;
+  /** Whether its y axis fits its own points, and not those of all plots. */
+  readonly hasOwnScale?: boolean;
   readonly curves: readonly (readonly (readonly [x: number, y: number])[])[];
 }
 
-/** Plots side by side, with the same axes. */
+/** Plots side by side, with the same x axis. */
 export function drawCurves(
   sides: readonly string[],
   [xName, yName]: readonly string[],
   plots: readonly Plot[],
+  xScale: "linear" | "log" = "linear",
 ): string {
   const [margin, plotWidth] = [64, WIDTH / plots.length];
   const points = plots.flatMap(({ curves }) => curves.flat());
   const [xs, ys] = [0, 1].map((axis) => points.map((point) => point[axis]));
+  const [xMin, xMax] = [Math.min(...xs), Math.max(...xs)];
+  const xRange = xScale === "log"
+    ? {
+      type: "log",
+      min: 10 ** Math.floor(Math.log10(xMin)),
+      max: 10 ** Math.ceil(Math.log10(xMax)),
+    }
+    : {
+      splitNumber: 3,
+      min: Math.floor(xMin * 20) / 20,
+      max: Math.ceil(xMax * 20) / 20,
+    };
+  const yRangeOf = ({ hasOwnScale, curves }: Plot): object => {
+    const values = hasOwnScale ? curves.flat().map(([, y]) => y) : ys;
+    return {
+      min: 2 ** Math.floor(Math.log2(Math.min(...values))),
+      max: 2 ** Math.ceil(Math.log2(Math.max(...values))),
+    };
+  };
   const axis = {
     nameLocation: "middle",
     nameTextStyle: textStyle,
@@ -129,19 +151,16 @@ export function drawCurves(
       gridIndex,
       name: xName,
       nameGap: 28,
-      splitNumber: 3,
-      min: Math.floor(Math.min(...xs) * 20) / 20,
-      max: Math.ceil(Math.max(...xs) * 20) / 20,
+      ...xRange,
     })),
-    yAxis: plots.map((_, gridIndex) => ({
+    yAxis: plots.map((plot, gridIndex) => ({
       ...axis,
       gridIndex,
       type: "log",
       logBase: 2,
       name: gridIndex === 0 ? yName : "",
       nameGap: 48,
-      min: 2 ** Math.floor(Math.log2(Math.min(...ys))),
-      max: 2 ** Math.ceil(Math.log2(Math.max(...ys))),
+      ...yRangeOf(plot),
     })),
     series: plots.flatMap(({ curves }, at) =>
       sides.map((name, side) => ({

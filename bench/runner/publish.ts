@@ -7,6 +7,7 @@
 import { join } from "node:path";
 import { drawChart, drawCurves } from "./chart.ts";
 import { count, rate } from "./format.ts";
+import { curveRowsOf, pacedHeadlineOf, rateChartOf } from "./paced_summary.ts";
 import { shortfalls } from "./plan.ts";
 import { medianOf, ratioOf, readRows, type Row, saveRows } from "./results.ts";
 import { geometricMean } from "./statistics.ts";
@@ -144,6 +145,7 @@ function headlineOf(all: readonly Row[]): string {
     }, with the ` +
     "settings of a production server:",
     lines.join("\n"),
+    ...pacedHeadlineOf(all),
     [...memory, `Measured on ${rows[0].machine}.`].join(" "),
   ].join("\n\n");
 }
@@ -181,6 +183,12 @@ function render(
       text =
         `![Queries per second against recall](performance/recall.svg)\n\n${text}`;
       files[CHART.replace("applications", "recall")] = recallChartOf(some);
+    }
+    const curveRows = curveRowsOf(some);
+    if (curveRows.length > 0) {
+      text =
+        `![CPU time and p99 against the rate](performance/rates.svg)\n\n${text}`;
+      files[CHART.replace("applications", "rates")] = rateChartOf(curveRows);
     }
     if (page.includes(beginMarker(suite))) page = withBlock(page, suite, text);
     else others.push(`### The suite \`${suite}\`\n\n${text}`);

@@ -1,7 +1,13 @@
 /** The project's performance targets, held against whatever has been measured. */
 
 import { markdownTable, rounded } from "./format.ts";
-import { fasterPeer, medianOf, ratioOf, type Row } from "./results.ts";
+import {
+  fasterPeer,
+  medianOf,
+  multipleOf,
+  ratioOf,
+  type Row,
+} from "./results.ts";
 import { geometricMean } from "./statistics.ts";
 import { ratiosOf } from "./tables.ts";
 
@@ -67,6 +73,54 @@ function applications(all: readonly Row[]): Verdict[] {
   });
 }
 
+/** CPU time as a multiple of the better peer's. */
+function relativeCpu(
+  kind: "required" | "aim",
+  row: Row,
+  bound: number | undefined,
+): Verdict[] {
+  if (bound === undefined) return [];
+  const name = `${row.label}, relative CPU time`;
+  return verdict(kind, name, multipleOf(row)?.value, "≤", bound);
+}
+
+function rates(rows: readonly Row[]): Verdict[] {
+  const required: Readonly<Record<string, number>> = {
+    "get-set-200": 1.4,
+    "get-set-1000": 1.2,
+    "get-set-10000": 1.05,
+    "info-memory": 2,
+    "info": 2,
+  };
+  return rows.flatMap((row) => {
+    const { workload, label, sides } = row;
+    const own = (figure: string): number => medianOf(sides[0], figure);
+    if (workload === "idle-connections") {
+      const name = `${label}, % of a core`;
+      return verdict("required", name, own("corePercent"), "≤", 2);
+    }
+    if (workload === "start") {
+      return verdict("aim", `${label}, p99 in ms`, own("p99Ms"), "≤", 2);
+    }
+    if (/^(tls|connect)$/.test(workload)) return relativeCpu("aim", row, 1);
+    const verdicts = relativeCpu("required", row, required[workload]);
+    if (!/^(get-set|common)-/.test(workload)) return verdicts;
+    const tail = own("p99Ms") / medianOf(fasterPeer(row), "p99Ms");
+    return [
+      ...verdicts,
+      ...relativeCpu("aim", row, 0.9),
+      ...verdict("aim", `${label}, relative p99`, tail, "≤", 1),
+    ];
+  });
+}
+
+function libraries(rows: readonly Row[]): Verdict[] {
+  return rows.flatMap((row) => [
+    ...relativeCpu("required", row, 1.6),
+    ...relativeCpu("aim", row, 1),
+  ]);
+}
+
 function commands(rows: readonly Row[]): Verdict[] {
   const ratios = ratiosOf(rows);
   const name = `${ratios.length} command forms`;
@@ -129,6 +183,8 @@ export function verdictsOf(rows: readonly Row[]): Verdict[] {
   const checks = {
     settings,
     applications,
+    rates,
+    libraries,
     commands,
     forwarding,
     startup,

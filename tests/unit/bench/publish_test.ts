@@ -30,6 +30,22 @@ function row(
   };
 }
 
+/** A row at a fixed rate, in which AiKv takes `multiple` times the CPU time of the better peer. */
+function pacedRow(
+  suite: string,
+  workload: string,
+  fixedRate: number,
+  multiple: number,
+): Row {
+  const sides = Object.entries({ AiKv: 10 * multiple, Redis: 20, Valkey: 10 })
+    .map(([title, us]) => ({
+      title,
+      isPeer: title !== "AiKv",
+      figures: { cpuUs: [us], p99Ms: [us / 100] },
+    }));
+  return { ...row(suite, workload, 1), pipeline: undefined, fixedRate, sides };
+}
+
 Deno.test("a ratio is relative to the peer with the higher median", () => {
   assert.deepEqual(ratioOf(row("settings", "plain", 2)), {
     value: 2,
@@ -92,4 +108,20 @@ Deno.test("partial runs are merged into the documents, and short ones are refuse
     );
   }
   assert.equal(read(PAGE), page);
+  assert.doesNotMatch(read("README.md"), /CPU time at fixed rates, relative/);
+  await publish(root, SUITES, [
+    pacedRow("rates", "get-set-200", 200, 1.5),
+    pacedRow("rates", "get-set-1000", 1000, 0.8),
+    pacedRow("libraries", "php", 50, 2),
+  ]);
+  assert.match(read(PAGE), /relative CPU time.*\n.*\n\| php +\| 2\.00 /);
+  assert.match(
+    read(PAGE),
+    /get-set-200, relative CPU time ≤ 1\.4 +\| 1\.50 +\| MISS/,
+  );
+  assert.match(
+    read("README.md"),
+    /1\.50× at 200 and 0\.80× at 1,000 .*\n- 2\.00× under real/s,
+  );
+  assert.match(read("docs/reference/performance/rates.svg"), /^<svg.*p99/s);
 });
