@@ -6,8 +6,10 @@ import { UNSUPPORTED } from "../../bench/load/libc.ts";
 import { Load } from "../../bench/load/load.ts";
 import type { Traffic } from "../../bench/load/traffic.ts";
 import { parseOptions } from "../../bench/runner/options.ts";
+import { pacedCase, startProgram } from "../../bench/runner/paced.ts";
 import { plansOf } from "../../bench/runner/plan.ts";
 import { APPLICATIONS } from "../../bench/suites/applications.ts";
+import { RATES } from "../../bench/suites/rates.ts";
 import { SETTINGS } from "../../bench/suites/settings.ts";
 import { startServer } from "../_support/server.ts";
 import { findPrograms } from "../../bench/runner/lineup.ts";
@@ -19,7 +21,11 @@ async function measure(line: string): Promise<string[]> {
   const { options } = parseOptions(line.split(" "));
   const labels: string[] = [];
   for (
-    const { run, cases } of await plansOf([SETTINGS, APPLICATIONS], options, [])
+    const { run, cases } of await plansOf(
+      [SETTINGS, APPLICATIONS, RATES],
+      options,
+      [],
+    )
   ) {
     await using _ = run.stack;
     for (const one of cases) {
@@ -132,6 +138,66 @@ Deno.test({
     assert.deepEqual(
       sides.map(({ figures }) => figures.perSecond.map((rate) => rate > 0)),
       [[true, true], [true, true]],
+    );
+  },
+});
+
+Deno.test({
+  name: "loads at a fixed rate do what they say" +
+    (UNSUPPORTED === undefined ? "" : ` (ignored: ${UNSUPPORTED})`),
+  ignore: UNSUPPORTED !== undefined,
+  async fn({ step }) {
+    await using server = await startServer();
+    using client = await server.connect();
+
+    await step(
+      "workloads at fixed rates leave a running server as it was",
+      async () => {
+        const connections = async () =>
+          Number(
+            /total_connections_received:(\d+)/.exec(
+              `${await client.call("INFO")}`,
+            )![1],
+          );
+        const before = await connections();
+        const labels = await measure(
+          `--port ${server.port} --rounds 1 --seconds 0.2 --warm-up 0.001 ` +
+            "--scale 0.001 --workloads common-1000,connect",
+        );
+        assert.equal(labels.length, 2);
+        assert.ok(await connections() - before > 100);
+        assert.equal(await client.call("DBSIZE"), 0);
+        assert.match(`${await client.call("INFO")}`, /aof_enabled:0/);
+      },
+    );
+
+    await step(
+      "a client program that misses its rate or exits fails a run",
+      async () => {
+        const { options } = parseOptions(
+          `--port ${server.port} --rounds 1 --seconds 0.05 --warm-up 0.001`
+            .split(" "),
+        );
+        const [{ run }] = await plansOf([RATES], options, []);
+        for (
+          const [script, message] of [
+            ["while read _; do echo $((n += 1)); done", /instead of 1,000/],
+            ["read _; echo 0", /the client has exited/],
+          ] as const
+        ) {
+          const one = pacedCase(run, {
+            ...{
+              name: "program",
+              label: "",
+              perSecond: 1000,
+              warmUpSeconds: 0,
+            },
+            start: ({ servers }, stack) =>
+              startProgram(["sh", "-c", script], 1000, servers[0], stack),
+          });
+          await assert.rejects(Array.fromAsync(one.measure()), message);
+        }
+      },
     );
   },
 });
