@@ -8,15 +8,15 @@ import {
   typeName,
   typeOf,
 } from "../lua/mod.ts";
-import { Bail, bail } from "./bail.ts";
+import { bail } from "./bail.ts";
 import {
   type FindRest,
   isInteger,
   type LibraryFunctions,
   written,
 } from "./names.ts";
-import { back, enter, item } from "./operations.ts";
-import { CommandFailure } from "./redis_library.ts";
+import { item } from "./operations.ts";
+import { runInside } from "./stack.ts";
 import { type Callable, isTrue, many, Values } from "./values.ts";
 
 /** Values that a function may be given or give at once. */
@@ -24,12 +24,6 @@ const VALUES_MAX = 7000;
 
 /** Values that are given on as fast as a word of code is run. */
 const VALUES_A_STEP = 4;
-
-/** Steps that calling a function from the library counts for. */
-const CALL_STEPS = 16;
-
-/** Places on V8's stack that a function of the library takes which calls others. */
-const LIBRARY_PLACES = 400;
 
 /** See the top of the file. */
 export function basicFunctions(rest: FindRest): LibraryFunctions {
@@ -90,19 +84,6 @@ export function basicFunctions(rest: FindRest): LibraryFunctions {
 function callProtected(run: unknown, ...args: readonly unknown[]): unknown {
   if (typeof run !== "function") return bail("pcall of no function");
   return new Values([true, ...many(runInside(run as Callable, args))]);
-}
-
-/** Runs a function for one of the library. A command that fails in it does not end the script. */
-export function runInside(run: Callable, args: readonly unknown[]): unknown {
-  const places = enter(LIBRARY_PLACES + args.length);
-  spend(CALL_STEPS);
-  try {
-    return back(run(...args), places - LIBRARY_PLACES - args.length);
-  } catch (error) {
-    throw error instanceof CommandFailure
-      ? new Bail("a command failed within a function of the library")
-      : error;
-  }
 }
 
 function unpack(table: unknown, start: unknown, end: unknown): unknown {

@@ -3,7 +3,7 @@
 import { type Table, work } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
 import type { InterpreterCalls } from "./interpreter_calls.ts";
-import { back, enter } from "./operations.ts";
+import { back, enter } from "./stack.ts";
 import { type Callable, isTrue, one } from "./values.ts";
 
 /** Steps that comparing two items counts for. */

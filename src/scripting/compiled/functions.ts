@@ -11,8 +11,8 @@ import type {
 import { upvaluesOf } from "./assignments.ts";
 import { type StaticType, unsupported } from "./code.ts";
 import { ExpressionTranslator } from "./expressions.ts";
-import { PLACES_MAX } from "./operations.ts";
 import { returnsOne } from "./returns.ts";
+import { PLACES_MAX } from "./stack.ts";
 
 type Kind<K extends Statement["kind"]> = Extract<Statement, { kind: K }>;
 

@@ -15,9 +15,8 @@ import {
   type TValue,
   untagged,
 } from "../lua/mod.ts";
-import { begin } from "./operations.ts";
-import { runInside } from "./basic_functions.ts";
 import { bail } from "./bail.ts";
+import { begin, runInside } from "./stack.ts";
 import { type Callable, many, Values } from "./values.ts";
 
 /** Thrown by the interpreter for an error of Lua's. */

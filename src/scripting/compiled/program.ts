@@ -29,6 +29,7 @@ import { type Factory, newFactory } from "./generated_code.ts";
 import { type LoadedFunction, LoadedTranslator } from "./loaded_function.ts";
 import type { Library } from "./library.ts";
 import * as operations from "./operations.ts";
+import { back, enter, passed } from "./stack.ts";
 import { Traversal } from "./traversal.ts";
 import * as values from "./values.ts";
 
@@ -78,7 +79,16 @@ export function translate(
     : translateFunction(source, library);
   const names: Readonly<Record<string, unknown>> = {
     ...{ meter, modulo, power, field, fieldOf, setField, setFieldOf },
-    ...{ addItems, emptyTable, listOf, recordOf, Traversal },
+    ...{
+      addItems,
+      emptyTable,
+      listOf,
+      recordOf,
+      Traversal,
+      back,
+      enter,
+      passed,
+    },
     method: library.method,
     ...operations,
     ...values,

@@ -1,7 +1,6 @@
 /** Functions on tables, as compiled code calls them. */
 
 import { countValue, numberToText, spend, Table } from "../lua/mod.ts";
-import { runInside } from "./basic_functions.ts";
 import { bail } from "./bail.ts";
 import { sortBy } from "./function_sort.ts";
 import type { InterpreterCalls } from "./interpreter_calls.ts";
@@ -13,6 +12,7 @@ import {
 } from "./names.ts";
 import { item, setItem } from "./operations.ts";
 import { sortPlain } from "./plain_sort.ts";
+import { runInside } from "./stack.ts";
 import { type Callable, isNan, NO_VALUES } from "./values.ts";
 
 /** Bytes that joining one more piece to a string takes, about. */

@@ -5,11 +5,11 @@ import { Bail } from "../../../../src/scripting/compiled/bail.ts";
 import { Unsupported } from "../../../../src/scripting/compiled/code.ts";
 import { InterpreterCalls } from "../../../../src/scripting/compiled/interpreter_calls.ts";
 import { Library } from "../../../../src/scripting/compiled/library.ts";
-import { begin } from "../../../../src/scripting/compiled/operations.ts";
 import {
   compileProgram,
   translate,
 } from "../../../../src/scripting/compiled/program.ts";
+import { begin } from "../../../../src/scripting/compiled/stack.ts";
 import {
   globalsOf,
   HeapFull,
