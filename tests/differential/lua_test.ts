@@ -12,6 +12,7 @@ import {
 } from "../_support/mod.ts";
 import { Interpreter, runInRedis } from "./_lua_driver.ts";
 import { LuaGenerator } from "./_lua_generator.ts";
+import { LuaMetatables } from "./_lua_metatables.ts";
 
 const BATCH = 500;
 const GENERATED = scaled(4000, "AIKV_DIFF_LUA_PROGRAMS");
@@ -61,6 +62,17 @@ for (const seed of [...FIXED_SEEDS, testSeed()]) {
     },
   );
 }
+
+const metatablesSeed = testSeed();
+redisTest(
+  `generated programs with metatables give what they give in Redis (AIKV_TEST_SEED=${metatablesSeed})`,
+  async () => {
+    const generator = new LuaMetatables(new SeededRandom(metatablesSeed));
+    await compare(
+      Array.from({ length: GENERATED / 20 }, () => generator.program()),
+    );
+  },
+);
 
 redisTest("the globals and their members are Redis's", async () => {
   await compare([`

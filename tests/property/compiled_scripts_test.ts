@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { CompiledPrograms } from "../differential/_compiled_programs.ts";
 import { LuaGenerator } from "../differential/_lua_generator.ts";
+import { LuaMetatables } from "../differential/_lua_metatables.ts";
 import { LuaStatements } from "../differential/_lua_statements.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 
@@ -48,5 +49,15 @@ for (const seed of [1, testSeed()]) {
     );
     const ended = compare(programs);
     assert.ok(ended > programs.length / 20, `${ended} have ended`);
+  });
+
+  Deno.test(`generated programs with metatables give the same compiled (AIKV_TEST_SEED=${seed})`, () => {
+    const generator = new LuaMetatables(new SeededRandom(seed));
+    const programs = Array.from(
+      { length: GENERATED / 10 },
+      () => generator.program(),
+    );
+    const ended = compare(programs);
+    assert.ok(ended > programs.length / 2, `${ended} have ended`);
   });
 }

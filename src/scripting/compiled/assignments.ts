@@ -27,6 +27,8 @@ export interface FunctionScope {
   readonly upvalues: readonly Variable[];
   /** Its statements at any depth, without those of the functions in it. */
   readonly statements: readonly Statement[];
+  /** The global variables that these statements name. */
+  readonly globals: ReadonlySet<string>;
 }
 
 /** Lists all functions of a chunk. The main function comes first. */
@@ -39,7 +41,8 @@ export function scopesOf({ main, inner }: ChunkTrees): FunctionScope[] {
   ): void {
     const upvalues = upvaluesOf(tree, outer);
     const statements: Statement[] = [];
-    scopes.push({ tree, outer, upvalues, statements });
+    const globals = new Set<string>();
+    scopes.push({ tree, outer, upvalues, statements, globals });
     visitBlock(tree.body);
 
     function visitBlock(block: Block): void {
@@ -51,6 +54,7 @@ export function scopesOf({ main, inner }: ChunkTrees): FunctionScope[] {
     }
 
     function visitExpression(expression: Expression): void {
+      if (expression.kind === "global") globals.add(expression.name);
       if (expression.kind === "function") {
         visitFunction(inner.get(expression.proto)!, upvalues);
       }

@@ -9,13 +9,14 @@ import {
   typeOf,
 } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
+import { callMetamethod, metafield } from "./metamethods.ts";
 import {
   type FindRest,
   isInteger,
   type LibraryFunctions,
   written,
 } from "./names.ts";
-import { item } from "./operations.ts";
+import { rawItem } from "./operations.ts";
 import { runInside } from "./stack.ts";
 import { type Callable, isTrue, many, Values } from "./values.ts";
 
@@ -40,6 +41,10 @@ export function basicFunctions(rest: FindRest): LibraryFunctions {
       run: (...args) => {
         const [value] = args;
         if (typeof value === "string") return value;
+        if (value instanceof Table) {
+          const method = metafield(value, "__tostring");
+          if (method !== undefined) return callMetamethod(method, [value]);
+        }
         return typeof value === "number" && value === value
           ? numberToText(value)
           : tostring(...args);
@@ -95,6 +100,6 @@ function unpack(table: unknown, start: unknown, end: unknown): unknown {
   }
   if (last > first) spend((last - first) / VALUES_A_STEP | 0);
   const items: unknown[] = [];
-  for (let i = first; i <= last; i++) items.push(item(table, i));
+  for (let i = first; i <= last; i++) items.push(rawItem(table, i));
   return new Values(items);
 }

@@ -25,6 +25,8 @@ interface VariableFacts {
 export class ChunkContext {
   readonly trees: ChunkTrees;
   readonly find: FindName;
+  /** The chunk names `setmetatable`, so indexing or comparing a table may call a function. */
+  readonly setsMetatables: boolean;
   /** Functions of the library that the code calls, by their place in its parameter. */
   readonly functions: LibraryFunction[] = [];
   /** Names of fields, by their place in the code's parameter. */
@@ -53,6 +55,9 @@ export class ChunkContext {
     this.find = find;
     const scopes = scopesOf(trees);
     this.#outer = new Map(scopes.map(({ tree, outer }) => [tree, outer]));
+    this.setsMetatables = scopes.some(({ globals }) =>
+      globals.has("setmetatable")
+    );
     // The assignments of a main function that has ended change nothing any more.
     this.#assigned = assignedIn(hasRun ? scopes.slice(1) : scopes);
     this.#numbers = numberVariables(scopes, find);

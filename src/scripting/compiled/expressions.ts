@@ -42,7 +42,7 @@ export abstract class ExpressionTranslator {
   /** Of the parameter for extra arguments, once it is needed. */
   protected rest: string | undefined = undefined;
   /** It calls functions that are not known: so it may be called by them. */
-  protected callsUnknown = false;
+  protected callsUnknown: boolean;
   /** Work that has been translated so far, in steps. */
   protected steps = 0;
 
@@ -53,6 +53,7 @@ export abstract class ExpressionTranslator {
   ) {
     this.chunk = chunk;
     this.tree = tree;
+    this.callsUnknown = chunk.setsMetatables;
     this.upvalues = upvaluesOf(tree, outer);
   }
 
@@ -238,8 +239,10 @@ export abstract class ExpressionTranslator {
     const object = this.sharedText(expression.object);
     if (object === undefined) return undefined;
     const { key } = expression;
-    const table = code(object, "any");
-    return this.#reading(table, key, this.expression(key));
+    const { text } = this.expression(key);
+    return key.kind === "string"
+      ? `sharedField(${object}, ${this.chunk.nameOfSite(object, key.value)})`
+      : `sharedIndex(${object}, ${text})`;
   }
 
   /** Value that such an expression has now, if its keys are names. */
@@ -349,6 +352,15 @@ export abstract class ExpressionTranslator {
       const isPlain = [a, b].some(({ type }) => PLAIN.has(type)) ||
         [left, right].some(({ kind }) => kind === "string");
       const sign = operator === "==" ? "" : "!";
+      const mayBeTables = [a, b].every(({ type }) =>
+        type === "table" || type === "any"
+      );
+      if (mayBeTables && this.chunk.setsMetatables) {
+        return code(
+          `${sign}isEqualByMetatable(${a.text}, ${b.text})`,
+          "boolean",
+        );
+      }
       return isPlain
         ? code(`(${a.text} ${sign || "="}== ${b.text})`, "boolean")
         : code(`${sign}isEqual(${a.text}, ${b.text})`, "boolean");

@@ -5,6 +5,7 @@
 
 import { interned, type SharedKeys, Table } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
+import { assign, inherited } from "./metamethods.ts";
 import { isNan } from "./values.ts";
 
 /** See the top of the file. */
@@ -51,8 +52,16 @@ function findField(table: Table, site: FieldSite): unknown {
     }
   }
   return value === undefined && table.metatable !== null
-    ? bail("a metatable")
+    ? inherited(table, site.name)
     : value;
+}
+
+/** `object.name` of a table that others have, too: its metamethods are the interpreter's. */
+export function sharedField(object: unknown, site: FieldSite): unknown {
+  if (!(object instanceof Table) || object.metatable === null) {
+    return field(object, site);
+  }
+  return object.getString(site.name) ?? bail("a metatable that others have");
 }
 
 /** `object.name = value` */
@@ -90,9 +99,7 @@ function putField(table: Table, site: FieldSite, value: unknown): void {
     table.addField(after, value)
   ) return;
   const size = nodes === null ? 0 : nodes.size;
-  if (!table.setOwnString(name, value, true)) {
-    bail("a field that cannot be set");
-  }
+  if (!table.setOwnString(name, value, true)) return assign(table, name, value);
   const { nodes: now } = table;
   if (now === null || now.shape === 0) return;
   if (now.size === size) {

@@ -404,7 +404,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     if (!this.chunk.isAssigned(variable)) {
       this.chunk.factsOf(variable).type = "number";
     }
-    let start = `let ${value} = ${entry(`item(${list}, ${counter})`)};\n` +
+    let start = `let ${value} = ${entry(`rawItem(${list}, ${counter})`)};\n` +
       `if (${value} === undefined) break;\nlet ${index} = ${counter};\n`;
     if (others.length > 0) start += `let ${others.join(", ")};\n`;
     return this.#loop(

@@ -70,7 +70,8 @@ export class InterpreterCalls {
   }
 
   /**
-   * A function that can be called from compiled code.
+   * A function that can be called from compiled code. It must not be given a table whose
+   * metamethods it would call, because the interpreter cannot call compiled functions.
    *
    * @param callsBack it calls functions that it is given. Others might put them into a
    * table, where compiled code would find the interpreter's form of them.

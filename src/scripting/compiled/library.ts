@@ -9,15 +9,16 @@ import { bail } from "./bail.ts";
 import { basicFunctions } from "./basic_functions.ts";
 import { formatFunctions } from "./format_functions.ts";
 import type { InterpreterCalls } from "./interpreter_calls.ts";
+import { METATABLE_FUNCTIONS } from "./metatable_functions.ts";
 import type { Known, LibraryFunction } from "./names.ts";
-import { index } from "./operations.ts";
+import { callee, index } from "./operations.ts";
 import { tableFunctions } from "./table_functions.ts";
 import { textFunctions } from "./text_functions.ts";
 import type { Callable } from "./values.ts";
 
 /** Scripts that use these, or something in them, are interpreted. */
 const LEFT_OUT: ReadonlySet<string> = new Set([
-  ...["_G", "load", "loadstring", "setmetatable", "getmetatable"],
+  ...["_G", "load", "loadstring"],
   ...["collectgarbage", "gcinfo", "coroutine", "xpcall", "cjson.new"],
   ...["getfenv", "setfenv", "newproxy"],
   ...["redis.breakpoint", "redis.debug", "__redis__err__handler"],
@@ -54,6 +55,7 @@ export class Library {
     const library = (name: string) => globals.getString(name) as Table;
     this.#own = {
       ...basicFunctions(this.#rest),
+      ...METATABLE_FUNCTIONS,
       ...tableFunctions(calls, this.#rest),
       ...textFunctions(this.#rest),
       ...formatFunctions(library("cjson"), calls, this.#rest),
@@ -109,8 +111,7 @@ export class Library {
       const found = this.find(`string.${name}`);
       return found?.kind === "function" ? found.run : bail("no such method");
     }
-    const found = index(object, name);
-    return typeof found === "function" ? found as Callable : bail("no method");
+    return callee(index(object, name));
   };
 
   /** A function of the interpreter's, for arguments that are rare. */

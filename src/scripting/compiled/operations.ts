@@ -11,6 +11,7 @@ import {
   textToNumber,
 } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
+import { areEqualTables, assign, callerOf, inherited } from "./metamethods.ts";
 import { type Callable, isNan } from "./values.ts";
 
 // ------------------------------------------------------------------- fields
@@ -36,8 +37,16 @@ export function itemOf(table: Table, key: number): unknown {
 function findItem(table: Table, key: number): unknown {
   const value = table.nodes === null ? undefined : table.nodes.get(key);
   return value === undefined && table.metatable !== null
-    ? bail("a metatable")
+    ? inherited(table, key)
     : value;
+}
+
+/** `object[key]` with a number and without metamethods, as `ipairs` and the library read it. */
+export function rawItem(object: unknown, key: number): unknown {
+  if (!(object instanceof Table)) return bail("an item of no table");
+  return object.metatable === null
+    ? itemOf(object, key)
+    : object.getNumber(key);
 }
 
 /** `object[key]` */
@@ -46,8 +55,16 @@ export function index(object: unknown, key: unknown): unknown {
   if (!(object instanceof Table)) return bail("an index of no table");
   const value = key === undefined ? undefined : object.get(key);
   return value === undefined && object.metatable !== null
-    ? bail("a metatable")
+    ? inherited(object, key)
     : value;
+}
+
+/** `object[key]` of a table that others have, too: its metamethods are the interpreter's. */
+export function sharedIndex(object: unknown, key: unknown): unknown {
+  if (!(object instanceof Table) || object.metatable === null) {
+    return index(object, key);
+  }
+  return object.get(key) ?? bail("a metatable that others have");
 }
 
 /** Something from a table that others have, too: another table could be changed. */
@@ -86,18 +103,19 @@ export function setItemOf(table: Table, key: number, value: unknown): void {
 
 function putItem(table: Table, key: number, value: unknown): void {
   if (isNan(value) || !table.setOwnNumber(key, value)) {
-    bail("an item that cannot be set");
+    assign(table, key, value);
   }
 }
 
 /** `object[key] = value` */
 export function setIndex(object: unknown, key: unknown, value: unknown): void {
   if (typeof key === "number") return setItem(object, key, value);
+  if (!(object instanceof Table)) return bail("an index of no table");
   if (
-    !(object instanceof Table) || object.isReadOnly ||
-    object.metatable !== null || key === undefined || isNan(value)
-  ) return bail("an index that cannot be set");
-  object.set(key, value);
+    object.isReadOnly || object.metatable !== null || key === undefined ||
+    isNan(value)
+  ) assign(object, key, value);
+  else object.set(key, value);
 }
 
 // ----------------------------------------------------------------- operators
@@ -121,6 +139,13 @@ export function isEqual(left: unknown, right: unknown): boolean {
   return typeof left === "string" && typeof right === "string"
     ? isSameText(left, right)
     : left === right;
+}
+
+/** `left == right` in a chunk that sets metatables. */
+export function isEqualByMetatable(left: unknown, right: unknown): boolean {
+  return left instanceof Table && right instanceof Table
+    ? left === right || areEqualTables(left, right)
+    : isEqual(left, right);
 }
 
 export function isLess(left: unknown, right: unknown): boolean {
@@ -155,5 +180,5 @@ export function lengthOf(value: unknown): number {
 
 /** A value that is about to be called. */
 export function callee(value: unknown): Callable {
-  return typeof value === "function" ? value as Callable : bail("no function");
+  return typeof value === "function" ? value as Callable : callerOf(value);
 }

@@ -16,6 +16,7 @@ import {
   FieldSite,
   setField,
   setFieldOf,
+  sharedField,
 } from "./field_site.ts";
 import {
   addItems,
@@ -79,6 +80,7 @@ export function translate(
     : translateFunction(source, library);
   const names: Readonly<Record<string, unknown>> = {
     ...{ meter, modulo, power, field, fieldOf, setField, setFieldOf },
+    sharedField,
     ...{
       addItems,
       emptyTable,

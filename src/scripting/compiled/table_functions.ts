@@ -4,13 +4,14 @@ import { countValue, numberToText, spend, Table } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
 import { sortBy } from "./function_sort.ts";
 import type { InterpreterCalls } from "./interpreter_calls.ts";
+import { rawSet } from "./metamethods.ts";
 import {
   type FindRest,
   isInteger,
   type LibraryFunctions,
   written,
 } from "./names.ts";
-import { item, setItem } from "./operations.ts";
+import { rawItem, setItemOf } from "./operations.ts";
 import { sortPlain } from "./plain_sort.ts";
 import { runInside } from "./stack.ts";
 import { type Callable, isNan, NO_VALUES } from "./values.ts";
@@ -45,7 +46,7 @@ export function tableFunctions(
       run: (...args) => {
         const [table, place, value] = args;
         if (!(table instanceof Table)) return insert(...args);
-        if (args.length === 2) setItem(table, table.length() + 1, place);
+        if (args.length === 2) append(table, place);
         else if (
           args.length !== 3 || value === undefined || isNan(value) ||
           !table.insertItem(place, value)
@@ -72,19 +73,33 @@ export function tableFunctions(
     "table.sort": written({
       run: (...args) => {
         const [table, comparison] = args;
-        if (!(table instanceof Table) || args.length > 2) return sort(...args);
+        if (!(table instanceof Table)) return sort(...args);
         if (typeof comparison === "function") {
           runInside(() => sortBy(calls, table, comparison as Callable), []);
           return NO_VALUES;
         }
-        return comparison === undefined && sortPlain(table)
-          ? NO_VALUES
-          : sort(...args);
+        if (comparison === undefined && sortPlain(table)) return NO_VALUES;
+        // The interpreter would call their `__lt`, which is a compiled function.
+        return holdsTables(table) ? bail("tables to compare") : sort(...args);
       },
       isSingle: false,
       callsBack: true,
     }),
   };
+}
+
+function append(table: Table, value: unknown): void {
+  const key = table.length() + 1;
+  if (table.metatable === null) setItemOf(table, key, value);
+  else rawSet(table, key, value);
+}
+
+/** Whether an item of a list is a table. */
+function holdsTables(list: Table): boolean {
+  for (let index = list.length(); index > 0; index--) {
+    if (list.getNumber(index) instanceof Table) return true;
+  }
+  return false;
 }
 
 /** Items `start` to `end`, with a separator between them. */
@@ -99,7 +114,7 @@ function join(
   let text = "";
   for (let index = start; index <= end; index++) {
     countValue(thread, PIECE_BYTES);
-    const value = item(table, index);
+    const value = rawItem(table, index);
     if (typeof value === "string") text += value;
     else if (typeof value === "number" && value === value) {
       text += numberToText(value);

@@ -1,6 +1,6 @@
 /** Functions on texts, as compiled code calls them. */
 
-import { announceText } from "../lua/mod.ts";
+import { announceText, Table } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
 import {
   type FindRest,
@@ -11,8 +11,21 @@ import {
 
 /** See the top of the file. */
 export function textFunctions(rest: FindRest): LibraryFunctions {
-  const [sub, byte] = ["string.sub", "string.byte"].map(rest);
+  const [sub, byte, gsub] = ["string.sub", "string.byte", "string.gsub"].map(
+    rest,
+  );
   return {
+    "string.gsub": written({
+      run: (...args) => {
+        const replacement = args[2];
+        // The interpreter would call its `__index`, which may be a compiled function.
+        return replacement instanceof Table && replacement.metatable !== null
+          ? bail("replacements with a metatable")
+          : gsub(...args);
+      },
+      isSingle: false,
+      callsBack: true,
+    }),
     "string.len": written({
       run: (text) => typeof text === "string" ? text.length : bail("no text"),
       type: "number",

@@ -283,12 +283,17 @@ export class Table {
     this.setNode(key, value);
   }
 
+  /** Whether assigning to a key that the table does not have takes a metamethod. */
+  #hasNewIndex(): boolean {
+    const { metatable } = this;
+    return metatable !== null &&
+      metatable.getString("__newindex") !== undefined;
+  }
+
   /** Sets a field when that takes no metamethod and is no error; says whether it did. */
   setOwnNumber(key: number, value: unknown): boolean {
     if (this.isReadOnly || key !== key) return false;
-    if (this.metatable !== null && this.getNumber(key) === undefined) {
-      return false;
-    }
+    if (this.#hasNewIndex() && this.getNumber(key) === undefined) return false;
     this.setNumber(key, value);
     this.flags = 0;
     return true;
@@ -300,7 +305,7 @@ export class Table {
     const { nodes } = this;
     const place = nodes === null ? -1 : nodes.placeOf(key);
     const isNew = place < 0 || nodes!.values[place] === undefined;
-    if (isNew && this.metatable !== null) return false;
+    if (isNew && this.#hasNewIndex()) return false;
     if (place < 0) this.#addNode(key, value, isField);
     else nodes!.values[place] = value;
     if (value === undefined) this.#noteDead();
@@ -341,7 +346,7 @@ export class Table {
    * Says whether that takes no metamethod, is no error, and moves no key.
    */
   addField(shared: SharedKeys, value: unknown): boolean {
-    if (this.isReadOnly || this.metatable !== null) return false;
+    if (this.isReadOnly || this.#hasNewIndex()) return false;
     const { length } = shared.keys;
     if (length > this.nodeCapacity) {
       if (this.arraySize > 0) return false;
