@@ -1,6 +1,7 @@
 /** Compiled scripts beside the interpreter, which gives what Redis does (tests/differential/lua_test.ts). */
 
 import { strict as assert } from "node:assert";
+import { Table } from "../../src/scripting/lua/mod.ts";
 import { CompiledPrograms } from "../differential/_compiled_programs.ts";
 import { LuaGenerator } from "../differential/_lua_generator.ts";
 import { LuaMetatables } from "../differential/_lua_metatables.ts";
@@ -14,7 +15,8 @@ function compare(programs: Iterable<string>): number {
   const both = new CompiledPrograms();
   let ended = 0;
   for (const program of programs) {
-    const compiled = both.run(program);
+    // The interpreter's driver leaves the program's text in ARGV.
+    const compiled = both.run(program, new Table(), Table.fromItems([program]));
     if (compiled === undefined) continue;
     ended++;
     assert.equal(compiled, both.interpreter.run(program), program);

@@ -1,6 +1,7 @@
 /** Basic functions of Lua, as compiled code calls them. */
 
 import {
+  entry,
   numberToText,
   spend,
   Table,
@@ -76,6 +77,7 @@ export function basicFunctions(rest: FindRest): LibraryFunctions {
       },
       isSingle: false,
     }),
+    next: written({ run: next, isSingle: false }),
     unpack: written({ run: unpack, isSingle: false }),
     "math.floor": written({
       run: (value) =>
@@ -89,6 +91,12 @@ export function basicFunctions(rest: FindRest): LibraryFunctions {
 function callProtected(run: unknown, ...args: readonly unknown[]): unknown {
   if (typeof run !== "function") return bail("pcall of no function");
   return new Values([true, ...many(runInside(run as Callable, args))]);
+}
+
+function next(table: unknown, key: unknown): unknown {
+  if (!(table instanceof Table)) return bail("next of no table");
+  const found = table.next(key) ?? bail("a key that is gone");
+  return found ? new Values([entry.key, entry.value]) : undefined;
 }
 
 function unpack(table: unknown, start: unknown, end: unknown): unknown {

@@ -4,6 +4,7 @@ import {
   recordCapacity,
   type SharedKeys,
   sharedKeysOf,
+  spend,
   Table,
 } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
@@ -50,6 +51,19 @@ export function listOf(listSize: number, items: unknown[]): Table {
     if (isNan(value)) bail("not a number");
   }
   return Table.fromConstructor(items, listSize);
+}
+
+/** The table `arg` of a function's extra arguments, laid out as the interpreter does it. */
+export function argTable(values: readonly unknown[]): Table {
+  const { length } = values;
+  spend(length);
+  const table = emptyTable(length, 1);
+  for (let i = 0; i < length; i++) {
+    if (isNan(values[i])) bail("not a number");
+    table.setNumber(i + 1, values[i]);
+  }
+  table.setNode("n", length);
+  return table;
 }
 
 /** A table to be filled, with room for the fields that its constructor names. */

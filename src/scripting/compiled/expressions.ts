@@ -135,7 +135,7 @@ export abstract class ExpressionTranslator {
       case "string":
         return code(quoted(expression.value), "string", true);
       case "vararg":
-        return code(`${this.#restName()}[0]`, "any", true);
+        return code(`${this.restName()}[0]`, "any", true);
       case "function": {
         const tree = this.chunk.trees.inner.get(expression.proto)!;
         return code(`(${this.functionText(tree)})`, "function");
@@ -171,7 +171,7 @@ export abstract class ExpressionTranslator {
     return this.expression(expression).text;
   }
 
-  #restName(): string {
+  protected restName(): string {
     return this.rest ??= this.chunk.newName("r");
   }
 
@@ -462,7 +462,7 @@ export abstract class ExpressionTranslator {
     return expressions.map((each, index) => {
       const isLast = index === expressions.length - 1;
       if (!isLast || !isMultiple(each)) return this.text(each);
-      if (each.kind === "vararg") return spread(this.#restName());
+      if (each.kind === "vararg") return spread(this.restName());
       const { text, isSingle } = this.call(each as Kind<"call">);
       return isSingle ? text : spread(`many(${text})`);
     }).join(", ");

@@ -44,9 +44,7 @@ export class FunctionTranslator extends ExpressionTranslator {
       : parameters.map((each) => this.#declare(each));
     const arg = argVariable && this.#declare(argVariable);
     const content = this.#block(body);
-    if (arg !== undefined && new RegExp(`\\b${arg}\\b`).test(content)) {
-      unsupported("the table arg");
-    }
+    const argDeclaration = arg === undefined ? "" : this.#arg(arg, content);
     if (this.rest !== undefined) names.push(`...${this.rest}`);
     let start = "";
     const variables = this.chunk.nameCount - before - this.#innerNames;
@@ -61,7 +59,17 @@ export class FunctionTranslator extends ExpressionTranslator {
     const end = body.statements.at(-1)?.kind === "return"
       ? ""
       : "return NO_VALUES;\n";
-    return `(${names.join(", ")}) => {\n${start}${content}${end}}`;
+    return `(${
+      names.join(", ")
+    }) => {\n${start}${argDeclaration}${content}${end}}`;
+  }
+
+  /** Declares `arg` if the function's text uses it. It is nil where `...` is used too. */
+  #arg(name: string, content: string): string {
+    if (!new RegExp(`\\b${name}\\b`).test(content)) return "";
+    return this.tree.usesVararg
+      ? `let ${name};\n`
+      : `let ${name} = argTable(${this.restName()});\n`;
   }
 
   #declare(variable: Variable): string {

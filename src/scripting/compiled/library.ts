@@ -28,7 +28,7 @@ const LEFT_OUT: ReadonlySet<string> = new Set([
   ...["cjson.encode_keep_buffer", "cjson.encode_invalid_numbers"],
   ...["cjson.decode_invalid_numbers", "cjson.decode_array_with_array_mt"],
   // Their results are functions that must be known again.
-  ...["next", "pairs", "ipairs"],
+  ...["pairs", "ipairs"],
 ]);
 
 /** Functions of the interpreter's that call others, and keep none. */

@@ -20,6 +20,7 @@ import {
 } from "./field_site.ts";
 import {
   addItems,
+  argTable,
   emptyTable,
   Fields,
   listOf,
@@ -80,7 +81,7 @@ export function translate(
     : translateFunction(source, library);
   const names: Readonly<Record<string, unknown>> = {
     ...{ meter, modulo, power, field, fieldOf, setField, setFieldOf },
-    sharedField,
+    ...{ argTable, sharedField },
     ...{
       addItems,
       emptyTable,

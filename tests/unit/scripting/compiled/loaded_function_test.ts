@@ -183,7 +183,7 @@ const LIBRARIES: Readonly<Record<string, readonly [string, string]>> = {
   ],
   "extra arguments": [
     "return function(...) return select('#', ...) end, function(...) return arg.n end",
-    "compiled interpreted",
+    "compiled compiled",
   ],
   "global variables": [
     `return function() return _G.type(1) end, function() return KEYS end,

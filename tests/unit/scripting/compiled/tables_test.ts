@@ -96,3 +96,21 @@ Deno.test("variables that are numbers at first may become something else", () =>
     "local n = 0 for i = 1, 3 do n = n + '2' end return n",
   );
 });
+
+Deno.test("a function finds its extra arguments in arg, unless it uses ...", () => {
+  check(
+    "local function f(a, ...) return arg, #arg end return f(1), f(1, 2, nil, 4), f(1, 2, nil)",
+    "local function f(...) return function() return unpack(arg) end end return f(1, 2)()",
+    "local function f(...) table.remove(arg, 1) arg = { arg } return arg end return f(1, 2)",
+    "local function f(...) return arg, ... end return f(1, 2)",
+  );
+});
+
+Deno.test("tables are traversed with next", () => {
+  check(
+    "return next({}), next({ a = 1 }), select('#', next({})), next({ 5, 6 }, 1)",
+    `local t, seen = { 1, 2, a = 3, b = 4, c = 5 }, {}
+    for k, v in next, t do seen[#seen + 1] = k .. v t[k] = nil end
+    return seen, next(t) == nil`,
+  );
+});
