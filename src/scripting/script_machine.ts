@@ -41,7 +41,7 @@ export abstract class CompilingMachine extends Machine {
     { translation }: Runnable,
     isAtOnce: boolean,
   ): Program | undefined {
-    return translation?.programFor(this.#compiled.compile, isAtOnce);
+    return translation?.programFor(this.#compiled, isAtOnce);
   }
 
   /**

@@ -27,15 +27,15 @@ export class CompiledPrograms {
     keys = new Table(),
     args = new Table(),
   ): string | undefined {
-    const run = compileProgram(program, this.#library, () => {
+    const compiled = compileProgram(program, this.#library, () => {
       throw new Bail("it takes long");
     });
-    if (run === undefined) return undefined;
+    if (compiled === undefined) return undefined;
     meter.steps = 1_000_000;
     this.#calls.begin();
     let results: readonly unknown[];
     try {
-      results = many(run(keys, args));
+      results = many(compiled.run(keys, args));
     } catch (error) {
       this.#calls.reset();
       if (error instanceof Bail || this.#calls.isOfScript(error)) {

@@ -83,7 +83,6 @@ export const NOT_QUICK: readonly string[] = [
   "unit/replication/channel_sync",
   "unit/replication/redis_replica",
   "unit/replication/replica",
-  "unit/scripting/compiled/failures",
   "unit/scripting/compiled/generated_code",
   "unit/search/catalog/cluster",
   "unit/search/engine/changes",
@@ -169,8 +168,8 @@ export const NOT_SHARED: readonly string[] = [
   "unit/deploy/",
   // Its threads revoke the FFI permission, without which Deno also denies `/proc`.
   "unit/io_threads/io_threads",
-  // It uses up the process's allowance of compiled scripts.
-  "unit/scripting/compiled/failures",
+  // It measures the heap.
+  "unit/scripting/compiled/translation",
   "unit/server/full_heap",
   "unit/server/retained_memory",
   "property/ceiling",

@@ -9,15 +9,16 @@ import type { MachineParts } from "../machine.ts";
 import type { ScriptEnvironment, ScriptHost } from "../context.ts";
 import { type LuaState, meter, type Table } from "../lua/mod.ts";
 import { Bail, bail } from "./bail.ts";
-import { keptFactory } from "./generated_code.ts";
 import { InterpreterCalls } from "./interpreter_calls.ts";
 import { Library } from "./library.ts";
 import { compileProgram, type Program, type ProgramSource } from "./program.ts";
+import { ProgramCache } from "./program_cache.ts";
 import {
   CommandFailure,
   redisLibrary,
   ServerFailure,
 } from "./redis_library.ts";
+import type { Compiler } from "./translation.ts";
 import { one } from "./values.ts";
 
 export type { Program };
@@ -33,7 +34,8 @@ export type CompiledEnd =
   | { readonly kind: "again" };
 
 /** Compiles scripts, and runs them. */
-export class CompiledScripts {
+export class CompiledScripts implements Compiler {
+  readonly cache: ProgramCache = new ProgramCache();
   readonly #library: Library;
   readonly #calls: InterpreterCalls;
   readonly #state: LuaState;
@@ -60,15 +62,14 @@ export class CompiledScripts {
     );
   }
 
-  /** Undefined if the script has to be interpreted. */
-  readonly compile = (source: ProgramSource): Program | undefined => {
+  compile(source: ProgramSource): Program | undefined {
     try {
-      return compileProgram(source, this.#library, this.#pause, keptFactory);
+      return compileProgram(source, this.#library, this.#pause);
     } catch (error) {
       this.#report(error);
       return undefined;
     }
-  };
+  }
 
   /** Compiled code should never fail like that. The interpreter knows the script, too. */
   #report(error: unknown): void {
@@ -99,7 +100,7 @@ export class CompiledScripts {
     const { ask } = control;
     control.ask = this.#pause;
     try {
-      return { kind: "done", value: one(program(keys, args)) };
+      return { kind: "done", value: one(program.run(keys, args)) };
     } catch (error) {
       if (error instanceof CommandFailure) {
         return { kind: "failed", value: error.error };

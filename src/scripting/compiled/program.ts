@@ -27,7 +27,7 @@ import {
   recordOf,
 } from "./constructors.ts";
 import { FunctionTranslator } from "./functions.ts";
-import { type Factory, newFactory } from "./generated_code.ts";
+import { newFactory } from "./generated_code.ts";
 import { type LoadedFunction, LoadedTranslator } from "./loaded_function.ts";
 import type { Library } from "./library.ts";
 import * as operations from "./operations.ts";
@@ -38,8 +38,13 @@ import * as values from "./values.ts";
 /** A script's latin1 text, or a function of a library. */
 export type ProgramSource = string | LoadedFunction;
 
-/** Runs a script; throws `Bail` and whatever else may happen. */
-export type Program = (keys: Table, args: Table) => unknown;
+/** A compiled script. */
+export interface Program {
+  /** Runs the script; throws `Bail` and whatever else may happen. */
+  readonly run: (keys: Table, args: Table) => unknown;
+  /** Characters of its generated code. */
+  readonly codeLength: number;
+}
 
 /**
  * Compiles a script, which is known to be right. Undefined if it has to be interpreted.
@@ -50,11 +55,11 @@ export function compileProgram(
   source: ProgramSource,
   library: Library,
   pause: () => void,
-  factoryOf: (text: string) => Factory<Program> | undefined = newFactory,
 ): Program | undefined {
   try {
     const { names, text } = translate(source, library);
-    return factoryOf(text)?.({ ...names, pause });
+    const run = newFactory<Program["run"]>(text)({ ...names, pause });
+    return { run, codeLength: text.length };
   } catch (error) {
     // Trees may be too deep for V8's stack: here, or where it reads the text.
     const isLeft = error instanceof Unsupported ||

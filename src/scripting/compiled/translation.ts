@@ -1,16 +1,29 @@
-/** A script, or a function of a library, on its way to a function of JavaScript. */
+/** Decides when a script, or a function of a library, is compiled and runs compiled. */
 
 import type { Program, ProgramSource } from "./program.ts";
+import type { ProgramCache, ProgramOwner } from "./program_cache.ts";
+
+/** A script that has lost its code is compiled again after so many runs, which pay for that. */
+const RUNS_AFTER_EVICTION = 100;
 
 /** A script that had to begin again so often is interpreted from then on. */
 const BAILS_MAX = 5;
 
-/** See the top of the file. */
-export class Translation {
-  /** Undefined once it has been compiled. */
+/** Compiles programs, and bounds how many there are. */
+export interface Compiler {
+  readonly cache: ProgramCache;
+  /** Undefined if the script has to be interpreted. */
+  compile(source: ProgramSource): Program | undefined;
+}
+
+/** The compiled form of a script or function, when it has one. */
+export class Translation implements ProgramOwner {
+  isUsed = false;
+  /** Undefined once it is known that it cannot be compiled. */
   #source: ProgramSource | undefined;
   #program: Program | undefined = undefined;
-  #hasRun = false;
+  /** Interpreted runs before it is compiled. Most scripts that run once never run again. */
+  #coldRuns = 1;
   #bails = 0;
 
   constructor(source: ProgramSource) {
@@ -18,26 +31,33 @@ export class Translation {
   }
 
   /**
-   * The script's function, if it has one. It is compiled when the script runs for the
-   * second time: most of those that run once are not run again.
+   * The program for the run that begins, or undefined if it is to be interpreted.
    *
    * @param isAtOnce it is compiled now, if it has not been
    */
-  programFor(
-    compile: (source: ProgramSource) => Program | undefined,
-    isAtOnce: boolean,
-  ): Program | undefined {
-    if (this.#source === undefined) return this.#program;
-    if (this.#hasRun || isAtOnce) {
-      this.#program = compile(this.#source);
-      this.#source = undefined;
-    }
-    this.#hasRun = true;
+  programFor(compiler: Compiler, isAtOnce: boolean): Program | undefined {
+    if (this.#bails > BAILS_MAX) return undefined;
+    if (this.#program !== undefined) this.isUsed = true;
+    else if (this.#coldRuns > 0 && !isAtOnce) this.#coldRuns--;
+    else this.#compile(compiler);
     return this.#program;
+  }
+
+  #compile(compiler: Compiler): void {
+    if (this.#source === undefined) return;
+    const program = compiler.compile(this.#source);
+    if (program && compiler.cache.admit(this, program.codeLength)) {
+      this.#program = program;
+    } else this.#source = undefined;
+  }
+
+  evict(): void {
+    this.#program = undefined;
+    this.#coldRuns = RUNS_AFTER_EVICTION;
   }
 
   /** The interpreter had to run the script, from its beginning. */
   noteBail(): void {
-    if (++this.#bails > BAILS_MAX) this.#program = undefined;
+    this.#bails++;
   }
 }

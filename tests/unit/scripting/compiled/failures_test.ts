@@ -19,10 +19,11 @@ function compiledScripts(log: (level: number, text: string) => void) {
   return new CompiledScripts(state, globals, parts);
 }
 
-function run(program: () => unknown) {
+function run(body: () => unknown) {
   const logged: string[] = [];
   const scripts = compiledScripts((_, text) => logged.push(text));
   const host = {} as ScriptHost;
+  const program = { run: body, codeLength: 0 };
   const end = scripts.run(program, host, new Table(), new Table());
   return { end, logged };
 }
@@ -59,12 +60,4 @@ Deno.test("a message for the log is left to the interpreter, unless nobody sees 
   assert.equal(endOf("redis.log(2, 'x')"), "again");
   assert.equal(endOf("redis.log(1)"), "again");
   assert.equal(endOf("redis.log(-1, 'x')"), "again");
-});
-
-Deno.test("not any number of scripts are compiled, since V8 keeps them all", () => {
-  const { compile } = compiledScripts(assert.fail);
-  let count = 0;
-  while (count < 30_000 && compile(`return ${count}`) !== undefined) count++;
-  assert(count > 5000 && count < 30_000, `${count} scripts`);
-  assert(compile("return 1"), "V8 has it by now");
 });

@@ -179,7 +179,7 @@ Deno.test("compiled functions leave the server its part of the stack", () => {
     const program = compileProgram(script, library, () => {});
     assert.ok(program, script);
     begin();
-    assert.throws(() => program(new Table(), new Table()), Bail, script);
+    assert.throws(() => program.run(new Table(), new Table()), Bail, script);
   }
 });
 
@@ -197,7 +197,7 @@ Deno.test("texts that V8 has to copy are announced before", () => {
     for (const [use, program] of programs) {
       begin();
       meter.bytes = 0;
-      assert.throws(() => program(new Table(), new Table()), HeapFull, use);
+      assert.throws(() => program.run(new Table(), new Table()), HeapFull, use);
     }
   } finally {
     setHeapGauge(() => Infinity);

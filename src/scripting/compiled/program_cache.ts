@@ -1,0 +1,61 @@
+/**
+ * Bounds the compiled code of one machine. An application that writes values into its
+ * scripts has any number of them, so those that have not run for a while lose their code.
+ * Replacement is CLOCK.
+ */
+
+/** Characters of generated code. V8 takes about three bytes for each. */
+const LENGTH_MAX = 16 * 1024 * 1024;
+/** Any program takes as much besides its code. */
+const OVERHEAD_LENGTH = 1000;
+
+/** The owner of a program. */
+export interface ProgramOwner {
+  /** Set by the owner whenever the program runs again, and cleared by the cache. */
+  isUsed: boolean;
+  /** Lets go of the program. */
+  evict(): void;
+}
+
+interface Entry {
+  /** Weak, so that a script or library that is deleted takes its code with it. */
+  readonly owner: WeakRef<ProgramOwner>;
+  readonly length: number;
+}
+
+/** Evicts programs when their code exceeds a limit. */
+export class ProgramCache {
+  readonly #lengthMax: number;
+  /** In the order in which the clock's hand reaches them. */
+  readonly #entries = new Set<Entry>();
+  #length = 0;
+
+  constructor(lengthMax: number = LENGTH_MAX) {
+    this.#lengthMax = lengthMax;
+  }
+
+  /** Makes room for a new program. Returns false if it alone exceeds the limit. */
+  admit(owner: ProgramOwner, codeLength: number): boolean {
+    const length = OVERHEAD_LENGTH + codeLength;
+    if (length > this.#lengthMax) return false;
+    this.#shrinkTo(this.#lengthMax - length);
+    this.#entries.add({ owner: new WeakRef(owner), length });
+    this.#length += length;
+    return true;
+  }
+
+  #shrinkTo(length: number): void {
+    for (const entry of this.#entries) {
+      if (this.#length <= length) return;
+      this.#entries.delete(entry);
+      const owner = entry.owner.deref();
+      if (owner?.isUsed) {
+        owner.isUsed = false;
+        this.#entries.add(entry);
+      } else {
+        owner?.evict();
+        this.#length -= entry.length;
+      }
+    }
+  }
+}
