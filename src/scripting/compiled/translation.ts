@@ -6,8 +6,11 @@ import type { ProgramCache, ProgramOwner } from "./program_cache.ts";
 /** A script that has lost its code is compiled again after so many runs, which pay for that. */
 const RUNS_AFTER_EVICTION = 100;
 
-/** A script that had to begin again so often is interpreted from then on. */
-const BAILS_MAX = 5;
+/** A bailout adds so much to a script's debt, and each compiled run pays off one. */
+const BAIL_DEBT = 16;
+/** With a larger debt, the script is interpreted for `PAUSE_RUNS` runs. */
+const DEBT_MAX = 5 * BAIL_DEBT;
+const PAUSE_RUNS = 1000;
 
 /** Compiles programs, and bounds how many there are. */
 export interface Compiler {
@@ -24,7 +27,9 @@ export class Translation implements ProgramOwner {
   #program: Program | undefined = undefined;
   /** Interpreted runs before it is compiled. Most scripts that run once never run again. */
   #coldRuns = 1;
-  #bails = 0;
+  #debt = 0;
+  /** Interpreted runs that are left after too many bailouts. */
+  #pausedRuns = 0;
 
   constructor(source: ProgramSource) {
     this.#source = source;
@@ -36,7 +41,11 @@ export class Translation implements ProgramOwner {
    * @param isAtOnce it is compiled now, if it has not been
    */
   programFor(compiler: Compiler, isAtOnce: boolean): Program | undefined {
-    if (this.#bails > BAILS_MAX) return undefined;
+    if (this.#pausedRuns > 0) {
+      this.#pausedRuns--;
+      return undefined;
+    }
+    if (this.#debt > 0) this.#debt--;
     if (this.#program !== undefined) this.isUsed = true;
     else if (this.#coldRuns > 0 && !isAtOnce) this.#coldRuns--;
     else this.#compile(compiler);
@@ -58,6 +67,9 @@ export class Translation implements ProgramOwner {
 
   /** The interpreter had to run the script, from its beginning. */
   noteBail(): void {
-    this.#bails++;
+    this.#debt += BAIL_DEBT;
+    if (this.#debt <= DEBT_MAX) return;
+    this.#debt = DEBT_MAX;
+    this.#pausedRuns = PAUSE_RUNS;
   }
 }

@@ -72,6 +72,30 @@ Deno.test("a script whose code exceeds the limit is compiled once, and interpret
   assert.equal(compiler.count, 1);
 });
 
+/** How many of so many runs are compiled, if some of those bail out. */
+function compiledRuns(count: number, bails: (run: number) => boolean): number {
+  const compiler = new CountingCompiler();
+  const script = new Translation("");
+  compiler.run(script);
+  let compiled = 0;
+  for (let run = 0; run < count; run++) {
+    if (compiler.run(script) === 0) continue;
+    compiled++;
+    if (bails(run)) script.noteBail();
+  }
+  return compiled;
+}
+
+Deno.test("a script that bails out now and then stays compiled", () => {
+  assert.equal(compiledRuns(5000, (run) => run % 20 === 0), 5000);
+});
+
+Deno.test("a script that keeps bailing out is interpreted, and tried again later", () => {
+  assert.equal(compiledRuns(1000, () => true), 6);
+  assert.equal(compiledRuns(5000, () => true), 10);
+  assert.equal(compiledRuns(5000, (run) => run < 50), 4000);
+});
+
 Deno.test("V8 frees the code of programs that are gone", () => {
   const process = new NodeProcess();
   const heapBytes = () => {
