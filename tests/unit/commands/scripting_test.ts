@@ -322,6 +322,31 @@ for (const transactional of ["yes", "no"]) {
   });
 }
 
+scriptTest(
+  "metamethods call commands, which an error rolls back",
+  async (start) => {
+    const test = await start();
+    const client = test.connect();
+    const hash = `local hash = setmetatable({}, {
+    __index = function(_, field) return redis.call('HGET', 'h', field) end,
+    __newindex = function(_, field, by) redis.call('HINCRBY', 'h', field, by) end,
+  })\n`;
+    assert.equal(
+      await run(client, `${hash}hash.n = 2 return hash.n`),
+      "$1\r\n2\r\n",
+    );
+    assert.equal(
+      await run(client, `${hash}hash.n = 1 ${BAIL} return hash.n`),
+      "$1\r\n3\r\n",
+    );
+    assert.match(
+      await run(client, `${hash}hash.n = 1 hash.n = 'x'`),
+      /^-ERR value is not an integer .* on @user_script:3\.\r\n$/,
+    );
+    assert.equal(await client.send("HGET h n"), "$1\r\n3\r\n");
+  },
+);
+
 Deno.test("errors of a first run are not counted", async () => {
   const test = await TestServer.start({ "lua-compile": "always" });
   const client = test.connect();

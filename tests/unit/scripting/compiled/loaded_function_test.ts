@@ -181,6 +181,17 @@ const LIBRARIES: Readonly<Record<string, readonly [string, string]>> = {
     return function() local n = t.x ${BAIL} return n end`,
     "interpreted",
   ],
+  "a table whose metamethod is a function of the interpreter's library": [
+    `local t = setmetatable({ x = 1, 2 }, { __index = rawequal })
+    return function() return t.x, t[1] end, function() return t.y end, function() return t[2] end`,
+    "compiled interpreted interpreted",
+  ],
+  "metatables of the call, and of the library": [
+    `local meta = { __index = { x = 1 } }
+    local function new(x) return setmetatable({}, { __index = function() return x end }) end
+    return function() return new(5).x end, function() return setmetatable({}, meta).x end`,
+    "compiled interpreted",
+  ],
   "extra arguments": [
     "return function(...) return select('#', ...) end, function(...) return arg.n end",
     "compiled compiled",
