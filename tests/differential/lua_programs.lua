@@ -12,6 +12,12 @@ return 5 % 3, -5 % 3, 5 % -3, -5 % -3, 5.5 % 2, -0.5 % 1, 1e308 % 3, 5 % 0 ~= 5 
 ---
 return 2^0.5, 2^-1, (-8)^(1/3) ~= (-8)^(1/3), 0^0, 1^(0/0)
 ---
+local zero = tonumber("-0") return math.max(0, zero), math.max(zero, 0), math.min(0, zero), math.min(zero, 0), math.abs(zero), math.ceil(-0.5)
+---
+return math.max(1, 2), math.min(1, 2), math.max("3", 2), math.min(3, 2, 1), math.max(1, 0/0), math.abs("-2"), math.ceil("1.5", 7)
+---
+return tonumber(nil), tonumber(false), tonumber({}), tonumber(type), tonumber(cjson.null)
+---
 return 7 // 2
 ---
 return 7 & 2

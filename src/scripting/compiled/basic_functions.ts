@@ -54,11 +54,9 @@ export function basicFunctions(rest: FindRest): LibraryFunctions {
     tonumber: written({
       run: (...args) => {
         const [value] = args;
-        if (args.length === 1) {
-          if (typeof value === "number") return value;
-          if (typeof value === "string") return textToNumber(value);
-        }
-        return tonumber(...args);
+        if (args.length !== 1) return tonumber(...args);
+        if (typeof value === "string") return textToNumber(value);
+        return typeof value === "number" ? value : undefined;
       },
     }),
     assert: written({
@@ -79,11 +77,6 @@ export function basicFunctions(rest: FindRest): LibraryFunctions {
     }),
     next: written({ run: next, isSingle: false }),
     unpack: written({ run: unpack, isSingle: false }),
-    "math.floor": written({
-      run: (value) =>
-        typeof value === "number" ? Math.floor(value) : bail("no number"),
-      type: "number",
-    }),
   };
 }
 

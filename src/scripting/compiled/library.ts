@@ -9,6 +9,7 @@ import { bail } from "./bail.ts";
 import { basicFunctions } from "./basic_functions.ts";
 import { formatFunctions } from "./format_functions.ts";
 import type { InterpreterCalls } from "./interpreter_calls.ts";
+import { mathFunctions } from "./math_functions.ts";
 import { METATABLE_FUNCTIONS } from "./metatable_functions.ts";
 import type { Known, LibraryFunction } from "./names.ts";
 import { callee, index } from "./operations.ts";
@@ -55,6 +56,7 @@ export class Library {
     const library = (name: string) => globals.getString(name) as Table;
     this.#own = {
       ...basicFunctions(this.#rest),
+      ...mathFunctions(this.#rest),
       ...METATABLE_FUNCTIONS,
       ...tableFunctions(calls, this.#rest),
       ...textFunctions(this.#rest),
