@@ -168,8 +168,6 @@ export const NOT_SHARED: readonly string[] = [
   "unit/deploy/",
   // Its threads revoke the FFI permission, without which Deno also denies `/proc`.
   "unit/io_threads/io_threads",
-  // It measures the heap.
-  "unit/scripting/compiled/translation",
   "unit/server/full_heap",
   "unit/server/retained_memory",
   "property/ceiling",

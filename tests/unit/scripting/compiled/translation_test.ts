@@ -1,8 +1,6 @@
 /** When a script runs compiled, and how much compiled code is kept. */
 
 import { strict as assert } from "node:assert";
-import { NodeProcess } from "../../../../src/platform/_process.ts";
-import { newFactory } from "../../../../src/scripting/compiled/generated_code.ts";
 import { ProgramCache } from "../../../../src/scripting/compiled/program_cache.ts";
 import {
   type Compiler,
@@ -96,18 +94,25 @@ Deno.test("a script that keeps bailing out is interpreted, and tried again later
   assert.equal(compiledRuns(5000, (run) => run < 50), 4000);
 });
 
-Deno.test("V8 frees the code of programs that are gone", () => {
-  const process = new NodeProcess();
-  const heapBytes = () => {
-    process.collectGarbage();
-    return process.heapUsedBytes();
-  };
-  const before = heapBytes();
+// In a process of its own, with V8's `gc`: the platform's `collectGarbage` also empties
+// the compilation cache, which ordinary collections do not.
+Deno.test("V8 frees the code of programs that are gone", async () => {
   const count = 100;
-  for (let i = 0; i < count; i++) {
-    const text = `return () => "${String(i).padEnd(CODE_LENGTH)}";`;
-    newFactory<() => string>(text)({})();
-  }
-  const keptBytes = heapBytes() - before;
+  const module = import.meta.resolve(
+    "../../../../src/scripting/compiled/generated_code.ts",
+  );
+  const code = `import { newFactory } from ${JSON.stringify(module)};
+    const heapBytes = () => (gc(), Deno.memoryUsage().heapUsed);
+    const before = heapBytes();
+    for (let i = 0; i < ${count}; i++) {
+      newFactory('return () => "' + String(i).padEnd(${CODE_LENGTH}) + '";')({})();
+    }
+    console.log(String(heapBytes() - before));`;
+  const { success, stdout } = await new Deno.Command(Deno.execPath(), {
+    args: ["eval", "--no-config", "--v8-flags=--expose-gc", code],
+    stderr: "inherit",
+  }).output();
+  assert.ok(success);
+  const keptBytes = parseInt(new TextDecoder().decode(stdout));
   assert.ok(keptBytes < count * CODE_LENGTH / 4, `${keptBytes} bytes`);
 });
