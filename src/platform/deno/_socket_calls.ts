@@ -3,8 +3,6 @@
  * listens, and the kernel reads or writes only within the views that it is given.
  */
 
-import { decodeAddress } from "./_socket_address.ts";
-
 /** The most events that one wait reports. */
 export const EVENTS_MAX = 1024;
 /** `struct epoll_event` in 32-bit words: it is packed on x86-64, and aligned elsewhere. */
@@ -132,9 +130,9 @@ export class SocketCalls {
     );
   }
 
-  /** The peer of the connection that has just been accepted. */
-  get acceptedAddress(): Deno.Addr | undefined {
-    return decodeAddress(this.#address);
+  /** The peer of the connection that has just been accepted, as from `addressOf`. */
+  get acceptedAddress(): Uint8Array {
+    return this.#address;
   }
 
   /** Whether the `accept` that has just failed found an empty queue. */
@@ -249,12 +247,12 @@ export class SocketCalls {
     this.#libc.shutdown(descriptor, SHUT_WR);
   }
 
-  /** The address of one end of a socket. */
-  addressOf(descriptor: number, end: "local" | "peer"): Deno.Addr | undefined {
+  /** The `struct sockaddr` of one end of a socket, padded with zeros and valid until the next call. */
+  addressOf(descriptor: number, end: "local" | "peer"): Uint8Array | undefined {
     const { getsockname, getpeername } = this.#libc;
     const call = end === "local" ? getsockname : getpeername;
     this.#addressLength[0] = ADDRESS_BYTES;
     const status = call(descriptor, this.#address.fill(0), this.#addressLength);
-    return status === 0 ? decodeAddress(this.#address) : undefined;
+    return status === 0 ? this.#address : undefined;
   }
 }

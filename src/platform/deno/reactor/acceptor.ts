@@ -5,6 +5,7 @@ import type { ListenerHooks, Stream } from "../../../base/interfaces.ts";
 import { ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX } from "../_accept_retry.ts";
 import type { Ends } from "../_conn_stream.ts";
 import { EPOLLIN, type SocketCalls } from "../_socket_calls.ts";
+import { decodeAddress } from "./socket_address.ts";
 
 /** So many connections are accepted in one round, so that a flood does not stall the clients. */
 const ACCEPTS_MAX = 32;
@@ -74,8 +75,8 @@ export class Acceptor {
   #serve(socket: number): void {
     const host = this.#host;
     const { calls } = host;
-    const remoteAddr = calls.acceptedAddress;
-    const localAddr = calls.addressOf(socket, "local");
+    const remoteAddr = decodeAddress(calls.acceptedAddress);
+    const localAddr = decodeAddress(calls.addressOf(socket, "local"));
     if (!remoteAddr || !localAddr) return calls.close(socket);
     if (this.#unixPath === "") calls.tuneTcp(socket, this.#hooks.keepAlive());
     const ends = { localAddr, remoteAddr };

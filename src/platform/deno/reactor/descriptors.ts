@@ -1,7 +1,7 @@
 /** The descriptors of the runtime's listeners and outgoing connections, which it does not tell. */
 
 import type { SocketCalls } from "../_socket_calls.ts";
-import { isSameAddress } from "../_socket_address.ts";
+import { isSameAddress } from "./socket_address.ts";
 
 /** A search ends so far above the highest descriptor that the reactor has had. */
 const DESCRIPTORS_ABOVE = 65536;

@@ -26,7 +26,10 @@ function ipv6Of(bytes: Uint8Array): string {
 }
 
 /** Decodes an address that is followed by zeros; undefined if it has another family. */
-export function decodeAddress(bytes: Uint8Array): Deno.Addr | undefined {
+export function decodeAddress(
+  bytes: Uint8Array | undefined,
+): Deno.Addr | undefined {
+  if (bytes === undefined) return undefined;
   const family = bytes[0] | bytes[1] << 8;
   if (family === AF_UNIX) {
     const path = decoder.decode(bytes.subarray(2, bytes.indexOf(0, 2)));
@@ -38,9 +41,10 @@ export function decodeAddress(bytes: Uint8Array): Deno.Addr | undefined {
 }
 
 export function isSameAddress(
-  one: Deno.Addr | undefined,
+  bytes: Uint8Array | undefined,
   other: Deno.Addr,
 ): boolean {
+  const one = decodeAddress(bytes);
   if (one === undefined) return false;
   if ("path" in one) return "path" in other && one.path === other.path;
   const { hostname, port } = other as Deno.NetAddr;
