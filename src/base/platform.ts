@@ -94,11 +94,8 @@ export interface Platform {
   /** The same with the heartbeat thread of a cluster node. */
   startHeartbeatThread(beginning: unknown): Promise<WorkerLine>;
   makeYield(): Promise<Yield>;
-  /**
-   * Sockets to be used instead of `network` and `makeYield`; undefined if there is no reactor.
-   * `hasBell` says that I/O threads will wake this one.
-   */
-  readonly openReactor?: (hasBell: boolean) => Promise<Sockets | undefined>;
+  /** Sockets to be used instead of `network` and `makeYield`; undefined if there is no reactor. */
+  readonly openReactor?: () => Promise<Sockets | undefined>;
   /** How many I/O threads can have a reactor, too. */
   readonly reactorThreads?: number;
   /** Files that the process may open; infinite if nobody knows. */

@@ -22,7 +22,7 @@ export async function main(): Promise<void> {
     clock: new SystemClock(monotonicMs),
     files: new DenoFiles(cachedRead),
     releasePages,
-    openReactor: (hasBell) => openReactor(socketCalls, hasBell),
+    openReactor: () => openReactor(socketCalls),
     reactorThreads: earlyThreads.length,
     startIoThread: (beginning) => {
       const early = earlyThreads.pop();

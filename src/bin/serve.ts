@@ -184,7 +184,7 @@ async function openReactor(
   if (!config.values.reactor || platform.openReactor === undefined) {
     return undefined;
   }
-  const reactor = await platform.openReactor(config.values.ioThreads > 1);
+  const reactor = await platform.openReactor();
   if (reactor !== undefined) return reactor;
   log.clients.notice(
     "Sockets use the runtime's streams. The faster reactor needs Linux with glibc, the FFI permission, and the network permission for 127.0.0.1 without a port.",

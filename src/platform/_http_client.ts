@@ -11,7 +11,6 @@ import type {
   HttpResponse,
   HttpTrust,
 } from "../base/interfaces.ts";
-import { runtimeIo } from "./_runtime_io.ts";
 import { type ChainCheck, trustOptions } from "./_socket_connect.ts";
 
 // Loaded when first needed: only nodes of a cluster make requests.
@@ -61,7 +60,6 @@ export class NodeHttpClient implements HttpClient {
         }
       });
       request.end(body);
-      runtimeIo.isUsed = true;
     });
   }
 

@@ -7,11 +7,6 @@ export interface RuntimeCore {
   readonly internalRidSymbol: symbol;
 }
 
-interface RuntimeTimer {
-  /** When it was created, on the clock of the runtime's timers. */
-  readonly _idleStart: number;
-}
-
 /** The calls with which the reactor shares a thread with the runtime's event loop. */
 export interface LoopCore extends RuntimeCore {
   readonly internalFdSymbol: symbol;
@@ -22,10 +17,6 @@ export interface LoopCore extends RuntimeCore {
   hasTickScheduled(): boolean;
   getActiveImmediateCount(): number;
   runMicrotasks(): void;
-  /** Runs the timers that are due at a time. Returns when the next is, perhaps negated, or 0. */
-  __processTimers(nowMs: number): number;
-  createTimer(callback: () => void, afterMs: number): RuntimeTimer;
-  cancelTimer(timer: RuntimeTimer): void;
 }
 
 /** The runtime's inner calls, if they include members of these names and types. */
@@ -61,9 +52,6 @@ export const loopCore: LoopCore | undefined = findCore<LoopCore>({
   hasTickScheduled: "function",
   getActiveImmediateCount: "function",
   runMicrotasks: "function",
-  __processTimers: "function",
-  createTimer: "function",
-  cancelTimer: "function",
 });
 
 /** The number that the runtime keeps in one of its objects under `key`, if there is one. */

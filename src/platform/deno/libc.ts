@@ -133,12 +133,11 @@ function bindAndRevoke(): SystemCalls {
   try {
     if (Deno.build.os !== "linux") return {};
     const { symbols } = Deno.dlopen(LIBRARY, SYMBOLS);
-    const monotonicMs = bindMonotonicMs(symbols);
     return {
       cachedRead: bindCachedRead(symbols),
-      monotonicMs,
+      monotonicMs: bindMonotonicMs(symbols),
       releasePages: bindReleasePages(symbols),
-      socketCalls: new SocketCalls(symbols, monotonicMs),
+      socketCalls: new SocketCalls(symbols),
     };
   } catch {
     // The permission was withheld, or this libc is not glibc 2.26 or later.

@@ -13,9 +13,7 @@ import type {
 import { ListenError } from "../../base/listen_error.ts";
 import { sleep, within } from "../../base/sleep.ts";
 import { Handshakes } from "../_handshakes.ts";
-import { runtimeIo } from "../_runtime_io.ts";
 import { connectSocket } from "../_socket_connect.ts";
-import { ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX } from "./_accept_retry.ts";
 import { chainProblem } from "./_certificate_checks.ts";
 import { runtimeStreamOf } from "./_conn_stream.ts";
 import { assertUsable, TlsListener } from "./_tls_listener.ts";
@@ -23,6 +21,8 @@ import { tlsStreamOf } from "./_tls_stream.ts";
 import type { Reactor } from "./reactor/mod.ts";
 
 export type { Listener, ListenTarget, Stream } from "../../base/interfaces.ts";
+
+type StreamOf = (conn: Deno.Conn, unixPath: string) => Stream;
 
 /** A listener that tells when its address is free again. */
 interface ClosableListener extends Listener {
@@ -36,29 +36,23 @@ class DenoListener implements ClosableListener {
   readonly target: ListenTarget;
   readonly ended: Promise<void>;
   readonly #listener: Deno.Listener;
-  /** Set if the reactor accepts. */
-  readonly #stopAccepting: (() => void) | undefined;
-  #onClosed: () => void = () => {};
   isClosed = false;
 
-  constructor(target: PlainTarget, hooks: ListenerHooks, reactor?: Reactor) {
+  constructor(target: PlainTarget, hooks: ListenerHooks, streamOf: StreamOf) {
     this.target = target;
     this.#listener = open(target);
     if (target.kind === "unix" && target.permissions !== 0) {
       Deno.chmodSync(target.path, target.permissions);
     }
-    const unixPath = target.kind === "unix" ? target.path : "";
-    this.#stopAccepting = reactor?.acceptFrom(this.#listener, unixPath, hooks);
-    this.ended = this.#stopAccepting === undefined
-      ? this.#accept(hooks, unixPath)
-      : new Promise((resolve) => this.#onClosed = resolve);
+    this.ended = this.#accept(hooks, streamOf);
   }
 
-  async #accept(hooks: ListenerHooks, unixPath: string): Promise<void> {
-    const backoff = new Backoff(ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX);
+  async #accept(hooks: ListenerHooks, streamOf: StreamOf): Promise<void> {
+    const unixPath = this.target.kind === "unix" ? this.target.path : "";
+    const backoff = new Backoff(RETRY_MS, ACCEPT_RETRY_MS_MAX);
     while (!this.isClosed) {
       if (hooks.hasRoom?.() === false) {
-        await sleep(ACCEPT_RETRY_MS);
+        await sleep(RETRY_MS);
         continue;
       }
       let conn: Deno.Conn;
@@ -77,7 +71,7 @@ class DenoListener implements ClosableListener {
         const tcp = conn as Partial<Deno.TcpConn>;
         tcp.setNoDelay?.(true);
         if (hooks.keepAlive()) tcp.setKeepAlive?.(true);
-        stream = runtimeStreamOf(conn, unixPath);
+        stream = streamOf(conn, unixPath);
       } catch {
         // The peer has gone already: its socket must go, too.
         conn.close();
@@ -88,11 +82,12 @@ class DenoListener implements ClosableListener {
   }
 
   close(): Promise<void> {
-    if (this.isClosed) return this.ended;
-    this.isClosed = runtimeIo.isUsed = true;
-    this.#stopAccepting?.();
-    this.#listener.close();
-    this.#onClosed();
+    this.isClosed = true;
+    try {
+      this.#listener.close();
+    } catch {
+      // Closed already.
+    }
     return this.ended;
   }
 }
@@ -148,6 +143,7 @@ class LateListener implements Listener {
 }
 
 const RETRY_MS = 10;
+const ACCEPT_RETRY_MS_MAX = 160;
 const LATE_TRIES = 100;
 
 function open(target: PlainTarget): Deno.Listener {
@@ -213,11 +209,12 @@ export class DenoNetwork implements MachineNetwork {
   /** Listeners by the port they may still hold. */
   readonly #held = new Map<ClosableListener, number>();
   readonly #handshakes = new Handshakes();
-  readonly #reactor: Reactor | undefined;
+  readonly #streamOf: StreamOf;
 
   /** Plain connections are served by `reactor`, if there is one. */
   constructor(reactor?: Reactor) {
-    this.#reactor = reactor;
+    this.#streamOf = (conn, unixPath) =>
+      reactor?.adopt(conn, unixPath) ?? runtimeStreamOf(conn, unixPath);
   }
 
   limitHandshakes(limit: () => number): void {
@@ -262,9 +259,7 @@ export class DenoNetwork implements MachineNetwork {
         connecting.then((conn) => conn.close(), () => {});
         throw new ConnectError("Connection timed out");
       }
-      // An outgoing Unix connection has no address to be found by.
-      if (target.kind === "unix") return runtimeStreamOf(conn, target.path);
-      return this.#reactor?.adopt(conn) ?? runtimeStreamOf(conn, "");
+      return this.#streamOf(conn, target.kind === "unix" ? target.path : "");
     } catch (error) {
       throw error instanceof ConnectError ? error : new ConnectError(
         reasonOf(error),
@@ -284,7 +279,7 @@ export class DenoNetwork implements MachineNetwork {
   #listenerOf(target: ListenTarget, hooks: ListenerHooks): ClosableListener {
     return target.kind === "tls"
       ? new TlsListener(target, hooks, this.#handshakes)
-      : new DenoListener(target, hooks, this.#reactor);
+      : new DenoListener(target, hooks, this.#streamOf);
   }
 
   /**

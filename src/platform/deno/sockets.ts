@@ -8,9 +8,8 @@ import { Reactor } from "./reactor/mod.ts";
 /** This thread's sockets with a reactor; undefined if there can be none. */
 export async function openReactor(
   calls: SocketCalls | undefined,
-  hasBell: boolean,
 ): Promise<Sockets | undefined> {
-  const reactor = calls && await Reactor.open(calls, hasBell);
+  const reactor = calls && await Reactor.open(calls);
   return reactor && {
     network: new DenoNetwork(reactor),
     afterWaitingEvents: reactor.afterWaitingEvents,

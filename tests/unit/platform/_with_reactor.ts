@@ -4,7 +4,6 @@ import { socketCalls } from "../../../src/platform/deno/libc.ts";
 import { strict as assert } from "node:assert";
 import type { Stream } from "../../../src/base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../src/base/limits.ts";
-import { connectSocket } from "../../../src/platform/_socket_connect.ts";
 import { ReactorStream } from "../../../src/platform/deno/reactor/stream.ts";
 import { openReactor } from "../../../src/platform/deno/sockets.ts";
 import { networkSuite } from "./suites/network.ts";
@@ -12,23 +11,13 @@ import { withSite } from "./suites/streams.ts";
 import { inDirectory, type Test } from "./suites/support.ts";
 
 const calls = socketCalls!;
-const { network, afterWaitingEvents } = (await openReactor(calls, false))!;
+const { network, afterWaitingEvents } = (await openReactor(calls))!;
 
 let waits = 0;
 const wait = calls.wait.bind(calls);
 calls.wait = (set, timeoutMs) => {
   waits++;
   return wait(set, timeoutMs);
-};
-
-/** The longest time for which the reactor has been ready to block, and when that began. */
-let longestWaitMs = 0;
-let longestWaitSinceMs = 0;
-const setTimer = calls.setTimer.bind(calls);
-calls.setTimer = (timer, afterMs) => {
-  if (afterMs > longestWaitMs) longestWaitSinceMs = performance.now();
-  longestWaitMs = Math.max(longestWaitMs, afterMs);
-  setTimer(timer, afterMs);
 };
 
 const tests: Parameters<Test>[] = [];
@@ -62,19 +51,6 @@ async function useRuntime(): Promise<void> {
     });
     await withPair(async () => {});
   }
-}
-
-/** Resolves in a round of a reactor that has stopped polling the runtime. */
-async function inQuietRound(near: Stream, far: Stream): Promise<void> {
-  for (let tries = 0;; tries++) {
-    assert.ok(tries < 500, "the reactor keeps polling");
-    longestWaitMs = 0;
-    await sleep(20);
-    await near.write(new Uint8Array(1));
-    await far.read(new Uint8Array(1));
-    if (longestWaitMs > 5) break;
-  }
-  longestWaitMs = 0;
 }
 
 networkSuite(test, () => network);
@@ -179,43 +155,6 @@ test("bytes and an end that arrived together are all received", () =>
       });
     });
     assert.equal(received, bytes.length);
-  }));
-
-test("between requests, the reactor blocks until the next timer and no longer", () =>
-  withPair(async (near, far) => {
-    await inQuietRound(near, far);
-    await sleep(10);
-    assert.ok(longestWaitMs < 15, `it was to block for ${longestWaitMs} ms`);
-  }));
-
-test("the reactor does not block on a write to a socket of the runtime", () =>
-  withSite(network, "127.0.0.1", async ({ address, accept }) => {
-    const client = await connectSocket(address, 60_000);
-    const served = await accept();
-    await withPair(inQuietRound);
-    const writtenMs = performance.now();
-    await client.write(new Uint8Array(1));
-    await served.read(new Uint8Array(1));
-    // It may stop polling if this process has been kept from running.
-    assert.ok(
-      longestWaitMs < 5 || longestWaitSinceMs > writtenMs + 90,
-      `it was to block for ${longestWaitMs} ms`,
-    );
-    for (const one of [client, served]) one.close();
-  }));
-
-test("the reactor accepts more waiting clients than one round takes", () =>
-  withSite(network, "127.0.0.1", async ({ address, accept }) => {
-    const clients = await Promise.all(
-      Array.from({ length: 100 }, () => network.connect(address, 60_000)),
-    );
-    const served = [];
-    for (const _ of clients) served.push(await accept());
-    assert.deepEqual(
-      served.map((one) => one.remoteAddress).sort(),
-      clients.map((one) => one.localAddress).sort(),
-    );
-    for (const one of [...clients, ...served]) one.close();
   }));
 
 test("an idle reactor makes few waits, even with bytes and an end that nobody reads", () =>

@@ -1,48 +1,42 @@
 /**
- * The reactor: one loop that waits for all plain sockets of a thread, and accepts, reads
- * and writes through libc (docs/internals/decisions/0071-a-reactor.md).
+ * The reactor: one loop that waits for all plain connections of a thread, and reads and
+ * writes them through libc (docs/internals/decisions/0071-a-reactor.md).
  *
  * A _round_ is one wait and the events that it reports. A _slice_ is the rounds between
- * two passes of the runtime's event loop, and lasts until that has work or a timer is due.
- * An idle reactor sleeps in that loop, and a wait on a background thread wakes it.
+ * two passes of the runtime's event loop. An idle reactor sleeps in that loop, and a
+ * wait on a background thread wakes it.
  *
  * @module
  */
 
 import { setImmediate } from "node:timers";
-import type { ListenerHooks, Stream } from "../../../base/interfaces.ts";
+import type { Stream } from "../../../base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
-import { runtimeIo } from "../../_runtime_io.ts";
-import type { Ends } from "../_conn_stream.ts";
-import { loopCore } from "../_runtime_core.ts";
+import { type LoopCore, loopCore } from "../_runtime_core.ts";
 import { EPOLLIN, EVENTS_MAX, type SocketCalls } from "../_socket_calls.ts";
-import { Acceptor, type AcceptorHost } from "./acceptor.ts";
 import { Descriptors } from "./descriptors.ts";
 import { RuntimeLoop } from "./runtime_loop.ts";
 import { ReactorStream, type StreamHost } from "./stream.ts";
 import { Outgoing } from "./outgoing.ts";
 
-/** The length of a slice while the runtime may have tasks that no event announces. */
-const POLLING_SLICE_MS = 1;
+/** The length of a slice, and of a wait in it: timers are late by about this much. */
+const SLICE_MS = 1;
 /** Its length while clients alone keep the thread busy: timers then wait as they do. */
 const SATURATED_SLICE_MS = 4;
 /**
- * The longest slice, which bounds the delay of V8's own tasks. It is also how long the
- * reactor stays awake after an event, and polls after a use of the runtime's sockets.
+ * Staying awake costs a slice per millisecond, and pays only while events are frequent.
+ * A leaky bucket decides: each round with events adds this much time to it.
  */
-const QUIET_MS = 100;
-/** While it polls, it stays awake for as many slices as cost about one wake-up. */
-const POLLING_LINGER_MS = 3;
-/** It polls at first, because loading modules takes many tasks. */
-const STARTUP_MS = 1000;
+const EVENT_CREDIT_MS = 2;
+/** The reactor sleeps while the bucket holds less, as after a few heartbeats or pings. */
+const BURST_MS = 16;
+/** The reactor stays awake for at most so long after the last event. */
+const LINGER_MS = 8;
 /** A background wait cannot be cancelled, so it is renewed after this time. */
 const SLEEP_MS = 1000;
-/** Keeps a wait from rounding to 0, which would stop its timer. */
-const TIMER_MARGIN_MS = 0.001;
-const FOREVER = -1;
 
 /** See the top of the file. */
-export class Reactor implements StreamHost, AcceptorHost {
+export class Reactor implements StreamHost {
   readonly calls: SocketCalls;
   readonly set: number;
   readonly input: Uint8Array = new Uint8Array(READ_BYTES_MAX);
@@ -53,11 +47,9 @@ export class Reactor implements StreamHost, AcceptorHost {
   readonly #descriptors: Descriptors;
   /** Ends the waits of a slice. A short timeout would reprogram the hardware for each. */
   readonly #timer: number;
-  /** When it expires; `Infinity` if it is not set. */
-  #timerMs = Infinity;
+  #isTimerSet = false;
   /** By descriptor. */
   readonly #streams: (ReactorStream | undefined)[] = [];
-  readonly #acceptors = new Map<number, Acceptor>();
   /** By event of this round, whether it is a link's. A stream may become one between the passes. */
   readonly #isLinkEvent = new Uint8Array(EVENTS_MAX);
   /** Callbacks of `afterWaitingEvents`. */
@@ -67,91 +59,58 @@ export class Reactor implements StreamHost, AcceptorHost {
   /** A slice is running, or will be. */
   #isAwake = false;
   #isInSlice = false;
-  /** Whether every round of this slice has found events of clients, and of no link. */
-  #isSaturated = false;
+  #sliceMs = SLICE_MS;
   #isWaitingInBackground = false;
   #isWatchingRuntime = false;
   /** Whether the last round found events of the runtime's. */
   #isRuntimeReady = false;
-  /** Whether it found events that are not a stream's. */
-  #hasOtherEvents = false;
-  #lastEventMs = -Infinity;
-  #pollUntilMs: number;
+  /** Until when more events are expected. The bucket is empty `BURST_MS` later. */
+  #lingerUntilMs = -Infinity;
 
-  /**
-   * Undefined if the runtime or the system does not allow a reactor.
-   *
-   * @param hasBell other threads wake this one through `Atomics.waitAsync`, which no event announces
-   */
-  static async open(
-    calls: SocketCalls,
-    hasBell: boolean,
-  ): Promise<Reactor | undefined> {
+  /** Undefined if the runtime or the system does not allow a reactor. */
+  static async open(calls: SocketCalls): Promise<Reactor | undefined> {
     if (loopCore === undefined) return undefined;
     const runtime = await RuntimeLoop.open(loopCore, calls);
     const set = runtime === undefined ? -1 : calls.createSet();
     const timer = set < 0 ? -1 : calls.createTimer();
     if (timer < 0 || !calls.watch(set, timer, 0, EPOLLIN)) return undefined;
-    const pollUntilMs = hasBell ? Infinity : calls.monotonicMs() + STARTUP_MS;
-    return new Reactor(calls, runtime!, set, timer, pollUntilMs);
+    return new Reactor(loopCore, calls, runtime!, set, timer);
   }
 
   private constructor(
+    core: LoopCore,
     calls: SocketCalls,
     runtime: RuntimeLoop,
     set: number,
     timer: number,
-    pollUntilMs: number,
   ) {
     this.calls = calls;
     this.set = set;
     this.#timer = timer;
     this.#runtime = runtime;
-    this.#pollUntilMs = pollUntilMs;
-    this.#descriptors = new Descriptors(calls, runtime.set, this.#streams);
+    this.#descriptors = new Descriptors(
+      core,
+      calls,
+      runtime.set,
+      this.#streams,
+    );
     this.#sleep();
   }
 
-  /** Takes over an outgoing TCP connection that has not been used; undefined if it cannot. */
-  adopt(conn: Deno.Conn): Stream | undefined {
-    const socket = this.#descriptors.take(conn.localAddr, conn.remoteAddr);
+  /** Takes over a connection that has not been used; undefined if it cannot. */
+  adopt(conn: Deno.Conn, unixPath: string): Stream | undefined {
+    const socket = this.#descriptors.take(conn);
     if (socket === undefined) return undefined;
-    this.calls.shareLocalPort(socket);
-    return this.serve(socket, conn, "", conn);
-  }
-
-  /**
-   * Accepts the connections of a listener that has not been used. Returns what must be
-   * called before the listener is closed, or undefined if the reactor cannot take it.
-   */
-  acceptFrom(
-    listener: Deno.Listener,
-    unixPath: string,
-    hooks: ListenerHooks,
-  ): (() => void) | undefined {
-    const socket = this.#descriptors.take(listener.addr, undefined);
-    if (socket === undefined) return undefined;
-    const acceptor = new Acceptor(this, socket, unixPath, hooks);
-    this.#acceptors.set(socket, acceptor);
-    return () => {
-      acceptor.close();
-      this.#acceptors.delete(socket);
-      this.#descriptors.giveBack(socket);
-    };
-  }
-
-  serve(socket: number, ends: Ends, path: string, conn?: Deno.Conn): Stream {
     const streams = this.#streams;
     while (streams.length < socket) streams.push(undefined);
-    return streams[socket] = new ReactorStream(this, socket, ends, path, conn);
+    return streams[socket] = new ReactorStream(conn, unixPath, this, socket);
   }
 
-  release(socket: number, conn: Deno.Conn | undefined): void {
-    this.#streams[socket] = undefined;
-    this.#descriptors.noteFreed(socket);
-    if (conn === undefined) return this.calls.close(socket);
-    this.#descriptors.giveBack(socket);
-    conn.close();
+  forget(descriptor: number): void {
+    this.#streams[descriptor] = undefined;
+    this.#descriptors.noteFreed(descriptor);
+    // The runtime frees its record of a socket only if it finds the socket in its set.
+    this.calls.restore(this.#runtime.set, descriptor);
   }
 
   /** Calls back after the reactor's and the runtime's waiting events have had their turn. */
@@ -172,47 +131,32 @@ export class Reactor implements StreamHost, AcceptorHost {
   readonly #slice = (): void => {
     const runtime = this.#runtime;
     runtime.beginSlice();
-    this.#isInSlice = this.#isSaturated = true;
-    let nowMs = this.calls.monotonicMs();
+    this.#isInSlice = true;
+    let nowMs = performance.now();
     const beginMs = nowMs;
-    let mustReturn = this.#hasRuntimeWork(nowMs);
-    // The runtime's events may have caused further tasks.
-    const isPolling = this.#isRuntimeReady || nowMs < this.#pollUntilMs;
-    let endMs = this.#endOfSlice(beginMs, isPolling);
+    this.#sliceMs = SATURATED_SLICE_MS;
+    let mustReturn = runtime.hasWork;
     do {
       const yields = this.#yielded.length;
       const isDue = yields !== 0 || this.#passed.length !== 0;
-      const mayWait = !mustReturn && !isDue && this.#isBusy(nowMs);
-      const hadEvents = this.#round(nowMs, mayWait ? endMs : nowMs);
+      const mayWait = !mustReturn && !isDue && nowMs < this.#lingerUntilMs;
+      const startMs = nowMs;
+      const hadEvents = this.#round(mayWait);
       if (isDue) this.#resume(this.#yielded.splice(0, yields));
-      nowMs = this.calls.monotonicMs();
-      if (hadEvents) this.#lastEventMs = nowMs;
-      mustReturn = this.#hasRuntimeWork(nowMs) || this.#isRuntimeReady;
-      endMs = this.#endOfSlice(beginMs, isPolling);
-    } while (!mustReturn && nowMs < endMs && this.#isBusy(nowMs));
+      nowMs = performance.now();
+      if (hadEvents) this.#noteEvents(nowMs, nowMs - startMs);
+      mustReturn = this.#isRuntimeReady || runtime.hasWork;
+    } while (
+      !mustReturn && nowMs < beginMs + this.#sliceMs && this.#isBusy(nowMs)
+    );
     this.#isInSlice = false;
-    if (this.#timerMs !== Infinity) this.calls.setTimer(this.#timer, 0);
-    this.#timerMs = Infinity;
+    if (this.#isTimerSet) this.calls.setTimer(this.#timer, 0);
+    this.#isTimerSet = false;
     if (!this.#isBusy(nowMs)) return this.#sleep();
     this.#passed = this.#passed.concat(this.#yielded.splice(0));
     this.#watchRuntime(true);
     runtime.pass(this.#schedule);
   };
-
-  #hasRuntimeWork(nowMs: number): boolean {
-    if (!runtimeIo.isUsed) return this.#runtime.hasWork;
-    runtimeIo.isUsed = false;
-    this.#pollUntilMs = Math.max(this.#pollUntilMs, nowMs + QUIET_MS);
-    return true;
-  }
-
-  #endOfSlice(beginMs: number, isPolling: boolean): number {
-    if (this.#isSaturated) return beginMs + SATURATED_SLICE_MS;
-    const earliestMs = beginMs + POLLING_SLICE_MS;
-    if (isPolling) return earliestMs;
-    const dueMs = Math.min(this.#runtime.nextTimerMs, beginMs + QUIET_MS);
-    return Math.max(earliestMs, dueMs);
-  }
 
   /** Runs the callbacks that waited for this round, unless the runtime's events come first. */
   #resume(yielded: (() => void)[]): void {
@@ -221,50 +165,36 @@ export class Reactor implements StreamHost, AcceptorHost {
     this.#passed = mustPass ? yielded : [];
     for (const callback of passed) callback();
     if (!mustPass) { for (const callback of yielded) callback(); }
-    this.settle();
+    this.#settle();
   }
 
   #isBusy(nowMs: number): boolean {
-    const lingerMs = nowMs < this.#pollUntilMs ? POLLING_LINGER_MS : QUIET_MS;
-    return nowMs < this.#lastEventMs + lingerMs ||
-      this.#yielded.length !== 0 || this.#passed.length !== 0;
+    return nowMs < this.#lingerUntilMs || this.#yielded.length !== 0 ||
+      this.#passed.length !== 0;
   }
 
-  /** Waits at most until a time, and handles the events; true if a socket had any. */
-  #round(nowMs: number, untilMs: number): boolean {
-    const count = this.#wait(nowMs, untilMs);
-    this.#isRuntimeReady = this.#hasOtherEvents = false;
+  #noteEvents(nowMs: number, roundMs: number): void {
+    const fromMs = Math.max(this.#lingerUntilMs, nowMs - BURST_MS);
+    // Without that, rounds that are long because of the load would empty the bucket.
+    const creditMs = EVENT_CREDIT_MS + Math.max(0, roundMs - SLICE_MS);
+    this.#lingerUntilMs = Math.min(fromMs + creditMs, nowMs + LINGER_MS);
+  }
+
+  /** Waits once and handles the events; true if a stream had any. */
+  #round(mayWait: boolean): boolean {
+    const { calls, set } = this;
+    let count = mayWait && this.#isTimerSet ? 0 : calls.wait(set, 0);
+    if (count === 0) this.#sliceMs = SLICE_MS;
+    if (count === 0 && mayWait) {
+      if (!this.#isTimerSet) calls.setTimer(this.#timer, SLICE_MS);
+      this.#isTimerSet = true;
+      count = calls.wait(set, SLEEP_MS);
+    }
+    this.#isRuntimeReady = false;
     // A client is answered in the light of what other servers have sent before.
     const hadLinks = this.#dispatch(count, true);
-    if (hadLinks) this.#isSaturated = false;
-    const hadEvents = this.#dispatch(count, false) || hadLinks;
-    // Last, because a new socket may get the descriptor of one that has events in this round.
-    return this.#hasOtherEvents && this.#accept(count) || hadEvents;
-  }
-
-  /** A saturated slice does not wait: its first round without events ends the saturation. */
-  #wait(nowMs: number, untilMs: number): number {
-    const { calls, set } = this;
-    if (this.#isSaturated || untilMs <= nowMs) {
-      const count = calls.wait(set, 0);
-      if (count === 0) this.#isSaturated = false;
-      return count;
-    }
-    if (untilMs < this.#timerMs) {
-      calls.setTimer(this.#timer, untilMs - nowMs + TIMER_MARGIN_MS);
-      this.#timerMs = untilMs;
-    }
-    return calls.wait(set, FOREVER);
-  }
-
-  #accept(count: number): boolean {
-    let hadEvents = false;
-    for (let i = 0; i < count; i++) {
-      const acceptor = this.#acceptors.get(this.calls.descriptorAt(i));
-      acceptor?.onReady();
-      hadEvents ||= acceptor !== undefined;
-    }
-    return hadEvents;
+    if (hadLinks) this.#sliceMs = SLICE_MS;
+    return this.#dispatch(count, false) || hadLinks;
   }
 
   /** Handles the events of links, or of the other streams; true if there were any. */
@@ -273,22 +203,20 @@ export class Reactor implements StreamHost, AcceptorHost {
     let hadEvents = false;
     for (let i = 0; i < count; i++) {
       const descriptor = calls.descriptorAt(i);
+      if (descriptor === this.#runtime.set) this.#isRuntimeReady = true;
       // An earlier stream of this round may have closed it.
       const stream = this.#streams[descriptor];
-      if (stream === undefined) {
-        this.#hasOtherEvents = true;
-        if (descriptor === this.#runtime.set) this.#isRuntimeReady = true;
-      }
       if (ofLinks) this.#isLinkEvent[i] = stream?.isLink ? 1 : 0;
       if (!stream || (this.#isLinkEvent[i] === 1) !== ofLinks) continue;
       hadEvents = true;
       stream.onEvents(calls.eventsAt(i));
     }
-    if (hadEvents) this.settle();
+    if (hadEvents) this.#settle();
     return hadEvents;
   }
 
-  settle(): void {
+  /** Runs everything that callbacks have left to be done at once. */
+  #settle(): void {
     this.#runtime.runMicrotasks();
     while (!this.outgoing.isEmpty) {
       this.outgoing.finish();

@@ -1,7 +1,7 @@
 /**
  * The runtime's event loop, as the reactor sees it. The reactor may keep the thread only
  * while that loop has nothing to do. Its sockets and other threads show in its epoll set,
- * and its timers and operations are tracked here.
+ * its timers are served by returning every millisecond, and the rest is tracked here.
  */
 
 import { hiddenNumber, type LoopCore } from "../_runtime_core.ts";
@@ -12,16 +12,6 @@ const BYTE = new Uint8Array(1);
 /** The search for the runtime's epoll set ends so far above a new descriptor. */
 const DESCRIPTORS_ABOVE = 4096;
 const ID_MASK = 0x7fffffff;
-/** The runtime rounds a timer's deadline up to this. */
-const TIMER_RESOLUTION_MS = 1;
-
-/** What to add to a time of the runtime's timers to get one of `monotonicMs`. */
-function timerOriginMs(core: LoopCore, calls: SocketCalls): number {
-  const timer = core.createTimer(() => {}, 1);
-  const originMs = calls.monotonicMs() - timer._idleStart;
-  core.cancelTimer(timer);
-  return originMs;
-}
 
 /** See the top of the file. */
 export class RuntimeLoop {
@@ -34,7 +24,6 @@ export class RuntimeLoop {
   readonly #reader: number;
   readonly #writer: number;
   readonly #received = new Uint8Array(16);
-  readonly #timerOriginMs: number;
   #isReading = false;
   #afterPass: () => void = () => {};
   /** The number of the read that was started last. */
@@ -76,11 +65,6 @@ export class RuntimeLoop {
     this.#pair = pair;
     this.#reader = reader;
     this.#writer = writer;
-    // The first call is slow, and so reads the two clocks far apart.
-    this.#timerOriginMs = Math.min(
-      timerOriginMs(core, calls),
-      timerOriginMs(core, calls),
-    );
     (this.#pair[1] as Deno.TcpConn).setNoDelay(true);
   }
 
@@ -110,15 +94,6 @@ export class RuntimeLoop {
     const core = this.#core;
     return !this.#wasQuiet || core.hasPromise((this.#readId + 1) & ID_MASK) ||
       core.hasTickScheduled() || core.getActiveImmediateCount() !== 0;
-  }
-
-  /** The time from which a pass runs the earliest timer. */
-  get nextTimerMs(): number {
-    // No timer is due at that time, so none runs.
-    const dueMs = Math.abs(this.#core.__processTimers(-1));
-    return dueMs === 0
-      ? Infinity
-      : dueMs + this.#timerOriginMs + TIMER_RESOLUTION_MS;
   }
 
   runMicrotasks(): void {

@@ -1,5 +1,5 @@
 /**
- * A connection that the reactor reads and writes.
+ * A connection that the reactor reads and writes. The runtime only closes it.
  *
  * Events are edge-triggered, so that sockets are reported in the order in which their
  * bytes arrived. A read that may have left something behind asks for a new event.
@@ -7,7 +7,7 @@
 
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
-import { type Ends, StreamEnds } from "../_conn_stream.ts";
+import { ConnStream } from "../_conn_stream.ts";
 import {
   EPOLL_ENDED,
   EPOLLET,
@@ -26,8 +26,8 @@ export interface StreamHost {
   /** `receive` reads into this buffer, unless its reader offers another. */
   readonly input: Uint8Array;
   readonly outgoing: Outgoing;
-  /** Closes a stream's socket, through the runtime if that has made the connection. */
-  release(socket: number, conn: Deno.Conn | undefined): void;
+  /** The stream is about to close its connection. */
+  forget(descriptor: number): void;
 }
 
 /** A pending `read`. */
@@ -45,13 +45,12 @@ const READABLE = EPOLLIN | EPOLLRDHUP;
 const NO_BYTES = new Uint8Array();
 
 /** See the top of the file. At most one read and one write are pending. */
-export class ReactorStream extends StreamEnds implements Stream, Sender {
+export class ReactorStream extends ConnStream implements Stream, Sender {
   /** Whether it is read through promises, as the links between servers are. */
   isLink = false;
   readonly #host: StreamHost;
   readonly #calls: SocketCalls;
   readonly #socket: number;
-  readonly #conn: Deno.Conn | undefined;
   /** The events that the set reports. `EPOLLIN` stays until it is reported in vain. */
   #watched = 0;
   /** The last read filled its buffer, so the socket may hold bytes that cause no event. */
@@ -72,14 +71,12 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
   #isClosed = false;
 
   constructor(
+    conn: Deno.Conn,
+    unixPath: string,
     host: StreamHost,
     socket: number,
-    ends: Ends,
-    unixPath: string,
-    conn?: Deno.Conn,
   ) {
-    super(ends, unixPath);
-    this.#conn = conn;
+    super(conn, unixPath);
     this.#host = host;
     this.#calls = host.calls;
     this.#socket = socket;
@@ -138,7 +135,7 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     this.#host.outgoing.later(() => reader.take(this.#host.input, 0, 0), 0);
   }
 
-  read(bytes: Uint8Array): Promise<number> {
+  override read(bytes: Uint8Array): Promise<number> {
     if (this.#isClosed) return Promise.reject(this.#failure());
     if (bytes.length === 0) return Promise.resolve(0);
     this.isLink = true;
@@ -195,7 +192,7 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     } else this.#whenWritable(() => this.#host.outgoing.later(done, 0));
   }
 
-  async write(bytes: Uint8Array): Promise<number> {
+  override async write(bytes: Uint8Array): Promise<number> {
     this.sendNow();
     for (let rest = bytes;;) {
       const sent = this.#trySend(rest, 0, rest.length);
@@ -227,14 +224,15 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     if (writers !== undefined) { for (const wake of writers) wake(); }
   }
 
-  close(): void {
+  override close(): void {
     this.sendNow();
     if (this.#isClosed) return;
     this.#isClosed = this.#hasEnded = true;
     this.#watch(0);
+    this.#host.forget(this.#socket);
     // The peer sees an end instead of a reset, even if it has sent unread bytes.
     this.#calls.endOutput(this.#socket);
-    this.#host.release(this.#socket, this.#conn);
+    this.conn.close();
     this.#wakeWriters();
     this.#read?.reject(this.#failure());
     if (this.#reader !== undefined) this.#tellEnd(this.#reader);
