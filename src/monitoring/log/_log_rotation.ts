@@ -34,6 +34,8 @@ export class LogRotation {
   readonly #settings: RotationSettings;
   #retryMs = -Infinity;
   #isTidying = false;
+  /** The path of a rotation that has come during the tidying. */
+  #untidyPath: string | undefined = undefined;
 
   constructor(files: Files, settings: RotationSettings) {
     this.#files = files;
@@ -75,6 +77,7 @@ export class LogRotation {
 
   /** Deletes what is too old, and compresses the rest. */
   async #tidy(path: string): Promise<void> {
+    this.#untidyPath = this.#isTidying ? path : undefined;
     if (this.#isTidying) return;
     this.#isTidying = true;
     try {
@@ -87,6 +90,7 @@ export class LogRotation {
       }
     } finally {
       this.#isTidying = false;
+      if (this.#untidyPath !== undefined) await this.#tidy(this.#untidyPath);
     }
   }
 

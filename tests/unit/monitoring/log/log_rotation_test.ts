@@ -120,6 +120,15 @@ Deno.test("files that were moved aside are compressed, those that a crash has le
   test.log.close();
 });
 
+Deno.test("a file that is moved aside while another is compressed is compressed too", async () => {
+  const test = new RotatingLog(new MemoryFiles());
+  test.settings.logRotateCompress = true;
+  for (const letter of "abcde") test.log.notice(letter.repeat(10));
+  await until(() => test.names().every((name) => /log$|gz$/.test(name)));
+  assert.equal(test.names().length, 3);
+  test.log.close();
+});
+
 Deno.test("a new log file begins with each period, whenever the server was started", async () => {
   const directory = await temporaryDirectory();
   const test = new RotatingLog(new DenoFiles());
