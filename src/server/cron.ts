@@ -48,7 +48,7 @@ export class Cron {
   #schedule(): void {
     const { hz, dynamicHz } = this.#server.config.values;
     const { count } = this.#server.clients;
-    const frequency = Math.min(500, dynamicHz ? frequencyFor(count, hz) : hz);
+    const frequency = frequencyFor(dynamicHz ? count : 0, hz);
     this.#server.state.hz = frequency;
     const delayMs = 1000 / frequency;
     this.#dueMs = this.#server.clock.monotonicMs() + delayMs;

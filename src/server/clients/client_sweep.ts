@@ -12,7 +12,7 @@ const HZ_MAX = 500;
 /** The runs per second of a cron that has so many clients to check. */
 export function frequencyFor(clientCount: number, hz: number): number {
   while (clientCount / hz > CHECKS_MAX && hz < HZ_MAX) hz *= 2;
-  return hz;
+  return Math.min(HZ_MAX, hz);
 }
 
 /** Clients that wait on purpose are never idle, nor are masters and replicas. */
