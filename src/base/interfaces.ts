@@ -174,8 +174,16 @@ export interface Random {
 
 /** One that is handed the bytes of a stream; see {@linkcode Stream.receive}. */
 export interface ByteReader {
-  /** Takes `count` bytes, all of them, from `start` on; 0 is the end. */
-  take(source: Uint8Array, start: number, count: number): void;
+  /**
+   * Takes `count` bytes, all of them, from `start` on; 0 is the end.
+   * @param isAlone no other stream is read in this round, so waiting for those gains nothing
+   */
+  take(
+    source: Uint8Array,
+    start: number,
+    count: number,
+    isAlone?: boolean,
+  ): void;
   /** Memory that the stream may read into right now and pass to `take`, to save a copy. */
   target?(): Uint8Array | undefined;
 }

@@ -15,6 +15,12 @@ import type {
   ReleasePages,
 } from "./interfaces.ts";
 
+/** CPU time in user mode and in the kernel. */
+export interface CpuSeconds {
+  readonly user: number;
+  readonly system: number;
+}
+
 /** Process figures for INFO and MEMORY, all true and read when asked. */
 export interface ProcessFigures {
   /** Bytes V8's heap may grow to; beyond, V8 ends the process. */
@@ -31,7 +37,7 @@ export interface ProcessFigures {
     childrenSystem: number;
   };
   /** Of the thread that executes commands. */
-  mainThreadCpuSeconds(): { user: number; system: number };
+  mainThreadCpuSeconds(): CpuSeconds;
   /** Blocks read from storage devices, not from the page cache; 0 where they are not counted. */
   blocksRead(): number;
   totalSystemMemoryBytes(): number;
@@ -64,6 +70,13 @@ export interface Sockets {
   readonly afterWaitingEvents: Yield;
 }
 
+/** Sockets with an event loop of their own. */
+export interface EventLoop extends Sockets {
+  /** Calls back when the sockets that are ready together have all been read. */
+  readonly afterRound: Yield;
+  readonly setTimer: SetTimer;
+}
+
 /** See the top of the file. */
 export interface Platform {
   readonly clock: AdjustableClock;
@@ -94,8 +107,11 @@ export interface Platform {
   /** The same with the heartbeat thread of a cluster node. */
   startHeartbeatThread(beginning: unknown): Promise<WorkerLine>;
   makeYield(): Promise<Yield>;
-  /** Sockets to be used instead of `network` and `makeYield`; undefined if there is no reactor. */
-  readonly openReactor?: () => Promise<Sockets | undefined>;
+  /**
+   * Sockets to be used instead of `network` and `makeYield`; undefined if there is no reactor.
+   * `hasBell` says that I/O threads will wake this one.
+   */
+  readonly openReactor?: (hasBell: boolean) => Promise<EventLoop | undefined>;
   /** How many I/O threads can have a reactor, too. */
   readonly reactorThreads?: number;
   /** Files that the process may open; infinite if nobody knows. */

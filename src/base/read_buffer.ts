@@ -5,6 +5,8 @@
 
 import { READ_BYTES_MAX, READ_BYTES_MIN, SMALL_READS_MAX } from "./limits.ts";
 
+const NO_BYTES = new Uint8Array(0);
+
 /** See the top of the file. */
 export class ReadBuffer {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(READ_BYTES_MIN);
@@ -34,6 +36,6 @@ export class ReadBuffer {
   }
 
   free(): void {
-    this.bytes = new Uint8Array(0);
+    this.bytes = NO_BYTES;
   }
 }

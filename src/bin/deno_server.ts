@@ -7,10 +7,13 @@ import {
   monotonicMs,
   releasePages,
   socketCalls,
+  threadCpuSeconds,
+  unixMs,
 } from "../platform/deno/libc.ts";
 import { SystemClock } from "../platform/clock.ts";
 import { DenoFiles } from "../platform/deno/files.ts";
 import { denoPlatform } from "../platform/deno/mod.ts";
+import { DenoProcess } from "../platform/deno/process.ts";
 import { openReactor } from "../platform/deno/sockets.ts";
 import { lineTo } from "../platform/deno/worker_line.ts";
 import { serve } from "./serve.ts";
@@ -19,10 +22,11 @@ import { serve } from "./serve.ts";
 export async function main(): Promise<void> {
   await serve({
     ...denoPlatform,
-    clock: new SystemClock(monotonicMs),
+    clock: new SystemClock(monotonicMs, unixMs),
+    process: new DenoProcess(threadCpuSeconds),
     files: new DenoFiles(cachedRead),
     releasePages,
-    openReactor: () => openReactor(socketCalls),
+    openReactor: (hasBell) => openReactor(socketCalls, hasBell),
     reactorThreads: earlyThreads.length,
     startIoThread: (beginning) => {
       const early = earlyThreads.pop();

@@ -22,8 +22,9 @@ scope.onmessage = async ({ data }) => {
       scope.onmessage = (event) => hear(event.data),
   };
   const { memory, hasReactor } = data as Beginning;
-  const sockets = await openReactor(hasReactor ? socketCalls : undefined) ??
-    { network: new DenoNetwork(), afterWaitingEvents: await makeYield() };
+  const sockets =
+    await openReactor(hasReactor ? socketCalls : undefined, true) ??
+      { network: new DenoNetwork(), afterWaitingEvents: await makeYield() };
   new SocketThread(memory, { ...sockets, clock: new SystemClock(), line });
   scope.postMessage("ready");
 };

@@ -11,7 +11,7 @@ import { fromText, lowerCase } from "../base/byte_string.ts";
 import { EXIT_ENVIRONMENT } from "../base/exit_code.ts";
 import { fileErrorText } from "../base/file_error.ts";
 import type { Network, OpenFile } from "../base/interfaces.ts";
-import type { Platform, Sockets } from "../base/platform.ts";
+import type { EventLoop, Platform } from "../base/platform.ts";
 import { AIKV_VERSION } from "../base/version.ts";
 import {
   COMMAND_TABLE,
@@ -180,11 +180,11 @@ async function openReactor(
   platform: Platform,
   config: Config,
   log: Log,
-): Promise<Sockets | undefined> {
+): Promise<EventLoop | undefined> {
   if (!config.values.reactor || platform.openReactor === undefined) {
     return undefined;
   }
-  const reactor = await platform.openReactor();
+  const reactor = await platform.openReactor(config.values.ioThreads > 1);
   if (reactor !== undefined) return reactor;
   log.clients.notice(
     "Sockets use the runtime's streams. The faster reactor needs Linux with glibc, the FFI permission, and the network permission for 127.0.0.1 without a port.",
@@ -393,7 +393,8 @@ export async function serve(
         haveThreadsReactors(runtime, config, log),
       afterWaitingEvents: reactor?.afterWaitingEvents ??
         await platform.makeYield(),
-      setTimer: platform.setTimer,
+      afterRound: reactor?.afterRound,
+      setTimer: reactor?.setTimer ?? platform.setTimer,
       compileModule: (path) => compileModule(platform, path),
     },
     TYPE_TABLE,

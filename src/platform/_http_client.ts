@@ -11,6 +11,7 @@ import type {
   HttpResponse,
   HttpTrust,
 } from "../base/interfaces.ts";
+import { runtimeIo } from "./_runtime_io.ts";
 import { type ChainCheck, trustOptions } from "./_socket_connect.ts";
 
 // Loaded when first needed: only nodes of a cluster make requests.
@@ -60,6 +61,7 @@ export class NodeHttpClient implements HttpClient {
         }
       });
       request.end(body);
+      runtimeIo.isUsed = true;
     });
   }
 

@@ -27,6 +27,7 @@ import { connectionOf, Exchange } from "./_http_exchange.ts";
 import { requestTargetOf } from "./_http_target.ts";
 import { keepAccepting } from "./_keep_accepting.ts";
 import { RequestQueue } from "./_request_queue.ts";
+import { runtimeIo } from "./_runtime_io.ts";
 import { SocketStream } from "./_socket_stream.ts";
 import { createTlsServer, type TlsServerParts } from "./_tls_server.ts";
 import { acceptanceOf, WebSocketStream } from "./_websocket_stream.ts";
@@ -110,6 +111,7 @@ export abstract class SharedHttpServers implements HttpServers {
     upgradeHandler?: Handler,
   ): Promise<HttpServer> {
     // Most servers have no such port, and need not wait for it to load.
+    runtimeIo.isUsed = true;
     const http = await import("node:http");
     const { requestMs, idleMs } = this.#patience;
     const server = http.createServer({
@@ -145,6 +147,7 @@ export abstract class SharedHttpServers implements HttpServers {
     return {
       address: addressText(address, port),
       close: () => {
+        runtimeIo.isUsed = true;
         // Its end would wait for that of all WebSockets; the address is free before.
         for (const one of new Set([listener, server])) one.close();
         server.closeAllConnections();
@@ -291,6 +294,7 @@ function requestOf(message: IncomingMessage): Request | undefined {
 
 async function send(response: ServerResponse, answer: Response): Promise<void> {
   const body = new Uint8Array(await answer.arrayBuffer());
+  runtimeIo.isUsed = true;
   response.writeHead(answer.status, {
     ...Object.fromEntries(answer.headers),
     ...body.length > 0 && { "content-length": body.length },

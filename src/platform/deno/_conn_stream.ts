@@ -22,23 +22,34 @@ function textOf(address: Deno.Addr, unixPath: string): string {
   return `${(address as Deno.UnixAddr).path || unixPath}:0`;
 }
 
-/** A connection that is read and written through `Deno.Conn`. */
-export class ConnStream implements Stream {
+/** The addresses of a connection. */
+export type Ends = Pick<Deno.Conn, "localAddr" | "remoteAddr">;
+
+/** What every stream says about its ends. */
+export class StreamEnds {
   readonly descriptor: number;
   readonly remoteAddress: string;
   readonly localAddress: string;
   readonly isUnix: boolean;
   readonly isLoopback: boolean;
+
+  constructor({ localAddr, remoteAddr }: Ends, unixPath: string) {
+    this.isUnix = localAddr.transport === "unix";
+    this.descriptor = nextDescriptor();
+    this.remoteAddress = textOf(remoteAddr, unixPath);
+    this.localAddress = textOf(localAddr, unixPath);
+    this.isLoopback = remoteAddr.transport !== "tcp" ||
+      isLoopbackHost(remoteAddr.hostname);
+  }
+}
+
+/** A connection that is read and written through `Deno.Conn`. */
+class ConnStream extends StreamEnds implements Stream {
   protected readonly conn: Deno.Conn;
 
   constructor(conn: Deno.Conn, unixPath: string) {
+    super(conn, unixPath);
     this.conn = conn;
-    this.isUnix = conn.localAddr.transport === "unix";
-    this.descriptor = nextDescriptor();
-    this.remoteAddress = textOf(conn.remoteAddr, unixPath);
-    this.localAddress = textOf(conn.localAddr, unixPath);
-    this.isLoopback = conn.remoteAddr.transport !== "tcp" ||
-      isLoopbackHost(conn.remoteAddr.hostname);
   }
 
   async read(bytes: Uint8Array): Promise<number> {

@@ -7,16 +7,25 @@ export interface RuntimeCore {
   readonly internalRidSymbol: symbol;
 }
 
+interface RuntimeTimer {
+  /** When it was created, on the clock of the runtime's timers. */
+  readonly _idleStart: number;
+}
+
 /** The calls with which the reactor shares a thread with the runtime's event loop. */
 export interface LoopCore extends RuntimeCore {
   readonly internalFdSymbol: symbol;
-  /** The key of the number in an operation's promise. Operations are numbered in order. */
-  readonly promiseIdSymbol: symbol;
+  /** Wraps a function as an operation. It gets the number of the next one, as they are numbered in order. */
+  setUpAsyncStub(name: string, start: (id: number) => unknown): () => unknown;
   /** Whether the operation with this number is pending. */
   hasPromise(id: number): boolean;
   hasTickScheduled(): boolean;
   getActiveImmediateCount(): number;
   runMicrotasks(): void;
+  /** Runs the timers that are due at a time. Returns when the next is, perhaps negated, or 0. */
+  __processTimers(nowMs: number): number;
+  createTimer(callback: () => void, afterMs: number): RuntimeTimer;
+  cancelTimer(timer: RuntimeTimer): void;
 }
 
 /** The runtime's inner calls, if they include members of these names and types. */
@@ -47,11 +56,14 @@ export const runtimeCore: RuntimeCore | undefined = findCore<RuntimeCore>(
 export const loopCore: LoopCore | undefined = findCore<LoopCore>({
   ...STREAM_MEMBERS,
   internalFdSymbol: "symbol",
-  promiseIdSymbol: "symbol",
+  setUpAsyncStub: "function",
   hasPromise: "function",
   hasTickScheduled: "function",
   getActiveImmediateCount: "function",
   runMicrotasks: "function",
+  __processTimers: "function",
+  createTimer: "function",
+  cancelTimer: "function",
 });
 
 /** The number that the runtime keeps in one of its objects under `key`, if there is one. */

@@ -1,6 +1,6 @@
 /**
  * The calls of libc that the reactor uses. None of them opens a path, connects or
- * accepts, and the kernel reads or writes only within the views that it is given.
+ * listens, and the kernel reads or writes only within the views that it is given.
  */
 
 /** The most events that one wait reports. */
@@ -9,6 +9,7 @@ export const EVENTS_MAX = 1024;
 const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
 const DATA_WORD = EVENT_WORDS - 2;
 const O_CLOEXEC = 0x80000;
+const O_NONBLOCK = 0x800;
 const CLOCK_MONOTONIC = 1;
 const EPOLL_CTL_ADD = 1;
 const EPOLL_CTL_DEL = 2;
@@ -18,7 +19,12 @@ const MSG_NOSIGNAL = 0x4000;
 const SHUT_WR = 1;
 const SOL_SOCKET = 1;
 const SO_REUSEADDR = 2;
+const SO_KEEPALIVE = 9;
+const SO_ACCEPTCONN = 30;
+const IPPROTO_TCP = 6;
+const TCP_NODELAY = 1;
 const ON = Int32Array.of(1);
+const EAGAIN = 11;
 const EPIPE = 32;
 /** Copying so few bytes is quicker than making a view of them. */
 const SHORT_BYTES = 96;
@@ -56,11 +62,17 @@ export const SOCKET_SYMBOLS = {
     parameters: ["i32", "i32", "buffer", "buffer"],
     result: "i32",
   },
+  accept4: { parameters: ["i32", "buffer", "buffer", "i32"], result: "i32" },
+  close: { parameters: ["i32"], result: "i32" },
   recv: TRANSFER,
   send: TRANSFER,
   shutdown: { parameters: ["i32", "i32"], result: "i32" },
   setsockopt: {
     parameters: ["i32", "i32", "i32", "buffer", "u32"],
+    result: "i32",
+  },
+  getsockopt: {
+    parameters: ["i32", "i32", "i32", "buffer", "buffer"],
     result: "i32",
   },
   getsockname: NAME,
@@ -72,6 +84,8 @@ type Symbols = Deno.DynamicLibrary<typeof SOCKET_SYMBOLS>["symbols"];
 
 /** One thread's socket calls. Failures are -1 or false. */
 export class SocketCalls {
+  /** The clock of `setTimer`. */
+  readonly monotonicMs: () => number;
   readonly #libc: Symbols;
   readonly #events = new Int32Array(EVENTS_MAX * EVENT_WORDS);
   readonly #event = new Int32Array(EVENT_WORDS);
@@ -86,7 +100,8 @@ export class SocketCalls {
   readonly #errno: Int32Array;
 
   /** Needs the FFI permission, to take a view of this thread's `errno`. */
-  constructor(libc: Symbols) {
+  constructor(libc: Symbols, monotonicMs: () => number) {
+    this.monotonicMs = monotonicMs;
     this.#libc = libc;
     this.#errno = new Int32Array(
       Deno.UnsafePointerView.getArrayBuffer(libc.__errno_location()!, 4),
@@ -96,6 +111,47 @@ export class SocketCalls {
   /** Lets a server listen on the local port of an outgoing connection, as Redis does. */
   shareLocalPort(socket: number): void {
     this.#libc.setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, ON, ON.byteLength);
+  }
+
+  isListening(socket: number): boolean {
+    const [value, length] = [Int32Array.of(0), Uint32Array.of(4)];
+    this.#libc.getsockopt(socket, SOL_SOCKET, SO_ACCEPTCONN, value, length);
+    return value[0] !== 0;
+  }
+
+  /** Takes a connection from a listener's queue, without waiting; returns its descriptor. */
+  accept(listener: number): number {
+    this.#addressLength[0] = ADDRESS_BYTES;
+    return this.#libc.accept4(
+      listener,
+      this.#address.fill(0),
+      this.#addressLength,
+      O_CLOEXEC | O_NONBLOCK,
+    );
+  }
+
+  /** The peer of the connection that has just been accepted, as from `addressOf`. */
+  get acceptedAddress(): Uint8Array {
+    return this.#address;
+  }
+
+  /** Whether the `accept` that has just failed found an empty queue. */
+  get wouldBlock(): boolean {
+    return this.#errno[0] === EAGAIN;
+  }
+
+  /** Turns off Nagle's algorithm, and turns on probes of an idle peer if they are wanted. */
+  tuneTcp(socket: number, isKeptAlive: boolean): void {
+    const { setsockopt } = this.#libc;
+    setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, ON, ON.byteLength);
+    if (isKeptAlive) {
+      setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, ON, ON.byteLength);
+    }
+  }
+
+  /** Closes a socket that `accept` has returned. */
+  close(socket: number): void {
+    this.#libc.close(socket);
   }
 
   /** Creates an epoll set. */
@@ -191,12 +247,12 @@ export class SocketCalls {
     this.#libc.shutdown(descriptor, SHUT_WR);
   }
 
-  /** The `struct sockaddr` of one end of a socket, valid until the next call. */
+  /** The `struct sockaddr` of one end of a socket, padded with zeros and valid until the next call. */
   addressOf(descriptor: number, end: "local" | "peer"): Uint8Array | undefined {
     const { getsockname, getpeername } = this.#libc;
-    const length = this.#addressLength.fill(ADDRESS_BYTES);
     const call = end === "local" ? getsockname : getpeername;
-    if (call(descriptor, this.#address, length) !== 0) return undefined;
-    return this.#address.subarray(0, length[0]);
+    this.#addressLength[0] = ADDRESS_BYTES;
+    const status = call(descriptor, this.#address.fill(0), this.#addressLength);
+    return status === 0 ? this.#address : undefined;
   }
 }

@@ -14,6 +14,7 @@ import type {
 import { ListenError } from "../../base/listen_error.ts";
 import type { Handshakes } from "../_handshakes.ts";
 import { keepAccepting } from "../_keep_accepting.ts";
+import { runtimeIo } from "../_runtime_io.ts";
 import { createTlsServer, materialOf, type TlsTarget } from "../_tls_server.ts";
 import { versionProblem } from "./_certificate_checks.ts";
 import { tlsStreamOf } from "./_tls_stream.ts";
@@ -44,6 +45,7 @@ export class TlsListener implements Listener {
       unverifiable: versionProblem,
     });
     keepAccepting(this.#server);
+    runtimeIo.isUsed = true;
     this.#server.on("error", (error: Error) => {
       if (!this.#server.listening && !this.isClosed) {
         hooks.onFailure(new ListenError(error.message, false));
@@ -83,7 +85,7 @@ export class TlsListener implements Listener {
   }
 
   close(): Promise<void> {
-    this.isClosed = true;
+    this.isClosed = runtimeIo.isUsed = true;
     this.#server.close();
     // Its end would wait for the last client; the socket is gone before.
     setTimeout(this.#onEnd, 0);

@@ -7,6 +7,7 @@ import type {
   HttpResponse,
   HttpTrust,
 } from "../../base/interfaces.ts";
+import { runtimeIo } from "../_runtime_io.ts";
 import { withoutProxy } from "./_no_proxy.ts";
 
 /** The runtime's words for a request that came no further than connecting. */
@@ -37,6 +38,7 @@ export class DenoHttpClient implements HttpClient {
 
   async post(request: HttpRequest): Promise<HttpResponse> {
     const { url, headers, body, signal } = request;
+    runtimeIo.isUsed = true;
     try {
       const response = await fetch(url, {
         method: "POST",

@@ -8,6 +8,7 @@
  */
 
 import type { CachedRead, ReleasePages } from "../../base/interfaces.ts";
+import type { CpuSeconds } from "../../base/platform.ts";
 import { SOCKET_SYMBOLS, SocketCalls } from "./_socket_calls.ts";
 
 /** The library that the runtime has already loaded. A permission scoped to it would make this a relative path. */
@@ -29,6 +30,11 @@ const WASM_PAGE_BYTES = 64 * 1024;
 
 /** The clock behind `performance.now`. */
 const CLOCK_MONOTONIC = 1;
+/** The clock behind `Date.now`. */
+const CLOCK_REALTIME = 0;
+const RUSAGE_THREAD = 1;
+/** The size of `struct rusage` in 32-bit words. */
+const RUSAGE_WORDS = 36;
 
 const SYMBOLS = {
   ...SOCKET_SYMBOLS,
@@ -39,6 +45,7 @@ const SYMBOLS = {
   posix_fadvise: { parameters: ["i32", "i64", "i64", "i32"], result: "i32" },
   madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
   clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
+  getrusage: { parameters: ["i32", "buffer"], result: "i32" },
 } as const;
 
 type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
@@ -47,6 +54,8 @@ type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
 interface SystemCalls {
   readonly cachedRead?: CachedRead;
   readonly monotonicMs?: () => number;
+  readonly unixMs?: () => number;
+  readonly threadCpuSeconds?: () => CpuSeconds;
   readonly releasePages?: ReleasePages;
   readonly socketCalls?: SocketCalls;
 }
@@ -129,15 +138,40 @@ function bindMonotonicMs({ clock_gettime }: Symbols): () => number {
   return () => sinceBootMs() - originMs;
 }
 
+/** `Date.now`, which is a call into V8's runtime and costs microseconds when the caches are cold. */
+function bindUnixMs({ clock_gettime }: Symbols): () => number {
+  const time = new Uint32Array(4);
+  return () => {
+    clock_gettime(CLOCK_REALTIME, time);
+    return time[0] * 1e3 + Math.floor(time[2] / 1e6);
+  };
+}
+
+/** `process.threadCpuUsage`, which takes ten system calls to read a file. */
+function bindThreadCpuSeconds({ getrusage }: Symbols): () => CpuSeconds {
+  // It begins with two little-endian `struct timeval`: i64 seconds, i64 microseconds.
+  const usage = new Uint32Array(RUSAGE_WORDS);
+  return () => {
+    getrusage(RUSAGE_THREAD, usage);
+    return {
+      user: usage[0] + usage[2] / 1e6,
+      system: usage[4] + usage[6] / 1e6,
+    };
+  };
+}
+
 function bindAndRevoke(): SystemCalls {
   try {
     if (Deno.build.os !== "linux") return {};
     const { symbols } = Deno.dlopen(LIBRARY, SYMBOLS);
+    const monotonicMs = bindMonotonicMs(symbols);
     return {
       cachedRead: bindCachedRead(symbols),
-      monotonicMs: bindMonotonicMs(symbols),
+      monotonicMs,
+      unixMs: bindUnixMs(symbols),
+      threadCpuSeconds: bindThreadCpuSeconds(symbols),
       releasePages: bindReleasePages(symbols),
-      socketCalls: new SocketCalls(symbols),
+      socketCalls: new SocketCalls(symbols, monotonicMs),
     };
   } catch {
     // The permission was withheld, or this libc is not glibc 2.26 or later.
@@ -153,6 +187,11 @@ const calls: SystemCalls = bindAndRevoke();
 export const cachedRead: CachedRead | undefined = calls.cachedRead;
 /** Undefined where libc is not bound. */
 export const monotonicMs: (() => number) | undefined = calls.monotonicMs;
+/** Undefined where libc is not bound. */
+export const unixMs: (() => number) | undefined = calls.unixMs;
+/** Undefined where libc is not bound. */
+export const threadCpuSeconds: (() => CpuSeconds) | undefined =
+  calls.threadCpuSeconds;
 /** Undefined where `madvise` is not available. */
 export const releasePages: ReleasePages | undefined = calls.releasePages;
 /** Undefined where `epoll` is not available. */

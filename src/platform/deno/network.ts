@@ -13,7 +13,9 @@ import type {
 import { ListenError } from "../../base/listen_error.ts";
 import { sleep, within } from "../../base/sleep.ts";
 import { Handshakes } from "../_handshakes.ts";
+import { runtimeIo } from "../_runtime_io.ts";
 import { connectSocket } from "../_socket_connect.ts";
+import { ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX } from "./_accept_retry.ts";
 import { chainProblem } from "./_certificate_checks.ts";
 import { runtimeStreamOf } from "./_conn_stream.ts";
 import { assertUsable, TlsListener } from "./_tls_listener.ts";
@@ -21,8 +23,6 @@ import { tlsStreamOf } from "./_tls_stream.ts";
 import type { Reactor } from "./reactor/mod.ts";
 
 export type { Listener, ListenTarget, Stream } from "../../base/interfaces.ts";
-
-type StreamOf = (conn: Deno.Conn, unixPath: string) => Stream;
 
 /** A listener that tells when its address is free again. */
 interface ClosableListener extends Listener {
@@ -36,23 +36,29 @@ class DenoListener implements ClosableListener {
   readonly target: ListenTarget;
   readonly ended: Promise<void>;
   readonly #listener: Deno.Listener;
+  /** Set if the reactor accepts. */
+  readonly #stopAccepting: (() => void) | undefined;
+  #onClosed: () => void = () => {};
   isClosed = false;
 
-  constructor(target: PlainTarget, hooks: ListenerHooks, streamOf: StreamOf) {
+  constructor(target: PlainTarget, hooks: ListenerHooks, reactor?: Reactor) {
     this.target = target;
     this.#listener = open(target);
     if (target.kind === "unix" && target.permissions !== 0) {
       Deno.chmodSync(target.path, target.permissions);
     }
-    this.ended = this.#accept(hooks, streamOf);
+    const unixPath = target.kind === "unix" ? target.path : "";
+    this.#stopAccepting = reactor?.acceptFrom(this.#listener, unixPath, hooks);
+    this.ended = this.#stopAccepting === undefined
+      ? this.#accept(hooks, unixPath)
+      : new Promise((resolve) => this.#onClosed = resolve);
   }
 
-  async #accept(hooks: ListenerHooks, streamOf: StreamOf): Promise<void> {
-    const unixPath = this.target.kind === "unix" ? this.target.path : "";
-    const backoff = new Backoff(RETRY_MS, ACCEPT_RETRY_MS_MAX);
+  async #accept(hooks: ListenerHooks, unixPath: string): Promise<void> {
+    const backoff = new Backoff(ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX);
     while (!this.isClosed) {
       if (hooks.hasRoom?.() === false) {
-        await sleep(RETRY_MS);
+        await sleep(ACCEPT_RETRY_MS);
         continue;
       }
       let conn: Deno.Conn;
@@ -71,7 +77,7 @@ class DenoListener implements ClosableListener {
         const tcp = conn as Partial<Deno.TcpConn>;
         tcp.setNoDelay?.(true);
         if (hooks.keepAlive()) tcp.setKeepAlive?.(true);
-        stream = streamOf(conn, unixPath);
+        stream = runtimeStreamOf(conn, unixPath);
       } catch {
         // The peer has gone already: its socket must go, too.
         conn.close();
@@ -82,12 +88,11 @@ class DenoListener implements ClosableListener {
   }
 
   close(): Promise<void> {
-    this.isClosed = true;
-    try {
-      this.#listener.close();
-    } catch {
-      // Closed already.
-    }
+    if (this.isClosed) return this.ended;
+    this.isClosed = runtimeIo.isUsed = true;
+    this.#stopAccepting?.();
+    this.#listener.close();
+    this.#onClosed();
     return this.ended;
   }
 }
@@ -143,7 +148,6 @@ class LateListener implements Listener {
 }
 
 const RETRY_MS = 10;
-const ACCEPT_RETRY_MS_MAX = 160;
 const LATE_TRIES = 100;
 
 function open(target: PlainTarget): Deno.Listener {
@@ -209,12 +213,11 @@ export class DenoNetwork implements MachineNetwork {
   /** Listeners by the port they may still hold. */
   readonly #held = new Map<ClosableListener, number>();
   readonly #handshakes = new Handshakes();
-  readonly #streamOf: StreamOf;
+  readonly #reactor: Reactor | undefined;
 
   /** Plain connections are served by `reactor`, if there is one. */
   constructor(reactor?: Reactor) {
-    this.#streamOf = (conn, unixPath) =>
-      reactor?.adopt(conn, unixPath) ?? runtimeStreamOf(conn, unixPath);
+    this.#reactor = reactor;
   }
 
   limitHandshakes(limit: () => number): void {
@@ -259,7 +262,9 @@ export class DenoNetwork implements MachineNetwork {
         connecting.then((conn) => conn.close(), () => {});
         throw new ConnectError("Connection timed out");
       }
-      return this.#streamOf(conn, target.kind === "unix" ? target.path : "");
+      // An outgoing Unix connection has no address to be found by.
+      if (target.kind === "unix") return runtimeStreamOf(conn, target.path);
+      return this.#reactor?.adopt(conn) ?? runtimeStreamOf(conn, "");
     } catch (error) {
       throw error instanceof ConnectError ? error : new ConnectError(
         reasonOf(error),
@@ -279,7 +284,7 @@ export class DenoNetwork implements MachineNetwork {
   #listenerOf(target: ListenTarget, hooks: ListenerHooks): ClosableListener {
     return target.kind === "tls"
       ? new TlsListener(target, hooks, this.#handshakes)
-      : new DenoListener(target, hooks, this.#streamOf);
+      : new DenoListener(target, hooks, this.#reactor);
   }
 
   /**

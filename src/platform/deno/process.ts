@@ -2,12 +2,24 @@
 
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import type { CpuSeconds } from "../../base/platform.ts";
 import { memoryLimitBytes } from "../_memory_limit.ts";
 import { NodeProcess } from "../_process.ts";
 
 /** The metrics for which Deno has better calls of its own. */
 export class DenoProcess extends NodeProcess {
+  readonly #threadCpuSeconds: (() => CpuSeconds) | undefined;
   #systemBytes: number | undefined = undefined;
+  #system: string | undefined = undefined;
+
+  constructor(threadCpuSeconds?: () => CpuSeconds) {
+    super();
+    this.#threadCpuSeconds = threadCpuSeconds;
+  }
+
+  override mainThreadCpuSeconds(): CpuSeconds {
+    return this.#threadCpuSeconds?.() ?? super.mainThreadCpuSeconds();
+  }
 
   override residentBytes(): number {
     return Deno.memoryUsage().rss;
@@ -29,7 +41,7 @@ export class DenoProcess extends NodeProcess {
 
   override operatingSystem(): string {
     const name = Deno.build.os === "linux" ? "Linux" : Deno.build.os;
-    return `${name} ${Deno.osRelease()} ${Deno.build.arch}`;
+    return this.#system ??= `${name} ${Deno.osRelease()} ${Deno.build.arch}`;
   }
 }
 

@@ -1,6 +1,6 @@
 /** The choice between the reactor and the runtime's streams. */
 
-import type { Sockets } from "../../base/platform.ts";
+import type { EventLoop } from "../../base/platform.ts";
 import type { SocketCalls } from "./_socket_calls.ts";
 import { DenoNetwork } from "./network.ts";
 import { Reactor } from "./reactor/mod.ts";
@@ -8,10 +8,13 @@ import { Reactor } from "./reactor/mod.ts";
 /** This thread's sockets with a reactor; undefined if there can be none. */
 export async function openReactor(
   calls: SocketCalls | undefined,
-): Promise<Sockets | undefined> {
-  const reactor = calls && await Reactor.open(calls);
+  hasBell: boolean,
+): Promise<EventLoop | undefined> {
+  const reactor = calls && await Reactor.open(calls, hasBell);
   return reactor && {
     network: new DenoNetwork(reactor),
     afterWaitingEvents: reactor.afterWaitingEvents,
+    afterRound: reactor.afterRound,
+    setTimer: reactor.setTimer,
   };
 }

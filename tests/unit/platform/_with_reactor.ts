@@ -4,6 +4,8 @@ import { socketCalls } from "../../../src/platform/deno/libc.ts";
 import { strict as assert } from "node:assert";
 import type { Stream } from "../../../src/base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../src/base/limits.ts";
+import { runtimeIo } from "../../../src/platform/_runtime_io.ts";
+import { connectSocket } from "../../../src/platform/_socket_connect.ts";
 import { ReactorStream } from "../../../src/platform/deno/reactor/stream.ts";
 import { openReactor } from "../../../src/platform/deno/sockets.ts";
 import { networkSuite } from "./suites/network.ts";
@@ -11,13 +13,30 @@ import { withSite } from "./suites/streams.ts";
 import { inDirectory, type Test } from "./suites/support.ts";
 
 const calls = socketCalls!;
-const { network, afterWaitingEvents } = (await openReactor(calls))!;
+const loop = (await openReactor(calls, false))!;
+const { network, afterWaitingEvents } = loop;
 
 let waits = 0;
+/** The descriptor that ended the last wait that could block. */
+let lastDescriptor = -1;
+let timerDescriptor = -1;
 const wait = calls.wait.bind(calls);
 calls.wait = (set, timeoutMs) => {
   waits++;
-  return wait(set, timeoutMs);
+  const count = wait(set, timeoutMs);
+  if (timeoutMs !== 0) lastDescriptor = calls.descriptorAt(0);
+  return count;
+};
+
+/** The longest time for which the reactor has been ready to block, and when that began. */
+let longestWaitMs = 0;
+let longestWaitSinceMs = 0;
+const setTimer = calls.setTimer.bind(calls);
+calls.setTimer = (timer, afterMs) => {
+  timerDescriptor = timer;
+  if (afterMs > longestWaitMs) longestWaitSinceMs = performance.now();
+  longestWaitMs = Math.max(longestWaitMs, afterMs);
+  setTimer(timer, afterMs);
 };
 
 const tests: Parameters<Test>[] = [];
@@ -51,6 +70,19 @@ async function useRuntime(): Promise<void> {
     });
     await withPair(async () => {});
   }
+}
+
+/** Resolves in a round of a reactor that has stopped polling the runtime. */
+async function inQuietRound(near: Stream, far: Stream): Promise<void> {
+  for (let tries = 0;; tries++) {
+    assert.ok(tries < 500, "the reactor keeps polling");
+    longestWaitMs = 0;
+    await sleep(20);
+    await near.write(new Uint8Array(1));
+    await far.read(new Uint8Array(1));
+    if (longestWaitMs > 5) break;
+  }
+  longestWaitMs = 0;
 }
 
 networkSuite(test, () => network);
@@ -157,6 +189,83 @@ test("bytes and an end that arrived together are all received", () =>
     assert.equal(received, bytes.length);
   }));
 
+test("between requests, the reactor blocks until the next timer and no longer", () =>
+  withPair(async (near, far) => {
+    await inQuietRound(near, far);
+    await sleep(10);
+    assert.ok(longestWaitMs < 15, `it was to block for ${longestWaitMs} ms`);
+  }));
+
+test("the end of an operation shows in the runtime's set while the reactor blocks", () =>
+  withPair(async (near, far) => {
+    await inQuietRound(near, far);
+    // An operation that starts in one slice and ends in a much later one.
+    const idle = calls.createSet();
+    let signals = 0;
+    const ROUNDS = 5;
+    for (let round = 0; round < ROUNDS; round++) {
+      await calls.waitInBackground(idle, 40);
+      if (lastDescriptor !== timerDescriptor) signals++;
+    }
+    calls.close(idle);
+    // An operation can also end during a pass, or together with a slice.
+    assert.ok(signals > 0, "only the reactor's timer has ended its waits");
+  }));
+
+test("the reactor's timers fire in order, not early, and not when cancelled", async () => {
+  const fired: string[] = [];
+  const startMs = calls.monotonicMs();
+  await new Promise<void>((resolve) => {
+    loop.setTimer(() => fired.push("first"), 0);
+    loop.setTimer(() => fired.push("cancelled"), 5)();
+    loop.setTimer(() => {
+      fired.push("second");
+      loop.setTimer(resolve, 10);
+    }, 20);
+  });
+  assert.deepEqual(fired, ["first", "second"]);
+  assert.ok(calls.monotonicMs() - startMs >= 30);
+});
+
+test("the reactor's timers fire while it sleeps in the runtime's loop, and while a task yields without end", async () => {
+  runtimeIo.isUsed = true;
+  await yielded();
+  await new Promise<void>((resolve) => loop.setTimer(resolve, 20));
+  let isOver = false;
+  loop.setTimer(() => isOver = true, 20);
+  while (!isOver) await yielded();
+});
+
+test("the reactor does not block on a write to a socket of the runtime", () =>
+  withSite(network, "127.0.0.1", async ({ address, accept }) => {
+    const client = await connectSocket(address, 60_000);
+    const served = await accept();
+    await withPair(inQuietRound);
+    const writtenMs = performance.now();
+    await client.write(new Uint8Array(1));
+    await served.read(new Uint8Array(1));
+    // It may stop polling if this process has been kept from running.
+    assert.ok(
+      longestWaitMs < 5 || longestWaitSinceMs > writtenMs + 90,
+      `it was to block for ${longestWaitMs} ms`,
+    );
+    for (const one of [client, served]) one.close();
+  }));
+
+test("the reactor accepts more waiting clients than one round takes", () =>
+  withSite(network, "127.0.0.1", async ({ address, accept }) => {
+    const clients = await Promise.all(
+      Array.from({ length: 100 }, () => network.connect(address, 60_000)),
+    );
+    const served = [];
+    for (const _ of clients) served.push(await accept());
+    assert.deepEqual(
+      served.map((one) => one.remoteAddress).sort(),
+      clients.map((one) => one.localAddress).sort(),
+    );
+    for (const one of [...clients, ...served]) one.close();
+  }));
+
 test("an idle reactor makes few waits, even with bytes and an end that nobody reads", () =>
   withPair(async (near, far) => {
     waits = 0;
@@ -170,7 +279,7 @@ test("an idle reactor makes few waits, even with bytes and an end that nobody re
     do {
       assert.ok(periods++ < 50, "the reactor does not come to rest");
       before = waits;
-      await sleep(200);
+      await new Promise<void>((resolve) => loop.setTimer(resolve, 200));
     } while (waits - before > 2);
     assert.equal(await far.read(new Uint8Array(2)), 1);
   }));

@@ -1,55 +1,79 @@
 /**
- * The reactor: one loop that waits for all plain connections of a thread, and reads and
- * writes them through libc (docs/internals/decisions/0071-a-reactor.md).
+ * The reactor: one loop that waits for all plain sockets of a thread, and accepts, reads
+ * and writes through libc (docs/internals/decisions/0071-a-reactor.md).
  *
  * A _round_ is one wait and the events that it reports. A _slice_ is the rounds between
- * two passes of the runtime's event loop. An idle reactor sleeps in that loop, and a
- * wait on a background thread wakes it.
+ * two passes of the runtime's event loop, and lasts until that has work or one of its timers
+ * is due. The reactor _polls_ that loop while it may have work that no event announces. Only
+ * then does an idle reactor sleep in that loop, and a wait on a background thread wakes it.
  *
  * @module
  */
 
+import { inMicrotask } from "../../../base/microtask.ts";
 import { setImmediate } from "node:timers";
-import type { Stream } from "../../../base/interfaces.ts";
+import type { ListenerHooks, Stream } from "../../../base/interfaces.ts";
+import type { SetTimer } from "../../../base/platform.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
-import { type LoopCore, loopCore } from "../_runtime_core.ts";
-import { EPOLLIN, EVENTS_MAX, type SocketCalls } from "../_socket_calls.ts";
+import { runtimeIo } from "../../_runtime_io.ts";
+import type { Ends } from "../_conn_stream.ts";
+import { loopCore } from "../_runtime_core.ts";
+import {
+  EPOLLET,
+  EPOLLIN,
+  EVENTS_MAX,
+  type SocketCalls,
+} from "../_socket_calls.ts";
+import { Acceptor, type AcceptorHost } from "./acceptor.ts";
 import { Descriptors } from "./descriptors.ts";
 import { RuntimeLoop } from "./runtime_loop.ts";
 import { ReactorStream, type StreamHost } from "./stream.ts";
 import { Outgoing } from "./outgoing.ts";
+import { Timers } from "./timers.ts";
+import { Queue } from "../../../base/queue.ts";
 
-/** The length of a slice, and of a wait in it: timers are late by about this much. */
-const SLICE_MS = 1;
+/** The length of a slice while the runtime may have tasks that no event announces. */
+const POLLING_SLICE_MS = 1;
 /** Its length while clients alone keep the thread busy: timers then wait as they do. */
 const SATURATED_SLICE_MS = 4;
-/**
- * Staying awake costs a slice per millisecond, and pays only while events are frequent.
- * A leaky bucket decides: each round with events adds this much time to it.
- */
-const EVENT_CREDIT_MS = 2;
-/** The reactor sleeps while the bucket holds less, as after a few heartbeats or pings. */
-const BURST_MS = 16;
-/** The reactor stays awake for at most so long after the last event. */
-const LINGER_MS = 8;
+/** The longest slice, which bounds the delay of V8's own tasks. */
+const SLICE_MS_MAX = 250;
+/** How long the reactor polls after a use of the runtime's sockets. */
+const POLLING_MS = 100;
+/** While it polls, it stays awake for as many slices as cost about one wake-up. */
+const LINGER_MS = 3;
+/** As with `setTimeout`, so that work in slices leaves the thread to others in between. */
+const TIMER_MS_MIN = 1;
+/** It polls at first, because loading modules takes many tasks. */
+const STARTUP_MS = 1000;
 /** A background wait cannot be cancelled, so it is renewed after this time. */
 const SLEEP_MS = 1000;
+/** Keeps a wait from rounding to 0, which would stop its timer. */
+const TIMER_MARGIN_MS = 0.001;
+const FOREVER = -1;
 
 /** See the top of the file. */
-export class Reactor implements StreamHost {
+export class Reactor implements StreamHost, AcceptorHost {
   readonly calls: SocketCalls;
   readonly set: number;
   readonly input: Uint8Array = new Uint8Array(READ_BYTES_MAX);
   readonly outgoing: Outgoing = new Outgoing(() => {
-    if (!this.#isInSlice) queueMicrotask(this.outgoing.finish);
+    if (!this.#isInSlice) inMicrotask(this.outgoing.finish);
   });
   readonly #runtime: RuntimeLoop;
   readonly #descriptors: Descriptors;
   /** Ends the waits of a slice. A short timeout would reprogram the hardware for each. */
   readonly #timer: number;
-  #isTimerSet = false;
+  /** When it expires, or has expired. */
+  #timerMs = -Infinity;
+  readonly #timers = new Timers();
+  /** The runtime's timer for the first of those, while the reactor sleeps. */
+  #alarm: ReturnType<typeof setTimeout> | undefined = undefined;
+  /** Callbacks of `afterRound`. */
+  readonly #deferred = new Queue<() => void>();
   /** By descriptor. */
   readonly #streams: (ReactorStream | undefined)[] = [];
+  readonly #acceptors = new Map<number, Acceptor>();
   /** By event of this round, whether it is a link's. A stream may become one between the passes. */
   readonly #isLinkEvent = new Uint8Array(EVENTS_MAX);
   /** Callbacks of `afterWaitingEvents`. */
@@ -59,58 +83,95 @@ export class Reactor implements StreamHost {
   /** A slice is running, or will be. */
   #isAwake = false;
   #isInSlice = false;
-  #sliceMs = SLICE_MS;
+  /** Whether every round of this slice has found events of clients, and of no link. */
+  #isSaturated = false;
   #isWaitingInBackground = false;
   #isWatchingRuntime = false;
   /** Whether the last round found events of the runtime's. */
   #isRuntimeReady = false;
-  /** Until when more events are expected. The bucket is empty `BURST_MS` later. */
-  #lingerUntilMs = -Infinity;
+  /** Whether it found events that are not a stream's. */
+  #hasOtherEvents = false;
+  #lastEventMs = -Infinity;
+  #pollUntilMs: number;
+  /** When a slice last ended because the runtime had work. */
+  #runtimeWorkMs = -Infinity;
 
-  /** Undefined if the runtime or the system does not allow a reactor. */
-  static async open(calls: SocketCalls): Promise<Reactor | undefined> {
+  /**
+   * Undefined if the runtime or the system does not allow a reactor.
+   *
+   * @param hasBell other threads wake this one through `Atomics.waitAsync`, which no event announces
+   */
+  static async open(
+    calls: SocketCalls,
+    hasBell: boolean,
+  ): Promise<Reactor | undefined> {
     if (loopCore === undefined) return undefined;
     const runtime = await RuntimeLoop.open(loopCore, calls);
     const set = runtime === undefined ? -1 : calls.createSet();
     const timer = set < 0 ? -1 : calls.createTimer();
-    if (timer < 0 || !calls.watch(set, timer, 0, EPOLLIN)) return undefined;
-    return new Reactor(loopCore, calls, runtime!, set, timer);
+    if (timer < 0 || !calls.watch(set, timer, 0, EPOLLIN | EPOLLET)) {
+      return undefined;
+    }
+    const pollUntilMs = hasBell ? Infinity : calls.monotonicMs() + STARTUP_MS;
+    return new Reactor(calls, runtime!, set, timer, pollUntilMs);
   }
 
   private constructor(
-    core: LoopCore,
     calls: SocketCalls,
     runtime: RuntimeLoop,
     set: number,
     timer: number,
+    pollUntilMs: number,
   ) {
     this.calls = calls;
     this.set = set;
     this.#timer = timer;
     this.#runtime = runtime;
-    this.#descriptors = new Descriptors(
-      core,
-      calls,
-      runtime.set,
-      this.#streams,
-    );
+    this.#pollUntilMs = pollUntilMs;
+    this.#descriptors = new Descriptors(calls, runtime.set, this.#streams);
     this.#sleep();
   }
 
-  /** Takes over a connection that has not been used; undefined if it cannot. */
-  adopt(conn: Deno.Conn, unixPath: string): Stream | undefined {
-    const socket = this.#descriptors.take(conn);
+  /** Takes over an outgoing TCP connection that has not been used; undefined if it cannot. */
+  adopt(conn: Deno.Conn): Stream | undefined {
+    const socket = this.#descriptors.take(conn.localAddr, conn.remoteAddr);
     if (socket === undefined) return undefined;
-    const streams = this.#streams;
-    while (streams.length < socket) streams.push(undefined);
-    return streams[socket] = new ReactorStream(conn, unixPath, this, socket);
+    this.calls.shareLocalPort(socket);
+    return this.serve(socket, conn, "", conn);
   }
 
-  forget(descriptor: number): void {
-    this.#streams[descriptor] = undefined;
-    this.#descriptors.noteFreed(descriptor);
-    // The runtime frees its record of a socket only if it finds the socket in its set.
-    this.calls.restore(this.#runtime.set, descriptor);
+  /**
+   * Accepts the connections of a listener that has not been used. Returns what must be
+   * called before the listener is closed, or undefined if the reactor cannot take it.
+   */
+  acceptFrom(
+    listener: Deno.Listener,
+    unixPath: string,
+    hooks: ListenerHooks,
+  ): (() => void) | undefined {
+    const socket = this.#descriptors.take(listener.addr, undefined);
+    if (socket === undefined) return undefined;
+    const acceptor = new Acceptor(this, socket, unixPath, hooks);
+    this.#acceptors.set(socket, acceptor);
+    return () => {
+      acceptor.close();
+      this.#acceptors.delete(socket);
+      this.#descriptors.giveBack(socket);
+    };
+  }
+
+  serve(socket: number, ends: Ends, path: string, conn?: Deno.Conn): Stream {
+    const streams = this.#streams;
+    while (streams.length < socket) streams.push(undefined);
+    return streams[socket] = new ReactorStream(this, socket, ends, path, conn);
+  }
+
+  release(socket: number, conn: Deno.Conn | undefined): void {
+    this.#streams[socket] = undefined;
+    this.#descriptors.noteFreed(socket);
+    if (conn === undefined) return this.calls.close(socket);
+    this.#descriptors.giveBack(socket);
+    conn.close();
   }
 
   /** Calls back after the reactor's and the runtime's waiting events have had their turn. */
@@ -119,9 +180,37 @@ export class Reactor implements StreamHost {
     this.#wake();
   };
 
+  /** Calls back when the sockets of this round have been read, before any is written. */
+  readonly afterRound = (callback: () => void): void => {
+    if (this.#isInSlice) this.#deferred.push(callback);
+    else inMicrotask(callback);
+  };
+
+  readonly setTimer: SetTimer = (callback, delayMs) => {
+    const dueMs = this.calls.monotonicMs() + Math.max(delayMs, TIMER_MS_MIN);
+    const cancel = this.#timers.add(dueMs, callback);
+    if (!this.#isAwake) this.#setAlarm();
+    return cancel;
+  };
+
+  #setAlarm(): void {
+    clearTimeout(this.#alarm);
+    const { nextMs } = this.#timers;
+    if (nextMs === Infinity) return;
+    const delayMs = Math.ceil(nextMs - this.calls.monotonicMs());
+    this.#alarm = setTimeout(this.#onAlarm, Math.max(0, delayMs));
+  }
+
+  readonly #onAlarm = (): void => {
+    const nowMs = this.calls.monotonicMs();
+    if (this.#timers.nextMs <= nowMs) this.#timers.fire();
+    if (!this.#isAwake) this.#setAlarm();
+  };
+
   #wake(): void {
     if (this.#isAwake) return;
     this.#isAwake = true;
+    clearTimeout(this.#alarm);
     this.#schedule();
   }
 
@@ -131,32 +220,69 @@ export class Reactor implements StreamHost {
   readonly #slice = (): void => {
     const runtime = this.#runtime;
     runtime.beginSlice();
-    this.#isInSlice = true;
-    let nowMs = performance.now();
+    this.#isInSlice = this.#isSaturated = true;
+    let nowMs = this.calls.monotonicMs();
     const beginMs = nowMs;
-    this.#sliceMs = SATURATED_SLICE_MS;
-    let mustReturn = runtime.hasWork;
+    let mustReturn = this.#hasRuntimeWork(nowMs);
+    const lengthMs = this.#lengthOfSlice(nowMs);
+    let endMs = this.#endOfSlice(beginMs, lengthMs);
     do {
       const yields = this.#yielded.length;
       const isDue = yields !== 0 || this.#passed.length !== 0;
-      const mayWait = !mustReturn && !isDue && nowMs < this.#lingerUntilMs;
-      const startMs = nowMs;
-      const hadEvents = this.#round(mayWait);
+      const mayWait = !mustReturn && !isDue && this.#isBusy(nowMs);
+      const untilMs = mayWait ? Math.min(endMs, this.#timers.nextMs) : nowMs;
+      const hadEvents = this.#round(nowMs, untilMs);
       if (isDue) this.#resume(this.#yielded.splice(0, yields));
-      nowMs = performance.now();
-      if (hadEvents) this.#noteEvents(nowMs, nowMs - startMs);
-      mustReturn = this.#isRuntimeReady || runtime.hasWork;
-    } while (
-      !mustReturn && nowMs < beginMs + this.#sliceMs && this.#isBusy(nowMs)
-    );
+      nowMs = this.calls.monotonicMs();
+      if (hadEvents) this.#lastEventMs = nowMs;
+      if (!this.#isSaturated && this.#timers.nextMs <= nowMs) {
+        nowMs = this.#fire(nowMs);
+      }
+      mustReturn = this.#hasRuntimeWork(nowMs) || this.#isRuntimeReady;
+      endMs = this.#endOfSlice(beginMs, lengthMs);
+    } while (!mustReturn && nowMs < endMs && this.#isBusy(nowMs));
+    if (mustReturn) this.#runtimeWorkMs = nowMs;
+    if (this.#timers.nextMs <= nowMs) this.#fire(nowMs);
     this.#isInSlice = false;
-    if (this.#isTimerSet) this.calls.setTimer(this.#timer, 0);
-    this.#isTimerSet = false;
     if (!this.#isBusy(nowMs)) return this.#sleep();
     this.#passed = this.#passed.concat(this.#yielded.splice(0));
     this.#watchRuntime(true);
     runtime.pass(this.#schedule);
   };
+
+  /** Runs the timers that are due, and returns the time after them. */
+  #fire(nowMs: number): number {
+    while (this.#timers.nextMs <= nowMs) {
+      this.#timers.fire();
+      this.settle();
+    }
+    return this.calls.monotonicMs();
+  }
+
+  #hasRuntimeWork(nowMs: number): boolean {
+    if (!runtimeIo.isUsed) return this.#runtime.hasWork;
+    runtimeIo.isUsed = false;
+    this.#pollUntilMs = Math.max(this.#pollUntilMs, nowMs + POLLING_MS);
+    return true;
+  }
+
+  #lengthOfSlice(nowMs: number): number {
+    // The runtime's events may have caused further tasks.
+    if (this.#isRuntimeReady || nowMs < this.#pollUntilMs) {
+      return POLLING_SLICE_MS;
+    }
+    if (!this.#runtime.hasYoungOperation) return SLICE_MS_MAX;
+    // An operation that ends during a pass can hide the end of others (exponential backoff).
+    return Math.min(nowMs - this.#runtimeWorkMs, SLICE_MS_MAX);
+  }
+
+  #endOfSlice(beginMs: number, lengthMs: number): number {
+    if (this.#isSaturated) return beginMs + SATURATED_SLICE_MS;
+    const earliestMs = beginMs + POLLING_SLICE_MS;
+    if (lengthMs <= POLLING_SLICE_MS) return earliestMs;
+    const dueMs = Math.min(this.#runtime.nextTimerMs, beginMs + lengthMs);
+    return Math.max(earliestMs, dueMs);
+  }
 
   /** Runs the callbacks that waited for this round, unless the runtime's events come first. */
   #resume(yielded: (() => void)[]): void {
@@ -165,36 +291,50 @@ export class Reactor implements StreamHost {
     this.#passed = mustPass ? yielded : [];
     for (const callback of passed) callback();
     if (!mustPass) { for (const callback of yielded) callback(); }
-    this.#settle();
+    this.settle();
   }
 
   #isBusy(nowMs: number): boolean {
-    return nowMs < this.#lingerUntilMs || this.#yielded.length !== 0 ||
-      this.#passed.length !== 0;
+    return nowMs >= this.#pollUntilMs ||
+      nowMs < this.#lastEventMs + LINGER_MS ||
+      this.#yielded.length !== 0 || this.#passed.length !== 0;
   }
 
-  #noteEvents(nowMs: number, roundMs: number): void {
-    const fromMs = Math.max(this.#lingerUntilMs, nowMs - BURST_MS);
-    // Without that, rounds that are long because of the load would empty the bucket.
-    const creditMs = EVENT_CREDIT_MS + Math.max(0, roundMs - SLICE_MS);
-    this.#lingerUntilMs = Math.min(fromMs + creditMs, nowMs + LINGER_MS);
-  }
-
-  /** Waits once and handles the events; true if a stream had any. */
-  #round(mayWait: boolean): boolean {
-    const { calls, set } = this;
-    let count = mayWait && this.#isTimerSet ? 0 : calls.wait(set, 0);
-    if (count === 0) this.#sliceMs = SLICE_MS;
-    if (count === 0 && mayWait) {
-      if (!this.#isTimerSet) calls.setTimer(this.#timer, SLICE_MS);
-      this.#isTimerSet = true;
-      count = calls.wait(set, SLEEP_MS);
-    }
-    this.#isRuntimeReady = false;
+  /** Waits at most until a time, and handles the events; true if a socket had any. */
+  #round(nowMs: number, untilMs: number): boolean {
+    const count = this.#wait(nowMs, untilMs);
+    this.#isRuntimeReady = this.#hasOtherEvents = false;
     // A client is answered in the light of what other servers have sent before.
     const hadLinks = this.#dispatch(count, true);
-    if (hadLinks) this.#sliceMs = SLICE_MS;
-    return this.#dispatch(count, false) || hadLinks;
+    if (hadLinks) this.#isSaturated = false;
+    const hadEvents = this.#dispatch(count, false) || hadLinks;
+    // Last, because a new socket may get the descriptor of one that has events in this round.
+    return this.#hasOtherEvents && this.#accept(count) || hadEvents;
+  }
+
+  /** A saturated slice does not wait: its first round without events ends the saturation. */
+  #wait(nowMs: number, untilMs: number): number {
+    const { calls, set } = this;
+    if (this.#isSaturated || untilMs <= nowMs) {
+      const count = calls.wait(set, 0);
+      if (count === 0) this.#isSaturated = false;
+      return count;
+    }
+    if (untilMs < this.#timerMs || this.#timerMs <= nowMs) {
+      calls.setTimer(this.#timer, untilMs - nowMs + TIMER_MARGIN_MS);
+      this.#timerMs = untilMs;
+    }
+    return calls.wait(set, FOREVER);
+  }
+
+  #accept(count: number): boolean {
+    let hadEvents = false;
+    for (let i = 0; i < count; i++) {
+      const acceptor = this.#acceptors.get(this.calls.descriptorAt(i));
+      acceptor?.onReady();
+      hadEvents ||= acceptor !== undefined;
+    }
+    return hadEvents;
   }
 
   /** Handles the events of links, or of the other streams; true if there were any. */
@@ -203,24 +343,30 @@ export class Reactor implements StreamHost {
     let hadEvents = false;
     for (let i = 0; i < count; i++) {
       const descriptor = calls.descriptorAt(i);
-      if (descriptor === this.#runtime.set) this.#isRuntimeReady = true;
       // An earlier stream of this round may have closed it.
       const stream = this.#streams[descriptor];
+      if (stream === undefined) {
+        this.#hasOtherEvents = true;
+        if (descriptor === this.#runtime.set) this.#isRuntimeReady = true;
+      }
       if (ofLinks) this.#isLinkEvent[i] = stream?.isLink ? 1 : 0;
       if (!stream || (this.#isLinkEvent[i] === 1) !== ofLinks) continue;
       hadEvents = true;
-      stream.onEvents(calls.eventsAt(i));
+      stream.onEvents(calls.eventsAt(i), count === 1);
     }
-    if (hadEvents) this.#settle();
+    if (hadEvents) this.settle();
     return hadEvents;
   }
 
-  /** Runs everything that callbacks have left to be done at once. */
-  #settle(): void {
-    this.#runtime.runMicrotasks();
-    while (!this.outgoing.isEmpty) {
-      this.outgoing.finish();
+  settle(): void {
+    const { outgoing } = this;
+    const deferred = this.#deferred;
+    for (;;) {
+      while (!deferred.isEmpty) deferred.shift()();
       this.#runtime.runMicrotasks();
+      if (!deferred.isEmpty) continue;
+      if (outgoing.isEmpty) return;
+      outgoing.finish();
     }
   }
 
@@ -237,6 +383,9 @@ export class Reactor implements StreamHost {
   #sleep(): void {
     this.#isAwake = false;
     this.#watchRuntime(false);
+    this.calls.setTimer(this.#timer, 0);
+    this.#timerMs = -Infinity;
+    this.#setAlarm();
     if (this.#isWaitingInBackground) return;
     this.#isWaitingInBackground = true;
     this.calls.waitInBackground(this.set, SLEEP_MS).then(() => {

@@ -1,7 +1,7 @@
 /**
  * The runtime's event loop, as the reactor sees it. The reactor may keep the thread only
  * while that loop has nothing to do. Its sockets and other threads show in its epoll set,
- * its timers are served by returning every millisecond, and the rest is tracked here.
+ * and its timers and operations are tracked here.
  */
 
 import { hiddenNumber, type LoopCore } from "../_runtime_core.ts";
@@ -12,6 +12,18 @@ const BYTE = new Uint8Array(1);
 /** The search for the runtime's epoll set ends so far above a new descriptor. */
 const DESCRIPTORS_ABOVE = 4096;
 const ID_MASK = 0x7fffffff;
+/** Each pass is an operation too, so one is young for about as many passes. */
+const YOUNG_OPERATIONS = 8;
+/** The runtime rounds a timer's deadline up to this. */
+const TIMER_RESOLUTION_MS = 1;
+
+/** What to add to a time of the runtime's timers to get one of `monotonicMs`. */
+function timerOriginMs(core: LoopCore, calls: SocketCalls): number {
+  const timer = core.createTimer(() => {}, 1);
+  const originMs = calls.monotonicMs() - timer._idleStart;
+  core.cancelTimer(timer);
+  return originMs;
+}
 
 /** See the top of the file. */
 export class RuntimeLoop {
@@ -24,12 +36,13 @@ export class RuntimeLoop {
   readonly #reader: number;
   readonly #writer: number;
   readonly #received = new Uint8Array(16);
-  #isReading = false;
-  #afterPass: () => void = () => {};
-  /** The number of the read that was started last. */
-  #readId = NaN;
-  /** Whether no operation was started between the last two reads. */
-  #wasQuiet = false;
+  readonly #timerOriginMs: number;
+  /** Sets `#nextId`. An operation that ends at once uses up no number. */
+  readonly #peekAtNextId: () => unknown;
+  /** The number that the next operation had when the reactor last took or left the thread. */
+  #nextId = 0;
+  /** Whether an operation was started since the reactor left the thread. */
+  #hasNewOperation = false;
 
   /** Undefined if the runtime does not show what is needed. */
   static async open(
@@ -65,35 +78,51 @@ export class RuntimeLoop {
     this.#pair = pair;
     this.#reader = reader;
     this.#writer = writer;
+    // The first call is slow, and so reads the two clocks far apart.
+    this.#timerOriginMs = Math.min(
+      timerOriginMs(core, calls),
+      timerOriginMs(core, calls),
+    );
+    this.#peekAtNextId = core.setUpAsyncStub(
+      "aikv_next_id",
+      (id) => this.#nextId = id,
+    );
     (this.#pair[1] as Deno.TcpConn).setNoDelay(true);
   }
 
   /** The reactor takes the thread. */
   beginSlice(): void {
-    this.#wasQuiet = false;
-    if (this.#isReading) return;
-    this.#isReading = true;
-    const core = this.#core;
-    const read = core.read(this.#reader, this.#received);
-    const id = hiddenNumber(read, core.promiseIdSymbol) ?? NaN;
-    this.#wasQuiet = id === ((this.#readId + 1) & ID_MASK);
-    this.#readId = id;
-    read.then(this.#onRead);
+    const id = this.#nextId;
+    this.#peekAtNextId();
+    this.#hasNewOperation = this.#nextId !== id;
   }
 
-  readonly #onRead = (): void => {
-    this.#isReading = false;
-    this.#afterPass();
-  };
-
   /**
-   * Whether the runtime may have work that its epoll set does not show. An operation
-   * signals its completion only after the event loop has polled it once.
+   * Whether the runtime may have work that its epoll set does not show. The start of an
+   * operation queues the task that polls all of them, and none signals its completion
+   * until that task has run.
    */
   get hasWork(): boolean {
     const core = this.#core;
-    return !this.#wasQuiet || core.hasPromise((this.#readId + 1) & ID_MASK) ||
+    return this.#hasNewOperation || core.hasPromise(this.#nextId) ||
       core.hasTickScheduled() || core.getActiveImmediateCount() !== 0;
+  }
+
+  /** Whether one of the latest operations is pending. */
+  get hasYoungOperation(): boolean {
+    for (let age = 1; age <= YOUNG_OPERATIONS; age++) {
+      if (this.#core.hasPromise((this.#nextId - age) & ID_MASK)) return true;
+    }
+    return false;
+  }
+
+  /** The time from which a pass runs the earliest timer. */
+  get nextTimerMs(): number {
+    // No timer is due at that time, so none runs.
+    const dueMs = Math.abs(this.#core.__processTimers(-1));
+    return dueMs === 0
+      ? Infinity
+      : dueMs + this.#timerOriginMs + TIMER_RESOLUTION_MS;
   }
 
   runMicrotasks(): void {
@@ -102,7 +131,8 @@ export class RuntimeLoop {
 
   /** Ends a slice, and calls back when the runtime has polled its sockets and timers. */
   pass(callback: () => void): void {
-    this.#afterPass = callback;
+    this.#core.read(this.#reader, this.#received).then(callback);
+    this.#peekAtNextId();
     if (this.#calls.send(this.#writer, BYTE, 0, 1) !== 1) {
       throw new Error("the reactor's connection to itself has failed");
     }

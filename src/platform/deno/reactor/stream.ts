@@ -1,5 +1,5 @@
 /**
- * A connection that the reactor reads and writes. The runtime only closes it.
+ * A connection that the reactor reads and writes.
  *
  * Events are edge-triggered, so that sockets are reported in the order in which their
  * bytes arrived. A read that may have left something behind asks for a new event.
@@ -7,7 +7,7 @@
 
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
-import { ConnStream } from "../_conn_stream.ts";
+import { type Ends, StreamEnds } from "../_conn_stream.ts";
 import {
   EPOLL_ENDED,
   EPOLLET,
@@ -26,8 +26,8 @@ export interface StreamHost {
   /** `receive` reads into this buffer, unless its reader offers another. */
   readonly input: Uint8Array;
   readonly outgoing: Outgoing;
-  /** The stream is about to close its connection. */
-  forget(descriptor: number): void;
+  /** Closes a stream's socket, through the runtime if that has made the connection. */
+  release(socket: number, conn: Deno.Conn | undefined): void;
 }
 
 /** A pending `read`. */
@@ -45,12 +45,13 @@ const READABLE = EPOLLIN | EPOLLRDHUP;
 const NO_BYTES = new Uint8Array();
 
 /** See the top of the file. At most one read and one write are pending. */
-export class ReactorStream extends ConnStream implements Stream, Sender {
+export class ReactorStream extends StreamEnds implements Stream, Sender {
   /** Whether it is read through promises, as the links between servers are. */
   isLink = false;
   readonly #host: StreamHost;
   readonly #calls: SocketCalls;
   readonly #socket: number;
+  readonly #conn: Deno.Conn | undefined;
   /** The events that the set reports. `EPOLLIN` stays until it is reported in vain. */
   #watched = 0;
   /** The last read filled its buffer, so the socket may hold bytes that cause no event. */
@@ -68,22 +69,26 @@ export class ReactorStream extends ConnStream implements Stream, Sender {
   #hasEnded = false;
   /** The peer has sent its last byte, so no read has to wait. */
   #isPeerDone = false;
+  /** That byte has been received, on a socket that closes at once. */
+  #isDrained = false;
   #isClosed = false;
 
   constructor(
-    conn: Deno.Conn,
-    unixPath: string,
     host: StreamHost,
     socket: number,
+    ends: Ends,
+    unixPath: string,
+    conn?: Deno.Conn,
   ) {
-    super(conn, unixPath);
+    super(ends, unixPath);
+    this.#conn = conn;
     this.#host = host;
     this.#calls = host.calls;
     this.#socket = socket;
   }
 
   /** Handles the events of one wait. */
-  onEvents(events: number): void {
+  onEvents(events: number, isAlone: boolean): void {
     if (events !== EPOLLIN) {
       if ((events & EPOLL_ENDED) !== 0) this.#hasEnded = true;
       if ((events & EPOLLRDHUP) !== 0) this.#isPeerDone = true;
@@ -97,8 +102,9 @@ export class ReactorStream extends ConnStream implements Stream, Sender {
     const count = this.#calls.receive(this.#socket, input);
     if (count < 0 && !this.#hasEnded) return;
     this.#mayHaveMore = count === input.length;
+    this.#isDrained = count === 0 && this.#conn === undefined;
     this.#reader = undefined;
-    reader.take(input, 0, count < 0 ? 0 : count);
+    reader.take(input, 0, count < 0 ? 0 : count, isAlone);
   }
 
   #watch(events: number): void {
@@ -135,7 +141,7 @@ export class ReactorStream extends ConnStream implements Stream, Sender {
     this.#host.outgoing.later(() => reader.take(this.#host.input, 0, 0), 0);
   }
 
-  override read(bytes: Uint8Array): Promise<number> {
+  read(bytes: Uint8Array): Promise<number> {
     if (this.#isClosed) return Promise.reject(this.#failure());
     if (bytes.length === 0) return Promise.resolve(0);
     this.isLink = true;
@@ -192,7 +198,7 @@ export class ReactorStream extends ConnStream implements Stream, Sender {
     } else this.#whenWritable(() => this.#host.outgoing.later(done, 0));
   }
 
-  override async write(bytes: Uint8Array): Promise<number> {
+  async write(bytes: Uint8Array): Promise<number> {
     this.sendNow();
     for (let rest = bytes;;) {
       const sent = this.#trySend(rest, 0, rest.length);
@@ -224,15 +230,16 @@ export class ReactorStream extends ConnStream implements Stream, Sender {
     if (writers !== undefined) { for (const wake of writers) wake(); }
   }
 
-  override close(): void {
+  close(): void {
     this.sendNow();
     if (this.#isClosed) return;
     this.#isClosed = this.#hasEnded = true;
-    this.#watch(0);
-    this.#host.forget(this.#socket);
+    // Closing the descriptor removes it from the set, but the runtime closes its own later.
+    if (this.#conn === undefined) this.#watched = 0;
+    else this.#watch(0);
     // The peer sees an end instead of a reset, even if it has sent unread bytes.
-    this.#calls.endOutput(this.#socket);
-    this.conn.close();
+    if (!this.#isDrained) this.#calls.endOutput(this.#socket);
+    this.#host.release(this.#socket, this.#conn);
     this.#wakeWriters();
     this.#read?.reject(this.#failure());
     if (this.#reader !== undefined) this.#tellEnd(this.#reader);

@@ -1,0 +1,93 @@
+/** Accepts the connections of a listener that the runtime has opened, without a pass of its loop. */
+
+import { Backoff } from "../../../base/backoff.ts";
+import type { ListenerHooks, Stream } from "../../../base/interfaces.ts";
+import { ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX } from "../_accept_retry.ts";
+import type { Ends } from "../_conn_stream.ts";
+import { EPOLLIN, type SocketCalls } from "../_socket_calls.ts";
+import { decodeAddress } from "./socket_address.ts";
+
+/** So many connections are accepted in one round, so that a flood does not stall the clients. */
+const ACCEPTS_MAX = 32;
+
+/** The reactor, as its acceptors need it. */
+export interface AcceptorHost {
+  readonly calls: SocketCalls;
+  readonly set: number;
+  /** Makes the stream of an accepted socket. */
+  serve(socket: number, ends: Ends, unixPath: string): Stream;
+  /** Runs everything that callbacks have left to be done at once. */
+  settle(): void;
+}
+
+/** A listening socket in the reactor's set. Its events are level-triggered. */
+export class Acceptor {
+  readonly #host: AcceptorHost;
+  readonly #socket: number;
+  readonly #unixPath: string;
+  readonly #hooks: ListenerHooks;
+  readonly #backoff = new Backoff(ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX);
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #isClosed = false;
+
+  constructor(
+    host: AcceptorHost,
+    socket: number,
+    unixPath: string,
+    hooks: ListenerHooks,
+  ) {
+    this.#host = host;
+    this.#socket = socket;
+    this.#unixPath = unixPath;
+    this.#hooks = hooks;
+    this.#watch();
+  }
+
+  readonly #watch = (): void => {
+    const { calls, set } = this.#host;
+    if (calls.watch(set, this.#socket, 0, EPOLLIN)) return;
+    this.#pause(this.#backoff.fail());
+  };
+
+  /** Leaves clients in the kernel's queue for a while. */
+  #pause(durationMs: number): void {
+    this.#host.calls.unwatch(this.#host.set, this.#socket);
+    this.#timer = setTimeout(this.#watch, durationMs);
+  }
+
+  onReady(): void {
+    const { calls } = this.#host;
+    for (let count = 0; count < ACCEPTS_MAX && !this.#isClosed; count++) {
+      if (this.#hooks.hasRoom?.() === false) {
+        return this.#pause(ACCEPT_RETRY_MS);
+      }
+      const socket = calls.accept(this.#socket);
+      if (socket < 0) {
+        // Out of descriptors or memory.
+        if (!calls.wouldBlock) this.#pause(this.#backoff.fail());
+        return;
+      }
+      this.#backoff.reset();
+      this.#serve(socket);
+    }
+  }
+
+  #serve(socket: number): void {
+    const host = this.#host;
+    const { calls } = host;
+    const remoteAddr = decodeAddress(calls.acceptedAddress);
+    const localAddr = decodeAddress(calls.addressOf(socket, "local"));
+    if (!remoteAddr || !localAddr) return calls.close(socket);
+    if (this.#unixPath === "") calls.tuneTcp(socket, this.#hooks.keepAlive());
+    const ends = { localAddr, remoteAddr };
+    this.#hooks.onStream(host.serve(socket, ends, this.#unixPath));
+    // A refused client frees its descriptor before the next is accepted.
+    host.settle();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#host.calls.unwatch(this.#host.set, this.#socket);
+  }
+}
