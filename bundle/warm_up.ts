@@ -12,7 +12,12 @@ import { mapStackTraces } from "./runtime/stack_traces.ts";
 /** The commands with which clients usually begin. The server disconnects after the last. */
 const COMMANDS = [
   ...["PING", "HELLO 3", "CLIENT SETINFO lib-name warm-up", "SELECT 0", "INFO"],
-  ...["CONFIG GET save", "SET key 1 EX 100", "GET key", "DEL key", "QUIT"],
+  ...["CONFIG GET save", "SET key 1 EX 100", "GET key", "DEL key"],
+  ...["HSET hash field 1", "HGETALL hash", "SUBSCRIBE news", "PUBLISH news 1"],
+  ...["UNSUBSCRIBE", "WATCH key", "MULTI", "LPUSH list 1", "EXEC"],
+  ...["BRPOP list 1", "BRPOP list 0.001"],
+  `EVAL "return redis.call('INCRBY', KEYS[1], tonumber(ARGV[1]))" 1 key 1`,
+  "QUIT",
 ];
 
 async function converse(port: number): Promise<void> {
