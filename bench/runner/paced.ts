@@ -106,8 +106,11 @@ async function measure(run: Run, workload: PacedWorkload): Promise<Measured> {
   }
   const warmUp = options["warm-up"] ??
     (options.quick ? QUICK_WARM_UP_SECONDS : workload.warmUpSeconds);
+  // The first side is measured first, so a warm-up that blocks comes last for it.
   await Promise.all(
-    sides.map((side) => naming(side, () => side.pacer.warmUp(warmUp))),
+    sides.toReversed().map((side) =>
+      naming(side, () => side.pacer.warmUp(warmUp))
+    ),
   );
   const [row] = await alternate(sides, rounds, async ({ pacer }) => (
     { [label]: await pacer.round(seconds) }

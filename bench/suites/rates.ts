@@ -30,7 +30,10 @@ import {
 } from "../servers/process.ts";
 import type { Server } from "../servers/server.ts";
 
+/** A warm-up lasts for so many requests, within the limits of its time. */
+const WARM_UP_REQUESTS = 12_000;
 const WARM_UP_SECONDS = 10;
+const WARM_UP_SECONDS_MAX = 60;
 const KEYS = 10_000;
 const CLIENTS: Clients = { connections: 10, pipeline: 1 };
 const IDLE_CONNECTIONS = 10_000;
@@ -151,7 +154,10 @@ function requestsWorkload(run: Run, requests: Requests): PacedWorkload {
   return {
     ...requests,
     label: `${title}, ${count(perSecond)}/s`,
-    warmUpSeconds: WARM_UP_SECONDS,
+    warmUpSeconds: Math.min(
+      Math.max(WARM_UP_SECONDS, WARM_UP_REQUESTS / perSecond),
+      WARM_UP_SECONDS_MAX,
+    ),
     mayFallBehind: true,
     missing: () => isTls && !hasOpenSsl() ? "OpenSSL 3" : undefined,
     async start({ servers: [server], isNative }, stack): Promise<Pacer> {
