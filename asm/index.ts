@@ -247,6 +247,7 @@ export {
   expirySampleLive,
   expirySampleStale,
 } from "./keyspace/expiry_sample";
+export { databaseInUseAfter } from "./keyspace/databases_in_use";
 export { keysInAllTiers, keysInMemory, volatileKeysInAllTiers } from "./keyspace/key_counts";
 export { localExpiries, noteExpiries } from "./keyspace/local_expiries";
 export { databasesCheck, valuesCheck } from "./keyspace/check";

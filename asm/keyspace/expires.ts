@@ -62,6 +62,11 @@ export function expiresCount(heap: u32): u32 {
   return load<u32>(heap, 4);
 }
 
+/** Whether the index holds no memory but its own header. */
+export function expiresIsBare(heap: u32): bool {
+  return load<u32>(heap) == 0 && expiresFields(heap) == 0;
+}
+
 /** Bytes the index holds. */
 export function expiresOverhead(heap: u32): u32 {
   let bytes = usableSize(heap);

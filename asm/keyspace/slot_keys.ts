@@ -121,6 +121,11 @@ export function slotKeysOwnBytes(keys: u32): f64 {
   return <f64>(KEYS_BYTES + WORDS_BYTES + GROUPS_BYTES);
 }
 
+/** Whether there is no memory for any slot. */
+export function slotKeysAreBare(keys: u32): bool {
+  return load<u32>(keys, 4) == 0;
+}
+
 /** The sum of a figure over all dicts. */
 export function slotKeysSum(keys: u32, figure: (dict: u32) => f64): f64 {
   let total: f64 = 0;

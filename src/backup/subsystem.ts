@@ -1,5 +1,6 @@
 /** The server's side of `aikv-backup`, which archives the replication stream and the LSM store. */
 
+import type { InfoOutput } from "../framework/info_text.ts";
 import type { Services } from "../framework/services.ts";
 import { labels, type MetricsText } from "../monitoring/metrics_text.ts";
 import { Replication } from "../replication/node/replication.ts";
@@ -11,7 +12,7 @@ import { BACKUP_OPTIONS } from "./options.ts";
 export const BACKUP: Subsystem = {
   commands: [archive],
   options: [{ title: "Replication", options: BACKUP_OPTIONS }],
-  info: [{ title: "Replication", isDefault: true, lines: backupLines }],
+  info: [{ title: "Replication", isDefault: true, write: writeBackup }],
   metrics: addBackupMetrics,
   attach(server): void {
     server.provide(new Archiving(server, server.get(Replication).output));
@@ -22,17 +23,15 @@ export const BACKUP: Subsystem = {
 };
 
 /** There are none until `aikv-backup` has connected. */
-function backupLines(services: Services): string[] {
+function writeBackup(out: InfoOutput, services: Services): void {
   const { holds, heldBytes, lastBackup } = services.get(Archiving).figures;
-  if (holds === 0 && lastBackup === undefined) return [];
+  if (holds === 0 && lastBackup === undefined) return;
   const ageSeconds = lastBackup === undefined
     ? -1
     : Math.floor(lastBackup.ageMs / 1000);
-  return [
-    `backup_holds:${holds}`,
-    `backup_pending_bytes:${heldBytes}`,
-    `backup_age_seconds:${ageSeconds}`,
-  ];
+  out.field("backup_holds", holds);
+  out.field("backup_pending_bytes", heldBytes);
+  out.field("backup_age_seconds", ageSeconds);
 }
 
 function addBackupMetrics(

@@ -1,5 +1,6 @@
 /** The server as a node of a cluster. */
 
+import { writeLines } from "../framework/info_text.ts";
 import type { Subsystem } from "../server/server.ts";
 import { asking, readonly, readwrite } from "./commands/redirection.ts";
 import { cluster } from "./commands/cluster.ts";
@@ -20,7 +21,8 @@ export const CLUSTER: Subsystem = {
     title: "Cluster",
     after: "Latencystats",
     isDefault: true,
-    lines: (services) => clusterLines(services.get(Cluster).node),
+    write: (out, services) =>
+      writeLines(out, clusterLines(services.get(Cluster).node)),
   }, {
     // Valkey's section with the fields of CLUSTER INFO.
     title: "Cluster Info",
@@ -28,7 +30,8 @@ export const CLUSTER: Subsystem = {
     after: "Cluster",
     isDefault: false,
     isPresent: (services) => services.cluster !== undefined,
-    lines: (services) => services.get(Cluster).node!.infoLines(),
+    write: (out, services) =>
+      writeLines(out, services.get(Cluster).node!.infoLines()),
   }],
   metrics(text, server): void {
     const { node } = server.get(Cluster);

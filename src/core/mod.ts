@@ -7,7 +7,7 @@
  * view converts it first (`>>> 0`).
  */
 
-import { latin1FromBytes } from "../base/latin1.ts";
+import { latin1FromBytes, writeLatin1 } from "../base/latin1.ts";
 import type { Exports } from "../../wasm/exports.d.ts";
 import { fastExports } from "./fast_exports.ts";
 import { kernelsOf } from "./kernels.ts";
@@ -380,8 +380,7 @@ export class Core {
   /** Writes a byte string to an address, and returns the offset behind it. */
   writeText(ptr: number, text: string): number {
     const start = ptr >>> 0;
-    const u8 = this.u8;
-    for (let i = 0; i < text.length; i++) u8[start + i] = text.charCodeAt(i);
+    writeLatin1(text, this.u8, start);
     return start + text.length;
   }
 

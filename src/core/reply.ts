@@ -128,9 +128,18 @@ export class Reply {
 
   /** A verbatim string in RESP3, a bulk string in RESP2; format is three characters: `txt`, `mkd`. */
   verbatim(text: string, format = "txt"): void {
+    this.#verbatim(format, this.#core.putText(text), text.length);
+  }
+
+  /** `verbatim` of plain text. */
+  verbatimBytes(bytes: Uint8Array): void {
+    this.#verbatim("txt", this.#core.putBytes(bytes), bytes.length);
+  }
+
+  #verbatim(format: string, ptr: number, length: number): void {
     const word = format.charCodeAt(0) | format.charCodeAt(1) << 8 |
       format.charCodeAt(2) << 16;
-    this.#core.x.replyVerbatim(word, this.#core.putText(text), text.length);
+    this.#core.x.replyVerbatim(word, ptr, length);
   }
 
   /** An array of bulk strings. */

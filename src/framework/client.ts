@@ -207,6 +207,10 @@ export class Client extends Parkable implements Subscriber {
   protocol = 2;
   // Without a number to begin with, V8 would allocate each value of this field.
   lastInteractionMs: number = Infinity;
+  /** Its memory in the totals of INFO, and whether that is still right (client_census.ts). */
+  isCounted = true;
+  countedBytes = 0;
+  countedCoreBytes = 0;
   lastCommand: CommandEntry | undefined = undefined;
   /** Since it connected: commands, those of its scripts included, and bytes. */
   commandsProcessed = 0;

@@ -14,8 +14,20 @@ export interface InfoSection {
   readonly after?: string;
   /** Absent if it is always there. `isNamed`: the client has asked for it by its name. */
   isPresent?(services: Services, isNamed: boolean): boolean;
-  /** Its fields as `name:value`, without line ends. */
-  lines(services: Services): string[];
+  write(out: InfoOutput, services: Services): void;
+}
+
+/** Takes the fields of sections. Texts are byte strings. */
+export interface InfoOutput {
+  field(name: string, value: string | number): void;
+}
+
+/** Writes fields that are given as `name:value`. */
+export function writeLines(out: InfoOutput, lines: readonly string[]): void {
+  for (const line of lines) {
+    const colon = line.indexOf(":");
+    out.field(line.slice(0, colon), line.slice(colon + 1));
+  }
 }
 
 const UNITS = ["K", "M", "G", "T", "P"];
@@ -29,12 +41,27 @@ export function humanBytes(bytes: number): string {
     value /= 1024;
     unit++;
   }
-  return `${value.toFixed(2)}${UNITS[unit]}`;
+  return hundredths(value) + UNITS[unit];
 }
 
 /** Seconds with six digits behind the point. */
 export function seconds(value: number): string {
-  return value.toFixed(6);
+  return fixedPoint(value, 6, 1e6);
+}
+
+/** A number with two digits behind the point. */
+export function hundredths(value: number): string {
+  return fixedPoint(value, 2, 100);
+}
+
+/** `toFixed`, which takes microseconds. A value within a rounding error of a tie may round up. */
+function fixedPoint(value: number, digits: number, scale: number): string {
+  const units = Math.round(value * scale);
+  if (!(value >= 0 && units <= Number.MAX_SAFE_INTEGER)) {
+    return value.toFixed(digits);
+  }
+  const fraction = units % scale;
+  return `${(units - fraction) / scale}.${`${fraction}`.padStart(digits, "0")}`;
 }
 
 /** A name as part of a line: without what would end the line or the field. */

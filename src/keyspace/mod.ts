@@ -170,6 +170,14 @@ export class Keyspace {
     return this.core.x.volatileKeysInAllTiers(db);
   }
 
+  /** The databases that have keys, or tables left from them, in order. */
+  databasesInUse(): number[] {
+    const { x } = this.core;
+    const found: number[] = [];
+    for (let db = -1; (db = x.databaseInUseAfter(db)) >= 0;) found.push(db);
+    return found;
+  }
+
   /** Whether anyone hears of keyspace events. */
   get hasListeners(): boolean {
     return this.#listeners.size > 0;

@@ -2,8 +2,8 @@
 
 import type { Subsystem } from "../server/server.ts";
 import { bgrewriteaof } from "./commands/bgrewriteaof.ts";
-import { persistenceLines } from "./commands/info_durability.ts";
-import { addLsmMetrics, lsmLines } from "./commands/info_lsm.ts";
+import { writePersistence } from "./commands/info_durability.ts";
+import { addLsmMetrics, writeLsm } from "./commands/info_lsm.ts";
 import { lsm } from "./commands/lsm.ts";
 import { bgsave, lastsave, save } from "./commands/save.ts";
 import { openEngine } from "./node/lsm_start.ts";
@@ -28,14 +28,14 @@ export const PERSISTENCE: Subsystem = {
       title: "Persistence",
       isDefault: true,
       after: "Memory",
-      lines: persistenceLines,
+      write: writePersistence,
     },
     {
       title: "LSM",
       isDefault: true,
       after: "Latencystats",
       isPresent: ({ engine }) => engine.evictsToDisk,
-      lines: lsmLines,
+      write: writeLsm,
     },
   ],
   metrics: addLsmMetrics,

@@ -5,7 +5,7 @@ import type { Subsystem } from "../server/server.ts";
 import { failover } from "./commands/failover.ts";
 import {
   addReplicationMetrics,
-  replicationLines,
+  writeReplication,
 } from "./commands/info_replication.ts";
 import { replicaof, slaveof } from "./commands/replicaof.ts";
 import { role } from "./commands/role.ts";
@@ -32,7 +32,7 @@ export const REPLICATION: Subsystem = {
     title: "Replication",
     isDefault: true,
     after: "Stats",
-    lines: replicationLines,
+    write: writeReplication,
   }],
   metrics: addReplicationMetrics,
   unreadiness(server): string | undefined {

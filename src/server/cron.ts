@@ -6,8 +6,8 @@
 
 import { FREE_BATCH, RESIZE_BATCH, SLICE_MS } from "../base/limits.ts";
 import { evict } from "../keyspace/mod.ts";
-import { ClientSweep, frequencyFor, isIdle } from "./clients/client_sweep.ts";
-import type { Connection } from "./clients/connection.ts";
+import { ClientChecks } from "./clients/client_checks.ts";
+import { frequencyFor } from "./clients/client_sweep.ts";
 import { Defragmenter } from "./defragmenter.ts";
 import type { Server } from "./server.ts";
 
@@ -20,7 +20,7 @@ const DEMOTION_STEPS = 8;
 export class Cron {
   readonly #server: Server;
   readonly #defragmenter: Defragmenter;
-  readonly #sweep: ClientSweep;
+  readonly #clientChecks: ClientChecks;
   #cancelDefrag: (() => void) | undefined = undefined;
   #cancel: (() => void) | undefined = undefined;
   /** Time for which the timer was set, on the monotonic clock. */
@@ -32,7 +32,7 @@ export class Cron {
   constructor(server: Server) {
     this.#server = server;
     this.#defragmenter = new Defragmenter(server);
-    this.#sweep = new ClientSweep(server.clients.connections);
+    this.#clientChecks = new ClientChecks(server);
   }
 
   start(): void {
@@ -71,7 +71,7 @@ export class Cron {
     if (!server.debug.cronPaused) {
       server.tracking.limitTable();
       server.blocking.trim();
-      this.#checkClients();
+      this.#clientChecks.run(server.state.hz);
       this.#sample();
     }
     for (const subsystem of server.subsystems) subsystem.cron?.(server);
@@ -200,7 +200,7 @@ export class Cron {
   #expireAll(isTimeUp: () => boolean): boolean {
     const { keyspace } = this.#server;
     let isBehind = false;
-    for (let db = 0; db < keyspace.databases; db++) {
+    for (const db of keyspace.databasesInUse()) {
       // Time up or not, each database gets a turn.
       if (keyspace.core.x.nextExpired(db) !== 0) {
         isBehind = keyspace.expireDue(db, isTimeUp) || isBehind;
@@ -229,7 +229,7 @@ export class Cron {
     const { keyspace } = this.#server;
     const { x } = keyspace.core;
     let isBehind = false;
-    for (let db = 0; db < keyspace.databases; db++) {
+    for (const db of keyspace.databasesInUse()) {
       let hasMore = x.databaseResizeStep(db, RESIZE_BATCH) !== 0;
       while (hasMore && !isTimeUp()) {
         hasMore = x.databaseResizeStep(db, RESIZE_BATCH) !== 0;
@@ -239,26 +239,6 @@ export class Cron {
     return isBehind;
   }
 
-  #checkClients(): void {
-    const { clientEviction, clients, state } = this.#server;
-    this.#sweep.run(state.hz, this.#checkClient);
-    for (const client of clients.adopted.values()) clientEviction.note(client);
-    clientEviction.enforce();
-  }
-
-  readonly #checkClient = (connection: Connection): void => {
-    const { bufferPeaks, clientEviction, clients, config } = this.#server;
-    const { nowMs } = this.#server.turns;
-    const { timeout } = config.values;
-    if (timeout > 0 && isIdle(connection.client, nowMs, timeout)) {
-      return clients.close(connection, "Closing idle client");
-    }
-    connection.checkLimits();
-    if (connection.client.isClosed) return;
-    bufferPeaks.note(nowMs, connection.inputBytes(), connection.outputBytes());
-    clientEviction.note(connection.client);
-  };
-
   #sample(): void {
     const { core, stats, commandStats, turns: { nowMs } } = this.#server;
     if (nowMs - this.#lastSampleMs < SAMPLE_MS) return;
@@ -266,8 +246,6 @@ export class Cron {
     this.#server.turns.resetTimed();
     this.#server.settle();
     this.#server.hotKeys.tick(nowMs);
-    // Not for each INFO: the system counts in steps of 10 ms, and asking it costs more
-    // than all other figures.
     stats.noteLoopCpu(this.#server.cpuTime.sample());
     // The more often it is read, the better it knows the fraction.
     this.#server.wallMicroseconds();

@@ -18,6 +18,8 @@ const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
 const IDLE_COMMANDS_MAX = 5;
 const LIVE_BYTES_MAX = 8 * 1024 * 1024;
 const GARBAGE_SECONDS = 10;
+/** Reading the resident size costs as much as the rest of INFO. Redis samples it as often. */
+const RESIDENT_SAMPLE_MS = 100;
 
 /** Releases the free pages of the WASM heaps, and V8's garbage after large deletions. */
 export class MemoryRelease implements MemoryReleaseControl {
@@ -32,6 +34,9 @@ export class MemoryRelease implements MemoryReleaseControl {
   #garbageSeconds = 0;
   /** The count of commands at the last decay. */
   #commands = 0;
+  #residentBytes = 0;
+  /** When that was read, on the monotonic clock. */
+  #residentMs = -Infinity;
 
   constructor(services: Services) {
     const { core, releasePages } = services;
@@ -65,6 +70,17 @@ export class MemoryRelease implements MemoryReleaseControl {
     this.#decay(PURGE_SECONDS);
     this.#release(() => false);
     if (this.#hasGarbage()) this.#collectGarbage();
+    this.#residentMs = -Infinity;
+  }
+
+  residentBytes(): number {
+    const { clock, process } = this.#services;
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.#residentMs >= RESIDENT_SAMPLE_MS) {
+      this.#residentMs = nowMs;
+      this.#residentBytes = process.residentBytes();
+    }
+    return this.#residentBytes;
   }
 
   /** The data that `used_memory` counts in V8's heap. */

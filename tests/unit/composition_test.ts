@@ -62,7 +62,8 @@ const GATE = {
   info: [{
     title: "Gate",
     isDefault: true,
-    lines: (services) => [`gate_waiting:${services.get(WaitQueue).size}`],
+    write: (out, services) =>
+      out.field("gate_waiting", services.get(WaitQueue).size),
   }],
   attach(server) {
     const config = server.config.of(OPTIONS);

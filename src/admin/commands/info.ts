@@ -4,23 +4,28 @@ import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Services, WholeKeyspace } from "../../framework/services.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
-import type { InfoSection } from "../../framework/info_text.ts";
-import { datatypeLines } from "./info_datatypes.ts";
-import { keyspaceLines } from "../../commands/server/info_keyspace.ts";
-import { keySizeLines } from "./info_keysizes.ts";
-import { memoryLines } from "./info_memory.ts";
 import {
-  clientLines,
-  cpuLines,
-  moduleLines,
-  serverLines,
+  type InfoOutput,
+  type InfoSection,
+  writeLines,
+} from "../../framework/info_text.ts";
+import { writeDatatypes } from "./info_datatypes.ts";
+import { keyspaceLines } from "../../commands/server/info_keyspace.ts";
+import { writeKeySizes } from "./info_keysizes.ts";
+import { InfoReply } from "./info_reply.ts";
+import { writeMemory } from "./info_memory.ts";
+import {
+  writeClients,
+  writeCpu,
+  writeModules,
+  writeServer,
 } from "./info_server.ts";
 import {
-  commandStatsLines,
-  errorStatsLines,
-  latencyStatsLines,
-  pathLines,
-  statsLines,
+  writeCommandStats,
+  writeErrorStats,
+  writeLatencyStats,
+  writePaths,
+  writeStats,
 } from "./info_stats.ts";
 
 /** `INFO` */
@@ -46,41 +51,44 @@ export const info: CommandSpec = {
 
 /** The sections that no other subsystem owns, in the order of the reply. */
 export const OWN_SECTIONS: readonly InfoSection[] = [
-  { title: "Server", isDefault: true, lines: serverLines },
-  { title: "Clients", isDefault: true, lines: clientLines },
-  { title: "Memory", isDefault: true, lines: memoryLines },
-  { title: "Stats", isDefault: true, lines: statsLines },
-  { title: "CPU", isDefault: true, lines: cpuLines },
+  { title: "Server", isDefault: true, write: writeServer },
+  { title: "Clients", isDefault: true, write: writeClients },
+  { title: "Memory", isDefault: true, write: writeMemory },
+  { title: "Stats", isDefault: true, write: writeStats },
+  { title: "CPU", isDefault: true, write: writeCpu },
   {
     title: "Modules",
     otherNames: ["module_list"],
     isDefault: true,
-    lines: moduleLines,
+    write: writeModules,
   },
-  { title: "Commandstats", isDefault: false, lines: commandStatsLines },
-  { title: "Errorstats", isDefault: true, lines: errorStatsLines },
-  { title: "Latencystats", isDefault: false, lines: latencyStatsLines },
-  { title: "Paths", isDefault: false, lines: pathLines },
+  { title: "Commandstats", isDefault: false, write: writeCommandStats },
+  { title: "Errorstats", isDefault: true, write: writeErrorStats },
+  { title: "Latencystats", isDefault: false, write: writeLatencyStats },
+  { title: "Paths", isDefault: false, write: writePaths },
   {
     title: "JSON",
     isDefault: true,
     isPresent: ({ json }) => json.count > 0,
-    lines: jsonLines,
+    write: writeJson,
   },
   {
     title: "Datatypes",
     isDefault: false,
     isPresent: (_services, isNamed) => isNamed,
-    lines: datatypeLines,
+    write: writeDatatypes,
   },
-  { title: "Keyspace", isDefault: true, lines: keyspaceLines },
-  { title: "Keysizes", isDefault: false, lines: keySizeLines },
+  { title: "Keyspace", isDefault: true, write: writeKeyspace },
+  { title: "Keysizes", isDefault: false, write: writeKeySizes },
 ];
 
 /** The sections of all subsystems of a server. */
 export class InfoSections {
+  readonly #reply = new InfoReply();
   /** In the order of the reply, whatever the order of the arguments. */
   readonly #all: readonly InfoSection[];
+  /** The names by which clients ask for each. */
+  readonly #names: readonly (readonly string[])[];
 
   /** The first section with a title decides its place, and later ones continue it. */
   constructor(sections: readonly InfoSection[]) {
@@ -97,29 +105,56 @@ export class InfoSections {
     this.#all = titles.flatMap((title) =>
       sections.filter((one) => one.title === title)
     );
+    this.#names = this.#all.map((
+      one,
+    ) => [one.title.toLowerCase(), ...one.otherNames ?? []]);
   }
 
   /** The sections for the arguments of INFO, in lower case. Those of one title are adjacent. */
   select(services: Services, wanted: readonly string[]): InfoSection[] {
     const isDefault = wanted.length === 0 || wanted.includes("default");
     const isAll = wanted.includes("all") || wanted.includes("everything");
-    return this.#all.filter((one) => {
-      const isNamed = wanted.includes(one.title.toLowerCase()) ||
-        one.otherNames?.some((name) => wanted.includes(name)) === true;
+    return this.#all.filter((one, index) => {
+      const isNamed = wanted.some((name) => this.#names[index].includes(name));
       return (isAll || isNamed || (isDefault && one.isDefault)) &&
         one.isPresent?.(services, isNamed) !== false;
     });
   }
+
+  /**
+   * The text of some sections, which is valid until the next call.
+   * @param whole the figures of all shards, for a client of a forwarding port
+   */
+  render(
+    services: Services,
+    sections: readonly InfoSection[],
+    whole: WholeKeyspace | undefined,
+  ): Uint8Array {
+    services.figures.settle();
+    const out = this.#reply;
+    out.clear();
+    let lastTitle = "";
+    for (const section of sections) {
+      const { title } = section;
+      if (title !== lastTitle) out.heading(lastTitle = title);
+      if (whole && title === "Keyspace") writeLines(out, whole.lines);
+      else section.write(out, services);
+      if (whole && title === "Cluster") writeLines(out, [whole.ownField]);
+    }
+    return out.bytes;
+  }
+}
+
+function writeKeyspace(out: InfoOutput, services: Services): void {
+  writeLines(out, keyspaceLines(services));
 }
 
 /** JSON documents in memory, which other servers may not be able to take over. */
-function jsonLines({ core, json }: Services): string[] {
-  return [
-    `json_documents:${json.count}`,
-    `json_expanded_documents:${json.trees.count}`,
-    `json_expanded_bytes:${core.x.jsonTreeBytes()}`,
-    `json_expansions:${json.trees.expansions}`,
-  ];
+function writeJson(out: InfoOutput, { core, json }: Services): void {
+  out.field("json_documents", json.count);
+  out.field("json_expanded_documents", json.trees.count);
+  out.field("json_expanded_bytes", core.x.jsonTreeBytes());
+  out.field("json_expansions", json.trees.expansions);
 }
 
 /** The fields of some sections, named in lower case; all values are byte strings. */
@@ -129,11 +164,11 @@ export function infoFields(
 ): Map<string, string> {
   services.figures.settle();
   const fields = new Map<string, string>();
+  const out: InfoOutput = {
+    field: (name, value) => fields.set(name, `${value}`),
+  };
   for (const one of services.get(InfoSections).select(services, names)) {
-    for (const line of one.lines(services)) {
-      const colon = line.indexOf(":");
-      fields.set(line.slice(0, colon), line.slice(colon + 1));
-    }
+    one.write(out, services);
   }
   return fields;
 }
@@ -142,28 +177,12 @@ function infoHandler(call: Call): void {
   const wanted: string[] = [];
   for (let i = 1; i < call.argc; i++) wanted.push(lowerCase(call.argText(i)));
   const { services } = call;
-  const sections = services.get(InfoSections).select(services, wanted);
+  const all = services.get(InfoSections);
+  const sections = all.select(services, wanted);
   const reply = ({ reply }: Call, whole?: WholeKeyspace) =>
-    reply.verbatim(infoText(services, sections, whole));
-  const isGathered = sections.some(({ title }) => title === "Keyspace") &&
-    services.cluster?.events.gatherKeyspace(call, reply);
+    reply.verbatimBytes(all.render(services, sections, whole));
+  const isGathered = services.cluster !== undefined &&
+    sections.some(({ title }) => title === "Keyspace") &&
+    services.cluster.events.gatherKeyspace(call, reply);
   if (!isGathered) reply(call);
-}
-
-/** @param whole the figures of all shards, for a client of a forwarding port */
-function infoText(
-  services: Services,
-  sections: readonly InfoSection[],
-  whole: WholeKeyspace | undefined,
-): string {
-  services.figures.settle();
-  return Array.from(new Set(sections.map(({ title }) => title)), (title) => {
-    const lines = title === "Keyspace" && whole !== undefined
-      ? [...whole.lines]
-      : sections.flatMap((one) =>
-        one.title === title ? one.lines(services) : []
-      );
-    if (title === "Cluster" && whole !== undefined) lines.push(whole.ownField);
-    return [`# ${title}`, ...lines].map((line) => `${line}\r\n`).join("");
-  }).join("\r\n");
 }

@@ -1,5 +1,6 @@
 /** INFO: how many keys have values of which size, as in Redis 8. */
 
+import type { InfoOutput } from "../../framework/info_text.ts";
 import type { Services } from "../../framework/services.ts";
 
 /** Types in the order of the core's counts, and that of the section. */
@@ -19,9 +20,9 @@ function sizeText(sizeClass: number): string {
 }
 
 /** `# Keysizes`: a line for each type of which a database has keys. */
-export function keySizeLines({ keySizes }: Services): string[] {
+export function writeKeySizes(out: InfoOutput, { keySizes }: Services): void {
   const { counts, age } = keySizes.ask();
-  const lines = age === undefined ? [] : [`keysizes_age_seconds:${age}`];
+  if (age !== undefined) out.field("keysizes_age_seconds", age);
   for (const [db, ofTypes] of counts) {
     for (const [type, ofClasses] of ofTypes.entries()) {
       const classes: string[] = [];
@@ -29,8 +30,7 @@ export function keySizeLines({ keySizes }: Services): string[] {
         if (count !== 0) classes.push(`${sizeText(sizeClass)}=${count}`);
       }
       if (classes.length === 0) continue;
-      lines.push(`db${db}_distrib_${NAMES[type]}:${classes.join(",")}`);
+      out.field(`db${db}_distrib_${NAMES[type]}`, classes.join(","));
     }
   }
-  return lines;
 }

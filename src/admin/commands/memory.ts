@@ -8,7 +8,7 @@ import { type CommandSpec, integer, key, keyAt } from "../../framework/spec.ts";
 import { allocatorReport } from "./memory_allocator.ts";
 import { memoryReport } from "./memory_doctor.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
-import { tierFields } from "./memory_tiers.ts";
+import { writeTiers } from "./memory_tiers.ts";
 import {
   type ScriptFigures,
   Scripting,
@@ -154,11 +154,11 @@ function memoryStatsHandler(call: Call): void {
   const fields = [
     ...useFields(memory, scripts, aof.bufferedBytes),
     ...ratioFields(memory),
-    ...tierFields(call.services).map(([name, value]): StatsField => [
-      `aikv.${name.replaceAll(" ", "-")}`,
-      value,
-    ]),
   ];
+  writeTiers({
+    field: (name, value) =>
+      fields.push([name.replace("_", ".").replaceAll("_", "-"), Number(value)]),
+  }, call.services);
   const { reply } = call;
   reply.map(fields.length + memory.databases.length);
   for (const [name, value, isDouble] of fields) {

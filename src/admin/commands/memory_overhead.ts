@@ -61,27 +61,23 @@ function streamMemory(
   return { stream, backlog: stream - excess, replicas: excess, uncounted };
 }
 
-/** Computes it; O(clients + databases). */
+/** Computes it; O(clients that have changed + databases in use). */
 export function memoryOverhead(services: Services): MemoryOverhead {
-  const { core, keyspace, figures, clients, process } = services;
+  const { core, keyspace, figures, clients, memoryRelease } = services;
   const replication = services.get(Replication);
   const { x } = core;
   const { stream, backlog, replicas, uncounted } = streamMemory(replication);
   const used = x.memoryUsed() + stream + keyspace.indexBytes;
   const peak = Math.max(x.memoryPeak(), used);
   const startup = figures.startupBytes;
-  let clientBytes = 0;
-  let clientCoreBytes = 0;
-  for (const { isReplica, port } of clients.all()) {
-    if (!isReplica) clientBytes += port.memoryBytes();
-    clientCoreBytes += port.coreBytes();
-  }
+  const { bytes: clientBytes, coreBytes: clientCoreBytes } = clients.census
+    .memory();
   const databases: DatabaseOverhead[] = [];
   let keys = 0;
   let tables = 0;
   let rehashing = 0;
   let rehashingCount = 0;
-  for (let db = 0; db < keyspace.databases; db++) {
+  for (const db of keyspace.databasesInUse()) {
     const main = x.databaseOverhead(db);
     const expires = x.databaseExpiresOverhead(db);
     const grown = main + expires - figures.emptyDatabaseBytes;
@@ -122,6 +118,6 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     peakPercent: used * 100 / peak,
     active,
     reserved: active + x.memoryDirty() + x.tierDirtyBytes(),
-    resident: process.residentBytes(),
+    resident: memoryRelease.residentBytes(),
   };
 }

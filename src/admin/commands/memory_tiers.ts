@@ -1,5 +1,6 @@
 /** The two tiers of the memory engine: for INFO, MEMORY and the metrics. */
 
+import type { InfoOutput } from "../../framework/info_text.ts";
 import type { Services } from "../../framework/services.ts";
 
 /** The contents and the size of one tier. */
@@ -25,7 +26,7 @@ export function memoryTiers({ core, keyspace, stats }: Services): MemoryTiers {
   const { x } = core;
   let firstKeys = 0;
   let secondKeys = 0;
-  for (let db = 0; db < keyspace.databases; db++) {
+  for (const db of keyspace.databasesInUse()) {
     firstKeys += x.databaseKeys(db) >>> 0;
     secondKeys += x.tierKeys(db);
   }
@@ -48,19 +49,17 @@ export function memoryTiers({ core, keyspace, stats }: Services): MemoryTiers {
   };
 }
 
-/** The same as a list, each name as its words, such as `second tier keys`. */
-export function tierFields(services: Services): [string, number][] {
+/** The same as fields of INFO. */
+export function writeTiers(out: InfoOutput, services: Services): void {
   const { first, second, promotions, demotions } = memoryTiers(services);
-  const of = (name: string, tier: TierUse): [string, number][] => [
-    [`${name} tier bytes`, tier.bytes],
-    [`${name} tier max bytes`, tier.bytesMax],
-    [`${name} tier keys`, tier.keys],
-    [`${name} tier dirty bytes`, tier.dirtyBytes],
-  ];
-  return [
-    ...of("first", first),
-    ...of("second", second),
-    ["tier promotions", promotions],
-    ["tier demotions", demotions],
-  ];
+  out.field("aikv_first_tier_bytes", first.bytes);
+  out.field("aikv_first_tier_max_bytes", first.bytesMax);
+  out.field("aikv_first_tier_keys", first.keys);
+  out.field("aikv_first_tier_dirty_bytes", first.dirtyBytes);
+  out.field("aikv_second_tier_bytes", second.bytes);
+  out.field("aikv_second_tier_max_bytes", second.bytesMax);
+  out.field("aikv_second_tier_keys", second.keys);
+  out.field("aikv_second_tier_dirty_bytes", second.dirtyBytes);
+  out.field("aikv_tier_promotions", promotions);
+  out.field("aikv_tier_demotions", demotions);
 }

@@ -3,6 +3,7 @@
  * the turn is over; what comes while a write is under way follows behind it.
  */
 
+import { inMicrotask } from "../../base/microtask.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
   frameBytesMax,
@@ -67,7 +68,7 @@ export class FrameOutput {
     this.#length = writeFrame(this.#buffer, this.#length, parts);
     if (this.#isSending) return;
     this.#isSending = true;
-    queueMicrotask(this.#send);
+    inMicrotask(this.#send);
   }
 
   #reserve(bytes: number): void {

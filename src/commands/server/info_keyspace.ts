@@ -45,7 +45,7 @@ export function keyspaceLines(services: Services): string[] {
   const { core, keyspace } = services;
   const { x } = core;
   const lines: string[] = [];
-  for (let db = 0; db < keyspace.databases; db++) {
+  for (const db of keyspace.databasesInUse()) {
     const keys = keyspace.size(db);
     if (keys === 0) continue;
     const expires = keyspace.volatileSize(db);
@@ -65,7 +65,7 @@ export function keyspaceLines(services: Services): string[] {
 export function expiredStalePercent({ core, keyspace }: Services): number {
   let stale = 0;
   let total = 0;
-  for (let db = 0; db < keyspace.databases; db++) {
+  for (const db of keyspace.databasesInUse()) {
     const expires = (core.x.databaseVolatileKeys(db) >>> 0) +
       core.x.tierVolatileKeys(db);
     if (expires === 0) continue;

@@ -1,12 +1,29 @@
 /** Clients as commands see them: who is there, who may do what, who must wait. */
 
+import type { BufferPeaks } from "../../monitoring/stats/buffer_peaks.ts";
 import type { AclLog, Denial, User, Users } from "../../acl/mod.ts";
 import type { Client } from "../client.ts";
 import type { CommandEntry } from "../entries.ts";
 import type { CertificateNames } from "../../base/certificate_names.ts";
 
+/** How many clients wait, watch keys, and have sent something lately. */
+export interface ClientTotals {
+  readonly parked: number;
+  readonly watching: number;
+  readonly active: number;
+}
+
+/** Totals over all clients, which do not visit those that are idle. */
+export interface Census {
+  /** The memory of all clients except replicas, and that of all clients in the core. */
+  memory(): { bytes: number; coreBytes: number };
+  /** Also notes the buffers of this moment in `peaks`. */
+  count(nowMs: number, peaks: BufferPeaks): ClientTotals;
+}
+
 /** All connected clients. */
 export interface ClientRegistry {
+  readonly census: Census;
   /** In the order they connected. */
   all(): Iterable<Client>;
   /** A new list of those that have connected to this server, which excludes its master. */

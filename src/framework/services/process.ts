@@ -54,6 +54,8 @@ export interface MemoryReleaseControl {
   readonly canReleasePages: boolean;
   /** Releases all that can be released, without yielding. */
   purge(): void;
+  /** The resident size of the process, as of at most 100 ms ago and after the last purge. */
+  residentBytes(): number;
 }
 
 /** Conditions of the whole server. Each has one writer, which calls `updateAdmission` after a change. */

@@ -321,6 +321,10 @@ export class CommandStats {
   readonly figures: CommandFigures[];
   /** `latency-tracking` */
   isTracking = true;
+  /** Time that all calls took together. */
+  microseconds = 0;
+  /** Calls of all commands that the slow log has taken. */
+  slow: SlowCalls = new SlowCalls();
 
   constructor(commands: number) {
     this.figures = Array.from({ length: commands }, () => new CommandFigures());
@@ -331,30 +335,21 @@ export class CommandStats {
     const figures = this.figures[id];
     figures.calls += calls;
     figures.microseconds += microseconds;
+    this.microseconds += microseconds;
     if (this.isTracking) {
       (figures.histogram ??= new Histogram()).add(microseconds / calls, calls);
     }
   }
 
-  /** Time that all calls took together. */
-  get microseconds(): number {
-    let sum = 0;
-    for (const { microseconds } of this.figures) sum += microseconds;
-    return sum;
-  }
-
-  /** Calls of all commands that the slow log has taken. */
-  get slow(): SlowCalls {
-    const all = new SlowCalls();
-    for (const { slow } of this.figures) {
-      all.count += slow.count;
-      all.sumMs += slow.sumMs;
-      all.maxMs = Math.max(all.maxMs, slow.maxMs);
-    }
-    return all;
+  /** Counts a call that the slow log has taken. */
+  recordSlow(id: number, milliseconds: number): void {
+    this.figures[id].slow.note(milliseconds);
+    this.slow.note(milliseconds);
   }
 
   reset(): void {
+    this.microseconds = 0;
+    this.slow = new SlowCalls();
     for (let id = 0; id < this.figures.length; id++) {
       this.figures[id] = new CommandFigures();
     }

@@ -6,6 +6,7 @@
  * one (group commit).
  */
 
+import { inMicrotask } from "../../base/microtask.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
@@ -183,7 +184,7 @@ export class AofWriter implements Sink, Medium {
   scheduleCommit(): void {
     if (this.#isCommitScheduled) return;
     this.#isCommitScheduled = true;
-    queueMicrotask(this.#commit);
+    inMicrotask(this.#commit);
   }
 
   // ------------------------------------------------------------------- commit

@@ -1,5 +1,6 @@
 /** The metrics of the LSM store, for INFO, LSM STATS and Prometheus. */
 
+import type { InfoOutput } from "../../framework/info_text.ts";
 import type { Services } from "../../framework/services.ts";
 import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
 import type { LsmFigures } from "../node/figures.ts";
@@ -18,12 +19,12 @@ const LSM_COUNTERS = new Set([
 ]);
 
 /** `# LSM` */
-export function lsmLines(services: Services): string[] {
+export function writeLsm(out: InfoOutput, services: Services): void {
   const { engine } = services.get(Storage);
-  if (engine === undefined) return [];
-  return figureLines(engine.figures()).map(([name, value]) =>
-    `lsm_${name}:${value}`
-  );
+  if (engine === undefined) return;
+  for (const [name, value] of figureLines(engine.figures())) {
+    out.field(`lsm_${name}`, value);
+  }
 }
 
 /** Adds the `aikv_lsm_*` metrics, if there is a store. */

@@ -1,5 +1,6 @@
 /** INFO and metrics: who follows whom, and how far they are. */
 
+import type { InfoOutput } from "../../framework/info_text.ts";
 import type { Services } from "../../framework/services.ts";
 import type { MetricsText } from "../../monitoring/metrics_text.ts";
 import type { MasterFigures } from "../node/figures.ts";
@@ -14,84 +15,83 @@ function seconds(ms: number | undefined): number {
 }
 
 /** `# Replication` */
-export function replicationLines(services: Services): string[] {
+export function writeReplication(out: InfoOutput, services: Services): void {
   const replication = services.get(Replication);
   const { values } = services.config.of(REPLICATION_OPTIONS);
   const { stream, master } = replication;
   const { backlog, previous } = stream;
   const hasLeast = values.minReplicasToWrite > 0 &&
     values.minReplicasMaxLag > 0;
-  return [
-    `role:${master === undefined ? "master" : "slave"}`,
-    ...master === undefined ? [] : [
-      ...masterLines(master),
-      `slave_priority:${values.replicaPriority}`,
-      `slave_read_only:${values.replicaReadOnly ? 1 : 0}`,
-      `replica_announced:${values.replicaAnnounced ? 1 : 0}`,
-    ],
-    `connected_slaves:${replication.replicas.length}`,
-    ...hasLeast ? [`min_slaves_good_slaves:${replication.goodReplicas}`] : [],
-    ...replicaLines(replication, services.clock.nowMs()),
-    `master_failover_state:${replication.failover}`,
-    `master_replid:${stream.id}`,
-    `master_replid2:${previous?.id ?? NO_ID}`,
-    `master_repl_offset:${stream.offset}`,
-    `second_repl_offset:${
-      previous === undefined ? -1 : previous.endOffset + 1
-    }`,
-    `repl_backlog_active:${backlog === undefined ? 0 : 1}`,
-    `repl_backlog_size:${values.replBacklogSize}`,
-    `repl_backlog_first_byte_offset:${
-      backlog === undefined ? 0 : backlog.start + 1
-    }`,
-    `repl_backlog_histlen:${backlog?.length ?? 0}`,
-  ];
+  out.field("role", master === undefined ? "master" : "slave");
+  if (master !== undefined) {
+    writeMaster(out, master);
+    out.field("slave_priority", values.replicaPriority);
+    out.field("slave_read_only", values.replicaReadOnly ? 1 : 0);
+    out.field("replica_announced", values.replicaAnnounced ? 1 : 0);
+  }
+  out.field("connected_slaves", replication.replicas.length);
+  if (hasLeast) out.field("min_slaves_good_slaves", replication.goodReplicas);
+  writeReplicas(out, replication, services.clock.nowMs());
+  out.field("master_failover_state", replication.failover);
+  out.field("master_replid", stream.id);
+  out.field("master_replid2", previous?.id ?? NO_ID);
+  out.field("master_repl_offset", stream.offset);
+  out.field(
+    "second_repl_offset",
+    previous === undefined ? -1 : previous.endOffset + 1,
+  );
+  out.field("repl_backlog_active", backlog === undefined ? 0 : 1);
+  out.field("repl_backlog_size", values.replBacklogSize);
+  out.field(
+    "repl_backlog_first_byte_offset",
+    backlog === undefined ? 0 : backlog.start + 1,
+  );
+  out.field("repl_backlog_histlen", backlog?.length ?? 0);
 }
 
-function masterLines(master: MasterFigures): string[] {
+function writeMaster(out: InfoOutput, master: MasterFigures): void {
   const { history, sync } = master;
-  const lines = [
-    `master_host:${master.host}`,
-    `master_port:${master.port}`,
-    `master_link_status:${master.state === "connected" ? "up" : "down"}`,
-    `master_last_io_seconds_ago:${seconds(master.silentMs)}`,
-    `master_sync_in_progress:${sync === undefined ? 0 : 1}`,
-    `slave_read_repl_offset:${master.readOffset}`,
-    `slave_repl_offset:${master.offset}`,
-    `replicas_repl_buffer_size:${master.held.bytes}`,
-    `replicas_repl_buffer_peak:${master.held.peakBytes}`,
-    // The same under Redis's names.
-    `replica_full_sync_buffer_size:${master.held.bytes}`,
-    `replica_full_sync_buffer_peak:${master.held.peakBytes}`,
-    `master_current_sync_attempts:${history.currentAttempts}`,
-    `master_total_sync_attempts:${history.attempts}`,
-  ];
+  out.field("master_host", master.host);
+  out.field("master_port", master.port);
+  out.field("master_link_status", master.state === "connected" ? "up" : "down");
+  out.field("master_last_io_seconds_ago", seconds(master.silentMs));
+  out.field("master_sync_in_progress", sync === undefined ? 0 : 1);
+  out.field("slave_read_repl_offset", master.readOffset);
+  out.field("slave_repl_offset", master.offset);
+  out.field("replicas_repl_buffer_size", master.held.bytes);
+  out.field("replicas_repl_buffer_peak", master.held.peakBytes);
+  // The same under Redis's names.
+  out.field("replica_full_sync_buffer_size", master.held.bytes);
+  out.field("replica_full_sync_buffer_peak", master.held.peakBytes);
+  out.field("master_current_sync_attempts", history.currentAttempts);
+  out.field("master_total_sync_attempts", history.attempts);
   if (sync !== undefined) {
     const { totalBytes, readBytes } = sync;
     const percent = totalBytes === 0 ? 0 : readBytes / totalBytes * 100;
-    lines.push(
-      `master_sync_total_bytes:${totalBytes}`,
-      `master_sync_read_bytes:${readBytes}`,
-      `master_sync_left_bytes:${totalBytes - readBytes}`,
-      `master_sync_perc:${percent.toFixed(2)}`,
-      `master_sync_last_io_seconds_ago:${seconds(sync.silentMs)}`,
-    );
+    out.field("master_sync_total_bytes", totalBytes);
+    out.field("master_sync_read_bytes", readBytes);
+    out.field("master_sync_left_bytes", totalBytes - readBytes);
+    out.field("master_sync_perc", percent.toFixed(2));
+    out.field("master_sync_last_io_seconds_ago", seconds(sync.silentMs));
   }
   if (master.state !== "connected") {
     const downMs = history.hasBeenUp ? master.downMs : undefined;
-    lines.push(`master_link_down_since_seconds:${seconds(downMs)}`);
-  } else lines.push(`master_link_up_since_seconds:${seconds(history.upMs)}`);
-  lines.push(`total_disconnect_time_sec:${seconds(history.totalDownMs)}`);
-  return lines;
+    out.field("master_link_down_since_seconds", seconds(downMs));
+  } else out.field("master_link_up_since_seconds", seconds(history.upMs));
+  out.field("total_disconnect_time_sec", seconds(history.totalDownMs));
 }
 
-function replicaLines(
+function writeReplicas(
+  out: InfoOutput,
   { replicas }: Replication,
   nowMs: number,
-): string[] {
-  return replicas.map(({ host, traits, state, offset, heardMs }, index) => {
+): void {
+  replicas.forEach(({ host, traits, state, offset, heardMs }, index) => {
     const lag = state === "online" ? seconds(nowMs - heardMs) : 0;
-    return `slave${index}:ip=${host},port=${traits.listeningPort},state=${state},offset=${offset},lag=${lag}`;
+    out.field(
+      `slave${index}`,
+      `ip=${host},port=${traits.listeningPort},state=${state},offset=${offset},lag=${lag}`,
+    );
   });
 }
 

@@ -291,6 +291,7 @@ export class Replication implements Replicator {
   get replicas(): readonly ReplicaFigures[] {
     // The second connection stands for a replica until the first reads the stream.
     const { links } = this.#replicas;
+    if (links.length === 0) return links;
     const paired = new Set(links.map(({ traits }) => traits.snapshotClientId));
     return links.filter(({ traits, clientId }) =>
       !traits.isSnapshotChannel || !paired.has(clientId)

@@ -7,6 +7,7 @@
  * all turns that are due, like those for the append-only file.
  */
 
+import { inMicrotask } from "../../base/microtask.ts";
 import { strict as assert } from "node:assert";
 import type { Core } from "../../core/mod.ts";
 import {
@@ -274,7 +275,7 @@ export class ReplicationStream implements Sink {
   #scheduleFlush(): void {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    queueMicrotask(this.#flushLater);
+    inMicrotask(this.#flushLater);
   }
 
   readonly #flushLater = (): void => {

@@ -58,6 +58,8 @@ export class ScriptTrial {
       const figures = commandStats.figures[this.#ids[place]];
       const first = place * FIGURES;
       figures.calls = this.#figures[first];
+      commandStats.microseconds -= figures.microseconds -
+        this.#figures[first + 1];
       figures.microseconds = this.#figures[first + 1];
       figures.failedCalls = this.#figures[first + 2];
       figures.rejectedCalls = this.#figures[first + 3];

@@ -170,9 +170,11 @@ export const SEARCH_SECTIONS: readonly InfoSection[] = Object.entries(SECTIONS)
     isDefault: false,
     isPresent: (services, isNamed) =>
       isNamed || services.get(Search).catalog.indexes.size > 0,
-    lines(services): string[] {
+    write(out, services): void {
       if (!services.state.isLoading) services.observers.drain();
-      return Object.entries(figuresOf(services.get(Search), services))
-        .map(([name, value]) => `search_${name}:${value}`);
+      const figures = figuresOf(services.get(Search), services);
+      for (const [name, value] of Object.entries(figures)) {
+        out.field(`search_${name}`, `${value}`);
+      }
     },
   }));

@@ -145,6 +145,9 @@ export class BlockedKeys implements Blocking, KeyListener {
   #recent: readonly Line<Waiter>[] = [];
   /** The client whose command is being run again. */
   #woken: Waiting | undefined = undefined;
+  #timedCount = 0;
+  /** Clients whom the deletion of a key wakes. */
+  #onDeleteCount = 0;
 
   constructor(
     services: Services,
@@ -167,13 +170,14 @@ export class BlockedKeys implements Blocking, KeyListener {
   }
 
   get keyCountOnDelete(): number {
+    if (this.#onDeleteCount + this.#watchers.size === 0) return 0;
     return this.#lines.all().filter(({ waiters }) =>
       waiters.some(({ options }) => options.wakeOnDelete)
     ).length;
   }
 
   get timedCount(): number {
-    return this.#clients().filter(({ untilMs }) => untilMs !== Infinity).length;
+    return this.#timedCount;
   }
 
   /** This node's own clients that wait for keys. */
@@ -472,8 +476,10 @@ export class BlockedKeys implements Blocking, KeyListener {
     client.port.resumeSoon();
   }
 
-  /** Counts the memory of the keys that a client waits for as retained, or as released. */
-  #count({ client, lines }: Waiting, sign: 1 | -1): void {
+  /** Counts a wait that begins or ends, and the memory of its keys. */
+  #count({ client, lines, options, untilMs }: Waiting, sign: 1 | -1): void {
+    if (lines.length > 0 && untilMs !== Infinity) this.#timedCount += sign;
+    if (options.wakeOnDelete) this.#onDeleteCount += sign;
     let bytes = lines.length * RETAINED_NAME_BYTES;
     for (let i = 0; i < lines.length; i++) bytes += lines[i].key.length;
     client.retainedBytes += sign * bytes;

@@ -4,6 +4,7 @@
  * that the core can prefetch their keys together (asm/commands/lane_ahead.ts).
  */
 
+import type { Yield } from "../../base/platform.ts";
 import { type Core, NOTED_KEYS_MAX } from "../../core/mod.ts";
 import { Batch } from "./batch.ts";
 import type { Turns } from "../execution/turns.ts";
@@ -18,9 +19,10 @@ export interface Arrival {
 export class Arrivals {
   readonly #core: Core;
   readonly #turns: Turns;
-  readonly #waiting = new Batch<Arrival>(NOTED_KEYS_MAX, () => this.run());
+  readonly #waiting: Batch<Arrival>;
 
-  constructor(core: Core, turns: Turns) {
+  constructor(core: Core, turns: Turns, afterRound: Yield) {
+    this.#waiting = new Batch(NOTED_KEYS_MAX, () => this.run(), afterRound);
     this.#turns = turns;
     this.#core = core;
   }

@@ -1,4 +1,4 @@
-/** The cron's checks of clients: timeouts, buffers and limits. A run takes only a share of a large crowd. */
+/** The pace of the cron's checks of clients. A run takes only a share of a large crowd. */
 
 import type { Client } from "../../framework/client.ts";
 import type { Connection } from "./connection.ts";
@@ -37,13 +37,17 @@ export class ClientSweep {
     this.#cursor = connections.values();
   }
 
+  /** To be called in place of a run: a cursor that does not move keeps each table that the map has outgrown. */
+  rewind(): void {
+    this.#cursor = this.#connections.values();
+  }
+
   /** One run of a cron with this frequency. `check` may close any connection. */
   run(hz: number, check: (connection: Connection) => void): void {
     const connections = this.#connections;
     const count = Math.max(CHECKS_MIN, Math.ceil(connections.size / hz));
     if (connections.size <= count) {
-      // A cursor that does not move would keep each table that the map has outgrown.
-      this.#cursor = connections.values();
+      this.rewind();
       for (const connection of connections.values()) check(connection);
       return;
     }

@@ -5,6 +5,7 @@
  * parsed there. An idle client gives that buffer back.
  */
 
+import { inMicrotask } from "../../base/microtask.ts";
 import * as errors from "../../framework/errors.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
@@ -81,7 +82,8 @@ export class CommandLoop implements InputTaker {
     this.#input = new Input(connection.stream, this, parts.afterWaitingEvents);
     this.#query = new QueryBuffer(core, connection.client.id);
     this.#parser = core.x.alloc(PARSER_STATE_BYTES);
-    if (this.#parser !== 0) core.view(this.#parser, PARSER_STATE_BYTES).fill(0);
+    const start = this.#parser >>> 0;
+    if (start !== 0) core.u8.fill(0, start, start + PARSER_STATE_BYTES);
   }
 
   /** Starts reading; false if there was no memory for the parser. */
@@ -98,6 +100,11 @@ export class CommandLoop implements InputTaker {
   /** Whether the peer has sent its last byte. */
   get isAtEnd(): boolean {
     return this.#input.isAtEnd;
+  }
+
+  /** Whether it holds no query, and waits for one. */
+  get isBare(): boolean {
+    return this.#query.room === 0 && this.#input.isReading;
   }
 
   // --------------------------------------------------------------- reading
@@ -121,6 +128,7 @@ export class CommandLoop implements InputTaker {
    * wait for the disk, for replicas or for another node.
    */
   takeEnd(): void {
+    this.#parts.census.touch(this.#client);
     this.#sender.isInputAtEnd = true;
     if (!this.#isOwed()) {
       this.#owner.close(this.#connection, "Client closed connection");
@@ -172,8 +180,14 @@ export class CommandLoop implements InputTaker {
   }
 
   /** Takes what was read: adds it to the query, and executes what is complete. */
-  takeBytes(source: Uint8Array, start: number, bytes: number): void {
+  takeBytes(
+    source: Uint8Array,
+    start: number,
+    bytes: number,
+    isAlone: boolean,
+  ): void {
     const parts = this.#parts;
+    parts.census.touch(this.#client);
     parts.stats.noteRead(this.#client, bytes);
     const query = this.#query;
     if (
@@ -209,12 +223,12 @@ export class CommandLoop implements InputTaker {
     const client = this.#client;
     if (!query.isReady || this.#isHeldUp()) {
       parts.clientEviction.afterTurn(client);
-    } else if (this.#isInRounds && query.length === bytes) {
+    } else if (this.#isInRounds && !isAlone && query.length === bytes) {
       arrivals.add(this, client.db, query.ptr, bytes);
     } else {
       arrivals.run();
       // One of those turns may have been this client's, or have closed or paused it.
-      if (query.isReady && !this.#isHeldUp()) this.#execute();
+      if (query.isReady && !this.#isHeldUp()) this.#execute(isAlone);
     }
   }
 
@@ -228,8 +242,8 @@ export class CommandLoop implements InputTaker {
 
   // ------------------------------------------------------------- executing
 
-  /** Executes what is complete of the query, keeps the rest. */
-  #execute(): void {
+  /** Executes what is complete of the query, and keeps the rest. */
+  #execute(isAlone: boolean): void {
     const query = this.#query;
     const { length } = query;
     const parts = this.#parts;
@@ -238,6 +252,7 @@ export class CommandLoop implements InputTaker {
     if (client.knowsData && !this.#sender.hasUnsentReplies) {
       client.knowsData = false;
     }
+    parts.census.touch(client);
     this.#isInTurn = true;
     this.#turnBytes = length;
     parts.turns.begin(client, length + client.argumentBytes);
@@ -271,7 +286,8 @@ export class CommandLoop implements InputTaker {
       const needed = this.#isHeldUp() ? 0 : x.parseNeeded(this.#parser) >>> 0;
       query.keep(parts.lane.position, left, needed);
     }
-    if (isShort) parts.replies.add(this.#sender);
+    if (isShort && isAlone) this.#sender.flush();
+    else if (isShort) parts.replies.add(this.#sender);
     else if (!client.forwarded?.gathersReplies) {
       this.#sender.flush();
       parts.replyGate.hurryIfMany();
@@ -354,7 +370,9 @@ export class CommandLoop implements InputTaker {
   /** Goes on with what was held up (pause, stall, block). */
   resume(): void {
     if (this.#client.isClosed || this.#isHeldUp() || this.#isInTurn) return;
-    if (this.#query.isReady || this.#postponed !== undefined) this.#execute();
+    if (this.#query.isReady || this.#postponed !== undefined) {
+      this.#execute(false);
+    }
     this.#input.read();
   }
 
@@ -362,7 +380,7 @@ export class CommandLoop implements InputTaker {
   resumeSoon(): void {
     const isIdle = this.#query.length === 0 && this.#postponed === undefined &&
       this.#input.isReading;
-    if (!isIdle) queueMicrotask(() => this.resume());
+    if (!isIdle) inMicrotask(() => this.resume());
   }
 
   postpone(command: QueuedCommand): void {

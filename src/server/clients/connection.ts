@@ -4,6 +4,7 @@
  */
 
 import type { Stream } from "../../base/interfaces.ts";
+import { QUERY_IDLE_SECONDS } from "../../base/limits.ts";
 import {
   Client,
   type ClientPort,
@@ -53,9 +54,21 @@ export class Connection implements ClientPort, SendingConnection {
   checkLimits(): void {
     const { nowMs } = this.#parts.turns;
     const idleMs = nowMs - this.client.lastInteractionMs;
+    this.#parts.census.touch(this.client);
     this.#loop.trim(idleMs);
     this.#sender.trim(nowMs, idleMs);
     if (this.#sender.checkOutputLimit()) this.#loop.checkEnded(idleMs);
+  }
+
+  /** Whether nothing about it can change until it is read from or written to. */
+  get mayRest(): boolean {
+    const { client } = this;
+    return this.#loop.isBare && this.#sender.isBare &&
+      client.wait === undefined &&
+      client.watched.length === 0 && !client.isClosing && !client.isMonitor &&
+      !client.isReplica && client.forwarded?.isBusy !== true &&
+      this.#parts.turns.nowMs - client.lastInteractionMs >
+        QUERY_IDLE_SECONDS * 1000;
   }
 
   closeAfterReply(): void {
@@ -87,6 +100,10 @@ export class Connection implements ClientPort, SendingConnection {
   coreBytes(): number {
     return this.#loop.coreBytes() + this.#sender.coreBytes() +
       this.client.multiBytes + retainedBytes(this.client);
+  }
+
+  get isInTurn(): boolean {
+    return this.#loop.isInTurn;
   }
 
   get isLoopback(): boolean {

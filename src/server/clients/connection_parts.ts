@@ -23,6 +23,7 @@ export interface ConnectionParts {
   readonly stats: ServerStats;
   readonly arrivals: Arrivals;
   readonly backlog: Backlog;
+  readonly census: { touch(client: Client): void };
   readonly clientEviction: ClientEviction;
   readonly loginQueries: LoginQueries;
   readonly outbox: Outbox;

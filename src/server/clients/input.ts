@@ -12,7 +12,12 @@ export interface InputTaker {
   /** Whether more is to be read now; if not, it calls `read` when it is. */
   wantsBytes(): boolean;
   /** Takes `count` bytes, at least one, from `start` on. */
-  takeBytes(source: Uint8Array, start: number, count: number): void;
+  takeBytes(
+    source: Uint8Array,
+    start: number,
+    count: number,
+    isAlone: boolean,
+  ): void;
   /** Memory in which `takeBytes` would put the next bytes, if reading into it pays. */
   freeSpace(): Uint8Array | undefined;
   /** Bytes that are known to be still to come; negative if the buffer is not to grow. */
@@ -29,7 +34,8 @@ export class Input implements ByteReader {
   readonly #stream: Stream;
   readonly #taker: InputTaker;
   readonly #afterWaitingEvents: (callback: () => void) => void;
-  readonly #buffer = new ReadBuffer();
+  /** A stream that hands its bytes over needs none. */
+  #buffer: ReadBuffer | undefined = undefined;
   #isReading = false;
   #isFreed = false;
 
@@ -50,7 +56,7 @@ export class Input implements ByteReader {
 
   /** Memory of the buffer. */
   get heldBytes(): number {
-    return this.#buffer.bytes.length;
+    return this.#buffer?.bytes.length ?? 0;
   }
 
   /** Sees to it that the stream is read, unless nothing is to be read. */
@@ -63,8 +69,9 @@ export class Input implements ByteReader {
     this.#isReading = this.#taker.wantsBytes();
     if (!this.#isReading) return;
     const stream = this.#stream;
-    if (stream.receive !== undefined) stream.receive(this);
-    else stream.read(this.#buffer.bytes).then(this.#onRead, this.#onError);
+    if (stream.receive !== undefined) return stream.receive(this);
+    this.#buffer ??= new ReadBuffer();
+    stream.read(this.#buffer.bytes).then(this.#onRead, this.#onError);
   };
 
   target(): Uint8Array | undefined {
@@ -72,17 +79,22 @@ export class Input implements ByteReader {
   }
 
   /** Takes bytes of a stream that hands them over. */
-  take(source: Uint8Array, start: number, count: number): void {
+  take(
+    source: Uint8Array,
+    start: number,
+    count: number,
+    isAlone = false,
+  ): void {
     if (count === 0 || this.#isFreed) return this.#end();
-    this.#taker.takeBytes(source, start, count);
+    this.#taker.takeBytes(source, start, count, isAlone);
     this.#readOn();
   }
 
   readonly #onRead = (count: number): void => {
     if (count === 0 || this.#isFreed) return this.#end();
-    const buffer = this.#buffer;
+    const buffer = this.#buffer!;
     const isMoreWaiting = count === buffer.bytes.length;
-    this.#taker.takeBytes(buffer.bytes, 0, count);
+    this.#taker.takeBytes(buffer.bytes, 0, count, false);
     if (this.#isFreed) return;
     const missing = this.#taker.missingBytes();
     if (missing >= 0) buffer.fit(count, missing);
@@ -104,6 +116,6 @@ export class Input implements ByteReader {
   /** The connection is closed: it hears of nothing more. */
   free(): void {
     this.#isFreed = true;
-    this.#buffer.free();
+    this.#buffer?.free();
   }
 }

@@ -4,8 +4,8 @@
  * publish meanwhile leaves with the sends that are still to come.
  */
 
+import type { Yield } from "../../base/platform.ts";
 import { Queue } from "../../base/queue.ts";
-import { RESOLVED } from "./batch.ts";
 
 /** So many sends are made in one round in any case. */
 const SENDS_MIN = 128;
@@ -21,10 +21,12 @@ export interface Receiver {
 /** Flushes its receivers in the order in which they came. */
 export class Outbox {
   readonly #waiting = new Queue<Receiver>();
-  readonly #afterWaitingEvents: (callback: () => void) => void;
+  readonly #afterRound: Yield;
+  readonly #afterWaitingEvents: Yield;
   #isScheduled = false;
 
-  constructor(afterWaitingEvents: (callback: () => void) => void) {
+  constructor(afterRound: Yield, afterWaitingEvents: Yield) {
+    this.#afterRound = afterRound;
     this.#afterWaitingEvents = afterWaitingEvents;
   }
 
@@ -33,7 +35,7 @@ export class Outbox {
     this.#waiting.push(receiver);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    RESOLVED.then(this.#flush);
+    this.#afterRound(this.#flush);
   }
 
   flushAll(): void {

@@ -11,6 +11,8 @@ import type { ConnectionParts, OwnedConnection } from "./connection_parts.ts";
 import { LastWords } from "./last_words.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Backlog } from "./backlog.ts";
+import { inMicrotask } from "../../base/microtask.ts";
+import { ClientCensus } from "./client_census.ts";
 import { LoginQueries } from "./login_queries.ts";
 import { Outbox } from "./outbox.ts";
 import { Replies } from "./replies.ts";
@@ -46,6 +48,10 @@ export class Registry implements ClientRegistry {
   readonly #connections = new Map<number, Connection>();
   /** Clients without a connection of theirs: the server connected to them. */
   readonly #adopted = new Map<number, Client>();
+  readonly census: ClientCensus<Connection> = new ClientCensus(
+    this.#connections,
+    this.#adopted,
+  );
   readonly #closeHooks: ((client: Client) => void)[] = [];
   readonly #refusals = new LastWords();
   /** Connections of clients that stand for others, of another node. */
@@ -65,19 +71,21 @@ export class Registry implements ClientRegistry {
     const unflushed = new UnflushedReplies(services, turns, this.#connections);
     this.replyGate = new ReplyGate(effects, clock, unflushed);
     this.#services = services;
+    const afterRound = services.afterRound ?? inMicrotask;
     this.#shared = {
       core,
       config,
       stats: services.stats,
-      arrivals: new Arrivals(core, turns),
+      arrivals: new Arrivals(core, turns, afterRound),
       backlog: new Backlog({
         usedBytes: () => core.x.memoryUsed(),
         maxBytes: () => capacity.effectiveLimit(config.values.maxmemory),
       }),
+      census: this.census,
       clientEviction,
       loginQueries: new LoginQueries(),
-      outbox: new Outbox(services.afterWaitingEvents),
-      replies: new Replies(),
+      outbox: new Outbox(afterRound, services.afterWaitingEvents),
+      replies: new Replies(afterRound),
       sendBuffers: new SendBuffers(),
       executor,
       lane,
@@ -229,6 +237,7 @@ export class Registry implements ClientRegistry {
       access.logInByCertificate(connection.client, stream.certificate);
     }
     this.#connections.set(connection.client.id, connection);
+    this.census.touch(connection.client);
     if (!connection.start()) {
       this.#refusals.send(stream, "-ERR out of memory\r\n");
       this.close(connection, undefined);
@@ -249,6 +258,7 @@ export class Registry implements ClientRegistry {
     const { client } = connection;
     introduce(client);
     this.#connections.set(id, connection);
+    this.census.touch(connection.client);
     this.#standInCount++;
     if (connection.start()) return true;
     this.close(connection, undefined);
@@ -271,6 +281,7 @@ export class Registry implements ClientRegistry {
       );
     }
     for (const forget of this.#closeHooks) forget(client);
+    this.census.remove(client);
     this.#connections.delete(client.id);
     if (client.origin !== undefined) this.#standInCount--;
     connection.dispose();

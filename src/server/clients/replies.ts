@@ -6,6 +6,7 @@
  * all that is to be written.
  */
 
+import type { Yield } from "../../base/platform.ts";
 import { Batch } from "./batch.ts";
 
 /** So many at most: the first does not wait long for the last. */
@@ -18,7 +19,11 @@ export interface Replying {
 
 /** The connections whose replies wait for the end of the round. */
 export class Replies {
-  readonly #waiting = new Batch<Replying>(WAITING_MAX, () => this.send());
+  readonly #waiting: Batch<Replying>;
+
+  constructor(afterRound: Yield) {
+    this.#waiting = new Batch(WAITING_MAX, () => this.send(), afterRound);
+  }
 
   /** The replies are sent soon, at the latest when what has been read is executed. */
   add(one: Replying): void {

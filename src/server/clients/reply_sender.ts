@@ -127,6 +127,12 @@ export class ReplySender implements HeldConnection, PushTarget {
     return this.#isHeld;
   }
 
+  /** Whether it holds no replies and no block for them, and has forgotten its peak. */
+  get isBare(): boolean {
+    return this.#replyPeak.bytes === 0 && !this.#isHeld &&
+      this.memoryBytes() === 0;
+  }
+
   holdUntil(until: Promise<void>): void {
     // Only the gate may release replies that already wait there.
     if (this.#isHeld && this.#holdCount === 0) return;
@@ -151,6 +157,7 @@ export class ReplySender implements HeldConnection, PushTarget {
   }
 
   flush(): void {
+    this.#parts.census.touch(this.client);
     if (this.#isHeld) {
       this.#hasNewer = true;
       return;
@@ -285,6 +292,7 @@ export class ReplySender implements HeldConnection, PushTarget {
 
   readonly #onSent = (bytes: number): void => {
     this.#parts.stats.noteWrite(this.client, bytes);
+    this.#parts.census.touch(this.client);
     if (this.client.isClosed) {
       this.#freeSending();
       return;
@@ -329,6 +337,7 @@ export class ReplySender implements HeldConnection, PushTarget {
   }
 
   sendPushesSoon(): void {
+    this.#parts.census.touch(this.client);
     this.#parts.outbox.add(this);
   }
 

@@ -226,7 +226,7 @@ export class Accounting {
   ): void {
     const { stats, commandStats, commandLogs, clock } = this.#services;
     if (commandLogs.slow.maxLength > 0) {
-      commandStats.figures[entry.id].slow.note(microseconds / 1000);
+      commandStats.recordSlow(entry.id, microseconds / 1000);
     }
     commandLogs.slow.add({
       time: Math.floor(clock.nowMs() / 1000),

@@ -22,6 +22,7 @@ import {
 } from "../../../src/composition/mod.ts";
 import { Storage } from "../../../src/persistence/node/storage.ts";
 import { PERSISTENCE } from "../../../src/persistence/subsystem.ts";
+import { ClientChecks } from "../../../src/server/clients/client_checks.ts";
 import { assemble } from "../../../src/server/assembly.ts";
 import { TYPE_TABLE } from "../../../src/types/derived.ts";
 
@@ -166,6 +167,7 @@ export class TestServer {
   mainThreadCpuSeconds = { user: 1, system: 0.25 };
   blocksRead = 0;
   #nextPort = 40_000;
+  #clientChecks: ClientChecks | undefined;
 
   constructor(
     core: Core,
@@ -277,11 +279,8 @@ export class TestServer {
 
   /** Has every connection looked at, as the cron does. */
   cron(): void {
-    for (const connection of this.server.clients.connections.values()) {
-      connection.checkLimits();
-    }
-    this.server.clientEviction.noteAll();
-    this.server.clientEviction.enforce();
+    this.#clientChecks ??= new ClientChecks(this.server);
+    this.#clientChecks.run(1);
   }
 
   /** What was propagated since the last look. */
