@@ -55,8 +55,9 @@ export class ClientCensus<Connection extends Counted> implements Census {
 
   /** The connection must hold nothing that changes with time. */
   rest(connection: Connection): void {
+    const { client } = connection;
     this.#recount(connection);
-    this.#awake.delete(connection.client.id);
+    if (client.isCounted) this.#awake.delete(client.id);
   }
 
   remove(client: Client): void {
@@ -69,8 +70,10 @@ export class ClientCensus<Connection extends Counted> implements Census {
     const { client } = connection;
     const bytes = client.isReplica ? 0 : connection.memoryBytes();
     this.#setCounted(client, bytes, connection.coreBytes());
-    // Its next commands change it without a further read.
-    if (connection.isInTurn) return;
+    // The rest of its turn changes it without notice, as do others' writes to its keys.
+    const hasKeys = client.tracking !== undefined || client.trackedBytes > 0 ||
+      client.watched.length > 0;
+    if (connection.isInTurn || hasKeys) return;
     client.isCounted = true;
     this.#touched.delete(connection);
   }

@@ -65,7 +65,7 @@ export class Connection implements ClientPort, SendingConnection {
     const { client } = this;
     return this.#loop.isBare && this.#sender.isBare &&
       client.wait === undefined &&
-      client.watched.length === 0 && !client.isClosing && !client.isMonitor &&
+      !client.isClosing && !client.isMonitor &&
       !client.isReplica && client.forwarded?.isBusy !== true &&
       this.#parts.turns.nowMs - client.lastInteractionMs >
         QUERY_IDLE_SECONDS * 1000;
