@@ -527,6 +527,9 @@ export class Replication implements Replicator {
       this.failover !== "no-failover" || isHeldByShard,
     );
     // Replicas that are silent for too long do not count any more.
-    this.#server.updateAdmission();
+    const isAlone = this.#replicas.links.length === 0 &&
+      this.follower.master === undefined &&
+      this.#options.minReplicasToWrite === 0;
+    if (!isAlone) this.#server.updateAdmission();
   }
 }

@@ -37,7 +37,9 @@ const POLLING_SLICE_MS = 1;
 /** Its length while clients alone keep the thread busy: timers then wait as they do. */
 const SATURATED_SLICE_MS = 4;
 /** The longest slice, which bounds the delay of V8's own tasks. */
-const SLICE_MS_MAX = 250;
+const SLICE_MS_MAX = 500;
+/** From this length on, a slice ends with one of the reactor's timers, which saves a wake-up. */
+const LONG_SLICE_MS = 250;
 /** How long the reactor polls after a use of the runtime's sockets. */
 const POLLING_MS = 100;
 /** While it polls, it stays awake for as many slices as cost about one wake-up. */
@@ -224,7 +226,7 @@ export class Reactor implements StreamHost, AcceptorHost {
     let nowMs = this.calls.monotonicMs();
     const beginMs = nowMs;
     let mustReturn = this.#hasRuntimeWork(nowMs);
-    const lengthMs = this.#lengthOfSlice(nowMs);
+    let lengthMs = this.#lengthOfSlice(nowMs);
     let endMs = this.#endOfSlice(beginMs, lengthMs);
     do {
       const yields = this.#yielded.length;
@@ -237,6 +239,7 @@ export class Reactor implements StreamHost, AcceptorHost {
       if (hadEvents) this.#lastEventMs = nowMs;
       if (!this.#isSaturated && this.#timers.nextMs <= nowMs) {
         nowMs = this.#fire(nowMs);
+        if (nowMs - beginMs >= LONG_SLICE_MS) lengthMs = 0;
       }
       mustReturn = this.#hasRuntimeWork(nowMs) || this.#isRuntimeReady;
       endMs = this.#endOfSlice(beginMs, lengthMs);
@@ -304,6 +307,13 @@ export class Reactor implements StreamHost, AcceptorHost {
   #round(nowMs: number, untilMs: number): boolean {
     const count = this.#wait(nowMs, untilMs);
     this.#isRuntimeReady = this.#hasOtherEvents = false;
+    const lone = count === 1 && this.#streams[this.calls.descriptorAt(0)];
+    if (lone) {
+      if (lone.isLink) this.#isSaturated = false;
+      lone.onEvents(this.calls.eventsAt(0), true);
+      this.settle();
+      return true;
+    }
     // A client is answered in the light of what other servers have sent before.
     const hadLinks = this.#dispatch(count, true);
     if (hadLinks) this.#isSaturated = false;
@@ -352,7 +362,7 @@ export class Reactor implements StreamHost, AcceptorHost {
       if (ofLinks) this.#isLinkEvent[i] = stream?.isLink ? 1 : 0;
       if (!stream || (this.#isLinkEvent[i] === 1) !== ofLinks) continue;
       hadEvents = true;
-      stream.onEvents(calls.eventsAt(i), count === 1);
+      stream.onEvents(calls.eventsAt(i), false);
     }
     if (hadEvents) this.settle();
     return hadEvents;

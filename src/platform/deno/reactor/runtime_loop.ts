@@ -14,8 +14,6 @@ const DESCRIPTORS_ABOVE = 4096;
 const ID_MASK = 0x7fffffff;
 /** Each pass is an operation too, so one is young for about as many passes. */
 const YOUNG_OPERATIONS = 8;
-/** The runtime rounds a timer's deadline up to this. */
-const TIMER_RESOLUTION_MS = 1;
 
 /** What to add to a time of the runtime's timers to get one of `monotonicMs`. */
 function timerOriginMs(core: LoopCore, calls: SocketCalls): number {
@@ -116,13 +114,11 @@ export class RuntimeLoop {
     return false;
   }
 
-  /** The time from which a pass runs the earliest timer. */
+  /** When the earliest timer is due. The runtime may round that up, and then needs a second pass. */
   get nextTimerMs(): number {
     // No timer is due at that time, so none runs.
     const dueMs = Math.abs(this.#core.__processTimers(-1));
-    return dueMs === 0
-      ? Infinity
-      : dueMs + this.#timerOriginMs + TIMER_RESOLUTION_MS;
+    return dueMs === 0 ? Infinity : dueMs + this.#timerOriginMs;
   }
 
   runMicrotasks(): void {
