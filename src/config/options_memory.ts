@@ -86,11 +86,7 @@ export const MEMORY_OPTIONS = [
     "active-expire-effort",
     1n,
     [1n, 10n],
-    "Effort spent on removing expired keys in the background.",
-    {
-      noop:
-        "Expired keys are removed in order of expiry time, without sampling.",
-    },
+    "Active expiry takes time from writers once it is behind by 100 ms divided by this number.",
   ),
   bool(
     "activerehashing",

@@ -69,6 +69,8 @@ interface EvictedKeyspace {
   readonly outsideBytes: number;
   /** Frees a batch of lazily deleted values; true if there are more. */
   freeRetired(limit: number): boolean;
+  readonly isExpiryPaused: boolean;
+  expireAllDue(isTimeUp: () => boolean): boolean;
   evictEntry(db: number, entry: number, lazy: boolean): void;
 }
 
@@ -134,7 +136,7 @@ export function isEvicting(
 }
 
 /**
- * Frees so many bytes; what was flushed but not freed yet goes before any key
+ * Frees so many bytes; deleted values and expired keys go before any live key
  * does. Without a clock it takes as long as that needs. With `firstTierOnly`, no key
  * of the second tier is evicted.
  */
@@ -171,6 +173,29 @@ function freeRetiredTo(
   return undefined;
 }
 
+/** Frees deleted values and expired keys; undefined if that is not enough. */
+function freeGarbageTo(
+  keyspace: EvictedKeyspace,
+  targetBytes: number,
+  isTimeUp: () => boolean,
+): EvictionResult | undefined {
+  const { x } = keyspace.core;
+  const isEnough = (): boolean => x.memoryUsed() <= targetBytes;
+  // An expired collection gives its memory back only when it is freed.
+  const mustStop = (): boolean =>
+    isEnough() || x.retiredCount() > retiredCount || isTimeUp();
+  let retiredCount: number;
+  let mayExpire = !keyspace.isExpiryPaused && x.undoIsOpen() === 0;
+  for (;;) {
+    const result = freeRetiredTo(keyspace, targetBytes, isTimeUp);
+    if (result !== undefined || !mayExpire) return result;
+    retiredCount = x.retiredCount();
+    mayExpire = keyspace.expireAllDue(mustStop);
+    if (isEnough()) return "ok";
+    if (mayExpire && isTimeUp()) return "running";
+  }
+}
+
 function evictTo(
   keyspace: EvictedKeyspace,
   settings: EvictionSettings,
@@ -178,7 +203,7 @@ function evictTo(
   isTimeUp: () => boolean,
   firstTierOnly: boolean,
 ): EvictionResult {
-  const result = freeRetiredTo(keyspace, targetBytes, isTimeUp);
+  const result = freeGarbageTo(keyspace, targetBytes, isTimeUp);
   if (result !== undefined) return result;
   if (keyspace.engine !== undefined) {
     return keyspace.engine.evict(settings, isTimeUp, targetBytes);

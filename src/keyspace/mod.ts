@@ -395,6 +395,22 @@ export class Keyspace {
     if (isWanted) changes.drainEvents();
   }
 
+  /** Removes expired keys and fields until the time is up, but a few of each database. True while there are more. */
+  expireAllDue(isTimeUp: () => boolean): boolean {
+    const { x } = this.core;
+    let isBehind = false;
+    for (let db = -1; (db = x.databaseInUseAfter(db)) >= 0;) {
+      if (x.nextExpired(db) !== 0) {
+        isBehind = this.expireDue(db, isTimeUp) || isBehind;
+      }
+      if (x.fieldExpiresNext(db) !== 0) {
+        isBehind = this.expireDueFields(db, isTimeUp) || isBehind;
+      }
+      isBehind ||= x.tierIsDue(db) !== 0;
+    }
+    return isBehind;
+  }
+
   /**
    * Removes keys past their time in one database until the time is up, but at
    * least a few. Returns true while there are more.

@@ -1,6 +1,7 @@
 /** Full-text and vector search: the `FT.*` commands and their indexes. */
 
 import { Cluster } from "../cluster/node/cluster.ts";
+import type { Chore } from "../framework/chore.ts";
 import { Storage } from "../persistence/node/storage.ts";
 import { Replication } from "../replication/node/replication.ts";
 import type { Subsystem } from "../server/server.ts";
@@ -17,6 +18,9 @@ import {
 import { SEARCH_SECTIONS } from "./node/info.ts";
 import { INDEXED_DB } from "./node/live_index.ts";
 import { Search } from "./node/search.ts";
+
+/** Writers help with merges that are so far behind. */
+const MERGE_BOUND_DOCUMENTS = 100_000;
 
 export const SEARCH: Subsystem = {
   commands: [
@@ -49,5 +53,16 @@ export const SEARCH: Subsystem = {
     if (node !== undefined) server.get(Search).joinCluster(node);
     return Promise.resolve(true);
   },
-  work: (server, isTimeUp) => server.get(Search).work(isTimeUp),
+  chores(server): Chore[] {
+    const search = server.get(Search);
+    return [{
+      work: (isTimeUp) => search.work(isTimeUp),
+      debt: {
+        name: "index_merge_documents",
+        help: "Documents that merges of search indexes have yet to process.",
+        amount: () => search.mergeDebt,
+        bound: () => MERGE_BOUND_DOCUMENTS,
+      },
+    }];
+  },
 };

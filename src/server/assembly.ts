@@ -2,6 +2,7 @@
 
 import type { Platform } from "../base/platform.ts";
 import type { Listeners } from "./clients/listeners.ts";
+import { coreChores } from "./chores.ts";
 import { followConfiguration } from "./configuration.ts";
 import { Cron } from "./cron.ts";
 import { Server } from "./server.ts";
@@ -12,6 +13,10 @@ export function assemble(
 ): Server {
   const server = new Server(...parts);
   for (const subsystem of server.subsystems) subsystem.attach?.(server);
+  const chores = server.subsystems.flatMap((one) => one.chores?.(server) ?? []);
+  for (const one of [...coreChores(server), ...chores]) {
+    server.scheduler.add(one);
+  }
   followConfiguration(server);
   const { x } = server.core;
   server.startupBytes = x.memoryUsed();

@@ -1,11 +1,5 @@
-/**
- * Background work, `hz` times a second and in between: expiring, evicting,
- * resizing tables, freeing, defragmenting, backfills, closing idle clients, sampling
- * rates. All of it in slices of a millisecond, so that no command waits for it.
- */
+/** What happens `hz` times per second: background work begins, clients are checked, and rates are sampled. */
 
-import { FREE_BATCH, RESIZE_BATCH, SLICE_MS } from "../base/limits.ts";
-import { evict } from "../keyspace/mod.ts";
 import { ClientChecks } from "./clients/client_checks.ts";
 import { frequencyFor } from "./clients/client_sweep.ts";
 import { Defragmenter } from "./defragmenter.ts";
@@ -13,10 +7,8 @@ import type { Server } from "./server.ts";
 
 /** Rates are sampled ten times a second, as in Redis. */
 const SAMPLE_MS = 100;
-/** Steps of demotion between two looks at the clock. */
-const DEMOTION_STEPS = 8;
 
-/** The server's background work. */
+/** The server's periodic timer. */
 export class Cron {
   readonly #server: Server;
   readonly #defragmenter: Defragmenter;
@@ -25,7 +17,6 @@ export class Cron {
   #cancel: (() => void) | undefined = undefined;
   /** Time for which the timer was set, on the monotonic clock. */
   #dueMs = 0;
-  #isSlicePending = false;
   #lastSampleMs = 0;
   #isStopped = false;
 
@@ -36,11 +27,13 @@ export class Cron {
   }
 
   start(): void {
+    this.#server.scheduler.start();
     this.#schedule();
   }
 
   close(): void {
     this.#isStopped = true;
+    this.#server.scheduler.stop();
     this.#cancel?.();
     this.#cancelDefrag?.();
   }
@@ -77,8 +70,8 @@ export class Cron {
     for (const subsystem of server.subsystems) subsystem.cron?.(server);
     if (!server.debug.cronPaused) this.#endSoon();
     server.lifecycle.goOn();
-    if (!server.debug.cronPaused && !this.#mustWait()) {
-      this.#slice();
+    if (server.scheduler.mayWork) {
+      server.scheduler.tick();
       server.keySizes.goOn();
       this.#defragmenter.check();
       this.#defragment();
@@ -89,8 +82,7 @@ export class Cron {
   #defragment(): void {
     this.#cancelDefrag?.();
     this.#cancelDefrag = undefined;
-    const { debug } = this.#server;
-    if (this.#isStopped || debug.cronPaused || this.#mustWait()) return;
+    if (!this.#server.scheduler.mayWork) return;
     const delayMs = this.#defragmenter.cycle();
     if (delayMs === undefined) return;
     this.#cancelDefrag = this.#server.setTimer(
@@ -107,136 +99,6 @@ export class Cron {
       subsystem.delaysShutdown?.(server, () => this.#endSoon())
     );
     if (!isDelayed) server.lifecycle.followSignal();
-  }
-
-  /** Whether the data are in somebody's hands: a suspended script's, or the loader's. */
-  #mustWait(): boolean {
-    const { isLoading, isScriptBusy } = this.#server.state;
-    return isScriptBusy || isLoading;
-  }
-
-  /** One millisecond of background work; again soon while there is more. */
-  #slice(): void {
-    const server = this.#server;
-    const { clock } = server;
-    const startMs = clock.monotonicMs();
-    const isTimeUp = () => clock.monotonicMs() - startMs >= SLICE_MS;
-    // Room that a command of very many arguments has left behind.
-    server.core.x.frameTrim();
-    let isBehind = this.#free(isTimeUp);
-    isBehind = server.json.cron(startMs, isTimeUp) || isBehind;
-    const isPaused = server.pause.mode !== undefined;
-    if (server.debug.activeExpire && !isPaused) {
-      isBehind = this.#expire(isTimeUp) || isBehind;
-    }
-    isBehind = server.engine.cron(isTimeUp) || isBehind;
-    isBehind = this.#demote(isTimeUp) || isBehind;
-    if (server.state.isEvictionBehind && server.memoryCheck.isAllowed) {
-      isBehind = this.#evict() || isBehind;
-    }
-    if (server.debug.dictResizing && server.config.values.activerehashing) {
-      isBehind = this.#resize(isTimeUp) || isBehind;
-    }
-    isBehind = server.core.x.epochsRenew(RESIZE_BATCH) !== 0 || isBehind;
-    isBehind = server.observers.work(isTimeUp) || isBehind;
-    for (const subsystem of server.subsystems) {
-      isBehind = subsystem.work?.(server, isTimeUp) || isBehind;
-    }
-    isBehind = server.memoryRelease.work(startMs, isTimeUp) || isBehind;
-    server.effects.close();
-    server.settleChanges(undefined);
-    if (isBehind) this.#again();
-  }
-
-  /** Another slice after whatever is waiting. */
-  #again(): void {
-    if (this.#isSlicePending || this.#isStopped) return;
-    this.#isSlicePending = true;
-    this.#server.setTimer(() => {
-      this.#isSlicePending = false;
-      if (this.#isStopped || this.#server.debug.cronPaused) return;
-      if (this.#mustWait()) return;
-      this.#server.turns.tick();
-      this.#slice();
-    }, 0);
-  }
-
-  #free(isTimeUp: () => boolean): boolean {
-    const { keyspace, core } = this.#server;
-    const before = core.x.retiredCount();
-    if (before === 0) return core.x.retiredFree(1) !== 0;
-    let hasMore = true;
-    while (hasMore && !isTimeUp()) {
-      hasMore = core.x.retiredFree(FREE_BATCH) !== 0;
-    }
-    keyspace.stats.lazyFreedKeys += before - core.x.retiredCount();
-    return hasMore;
-  }
-
-  #demote(isTimeUp: () => boolean): boolean {
-    const { x } = this.#server.core;
-    let hasMore: boolean;
-    do hasMore = x.tierWork(DEMOTION_STEPS) !== 0; while (
-      hasMore && !isTimeUp()
-    );
-    this.#server.conversion.follow();
-    return hasMore;
-  }
-
-  #expire(isTimeUp: () => boolean): boolean {
-    const server = this.#server;
-    const { clock, keyspace, stats } = server;
-    const startMs = clock.monotonicMs();
-    const isBehind = keyspace.isExpiryPaused
-      ? server.localExpiries.expireDue(server.turns.nowMs, isTimeUp)
-      : this.#expireAll(isTimeUp);
-    const elapsedMs = clock.monotonicMs() - startMs;
-    stats.expireCycleMs += elapsedMs;
-    if (isBehind) stats.expireTimeCapReached++;
-    server.latency.note("expire-cycle", elapsedMs, server.turns.nowMs);
-    return isBehind;
-  }
-
-  #expireAll(isTimeUp: () => boolean): boolean {
-    const { keyspace } = this.#server;
-    let isBehind = false;
-    for (const db of keyspace.databasesInUse()) {
-      // Time up or not, each database gets a turn.
-      if (keyspace.core.x.nextExpired(db) !== 0) {
-        isBehind = keyspace.expireDue(db, isTimeUp) || isBehind;
-      }
-      if (keyspace.core.x.fieldExpiresNext(db) !== 0) {
-        isBehind = keyspace.expireDueFields(db, isTimeUp) || isBehind;
-      }
-      isBehind ||= keyspace.core.x.tierIsDue(db) !== 0;
-    }
-    return isBehind;
-  }
-
-  #evict(): boolean {
-    const server = this.#server;
-    const startMs = server.clock.monotonicMs();
-    const result = evict(
-      server.keyspace,
-      server.config.values,
-      () => server.clock.monotonicMs(),
-    );
-    server.memoryCheck.noteEviction(result, startMs);
-    return server.state.isEvictionBehind;
-  }
-
-  #resize(isTimeUp: () => boolean): boolean {
-    const { keyspace } = this.#server;
-    const { x } = keyspace.core;
-    let isBehind = false;
-    for (const db of keyspace.databasesInUse()) {
-      let hasMore = x.databaseResizeStep(db, RESIZE_BATCH) !== 0;
-      while (hasMore && !isTimeUp()) {
-        hasMore = x.databaseResizeStep(db, RESIZE_BATCH) !== 0;
-      }
-      isBehind ||= hasMore;
-    }
-    return isBehind;
   }
 
   #sample(): void {

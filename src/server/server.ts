@@ -55,6 +55,7 @@ import { RetainedMemory } from "./clients/retained_memory.ts";
 import { Registry } from "./clients/registry.ts";
 import { MEMORY_ENGINE } from "./memory_engine.ts";
 import { MemoryRelease } from "./memory_release.ts";
+import { Scheduler } from "./scheduler.ts";
 import type { ReplyGate } from "./clients/reply_gate.ts";
 import { Access } from "./execution/access.ts";
 import { CommandLifecycle } from "./execution/command_lifecycle.ts";
@@ -152,6 +153,11 @@ export class Server implements Services, ServerFigures {
   readonly json: JsonDocuments;
   readonly memoryRelease: MemoryRelease;
   readonly conversion: Conversion = new Conversion(this);
+
+  readonly scheduler: Scheduler = new Scheduler(
+    this,
+    (slice) => this.setTimer(slice, 0),
+  );
 
   // Clients.
   readonly clients: Registry;

@@ -6,6 +6,7 @@
 
 import type { Platform } from "../base/platform.ts";
 import type { OptionGroup } from "../config/mod.ts";
+import type { Chore } from "../framework/chore.ts";
 import type { CommandOwner } from "../framework/entries.ts";
 import type { InfoSection } from "../framework/info_text.ts";
 import type { CommandSpec } from "../framework/spec.ts";
@@ -35,8 +36,8 @@ export interface SubsystemOf<Server> extends CommandOwner<CommandSpec> {
 
   /** Runs `hz` times per second, also while data is loaded or a script is suspended. */
   cron?(server: Server): void;
-  /** A time slice of background work on the data; true while there is more. */
-  work?(server: Server, isTimeUp: () => boolean): boolean;
+  /** Its background work on the data. It is asked once, after `attach`. */
+  chores?(server: Server): readonly Chore[];
   /** Whether a signal's shutdown must wait. The cron asks again, and so does `retry`. */
   delaysShutdown?(server: Server, retry: () => void): boolean;
 }

@@ -22,6 +22,7 @@ import {
 } from "./info_server.ts";
 import {
   writeCommandStats,
+  writeDebts,
   writeErrorStats,
   writeLatencyStats,
   writePaths,
@@ -66,6 +67,7 @@ export const OWN_SECTIONS: readonly InfoSection[] = [
   { title: "Errorstats", isDefault: true, write: writeErrorStats },
   { title: "Latencystats", isDefault: false, write: writeLatencyStats },
   { title: "Paths", isDefault: false, write: writePaths },
+  { title: "Debts", isDefault: false, write: writeDebts },
   {
     title: "JSON",
     isDefault: true,

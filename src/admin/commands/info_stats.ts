@@ -227,6 +227,17 @@ export function writePaths(out: InfoOutput, { stats }: Services): void {
   }
 }
 
+/** `# Debts`: the background work that is left to do. */
+export function writeDebts(
+  out: InfoOutput,
+  { scheduler, stats }: Services,
+): void {
+  for (const { name, amount } of scheduler.debts) {
+    out.field(`debt_${name}`, Math.round(amount() * 1000) / 1000);
+  }
+  out.field("debt_assist_usec", Math.floor(stats.assistMicroseconds));
+}
+
 /** `# Commandstats`: commands that were called or refused. */
 export function writeCommandStats(out: InfoOutput, services: Services): void {
   for (const { id, fullName } of commandsInOrder(services)) {

@@ -31,6 +31,21 @@ export function addOwnMetrics(text: MetricsText, services: Services): void {
   text.gauge("aikv_json_documents", "JSON documents in memory.", json.count);
   addLimitMetrics(text, services);
   addTierMetrics(text, services);
+  addDebtMetrics(text, services);
+}
+
+function addDebtMetrics(
+  text: MetricsText,
+  { scheduler, stats }: Services,
+): void {
+  for (const { name, help, amount } of scheduler.debts) {
+    text.gauge(`aikv_debt_${name}`, help, amount());
+  }
+  text.counter(
+    "aikv_debt_assist_seconds_total",
+    "Time for which clients that write have done background work.",
+    stats.assistMicroseconds / 1e6,
+  );
 }
 
 function addLimitMetrics(

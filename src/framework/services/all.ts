@@ -16,6 +16,7 @@ import type {
   ServerStats,
 } from "../../monitoring/stats/stats.ts";
 import type { Trace } from "../../monitoring/stats/trace.ts";
+import type { Background } from "../chore.ts";
 import type { Client } from "../client.ts";
 import type { Blocking, TrackingControl, WatchControl } from "./changes.ts";
 import type {
@@ -88,6 +89,7 @@ export interface Services<Call> extends Environment<Call> {
   readonly commandStats: CommandStats;
   readonly debug: DebugSwitches;
   readonly memoryRelease: MemoryReleaseControl;
+  readonly scheduler: Background;
   readonly figures: ServerFigures;
 
   readonly scripting: ScriptRunner | undefined;

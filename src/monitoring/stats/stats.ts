@@ -126,6 +126,8 @@ export class ServerStats {
   readonly memoryPeak = { bytes: 0, atMs: 0 };
   /** Processor time of the thread that runs the event loop. */
   loopCpuMicroseconds = 0;
+  /** Time for which writers have done background work. */
+  assistMicroseconds = 0;
   /** Microseconds by which timers of the background work were late. */
   loopDelays = new Histogram();
   readonly commandRate = new Rate();
@@ -279,6 +281,7 @@ export class ServerStats {
     this.cronRuns = 0;
     this.cronMicroseconds = 0;
     this.loopCpuMicroseconds = 0;
+    this.assistMicroseconds = 0;
     this.loopDelays = new Histogram();
     this.errors.clear();
     this.commandRate.reset();

@@ -151,6 +151,7 @@ export class MasterStream {
     this.#isExecuting = true;
     this.#isBehind = !this.#execute();
     this.#isExecuting = false;
+    this.#server.scheduler.assist();
     if (this.#isBehind) this.#schedule(this.#server.afterWaitingEvents);
     else this.#makeRoom();
   };

@@ -294,6 +294,7 @@ export class CommandLoop implements InputTaker {
     }
     if (this.#sender.isStalled) this.#sender.resumeSoon();
     parts.clientEviction.afterTurn(client);
+    parts.scheduler.assist();
   }
 
   /** Runs the command that waited, before what came after it. */
@@ -346,7 +347,8 @@ export class CommandLoop implements InputTaker {
       if (this.#isHeldUp()) return;
       if (this.#sender.stallIfFull(next === OUTPUT_FULL)) return;
       if (
-        parts.turns.isOverdue && parts.lane.left > 0 &&
+        (parts.turns.isOverdue || parts.scheduler.isUrgent()) &&
+        parts.lane.left > 0 &&
         this.#mayYieldAfter(next)
       ) return this.#yield();
     }

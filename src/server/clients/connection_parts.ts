@@ -1,5 +1,6 @@
 /** Everything that a connection needs of the server around it. */
 
+import type { Background } from "../../framework/chore.ts";
 import type { Client } from "../../framework/client.ts";
 import type { Config, OutputBufferLimit } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
@@ -28,6 +29,7 @@ export interface ConnectionParts {
   readonly loginQueries: LoginQueries;
   readonly outbox: Outbox;
   readonly replies: Replies;
+  readonly scheduler: Background;
   readonly sendBuffers: SendBuffers;
   readonly executor: CommandLifecycle;
   readonly lane: Lane;

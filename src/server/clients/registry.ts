@@ -86,6 +86,7 @@ export class Registry implements ClientRegistry {
       loginQueries: new LoginQueries(),
       outbox: new Outbox(afterRound, services.afterWaitingEvents),
       replies: new Replies(afterRound),
+      scheduler: services.scheduler,
       sendBuffers: new SendBuffers(),
       executor,
       lane,

@@ -12,6 +12,8 @@ import type { Services } from "../../framework/services.ts";
 
 /** The first attempt evicts at least this share of the heap: 1 MiB of 4 GiB. */
 const STEP_SHARE_MIN = 1 / 4096;
+/** A command that has failed removes expired keys of at most this share of the heap. */
+const EXPIRED_SHARE_MAX = 1 / 256;
 /** Pause between two looks at a checkpoint that has to finish first. */
 const STALL_MS = 10;
 /** Shares of the heap that are demoted for a command, failure after failure. */
@@ -43,11 +45,17 @@ export class HeapPressure {
     this.#memoryCheck = memoryCheck;
   }
 
-  /** Frees the memory of deleted values now; true if there was any. */
+  /** Frees the memory of deleted values and of expired keys now; true if there was any. */
   freeRetired(): boolean {
-    const { core: { x }, keyspace } = this.#services;
+    const { core: { x }, executor, keyspace } = this.#services;
+    const usedBytes = x.memoryUsed();
+    if (!keyspace.isExpiryPaused && !executor.call.isReplay) {
+      const targetBytes = usedBytes -
+        keyspace.capacity.heapBytesMax * EXPIRED_SHARE_MAX;
+      keyspace.expireAllDue(() => x.memoryUsed() <= targetBytes);
+    }
     const before = x.retiredCount();
-    if (before === 0) return false;
+    if (before === 0) return x.memoryUsed() < usedBytes;
     keyspace.freeAllRetired(0);
     keyspace.stats.lazyFreedKeys += before - x.retiredCount();
     return x.retiredCount() < before;

@@ -115,10 +115,10 @@ export class MemoryCheck {
       maxmemoryEvictionTenacity: config.values.maxmemoryEvictionTenacity,
       lazyfreeLazyEviction: false,
     };
-    // This frees only what has been deleted.
-    if (evict(keyspace, settings, () => clock.monotonicMs()) !== "fail") {
-      return false;
-    }
+    // This frees only what has been deleted or has expired.
+    const result = evict(keyspace, settings, () => clock.monotonicMs());
+    this.#services.effects.close();
+    if (result !== "fail") return false;
     this.#logSystemFull();
     return true;
   }

@@ -38,7 +38,7 @@ function names(text: string): string[] {
 /** Without the sections that only one of the servers has, or has by default. */
 function withoutOwnSections(text: string): string {
   return text.replace(
-    /\r\n# (Threads|Hotkeys|Keysizes|Paths)\r\n(.+\r\n)*/g,
+    /\r\n# (Threads|Hotkeys|Keysizes|Paths|Debts)\r\n(.+\r\n)*/g,
     "",
   );
 }
