@@ -13,6 +13,8 @@ export const MEMORY_ENGINE: Engine = {
   lookups: 0,
   isThrottling: false,
   isDiskFull: false,
+  overdueKeys: 0,
+  compactionDebtBytes: 0,
   stored: {
     has: () => false,
     from: () => ({ names: [], next: undefined }),
@@ -26,5 +28,6 @@ export const MEMORY_ENGINE: Engine = {
   add: () => assert.fail("a client waits for a checkpoint without a store"),
   listKeys: (call, replyNow) => replyNow(call),
   churn: () => {},
+  fetchOverdue: () => false,
   cron: () => false,
 };

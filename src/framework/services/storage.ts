@@ -82,6 +82,10 @@ export interface Engine<Call> {
   /** Writes have to wait until the disk has caught up. */
   readonly isThrottling: boolean;
   readonly isDiskFull: boolean;
+  /** An estimate, in O(1), of the expired keys that are only on disk and could be removed now. */
+  readonly overdueKeys: number;
+  /** An estimate of the bytes that compaction has to rewrite. */
+  readonly compactionDebtBytes: number;
   /** Runs `read`, whose fetches are not counted as those of clients. */
   uncounted(read: () => void): void;
   /** Reads the keys of the command in the current frame, whose fetch would have blocked. */
@@ -95,6 +99,11 @@ export interface Engine<Call> {
   listKeys(call: Call, replyNow: (call: Call) => void): void;
   /** With `lsm-churn`, takes all keys out of memory. It is called before each turn. */
   churn(): void;
+  /**
+   * A time slice of only the removal of `overdueKeys`; true if it could continue at once.
+   * Like any expiry it has effects, which the caller publishes.
+   */
+  fetchOverdue(isTimeUp: () => boolean): boolean;
   /** A time slice of the cron, between expiry and eviction; true while there is more. */
   cron(isTimeUp: () => boolean): boolean;
 }

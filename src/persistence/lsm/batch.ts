@@ -5,6 +5,25 @@ import { ENTRY_BYTES_MAX } from "./codes.ts";
 
 const CHUNK_BYTES = 1024 * 1024;
 
+/** Changes that become visible, and durable, together. */
+export interface Batch {
+  /** Of several changes of one key the last counts. Throws `RangeError` when the entry is too large. */
+  put(key: Uint8Array, value: Uint8Array): void;
+  delete(key: Uint8Array): void;
+  /** Takes over changes as `asm/lsm/batch.ts` draws them, a chunk with a buffer of its own. */
+  add(chunk: Uint8Array<ArrayBuffer>): void;
+  /** Resolves when little of it is waiting in memory. */
+  ready(): Promise<void>;
+  /**
+   * Resolves once all of it is on the disk. `mark` is kept with it, for the
+   * caller to find its place in its own log again. Rejects when anything
+   * fails; then nothing of the batch is in the store.
+   */
+  commit(mark?: Uint8Array): Promise<void>;
+  /** Gives the batch up. */
+  abandon(): Promise<void>;
+}
+
 /** Takes full chunks of entries, as `asm/lsm/batch.ts` draws them. */
 export type TakeChunks = (chunks: Uint8Array<ArrayBuffer>[]) => void;
 

@@ -1,10 +1,14 @@
 /**
- * Active expiry of keys that are on disk only. The store's index of times is walked
- * in order, and each key that is due is fetched: in memory it expires like any other.
+ * Active expiry of keys that are on disk only. The store's expiry index is walked in
+ * order, and each key that is due is fetched and expires like any other.
  */
 
 import type { Core } from "../../core/mod.ts";
-import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
+import {
+  type Keyspace,
+  OutOfMemory,
+  StoreUnreadable,
+} from "../../keyspace/mod.ts";
 import type { Scan } from "./scan.ts";
 import { allTimesRange, successor, TIME_NAME_AT, timeOf } from "./spaces.ts";
 import type { LsmStore } from "./store.ts";
@@ -12,120 +16,179 @@ import type { LsmStore } from "./store.ts";
 /** Pause after there was no memory for a key. */
 const RETRY_MS = 1000;
 /**
- * A range deletion rewrites the tables at its ends, so handled entries are dropped
+ * A range deletion rewrites the tables at its ends, so entries without a key are dropped
  * only when they reach this size, or this share of the store.
  */
 const DROP_BYTES = 1024 * 1024;
 const DROP_SHARE = 1 / 64;
 
-/** Walks the index of times, a slice at a time. */
-export class DueKeys {
-  readonly #core: Core;
-  readonly #store: LsmStore;
-  readonly #onDamage: (error: Error) => void;
-  /**
-   * By space, the index key at which the walk continues. A time would not do: any
-   * number of keys may share one.
-   */
-  readonly #cursors = new Map<number, Uint8Array>();
-  /** Nothing is due before this: milliseconds of Unix time. */
-  #nextMs = 0;
-  /** Bytes of the entries that have been handled and not dropped. */
-  #handledBytes = 0;
-  /** A block of the index is being read in the background. */
-  #isWaiting = false;
+/** Dependencies of the walk. */
+export interface DueParts {
+  readonly core: Core;
+  readonly store: LsmStore;
+  readonly keyspace: Keyspace;
+  /** Called for each block of the index that is skipped. */
+  onDamage(error: Error): void;
+}
 
-  /** `onDamage` is called for each block of the index that is skipped. */
-  constructor(core: Core, store: LsmStore, onDamage: (error: Error) => void) {
-    this.#core = core;
-    this.#store = store;
-    this.#onDamage = onDamage;
+/** The position in the index of one database. */
+interface Walk {
+  readonly space: number;
+  /** The index key at which it continues. A time would not do: any number of keys may share one. */
+  cursor: Uint8Array | undefined;
+  /** When the entry at the cursor is due, in milliseconds of Unix time. */
+  dueMs: number;
+  /** The keys that it has fetched since it fell behind, and when the first of them was due. */
+  fetched: number;
+  firstDueMs: number;
+}
+
+/** Walks the expiry index, a slice at a time. */
+export class DueKeys {
+  /** An estimate of the expired keys that the last slice has left on disk. */
+  overdueKeys: number = 0;
+  /** A block of the index is being read in the background. */
+  isWaiting: boolean = false;
+  readonly #parts: DueParts;
+  /** By database. */
+  #walks: Walk[] = [];
+  /** The epoch of the store that the walks have seen, and the earliest of their `dueMs`. */
+  #epoch = -1;
+  #dueMs = 0;
+  #retryMs = 0;
+  /** Bytes of the entries behind the cursors whose keys the store does not have. */
+  #orphanBytes = 0;
+
+  constructor(parts: DueParts) {
+    this.#parts = parts;
   }
 
   /** Starts again from the beginning of each index. */
   reset(): void {
-    this.#cursors.clear();
-    this.#handledBytes = 0;
-    this.#nextMs = 0;
+    this.#walks = [];
+    this.#epoch = -1;
+    this.#orphanBytes = 0;
+    this.overdueKeys = 0;
   }
 
-  /** Whether enough entries have been handled for the next checkpoint to drop them. */
+  /** Whether enough entries without a key were passed for the next checkpoint to drop them. */
   get isWorthDropping(): boolean {
-    const bytes = this.#handledBytes;
+    const bytes = this.#orphanBytes;
     return bytes >= DROP_BYTES ||
-      bytes > 0 && bytes >= DROP_SHARE * this.#store.statistics.fileBytes;
+      bytes > 0 && bytes >= DROP_SHARE * this.#parts.store.fileBytes;
   }
 
-  /** To be called after a checkpoint: drops the handled entries, if there are enough. */
-  async dropHandled(): Promise<void> {
-    this.#nextMs = 0;
+  /** To be called after a checkpoint: drops all that was passed, if that is worth it. */
+  async dropPassed(): Promise<void> {
     if (!this.isWorthDropping) return;
-    this.#handledBytes = 0;
-    for (const [space, cursor] of [...this.#cursors]) {
-      await this.#store.dropRange(allTimesRange(space).from, cursor);
-      if (this.#cursors.get(space) === cursor) this.#cursors.delete(space);
+    this.#orphanBytes = 0;
+    for (const { space, cursor } of [...this.#walks]) {
+      if (cursor === undefined) continue;
+      await this.#parts.store.dropRange(allTimesRange(space).from, cursor);
     }
   }
 
-  /** Fetches keys of which something is due; true if it has, so that they expire at once, or if there are more. */
-  fetch(databases: number, nowMs: number, isTimeUp: () => boolean): boolean {
-    if (nowMs < this.#nextMs) return false;
-    if (this.#isWaiting) return true;
-    using scan = this.#store.scan();
-    const handledBytes = this.#handledBytes;
-    let nextMs = Infinity;
-    try {
-      for (let db = 0; db < databases && nextMs > nowMs; db++) {
-        nextMs = Math.min(nextMs, this.#fetchOf(scan, db, nowMs, isTimeUp));
+  /**
+   * Removes the keys that have expired, and fetches those with expired fields. Returns true
+   * if it could continue at once.
+   */
+  expire(nowMs: number, isTimeUp: () => boolean): boolean {
+    const { keyspace, store } = this.#parts;
+    if (this.isWaiting || nowMs < this.#retryMs) return false;
+    if (this.#epoch !== store.epoch) {
+      this.#epoch = store.epoch;
+      for (const walk of this.#walks) walk.dueMs = Math.min(walk.dueMs, nowMs);
+    } else if (nowMs < this.#dueMs) return false;
+    using scan = store.scan(0, true);
+    const canContinue = (): boolean =>
+      !this.isWaiting && nowMs >= this.#retryMs;
+    this.#dueMs = Infinity;
+    this.overdueKeys = 0;
+    for (let db = 0; db < keyspace.databases; db++) {
+      const walk = this.#walkOf(db, nowMs);
+      if (walk.dueMs <= nowMs && canContinue()) {
+        this.#advance(scan, db, walk, nowMs, isTimeUp);
       }
-    } catch (error) {
-      if (!(error instanceof OutOfMemory)) throw error;
-      nextMs = nowMs + RETRY_MS;
+      if (walk.dueMs > nowMs) walk.fetched = 0;
+      else this.overdueKeys += this.#estimate(db, walk, nowMs);
+      this.#dueMs = Math.min(this.#dueMs, walk.dueMs);
     }
-    this.#nextMs = nextMs;
-    return nextMs <= nowMs || this.#handledBytes > handledBytes;
+    return this.#dueMs <= nowMs && canContinue();
   }
 
-  /** Returns when the next key of the database is due; `nowMs` if it has to go on later. */
-  #fetchOf(
+  #walkOf(db: number, nowMs: number): Walk {
+    const space = this.#parts.core.x.coldSpace(db) >>> 0;
+    const walk: Walk | undefined = this.#walks[db];
+    // After the clock was set back, new entries may lie before the cursor.
+    const isValid = walk?.space === space &&
+      (walk.cursor === undefined || timeOf(walk.cursor) <= nowMs);
+    return isValid ? walk : this.#walks[db] = {
+      space,
+      cursor: undefined,
+      dueMs: nowMs,
+      fetched: 0,
+      firstDueMs: 0,
+    };
+  }
+
+  /** Assumes that keys are as dense in time ahead of the cursor as they were behind it. */
+  #estimate(db: number, walk: Walk, nowMs: number): number {
+    const spanMs = Math.max(1, walk.dueMs - walk.firstDueMs + 1);
+    return Math.min(
+      Math.ceil(walk.fetched / spanMs * (nowMs - walk.dueMs + 1)),
+      this.#parts.core.x.coldVolatileKeys(db),
+    );
+  }
+
+  #advance(
     scan: Scan,
     db: number,
+    walk: Walk,
     nowMs: number,
     isTimeUp: () => boolean,
-  ): number {
-    const space = this.#core.x.coldSpace(db) >>> 0;
-    const { from, to } = allTimesRange(space);
-    const cursor = this.#cursors.get(space);
-    // After the clock was set back, new entries may lie before the cursor.
-    if (cursor !== undefined && timeOf(cursor) > nowMs) {
-      this.#cursors.delete(space);
+  ): void {
+    const { from, to } = allTimesRange(walk.space);
+    scan.seek(walk.cursor ?? from, to);
+    let last: Uint8Array | undefined = undefined;
+    try {
+      do {
+        const entry = scan.poll(this.#parts.onDamage);
+        if (entry instanceof Promise) {
+          this.isWaiting = true;
+          entry.finally(() => this.isWaiting = false);
+          break;
+        }
+        walk.dueMs = entry === null ? Infinity : timeOf(entry.key) + 1;
+        if (entry === null || walk.dueMs > nowMs) break;
+        if (!entry.isDeleted) this.#expireKey(db, walk, entry.key);
+        last = entry.key;
+      } while (!isTimeUp());
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+      this.#retryMs = nowMs + RETRY_MS;
     }
-    scan.seek(this.#cursors.get(space) ?? from, to);
-    for (;;) {
-      const entry = scan.poll(this.#onDamage);
-      if (entry === null) return Infinity;
-      if (entry instanceof Promise) {
-        this.#isWaiting = true;
-        entry.finally(() => this.#isWaiting = false);
-        return nowMs;
-      }
-      const whenMs = timeOf(entry.key);
-      if (whenMs > nowMs) return whenMs;
-      this.#fetchKey(db, entry.key.subarray(TIME_NAME_AT));
-      this.#cursors.set(space, successor(entry.key));
-      this.#handledBytes += entry.key.length;
-      if (isTimeUp()) return nowMs;
-    }
+    if (last !== undefined) walk.cursor = successor(last);
   }
 
-  #fetchKey(db: number, name: Uint8Array): void {
-    const ptr = this.#core.putBytes(name);
-    if (ptr === 0) throw new OutOfMemory();
+  #expireKey(db: number, walk: Walk, indexKey: Uint8Array): void {
+    const { core, core: { x }, keyspace, store } = this.#parts;
+    const name = indexKey.subarray(TIME_NAME_AT);
+    const { lookups } = store;
+    let entry: number;
     try {
-      this.#core.x.find(db, ptr, name.length);
+      entry = x.find(db, keyspace.need(core.putBytes(name)), name.length);
     } catch (error) {
       // It has been logged, and must not block the keys behind it.
-      if (!(error instanceof StoreUnreadable)) throw error;
+      if (error instanceof StoreUnreadable) return;
+      throw error;
+    }
+    if (store.lookups !== lookups) {
+      if (entry === 0) this.#orphanBytes += indexKey.length;
+      else if (walk.fetched++ === 0) walk.firstDueMs = walk.dueMs;
+    }
+    if (entry !== 0 && x.isExpired(entry) !== 0 && keyspace.mayExpire(entry)) {
+      keyspace.expireEntry(db, entry);
+      keyspace.stats.expiredKeysUnasked++;
     }
   }
 }

@@ -104,6 +104,7 @@ export class KeyStore implements ColdStore {
   readonly observerState: StoredObserverState;
   readonly victims: Victims;
   readonly collector: PageCollector;
+  readonly due: DueKeys;
   readonly #parts: KeyStoreParts;
   readonly #core: Core;
   readonly #seed: string;
@@ -120,7 +121,6 @@ export class KeyStore implements ColdStore {
    * the store has none, and the log goes on from there.
    */
   isReplacing = false;
-  readonly #due: DueKeys;
   readonly #ledgerWriter: LedgerWriter;
   /** A store that has never had a search index has no key for them. */
   #mayHaveCatalog = false;
@@ -167,7 +167,12 @@ export class KeyStore implements ColdStore {
       whenSettled: parts.whenSettled,
     });
     this.observerState = new StoredObserverState(store);
-    this.#due = new DueKeys(core, store, (error) => this.#unreadable(error));
+    this.due = new DueKeys({
+      core,
+      store,
+      keyspace: parts.keyspace,
+      onDamage: (error) => this.#unreadable(error),
+    });
     this.victims = new Victims({
       core,
       store,
@@ -227,7 +232,7 @@ export class KeyStore implements ColdStore {
     if (this.#core.x.coldReset() === 0) throw new OutOfMemory();
     const mark = decodeMark(this.store.mark);
     if (mark?.isImporting === false) this.#place(mark.databases);
-    this.#due.reset();
+    this.due.reset();
   }
 
   #place(databases: readonly StoredDatabase[]): void {
@@ -443,7 +448,7 @@ export class KeyStore implements ColdStore {
 
   /** Whether a checkpoint would delete something, even if no key has changed. */
   get hasGarbageToDelete(): boolean {
-    return this.#abandoned.size > 0 || this.#due.isWorthDropping ||
+    return this.#abandoned.size > 0 || this.due.isWorthDropping ||
       this.collector.wantsCheckpoint;
   }
 
@@ -564,7 +569,7 @@ export class KeyStore implements ColdStore {
       this.#abandoned.delete(space);
       this.collector.sweep();
     }
-    await this.#due.dropHandled();
+    await this.due.dropPassed();
     await this.collector.dropRanges();
   }
 
@@ -600,16 +605,6 @@ export class KeyStore implements ColdStore {
     }
     this.#freed.add(bytes);
     return bytes;
-  }
-
-  // ------------------------------------------------------------------- expiry
-
-  /**
-   * Brings keys into memory of which something expires by now, where they go as
-   * all others do; true while there are more.
-   */
-  fetchDue(nowMs: number, isTimeUp: () => boolean): boolean {
-    return this.#due.fetch(this.#parts.keyspace.databases, nowMs, isTimeUp);
   }
 }
 

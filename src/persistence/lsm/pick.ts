@@ -100,6 +100,31 @@ export function pressureOf(
   return { level0Tables, state: name, fraction };
 }
 
+/**
+ * The bytes that compaction has to rewrite until every level is within its limit. The
+ * excess of a level is merged with a proportional part of the next, and moves there.
+ */
+export function pendingBytesOf(state: State, options: PickOptions): number {
+  const { levels } = state;
+  const { base, limits } = shapeOf(levels, options);
+  const isLevel0Full = levels[0].length >= options.level0Compact;
+  let arriving = 0;
+  let pending = 0;
+  if (isLevel0Full) {
+    const task = fullLevel0Task(state, base);
+    if (!task.isMove) pending = sumBytes(task.upper) + sumBytes(task.lower);
+    if (task.toLevel !== 0) arriving = sumBytes(task.upper);
+  }
+  for (let level = 1; level < LEVELS - 1; level++) {
+    if (level < base && levels[level].length === 0) continue;
+    const bytes = sumBytes(levels[level]) + arriving;
+    arriving = Math.max(0, bytes - limits[level]);
+    if (arriving === 0) continue;
+    pending += arriving * (1 + sumBytes(levels[level + 1]) / bytes);
+  }
+  return Math.round(pending);
+}
+
 /** Where each level was compacted last: the next time goes on from there. */
 export type Pointers = Map<number, Uint8Array>;
 

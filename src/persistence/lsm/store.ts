@@ -14,7 +14,7 @@ import type {
 } from "../../base/interfaces.ts";
 import { type DecayingHeap, LsmCore } from "../../core/mod.ts";
 import { backUp, type HeldStore, heldStore, prepareBackup } from "./backup.ts";
-import { Chunks } from "./batch.ts";
+import { type Batch, Chunks } from "./batch.ts";
 import { BlockFiles } from "./block_files.ts";
 import { compareBytes } from "./byte_codec.ts";
 import { Compactor, type ReclaimOutcome } from "./compactor.ts";
@@ -24,7 +24,7 @@ import { Lookups, type OnMiss } from "./lookups.ts";
 import { makeDurableDirectory } from "../../base/replace_file.ts";
 import { ASIDE, LOCK, parseName, tableName } from "./names.ts";
 import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
-import { type Pressure, pressureOf } from "./pick.ts";
+import { pendingBytesOf, type Pressure, pressureOf } from "./pick.ts";
 import { recover, type RecoveryReport } from "./recovery.ts";
 import { Scan } from "./scan.ts";
 import { SecondaryCache } from "./secondary_cache.ts";
@@ -52,24 +52,7 @@ export interface LsmEnvironment {
   readonly releasePages?: ReleasePages;
 }
 
-/** Changes that become visible, and durable, together. */
-export interface Batch {
-  /** Of several changes of one key the last counts. Throws `RangeError` when the entry is too large. */
-  put(key: Uint8Array, value: Uint8Array): void;
-  delete(key: Uint8Array): void;
-  /** Takes over changes as `asm/lsm/batch.ts` draws them, a chunk with a buffer of its own. */
-  add(chunk: Uint8Array<ArrayBuffer>): void;
-  /** Resolves when little of it is waiting in memory. */
-  ready(): Promise<void>;
-  /**
-   * Resolves once all of it is on the disk. `mark` is kept with it, for the
-   * caller to find its place in its own log again. Rejects when anything
-   * fails; then nothing of the batch is in the store.
-   */
-  commit(mark?: Uint8Array): Promise<void>;
-  /** Gives the batch up. */
-  abandon(): Promise<void>;
-}
+export type { Batch };
 
 export class LsmStore {
   readonly report: RecoveryReport;
@@ -462,6 +445,11 @@ export class LsmStore {
   /** How far writers should hold back, by the tables in level 0. */
   get pressure(): Pressure {
     return pressureOf(this.#log.state, this.#options);
+  }
+
+  /** An estimate of the bytes that compaction has to rewrite. */
+  get pendingCompactionBytes(): number {
+    return pendingBytesOf(this.#log.state, this.#options);
   }
 
   /** Waits while level 0 is full, unless compaction cannot empty it. */

@@ -234,6 +234,35 @@ export class LsmEngine implements StorageEngine, Engine {
     return this.diskLimit.isFull;
   }
 
+  get overdueKeys(): number {
+    return this.#mayExpire ? this.keys.due.overdueKeys : 0;
+  }
+
+  get compactionDebtBytes(): number {
+    return this.keys.store.pendingCompactionBytes;
+  }
+
+  get #mayExpire(): boolean {
+    const { debug, keyspace, state } = this.#server;
+    return debug.activeExpire && !keyspace.isExpiryPaused &&
+      !state.isLoading && !state.isScriptBusy;
+  }
+
+  fetchOverdue(isTimeUp: () => boolean): boolean {
+    if (!this.#mayExpire) return false;
+    const hasMore = this.keys.due.expire(this.#server.turns.nowMs, isTimeUp);
+    if (this.#hasManyGraves) this.#needCheckpoint();
+    return hasMore;
+  }
+
+  /** Whether deleted keys take so much memory that a checkpoint is due. */
+  get #hasManyGraves(): boolean {
+    return this.#server.core.x.coldGravesBytes() > Math.min(
+      this.#storage.options.maxmemory * GRAVES_SHARE,
+      this.memoryMax * GRAVES_DATA_SHARE,
+    );
+  }
+
   uncounted(read: () => void): void {
     this.keys.uncounted(read);
   }
@@ -323,6 +352,7 @@ export class LsmEngine implements StorageEngine, Engine {
     this.keys.pageFiles.cron();
     this.maintenance.cron();
     this.#reclaimer.cron();
+    const isExpiring = this.fetchOverdue(isTimeUp) || this.keys.due.isWaiting;
     const isCollecting = this.keys.collector.run(isTimeUp);
     const isEvicting = this.diskLimit.cron(isTimeUp);
     this.throttle.cron();
@@ -333,14 +363,10 @@ export class LsmEngine implements StorageEngine, Engine {
       appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
       this.keys.pageFiles.newBytes > maxmemory ||
       x.pagesChangedBytes() > this.memoryMax * DIRTY_PAGES_SHARE ||
-      x.coldGravesBytes() >
-        Math.min(maxmemory * GRAVES_SHARE, this.memoryMax * GRAVES_DATA_SHARE)
+      this.#hasManyGraves
     ) this.#needCheckpoint();
     const isTrimming = this.keys.store.secondaryCache.trim(isTimeUp);
     if (this.keys.pages.cron(isTimeUp)) return true;
-    const isExpiring = server.debug.activeExpire &&
-      !server.keyspace.isExpiryPaused &&
-      this.keys.fetchDue(server.turns.nowMs, isTimeUp);
     return isCollecting || isEvicting || isTrimming || isExpiring;
   }
 
