@@ -90,13 +90,8 @@ class Expiry {
   readonly onDisk: Chore = {
     work: (isTimeUp) => {
       const { engine } = this.#parts;
-      if (engine.overdueKeys === 0 || !this.#isOn) return false;
-      let hasMore: boolean;
-      do {
-        hasMore = engine.fetchOverdue(isTimeUp);
-        hasMore = this.#expire(isTimeUp) || hasMore;
-      } while (hasMore && !isTimeUp());
-      return hasMore;
+      return engine.overdueKeys > 0 && this.#isOn &&
+        engine.fetchOverdue(isTimeUp);
     },
     debt: {
       name: "disk_expiry_keys",
