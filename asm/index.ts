@@ -314,7 +314,7 @@ export {
   effectsReset,
   effectsTruncate,
 } from "./keyspace/effects_log";
-export { interestCountKey, interestCountPrefix, interestGuard, interestRoom } from "./keyspace/interest";
+export { interestCountKey, interestCountPrefix, interestGuard, interestRemoveKeys, interestRoom } from "./keyspace/interest";
 export { kernelClose, kernelIsRemoving } from "./commands/kernels";
 export { laneExpiryHeard } from "./commands/lane_common";
 export { laneDetour, laneMode } from "./commands/lane_gate";

@@ -45,12 +45,19 @@ function count(counter: u32, change: i32): u32 {
   return sum;
 }
 
-/** Adds a key of `length` bytes, or removes it if `change` is -1. */
-export function interestCountKey(length: u32, change: i32): void {
-  count(counterOf(room, min(length, INTEREST_KEY_BYTES), length), change);
+/** Adds a key of `length` bytes, or removes it if `change` is -1. Returns the address of its counter. */
+export function interestCountKey(length: u32, change: i32): u32 {
+  const counter = counterOf(room, min(length, INTEREST_KEY_BYTES), length);
+  count(counter, change);
+  return counter;
 }
 
-/** The same for a prefix of up to INTEREST_PREFIX_BYTES. */
+/** Removes so many keys that were added to one counter. */
+export function interestRemoveKeys(counter: u32, keyCount: i32): void {
+  count(counter, -keyCount);
+}
+
+/** Adds a prefix of up to INTEREST_PREFIX_BYTES, or removes it if `change` is -1. */
 export function interestCountPrefix(length: u32, change: i32): void {
   count(counterOf(room, length, ~length), change);
   const bit = <u64>1 << <u64>length;

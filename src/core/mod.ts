@@ -384,6 +384,11 @@ export class Core {
     return start + text.length;
   }
 
+  /** A secret for the hash tables of the host, derived from the core's own. */
+  get hashSeed(): number {
+    return Number(this.x.siphash(0, 0) >> 32n) | 0;
+  }
+
   /** The hash slot of a key, a byte string. It overwrites the scratch area. */
   slotOf(key: string): number {
     return this.x.keySlot(this.putText(key), key.length);

@@ -20,11 +20,12 @@ export class KeyInterest {
     this.#room = core.x.interestRoom();
   }
 
-  countKey(key: string, sign: Sign): void {
+  /** Returns the address of the key's counter. */
+  countKey(key: string, sign: Sign): number {
     const isLong = key.length > INTEREST_KEY_BYTES;
     const end = isLong ? key.slice(-INTEREST_KEY_BYTES) : key;
     this.#core.writeText(this.#room, end);
-    this.#core.x.interestCountKey(key.length, sign);
+    return this.#core.x.interestCountKey(key.length, sign);
   }
 
   countPrefix(prefix: string, sign: Sign): void {
@@ -37,5 +38,34 @@ export class KeyInterest {
   countGuarded(keys: Iterable<string>, sign: Sign): void {
     for (const key of keys) this.countKey(key, sign);
     this.#core.x.interestGuard(sign);
+  }
+
+  newGroup(): KeyGroup {
+    return new KeyGroup(this.#core, this);
+  }
+}
+
+/** Keys of interest that can be removed together, at a cost that the size of the filter bounds. */
+export class KeyGroup {
+  readonly #core: Core;
+  readonly #interest: KeyInterest;
+  /** The group's share of each counter, by its address. */
+  readonly #counts = new Map<number, number>();
+
+  constructor(core: Core, interest: KeyInterest) {
+    this.#core = core;
+    this.#interest = interest;
+  }
+
+  countKey(key: string, sign: Sign): void {
+    const counter = this.#interest.countKey(key, sign);
+    this.#counts.set(counter, (this.#counts.get(counter) ?? 0) + sign);
+  }
+
+  clear(): void {
+    for (const [counter, count] of this.#counts) {
+      this.#core.x.interestRemoveKeys(counter, count);
+    }
+    this.#counts.clear();
   }
 }

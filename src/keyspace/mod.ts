@@ -28,7 +28,7 @@ import {
 } from "./type_traits.ts";
 
 export type { Capacity, ChangeLog };
-export type { KeyInterest } from "./key_interest.ts";
+export type { KeyGroup, KeyInterest } from "./key_interest.ts";
 export type { KeyListener } from "./change_log.ts";
 export { secondTierBytes, systemBytesMax } from "./capacity.ts";
 export {

@@ -24,6 +24,7 @@ import type {
 } from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
+import { trackedKeyBytes, TrackingTable } from "./tracking_table.ts";
 import type { ChangeLog, KeyListener } from "../../keyspace/mod.ts";
 
 const READONLY = FLAG_BITS.readonly;
@@ -31,9 +32,6 @@ const MOVABLE_KEYS = FLAG_BITS.movablekeys;
 
 /** Keys that are looked at in a row when some have gone to another node. */
 const LEFT_AT_ONCE = 1000;
-
-/** Bytes of a client's id among the readers of a key, about. */
-const READER_BYTES = 16;
 
 const CHANNEL = "__redis__:invalidate";
 
@@ -74,7 +72,7 @@ export interface TrackingParts {
   readonly retained: { add(bytes: number): void; readonly bytesMax: number };
 }
 
-/** Memory of a key in the table, or of a prefix. */
+/** Memory of a prefix. */
 function bytesOf(name: string): number {
   return name.length + RETAINED_NAME_BYTES;
 }
@@ -107,11 +105,8 @@ export class Tracking implements TrackingControl, KeyListener {
   readonly #known = new Set<Client>();
   /** Whether any client is known; asked several times for each command. */
   #isActive = false;
-  /** Ids of the clients that have read a key, by key. */
-  readonly #table = new Map<string, Set<number>>();
+  readonly #table: TrackingTable;
   readonly #audiences = new Map<string, Audience>();
-  #itemCount = 0;
-  #tableBytes = 0;
   /** Keys that the current client is told of after its reply; null: all keys. */
   #pending: (string | null)[] = [];
   #isBroadcastDue = false;
@@ -121,9 +116,16 @@ export class Tracking implements TrackingControl, KeyListener {
   #later: { client: Client; keys: string }[] = [];
   /** Times in a row that the table was found too large. */
   #overfull = 0;
+  readonly #isGone = (id: number): boolean =>
+    this.#parts.clientOf(id) === undefined;
 
   constructor(parts: TrackingParts) {
     this.#parts = parts;
+    this.#table = new TrackingTable(
+      parts.core.hashSeed,
+      parts.keys.interest.newGroup(),
+      (bytes) => parts.retained.add(bytes),
+    );
   }
 
   /** Whether changes of keys may concern anybody. */
@@ -141,11 +143,11 @@ export class Tracking implements TrackingControl, KeyListener {
   }
 
   get keyCount(): number {
-    return this.#table.size;
+    return this.#table.keyCount;
   }
 
   get itemCount(): number {
-    return this.#itemCount;
+    return this.#table.itemCount;
   }
 
   get prefixCount(): number {
@@ -215,21 +217,12 @@ export class Tracking implements TrackingControl, KeyListener {
   }
 
   #clear(): void {
-    const { interest } = this.#parts.keys;
-    for (const key of this.#table.keys()) interest.countKey(key, -1);
     this.#table.clear();
-    this.#countTable(-this.#tableBytes);
-    this.#itemCount = 0;
     for (const client of this.#known) client.trackedBytes = 0;
   }
 
   #countPrefix(client: Client, bytes: number): void {
     client.retainedBytes += bytes;
-    this.#parts.retained.add(bytes);
-  }
-
-  #countTable(bytes: number): void {
-    this.#tableBytes += bytes;
     this.#parts.retained.add(bytes);
   }
 
@@ -340,7 +333,7 @@ export class Tracking implements TrackingControl, KeyListener {
       afterReads();
       if (client.tracking?.isNoLoop !== false) return;
       for (const key of written) {
-        if (this.#table.get(key)?.has(client.id)) this.invalidate(key);
+        if (this.#table.hasReader(key, client.id)) this.invalidate(key);
       }
     };
   }
@@ -378,33 +371,15 @@ export class Tracking implements TrackingControl, KeyListener {
 
   #noteKey(client: Client, key: string): void {
     // One command or script has read more than `limitTable` could give up in time.
-    if (this.#tableBytes > this.#parts.retained.bytesMax) {
+    if (this.#table.bytes > this.#parts.retained.bytesMax) {
       this.#tellOfEverything();
     }
-    let ids = this.#table.get(key);
-    if (ids === undefined) {
-      ids = new Set();
-      this.#table.set(key, ids);
-      this.#parts.keys.interest.countKey(key, 1);
-      this.#countTable(bytesOf(key));
-    }
-    if (ids.has(client.id)) return;
-    ids.add(client.id);
-    this.#itemCount++;
-    this.#countTable(READER_BYTES);
-    client.trackedBytes += bytesOf(key);
-    if (ids.size > this.#known.size * 2 + TRACKING_STALE_IDS_MAX) {
-      this.#dropStale(ids);
-    }
-  }
-
-  /** A key that never changes is not to gather ids of clients for ever. */
-  #dropStale(ids: Set<number>): void {
-    for (const id of ids) {
-      if (this.#parts.clientOf(id) !== undefined) continue;
-      ids.delete(id);
-      this.#itemCount--;
-      this.#countTable(-READER_BYTES);
+    const readerCount = this.#table.addReader(key, client.id);
+    if (readerCount === 0) return;
+    client.trackedBytes += trackedKeyBytes(key);
+    // A key that never changes is not to gather ids of clients for ever.
+    if (readerCount > this.#known.size * 2 + TRACKING_STALE_IDS_MAX) {
+      this.#table.dropReaders(key, this.#isGone);
     }
   }
 
@@ -433,7 +408,7 @@ export class Tracking implements TrackingControl, KeyListener {
   changedElsewhere(key: string, author: Client | undefined): void {
     this.#collect("remoteKeys", key, author);
     const isKept = author?.tracking?.isNoLoop &&
-      this.#table.get(key)?.has(author.id);
+      this.#table.hasReader(key, author.id);
     this.invalidate(key, author);
     if (isKept) this.#noteKey(author, key);
   }
@@ -467,7 +442,7 @@ export class Tracking implements TrackingControl, KeyListener {
   /** There may be a million: others have their turns meanwhile. */
   async invalidateWhere(hasLeft: (key: string) => boolean): Promise<void> {
     let count = 0;
-    for (const key of this.#table.keys()) {
+    for (const key of this.#table.scan()) {
       if (hasLeft(key)) this.invalidate(key);
       if (++count % LEFT_AT_ONCE !== 0) continue;
       await new Promise((resolve) => setTimeout(resolve, 0));
@@ -493,15 +468,11 @@ export class Tracking implements TrackingControl, KeyListener {
 
   /** Tells the clients that have read the key, and forgets that they have. */
   invalidate(key: string, author?: Client): void {
-    const ids = this.#table.get(key);
+    const ids = this.#table.take(key);
     if (ids === undefined) return;
-    this.#table.delete(key);
-    this.#parts.keys.interest.countKey(key, -1);
-    this.#itemCount -= ids.size;
-    this.#countTable(-bytesOf(key) - ids.size * READER_BYTES);
     for (const id of ids) {
       const client = this.#parts.clientOf(id);
-      if (client !== undefined) client.trackedBytes -= bytesOf(key);
+      if (client !== undefined) client.trackedBytes -= trackedKeyBytes(key);
       const tracking = client?.tracking;
       if (client === undefined || tracking === undefined) continue;
       if (tracking.isBroadcast) continue;
@@ -524,18 +495,17 @@ export class Tracking implements TrackingControl, KeyListener {
       return;
     }
     let effort = TRACKING_EVICTED_MAX * ++this.#overfull;
-    for (const key of this.#table.keys()) {
+    do {
       if (effort-- === 0) return;
-      this.invalidate(key);
-      if (!this.#isOverfull) break;
-    }
+      this.invalidate(this.#table.oldestKey!);
+    } while (this.#isOverfull);
     this.#overfull = 0;
   }
 
   get #isOverfull(): boolean {
     const keysMax = this.#parts.keysMax();
-    return keysMax !== 0 && this.#table.size > keysMax ||
-      this.#tableBytes > this.#parts.retained.bytesMax / 2;
+    return keysMax !== 0 && this.#table.keyCount > keysMax ||
+      this.#table.bytes > this.#parts.retained.bytesMax / 2;
   }
 
   // ----------------------------------------------------------- broadcasting
