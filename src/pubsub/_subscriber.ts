@@ -1,5 +1,6 @@
 /** Subscriptions of a client. */
 
+import { LinkedMap } from "../base/linked_map.ts";
 import { RETAINED_NAME_BYTES } from "../base/limits.ts";
 
 /** The three name spaces one may subscribe in. */
@@ -12,11 +13,17 @@ function bytesOf(kind: SubscriptionKind, name: string): number {
 
 /** Everything a client is subscribed to. Names are byte strings. */
 export class Subscriptions {
-  readonly channels = new Set<string>();
-  readonly patterns = new Set<string>();
-  readonly shardChannels = new Set<string>();
+  readonly channels: LinkedMap<true>;
+  readonly patterns: LinkedMap<true>;
+  readonly shardChannels: LinkedMap<true>;
   /** Memory of it, about. */
   bytes = 0;
+
+  constructor(hashSeed: number) {
+    this.channels = new LinkedMap(hashSeed);
+    this.patterns = new LinkedMap(hashSeed);
+    this.shardChannels = new LinkedMap(hashSeed);
+  }
 
   get size(): number {
     return this.channels.size + this.patterns.size + this.shardChannels.size;
@@ -35,7 +42,7 @@ export class Subscriptions {
 
   /** Adds a name that is not there. */
   add(kind: SubscriptionKind, name: string): void {
-    this.#names(kind).add(name);
+    this.#names(kind).set(name, true);
     this.bytes += bytesOf(kind, name);
   }
 
@@ -46,7 +53,7 @@ export class Subscriptions {
   }
 
   /** `this[kind]`, without the cost of a computed property. */
-  #names(kind: SubscriptionKind): Set<string> {
+  #names(kind: SubscriptionKind): LinkedMap<true> {
     if (kind === "channels") return this.channels;
     return kind === "patterns" ? this.patterns : this.shardChannels;
   }

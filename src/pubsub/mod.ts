@@ -6,6 +6,7 @@
  * patterns and shard channels that nobody is subscribed to do not exist.
  */
 
+import { LinkedMap } from "../base/linked_map.ts";
 import { fromBytes } from "../base/byte_string.ts";
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
@@ -74,9 +75,10 @@ export class PubSub {
   readonly #isUncovered: SubscriberFilter = (client) =>
     !this.#isCovered(client);
   readonly #core: Core;
+  readonly #hashSeed: number;
   readonly #envelope: Envelope;
-  readonly #channels = new Map<string, Set<Subscriber>>();
-  readonly #shardChannels = new Map<string, Set<Subscriber>>();
+  readonly #channels: LinkedMap<Set<Subscriber>>;
+  readonly #shardChannels: LinkedMap<Set<Subscriber>>;
   readonly #patterns = new Map<string, Pattern>();
   readonly #onChange: () => void;
   readonly #retain: (bytes: number) => void;
@@ -98,6 +100,9 @@ export class PubSub {
     this.#core = core;
     this.#onChange = onChange;
     this.#envelope = new Envelope(core);
+    this.#hashSeed = core.hashSeed;
+    this.#channels = new LinkedMap(this.#hashSeed);
+    this.#shardChannels = new LinkedMap(this.#hashSeed);
   }
 
   // ---------------------------------------------------------------- figures
@@ -133,7 +138,7 @@ export class PubSub {
 
   #subscribersByName(
     kind: "channels" | "shardChannels",
-  ): Map<string, Set<Subscriber>> {
+  ): LinkedMap<Set<Subscriber>> {
     return kind === "channels" ? this.#channels : this.#shardChannels;
   }
 
@@ -150,7 +155,9 @@ export class PubSub {
     }
     this.#subscribersOf(kind, name).add(client);
     const isFirst = client.subscriptions === undefined;
-    const subscriptions = client.subscriptions ??= new Subscriptions();
+    const subscriptions = client.subscriptions ??= new Subscriptions(
+      this.#hashSeed,
+    );
     const { bytes } = subscriptions;
     subscriptions.add(kind, name);
     this.#retain(subscriptions.bytes - bytes);
@@ -212,7 +219,9 @@ export class PubSub {
     const { subscriptions } = client;
     if (subscriptions === undefined) return;
     for (const kind of ["channels", "patterns", "shardChannels"] as const) {
-      for (const name of subscriptions[kind]) this.#leave(client, kind, name);
+      for (const name of subscriptions[kind].keys()) {
+        this.#leave(client, kind, name);
+      }
     }
     this.#retain(-subscriptions.bytes);
     this.#forget(client);
@@ -222,7 +231,7 @@ export class PubSub {
   endShardChannels(isGone: (name: string) => boolean): void {
     const { x } = this.#core;
     const selected = x.outputSelected();
-    for (const [name, subscribers] of [...this.#shardChannels]) {
+    for (const [name, subscribers] of this.#shardChannels.entries()) {
       if (!isGone(name)) continue;
       for (const client of [...subscribers]) {
         if (this.#isCovered(client)) continue;

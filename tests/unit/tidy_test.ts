@@ -161,6 +161,39 @@ Deno.test("commands are told apart by their traits, not by their names", () => {
   assertNone(linesMatching(paths, pattern), "Comparison of a command's name");
 });
 
+/** Their tables have a small bound, or are rarely used. */
+const SMALL_TABLE_FILES = [
+  "src/cluster/bus/strangers.ts",
+  "src/cluster/node/delta_store.ts",
+  "src/cluster/node/neighbours.ts",
+  "src/cluster/slot_migration/node/stored_orders.ts",
+  "src/cluster/topology/route.ts",
+  "src/core/record_segments.ts",
+  "src/persistence/lsm/block_files.ts",
+  "src/platform/_http_servers.ts",
+  "src/tools/cluster_admin/rotate_secret.ts",
+];
+
+// A new iterator walks all deleted entries at the front. LinkedMap and Queue have none.
+Deno.test("no Map or Set is used as a queue", () => {
+  const problems = srcFiles
+    .filter(({ path }) => !SMALL_TABLE_FILES.includes(path))
+    .flatMap(({ path, stripped: { codeOnly } }) => {
+      const tables = [...codeOnly.matchAll(
+        /(#?\w+)(?:: [^=\n]+)? = new (?:Map|Set)\b/g,
+      )].map(([, name]) => name);
+      const ofIterator =
+        /\.(?:keys|values|entries)\(\)\s*\.next\(\)|const \[\w+\] = [\w.#]+\.(?:keys|values|entries)\(\)/g;
+      const ofTable = /const \[.*\] = (?:this\.)?(#?\w+);/g;
+      return [
+        ...codeOnly.matchAll(ofIterator),
+        ...[...codeOnly.matchAll(ofTable)]
+          .filter(([, name]) => tables.includes(name)),
+      ].map(([text]) => `${path}: ${text}`);
+    });
+  assertNone(problems, "First entry of a new iterator");
+});
+
 Deno.test("no file names a path of somebody's machine", () => {
   const folders = ["work", "home", "root", "Users"].join("|");
   const pattern = new RegExp(`(?<![\\w.~/}*)-])/(?:${folders})/\\w`);

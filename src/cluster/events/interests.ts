@@ -1,5 +1,7 @@
 /** The channels, patterns and prefixes for which a node needs the events of others. */
 
+import { LinkedMap } from "../../base/linked_map.ts";
+
 /**
  * The name spaces of interests. Prefixes are those of `CLIENT TRACKING BCAST`. The last two ask
  * for nothing, since `PUBLISH` reaches every node anyway; they let the others count subscribers.
@@ -39,13 +41,16 @@ export function mayHearNotifications(
 }
 
 /** A map by name for each kind of interest. */
-export function interestMaps<T>(): Record<InterestKind, Map<string, T>> {
+export type InterestMaps<T> = Record<InterestKind, LinkedMap<T>>;
+
+/** Empty maps. */
+export function interestMaps<T>(hashSeed: number): InterestMaps<T> {
   return {
-    channels: new Map(),
-    patterns: new Map(),
-    shardChannels: new Map(),
-    prefixes: new Map(),
-    countedChannels: new Map(),
-    countedPatterns: new Map(),
+    channels: new LinkedMap(hashSeed),
+    patterns: new LinkedMap(hashSeed),
+    shardChannels: new LinkedMap(hashSeed),
+    prefixes: new LinkedMap(hashSeed),
+    countedChannels: new LinkedMap(hashSeed),
+    countedPatterns: new LinkedMap(hashSeed),
   };
 }

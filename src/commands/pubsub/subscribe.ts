@@ -190,7 +190,7 @@ function end(call: Call, kind: SubscriptionKind): void {
   const { client, services } = call;
   const selected = selectOwnOutput(call);
   const mark = call.x.outputLength(call.x.outputSelected()) >>> 0;
-  const names = call.argc > 1 ? [] : [...client.subscriptions?.[kind] ?? []];
+  const names = call.argc > 1 ? [] : client.subscriptions?.[kind].keys() ?? [];
   for (let i = 1; i < call.argc; i++) names.push(nameAt(call, i));
   for (const name of names) {
     const count = services.pubsub.unsubscribe(client, kind, name);

@@ -12,6 +12,7 @@ import {
   type JSONPathQuery,
 } from "json-p3";
 import { toText } from "../../base/byte_string.ts";
+import { LinkedMap } from "../../base/linked_map.ts";
 import {
   CACHED_PATH_LENGTH_MAX,
   CACHED_PATHS_MAX,
@@ -171,7 +172,7 @@ function selectorOf(selector: Selector): JsonSelector {
 }
 
 /** By the text as a byte string. */
-const compiled = new Map<string, JsonPath>();
+const compiled = new LinkedMap<JsonPath>(0);
 
 /**
  * A path from an argument, as a byte string. One that is not remembered takes
@@ -188,9 +189,7 @@ export function compilePath(
   path = new JsonPath(toText(byteString));
   work.step(byteString.length * STEPS_PER_PATH_CHARACTER);
   if (byteString.length > CACHED_PATH_LENGTH_MAX) return path;
-  if (compiled.size >= CACHED_PATHS_MAX) {
-    compiled.delete(compiled.keys().next().value!);
-  }
+  if (compiled.size >= CACHED_PATHS_MAX) compiled.delete(compiled.oldest!);
   compiled.set(byteString, path);
   return path;
 }

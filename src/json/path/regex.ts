@@ -1,5 +1,6 @@
 /** Regular expressions of filters. */
 
+import { LinkedMap } from "../../base/linked_map.ts";
 import { LinearRegex, parsingSteps } from "../../base/linear_regex.ts";
 import { CHARACTERS_A_STEP, REGEX_LENGTH_MAX } from "../limits.ts";
 import { JsonLimitError } from "../problems.ts";
@@ -9,7 +10,7 @@ import { fromIRegexp, fromRust, type RegexKind } from "./regex_syntax.ts";
 
 const CACHE_MAX = 64;
 /** By kind and pattern; null for those that are not valid. */
-const cache = new Map<string, LinearRegex | null>();
+const cache = new LinkedMap<LinearRegex | null>(0);
 
 /**
  * Whether a text matches; no text matches a pattern that is not valid.
@@ -72,7 +73,7 @@ function compiled(
   let expression = cache.get(name);
   if (expression === undefined) {
     expression = compile(kind, pattern, work);
-    if (cache.size >= CACHE_MAX) cache.delete(cache.keys().next().value!);
+    if (cache.size >= CACHE_MAX) cache.delete(cache.oldest!);
     cache.set(name, expression);
   }
   return expression;

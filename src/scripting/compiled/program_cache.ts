@@ -4,6 +4,8 @@
  * Replacement is CLOCK.
  */
 
+import { Queue } from "../../base/queue.ts";
+
 /** Characters of generated code. V8 takes about three bytes for each. */
 const LENGTH_MAX = 16 * 1024 * 1024;
 /** Any program takes as much besides its code. */
@@ -27,7 +29,7 @@ interface Entry {
 export class ProgramCache {
   readonly #lengthMax: number;
   /** In the order in which the clock's hand reaches them. */
-  readonly #entries = new Set<Entry>();
+  readonly #entries = new Queue<Entry>();
   #length = 0;
 
   constructor(lengthMax: number = LENGTH_MAX) {
@@ -39,19 +41,18 @@ export class ProgramCache {
     const length = OVERHEAD_LENGTH + codeLength;
     if (length > this.#lengthMax) return false;
     this.#shrinkTo(this.#lengthMax - length);
-    this.#entries.add({ owner: new WeakRef(owner), length });
+    this.#entries.push({ owner: new WeakRef(owner), length });
     this.#length += length;
     return true;
   }
 
   #shrinkTo(length: number): void {
-    for (const entry of this.#entries) {
-      if (this.#length <= length) return;
-      this.#entries.delete(entry);
+    while (this.#length > length) {
+      const entry = this.#entries.shift();
       const owner = entry.owner.deref();
       if (owner?.isUsed) {
         owner.isUsed = false;
-        this.#entries.add(entry);
+        this.#entries.push(entry);
       } else {
         owner?.evict();
         this.#length -= entry.length;

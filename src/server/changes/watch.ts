@@ -3,6 +3,7 @@
  * concerned are marked.
  */
 
+import { LinkedMap } from "../../base/linked_map.ts";
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
 import type { Client, WatchedKey } from "../../framework/client.ts";
 import type { WatchControl } from "../../framework/services.ts";
@@ -25,11 +26,8 @@ export class Watches implements WatchControl, KeyListener {
   readonly #keys: ChangeLog;
   readonly #outcomes: Outcomes;
   readonly #retain: (bytes: number) => void;
-  /**
-   * The watchers by database and key. A map is dropped instead of losing its last entry,
-   * because V8 would allocate it anew, at several times the cost of a WATCH.
-   */
-  readonly #databases: (Map<string, Watchers> | undefined)[] = [];
+  /** The watchers by database and key. */
+  readonly #databases: (LinkedMap<Watchers> | undefined)[] = [];
   #keyCount = 0;
 
   /** `retain` counts the memory of watched keys; negative when they are released. */
@@ -64,7 +62,7 @@ export class Watches implements WatchControl, KeyListener {
       watchers.set(client, watched);
       return;
     }
-    const byKey = this.#databases[db] ??= new Map<string, Watchers>();
+    const byKey = this.#databases[db] ??= new LinkedMap(this.#core.hashSeed);
     byKey.set(key, new Map<Client, WatchedKey>().set(client, watched));
     this.#keys.interest.countKey(key, 1);
     if (++this.#keyCount === 1) this.#keys.add(this);
@@ -87,13 +85,12 @@ export class Watches implements WatchControl, KeyListener {
     }
     this.#keyCount--;
     this.#keys.interest.countKey(key, -1);
-    if (byKey.size > 1) byKey.delete(key);
-    else this.#databases[db] = undefined;
+    byKey.delete(key);
   }
 
   /** The watchers of all keys, as a copy. */
   #allWatchers(): Watchers[] {
-    return this.#databases.flatMap((byKey) => [...byKey?.values() ?? []]);
+    return this.#databases.flatMap((byKey) => byKey?.values() ?? []);
   }
 
   #count(client: Client, bytes: number): void {

@@ -538,8 +538,8 @@ function mayListen(client: Client, left: readonly Pattern[]): boolean {
   const { subscriptions } = client;
   if (subscriptions === undefined) return true;
   const { channels, shardChannels, patterns } = subscriptions;
-  return [...patterns].every((one) => allowsChannel(left, one, true)) &&
-    [...channels, ...shardChannels].every((one) =>
+  return patterns.keys().every((one) => allowsChannel(left, one, true)) &&
+    [...channels.keys(), ...shardChannels.keys()].every((one) =>
       allowsChannel(left, one, false)
     );
 }

@@ -26,6 +26,7 @@ import {
   COUNTED,
   INTEREST_KINDS,
   type InterestKind,
+  type InterestMaps,
   interestMaps,
   mayHearNotifications,
 } from "../interests.ts";
@@ -52,7 +53,7 @@ export class ClusterEvents
   /** This node's own notifications, on their way to its covered subscribers. */
   readonly #notifications: Notifications;
   readonly #inbox = new Inbox();
-  #interests = interestMaps<Set<Subscriber>>();
+  #interests: InterestMaps<Set<Subscriber>>;
   /** Changes of the interests that the feeds have not been given. */
   #unsent: Uint8Array[] = [];
   /** Resolves when the other nodes know the latest change; undefined when they do. */
@@ -72,6 +73,7 @@ export class ClusterEvents
   constructor(server: Server, links: Links, view: ClusterView) {
     const { config, pubsub, tracking } = server;
     this.#server = server;
+    this.#interests = interestMaps(server.core.hashSeed);
     this.#links = links;
     this.#view = view;
     this.#local = new LocalEvents(
@@ -209,11 +211,11 @@ export class ClusterEvents
       }
     }
     this.#unsent.push(this.#classesFrame());
-    this.#interests = interestMaps();
+    this.#interests = interestMaps(this.#server.core.hashSeed);
     for (const client of clients.all()) {
       if (client.tracking !== undefined) this.onTracking(client, true);
       for (const kind of ["channels", "patterns", "shardChannels"] as const) {
-        for (const name of client.subscriptions?.[kind] ?? []) {
+        for (const name of client.subscriptions?.[kind].keys() ?? []) {
           this.onSubscription(client, kind, name, true);
         }
       }
@@ -290,7 +292,7 @@ export class ClusterEvents
       interests: () => [
         this.#classesFrame(),
         ...INTEREST_KINDS.flatMap((kind) =>
-          [...this.#interests[kind]].map(([name, { size }]) =>
+          this.#interests[kind].entries().map(([name, { size }]) =>
             frameOf([kind, name, String(size)])
           )
         ),

@@ -113,7 +113,9 @@ export class LocalEvents implements FeedOwner, EventListener, KeyListener {
     const name = channel();
     let count = this.subscriberCount("countedChannels", name);
     for (const { interests } of this.#feeds) {
-      for (const [pattern, subscribers] of interests.countedPatterns) {
+      for (
+        const [pattern, subscribers] of interests.countedPatterns.entries()
+      ) {
         if (globMatches(pattern, name)) count += subscribers;
       }
     }

@@ -1,5 +1,7 @@
 /** The source's end of a feed (../frame_stream.ts): another node's interests, and its queue. */
 
+import { LinkedMap } from "../../../base/linked_map.ts";
+import { Queue } from "../../../base/queue.ts";
 import { FEED_BYTES_MAX, RETAINED_NAME_BYTES } from "../../../base/limits.ts";
 import { globMatches } from "../../../config/mod.ts";
 import { type EventSource, Notifications } from "../../../pubsub/mod.ts";
@@ -7,7 +9,11 @@ import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import { FrameError } from "../../bus/frame_reader.ts";
 import { frameOf, type Part } from "../../../base/resp/encoder.ts";
 import { FrameStream } from "../frame_stream.ts";
-import { INTEREST_KINDS, interestMaps } from "../interests.ts";
+import {
+  INTEREST_KINDS,
+  type InterestMaps,
+  interestMaps,
+} from "../interests.ts";
 import type { Server } from "../../../server/server.ts";
 
 /** The node's side of all outgoing feeds. */
@@ -35,18 +41,18 @@ interface Batch {
 export class OutgoingFeed implements FlowEvents {
   readonly node: string;
   /** The numbers of the other node's clients, by the name that they listen to. */
-  readonly interests = interestMaps<number>();
+  readonly interests: InterestMaps<number>;
   readonly #server: Server;
   readonly #owner: FeedOwner;
   readonly #stream: FrameStream;
   readonly #notifications: Notifications;
   /** Keys whose next change is reported, the oldest first. */
-  readonly #tracked = new Set<string>();
+  readonly #tracked: LinkedMap<true>;
   #trackedBytes = 0;
   #hasTracked = false;
   #queue: Queued[] = [];
   /** Unsent batches, oldest first. */
-  readonly #batches = new Set<Batch>();
+  readonly #batches = new Queue<Batch>();
   /** Bytes of the queue and of the batches. */
   #queuedBytes = 0;
 
@@ -60,6 +66,8 @@ export class OutgoingFeed implements FlowEvents {
     this.#owner = owner;
     this.#stream = new FrameStream(flow);
     this.node = node;
+    this.interests = interestMaps(server.core.hashSeed);
+    this.#tracked = new LinkedMap(server.core.hashSeed);
     const { channels, patterns } = this.interests;
     this.#notifications = new Notifications(owner, {
       get clientCount() {
@@ -111,7 +119,7 @@ export class OutgoingFeed implements FlowEvents {
 
   /** Gives up the tracked keys that this node does not serve any more. */
   dropUnserved(): void {
-    for (const key of this.#tracked) {
+    for (const key of this.#tracked.keys()) {
       if (!this.#owner.serves(key)) this.#drop(key);
     }
   }
@@ -119,14 +127,13 @@ export class OutgoingFeed implements FlowEvents {
   #track(key: string): void {
     if (!this.#owner.serves(key)) return this.send(["gone", key]);
     if (this.#tracked.has(key)) return;
-    this.#tracked.add(key);
+    this.#tracked.set(key, true);
     this.#countTracked(key.length + RETAINED_NAME_BYTES);
     const keysMax = this.#server.config.values.trackingTableMaxKeys || Infinity;
     while (
       this.#tracked.size > keysMax || this.#trackedBytes > FEED_BYTES_MAX
     ) {
-      const [oldest] = this.#tracked;
-      this.#drop(oldest);
+      this.#drop(this.#tracked.oldest!);
     }
     if (this.#hasTracked) return;
     this.#hasTracked = true;
@@ -176,7 +183,7 @@ export class OutgoingFeed implements FlowEvents {
     const frames = this.#queue;
     this.#queue = [];
     const batch: Batch = { frames, kept: undefined };
-    this.#batches.add(batch);
+    this.#batches.push(batch);
     const keep = (kept: readonly Queued[]): void => {
       batch.kept = kept;
       this.#sendBatches();
@@ -190,10 +197,10 @@ export class OutgoingFeed implements FlowEvents {
 
   /** Sends batches in order, up to the first that still waits at the gate. */
   #sendBatches(): void {
-    for (const batch of this.#batches) {
-      const { frames, kept } = batch;
+    while (!this.#batches.isEmpty) {
+      const { frames, kept } = this.#batches.first!;
       if (kept === undefined) return;
-      this.#batches.delete(batch);
+      this.#batches.shift();
       for (const { bytes } of frames) this.#queuedBytes -= bytes.length;
       if (!this.isEnded) this.#stream.write(kept.map(({ bytes }) => bytes));
     }

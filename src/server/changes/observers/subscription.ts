@@ -1,5 +1,6 @@
 /** One observer's subscription: its filter in the core, its backfill and its failed keys. */
 
+import { LinkedMap } from "../../../base/linked_map.ts";
 import {
   OBSERVER_FAILED_KEYS_MAX,
   OBSERVER_RETRY_MS,
@@ -79,7 +80,7 @@ export class Subscription {
   /** The last backfill; undefined if none was needed. */
   #backfill: Backfill | undefined = undefined;
   /** Keys whose last report failed. */
-  readonly #failed = new Set<string>();
+  readonly #failed: LinkedMap<true>;
   /** The last failure, until `noteRecovery` finds the observer complete. */
   #failure: ObserverFailure | undefined = undefined;
   /** Whether the observer had each key before a change that may be rolled back. */
@@ -99,6 +100,7 @@ export class Subscription {
     assertValid(selection, services.keyspace.databases);
     this.name = name;
     this.#services = services;
+    this.#failed = new LinkedMap(services.core.hashSeed);
     this.#selection = selection;
     this.#observer = observer;
     this.#address = createFilter(services.core, id, selection);
@@ -202,7 +204,8 @@ export class Subscription {
 
   #retryLater(key: string): void {
     if (this.#failed.size === 0) this.#retryKeysMs = this.#retryMs();
-    if (this.#failed.add(key).size <= OBSERVER_FAILED_KEYS_MAX) return;
+    this.#failed.set(key, true);
+    if (this.#failed.size <= OBSERVER_FAILED_KEYS_MAX) return;
     this.#empty();
     this.#startBackfill();
   }
@@ -220,12 +223,12 @@ export class Subscription {
   retryFailed(nowMs: number, drain: () => void): boolean {
     if (this.#failed.size === 0 || nowMs < this.#retryKeysMs) return false;
     const { core } = this.#services;
-    const [key] = this.#failed;
+    const key = this.#failed.oldest!;
     const ptr = core.putText(key);
     if (ptr !== 0) core.x.observedAppend(this.#address, ptr, key.length);
     drain();
     if (!this.#failed.delete(key)) return true;
-    this.#failed.add(key);
+    this.#failed.set(key, true);
     this.#retryKeysMs = this.#retryMs();
     return false;
   }
