@@ -1,6 +1,6 @@
 /** The loops of `pairs`. */
 
-import { entry, spend, Table } from "../lua/mod.ts";
+import { EMPTY, entry, spend, Table } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
 
 /**
@@ -46,8 +46,15 @@ export class Traversal {
     const order = this.#table.nodeOrder();
     this.#order ??= order;
     if (order !== this.#order) return this.#search();
+    // A new key may have displaced the last one.
+    if (
+      this.#position > 0 && nodes.keys[order[this.#position - 1]] !== this.key
+    ) {
+      return this.#search();
+    }
     while (this.#position < order.length) {
       const place = order[this.#position++];
+      if (place === EMPTY) continue;
       const value = nodes.values[place];
       if (value === undefined) {
         spend(1);

@@ -13,7 +13,8 @@
 /** A value, neither nil nor NaN. */
 export type Key = unknown;
 
-const EMPTY = -1;
+/** Stands for a place that no key has. */
+export const EMPTY = -1;
 
 /** Keys in the order in which they came. */
 export interface Keys {
@@ -37,6 +38,18 @@ export class Layout {
   /** Where the key in a place belongs, and the place of the next key that belongs there, or -1. */
   readonly #mains: number[] = [];
   readonly #nexts: number[] = [];
+  /** The inverse of `there`. */
+  readonly #positions: number[] = [];
+
+  /** The keys in the order of traversal, with {@linkcode EMPTY} between them. It follows additions. */
+  get places(): readonly number[] {
+    return this.#there;
+  }
+
+  /** The index of a key in `places`. */
+  positionOf(key: number): number {
+    return this.#positions[key];
+  }
 
   /**
    * That of `nodes`, whose keys came in their order, when there were
@@ -69,6 +82,7 @@ export class Layout {
       this.#there[index] = EMPTY;
       this.#mains[index] = 0;
       this.#nexts[index] = -1;
+      this.#positions[index] = 0;
     }
   }
 
@@ -115,6 +129,7 @@ export class Layout {
 
   #put(index: number, key: number, main: number, next: number): void {
     this.#there[index] = key;
+    this.#positions[key] = index;
     this.#mains[index] = main;
     this.#nexts[index] = next;
   }
@@ -130,9 +145,10 @@ export class Layout {
 
   copy(): Layout {
     const copy = new Layout();
-    copy.#size = this.#size;
+    copy.#clear(this.#size);
     copy.#free = this.#free;
     for (let index = 0; index < this.#size; index++) {
+      if (this.#there[index] === EMPTY) continue;
       const [main, next] = [this.#mains[index], this.#nexts[index]];
       copy.#put(index, this.#there[index], main, next);
     }
@@ -142,13 +158,17 @@ export class Layout {
 
 /** Used again and again: most orders are made once, of few keys. */
 const scratch = new Layout();
+/** It never shrinks, so it is not used for more places than this. */
+const SCRATCH_PLACES_MAX = 1024;
 
 /** Places of the keys of `nodes` in the order of traversal: see {@linkcode Layout.fill}. */
 export function orderOfNodes(nodes: Keys, firstCapacity: number): number[] {
   if (nodes.size === 0) return [];
   if (nodes.size === 1) return [0];
-  scratch.fill(nodes, firstCapacity);
-  return scratch.order();
+  const isSmall = Math.max(nodes.size, firstCapacity) <= SCRATCH_PLACES_MAX;
+  const layout = isSmall ? scratch : new Layout();
+  layout.fill(nodes, firstCapacity);
+  return layout.order();
 }
 
 /** Where a key belongs among `size` (a power of two) places. */

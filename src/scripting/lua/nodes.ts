@@ -10,6 +10,8 @@ import { NO_KEYS, type SharedKeys } from "./shared_keys.ts";
 
 /** More keys than this are found by a `Map`. */
 const SEARCHED_MAX = 8;
+/** V8 has no larger maps. */
+export const NODES_MAX = 2 ** 24;
 
 /** See the top of the file. Places are those of the arrays; -1: there is none. */
 export class Nodes {
@@ -100,8 +102,11 @@ export class Nodes {
     if (place >= this.keys.length) this.#growKeys(place);
     (this.keys as Key[])[place] = key;
     this.values[place] = value;
-    if (this.#places !== null) this.#places.set(key, place);
-    else if (this.size > SEARCHED_MAX) this.#findByMap();
+    // A new map sheds the keys that have been removed.
+    const mappedMax = Math.min(2 * this.size, NODES_MAX);
+    if (this.#places !== null && this.#places.size < mappedMax) {
+      this.#places.set(key, place);
+    } else if (this.size > SEARCHED_MAX) this.#findByMap();
   }
 
   #findByMap(): void {
@@ -113,7 +118,8 @@ export class Nodes {
   remove(place: number): void {
     this.keepKeys();
     this.#free = place;
-    this.#places?.delete(this.keys[place]);
+    // In a `Map`, a key that is deleted and set again and again would get ever slower.
+    this.#places?.set(this.keys[place], -1);
   }
 
   #growKeys(size: number): void {

@@ -46,3 +46,21 @@ export class LuaClosure {
     this.nupvalues = upvals.length;
   }
 }
+
+/** Bytes of V8's heap that the parts of a compiled function take, about. */
+const PROTO_BYTES = 1400;
+const CONSTANT_BYTES = 80;
+const OPERAND_NAME_BYTES = 100;
+
+/** Memory of the compiled functions of a closure's chunk, about. */
+export function chunkBytes({ p }: LuaClosure): number {
+  let bytes = 0;
+  for (const { code, k, lines, operandNames } of p.chunk) {
+    bytes += PROTO_BYTES + code.byteLength + lines.byteLength +
+      OPERAND_NAME_BYTES * operandNames.size;
+    for (const { value } of k) {
+      bytes += CONSTANT_BYTES + (typeof value === "string" ? value.length : 0);
+    }
+  }
+  return bytes;
+}

@@ -14,8 +14,8 @@
  */
 
 import { allocate, announceText, HeapFull, spend } from "./meter.ts";
-import { type Key, Layout, orderOfNodes } from "./node_order.ts";
-import { Nodes } from "./nodes.ts";
+import { EMPTY, type Key, Layout, orderOfNodes } from "./node_order.ts";
+import { Nodes, NODES_MAX } from "./nodes.ts";
 import { newItems, NO_ITEMS, ofOneKind } from "./items.ts";
 import { type SharedKeys, sharedKeysOf } from "./shared_keys.ts";
 import {
@@ -30,8 +30,6 @@ import {
 } from "./table_sizes.ts";
 import { type Order, type Plan, type Shape, shapeOf } from "./shapes.ts";
 
-/** V8 has no larger maps. */
-const NODES_MAX = 2 ** 24;
 /** Bytes of V8's heap that a value in each part takes, with what finds it. */
 const ITEM_BYTES = 64;
 const NODE_BYTES = 160;
@@ -39,6 +37,8 @@ const NODE_BYTES = 160;
 const ORDER_BYTES = 64;
 /** Steps that finding its place counts for. */
 const ORDER_STEPS = 16;
+/** A traversal of more nodes keeps their layout, which further keys then update. */
+const REORDERED_MAX = 32;
 /** A table that gets a field most likely gets others. */
 const FIELDS_MIN = 4;
 /** Empty slots that a step of a traversal may pass for nothing. */
@@ -65,8 +65,6 @@ export class Table {
   isReadOnly = false;
   /** Places of `nodes` in the order of traversal; made when one begins. */
   #order: readonly number[] | null = null;
-  /** Where each place is in `order`. */
-  #positions: number[] | null = null;
   /** The capacity from which `nodes` has grown by doubling to what it is. */
   firstCapacity = 0;
 
@@ -186,7 +184,7 @@ export class Table {
 
   /** Whether values in `nodes` have become nil. */
   #hasDead = false;
-  /** Which key is where, once it depends on when keys died. */
+  /** Which key is where, once it depends on when keys died, or many are traversed. */
   #layout: Layout | null = null;
   /** Whether other tables have the same layout, which must not be changed then. */
   #sharesLayout = false;
@@ -426,11 +424,17 @@ export class Table {
     const nodes = this.nodes!;
     if (this.#layout === null) {
       if (!this.#hasDead) return nodes.size < this.nodeCapacity;
-      this.#layout = new Layout();
-      this.#layout.fill(nodes, this.firstCapacity);
+      this.#layout = this.#newLayout();
     } else if (this.#sharesLayout) this.#layout = this.#layout.copy();
     this.#sharesLayout = false;
     return this.#layout.add(key, nodes);
+  }
+
+  #newLayout(): Layout {
+    const layout = new Layout();
+    layout.fill(this.nodes!, this.firstCapacity);
+    this.#sharesLayout = false;
+    return layout;
   }
 
   /** Makes room for one more key, and moves to the array part what may be there. */
@@ -616,7 +620,7 @@ export class Table {
     const order = this.nodeOrder();
     for (const first = position; position < order.length; position++) {
       const place = order[position];
-      const value = nodes.values[place];
+      const value = place === EMPTY ? undefined : nodes.values[place];
       if (value === undefined) continue;
       if (position - first > SKIPPED_MAX) spend((position - first) * 4);
       entry.key = nodes.keys[place];
@@ -640,30 +644,22 @@ export class Table {
     const place = nodes.placeOf(key);
     if (place < 0) return undefined;
     const order = this.nodeOrder();
-    if (this.#positions === null) {
-      this.#positions = [];
-      for (let index = 0; index < order.length; index++) {
-        this.#positions.push(0);
-      }
-      for (let index = 0; index < order.length; index++) {
-        this.#positions[order[index]] = index;
-      }
-    }
-    return this.#positions[place];
+    return this.#layout?.positionOf(place) ?? order.indexOf(place);
   }
 
-  /** Places of `nodes`, which there are, in the order of traversal. */
+  /** Places of `nodes`, which there are, in the order of traversal. Some may be `EMPTY`. */
   nodeOrder(): readonly number[] {
-    return this.#order ?? this.#makeOrder();
+    return this.#order ??= this.#layout?.places ?? this.#makeOrder();
   }
 
   #makeOrder(): readonly number[] {
-    const { size } = this.nodes!;
+    const { shared, size } = this.nodes!;
     allocate(size * ORDER_BYTES);
     spend(size * ORDER_STEPS);
-    this.#positions = null;
-    this.#lastPosition = 0;
-    return this.#order = this.#orderOf(this.nodes!);
+    // `addField` adds shared keys without the layout.
+    return size <= REORDERED_MAX || shared !== null
+      ? this.#orderOf(this.nodes!)
+      : (this.#layout = this.#newLayout()).places;
   }
 
   #orderOf(nodes: Nodes): readonly number[] {
