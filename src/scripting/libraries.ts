@@ -6,8 +6,8 @@ import { latin1FromBytes } from "./lua/mod.ts";
 import type { Runnable } from "./runnable.ts";
 import { isTextAt } from "../base/latin1.ts";
 
-/** Bytes a library or function takes besides its text, about. */
-const OBJECT_BYTES = 128;
+/** Bytes a library or function takes besides its text and compiled code, about. */
+const OBJECT_BYTES = 600;
 
 /** A function of a library. */
 export interface LibraryFunction extends Runnable {
@@ -20,12 +20,14 @@ export interface Library {
   readonly name: string;
   readonly engine: "LUA";
   readonly code: Uint8Array<ArrayBuffer>;
+  /** Memory of its compiled code, about. It stays compiled, because its variables hold state. */
+  readonly compiledBytes: number;
   /** By name, as they were registered. */
   readonly functions: ReadonlyMap<string, LibraryFunction>;
 }
 
-function bytesOf({ name, code, functions }: Library): number {
-  let bytes = OBJECT_BYTES + name.length + code.length;
+function bytesOf({ name, code, compiledBytes, functions }: Library): number {
+  let bytes = OBJECT_BYTES + name.length + code.length + compiledBytes;
   for (const { name, description } of functions.values()) {
     bytes += OBJECT_BYTES + 2 * name.length + (description?.length ?? 0);
   }
@@ -40,6 +42,17 @@ export class Libraries {
   /** The one found last, as long as it is there. */
   #last: LibraryFunction | undefined = undefined;
   #bytes = 0;
+  readonly #onBytes: (bytes: number) => void;
+
+  /** @param onBytes is told by how much the memory of the libraries grows or shrinks */
+  constructor(onBytes: (bytes: number) => void = () => {}) {
+    this.#onBytes = onBytes;
+  }
+
+  #count(bytes: number): void {
+    this.#bytes += bytes;
+    this.#onBytes(bytes);
+  }
 
   get count(): number {
     return this.#libraries.size;
@@ -87,7 +100,7 @@ export class Libraries {
     if (library === undefined) return false;
     this.#last = undefined;
     this.#libraries.delete(name);
-    this.#bytes -= bytesOf(library);
+    this.#count(-bytesOf(library));
     for (const functionName of library.functions.keys()) {
       this.#functions.delete(lowerCase(functionName));
     }
@@ -98,7 +111,7 @@ export class Libraries {
     this.#last = undefined;
     this.#libraries.clear();
     this.#functions.clear();
-    this.#bytes = 0;
+    this.#count(-this.#bytes);
   }
 
   /**
@@ -120,7 +133,7 @@ export class Libraries {
 
   #link(library: Library): void {
     this.#libraries.set(library.name, library);
-    this.#bytes += bytesOf(library);
+    this.#count(bytesOf(library));
     for (const [name, one] of library.functions) {
       this.#functions.set(lowerCase(name), one);
     }

@@ -14,6 +14,7 @@ import {
 import {
   argument,
   argumentCount,
+  chunkBytes,
   entry,
   load,
   LUA_TSTRING,
@@ -107,15 +108,24 @@ export class LibraryLoader {
     const luaCode = code.subarray(codeStart);
     this.#registering = { code: luaCode, functions };
     this.#show(this.#loadGlobals);
-    const error = this.#run(luaCode, timeoutMs);
+    const ran = this.#run(luaCode, timeoutMs);
     this.#show(this.machine.globals);
     this.#registering = undefined;
-    if (error !== undefined) return { error };
+    if ("error" in ran) return ran;
     if (functions.size === 0) return { error: "No functions registered" };
-    return { name, engine: "LUA", code, functions };
+    return {
+      name,
+      engine: "LUA",
+      code,
+      compiledBytes: ran.compiledBytes,
+      functions,
+    };
   }
 
-  #run(code: Uint8Array, timeoutMs: number): string | undefined {
+  #run(
+    code: Uint8Array,
+    timeoutMs: number,
+  ): Pick<Library, "compiledBytes"> | Problem {
     const { machine } = this;
     const compiled = load(
       machine.state,
@@ -124,7 +134,7 @@ export class LibraryLoader {
       this.#empty,
     );
     if ("error" in compiled) {
-      return `Error compiling function: ${compiled.error}`;
+      return { error: `Error compiling function: ${compiled.error}` };
     }
     const { monotonicMs } = this.#environment;
     const endMs = timeoutMs === 0 ? Infinity : monotonicMs() + timeoutMs;
@@ -133,9 +143,11 @@ export class LibraryLoader {
       isLate = monotonicMs() > endMs;
       return isLate ? { error: TIMEOUT } : "continue";
     });
-    if (thrown === undefined) return undefined;
+    if (thrown === undefined) {
+      return { compiledBytes: chunkBytes(compiled.closure) };
+    }
     const message = isLate ? `ERR ${TIMEOUT}` : messageOf(thrown);
-    return `Error registering functions: ${message}`;
+    return { error: `Error registering functions: ${message}` };
   }
 
   // -------------------------------------------------- redis.register_function

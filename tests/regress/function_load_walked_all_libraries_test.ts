@@ -7,6 +7,7 @@ function library(name: string, size: number, onRead = () => {}): Library {
   return {
     name,
     engine: "LUA",
+    compiledBytes: 0,
     functions: new Map(),
     get code() {
       onRead();

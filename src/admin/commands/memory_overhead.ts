@@ -36,7 +36,7 @@ export interface MemoryOverhead {
   /** Tables being left by resizing, and how many databases resize. */
   readonly rehashing: number;
   readonly rehashingCount: number;
-  /** Start-up, clients' part in the core, the replication stream, tables. */
+  /** Start-up, clients' part in the core, the replication stream, tables, scripts. */
   readonly overhead: number;
   /** The rest: keys and values, and what working areas of the core grew by. */
   readonly dataset: number;
@@ -92,7 +92,8 @@ export function memoryOverhead(services: Services): MemoryOverhead {
       databases.push({ db, main, expires, blessed });
     }
   }
-  const overhead = startup + clientCoreBytes + stream + tables;
+  const overhead = startup + clientCoreBytes + stream + tables +
+    (services.scripting?.codeBytes ?? 0);
   const net = Math.max(1, used - startup);
   const dataset = Math.max(0, used - overhead);
   const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes() +

@@ -122,9 +122,10 @@ function evalHandler(
   const keyCount = keyCountOrReply(call);
   if (keyCount === undefined) return;
   const ptr = call.argPtr(1);
-  const script = isDigest
+  const cached = isDigest
     ? scripting.find(ptr)
     : scripting.load(ptr, call.argLength(1), false);
+  const script = typeof cached === "object" ? cached.runnable() : cached;
   if (script === undefined) {
     const forwarding = call.canBlock
       ? call.services.cluster?.forwarding

@@ -9,9 +9,11 @@ import type { ScriptNaming } from "../../framework/traits.ts";
 /** A script that takes more steps need not take as long as it usually does. */
 const SHORT_STEPS = 20_000;
 
+type Timed = Readonly<Pick<Runnable, "microseconds">>;
+
 /** See the top of the file. All times are in microseconds. */
 export class ScriptTimes {
-  readonly #named: (naming: ScriptNaming) => Runnable | undefined;
+  readonly #named: (naming: ScriptNaming) => Timed | undefined;
   /** The script that runs, or has run last. */
   #script: Runnable | undefined = undefined;
   #steps = 0;
@@ -20,7 +22,7 @@ export class ScriptTimes {
   #isLong = false;
 
   /** @param named gives the script that the command in the current frame names */
-  constructor(named: (naming: ScriptNaming) => Runnable | undefined) {
+  constructor(named: (naming: ScriptNaming) => Timed | undefined) {
     this.#named = named;
   }
 

@@ -89,7 +89,7 @@ export interface ScriptFigures {
 
 /** Scripts and functions. Errors are texts with their code. */
 export class Scripting implements ScriptRunner {
-  readonly libraries = new Libraries();
+  readonly libraries: Libraries;
   readonly times: ScriptTimes;
   readonly #server: Server;
   readonly #machineParts: MachineParts;
@@ -108,6 +108,7 @@ export class Scripting implements ScriptRunner {
   constructor(server: Server) {
     this.#server = server;
     const { core } = server;
+    this.libraries = new Libraries((bytes) => core.x.memoryExternal(bytes));
     this.times = new ScriptTimes((naming) => this.#named(naming));
     this.#writer = new ArgumentWriter(core);
     this.#machineParts = {
@@ -152,10 +153,10 @@ export class Scripting implements ScriptRunner {
   }
 
   /**
-   * The script of a text, compiled and cached; an error if it is wrong. Only if
+   * The script of a text, checked and cached; an error if it is wrong. Only if
    * it is to last, it stays until all are forgotten.
    */
-  load(ptr: number, length: number, isLasting: boolean): Runnable | string {
+  load(ptr: number, length: number, isLasting: boolean): CachedScript | string {
     const scripts = this.#evalScripts;
     const script = scripts.load(ptr, length, isLasting);
     this.#server.stats.evictedScripts += scripts.makeRoom();
@@ -164,6 +165,7 @@ export class Scripting implements ScriptRunner {
 
   /** Forgets all scripts. */
   flushScripts(): void {
+    this.#scripts?.release();
     this.#machine = undefined;
     this.#scripts = undefined;
   }
@@ -182,7 +184,7 @@ export class Scripting implements ScriptRunner {
   }
 
   /** The script or function that the command in the current frame names, if there is one. */
-  #named(naming: ScriptNaming): Runnable | undefined {
+  #named(naming: ScriptNaming): CachedScript | Runnable | undefined {
     const { core } = this.#server;
     const ptr = core.argPtr(1) >>> 0;
     const length = core.argLength(1) >>> 0;
@@ -678,7 +680,9 @@ export class Scripting implements ScriptRunner {
       scripts: this.#scripts?.count ?? 0,
       libraries: this.libraries.count,
       functions: this.libraries.functionCount,
-      evalMachineBytes: this.#machine === undefined ? 0 : MACHINE_BYTES,
+      evalMachineBytes: this.#scripts === undefined
+        ? 0
+        : MACHINE_BYTES + this.#scripts.compiledBytes,
       functionMachineBytes: this.#loader === undefined ? 0 : MACHINE_BYTES,
       scriptBytes: this.#scripts?.bytes ?? 0,
       libraryBytes: this.libraries.bytes,
