@@ -6,8 +6,10 @@ import { latin1FromBytes } from "./lua/mod.ts";
 import type { Runnable } from "./runnable.ts";
 import { isTextAt } from "../base/latin1.ts";
 
-/** Bytes a library or function takes besides its text and compiled code, about. */
-const OBJECT_BYTES = 600;
+/** Bytes that a library or function counts for besides its text. */
+const OBJECT_BYTES = 128;
+/** Further bytes that each takes once it is loaded, besides compiled code, about. */
+const LOADED_BYTES = 480;
 
 /** A function of a library. */
 export interface LibraryFunction extends Runnable {
@@ -26,8 +28,8 @@ export interface Library {
   readonly functions: ReadonlyMap<string, LibraryFunction>;
 }
 
-function bytesOf({ name, code, compiledBytes, functions }: Library): number {
-  let bytes = OBJECT_BYTES + name.length + code.length + compiledBytes;
+function bytesOf({ name, code, functions }: Library): number {
+  let bytes = OBJECT_BYTES + name.length + code.length;
   for (const { name, description } of functions.values()) {
     bytes += OBJECT_BYTES + 2 * name.length + (description?.length ?? 0);
   }
@@ -42,6 +44,7 @@ export class Libraries {
   /** The one found last, as long as it is there. */
   #last: LibraryFunction | undefined = undefined;
   #bytes = 0;
+  #sourceBytes = 0;
   readonly #onBytes: (bytes: number) => void;
 
   /** @param onBytes is told by how much the memory of the libraries grows or shrinks */
@@ -49,9 +52,19 @@ export class Libraries {
     this.#onBytes = onBytes;
   }
 
-  #count(bytes: number): void {
-    this.#bytes += bytes;
-    this.#onBytes(bytes);
+  #count(library: Library, sign: 1 | -1): void {
+    const { compiledBytes, functions } = library;
+    const sourceBytes = bytesOf(library);
+    const bytes = sourceBytes + compiledBytes +
+      LOADED_BYTES * (1 + functions.size);
+    this.#sourceBytes += sign * sourceBytes;
+    this.#bytes += sign * bytes;
+    this.#onBytes(sign * bytes);
+  }
+
+  /** `bytes` without compiled code. */
+  get sourceBytes(): number {
+    return this.#sourceBytes;
   }
 
   get count(): number {
@@ -100,7 +113,7 @@ export class Libraries {
     if (library === undefined) return false;
     this.#last = undefined;
     this.#libraries.delete(name);
-    this.#count(-bytesOf(library));
+    this.#count(library, -1);
     for (const functionName of library.functions.keys()) {
       this.#functions.delete(lowerCase(functionName));
     }
@@ -109,9 +122,9 @@ export class Libraries {
 
   clear(): void {
     this.#last = undefined;
+    for (const library of this.#libraries.values()) this.#count(library, -1);
     this.#libraries.clear();
     this.#functions.clear();
-    this.#count(-this.#bytes);
   }
 
   /**
@@ -133,7 +146,7 @@ export class Libraries {
 
   #link(library: Library): void {
     this.#libraries.set(library.name, library);
-    this.#count(bytesOf(library));
+    this.#count(library, 1);
     for (const [name, one] of library.functions) {
       this.#functions.set(lowerCase(name), one);
     }

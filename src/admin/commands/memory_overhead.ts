@@ -2,6 +2,7 @@
 
 import type { Services } from "../../framework/services.ts";
 import { Replication } from "../../replication/node/replication.ts";
+import { Scripting } from "../../scripting/node/scripting.ts";
 
 /** Tables of one database that has keys, or had some. Bytes. */
 export interface DatabaseOverhead {
@@ -92,8 +93,9 @@ export function memoryOverhead(services: Services): MemoryOverhead {
       databases.push({ db, main, expires, blessed });
     }
   }
-  const overhead = startup + clientCoreBytes + stream + tables +
-    (services.scripting?.codeBytes ?? 0);
+  const { scriptBytes, libraryBytes } = services.get(Scripting).figures;
+  const overhead = startup + clientCoreBytes + stream + tables + scriptBytes +
+    libraryBytes;
   const net = Math.max(1, used - startup);
   const dataset = Math.max(0, used - overhead);
   const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes() +

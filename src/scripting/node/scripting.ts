@@ -672,7 +672,7 @@ export class Scripting implements ScriptRunner {
   // ----------------------------------------------------------------- figures
 
   get codeBytes(): number {
-    return (this.#scripts?.bytes ?? 0) + this.libraries.bytes;
+    return (this.#scripts?.bytes ?? 0) + this.libraries.sourceBytes;
   }
 
   get figures(): ScriptFigures {

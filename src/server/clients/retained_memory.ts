@@ -17,7 +17,7 @@ import type { MemoryCheck } from "../execution/memory_check.ts";
 const ALLOWANCE_BYTES = 1024 * 1024;
 /** Share of the server's memory that may be retained for all clients together. */
 const RETAINED_SHARE = 0.5;
-/** Share that scripts and libraries may take. */
+/** Share that the texts of scripts and libraries may take; compiled, they take more. */
 const SCRIPT_SHARE = 0.25;
 /** Shorter scripts of EVAL are never refused: only the last hundreds are kept. */
 const SHORT_SCRIPT_BYTES = 16 * 1024;
