@@ -7,9 +7,18 @@ import { strict as assert } from "node:assert";
 import { existsSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import { ExpiryIndex } from "../../src/persistence/lsm/expiry_index.ts";
+import { decodeMark } from "../../src/persistence/lsm/mod.ts";
+import { timeKey } from "../../src/persistence/lsm/spaces.ts";
+import { DenoFiles } from "../../src/platform/deno/files.ts";
 import { repositoryRoot, startServer } from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { TestArchive, urlOf } from "../e2e/_backup.ts";
+import {
+  bytes,
+  indexEntries,
+  openStore,
+} from "../unit/persistence/lsm/_store.ts";
 import { readData, rewrite, startOn, until, writeData } from "./_data.ts";
 import { collectNames, type Names } from "./_names.ts";
 
@@ -76,6 +85,36 @@ for (const release of RELEASES) {
     await archive.expect(0, "restore", "--to", urlOf(server));
     assert.deepEqual(await readData(server, true), read(release, "backup"));
   });
+}
+
+for (const release of RELEASES) {
+  for (const form of ["lsm", "lsm_paged"]) {
+    const source = `${GOLDEN}/${release}/${form}/lsm`;
+    if (!existsSync(source)) continue;
+    Deno.test(`the ${form} store of ${release} sheds stale expiry entries, and no others`, async () => {
+      const directory = await temporaryDirectory();
+      await cp(source, directory, { recursive: true });
+      const store = await openStore(new DenoFiles(), {}, directory);
+      const mark = decodeMark(store.mark)!;
+      const needed = indexEntries(store);
+      assert.ok(needed.length >= 3, `${needed}`);
+      const stale = store.beginBatch(store.epoch + 1);
+      for (const entry of [...needed, "1 deleted", "1 base:text"]) {
+        const [whenMs, name] = entry.split(" ");
+        const { space } = mark.databases[0];
+        stale.put(timeKey(space, BigInt(whenMs) - 1n, bytes(name)), bytes(""));
+      }
+      await stale.commit();
+
+      const index = new ExpiryIndex(store, mark, BigInt(`0x${mark.seed}`));
+      assert.ok(index.wantsCheckpoint);
+      const batch = index.beginBatch();
+      batch.delete(bytes("\0\0\0\0unused"));
+      await batch.commit();
+      assert.deepEqual(indexEntries(store), needed);
+      await store.close();
+    });
+  }
 }
 
 Deno.test("a stream that dc183fd2 has paged takes many pending entries", async () => {

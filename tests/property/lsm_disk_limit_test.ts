@@ -181,6 +181,16 @@ Deno.test("noeviction refuses writes that add data until keys are deleted", () =
     assert.equal(await server.call("INCR", "n"), 1);
   }));
 
+Deno.test("with noeviction, a write that follows deletions waits for their space", () =>
+  simulate(async (world) => {
+    const server = await start(world, "noeviction");
+    const write = set(world, "k");
+    assert.ok(await stream(world, server, CAPACITY + 200, write) > 0);
+    await pipeline(server, 201, (i) => i < 200 ? ["DEL", `k${i}`] : write(0));
+    assert.ok(await stream(world, server, 400, set(world, "more")) > 0);
+    await pipeline(server, 2, (i) => i === 0 ? ["FLUSHALL"] : write(0));
+  }));
+
 Deno.test("volatile-ttl evicts the keys that expire first, and refuses writes when none is left", () =>
   simulate(async (world) => {
     const server = await start(world, "volatile-ttl");

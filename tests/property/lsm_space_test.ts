@@ -114,12 +114,12 @@ Deno.test("space comes back after expiry, that of the expiry index too", () =>
     await assertRests(world, server);
   }));
 
-Deno.test("the expiry index of deleted keys is dropped when their time has passed", () =>
+Deno.test("the expiry index of deleted keys is dropped long before their time", () =>
   simulate(async (world) => {
     const server = await world.start("a", LSM);
-    await fill(world, server, "EX", 120);
+    await fill(world, server, "EX", 100_000);
     await pipeline(server, KEYS, (i) => ["DEL", `k${i}`]);
-    await assertShrinks(world, server, 4096, 3 * MINUTE_MS);
+    await assertShrinks(world, server, 4096);
   }));
 
 Deno.test("space comes back after overwrites with smaller values", () =>

@@ -2,6 +2,15 @@
 
 import { LSM_BATCH_HEAD_BYTES } from "../../core/mod.ts";
 import { ENTRY_BYTES_MAX } from "./codes.ts";
+import type { State } from "./edit.ts";
+import type { StateLog } from "./state_log.ts";
+import type { TableInfo } from "./table_info.ts";
+import type {
+  BuildJob,
+  IndexJob,
+  TablesWritten,
+  TableWorker,
+} from "./table_worker.ts";
 
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -22,6 +31,31 @@ export interface Batch {
   commit(mark?: Uint8Array): Promise<void>;
   /** Gives the batch up. */
   abandon(): Promise<void>;
+}
+
+/** Maintains an index along with each part of a batch. */
+export interface IndexUpkeep {
+  /** The work for the next part, given the store before the batch; undefined if there is none. */
+  plan(state: State): IndexJob | undefined;
+  built(written: TablesWritten): void;
+}
+
+/** Has the worker write a part of a batch. The tables that it has to read stay meanwhile. */
+export async function buildPart(
+  { state, versions }: StateLog,
+  worker: TableWorker,
+  upkeep: IndexUpkeep | undefined,
+  job: BuildJob,
+): Promise<readonly TableInfo[]> {
+  const index = upkeep?.plan(state);
+  const version = index && versions.hold();
+  try {
+    const written = await worker.build({ ...job, index });
+    upkeep?.built(written);
+    return written.tables;
+  } finally {
+    if (version !== undefined) versions.release(version);
+  }
 }
 
 /** Takes full chunks of entries, as `asm/lsm/batch.ts` draws them. */

@@ -9,9 +9,18 @@ import {
   OutOfMemory,
   StoreUnreadable,
 } from "../../keyspace/mod.ts";
+import { isReadFailure } from "./errors.ts";
+import type { FreedBytes } from "./freed_bytes.ts";
 import type { Scan } from "./scan.ts";
-import { allTimesRange, successor, TIME_NAME_AT, timeOf } from "./spaces.ts";
+import {
+  allTimesRange,
+  keyOfTime,
+  successor,
+  TIME_NAME_AT,
+  timeOf,
+} from "./spaces.ts";
 import type { LsmStore } from "./store.ts";
+import { expiryOf } from "./stored_times.ts";
 
 /** Pause after there was no memory for a key. */
 const RETRY_MS = 1000;
@@ -27,6 +36,10 @@ export interface DueParts {
   readonly core: Core;
   readonly store: LsmStore;
   readonly keyspace: Keyspace;
+  /** Is given the stored bytes of expired keys. */
+  readonly freed: FreedBytes;
+  /** The hash of a name in a stored key. */
+  hash(name: Uint8Array): bigint;
   /** Called for each block of the index that is skipped. */
   onDamage(error: Error): void;
 }
@@ -49,6 +62,8 @@ export class DueKeys {
   overdueKeys: number = 0;
   /** A block of the index is being read in the background. */
   isWaiting: boolean = false;
+  /** Whether `freed` is told of expired keys, at one more lookup each. */
+  countsBytes: boolean = false;
   readonly #parts: DueParts;
   /** By database. */
   #walks: Walk[] = [];
@@ -69,6 +84,12 @@ export class DueKeys {
     this.#epoch = -1;
     this.#orphanBytes = 0;
     this.overdueKeys = 0;
+  }
+
+  /** Whether all keys in the store that were due by then have been handled. */
+  hasPassed(whenMs: number): boolean {
+    return this.#epoch === this.#parts.store.epoch && !this.isWaiting &&
+      this.#dueMs > whenMs;
   }
 
   /** Whether enough entries without a key were passed for the next checkpoint to drop them. */
@@ -186,9 +207,27 @@ export class DueKeys {
       if (entry === 0) this.#orphanBytes += indexKey.length;
       else if (walk.fetched++ === 0) walk.firstDueMs = walk.dueMs;
     }
-    if (entry !== 0 && x.isExpired(entry) !== 0 && keyspace.mayExpire(entry)) {
+    if (entry !== 0) {
+      if (x.isExpired(entry) === 0 || !keyspace.mayExpire(entry)) return;
+      if (this.countsBytes) this.#parts.freed.add(x.entryPagedBytes(entry));
       keyspace.expireEntry(db, entry);
       keyspace.stats.expiredKeysUnasked++;
+    }
+    if (this.countsBytes) this.#countBytes(indexKey);
+  }
+
+  /** Counts the stored value of a key that is gone, even if it has expired in memory. */
+  #countBytes(indexKey: Uint8Array): void {
+    const { freed, hash, onDamage, store } = this.#parts;
+    const key = keyOfTime(indexKey, hash);
+    try {
+      store.visitNow(key, (value) => {
+        if (expiryOf(value) !== timeOf(indexKey)) return;
+        freed.add(indexKey.length + key.length + value.length);
+      });
+    } catch (error) {
+      if (!isReadFailure(error)) throw error;
+      onDamage(error);
     }
   }
 }

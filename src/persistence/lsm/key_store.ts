@@ -6,13 +6,7 @@
 
 import { FileError } from "../../base/file_error.ts";
 import type { LazyPieces } from "../../base/pieces.ts";
-import {
-  type ColdStore,
-  type Core,
-  problemText,
-  VALUE_EXPIRES,
-  VALUE_HEAD_BYTES,
-} from "../../core/mod.ts";
+import { type ColdStore, type Core, problemText } from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
 import {
   FetchWouldBlock,
@@ -23,6 +17,7 @@ import { blessedKeys } from "../snapshots/blessed.ts";
 import { Checkpoint } from "./checkpoint.ts";
 import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
+import { ExpiryIndex } from "./expiry_index.ts";
 import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
 import type { OnMiss } from "./lookups.ts";
@@ -39,11 +34,12 @@ import {
   NAME_AT,
   serverKey,
   spaceRange,
-  timeKey,
+  TIME_NAME_AT,
 } from "./spaces.ts";
 import type { Batch, LsmStore } from "./store.ts";
 import { StoredKeys } from "./stored_keys.ts";
 import { LedgerWriter, readLedger } from "./stored_ledger.ts";
+import { expiryOf } from "./stored_times.ts";
 import type { LedgerEntry } from "../ledger/mod.ts";
 import type { SwapFile } from "./swap_file.ts";
 import { Victims } from "./victims.ts";
@@ -105,6 +101,7 @@ export class KeyStore implements ColdStore {
   readonly victims: Victims;
   readonly collector: PageCollector;
   readonly due: DueKeys;
+  readonly expiryIndex: ExpiryIndex;
   readonly #parts: KeyStoreParts;
   readonly #core: Core;
   readonly #seed: string;
@@ -125,8 +122,6 @@ export class KeyStore implements ColdStore {
   /** A store that has never had a search index has no key for them. */
   #mayHaveCatalog = false;
   readonly #freed = new FreedBytes();
-  /** Entries of the expiry index that the next checkpoint deletes. */
-  readonly #staleTimes: Uint8Array[] = [];
   /** The last error of the disk that was logged: reads repeat it. */
   #lastProblem = "";
   #waiters: CheckpointWaiter[] = [];
@@ -167,12 +162,6 @@ export class KeyStore implements ColdStore {
       whenSettled: parts.whenSettled,
     });
     this.observerState = new StoredObserverState(store);
-    this.due = new DueKeys({
-      core,
-      store,
-      keyspace: parts.keyspace,
-      onDamage: (error) => this.#unreadable(error),
-    });
     this.victims = new Victims({
       core,
       store,
@@ -183,8 +172,18 @@ export class KeyStore implements ColdStore {
     const mark = decodeMark(store.mark);
     this.#seed = mark?.seed ?? seed;
     this.#ledgerWriter = new LedgerWriter(store, mark?.ledger);
+    const hashSeed = BigInt(`0x${this.#seed}`);
+    this.expiryIndex = new ExpiryIndex(store, mark, hashSeed);
+    this.due = new DueKeys({
+      core,
+      store,
+      keyspace: parts.keyspace,
+      freed: this.#freed,
+      hash: (name) => store.xxh64(name, hashSeed),
+      onDamage: (error) => this.#unreadable(error),
+    });
     core.cold = this;
-    core.x.coldSeed(BigInt(`0x${this.#seed}`));
+    core.x.coldSeed(hashSeed);
     const nextSpace = mark?.nextSpace ?? 1;
     if (core.x.coldBegin(nextSpace) === 0) throw new OutOfMemory();
     this.collector = new PageCollector({
@@ -396,7 +395,7 @@ export class KeyStore implements ColdStore {
       pageFiles,
       afterWaitingEvents,
       whenSettled,
-      begin: () => this.store.beginBatch(this.store.epoch + 1),
+      begin: () => this.expiryIndex.beginBatch(),
       mark: () => this.#mark(),
       whenLogNamed: this.#parts.whenLogNamed(),
       addServer: (batch) => this.#addServer(batch),
@@ -405,6 +404,7 @@ export class KeyStore implements ColdStore {
         return steps.finally(() => this.#isStoring = false);
       },
       onStored: (mark) => {
+        this.expiryIndex.stored(mark);
         for (const waiter of waiters) waiter.stored(mark);
         return this.#onStored(mark);
       },
@@ -449,7 +449,7 @@ export class KeyStore implements ColdStore {
   /** Whether a checkpoint would delete something, even if no key has changed. */
   get hasGarbageToDelete(): boolean {
     return this.#abandoned.size > 0 || this.due.isWorthDropping ||
-      this.collector.wantsCheckpoint;
+      this.collector.wantsCheckpoint || this.expiryIndex.wantsCheckpoint;
   }
 
   /** Databases that the next checkpoint has. An estimate of 0 keys may be wrong. */
@@ -483,14 +483,13 @@ export class KeyStore implements ColdStore {
       ...x.pagedNextId() > 1 ? { nextPagedId: x.pagedNextId() } : {},
       abandoned: [...this.#abandoned, ...this.isReplacing ? spaces : []],
       isImporting: this.isImporting,
+      isIndexExact: this.expiryIndex.isExact,
     };
   }
 
   #addServer(batch: Batch): Pick<Mark, "ledger"> {
     this.#freed.seal(this.store.epoch + 1);
     this.collector.addTo(batch);
-    // These come first, so a key that is set again with the same time keeps its entry.
-    for (const key of this.#staleTimes.splice(0)) batch.delete(key);
     batch.put(LIBRARIES, joinParts(this.#parts.savedLibraries()));
     const catalog = this.#parts.savedCatalog();
     this.#mayHaveCatalog ||= catalog.length > 0;
@@ -575,7 +574,7 @@ export class KeyStore implements ColdStore {
 
   // --------------------------------------------------------------- disk space
 
-  /** The live data without evicted keys; undefined while more is about to be deleted. */
+  /** The live data without evicted and expired keys; undefined while more is about to be deleted. */
   liveBytes(): LiveBytes | undefined {
     const live = this.store.liveBytes;
     const isFlushed = this.#abandoned.size > 0 ||
@@ -584,25 +583,17 @@ export class KeyStore implements ColdStore {
       return undefined;
     }
     const freedBytes = this.#freed.after(live.epoch) * live.compression;
-    const fileBytes = Math.max(0, Math.round(live.fileBytes - freedBytes));
-    return { ...live, fileBytes };
+    // Names may compress far less than the average.
+    const staleBytes = this.expiryIndex.staleBytes *
+      Math.max(1, live.compression);
+    const fileBytes = Math.round(live.fileBytes - freedBytes - staleBytes);
+    return { ...live, fileBytes: Math.max(0, fileBytes) };
   }
 
   /** To be called when a stored key has been evicted; returns its uncompressed bytes. */
-  noteEvicted(
-    space: number,
-    { key, value, valueBytes }: Entry,
-    pagedBytes: number,
-  ): number {
+  noteEvicted({ key, value, valueBytes }: Entry, pagedBytes: number): number {
     let bytes = key.length + valueBytes + pagedBytes;
-    if ((value[1] & VALUE_EXPIRES) !== 0) {
-      // With long TTLs, the entries of evicted keys would fill the disk.
-      const whenMs = new DataView(value.buffer, value.byteOffset)
-        .getBigUint64(VALUE_HEAD_BYTES, true);
-      const time = timeKey(space, whenMs, key.subarray(NAME_AT));
-      this.#staleTimes.push(time);
-      bytes += time.length;
-    }
+    if (expiryOf(value) !== 0) bytes += TIME_NAME_AT + key.length - NAME_AT;
     this.#freed.add(bytes);
     return bytes;
   }

@@ -20,6 +20,7 @@ import {
 import { LsmCorruption } from "./errors.ts";
 import { measureGarbage } from "./garbage.ts";
 import { tableName } from "./names.ts";
+import { findStaleTimes } from "./stale_times.ts";
 import { readTableFile } from "./table_footer.ts";
 import type { TableInfo } from "./table_info.ts";
 import { TableOutput } from "./table_output.ts";
@@ -40,8 +41,8 @@ import { EMPTY_STATE } from "./edit.ts";
 const OPEN_FILES_MAX = 32;
 /** Blocks that work on tables keeps. It reads them once, so they fit the CPU's cache. */
 const CACHE_BYTES = 256 * 1024;
-/** Measuring looks keys up, and needs the filters of all of level 0 at once. */
-const MEASURE_CACHE_BYTES = 32 * 1024 * 1024;
+/** Lookups need the filters of all of level 0 at once. */
+const LOOKUP_CACHE_BYTES = 32 * 1024 * 1024;
 
 /** A table below this share of the full size is merged anyway, so that few stay small. */
 const KEPT_SHARE_MIN = 1 / 8;
@@ -71,6 +72,7 @@ export class LocalTables implements TableWorker {
     this.#pause = pause;
     this.#blocks = new BlockFiles(files, directory, core, OPEN_FILES_MAX);
     core.x.cacheSetLimit(CACHE_BYTES);
+    core.x.cacheSetDataLimit(CACHE_BYTES);
   }
 
   close(): void {
@@ -93,7 +95,17 @@ export class LocalTables implements TableWorker {
     return result;
   }
 
-  build(job: BuildJob): Promise<TablesWritten> {
+  async build(job: BuildJob): Promise<TablesWritten> {
+    const { chunks, index } = job;
+    if (index === undefined) return await this.#buildInTurn(job);
+    const { tombstones, sweptTo } = await this.#withLookups((parts) =>
+      findStaleTimes(parts, index, chunks)
+    );
+    const whole = { ...job, chunks: [...tombstones, ...chunks] };
+    return { ...await this.#buildInTurn(whole), sweptTo };
+  }
+
+  #buildInTurn(job: BuildJob): Promise<TablesWritten> {
     const bytes = Math.max(...job.chunks.map(({ length }) => length));
     return bytes > HUGE_BYTES
       ? this.#exclusively(bytes, () => this.#build(job))
@@ -228,18 +240,23 @@ export class LocalTables implements TableWorker {
     };
   }
 
-  async measure(job: MeasureJob): Promise<number> {
+  measure(job: MeasureJob): Promise<number> {
+    return this.#withLookups((parts) => measureGarbage(parts, job));
+  }
+
+  /** Runs work that looks keys up in their order, with a cache for the filters. */
+  async #withLookups<T>(work: (parts: WalkParts) => Promise<T>): Promise<T> {
     const { x } = this.#core;
     const parts = this.#walkParts();
     try {
-      return await measureGarbage({
+      return await work({
         ...parts,
         loadNeeded: () => {
           // A scrub that runs meanwhile resets the limit.
-          x.cacheSetLimit(MEASURE_CACHE_BYTES);
+          x.cacheSetLimit(LOOKUP_CACHE_BYTES);
           return parts.loadNeeded();
         },
-      }, job);
+      });
     } finally {
       x.cacheSetLimit(CACHE_BYTES);
     }

@@ -38,6 +38,8 @@ export interface Mark {
   readonly abandoned: readonly number[];
   /** Data are being taken over from a file: what is there is not all. */
   readonly isImporting: boolean;
+  /** Set if the expiry index needs no sweep for stale entries (expiry_index.ts). */
+  readonly isIndexExact?: boolean;
   /** Absent if the ledger is empty. */
   readonly ledger?: LedgerPlace;
 }

@@ -115,7 +115,11 @@ class Repair {
     });
     const levels = state.levels.with(0, [...deletions, ...state.levels[0]]);
     const counted = mark.databases.map((database) => losses.count(database));
-    const newMark = encodeMark({ ...mark, databases: counted });
+    const newMark = encodeMark({
+      ...mark,
+      databases: counted,
+      isIndexExact: false,
+    });
     await this.#commit({ ...state, levels, mark: newMark }, tables);
     const databases = counted.map(({ database, keys }, index) => ({
       database,

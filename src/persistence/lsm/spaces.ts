@@ -3,7 +3,9 @@
  * database has a space, and beside it a space of times.
  */
 
+import { keySlot } from "../../base/key_slot.ts";
 import { KEY_HEAD_BYTES, SPACE_OF_TIMES } from "../../core/mod.ts";
+import type { TableInfo } from "./table_info.ts";
 
 /** A range of keys, `to` not included. */
 export interface KeyRange {
@@ -18,6 +20,10 @@ export const TIME_NAME_AT = 12;
 const TIMES = SPACE_OF_TIMES >>> 0;
 /** Holds what belongs to no database. */
 export const SERVER_SPACE = 0;
+
+/** The start of a key that is being made. A view of each new key would allocate a buffer for it. */
+const HEAD = new Uint8Array(TIME_NAME_AT);
+const HEAD_VIEW = new DataView(HEAD.buffer);
 
 function bound(space: number): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(4);
@@ -77,12 +83,40 @@ export function timeKey(
   whenMs: bigint,
   name: Uint8Array,
 ): Uint8Array<ArrayBuffer> {
+  HEAD_VIEW.setUint32(0, space + TIMES);
+  HEAD_VIEW.setBigUint64(4, whenMs);
   const bytes = new Uint8Array(TIME_NAME_AT + name.length);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(0, space + TIMES);
-  view.setBigUint64(4, whenMs);
+  bytes.set(HEAD);
   bytes.set(name, TIME_NAME_AT);
   return bytes;
+}
+
+/** The key that an entry of the expiry index names. `hash` is XXH64 with the store's seed. */
+export function keyOfTime(
+  entry: Uint8Array,
+  hash: (name: Uint8Array) => bigint,
+): Uint8Array<ArrayBuffer> {
+  const name = entry.subarray(TIME_NAME_AT);
+  HEAD_VIEW.setUint32(0, spaceOf(entry) - TIMES);
+  HEAD_VIEW.setUint16(4, keySlot(name));
+  HEAD_VIEW.setUint32(6, Number(BigInt.asUintN(64, hash(name)) >> 32n));
+  const bytes = new Uint8Array(NAME_AT + name.length);
+  bytes.set(HEAD.subarray(0, NAME_AT));
+  bytes.set(name, NAME_AT);
+  return bytes;
+}
+
+/** The space that any key of the store begins with. */
+export function spaceOf(key: Uint8Array): number {
+  return (key[0] << 24 | key[1] << 16 | key[2] << 8 | key[3]) >>> 0;
+}
+
+/** The last space that has entries in the expiry index, which ends the store; 0 if none has. */
+export function indexedSpaceMax(tables: readonly TableInfo[]): number {
+  return tables.reduce(
+    (max, { last }) => Math.max(max, spaceOf(last) - TIMES),
+    0,
+  );
 }
 
 /** The time in a key of `allTimesRange`, milliseconds. */

@@ -14,7 +14,7 @@ import type {
 } from "../../base/interfaces.ts";
 import { type DecayingHeap, LsmCore } from "../../core/mod.ts";
 import { backUp, type HeldStore, heldStore, prepareBackup } from "./backup.ts";
-import { type Batch, Chunks } from "./batch.ts";
+import { type Batch, buildPart, Chunks, type IndexUpkeep } from "./batch.ts";
 import { BlockFiles } from "./block_files.ts";
 import { compareBytes } from "./byte_codec.ts";
 import { Compactor, type ReclaimOutcome } from "./compactor.ts";
@@ -307,6 +307,10 @@ export class LsmStore {
     return this.#core;
   }
 
+  xxh64(bytes: Uint8Array, seed: bigint): bigint {
+    return this.#core.x.xxh64(this.#core.put(bytes), bytes.length, seed);
+  }
+
   /** Sets the limits of the block cache. */
   limitCache(limits: Pick<LsmOptions, "cacheBytes" | "dataCacheBytes">): void {
     const { x } = this.#core;
@@ -335,7 +339,7 @@ export class LsmStore {
    * Begins the batch of `epoch`, which must be above all before. One at a time.
    * A drop that is made before it is committed makes it fail.
    */
-  beginBatch(epoch: number): Batch {
+  beginBatch(epoch: number, upkeep?: IndexUpkeep): Batch {
     if (this.#isBatchOpen) throw new Error("a batch is open already");
     if (epoch <= this.epoch) {
       throw new RangeError(`epoch ${epoch} is not above ${this.epoch}`);
@@ -346,14 +350,14 @@ export class LsmStore {
     const jobs: Promise<readonly TableInfo[]>[] = [];
     let waiting = 0;
     const chunks = new Chunks(batchBytes, (given) => {
-      const job = this.#tables.build({
+      const job = buildPart(this.#log, this.#tables, upkeep, {
         chunks: given,
         numbers: this.#log.takeNumbers(1),
         epoch,
         dropsApplied,
         // One table a chunk: in level 0 each costs every look-up.
         options: { blockBytes, bitsPerKey, compress, tableBytes: 0xffffffff },
-      }).then(({ tables }) => tables);
+      });
       waiting++;
       // It is awaited, and its failure met, in `commit` or `abandon`.
       job.catch(() => {}).then(() => waiting--);
@@ -517,9 +521,13 @@ export class LsmStore {
     this.#compactor.limitSpace(fileBytesMax);
   }
 
+  get tables(): readonly TableInfo[] {
+    return this.#log.state.levels.flat();
+  }
+
   /** The size of all tables. */
   get fileBytes(): number {
-    return sumBytes(this.#log.state.levels.flat());
+    return sumBytes(this.tables);
   }
 
   /** The live data; known only after `limitSpace`. */

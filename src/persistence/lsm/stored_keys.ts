@@ -4,12 +4,7 @@
  * so that a walk can go on from a number.
  */
 
-import {
-  type Core,
-  VALUE_EXPIRES,
-  VALUE_HEAD_BYTES,
-  VALUE_START_BYTES,
-} from "../../core/mod.ts";
+import { type Core, VALUE_EXPIRES, VALUE_START_BYTES } from "../../core/mod.ts";
 import type {
   FoundKeys,
   KeyFilter,
@@ -31,6 +26,7 @@ import {
   spaceRange,
 } from "./spaces.ts";
 import type { LsmStore } from "./store.ts";
+import { expiryOf } from "./stored_times.ts";
 
 /** Places are below this: 14 bits of slot, 32 of hash. */
 const PLACES = 2 ** 46;
@@ -379,13 +375,6 @@ export class StoredKeys {
     const entry = this.#next(scan);
     return entry === null ? undefined : placeOf(entry.key);
   }
-}
-
-/** When a value expires, from its beginning; 0: never. */
-function expiryOf(value: Uint8Array): number {
-  if ((value[1] & VALUE_EXPIRES) === 0) return 0;
-  const view = new DataView(value.buffer, value.byteOffset);
-  return Number(view.getBigInt64(VALUE_HEAD_BYTES, true));
 }
 
 /** The place in a key of a database. */

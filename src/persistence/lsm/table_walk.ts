@@ -21,12 +21,13 @@ export interface WalkParts {
 export function versionsOf(
   parts: WalkParts,
   levels: State["levels"],
+  drops: State["drops"] = [],
 ): Versions {
   const versions = new Versions(
     parts.core,
     ({ number }) => parts.closeTable(number),
   );
-  versions.install({ ...EMPTY_STATE, levels });
+  versions.install({ ...EMPTY_STATE, levels, drops });
   return versions;
 }
 

@@ -21,6 +21,22 @@ export interface BuildJob {
   readonly epoch: number;
   readonly dropsApplied: number;
   readonly options: TableOptions;
+  /** With it, the tables also delete stale entries of the expiry index. */
+  readonly index?: IndexJob;
+}
+
+/** The store before a batch, in which the stale entries are sought (stale_times.ts). */
+export interface IndexJob {
+  readonly levels: readonly (readonly TableInfo[])[];
+  readonly drops: readonly Drop[];
+  readonly sweep: SweepStep | undefined;
+}
+
+/** Verifies entries of the expiry index from a key on. */
+export interface SweepStep {
+  readonly from: Uint8Array;
+  /** The seed of the hash in keys. */
+  readonly seed: bigint;
 }
 
 /** Merges tables into new ones. */
@@ -44,6 +60,8 @@ export interface TablesWritten {
   readonly skipped: number;
   /** The numbers of the tables of `lowerLevel` that were not merged. */
   readonly kept: readonly number[];
+  /** Where the job's sweep continues, unless that has ended. */
+  readonly sweptTo?: Uint8Array;
 }
 
 /** Reads a table from front to back. */

@@ -5,6 +5,7 @@
  */
 
 import { EVICT_LFU, EVICT_LRU } from "../../core/mod.ts";
+import type { Obstacle } from "../../framework/wait.ts";
 import {
   evictionKind,
   OutOfMemory,
@@ -17,6 +18,7 @@ import {
   type Victim,
   type VictimPolicy,
 } from "../mod.ts";
+import { DeletionWait } from "./deletion_wait.ts";
 import type { LsmFigures } from "./figures.ts";
 import type { Reclaimer } from "./lsm_reclaim.ts";
 import type { StorageState } from "./storage_state.ts";
@@ -30,7 +32,7 @@ const COMPACT_SHARE = 0.9;
 const SLOW_SHARE = 0.95;
 /** A log of this share starts a checkpoint. */
 const LOG_SHARE = 1 / 32;
-/** Writers wait this long for the files to shrink, and are refused after that. */
+/** Writers are refused after the files have been too large this long with no garbage being removed. */
 const WAIT_MS_MAX = 30_000;
 /** While writes are refused, deletions are checkpointed at this interval. */
 const CHECKPOINT_PAUSE_MS = 1000;
@@ -53,12 +55,20 @@ export class DiskLimit {
   readonly #throttle: WriteThrottle;
   readonly #reclaimer: Reclaimer;
   readonly #needCheckpoint: () => void;
+  readonly #deletions: DeletionWait;
   #liveBytes = 0;
+  /** The epoch that `#liveBytes` is of. */
+  #liveEpoch = 0;
   #evictedKeys = 0;
   /** Whether live data exceeded their share when that was last known, and had to stay. */
   #isDataFull = false;
-  /** Since when the files have exceeded the limit, on the monotonic clock. */
+  /** Since when the files have exceeded the limit with no garbage being removed, on the monotonic clock. */
   #overSinceMs: number | undefined = undefined;
+  /** The store's count of background errors when they began to exceed it. */
+  #errorsBefore = 0;
+  /** Keys that had expired when the excess of this epoch was noticed go before any other. */
+  #excess: { readonly epoch: number; readonly noticedMs: number } | undefined =
+    undefined;
   /** The time that the search for a victim has taken so far, and when it may go on. */
   #searchMs = 0;
   #nextSearchMs = 0;
@@ -84,6 +94,7 @@ export class DiskLimit {
     this.#throttle = throttle;
     this.#reclaimer = reclaimer;
     this.#needCheckpoint = needCheckpoint;
+    this.#deletions = new DeletionWait(server, () => this.#epochOfNow());
   }
 
   get figures(): LsmFigures["disk"] {
@@ -95,13 +106,23 @@ export class DiskLimit {
     };
   }
 
-  /** To be called by the cron; true while there is more to evict. */
-  cron(isTimeUp: () => boolean): boolean {
+  /** While `isFull`: what a write waits for instead of being refused, if anything. */
+  obstacle(): Obstacle | undefined {
+    return this.#mayAwaitDeletions ? this.#deletions.obstacle() : undefined;
+  }
+
+  get #mayAwaitDeletions(): boolean {
+    return this.#isDataFull && this.#storage.appendOnly.figures.isLastRewriteOk;
+  }
+
+  /** To be called by the cron; true while there is more to evict. `mayExpire`: active expiry is on. */
+  cron(isTimeUp: () => boolean, mayExpire: boolean): boolean {
     const { followsMaster } = this.#server.state;
     const { store } = this.#keys;
     const limit = this.#storage.options.lsmMaxDisk;
     store.limitSpace(limit === 0 ? Infinity : limit * COMPACT_SHARE);
     this.#sizeAccessTable(limit);
+    this.#keys.due.countsBytes = limit !== 0;
     if (limit === 0 || followsMaster) this.#firstEpoch = undefined;
     else this.#firstEpoch ??= this.#epochOfNow();
     if (limit === 0) {
@@ -110,10 +131,12 @@ export class DiskLimit {
       this.#controlWriters(0);
       return false;
     }
-    const isBehind = this.#controlData(limit, isTimeUp);
+    const isBehind = this.#controlData(limit, isTimeUp, mayExpire);
     const share = store.fileBytes / limit;
     this.#controlWriters(followsMaster ? 0 : share);
-    this.#checkpointIfDue(limit, !isBehind && (share > 1 || this.isFull));
+    const isUrgent = share > 1 || this.isFull ||
+      share > COMPACT_SHARE && !this.#keys.expiryIndex.isExact;
+    this.#checkpointIfDue(limit, !isBehind && isUrgent);
     return isBehind;
   }
 
@@ -139,16 +162,22 @@ export class DiskLimit {
   }
 
   /** Evicts what exceeds the share of live data; true if the time was up first. */
-  #controlData(limit: number, isTimeUp: () => boolean): boolean {
-    const { config, pause, state } = this.#server;
+  #controlData(
+    limit: number,
+    isTimeUp: () => boolean,
+    mayExpire: boolean,
+  ): boolean {
+    const { config, pause, state, turns } = this.#server;
     const keys = this.#keys;
     if (state.followsMaster) this.#isDataFull = false;
     const live = keys.liveBytes();
     if (live === undefined) return false;
     this.#liveBytes = live.fileBytes;
+    this.#liveEpoch = live.epoch;
     const excessBytes = live.fileBytes - limit * DATA_SHARE;
     if (excessBytes <= 0 || state.followsMaster) {
       this.#isDataFull = false;
+      this.#excess = undefined;
       keys.victims.rest();
       return false;
     }
@@ -156,6 +185,10 @@ export class DiskLimit {
       if (keys.store.epoch < this.#firstEpoch!) this.#needCheckpoint();
       return false;
     }
+    if (this.#excess?.epoch !== live.epoch) {
+      this.#excess = { epoch: live.epoch, noticedMs: turns.nowMs };
+    }
+    if (mayExpire && !keys.due.hasPassed(this.#excess.noticedMs)) return false;
     const { maxmemoryPolicy, maxmemorySamples } = config.values;
     const how = evictionKind(maxmemoryPolicy);
     if (how === undefined) this.#isDataFull = true;
@@ -242,13 +275,17 @@ export class DiskLimit {
       keyspace.evictEntry(db, entry, config.values.lazyfreeLazyEviction);
       this.#evictedKeys++;
     }
-    return keys.noteEvicted(space, stored, pagedBytes);
+    return keys.noteEvicted(stored, pagedBytes);
   }
 
   /** Slows, stops or refuses writers, by the share of the limit that the files take. */
   #controlWriters(share: number): void {
     const nowMs = this.#server.clock.monotonicMs();
-    this.#overSinceMs = share > 1 ? this.#overSinceMs ?? nowMs : undefined;
+    if (share <= 1) this.#overSinceMs = undefined;
+    else if (this.#overSinceMs === undefined) {
+      this.#overSinceMs = nowMs;
+      this.#errorsBefore = this.#keys.store.statistics.backgroundErrors;
+    } else if (this.#isReclaiming()) this.#overSinceMs = nowMs;
     const isFull = this.#isDataFull ||
       nowMs - (this.#overSinceMs ?? nowMs) > WAIT_MS_MAX;
     if (isFull !== this.isFull) {
@@ -256,9 +293,20 @@ export class DiskLimit {
       this.#server.updateAdmission();
       if (isFull) this.#warn(nowMs);
     }
+    if (this.#mayAwaitDeletions) this.#deletions.follow(this.#liveEpoch);
+    else this.#deletions.end();
     this.#throttle.setDiskPressure(
       isFull ? 0 : Math.max(0, (share - SLOW_SHARE) / (1 - SLOW_SHARE)),
     );
+  }
+
+  /** Whether garbage is being removed, and nothing that this needs has failed. */
+  #isReclaiming(): boolean {
+    const { due, expiryIndex, store } = this.#keys;
+    const { backgroundErrors, isMerging } = store.statistics;
+    return backgroundErrors === this.#errorsBefore &&
+      this.#storage.appendOnly.figures.isLastRewriteOk &&
+      (isMerging || !expiryIndex.isExact || due.overdueKeys > 0);
   }
 
   #warn(nowMs: number): void {
@@ -275,6 +323,9 @@ export class DiskLimit {
   /** Deletions free no space before a checkpoint, and new data are not measured. */
   #checkpointIfDue(limit: number, isUrgent: boolean): void {
     const { appendOnly } = this.#storage;
+    if (this.#keys.store.epoch < (this.#deletions.epoch ?? 0)) {
+      return this.#needCheckpoint();
+    }
     if (appendOnly.isRewriting || !this.#reclaimer.hasChanges) return;
     const nowMs = this.#server.clock.monotonicMs();
     const isDue = appendOnly.figures.currentBytes > limit * LOG_SHARE ||

@@ -65,6 +65,8 @@ const LOG_SHARE = 1 / 4;
 const GRAVES_SHARE = 1 / 16;
 /** Deleted keys are in the heap, so they also keep to this share of the memory for data. */
 const GRAVES_DATA_SHARE = 1 / 4;
+/** The allocator may give deleted keys up to this multiple of their counted bytes. */
+const GRAVES_OVERHEAD = 2;
 /** Share of the memory for data that dirty pages may take before a checkpoint. */
 const DIRTY_PAGES_SHARE = 1 / 3;
 /** Share by which one command may exceed the memory for data before it evicts pages itself. */
@@ -112,6 +114,8 @@ export class LsmEngine implements StorageEngine, Engine {
   #stalls = 0;
   /** Earliest start of a checkpoint after one that failed, on the monotonic clock. */
   #retryMs = 0;
+  /** The bytes of the deleted keys that the last checkpoint began with. */
+  #leavingGravesBytes = 0;
   /** Loading may take so much memory before `makeRoom` tries again. */
   #roomBytes = 0;
   /** The memory that `makeRoom` has last set aside for indexes. */
@@ -312,6 +316,7 @@ export class LsmEngine implements StorageEngine, Engine {
   /** Begins a checkpoint: the base of the log, as it were. Throws `OutOfMemory`. */
   startCheckpoint(): BaseFile {
     this.#reclaimer.noteCheckpoint();
+    this.#leavingGravesBytes = this.#server.core.x.coldGravesBytes();
     return new BackgroundSave(
       this.#storage.snapshots.writer.saveParts(),
       this.keys.checkpoint(),
@@ -354,7 +359,7 @@ export class LsmEngine implements StorageEngine, Engine {
     this.#reclaimer.cron();
     const isExpiring = this.fetchOverdue(isTimeUp) || this.keys.due.isWaiting;
     const isCollecting = this.keys.collector.run(isTimeUp);
-    const isEvicting = this.diskLimit.cron(isTimeUp);
+    const isEvicting = this.diskLimit.cron(isTimeUp, this.#mayExpire);
     this.throttle.cron();
     // A checkpoint that was only scheduled, or was aborted, reports no end.
     if (!appendOnly.isRewriting) this.#stalled.resumeAll();
@@ -432,7 +437,7 @@ export class LsmEngine implements StorageEngine, Engine {
         maxmemorySamples,
         this.#server.turns.nowMs,
       );
-      if (result === NOBODY) return "fail";
+      if (result === NOBODY) return this.#awaitGraves(memoryMax);
       if (result === EVICTED) {
         dirtyPicks = 0;
         this.#evicted++;
@@ -451,6 +456,16 @@ export class LsmEngine implements StorageEngine, Engine {
         return x.memoryUsed() <= memoryMax ? "ok" : "running";
       }
     }
+  }
+
+  /** With no key left in memory, a checkpoint can still free the names of deleted keys. */
+  #awaitGraves(memoryMax: number): EvictionResult {
+    const { x } = this.#server.core;
+    const gravesBytes = x.coldGravesBytes() +
+      (this.#storage.appendOnly.isRewriting ? this.#leavingGravesBytes : 0);
+    const wouldFit = gravesBytes > 0 &&
+      x.memoryUsed() - GRAVES_OVERHEAD * gravesBytes <= memoryMax;
+    return wouldFit && this.#needCheckpoint() ? "stalled" : "fail";
   }
 
   /**

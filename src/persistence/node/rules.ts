@@ -40,7 +40,7 @@ export function diskRules(
       closesLane: "scripts",
       ...both((client, entry) =>
         (admission.flagsOf(client, entry) & DENYOOM) !== 0
-          ? errors.OUT_OF_DISK
+          ? storage.engine!.diskLimit.obstacle() ?? errors.OUT_OF_DISK
           : undefined
       ),
       script: (_client, { flagBits }, { allowsOom, hasWritten }) =>

@@ -3,11 +3,14 @@
 import type { Files } from "../../../../src/base/interfaces.ts";
 import { LsmCore } from "../../../../src/core/mod.ts";
 import {
+  allTimesRange,
   type Entry,
   LocalTables,
   type LsmOptions,
   LsmStore,
   type TableWorker,
+  TIME_NAME_AT,
+  timeOf,
 } from "../../../../src/persistence/lsm/mod.ts";
 
 export const DIRECTORY = "/lsm";
@@ -105,6 +108,18 @@ export async function readAll(
     if (entry === null) return entries;
     entries.push(toPair(entry));
   }
+}
+
+/** The time and the name of each entry of a server's expiry index. */
+export function indexEntries(store: LsmStore): string[] {
+  using scan = store.scan();
+  scan.seek(allTimesRange(1).from);
+  const entries: string[] = [];
+  for (let entry; (entry = scan.nextNow()) !== null;) {
+    const { key } = entry;
+    entries.push(`${timeOf(key)} ${text(key.subarray(TIME_NAME_AT))}`);
+  }
+  return entries;
 }
 
 /** Entries of a map in the order of the store. */

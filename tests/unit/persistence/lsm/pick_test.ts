@@ -3,7 +3,11 @@ import {
   EMPTY_STATE,
   type State,
 } from "../../../../src/persistence/lsm/edit.ts";
-import { pickTask, shapeOf } from "../../../../src/persistence/lsm/pick.ts";
+import {
+  pendingBytesOf,
+  pickTask,
+  shapeOf,
+} from "../../../../src/persistence/lsm/pick.ts";
 import type { TableInfo } from "../../../../src/persistence/lsm/table_info.ts";
 import { bytes, text } from "./_store.ts";
 
@@ -173,4 +177,17 @@ Deno.test("a table of which a drop hides a part is rewritten in its level", () =
   );
   assert.deepEqual(task.upper, [six[0]]);
   assert.deepEqual(task.lower, []);
+});
+
+Deno.test("the pending bytes are those that bring every level within its limit", () => {
+  const pending = (levels: Record<number, TableInfo[]>) =>
+    pendingBytesOf(state(levels), OPTIONS);
+  const level0 = (count: number) =>
+    Array.from({ length: count }, () => table("a", "z", 100));
+  const small = [table("a", "z", 900)];
+  assert.equal(pending({ 0: level0(3), 6: small }), 0);
+  assert.equal(pending({ 0: level0(4), 6: small }), 400 + 900);
+  const large = [table("a", "z", 5000)];
+  assert.equal(pending({ 5: [table("a", "z", 500)], 6: large }), 0);
+  assert.equal(pending({ 5: [table("a", "z", 1000)], 6: large }), 500 + 2500);
 });
