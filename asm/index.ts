@@ -514,12 +514,15 @@ export {
 } from "./keyspace/snapshot";
 export { replyBulkRoom } from "./resp/reply";
 export { frameRoom, scriptCall, scriptReply } from "./commands/script_call";
+export { scriptIsOverLimit } from "./commands/script_memory";
 export {
   scriptBegin, scriptDirtyRestore, scriptEffectsMark, scriptEnter, scriptLeave,
   scriptLookupsRestore, scriptMark,
 } from "./commands/script_run";
 export { rdbVerified, rdbVerifiedReset } from "./rdb/packs";
 export { undoRelease } from "./keyspace/undo_apply";
+export { effectsAreLarge } from "./keyspace/effects_log";
+export { undoCompact } from "./keyspace/undo_compact";
 export * from "./tier/exports";
 export { scratchFreeAll } from "./paged/scratch";
 export { undoResume, undoSuspend } from "./keyspace/undo";

@@ -42,6 +42,13 @@ export function bufferSetLength(buffer: u32, length: u32): void {
   store<u32>(buffer, length, 4);
 }
 
+/** Bytes that are allocated behind the end. */
+// @ts-ignore: decorator
+@inline
+export function bufferSpare(buffer: u32): u32 {
+  return load<u32>(buffer, 8) - bufferLength(buffer);
+}
+
 /** Makes room for `more` bytes behind the end; false when out of memory. */
 export function bufferReserve(buffer: u32, more: u32): bool {
   const length = bufferLength(buffer);

@@ -34,7 +34,7 @@ export const ELEMENTS_MAX: u32 = 1024;
 
 /** Database of the client being served. */
 export let laneDb: u32 = 0;
-let memoryMax: u64 = 0;
+export let memoryMax: u64 = 0;
 
 export function laneDbSet(db: u32): void {
   laneDb = db;

@@ -8,11 +8,13 @@ import {
   effectArgument,
   effectBegin,
   effectEnd,
+  effectsAreLarge,
   effectsRecording,
 } from "../keyspace/effects_log";
 import { expiryOf, isExpired, removeExpiry, setExpiry } from "../keyspace/expiry";
 import { countLookup, deleteHashed } from "../keyspace/keyspace";
 import { dirtyAdd } from "../keyspace/touched";
+import { undoOpen } from "../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { replyBulk, replyInteger, replyPong } from "../resp/reply";
 import { lookForKeys } from "./lane_ahead";
@@ -76,6 +78,8 @@ function mayRepeatKey(): bool {
 
 function laneDel(): bool {
   if (frameArgc < 2 || memoryNearLimit()) return false;
+  // The handler leaves absent keys out of a script's effect.
+  if (frameArgc > 2 && undoOpen && effectsAreLarge()) return false;
   // A key that comes again would be sought in the store after its deletion, when it is too late to give up.
   if (coldOn && mayRepeatKey() || !areLiveToWrite(1)) return false;
   let deleted: i64 = 0;

@@ -15,6 +15,7 @@ import {
 import { laneRun } from "./lane";
 import { laneCommandSet, laneHashForget } from "./lane_common";
 import { foundKernel, nameFind } from "./names";
+import { scriptMakeRoom } from "./script_memory";
 
 /** `scriptCall`: there is no such command. */
 export const SCRIPT_UNKNOWN: i32 = -1;
@@ -33,12 +34,14 @@ export function scriptCall(count: u32): i32 {
   if (outputLength(output) != 0 || outputFlags(output) != 0) {
     outputClear(output);
   }
+  // Over its limit, a script is left to the host, which refuses its writes.
+  const hasRoom = scriptMakeRoom();
   const id = nameFind();
   if (id < 0) return SCRIPT_UNKNOWN;
   // It did not come as RESP.
   laneCommandSet(0, 0);
   const kernel = foundKernel;
-  const hasRun = kernel != 0 && laneRun(kernel);
+  const hasRun = kernel != 0 && hasRoom && laneRun(kernel);
   laneHashForget();
   return hasRun ? SCRIPT_DONE - <i32>kernel : id;
 }

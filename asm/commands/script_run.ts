@@ -11,6 +11,7 @@ import { frameBase, framePop, framePush } from "../resp/frame";
 import { outputClear, outputSelect } from "../resp/output";
 import { replySetProtocol } from "../resp/reply";
 import { laneMode } from "./lane_gate";
+import { scriptMemoryBegin } from "./script_memory";
 
 /** Figures when the script began. */
 let dirtyBefore: f64 = 0;
@@ -34,7 +35,9 @@ export function scriptMark(isLogged: bool): void {
   hitsBefore = hits;
   missesBefore = misses;
   effectsBefore = effectsLength();
-  if (isLogged) undoBegin();
+  if (!isLogged) return;
+  undoBegin();
+  scriptMemoryBegin();
 }
 
 /** Bytes of the log of effects when the script began. */

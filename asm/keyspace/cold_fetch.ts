@@ -12,7 +12,7 @@ import { nowMs } from "./clock";
 import { buryKey, coldCount, coldSetEstimated, isBuried, isDirty, isStored, spaceOf } from "./cold";
 import { accessNote, accessRecall } from "./cold_access";
 import { entryOfStored } from "./cold_decode";
-import { surplus, SURPLUS_BYTES, surplusNote } from "./cold_surplus";
+import { surplus, SURPLUS_BYTES, surplusDropDeleted, surplusNote } from "./cold_surplus";
 import { KEY_HEAD_BYTES, keyHead, storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./cold_value";
 import { databaseCold, databaseDict } from "./database";
 import { keysFind, keysLocate, keysScan } from "./database_keys";
@@ -295,6 +295,11 @@ function mayLeave(entry: u32, horizonMs: f64): bool {
   return fieldMs == 0 || <f64>fieldMs > horizonMs;
 }
 
+/** Whether the entry could be freed and later fetched again, with no pages to account for. */
+export function coldHasWhole(entry: u32): bool {
+  return !entryIsPaged(entry) && mayLeave(entry, <f64>nowMs);
+}
+
 /** Takes all keys of a database out of memory that may leave it; how many. */
 export function coldEvictAll(db: u32, horizonMs: f64): u32 {
   let evicted: u32 = 0;
@@ -330,7 +335,7 @@ export function coldDrop(db: u32, entry: u32): void {
   entryFree(entry);
 }
 
-/** Takes the keys of cold_surplus.ts out of memory that are unchanged. The caller must hold no entry. */
+/** Takes the keys of cold_surplus.ts out of memory that are unchanged or deleted. The caller must hold no entry. */
 export function coldDropSurplus(): void {
   if (bufferLength(surplus) == 0) return;
   const wasOpen = undoSuspend();
@@ -342,6 +347,7 @@ export function coldDropSurplus(): void {
     if (load<u32>(at, 16) != undoPlace() || !keysLocate(databaseDict(db), entry, load<u64>(at))) continue;
     if (mayLeave(entry, <f64>nowMs)) coldDrop(db, entry);
   }
+  if (wasOpen) surplusDropDeleted();
   undoResume(wasOpen);
   bufferFree(surplus);
 }

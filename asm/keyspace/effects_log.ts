@@ -17,6 +17,7 @@ import {
   bufferReserve,
   bufferReset,
   bufferSetLength,
+  bufferSpare,
   bufferTake,
 } from "../base/buffer";
 import { writeI64 } from "../base/number";
@@ -147,6 +148,23 @@ export function effectsData(): u32 {
 
 export function effectsLength(): u32 {
   return bufferLength(log);
+}
+
+/** Bytes of the log and its index. */
+export function effectsBytes(): i64 {
+  return <i64>bufferLength(log) + <i64>bufferLength(index);
+}
+
+/** Bytes that are allocated for them and not used. */
+export function effectsSpare(): i64 {
+  return <i64>bufferSpare(log) + <i64>bufferSpare(index);
+}
+
+const LARGE_BATCH_BYTES: u32 = 1 << 20;
+
+/** Whether the batch is so large that commands should record their effects in the shortest form. */
+export function effectsAreLarge(): bool {
+  return bufferLength(log) >= LARGE_BATCH_BYTES;
 }
 
 /** How many commands there are. */

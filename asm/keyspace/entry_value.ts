@@ -5,7 +5,7 @@
 import { free, usableSize } from "../base/memory";
 import { conversionDisturb } from "../tier/state";
 import { entryOperations } from "../types/table";
-import { valueDrop } from "../types/value";
+import { valueDrop, valueFree } from "../types/value";
 import {
   ENCODING_INT,
   ENTRY_INLINE,
@@ -51,6 +51,14 @@ export function entryFreeValue(entry: u32): void {
 /** Frees the entry and its value. */
 export function entryFree(entry: u32): void {
   entryFreeValue(entry);
+  free(entry);
+}
+
+/** `entryFree` that does not retire a large collection. The value must not be paged. */
+export function entryFreeNow(entry: u32): void {
+  if (entryIsString(entry)) return entryFree(entry);
+  conversionDisturb(entry);
+  valueFree(entryType(entry), entryEncoding(entry), valuePtr(entry));
   free(entry);
 }
 

@@ -19,7 +19,7 @@ import {
   markChanged,
   unbury,
 } from "./cold";
-import { fetch } from "./cold_fetch";
+import { coldHasWhole, fetch } from "./cold_fetch";
 import { databaseCold, databaseDict, databaseExpires } from "./database";
 import { detach } from "./attach";
 import {
@@ -262,12 +262,13 @@ export function replace(db: u32, old: u32, entry: u32): void {
 
 /** Removes and frees the entry, of this hash, that was found last; `changes` counts as in `touched`. */
 function removeFound(db: u32, entry: u32, hash: u64, changes: u32): void {
+  const isInStore = undoOpen && coldOn && coldHasWhole(entry);
   touched(db, entry, changes);
   keysRemoveFound(databaseDict(db), hash);
   if (entryExpires(entry)) expiresRemove(databaseExpires(db), entry);
   fieldExpiresLeave(db, entry);
   if (coldOn) bury(db, entry);
-  if (undoOpen) undoRecord(UNDO_REMOVED, db, entry, 0, 0);
+  if (undoOpen) undoRecord(UNDO_REMOVED, db, entry, 0, <i64>isInStore);
   blessedLeave(db, entry);
   if (!undoOpen) entryFree(entry);
 }

@@ -11,7 +11,8 @@
  * back to a mark leaves the log open, rolling back to 0 takes everything back
  * and closes it.
  *
- * Here records are made; undo_apply.ts applies them.
+ * Here records are made; undo_apply.ts applies them, and undo_compact.ts removes
+ * those that a long script has made redundant.
  */
 import {
   bufferData,
@@ -20,9 +21,10 @@ import {
   bufferReserve,
   bufferTake,
 } from "../base/buffer";
-import { alloc, free } from "../base/memory";
+import { alloc, free, resize } from "../base/memory";
 
 export const UNDO_ADDED: u8 = 1;
+/** `c` is 1 if the LSM store has all of the entry `a`. */
 export const UNDO_REMOVED: u8 = 2;
 export const UNDO_REPLACED: u8 = 3;
 export const UNDO_RESHAPED: u8 = 4;
@@ -54,7 +56,7 @@ export const UNDO_VALUE_DEFERRED: u8 = 22;
 export const UNDO_FIELD_EXPIRY: u8 = 23;
 /** The host edited the JSON document `a`, which had the text `b` or none, and took `c` bytes more. */
 export const UNDO_JSON: u8 = 24;
-/** The key of the empty entry `a` was in the LSM store only, and unreadable. */
+/** The key of the empty entry `a` was in the LSM store only; `b` is 1 if it expires. */
 export const UNDO_DISCARDED: u8 = 25;
 /** The frame `a` of a page had the before-image `b` (paged/pool.ts). */
 export const UNDO_PAGE: u8 = 26;
@@ -62,6 +64,16 @@ export const UNDO_PAGE: u8 = 26;
 export const UNDO_NOTHING: u8 = 27;
 
 export const UNDO_RECORD_BYTES: u32 = 24;
+
+/** A record, as drawn above. */
+@unmanaged
+export class UndoRecord {
+  kind: u8;
+  db: u32;
+  a: u32;
+  b: u32;
+  c: i64;
+}
 
 /** The buffer of the records, for undo_apply.ts. */
 export let undoLog: u32 = 0;
@@ -91,6 +103,15 @@ export let undoLatestMark: u32 = 1;
 /** For undo_apply.ts: no later mark is in use. */
 export function undoSetLatestMark(mark: u32): void {
   undoLatestMark = mark;
+  barrier = min<u32>(barrier, undoPlace());
+}
+
+/** Changes do not rely on records before this place, even if no mark is as late. */
+let barrier: u32 = 1;
+
+/** Makes a rollback pass through the present state of every collection. */
+export function undoBarrier(): void {
+  barrier = undoPlace();
 }
 
 /** The place of the next record; never 0. */
@@ -119,6 +140,31 @@ export function undoRecord(kind: u8, db: u32, a: u32, b: u32, c: i64): void {
   store<u32>(at, a, 8);
   store<u32>(at, b, 12);
   store<i64>(at, c, 16);
+  // The inverse of these reads the value's field expiries.
+  if (kind == UNDO_RESHAPED || kind == UNDO_MOVED) undoBarrier();
+}
+
+const RECENT_BITS: u32 = 8;
+/** A direct-mapped cache of the places of UNDO_FRESH and UNDO_COPIED records, by address. It may be stale. */
+const recent: u32 = <u32>memory.data(4 << RECENT_BITS, 4);
+
+function recentSlot(address: u32): u32 {
+  return recent + (address * 0x9e3779b1 >> 32 - RECENT_BITS << 2);
+}
+
+/** Adds a record about an address that `findRecent` may find. */
+function recordRecent(kind: u8, address: u32, b: u32): void {
+  store<u32>(recentSlot(address), undoPlace());
+  undoRecord(kind, 0, address, b, 0);
+}
+
+/** A record of a kind about an address that every possible rollback will apply; 0 if none is known. */
+function findRecent(kind: u8, address: u32): u32 {
+  const place = load<u32>(recentSlot(address));
+  if (place < max<u32>(undoLatestMark, barrier) || place >= undoPlace()) return 0;
+  const at = bufferData(undoLog) + place - 1;
+  const record = changetype<UndoRecord>(at);
+  return record.kind == kind && record.a == address ? at : 0;
 }
 
 /**
@@ -185,12 +231,14 @@ export function undoHasWord(address: u32): bool {
 
 /** Remembers the bytes at `address`, about to be changed; false when out of memory. */
 export function undoBytes(address: u32, length: u32): bool {
-  if (!undoOpen || length == 0) return true;
+  if (!undoOpen || length == 0 || undoIsFresh(address)) return true;
+  const earlier = findRecent(UNDO_COPIED, address);
+  if (earlier != 0 && load<u32>(changetype<UndoRecord>(earlier).b) >= length) return true;
   const saved = alloc(4 + length);
   if (saved == 0) return false;
   store<u32>(saved, length);
   memory.copy(saved + 4, address, length);
-  undoRecord(UNDO_COPIED, 0, address, saved, 0);
+  recordRecent(UNDO_COPIED, address, saved);
   return true;
 }
 
@@ -204,8 +252,27 @@ export function putBytes(address: u32, from: u32, length: u32): bool {
 /** A block that rolling back frees; 0 when out of memory. */
 export function undoAlloc(bytes: u32): u32 {
   const block = alloc(bytes);
-  if (undoOpen && block != 0) undoRecord(UNDO_FRESH, 0, block, 0, 0);
+  if (undoOpen && block != 0) recordRecent(UNDO_FRESH, block, 0);
   return block;
+}
+
+/** Whether every possible rollback is known to free a block, which may then be changed in place. */
+export function undoIsFresh(block: u32): bool {
+  return findRecent(UNDO_FRESH, block) != 0;
+}
+
+/**
+ * `resize` of a block that no record points into. While the log is open, `undoIsFresh` must
+ * hold for it, and still does afterwards.
+ */
+export function undoResize(block: u32, bytes: u32): u32 {
+  const resized = resize(block, bytes);
+  if (!undoOpen || resized == 0 || resized == block) return resized;
+  const at = findRecent(UNDO_FRESH, block);
+  if (at == 0) unreachable();
+  changetype<UndoRecord>(at).a = resized;
+  store<u32>(recentSlot(resized), at - bufferData(undoLog) + 1);
+  return resized;
 }
 
 /** Frees a block; while the log is open, only when it is committed. */

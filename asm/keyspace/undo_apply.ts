@@ -223,7 +223,7 @@ function undoOne(at: u32): bool {
       return true;
     case UNDO_DISCARDED:
       unbury(db, a);
-      coldCount(databaseCold(db), entryKey(a), entryKeyLength(a), 1, false);
+      coldCount(databaseCold(db), entryKey(a), entryKeyLength(a), 1, b != 0);
       free(a);
       return true;
   }

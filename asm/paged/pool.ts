@@ -252,6 +252,11 @@ export function pageCommit(frame: u32, image: u32, place: u32): void {
   freeIfNeedless(frame);
 }
 
+/** A page's only record has moved to another place in the log. */
+export function pageRecordMoved(frame: u32, from: u32, to: u32): void {
+  if (load<u32>(frame, FRAME_LOGGED) == from) store<u32>(frame, to, FRAME_LOGGED);
+}
+
 /** Frees the image of a page's last record if the page has an earlier one; true if it has. */
 export function pageRelease(frame: u32, image: u32): bool {
   const earlier = image == 0 ? 0 : load<u32>(image, FRAME_LOGGED);

@@ -18,14 +18,14 @@
  *
  * Elements are addressed by where they are. Whatever changes a listpack may
  * move it: the caller stores the address it returns. While an undo log is open,
- * a changed listpack is always a fresh block and the old one is kept, so that
- * the caller's `put32` of the address is all there is to undo; `undoReserve(2)`
- * must have succeeded.
+ * a changed listpack is always a block made since the latest mark, and the one
+ * before it is kept, so that the caller's `put32` of the address is all there is
+ * to undo; `undoReserve(2)` must have succeeded.
  */
 import { bytesCopy, bytesEqual } from "../base/bytes";
-import { resize, usableSize } from "../base/memory";
+import { usableSize } from "../base/memory";
 import { parsedI64, parseI64, writeI64 } from "../base/number";
-import { undoAlloc, undoFree, undoOpen } from "../keyspace/undo";
+import { undoAlloc, undoFree, undoIsFresh, undoOpen, undoResize } from "../keyspace/undo";
 
 export const LP_HEADER_BYTES: u32 = 6;
 /** Behind the last element. */
@@ -459,7 +459,7 @@ function splice(lp: u32, offset: u32, removed: u32, inserted: u32): u32 {
   if (<u64>bytes - <u64>removed + <u64>inserted > <u64>LP_BYTES_MAX) return 0;
   const after = bytes - removed + inserted;
   const tail = bytes - offset - removed;
-  if (undoOpen) {
+  if (undoOpen && !undoIsFresh(lp)) {
     const fresh = undoAlloc(after);
     if (fresh == 0) return 0;
     memory.copy(fresh, lp, offset);
@@ -470,7 +470,7 @@ function splice(lp: u32, offset: u32, removed: u32, inserted: u32): u32 {
   }
   let block = lp;
   if (after > usableSize(lp)) {
-    block = resize(lp, after);
+    block = undoResize(lp, after);
     if (block == 0) return 0;
   }
   const rest = block + offset + inserted;
@@ -480,7 +480,7 @@ function splice(lp: u32, offset: u32, removed: u32, inserted: u32): u32 {
   store<u32>(block, after);
   if (after < bytes) {
     // A smaller block is a wish; without memory for the move it stays.
-    const smaller = resize(block, after);
+    const smaller = undoResize(block, after);
     if (smaller != 0) block = smaller;
   }
   return block;

@@ -41,6 +41,8 @@ const OVERDRAFT_SHARE = 1 / 16;
 /** The share of the heap's headroom by which `vacateHeap` proceeds. */
 const VACATED_SHARE = 1 / 4;
 const SCAN_COUNT = 100;
+/** Heap that an edit takes while it can be rolled back, without what it has removed. */
+const EDIT_BYTES = 512;
 
 /** The value of a new document. */
 export interface NewDocument {
@@ -146,6 +148,13 @@ export class JsonDocuments {
         }
       } while (cursor !== 0);
     }
+  }
+
+  /** Bytes of V8's heap that are kept for a rollback of the open undo log. */
+  get rollbackBytes(): number {
+    const edits = this.#undoable.length;
+    if (edits === 0 || this.#core.x.jsonRecorded() === 0) return 0;
+    return this.#keptBytes + edits * EDIT_BYTES;
   }
 
   /** Documents in memory, including those of flushed databases that are not freed yet. */

@@ -79,6 +79,10 @@ export const touch: CommandSpec = {
 };
 
 function delHandler(call: Call): void {
+  // A script's effects stay in memory until it ends, so a long one omits absent keys.
+  const effect = call.client.isScript && call.x.effectsAreLarge() !== 0
+    ? [call.effectArg(0)]
+    : undefined;
   let deleted = 0;
   for (let index = 1; index < call.argc; index++) {
     const found = call.keyspace.delete(
@@ -86,8 +90,11 @@ function delHandler(call: Call): void {
       call.argPtr(index),
       call.argLength(index),
     );
-    if (found) deleted++;
+    if (!found) continue;
+    deleted++;
+    effect?.push(call.effectArg(index));
   }
+  if (effect !== undefined && deleted > 0) call.rewrite(effect);
   call.reply.integer(deleted);
 }
 

@@ -5,6 +5,8 @@ import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { type Core, LANE_READS, LANE_WRITES } from "../../core/mod.ts";
 import type { Audience } from "../../effects/mod.ts";
 import { type InterruptAction, type ScriptHost, spend } from "../mod.ts";
+import { OUT_OF_MEMORY } from "../../framework/errors.ts";
+import { SCRIPTING_OPTIONS } from "../options.ts";
 import { ScriptTrial } from "./script_trial.ts";
 import {
   SCRIPT_LOCKED,
@@ -260,7 +262,17 @@ export class ScriptCaller implements ScriptHost {
     }
     const { state } = this;
     return this.escape ??
-      this.#server.admission.forScript(state.caller, entry, state);
+      this.#server.admission.forScript(state.caller, entry, state) ??
+      (this.#lacksMemoryFor(entry) ? OUT_OF_MEMORY : undefined);
+  }
+
+  /** Whether a write must fail because the script is over its limit. Only one that can be rolled back has a limit. */
+  #lacksMemoryFor({ flagBits }: CommandEntry): boolean {
+    const { config, json } = this.#server;
+    return (flagBits & WRITE) !== 0 &&
+      this.core.x.scriptIsOverLimit(json.rollbackBytes) !== 0 &&
+      !this.state.isReplay &&
+      config.of(SCRIPTING_OPTIONS).values.luaTransactional;
   }
 
   mayRun(): boolean | undefined {
