@@ -162,11 +162,17 @@ export function engineRules(
       name: "write stall",
       phase: "throttle",
       isInForce: hasEngine,
-      client: (client, entry) =>
-        memoryCheck.isStalled &&
-          (admission.flagsOf(client, entry) & DENYOOM) !== 0
+      client: (client, entry) => {
+        if (!memoryCheck.isStalled) return undefined;
+        // A script without a shebang does not declare that it adds data.
+        const { script, runsQueue } = entry.traits;
+        const flags = script !== undefined || runsQueue
+          ? DENYOOM | MAY_REPLICATE
+          : DENYOOM;
+        return (admission.flagsOf(client, entry) & flags) !== 0
           ? storage.engine
-          : undefined,
+          : undefined;
+      },
     },
     {
       // It sends writes to the rule above.
