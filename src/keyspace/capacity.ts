@@ -22,6 +22,8 @@ export class Capacity {
   systemBytesMax = Infinity;
   /** The size of a value that the LSM engine stores whole. */
   wholeValueBytesMax: number = WHOLE_VALUE_BYTES_MAX;
+  /** Memory of the indexes that merges will free. It counts in `used_memory`, but not for `maxmemory`. */
+  uncountedIndexBytes = 0;
   readonly #core: Core;
 
   constructor(core: Core) {

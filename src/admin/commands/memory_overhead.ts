@@ -29,7 +29,7 @@ export interface MemoryOverhead {
   /** The part of it that `repl-backlog-size` asks for, and what replicas need besides. */
   readonly backlog: number;
   readonly replicas: number;
-  /** Not counted for `maxmemory`: no key has to go for a slow replica. */
+  /** Not counted for `maxmemory`: no key has to go for a slow replica, or for an index's garbage. */
   readonly uncounted: number;
   readonly databases: readonly DatabaseOverhead[];
   /** Tables of all databases. */
@@ -68,7 +68,9 @@ export function memoryOverhead(services: Services): MemoryOverhead {
   const replication = services.get(Replication);
   const { x } = core;
   const { stream, backlog, replicas, uncounted } = streamMemory(replication);
-  const used = x.memoryUsed() + stream + keyspace.indexBytes;
+  const { uncountedIndexBytes } = keyspace.capacity;
+  const indexBytes = keyspace.indexBytes + uncountedIndexBytes;
+  const used = x.memoryUsed() + stream + indexBytes;
   const peak = Math.max(x.memoryPeak(), used);
   const startup = figures.startupBytes;
   const { bytes: clientBytes, coreBytes: clientCoreBytes } = clients.census
@@ -99,7 +101,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
   const net = Math.max(1, used - startup);
   const dataset = Math.max(0, used - overhead);
   const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes() +
-    stream + keyspace.indexBytes;
+    stream + indexBytes;
   return {
     used,
     peak,
@@ -108,7 +110,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     stream,
     backlog,
     replicas,
-    uncounted,
+    uncounted: uncounted + uncountedIndexBytes,
     databases,
     tables,
     rehashing,

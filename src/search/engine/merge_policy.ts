@@ -42,11 +42,12 @@ export interface Run {
   readonly vectorBytes: number;
 }
 
-/** The runs that are due, which do not overlap. */
+/** The runs that are due, which do not overlap. A segment with more than `garbageShareMax` is in one. */
 export function* dueRuns(
   candidates: readonly Candidate[],
   limits: Pick<PoolLimits, "segmentBytes" | "vectorBytes">,
   pressure: Pressure,
+  garbageShareMax: number = GARBAGE_SHARE_MAX,
 ): Generator<Run> {
   for (let start = 0; start < candidates.length; start++) {
     const first = candidates[start];
@@ -55,7 +56,7 @@ export function* dueRuns(
     let bytes = Math.max(first.bytes, FLOOR_BYTES);
     let largestBytes = bytes;
     let growth = pressure === "heavy" ? TIERED_GROWTH : LEVELED_GROWTH;
-    let run = isDueAlone(first, pressure)
+    let run = isDueAlone(first, pressure, garbageShareMax)
       ? { start, end: start + 1, vectorBytes }
       : undefined;
     for (let end = start + 1;; end++) {
@@ -78,8 +79,12 @@ export function* dueRuns(
   }
 }
 
-function isDueAlone(candidate: Candidate, pressure: Pressure): boolean {
-  const shareMax = pressure === "short" ? 0 : GARBAGE_SHARE_MAX;
+function isDueAlone(
+  candidate: Candidate,
+  pressure: Pressure,
+  garbageShareMax: number,
+): boolean {
+  const shareMax = pressure === "short" ? 0 : garbageShareMax;
   return candidate.garbageShare > shareMax ||
     pressure === "light" && candidate.lacksGraph;
 }

@@ -1,6 +1,7 @@
 /**
  * Seals the mutable segment of an index and runs its merges. The cron advances them, and so
  * does every write in proportion to its size, which bounds segments and garbage under any load.
+ * While the pool has too much garbage, the worst segments are rewritten and writes pay more.
  */
 
 import { CAP_CHANGES, CAP_NONE, SEARCH_STEP_EFFORT } from "../../core/mod.ts";
@@ -26,10 +27,18 @@ const OVERSIZE_MAX = 4;
 const BUILDING_MAX = 5 / 4;
 /** The calls of `work` in which no merge starts after one has failed. */
 const RETRY_TICKS = 20;
+/** With twice the garbage that the pool allows, a write pays this multiple of its effort in addition. */
+const ASSIST_FACTOR_MAX = 32;
+/** Segments are rewritten with the worst one if they have this much of its share of garbage. */
+const NEARLY_WORST = 7 / 8;
 
 interface Job {
   readonly work: Work<void>;
+  readonly documentCount: number;
+  /** Its parts of the pool's `buildingBytes`, `reservedBytes` and `mergingBytes`. */
   readonly vectorBytes: number;
+  readonly reservedBytes: number;
+  mergingBytes: number;
 }
 
 function lacksGraph({ vectors }: Segment, countMin: number): boolean {
@@ -62,6 +71,9 @@ export class Merger {
   /** The effort that writes have paid for and no step has spent. */
   #credit = 0;
   #retryTicks = 0;
+  /** The documents of the jobs, and those of the due merges that wait for memory. */
+  #runningCount = 0;
+  #waitingCount = 0;
   /** The pressure under which no merge was left to start; undefined after a change. */
   #settledUnder: Pressure | undefined = undefined;
 
@@ -71,6 +83,41 @@ export class Merger {
 
   get mergeCount(): number {
     return this.#jobs.length;
+  }
+
+  /** The documents of the merges that are running or waiting to start; 0 during a pause. */
+  get debt(): number {
+    return this.pauseCount > 0 ? 0 : this.#runningCount + this.#waitingCount;
+  }
+
+  /** Whether `work` has nothing to do under this pressure. */
+  isSettled(pressure: Pressure): boolean {
+    return this.#settledUnder === pressure && this.#jobs.length === 0 &&
+      this.#retryTicks === 0 && !this.#owesGarbage;
+  }
+
+  get #owesGarbage(): boolean {
+    const { garbageBytes, pool } = this.#store;
+    return garbageBytes > 0 && pool.garbageExcess > 0;
+  }
+
+  /** The share of garbage above which a segment is rewritten. */
+  #garbageShareMax(candidates: readonly Candidate[]): number {
+    const { pool, segments } = this.#store;
+    const leavingBytes = segments.reduce(
+      (sum, one) => sum + (one.isMerging ? one.garbageBytes : 0),
+      0,
+    );
+    if (pool.garbageBytes - leavingBytes <= pool.garbageBytesMax) {
+      return GARBAGE_SHARE_MAX;
+    }
+    const worst = candidates.reduce(
+      (most, one) => Math.max(most, one.isMerging ? 0 : one.garbageShare),
+      0,
+    );
+    // Below the mean, it is cheaper to collect the garbage of another index.
+    const mean = pool.garbageBytes / pool.usedBytes;
+    return Math.min(Math.max(worst, mean) * NEARLY_WORST, GARBAGE_SHARE_MAX);
   }
 
   /** Seals the mutable segment, if it has documents, without yielding. If it throws, nothing has changed. */
@@ -111,23 +158,29 @@ export class Merger {
   pay(effort: number): void {
     this.#settledUnder = undefined;
     if (this.pauseCount > 0) return;
-    this.#credit += effort * Math.max(1, this.#jobs.length);
+    const factor = Math.min(this.#store.pool.garbageExcess, 1) *
+      ASSIST_FACTOR_MAX;
+    this.#credit += effort * Math.max(1, this.#jobs.length) +
+      Math.min(effort * factor, SEARCH_STEP_EFFORT);
     while (this.#credit >= SEARCH_STEP_EFFORT) {
       this.#credit -= SEARCH_STEP_EFFORT;
       if (this.#jobs.length > 0) this.#step();
       else this.#credit = 0;
     }
-    if (this.#store.hasNewGarbage) this.#plan("heavy");
+    const mayCollect = this.#jobs.length === 0 && this.#owesGarbage;
+    if (this.#store.hasNewGarbage || mayCollect) this.#plan("heavy");
   }
 
   /** Works for about a millisecond, and returns whether there is more to do. */
   work(pressure: Pressure): boolean {
     if (this.pauseCount > 0 && pressure !== "short") return false;
     if (this.#retryTicks > 0) this.#retryTicks--;
-    else if (this.#settledUnder !== pressure) {
-      const { mutable } = this.#store;
+    else if (this.#settledUnder !== pressure || this.#owesGarbage) {
+      const { mutable, pool } = this.#store;
       const isDue = this.#isMostlyGarbage(mutable) ||
         mutable.liveCount === 0 ||
+        this.#owesGarbage &&
+          mutable.garbageShare > pool.garbageBytes / pool.usedBytes ||
         pressure === "short" && mutable.garbageShare > 0 ||
         pressure === "light" && lacksGraph(mutable, MUTABLE_VECTORS_MAX);
       if (isDue) this.#attempt(() => this.seal());
@@ -143,36 +196,74 @@ export class Merger {
     const { pool } = store;
     store.hasNewGarbage = false;
     store.dropEmpty();
+    this.#waitingCount = 0;
     if (this.#retryTicks > 0) return;
     this.#settledUnder = pressure;
     const sealed = store.segments.slice(0, -1);
-    const runs = dueRuns(sealed.map(candidateOf), pool.limits, pressure);
-    for (const { start, end, vectorBytes: share } of runs) {
-      const vectorBytes = Math.ceil(share);
-      const bytesMax = pool.limits.vectorBytes * BUILDING_MAX;
-      const competes = pool.buildingBytes > 0 && vectorBytes > 0;
-      if (competes && pool.buildingBytes + vectorBytes > bytesMax) {
-        this.#settledUnder = undefined;
-        continue;
-      }
-      pool.buildingBytes += vectorBytes;
-      const work = merge(store, sealed.slice(start, end));
-      this.#jobs.unshift({ work, vectorBytes });
-      // The first step takes hold of the inputs.
-      this.#step();
+    const candidates = sealed.map(candidateOf);
+    const shareMax = this.#garbageShareMax(candidates);
+    for (const run of dueRuns(candidates, pool.limits, pressure, shareMax)) {
+      this.#start(sealed.slice(run.start, run.end), Math.ceil(run.vectorBytes));
     }
+  }
+
+  /** Starts a merge, unless it must wait for the memory of others. */
+  #start(inputs: readonly Segment[], vectorBytes: number): void {
+    const { pool, pool: { limits } } = this.#store;
+    let [documentCount, bytes] = [0, 0];
+    for (const input of inputs) {
+      documentCount += input.liveCount;
+      bytes += input.bytes - input.garbageBytes;
+    }
+    // A segment from before `maxmemory` was lowered must not block all small merges.
+    const reservedBytes = Math.min(bytes, Math.floor(limits.segmentBytes));
+    const competes = pool.buildingBytes > 0 && vectorBytes > 0;
+    if (
+      competes &&
+        pool.buildingBytes + vectorBytes > limits.vectorBytes * BUILDING_MAX ||
+      pool.reservedBytes + reservedBytes > limits.reservedBytes
+    ) {
+      this.#waitingCount += documentCount;
+      this.#settledUnder = undefined;
+      return;
+    }
+    pool.buildingBytes += vectorBytes;
+    pool.reservedBytes += reservedBytes;
+    this.#runningCount += documentCount;
+    const work = merge(this.#store, inputs);
+    this.#jobs.unshift({
+      work,
+      documentCount,
+      vectorBytes,
+      reservedBytes,
+      mergingBytes: 0,
+    });
+    // The first step takes hold of the inputs.
+    this.#step();
   }
 
   #step(): void {
     const { pool } = this.#store;
     const job = this.#jobs.shift()!;
+    const bytesBefore = pool.ownedBytes;
     if (this.#attempt(() => job.work.next())?.done === false) {
+      const addedBytes = pool.ownedBytes - bytesBefore;
+      job.mergingBytes += addedBytes;
+      pool.mergingBytes += addedBytes;
       this.#jobs.push(job);
     } else {
-      pool.buildingBytes -= job.vectorBytes;
+      this.#end(job);
       this.#settledUnder = undefined;
     }
     pool.trim();
+  }
+
+  #end(job: Job): void {
+    const { pool } = this.#store;
+    pool.buildingBytes -= job.vectorBytes;
+    pool.reservedBytes -= job.reservedBytes;
+    pool.mergingBytes -= job.mergingBytes;
+    this.#runningCount -= job.documentCount;
   }
 
   #attempt<Result>(work: () => Result): Result | undefined {
@@ -191,9 +282,10 @@ export class Merger {
 
   /** Abandons all merges. */
   stop(): void {
-    for (const { work, vectorBytes } of this.#jobs.splice(0)) {
-      work.return();
-      this.#store.pool.buildingBytes -= vectorBytes;
+    for (const job of this.#jobs.splice(0)) {
+      job.work.return();
+      this.#end(job);
     }
+    this.#waitingCount = 0;
   }
 }

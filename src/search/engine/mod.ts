@@ -77,6 +77,16 @@ export class Index {
     return this.#merger.mergeCount;
   }
 
+  /** The documents of the merges that are running or waiting to start. O(1). */
+  get mergeDebt(): number {
+    return this.#merger.debt;
+  }
+
+  /** Whether `merge` has nothing to do under this pressure. O(1). */
+  isSettled(pressure: Pressure): boolean {
+    return this.#merger.isSettled(pressure);
+  }
+
   /** How often writes have filled the mutable segment. */
   get fillCount(): number {
     return this.#merger.fillCount;
@@ -308,6 +318,9 @@ export class Index {
     const merger = new Merger(store);
     try {
       if (!loadState(store, reader)) return false;
+      for (const one of store.segments) {
+        store.noteGarbage(one, one.garbageShare);
+      }
       merger.seal();
       this.free();
       [this.#store, this.#merger] = [store, merger];

@@ -11,7 +11,8 @@ const MIB = 1024 * 1024;
 const MUTABLE_BYTES_MAX = 4 * MIB;
 const ALL_MUTABLE_BYTES_MAX = 16 * MIB;
 const MUTABLE_BYTES_MIN = 16 * 1024;
-const SEGMENT_BYTES_MIN = 16 * MIB;
+const SEGMENT_BYTES_MIN = 256 * 1024;
+const FILE_SEGMENT_BYTES_MIN = 16 * MIB;
 /** Work pauses after it has fetched this many pages, each of which may have waited for a device. */
 const STEP_FETCHES = 32;
 
@@ -32,6 +33,8 @@ export interface PoolLimits {
   /** Merges make no segment larger than this, nor the index of a vector field, which is built in memory. */
   readonly segmentBytes: number;
   readonly vectorBytes: number;
+  /** Running merges set aside no more than this for their output together. */
+  readonly reservedBytes: number;
   /** The cache takes what the rest of the module leaves of `moduleBytes`, and at least `cacheBytes`. */
   readonly moduleBytes: number;
   readonly cacheBytes: number;
@@ -45,6 +48,13 @@ export class Pool implements SearchPages {
   indexCount = 0;
   /** The memory that running merges have set aside for vectors. */
   buildingBytes = 0;
+  /** The memory that running merges have set aside for their output, and what they have taken so far. */
+  reservedBytes = 0;
+  mergingBytes = 0;
+  /** The estimated bytes of the removed documents in all indexes. */
+  garbageBytes = 0;
+  /** Above this, the segments with the most garbage are rewritten. */
+  garbageBytesMax = Infinity;
   fetchCount = 0;
   #fileBytes = 0;
   #fetchCountAtTrim = 0;
@@ -62,12 +72,19 @@ export class Pool implements SearchPages {
     const heapBytes = this.core.x.memoryDataMax();
     const budget = Math.min(bytesMax, heapBytes * 3 / 4);
     // Without files, a merge holds its inputs and its output in memory.
-    const wantedBytes = files === undefined ? bytesMax / 16 : budget * 2;
+    const copyBytes = Math.max(
+      Math.max(bytesMax, this.usedBytes) / 16,
+      SEGMENT_BYTES_MIN,
+    );
     const segmentBytes = Math.min(
-      Math.max(wantedBytes, SEGMENT_BYTES_MIN),
+      files === undefined
+        ? copyBytes
+        : Math.max(budget * 2, FILE_SEGMENT_BYTES_MIN),
       heapBytes / 8,
     );
-    const shareBytes = Math.min(ALL_MUTABLE_BYTES_MAX, budget / 16) /
+    // Without files, keys are evicted while the mutable segments fill.
+    const allMutableBytes = budget / (files === undefined ? 64 : 16);
+    const shareBytes = Math.min(ALL_MUTABLE_BYTES_MAX, allMutableBytes) /
       Math.max(this.indexCount, 1);
     this.limits = {
       mutableBytes: Math.min(
@@ -76,6 +93,7 @@ export class Pool implements SearchPages {
       ),
       segmentBytes,
       vectorBytes: Math.min(segmentBytes, budget * 3 / 8),
+      reservedBytes: files === undefined ? copyBytes * 5 / 4 : Infinity,
       moduleBytes: files === undefined ? 0 : budget,
       cacheBytes: files === undefined ? heapBytes / 8 : budget / 4,
     };
@@ -88,6 +106,16 @@ export class Pool implements SearchPages {
   /** The memory of all indexes and of their running queries in the module. O(1). */
   get usedBytes(): number {
     return this.core.usedBytes + this.#fileBytes;
+  }
+
+  /** The same without the cache of pages. */
+  get ownedBytes(): number {
+    return this.#uncachedBytes + this.#fileBytes;
+  }
+
+  /** How far the garbage is above `garbageBytesMax`, as a share of that. */
+  get garbageExcess(): number {
+    return Math.max(0, this.garbageBytes / this.garbageBytesMax - 1);
   }
 
   get cacheBytesMax(): number {

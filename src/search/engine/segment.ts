@@ -16,6 +16,8 @@ export class Segment {
   liveFile: PageFile | undefined = undefined;
   isMerging = false;
   isSealed = true;
+  /** Its part of `Store.garbageBytes`. */
+  garbageBytes = 0;
   readonly #pool: Pool;
   readonly #layout: Layout;
   readonly #x: SearchCore["x"];

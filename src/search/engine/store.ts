@@ -26,6 +26,8 @@ export class Store {
   readonly #replaced = new Set<Segment>();
   /** A removal has made a sealed segment due for a merge, or emptied it. */
   hasNewGarbage = false;
+  /** The estimated bytes of the removed documents in `segments`. */
+  garbageBytes = 0;
   /** The merges that have dropped removed documents, and the bytes of those. */
   collectionCount = 0;
   collectedBytes = 0;
@@ -97,7 +99,10 @@ export class Store {
 
   free(): void {
     if (this.#handle === 0) return;
-    for (const segment of this.segments.splice(0)) segment.release();
+    for (const segment of this.segments.splice(0)) {
+      this.noteGarbage(segment, 0);
+      segment.release();
+    }
     this.x.workspaceFree(this.#handle);
     this.pool.indexCount--;
     this.#handle = 0;
@@ -165,11 +170,19 @@ export class Store {
     const { segment, doc } = found;
     const wasDue = segment.garbageShare > GARBAGE_SHARE_MAX;
     segment.remove(doc);
+    const { garbageShare } = segment;
+    this.noteGarbage(segment, garbageShare);
     this.hasNewGarbage ||= segment.isSealed &&
-      (wasDue
-        ? segment.liveCount === 0
-        : segment.garbageShare > GARBAGE_SHARE_MAX);
+      (wasDue ? segment.liveCount === 0 : garbageShare > GARBAGE_SHARE_MAX);
     return true;
+  }
+
+  /** Counts this share of a segment as garbage, in place of the one before. */
+  noteGarbage(segment: Segment, share: number): void {
+    const bytes = share === 0 ? 0 : Math.round(segment.bytes * share);
+    this.garbageBytes += bytes - segment.garbageBytes;
+    this.pool.garbageBytes += bytes - segment.garbageBytes;
+    segment.garbageBytes = bytes;
   }
 
   #heldReplaced(): Set<Segment> {
@@ -187,8 +200,10 @@ export class Store {
     }
     this.segments.splice(start, inputs.length, ...output ? [output] : []);
     if (inputs.some((input) => input.garbageShare > 0)) this.collectionCount++;
+    if (output !== undefined) this.noteGarbage(output, output.garbageShare);
     for (const input of inputs) {
       this.collectedBytes += Math.round(input.bytes * input.garbageShare);
+      this.noteGarbage(input, 0);
       input.release();
       this.#heldReplaced().add(input);
     }

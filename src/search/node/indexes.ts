@@ -18,6 +18,7 @@ import {
   LiveIndex,
   noFieldCounts,
 } from "./live_index.ts";
+import { accountMemory } from "./memory_accounting.ts";
 import { catalogOf } from "../catalog/changes.ts";
 import { toText } from "../../base/byte_string.ts";
 import type { Server } from "../../server/server.ts";
@@ -101,8 +102,9 @@ export class Indexes implements IndexHost {
 
   noteMemory(): void {
     const { server } = this;
-    const total = this.#pool?.usedBytes ?? 0;
-    server.keyspace.indexBytes = total;
+    if (this.#pool === undefined) return;
+    accountMemory(this.#pool, server.keyspace, server.config.values.maxmemory);
+    const total = server.keyspace.indexBytes;
     if (Math.abs(total - this.#laneBytes) < LANE_STEP_BYTES) return;
     this.#laneBytes = total;
     server.limitLane(0);
@@ -198,6 +200,13 @@ export class Indexes implements IndexHost {
       merges: engines.reduce((sum, one) => sum + one.mergeCount, 0),
       fetches: this.#pool?.fetchCount ?? 0,
     };
+  }
+
+  get mergeDebt(): number {
+    let debt = 0;
+    for (const index of this.#live.values()) debt += index.mergeDebt;
+    for (const index of this.#labelIndexes) debt += index.mergeDebt;
+    return debt;
   }
 
   /** A time slice of the cron: merges segments. True while there is more. */

@@ -87,7 +87,10 @@ function memoryFigures({ indexes }: Search, { keyspace }: Services): Figures {
     [`${name}_human`]: bytes / MEBIBYTE,
   });
   return {
-    ...both("used_memory_indexes", keyspace.indexBytes),
+    ...both(
+      "used_memory_indexes",
+      keyspace.indexBytes + keyspace.capacity.uncountedIndexBytes,
+    ),
     ...both("smallest_memory_index", totals.length && Math.min(...totals)),
     ...both("largest_memory_index", Math.max(0, ...totals)),
     total_indexing_time: sum(indexes, (one) => one.indexingMs),

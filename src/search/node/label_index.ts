@@ -68,6 +68,10 @@ export class SegmentedLabelIndex implements LabelIndex {
     return this.#subscription.progress;
   }
 
+  get mergeDebt(): number {
+    return this.engine?.mergeDebt ?? 0;
+  }
+
   set(key: string, labels: readonly Label[], mayExpire: boolean): void {
     const host = this.#host;
     try {

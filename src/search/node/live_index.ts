@@ -63,6 +63,10 @@ export function noFieldCounts(): FieldCounts {
   return { tag: 0, numeric: 0, geo: 0, geoshape: 0, vector: 0 };
 }
 
+function isIdle(engine: Index | undefined): boolean {
+  return engine === undefined || engine.isSettled("light") && !engine.isCorrupt;
+}
+
 /** The state that the indexes of a server share. */
 export interface IndexHost {
   readonly server: Services;
@@ -178,8 +182,15 @@ export class LiveIndex implements KeyObserver {
     return index === undefined ? [this.engine] : [this.engine, index];
   }
 
+  get mergeDebt(): number {
+    return this.engine.mergeDebt + (this.#expiries.index?.mergeDebt ?? 0);
+  }
+
   /** One step of background work: merging, or starting over after corruption. True if there is more. */
   work(isMemoryShort: boolean): boolean {
+    if (!isMemoryShort && isIdle(this.engine) && isIdle(this.#expiries.index)) {
+      return false;
+    }
     const { clock, log } = this.#host.server;
     const { collected, engines } = this;
     if (engines.some(({ isCorrupt }) => isCorrupt)) {

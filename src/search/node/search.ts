@@ -125,6 +125,11 @@ export class Search implements CatalogKeeper {
     return this.#shared === undefined && !isEmpty(this.#indexes.latest);
   }
 
+  /** The documents of the merges that are running or waiting to start. O(indexes). */
+  get mergeDebt(): number {
+    return this.#indexes.mergeDebt;
+  }
+
   /** A time slice of the cron; true while there is more. */
   work(isTimeUp: () => boolean): boolean {
     this.cursors.expire(this.#server.clock.monotonicMs());
