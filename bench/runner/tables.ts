@@ -26,6 +26,7 @@ const HEADINGS: Readonly<Record<string, string>> = {
   stallMs: "max without CPU waits, ms",
   startMs: "start, ms",
   residentMib: "RSS, MiB",
+  diskMib: "disk, MiB",
 };
 
 /** A ratio with its range. */

@@ -12,6 +12,8 @@ import { geometricMean } from "./statistics.ts";
 import { ratiosOf } from "./tables.ts";
 
 const MB_PER_MIB = 2 ** 20 / 1e6;
+/** Less disk space counts as this much, because a nearly empty store is mostly its manifest. */
+const DISK_MIB_MIN = 0.25;
 
 /** One target and its result. */
 export interface Verdict {
@@ -178,6 +180,24 @@ function memory(rows: readonly Row[]): Verdict[] {
     });
 }
 
+/** The figures of the last round, as multiples of the third round's. */
+function aging(rows: readonly Row[]): Verdict[] {
+  const figures = [
+    ["RSS", "residentMib", 0],
+    ["disk", "diskMib", DISK_MIB_MIN],
+    ["CPU time", "cpuUs", 0],
+  ] as const;
+  return rows.flatMap(({ label, sides }) =>
+    figures.flatMap(([name, figure, least]) => {
+      const [third, last] = sides.map((side) =>
+        Math.max(least, medianOf(side, figure))
+      );
+      const target = `${label}, ${name} relative to the third round`;
+      return verdict("required", target, last / third, "≤", 1.2);
+    })
+  );
+}
+
 /** The verdicts that these rows allow, the required ones first. */
 export function verdictsOf(rows: readonly Row[]): Verdict[] {
   const checks = {
@@ -189,6 +209,7 @@ export function verdictsOf(rows: readonly Row[]): Verdict[] {
     forwarding,
     startup,
     memory,
+    aging,
   };
   return Object.entries(checks)
     .flatMap(([name, check]) => check(rows.filter((row) => row.suite === name)))

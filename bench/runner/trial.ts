@@ -86,6 +86,11 @@ export class Trial {
     this.#generatorUs += cpuUsOf(Deno.pid) - startUs;
   }
 
+  /** The longest round trip so far. */
+  get maxMs(): number {
+    return this.#result?.maxMs ?? 0;
+  }
+
   async finish(): Promise<Figures> {
     const { server } = this;
     const { raises, reset = [] } = this.#workload;

@@ -1,6 +1,12 @@
 /** Servers that keep their data on disk. */
 
-import { closeSync, existsSync, openSync, readdirSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  statSync,
+} from "node:fs";
 import { libc } from "../load/libc.ts";
 import { until } from "./client.ts";
 import { ServerProcess } from "./process.ts";
@@ -69,6 +75,15 @@ export function dropPageCache(directory: string): void {
     libc.posix_fadvise(descriptor, 0n, 0n, POSIX_FADV_DONTNEED);
     closeSync(descriptor);
   }
+}
+
+/** The size of all files under a server's directory, except its server log. */
+export function dataBytesOf(directory: string): number {
+  return readdirSync(directory, { encoding: "utf8", recursive: true })
+    .filter((name) => name !== "server.log")
+    // A compaction may have removed it.
+    .map((name) => statSync(`${directory}/${name}`, { throwIfNoEntry: false }))
+    .reduce((bytes, stat) => bytes + (stat?.isFile() ? stat.size : 0), 0);
 }
 
 /** The bytes that a process has read from devices. */

@@ -15,6 +15,12 @@ import {
 } from "../runner/workload.ts";
 
 type Application = Omit<Workload, "pipelines">;
+type Sizes = Pick<Run, "scaled" | "seconds">;
+
+/** In a smaller cache, the buffers of 50 connections would displace all keys. */
+const CACHE_SCALE_MIN = 0.2;
+/** Consumers may be so many entries behind, so no stream is capped below that. */
+const STREAM_BACKLOG_MAX = 1000;
 
 /** The production profile, for a user who may touch only these keys and channels. */
 function production(
@@ -44,7 +50,7 @@ function times<T>(length: number, itemAt: (index: number) => T): T[] {
  * `playbook-session-storage-100k-sessions`, without its rate limiter. A write also renews
  * the session's time to live.
  */
-function sessions(run: Run): Application {
+function sessions(run: Sizes): Application {
   const variables: Variables = {
     id: { count: run.scaled(100_000), digits: 6 },
     time: { first: 1_700_000_000, count: 1_000_000 },
@@ -89,9 +95,9 @@ function sessions(run: Run): Application {
  * a TTL of seven hours. The cache is sized for about its miss ratio of 0.45. A client sets
  * each key that it has missed, so a worse hit ratio costs the server more work.
  */
-function cache(run: Run): Application {
-  // In a smaller cache, the buffers of the connections would displace all keys.
-  const scaled = (size: number): number => Math.max(size / 5, run.scaled(size));
+function cache(run: Sizes, scaleMin: number): Application {
+  const scaled = (size: number): number =>
+    Math.max(Math.round(size * scaleMin), run.scaled(size));
   const variables: Variables = {
     id: { count: scaled(1_500_000), zipf: 0.735, digits: 36 },
   };
@@ -116,7 +122,7 @@ return {math.max(0, ARGV[1] - used), redis.call('PTTL', KEYS[1])}`);
  * A fixed window for each of 100,000 users, as in the session playbook, half by a script
  * and half by a transaction. The window is so short that keys expire in every round.
  */
-function rateLimiter(run: Run): Application {
+function rateLimiter(run: Sizes): Application {
   const windowMs = Math.ceil(Math.min(1000, run.seconds * 1000 / 5));
   const key = "limit:user-<user>:/api/orders";
   return {
@@ -142,7 +148,7 @@ function rateLimiter(run: Run): Application {
  * `playbook-leaderboard-top-100`: 10,000 boards of 100 players, and 60 % writes. Here a write
  * gives one player a new score, and a read returns the top ten.
  */
-function leaderboard(run: Run): Application {
+function leaderboard(run: Sizes): Application {
   const variables: Variables = {
     board: { count: run.scaled(10_000), digits: 5 },
     player: { first: 100, count: 100 },
@@ -202,8 +208,9 @@ function jobQueue(): Application {
  * (`Nclients-xread-block-consumer-group`). Here there are ten streams with two groups
  * each, and every entry is acknowledged.
  */
-function streams(): Application {
-  const add = "XADD events:<stream> MAXLEN ~ 10000 * data <text:100>";
+function streams(run: Sizes): Application {
+  const entries = Math.max(STREAM_BACKLOG_MAX, run.scaled(10_000));
+  const add = `XADD events:<stream> MAXLEN ~ ${entries} * data <text:100>`;
   const variables: Variables = { stream: { count: 10 } };
   const groups = times(20, (n) => [`events:${n >> 1}`, `group-${n & 1}`]);
   return {
@@ -211,7 +218,7 @@ function streams(): Application {
     label: "Stream consumer groups",
     profile: production("~events:*"),
     data: [
-      { send: add, variables, times: 100_000 },
+      { send: add, variables, times: 10 * entries },
       ...groups.map(([stream, group]) => `XGROUP CREATE ${stream} ${group} $`),
     ],
     variables,
@@ -226,7 +233,7 @@ function streams(): Application {
       ),
       fanOut: 2,
       messageBytes: 100,
-      backlogMax: 1000,
+      backlogMax: STREAM_BACKLOG_MAX,
     },
   };
 }
@@ -249,15 +256,30 @@ function chat(): Application {
   };
 }
 
+/** All applications, with their data at these sizes. */
+export function applicationsOf(
+  run: Sizes,
+  cacheScaleMin: number = CACHE_SCALE_MIN,
+): Application[] {
+  return [
+    sessions(run),
+    cache(run, cacheScaleMin),
+    rateLimiter(run),
+    leaderboard(run),
+    jobQueue(),
+    streams(run),
+    chat(),
+  ];
+}
+
 export const APPLICATIONS: Suite = workloadSuite(
   "applications",
   "seven application workloads with a production profile",
   ["port", "flush", "turn"],
   (run) =>
-    [sessions, cache, rateLimiter, leaderboard, jobQueue, streams, chat]
-      .map((application) => ({
-        ...application(run),
-        pipelines: [16, 1],
-        turnSeconds: TURN_SECONDS,
-      })),
+    applicationsOf(run).map((application) => ({
+      ...application,
+      pipelines: [16, 1],
+      turnSeconds: TURN_SECONDS,
+    })),
 );

@@ -1,6 +1,7 @@
 /** The list of all suites. */
 
 import type { Suite } from "../runner/suite.ts";
+import { AGING } from "./aging/mod.ts";
 import { APPLICATIONS } from "./applications.ts";
 import { BULLMQ } from "./bullmq.ts";
 import { CAPACITY } from "./capacity.ts";
@@ -37,7 +38,7 @@ export const SUITES: readonly Suite[] = [
   ...DEFAULT_SUITES,
   ...[RATES, LIBRARIES],
   ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY, EMBEDDED],
-  ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY],
+  ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY, AGING],
   ...[
     PERSISTENCE,
     BACKUP,

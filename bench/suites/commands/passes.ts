@@ -57,14 +57,21 @@ export class Passes {
 
   constructor(readonly server: Server, readonly prepared: PreparedForm) {}
 
-  /** Connects, and replaces the server's data with the form's fixture. */
-  setUp(): void {
+  /** Connects, and replaces the server's data with the form's fixture, or adds that to them. */
+  setUp({ keepsData = false }: { keepsData?: boolean } = {}): void {
     for (let connection = 0; connection < CONNECTIONS; connection++) {
       const onReply = (reply: Reply): void => this.#onReply(connection, reply);
-      const handshake = connection === 0 ? ["FLUSHALL SYNC"] : [];
+      const handshake = connection === 0 && !keepsData ? ["FLUSHALL SYNC"] : [];
       this.#generator.connect(this.server.port, { onReply }, handshake);
     }
     this.#rebuild();
+  }
+
+  /** Deletes the keys of the fixture, and those that the form has made. */
+  deleteFixture(): void {
+    const { fixture } = this.prepared.form;
+    const deletions = batchOf(setupCommands({ ...fixture, setup: [] }));
+    this.#send([deletions], 1, Infinity);
   }
 
   /** Sends the form until V8's compiler threads are idle, or for this long at most. */

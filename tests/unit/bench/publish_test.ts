@@ -70,6 +70,19 @@ Deno.test("targets are checked as far as they have been measured", () => {
   ]);
 });
 
+Deno.test("growth of more than a fifth misses a target of the aging suite", () => {
+  const sides = [
+    { residentMib: [100], diskMib: [0.01], cpuUs: [2], maxMs: [1] },
+    { residentMib: [121], diskMib: [0.1], cpuUs: [2.3], maxMs: [9] },
+  ].map((figures) => ({ title: "AiKv", isPeer: false, figures }));
+  const verdicts = verdictsOf([{ ...row("aging", "keys", 1), sides }]);
+  assert.deepEqual(verdicts.map(({ target, isMet }) => [target, isMet]), [
+    ["keys, RSS relative to the third round ≤ 1.2", false],
+    ["keys, disk relative to the third round ≤ 1.2", true],
+    ["keys, CPU time relative to the third round ≤ 1.2", true],
+  ]);
+});
+
 Deno.test("partial runs are merged into the documents, and short ones are refused", async () => {
   await using stack = new AsyncDisposableStack();
   const root = await Deno.makeTempDir({ prefix: "aikv-publish-" });
