@@ -170,6 +170,7 @@ export const NOT_SHARED: readonly string[] = [
   "unit/io_threads/io_threads",
   "unit/server/full_heap",
   "unit/server/retained_memory",
+  "property/aging",
   "property/ceiling",
   "property/high_memory",
   "property/memory_release",

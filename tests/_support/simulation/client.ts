@@ -126,6 +126,14 @@ export class SimulatedClient {
     return this.#replies[index];
   }
 
+  /** The next `count` replies, which the client then forgets. Nobody else may wait for one. */
+  async takeReplies(count: number): Promise<PlainValue[]> {
+    const isThere = () => this.#replies.length >= this.#takenCount + count;
+    await this.#time.runUntil(() => isThere() || this.isClosed, REPLY_MS_MAX);
+    if (!isThere()) throw new Error(`fewer than ${count} replies`);
+    return this.#replies.splice(this.#takenCount, count).map(toPlain);
+  }
+
   /** Runs a command; throws its error. */
   async call(...command: Argument[]): Promise<PlainValue> {
     this.post(...command);
