@@ -10,6 +10,7 @@ import { Queue } from "../../base/queue.ts";
 const LENGTH_MAX = 16 * 1024 * 1024;
 /** Any program takes as much besides its code. */
 const OVERHEAD_LENGTH = 1000;
+const SWEEP_COUNT_MIN = 1024;
 
 /** The owner of a program. */
 export interface ProgramOwner {
@@ -29,7 +30,9 @@ interface Entry {
 export class ProgramCache {
   readonly #lengthMax: number;
   /** In the order in which the clock's hand reaches them. */
-  readonly #entries = new Queue<Entry>();
+  #entries = new Queue<Entry>();
+  /** The count of entries at which those of deleted owners are dropped. */
+  #sweepCount = SWEEP_COUNT_MIN;
   #length = 0;
 
   constructor(lengthMax: number = LENGTH_MAX) {
@@ -40,10 +43,18 @@ export class ProgramCache {
   admit(owner: ProgramOwner, codeLength: number): boolean {
     const length = OVERHEAD_LENGTH + codeLength;
     if (length > this.#lengthMax) return false;
+    if (this.#entries.length >= this.#sweepCount) this.#sweep();
     this.#shrinkTo(this.#lengthMax - length);
     this.#entries.push({ owner: new WeakRef(owner), length });
     this.#length += length;
     return true;
+  }
+
+  #sweep(): void {
+    const live = [...this.#entries].filter(({ owner }) => owner.deref());
+    this.#entries = new Queue(live);
+    this.#length = live.reduce((sum, { length }) => sum + length, 0);
+    this.#sweepCount = Math.max(2 * live.length, SWEEP_COUNT_MIN);
   }
 
   #shrinkTo(length: number): void {
