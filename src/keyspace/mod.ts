@@ -113,7 +113,7 @@ export class Keyspace {
   reportedClass: EventClass | undefined = undefined;
   /** Set by `lazyfree-lazy-expire`: how removals of expired keys propagate. */
   lazyExpire = false;
-  /** Memory of the replication backlog, and of search and label indexes. */
+  /** Memory of the replication backlog, and of search and label indexes without `capacity.uncountedIndexBytes`. */
   backlogBytes = 0;
   indexBytes = 0;
   /** Memory that running queries and their cursors hold, and what the LSM engine can spare for them. */
