@@ -41,7 +41,7 @@ export {
 } from "./commands/lane_gate";
 export { PATTERN_PREFIX, RIGHTS_BYTES_MAX, SELECTOR_COMMANDS, SELECTOR_DATABASES, SELECTOR_PATTERNS } from "./commands/rights";
 export { SHAPE_CHANNEL, SHAPE_COUNTED, SHAPE_NO_KEYS, SHAPE_RANGE, SHAPE_STREAMS, SHAPE_UNKNOWN } from "./commands/shapes";
-export { INTEREST_KEY_BYTES, INTEREST_PREFIX_BYTES } from "./keyspace/interest";
+export { INTEREST_COUNTERS, INTEREST_KEY_BYTES, INTEREST_PREFIX_BYTES } from "./keyspace/interest";
 export {
   NEXT_ANNOTATION,
   NEXT_COMMITTED,

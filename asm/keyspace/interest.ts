@@ -12,6 +12,7 @@ export const INTEREST_KEY_BYTES: u32 = 64;
 export const INTEREST_PREFIX_BYTES: u32 = 32;
 
 const COUNTER_BITS: u32 = 14;
+export const INTEREST_COUNTERS: u32 = 1 << COUNTER_BITS;
 const MULTIPLIER: u64 = 0x9e3779b97f4a7c15;
 
 /** A u32 for each hash. */
@@ -45,16 +46,16 @@ function count(counter: u32, change: i32): u32 {
   return sum;
 }
 
-/** Adds a key of `length` bytes, or removes it if `change` is -1. Returns the address of its counter. */
+/** Adds a key of `length` bytes, or removes it if `change` is -1. Returns the index of its counter. */
 export function interestCountKey(length: u32, change: i32): u32 {
   const counter = counterOf(room, min(length, INTEREST_KEY_BYTES), length);
   count(counter, change);
-  return counter;
+  return counter - counters >> 2;
 }
 
 /** Removes so many keys that were added to one counter. */
-export function interestRemoveKeys(counter: u32, keyCount: i32): void {
-  count(counter, -keyCount);
+export function interestRemoveKeys(index: u32, keyCount: i32): void {
+  count(counters + (index << 2), -keyCount);
 }
 
 /** Adds a prefix of up to INTEREST_PREFIX_BYTES, or removes it if `change` is -1. */

@@ -2,6 +2,7 @@
 
 import {
   type Core,
+  INTEREST_COUNTERS,
   INTEREST_KEY_BYTES,
   INTEREST_PREFIX_BYTES,
 } from "../core/mod.ts";
@@ -20,7 +21,7 @@ export class KeyInterest {
     this.#room = core.x.interestRoom();
   }
 
-  /** Returns the address of the key's counter. */
+  /** Returns the index of the key's counter. */
   countKey(key: string, sign: Sign): number {
     const isLong = key.length > INTEREST_KEY_BYTES;
     const end = isLong ? key.slice(-INTEREST_KEY_BYTES) : key;
@@ -49,8 +50,8 @@ export class KeyInterest {
 export class KeyGroup {
   readonly #core: Core;
   readonly #interest: KeyInterest;
-  /** The group's share of each counter, by its address. */
-  readonly #counts = new Map<number, number>();
+  /** The group's share of each counter; undefined until it has had a key. */
+  #counts: Int32Array | undefined = undefined;
 
   constructor(core: Core, interest: KeyInterest) {
     this.#core = core;
@@ -58,14 +59,14 @@ export class KeyGroup {
   }
 
   countKey(key: string, sign: Sign): void {
-    const counter = this.#interest.countKey(key, sign);
-    this.#counts.set(counter, (this.#counts.get(counter) ?? 0) + sign);
+    this.#counts ??= new Int32Array(INTEREST_COUNTERS);
+    this.#counts[this.#interest.countKey(key, sign)] += sign;
   }
 
   clear(): void {
-    for (const [counter, count] of this.#counts) {
-      this.#core.x.interestRemoveKeys(counter, count);
-    }
-    this.#counts.clear();
+    this.#counts?.forEach((count, index) => {
+      if (count !== 0) this.#core.x.interestRemoveKeys(index, count);
+    });
+    this.#counts = undefined;
   }
 }
