@@ -7,7 +7,7 @@ export interface Debt {
   readonly help: string;
   /** With a bound, it is read between commands, and must be cheap. */
   amount(): number;
-  /** Beyond this amount, a debt that is not falling gets more time, and writers assist. */
+  /** Beyond this amount, a debt that grows gets more time, and writers assist. */
   bound?(): number;
 }
 

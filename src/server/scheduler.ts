@@ -1,7 +1,7 @@
 /**
  * The scheduler of background work (docs/internals/decisions/0094-debts.md). The _pressure_
- * of a debt is its multiple of its bound, or 0 while it is lower than at the last run of
- * the cron. Effort grows with it in three steps:
+ * of a debt is its multiple of its bound, if it has grown since it passed that bound and since
+ * the last run of the cron, and otherwise 0. Effort grows with it in three steps:
  *
  *   any work     a slice for all chores, then a pause of a millisecond or more
  *   from 1 on    writers assist, for the time of their commands times the pressure
@@ -42,7 +42,7 @@ interface Account {
   readonly work: NonNullable<Chore["work"]>;
   readonly amount: () => number;
   readonly bound: () => number;
-  /** The amount at the last run of the cron. */
+  /** The amount at the last run of the cron, or when it passed the bound after that. */
   mark: number;
 }
 
@@ -201,7 +201,10 @@ export class Scheduler implements Background {
   }
 }
 
-function pressureOf({ amount, bound, mark }: Account): number {
-  const owed = amount();
-  return owed < mark ? 0 : Math.min(owed / bound(), PRESSURE_MAX);
+function pressureOf(account: Account): number {
+  const owed = account.amount();
+  const bound = account.bound();
+  // A debt that arises at once, as by a flush, says nothing about who is winning.
+  if (account.mark < bound) account.mark = owed;
+  return owed > account.mark ? Math.min(owed / bound, PRESSURE_MAX) : 0;
 }

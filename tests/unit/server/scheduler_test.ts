@@ -64,9 +64,8 @@ Deno.test("writers keep a debt bounded that no slice serves, in short assists", 
 
 Deno.test("readers do not assist", () => {
   const { state, turn } = world();
-  state.debt = 100 * BOUND;
-  for (let i = 0; i < 1000; i++) turn({ writes: false });
-  assert.equal(state.debt, 100 * BOUND);
+  for (let i = 0; i < 1000; i++) turn({ writes: false, owes: true });
+  assert.equal(state.debt, 20_000);
 });
 
 Deno.test("writers do not assist with a large debt that is falling", () => {
@@ -77,6 +76,13 @@ Deno.test("writers do not assist with a large debt that is falling", () => {
   for (let i = 0; i < 1000; i++) turn({ writes: true });
   assert.equal(parts.stats.assistMicroseconds, 0);
   assert.ok(state.debt > 900 * BOUND);
+});
+
+Deno.test("writers do not assist with a debt that has arisen at once", () => {
+  const { state, turn } = world();
+  state.debt = 1000 * BOUND;
+  for (let i = 0; i < 1000; i++) turn({ writes: true });
+  assert.equal(state.debt, 1000 * BOUND);
 });
 
 Deno.test("a debt that grows gets a slice after each round, and makes long turns yield", () => {

@@ -95,7 +95,7 @@ Deno.test("a script that takes long in functions of the library is asked whether
       `${list} for i = 1, 10000 do unpack(t) end`,
       `${list} local function f(...) for i = 1, 40000 do select(2, ...) end end f(unpack(t, 1, 99))`,
       `${list} for i = 1, 999 do t[i] = nil end for i = 1, 2000 do for k in pairs(t) do break end end`,
-      `${list} t = {} for i = 1, 1000 do t['k' .. i] = i end for i = 1, 200 do t['x' .. i] = 1 for k in pairs(t) do break end end`,
+      `${list} t = {} for i = 1, 1000 do t['k' .. i] = i end for i = 1, 200000 do t['x' .. i] = 1 for k in pairs(t) do break end end`,
       `${list} for i = 2, 1000 do t[i] = nil end t[1000] = 1 t[1000] = nil for i = 1, 20000 do cjson.encode(t) end`,
     ]
   ) assert.equal(both.run(program), undefined, program);
