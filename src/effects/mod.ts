@@ -142,7 +142,10 @@ export class Effects {
 
   /** Drops what was recorded behind a mark. */
   truncate(mark: number): void {
-    this.#core.x.effectsTruncate(mark);
+    const { x } = this.#core;
+    x.effectsTruncate(mark);
+    // No batch follows that would give a large buffer back.
+    if (mark === 0 && x.effectsFailed() === 0) x.effectsReset();
   }
 
   /** Records the command in the current argument frame as it came. */
