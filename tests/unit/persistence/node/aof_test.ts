@@ -237,10 +237,10 @@ Deno.test("under always, a write that fails ends the server before it replies", 
     event.preventDefault();
     uncaught.push(event.type);
   };
-  globalThis.addEventListener("error", listener);
+  globalThis.addEventListener("unhandledrejection", listener);
   files.failures.set("write", "EIO");
   assert.equal(await client.send("SET k v"), "");
-  globalThis.removeEventListener("error", listener);
+  globalThis.removeEventListener("unhandledrejection", listener);
   assert.match(fatal[0], /A write to the AOF failed/);
   assert.equal(uncaught.length, 1);
 });
