@@ -28,6 +28,7 @@ import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
 import { COMPACT, JsonWriter } from "./serialize.ts";
 import { valueBytes } from "./size.ts";
 import { TreeCache } from "./tree_cache.ts";
+import { UndoableEdits } from "./undoable_edits.ts";
 import { cloneValue, type JsonValue } from "./value.ts";
 import { JsonWork } from "./work.ts";
 import { PagedDocuments, type PieceLoader } from "./paged/documents.ts";
@@ -41,8 +42,6 @@ const OVERDRAFT_SHARE = 1 / 16;
 /** The share of the heap's headroom by which `vacateHeap` proceeds. */
 const VACATED_SHARE = 1 / 4;
 const SCAN_COUNT = 100;
-/** Heap that an edit takes while it can be rolled back, without what it has removed. */
-const EDIT_BYTES = 512;
 
 /** The value of a new document. */
 export interface NewDocument {
@@ -68,11 +67,7 @@ export class JsonDocuments {
   readonly #core: Core;
   /** Bytes all trees may take: V8 ends the process rather than refuse memory. */
   readonly #bytesMax: number;
-  /** Edits recorded in the core's undo log, in order. */
-  readonly #undoable: JsonEdit<JsonDocument>[] = [];
-
-  /** Bytes of what those edits have removed. */
-  #keptBytes = 0;
+  readonly #undoable: UndoableEdits;
   /** The free space, 0 or less, that the last `vacateHeap` left. */
   #vacatedAtBytes = 0;
 
@@ -84,12 +79,14 @@ export class JsonDocuments {
     this.#bytesMax = bytesMax;
     this.work = new JsonWork(bytesMax);
     this.trees = new TreeCache(core, bytesMax);
+    this.#undoable = new UndoableEdits(this.trees);
     this.paged = new PagedDocuments(core, this.work);
   }
 
   /** Another command begins that may use documents. */
   begin(isReplay: boolean): void {
     this.settle();
+    this.#undoable.endCommand();
     this.trees.trim();
     this.work.begin(isReplay, this.#workBytes);
   }
@@ -152,9 +149,7 @@ export class JsonDocuments {
 
   /** Bytes of V8's heap that are kept for a rollback of the open undo log. */
   get rollbackBytes(): number {
-    const edits = this.#undoable.length;
-    if (edits === 0 || this.#core.x.jsonRecorded() === 0) return 0;
-    return this.#keptBytes + edits * EDIT_BYTES;
+    return this.#core.x.jsonRecorded() === 0 ? 0 : this.#undoable.heapBytes;
   }
 
   /** Documents in memory, including those of flushed databases that are not freed yet. */
@@ -171,10 +166,7 @@ export class JsonDocuments {
     if (x.jsonPending() !== 0) {
       // Before documents are given up: a handle must not be used again first.
       for (let undone = x.jsonUndone(); undone > 0; undone--) {
-        const edit = this.#undoable.pop()!;
-        this.#keptBytes -= edit.keptBytes;
-        this.trees.changed(edit.document, -edit.bytes, -1);
-        edit.rollback();
+        this.#undoable.rollBackLast();
       }
       this.#writeWanted();
       for (
@@ -185,13 +177,8 @@ export class JsonDocuments {
         this.trees.release(handle);
       }
     }
-    if (this.#undoable.length > 0 && x.jsonRecorded() === 0) {
-      for (const edit of this.#undoable) {
-        edit.settle();
-        this.trees.changed(edit.document, 0, -1);
-      }
-      this.#undoable.length = 0;
-      this.#keptBytes = 0;
+    if (!this.#undoable.isEmpty && x.jsonRecorded() === 0) {
+      this.#undoable.commit();
     }
   }
 
@@ -226,7 +213,7 @@ export class JsonDocuments {
 
   /** Bytes that may be added to the trees. */
   get #room(): number {
-    return Math.max(0, this.trees.freeBytes - this.#keptBytes);
+    return Math.max(0, this.trees.freeBytes - this.#undoable.keptBytes);
   }
 
   /** Bytes that a command may take until it ends. */
@@ -461,14 +448,28 @@ export class JsonDocuments {
     }
     const isUndoable = this.#core.x.undoIsOpen() !== 0;
     this.trees.changed(document, edit.bytes, isUndoable ? 1 : 0);
-    if (isUndoable) {
-      this.#undoable.push(edit);
-      this.#keptBytes += edit.keptBytes;
-    } else edit.settle();
+    const isCopyDue = isUndoable && this.#undoable.push(edit);
+    if (!isUndoable) edit.settle();
     if (document.bytes >= this.paged.treeBytesMin) {
       this.#convert(db, entry, document);
-    }
+    } else if (isCopyDue) this.#replaceByCopy(db, entry, document);
     return result;
+  }
+
+  /** Without the memory for a copy, the document stays. */
+  #replaceByCopy(
+    db: number,
+    entry: number,
+    { root, bytes }: JsonDocument,
+  ): void {
+    if (bytes > this.#room) return;
+    try {
+      const block = this.#create({ root: cloneValue(root) });
+      if (this.#core.x.jsonReplace(db, entry, block) === 0) return;
+      this.#undoable.noteCopy(this.trees.of(entry));
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+    }
   }
 
   /** Pages a document that an edit has left large. If that fails, it stays whole until its next edit. */

@@ -191,7 +191,7 @@ function rehashing(
     },
     debt: {
       name: "rehash_bytes",
-      help: "Bytes of the tables of keys that resizing has yet to leave.",
+      help: "Bytes of old hash tables whose keys rehashing has yet to move.",
       amount: () =>
         keyspace.databasesInUse()
           .reduce((bytes, db) => bytes + x.databaseLeavingBytes(db), 0),

@@ -315,3 +315,23 @@ Deno.test("scripts without a shebang wait for the LSM engine's checkpoints", () 
     assert.deepEqual(await pipeline(server, scripts), scripts.map(() => null));
     assert(peak < 16 * MIB, `${peak} bytes for 32 MB of values`);
   }));
+
+Deno.test("a script that overwrites a JSON value keeps few of them, and rolls back exactly", async () => {
+  const node = await LocalNode.start({ "first-tier-size": "0" });
+  const { json } = node.server;
+  node.run("JSON.SET", "k", "$", '{"a":"x","n":0,"gone":[1,2]}');
+  const before = node.state();
+  const body = `c('JSON.SET', 'k', '$.a', cjson.encode(pad:rep(1000) .. i))
+    c('JSON.NUMINCRBY', 'k', '$.n', 1)
+    c('JSON.DEL', 'k', '$.gone')
+    redis.pcall('JSON.MSET', 'k', '$.n', -1, 'absent', '$.a', 1)`;
+  let peak = 0;
+  afterEachCall(node, () => peak = Math.max(peak, json.rollbackBytes));
+  assert.match(String(node.send(loop(300, body, FAIL))), /on purpose/);
+  assert.deepEqual(node.state(), before);
+  node.run(...loop(300, body));
+  node.check("after the script");
+  assert.equal(node.run("JSON.GET", "k", "n"), "300");
+  assert.match(node.run("JSON.GET", "k", "a"), /p300"$/);
+  assert.ok(peak > 0 && peak < MIB, `${peak} bytes were kept`);
+});
