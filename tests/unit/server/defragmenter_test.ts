@@ -60,8 +60,8 @@ Deno.test("activedefrag frees sparse pages, reports its work, and stops", () =>
   simulate(async (world) => {
     const server = await fragmented(world);
     const digest = await server.call("DEBUG", "DIGEST");
-    const before = await figure(server, "allocator_frag_bytes");
     await assertIdle(world, server);
+    const before = await figure(server, "allocator_frag_bytes");
     await server.call("CONFIG", "SET", "activedefrag", "yes");
     await untilRunning(world, server, true);
     await untilRunning(world, server, false);
