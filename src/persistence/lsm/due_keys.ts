@@ -111,7 +111,7 @@ export class DueKeys {
 
   /**
    * Removes the keys that have expired, and fetches those with expired fields. Returns true
-   * if it could continue at once.
+   * if it could continue at once, or if those fields are left to remove.
    */
   expire(nowMs: number, isTimeUp: () => boolean): boolean {
     const { keyspace, store } = this.#parts;
@@ -125,16 +125,18 @@ export class DueKeys {
       !this.isWaiting && nowMs >= this.#retryMs;
     this.#dueMs = Infinity;
     this.overdueKeys = 0;
+    let hasDueFields = false;
     for (let db = 0; db < keyspace.databases; db++) {
       const walk = this.#walkOf(db, nowMs);
       if (walk.dueMs <= nowMs && canContinue()) {
         this.#advance(scan, db, walk, nowMs, isTimeUp);
+        hasDueFields ||= keyspace.core.x.fieldExpiresNext(db) !== 0;
       }
       if (walk.dueMs > nowMs) walk.fetched = 0;
       else this.overdueKeys += this.#estimate(db, walk, nowMs);
       this.#dueMs = Math.min(this.#dueMs, walk.dueMs);
     }
-    return this.#dueMs <= nowMs && canContinue();
+    return hasDueFields || this.#dueMs <= nowMs && canContinue();
   }
 
   #walkOf(db: number, nowMs: number): Walk {
