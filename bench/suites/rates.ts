@@ -196,7 +196,7 @@ function idleWorkload(
     name,
     label,
     perSecond: 0,
-    warmUpSeconds: WARM_UP_SECONDS_MAX,
+    warmUpSeconds: WARM_UP_SECONDS,
     async start({ servers: [server] }, stack): Promise<Pacer> {
       const maxclients = `${connections + SPARE_CONNECTIONS}`;
       const config = connections > 0 ? { maxclients } : undefined;
