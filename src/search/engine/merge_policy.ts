@@ -8,7 +8,7 @@ import type { PoolLimits } from "./pool.ts";
 
 /**
  * Under `heavy` writes, merges are few (tiering). Under `light` ones, segments are (leveling).
- * When memory is `short`, any garbage is collected too.
+ * When memory is `short`, any garbage is collected first, a segment at a time.
  */
 export type Pressure = "heavy" | "light" | "short";
 
@@ -49,6 +49,9 @@ export function* dueRuns(
   pressure: Pressure,
   garbageShareMax: number = GARBAGE_SHARE_MAX,
 ): Generator<Run> {
+  if (pressure === "short" && candidates.some((one) => one.garbageShare > 0)) {
+    return yield* smallestWithGarbage(candidates);
+  }
   for (let start = 0; start < candidates.length; start++) {
     const first = candidates[start];
     if (first.isMerging) continue;
@@ -79,12 +82,22 @@ export function* dueRuns(
   }
 }
 
+/** The smallest segment with garbage, unless a merge is running. What it frees helps the next. */
+function* smallestWithGarbage(
+  candidates: readonly Candidate[],
+): Generator<Run> {
+  if (candidates.some((one) => one.isMerging)) return;
+  const smallest = candidates.filter((one) => one.garbageShare > 0)
+    .reduce((least, one) => one.bytes < least.bytes ? one : least);
+  const start = candidates.indexOf(smallest);
+  yield { start, end: start + 1, vectorBytes: smallest.vectorBytes };
+}
+
 function isDueAlone(
   candidate: Candidate,
   pressure: Pressure,
   garbageShareMax: number,
 ): boolean {
-  const shareMax = pressure === "short" ? 0 : garbageShareMax;
-  return candidate.garbageShare > shareMax ||
+  return candidate.garbageShare > garbageShareMax ||
     pressure === "light" && candidate.lacksGraph;
 }

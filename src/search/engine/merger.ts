@@ -25,7 +25,7 @@ const MUTABLE_VECTORS_MAX = 4 * GRAPH_VECTORS_MIN;
 const OVERSIZE_MAX = 4;
 /** Merges may set aside this multiple of the largest vector field together. */
 const BUILDING_MAX = 5 / 4;
-/** The calls of `work` in which no merge starts after one has failed. */
+/** The calls of `work` in which a merge, or sealing, is not tried again after it has failed. */
 const RETRY_TICKS = 20;
 /** With twice the garbage that the pool allows, a write pays this multiple of its effort in addition. */
 const ASSIST_FACTOR_MAX = 32;
@@ -70,7 +70,8 @@ export class Merger {
   readonly #jobs: Job[] = [];
   /** The effort that writes have paid for and no step has spent. */
   #credit = 0;
-  #retryTicks = 0;
+  /** Kept apart, since a merge may free the memory that sealing lacks. */
+  readonly #retryTicks = { merge: 0, seal: 0 };
   /** The documents of the jobs, and those of the due merges that wait for memory. */
   #runningCount = 0;
   #waitingCount = 0;
@@ -93,7 +94,8 @@ export class Merger {
   /** Whether `work` has nothing to do under this pressure. */
   isSettled(pressure: Pressure): boolean {
     return this.#settledUnder === pressure && this.#jobs.length === 0 &&
-      this.#retryTicks === 0 && !this.#owesGarbage;
+      this.#retryTicks.merge + this.#retryTicks.seal === 0 &&
+      !this.#owesGarbage;
   }
 
   get #owesGarbage(): boolean {
@@ -150,7 +152,7 @@ export class Merger {
     if (fill < 1 && !this.#isMostlyGarbage(mutable)) return;
     if (fill >= 1) this.fillCount++;
     if (fill >= OVERSIZE_MAX) this.seal();
-    else this.#attempt(() => this.seal());
+    else this.#attempt("seal", () => this.seal());
     this.#plan("heavy");
   }
 
@@ -174,8 +176,13 @@ export class Merger {
   /** Works for about a millisecond, and returns whether there is more to do. */
   work(pressure: Pressure): boolean {
     if (this.pauseCount > 0 && pressure !== "short") return false;
-    if (this.#retryTicks > 0) this.#retryTicks--;
-    else if (this.#settledUnder !== pressure || this.#owesGarbage) {
+    const retryTicks = this.#retryTicks;
+    for (const kind of ["merge", "seal"] as const) {
+      if (retryTicks[kind] > 0 && --retryTicks[kind] === 0) {
+        this.#settledUnder = undefined;
+      }
+    }
+    if (this.#settledUnder !== pressure || this.#owesGarbage) {
       const { mutable, pool } = this.#store;
       const isDue = this.#isMostlyGarbage(mutable) ||
         mutable.liveCount === 0 ||
@@ -183,7 +190,9 @@ export class Merger {
           mutable.garbageShare > pool.garbageBytes / pool.usedBytes ||
         pressure === "short" && mutable.garbageShare > 0 ||
         pressure === "light" && lacksGraph(mutable, MUTABLE_VECTORS_MAX);
-      if (isDue) this.#attempt(() => this.seal());
+      if (isDue && retryTicks.seal === 0) {
+        this.#attempt("seal", () => this.seal());
+      }
       this.#plan(pressure);
     }
     if (this.#jobs.length === 0) return false;
@@ -197,8 +206,8 @@ export class Merger {
     store.hasNewGarbage = false;
     store.dropEmpty();
     this.#waitingCount = 0;
-    if (this.#retryTicks > 0) return;
     this.#settledUnder = pressure;
+    if (this.#retryTicks.merge > 0) return;
     const sealed = store.segments.slice(0, -1);
     const candidates = sealed.map(candidateOf);
     const shareMax = this.#garbageShareMax(candidates);
@@ -246,7 +255,7 @@ export class Merger {
     const { pool } = this.#store;
     const job = this.#jobs.shift()!;
     const bytesBefore = pool.ownedBytes;
-    if (this.#attempt(() => job.work.next())?.done === false) {
+    if (this.#attempt("merge", () => job.work.next())?.done === false) {
       const addedBytes = pool.ownedBytes - bytesBefore;
       job.mergingBytes += addedBytes;
       pool.mergingBytes += addedBytes;
@@ -266,7 +275,10 @@ export class Merger {
     this.#runningCount -= job.documentCount;
   }
 
-  #attempt<Result>(work: () => Result): Result | undefined {
+  #attempt<Result>(
+    kind: "merge" | "seal",
+    work: () => Result,
+  ): Result | undefined {
     const { x } = this.#store;
     try {
       // Queries keep the other half of the headroom.
@@ -274,7 +286,7 @@ export class Merger {
       return work();
     } catch (error) {
       if (!isFetchFailure(error)) throw error;
-      this.#retryTicks = RETRY_TICKS;
+      this.#retryTicks[kind] = RETRY_TICKS;
     } finally {
       x.memoryCap(CAP_NONE);
     }

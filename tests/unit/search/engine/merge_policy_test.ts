@@ -73,3 +73,13 @@ Deno.test("a run never crosses a segment that is being merged", () => {
     [[0, 2], [3, 6]],
   );
 });
+
+Deno.test("when memory is short, the smallest segment with garbage is rewritten alone", () => {
+  const dirty = (bytes) => ({ ...segmentOf(bytes), garbageShare: 0.1 });
+  const segments = [dirty(4 * MIB), segmentOf(MIB), dirty(2 * MIB)];
+  const runs = () =>
+    [...dueRuns(segments, LIMITS, "short")].map((run) => [run.start, run.end]);
+  assert.deepEqual(runs(), [[2, 3]]);
+  segments[2].isMerging = true;
+  assert.deepEqual(runs(), []);
+});
