@@ -60,13 +60,13 @@ export function rdbVerifiedReset(): void {
   verified = 0;
 }
 
-/** A copy of the string last read, which must be a listpack; 0 and a problem otherwise. */
-export function takeListpack(code: u32): u32 {
+/** A copy of the string last read, which must be a listpack, with room behind it; 0 and a problem otherwise. */
+export function takeListpack(code: u32, slackBytes: u32 = 0): u32 {
   if (problem != 0) return 0;
   verified++;
   // Checked in place; a length beyond the string is seen first.
-  if (!lpValidate(textPtr, textLength)) return takeWidened(code);
-  const lp = alloc(textLength);
+  if (!lpValidate(textPtr, textLength)) return takeWidened(code, slackBytes);
+  const lp = alloc(textLength + slackBytes);
   if (lp == 0) problemNote(PROBLEM_MEMORY);
   else memory.copy(lp, textPtr, textLength);
   return lp;
@@ -88,12 +88,12 @@ function shortBackBytes(p: u32, room: u32): u32 {
 }
 
 /** `takeListpack` of a string that is no listpack unless such lengths are widened. */
-function takeWidened(code: u32): u32 {
+function takeWidened(code: u32, slackBytes: u32): u32 {
   if (textLength <= LP_HEADER_BYTES || load<u32>(textPtr) != textLength) {
     return refuse(0, code);
   }
   // Only elements of more than 16 KiB grow.
-  const lp = alloc(textLength + (textLength >> 14));
+  const lp = alloc(textLength + (textLength >> 14) + slackBytes);
   if (lp == 0) return refuse(0, PROBLEM_MEMORY);
   memory.copy(lp, textPtr, LP_HEADER_BYTES);
   const last = textPtr + textLength - 1;

@@ -177,7 +177,7 @@ function readPack(stream: u32): void {
   const ms = bswap<u64>(load<u64>(textPtr));
   const seq = bswap<u64>(load<u64>(textPtr, 8));
   if (!readString()) return;
-  const lp = takeListpack(PROBLEM_STREAM_LISTPACK);
+  const lp = takeListpack(PROBLEM_STREAM_LISTPACK, SLACK_BYTES);
   if (lp == 0) return;
   if (lpCount(lp) == 0) {
     refuse(lp, PROBLEM_STREAM_EMPTY);
@@ -205,23 +205,16 @@ function readPack(stream: u32): void {
   );
 }
 
-/** Puts a listpack into the stream, with the room that a node's has; the node, 0 if that cannot be. */
+/** Puts a listpack, which has the room that a node's has, into the stream; the node, 0 if that cannot be. */
 function addPack(stream: u32, lp: u32, ms: u64, seq: u64): u32 {
-  const bytes = load<u32>(lp);
-  const roomy = alloc(bytes + SLACK_BYTES);
-  const node = roomy == 0 ? 0 : alloc(NODE_BYTES);
-  if (node == 0) {
-    free(roomy);
-    return refuse(lp, PROBLEM_MEMORY);
-  }
-  memory.copy(roomy, lp, bytes);
-  free(lp);
+  const node = alloc(NODE_BYTES);
+  if (node == 0) return refuse(lp, PROBLEM_MEMORY);
   store<u64>(node, ms);
   store<u64>(node, seq, 8);
-  store<u64>(node, <u64>roomy, NODE_LISTPACK);
+  store<u64>(node, <u64>lp, NODE_LISTPACK);
   if (idAdd(stream, node)) return node;
   free(node);
-  return refuse(roomy, PROBLEM_MEMORY);
+  return refuse(lp, PROBLEM_MEMORY);
 }
 
 // --------------------------------------------------------------------- stream
