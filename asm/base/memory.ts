@@ -2,9 +2,10 @@
  * The allocator: everything AiKv keeps lives in blocks handed out here.
  *
  * Memory is cut into 64 KiB pages (the WASM page). Blocks of up to 8 KiB come
- * from one-page slabs of equal slots, blocks of up to 64 KiB from eight-page
- * slabs, larger ones are runs of whole pages. A slot has no header: the page
- * table below tells its size, so a 56-byte entry costs 56 bytes.
+ * from one-page slabs of equal slots, and larger ones from slabs of up to seven
+ * pages that their slots fill exactly. A block of two or more whole pages is a
+ * run. A slot has no header: the page table below tells its size, so a 56-byte
+ * entry costs 56 bytes.
  *
  *   page table entry, 16 bytes, one a page, at PAGE_TABLE + page * 16
  *   +0  u8   kind      KIND_* below
@@ -15,10 +16,9 @@
  *   +8  u16  next      list link, a page number, 0 = end
  *   +10 u16  prev      list link
  *   +12 u16  fresh     slots handed out at least once; the rest is untouched
- *   +14 u16  back      pages back to the head of an eight-page slab
+ *   +14 u16  back      pages back to the head of a slab of several pages
  *
- * Size classes: 8-byte steps to 128 bytes, then four a doubling to 64 KiB, so
- * at most a fifth of a block is padding. `usedBytes` counts slots, exactly.
+ * `size_classes.ts` has the sizes of blocks. `usedBytes` counts slots, exactly.
  *
  * The last pages are headroom, which data must leave free so that a full server
  * can still reply, log and save. While a write runs, `memoryCap` keeps its
@@ -35,13 +35,25 @@
  */
 import { dirtyClear, dirtyMark } from "./dirty_pages";
 import { injectsFailure } from "./memory_faults";
+import {
+  blockBytes,
+  CLASS_COUNT,
+  classBytes,
+  classOf,
+  isRun,
+  PAGE_BYTES,
+  PAGE_SHIFT,
+  slabPages,
+  TIGHT_BYTES_MAX,
+  tightBlockBytes,
+} from "./size_classes";
+
+export { blockBytes, CLASS_COUNT, classBytes, PAGE_SHIFT, slabPages, tightBlockBytes } from "./size_classes";
 
 // @ts-ignore: declared by the host
 @external("host", "grown")
 declare function hostGrown(): void;
 
-export const PAGE_SHIFT: u32 = 16;
-const PAGE_BYTES: u32 = 1 << PAGE_SHIFT;
 const PAGES_MAX: u32 = 65535;
 /**
  * The memory at least doubles when it grows, by 16 MiB to 512 MiB. Pages that
@@ -54,11 +66,6 @@ const GROW_PAGES_MAX: u32 = 8192;
 const RESERVE_PAGES: u32 = 64;
 /** The headroom is a sixteenth of the heap (256 MiB). */
 export const HEADROOM_SHIFT: u32 = 4;
-
-export const CLASS_COUNT: u32 = 52;
-const SLAB_BYTES_MAX: u32 = 8192;
-const MEDIUM_BYTES_MAX: u32 = 65536;
-const MEDIUM_PAGES: u32 = 8;
 
 export const KIND_INNER: u32 = 0;
 export const KIND_FREE: u32 = 1;
@@ -278,30 +285,6 @@ export function memoryActive(): f64 {
   return <f64>((<u64>(wilderness - freePages) << PAGE_SHIFT) + external + tiered);
 }
 
-// @ts-ignore: decorator
-@inline
-function classOf(bytes: u32): u32 {
-  if (bytes <= 128) return (bytes + 7 >> 3) - 1;
-  const last = bytes - 1;
-  const log = 31 - clz(last);
-  return 16 + (log - 7 << 2) + (last >> log - 2 & 3);
-}
-
-// @ts-ignore: decorator
-@inline
-export function classBytes(cls: u32): u32 {
-  if (cls < 16) return (cls + 1) << 3;
-  const step = cls - 16;
-  const log = 7 + (step >> 2);
-  return (1 << log) + ((step & 3) + 1 << log - 2);
-}
-
-// @ts-ignore: decorator
-@inline
-export function slabPages(size: u32): u32 {
-  return size <= SLAB_BYTES_MAX ? 1 : MEDIUM_PAGES;
-}
-
 // ---------------------------------------------------------------- page runs
 
 export function runBin(pages: u32): u32 {
@@ -463,9 +446,8 @@ export function slabCapacity(size: u32): u32 {
   return (slabPages(size) << PAGE_SHIFT) / size;
 }
 
-function slabAlloc(bytes: u32): u32 {
-  const cls = classOf(bytes);
-  const size = classBytes(cls);
+function slabAlloc(size: u32): u32 {
+  const cls = classOf(size);
   let page = load<u32>(classHeads + (cls << 2));
   if (page == 0) {
     page = slabNew(cls, size);
@@ -543,10 +525,22 @@ export function releaseEmptySlabs(): void {
  * 0 when memory is exhausted. `bytes` of 0 gives the smallest block.
  */
 export function alloc(bytes: u32): u32 {
+  return bytes > 0xfffe0000 ? 0 : allocBlock(blockBytes(bytes));
+}
+
+/** `alloc` with less padding, for a block that is not expected to grow. */
+export function allocTight(bytes: u32): u32 {
+  return bytes > TIGHT_BYTES_MAX ? alloc(bytes) : allocBlock(tightBlockBytes(bytes));
+}
+
+// @ts-ignore: decorator
+@inline
+function allocBlock(size: u32): u32 {
   if (INVARIANTS) if (cappedPages != 0 && !reserveOpen && injectsFailure()) return 0;
-  if (bytes <= MEDIUM_BYTES_MAX) return slabAlloc(bytes == 0 ? 1 : bytes);
-  if (bytes > 0xfffe0000) return 0;
-  const pages = (bytes + PAGE_BYTES - 1) >> PAGE_SHIFT;
+  return isRun(size) ? runAlloc(size >> PAGE_SHIFT) : slabAlloc(size);
+}
+
+function runAlloc(pages: u32): u32 {
   const page = admitsValueRun(pages, pages) ? takePages(pages) : 0;
   if (page == 0) return 0;
   const entry = info(page);
@@ -591,12 +585,6 @@ export function usableSize(ptr: u32): u32 {
   return classBytes(<u32>load<u8>(entry, 1));
 }
 
-/** Bytes a block for `bytes` would really have. */
-export function blockBytes(bytes: u32): u32 {
-  if (bytes <= MEDIUM_BYTES_MAX) return classBytes(classOf(max<u32>(bytes, 1)));
-  return (bytes + PAGE_BYTES - 1) & ~(PAGE_BYTES - 1);
-}
-
 /** Tries to make a run longer where it is. */
 function runExtend(page: u32, have: u32, want: u32): bool {
   const after = page + have;
@@ -631,7 +619,7 @@ export function resize(ptr: u32, bytes: u32): u32 {
   const have = usableSize(ptr);
   const want = blockBytes(bytes);
   if (have == want) return ptr;
-  if (have > MEDIUM_BYTES_MAX && want > MEDIUM_BYTES_MAX) {
+  if (isRun(have) && isRun(want)) {
     const page = ptr >> PAGE_SHIFT;
     const havePages = have >> PAGE_SHIFT;
     const wantPages = want >> PAGE_SHIFT;

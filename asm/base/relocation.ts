@@ -3,7 +3,7 @@
  * must update every pointer to a moved block. No undo log may be open.
  */
 import { evacuationWants } from "./evacuation";
-import { alloc, free, info, KIND_SLAB, KIND_SLAB_TAIL, PAGE_SHIFT, usableSize } from "./memory";
+import { allocTight, free, info, KIND_SLAB, KIND_SLAB_TAIL, PAGE_SHIFT, usableSize } from "./memory";
 
 /**
  * The place at which the defragmentation of a value resumes; all zeros at first. Commands
@@ -78,7 +78,7 @@ export function shouldMove(block: u32): bool {
 /** Moves a block that `shouldMove`, and returns its address: the old one when out of memory. */
 export function moveBlock(block: u32): u32 {
   const bytes = usableSize(block);
-  const moved = alloc(bytes);
+  const moved = allocTight(bytes);
   if (moved == 0) return block;
   memory.copy(moved, block, bytes);
   if (INVARIANTS) memory.fill(block, POISON, bytes);

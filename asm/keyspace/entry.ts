@@ -23,7 +23,7 @@
  * Owner: the dict of its database, or the undo log while one is open. A
  * 16-byte key with a 32-byte value takes 56 bytes.
  */
-import { alloc } from "../base/memory";
+import { allocTight } from "../base/memory";
 
 /** The type bits of an entry whose encoding bits are part of its tag. */
 const TAG_ESCAPE: u32 = 15;
@@ -279,7 +279,7 @@ export function entryNew(
   flags: u32,
   bodyLength: u32,
 ): u32 {
-  const entry = alloc(
+  const entry = allocTight(
     entryBytes(keyLength, (flags & ENTRY_EXPIRES) != 0, bodyLength),
   );
   if (entry == 0) return 0;

@@ -1,5 +1,5 @@
 /** When entries expire: known, set and taken away. */
-import { blockBytes, free, usableSize } from "../base/memory";
+import { free, tightBlockBytes, usableSize } from "../base/memory";
 import { expiryMs } from "./clock";
 import { coldOn, markChanged } from "./cold";
 import { databaseDict, databaseExpires } from "./database";
@@ -122,7 +122,7 @@ export function removeExpiry(db: u32, entry: u32): u32 {
   if (!undoReserve(1)) return 0;
   const bytes = entryBytes(entryKeyLength(entry), false, entryBodyBytes(entry));
   const heap = databaseExpires(db);
-  const shell = undoOpen || blockBytes(bytes) < usableSize(entry)
+  const shell = undoOpen || tightBlockBytes(bytes) < usableSize(entry)
     ? reshape(entry, false)
     : 0;
   if (shell == 0 && undoOpen) return 0;

@@ -28,27 +28,36 @@ export const BLOCK_BYTES_MAX: u32 = 1 << 30;
 /** V8 copies shared memory byte by byte unless both ends have the same alignment to eight. */
 const HEADER_BYTES: u32 = 8;
 const CLASS_BYTES_MAX: u32 = 1 << 20;
-/** Steps of 32 bytes to 512, then eight a doubling. */
-const CHAIN: u32 = 104;
+/** Without the header, classes are 32 bytes apart up to this size. Then there are eight a doubling. */
+const TIGHT_BYTES_MAX: u32 = 8192;
+const FIRST_WIDE_CLASS: u32 = 256;
+const CHAIN: u32 = 312;
 const BOUNCE_BYTES: u32 = 8192;
 
 /** Of each class: u32 last page, or 0; u32 bytes in use of that page. */
 const ends: u32 = <u32>memory.data(CHAIN * 8, 8);
 const bounce: u32 = <u32>memory.data(BOUNCE_BYTES, 8);
 
+/** The class of a block that holds so many bytes. */
 function classOf(bytes: u32): u32 {
-  if (bytes <= 512) return bytes - 1 >> 5;
-  if (bytes > CLASS_BYTES_MAX) return CHAIN + (bytes + TIER_PAGE_BYTES - 1 >> TIER_PAGE_SHIFT);
+  if (bytes <= TIGHT_BYTES_MAX) return max<u32>(bytes, 1) - 1 >> 5;
+  if (bytes > CLASS_BYTES_MAX) return CHAIN + (bytes + HEADER_BYTES + TIER_PAGE_BYTES - 1 >> TIER_PAGE_SHIFT);
   const log = 31 - clz(bytes - 1);
-  return 16 + (log - 9 << 3) + (bytes - 1 >> log - 3 & 7);
+  return FIRST_WIDE_CLASS + (log - 13 << 3) + (bytes - 1 >> log - 3 & 7);
 }
 
 // @ts-ignore: decorator
 @inline
 function classBytes(cls: u32): u32 {
-  if (cls < 16) return cls + 1 << 5;
+  if (cls < FIRST_WIDE_CLASS) return (cls + 1 << 5) + HEADER_BYTES;
   if (cls >= CHAIN) return cls - CHAIN << TIER_PAGE_SHIFT;
-  return 9 + (cls & 7) << 6 + (cls - 16 >> 3);
+  return (9 + (cls & 7) << 10 + (cls - FIRST_WIDE_CLASS >> 3)) + HEADER_BYTES;
+}
+
+/** Rounds a size above 0 up to one of eight a doubling, for a block that is expected to grow. */
+export function blockRoomFor(bytes: u32): u32 {
+  const step: u32 = 1 << 28 - clz(bytes - 1 | 256);
+  return bytes + step - 1 & ~(step - 1);
 }
 
 // @ts-ignore: decorator
@@ -64,9 +73,9 @@ export function blockCapacity(handle: u32): u32 {
   return load<u32>(handle) == 0 ? 0 : classBytes(classAt(handle)) - HEADER_BYTES;
 }
 
-/** Whether so many bytes would fit a block that is at least two classes smaller. */
+/** Whether so many bytes would fit a block that is at least two steps of `blockRoomFor` smaller. */
 export function blockIsSparse(handle: u32, bytes: u32): bool {
-  return classOf(bytes + HEADER_BYTES) + 1 < classAt(handle);
+  return classOf(blockRoomFor(blockRoomFor(bytes) + 1)) < classAt(handle);
 }
 
 export function blockRead(handle: u32, offset: u32, to: u32, length: u32): void {
@@ -93,7 +102,7 @@ export function blockPrefetch(handle: u32, offset: u32): void {
  */
 export function blockRenew(handle: u32, bytes: u32): bool {
   if (bytes > BLOCK_BYTES_MAX) return false;
-  const cls = classOf(bytes + HEADER_BYTES);
+  const cls = classOf(bytes);
   if (load<u32>(handle) != 0 && classAt(handle) == cls) return true;
   const size = classBytes(cls);
   if (!pagesReserve((size >> TIER_PAGE_SHIFT) + 1)) return false;

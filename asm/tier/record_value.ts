@@ -1,5 +1,5 @@
 /** Records (record.ts) made of entries, and entries made of records. */
-import { alloc, allocBuffer, free } from "../base/memory";
+import { alloc, allocBuffer, allocTight, free } from "../base/memory";
 import { entryOfStored } from "../keyspace/cold_decode";
 import { coldWriteValue } from "../keyspace/cold_value";
 import {
@@ -102,7 +102,7 @@ export function recordEntry(record: u32): u32 {
   if (!entryIsString(record) && !isDocument) return collectionEntry(record);
   const headBytes = entryBody(record) - record;
   const bytes = headBytes + entryBodyBytes(record);
-  const entry = alloc(bytes);
+  const entry = allocTight(bytes);
   if (entry == 0) return 0;
   memory.copy(entry, record, bytes);
   entrySetMarks(entry, 0);

@@ -15,7 +15,16 @@ import { bufferData, bufferReserve } from "../base/buffer";
 import { bytesEqual } from "../base/bytes";
 import { entryKey, entryKeyLength } from "../keyspace/entry";
 import { expiresAddAt, expiresRemoveAt, expiresReserve, expiresUpdateAt, expiresWhenAt } from "../keyspace/expires";
-import { blockCapacity, blockFree, blockIsSparse, blockPrefetch, blockRead, blockRenew, blockWrite } from "./blocks";
+import {
+  blockCapacity,
+  blockFree,
+  blockIsSparse,
+  blockPrefetch,
+  blockRead,
+  blockRenew,
+  blockRoomFor,
+  blockWrite,
+} from "./blocks";
 import { recordDue, recordHash } from "./record";
 
 /** A descriptor. Its address is the handle of the block, and its node in the expiry index. */
@@ -42,6 +51,8 @@ const TAG: u32 = 0xff000000;
 /** Both are far above what a uniform hash gives a segment. */
 const SLOTS_MAX: u32 = 1024;
 const BYTES_MAX: u32 = 1 << 22;
+/** A segment of longer records gets no room to grow, because the next would not fit it. */
+const SHORT_RECORD_BYTES_MAX: u32 = 256;
 
 /** The slots of `loaded`, with a word of 0 before them. */
 const slots: u32 = <u32>memory.data(SLOTS_MAX * 4 + 32, 16) + 16;
@@ -274,7 +285,8 @@ export function buildEnd(segment: Segment, index: u32): bool {
   const handle = address(segment);
   const bytes = builtBytes + (builtCount << 2);
   if (builtDue != NEVER && !segment.isScheduled && !expiresReserve(index)) return false;
-  if (!blockRenew(handle, bytes)) return false;
+  const hasShortRecords = builtBytes <= builtCount * SHORT_RECORD_BYTES_MAX;
+  if (!blockRenew(handle, hasShortRecords ? blockRoomFor(bytes) : bytes)) return false;
   blockWrite(handle, 0, builtSlots, builtCount << 2);
   blockWrite(handle, blockCapacity(handle) - builtBytes, builtEnd - builtBytes, builtBytes);
   segment.count = segment.slots = <u16>builtCount;

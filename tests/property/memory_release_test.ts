@@ -109,7 +109,7 @@ for (const [name, command] of Object.entries(REMOVALS)) {
   Deno.test(`the cron releases what ${name} has freed, after the decay time`, () =>
     inWorlds(async (world) => {
       const { node } = await startReleasing(world, "save ''\n");
-      await fill(node, 100_000, 200);
+      await fill(node, 131_000, 200);
       await node.call(...command);
       await world.run(8000);
       assert(await dirtyBytes(node) > 20 * MIB);
@@ -144,7 +144,7 @@ Deno.test("the cron releases the pages that defragmentation has emptied", () =>
 Deno.test("without madvise, free pages count as resident, and the doctor says why", () =>
   inWorlds(async (world) => {
     const node = await world.start("node", "save ''\n");
-    await fill(node, 100_000, 200);
+    await fill(node, 131_000, 200);
     for (let i = 0; i < 150; i++) await node.call("DEL", `k${i}`);
     assert.equal(await node.call("MEMORY", "PURGE"), "OK");
     await world.run(12_000);

@@ -54,8 +54,8 @@ const tagsOf = (n: number) =>
   Array.from({ length: 100 }, (_, at) => `${n}.${at}`.padEnd(200, "x")).join();
 
 /**
- * Makes the module small, and keeps all segments in it. Each size of block from 8 KiB on
- * takes 8 pages, so a smaller module would have no room for the buffers of a merge.
+ * Makes the module small, and keeps all segments in it. Each size of block above 8 KiB
+ * takes up to 7 pages, so a smaller module would have no room for the buffers of a merge.
  */
 function limitMemory(node: SimulatedServer): void {
   const { x, pages } = node.server!.get(Search).heap as SearchCore;

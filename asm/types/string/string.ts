@@ -5,7 +5,7 @@
  * the LSM store, large ones are paged (paged.ts).
  */
 import { bytesMove } from "../../base/bytes";
-import { alloc, blockBytes, free, usableSize } from "../../base/memory";
+import { alloc, free, tightBlockBytes, usableSize } from "../../base/memory";
 import { digitCount, parsedI64, parseI64, writeI64 } from "../../base/number";
 import { accessNew, touch, touchChanged, usesLfu } from "../../keyspace/clock";
 import { databaseExpires } from "../../keyspace/database";
@@ -277,7 +277,7 @@ function put(
   }
   if (old != 0 && !undoOpen && (oldExpires || !expiring)) {
     const bytes = entryBytes(keyLength, expires, shapeBody);
-    if (blockBytes(bytes) == usableSize(old)) {
+    if (tightBlockBytes(bytes) == usableSize(old)) {
       fieldExpiresLeave(db, old);
       touchedBefore(db, old, TYPE_STRING);
       overwrite(db, old, value, length, data, how, whenMs);

@@ -43,7 +43,7 @@ export function allocatorReport(core: Core): string {
   );
   lines.push(
     "",
-    `Blocks above ${PAGE_BYTES} bytes: ${largeBlocks}, pages: ${largePages}`,
+    `Blocks outside slabs: ${largeBlocks}, pages: ${largePages}`,
     `Free pages: ${freePages}, of ${PAGE_BYTES} bytes each`,
     `Second tier: allocated: ${x.tieredBytes()}, active: ${x.tierActiveBytes()}, dirty: ${x.tierDirtyBytes()}, mapped: ${core.tier.mappedBytes}`,
     `___ End ${ALLOCATOR} statistics ___`,

@@ -71,7 +71,7 @@ Deno.test("an empty slab is released, and one with a block is not", () => {
   const heap = new Heap();
   const [kept, freed] = [heap.alloc(8), heap.alloc(20_000)];
   heap.call.free(freed);
-  assert.deepEqual(heap.elapse(10), [[freed, 8 * PAGE]]);
+  assert.deepEqual(heap.elapse(10), [[freed, 5 * PAGE]]);
   heap.call.free(kept);
   assert.deepEqual(heap.elapse(10), [[kept, PAGE]]);
 });

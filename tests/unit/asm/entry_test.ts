@@ -60,5 +60,5 @@ Deno.test("the access bits are 24 and touch nothing else", () => {
 
 Deno.test("usage counts the block of a long value", () => {
   const entry = space.set(0, "long", "v".repeat(100_000));
-  assert.equal(call.entryUsage(entry), 24 + 131_072);
+  assert.equal(call.entryUsage(entry), 24 + 114_688);
 });

@@ -5,12 +5,12 @@ const PAGE_BYTES = 65536;
 
 Deno.test("a block has at most a fifth of padding, and a size class of its own", () => {
   const { call } = new Kernels();
-  for (let bytes = 1; bytes <= 70_000; bytes += bytes < 300 ? 1 : 37) {
+  for (let bytes = 1; bytes <= 400_000; bytes += bytes < 300 ? 1 : 37) {
     const block = call.blockBytes(bytes);
     assert.ok(block >= bytes, `${bytes} bytes fit`);
     assert.equal(block % 8, 0);
     if (bytes <= 128) assert.ok(block - bytes < 8);
-    else if (bytes <= PAGE_BYTES) {
+    else if (bytes <= 4 * PAGE_BYTES) {
       assert.ok(block <= bytes * 1.25, `${block} for ${bytes}`);
     } else assert.ok(block - bytes < PAGE_BYTES);
     assert.equal(call.blockBytes(block), block, "a class is its own size");
@@ -99,7 +99,7 @@ Deno.test("sizes that no memory has are refused", () => {
   const before = call.memoryUsed();
   for (const bytes of [0xffff0001, 0xffffffff, 0xfffe0001, 0xfff00000]) {
     assert.equal(call.alloc(bytes), 0);
-    const ptr = call.alloc(100_000);
+    const ptr = call.alloc(130_000);
     assert.equal(call.resize(ptr, bytes), 0);
     assert.equal(
       call.usableSize(ptr),

@@ -53,7 +53,7 @@ Deno.test("a saved frame is one block, given back by free", () => {
 Deno.test("without memory a frame is not saved, and stays as it is", () => {
   const kernels = new Kernels();
   const { call } = kernels;
-  const args = ["SET", "key", "v".repeat(200_000)];
+  const args = ["SET", "key", "v".repeat(300_000)];
   fillFrame(kernels, args);
   call.memoryLimitPages(0);
   assert.equal(call.frameSave(), 0);

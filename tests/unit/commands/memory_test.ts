@@ -37,7 +37,7 @@ Deno.test("the blocks of MALLOC-STATS add up to what is allocated", async () => 
     for (const row of text.matchAll(/^ +(\d+) +(\d+) +\d+ +\d+ +[\d.]+%$/gm)) {
       sum += Number(row[1]) * Number(row[2]);
     }
-    const large = /Blocks above 65536 bytes: \d+, pages: (\d+)/.exec(text)!;
+    const large = /Blocks outside slabs: \d+, pages: (\d+)/.exec(text)!;
     assert.equal(sum + Number(large[1]) * 65536, allocated);
   });
 });

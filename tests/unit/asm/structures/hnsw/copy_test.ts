@@ -16,7 +16,7 @@ Deno.test("a copy of a graph that runs out of memory at any point leaks nothing"
   }
   call.memoryLimitPages(call.memoryReserved() / PAGE_BYTES + SPARE_PAGES);
   const ballast: number[] = [];
-  for (let block; (block = call.alloc(PAGE_BYTES / 4)) !== 0;) {
+  for (let block; (block = call.alloc(PAGE_BYTES / 16)) !== 0;) {
     ballast.push(block);
   }
   let refused = 0;
