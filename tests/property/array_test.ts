@@ -348,7 +348,7 @@ Deno.test("after all arrays are deleted, memory in use is what it was", () => {
 });
 
 /** Pages of 64 KiB that are left for an array in the next test. */
-const PAGES = 24;
+const PAGES = 16;
 
 Deno.test("when memory runs out, an array is what it was", () => {
   withSeed((random) => {
