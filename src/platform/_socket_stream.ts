@@ -162,7 +162,7 @@ export class SocketStream implements Stream {
 }
 
 /** The names of a peer that has shown a good certificate. */
-function namesOf(socket: TLSSocket): CertificateNames | undefined {
+export function namesOf(socket: TLSSocket): CertificateNames | undefined {
   if (!socket.authorized) return undefined;
   const { raw } = socket.getPeerCertificate();
   return raw && certificateNames(raw);

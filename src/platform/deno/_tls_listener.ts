@@ -2,10 +2,11 @@
  * TLS listeners, through Deno's `node:tls`. `Deno.listenTls` is not used: it cannot ask
  * for client certificates, refuses X.509 v1, and keeps the descriptor of a closed
  * connection for as long as the peer neither finishes its handshake nor reads.
+ * A reactor, if there is one, accepts the connections and serves their sockets.
  */
 
 import process from "node:process";
-import type { Server } from "node:tls";
+import type { Server, TLSSocket } from "node:tls";
 import type {
   Listener,
   ListenerHooks,
@@ -17,7 +18,10 @@ import { keepAccepting } from "../_keep_accepting.ts";
 import { runtimeIo } from "../_runtime_io.ts";
 import { createTlsServer, materialOf, type TlsTarget } from "../_tls_server.ts";
 import { versionProblem } from "./_certificate_checks.ts";
+import { addressOf } from "./_listen_address.ts";
 import { tlsStreamOf } from "./_tls_stream.ts";
+import type { Reactor } from "./reactor/mod.ts";
+import { TlsStream } from "./reactor/tls_stream.ts";
 
 /** A listening socket for TLS. */
 export class TlsListener implements Listener {
@@ -27,6 +31,8 @@ export class TlsListener implements Listener {
   readonly ended: Promise<void>;
   isClosed = false;
   readonly #server: Server;
+  /** Set if a reactor accepts. */
+  readonly #stopAccepting: (() => void) | undefined;
   #onEnd: () => void = () => {};
 
   /** Throws if the address is not free, or the certificate and key no pair. */
@@ -34,25 +40,59 @@ export class TlsListener implements Listener {
     target: TlsTarget,
     hooks: ListenerHooks,
     handshakes: Handshakes,
+    reactor: Reactor | undefined,
   ) {
     this.#target = target;
     assertUsable(target);
     this.#server = createTlsServer(target, {
       hooks,
       handshakes,
-      take: (socket) => hooks.onStream(tlsStreamOf(socket)),
+      take: (socket) =>
+        hooks.onStream(
+          TlsStream.of(socket)?.secure(socket) ?? tlsStreamOf(socket),
+        ),
       clientCertificates: () => this.#target.clientCertificates,
       unverifiable: versionProblem,
     });
-    keepAccepting(this.#server);
     runtimeIo.isUsed = true;
+    this.ended = new Promise((resolve) => this.#onEnd = resolve);
+    this.#stopAccepting = reactor && this.#acceptIn(reactor, hooks);
+    this.whenListening = this.#stopAccepting === undefined
+      ? this.#listen(hooks)
+      : Promise.resolve();
+  }
+
+  /** Returns what stops it, or undefined if the reactor cannot serve TLS. */
+  #acceptIn(reactor: Reactor, hooks: ListenerHooks): (() => void) | undefined {
+    if (!TlsStream.isSupported()) return undefined;
+    const server = this.#server;
+    const listener = Deno.listen(addressOf(this.#target));
+    const stop = reactor.acceptFrom(listener, "", {
+      keepAlive: () => hooks.keepAlive(),
+      onStream: (raw, ends) =>
+        server.emit("connection", new TlsStream(raw, ends).transport),
+    });
+    if (stop === undefined) return void listener.close();
+    const nameEnds = (socket: TLSSocket): void => {
+      Object.defineProperties(socket, TlsStream.of(socket)?.ends ?? {});
+    };
+    server.prependListener("secureConnection", nameEnds);
+    server.prependListener("tlsClientError", (_, socket) => nameEnds(socket));
+    return () => {
+      stop();
+      listener.close();
+    };
+  }
+
+  #listen(hooks: ListenerHooks): Promise<void> {
+    const target = this.#target;
+    keepAccepting(this.#server);
     this.#server.on("error", (error: Error) => {
       if (!this.#server.listening && !this.isClosed) {
         hooks.onFailure(new ListenError(error.message, false));
       }
     });
-    this.ended = new Promise((resolve) => this.#onEnd = resolve);
-    this.whenListening = new Promise((resolve) => {
+    const whenListening = new Promise<void>((resolve) => {
       for (const event of ["listening", "error", "close"]) {
         this.#server.once(event, () => resolve());
       }
@@ -63,6 +103,7 @@ export class TlsListener implements Listener {
       ...target.backlog > 0 && { backlog: target.backlog },
       ...target.isShared && { reusePort: true },
     });
+    return whenListening;
   }
 
   get target(): ListenTarget {
@@ -85,8 +126,10 @@ export class TlsListener implements Listener {
   }
 
   close(): Promise<void> {
+    if (this.isClosed) return this.ended;
     this.isClosed = runtimeIo.isUsed = true;
-    this.#server.close();
+    if (this.#stopAccepting === undefined) this.#server.close();
+    else this.#stopAccepting();
     // Its end would wait for the last client; the socket is gone before.
     setTimeout(this.#onEnd, 0);
     return this.ended;

@@ -5,6 +5,7 @@
  */
 
 import type { Socket } from "node:net";
+import { READ_BYTES_MAX } from "../../base/limits.ts";
 import { SocketStream } from "../_socket_stream.ts";
 
 /** A write as the handle takes it. */
@@ -24,29 +25,19 @@ interface TlsHandle {
   writeBuffer(request: WriteRequest, bytes: Uint8Array): number;
 }
 
-/** The properties behind the `onread` option, which servers cannot set. */
-interface ReadKeys {
-  readonly buffer: symbol;
-  readonly callback: symbol;
-}
-
 /** All sockets of a thread decrypt into it; the bytes are copied out at once. */
-const sharedBuffer = new Uint8Array(64 * 1024);
+const sharedBuffer = new Uint8Array(READ_BYTES_MAX);
 
 class HandleStream extends SocketStream {
   readonly #socket: Socket;
   readonly #request: WriteRequest;
   #onWritten: ((error?: Error) => void) | undefined = undefined;
 
-  constructor(socket: Socket, handle: TlsHandle, keys: ReadKeys) {
+  constructor(socket: Socket, handle: TlsHandle) {
     super(socket, "");
     this.#socket = socket;
     this.#request = { handle, oncomplete: (status) => this.#finish(status) };
-    Object.assign(socket, {
-      [keys.buffer]: sharedBuffer,
-      [keys.callback]: (length: number) => this.takeCopy(sharedBuffer, length),
-    });
-    handle.useUserBuffer(sharedBuffer);
+    decryptInto(socket, (buffer, length) => this.takeCopy(buffer, length));
     socket.once("close", () => this.#finish(-1));
   }
 
@@ -83,14 +74,39 @@ class HandleStream extends SocketStream {
   }
 }
 
-/** The stream of a TLS socket whose handshake has finished. */
-export function tlsStreamOf(socket: Socket): SocketStream {
-  const { _handle: handle } = socket as { _handle?: Partial<TlsHandle> };
+function handleOf(socket: Socket): Partial<TlsHandle> | undefined {
+  return (socket as { _handle?: Partial<TlsHandle> })._handle;
+}
+
+/** The properties behind the `onread` option, which servers cannot set; undefined if the runtime lacks them. */
+function readKeysOf(socket: Socket): [symbol, symbol] | undefined {
   const symbols = Object.getOwnPropertySymbols(socket);
   const [buffer, callback] = ["kBuffer", "kBufferCb"].map((name) =>
     symbols.find(({ description }) => description === name)
   );
-  return buffer && callback && handle?.useUserBuffer && handle.writeBuffer
-    ? new HandleStream(socket, handle as TlsHandle, { buffer, callback })
+  return buffer && callback && handleOf(socket)?.useUserBuffer &&
+    [buffer, callback];
+}
+
+/** Has a socket pass what it decrypts to `take`, in a buffer that is reused; false if the runtime cannot. */
+export function decryptInto(
+  socket: Socket,
+  take: (buffer: Uint8Array, length: number) => void,
+): boolean {
+  const keys = readKeysOf(socket);
+  if (keys === undefined) return false;
+  Object.assign(socket, {
+    [keys[0]]: sharedBuffer,
+    [keys[1]]: (length: number) => take(sharedBuffer, length),
+  });
+  handleOf(socket)!.useUserBuffer!(sharedBuffer);
+  return true;
+}
+
+/** The stream of a TLS socket whose handshake has finished. */
+export function tlsStreamOf(socket: Socket): SocketStream {
+  const handle = handleOf(socket);
+  return handle?.writeBuffer && readKeysOf(socket)
+    ? new HandleStream(socket, handle as TlsHandle)
     : new SocketStream(socket, "");
 }

@@ -18,6 +18,7 @@ import { connectSocket } from "../_socket_connect.ts";
 import { ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX } from "./_accept_retry.ts";
 import { chainProblem } from "./_certificate_checks.ts";
 import { runtimeStreamOf } from "./_conn_stream.ts";
+import { addressOf } from "./_listen_address.ts";
 import { assertUsable, TlsListener } from "./_tls_listener.ts";
 import { tlsStreamOf } from "./_tls_stream.ts";
 import type { Reactor } from "./reactor/mod.ts";
@@ -165,22 +166,6 @@ function tryOut(target: ListenTarget): void {
 type PlainTarget = Exclude<ListenTarget, { kind: "tls" }>;
 type InternetTarget = Exclude<ListenTarget, { kind: "unix" }>;
 
-function addressOf(
-  { host, port, backlog, isShared }: InternetTarget,
-): {
-  hostname: string;
-  port: number;
-  tcpBacklog?: number;
-  reusePort?: boolean;
-} {
-  return {
-    hostname: host,
-    port,
-    ...backlog > 0 && { tcpBacklog: backlog },
-    ...isShared && { reusePort: true },
-  };
-}
-
 function toListenError(error: unknown): ListenError {
   if (error instanceof ListenError) return error;
   const text = reasonOf(error);
@@ -215,7 +200,7 @@ export class DenoNetwork implements MachineNetwork {
   readonly #handshakes = new Handshakes();
   readonly #reactor: Reactor | undefined;
 
-  /** Plain connections are served by `reactor`, if there is one. */
+  /** Connections are served by `reactor`, if there is one, except outgoing ones with TLS. */
   constructor(reactor?: Reactor) {
     this.#reactor = reactor;
   }
@@ -283,7 +268,7 @@ export class DenoNetwork implements MachineNetwork {
 
   #listenerOf(target: ListenTarget, hooks: ListenerHooks): ClosableListener {
     return target.kind === "tls"
-      ? new TlsListener(target, hooks, this.#handshakes)
+      ? new TlsListener(target, hooks, this.#handshakes, this.#reactor)
       : new DenoListener(target, hooks, this.#reactor);
   }
 

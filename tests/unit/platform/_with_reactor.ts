@@ -3,14 +3,22 @@
 import { socketCalls } from "../../../src/platform/deno/libc.ts";
 import { strict as assert } from "node:assert";
 import type { Stream } from "../../../src/base/interfaces.ts";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { Duplex } from "node:stream";
+import tls from "node:tls";
 import { READ_BYTES_MAX } from "../../../src/base/limits.ts";
 import { runtimeIo } from "../../../src/platform/_runtime_io.ts";
 import { connectSocket } from "../../../src/platform/_socket_connect.ts";
+import { denoPlatform } from "../../../src/platform/deno/mod.ts";
 import { ReactorStream } from "../../../src/platform/deno/reactor/stream.ts";
+import { TlsStream } from "../../../src/platform/deno/reactor/tls_stream.ts";
 import { openReactor } from "../../../src/platform/deno/sockets.ts";
+import { CertificateAuthority } from "../../_support/certificates.ts";
 import { networkSuite } from "./suites/network.ts";
 import { withSite } from "./suites/streams.ts";
 import { inDirectory, type Test } from "./suites/support.ts";
+import { listen, tlsSuite } from "./suites/tls.ts";
 
 const calls = socketCalls!;
 const loop = (await openReactor(calls, false))!;
@@ -86,6 +94,75 @@ async function inQuietRound(near: Stream, far: Stream): Promise<void> {
 }
 
 networkSuite(test, () => network);
+tlsSuite(test, { ...denoPlatform, network });
+
+/** Runs `use` with an accepted TLS connection, and a client whose records pass `change`. */
+async function withTls(use, change = (records) => records) {
+  const authority = await CertificateAuthority.create("authority");
+  const own = await authority.issue("localhost");
+  const { port, streams, close } = await listen({ network }, own, "no", []);
+  const plain = connect(port, "127.0.0.1").on("error", () => {});
+  const socket = new Duplex({
+    read() {},
+    write: (records, _, done) => plain.write(change(records), done),
+  });
+  plain.on("data", (records) => socket.push(records));
+  const client = tls.connect({ socket, rejectUnauthorized: false });
+  client.on("error", () => {}).write("first");
+  while (streams.length === 0) await sleep(5);
+  assert.ok(streams[0] instanceof TlsStream);
+  const read = async (length) => {
+    const bytes = new Uint8Array(length);
+    const count = await streams[0].read(bytes);
+    return new TextDecoder().decode(bytes.subarray(0, count));
+  };
+  assert.deepEqual([await read(2), await read(9)], ["fi", "rst"]);
+  await use({ client, plain, served: streams[0], read });
+  for (const one of [client, plain]) one.destroy();
+  await close();
+}
+
+test("a request over TLS does not make the reactor poll", () =>
+  withTls(async ({ client, served, read }) => {
+    client.write("request");
+    const reading = read(9);
+    runtimeIo.isUsed = false;
+    const writing = served.write(new Uint8Array(100_000));
+    assert.ok(!runtimeIo.isUsed);
+    assert.deepEqual([await reading, await writing], ["request", 100_000]);
+  }));
+
+test("a TLS connection ends with what was being sent, and the closing message", () =>
+  withTls(async ({ client, served }) => {
+    let received = 0;
+    client.on("data", ({ length }) => received += length);
+    // The client's transport does not pass on the end of the socket.
+    const ended = once(client, "end");
+    served.send(new Uint8Array(40_000), 0, 40_000, () => {});
+    served.close();
+    await ended;
+    assert.equal(received, 40_000);
+  }));
+
+test("a damaged record ends a TLS connection", () => {
+  let isDamaged = false;
+  return withTls(
+    async ({ client, read }) => {
+      isDamaged = true;
+      client.write("request");
+      assert.equal(await read(9), "");
+    },
+    (records) => isDamaged ? records.map((b, at) => b ^ +(at === 9)) : records,
+  );
+});
+
+test("a write over TLS fails once the peer has gone", () =>
+  withTls(async ({ plain, served }) => {
+    plain.destroy();
+    await assert.rejects(async () => {
+      for (let i = 0; i < 10_000; i++) await served.write(new Uint8Array(9999));
+    }, /Broken pipe/);
+  }));
 
 test("the reactor takes every client of a Unix socket", () =>
   withSite(network, "unix", async ({ address, accept }) => {

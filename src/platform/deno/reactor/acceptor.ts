@@ -1,21 +1,28 @@
 /** Accepts the connections of a listener that the runtime has opened, without a pass of its loop. */
 
 import { Backoff } from "../../../base/backoff.ts";
-import type { ListenerHooks, Stream } from "../../../base/interfaces.ts";
+import type { ListenerHooks } from "../../../base/interfaces.ts";
 import { ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX } from "../_accept_retry.ts";
 import type { Ends } from "../_conn_stream.ts";
 import { EPOLLIN, type SocketCalls } from "../_socket_calls.ts";
 import { decodeAddress } from "./socket_address.ts";
+import type { ReactorStream } from "./stream.ts";
 
 /** So many connections are accepted in one round, so that a flood does not stall the clients. */
 const ACCEPTS_MAX = 32;
+
+/** The owner of a listener. */
+export interface AcceptorHooks
+  extends Pick<ListenerHooks, "keepAlive" | "hasRoom"> {
+  onStream(stream: ReactorStream, ends: Ends): void;
+}
 
 /** The reactor, as its acceptors need it. */
 export interface AcceptorHost {
   readonly calls: SocketCalls;
   readonly set: number;
   /** Makes the stream of an accepted socket. */
-  serve(socket: number, ends: Ends, unixPath: string): Stream;
+  serve(socket: number, ends: Ends, unixPath: string): ReactorStream;
   /** Runs everything that callbacks have left to be done at once. */
   settle(): void;
 }
@@ -25,7 +32,7 @@ export class Acceptor {
   readonly #host: AcceptorHost;
   readonly #socket: number;
   readonly #unixPath: string;
-  readonly #hooks: ListenerHooks;
+  readonly #hooks: AcceptorHooks;
   readonly #backoff = new Backoff(ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX);
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #isClosed = false;
@@ -34,7 +41,7 @@ export class Acceptor {
     host: AcceptorHost,
     socket: number,
     unixPath: string,
-    hooks: ListenerHooks,
+    hooks: AcceptorHooks,
   ) {
     this.#host = host;
     this.#socket = socket;
@@ -80,7 +87,7 @@ export class Acceptor {
     if (!remoteAddr || !localAddr) return calls.close(socket);
     if (this.#unixPath === "") calls.tuneTcp(socket, this.#hooks.keepAlive());
     const ends = { localAddr, remoteAddr };
-    this.#hooks.onStream(host.serve(socket, ends, this.#unixPath));
+    this.#hooks.onStream(host.serve(socket, ends, this.#unixPath), ends);
     // A refused client frees its descriptor before the next is accepted.
     host.settle();
   }

@@ -12,7 +12,7 @@
 
 import { inMicrotask } from "../../../base/microtask.ts";
 import { setImmediate } from "node:timers";
-import type { ListenerHooks, Stream } from "../../../base/interfaces.ts";
+import type { Stream } from "../../../base/interfaces.ts";
 import type { SetTimer } from "../../../base/platform.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
 import { runtimeIo } from "../../_runtime_io.ts";
@@ -24,7 +24,7 @@ import {
   EVENTS_MAX,
   type SocketCalls,
 } from "../_socket_calls.ts";
-import { Acceptor, type AcceptorHost } from "./acceptor.ts";
+import { Acceptor, type AcceptorHooks, type AcceptorHost } from "./acceptor.ts";
 import { Descriptors } from "./descriptors.ts";
 import { RuntimeLoop } from "./runtime_loop.ts";
 import { ReactorStream, type StreamHost } from "./stream.ts";
@@ -149,7 +149,7 @@ export class Reactor implements StreamHost, AcceptorHost {
   acceptFrom(
     listener: Deno.Listener,
     unixPath: string,
-    hooks: ListenerHooks,
+    hooks: AcceptorHooks,
   ): (() => void) | undefined {
     const socket = this.#descriptors.take(listener.addr, undefined);
     if (socket === undefined) return undefined;
@@ -162,7 +162,12 @@ export class Reactor implements StreamHost, AcceptorHost {
     };
   }
 
-  serve(socket: number, ends: Ends, path: string, conn?: Deno.Conn): Stream {
+  serve(
+    socket: number,
+    ends: Ends,
+    path: string,
+    conn?: Deno.Conn,
+  ): ReactorStream {
     const streams = this.#streams;
     while (streams.length < socket) streams.push(undefined);
     return streams[socket] = new ReactorStream(this, socket, ends, path, conn);

@@ -63,6 +63,8 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
   #sourceStart = 0;
   #sourceCount = 0;
   #onSent: Done | undefined = undefined;
+  /** The last `send` has left bytes behind. */
+  #wasSendCut = false;
   /** Callers that wait for room in the socket. */
   #writers: (() => void)[] | undefined = undefined;
   /** The kernel has reported an error or a hang-up: a call that fails does so for good. */
@@ -85,6 +87,10 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     this.#host = host;
     this.#calls = host.calls;
     this.#socket = socket;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   /** Handles the events of one wait. */
@@ -190,6 +196,7 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     const sent = source.length === 0
       ? 0
       : this.#trySend(source, this.#sourceStart, count);
+    this.#wasSendCut = sent !== count;
     if (sent >= 0) this.#host.outgoing.later(done, sent);
     else if (this.#hasEnded) {
       // The reader learns of the failure, as the end of the stream.
@@ -228,6 +235,15 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     const writers = this.#writers;
     this.#writers = undefined;
     if (writers !== undefined) { for (const wake of writers) wake(); }
+  }
+
+  /** Closes, having sent behind the last `send` as much as the socket takes at once. */
+  closeAfter(pieces: Iterable<Uint8Array>): void {
+    this.sendNow();
+    for (const piece of this.#wasSendCut ? [] : pieces) {
+      if (this.#trySend(piece, 0, piece.length) !== piece.length) break;
+    }
+    this.close();
   }
 
   close(): void {

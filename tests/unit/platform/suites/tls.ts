@@ -42,7 +42,7 @@ async function reach(
   if (ofSocket.status === "rejected") throw ofSocket.reason;
 }
 
-async function listen(
+export async function listen(
   { network }: Platform,
   own: Certificate,
   clientCertificates: "no" | "optional" | "yes",

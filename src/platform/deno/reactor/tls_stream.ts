@@ -1,0 +1,290 @@
+/**
+ * An accepted TLS connection whose socket the reactor reads and writes.
+ *
+ * The handshake, and so every check of a certificate, is that of `node:tls` over a `Duplex`.
+ * Afterwards, records go straight through the runtime's TLS engine, whose calls are
+ * synchronous, so a request needs no pass of the runtime's loop.
+ */
+
+import { Buffer } from "node:buffer";
+import process from "node:process";
+import type { Duplex } from "node:stream";
+import type { TLSSocket } from "node:tls";
+import type { CertificateNames } from "../../../base/certificate_names.ts";
+import type { ByteReader, Stream } from "../../../base/interfaces.ts";
+import { inMicrotask } from "../../../base/microtask.ts";
+import { Queue } from "../../../base/queue.ts";
+import { runtimeIo } from "../../_runtime_io.ts";
+import { namesOf } from "../../_socket_stream.ts";
+import type { Ends } from "../_conn_stream.ts";
+import { decryptInto } from "../_tls_stream.ts";
+import type { Done } from "./outgoing.ts";
+import type { ReactorStream } from "./stream.ts";
+
+/** The engine encrypts so many bytes of a write at once, and would defer more. */
+const ENCRYPTED_BYTES_MAX = 32 * 1024;
+/** A send takes so many bytes at most, which wait as records. */
+const SENT_BYTES_MAX = 4 * ENCRYPTED_BYTES_MAX;
+const REQUEST = { oncomplete(): void {} };
+
+/** The prototype of a TLS socket's handle. The handle's own methods also schedule tasks. */
+interface Engine {
+  /** Decrypts, and calls the callback of `decryptInto` before it returns. */
+  readBuffer(this: object, records: Uint8Array): void;
+  /** Copies the bytes; returns a status. */
+  writeBuffer(this: object, request: object, bytes: Uint8Array): number;
+  shutdown(this: object, request: object): number;
+  /** Takes the records that are to be sent. */
+  drainEncOut(this: object): Uint8Array;
+}
+
+/** The inner side of a TLS socket over a `Duplex`. */
+interface Handle {
+  readonly _parentWrap?: { readonly stream?: Duplex };
+}
+
+/** Unlike `_handle`, this property stays when a handshake has failed. */
+function handleOf(socket: TLSSocket): Handle | undefined {
+  const key = Object.getOwnPropertySymbols(socket)
+    .find(({ description }) => description === "res");
+  return key && Reflect.get(socket, key);
+}
+
+/** By their transports. */
+const streams = new WeakMap<Duplex, TlsStream>();
+
+/** See the top of the file. At most one read and one write are pending. */
+export class TlsStream implements Stream {
+  readonly descriptor: number;
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+  readonly isUnix = false;
+  readonly isLoopback: boolean;
+  readonly isTls = true;
+  certificate: CertificateNames | undefined = undefined;
+  /** The connection, for a server of `node:tls`. */
+  readonly transport: Duplex;
+  /** The ends as a socket of `node:net` tells them, which one over a `Duplex` cannot. */
+  readonly ends: PropertyDescriptorMap;
+  readonly #raw: ReactorStream;
+  /** Set when the handshake has finished. */
+  #secured: { socket: TLSSocket; handle: Handle; engine: Engine } | undefined;
+  /** Decrypted bytes that have not been taken. */
+  readonly #received: Uint8Array[] = [];
+  #reader: ByteReader | undefined = undefined;
+  #isReceiving = false;
+  #isDecrypting = false;
+  /** Records that are not being sent yet, and the rest of those that are. */
+  readonly #unsent = new Queue<Uint8Array>();
+  #sending: Uint8Array | undefined = undefined;
+  #onSent: Done | undefined = undefined;
+  #sentCount = 0;
+  #isAtEnd = false;
+  #isClosed = false;
+
+  /** Whether this runtime has the inner calls that such a stream needs. */
+  static isSupported(): boolean {
+    const { TLSSocket } = process.getBuiltinModule("node:tls");
+    const { Duplex } = process.getBuiltinModule("node:stream");
+    const transport = new Duplex({ read(): void {} });
+    const socket = new TLSSocket(transport, { isServer: false });
+    const handle = handleOf(socket);
+    const engine: Partial<Engine> = handle ? Object.getPrototypeOf(handle) : {};
+    const { readBuffer, writeBuffer, shutdown, drainEncOut } = engine;
+    const isSupported = handle?._parentWrap?.stream === transport &&
+      ![readBuffer, writeBuffer, shutdown, drainEncOut].includes(undefined) &&
+      decryptInto(socket, () => {});
+    socket.on("error", () => {}).destroy();
+    return isSupported;
+  }
+
+  /** The stream below a socket, if it has one. */
+  static of(socket: TLSSocket): TlsStream | undefined {
+    const transport = handleOf(socket)?._parentWrap?.stream;
+    return transport && streams.get(transport);
+  }
+
+  constructor(raw: ReactorStream, ends: Ends) {
+    const local = ends.localAddr as Deno.NetAddr;
+    const remote = ends.remoteAddr as Deno.NetAddr;
+    this.ends = {
+      localAddress: { value: local.hostname },
+      localPort: { value: local.port },
+      remoteAddress: { value: remote.hostname },
+      remotePort: { value: remote.port },
+    };
+    this.#raw = raw;
+    this.descriptor = raw.descriptor;
+    this.remoteAddress = raw.remoteAddress;
+    this.localAddress = raw.localAddress;
+    this.isLoopback = raw.isLoopback;
+    const { Duplex } = process.getBuiltinModule("node:stream");
+    this.transport = new Duplex({
+      read: () => this.#receiveRecords(),
+      write: (records: Uint8Array, _encoding, done) => {
+        this.#sendRecords(records);
+        done();
+      },
+      destroy: (error, done) => {
+        this.close();
+        done(error);
+      },
+    });
+    Object.defineProperties(this.transport, this.ends);
+    streams.set(this.transport, this);
+    runtimeIo.isUsed = true;
+  }
+
+  /** Takes over from the socket, whose handshake has just finished. */
+  secure(socket: TLSSocket): this {
+    const handle = handleOf(socket)!;
+    this.#secured = { socket, handle, engine: Object.getPrototypeOf(handle) };
+    this.certificate = namesOf(socket);
+    decryptInto(socket, (buffer, length) => {
+      this.#received.push(buffer.slice(0, length));
+      // Requests that came with the end of the handshake.
+      if (!this.#isDecrypting) inMicrotask(this.#deliver);
+    });
+    const end = (): void => this.#end();
+    socket.on("end", end).on("close", end).on("error", end).resume();
+    return this;
+  }
+
+  // --------------------------------------------------------------- reading
+
+  receive(reader: ByteReader): void {
+    this.#reader = reader;
+    if (this.#received.length > 0 || this.#isAtEnd) inMicrotask(this.#deliver);
+    else this.#receiveRecords();
+  }
+
+  read(bytes: Uint8Array): Promise<number> {
+    if (this.#isClosed) return Promise.reject(new Error("Connection closed"));
+    if (bytes.length === 0) return Promise.resolve(0);
+    this.#raw.isLink = true;
+    return new Promise((resolve) => {
+      this.receive({
+        take: (source, _start, count) => {
+          const length = Math.min(count, bytes.length);
+          bytes.set(source.subarray(0, length));
+          if (length < count) this.#received.unshift(source.subarray(length));
+          resolve(length);
+        },
+      });
+    });
+  }
+
+  /** After the handshake, nothing is read that nobody waits for. */
+  #receiveRecords(): void {
+    const isWanted = this.#secured === undefined || this.#reader !== undefined;
+    if (!isWanted || this.#isReceiving || this.#isAtEnd) return;
+    this.#isReceiving = true;
+    this.#raw.receive(this.#recordReader);
+  }
+
+  readonly #recordReader: ByteReader = {
+    take: (source, start, count, isAlone) => {
+      this.#isReceiving = false;
+      if (count === 0 || this.#isClosed) return this.#end();
+      const records = source.subarray(start, start + count);
+      const secured = this.#secured;
+      if (secured === undefined || this.transport.readableLength > 0) {
+        runtimeIo.isUsed = true;
+        this.transport.push(Buffer.from(records));
+      } else {
+        this.#isDecrypting = true;
+        secured.engine.readBuffer.call(secured.handle, records);
+        this.#isDecrypting = false;
+      }
+      this.#deliver(isAlone);
+    },
+  };
+
+  readonly #deliver = (isAlone?: boolean): void => {
+    const reader = this.#reader;
+    if (reader === undefined) return;
+    const bytes = this.#received.shift();
+    if (bytes === undefined && !this.#isAtEnd) return this.#receiveRecords();
+    this.#reader = undefined;
+    if (bytes === undefined) reader.take(new Uint8Array(), 0, 0);
+    else reader.take(bytes, 0, bytes.length, isAlone);
+  };
+
+  #end(): void {
+    this.#isAtEnd = true;
+    if (this.#secured === undefined) this.close();
+    else inMicrotask(this.#deliver);
+  }
+
+  // --------------------------------------------------------------- writing
+
+  send(source: Uint8Array, start: number, count: number, done: Done): void {
+    // A view of WASM memory is detached if that has grown, and the caller sends again.
+    if (source.length === 0 || count === 0) return inMicrotask(() => done(0));
+    const end = start + Math.min(count, SENT_BYTES_MAX);
+    for (let at = start; at < end; at += ENCRYPTED_BYTES_MAX) {
+      const pieceEnd = Math.min(at + ENCRYPTED_BYTES_MAX, end);
+      const records = this.#encrypt(source.subarray(at, pieceEnd));
+      if (records === undefined) {
+        this.close();
+        return inMicrotask(() => done(count));
+      }
+      this.#sendRecords(records);
+    }
+    this.#onSent = done;
+    this.#sentCount = end - start;
+  }
+
+  async write(bytes: Uint8Array): Promise<number> {
+    const count = await new Promise<number>((resolve) =>
+      this.send(bytes, 0, bytes.length, resolve)
+    );
+    if (this.#isClosed) throw new Error("Broken pipe");
+    return count;
+  }
+
+  /** Undefined if the connection has failed. */
+  #encrypt(bytes: Uint8Array): Uint8Array | undefined {
+    const { socket, handle, engine } = this.#secured!;
+    if (this.#isClosed || socket.destroyed) return undefined;
+    if (engine.writeBuffer.call(handle, REQUEST, bytes) !== 0) return undefined;
+    const records = engine.drainEncOut.call(handle);
+    return records.length > bytes.length ? records : undefined;
+  }
+
+  #sendRecords(records: Uint8Array): void {
+    if (this.#sending !== undefined) return this.#unsent.push(records);
+    this.#sending = records;
+    this.#raw.send(records, 0, records.length, this.#onRecordsSent);
+  }
+
+  readonly #onRecordsSent = (count: number): void => {
+    const records = this.#sending!;
+    this.#sending = undefined;
+    // Whoever only writes learns of a failure in no other way.
+    if (this.#raw.isClosed) this.close();
+    else if (count < records.length) {
+      return this.#sendRecords(records.subarray(count));
+    } else if (!this.#unsent.isEmpty) {
+      return this.#sendRecords(this.#unsent.shift());
+    }
+    const done = this.#onSent;
+    this.#onSent = undefined;
+    done?.(this.#sentCount);
+  };
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = this.#isAtEnd = runtimeIo.isUsed = true;
+    this.#received.length = 0;
+    const secured = this.#secured;
+    if (secured?.socket.destroyed === false) {
+      secured.engine.shutdown.call(secured.handle, REQUEST);
+      this.#unsent.push(secured.engine.drainEncOut.call(secured.handle));
+    }
+    this.#raw.closeAfter(this.#unsent);
+    secured?.socket.destroy();
+    this.transport.destroy();
+    inMicrotask(this.#deliver);
+  }
+}
