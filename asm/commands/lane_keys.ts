@@ -20,6 +20,7 @@ import { replyBulk, replyInteger, replyPong } from "../resp/reply";
 import { lookForKeys } from "./lane_ahead";
 import {
   anyExpired,
+  areShort,
   effectNumber,
   find,
   hashAt,
@@ -31,6 +32,11 @@ import { addTransactionKernels } from "./lane_transaction";
 import { argWord, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "./lane_words";
 import { addReadingKernel, addWritingKernel, Keys } from "./kernels";
 import { tierOn } from "../tier/state";
+
+/** Delivers the message in the frame. Returns the count of receivers, or -1 to leave it to the handler. */
+// @ts-ignore: declared by the host
+@external("host", "publish")
+declare function hostPublish(db: u32, channel: u32, channelLength: u32, message: u32, length: u32): i32;
 
 /** Whether none of the keys at arguments `first`, `first + step`… has expired; they are near then. */
 export function areLive(first: u32, step: u32): bool {
@@ -211,7 +217,15 @@ function lanePing(): bool {
   return true;
 }
 
+function lanePublish(): bool {
+  if (frameArgc != 3 || !areShort() || memoryNearLimit()) return false;
+  const receivers = hostPublish(laneDb, argPtr(1), argLength(1), argPtr(2), argLength(2));
+  if (receivers >= 0) replyInteger(receivers);
+  return receivers >= 0;
+}
+
 export function addGenericKernels(): void {
+  addReadingKernel("publish", lanePublish, Keys.None);
   addReadingKernel("ping", lanePing, Keys.None);
   addReadingKernel("echo", laneEcho, Keys.None);
   addReadingKernel("exists", laneExists, Keys.All);

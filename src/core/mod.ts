@@ -94,6 +94,14 @@ export class Core {
     | undefined = undefined;
   /** Set while a long record is loaded: gives the address of one of its segments. */
   pageIn: ((segment: number) => number) | undefined = undefined;
+  /** The host's part of the kernel of PUBLISH (asm/commands/lane_keys.ts). */
+  publish: (
+    db: number,
+    channel: number,
+    channelLength: number,
+    message: number,
+    length: number,
+  ) => number = () => -1;
   /** Every export, raw. Unsigned results may arrive negative. */
   readonly x: Exports;
   /** All of the memory; replaced when the memory grows. */
@@ -163,6 +171,13 @@ export class Core {
         spillDeferred: (ptr: number, length: number, isLast: number) =>
           started.core!.spillDeferred!(ptr, length, isLast !== 0),
         pageIn: (segment: number) => started.core!.pageIn!(segment),
+        publish: (
+          db: number,
+          channel: number,
+          channelLength: number,
+          message: number,
+          length: number,
+        ) => started.core!.publish(db, channel, channelLength, message, length),
         fetch: (key: number, length: number) =>
           started.core!.cold!.fetch(key, length),
         fetchDocument: (

@@ -52,6 +52,9 @@ interface Pattern {
   readonly subscribers: Set<Subscriber>;
 }
 
+/** With more subscribers and patterns, a message may take long. */
+const QUICK_SUBSCRIPTIONS_MAX = 8;
+
 const NOBODY: ReadonlySet<Subscriber> = new Set();
 
 /** The message that a shard channel has left; `count` are still there. */
@@ -110,6 +113,11 @@ export class PubSub {
   /** Clients that are subscribed to anything. */
   get clientCount(): number {
     return this.#clients;
+  }
+
+  /** Whether a short message is sure to take only microseconds. */
+  get isQuick(): boolean {
+    return this.#clients + this.#patterns.size <= QUICK_SUBSCRIPTIONS_MAX;
   }
 
   get channelCount(): number {

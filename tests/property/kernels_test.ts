@@ -135,6 +135,7 @@ function range(
 const MAKERS: Readonly<Record<string, Maker>> = {
   ping: (random) => random.chance(0.5) ? [] : [word(random)],
   echo: (random) => [word(random)],
+  publish: (random) => [word(random), word(random)],
   get: (random) => [string(random)],
   set: (random) => [
     string(random),
@@ -376,10 +377,11 @@ function commandOf(random: SeededRandom): string {
   return [name, ...args].join(" ");
 }
 
-/** A command, behind one that keeps it from blocking if it could. */
-function withoutBlocking(command: string): string[] {
+/** A command, behind one that keeps it from blocking, or that gives its kernel a cached count. */
+function prepared(command: string): string[] {
   const [name, ...args] = command.split(" ");
   const key = args.at(-2) ?? args[0];
+  if (name === "pfcount") return [command, command];
   if (/^b.pop$/.test(name)) return [`rpush ${key} c`, command];
   return name.startsWith("bz") ? [`zadd ${key} 1.5 c`, command] : [command];
 }
@@ -470,7 +472,7 @@ async function compare(
     const commands = Array.from(
       { length: PIPELINE },
       () => commandOf(random),
-    ).flatMap(withoutBlocking).flatMap(wrap);
+    ).flatMap(prepared).flatMap(wrap);
     const listening = listen(random);
     const told = [`seed ${random.seed}:`, ...listening, ...commands].join("\n");
     assert.deepEqual(
@@ -497,6 +499,11 @@ async function compareAll(...args: Parameters<typeof compare>): Promise<void> {
   assert.deepEqual(await compare(...args), ["multi", "exec"]);
 }
 
+/** The same where a message has to wait for the end of a script or transaction. */
+async function compareNested(wrap): Promise<void> {
+  assert.deepEqual(await compare(wrap), ["publish", "multi", "exec"]);
+}
+
 Deno.test("kernels do as their handlers do", () =>
   compareAll((command) => command));
 
@@ -506,7 +513,7 @@ Deno.test("kernels mark accesses as their handlers do", () =>
 
 // So many watched keys keep a transaction out of the lane.
 Deno.test("kernels do as their handlers do in queued transactions", () =>
-  compareAll((
+  compareNested((
     command,
   ) => ["WATCH s1 w1 w2 w3 w4", "MULTI", command, "INCR n", "EXEC"]));
 
@@ -523,7 +530,7 @@ Deno.test("transactions in the lane do as queued ones do", async () => {
 });
 
 Deno.test("kernels do as their handlers do in scripts", () =>
-  compareAll((command) => {
+  compareNested((command) => {
     const count = command.split(" ").length;
     return `EVAL return{${count},redis.pcall(unpack(ARGV))} 0 ${command}`;
   }));
@@ -536,6 +543,21 @@ Deno.test("no keyspace event is missed for a kernel", () =>
       random.pick([..."gggg$lshztaxnocm"])
     }`,
   ]));
+
+Deno.test("a message to its own sender follows the reply, as with the handler", async () => {
+  const commands = [
+    ...["HELLO 3", "PUBLISH a 1", "SUBSCRIBE a", "PUBLISH a 2"],
+    ...["MULTI", "PUBLISH a 3", "INCR n", "EXEC", "UNSUBSCRIBE", "PUBLISH a 4"],
+  ];
+  const [open, closed] = await Promise.all(
+    [true, false].map((hasLane) => Side.start(hasLane, {})),
+  );
+  assert.deepEqual(
+    await open.run(commands, ["SUBSCRIBE a"]),
+    await closed.run(commands, ["SUBSCRIBE a"]),
+  );
+  assert(open.ranInLane.includes("publish"));
+});
 
 Deno.test("no invalidation is missed for a kernel", () =>
   compareAll((command) => command, {}, (random) => [

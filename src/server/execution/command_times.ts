@@ -26,8 +26,6 @@ const MESSAGE = 2;
 /** A command whose script has a time of its own. */
 const SCRIPT = 3;
 
-/** More subscribers and patterns may take longer than usual. */
-const USUAL_SUBSCRIPTIONS_MAX = 8;
 /** More arguments may take longer than usual. */
 const USUAL_ARGUMENTS_MAX = 64;
 /** A command or script that took longer is timed the next time, too. */
@@ -168,8 +166,7 @@ export class CommandTimes {
   #isBounded(id: number): boolean {
     const kind = this.#kinds[id];
     if (kind !== MESSAGE) return kind === BOUNDED;
-    const { clientCount, patternCount } = this.#services.pubsub;
-    return clientCount + patternCount <= USUAL_SUBSCRIPTIONS_MAX;
+    return this.#services.pubsub.isQuick;
   }
 
   /** Whether a command takes as long as it did when it was timed last. */

@@ -8,10 +8,12 @@ import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import {
   type Core,
+  DETOUR_CLIENT,
   DETOUR_EVENTS,
   DETOUR_MONITORING,
   DETOUR_NO_KERNEL,
   DETOUR_OFF,
+  DETOUR_PLACE,
   DETOUR_RULE,
   LANE_CLIENT,
   LANE_MASTER,
@@ -64,7 +66,8 @@ export class Lane {
   readonly #rights: CoreRights;
   readonly #commandSizes: CommandSizes;
   readonly #hotKeys: HotKeys;
-  readonly #pingKernel: number;
+  /** Whether the client in the lane has subscriptions. */
+  #isSubscriber = false;
   /** LANE_SLOTS in a cluster. */
   #slots = 0;
   /** LANE_TRANSACTIONS, unless EXEC has to find out where its keys are. */
@@ -92,7 +95,7 @@ export class Lane {
     this.#core = core;
     this.#report = core.x.laneReport() >>> 2;
     this.#detour = core.x.laneDetour() >>> 2;
-    this.#pingKernel = core.kernels.get("ping")!;
+    core.publish = this.#publish;
     this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
     this.#kernels = new Uint8Array(table.entries.length);
     for (const entry of table.entries) {
@@ -102,6 +105,21 @@ export class Lane {
       this.#kernels[entry.id] = kernel;
     }
   }
+
+  /** Declines where the handler must time the command, or put a message behind its reply. */
+  readonly #publish: Core["publish"] = (
+    db,
+    channel,
+    channelLength,
+    message,
+    length,
+  ) => {
+    const { effects, pubsub } = this.#services;
+    if (this.#isSubscriber || !pubsub.isQuick) return -1;
+    const receivers = pubsub.publish(channel, channelLength, message, length);
+    if (effects.isRecording) effects.forReplicas(() => effects.emitFrame(db));
+    return receivers;
+  };
 
   /**
    * To be called whenever a condition changes.
@@ -132,18 +150,20 @@ export class Lane {
     entry: CommandEntry,
     isTimed: boolean,
   ): [senders: number, detour: number] {
-    const { config: { values }, monitors } = this.#services;
+    const { cluster, config: { values }, monitors } = this.#services;
     if (!values.fastLane) return [EVERYBODY, DETOUR_OFF];
     if (monitors.isActive || values.slowlogLogSlowerThan === 0) {
       return [EVERYBODY, DETOUR_MONITORING];
     }
     if (this.#mayBeHeard(entry)) return [EVERYBODY, DETOUR_EVENTS];
-    // Only a client's own commands can be timed one by one.
-    const untimed = isTimed ? LANE_SCRIPT | LANE_MASTER : 0;
+    const isMessage = entry.traits.channels !== undefined;
+    if (isMessage && cluster !== undefined) return [EVERYBODY, DETOUR_PLACE];
+    // Only a client's own commands can be timed one by one, and only its messages leave at once.
+    const others = isTimed || isMessage ? LANE_SCRIPT | LANE_MASTER : 0;
     const user = this.#admission.closesLane(entry);
     return user === undefined
-      ? [untimed, DETOUR_MONITORING]
-      : [untimed | SENDERS[user], DETOUR_RULE];
+      ? [others, isTimed ? DETOUR_MONITORING : DETOUR_CLIENT]
+      : [others | SENDERS[user], DETOUR_RULE];
   }
 
   /** Whether a command may raise a keyspace event that somebody listens to. Kernels raise none. */
@@ -166,6 +186,7 @@ export class Lane {
       client.forwarded?.isBusy !== true &&
       !(client.followsRedirects && this.#services.state.followsMaster);
     if (!isPlain) return LANE_CLIENT;
+    this.#isSubscriber = client.subscriptions !== undefined;
     const mode = LANE_CLIENT | this.#modeOf(client);
     if (this.isStepping(bytes)) return mode | LANE_STEPS;
     const transactions = this.#transactions;
@@ -248,11 +269,11 @@ export class Lane {
     return this.#ids[this.#core.i32[this.#report + 1]];
   }
 
-  /** Whether replies since the last `account` may tell of data: those of PING do not. */
+  /** Whether replies since the last `account` may tell of data: those of PING and PUBLISH do not. */
   get toldOfData(): boolean {
-    const { i32 } = this.#core;
-    const ranOnlyLast = i32[this.#report + 2] <= 1;
-    return !ranOnlyLast || i32[this.#report + 1] !== this.#pingKernel;
+    const ranOnlyLast = this.#core.i32[this.#report + 2] <= 1;
+    return !ranOnlyLast ||
+      this.#services.table.entries[this.lastCommandId].tellsOfData;
   }
 
   /** Unread bytes of the input. */
