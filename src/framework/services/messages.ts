@@ -9,6 +9,8 @@ export interface PubSubControl {
   /** Ends a subscription, if there is one; returns the number its reply tells. */
   unsubscribe(client: Subscriber, kind: SubscriptionKind, name: string): number;
   unsubscribeAll(client: Subscriber): void;
+  /** Whether a short message is sure to take only microseconds. */
+  readonly isQuick: boolean;
   /** Delivers a message and returns how many received it. */
   publish(
     channelPtr: number,
