@@ -559,6 +559,26 @@ Deno.test("a message to its own sender follows the reply, as with the handler", 
   assert(open.ranInLane.includes("publish"));
 });
 
+Deno.test("a message needs the right to its channel, whatever the user's other rights", async () => {
+  const commands = [
+    "PUBLISH a 1",
+    "PUBLISH b 2",
+    "MULTI",
+    "PUBLISH b 3",
+    "EXEC",
+  ];
+  for (const rules of ["~* +@all", "~k* +@all", "~* +@all -get"]) {
+    const side = await Side.start(true, {});
+    await side.run([`ACL SETUSER default reset on nopass &a ${rules}`]);
+    const { replies, effects } = await side.run(commands);
+    assert.deepEqual(
+      replies.map((reply) => reply.split(" ")[0]),
+      [":0", "-NOPERM", "+OK", "-NOPERM", "-EXECABORT", ""],
+    );
+    assert.deepEqual(effects, ["0 PUBLISH a 1"]);
+  }
+});
+
 Deno.test("no invalidation is missed for a kernel", () =>
   compareAll((command) => command, {}, (random) => [
     "HELLO 3",

@@ -35,6 +35,8 @@ import type { CoreRights } from "./core_rights.ts";
 import type { HotKeys } from "./hot_keys.ts";
 
 const EVERYBODY = LANE_CLIENT | LANE_SCRIPT | LANE_MASTER;
+/** A further kind of sender: a client whose channels the lane does not check, or that may get its own message. */
+const NO_MESSAGES = LANE_MASTER << 1;
 
 /** So many watched keys are looked up before each run of the lane; more send transactions to the queue. */
 const WATCHED_KEYS_MAX = 4;
@@ -66,8 +68,6 @@ export class Lane {
   readonly #rights: CoreRights;
   readonly #commandSizes: CommandSizes;
   readonly #hotKeys: HotKeys;
-  /** Whether the client in the lane has subscriptions. */
-  #isSubscriber = false;
   /** LANE_SLOTS in a cluster. */
   #slots = 0;
   /** LANE_TRANSACTIONS, unless EXEC has to find out where its keys are. */
@@ -106,7 +106,7 @@ export class Lane {
     }
   }
 
-  /** Declines where the handler must time the command, or put a message behind its reply. */
+  /** Declines where the command must be timed. */
   readonly #publish: Core["publish"] = (
     db,
     channel,
@@ -115,7 +115,7 @@ export class Lane {
     length,
   ) => {
     const { effects, pubsub } = this.#services;
-    if (this.#isSubscriber || !pubsub.isQuick) return -1;
+    if (!pubsub.isQuick) return -1;
     const receivers = pubsub.publish(channel, channelLength, message, length);
     if (effects.isRecording) effects.forReplicas(() => effects.emitFrame(db));
     return receivers;
@@ -159,7 +159,8 @@ export class Lane {
     const isMessage = entry.traits.channels !== undefined;
     if (isMessage && cluster !== undefined) return [EVERYBODY, DETOUR_PLACE];
     // Only a client's own commands can be timed one by one, and only its messages leave at once.
-    const others = isTimed || isMessage ? LANE_SCRIPT | LANE_MASTER : 0;
+    let others = isTimed || isMessage ? LANE_SCRIPT | LANE_MASTER : 0;
+    if (isMessage) others |= NO_MESSAGES;
     const user = this.#admission.closesLane(entry);
     return user === undefined
       ? [others, isTimed ? DETOUR_MONITORING : DETOUR_CLIENT]
@@ -186,7 +187,6 @@ export class Lane {
       client.forwarded?.isBusy !== true &&
       !(client.followsRedirects && this.#services.state.followsMaster);
     if (!isPlain) return LANE_CLIENT;
-    this.#isSubscriber = client.subscriptions !== undefined;
     const mode = LANE_CLIENT | this.#modeOf(client);
     if (this.isStepping(bytes)) return mode | LANE_STEPS;
     const transactions = this.#transactions;
@@ -208,7 +208,8 @@ export class Lane {
   }
 
   /** The part of a mode that holds however the client sends its commands. */
-  #modeOf({ context, isNoTouch, tracking, user }: Client): number {
+  #modeOf(client: Client): number {
+    const { context, isNoTouch, tracking, user } = client;
     if (isNoTouch) return 0;
     let mode = READS | WRITES | this.#slots;
     // The slots that are locked for a client are closed only to the others.
@@ -220,7 +221,9 @@ export class Lane {
       if (tracking.isCachingGiven) return 0;
       if (!tracking.isBroadcast && !tracking.isOptIn) mode &= ~READS;
     }
-    if (user.runsEverything) return mode;
+    if (client.subscriptions !== undefined) mode |= NO_MESSAGES;
+    if (user.isUnrestricted) return mode;
+    if (user.runsEverything) return mode | NO_MESSAGES;
     this.#rights.select(user);
     return mode | LANE_RIGHTS;
   }
