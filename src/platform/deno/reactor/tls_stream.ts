@@ -9,6 +9,7 @@
 import { Buffer } from "node:buffer";
 import process from "node:process";
 import type { Duplex } from "node:stream";
+import { setImmediate } from "node:timers";
 import type { TLSSocket } from "node:tls";
 import type { CertificateNames } from "../../../base/certificate_names.ts";
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
@@ -25,6 +26,8 @@ import type { ReactorStream } from "./stream.ts";
 const ENCRYPTED_BYTES_MAX = 32 * 1024;
 /** A send takes so many bytes at most, which wait as records. */
 const SENT_BYTES_MAX = 4 * ENCRYPTED_BYTES_MAX;
+/** The first byte of a record that holds an alert in plain text. */
+const ALERT = 21;
 const REQUEST = { oncomplete(): void {} };
 
 /** The prototype of a TLS socket's handle. The handle's own methods also schedule tasks. */
@@ -121,15 +124,19 @@ export class TlsStream implements Stream {
     const { Duplex } = process.getBuiltinModule("node:stream");
     this.transport = new Duplex({
       read: () => this.#receiveRecords(),
-      write: (records: Uint8Array, _encoding, done) => {
-        this.#sendRecords(records);
-        done();
-      },
       destroy: (error, done) => {
-        this.close();
+        setImmediate(() => this.close());
         done(error);
       },
     });
+    // The alert of a failed handshake is written just after the transport has been destroyed.
+    // So is the session ticket of a refused client, which must not get it.
+    const write = (records: Uint8Array, done: () => void): void => {
+      const isWanted = !this.transport.destroyed || records[0] === ALERT;
+      if (isWanted && !this.#isClosed) this.#sendRecords(records);
+      inMicrotask(done);
+    };
+    Object.assign(this.transport, { write });
     Object.defineProperties(this.transport, this.ends);
     streams.set(this.transport, this);
     runtimeIo.isUsed = true;
@@ -195,6 +202,8 @@ export class TlsStream implements Stream {
         this.#isDecrypting = true;
         secured.engine.readBuffer.call(secured.handle, records);
         this.#isDecrypting = false;
+        // A record without data may need an answer, such as an alert.
+        if (this.#received.length === 0) this.#sendPending();
       }
       this.#deliver(isAlone);
     },
@@ -250,6 +259,12 @@ export class TlsStream implements Stream {
     if (engine.writeBuffer.call(handle, REQUEST, bytes) !== 0) return undefined;
     const records = engine.drainEncOut.call(handle);
     return records.length > bytes.length ? records : undefined;
+  }
+
+  #sendPending(): void {
+    const { handle, engine } = this.#secured!;
+    const records = engine.drainEncOut.call(handle);
+    if (records.length > 0 && !this.#isClosed) this.#sendRecords(records);
   }
 
   #sendRecords(records: Uint8Array): void {
