@@ -72,7 +72,7 @@ export abstract class SharedHttpServers implements HttpServers {
   abstract problemOf(place: HttpPlace): string | undefined;
 
   /** Why the runtime cannot verify this certificate (DER) of a client, if it cannot. */
-  protected readonly unverifiable: TlsServerParts["unverifiable"];
+  protected readonly checkClient: TlsServerParts["checkClient"];
 
   listen(place: HttpPlace, handler: Handler): Promise<HttpServer> {
     const answer: Answer = async (message, response) =>
@@ -169,8 +169,8 @@ export abstract class SharedHttpServers implements HttpServers {
         hooks: { keepAlive: () => false, onRefused: () => {} },
         handshakes,
         take: (socket) => server.emit("connection", socket),
-        clientCertificates: () => material.clientCertificates,
-        unverifiable: this.unverifiable,
+        material: () => material,
+        checkClient: this.checkClient,
       });
     } catch (error) {
       throw new ListenError((error as Error).message, false);

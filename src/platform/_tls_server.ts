@@ -18,11 +18,14 @@ export interface TlsServerParts {
   readonly handshakes: Handshakes;
   /** Takes a connection that has been let in. */
   take(socket: TLSSocket): void;
-  /** The current value of `tls-auth-clients`. */
-  clientCertificates(): TlsTarget["clientCertificates"];
-  /** Returns why the runtime cannot verify this certificate (DER), if it cannot. */
-  readonly unverifiable?:
-    | ((certificate: Uint8Array) => string | undefined)
+  /** The current certificates, and the value of `tls-auth-clients`. */
+  material(): TlsMaterial;
+  /** Makes the checks of a client's certificate that the runtime leaves out, and returns why it is refused. */
+  readonly checkClient?:
+    | ((
+      socket: TLSSocket,
+      authorities: readonly string[],
+    ) => string | undefined)
     | undefined;
 }
 
@@ -60,7 +63,9 @@ export function createTlsServer(
   server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
     // Not logged: a probe that only connects, and a handshake that was dropped above.
     if ((error as { code?: string }).code !== "ECONNRESET") {
-      hooks.onRefused(error.message, peerOf(socket));
+      // A socket that has been destroyed has forgotten its peer, unlike the one below it.
+      const { _parent: below } = socket as { _parent?: Socket | null };
+      hooks.onRefused(error.message, peerOf(below ?? socket));
     }
     socket.destroy();
   });
@@ -79,16 +84,16 @@ export function materialOf(
 /** Returns why a client is refused for its certificate, if it is. */
 function refusalOf(
   socket: TLSSocket,
-  { clientCertificates, unverifiable }: TlsServerParts,
+  { material, checkClient }: TlsServerParts,
 ): string | undefined {
-  const wanted = clientCertificates();
+  const { clientCertificates: wanted, authorities } = material();
   if (wanted === "no") return undefined;
   const { raw } = socket.getPeerCertificate();
   // A certificate may be left out with `optional`, but an invalid one is refused.
   if (raw === undefined) {
     return wanted === "yes" ? "it presented no certificate" : undefined;
   }
-  return unverifiable?.(raw) ??
+  return checkClient?.(socket, authorities) ??
     (socket.authorized
       ? undefined
       : `its certificate was rejected: ${socket.authorizationError}`);

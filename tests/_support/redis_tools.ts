@@ -21,6 +21,7 @@ const INSTALL_HINT =
 const OTHER_PACKAGES: Readonly<Record<string, string>> = {
   "chromium": "chromium",
   "etcd": "etcd-server",
+  "openssl": "openssl",
   "prometheus-redis-exporter": "prometheus-redis-exporter",
   "promtool": "prometheus",
 };
@@ -28,7 +29,7 @@ const OTHER_PACKAGES: Readonly<Record<string, string>> = {
 function versionOf(program: string): string | undefined {
   try {
     const { stdout, stderr } = new Deno.Command(program, {
-      args: ["--version"],
+      args: [program === "openssl" ? "version" : "--version"],
       stdin: "null",
     }).outputSync();
     const decoder = new TextDecoder();

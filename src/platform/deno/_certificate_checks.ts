@@ -2,28 +2,53 @@
  * Checks that Deno's `node:tls` leaves out. Its TLS library, rustls, cannot parse X.509 v1
  * certificates. For those, and for any other that it cannot parse, `node:tls` only
  * compares the names of issuers: it verifies neither their signatures nor that the peer
- * has the private key. Such a peer could be anybody, and is refused here.
+ * has the private key. Such a peer could be anybody, and is refused here. Nor does it verify
+ * the certificate of a resumed session, which may have been refused when the session began.
  */
 
 import type { KeyObject, X509Certificate } from "node:crypto";
 import process from "node:process";
-import type { DetailedPeerCertificate } from "node:tls";
+import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { signedParts } from "../../base/certificate_names.ts";
 
 const crypto = () => process.getBuiltinModule("node:crypto");
 
 /** Certificates of a peer that are looked at; rustls allows six intermediates. */
 const CHAIN_MAX = 8;
+/** The extended key usage of a client. */
+const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 const HASHES = ["sha256", "sha384", "sha512"];
 
 /** A key that belongs to no certificate, as PEM. */
 let strangeKey: string | undefined = undefined;
 
 /** Returns why a peer with this certificate (DER) is refused, if its version is why. */
-export function versionProblem(certificate: Uint8Array): string | undefined {
+function versionProblem(certificate: Uint8Array): string | undefined {
   return signedParts(certificate)?.isVersion1
     ? "its certificate is X.509 v1, which Deno cannot verify: issue it again as v3 (with any extension), or run AiKv on Node.js"
     : undefined;
+}
+
+/** Returns why a client that has shown a certificate is refused, beyond what `authorized` says. */
+export function clientProblem(
+  socket: TLSSocket,
+  authorities: readonly string[],
+): string | undefined {
+  const peer = socket.getPeerCertificate(true);
+  const isResumed = socket.isSessionReused();
+  if (socket.authorized && !isResumed) return versionProblem(peer.raw);
+  const nowMs = Date.now();
+  if (Date.parse(peer.valid_to) < nowMs) return "its certificate has expired";
+  if (Date.parse(peer.valid_from) > nowMs) {
+    return "its certificate is not valid yet";
+  }
+  if (peer.ext_key_usage?.includes(CLIENT_AUTH) === false) {
+    return "its certificate is not for clients";
+  }
+  if (!isResumed) return versionProblem(peer.raw);
+  return authorities.length === 0
+    ? "no authority is trusted"
+    : chainProblem(peer, authorities);
 }
 
 /** A `ChainCheck`. Without authorities of ours, `node:tls` makes no exceptions. */

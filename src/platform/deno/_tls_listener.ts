@@ -17,7 +17,7 @@ import type { Handshakes } from "../_handshakes.ts";
 import { keepAccepting } from "../_keep_accepting.ts";
 import { runtimeIo } from "../_runtime_io.ts";
 import { createTlsServer, materialOf, type TlsTarget } from "../_tls_server.ts";
-import { versionProblem } from "./_certificate_checks.ts";
+import { clientProblem } from "./_certificate_checks.ts";
 import { addressOf } from "./_listen_address.ts";
 import { tlsStreamOf } from "./_tls_stream.ts";
 import type { Reactor } from "./reactor/mod.ts";
@@ -51,8 +51,8 @@ export class TlsListener implements Listener {
         hooks.onStream(
           TlsStream.of(socket)?.secure(socket) ?? tlsStreamOf(socket),
         ),
-      clientCertificates: () => this.#target.clientCertificates,
-      unverifiable: versionProblem,
+      material: () => this.#target,
+      checkClient: clientProblem,
     });
     runtimeIo.isUsed = true;
     this.ended = new Promise((resolve) => this.#onEnd = resolve);

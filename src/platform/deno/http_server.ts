@@ -2,11 +2,11 @@
 
 import type { HttpPlace } from "../../base/interfaces.ts";
 import { SharedHttpServers } from "../_http_servers.ts";
-import { versionProblem } from "./_certificate_checks.ts";
+import { clientProblem } from "./_certificate_checks.ts";
 
 /** See {@linkcode SharedHttpServers}. */
 export class DenoHttpServers extends SharedHttpServers {
-  protected override readonly unverifiable = versionProblem;
+  protected override readonly checkClient = clientProblem;
 
   problemOf({ hostname, port }: HttpPlace): string | undefined {
     try {

@@ -56,7 +56,7 @@ class NodeListener implements Listener {
         hooks: this.#hooks,
         handshakes,
         take: (socket) => this.#hooks.onStream(new SocketStream(socket, "")),
-        clientCertificates: () => target.clientCertificates,
+        material: () => target,
       });
     }
     const options = { allowHalfOpen: true, noDelay: true };
