@@ -45,12 +45,12 @@ for (const { as, hasSlots } of LAYOUTS) {
   for (const bytes of [3, 40, 900, 3_000, 60_000, 200_000]) {
     Deno.test(`full of values of ${bytes} bytes, deleting makes room, keys ${as}`, () => {
       // Not just where the table of keys grows, which takes 5 pages at once.
-      const space = limited(115, hasSlots);
+      const space = limited(125, hasSlots);
       const value = "v".repeat(bytes);
       const keys = fill(space, value);
       assert.ok(keys > 10);
       space.check();
-      // Values of up to 64 KiB come from 8 pages at a time, so up to 7 may be left.
+      // Slabs take up to 7 pages at a time, so up to 6 may be left.
       assert.equal(space.set(0, "another", "v".repeat(600_000)), 0);
       assert.equal(space.getText(0, "another"), undefined);
       const entry = space.entry(0, "key:0");
