@@ -22,7 +22,6 @@ import type { Figures, Measured } from "../runner/results.ts";
 import { alternate } from "../runner/rounds.ts";
 import type { Case, Run, Suite } from "../runner/suite.ts";
 import { untilSettled } from "../runner/trial.ts";
-import { NATIVE_WARM_UP_SHARE } from "../runner/workload.ts";
 import {
   findFreePort,
   ServerProcess,
@@ -30,10 +29,9 @@ import {
 } from "../servers/process.ts";
 import type { Server } from "../servers/server.ts";
 
-/** A warm-up lasts for so many requests, within the limits of its time. */
-const WARM_UP_REQUESTS = 12_000;
-const WARM_UP_SECONDS = 10;
-const WARM_UP_SECONDS_MAX = 60;
+/** V8 optimizes the periodic work in this time, whatever the rate of requests. */
+const WARM_UP_SECONDS = 60;
+const NATIVE_WARM_UP_SECONDS_MAX = 2;
 const KEYS = 10_000;
 const CLIENTS: Clients = { connections: 10, pipeline: 1 };
 const IDLE_CONNECTIONS = 10_000;
@@ -154,10 +152,7 @@ function requestsWorkload(run: Run, requests: Requests): PacedWorkload {
   return {
     ...requests,
     label: `${title}, ${count(perSecond)}/s`,
-    warmUpSeconds: Math.min(
-      Math.max(WARM_UP_SECONDS, WARM_UP_REQUESTS / perSecond),
-      WARM_UP_SECONDS_MAX,
-    ),
+    warmUpSeconds: WARM_UP_SECONDS,
     mayFallBehind: true,
     missing: () => isTls && !hasOpenSsl() ? "OpenSSL 3" : undefined,
     async start({ servers: [server], isNative }, stack): Promise<Pacer> {
@@ -171,8 +166,8 @@ function requestsWorkload(run: Run, requests: Requests): PacedWorkload {
       );
       return {
         warmUp(seconds: number): void {
-          const share = isNative ? NATIVE_WARM_UP_SHARE : 1;
-          load.run({ seconds: seconds * share, perSecond });
+          const limit = isNative ? NATIVE_WARM_UP_SECONDS_MAX : Infinity;
+          load.run({ seconds: Math.min(seconds, limit), perSecond });
         },
         async round(seconds: number): Promise<Figures> {
           // A signal is heard only between tasks.
