@@ -11,7 +11,7 @@ export const SMALL_READS_MAX = 16;
 export const SHORT_TURN_BYTES_MAX = 4096;
 
 /** Turns timed in a sampling period before sampling begins. */
-export const TIMED_TURNS_MAX = 256;
+export const TIMED_TURNS_MAX = 16;
 /** Of the other turns, one in so many; a power of two. */
 export const TIMED_ONE_IN = 8;
 
