@@ -10,6 +10,8 @@ import type { CommandEntry } from "./entries.ts";
 import { Parkable, type WaitReason } from "./wait.ts";
 import { CLIENT, type ClientOrigin, type Context } from "./context.ts";
 import { type ClassOf, Instances } from "../base/instances.ts";
+import type { SetTimer } from "../base/platform.ts";
+import { setTimer as setRuntimeTimer } from "../base/sleep.ts";
 
 /** CLIENT REPLY. `skip-next` becomes `skip` when the next command starts. */
 export type ReplyMode = "on" | "off" | "skip-next" | "skip";
@@ -298,8 +300,9 @@ export class Client extends Parkable implements Subscriber {
     isUnixSocket: boolean,
     nowMs: number,
     port: ClientPort,
+    setTimer: SetTimer = setRuntimeTimer,
   ) {
-    super();
+    super(setTimer);
     this.id = id;
     this.address = address;
     this.localAddress = localAddress;

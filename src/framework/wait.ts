@@ -5,6 +5,7 @@
 
 import { strict as assert } from "node:assert";
 import { TIMER_MS_MAX } from "../base/limits.ts";
+import type { SetTimer } from "../base/platform.ts";
 
 /** The value of `wait=` in CLIENT LIST. */
 export type WaitReason =
@@ -67,9 +68,14 @@ export abstract class Parkable {
   abstract readonly isClosed: boolean;
   abstract readonly port: { resume(): void };
   #wait: Wait | undefined = undefined;
-  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  readonly #setTimer: SetTimer;
+  #cancelTimer: (() => void) | undefined = undefined;
   /** The delay with which that timer was set. */
   #timerMs = Infinity;
+
+  constructor(setTimer: SetTimer) {
+    this.#setTimer = setTimer;
+  }
 
   /** Undefined while the client may execute commands. */
   get wait(): Wait | undefined {
@@ -131,7 +137,7 @@ export abstract class Parkable {
     if (leftMs >= this.#timerMs) return;
     this.#clearTimer();
     this.#timerMs = Math.min(Math.max(0, leftMs), TIMER_MS_MAX);
-    this.#timer = setTimeout(() => {
+    this.#cancelTimer = this.#setTimer(() => {
       this.#clearTimer();
       const deadline = this.#wait?.deadline;
       if (deadline !== undefined && deadline.leftMs() <= 0) deadline.expire();
@@ -140,8 +146,8 @@ export abstract class Parkable {
   }
 
   #clearTimer(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
     this.#timerMs = Infinity;
   }
 }

@@ -40,6 +40,7 @@ export class Connection implements ClientPort, SendingConnection {
       stream.isUnix,
       parts.turns.nowMs,
       this,
+      parts.setTimer,
     );
     this.#sender = new ReplySender(parts, owner, this);
     this.#loop = new CommandLoop(parts, owner, this, this.#sender);

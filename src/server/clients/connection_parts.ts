@@ -1,5 +1,6 @@
 /** Everything that a connection needs of the server around it. */
 
+import type { SetTimer } from "../../base/platform.ts";
 import type { Background } from "../../framework/chore.ts";
 import type { Client } from "../../framework/client.ts";
 import type { Config, OutputBufferLimit } from "../../config/mod.ts";
@@ -45,6 +46,8 @@ export interface ConnectionParts {
   /** Makes the lane end a turn that adds much to the output of `bytes`. */
   limitLane(bytes: number): void;
   readonly afterWaitingEvents: (callback: () => void) => void;
+  /** The platform's timers, if it has its own. */
+  readonly setTimer: SetTimer | undefined;
 }
 
 /** The reply gate, for callers that wait with callbacks. */

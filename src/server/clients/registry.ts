@@ -96,6 +96,7 @@ export class Registry implements ClientRegistry {
       state: services.state,
       limitLane: (bytes) => services.limitLane(bytes),
       afterWaitingEvents: services.afterWaitingEvents,
+      setTimer: services.setTimer,
     };
   }
 
