@@ -27,10 +27,11 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
     ignore: reason !== "",
     async fn(t) {
       const installed = await (project ??= installPackage(...LIBRARY_CLIENTS));
-      // npm_test.ts and oldest_node_test.ts run start() on the other two.
       const files = [
         "database",
-        "endurance",
+        // Minutes of starts. Deno and Bun are left to the soak tier.
+        ...name === "Node.js" || testScale() > 1 ? ["endurance"] : [],
+        // npm_test.ts and oldest_node_test.ts run start() on the other two.
         ...name === "Bun" ? ["library"] : [],
       ];
       for (const file of files) {

@@ -141,6 +141,8 @@ export const NOT_QUICK: readonly string[] = [
 
 /** The files that CI leaves to the soak tier, with the reason. */
 export const SOAK: Readonly<Record<string, string>> = {
+  "e2e/cluster_admin/day_two":
+    "takes a real cluster through every procedure; tests/operator simulates them in CI",
   "e2e/deploy/chart_shards":
     "restarts a whole cluster pod by pod; chart_one_shard runs the chart in CI",
   "e2e/deploy/compose":
