@@ -16,7 +16,7 @@ const CONNECTIONS = 50;
 /** On slow cores, V8 takes this long to optimize the code of a workload with few operations. */
 const WARM_UP_SECONDS = 6;
 /** A server without a JIT compiler only has to fill its caches. */
-export const NATIVE_WARM_UP_SHARE = 0.1;
+const NATIVE_WARM_UP_SHARE = 0.1;
 
 /** Long against a pipeline's round trip, and short against a virtual machine's changes of speed. */
 export const TURN_SECONDS = 0.25;

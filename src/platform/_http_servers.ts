@@ -71,7 +71,7 @@ export abstract class SharedHttpServers implements HttpServers {
 
   abstract problemOf(place: HttpPlace): string | undefined;
 
-  /** Why the runtime cannot verify this certificate (DER) of a client, if it cannot. */
+  /** The checks of a client's certificate that the runtime leaves out. */
   protected readonly checkClient: TlsServerParts["checkClient"];
 
   listen(place: HttpPlace, handler: Handler): Promise<HttpServer> {

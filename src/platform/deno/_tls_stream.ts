@@ -74,16 +74,20 @@ class HandleStream extends SocketStream {
   }
 }
 
+/** The key of one of the runtime's inner properties of a socket. */
+export function symbolOf(socket: Socket, name: string): symbol | undefined {
+  return Object.getOwnPropertySymbols(socket)
+    .find(({ description }) => description === name);
+}
+
 function handleOf(socket: Socket): Partial<TlsHandle> | undefined {
   return (socket as { _handle?: Partial<TlsHandle> })._handle;
 }
 
 /** The properties behind the `onread` option, which servers cannot set; undefined if the runtime lacks them. */
 function readKeysOf(socket: Socket): [symbol, symbol] | undefined {
-  const symbols = Object.getOwnPropertySymbols(socket);
-  const [buffer, callback] = ["kBuffer", "kBufferCb"].map((name) =>
-    symbols.find(({ description }) => description === name)
-  );
+  const buffer = symbolOf(socket, "kBuffer");
+  const callback = symbolOf(socket, "kBufferCb");
   return buffer && callback && handleOf(socket)?.useUserBuffer &&
     [buffer, callback];
 }

@@ -18,7 +18,7 @@ import { Queue } from "../../../base/queue.ts";
 import { runtimeIo } from "../../_runtime_io.ts";
 import { namesOf } from "../../_socket_stream.ts";
 import type { Ends } from "../_conn_stream.ts";
-import { decryptInto } from "../_tls_stream.ts";
+import { decryptInto, symbolOf } from "../_tls_stream.ts";
 import type { Done } from "./outgoing.ts";
 import type { ReactorStream } from "./stream.ts";
 
@@ -48,8 +48,7 @@ interface Handle {
 
 /** Unlike `_handle`, this property stays when a handshake has failed. */
 function handleOf(socket: TLSSocket): Handle | undefined {
-  const key = Object.getOwnPropertySymbols(socket)
-    .find(({ description }) => description === "res");
+  const key = symbolOf(socket, "res");
   return key && Reflect.get(socket, key);
 }
 
