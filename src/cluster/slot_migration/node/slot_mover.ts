@@ -60,6 +60,10 @@ export class SlotMover {
     string,
     { readonly slots: readonly number[]; readonly to: string }
   >();
+  /** Those of them that the state machine has not been told of yet. */
+  readonly #waiting = new Set<string>();
+  /** This node leads, and has read the table since its election (S7). */
+  #isCurrent = false;
   #copies: readonly OutgoingCopy[] = [];
 
   constructor(
@@ -92,6 +96,8 @@ export class SlotMover {
     this.update();
     this.#arrivals.refuseOpen(view.myShard.importing);
     if (this.#moves !== undefined) this.#ledger.follow(view);
+    // A master that has restarted takes orders before it leads, and may lose the election.
+    else if (!view.isMaster && this.#leaving.size > 0) this.#stepDown();
     for (const [move, { to }] of this.#leaving) {
       // Nobody there could ever take them.
       if (!view.shards.some(({ id }) => id === to)) this.cancel(move);
@@ -126,6 +132,7 @@ export class SlotMover {
 
   #stepDown(): void {
     this.#moves = undefined;
+    this.#isCurrent = false;
     this.#events = [];
     this.#offset = -1;
     clearTimeout(this.#timer);
@@ -134,6 +141,7 @@ export class SlotMover {
     this.#copies = [];
     this.#arrivals.endAll("this node is no longer the master");
     this.#leaving.clear();
+    this.#waiting.clear();
     this.#access.openAll("all");
     this.#onStep({ kind: "stepped down" });
   }
@@ -197,24 +205,31 @@ export class SlotMover {
     return this.#moves !== undefined;
   }
 
-  /** Begins to give slots to another shard, none of which is on its way. */
+  /** Gives slots to another shard, none of which is on its way, as soon as this node leads. */
   begin(move: string, slots: readonly number[], to: string): void {
     this.#leaving.set(move, { slots, to });
-    this.#access.open(slots, "all but migrate");
-    this.#beginSoon(move, slots, to);
+    this.#waiting.add(move);
+    this.#beginWaiting(move);
   }
 
-  /** Keys that MIGRATE has on their way may be deleted here at any time. */
-  #beginSoon(move: string, slots: readonly number[], to: string): void {
-    if (this.#leaving.get(move)?.slots !== slots) return;
-    if (this.#node.server.get(Migrations).inTransit.isEmpty) {
-      this.tell({ kind: "move", move, slots, to });
-    } else setTimeout(() => this.#beginSoon(move, slots, to), GROWTH_MS);
+  #beginWaiting(move: string): void {
+    if (!this.#isCurrent || !this.#waiting.has(move)) return;
+    const { slots, to } = this.#leaving.get(move)!;
+    this.#access.open(slots, "all but migrate");
+    // Keys that MIGRATE has on their way may be deleted here at any time.
+    if (!this.#node.server.get(Migrations).inTransit.isEmpty) {
+      setTimeout(() => this.#beginWaiting(move), GROWTH_MS);
+      return;
+    }
+    this.#waiting.delete(move);
+    this.tell({ kind: "move", move, slots, to });
   }
 
   /** Gives a move up, unless it is done already: `onStep` tells. */
   cancel(move: string): void {
-    this.tell({ kind: "cancel", move });
+    if (this.#waiting.delete(move)) {
+      this.#end({ kind: "ended", move, outcome: "cancelled" });
+    } else this.tell({ kind: "cancel", move });
   }
 
   // -------------------------------------------------------------------- events
@@ -317,6 +332,8 @@ export class SlotMover {
       case "begin":
         this.#access.openAll("all");
         this.#node.strayKeys.removeAll();
+        this.#isCurrent = true;
+        for (const move of this.#waiting) this.#beginWaiting(move);
         return this.#onStep({ kind: "leading" });
       case "open":
         this.#access.open(
@@ -351,7 +368,7 @@ export class SlotMover {
   #end(action: Extract<MoveAction, { readonly kind: "ended" }>): void {
     const slots = this.#leaving.get(action.move)?.slots;
     this.#leaving.delete(action.move);
-    if (slots !== undefined) this.#access.open(slots, "all");
+    if (slots !== undefined && this.#isCurrent) this.#access.open(slots, "all");
     if (slots !== undefined && action.outcome === "moved") {
       this.#forget(slots, this.#node.strayKeys.remove(slots));
     }
