@@ -18,6 +18,22 @@ const CATCH_UP_MS = 2;
  */
 const PROGRESS_SHARE = 0.05;
 
+/** Continues the core's pass until `endMs` of the monotonic clock, and returns DEFRAG_*. */
+export function continuePass(
+  { clock, config, core: { x } }: Pick<Services, "clock" | "config" | "core">,
+  endMs: number,
+): number {
+  const fieldsMax = Math.min(
+    config.values.activeDefragMaxScanFields,
+    FIELDS_MAX,
+  );
+  let result: number;
+  do result = x.defragStep(STEP_BLOCKS, fieldsMax); while (
+    result === DEFRAG_MORE && clock.monotonicMs() < endMs
+  );
+  return result;
+}
+
 /** Runs passes of defragmentation in short cycles, which a token bucket paces. */
 export class Defragmenter {
   readonly #services: Services;
@@ -121,15 +137,10 @@ export class Defragmenter {
 
   /** Spends the credit; true if the pass can continue at once. */
   #run(startMs: number): boolean {
-    const { config: { values }, core: { x }, clock, latency } = this.#services;
-    const fieldsMax = Math.min(values.activeDefragMaxScanFields, FIELDS_MAX);
+    const { core: { x }, clock, latency } = this.#services;
     const activeBytes = x.memoryActive();
-    let result: number;
-    let elapsedMs: number;
-    do {
-      result = x.defragStep(STEP_BLOCKS, fieldsMax);
-      elapsedMs = clock.monotonicMs() - startMs;
-    } while (result === DEFRAG_MORE && elapsedMs < this.#creditMs);
+    const result = continuePass(this.#services, startMs + this.#creditMs);
+    const elapsedMs = clock.monotonicMs() - startMs;
     this.#creditMs -= elapsedMs;
     this.#freedBytes += activeBytes - x.memoryActive();
     latency.note("active-defrag-cycle", elapsedMs, clock.nowMs());

@@ -154,6 +154,21 @@ checkedWorld(
   },
 );
 
+checkedWorld(
+  "with both tiers full, no write evicts more than a twentieth of the keys",
+  async (world) => {
+    const server = await startTiered(world, 24, evicting("allkeys-lru"));
+    let before = 0;
+    for (let i = 0; i < 3000; i++) {
+      await server.call("SETRANGE", `k${i}`, 19_999, "x");
+      const count = await server.call("DBSIZE") as number;
+      assert(count > before * 0.95, `${count} of ${before} keys are left`);
+      before = count;
+    }
+    assert(before < 2500, "nothing was evicted");
+  },
+);
+
 for (const policy of ["allkeys-lru", "volatile-lru"]) {
   checkedWorld(
     `keys that cannot move do not make ${policy} empty the second tier`,

@@ -2,11 +2,15 @@
  * Eviction after a failed allocation. A heap can run out below `maxmemory`: that may
  * be larger than the heap, and free slots fit one size only. The command is then run
  * again after keys have been evicted, twice as many bytes after each further failure.
+ * Eviction frees slots all over the heap and hardly a whole slab, so from the second
+ * failure on a pass of defragmentation follows it, whatever `activedefrag` says.
  */
 
+import { DEFRAG_MORE } from "../../core/mod.ts";
 import type { Client } from "../../framework/client.ts";
 import { humanBytes } from "../../framework/info_text.ts";
 import { evictBytes } from "../../keyspace/mod.ts";
+import { continuePass } from "../defragmenter.ts";
 import type { MemoryCheck } from "./memory_check.ts";
 import type { Services } from "../../framework/services.ts";
 
@@ -16,6 +20,10 @@ const STEP_SHARE_MIN = 1 / 4096;
 const EXPIRED_SHARE_MAX = 1 / 256;
 /** Pause between two looks at a checkpoint that has to finish first. */
 const STALL_MS = 10;
+/** A pass visits every key, so it must have at least this share of the heap to gain. */
+const FRAGMENTED_SHARE_MIN = 1 / 64;
+/** Time for which defragmentation holds up the other clients. */
+const DEFRAG_SLICE_MS = 1;
 /** Shares of the heap that are demoted for a command, failure after failure. */
 const DEMOTED_SHARES = [1 / 64, 1 / 8, 1 / 4, 1];
 const LOG_INTERVAL_MS = 60_000;
@@ -39,6 +47,8 @@ export class HeapPressure {
   #loggedMs = -Infinity;
   /** How often keys have been demoted for the command that is running again. */
   #demotions = 0;
+  /** Parked clients share one pass of defragmentation. */
+  #isDefragmenting = false;
 
   constructor(services: Services, memoryCheck: MemoryCheck) {
     this.#services = services;
@@ -105,9 +115,7 @@ export class HeapPressure {
     const isHeapFull = failedBytes > 0 && failedBytes <= capacity.heapBytesMax;
     const isJsonFull = capacity.jsonBytes > capacity.jsonBytesMax / 2;
     if (!isHeapFull && !isJsonFull) return 0;
-    const last = this.#attempt?.dirty === core.x.dirtyCount()
-      ? this.#attempt
-      : undefined;
+    const last = this.#lastAttempt;
     const mayEvict = this.#memoryCheck.mayEvict && last?.isLast !== true;
     this.#log(isHeapFull, mayEvict);
     if (!mayEvict) return 0;
@@ -118,9 +126,17 @@ export class HeapPressure {
     );
   }
 
+  /** The attempt after which the running command has failed again, if it has. */
+  get #lastAttempt(): Attempt | undefined {
+    const isOwn = this.#attempt?.dirty === this.#services.core.x.dirtyCount();
+    return isOwn ? this.#attempt : undefined;
+  }
+
   /** Evicts without yielding, then calls `retry`. For commands that cannot wait. */
   evictNow(stepBytes: number, retry: () => void): void {
+    const isRepeated = this.#lastAttempt !== undefined;
     const { result } = this.#evict(stepBytes);
+    if (isRepeated) this.#defragment(Infinity);
     this.#retry(stepBytes, result !== "ok", retry);
   }
 
@@ -131,6 +147,11 @@ export class HeapPressure {
     const wait = client.park({ state: "postponed", reason: "memory" });
     const resume = (isLast: boolean): void =>
       this.#retry(stepBytes, isLast, () => client.resume(wait));
+    const defragment = (): void => {
+      if (!this.#defragment(DEFRAG_SLICE_MS)) resume(false);
+      else services.afterWaitingEvents(defragment);
+    };
+    const isRepeated = this.#lastAttempt !== undefined;
     let left = stepBytes;
     const slice = (): void => {
       if (client.isClosed) return;
@@ -144,9 +165,24 @@ export class HeapPressure {
       services.settleChanges(undefined);
       if (result === "running") services.afterWaitingEvents(slice);
       else if (result === "stalled") setTimeout(slice, STALL_MS);
+      else if (result === "ok" && isRepeated) defragment();
       else resume(result === "fail");
     };
     services.afterWaitingEvents(slice);
+  }
+
+  /** Begins or continues a pass; true if the time was up before its end. */
+  #defragment(limitMs: number): boolean {
+    const { clock, core: { x }, keyspace: { capacity } } = this.#services;
+    const isWorthIt = x.memoryActive() - x.memoryUsed() >=
+      capacity.heapBytesMax * FRAGMENTED_SHARE_MIN;
+    const endMs = clock.monotonicMs() + limitMs;
+    if (!this.#isDefragmenting && (!isWorthIt || x.defragBegin(0) === 0)) {
+      return false;
+    }
+    this.#isDefragmenting = continuePass(this.#services, endMs) === DEFRAG_MORE;
+    if (!this.#isDefragmenting) x.defragEnd();
+    return this.#isDefragmenting;
   }
 
   /** While the second tier has room, the heap is full of keys that cannot move; only their eviction helps. */
