@@ -16,6 +16,7 @@ import { laneRun } from "./lane";
 import { laneCommandSet, laneHashForget } from "./lane_common";
 import { foundKernel, nameFind } from "./names";
 import { scriptMakeRoom } from "./script_memory";
+import { scriptEffectsMark } from "./script_run";
 
 /** `scriptCall`: there is no such command. */
 export const SCRIPT_UNKNOWN: i32 = -1;
@@ -35,7 +36,7 @@ export function scriptCall(count: u32): i32 {
     outputClear(output);
   }
   // Over its limit, a script is left to the host, which refuses its writes.
-  const hasRoom = scriptMakeRoom();
+  const hasRoom = scriptMakeRoom(scriptEffectsMark());
   const id = nameFind();
   if (id < 0) return SCRIPT_UNKNOWN;
   // It did not come as RESP.

@@ -4,24 +4,29 @@
  * use is compared with the script's limit.
  */
 import { bufferLength, bufferSpare } from "../base/buffer";
+import { memoryDirty } from "../base/decay";
 import { usedBytes } from "../base/memory";
 import { coldOn } from "../keyspace/cold";
 import { coldDropSurplus } from "../keyspace/cold_fetch";
-import { effectsBytes, effectsSpare } from "../keyspace/effects_log";
+import { effectsJoinDeletions } from "../keyspace/effects_join";
+import { effectsAreLarge, effectsBytes, effectsSpare } from "../keyspace/effects_log";
+import { hasSlots } from "../keyspace/key_hash";
 import { undoLog, undoOpen } from "../keyspace/undo";
 import { undoCompact } from "../keyspace/undo_compact";
+import { hostRelease } from "../tier/host";
 import { memoryMax } from "./lane_common";
 
 /** What a script may use beyond the limit on data. With the runtime, it fits in 250 MB. */
 const OVERDRAFT_BYTES: i64 = 80 << 20;
-/** The same above the LSM store, where a million deletions add as many names and tombstones. */
-const OVERDRAFT_BYTES_COLD: i64 = 128 << 20;
 /** Effects count only beyond this, so that a server with a log or replicas runs the same scripts. */
 const EFFECTS_BYTES_FREE: i64 = 128 << 20;
 /** The least growth between two compactions. In the invariants build, short scripts are compacted too. */
 const STEP_BYTES_MIN: i64 = INVARIANTS ? 256 : 128 << 10;
 /** The same near the limit, where the log is compacted before a write is refused. */
 const STEP_BYTES_AT_LIMIT: i64 = 8 << 20;
+
+/** The growth after which a script gives back the pages that its logs have outgrown. */
+const RELEASE_BYTES: i64 = 8 << 20;
 
 /** The footprint when the script began. */
 let startBytes: i64 = 0;
@@ -30,6 +35,9 @@ let compactedBytes: i64 = 0;
 /** The growth at which the next compaction is due. */
 let stepBytes: i64 = 0;
 let limitBytes: i64 = 0;
+/** The memory in use, and the free pages that were resident, at the last release. */
+let releasedAtBytes: i64 = 0;
+let dirtyBytes: f64 = 0;
 
 /** The memory in use, without the unused ends of the logs' buffers and the effects that are free. */
 function footprint(): i64 {
@@ -40,8 +48,9 @@ function footprint(): i64 {
 export function scriptMemoryBegin(): void {
   startBytes = compactedBytes = footprint();
   stepBytes = STEP_BYTES_MIN;
-  const overdraft = coldOn ? OVERDRAFT_BYTES_COLD : OVERDRAFT_BYTES;
-  limitBytes = memoryMax == 0 ? i64.MAX_VALUE : max<i64>(<i64>memoryMax, startBytes) + overdraft;
+  releasedAtBytes = <i64>usedBytes();
+  dirtyBytes = memoryDirty();
+  limitBytes = memoryMax == 0 ? i64.MAX_VALUE : max<i64>(<i64>memoryMax, startBytes) + OVERDRAFT_BYTES;
 }
 
 /** Steps grow with the log, so all compactions together cost a constant per record. */
@@ -53,10 +62,23 @@ function compact(): void {
   stepBytes = min<i64>(max<i64>(keptBytes >> 1, STEP_BYTES_MIN), max<i64>(roomBytes, STEP_BYTES_AT_LIMIT));
 }
 
-/** Frees what the script's earlier commands no longer need; false if it is over its limit even so. */
-export function scriptMakeRoom(): bool {
+function releaseOutgrown(): void {
+  releasedAtBytes = <i64>usedBytes();
+  if (memoryDirty() - dirtyBytes < <f64>RELEASE_BYTES / 2) return;
+  hostRelease(true);
+  dirtyBytes = memoryDirty();
+}
+
+/**
+ * Frees what the script's earlier commands no longer need; false if it is over its limit even
+ * so. Its effects begin at `effectsMark`.
+ */
+export function scriptMakeRoom(effectsMark: u32): bool {
   if (coldOn) coldDropSurplus();
   if (!undoOpen) return true;
+  // A slot's effects may have to be told apart.
+  if (effectsAreLarge() && !hasSlots) effectsJoinDeletions(effectsMark);
+  if (<i64>usedBytes() - releasedAtBytes >= RELEASE_BYTES) releaseOutgrown();
   const bytes = footprint();
   compactedBytes = min<i64>(compactedBytes, bytes);
   if (bytes - compactedBytes < stepBytes) return bytes <= limitBytes;

@@ -317,10 +317,12 @@ export function buryKey(cold: u32, key: u32, length: u32): void {
 
 /** An entry has come into its database: the key is deleted no longer. */
 export function unbury(db: u32, entry: u32): void {
+  unburyKey(db, entryKey(entry), entryKeyLength(entry));
+}
+
+export function unburyKey(db: u32, key: u32, length: u32): void {
   const graves = load<u32>(databaseCold(db), 8);
   if (graves == 0 || dictCount(graves) == 0) return;
-  const key = entryKey(entry);
-  const length = entryKeyLength(entry);
   const grave = dictFind(graves, key, length, siphash(key, length));
   if (grave == 0) return;
   dictRemoveFound(graves);

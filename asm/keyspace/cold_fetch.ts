@@ -12,22 +12,19 @@ import { nowMs } from "./clock";
 import { buryKey, coldCount, coldSetEstimated, isBuried, isDirty, isStored, spaceOf } from "./cold";
 import { accessNote, accessRecall } from "./cold_access";
 import { entryOfStored } from "./cold_decode";
-import { surplus, SURPLUS_BYTES, surplusDropDeleted, surplusNote } from "./cold_surplus";
+import { Surplus, surplus, SURPLUS_BYTES, surplusDropDeleted, surplusNote } from "./cold_surplus";
 import { KEY_HEAD_BYTES, keyHead, storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./cold_value";
 import { databaseCold, databaseDict } from "./database";
 import { keysFind, keysLocate, keysScan } from "./database_keys";
 import {
-  ENTRY_INLINE,
   entryExpires,
   entryIsPaged,
   entryKey,
   entryKeyLength,
   entryLru,
-  entryNew,
   entrySetLru,
   entrySetMarks,
   entryWhen,
-  STRING_TAG,
   valuePtr,
 } from "./entry";
 import { entryFree } from "./entry_value";
@@ -38,6 +35,7 @@ import { keyHash } from "./key_hash";
 import { probationAdd, probationDb, probationTake } from "./probation";
 import { dirtyAdd, touchedKey } from "./touched";
 import { UNDO_DISCARDED, undoOpen, undoPlace, undoRecord, undoReserve, undoResume, undoSuspend } from "./undo";
+import { nameBytes, nameNew } from "./undo_names";
 
 /**
  * Looks a key of the store up, holding everything up; the length of its value,
@@ -232,9 +230,9 @@ export function coldDelete(
 export function coldDiscard(db: u32, key: u32, length: u32): bool {
   if (undoOpen) {
     if (!undoReserve(1)) return false;
-    const name = entryNew(key, length, STRING_TAG, ENTRY_INLINE, 0);
+    const name = nameNew(key, length, false);
     if (name == 0) return false;
-    undoRecord(UNDO_DISCARDED, db, name, 0, 0);
+    undoRecord(UNDO_DISCARDED, db, name, nameBytes(length), 0);
   }
   coldSetEstimated(db);
   coldDelete(db, key, length, false);
@@ -340,12 +338,10 @@ export function coldDropSurplus(): void {
   if (bufferLength(surplus) == 0) return;
   const wasOpen = undoSuspend();
   for (let offset: u32 = 0; offset < bufferLength(surplus); offset += SURPLUS_BYTES) {
-    const at = bufferData(surplus) + offset;
-    const entry = load<u32>(at, 8);
-    const db = load<u32>(at, 12);
+    const noted = changetype<Surplus>(bufferData(surplus) + offset);
     // A later record of the undo log may refer to a value that no write has marked.
-    if (load<u32>(at, 16) != undoPlace() || !keysLocate(databaseDict(db), entry, load<u64>(at))) continue;
-    if (mayLeave(entry, <f64>nowMs)) coldDrop(db, entry);
+    if (noted.place != undoPlace() || !keysLocate(databaseDict(noted.db), noted.entry, noted.hash)) continue;
+    if (mayLeave(noted.entry, <f64>nowMs)) coldDrop(noted.db, noted.entry);
   }
   if (wasOpen) surplusDropDeleted();
   undoResume(wasOpen);

@@ -2,16 +2,24 @@
  * Keys that were fetched while memory was beyond its budget. Eviction runs between commands,
  * so a script, a transaction or a query that reads many keys drops these as it goes.
  *
- *   record, 24 bytes: u64 hash of the key, u32 entry, u32 database, u32 place of the undo log
- *
  * As in the eviction pool, an entry is followed only if its bucket still holds it.
  */
 import { BUFFER_BYTES, bufferData, bufferLength, bufferReserve, bufferTake } from "../base/buffer";
 import { memoryIsOverBudget } from "../paged/evict";
 import { INTEGER_MAP_BYTES, IntegerMap, mapClear, mapGet, mapPut, mapReserve } from "../structures/integer_map";
-import { ENTRY_INLINE, entryExpires, entryKey, entryKeyLength, entryNew, STRING_TAG } from "./entry";
+import { entryExpires, entryKey, entryKeyLength } from "./entry";
 import { entryFreeNow } from "./entry_value";
 import { UNDO_DISCARDED, UNDO_RECORD_BYTES, UNDO_REMOVED, undoLog, undoPlace, UndoRecord } from "./undo";
+import { nameBytes, nameNew, namesJoin } from "./undo_names";
+
+/** A fetched entry, and the place of the undo log at that time. */
+@unmanaged
+export class Surplus {
+  hash: u64;
+  entry: u32;
+  db: u32;
+  place: u32;
+}
 
 export const SURPLUS_BYTES: u32 = 24;
 
@@ -20,11 +28,11 @@ export const surplus: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 /** Called for each entry that has been fetched. */
 export function surplusNote(db: u32, entry: u32, hash: u64): void {
   if (!memoryIsOverBudget() || !bufferReserve(surplus, SURPLUS_BYTES)) return;
-  const at = bufferTake(surplus, SURPLUS_BYTES);
-  store<u64>(at, hash);
-  store<u32>(at, entry, 8);
-  store<u32>(at, db, 12);
-  store<u32>(at, undoPlace(), 16);
+  const noted = changetype<Surplus>(bufferTake(surplus, SURPLUS_BYTES));
+  noted.hash = hash;
+  noted.entry = entry;
+  noted.db = db;
+  noted.place = undoPlace();
 }
 
 /** The records that remove entries which the store has, by entry. */
@@ -46,11 +54,11 @@ function findRemovals(firstPlace: u32): u32 {
 /** Frees a removed entry and keeps only its name: a rollback finds the key in the store again. */
 function keepName(record: UndoRecord): void {
   const entry = record.a;
-  const name = entryNew(entryKey(entry), entryKeyLength(entry), STRING_TAG, ENTRY_INLINE, 0);
+  const name = nameNew(entryKey(entry), entryKeyLength(entry), entryExpires(entry));
   if (name == 0) return;
   record.kind = UNDO_DISCARDED;
   record.a = name;
-  record.b = <u32>entryExpires(entry);
+  record.b = nameBytes(entryKeyLength(entry));
   entryFreeNow(entry);
 }
 
@@ -60,11 +68,12 @@ function keepName(record: UndoRecord): void {
  */
 export function surplusDropDeleted(): void {
   const start = bufferData(surplus);
-  const runPlace = findRemovals(load<u32>(start, 16));
+  const runPlace = findRemovals(changetype<Surplus>(start).place);
   for (let at = start; at < start + bufferLength(surplus); at += SURPLUS_BYTES) {
-    const entry = <u64>load<u32>(at, 8);
-    if (load<u32>(at, 16) < runPlace || mapGet(removals, entry) == 0) continue;
+    const entry = <u64>changetype<Surplus>(at).entry;
+    if (changetype<Surplus>(at).place < runPlace || mapGet(removals, entry) == 0) continue;
     keepName(changetype<UndoRecord>(<u32>mapPut(removals, entry, 0)));
   }
   mapClear(removals);
+  namesJoin();
 }

@@ -196,6 +196,12 @@ export function effectsTruncate(length: u32): void {
   bufferSetLength(log, length);
 }
 
+/** The last effect has become part of the one before it, and the log has this length now. */
+export function effectsJoinLast(length: u32): void {
+  bufferSetLength(index, bufferLength(index) - INDEX_BYTES);
+  bufferSetLength(log, length);
+}
+
 /** True once an effect could not be recorded for lack of memory. */
 export function effectsFailed(): bool {
   return failed;

@@ -20,7 +20,7 @@ import { jsonCommit, jsonUndo } from "../types/json/json";
 import { valueDrop, valueFree } from "../types/value";
 import { attach, detach } from "./attach";
 import { changeLogCommit, changeLogRollback } from "./change_log";
-import { coldCount, coldFree, unbury } from "./cold";
+import { coldFree } from "./cold";
 import {
   databaseBlessed,
   databaseCold,
@@ -45,8 +45,6 @@ import {
   entryEncoding,
   entryExpires,
   entryFlags,
-  entryKey,
-  entryKeyLength,
   entrySetWhen,
 } from "./entry";
 import { entryFree } from "./entry_value";
@@ -86,6 +84,7 @@ import {
   undoLog,
   undoSetLatestMark,
 } from "./undo";
+import { namesUndo } from "./undo_names";
 
 /** Keeps what was done: frees what only the log still held. */
 export function undoCommit(): void {
@@ -222,9 +221,7 @@ function undoOne(at: u32): bool {
       databaseSwapRaw(a, b);
       return true;
     case UNDO_DISCARDED:
-      unbury(db, a);
-      coldCount(databaseCold(db), entryKey(a), entryKeyLength(a), 1, b != 0);
-      free(a);
+      namesUndo(db, a, b);
       return true;
   }
   if (load<u8>(at) == UNDO_FIELD_EXPIRY) {

@@ -102,6 +102,10 @@ function discardOf(record: UndoRecord): u32 {
   return 0;
 }
 
+function bitOf(address: u32): u32 {
+  return integerHash(<u64>address) >> discardedShift;
+}
+
 /** Fills `discarded`, with 8 to 16 bits per record; false when out of memory. */
 function findDiscards(start: u32, end: u32): bool {
   discardedShift = clz((end - start) / UNDO_RECORD_BYTES) - 3;
@@ -110,14 +114,14 @@ function findDiscards(start: u32, end: u32): bool {
   if (discarded == 0) return false;
   memory.fill(discarded, 0, bytes);
   for (let at = start; at < end; at += UNDO_RECORD_BYTES) {
-    const bit = integerHash(<u64>discardOf(changetype<UndoRecord>(at))) >> discardedShift;
+    const bit = bitOf(discardOf(changetype<UndoRecord>(at)));
     store<u8>(discarded + (bit >> 3), <u32>load<u8>(discarded + (bit >> 3)) | 1 << (bit & 7));
   }
   return true;
 }
 
 function noteCreation(space: u32, address: u32, record: UndoRecord): void {
-  const bit = integerHash(<u64>address) >> discardedShift;
+  const bit = bitOf(address);
   if ((<u32>load<u8>(discarded + (bit >> 3)) >> (bit & 7) & 1) == 0) return;
   mapPut(known, keyOf(space, address), <u64>changetype<u32>(record));
 }

@@ -263,6 +263,34 @@ Deno.test("a long script propagates only the keys that it has deleted", async ()
   assert(effects.includes("*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n"));
 });
 
+Deno.test("a long script's consecutive deletions are propagated as few commands", async () => {
+  const node = await LocalNode.start();
+  node.run(...loop(2500, "c('SET', i, 1) c('SET', 'b' .. i, 1)"));
+  node.run("SET", "before", "1");
+  node.recordEffects();
+  node.run("MULTI");
+  node.run("SET", "large", "x".repeat(MIB));
+  node.run("DEL", "before");
+  const remove = "c('del', i, 'absent', 'b' .. i)";
+  node.send(loop(2500, remove, FAIL));
+  node.run(
+    ...loop(2500, `${remove} if i == 700 then c('SET', 'b' .. i, 2) end`),
+  );
+  node.send(["EXEC"]);
+  const commands = node.takeEffects().split("*").slice(1).map((text) => {
+    const [count, ...lines] = text.trimEnd().split("\r\n");
+    assert.equal(lines.length, 2 * Number(count));
+    return lines.filter((_, index) => index % 2 === 1);
+  }).filter(([name]) => /^(set|del)$/i.test(name));
+  assert(commands.length < 12, `${commands.length} commands`);
+  assert.deepEqual(commands[1], ["DEL", "before"]);
+  const keys = commands.slice(2).flatMap(([name, ...keys]) =>
+    name === "SET" ? name : keys
+  );
+  const expected = times(2500, (i) => [`${i + 1}`, `b${i + 1}`]).flat();
+  assert.deepEqual(keys, expected.toSpliced(1400, 0, "SET"));
+});
+
 Deno.test("a script keeps only the names of the keys that it deletes from the LSM store", () =>
   simulate(async (world) => {
     world.build = "aikv_invariants";
