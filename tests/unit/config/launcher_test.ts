@@ -127,6 +127,30 @@ Deno.test("a script in place of Deno is not left between", async () => {
   assert.equal((await report(process)).pid, process.pid);
 });
 
+Deno.test("a Deno on PATH that is too old is passed over, or named", async () => {
+  const directory = await newDirectory();
+  await Deno.mkdir(`${directory}/old`);
+  // Without a first line of `#!`, it counts as the binary itself.
+  await Deno.writeTextFile(`${directory}/old/deno`, "echo deno 2.1.4\n", {
+    mode: 0o755,
+  });
+  const env = { AIKV_DENO: "", PATH: `${directory}/old:/usr/bin:/bin` };
+  const process = launch(LAUNCHER, [], directory, env);
+  assert.equal((await report(process)).pid, process.pid);
+  await Deno.mkdir(`${directory}/bin`);
+  await Deno.copyFile(LAUNCHER, `${directory}/bin/aikv-server`);
+  const { stderr } = await launch(
+    `${directory}/bin/aikv-server`,
+    [],
+    directory,
+    env,
+  ).output();
+  assert.match(
+    new TextDecoder().decode(stderr),
+    /old.deno is deno 2.1.4, and AiKv needs 2.9/,
+  );
+});
+
 Deno.test("the launcher says what is missing", async () => {
   const directory = await newDirectory();
   await Deno.mkdir(`${directory}/bin`);
@@ -252,13 +276,28 @@ Deno.test("aikv-cluster reaches other machines without running programs, and wri
   }
 });
 
-Deno.test("the compiled executable has the permissions of bin/aikv-server", async () => {
+Deno.test("the compiled executable has the permissions of bin/aikv-server, and those that the tools add", async () => {
   const { tasks } = JSON.parse(
     await Deno.readTextFile(`${dirname(LAUNCHER)}/../deno.json`),
   );
   const launched = await denoArguments(LAUNCHER);
-  const { command } = tasks.compile;
-  assert.deepEqual(permissionsIn(command), permissionsIn(launched));
+  const [, command] = tasks.compile.command.replaceAll("'", "").split("&&");
+  const others = (text: string) =>
+    permissionsIn(text).filter((one) => !/allow-(env|run)/.test(one));
+  assert.deepEqual(others(command), others(launched));
+  const variables = (text: string) =>
+    /--allow-env=(\S+)/.exec(text)![1].split(",");
+  for (const tool of ["server", "backup", "cluster", "follow"]) {
+    const names = variables(
+      await denoArguments(`${dirname(LAUNCHER)}/aikv-${tool}`),
+    );
+    for (const name of names) {
+      assert.ok(
+        variables(command).includes(name.replace(/^AIKV_.*/, "AIKV_*")),
+        name,
+      );
+    }
+  }
   const v8Flags = (text: string) => /--v8-flags=\S+/.exec(text)![0];
   assert.equal(v8Flags(command), v8Flags(launched));
 });
