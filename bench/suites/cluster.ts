@@ -133,7 +133,8 @@ function forwardingWorkloads({ scaled }: Run): Workload[] {
     [direct, "direct-set", "direct `SET`", [16, 1], set, "+OK"],
     [direct, "direct-get", "direct `GET`", [16, 1], get, "$"],
   ] as const).map(([common, name, label, pipelines, send, expect]) => {
-    const operations = [{ send, expect }];
+    // A direct `GET` that runs alone finds no keys, on either side.
+    const operations = [{ send, expect, mayMiss: name === "direct-get" }];
     return { ...common, name, label, pipelines, operations, connections: 48 };
   });
 }
