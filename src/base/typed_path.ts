@@ -1,6 +1,7 @@
 /** Recognizes a path that was meant as a URL, or that a shell was meant to expand. */
 
 import type { Files } from "./interfaces.ts";
+import { isWindowsPath } from "./path.ts";
 
 const LIKE_URL = "looks like a URL, but would be a local path";
 const VARIABLE = "has a variable that was not expanded";
@@ -39,7 +40,10 @@ export function checkPath(
   option: string,
   path: string,
 ): { readonly text: string; readonly isRefused: boolean } | undefined {
-  const mistake = pathMistake(path);
+  const isOnDrive = isWindowsPath(files.currentDirectory()) &&
+    /^[a-z]:[\\/](?![\\/])/i.test(path);
+  // The drive would look like the scheme of a URL.
+  const mistake = pathMistake(isOnDrive ? path.slice(2) : path);
   if (mistake === undefined) return undefined;
   const isRefused = files.stat(mistake.part) === null;
   // A URL may hold a password.

@@ -28,11 +28,11 @@ export async function main(): Promise<void> {
     releasePages,
     openReactor: (hasBell) => openReactor(socketCalls, hasBell),
     reactorThreads: earlyThreads.length,
-    startIoThread: (beginning) => {
+    startIoThread: denoPlatform.startIoThread && ((beginning) => {
       const early = earlyThreads.pop();
       return early
         ? lineTo(early, beginning)
         : denoPlatform.startIoThread!(beginning);
-    },
+    }),
   }, Deno.args);
 }

@@ -389,6 +389,7 @@ export async function serve(
       process,
       releasePages: platform.releasePages,
       lifecycle,
+      isEmbedded: platform.isEmbedded,
       hasReactor: reactor !== undefined &&
         haveThreadsReactors(runtime, config, log),
       afterWaitingEvents: reactor?.afterWaitingEvents ??

@@ -1,3 +1,4 @@
+import { isAbsolute, isWindowsPath } from "../base/path.ts";
 import { AIKV_VERSION, REDIS_VERSION } from "../base/version.ts";
 import { fromText, lowerCase } from "../base/byte_string.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
@@ -142,7 +143,10 @@ function parseOptions(
  */
 export function absolutePath(path: string, currentDirectory: string): string {
   let relative = path.replace(/^[ \r\n\t]+|[ \r\n\t]+$/g, "");
-  if (relative.startsWith("/")) return relative;
+  if (isAbsolute(relative, currentDirectory)) return relative;
+  if (isWindowsPath(currentDirectory)) {
+    return `${currentDirectory}\\${relative}`;
+  }
   let base = currentDirectory.endsWith("/")
     ? currentDirectory
     : currentDirectory + "/";

@@ -1,5 +1,6 @@
 import type { Files } from "../base/interfaces.ts";
 import { toText } from "../base/byte_string.ts";
+import { isWindowsPath } from "../base/path.ts";
 
 /** True if a path is a pattern for {@linkcode globFiles}. */
 export function isGlob(path: string): boolean {
@@ -36,8 +37,12 @@ function componentPattern(component: string): RegExp {
  * read match nothing.
  */
 export function globFiles(files: Files, pattern: string): string[] {
-  const components = toText(pattern).split("/").filter((c) => c !== "");
-  let paths = [pattern.startsWith("/") ? "/" : ""];
+  // On Windows, a backslash separates names instead of escaping a character.
+  const text = isWindowsPath(files.currentDirectory())
+    ? toText(pattern).replaceAll("\\", "/")
+    : toText(pattern);
+  const components = text.split("/").filter((c) => c !== "");
+  let paths = [text.startsWith("/") ? "/" : ""];
   for (const component of components) {
     paths = paths.flatMap((parent) => expand(files, parent, component));
   }

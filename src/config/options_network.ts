@@ -1,6 +1,16 @@
 import { INT_MAX, LONG_MAX, UINT_MAX } from "./numbers.ts";
 import { bool, number, oneOf, string } from "./option_types.ts";
 
+/** A browser sends an origin in one form only, so any other would never match. */
+function checkOrigins(text: string): string | null {
+  const isValid = (origin: string): boolean =>
+    origin === "*" || /^[a-z][\w+.-]*:\/\/[^/*?#@,]+$/i.test(origin) &&
+      !/^(http:.*:80|https:.*:443)$/i.test(origin);
+  return text.split(/\s+/).filter(Boolean).every(isValid)
+    ? null
+    : "an origin is * or scheme://host[:port], without a path or a default port";
+}
+
 const MIB = 1n << 20n;
 
 /** Listening, connections and clients. */
@@ -169,6 +179,12 @@ export const NETWORK_OPTIONS = [
     false,
     "Serve HTTPS on `rest-port`, with the certificates and `tls-auth-clients` of `tls-port`.",
     { since: "aikv" },
+  ),
+  string(
+    "rest-cors-origins",
+    "",
+    "Origins whose pages may use the REST API, such as `https://example.com`, separated by spaces. `*` allows all.",
+    { since: "aikv", validate: checkOrigins },
   ),
   number(
     "metrics-port",

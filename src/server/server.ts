@@ -123,6 +123,7 @@ export class Server implements Services, ServerFigures {
   readonly releasePages: ReleasePages | undefined;
   readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
+  readonly isEmbedded: boolean;
   readonly afterRound: Yield | undefined;
   readonly setTimer: SetTimer;
   readonly compileModule: (path: string) => WebAssembly.Module;
@@ -230,6 +231,7 @@ export class Server implements Services, ServerFigures {
     this.releasePages = environment.releasePages;
     this.hasReactor = environment.hasReactor;
     this.afterWaitingEvents = environment.afterWaitingEvents;
+    this.isEmbedded = environment.isEmbedded ?? false;
     this.afterRound = environment.afterRound;
     this.setTimer = environment.setTimer ?? setTimer;
     this.compileModule = environment.compileModule;

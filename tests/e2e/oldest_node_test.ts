@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import manifest from "../../package.json" with { type: "json" };
+import { until } from "../_support/contents.ts";
+import { findFreePort, RespClient, startServer } from "../_support/mod.ts";
 import { findNode } from "../_support/node.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { checkEveryCommand } from "./_every_command.ts";
@@ -14,6 +16,42 @@ import {
 
 const oldest = Deno.env.get("AIKV_TEST_OLDEST_NODE");
 const node = oldest ? { path: oldest, reason: "" } : await findNode();
+
+/** Node.js 20 cannot share a port, so each node has it in turn. */
+async function checkSharedPort(bin: string): Promise<void> {
+  const port = await findFreePort();
+  const options = [
+    "--cluster-enabled",
+    "yes",
+    "--cluster-forward",
+    "yes",
+    "--cluster-shared-port",
+    `${port}`,
+  ];
+  const untilServedBy = (server) =>
+    until("a node has the shared port", async () => {
+      using client = await RespClient.connect({ port }).catch(() => undefined);
+      return (await client?.call("INFO", "server"))?.includes(
+        `tcp_port:${server.port}`,
+      );
+    }, 30_000);
+  const begin = async () => {
+    const server = await startServer({ binary: `${bin}/aikv`, options });
+    using client = await server.connect();
+    await client.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383);
+    await until(
+      "it serves",
+      async () => /state:ok/.test(await client.call("CLUSTER", "INFO")),
+      30_000,
+    );
+    return server;
+  };
+  const first = await begin();
+  await untilServedBy(first);
+  await using second = await begin();
+  await first.stop();
+  await untilServedBy(second);
+}
 
 Deno.test({
   name: `the npm package on the oldest Node.js${node.reason}`,
@@ -35,6 +73,7 @@ Deno.test({
     }
     await t.step("runs every command", () => checkEveryCommand(`${bin}/aikv`));
     await t.step("runs every tool", () => checkPrograms(bin));
+    await t.step("hands a shared port on", () => checkSharedPort(bin));
     await t.step(
       "is a library",
       () => runLibraryTests(project, node.path, "library"),

@@ -7,13 +7,17 @@ import { optionsOf } from "../options.ts";
 
 /** Client IDs begin at a random number below this, so that two nodes hardly share one. */
 const FIRST_ID_MAX = 2 ** 29;
+/** Where the system cannot share a port, one node has it, and another takes it when that one ends. */
+const RETRY_MS = 500;
 
 /** Listens only while this node can serve any client of the cluster. */
 export class SharedPort {
   readonly #server: Server;
   readonly #sockets: SocketSet;
-  /** The port and addresses that were last asked for. A failure is not repeated. */
+  /** The port and addresses that were last asked for. */
   #wanted = "";
+  /** After a failure, the time of the next attempt. */
+  #retryMs = Infinity;
 
   constructor(server: Server) {
     const { clients, config, log, random } = server;
@@ -37,14 +41,18 @@ export class SharedPort {
       optionsOf(this.#server);
     const isWanted = isServing && clusterForward && port !== 0;
     const wanted = isWanted ? `${port} ${bind}` : "";
-    if (wanted === this.#wanted) return;
+    const isRetry = wanted === this.#wanted;
+    const nowMs = this.#server.clock.monotonicMs();
+    if (isRetry && nowMs < this.#retryMs) return;
     this.#wanted = wanted;
     const common = { port, backlog: tcpBacklog, isShared: true };
     const targets = (isWanted ? hostsOf(bind) : [])
       .map((host) => ({ kind: "tcp" as const, host, ...common }));
-    if (this.#sockets.reopen(targets)) return;
+    const isOpen = this.#sockets.reopen(targets, isRetry);
+    this.#retryMs = isOpen ? Infinity : nowMs + RETRY_MS;
+    if (isOpen || isRetry) return;
     this.#server.log.cluster.warning(
-      `Cannot listen on the shared port ${port}. This node serves its own port only`,
+      `Cannot listen on the shared port ${port}. This node serves its own port, and takes that one when it is free. Sharing a port needs Linux, and Deno or Node.js 23.1`,
     );
   }
 

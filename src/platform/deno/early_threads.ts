@@ -11,6 +11,7 @@ const THREADS_MIN = 2;
 const THREADS_MAX = 256;
 
 function threadCount(args: readonly string[]): number {
+  if (Deno.build.os !== "linux") return 0;
   const at = args.lastIndexOf("--io-threads");
   const count = at >= 0 && /^\d+$/.test(args[at + 1] ?? "") ? +args[at + 1] : 0;
   return count >= THREADS_MIN && count <= THREADS_MAX ? count : 0;

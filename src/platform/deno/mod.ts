@@ -43,8 +43,10 @@ export const denoPlatform: Platform = {
   openNotifySocket,
   startTablesThread: (beginning) =>
     startWorker(workerModule("lsm_worker"), beginning),
-  startIoThread: (beginning) =>
-    startWorker(workerModule("io_worker"), beginning),
+  // Only Linux spreads the clients of a shared port over its listeners.
+  startIoThread: Deno.build.os === "linux"
+    ? (beginning) => startWorker(workerModule("io_worker"), beginning)
+    : undefined,
   startHeartbeatThread: (beginning) =>
     startWorker(workerModule("heartbeat_worker"), beginning),
   makeYield,

@@ -4,7 +4,7 @@
  * stays with this process when that program has ended.
  */
 
-import { readFileSync } from "node:fs";
+import { fstatSync, readFileSync } from "node:fs";
 import type { Server } from "node:net";
 import process from "node:process";
 import { FileError } from "../../base/file_error.ts";
@@ -75,12 +75,21 @@ const bind: Bind = (name) => {
 
 /** The lock of an open file: its socket, and its `flock` if a program can take that. */
 export class FileLock extends LockSocket {
+  /** Windows gives the name of a pipe to one server at a time, until its process ends. */
+  #pipe: Server | undefined = undefined;
+
   constructor() {
     super(bind);
   }
 
   /** False if another has it. */
   tryLock(descriptor: number, stat: FileStat, path: string): boolean {
+    if (process.platform === "win32") {
+      // The number of a file has more bits there than a double.
+      const { dev, ino } = fstatSync(descriptor, { bigint: true });
+      this.#pipe ??= listen(`\\\\.\\pipe\\aikv-lock-${dev}-${ino}`);
+      return this.#pipe !== undefined;
+    }
     const hasSocket = this.take(stat);
     const isLocked = hasSocket !== false && (flock(descriptor) ?? hasSocket);
     if (isLocked === false) this.release();
@@ -90,5 +99,11 @@ export class FileLock extends LockSocket {
       path,
       "No locks available: the file system does not support locking, or the flock program is not installed",
     );
+  }
+
+  override release(): void {
+    super.release();
+    this.#pipe?.close();
+    this.#pipe = undefined;
   }
 }

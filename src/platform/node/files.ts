@@ -34,6 +34,12 @@ class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
   /** Of the next bytes that are read, for whoever does not say. */
   #offset = 0;
   readonly #lock = new FileLock();
+  /** It was opened without `O_APPEND`, so each write must say where the end is. */
+  findsEnd = false;
+
+  get #position(): number | null {
+    return this.findsEnd ? fs.fstatSync(this.descriptor).size : null;
+  }
 
   read(bytes: Uint8Array): number {
     const count = attempt(
@@ -49,13 +55,27 @@ class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
   }
 
   write(bytes: Uint8Array): number {
-    return attempt(this.path, () => fs.writeSync(this.descriptor, bytes));
+    return attempt(
+      this.path,
+      () =>
+        fs.writeSync(this.descriptor, bytes, 0, bytes.length, this.#position),
+    );
   }
 
   writeInBackground(bytes: Uint8Array<ArrayBuffer>): Promise<number> {
     return attemptLater(
       this.path,
-      () => promised((tell) => fs.write(this.descriptor, bytes, tell)),
+      () =>
+        promised((tell) =>
+          fs.write(
+            this.descriptor,
+            bytes,
+            0,
+            bytes.length,
+            this.#position,
+            tell,
+          )
+        ),
     );
   }
 
@@ -87,10 +107,17 @@ class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
   }
 }
 
-function toOpenFlags({ create, createNew }: DescriptorFlags): number {
+/** Windows cannot truncate a file that is open for appending. A shared one is never cut back. */
+function openToAppend(
+  path: string,
+  { create, createNew, mode }: DescriptorFlags,
+  isShared: boolean,
+): NodeFile {
   const { O_APPEND, O_CREAT, O_EXCL, O_WRONLY } = fs.constants;
-  return O_WRONLY | O_APPEND | (create || createNew ? O_CREAT : 0) |
-    (createNew ? O_EXCL : 0);
+  const findsEnd = process.platform === "win32" && !isShared;
+  const flags = O_WRONLY | (findsEnd ? 0 : O_APPEND) |
+    (create || createNew ? O_CREAT : 0) | (createNew ? O_EXCL : 0);
+  return Object.assign(new NodeFile(path, flags, mode), { findsEnd });
 }
 
 /**
@@ -123,7 +150,7 @@ export class NodeFiles implements Files {
     const target = options.isShared ? followLink(this.#at(path)) : path;
     return standardFile(target, streams) ?? AppendFile.open(
       options,
-      (flags) => new NodeFile(this.#at(path), toOpenFlags(flags), flags.mode),
+      (flags) => openToAppend(this.#at(path), flags, options.isShared ?? false),
     );
   }
 

@@ -1,6 +1,5 @@
 /** Node.js as the platform of a server. */
 
-import { readFileSync } from "node:fs";
 import process from "node:process";
 import type { Platform, WorkerLine } from "../../base/platform.ts";
 import { NodeHttpClient } from "../_http_client.ts";
@@ -11,6 +10,7 @@ import { NodeFiles } from "./files.ts";
 import { NodeHttpServers } from "./http_server.ts";
 import { NodeNetwork } from "./network.ts";
 import { onSignal, onUncaught, openFilesMax } from "./process.ts";
+import { canSharePorts } from "./sockets.ts";
 import {
   readStandardInput,
   writeStandardError,
@@ -19,20 +19,14 @@ import {
 
 /** Parts of the platform that depend on how the program is packed. */
 export interface Packing {
-  /** Directory of the program's files. */
-  readonly root: URL;
+  /** See {@linkcode Platform.readProgramFile}. */
+  readFile(path: string): Uint8Array;
   /** See {@linkcode Platform.startTablesThread}. */
   startTablesThread(beginning: unknown): Promise<WorkerLine>;
   /** See {@linkcode Platform.startIoThread}. */
   startIoThread(beginning: unknown): Promise<WorkerLine>;
   /** See {@linkcode Platform.startHeartbeatThread}. */
   startHeartbeatThread(beginning: unknown): Promise<WorkerLine>;
-}
-
-/** Node.js 23.1 and later let threads listen on the same port. */
-function canSharePorts(): boolean {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  return major > 23 || (major === 23 && minor >= 1);
 }
 
 /** See {@linkcode Platform}. */
@@ -59,8 +53,7 @@ export function nodePlatform(packing: Packing): Platform {
       Promise.resolve((callback: () => void) => void setImmediate(callback)),
     openFilesMax,
     environment: (name) => process.env[name],
-    readProgramFile: (path) =>
-      new Uint8Array(readFileSync(new URL(path, packing.root))),
+    readProgramFile: (path) => new Uint8Array(packing.readFile(path)),
     readStandardInput,
     writeStandardOutput,
     writeStandardError,

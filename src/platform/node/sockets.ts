@@ -41,6 +41,13 @@ const { _createServerHandle: makeHandle } = net as unknown as {
   readonly _createServerHandle?: MakeHandle;
 };
 
+/** On Linux, Node.js 23.1 and later let threads listen on the same port. */
+export function canSharePorts(): boolean {
+  const [major, minor] = process.versions.node.split(".").map(Number);
+  return process.platform === "linux" &&
+    (major > 23 || major === 23 && minor >= 1);
+}
+
 /** A {@linkcode ListenError} of an error with a code such as `EADDRINUSE`. */
 export function toListenError(error: unknown): ListenError {
   const { code, message } = error as { code?: string; message?: string };
@@ -55,7 +62,8 @@ export function toListenError(error: unknown): ListenError {
  * cannot; if that is known at once, it throws it.
  */
 export function listenOn(server: Server, place: Place): Promise<void> {
-  const { hostname, port, backlog, isShared = false } = place;
+  const { hostname, port, backlog } = place;
+  const isShared = place.isShared === true && canSharePorts();
   const listening = new Promise<void>((resolve, reject) => {
     const fail = (error: unknown) => reject(toListenError(error));
     server.once("error", fail);

@@ -1,23 +1,14 @@
 /** Threads of Node.js behind the interface of base. */
 
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import type { WorkerLine } from "../../base/platform.ts";
 
-/**
- * Starts a module in a thread of its own, sends it a first message, and resolves
- * when it has answered; rejects if it fails before.
- */
+/** Sends a new thread its first message, and resolves when it has answered; rejects if it fails before. */
 export function startWorker(
-  module: URL,
-  workerData: unknown,
+  worker: Worker,
   beginning: unknown,
   isEmbedded: boolean = false,
 ): Promise<WorkerLine> {
-  // The preloads of an application (`--import`) are for its own code.
-  const worker = new Worker(module, {
-    workerData,
-    ...isEmbedded && { execArgv: [] },
-  });
   const line: WorkerLine = {
     send: (message, transfer) => worker.postMessage(message, transfer),
     listen: (hear, failed) => {

@@ -58,8 +58,10 @@ export class SocketSet {
    * Makes the open sockets those that are wanted; false if that cannot be, and the log
    * says why. Sockets that stay are not touched. On failure some may be closed: calling
    * it again with the former ones opens them anew.
+   *
+   * @param isQuiet the log has been told why already
    */
-  reopen(wanted: readonly InternetTarget[]): boolean {
+  reopen(wanted: readonly InternetTarget[], isQuiet: boolean = false): boolean {
     if (!this.#adopt(wanted)) return false;
     const open = this.#open;
     const kept = open.filter(({ target }) =>
@@ -75,7 +77,7 @@ export class SocketSet {
       missing.some((one) => portOf(one) === portOf(target))
     );
     for (const listener of inTheWay) listener.close();
-    const opened = this.#listenOnAll(missing);
+    const opened = this.#listenOnAll(missing, isQuiet);
     if (opened === undefined) {
       this.#open = open.filter((one) => !inTheWay.includes(one));
       return false;
@@ -108,10 +110,13 @@ export class SocketSet {
   }
 
   /** Undefined, and closes what it opened, if one cannot be had. */
-  #listenOnAll(targets: readonly InternetTarget[]): Listener[] | undefined {
+  #listenOnAll(
+    targets: readonly InternetTarget[],
+    isQuiet: boolean,
+  ): Listener[] | undefined {
     const opened: Listener[] = [];
     for (const target of targets) {
-      const listener = this.#listenOn(target);
+      const listener = this.#listenOn(target, isQuiet);
       if (listener === "unavailable") continue;
       if (listener !== undefined) opened.push(listener);
       else {
@@ -122,7 +127,10 @@ export class SocketSet {
     return opened;
   }
 
-  #listenOn(target: InternetTarget): Listener | "unavailable" | undefined {
+  #listenOn(
+    target: InternetTarget,
+    isQuiet: boolean,
+  ): Listener | "unavailable" | undefined {
     const { log, config } = this.#services;
     try {
       return this.#network.listen(target, this.#hooks);
@@ -130,11 +138,13 @@ export class SocketSet {
       if (!(error instanceof ListenError)) throw error;
       if (target.host === "::" && error.isUnavailable) {
         // No IPv6 here: the IPv4 half of what `::` would have served.
-        return this.#listenOn({ ...target, host: "0.0.0.0" });
+        return this.#listenOn({ ...target, host: "0.0.0.0" }, isQuiet);
       }
-      log.clients.warning(
-        `Could not create server TCP listening socket ${target.host}:${target.port}: bind: ${error.message}`,
-      );
+      if (!isQuiet) {
+        log.clients.warning(
+          `Could not create server TCP listening socket ${target.host}:${target.port}: bind: ${error.message}`,
+        );
+      }
       const isOptional = config.values.bind.some((address) =>
         address.startsWith("-") && hostOf(address) === target.host
       );
