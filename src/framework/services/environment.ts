@@ -29,6 +29,8 @@ export interface Environment<Call> {
   readonly lifecycle: Lifecycle;
   /** Returns pages to the operating system, where that is possible. */
   readonly releasePages: ReleasePages | undefined;
+  /** The server is a library in an application. */
+  readonly isEmbedded?: boolean | undefined;
   /** Whether reactors serve the plain connections of clients. */
   readonly hasReactor: boolean;
   /** Calls back after the events that are waiting now have had their turn. */

@@ -85,6 +85,8 @@ export interface AofParts {
   onRewriteEnd(hasBegun: boolean): void;
   afterWaitingEvents(callback: () => void): void;
   noteLatency(event: string, ms: number): void;
+  /** See {@linkcode WriterParts.outlivesFullDisk}. */
+  readonly outlivesFullDisk?: boolean;
   /** Ends the process. */
   fatal(message: string): void;
 }

@@ -39,6 +39,9 @@ const SYNC_AT_ONCE_MS_MAX = 1;
 /** Writes do not wait for a sync on demand if the last was this quick: a kill would lose them. */
 const BRIEF_SYNC_MS_MAX = 10;
 
+/** The errors of a write that more free space would mend. */
+const FULL = ["ENOSPC", "EDQUOT", "EFBIG"];
+
 /** The options it obeys; read whenever they matter. */
 export interface WriterSettings {
   readonly appendfsync: "always" | "everysec" | "no";
@@ -63,6 +66,8 @@ export interface WriterParts {
   afterWaitingEvents(callback: () => void): void;
   /** How long something took. */
   noteLatency(event: string, ms: number): void;
+  /** Under `always`, a full disk refuses writes instead of being fatal. */
+  readonly outlivesFullDisk?: boolean;
   /** Ends the process: what was promised cannot be kept. */
   fatal(message: string): void;
   /** The file misses effects: only a rewrite helps. */
@@ -216,7 +221,8 @@ export class AofWriter implements Sink, Medium {
   };
 
   #confirm(offset = this.#offset): void {
-    this.#confirmer?.confirm(offset);
+    // A confirmer that has joined since a sync began is further.
+    this.#confirmer?.confirm(Math.max(offset, this.#confirmer.offset));
   }
 
   #commitNow(file: IncrFile): void {
@@ -413,12 +419,24 @@ export class AofWriter implements Sink, Medium {
       this.#errorLoggedMs = nowMs;
       log.warning(`Error writing to the AOF file: ${error.message}`);
     }
-    if (settings.appendfsync === "always") {
+    const isAlways = settings.appendfsync === "always";
+    const mayGoOn = this.#parts.outlivesFullDisk && FULL.includes(error.code);
+    if (isAlways && !mayGoOn) {
       fatal(
         "A write to the AOF failed, which is fatal with appendfsync always. Exiting...",
       );
     }
+    const isFirst = this.#error === undefined;
     this.#setErrors(error, this.#syncError);
+    if (isAlways && isFirst && mayGoOn) this.#dropWaitingReplies();
+  }
+
+  /** The writes that the disk lacks get no reply. They stay buffered, and reads go on without them on the disk. */
+  #dropWaitingReplies(): void {
+    const waiting = this.#confirmer;
+    if (waiting === undefined) return;
+    this.#confirmer = this.#parts.confirmations.join(this.#hurry);
+    waiting.abandon();
   }
 
   #setErrors(

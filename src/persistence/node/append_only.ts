@@ -111,6 +111,8 @@ export class AppendOnly implements CheckpointLog {
       afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
       noteLatency: (event, ms) =>
         server.latency.note(event, ms, server.clock.nowMs()),
+      // Nothing restarts an application's database, and it has no replica to take over.
+      outlivesFullDisk: server.isEmbedded,
       fatal: (reason) => server.lifecycle.fatal(reason),
     });
     this.control = new LogControl({
