@@ -134,6 +134,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/config/redis_command",
   "unit/config/redis_start",
   "unit/deploy/",
+  "unit/platform/browser_platform",
   "unit/platform/deno_platform",
   "unit/platform/node_platform",
   "unit/platform/programs",
@@ -149,6 +150,16 @@ export const SOAK: Readonly<Record<string, string>> = {
     "upgrades and grows a cluster of nine containers; compose_by_hand forms it in CI",
   "e2e/full_heap": "fills real heaps of 4 GiB",
   "e2e/json_memory": "fills V8's heap with documents of a million elements",
+  "e2e/systems/arm64": "emulates another processor",
+  "e2e/systems/image":
+    "builds the image from nothing; image_test checks its inputs in CI",
+  "e2e/systems/systemd": "installs Debian in an emulated machine",
+  "e2e/systems/chart_api":
+    "needs Kubernetes's API server; chart_test renders the chart in CI",
+  "e2e/systems/power_cut":
+    "boots an emulated machine 21 times; tests/crash simulates the cuts in CI",
+  "e2e/systems/wine":
+    "needs Wine, under which the library's tests take minutes",
   "property/small_heap": "fills a real heap of V8 eight times",
   "suites/tiny_tier_types":
     "repeats the suite over the data types with another setting",
@@ -170,6 +181,7 @@ export const NOT_SHARED: readonly string[] = [
   "unit/deploy/",
   // Its threads revoke the FFI permission, without which Deno also denies `/proc`.
   "unit/io_threads/io_threads",
+  "unit/platform/browser_platform",
   "unit/server/full_heap",
   "unit/server/retained_memory",
   "property/aging",

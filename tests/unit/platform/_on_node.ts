@@ -9,7 +9,7 @@ import { nodePlatform } from "../../../src/platform/node/mod.ts";
 import { platformSuite } from "./suites/platform.ts";
 
 const platform = nodePlatform({
-  root: new URL("file:///"),
+  readFile: () => new Uint8Array(0),
   startTablesThread: () => Promise.reject(new Error("there is none")),
   startIoThread: () => Promise.reject(new Error("there is none")),
   startHeartbeatThread: () => Promise.reject(new Error("there is none")),

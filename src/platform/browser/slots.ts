@@ -1,0 +1,84 @@
+/**
+ * Files of the origin private file system, behind synchronous calls. Only opening one is
+ * asynchronous, so a few spare ones are kept open, as in SQLite's "opfs-sahpool".
+ */
+
+/** The part of `FileSystemSyncAccessHandle` that is used. Its methods throw `DOMException`. */
+export interface Slot {
+  read(bytes: Uint8Array, options: { at: number }): number;
+  write(bytes: Uint8Array, options: { at: number }): number;
+  getSize(): number;
+  truncate(bytes: number): void;
+  flush(): void;
+  close(): void;
+}
+
+/** Opens the slot of a name, and makes it if it is missing. */
+export type OpenSlot = (name: string) => Promise<Slot>;
+
+/** The worker of a tab that was closed lets go of its files a little after its lock. */
+const BUSY_TRIES = 250;
+const BUSY_MS = 20;
+
+/** The slots in the folder `aikv/NAME`. Only a dedicated worker can open them. */
+export async function storedSlots(name: string): Promise<OpenSlot> {
+  let folder = await navigator.storage.getDirectory();
+  for (const part of ["aikv", name]) {
+    folder = await folder.getDirectoryHandle(part, { create: true });
+  }
+  return async (slot) => {
+    const file = await folder.getFileHandle(slot, {
+      create: true,
+    }) as unknown as {
+      createSyncAccessHandle(): Promise<Slot>;
+    };
+    for (let tries = 1;; tries++) {
+      try {
+        return await file.createSyncAccessHandle();
+      } catch (error) {
+        const isBusy = (error as Error).name === "NoModificationAllowedError";
+        if (!isBusy || tries === BUSY_TRIES) throw error;
+        await new Promise((resolve) => setTimeout(resolve, BUSY_MS));
+      }
+    }
+  };
+}
+
+/** A slot of a database that has no directory. */
+export class MemorySlot implements Slot {
+  #bytes = new Uint8Array(0);
+  #size = 0;
+
+  read(bytes: Uint8Array, { at }: { at: number }): number {
+    const end = Math.min(this.#size, at + bytes.length);
+    bytes.set(this.#bytes.subarray(at, end));
+    return Math.max(0, end - at);
+  }
+
+  write(bytes: Uint8Array, { at }: { at: number }): number {
+    const end = at + bytes.length;
+    if (end > this.#bytes.length) this.#resize(2 * end);
+    this.#bytes.set(bytes, at);
+    this.#size = Math.max(this.#size, end);
+    return bytes.length;
+  }
+
+  #resize(capacity: number): void {
+    const bytes = new Uint8Array(capacity);
+    bytes.set(this.#bytes.subarray(0, Math.min(this.#size, capacity)));
+    this.#bytes = bytes;
+  }
+
+  getSize(): number {
+    return this.#size;
+  }
+
+  truncate(bytes: number): void {
+    this.#resize(bytes);
+    this.#size = bytes;
+  }
+
+  flush(): void {}
+
+  close(): void {}
+}
