@@ -66,6 +66,16 @@ async function build(): Promise<void> {
   Deno.renameSync(NEW_BUNDLE, BUNDLE);
 }
 
+// See bench/micro/_load.ts.
+Deno.mkdirSync("dist", { recursive: true });
+Deno.writeTextFileSync(
+  "dist/benchmarks.ts",
+  `export const json = () => import("../bench/micro/json.ts");
+export const kernels = () => import("../bench/micro/kernels.ts");
+export const scripts = () => import("../bench/micro/scripts.ts");
+`,
+);
+
 // Only the launcher, which is a shell script, runs the bundle.
 if (Deno.build.os !== "windows" && !isFresh()) {
   Deno.mkdirSync(FOLDER, { recursive: true });

@@ -19,8 +19,9 @@ const DEFERRED: Readonly<Record<string, RegExp>> = {
   lsm: /^src\/persistence\/(lsm\/|node\/lsm_)/,
   lua: /^src\/scripting\/(?!node\/)|^fengari:/,
   regex: /\/re2js\//,
-  rest:
-    /^src\/(rest\/(?!mod)|base\/resp\/values|server\/clients\/(call_kinds|local_client))/,
+  local_client:
+    /^src\/(base\/resp\/values|server\/clients\/(call_kinds|local_client))/,
+  rest: /^src\/rest\/(?!mod)/,
   stemmers:
     /^src\/search\/text\/(snowball|phonetics)|\/(@orama\/stemmers|porter2|double-metaphone)\//,
   geometry: /^src\/search\/geometry\/|\/(jsts|fastpriorityqueue)\//,

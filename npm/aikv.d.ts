@@ -6,6 +6,30 @@
  * @module
  */
 
+import type { CommandMethods, TransactionMethods } from "./commands.d.ts";
+
+/**
+ * The `code` of an error. That of an error reply is its first word, such as `WRONGTYPE`.
+ *
+ * - `AIKV_INVALID_ARGUMENT`: a `TypeError` or a `RangeError`. Nothing has run.
+ * - `AIKV_OUTCOME_UNKNOWN`: the call may or may not have taken effect, and is not repeated.
+ * - `AIKV_CLOSED`: the database or the connection is closed. Calls under way may have run.
+ * - `AIKV_LOCKED`: another program has the directory, and does not share it.
+ * - `AIKV_NOT_STARTED`, `AIKV_NOT_SAVED`, `AIKV_FATAL`: the message ends with the log.
+ * - `AIKV_UNSUPPORTED`: this runtime cannot do it.
+ * - `AIKV_FAILED`: any other failure.
+ */
+export type ErrorCode =
+  | "AIKV_INVALID_ARGUMENT"
+  | "AIKV_OUTCOME_UNKNOWN"
+  | "AIKV_CLOSED"
+  | "AIKV_LOCKED"
+  | "AIKV_NOT_STARTED"
+  | "AIKV_NOT_SAVED"
+  | "AIKV_FATAL"
+  | "AIKV_UNSUPPORTED"
+  | "AIKV_FAILED";
+
 /**
  * Options of the configuration file, such as `{ maxmemory: "64mb", appendonly: true }`. A
  * list holds the words of a line, `["127.0.0.1", "::1"]`, or several lines:
@@ -112,7 +136,8 @@ export interface Commands {
 }
 
 /** A client of its own, for `WATCH`, `SELECT`, `AUTH`, or a blocking call that may be given up. */
-export interface Connection extends Commands {
+export interface Connection
+  extends Commands, CommandMethods, TransactionMethods {
   /** Rejects the calls that wait. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -136,10 +161,13 @@ export interface OpenOptions {
   readonly config?: Config;
   /** Called with each line of the log, warnings only unless `loglevel` says more. */
   readonly onLog?: (line: string) => void;
+  /** Neither shares the directory with a later `open`, nor joins an earlier one. */
+  readonly exclusive?: boolean;
 }
 
 /** An open database. Its calls have all rights. One that blocks on a key holds up no other. */
-export interface Database extends Commands, Pick<AiKv, "clear" | "advance"> {
+export interface Database
+  extends Commands, CommandMethods, Pick<AiKv, "clear" | "advance"> {
   connect(): Connection;
   /** Resolves when it has subscribed. */
   subscribe(
@@ -156,7 +184,7 @@ export interface Database extends Commands, Pick<AiKv, "clear" | "advance"> {
   /** Options for `new Redis()` of ioredis, or for `connection` of BullMQ. */
   // deno-lint-ignore no-explicit-any -- The class is ioredis's, which need not be installed.
   readonly ioredis: { readonly Connector: any };
-  /** Opens a Unix socket that only this user can reach: `socket` for node-redis. */
+  /** Opens a Unix socket, or a named pipe, that only this user can use: `socket` for node-redis. */
   socket(): Promise<{ path: string; tls: false }>;
   /**
    * Opens a port, by default a free one on 127.0.0.1. `config` may have any option of
@@ -183,7 +211,8 @@ export interface Database extends Commands, Pick<AiKv, "clear" | "advance"> {
 
 /**
  * Opens the database in a directory, which is made if it is missing. Without one, the data
- * last until it is closed. Rejects if the directory is open already.
+ * last until it is closed. All who open a directory share its database: the first owns it,
+ * with its options, and another takes over when that one ends.
  */
 export function open(
   directory?: string | URL,

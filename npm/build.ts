@@ -10,6 +10,9 @@ import { existsSync } from "node:fs";
 import * as esbuild from "esbuild";
 import { fengariSource } from "../bundle/fengari.ts";
 import { changedMs } from "../bundle/file_times.ts";
+import { pageModule, workerFiles } from "./build/browser.ts";
+import { commandNames, commandTypes } from "./build/command_types.ts";
+import { packedModule } from "./build/packed.ts";
 import manifest from "../package.json" with { type: "json" };
 
 const OUT = Deno.args[0] ?? "dist/npm";
@@ -26,7 +29,7 @@ const SERVER = `${OUT}/server_entry.js`;
 
 /** The beginning of both bundles. */
 const REAL_TIMERS =
-  'const{setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,queueMicrotask,performance}=require("./timers.cjs");';
+  'const{setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,queueMicrotask,performance,TextDecoder,TextEncoder}=require("./timers.cjs");\n';
 
 /** Packages of which parts are in the bundle, or in the console's. */
 const BUNDLED = [
@@ -34,11 +37,11 @@ const BUNDLED = [
   ...["@opentelemetry/api", "preact", "uplot"],
   ...["@aws-sdk/client-s3", "@orama/stemmers/german", "porter2"],
   ...["double-metaphone", "fastpriorityqueue", "@msgpack/msgpack"],
+  ...["@noble/hashes/hmac.js", "events", "ioredis"],
 ];
 /** JSTS has no file with its licence. Its own bundle begins with a notice instead. */
 const JSTS_BUNDLE = "jsts/dist/jsts.min.js";
 const COPIED = [
-  ["npm/aikv.d.ts", "aikv.d.ts"],
   ["npm/cli.cjs", "cli.cjs"],
   ["npm/timers.cjs", "timers.cjs"],
   ["npm/README.md", "README.md"],
@@ -163,10 +166,31 @@ async function lower(source: string, keepsNames: boolean): Promise<string> {
       minifyIdentifiers: !keepsNames,
       minifyWhitespace: true,
       minifySyntax: true,
+      // Node.js prints the line of an uncaught error.
+      lineLimit: 200,
       legalComments: "none",
     },
   );
   return code;
+}
+
+/** The entry point, in a form that any bundler can take along (program.ts). */
+async function bundleLibrary(): Promise<string> {
+  const source = (await bundle("npm/mod.ts"))
+    .replaceAll(/\brequire\(\s*"node:/g, 'process.getBuiltinModule("node:')
+    .replace("requirePacked(", 'require("./packed.cjs"');
+  const names = commandNames().map((name) => `"${name}",\n`).join("");
+  // The last line never runs: Node.js looks for the names of exports that can be imported.
+  return `${REAL_TIMERS}const COMMAND_NAMES=[${names}];
+${source}0 && (module.exports = { open, start });\n`;
+}
+
+async function writeBrowserFiles(): Promise<void> {
+  const files = await workerFiles();
+  const entry = await pageModule("npm/browser/mod.ts", files.keys(), "..");
+  for (const [name, text] of files.set("aikv.mjs", entry)) {
+    Deno.writeTextFileSync(`${OUT}/browser/${name}`, text);
+  }
 }
 
 /** The root `package.json`, which builds from source, for the folder that is built. */
@@ -189,16 +213,12 @@ lock.lockSync(true);
 if (isFresh()) Deno.exit(0);
 
 console.error(`Bundling the npm package in ${OUT}`);
-for (const folder of ["wasm", "console/dist", "examples"]) {
+for (const folder of ["wasm", "console/dist", "examples", "browser"]) {
   Deno.mkdirSync(`${OUT}/${folder}`, { recursive: true });
 }
 Deno.writeTextFileSync(`${OUT}/server.cjs`, await bundleServer());
-Deno.writeTextFileSync(
-  `${OUT}/aikv.cjs`,
-  // Never run: Node.js looks for the names of exports that can be imported.
-  REAL_TIMERS + await bundle("npm/mod.ts") +
-    "0 && (module.exports = { open, start });\n",
-);
+Deno.writeTextFileSync(`${OUT}/aikv.cjs`, await bundleLibrary());
+await writeBrowserFiles();
 Deno.writeTextFileSync(
   `${OUT}/s3.cjs`,
   await bundle("src/tools/backup/storage/s3.ts", false),
@@ -208,6 +228,17 @@ for (const [from, to] of COPIED) {
   const mode = to === "cli.cjs" ? 0o755 : 0o644;
   Deno.writeFileSync(`${OUT}/${to}`, Deno.readFileSync(from), { mode });
 }
+Deno.writeTextFileSync(
+  `${OUT}/aikv.d.ts`,
+  Deno.readTextFileSync("npm/aikv.d.ts").replace(/^import .*\n/m, "") +
+    commandTypes(),
+);
+const packed = COPIED.map(([, to]) => to)
+  .filter((path) => /^(wasm|console|timers)/.test(path));
+Deno.writeTextFileSync(
+  `${OUT}/packed.cjs`,
+  packedModule(OUT, ["server.cjs", ...packed]),
+);
 for (const name of TOOLS) {
   Deno.writeTextFileSync(
     `${OUT}/${name}.cjs`,

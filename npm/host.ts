@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import process from "node:process";
-import { Worker } from "node:worker_threads";
+import { failure } from "./errors.ts";
 import { lines } from "./lines.ts";
 import {
   CONTROLLED,
@@ -10,6 +10,8 @@ import {
   type Output,
   type ThreadRole,
 } from "./messages.ts";
+import { packedFiles } from "./program.ts";
+import { newThread } from "./threads.ts";
 
 /** See the top of the file. It does not keep the process alive that has started it. */
 export interface Host extends MessageEnd {
@@ -20,19 +22,12 @@ export interface Host extends MessageEnd {
 /** The directory of the file that this is bundled into. */
 declare const __dirname: string;
 
-/** The server's program, for a thread as well. */
-const program = () => join(__dirname, "cli.cjs");
-
 type Note = (line: string) => void;
 
 /** Starts a server in a thread; `note` is told the lines of its log. */
 export function hostInThread(args: readonly string[], note: Note): Host {
   const role: ThreadRole = { aikv: "server", args };
-  const worker = new Worker(program(), {
-    workerData: role,
-    // What this process preloads (`--import`) is for its own code.
-    execArgv: [],
-  });
+  const worker = newThread(role, packedFiles(), true);
   const take = lines(note);
   let hear: (message: unknown) => void = () => {};
   worker.on("message", (message: unknown) => {
@@ -51,8 +46,14 @@ export function hostInThread(args: readonly string[], note: Note): Host {
 
 /** Starts a server in a process of its own. */
 export function hostInProcess(args: readonly string[], note: Note): Host {
+  if (packedFiles() !== undefined) {
+    throw failure(
+      "AIKV_UNSUPPORTED",
+      'AiKv: runAs "process" needs the files of the package: keep aikv out of the bundle',
+    );
+  }
   const { fork } = process.getBuiltinModule("node:child_process");
-  const child = fork(program(), [...args], {
+  const child = fork(join(__dirname, "cli.cjs"), [...args], {
     env: { ...process.env, [CONTROLLED]: "1" },
     execArgv: [],
     stdio: ["ignore", "pipe", "pipe", "ipc"],

@@ -1,5 +1,8 @@
 /** The lines of a log that arrives in pieces. */
 
+import type { ErrorCode } from "./aikv.d.ts";
+import { type Failure, failure } from "./errors.ts";
+
 const LOG_LINES_KEPT = 20;
 
 /** The last lines of a log, which explain an error. */
@@ -15,9 +18,14 @@ export class LogTail {
     if (this.#lines.push(line) > LOG_LINES_KEPT) this.#lines.shift();
   }
 
+  /** The lines, each after a line feed. */
+  get text(): string {
+    return this.#lines.map((line) => `\n${line}`).join("");
+  }
+
   /** An error that says what happened, followed by the lines. */
-  failure(what: string): Error {
-    return new Error([`AiKv ${what}`, ...this.#lines].join("\n"));
+  failure(code: ErrorCode, what: string): Failure {
+    return failure(code, `AiKv ${what}${this.text}`);
   }
 }
 

@@ -4,11 +4,14 @@ import process from "node:process";
 import { inspect } from "node:util";
 import { didYouMean } from "../src/base/suggestion.ts";
 import type { Config, OpenOptions, StartOptions } from "./aikv.d.ts";
+import { invalid } from "./errors.ts";
 
 /** What an option must be, in words and as a test. */
 type Rule = readonly [expected: string, holds: (value: unknown) => boolean];
 
-const RULES: Readonly<Record<keyof StartOptions, Rule>> = {
+type Options = StartOptions & OpenOptions;
+
+const RULES: Readonly<Record<keyof Options, Rule>> = {
   port: ["an integer from 0 to 65535", isPort],
   runAs: [
     '"thread" or "process"',
@@ -16,6 +19,7 @@ const RULES: Readonly<Record<keyof StartOptions, Rule>> = {
   ],
   config: ["an object", isRecord],
   onLog: ["a function", (value) => typeof value === "function"],
+  exclusive: ["a boolean", (value) => typeof value === "boolean"],
 };
 const SETTING: Rule = [
   "a string, a number, a boolean, or a list of strings and numbers",
@@ -37,31 +41,35 @@ function isRecord(value: unknown): boolean {
   return Object.prototype.toString.call(value) === "[object Object]";
 }
 
+export function warn(code: string, text: string): void {
+  process.emitWarning(`AiKv: ${text}`, { code });
+}
+
 function check(name: string, value: unknown, [expected, holds]: Rule): void {
   if (value === undefined || holds(value)) return;
-  throw new TypeError(
-    `AiKv: ${name} must be ${expected}, not ${inspect(value)}`,
+  throw invalid(
+    `${name} must be ${expected}, not ${inspect(value)}`,
   );
 }
 
 /** Warns of an unknown option, and throws a `TypeError` for a wrong type. The server checks the names in `config`. */
 export function checkOptions(
-  options: StartOptions,
-  names: readonly string[] = Object.keys(RULES),
+  options: Options,
+  names: readonly string[] = ["port", "runAs", "config", "onLog"],
 ): void {
   check("the options", options, RULES.config);
   for (const [name, value] of Object.entries(options)) {
     if (!names.includes(name)) {
       const advice = didYouMean(name, names, " ") ||
         ` The options are ${names.join(", ")}; the server's go in config.`;
-      process.emitWarning(
-        `AiKv: ignoring the unknown option '${name}'.${advice}`,
-        { code: "AIKV_UNKNOWN_OPTION" },
+      warn(
+        "AIKV_UNKNOWN_OPTION",
+        `ignoring the unknown option '${name}'.${advice}`,
       );
       continue;
     }
     // `Number(process.env.PORT)` and `isCi && "process"` select the default this way.
-    if (value) check(name, value, RULES[name as keyof StartOptions]);
+    if (value) check(name, value, RULES[name as keyof Options]);
   }
   checkConfig(options.config || {});
 }
@@ -74,21 +82,33 @@ export function checkConfig(config: Config): void {
   }
 }
 
-/** `checkOptions` for `open`. */
-export function checkOpenOptions(
-  directory: unknown,
-  options: OpenOptions,
-): void {
+/** The directory and the options of `open`, checked. */
+export function readOpenArguments(
+  [first, second = {}]: readonly unknown[],
+  pathOf: (url: string) => string,
+): [directory: string | undefined, options: OpenOptions] {
+  // A test runner may have its own class for URLs.
+  const href = (first as Partial<URL> | undefined)?.href;
+  const isOptions = typeof first === "object" && first !== null && !href;
+  const directory = isOptions ? undefined : href ? pathOf(href) : first;
+  const options = (isOptions ? first : second) as OpenOptions;
   check("the directory", directory, [
     "a path or a file URL",
     (value) => typeof value === "string" && value !== "",
   ]);
-  checkOptions(options, ["config", "onLog"]);
+  checkOptions(options, ["config", "onLog", "exclusive"]);
+  if (directory === ":memory:") {
+    warn(
+      "AIKV_MEMORY_DIRECTORY",
+      'open(":memory:") uses a directory of that name. To keep the data in memory, call open() without one.',
+    );
+  }
   const { dir, "cluster-enabled": cluster = false } = options.config || {};
   if (dir !== undefined) {
-    throw new TypeError("AiKv: the directory is the first argument of open()");
+    throw invalid("the directory is the first argument of open()");
   }
   if (cluster !== false && cluster !== "no") {
-    throw new TypeError("AiKv: a node of a cluster needs start() or a server");
+    throw invalid("a node of a cluster needs start() or a server");
   }
+  return [directory as string | undefined, options];
 }

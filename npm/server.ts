@@ -1,11 +1,11 @@
 /** AiKv on Node.js: the server, as a program or in a thread, and the tools. */
 
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { isatty } from "node:tty";
-import { pathToFileURL } from "node:url";
 import { isMainThread, parentPort, workerData } from "node:worker_threads";
 import type { Platform } from "../src/base/platform.ts";
 import type { ToolPlatform } from "../src/base/tool_platform.ts";
@@ -24,18 +24,20 @@ import { nodePlatform } from "../src/platform/node/mod.ts";
 import { NodePrograms } from "../src/platform/node/programs.ts";
 import { startWorker } from "../src/platform/node/worker_line.ts";
 import { serve } from "../src/bin/serve.ts";
-import type { Database, OpenOptions } from "./aikv.d.ts";
 import { obey } from "./control.ts";
-import { Revocable } from "./database/revocable.ts";
+import type { Session } from "./database/session.ts";
 import {
   CONTROLLED,
   type MessageEnd,
   READY,
   type ThreadRole,
 } from "./messages.ts";
+import type { OwnRequest } from "./node/own.ts";
+import { Revocable } from "./owner/revocable.ts";
+import { newThread, type Packed } from "./threads.ts";
 
 /** The file that this is bundled into; all others of the package are beside it. */
-declare const __filename: string;
+declare const __filename: string, __dirname: string;
 
 const TABLES: ThreadRole = { aikv: "tables" };
 const SOCKETS: ThreadRole = { aikv: "io" };
@@ -62,26 +64,25 @@ const TOOLS = {
     (await import("../src/tools/follow/main.ts")).runFollow,
 };
 
-function platform(isEmbedded: boolean = false): Platform {
-  const bundle = pathToFileURL(__filename);
-  const program = new URL("cli.cjs", bundle);
+function platform(packed?: Packed, isEmbedded: boolean = false): Platform {
+  const thread = (role: ThreadRole) => (beginning: unknown) =>
+    startWorker(newThread(role, packed, isEmbedded), beginning, isEmbedded);
   return nodePlatform({
-    root: new URL("./", bundle),
-    startTablesThread: (beginning) =>
-      startWorker(program, TABLES, beginning, isEmbedded),
-    startIoThread: (beginning) => startWorker(program, SOCKETS, beginning),
-    startHeartbeatThread: (beginning) =>
-      startWorker(program, HEARTBEATS, beginning),
+    readFile: (path) =>
+      packed ? packed[path] : readFileSync(join(__dirname, path)),
+    startTablesThread: thread(TABLES),
+    startIoThread: thread(SOCKETS),
+    startHeartbeatThread: thread(HEARTBEATS),
   });
 }
 
-/** See aikv.d.ts. */
-export async function open(
-  directory?: string | URL | OpenOptions,
-  options?: OpenOptions,
-): Promise<Database> {
-  const { openDatabase } = await import("./database/open.ts");
-  return await openDatabase(platform(true), directory, options);
+/** Starts the server of a database in this thread; undefined if another has its directory. */
+export async function own(
+  request: OwnRequest,
+  packed?: Packed,
+): Promise<Session | undefined> {
+  const { ownDatabase } = await import("./node/own.ts");
+  return await ownDatabase(platform(packed, true), request);
 }
 
 /** Runs a command-line tool, and exits. */
@@ -111,7 +112,7 @@ export async function runTool(
  * it is the server.
  */
 export async function run(args: readonly string[]): Promise<void> {
-  if (!isMainThread) return await runThread(workerData as ThreadRole);
+  if (!isMainThread) return await runThread(workerData.role, workerData.packed);
   const server = await serve(platform(), args);
   if (process.env[CONTROLLED] === undefined) return;
   // Whoever has started it is gone.
@@ -137,7 +138,7 @@ function filesOfThread(): Partial<Platform> {
   };
 }
 
-async function runThread(role: ThreadRole): Promise<void> {
+async function runThread(role: ThreadRole, packed?: Packed): Promise<void> {
   const port = parentPort!;
   const line = {
     send: (message: unknown) => port.postMessage(message),
@@ -172,7 +173,7 @@ async function runThread(role: ThreadRole): Promise<void> {
   const write = (output: Uint8Array) => line.send({ output });
   const streams = { writeStandardOutput: write, writeStandardError: write };
   const server = await serve(
-    { ...platform(), ...streams, ...filesOfThread() },
+    { ...platform(packed), ...streams, ...filesOfThread() },
     role.args,
   );
   obey(server, line);

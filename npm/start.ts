@@ -2,6 +2,7 @@
 
 import type { AiKv, StartOptions } from "./aikv.d.ts";
 import { type Host, hostInProcess, hostInThread } from "./host.ts";
+import { ReplyError } from "./errors.ts";
 import { freePort } from "./free_port.ts";
 import { LogTail } from "./lines.ts";
 import { type Answer, READY, STOP } from "./messages.ts";
@@ -82,15 +83,19 @@ class StartedServer implements AiKv {
         this.#host.listen((message) => {
           if (message === READY) return resolve();
           if (message === STOP) {
-            return this.#onRefusal(this.#log.failure("cannot save its data"));
+            return this.#onRefusal(
+              this.#log.failure("AIKV_NOT_SAVED", "cannot save its data"),
+            );
           }
           const { order, error } = message as Answer;
           const pending = this.#orders.get(order);
           this.#orders.delete(order);
           if (error === undefined) pending?.resolve();
-          else pending?.reject(new Error(error));
+          else pending?.reject(new ReplyError(error));
         });
-        this.#ended.then(() => reject(this.#log.failure("did not start")));
+        this.#ended.then(() =>
+          reject(this.#log.failure("AIKV_NOT_STARTED", "did not start"))
+        );
       }),
     );
   }
@@ -106,7 +111,9 @@ class StartedServer implements AiKv {
   }
 
   #call(...args: readonly string[]): Promise<void> {
-    if (this.#hasEnded) return Promise.reject(this.#log.failure("has ended"));
+    if (this.#hasEnded) {
+      return Promise.reject(this.#log.failure("AIKV_CLOSED", "has ended"));
+    }
     const order = ++this.#lastOrder;
     return this.#whileAlive(
       new Promise((resolve, reject) => {
@@ -120,7 +127,9 @@ class StartedServer implements AiKv {
     this.#hasEnded = true;
     const pending = [...this.#orders.values()];
     this.#orders.clear();
-    for (const { reject } of pending) reject(this.#log.failure("has ended"));
+    for (const { reject } of pending) {
+      reject(this.#log.failure("AIKV_CLOSED", "has ended"));
+    }
   }
 
   async clear(): Promise<void> {

@@ -5,11 +5,7 @@ import { inspect } from "node:util";
 import { asBuffer } from "../../src/base/newer_builtins.ts";
 import type { Part } from "../../src/base/resp/encoder.ts";
 import { type Strings, utf8At } from "../../src/base/resp/values.ts";
-
-/** An error reply, with Redis's text. ioredis has the same name for it. */
-export class ReplyError extends Error {
-  override readonly name = "ReplyError";
-}
+import { invalid, ReplyError } from "../errors.ts";
 
 const error = (bytes: Uint8Array, start: number, end: number): ReplyError =>
   new ReplyError(utf8At(bytes, start, end));
@@ -40,8 +36,8 @@ function partOf(arg: unknown): Part {
   if (ArrayBuffer.isView(arg)) {
     return new Uint8Array(arg.buffer, arg.byteOffset, arg.byteLength);
   }
-  throw new TypeError(
-    `AiKv: an argument must be a string, a number or a typed array, not ${
+  throw invalid(
+    `an argument must be a string, a number or a typed array, not ${
       inspect(arg, { depth: 0, maxArrayLength: 3, maxStringLength: 40 })
     }`,
   );
@@ -50,7 +46,7 @@ function partOf(arg: unknown): Part {
 /** The bytes of a command. Throws a `TypeError` if it is none. */
 export function partsOf(command: unknown): Part[] {
   if (!Array.isArray(command) || command.length === 0) {
-    throw new TypeError("AiKv: a command is a name, followed by its arguments");
+    throw invalid("a command is a name, followed by its arguments");
   }
   const parts: Part[] = [];
   for (const arg of command) parts.push(partOf(arg));

@@ -1,19 +1,22 @@
 // What the tests of open() share. They run on Node.js, Deno and Bun.
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+
+export const IS_WINDOWS = process.platform === "win32";
 
 export const ENGINES = {
   memory: {},
   lsm: { "storage-engine": "lsm", maxmemory: "32mb" },
 };
 
+const root = mkdtempSync(join(tmpdir(), "aikv-test-"));
+process.on("exit", () => rmSync(root, { recursive: true, force: true }));
+
 export function temporary() {
-  const path = mkdtempSync(join(tmpdir(), "aikv-test-"));
-  process.on("exit", () => rmSync(path, { recursive: true, force: true }));
-  return path;
+  return mkdtempSync(join(root, "t"));
 }
 
 /** Runs a file on this runtime. `ended` has all that it printed, and its exit code. */
@@ -37,6 +40,8 @@ export function run(file, args = [], env = {}) {
     child.on("close", (code) => resolve({ code, output }))
   );
   return {
+    pid: child.pid,
+    output: () => output,
     ended,
     kill: () => (child.kill("SIGKILL"), ended),
     printed: (pattern) =>
@@ -46,6 +51,14 @@ export function run(file, args = [], env = {}) {
         ended.then(() => reject(new Error(`it has ended:\n${output}`)));
       }),
   };
+}
+
+let scripts = 0;
+/** Runs the text as a program of its own. */
+export function program(text, env, suffix = "mjs") {
+  const file = `script-${process.pid}-${++scripts}.${suffix}`;
+  writeFileSync(file, text);
+  return run(file, [], env);
 }
 
 export async function until(holds) {

@@ -9,7 +9,7 @@ import { createKeyv } from "@keyv/redis";
 import { Redis as Upstash } from "@upstash/redis";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
-import { ENGINES, run, temporary, until } from "./_support.mjs";
+import { ENGINES, IS_WINDOWS, program, temporary, until } from "./_support.mjs";
 
 function withDatabase(name, body, config = {}) {
   test(name, { timeout: 120_000 }, async () => {
@@ -20,14 +20,6 @@ function withDatabase(name, body, config = {}) {
       await db.close();
     }
   });
-}
-
-let scripts = 0;
-/** Runs the text as a program of its own. */
-function program(text, env, suffix = "mjs") {
-  const file = `script-${++scripts}-${Date.now()}.${suffix}`;
-  writeFileSync(file, text);
-  return run(file, [], env);
 }
 
 withDatabase("calls take and return text, bytes and numbers", async (db) => {
@@ -94,6 +86,58 @@ withDatabase("a call that blocks holds up no other", async (db) => {
   await assert.rejects(db.call("PING"), /database is closed/);
 });
 
+withDatabase(
+  "only a command that has really blocked is overtaken",
+  async (db) => {
+    db.pipeline([["SET", "x", "old"], ["XREAD", "STREAMS", "s", 0]]);
+    await db.call("SET", "x", "new");
+    assert.equal(await db.call("GET", "x"), "new");
+    db.rpush("l", "a");
+    const pops = [db.blpop("l", 0), db.lpop("l"), db.blpop("l", 0)];
+    await db.rpush("l", "b");
+    assert.deepEqual(await Promise.all(pops), [["l", "a"], null, ["l", "b"]]);
+    // The first part is too long to run at once, and the last waits for the block.
+    const long = db.pipeline([
+      ["SET", "x", "y".repeat(1_000_000)],
+      ["SELECT", 2],
+      ["BLPOP", "l", 0],
+      ["SET", "after", 1],
+    ]);
+    assert.equal(await db.exists("x", "after"), 0);
+    await db.rpush("l", "c");
+    assert.deepEqual(await long, ["OK", "OK", ["l", "c"], "OK"]);
+  },
+);
+
+withDatabase("each command has a method", async (db) => {
+  assert.equal(await db.incr("n"), 1);
+  await db.jsonSet("j", "$", '{"a":1}');
+  assert.equal(await db.jsonGet("j", "$.a"), "[1]");
+  await assert.rejects(db.multi(), /use transaction/);
+  const own = db.connect();
+  await Promise.all([own.multi(), own.incr("n")]);
+  assert.deepEqual(await own.exec(), [2]);
+});
+
+test("an uncaught error is short, has a code and shows the caller", async () => {
+  const { code, output } = await program(`import { open } from "aikv";
+    const db = await open();
+    async function myOwnFunction() {
+      await db.hset("h", "a", 1);
+      await db.incr("h");
+    }
+    await myOwnFunction();`).ended;
+  assert.equal(code, 1);
+  assert.ok(output.length < 3000, output);
+  assert.match(output, /myOwnFunction.*script-.*:5:/);
+  const db = await open();
+  await db.set("k", "v");
+  await assert.rejects(db.hget("k", "a"), { code: "WRONGTYPE" });
+  await assert.rejects(db.get({}), { code: "AIKV_INVALID_ARGUMENT" });
+  await db.close();
+  await assert.rejects(db.get("k"), { code: "AIKV_CLOSED" });
+});
+
 withDatabase("subscriptions and feeds", async (db) => {
   const heard = [];
   const one = await db.subscribe(["a", "b"], (...both) => heard.push(both));
@@ -132,7 +176,7 @@ test("fake timers do not stop it", { timeout: 120_000 }, async () => {
     for (const name of ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"]) {
       globalThis[name] = () => {};
     }
-    open("${temporary()}").then(async (db) => {
+    open(${JSON.stringify(temporary())}).then(async (db) => {
       await db.call("SET", "k", "v");
       await db.restore(await db.snapshot());
       await db.call("BLPOP", "l", 0.05);
@@ -155,7 +199,9 @@ withDatabase("a loop of calls lets timers run", async (db) => {
 withDatabase("unchanged clients connect, and reconnect", async (db) => {
   const ioredis = new Redis({ ...db.ioredis, password: "secret" });
   const socket = await db.socket();
-  assert.equal(statSync(dirname(socket.path)).mode & 0o777, 0o700);
+  if (!IS_WINDOWS) {
+    assert.equal(statSync(dirname(socket.path)).mode & 0o777, 0o700);
+  }
   const options = { socket, password: "secret" };
   const nodeRedis = await createClient(options).on("error", () => {}).connect();
   const keyv = createKeyv(options);
@@ -177,7 +223,7 @@ withDatabase("unchanged clients connect, and reconnect", async (db) => {
   ioredis.on("error", () => {});
   await db.close();
   await ended;
-  assert.ok(!existsSync(dirname(socket.path)));
+  assert.ok(!existsSync(IS_WINDOWS ? socket.path : dirname(socket.path)));
 }, { requirepass: "secret" });
 
 withDatabase("it listens later, and moves to a server", async (db) => {
@@ -276,13 +322,15 @@ for (const [engine, config] of Object.entries(ENGINES)) {
   );
 
   test(
-    `${engine}: one opener at a time, without flock`,
+    `${engine}: one exclusive opener at a time, without flock`,
     { timeout: 120_000 },
     async () => {
       const directory = temporary();
       const holder = program(
         `import { open } from "aikv";
-      const db = await open("${directory}", ${JSON.stringify({ config })});
+      const db = await open(${JSON.stringify(directory)}, ${
+          JSON.stringify({ config, exclusive: true })
+        });
       console.log(await db.call("SET", "k", "v"));
       await db.call("BLPOP", "never", 0);`,
         { PATH: "/nonexistent" },
@@ -295,7 +343,9 @@ for (const [engine, config] of Object.entries(ENGINES)) {
       );
       await holder.kill();
       const db = await open(directory);
-      await assert.rejects(open(directory), /is open already/);
+      await assert.rejects(open(directory, { exclusive: true }), {
+        code: "AIKV_LOCKED",
+      });
       assert.equal(await db.call("GET", "k"), "v");
       await db.close();
     },
@@ -314,7 +364,7 @@ for (const [engine, config] of Object.entries(ENGINES)) {
       require("node:worker_threads");
       require("node:child_process");
       const before = state();
-      require("aikv").open("${temporary()}", ${
+      require("aikv").open(${JSON.stringify(temporary())}, ${
         JSON.stringify({ config })
       }).then(async (db) => {
         await db.call("EVAL", "return cjson.encode({redis.call('SET', 'k', 'v')})", 0);
@@ -388,6 +438,17 @@ test("an unknown option causes a warning", async () => {
   process.off("warning", note);
   assert.match(warnings[0], /Did you mean 'config'/);
 });
+
+test(
+  "a directory named :memory: causes a warning",
+  { skip: IS_WINDOWS },
+  async () => {
+    const { output } = await program(`import { open } from "aikv";
+    process.chdir(${JSON.stringify(temporary())});
+    await (await open(":memory:")).close();`).ended;
+    assert.match(output, /call open\(\) without one/);
+  },
+);
 
 test("closing waits for the rewrite that turns the AOF on", async () => {
   const directory = temporary();

@@ -53,13 +53,19 @@ export async function npmInstall(
   await outputOf(["npm", "install", ...options, ...packages], { cwd: project });
 }
 
+/** The built package, or another form of it that `AIKV_TEST_PACKAGE` names, such as a Git URL. */
+export async function packageToInstall(): Promise<string> {
+  const other = Deno.env.get("AIKV_TEST_PACKAGE");
+  if (other === undefined) await buildPackage();
+  return other ?? `${repositoryRoot}dist/npm`;
+}
+
 /** A new project with the npm package and these others. */
 export async function installPackage(...others: string[]): Promise<string> {
-  await buildPackage();
   const project = await temporaryDirectory();
   // Without it, npm would install into a project further up.
   await Deno.writeTextFile(`${project}/package.json`, "{}");
-  await npmInstall(project, `${repositoryRoot}dist/npm`, ...others);
+  await npmInstall(project, await packageToInstall(), ...others);
   return project;
 }
 

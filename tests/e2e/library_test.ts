@@ -29,6 +29,7 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
       const installed = await (project ??= installPackage(...LIBRARY_CLIENTS));
       const files = [
         "database",
+        ...name === "Node.js" || testScale() > 1 ? ["sharing"] : [],
         // Minutes of starts. Deno and Bun are left to the soak tier.
         ...name === "Node.js" || testScale() > 1 ? ["endurance"] : [],
         // npm_test.ts and oldest_node_test.ts run start() on the other two.

@@ -16,8 +16,8 @@ import {
   pinned,
 } from "./_installed.ts";
 
-/** The S3 client of aikv-backup takes about a tenth of this, and so does search. */
-const INSTALLED_BYTES_MAX = 6_500_000;
+/** The server takes a little over half of this. The rest are its copies for bundlers and for browsers. */
+const INSTALLED_BYTES_MAX = 12_000_000;
 /** Clients of the examples, with the versions of deno.json, and their test runner. */
 const CLIENTS = ["ioredis", "redis", "bullmq"];
 const VITEST = "vitest@5.1.2";
@@ -48,6 +48,13 @@ async function asTypes(directory: string): Promise<void> {
 const db = await open("data", { config: { maxmemory: "64mb" } });
 const length: number = await db.call<number>("APPEND", "key", new Uint8Array(1));
 await db.subscribe("news", (message) => message.length + length);
+const counts: number[] = [await db.incr("n"), await db.zadd("z", 1, "a"), await db.del("a", "b")];
+const texts: (string | null)[] = [await db.get("k"), await db.set("k", counts[0], "EX", 9, "NX")];
+await db.connect().watch(await db.jsonGet<string>("j", texts[0] ?? "$"));
+// @ts-expect-error: it has no key
+await db.incr();
+// @ts-expect-error: only a connection has it
+await db.multi();
 const redis: AiKv = await start({ config: { save: ["3600 1"], databases: 4 } });
 await redis.stop();
 `,

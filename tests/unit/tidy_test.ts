@@ -70,11 +70,11 @@ Deno.test("only src/platform and the entry points name Deno, the clock and rando
 });
 
 // The types of the web and of Node.js declare these, so tests/lint/oldest_node.ts misses them.
-Deno.test("only src/platform/deno uses globals that the oldest Node.js lacks", () => {
+Deno.test("only the platforms of Deno and browsers use globals that the oldest Node.js lacks", () => {
   const newer =
     /\b((Async)?DisposableStack|SuppressedError|Float16Array|[gs]etFloat16|f16round|navigator|reportError|URLPattern|URL\.parse|new WebSocket)\b/;
   const problems = srcFiles
-    .filter(({ path }) => !path.startsWith("src/platform/deno/"))
+    .filter(({ path }) => !/^src\/platform\/(deno|browser)\//.test(path))
     .flatMap(({ path, stripped }) => {
       const name = newer.exec(stripped.codeOnly)?.[0];
       return name === undefined ? [] : [`${path} uses ${name}`];
@@ -93,8 +93,10 @@ Deno.test("every source file is reachable from the program, the build or a test"
   const roots = [...sources.keys()].filter((path) =>
     ["src/main.ts", "asm/index.ts", "console/main.tsx"].includes(path) ||
     ["npm/server.ts", "npm/mod.ts"].includes(path) ||
+    /^npm\/browser\/(mod|own|worker)\.ts$/.test(path) ||
+    path === "src/bin/executable_tools.ts" ||
     ["bundle/runtime/main.ts", "bundle/warm_up.ts"].includes(path) ||
-    path === "src/bin/io_worker.ts" ||
+    /^src\/bin\/\w+_worker\.ts$/.test(path) ||
     /^asm\/types\/\w+\/constants\.ts$/.test(path) ||
     /^tests\/unit\/types\/\w+\/fixture\.ts$/.test(path) ||
     /_(?:test|bench)\.ts$/.test(path) || allText.includes(path) ||

@@ -5,6 +5,7 @@ import type { Files } from "../../src/base/interfaces.ts";
 import { withResolvers } from "../../src/base/newer_builtins.ts";
 import type { Platform, SetTimer } from "../../src/base/platform.ts";
 import type { OpenOptions } from "../aikv.d.ts";
+import { closed, type Failure } from "../errors.ts";
 import { lines, LogTail } from "../lines.ts";
 import { Revocable } from "./revocable.ts";
 
@@ -16,8 +17,10 @@ export class Guest {
   /** Resolves when the server has ended and all is released. */
   readonly released: Promise<void>;
   readonly log: LogTail;
+  /** Adds a line to the log. */
+  readonly note: (line: string) => void;
   /** Why calls fail, from the moment of the exit on. */
-  ending: Error | undefined = undefined;
+  ending: Failure | undefined = undefined;
   /** The exit was not an orderly one. */
   hasFailed = false;
   /** Called at that moment. */
@@ -37,11 +40,12 @@ export class Guest {
     const { promise, resolve } = withResolvers<void>();
     this.released = promise;
     this.#release = resolve;
-    const write = lines((line) => {
+    this.note = (line) => {
       this.log.add(line);
       // The application's code must not run in the middle of a command.
       if (onLog) queueMicrotask(() => onLog(line));
-    });
+    };
+    const write = lines(this.note);
     const { startIoThread: _none, startTablesThread, ...rest } = host;
     const threads = this.#peers.wrap({ startTablesThread });
     this.#platform = {
@@ -90,7 +94,8 @@ export class Guest {
       this.#timers.delete(cancel);
       this.#run(callback);
     }, delayMs);
-    (timer as unknown as { unref(): void }).unref();
+    // In a browser it is a number.
+    (timer as unknown as { unref?(): void }).unref?.();
     const cancel = (): void => {
       this.#timers.delete(cancel);
       clearTimeout(timer);
@@ -103,10 +108,8 @@ export class Guest {
     if (this.ending !== undefined) return;
     this.hasFailed = code !== EXIT_OK;
     this.ending = this.hasFailed
-      ? this.log.failure("has stopped after a fatal error")
-      : new Error("AiKv: the database is closed");
-    // An error's stack keeps the objects of its frames until it is read.
-    this.ending.stack = String(this.ending);
+      ? this.log.failure("AIKV_FATAL", "has stopped after a fatal error")
+      : closed("database");
     this.#platform = undefined;
     this.#files.revoke();
     this.#peers.revoke();

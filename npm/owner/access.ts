@@ -1,12 +1,12 @@
 /** The access of the program that has started a server, whatever its passwords and users are. */
 
-import { userWithRights } from "../src/acl/mod.ts";
-import { sleep } from "../src/base/sleep.ts";
-import { Storage } from "../src/persistence/node/storage.ts";
-import { Scripting } from "../src/scripting/node/scripting.ts";
-import { LocalClient } from "../src/server/clients/local_client.ts";
-import { userContext } from "../src/server/execution/access.ts";
-import type { Server } from "../src/server/server.ts";
+import { userWithRights } from "../../src/acl/mod.ts";
+import { sleep } from "../../src/base/sleep.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
+import { Scripting } from "../../src/scripting/node/scripting.ts";
+import { LocalClient } from "../../src/server/clients/local_client.ts";
+import { userContext } from "../../src/server/execution/access.ts";
+import type { Server } from "../../src/server/server.ts";
 
 /** Between two looks whether a script has ended. */
 const BUSY_LOOK_MS = 10;

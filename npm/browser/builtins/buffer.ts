@@ -1,0 +1,49 @@
+/** The part of `node:buffer` that the server and the library use. */
+
+/** `String.fromCharCode` takes so many arguments on every engine. */
+const PIECE_BYTES = 8192;
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+class Bytes extends Uint8Array {
+  latin1Slice(start: number, end: number): string {
+    let text = "";
+    for (let at = start; at < end; at += PIECE_BYTES) {
+      const piece = this.subarray(at, Math.min(end, at + PIECE_BYTES));
+      text += String.fromCharCode.apply(null, piece as unknown as number[]);
+    }
+    return text;
+  }
+
+  /** Latin-1 only. */
+  write(text: string): void {
+    for (let i = 0; i < text.length; i++) this[i] = text.charCodeAt(i);
+  }
+
+  override toString(
+    encoding: string = "utf8",
+    start: number = 0,
+    end: number = this.length,
+  ): string {
+    if (encoding === "utf8") return decoder.decode(this.subarray(start, end));
+    if (encoding === "latin1") return this.latin1Slice(start, end);
+    if (encoding === "base64") return btoa(this.latin1Slice(start, end));
+    return [...this.subarray(start, end)]
+      .map((byte) => byte.toString(16).padStart(2, "0")).join("");
+  }
+}
+
+export const Buffer = {
+  alloc: (length: number): Bytes => new Bytes(length),
+  /** Text is UTF-8. */
+  from(
+    source: string | Uint8Array | ArrayBuffer,
+    offset?: number,
+    length?: number,
+  ): Bytes {
+    if (typeof source === "string") return new Bytes(encoder.encode(source));
+    if (ArrayBuffer.isView(source)) return new Bytes(source);
+    return new Bytes(source, offset, length);
+  },
+};

@@ -1,0 +1,27 @@
+/** The messages between an `open()` in a browser and the worker that it has started. */
+
+import type { Config } from "../aikv.d.ts";
+
+/** The first message to the worker. */
+export interface Beginning {
+  /** Of the directory; undefined for data in memory. */
+  readonly name: string | undefined;
+  readonly config: Config;
+  readonly isExclusive: boolean;
+  /** The URLs of the program's files, by their paths. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly state: readonly [db: number, protocol: number, user: string];
+}
+
+/** Each later message brings the port of a stream. The first is that of the worker's own session. */
+export interface Arrival {
+  readonly port: MessagePort;
+}
+
+export type Report =
+  | { readonly kind: "log"; readonly line: string }
+  | { readonly kind: "ready" | "locked" }
+  | { readonly kind: "failed"; readonly words: readonly string[] };
+
+/** Only the origin itself can reach a channel, so there is nothing to prove. */
+export const NO_SECRETS = { secret: "", proof: "" } as const;

@@ -1,0 +1,77 @@
+/** The program of a database's worker. It loads each chunk of the server when that is first used. */
+
+import { type Chunk, Linker } from "../../bundle/runtime/linker.ts";
+import { Queue } from "../../src/base/queue.ts";
+import { wordsOf } from "../errors.ts";
+import { builtIn } from "./builtins/worker.ts";
+import type { Arrival, Beginning, Report } from "./messages.ts";
+
+/** A dedicated worker may wait for the network, which lets a command load what it needs. */
+interface Scope {
+  importScripts(url: string): void;
+  XMLHttpRequest: new () => {
+    responseType: string;
+    readonly response: ArrayBuffer;
+    readonly status: number;
+    open(method: string, url: string, isAsynchronous: boolean): void;
+    send(): void;
+  };
+  postMessage(report: Report): void;
+  onmessage: (event: MessageEvent) => void;
+  /** Each chunk's script sets it. */
+  aikvChunk: Chunk;
+  setImmediate(callback: (argument: unknown) => void, argument: unknown): void;
+}
+
+const scope = globalThis as unknown as Scope;
+const report = (one: Report): void => scope.postMessage(one);
+
+/** A nested `setTimeout` waits for 4 ms. */
+function provideSetImmediate(): void {
+  const { port1, port2 } = new MessageChannel();
+  const callbacks = new Queue<() => void>();
+  port1.onmessage = () => callbacks.shift()();
+  scope.setImmediate = (callback, argument) => {
+    callbacks.push(() => callback(argument));
+    port2.postMessage(null);
+  };
+}
+
+function download(url: string): Uint8Array<ArrayBuffer> {
+  const request = new scope.XMLHttpRequest();
+  request.open("GET", url, false);
+  request.responseType = "arraybuffer";
+  request.send();
+  if (request.status >= 400) throw new Error(`cannot load ${url}`);
+  return new Uint8Array(request.response);
+}
+
+async function begin(beginning: Beginning): Promise<void> {
+  const urlOf = (path: string): string => {
+    if (path in beginning.files) return beginning.files[path];
+    throw new Error(`a browser has no ${path.split(".")[0]}`);
+  };
+  const linker = new Linker({
+    url: "",
+    builtIn,
+    chunk(name): Chunk {
+      scope.importScripts(urlOf(`${name}.js`));
+      return scope.aikvChunk;
+    },
+  });
+  const { own } = linker.load("server").entry as typeof import("./own.ts");
+  const readFile = (path: string): Uint8Array<ArrayBuffer> =>
+    download(urlOf(path));
+  const take = await own(beginning, { readFile, report });
+  scope.onmessage = ({ data }) => take?.((data as Arrival).port);
+}
+
+provideSetImmediate();
+scope.onmessage = ({ data }) =>
+  begin(data).catch((error) => {
+    const [code, message, name] = wordsOf(error);
+    const words = code === "AIKV_FAILED"
+      ? ["AIKV_NOT_STARTED", `AiKv did not open: ${message}`, "Error"]
+      : [code, message, name];
+    report({ kind: "failed", words });
+  });

@@ -1,0 +1,97 @@
+/** The files of the library for browsers. */
+
+import { fileURLToPath } from "node:url";
+import * as esbuild from "esbuild";
+import { compileChunksOf } from "../../bundle/compile.ts";
+import { commandNames } from "./command_types.ts";
+
+/** Options or a platform check keep a browser from needing these. */
+const LEFT_OUT = ["cluster", "io_threads", "lsm", "telemetry"];
+export const WASM: readonly string[] = [
+  "wasm/aikv.wasm",
+  "wasm/aikv_search.wasm",
+];
+const OPTIONS = {
+  bundle: true,
+  write: false,
+  platform: "browser",
+  target: "es2022",
+  legalComments: "none",
+  logLevel: "error",
+  lineLimit: 200,
+} satisfies esbuild.BuildOptions;
+
+/** Gives the modules of Node.js their stand-ins, and finds packages in Deno's cache. */
+export const BROWSER_MODULES: esbuild.Plugin = {
+  name: "browser modules",
+  setup(build): void {
+    const pathOf = (specifier: string): { path: string } => ({
+      path: fileURLToPath(import.meta.resolve(specifier)),
+    });
+    build.onResolve(
+      { filter: /^node:(buffer|process|util)$/ },
+      ({ path }) =>
+        pathOf(
+          `../browser/builtins/${
+            path === "node:buffer" ? "buffer" : "page"
+          }.ts`,
+        ),
+    );
+    build.onResolve(
+      { filter: /^[@\w][^:]*$/ },
+      ({ path, kind }) => kind === "entry-point" ? undefined : pathOf(path),
+    );
+  },
+};
+
+/** The chunks and the worker, by their names. */
+export async function workerFiles(): Promise<Map<string, string>> {
+  const chunks = await compileChunksOf("npm/browser/own.ts", {
+    target: OPTIONS.target,
+    lineLimit: OPTIONS.lineLimit,
+    minifyIdentifiers: true,
+    banner: {
+      js: 'aikvChunk=function(module,require,bundleUrl){"use strict";',
+    },
+    footer: { js: "}" },
+  });
+  const { outputFiles } = await esbuild.build({
+    ...OPTIONS,
+    entryPoints: ["npm/browser/worker.ts"],
+    minify: true,
+    plugins: [BROWSER_MODULES],
+  });
+  return new Map([
+    ...[...chunks].filter(([name]) => !LEFT_OUT.includes(name))
+      .map(([name, { text }]): [string, string] => [`${name}.js`, text]),
+    ["worker.js", outputFiles[0].text],
+  ]);
+}
+
+/** A module for pages, beside the files of {@linkcode workerFiles}. The WASM is in `wasmFolder`. */
+export async function pageModule(
+  entry: string,
+  names: Iterable<string>,
+  wasmFolder: string,
+  options: esbuild.BuildOptions = {},
+): Promise<string> {
+  const urls = [
+    ...[...names].map((name) => [name, `./${name}`]),
+    ...WASM.map((path) => [path, `${wasmFolder}/${path}`]),
+  ].map(([name, url]) => `  "${name}": new URL("${url}", import.meta.url),\n`);
+  const { outputFiles } = await esbuild.build({
+    ...OPTIONS,
+    ...options,
+    write: false,
+    entryPoints: [entry],
+    format: "esm",
+    define: { COMMAND_NAMES: JSON.stringify(commandNames()) },
+    banner: {
+      js: `const FILES = {\n${
+        urls.join("")
+      }};\nconst setImmediate = (callback) => setTimeout(callback);`,
+    },
+    plugins: [BROWSER_MODULES],
+  });
+  return outputFiles![0].text;
+}

@@ -1,0 +1,8 @@
+// The build fills these in: see build/command_types.ts.
+// deno-lint-ignore-file no-empty-interface
+
+/** A method for each command that has one reply. */
+export interface CommandMethods {}
+
+/** The methods for `WATCH`, `MULTI` and their kin, which need a connection of their own. */
+export interface TransactionMethods {}

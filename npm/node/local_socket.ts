@@ -1,0 +1,54 @@
+/** Unix sockets, and the named pipes that Windows has in their place. */
+
+import net, { type Server, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import type { Stream } from "../../src/base/interfaces.ts";
+import { SocketStream } from "../../src/platform/_socket_stream.ts";
+
+export const HAS_PIPES: boolean = process.platform === "win32";
+
+/** A socket's path has at most 103 bytes on some systems. This leaves room for its name. */
+const FOLDER_BYTES_MAX = 70;
+
+export function randomHex(bytes: number): string {
+  const random = crypto.getRandomValues(new Uint8Array(bytes));
+  return [...random].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/** A path that nobody can guess: of a pipe, or in the temporary directory. */
+export function newLocalPath(): string {
+  const name = `aikv-${randomHex(8)}`;
+  if (HAS_PIPES) return `\\\\.\\pipe\\${name}`;
+  const isShort = new TextEncoder().encode(tmpdir()).length <= FOLDER_BYTES_MAX;
+  return join(isShort ? tmpdir() : "/tmp", name);
+}
+
+/** With `isQuiet`, neither it nor its connections keep the process alive. */
+export function listenLocally(
+  path: string,
+  isQuiet: boolean,
+  take: (stream: Stream) => void,
+): Promise<Server> {
+  const server = net.createServer({ allowHalfOpen: true }, (socket) => {
+    if (isQuiet) socket.unref();
+    take(new SocketStream(socket, path));
+  });
+  return new Promise((resolve, reject) => {
+    // A worker of `node:cluster` would leave the socket to its primary.
+    server.on("error", reject).listen({ path, exclusive: true }, () => {
+      resolve(isQuiet ? server.unref() : server);
+    });
+  });
+}
+
+/** Undefined if nobody listens. The stream does not keep the process alive. */
+export function connectLocally(path: string): Promise<Stream | undefined> {
+  return new Promise((resolve) => {
+    const socket: Socket = net.connect({ path, allowHalfOpen: true }, () => {
+      resolve(new SocketStream(socket.unref(), path));
+    });
+    socket.on("error", () => resolve(undefined));
+  });
+}

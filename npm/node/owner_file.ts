@@ -1,0 +1,51 @@
+/**
+ * The file in which the owner of a directory says how to reach it. The socket is elsewhere,
+ * because tools that copy or watch a directory fail on one.
+ */
+
+import fs from "node:fs";
+import { join } from "node:path";
+import { type Secrets, WIRE_VERSION } from "../sharing/wire.ts";
+
+const NAME = "aikv.owner";
+
+export interface OwnerAddress extends Secrets {
+  /** A Unix socket, or a named pipe. */
+  readonly path: string;
+}
+
+/** It tells a directory from a copy of it, which has the same file. */
+function identityOf(directory: string): string {
+  const { dev, ino } = fs.statSync(directory, { bigint: true });
+  return `${dev}:${ino}`;
+}
+
+/** Undefined if there is none, or one that this user or this version cannot use. */
+export function readOwner(directory: string): OwnerAddress | undefined {
+  try {
+    const text = fs.readFileSync(join(directory, NAME), "utf8");
+    const { version, identity, ...address } = JSON.parse(text);
+    const isValid = version === WIRE_VERSION &&
+      identity === identityOf(directory);
+    return isValid ? address : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Those who may write the data files may read it, as the umask decides. */
+export function writeOwner(directory: string, address: OwnerAddress): void {
+  const path = join(directory, NAME);
+  const identity = identityOf(directory);
+  fs.rmSync(`${path}.new`, { force: true });
+  fs.writeFileSync(
+    `${path}.new`,
+    JSON.stringify({ version: WIRE_VERSION, identity, ...address }),
+    { mode: 0o660, flag: "wx" },
+  );
+  fs.renameSync(`${path}.new`, path);
+}
+
+export function removeOwner(directory: string): void {
+  fs.rmSync(join(directory, NAME), { force: true });
+}
