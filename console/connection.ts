@@ -15,6 +15,17 @@ export class ConnectionLost extends Error {
   override readonly name = "ConnectionLost";
 }
 
+/** The part of a WebSocket that is used. Its messages are `ArrayBuffer`s. */
+export interface Socket {
+  readonly readyState: number;
+  addEventListener(type: string, listener: (event: Event) => void): void;
+  send(bytes: Uint8Array<ArrayBuffer>): void;
+  close(): void;
+}
+
+/** The URL of a WebSocket, or a function that opens something in its place. */
+export type Address = string | (() => Socket);
+
 /** A command without its reply. */
 interface WaitingCall<T> {
   readonly resolve: (reply: T) => void;
@@ -27,13 +38,13 @@ export class Connection<T = Reply> {
   onPush: (message: T) => void = () => {};
   /** Called once, unless `close` was. */
   onLost: () => void = () => {};
-  readonly #socket: WebSocket;
+  readonly #socket: Socket;
   readonly #reader: ReplyReader<T>;
   readonly #waiting: WaitingCall<T>[] = [];
   #waitingStart = 0;
   readonly #commands = new CommandWriter();
 
-  private constructor(socket: WebSocket, make: ReplyMaker<T>) {
+  private constructor(socket: Socket, make: ReplyMaker<T>) {
     this.#socket = socket;
     this.#reader = new ReplyReader(make, (type, reply) => {
       const call = this.#waiting[this.#waitingStart];
@@ -44,8 +55,8 @@ export class Connection<T = Reply> {
       }
       call.resolve(reply);
     });
-    socket.addEventListener("message", ({ data }) => {
-      this.#reader.push(new Uint8Array(data as ArrayBuffer));
+    socket.addEventListener("message", (event) => {
+      this.#reader.push(new Uint8Array((event as MessageEvent).data));
     });
     socket.addEventListener("close", () => {
       this.#rejectAll();
@@ -55,11 +66,12 @@ export class Connection<T = Reply> {
 
   /** Connects, or rejects with `ConnectionLost`. */
   static open<T = Reply>(
-    address: string,
+    address: Address,
     make: ReplyMaker<T>,
   ): Promise<Connection<T>> {
-    const socket = new WebSocket(address);
-    socket.binaryType = "arraybuffer";
+    const socket = typeof address === "string"
+      ? Object.assign(new WebSocket(address), { binaryType: "arraybuffer" })
+      : address();
     return new Promise((resolve, reject) => {
       socket.addEventListener(
         "open",
@@ -136,7 +148,7 @@ export interface Login {
  * not. Without a login it is the default user's, if that one needs no password.
  */
 export async function connect<T = Reply>(
-  address: string,
+  address: Address,
   login: Login | undefined,
   make: ReplyMaker<T>,
   /** The error text of a reply, if it is one. */
@@ -158,7 +170,7 @@ export async function connect<T = Reply>(
 
 /** `connect` with the replies that screens use. */
 export function connectPlain(
-  address: string,
+  address: Address,
   login: Login | undefined,
 ): Promise<Connection> {
   return connect(

@@ -10,6 +10,7 @@ import {
   type TypedReply,
 } from "./command_line/typed_reply.ts";
 import {
+  type Address,
   connect,
   type Connection,
   connectPlain,
@@ -87,7 +88,7 @@ export class LiveSession implements TypedSession {
   /** Called when the server does not take the login any more. */
   onRefused: (reason: ReplyError) => void = () => {};
   readonly user: string;
-  readonly #address: string;
+  readonly #address: Address;
   readonly #login: Login | undefined;
   readonly #facts = new CommandFacts((...args) => this.#connection.send(args));
   /** Connections of screens, which logging out closes too. */
@@ -96,7 +97,7 @@ export class LiveSession implements TypedSession {
   #isClosed = false;
 
   private constructor(
-    address: string,
+    address: Address,
     login: Login | undefined,
     connection: Connection,
   ) {
@@ -109,7 +110,7 @@ export class LiveSession implements TypedSession {
 
   /** Logs in; rejects with `ReplyError` if the server refuses. */
   static async open(
-    address: string,
+    address: Address,
     login: Login | undefined,
   ): Promise<LiveSession> {
     const connection = await connectPlain(address, login);

@@ -1,6 +1,7 @@
 /// <reference lib="dom" />
 /** Keys as folders by prefix or as a list, and beside them the one that is open. */
 
+import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useMemo, useReducer, useState } from "preact/hooks";
 import { KeyBrowser, type View } from "../keys/browser.ts";
 import { showBytes } from "../keys/bytes.ts";
@@ -22,6 +23,7 @@ import { DeleteKeys, type DoomedKeys } from "./keys/delete_keys.tsx";
 import { FolderPage } from "./keys/folder_page.tsx";
 import { KeyList } from "./keys/key_list.tsx";
 import { KeyPage } from "./keys/key_page.tsx";
+import { ExportKeys, ImportKeys } from "./keys/transfer_keys.tsx";
 import { KEY_TYPES } from "../types/registry.tsx";
 
 export function Keys({ session }: { session: Session }) {
@@ -76,7 +78,9 @@ function DatabaseKeys({ session, parent, browser, selection }: OpenDatabase & {
           isReadOnly={session.isReadOnly}
           onOpen={open}
         />
-        <Status browser={browser} onDelete={setDeleting} session={parent} />
+        <Status browser={browser} onDelete={setDeleting} session={parent}>
+          <Transfer browser={browser} session={session} />
+        </Status>
       </section>
       <section class="keys-open" aria-label="Selected">
         {selection !== undefined && (
@@ -249,7 +253,8 @@ function ViewChoice({ browser }: { browser: KeyBrowser }) {
 }
 
 /** How far the search is, and what can be done with all that it has found. */
-function Status({ browser, session, onDelete }: {
+function Status({ browser, session, onDelete, children }: {
+  children: ComponentChildren;
   browser: KeyBrowser;
   session: Session;
   onDelete: (doomed: DoomedKeys) => void;
@@ -262,7 +267,7 @@ function Status({ browser, session, onDelete }: {
       ? undefined
       : browser.refusal(browser.sorting.by);
   return (
-    <p class="keys-status">
+    <div class="keys-status">
       <span role="status">
         {formatCounted(table.count, "key")}
         {SCOPE_WORDS[keyScope]}
@@ -301,7 +306,58 @@ function Status({ browser, session, onDelete }: {
         </button>
       )}
       {!session.isReadOnly && <Picked browser={browser} onDelete={onDelete} />}
-    </p>
+      {children}
+    </div>
+  );
+}
+
+/** Export of the picked keys, or else of all that were found, and import. */
+function Transfer({ browser, session }: {
+  browser: KeyBrowser;
+  session: Session;
+}): JSX.Element {
+  const [exported, setExported] = useState<readonly Uint8Array[]>();
+  const [isImporting, setIsImporting] = useState(false);
+  const { end, picked, table } = browser;
+  const found = (): Uint8Array[] =>
+    Array.from(table.numbers, (number) => table.name(number));
+  return (
+    <>
+      {(picked.length > 0 || end === "complete" && table.count > 0) && (
+        <button
+          type="button"
+          class="plain"
+          onClick={() => setExported(picked.length > 0 ? picked : found())}
+        >
+          {picked.length > 0 ? "Export selected…" : "Export…"}
+        </button>
+      )}
+      {!session.isReadOnly && (
+        <button
+          type="button"
+          class="plain"
+          onClick={() => setIsImporting(true)}
+        >
+          Import…
+        </button>
+      )}
+      {exported !== undefined && (
+        <ExportKeys
+          session={session}
+          names={exported}
+          onClose={() => setExported(undefined)}
+        />
+      )}
+      {isImporting && (
+        <ImportKeys
+          session={session}
+          onClose={(hasImported) => {
+            setIsImporting(false);
+            if (hasImported) browser.search(browser.filter);
+          }}
+        />
+      )}
+    </>
   );
 }
 
