@@ -49,12 +49,13 @@ COPY --from=build /app/console/dist ./console/dist
 COPY --from=build /app/wasm/aikv.wasm /app/wasm/aikv_lsm.wasm /app/wasm/aikv_search.wasm /app/wasm/constants.ts ./wasm/
 COPY --from=build /app/node_modules ./node_modules
 COPY deploy/docker/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
+COPY deploy/docker/aikv-cluster.sh ./as-user/aikv-cluster
 RUN ln -s aikv-server bin/redis-server && ln -s aikv-server bin/valkey-server
 
 # The program is root's and read-only to the user who runs it: the entry point
 # becomes that user. AiKv may write where data and sockets belong, and read what the
 # user may: configuration and certificates are put into containers at any place.
-ENV PATH=/app/bin:$PATH \
+ENV PATH=/app/as-user:/app/bin:$PATH \
     DENO_DIR=/deno-dir \
     AIKV_ALLOW_WRITE=/data,/run,/tmp
 # The server's user cannot write Deno's cache, so the tools are transpiled here.

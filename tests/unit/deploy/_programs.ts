@@ -18,15 +18,19 @@ function isThere(program: string): boolean {
 
 /**
  * `Deno.test`, reported as ignored with the reason where one of the programs is
- * missing. `root` stands for the right to give files away.
+ * missing. `root` stands for the right to give files away, and `$NAME` for a variable.
  */
 export function programTest(
   programs: readonly string[],
   name: string,
-  run: () => Promise<void>,
+  run: (context: Deno.TestContext) => Promise<void>,
 ): void {
   const missing = programs.find((program) =>
-    program === "root" ? Deno.uid() !== 0 : !isThere(program)
+    program === "root"
+      ? Deno.uid() !== 0
+      : program.startsWith("$")
+      ? !Deno.env.get(program.slice(1))
+      : !isThere(program)
   );
   Deno.test({
     name: missing === undefined ? name : `${name} (ignored: needs ${missing})`,

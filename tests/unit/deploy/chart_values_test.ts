@@ -162,3 +162,35 @@ programTest(
     assert.doesNotMatch(JSON.stringify(resources), /name":"y[^"]{63}/);
   },
 );
+
+programTest(
+  ["helm"],
+  "numbers stay as they were written, and pull secrets and node ports take Kubernetes's forms",
+  async () => {
+    const resources = await render({
+      auth: { aclUsers: { app: { permissions: "+get", password: 87654321 } } },
+      image: { tag: 20270101 },
+      env: { LIMIT: 10000000 },
+      imagePullSecrets: ["plain", { name: "reg" }],
+      service: { type: "LoadBalancer", nodePort: 30079 },
+    }, ["--set", "auth.password=123456789012345678"]);
+    const { data } = find(resources, "Secret");
+    assert.deepEqual([atob(data.default), atob(data.app)], [
+      "123456789012345678",
+      "87654321",
+    ]);
+    const { containers: [server], imagePullSecrets } =
+      find(resources, "StatefulSet").spec.template.spec;
+    assert.match(server.image, /:20270101$/);
+    assert.equal(
+      server.env.find(({ name }) => name === "LIMIT").value,
+      "10000000",
+    );
+    assert.deepEqual(imagePullSecrets, [{ name: "plain" }, { name: "reg" }]);
+    assert.equal(
+      find(resources, "Service", "shop-aikv").spec.ports[0].nodePort,
+      30079,
+    );
+    await assert.rejects(render({ auth: { password: 1e20 } }), /in quotes/);
+  },
+);

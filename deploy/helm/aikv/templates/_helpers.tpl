@@ -2,6 +2,35 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" }}
 {{- end }}
 
+{{/* A value as text. Helm reads a number from a file as a float, and would print 1.2345678e+07. */}}
+{{- define "aikv.text" -}}
+{{- if and (kindIs "float64" .) (eq (floor .) .) }}{{ printf "%.0f" . }}{{ else if not (kindIs "invalid" .) }}{{ . }}{{ end }}
+{{- end }}
+
+{{/* The bytes of a quantity such as 8Gi. */}}
+{{- define "aikv.bytes" -}}
+{{- $text := include "aikv.text" . }}
+{{- $unit := regexFind "[kKMGTPE]i?$" $text }}
+{{- $bytes := trimSuffix $unit $text | float64 }}
+{{- range until (get (dict "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit | upper) | int) }}
+{{- $bytes = mulf $bytes (ternary 1024 1000 (hasSuffix "i" $unit)) }}
+{{- end }}
+{{- printf "%.0f" $bytes }}
+{{- end }}
+
+{{/* The size of a StatefulSet's volumes, which Kubernetes refuses to change: (list $ name size). */}}
+{{- define "aikv.volumeSize" -}}
+{{- $name := index . 1 }}
+{{- $size := include "aikv.text" (last .) }}
+{{- range ((lookup "apps/v1" "StatefulSet" (first .).Release.Namespace $name).spec).volumeClaimTemplates }}
+{{- $installed := .spec.resources.requests.storage }}
+{{- if ne (include "aikv.bytes" $installed) (include "aikv.bytes" $size) }}
+{{- fail (printf "Kubernetes cannot change the volumes of the StatefulSet %s from %s to %s. To grow them, raise spec.resources.requests.storage of each of its claims, run 'kubectl delete statefulset %s --cascade=orphan', which keeps the pods, and upgrade again" $name $installed $size $name) }}
+{{- end }}
+{{- end }}
+{{- $size }}
+{{- end }}
+
 {{/* Name of everything outside a cluster. A StatefulSet's has 52 characters at most. */}}
 {{- define "aikv.standaloneName" -}}
 {{- $name := include "aikv.name" . }}
@@ -53,7 +82,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "aikv.image" -}}
-{{ include "aikv.registry" . }}{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{ include "aikv.registry" . }}{{ .Values.image.repository }}:{{ include "aikv.text" (.Values.image.tag | default .Chart.AppVersion) }}
 {{- end }}
 
 {{/* What the specifications of all pods have in common. */}}
@@ -64,7 +93,7 @@ enableServiceLinks: false
 {{- with concat .Values.global.imagePullSecrets .Values.imagePullSecrets }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ . }}
+  - name: {{ if kindIs "map" . }}{{ .name }}{{ else }}{{ . }}{{ end }}
   {{- end }}
 {{- end }}
 {{- with .Values.priorityClassName }}
@@ -136,7 +165,16 @@ replica.persistence in turn; `isOverruled` says whether that made a difference.
 {{/* All users, the default one among them. */}}
 {{- define "aikv.users" -}}
 {{- $default := dict "permissions" "~* &* +@all" "password" .Values.auth.password }}
-{{- merge (deepCopy .Values.auth.aclUsers) (dict "default" $default) | toYaml }}
+{{- $users := merge (deepCopy .Values.auth.aclUsers) (dict "default" $default) }}
+{{- range $name, $user := $users }}
+{{- if and (kindIs "map" $user) $user.password }}
+{{- if and (kindIs "float64" $user.password) (ge $user.password 9007199254740992.0) }}
+{{- fail (printf "the password of %s was read as a number, and has lost digits: put it in quotes" $name) }}
+{{- end }}
+{{- $_ := set $user "password" (include "aikv.text" $user.password) }}
+{{- end }}
+{{- end }}
+{{- toYaml $users }}
 {{- end }}
 
 {{/* Key of a user's password in the secret: (list name user). */}}
@@ -201,7 +239,7 @@ ports:
     port: {{ .port }}
     targetPort: {{ .target }}
     protocol: TCP
-    {{- if and (eq .service.type "NodePort") .service.nodePort }}
+    {{- if and (has .service.type (list "NodePort" "LoadBalancer")) .service.nodePort }}
     nodePort: {{ .service.nodePort }}
     {{- end }}
     {{- with .service.appProtocol }}

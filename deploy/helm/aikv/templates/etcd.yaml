@@ -52,7 +52,7 @@ spec:
         {{- include "aikv.antiAffinity" (list . (pick (.Values.affinity | default dict) "nodeAffinity") $labels) | nindent 8 }}
       containers:
         - name: etcd
-          image: {{ include "aikv.registry" . }}{{ $etcd.image.repository }}:{{ $etcd.image.tag }}
+          image: {{ include "aikv.registry" . }}{{ $etcd.image.repository }}:{{ include "aikv.text" $etcd.image.tag }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           env:
             - name: ETCD_NAME
@@ -93,7 +93,7 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ $etcd.storage.size }}
+            storage: {{ include "aikv.volumeSize" (list . $name $etcd.storage.size) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -160,7 +160,7 @@ spec:
             {{- end }}
             {{- range $key, $value := .Values.env }}
             - name: {{ $key }}
-              value: {{ $value | quote }}
+              value: {{ include "aikv.text" $value | quote }}
             {{- end }}
           {{- end }}
           {{- $cli := include "aikv.cli" . }}
@@ -265,7 +265,7 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ $storage.requestedSize }}
+            storage: {{ include "aikv.volumeSize" (list . (include "aikv.shardName" (list . $shard)) $storage.requestedSize) }}
   {{- end }}
 {{- end }}
 {{- end }}
