@@ -109,7 +109,7 @@ class Graph {
   }
 
   /** Source that evaluates the modules of a chunk, and exports the required ones. */
-  entryOf(chunk: string, required: ReadonlySet<string>): string {
+  entryOf(chunk: string, required: ReadonlySet<string>, main: string): string {
     const lines = Object.keys(this.#modules)
       .filter((path) => chunkOf(path) === chunk)
       .map((path) => {
@@ -119,7 +119,7 @@ class Graph {
         const isOurs = path.startsWith("src/") && !this.#isCopied(path);
         return isOurs ? `import "./${path}";` : "";
       });
-    if (chunk === SERVER) lines.push(entryExport(SERVER_ENTRY));
+    if (chunk === SERVER) lines.push(entryExport(main));
     return lines.join("\n");
   }
 }
@@ -128,11 +128,17 @@ function entryExport(path: string): string {
   return `export * as entry from "./${path}";`;
 }
 
+/** The code of a chunk, and its source map. */
+interface Compiled {
+  readonly text: string;
+  readonly map: string;
+}
+
 async function compileChunk(
   name: string,
   entry: string,
-  plugins: esbuild.Plugin[],
-): Promise<Sections> {
+  options: esbuild.BuildOptions,
+): Promise<[string, Compiled]> {
   const { outputFiles: [map, { text }] } = await esbuild.build({
     ...OPTIONS,
     stdin: { contents: entry, resolveDir: "." },
@@ -143,11 +149,16 @@ async function compileChunk(
     footer: { js: CHUNK_END },
     sourcemap: "external",
     sourcesContent: false,
-    plugins,
+    ...options,
+    write: false,
   });
   // It copies the names of a module, which are not known before that has loaded.
   assert(!text.includes("__reExport("), `${name}: export * from another chunk`);
-  const { sources, mappings } = JSON.parse(map.text);
+  return [name, { text, map: map.text }];
+}
+
+function sectionsOf([name, { text, map }]: [string, Compiled]): Sections {
+  const { sources, mappings } = JSON.parse(map);
   return [
     [`${name}.js`, text],
     [`${name}.files`, sources.join("\n")],
@@ -169,11 +180,14 @@ function boundary(graph: Graph, chunk: string): esbuild.Plugin {
   };
 }
 
-/** The sections of the bundle, without code caches. */
-export async function compileChunks(): Promise<Sections> {
+/** The chunks of the server that `main` starts, by their names. */
+export async function compileChunksOf(
+  main: string,
+  options: esbuild.BuildOptions = {},
+): Promise<Map<string, Compiled>> {
   const { metafile } = await esbuild.build({
     ...OPTIONS,
-    entryPoints: [SERVER_ENTRY],
+    entryPoints: [main],
     format: "esm",
     splitting: true,
     metafile: true,
@@ -181,19 +195,28 @@ export async function compileChunks(): Promise<Sections> {
   });
   const graph = new Graph(metafile);
   const required = graph.required();
-  const chunks = await Promise.all([
-    ...[...graph.chunks].map((name) =>
-      compileChunk(name, graph.entryOf(name, required), [
-        boundary(graph, name),
-        FENGARI,
-      ])
+  return new Map(
+    await Promise.all(
+      [...graph.chunks].map((name) =>
+        compileChunk(name, graph.entryOf(name, required, main), {
+          ...options,
+          plugins: [boundary(graph, name), FENGARI],
+        })
+      ),
     ),
+  );
+}
+
+/** The sections of the bundle, without code caches. */
+export async function compileChunks(): Promise<Sections> {
+  const [chunks, ...workers] = await Promise.all([
+    compileChunksOf(SERVER_ENTRY),
     // A thread shares no modules with the server, so its chunk has all that it needs.
     ...WORKERS.map((name) =>
-      compileChunk(name, entryExport(`src/bin/${name}.ts`), [])
+      compileChunk(name, entryExport(`src/bin/${name}.ts`), {})
     ),
   ]);
-  return chunks.flat();
+  return [...chunks, ...workers].flatMap(sectionsOf);
 }
 
 /** The text of the program that runs the bundle. */
@@ -203,6 +226,21 @@ export async function compileProgram(): Promise<string> {
     entryPoints: ["bundle/runtime/main.ts"],
     format: "esm",
     minifyWhitespace: false,
+  });
+  return outputFiles[0].text;
+}
+
+/** The text of a module with all tools. */
+export async function compileTools(): Promise<string> {
+  const { outputFiles } = await esbuild.build({
+    ...OPTIONS,
+    entryPoints: ["src/bin/executable_tools.ts"],
+    format: "esm",
+    // The S3 client has CommonJS modules.
+    banner: {
+      js: "const require=(name)=>process.getBuiltinModule(name);",
+    },
+    plugins: [FENGARI],
   });
   return outputFiles[0].text;
 }

@@ -23,16 +23,30 @@ redisTest("deno run -A src/main.ts serves redis-cli", async () => {
   assert.equal(await cli("-p", server.port, "EVAL", script, 0), "42\n");
 }, [CLI]);
 
-Deno.test("deno run -A src/main.ts says how to build an unbuilt checkout", async () => {
+Deno.test("deno run -A src/main.ts and deno bench say how to build an unbuilt checkout", async () => {
   const checkout = await temporaryDirectory();
   await outputOf(
-    ["cp", "-R", "src", "deno.json", "deno.lock", "package.json", checkout],
+    [
+      "cp",
+      "-R",
+      "src",
+      "bench",
+      "deno.json",
+      "deno.lock",
+      "package.json",
+      checkout,
+    ],
     { cwd: repositoryRoot },
   );
   await assert.rejects(deno(checkout, "run", "-A", "src/main.ts"), {
     actual: 1,
     message: /AiKv is not built\. Run "deno task build"/,
   });
+  await assert.rejects(
+    deno(checkout, "bench"),
+    ({ message }) =>
+      /AiKv is not built/.test(message) && !/TS\d+/.test(message),
+  );
 });
 
 Deno.test("deno bench loads every file of benchmarks, and needs no permission", async () => {
