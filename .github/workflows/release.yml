@@ -71,7 +71,7 @@ jobs:
     timeout-minutes: 10
     permissions:
       contents: read
-      # npm trusts this workflow, and needs no token.
+      # npm trusts this workflow, and needs no token after the first publication.
       id-token: write
     steps:
       - uses: actions/checkout@v4
@@ -92,7 +92,19 @@ jobs:
         env:
           AIKV_TEST_SERVER: ${{ github.workspace }}/dist/npm/cli.cjs
         run: deno test --allow-all --no-check tests/e2e/offline_start_test.ts
-      - run: npm publish ./dist/npm --access public --provenance
+      - name: Publish
+        env:
+          FIRST_TOKEN: ${{ secrets.NPM_TOKEN }}
+        # npm can trust a workflow only for a package that exists.
+        run: |
+          if [ -n "$FIRST_TOKEN" ]; then
+            registry=$(npm config get registry)
+            npm config set "${registry#https:}:_authToken" "$FIRST_TOKEN"
+          elif ! npm view aikv version; then
+            echo "::error::The first publication needs the secret NPM_TOKEN. See CONTRIBUTING.md."
+            exit 1
+          fi
+          npm publish ./dist/npm --access public --provenance
 
   publish:
     needs: binaries
