@@ -6,6 +6,7 @@ import { REST_BODY_BYTES_MAX } from "../base/limits.ts";
 import { elementsOf, isError } from "../base/resp/replies.ts";
 import { callKindOf } from "../server/clients/call_kinds.ts";
 import type { Server } from "../server/server.ts";
+import { withCors } from "./cors.ts";
 import { runPipeline } from "./pipeline.ts";
 import {
   type Batch,
@@ -64,7 +65,10 @@ export class RestApi {
     this.#server = server;
   }
 
-  async answer(exchange: HttpExchange): Promise<void> {
+  async answer(request: HttpExchange): Promise<void> {
+    const { restCorsOrigins } = this.#server.config.values;
+    const exchange = withCors(request, restCorsOrigins, METHODS);
+    if (exchange === undefined) return;
     const { connection, method } = exchange;
     try {
       if (!METHODS.includes(method)) {

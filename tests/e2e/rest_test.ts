@@ -2,10 +2,12 @@
 
 import assert from "node:assert/strict";
 import { connect } from "node:net";
+import { browserTest, newPage } from "../_support/browser.ts";
 import { writeTlsFiles } from "../_support/certificates.ts";
 import { TestCluster } from "../_support/cluster.ts";
 import { findFreePort, startServer } from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
+import { servePages } from "./_pages.ts";
 import { startRest, TOKEN, until } from "./_rest.ts";
 
 const OK = '200 {"result":"OK"}';
@@ -338,3 +340,44 @@ Deno.test("a node of a cluster forwards", async () => {
     result: ["1", "2"],
   }]);
 });
+
+browserTest(
+  "a page reads responses only if its origin is listed",
+  async (browser) => {
+    await using rest = await startRest();
+    await using site = servePages("", { "/index.html": "" });
+    const { page } = await newPage(browser);
+    await page.goto(site.origin);
+    const ask = (path, token = TOKEN) =>
+      page.evaluate(async ([url, token]) => {
+        const headers = {
+          authorization: `Bearer ${token}`,
+          "upstash-encoding": "base64",
+        };
+        const response = await fetch(url, { headers }).catch(() => undefined);
+        const piece = await response?.body.getReader().read();
+        return piece &&
+          `${response.status} ${new TextDecoder().decode(piece.value)}`;
+      }, [rest.url + path, token]);
+    const list = (origins) =>
+      rest.admin.call("CONFIG", "SET", "rest-cors-origins", origins);
+    await list("https://example.com");
+    assert.equal(await ask("/incr/refused"), undefined);
+    assert.equal(await rest.admin.call("EXISTS", "refused"), 0);
+    await list(`https://example.com ${site.origin}`);
+    assert.equal(await ask("/incr/n"), '200 {"result":1}');
+    assert.match(await ask("/incr/n", "wrong"), /^401/);
+    assert.match(await ask("/subscribe/news"), /^200 data: subscribe,news,1/);
+    for (
+      const wrong of [
+        "example.com",
+        "https://example.com/",
+        "https://*.example.com",
+        "http://a:80",
+      ]
+    ) {
+      await assert.rejects(list(wrong), /an origin is/);
+    }
+    await page.context().close();
+  },
+);
