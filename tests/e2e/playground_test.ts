@@ -27,7 +27,7 @@ browserTest(
       await click("Close");
     };
     const exporting = async () => {
-      await page.getByText("35 keys", { exact: true }).first().waitFor();
+      await page.getByText("34 keys", { exact: true }).first().waitFor();
       await click("Export…");
       const [download] = await Promise.all([
         page.waitForEvent("download"),
@@ -46,11 +46,11 @@ browserTest(
 
     await importing(
       Buffer.from(text),
-      "Imported 0 keys, kept 35 that existed.",
+      "Imported 0 keys, kept 34 that existed.",
     );
     await click("Flush database…");
     await click("Delete all keys");
-    await importing(Buffer.from(`${text}{}`), "Line 36 is not an exported key");
+    await importing(Buffer.from(`${text}{}`), "Line 35 is not an exported key");
     await importing(
       Buffer.from('{"key":"\\\\xff","dump":"AAAA"}'),
       "and 1 failed",
@@ -60,7 +60,7 @@ browserTest(
       `\ufeff${text.replaceAll("\n", "\r\n")}`,
       "utf16le",
     );
-    await importing(saved, "Imported 35 keys.");
+    await importing(saved, "Imported 34 keys.");
     const sorted = (lines) => lines.split("\n").sort();
     assert.deepEqual(sorted(await exporting()), sorted(text));
     await page.context().close();
