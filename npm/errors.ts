@@ -53,14 +53,15 @@ export function failureOf([code, message, name]: readonly string[]): Failure {
   return failure(code as ErrorCode, message, name);
 }
 
-/**
- * Rejects with an error whose stack shows the functions that await the result. V8 finds
- * those only in a microtask that runs after they have begun to wait.
- */
-export function rejection(error: Error): Promise<never> {
-  return Promise.resolve().then().then(() => {
-    throw error instanceof ReplyError
-      ? new ReplyError(error.message)
-      : failureOf(wordsOf(error));
-  });
+/** A copy whose stack, in an async function that has waited, shows the functions that await that. */
+export function renewed(error: Error): Error {
+  return error instanceof ReplyError
+    ? new ReplyError(error.message)
+    : failureOf(wordsOf(error));
+}
+
+/** Rejects with a {@linkcode renewed} error, once the caller has begun to wait. */
+export async function rejection(error: Error): Promise<never> {
+  await Promise.resolve().then();
+  throw renewed(error);
 }

@@ -104,12 +104,14 @@ export interface Imported {
   count: number;
   /** Keys that existed, and were left as they are. */
   keptCount: number;
+  /** Keys whose time has passed. */
+  expiredCount: number;
   failedCount: number;
   /** The first failures. */
   readonly problems: string[];
 }
 
-/** A key whose time has passed counts as imported, and is gone at once. */
+/** Leaves out the keys whose time has passed, since `RESTORE` would delete those they replace. */
 export async function importKeys(
   caller: Caller,
   keys: readonly Exported[],
@@ -120,12 +122,16 @@ export async function importKeys(
   const imported: Imported = {
     count: 0,
     keptCount: 0,
+    expiredCount: 0,
     failedCount: 0,
     problems: [],
   };
   const restore = async (
     { name, expiresAt, dump }: Exported,
   ): Promise<void> => {
+    if (expiresAt > 0 && expiresAt <= Date.now()) {
+      return void imported.expiredCount++;
+    }
     const options = ["ABSTTL", ...replaces ? ["REPLACE"] : []];
     try {
       await caller.call("RESTORE", name, expiresAt, dump, ...options);

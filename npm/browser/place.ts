@@ -94,7 +94,7 @@ export async function linkTo(
       if (address === undefined) return undefined;
       return { ...NO_SECRETS, connect: () => connect(address) };
     },
-    own: (state) => own(name, options, state),
+    own: (shared, state) => own(name, shared, state),
   }, options));
   await link.join();
   return link;

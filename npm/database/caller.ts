@@ -3,7 +3,7 @@
 import type { Part } from "../../src/base/resp/encoder.ts";
 import { type Strings, valueOf } from "../../src/base/resp/values.ts";
 import type { Argument, Command, Reply } from "../aikv.d.ts";
-import { invalid, rejection } from "../errors.ts";
+import { invalid, rejection, renewed } from "../errors.ts";
 import type { Link } from "./link.ts";
 import { methodOf } from "./method_names.ts";
 import type { Commands, Verb } from "./session.ts";
@@ -30,14 +30,14 @@ export class Caller {
   }
 
   /** Resolves to the replies, or to the only one. That one rejects if it is an error. */
-  protected send(
+  protected async send(
     verb: Verb,
     commands: Commands,
     strings: Strings<unknown> = AS_TEXT,
     isSingle: boolean = true,
   ): Promise<unknown> {
     const { pacer } = this.#link;
-    return new Promise((resolve) => {
+    const result = await new Promise((resolve) => {
       const replies: unknown[] | undefined = isSingle ? undefined : [];
       pacer.busyCount++;
       this.#link.request({
@@ -54,16 +54,16 @@ export class Caller {
           }
           if (replies && replies.push(value) < commands.length) return;
           pacer.busyCount--;
-          resolve(
-            replies ?? (value instanceof Error ? rejection(value) : value),
-          );
+          resolve(replies ?? value);
         },
         onFailure(error): void {
           pacer.busyCount--;
-          resolve(rejection(error));
+          resolve(error);
         },
       });
     });
+    if (result instanceof Error) throw renewed(result);
+    return result;
   }
 
   #run(
@@ -113,7 +113,8 @@ export class Caller {
     const replies = await this.#run(commands, strings, "transaction");
     // The error of a command that was not queued says more than EXECABORT.
     const refusal = (replies as unknown[]).find((one) => one instanceof Error);
-    return refusal ? await rejection(refusal) : (replies as Result[]).at(-1)!;
+    if (refusal !== undefined) throw renewed(refusal);
+    return (replies as Result[]).at(-1)!;
   }
 }
 

@@ -133,7 +133,7 @@ class NodeDatabase extends OpenDatabase {
   }
 }
 
-function placeOf(directory: string | undefined, options: OpenOptions): Place {
+function placeOf(directory: string | undefined): Place {
   return {
     name: String(directory),
     seek() {
@@ -142,7 +142,7 @@ function placeOf(directory: string | undefined, options: OpenOptions): Place {
         address && { ...address, connect: () => connectLocally(address.path) },
       );
     },
-    own: (state) =>
+    own: (options, state) =>
       own({ directory, options, state, unixMs: () => Date.now() }),
   };
 }
@@ -151,7 +151,7 @@ function placeOf(directory: string | undefined, options: OpenOptions): Place {
 export async function open(...args: unknown[]): Promise<Database> {
   const [path, options] = readOpenArguments(args, fileURLToPath);
   const link = new Link(
-    joinAt(placeOf(path && resolve(path), options), options),
+    joinAt(placeOf(path && resolve(path)), options),
   );
   await link.join().catch((error) => {
     throw failureOf(wordsOf(error));

@@ -68,11 +68,16 @@ async function share(door: Door, directory: string): Promise<void> {
     secret: randomHex(SECRET_BYTES),
     proof: randomHex(SECRET_BYTES),
   };
+  // In the turn that has taken the lock, since the next may be seconds away.
+  writeOwner(directory, address);
   const listener = await listenLocally(
     address.path,
     true,
     (stream) => door.admit(stream, address),
-  );
+  ).catch((error) => {
+    removeOwner(directory);
+    throw error;
+  });
   door.onClose = () => {
     listener.close();
     try {
@@ -82,7 +87,6 @@ async function share(door: Door, directory: string): Promise<void> {
       // The next owner replaces it.
     }
   };
-  writeOwner(directory, address);
   // A process that ends by itself leaves no call of the others in doubt.
   const handOver = async (): Promise<void> => {
     const house = await door.dismiss();

@@ -7,16 +7,20 @@ import { type Call, replyCountOf } from "../database/session.ts";
 import type { Failure } from "../errors.ts";
 import { connectOwner } from "./access.ts";
 
+/** @param mayHaveRun the server has dropped a command that it had got */
+export type LossError = (mayHaveRun: boolean) => Failure;
+
 /** A client with all rights, whose commands run in order. */
 export class OwnConnection {
   readonly client: Client;
   /** Called once, within the server's turn, when all calls are answered or lost. */
   onIdle: (() => void) | undefined = undefined;
   readonly #local: LocalClient;
-  readonly #lossError: () => Failure;
+  readonly #lossError: LossError;
+  #isClosing = false;
 
   /** It begins with the database and the user of `model`. */
-  constructor(server: Server, lossError: () => Failure, model?: Client) {
+  constructor(server: Server, lossError: LossError, model?: Client) {
     this.#local = connectOwner(server);
     this.#lossError = lossError;
     this.client = this.#local.client!;
@@ -42,6 +46,7 @@ export class OwnConnection {
   }
 
   post(call: Call, delay?: Promise<void>): void {
+    const isSent = !this.isClosed && call.verb !== "feed";
     this.#local.post(call.commands, {
       repliesLeft: replyCountOf(call),
       onReply: (reply) => {
@@ -50,7 +55,7 @@ export class OwnConnection {
         return room;
       },
       onLost: () => {
-        call.onFailure(this.#lossError());
+        call.onFailure(this.#lossError(isSent && !this.#isClosing));
         this.#checkIdle();
       },
     }, delay);
@@ -70,6 +75,7 @@ export class OwnConnection {
   }
 
   close(): void {
+    this.#isClosing = true;
     this.#local.close();
   }
 }

@@ -2,14 +2,28 @@
 
 import { EXIT_ENVIRONMENT } from "../../src/base/exit_code.ts";
 import { serve } from "../../src/bin/serve.ts";
+import { neededOption } from "../../src/persistence/library_directory.ts";
+import type { Server } from "../../src/server/server.ts";
 import type { Config } from "../aikv.d.ts";
 import type { ConnectionState } from "../database/session.ts";
+import { warn } from "../options.ts";
 import { argumentsOf, HOST } from "../settings.ts";
 import type { Door } from "../sharing/door.ts";
 import type { Guest } from "./guest.ts";
 import { Owner } from "./owner.ts";
 
 const DEFAULTS: Config = { port: 0, bind: HOST, save: "", loglevel: "warning" };
+
+/** Earlier releases opened such a directory, so it is not refused as by a server. */
+function warnOfUnreadFiles({ files, config }: Server): void {
+  const [name, value] = neededOption(files, config) ?? [];
+  if (name === undefined) return;
+  if (config.text(config.table.find(name)!.option) === value) return;
+  warn(
+    "AIKV_UNREAD_FILES",
+    `the directory has data that are read only with '${name} ${value}'. This database lacks them, and they will lack its writes.`,
+  );
+}
 
 /**
  * Undefined if another has the data. Then, and after a failure, all is released.
@@ -32,6 +46,7 @@ export async function startOwner(
     const started = serve(platform, argumentsOf(DEFAULTS, needed, config));
     const server = await guest.unlessEnded(started);
     if (guest.ending !== undefined) throw guest.ending;
+    warnOfUnreadFiles(server);
     return owner = new Owner(server, guest, door, state);
   } catch (error) {
     if (guest.ending === undefined) throw error;

@@ -17,10 +17,10 @@ import {
   type Session,
   type SessionEnd,
 } from "../database/session.ts";
-import { closed, type Failure, outcomeUnknown } from "../errors.ts";
+import { closed, outcomeUnknown } from "../errors.ts";
 import type { Door } from "../sharing/door.ts";
 import { stopServer } from "./access.ts";
-import { OwnConnection } from "./connection.ts";
+import { type LossError, OwnConnection } from "./connection.ts";
 import type { Guest } from "./guest.ts";
 import { type Host, OK, OwnerSession } from "./owner_session.ts";
 import { restoreSnapshot, takeSnapshot } from "./snapshots.ts";
@@ -88,11 +88,11 @@ export class Owner implements Session, Host {
     return this.#server?.get(Storage).diskText;
   }
 
-  readonly #lossError = (): Failure => {
+  readonly #lossError: LossError = (mayHaveRun) => {
     if (this.#guest.ending !== undefined) return this.#guest.ending;
     if (this.#server!.state.isEnding) return closed("database");
-    const problem = this.#diskProblem();
-    return problem ? outcomeUnknown(problem) : closed("connection");
+    if (!mayHaveRun) return closed("connection");
+    return outcomeUnknown(this.#diskProblem() ?? "the connection is closed");
   };
 
   request(call: Call, delay?: Promise<void>): void {

@@ -4,12 +4,13 @@ import { toBytes } from "../../src/base/byte_string.ts";
 import { latin1FromBytes } from "../../src/base/latin1.ts";
 import { Queue } from "../../src/base/queue.ts";
 import { sleep, within } from "../../src/base/sleep.ts";
-import type { User } from "../../src/acl/mod.ts";
+import { User } from "../../src/acl/mod.ts";
 import type { Client } from "../../src/framework/client.ts";
 import {
   type CallKind,
   callKindOf,
 } from "../../src/server/clients/call_kinds.ts";
+import { userContext } from "../../src/server/execution/access.ts";
 import type { Server } from "../../src/server/server.ts";
 import {
   type Call,
@@ -88,7 +89,7 @@ export class OwnerSession {
   #isClosed = false;
 
   constructor(host: Host, [db, protocol, name]: ConnectionState) {
-    const { access, config } = host.server();
+    const { access, config, table } = host.server();
     this.#host = host;
     const { client } = this.#shared = host.connect();
     this.#ownUser = client.user;
@@ -98,9 +99,10 @@ export class OwnerSession {
     }
     [client.db, client.protocol] = [db, protocol];
     if (name === "") return;
-    const user = access.users.get(name);
-    if (user === undefined) access.logOut(client);
-    else access.logInAs(client, user);
+    // A user that only the last owner knew has no rights here.
+    const user = access.users.get(name) ??
+      new User(name, userContext(table, config));
+    access.logInAs(client, user);
   }
 
   get state(): ConnectionState {

@@ -10,12 +10,14 @@ import { DURABLE, settingsOf } from "../settings.ts";
 import { RemoteSession, type Route } from "./remote_session.ts";
 
 /**
- * An owner has the lock a little before and after it can be reached. Whoever has it for
- * longer does not share. After an owner has ended, its successor gets more time.
+ * An owner has the lock a little before and after it has an address. Whoever has it for
+ * longer does not share. One that has an address, or succeeds another, gets more time.
  */
 const FIRST_PATIENCE_MS = 2000;
 const PATIENCE_MS = 15_000;
 const RETRY_MS = 10;
+/** An attempt that loads the server on a busy machine must not use up the patience. */
+const ATTEMPT_MS_MAX = 200;
 
 /** Where the data of a database are. */
 export interface Place {
@@ -24,50 +26,64 @@ export interface Place {
   /** The way to the owner, who may have ended. */
   seek(): Promise<Route | undefined>;
   /** Undefined if another has the lock. */
-  own(state: ConnectionState): Promise<Session | undefined>;
+  own(
+    options: OpenOptions,
+    state: ConnectionState,
+  ): Promise<Session | undefined>;
 }
 
-/** The options of an owner, as others compare them with their own. */
+/** The options of an owner, as it tells them to the others. */
 export function optionsText(config: Config): string {
   return JSON.stringify(
-    Object.fromEntries(settingsOf({ ...DURABLE, ...config })),
+    config,
+    (_, value) => typeof value === "bigint" ? String(value) : value,
   );
 }
 
-function warnOfOptions(config: Config, owners: string): void {
-  const theirs = JSON.parse(owners);
+function warnOfOptions(config: Config, owners: Config): void {
+  const theirs = new Map(settingsOf({ ...DURABLE, ...owners }));
   const names = settingsOf({ ...DURABLE, ...config })
-    .filter(([name, words]) => String(theirs[name]) !== String(words))
+    .filter(([name, words]) => String(theirs.get(name)) !== String(words))
     .map(([name]) => name);
   if (names.length === 0) return;
   warn(
     "AIKV_OTHER_OPTIONS",
-    `the database is open already with other options. These apply only if this open() takes it over: ${
+    `the database is open already, and keeps its own values of these options: ${
       names.join(", ")
     }`,
   );
 }
 
+/** A successor has the options of the last owner, on which the files and the access depend. */
 export function joinAt(place: Place, options: OpenOptions): Join {
-  const { config = {}, exclusive } = options;
+  const { exclusive } = options;
+  let config = options.config || {};
   let isFirst = true;
   return async (state) => {
     let patienceMs = isFirst ? FIRST_PATIENCE_MS : PATIENCE_MS;
-    for (; patienceMs > 0; patienceMs -= RETRY_MS) {
+    let how = "";
+    for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += RETRY_MS) {
       const route = exclusive ? undefined : await place.seek();
       const remote = route && await RemoteSession.open(route, state);
-      if (remote && isFirst) warnOfOptions(config, remote.options);
+      if (remote !== undefined) {
+        const owners: Config = JSON.parse(remote.options);
+        if (isFirst) warnOfOptions(config, owners);
+        config = owners;
+      }
       const startMs = performance.now();
-      const session = remote ?? await place.own(state);
+      const session = remote ?? await place.own({ ...options, config }, state);
       if (session !== undefined) {
         isFirst = false;
         return session;
       }
       if (exclusive) break;
-      patienceMs -= performance.now() - startMs;
+      how = route
+        ? ", and the socket of its owner cannot be reached"
+        : ", and is not shared with this one";
+      if (route) patienceMs = PATIENCE_MS;
+      waitedMs += Math.min(performance.now() - startMs, ATTEMPT_MS_MAX);
       await sleep(RETRY_MS);
     }
-    const how = exclusive ? "" : ", and is not shared with this one";
     throw failure(
       "AIKV_LOCKED",
       `AiKv: ${place.name} is open already, in this or another program${how}`,

@@ -194,7 +194,63 @@ test("options that the owner lacks cause a warning", LIMIT, async () => {
     const path = ${JSON.stringify(temporary())};
     await open(path, { config: { hz: 20, maxmemory: "1gb", appendfsync: "no" } });
     await open(path, { config: { hz: 20, maxmemory: "2gb" } });`).ended;
-  assert.match(output, /takes it over: appendfsync, maxmemory\r?\n/);
+  assert.match(output, /these options: appendfsync, maxmemory\r?\n/);
+});
+
+test(
+  "a successor keeps the options, and gives no user more rights",
+  LIMIT,
+  async () => {
+    const directory = temporary();
+    const config = { appenddirname: "log", databases: 32n, requirepass: "pw" };
+    const first = await open(directory, { config });
+    const db = await open(directory, { config: { maxmemory: "banana" } });
+    const reader = await open(directory);
+    await db.select(20);
+    await db.set("k", "v");
+    await reader.acl("SETUSER", "reader", "on", ">pw", "~*", "+@read");
+    await reader.auth("reader", "pw");
+    await first.close();
+    assert.equal(await db.get("k"), "v");
+    await assert.rejects(reader.set("k", "w"), { code: "NOPERM" });
+    const redis = new Redis({ ...db.ioredis, retryStrategy: null }).on(
+      "error",
+      () => {},
+    );
+    await assert.rejects(redis.get("k"), /NOAUTH|closed/);
+    redis.disconnect();
+    await db.close();
+    await assert.rejects(reader.set("k", "w"), { code: "NOPERM" });
+    await reader.close();
+  },
+);
+
+test(
+  "an open() waits for an owner that is busy while it starts",
+  LIMIT,
+  async () => {
+    const directory = temporary();
+    const owner = program(`import { existsSync, writeSync } from "node:fs";
+    import { open } from "aikv";
+    const opened = open(${JSON.stringify(directory)});
+    while (!existsSync(${JSON.stringify(`${directory}/aikv.lock`)})) await null;
+    writeSync(1, "locked");
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000);
+    await (await opened).blpop("never", 0);`);
+    await owner.printed(/^locked/);
+    const db = await open(directory);
+    assert.equal(await pidOf(db), owner.pid);
+    await db.close();
+    await owner.kill();
+  },
+);
+
+test("options that leave files unread cause a warning", LIMIT, async () => {
+  const { output } = await program(`import { open } from "aikv";
+    const path = ${JSON.stringify(temporary())};
+    await (await open(path)).close();
+    await open(path, { config: { appendonly: false } });`).ended;
+  assert.match(output, /AIKV_UNREAD_FILES.*'appendonly yes'/);
 });
 
 for (const [engine, config] of Object.entries(ENGINES)) {

@@ -315,6 +315,8 @@ export interface ListenerHooks {
 
 /** Sockets. */
 export interface Network {
+  /** Why no connection can ever be made, if that is so. */
+  readonly refusal?: string | undefined;
   /**
    * Listens, and accepts until closed; errors of single connections are passed
    * over. If the address is still held by a listener of this network that was

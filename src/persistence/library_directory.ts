@@ -9,6 +9,18 @@ import { PERSISTENCE_OPTIONS } from "./options.ts";
 /** Marks the directory. Unlike the engines' locks, it keeps out an opener with any options. */
 export const LIBRARY_LOCK = "aikv.lock";
 
+/** The option without which the files in the current directory stay unread, if there is one. */
+export function neededOption(
+  files: Files,
+  config: Config,
+): readonly [name: string, value: string] | undefined {
+  const { appenddirname, appendfilename, lsmDir } =
+    config.of(PERSISTENCE_OPTIONS).values;
+  if (files.stat(`${lsmDir}/${CURRENT}`)) return ["storage-engine", "lsm"];
+  const manifest = `${appenddirname}/${appendfilename}.manifest`;
+  return files.stat(manifest) ? ["appendonly", "yes"] : undefined;
+}
+
 /**
  * If the current directory is the library's, locks it and sets the options that its files
  * need. Returns the lock, or the reason why the server must not start.
@@ -24,19 +36,16 @@ export function adoptLibraryDirectory(
     return `Cannot read the working directory: ${error.message}. Set 'dir' to another.`;
   }
   const config = anyConfig.of(PERSISTENCE_OPTIONS);
-  const { appenddirname, appendfilename, dir, lsmDir } = config.values;
+  const { dir } = config.values;
   /** Sets an option unless the operator has; false if it has another value. */
   const adopt = (name: string, value: string): boolean => {
     const { option } = config.table.find(name)!;
     if (!config.configured.has(option)) config.assign(option, [value]);
     return config.text(option) === value;
   };
-  const needed = [
-    [`${lsmDir}/${CURRENT}`, "storage-engine", "lsm"],
-    [`${appenddirname}/${appendfilename}.manifest`, "appendonly", "yes"],
-  ].find(([path]) => files.stat(path) !== null);
+  const needed = neededOption(files, anyConfig);
   if (needed !== undefined) {
-    const [, name, value] = needed;
+    const [name, value] = needed;
     if (!adopt(name, value)) {
       return `${dir} holds a database of the library, which needs '${name} ${value}'. Set that, or delete ${LIBRARY_LOCK} if the library is not to open it again.`;
     }

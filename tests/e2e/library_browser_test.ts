@@ -99,13 +99,12 @@ tabsTest(
         aikv.start(),
         db.listen(),
         db.call("MIGRATE", "127.0.0.1", 1, "k", 0, 10, "x"),
+        db.replicaof("127.0.0.1", 1),
         db.config("SET", "port", 1),
         db.config("SET", "rest-port", 1),
       ].map((call) => call.catch((error) => error.message)));
       for (
-        const name of names.filter((one) =>
-          !/shutdown|wait|^b[lrz]|replicaof|slaveof/.test(one)
-        )
+        const name of names.filter((one) => !/shutdown|wait|^b[lrz]/.test(one))
       ) {
         for (
           const args of [[], ["k"], ["k", 1], ["k", 1, 1], ["HELP"], ["INFO"], [
@@ -129,6 +128,7 @@ tabsTest(
         /start\(\) is not/,
         /db.listen\(\) is not/,
         /^ERR/,
+        /^ERR REPLICAOF not allowed: a browser/,
         /^ERR/,
         /^ERR/,
         /^PONG$/,

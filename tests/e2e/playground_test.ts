@@ -55,6 +55,10 @@ browserTest(
       Buffer.from('{"key":"\\\\xff","dump":"AAAA"}'),
       "and 1 failed",
     );
+    await importing(
+      Buffer.from('{"key":"old","expiresAt":1,"dump":"AAAA"}'),
+      "skipped 1 that had expired",
+    );
     // As a Windows editor saves it.
     const saved = Buffer.from(
       `\ufeff${text.replaceAll("\n", "\r\n")}`,

@@ -106,6 +106,8 @@ export function ImportKeys({ session, onClose }: {
           Imported {formatCounted(imported.count, "key")}
           {imported.keptCount > 0 &&
             `, kept ${formatCount(imported.keptCount)} that existed`}
+          {imported.expiredCount > 0 &&
+            `, skipped ${formatCount(imported.expiredCount)} that had expired`}
           {imported.failedCount > 0 &&
             `, and ${formatCount(imported.failedCount)} failed`}
           {action.isRunning ? "…" : "."}

@@ -12,6 +12,7 @@ const GIB = 2 ** 30;
 const MEMORY_BYTES = 2 * GIB;
 const HEAP_BYTES = GIB;
 const NO_PORTS = "a browser cannot listen on a port";
+const NO_CONNECTIONS = "a browser cannot open a TCP connection";
 const NO_CPU_TIME = { user: 0, system: 0, childrenUser: 0, childrenSystem: 0 };
 
 function refuse(what: string): never {
@@ -34,11 +35,12 @@ export function browserPlatform(
     files,
     random: new SystemRandom(),
     network: {
+      refusal: NO_CONNECTIONS,
       listen: refuseListening,
       probe: refuseListening,
       connect: () =>
         Promise.reject(
-          new ConnectError("a browser cannot open a TCP connection"),
+          new ConnectError(NO_CONNECTIONS),
         ),
       limitHandshakes(): void {},
     },

@@ -56,7 +56,7 @@ export const slaveof: CommandSpec = {
 };
 
 function replicaofHandler(call: Call): void {
-  const { client, reply, nowMs, services: { config, log } } = call;
+  const { client, reply, nowMs, services: { config, log, network } } = call;
   const replication = call.services.get(Replication);
   if (config.values.clusterEnabled) {
     reply.error("ERR REPLICAOF not allowed in cluster mode.");
@@ -80,6 +80,10 @@ function replicaofHandler(call: Call): void {
   }
   if (client.isReplica) {
     reply.error("ERR Command is not valid when client is a replica.");
+    return;
+  }
+  if (network.refusal !== undefined) {
+    reply.error(`ERR REPLICAOF not allowed: ${network.refusal}.`);
     return;
   }
   const port = call.argInteger(2);
