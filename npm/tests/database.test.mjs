@@ -1,8 +1,11 @@
 // What open() promises; runs where the package is installed, beside its clients.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { get } from "node:http";
 import { Buffer } from "node:buffer";
 import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { json } from "node:stream/consumers";
 import { test } from "node:test";
 import { open, start } from "aikv";
 import { createKeyv } from "@keyv/redis";
@@ -245,7 +248,16 @@ withDatabase("it listens later, and moves to a server", async (db) => {
     url: `http://127.0.0.1:${restPort}`,
     token: "a b",
   });
-  assert.equal(await rest.get("k"), "v");
+  if (IS_WINDOWS) {
+    // Under Wine, `fetch` reaches no server at all.
+    const headers = { authorization: "Bearer a b" };
+    const request = get(`http://127.0.0.1:${restPort}/get/k`, {
+      agent: false,
+      headers,
+    });
+    const [response] = await once(request, "response");
+    assert.deepEqual(await json(response), { result: "v" });
+  } else assert.equal(await rest.get("k"), "v");
   const replica = new Redis(server.port);
   await replica.config("SET", "masterauth", "a b");
   await replica.replicaof("127.0.0.1", port);
@@ -476,6 +488,8 @@ test("restore() serves a blocked call once the data are saved, and says if they 
   assert.deepEqual(await popping, ["jobs", "job"]);
   assert.match(await info("persistence"), /aof_rewrite_in_progress:0/);
   await restoring;
+  // There, a directory with an open file cannot be removed.
+  if (IS_WINDOWS) return await db.close();
   rmSync(`${directory}/appendonlydir`, { recursive: true });
   writeFileSync(`${directory}/appendonlydir`, "");
   await assert.rejects(db.restore(fixture), /cannot be saved/);

@@ -4,8 +4,15 @@
  * stays with this process when that program has ended.
  */
 
-import { fstatSync, readFileSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readFileSync,
+} from "node:fs";
 import type { Server } from "node:net";
+import { tmpdir } from "node:os";
 import process from "node:process";
 import { FileError } from "../../base/file_error.ts";
 import type { FileStat } from "../../base/interfaces.ts";
@@ -73,10 +80,35 @@ const bind: Bind = (name) => {
   return "held";
 };
 
+/** libuv's flags for Windows: no sharing, and deletion at the close. */
+const UV_FS_O_EXLOCK = 0x10000000;
+const UV_FS_O_TEMPORARY = 0x40;
+
+/**
+ * Windows gives the name of a pipe to one server at a time, among all users. Wine does not,
+ * so a temporary file that cannot be shared is held too. Returns what releases both.
+ */
+function lockOnWindows(name: string): (() => void) | undefined {
+  const pipe = listen(`\\\\.\\pipe\\${name}`);
+  if (pipe === undefined) return undefined;
+  let file: number | undefined;
+  try {
+    file = openSync(
+      `${tmpdir()}\\${name}`,
+      constants.O_CREAT | UV_FS_O_EXLOCK | UV_FS_O_TEMPORARY,
+    );
+  } catch (error) {
+    if ((error as { code?: string }).code === "EBUSY") return void pipe.close();
+  }
+  return () => {
+    if (file !== undefined) closeSync(file);
+    pipe.close();
+  };
+}
+
 /** The lock of an open file: its socket, and its `flock` if a program can take that. */
 export class FileLock extends LockSocket {
-  /** Windows gives the name of a pipe to one server at a time, until its process ends. */
-  #pipe: Server | undefined = undefined;
+  #unlock: (() => void) | undefined = undefined;
 
   constructor() {
     super(bind);
@@ -87,8 +119,8 @@ export class FileLock extends LockSocket {
     if (process.platform === "win32") {
       // The number of a file has more bits there than a double.
       const { dev, ino } = fstatSync(descriptor, { bigint: true });
-      this.#pipe ??= listen(`\\\\.\\pipe\\aikv-lock-${dev}-${ino}`);
-      return this.#pipe !== undefined;
+      this.#unlock ??= lockOnWindows(`aikv-lock-${dev}-${ino}`);
+      return this.#unlock !== undefined;
     }
     const hasSocket = this.take(stat);
     const isLocked = hasSocket !== false && (flock(descriptor) ?? hasSocket);
@@ -103,7 +135,7 @@ export class FileLock extends LockSocket {
 
   override release(): void {
     super.release();
-    this.#pipe?.close();
-    this.#pipe = undefined;
+    this.#unlock?.();
+    this.#unlock = undefined;
   }
 }

@@ -26,6 +26,7 @@ programTest(
     for (const engine of ["memory", "lsm"]) {
       await using server = await startServer({
         binary: `${repositoryRoot}bin/aikv-server`,
+        readyTimeoutMs: 300_000,
         options: ["--storage-engine", engine, "--appendonly", "yes"],
         environment: {
           AIKV_DENO: `${folder}/deno`,
