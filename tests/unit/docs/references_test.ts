@@ -12,8 +12,10 @@ const FOLDERS = [
   "console",
   "deploy",
   "docs",
+  "examples",
   "model",
   "npm",
+  "playground",
   "src",
   "tests",
 ];
