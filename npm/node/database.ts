@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Stream } from "../../src/base/interfaces.ts";
 import { writeAll } from "../../src/base/write_all.ts";
-import type { Address, Config, Database, OpenOptions } from "../aikv.d.ts";
+import type { Address, Config, Database } from "../aikv.d.ts";
 import { OpenDatabase } from "../database/database.ts";
 import { Link } from "../database/link.ts";
 import { failure, failureOf, wordsOf } from "../errors.ts";

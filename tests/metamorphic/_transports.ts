@@ -1,12 +1,18 @@
 /** The ways to reach a server without a RESP socket: the REST API, and the library's calls. */
 
 import { Buffer } from "node:buffer";
-import { OwnConnection } from "../../npm/database/connection.ts";
+import { FIRST_STATE } from "../../npm/database/session.ts";
+import { OwnConnection } from "../../npm/owner/connection.ts";
+import { OwnerSession } from "../../npm/owner/owner_session.ts";
 import { fromBytes, fromText, toBytes } from "../../src/base/byte_string.ts";
 import { RestApi } from "../../src/rest/api.ts";
 import type { SimulatedServer } from "../_support/simulation/mod.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import type { Reply } from "./_replies.ts";
+
+// The package's build defines it, for the methods that are named after commands.
+globalThis.COMMAND_NAMES = [];
+const { Caller } = await import("../../npm/database/caller.ts");
 
 export interface Transport {
   /** The step that it now and then takes the place of. */
@@ -76,11 +82,19 @@ function library(replaces: Transport["replaces"]): Transport {
     replaces,
     arriving: (commands) => commands,
     async send(node, user, commands) {
-      await using connection = new OwnConnection({
-        pacer: { busyCount: 0, pace() {} },
-        server: () => node.server!,
-        lossError: () => new Error("lost"),
-      });
+      const server = node.server!;
+      const session = new OwnerSession({
+        server: () => server,
+        connect: (model) =>
+          new OwnConnection(server, () => new Error("lost"), model),
+      }, FIRST_STATE);
+      using _ = { [Symbol.dispose]: () => session.close() };
+      const link = {
+        pacer: { busyCount: 0 },
+        checkOpen() {},
+        request: (call) => session.request(call),
+      };
+      const connection = new Caller(link, 1);
       await connection.call("AUTH", user, "password");
       const bytes = commands.map((words) => words.map(toBytes));
       const replies = await connection[replaces](bytes, { buffers: true })
