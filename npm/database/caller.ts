@@ -37,7 +37,7 @@ export class Caller {
     isSingle: boolean = true,
   ): Promise<unknown> {
     const { pacer } = this.#link;
-    const result = await new Promise((resolve) => {
+    const answered = new Promise((resolve, reject) => {
       const replies: unknown[] | undefined = isSingle ? undefined : [];
       pacer.busyCount++;
       this.#link.request({
@@ -54,16 +54,20 @@ export class Caller {
           }
           if (replies && replies.push(value) < commands.length) return;
           pacer.busyCount--;
-          resolve(replies ?? value);
+          if (isSingle && value instanceof Error) reject(value);
+          else resolve(replies ?? value);
         },
         onFailure(error): void {
           pacer.busyCount--;
-          resolve(error);
+          reject(error);
         },
       });
     });
-    if (result instanceof Error) throw renewed(result);
-    return result;
+    try {
+      return await answered;
+    } catch (error) {
+      throw renewed(error as Error);
+    }
   }
 
   #run(
