@@ -96,6 +96,7 @@ export async function runTool(
   await run({
     ...platform(),
     programs: new NodePrograms(),
+    lacksUnixSockets: process.platform === "win32",
     programPath: (name) =>
       join(
         __filename,

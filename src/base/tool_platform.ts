@@ -19,6 +19,7 @@ export interface ToolPlatform extends
     | "exit"
   > {
   readonly programs: Programs;
+  readonly lacksUnixSockets?: boolean;
   /** The path by which {@linkcode programs} starts another program of AiKv. */
   programPath(name: "aikv-server" | "aikv-cluster"): string;
   /** The number of processors that this process may use. */

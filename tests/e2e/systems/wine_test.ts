@@ -84,7 +84,12 @@ programTest(
         await client.call("SET", "key", "value");
         await backup("snapshot", "--from", `redis://127.0.0.1:${port}`);
         await client.call("DEL", "key");
-        await backup("restore", "--to", `redis://127.0.0.1:${port}`);
+        const restore = ["restore", "--to", `redis://127.0.0.1:${port}`];
+        await assert.rejects(backup(...restore), /needs Unix sockets/);
+        await outputOf([
+          ...["node", "node_modules/aikv/aikv-backup.cjs", ...restore],
+          ...["--archive", `${prefix}/drive_c/backups`],
+        ], { cwd });
         assert.equal(await client.call("GET", "key"), "value");
         await client.call("SHUTDOWN").catch(() => {});
         client.close();

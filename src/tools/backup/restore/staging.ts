@@ -68,7 +68,12 @@ export class Staging {
     lines: readonly string[],
   ) {
     this.#lines = lines;
-    const { files, random } = parts.platform;
+    const { files, random, lacksUnixSockets } = parts.platform;
+    if (lacksUnixSockets) {
+      throw new UsageError(
+        "a restore needs Unix sockets, which this system lacks. Run it on another",
+      );
+    }
     this.#parts = parts;
     this.#usesLsm = usesLsm;
     this.#root = `${parent}/aikv-restore-${randomId(random).slice(0, 8)}`;
