@@ -4,6 +4,7 @@
  * console, the time is in Unix milliseconds or absent, and the dump is DUMP's, in Base64.
  */
 
+import * as byteString from "../../src/base/byte_string.ts";
 import { type Caller, ReplyError } from "../session.ts";
 import { escapeBytes, readEscaped, showInLine, toBytes } from "./bytes.ts";
 import type { Pace } from "./slices.ts";
@@ -13,16 +14,6 @@ const BATCH_KEYS = 100;
 /** A page must hold a file in its memory. */
 export const FILE_BYTES_MAX = 256 * 1024 * 1024;
 const PROBLEMS_KEPT = 5;
-/** `String.fromCharCode` takes so many arguments on every engine. */
-const PIECE_BYTES = 8192;
-
-function toBase64(bytes: Uint8Array): string {
-  let text = "";
-  for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
-    text += String.fromCharCode(...bytes.subarray(at, at + PIECE_BYTES));
-  }
-  return btoa(text);
-}
 
 /** Undefined if the key is gone. */
 async function lineOf(
@@ -37,7 +28,11 @@ async function lineOf(
   const expiresAt = Number(time) > 0 ? Number(time) : undefined;
   const key = escapeBytes(name);
   return `${
-    JSON.stringify({ key, expiresAt, dump: toBase64(toBytes(dump)) })
+    JSON.stringify({
+      key,
+      expiresAt,
+      dump: btoa(byteString.fromBytes(toBytes(dump))),
+    })
   }\n`;
 }
 
@@ -82,7 +77,7 @@ function parseLine(line: string): Exported {
   const isValid = typeof key === "string" && typeof dump === "string" &&
     Number.isInteger(expiresAt) && expiresAt >= 0;
   if (!isValid) throw new Error();
-  const bytes = Uint8Array.from(atob(dump), (one) => one.charCodeAt(0));
+  const bytes = byteString.toBytes(atob(dump));
   return { name: readEscaped(key), expiresAt, dump: bytes };
 }
 

@@ -1,6 +1,7 @@
 /** The messages between an `open()` in a browser and the worker that it has started. */
 
 import type { Config } from "../aikv.d.ts";
+import type { ConnectionState } from "../database/session.ts";
 
 /** The first message to the worker. */
 export interface Beginning {
@@ -10,7 +11,7 @@ export interface Beginning {
   readonly isExclusive: boolean;
   /** The URLs of the program's files, by their paths. */
   readonly files: Readonly<Record<string, string>>;
-  readonly state: readonly [db: number, protocol: number, user: string];
+  readonly state: ConnectionState;
 }
 
 /** Each later message brings the port of a stream. The first is that of the worker's own session. */

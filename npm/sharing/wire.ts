@@ -41,7 +41,7 @@ export function wordsIn(message: Uint8Array): string[] {
 }
 
 /** Splits a stream into complete values, which stay valid. */
-export class ValueSplitter {
+class ValueSplitter {
   /** Bytes of the value that is incomplete. */
   pendingBytes = 0;
   readonly #scanner = new ReplyScanner();

@@ -1,19 +1,13 @@
 /** The part of `node:buffer` that the server and the library use. */
 
-/** `String.fromCharCode` takes so many arguments on every engine. */
-const PIECE_BYTES = 8192;
+import { fromBytes } from "../../../src/base/byte_string.ts";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 class Bytes extends Uint8Array {
   latin1Slice(start: number, end: number): string {
-    let text = "";
-    for (let at = start; at < end; at += PIECE_BYTES) {
-      const piece = this.subarray(at, Math.min(end, at + PIECE_BYTES));
-      text += String.fromCharCode.apply(null, piece as unknown as number[]);
-    }
-    return text;
+    return fromBytes(this.subarray(start, end));
   }
 
   /** Latin-1 only. */

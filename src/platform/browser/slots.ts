@@ -3,6 +3,8 @@
  * asynchronous, so a few spare ones are kept open, as in SQLite's "opfs-sahpool".
  */
 
+import { sleep } from "../../base/sleep.ts";
+
 /** The part of `FileSystemSyncAccessHandle` that is used. Its methods throw `DOMException`. */
 export interface Slot {
   read(bytes: Uint8Array, options: { at: number }): number;
@@ -38,7 +40,7 @@ export async function storedSlots(name: string): Promise<OpenSlot> {
       } catch (error) {
         const isBusy = (error as Error).name === "NoModificationAllowedError";
         if (!isBusy || tries === BUSY_TRIES) throw error;
-        await new Promise((resolve) => setTimeout(resolve, BUSY_MS));
+        await sleep(BUSY_MS);
       }
     }
   };
