@@ -58,7 +58,6 @@ const SIZES: Readonly<Record<string, Size>> = {
   "leaderboard": { scale: 0.015, operations: 8000 },
   "job-queue": { scale: 1, operations: 2000 },
   "streams": { scale: 0.1, operations: 2500 },
-  // V8's young generation takes 80,000 messages to reach its size, which the third round must have.
   "chat": { scale: 1, operations: 4000 },
 };
 
