@@ -645,6 +645,8 @@ export class AofWriter implements Sink, Medium {
   /** Writes and syncs everything and closes the file; false if that failed. */
   close(): boolean {
     if (this.#file === undefined) return true;
+    // `notePosition` leaves to the cron what it meets during a sync or a hold.
+    if (this.#feed.length === 0 && this.#hasMoved) this.#notePosition();
     if (!this.flush(true)) return false;
     try {
       // If this fails the server may have to go on with the file.

@@ -628,3 +628,26 @@ Deno.test("zeros in place of what was written are no hole", async () => {
     assert.deepEqual(files.contents.get(INCR), damaged);
   }
 });
+
+Deno.test("a shutdown records a ping that replicas got during a sync of the log", async () => {
+  const { client, server, files } = await started();
+  const storage = server.server.get(Storage);
+  const position = { id: "a".repeat(40), offset: 100, db: 0 };
+  storage.position = () => ({ ...position });
+  await client.send("SET k v");
+  let endSync;
+  files.syncGate = new Promise((resolve) => endSync = resolve);
+  await server.elapse(1000);
+  storage.appendOnly.cron();
+  assert.equal(await info(client, "aof_pending_bio_fsync"), "1");
+  position.offset += 14;
+  storage.appendOnly.notePosition();
+  assert.ok(storage.appendOnly.prepareExit(false));
+  endSync();
+  files.syncGate = undefined;
+  const other = await started({}, files);
+  assert.deepEqual(
+    other.server.server.get(Storage).appendOnly.loadedPosition,
+    position,
+  );
+});
