@@ -1,5 +1,5 @@
 /**
- * Bundles the server into `dist/server`, with V8's code cache (decision 0089). Does
+ * Bundles the server into `dist/server`, with V8's code cache (decision 0045). Does
  * nothing when no input is newer than the output.
  */
 

@@ -1,4 +1,4 @@
-/** The chunks of the bundle, and which modules belong in each (decision 0089). */
+/** The chunks of the bundle, and which modules belong in each (decision 0045). */
 
 /** The chunk that every server loads. It has all modules that no other chunk claims. */
 export const SERVER = "server";

@@ -1,4 +1,4 @@
-// One item of the catalog (C1 to C6 of decision 0091), in the store and on three nodes.
+// One item of the catalog (C1 to C6 of docs/internals/cluster-protocol.md), in the store and on three nodes.
 //
 // A value is the number of the change that made it, so a higher one is newer, and 0 is what the files say at first.
 // A deletion is a value like any other. Nodes compare only versions. Equal versions are decided for the older value here,

@@ -1,5 +1,5 @@
 /**
- * The choice of slabs that defragmentation empties (docs/internals/decisions/0067).
+ * The choice of slabs that defragmentation empties (docs/internals/decisions/0006).
  *
  * If the free slots of a size class add up to n slabs, its n emptiest slabs are marked as
  * sources: their blocks fit into the free slots of the others. The class's list is sorted

@@ -1,6 +1,6 @@
 /**
  * Active defragmentation: a pass walks over all keys in steps, and moves the blocks that
- * lie in the slabs chosen at its start (base/evacuation.ts, docs/internals/decisions/0067).
+ * lie in the slabs chosen at its start (base/evacuation.ts, docs/internals/decisions/0006).
  * A move is not a change: an entry keeps its epoch, its marks and its access bits.
  *
  *   holder of an address                   when the block moves

@@ -1,7 +1,7 @@
 /**
  * The keys of a database by slot: what a node of a cluster has in the place of a
  * database's dict. Each slot has a dict of its own, so that its keys are counted,
- * listed and removed without a look at any other (docs/internals/decisions/0041).
+ * listed and removed without a look at any other (docs/internals/decisions/0038).
  *
  *   keys by slot, 32 bytes; keys are counted where a dict counts its elements
  *   +0  u32 words    +4 u32 groups    both 0 while the database is empty

@@ -1,4 +1,4 @@
-/** The state and the limits of the second tier that the rest of the core reads (docs/internals/decisions/0068-second-tier.md). */
+/** The state and the limits of the second tier that the rest of the core reads (docs/internals/decisions/0055-a-full-heap.md). */
 import { HEADROOM_SHIFT } from "../base/memory";
 
 /** Marks of entries. The LSM engine uses the same bits, and has no second tier. */

@@ -1,5 +1,5 @@
 /**
- * Links the chunks of a bundle (decision 0089). A chunk is a CommonJS module function. Its
+ * Links the chunks of a bundle (decision 0045). A chunk is a CommonJS module function. Its
  * exports are the namespaces of its modules, by their paths, and other chunks require them
  * as `CHUNK:PATH`.
  */

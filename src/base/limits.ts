@@ -197,7 +197,7 @@ export const LINK_WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /** The same for messages of PUBLISH, unless `cluster-link-sendbuf-limit` is set. */
 export const BROADCAST_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Events that wait for one node, and the keys that it has this node track (decision 0077). */
+/** Events that wait for one node, and the keys that it has this node track (decision 0040). */
 export const FEED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Bytes of one flow that are on their way, or not taken by the other side. */

@@ -1,6 +1,6 @@
 /**
  * The keys of hash slots, in a cluster: counted, listed and removed without a look
- * at those of other slots (docs/internals/decisions/0041).
+ * at those of other slots (docs/internals/decisions/0038).
  */
 
 import {

@@ -35,7 +35,7 @@ export {
   type TValue,
   untagged,
 } from "./lua/mod.ts";
-// Not through lua/mod.ts: a server that runs no script does not load Lua (decision 0089).
+// Not through lua/mod.ts: a server that runs no script does not load Lua (decision 0045).
 export { setHeapGauge } from "./lua/meter.ts";
 export { ReplyWriter } from "./lua_to_reply.ts";
 export type { Program } from "./compiled/mod.ts";

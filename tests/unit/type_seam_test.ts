@@ -1,4 +1,4 @@
-/** A data type is its folders and its lines in the two registries (decision 0059). */
+/** A data type is its folders and its lines in the two registries (decision 0002). */
 
 import { strict as assert } from "node:assert";
 import { assertNone, sources } from "./_sources.ts";

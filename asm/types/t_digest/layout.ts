@@ -12,7 +12,7 @@
  * An addition writes one centroid; all else works on a copy, as reads do anyway.
  *
  * No estimate and no later compression depends on the order of the centroids, or on
- * `mergedCount` and `mergedWeight` (decision 0083).
+ * `mergedCount` and `mergedWeight` (decision 0002).
  *
  * Complexity: adding takes amortized O(log compression).
  * Invariants: means are finite and never -0; weights are whole numbers from 1 on, and

@@ -1,6 +1,6 @@
 /**
  * HeavyKeeper's exponential decay. The random numbers come from SplitMix64, seeded from the
- * sketch and the item, so every replay decides alike (decision 0083).
+ * sketch and the item, so every replay decides alike (decision 0002).
  */
 import { TopK } from "./layout";
 

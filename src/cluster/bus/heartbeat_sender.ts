@@ -1,7 +1,7 @@
 /**
  * The heartbeat thread. It is a watchdog of the executing thread: while that does not
  * answer a probe, it tells the other nodes of the shard that this node is busy and not
- * dead, up to a limit. Decision 0057 says why nothing else rests on that.
+ * dead, up to a limit. Decision 0036 says why nothing else rests on that.
  *
  *   executing thread          heartbeat thread          another node
  *          plan          ──▶

@@ -6,7 +6,7 @@
  *
  * Within a link everything arrives in order, or the link is lost and the rest with
  * it. A node that makes another link has lost the former one: nothing of that is
- * taken any more. Decision 0039 says why it is all so.
+ * taken any more. Decision 0036 says why it is all so.
  */
 
 import { fromBytes } from "../../base/byte_string.ts";

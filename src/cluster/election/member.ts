@@ -8,7 +8,7 @@
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
  *
  * The rules R1 to R29 are those of docs/internals/cluster-protocol.md; each is named where it
- * is kept. docs/internals/decisions/0036-shards-decided-by-a-pure-core.md says how to drive it.
+ * is kept. docs/internals/decisions/0036-failover.md says why it is pure.
  */
 
 import { strict as assert } from "node:assert";

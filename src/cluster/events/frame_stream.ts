@@ -1,6 +1,6 @@
 /**
  * A feed is a flow on which one node (the subscriber) tells another (the source) what
- * its clients listen to, and is sent the matching events (decision 0077).
+ * its clients listen to, and is sent the matching events (decision 0040).
  *
  * To the source:
  *

@@ -13,7 +13,7 @@ import { FrameArguments } from "../../framework/frame_arguments.ts";
 
 const BEHIND = "CLUSTERDOWN This node has not read the cluster's users yet";
 
-/** Rules about the cluster's catalog (decision 0091). */
+/** Rules about the cluster's catalog (decision 0035). */
 export function catalogRules(
   { server, catalog, forwarding, routing, settings, shard }: ClusterNode,
 ): AdmissionRule[] {

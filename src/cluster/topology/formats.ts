@@ -1,7 +1,7 @@
 /**
  * Versions of the formats that the nodes of a cluster share. Each node publishes the
  * highest versions that it reads, and a version is written only while every node reads it
- * (decision 0075). A release reads all lower versions, too.
+ * (decision 0035). A release reads all lower versions, too.
  */
 
 import { AIKV_VERSION } from "../../base/version.ts";
@@ -13,11 +13,11 @@ export type Formats = Readonly<Record<string, number>>;
 export const FORMATS = {
   /** Messages between nodes. Each connection negotiates its own version. */
   bus: 1,
-  /** The entries of the catalog, and the login of nodes (decision 0091). Version 2 keeps every part on each node. */
+  /** The entries of the catalog, and the login of nodes (decision 0035). Version 2 keeps every part on each node. */
   catalog: 2,
   /** The cluster's document. Version 2 is a delta (document_delta.ts). */
   document: 2,
-  /** Feeds of events and the question for key counts (decision 0077). Version 2 counts all subscribers. */
+  /** Feeds of events and the question for key counts (decision 0040). Version 2 counts all subscribers. */
   events: 2,
   /** The slot journal in a shard's record (R29, S9 to S11). */
   journal: 1,

@@ -1,4 +1,4 @@
-/** Names of keys in the cluster's store. Decision 0037 says what they hold. */
+/** Names of keys in the cluster's store. docs/internals/formats/cluster-store.md says what they hold. */
 
 /** The document of a cluster. */
 export const clusterKey = (cluster: string) => `${CLUSTER_PREFIX}${cluster}`;

@@ -1,5 +1,5 @@
 /**
- * Group commit at the coordinator (decision 0076). A node has one batch of a kind under way,
+ * Group commit at the coordinator (decision 0040). A node has one batch of a kind under way,
  * and what arrives meanwhile forms the next, so batches grow with the load.
  */
 

@@ -1,7 +1,7 @@
 /**
  * The system calls that Deno lacks or makes slowly, bound from libc
  * (docs/internals/decisions/0064-reads-that-do-not-block.md, 0006,
- * 0071-a-reactor.md).
+ * 0012-networking.md).
  *
  * Importing this module revokes the process's FFI permission, so only an entry point
  * imports it, and before any other module.

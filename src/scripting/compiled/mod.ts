@@ -1,6 +1,6 @@
 /**
  * Scripts compiled to JavaScript: see bail.ts for what they do and what they leave to
- * the interpreter, and docs/internals/decisions/0046-compiled-scripts.md.
+ * the interpreter, and docs/internals/decisions/0013-lua-5.1-on-fengari.md.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * The search definitions of a cluster: one item of the cluster's catalog
- * (decisions 0080 and 0091).
+ * (decisions 0080 and 0035).
  */
 
 import { StoreError } from "../../cluster/metadata_store/store.ts";
@@ -133,7 +133,7 @@ export class ClusterCatalog implements CatalogDocument {
     });
   }
 
-  /** The format gate of decision 0075. */
+  /** The format gate of decision 0035. */
   get #isGateOpen(): boolean {
     return formatsOf(this.#node.view).search >= FORMAT;
   }

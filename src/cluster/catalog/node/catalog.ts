@@ -1,7 +1,7 @@
 /**
  * The cluster's catalog: users, options, functions, scripts and search definitions. The store
  * and every node have an entry for each item that has been changed, and the higher version wins
- * wherever two entries meet. C1 to C6 are the rules of decision 0091 and model/catalog.c.
+ * wherever two entries meet. C1 to C6 are the rules of cluster-protocol.md and model/catalog.c.
  */
 
 import { strict as assert } from "node:assert";

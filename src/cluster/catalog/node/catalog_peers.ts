@@ -49,7 +49,7 @@ export interface Confirmation {
   readonly silent: string | undefined;
 }
 
-/** The format gate (decision 0075). A node that is just joining has published nothing yet. */
+/** The format gate (decision 0035). A node that is just joining has published nothing yet. */
 export function formatsOf({ nodes }: ClusterView): Formats {
   return writableFormats(
     [...nodes.values()].filter(({ facts }) => facts !== UNKNOWN_FACTS)

@@ -1,6 +1,6 @@
 /**
  * Shard channels, keyspace notifications and invalidations of all shards, for the clients
- * of a forwarding port (decision 0077). While such clients listen to anything, this node
+ * of a forwarding port (decision 0040). While such clients listen to anything, this node
  * keeps a feed from every other node. Replicas are included, so that the next owner of a
  * slot already knows the interests.
  */
@@ -121,7 +121,7 @@ export class ClusterEvents
     this.#updateFeeds();
   }
 
-  /** Opens or closes the version gate (decision 0075). */
+  /** Opens or closes the version gate (decision 0035). */
   #switch(): void {
     const { config, pubsub } = this.#server;
     const view = this.#view;

@@ -1,6 +1,6 @@
 /**
  * Client-side caching of keys that another node serves. They are either tracked at their
- * owners (decision 0077), or invalidated right behind the reply.
+ * owners (decision 0040), or invalidated right behind the reply.
  */
 
 import type { Client } from "../../../framework/client.ts";

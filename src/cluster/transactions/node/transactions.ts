@@ -1,5 +1,5 @@
 /**
- * Cross-shard transactions on one node (decision 0076): the coordinator for its clients, and
+ * Cross-shard transactions on one node (decision 0040): the coordinator for its clients, and
  * the participant for its shard.
  */
 

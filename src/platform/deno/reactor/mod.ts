@@ -1,6 +1,6 @@
 /**
  * The reactor: one loop that waits for all plain sockets of a thread, and accepts, reads
- * and writes through libc (docs/internals/decisions/0071-a-reactor.md).
+ * and writes through libc (docs/internals/decisions/0012-networking.md).
  *
  * A _round_ is one wait and the events that it reports. A _slice_ is the rounds between
  * two passes of the runtime's event loop, and lasts until that has work or one of its timers

@@ -1,4 +1,4 @@
-/** The commands that estimate quantiles, ranks and means. None of them changes the digest (decision 0083). */
+/** The commands that estimate quantiles, ranks and means. None of them changes the digest (decision 0002). */
 
 import type { Call } from "../../../framework/call.ts";
 import {
