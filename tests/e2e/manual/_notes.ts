@@ -25,6 +25,8 @@ const MACHINES = "needs a cluster on several machines";
 const CLUSTERS = "needs two clusters; see moving_cluster_test.ts";
 const IN_PROJECT = 'cp -a "$PROJECT" ~/project && cd ~/project';
 const NO_DELAY = "--repl-diskless-sync-delay 0";
+const START_ETCD =
+  "start etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379";
 const EITHER_REPLICA = /700[23]/g;
 
 /** The text of a page's code block that contains some words. */
@@ -137,6 +139,10 @@ export const NOTES = {
     after:
       "await subscribe cat events && redis-cli SET gone 1 PX 1 && await gone cat events",
   }],
+  "docs/operating/cluster-failures.md": [{
+    at: "ETCDCTL_ENDPOINTS",
+    before: `${START_ETCD} && etcdctl put key value`,
+  }],
   "docs/operating/cluster.md": [
     { at: "status", varies: /(?<=port|63\d\d) +(pid|\d+) +|[\d.]+[KM]$/gm },
     { at: "6379.conf", exempt: MACHINES },
@@ -147,8 +153,7 @@ export const NOTES = {
     { at: "aikv-cluster start", exempt: "one_machine_to_many_test.ts runs it" },
     {
       at: "rotate-secret",
-      before:
-        `start etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379 &&
+      before: `${START_ETCD} &&
         ${write("node.conf", block("cluster", "dir /var/lib/aikv/6379"))} &&
         mkdir -p /var/lib/aikv/6379 && serve aikv-server node.conf &&
         aikv-cluster apply --shard 10.0.0.1:6379`,
