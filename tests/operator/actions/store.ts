@@ -1,4 +1,4 @@
-/** The procedures for etcd in docs/operating/cluster.md. */
+/** The procedures for etcd in docs/operating/cluster-failures.md. */
 
 import { cutOffStore, wipeStore } from "../faults.ts";
 import type { Subject } from "./action.ts";

@@ -1,6 +1,6 @@
 /**
  * The users and options of each node, by the rules of docs/operating/configuration.md and of
- * the catalog in docs/reference/forwarding.md.
+ * the catalog in docs/operating/forwarding.md.
  */
 
 import assert from "node:assert/strict";
