@@ -250,7 +250,7 @@ export const SERVER_OPTIONS = [
   bool(
     "reactor",
     true,
-    "Serve plain TCP and Unix connections with one `epoll` loop, where the system and the permissions allow it. With `no`, the runtime's streams serve them.",
+    "Serve TCP, Unix and accepted TLS connections with one `epoll` loop, where the system and the permissions allow it. With `no`, the runtime's streams serve them.",
     { isImmutable: true, since: "aikv" },
   ),
   number(

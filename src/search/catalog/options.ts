@@ -56,7 +56,7 @@ export const SEARCH_OPTIONS = [
     "search-min-prefix",
     2n,
     [1n, LONG_MAX],
-    "Minimum number of characters in a prefix, suffix or infix query.",
+    "Minimum number of bytes in a prefix, suffix or infix query.",
     SINCE,
   ),
   option.number(
