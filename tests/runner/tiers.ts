@@ -160,6 +160,8 @@ export const SOAK: Readonly<Record<string, string>> = {
     "boots an emulated machine 21 times; tests/crash simulates the cuts in CI",
   "e2e/systems/wine":
     "needs Wine, under which the library's tests take minutes",
+  "e2e/volume":
+    "writes millions of keys; the tests of rollback and of the scheduler count the same in CI",
   "property/small_heap": "fills a real heap of V8 eight times",
   "suites/tiny_tier_types":
     "repeats the suite over the data types with another setting",
