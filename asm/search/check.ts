@@ -6,11 +6,12 @@ import { bytesCompare } from "../base/bytes";
 import { graphCheck } from "../structures/hnsw/check";
 import { layerBytes, LEVEL_MAX, linksOf, linksRoom, NO_NODE, nodeAt } from "../structures/hnsw/layout";
 import { ABSENT, boxData, boxEnd, boxLength, Column, isNumber, zoneBytes } from "./column";
-import { documentFind, FILTER_PAGE_SHIFT, filterWords } from "./keys";
+import { documentFindSame, FILTER_PAGE_SHIFT, filterWords } from "./keys";
+import { Live } from "./live";
 import { pageBytes, pagesTrim, RECORD_PAGE_BYTES, RECORD_PAGE_SHIFT } from "./pages";
 import { Block, BLOCK_POSTINGS, BLOCK_SHIFT, Skip } from "./postings";
 import { lastOfBlock, lastOfTail, Reader } from "./reader";
-import { KEY_NAMESPACE, NAMESPACE_BYTES, Segment } from "./segment";
+import { NAMESPACE_BYTES, Segment } from "./segment";
 import { INLINE_TAIL_BYTES_MAX } from "./terms";
 import { Field, firstNode, nextSlot } from "./vector/layout";
 import { bitmapBytes, hasBit, WINDOW, WINDOW_BYTES, WINDOW_SHIFT, windowCount } from "./window";
@@ -31,10 +32,16 @@ export function segmentOpen(handle: u32): bool {
   return true;
 }
 
-/** Whether the saved form that the host has copied over the live set is valid. */
+/** Whether the saved forms that the host has copied over the live set and the lenders are valid. */
 export function liveCheck(handle: u32): bool {
   const segment = changetype<Segment>(handle);
-  const live = segment.live;
+  const lenders = segment.lenders;
+  if (!isSet(segment, segment.live) || lenders && !isSet(segment, lenders)) return false;
+  for (let doc = lenders.after(0); doc != 0; doc = lenders.after(doc)) if (segment.live.has(doc)) return false;
+  return true;
+}
+
+function isSet(segment: Segment, live: Live): bool {
   let count: u32 = 0;
   for (let at: u32 = 0; at < bitmapBytes(segment.limit); at += WINDOW_BYTES) count += windowCount(live.bits + at);
   for (let doc = segment.limit; doc & 7; doc++) if (hasBit(live.bits, doc)) return false;
@@ -80,10 +87,7 @@ export function segmentCheck(workspaceHandle: u32, handle: u32, cacheBytes: u32)
   for (let doc: u32 = 1; doc < limit; doc++) {
     pagesTrim(cacheBytes);
     if (!isBox(segment, segment.word(segment.keys, doc))) return false;
-    const key = segment.keyOf(doc);
-    const term = workspace.keep(boxData(key), boxLength(key), NAMESPACE_BYTES);
-    store<u16>(term, KEY_NAMESPACE);
-    if (documentFind(handle, 0, term, NAMESPACE_BYTES + boxLength(key)) != doc) return false;
+    if (documentFindSame(workspaceHandle, handle, doc, handle, 0) != doc) return false;
   }
   workspace.releaseScratch();
   return true;

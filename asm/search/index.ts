@@ -23,8 +23,10 @@ export { geoEncode } from "../types/zset/geo/hash";
 export * from "./check";
 export { putAbort, putBegin, putBox, putEnd, putNumber, putTokens } from "./indexer";
 export * from "./inspect";
-export { documentFind } from "./keys";
+export { documentFind, documentFindSame } from "./keys";
+export * from "./lenders";
 export {
+  liveAfter,
   liveCount,
   liveHas,
   liveHold,
@@ -36,7 +38,8 @@ export {
   liveTotalSize,
 } from "./live";
 export * from "./merge/documents";
-export { mergeAdd, mergeFree, mergeNew, mergeRemovals, mergeSeal } from "./merge/state";
+export * from "./merge/lenders";
+export { mergeAdd, mergeFree, mergeNew, mergeNumbers, mergeRemovals, mergeSeal } from "./merge/state";
 export * from "./merge/terms";
 export * from "./merge/vectors";
 export { pageAddress, pageBytes, pageRoom, pagesCachedBytes, pagesCount, pagesReserve, pagesTrim } from "./pages";

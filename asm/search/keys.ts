@@ -3,10 +3,12 @@
  * in which a key sets five bits of one 64-bit word, and a word serves five keys.
  */
 import { xxh64 } from "../base/xxh64";
+import { boxData, boxLength } from "./column";
 import { sharedCursor } from "./cursor";
 import { Live } from "./live";
-import { NAMESPACE_BYTES, Segment } from "./segment";
+import { KEY_NAMESPACE, NAMESPACE_BYTES, Segment } from "./segment";
 import { findTerm } from "./terms";
+import { Workspace } from "./workspace";
 
 export const FILTER_PAGE_SHIFT: u32 = 9;
 
@@ -47,4 +49,12 @@ export function documentFind(handle: u32, liveHandle: u32, text: u32, length: u3
     doc = sharedCursor.at != 0 ? sharedCursor.doc(sharedCursor.at - 1) : block != 0 ? sharedCursor.lastOf(block - 1) : 0;
   }
   return live.has(doc) ? doc : 0;
+}
+
+/** `documentFind` for the key of a document in the segment `source`. */
+export function documentFindSame(workspace: u32, source: u32, doc: u32, handle: u32, live: u32): u32 {
+  const key = changetype<Segment>(source).keyOf(doc);
+  const term = changetype<Workspace>(workspace).keep(boxData(key), boxLength(key), NAMESPACE_BYTES);
+  store<u16>(term, KEY_NAMESPACE);
+  return documentFind(handle, live, term, NAMESPACE_BYTES + boxLength(key));
 }

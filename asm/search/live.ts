@@ -7,7 +7,7 @@
 import { free } from "../base/memory";
 import { allocZeroed } from "./arrays";
 import { needed } from "./pages";
-import { bitmapBytes, hasBit } from "./window";
+import { bitmapBytes, clearBit, hasBit, setBit } from "./window";
 
 @unmanaged
 export class Live {
@@ -35,6 +35,27 @@ export class Live {
     return doc < this.limit && hasBit(this.bits, doc);
   }
 
+  /** Adds a document that the set lacks, without changing the sums. */
+  @inline add(doc: u32): void {
+    setBit(this.bits, doc);
+    this.count++;
+  }
+
+  /** Removes a document that it has, likewise. */
+  @inline remove(doc: u32): void {
+    clearBit(this.bits, doc);
+    this.count--;
+  }
+
+  /** The first document above a number, or 0. */
+  after(doc: u32): u32 {
+    for (doc++; doc < this.limit; doc = (doc | 63) + 1) {
+      const word = load<u64>(this.bits + (doc >> 6 << 3)) >> <u64>doc;
+      if (word != 0) return doc + <u32>ctz(word);
+    }
+    return 0;
+  }
+
   /** Whether a document below the limit is missing. Number 0 is never used. */
   @inline get hasGarbage(): bool {
     return this.count != this.limit - 1;
@@ -58,7 +79,7 @@ export class Live {
 }
 
 export function liveHold(handle: u32): u32 {
-  changetype<Live>(handle).holderCount++;
+  if (handle != 0) changetype<Live>(handle).holderCount++;
   return handle;
 }
 
@@ -68,6 +89,10 @@ export function liveRelease(handle: u32): void {
 
 export function liveHas(handle: u32, doc: u32): bool {
   return changetype<Live>(handle).has(doc);
+}
+
+export function liveAfter(handle: u32, doc: u32): u32 {
+  return changetype<Live>(handle).after(doc);
 }
 
 export function liveLimit(handle: u32): u32 {

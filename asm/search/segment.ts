@@ -39,7 +39,8 @@ export class Segment extends Pages {
   dictionary: Dictionary;
   columnCount: u32;
   vectorFieldCount: u32;
-  padding: u32;
+  /** The removed documents whose vectors are still in use (`lenders.ts`). Null reads as empty. */
+  lenders: Live;
 
   /** The next document number. */
   limit: u32;
@@ -121,8 +122,7 @@ export class Segment extends Pages {
   publish(doc: u32, length: u32, norm: u32): void {
     setWord(this.lengths, doc, length);
     setWord(this.norms, doc, norm);
-    setBit(this.live.bits, doc);
-    this.live.count++;
+    this.live.add(doc);
     this.live.totalLength += length;
     this.live.totalSize += this.sizeOf(doc);
     this.totalSize += this.sizeOf(doc);
@@ -177,6 +177,7 @@ export function segmentFree(handle: u32): void {
   }
   segment.freePages();
   liveRelease(changetype<u32>(segment.live));
+  liveRelease(changetype<u32>(segment.lenders));
   free(handle);
 }
 
@@ -187,8 +188,7 @@ export function documentRemove(handle: u32, doc: u32): void {
   const length = segment.lengthOf(doc);
   const size = segment.sizeOf(doc);
   const live = segment.live = segment.live.toChange(segment.limit);
-  clearBit(live.bits, doc);
-  live.count--;
+  live.remove(doc);
   live.totalLength -= length;
   live.totalSize -= size;
 }

@@ -6,17 +6,22 @@ import { Segment } from "../segment";
 import { WINDOW_SHIFT } from "../window";
 import { Merge, SUMMARY, VALUES } from "./state";
 
-/** Moves `position` to the next live document, and returns its segment. Null at the end of the step. */
+/** Moves `position` to the next document that is kept, and returns its segment. Null at the end of the step. */
 function nextSource(merge: Merge): Segment {
   if (effort >= STEP_EFFORT || !hasMore(merge)) return changetype<Segment>(0);
   merge.writtenCount++;
-  while (!merge.input(merge.inputIndex).live.has(++merge.position)) {
+  while (!merge.input(merge.inputIndex).kept.has(++merge.position)) {
     addEffort(1);
     if (merge.position < merge.input(merge.inputIndex).live.limit) continue;
     merge.inputIndex++;
     merge.position = 0;
   }
   return merge.input(merge.inputIndex).segment;
+}
+
+/** Whether that document is live. Of a lender, only the key and the vectors are kept. */
+function isLive(merge: Merge): bool {
+  return merge.input(merge.inputIndex).live.has(merge.position);
 }
 
 function hasMore(merge: Merge): bool {
@@ -45,7 +50,7 @@ function mergeWords(merge: Merge, offset: u32): bool {
   resetEffort();
   if (merge.writtenCount == 0) store<u32>(changetype<u32>(merge.output) + offset, begin<u32>(merge, 0));
   for (let source = nextSource(merge); source; source = nextSource(merge)) {
-    add<u32>(merge, source.word(load<u32>(changetype<u32>(source) + offset), merge.position));
+    add<u32>(merge, isLive(merge) ? source.word(load<u32>(changetype<u32>(source) + offset), merge.position) : 0);
   }
   if (hasMore(merge)) return true;
   merge.output.documentBytes += merge.endPart();
@@ -98,7 +103,7 @@ export function mergeColumn(handle: u32, index: u32): bool {
     widenZone(zones.data, 0, ABSENT);
   }
   for (let source = nextSource(merge); source; source = nextSource(merge)) {
-    let cell = source.column(index).cell(source, merge.position);
+    let cell = isLive(merge) ? source.column(index).cell(source, merge.position) : ABSENT;
     const box = boxOf(source, cell);
     if (box != 0) {
       cell = ABSENT | copyBox(merge, box);

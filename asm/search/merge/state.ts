@@ -1,6 +1,6 @@
 /**
  * A merge writes the live documents of some segments, in their order, as one sealed segment.
- * The host calls the steps of `documents.ts`, `terms.ts` and `vectors.ts` in turn, and then
+ * The host calls the steps of `lenders.ts`, `documents.ts`, `terms.ts` and `vectors.ts` in turn, and then
  * those here. A merge holds no address in a page between steps. It owns all its memory, so
  * that it can be freed after any step has thrown.
  */
@@ -16,19 +16,44 @@ import { documentRemove, Segment } from "../segment";
 import { TermReader } from "../terms";
 import { bitmapBytes } from "../window";
 
+/** The live document to which a lender gives its nodes. */
+@unmanaged
+export class Borrower {
+  input: Input;
+  doc: u32;
+}
+
 @unmanaged
 export class Input extends TermReader {
   /** The documents that were live when the merge began. */
   live: Live;
-  /** For each 64 documents, the new number of the first live one. */
+  /** The lenders (`../lenders.ts`) at that time. */
+  lenders: Live;
+  /** The documents that get a new number: the live ones, and the lenders whose borrower is in no input. */
+  kept: Live;
+  /** A `Borrower` for each document, which is set for the other lenders; 0 if there are none. */
+  borrowers: u32;
+  /** For each 64 documents, the new number of the first that is kept. */
   ranks: u32;
   /** Whether its current term is the one being written. */
   hasTerm: u32;
 
-  /** The new number of a live document. */
+  /** The new number of a document that is kept. */
   @inline renumber(doc: u32): u32 {
-    const before = load<u64>(this.live.bits + (doc >> 6 << 3)) & (<u64>1 << doc) - 1;
+    const before = load<u64>(this.kept.bits + (doc >> 6 << 3)) & (<u64>1 << doc) - 1;
     return wordAt(this.ranks, doc >> 6) + <u32>popcnt(before);
+  }
+
+  @inline borrowerOf(lender: u32): Borrower {
+    return changetype<Borrower>(this.borrowers + lender * offsetof<Borrower>());
+  }
+
+  /** The document of the output that gets the nodes of this one, or 0. */
+  heirOf(doc: u32): u32 {
+    if (this.kept.has(doc)) return this.renumber(doc);
+    if (!this.lenders.has(doc)) return 0;
+    const borrower = this.borrowerOf(doc);
+    return borrower.input.renumber(borrower.doc);
   }
 }
 
@@ -174,15 +199,25 @@ export function mergeAdd(handle: u32, segment: u32): void {
   const input = merge.input(merge.inputCount++);
   input.segment = changetype<Segment>(segment);
   const live = input.live = changetype<Live>(liveHold(changetype<u32>(input.segment.live)));
-  const wordCount = bitmapBytes(live.limit) >> 3;
-  input.ranks = needed(allocZeroed(wordCount << 2));
-  for (let i: u32 = 0; i < wordCount; i++) {
-    setWord(input.ranks, i, output.limit);
-    output.limit += <u32>popcnt(load<u64>(live.bits + (i << 3)));
-  }
+  input.kept = changetype<Live>(liveHold(changetype<u32>(live)));
+  input.lenders = changetype<Live>(liveHold(changetype<u32>(input.segment.lenders)));
   output.totalLength += live.totalLength;
   output.totalSize += live.totalSize;
   output.scoreMax = max(output.scoreMax, input.segment.scoreMax);
+}
+
+/** Numbers the documents that are kept. */
+export function mergeNumbers(handle: u32): void {
+  const merge = changetype<Merge>(handle);
+  for (let index: u32 = 0; index < merge.inputCount; index++) {
+    const input = merge.input(index);
+    const wordCount = bitmapBytes(input.kept.limit) >> 3;
+    input.ranks = needed(allocZeroed(wordCount << 2));
+    for (let i: u32 = 0; i < wordCount; i++) {
+      setWord(input.ranks, i, merge.output.limit);
+      merge.output.limit += <u32>popcnt(load<u64>(input.kept.bits + (i << 3)));
+    }
+  }
 }
 
 /** Writes the last pages. The output can be read from now on. */
@@ -194,7 +229,7 @@ export function mergeSeal(handle: u32): void {
   output.publishAll();
 }
 
-/** Removes from the output what has been removed from the inputs meanwhile. True while there is more. */
+/** Removes from the output what is not live in the inputs any more. True while there is more. */
 export function mergeRemovals(handle: u32): bool {
   const merge = changetype<Merge>(handle);
   const output = merge.output;
@@ -204,7 +239,7 @@ export function mergeRemovals(handle: u32): bool {
     if (effort >= STEP_EFFORT && merge.writtenCount == 0) return true;
     const input = merge.input(merge.inputIndex);
     const at = merge.position >> 3;
-    const removed = load<u64>(input.live.bits + at) & ~load<u64>(input.segment.live.bits + at);
+    const removed = load<u64>(input.kept.bits + at) & ~load<u64>(input.segment.live.bits + at);
     for (let rest = removed; rest != 0; rest &= rest - 1) {
       const doc = input.renumber(merge.position + <u32>ctz(rest));
       if (output.live.has(doc)) documentRemove(changetype<u32>(output), doc);
@@ -224,6 +259,9 @@ export function mergeFree(handle: u32): void {
   for (let i: u32 = 0; i < merge.inputCount; i++) {
     const input = merge.input(i);
     liveRelease(changetype<u32>(input.live));
+    liveRelease(changetype<u32>(input.lenders));
+    liveRelease(changetype<u32>(input.kept));
+    free(input.borrowers);
     free(input.ranks);
     free(input.buffer);
   }

@@ -81,11 +81,12 @@ function copyBlock(merge: Merge, input: Input, term: Term, index: u32): void {
   }
   const cursor = sharedCursor;
   const positions = merge.stream(POSITIONS);
+  const docs = load<u16>(input.text) == KEY_NAMESPACE ? input.kept : input.live;
   cursor.open(input.segment, term);
   cursor.load(index);
   for (let at: u32 = 0; at < cursor.count; at++) {
     const doc = cursor.doc(at);
-    if (!input.live.has(doc)) continue;
+    if (!docs.has(doc)) continue;
     const bytes = cursor.positionCountAt(at) << 2;
     if (bytes > positions.length) positions.zero(bytes);
     addEffort(POSTING_EFFORT + bytes);

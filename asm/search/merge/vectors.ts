@@ -24,8 +24,7 @@ export function mergeGraph(handle: u32, builderHandle: u32, inputIndex: u32, sou
     if (effort >= STEP_EFFORT) return true;
     const number = merge.position++;
     const node = nodeAt(source, number);
-    const doc = input.live.has(node.item) ? input.renumber(node.item) : 0;
-    needed(<u32>addUnlinked(builder, doc, node.level, vectorOf(source, node)));
+    needed(<u32>addUnlinked(builder, input.heirOf(node.item), node.level, vectorOf(source, node)));
     for (let layer: u32 = 0; layer <= node.level; layer++) {
       copyLinks(linksOf(builder, number, layer), linksOf(source, number, layer));
     }
@@ -39,7 +38,7 @@ export function mergeGraph(handle: u32, builderHandle: u32, inputIndex: u32, sou
   return false;
 }
 
-/** Inserts the vectors of an input's live documents. */
+/** Inserts the vectors of an input's live documents and lenders. */
 export function mergeCodes(handle: u32, builder: u32, inputIndex: u32, sourceHandle: u32): bool {
   const merge = changetype<Merge>(handle);
   const source = changetype<Field>(sourceHandle);
@@ -47,8 +46,9 @@ export function mergeCodes(handle: u32, builder: u32, inputIndex: u32, sourceHan
   for (resetEffort(); merge.position < source.count; addEffort(4)) {
     if (effort >= STEP_EFFORT) return true;
     const node = nodeAt(source, merge.position++);
-    if (!input.live.has(node.item)) continue;
-    needed(<u32>addCode(changetype<Field>(builder), input.renumber(node.item), vectorOf(source, node)));
+    const heir = input.heirOf(node.item);
+    if (heir == 0) continue;
+    needed(<u32>addCode(changetype<Field>(builder), heir, vectorOf(source, node)));
     addEffort(vectorsInsertionEffort(builder, changetype<Field>(builder).efConstruction));
   }
   merge.endPart();

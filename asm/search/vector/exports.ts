@@ -4,6 +4,7 @@ export {
   vectorsCount,
   vectorsDocumentCount,
   vectorsFree,
+  vectorsHas,
   vectorsInput,
   vectorsInsertionEffort,
   vectorsNew,

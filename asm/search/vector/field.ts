@@ -1,4 +1,5 @@
 /** Creates and frees a field's index, and adds the vectors of documents. */
+import { bytesEqual } from "../../base/bytes";
 import { alloc, free, resize, usableSize } from "../../base/memory";
 import { graphAdd, graphRemove } from "../../structures/hnsw/graph";
 import {
@@ -177,11 +178,29 @@ export function addCode(field: Field, id: u32, code: u32): bool {
   return true;
 }
 
-/** `addCode` for the vector in the input. */
-export function vectorsPut(index: u32, id: u32): bool {
-  const field = changetype<Field>(index);
+/** Returns the address of the code of the vector in the input. */
+function encodeInput(field: Field): u32 {
   const vector = scratchAt(field, VECTOR);
   widen(field.component, field.components, scratchAt(field, INPUT), vector);
   encode(field, vector, scratchAt(field, CODE));
-  return addCode(field, id, scratchAt(field, CODE));
+  return scratchAt(field, CODE);
+}
+
+/** `addCode` for the vector in the input. */
+export function vectorsPut(index: u32, id: u32): bool {
+  const field = changetype<Field>(index);
+  return addCode(field, id, encodeInput(field));
+}
+
+/** Whether a document has `count` nodes, and unless that is 0, one with the code of the vector in the input. */
+export function vectorsHas(index: u32, id: u32, count: u32): bool {
+  const field = changetype<Field>(index);
+  let number = firstNode(field, id);
+  if (count == 0 || number == NO_NODE) return count == 0 && number == NO_NODE;
+  const code = encodeInput(field);
+  let isFound = false;
+  for (; number != NO_NODE; number = load<u32>(nextSlot(field, number)), count--) {
+    isFound = isFound || bytesEqual(codeOf(field, number), code, field.vectorBytes);
+  }
+  return isFound && count == 0;
 }

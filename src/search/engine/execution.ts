@@ -17,6 +17,7 @@ import type {
 import type { Work } from "../../base/work.ts";
 import {
   checkNeighborCount,
+  type DocumentSet,
   type Neighbor,
   VectorSearch,
 } from "../vector/mod.ts";
@@ -29,6 +30,7 @@ import type {
   SearchResult,
 } from "./interfaces.ts";
 import { BOUND_COUNT } from "./layout.ts";
+import { PartFilter } from "./lenders.ts";
 import { type Match, Pass, type PassOptions } from "./pass.ts";
 import type { PlanContext, PlanNode } from "./planner.ts";
 import type { View } from "./view.ts";
@@ -261,24 +263,34 @@ export class Execution implements PlanContext {
     const { parts, store } = this.view;
     const at = store.layout.vectorIndexOf(knn.field);
     const search = this.#vectorSearch(knn, knn.k, Infinity);
-    const pass = root.kind === "all"
+    const matches = root.kind === "all"
       ? undefined
-      : yield* this.#begin(root, { limit: 0 });
-    for (const part of parts) {
-      const filter = pass && (yield* pass.filterOf(part));
-      const codes = part.segment.vectors[at];
-      yield* search.addNearest(codes, part.firstId, knn, filter);
+      : yield* this.#matchesByPart(root);
+    for (const [index, { segment, firstId }] of parts.entries()) {
+      const filter = matches && new PartFilter(this.view, matches, index);
+      yield* search.addNearest(segment.vectors[at], firstId, knn, filter);
       yield;
     }
-    if (pass !== undefined) this.#end(pass);
     const neighbors = search.nearest();
     this.#keepDistances(knn, neighbors);
     return neighbors;
   }
 
+  *#matchesByPart(node: QueryNode): Work<DocumentSet[]> {
+    const pass = yield* this.#begin(node, { limit: 0 });
+    const matches: DocumentSet[] = [];
+    for (const part of this.view.parts) {
+      matches.push(yield* pass.matchesIn(part));
+      yield;
+    }
+    this.#end(pass);
+    return matches;
+  }
+
   #vectorSearch(query: VectorQuery, k: number, radius: number): VectorSearch {
     return new VectorSearch(query, k, radius, {
       inSteps: (read) => this.view.store.pool.inSteps(read),
+      ownerOf: (id) => this.view.ownerOf(id),
       vectorsOf: (id) => {
         const key = this.#visibleKeyOf(id);
         return key === undefined

@@ -10,7 +10,7 @@ export const GRAPH_VECTORS_MIN = 256;
 /** A graph with fewer live documents is built again instead of being repaired. */
 const REUSED_LIVE_SHARE_MIN = 1 / 2;
 
-/** The inputs must have a live document. If it throws or is ended early, nothing has changed. */
+/** The inputs must have a live document or a lender. If it throws or is ended early, nothing has changed. */
 export function* merge(store: Store, inputs: readonly Segment[]): Work<void> {
   const { x, pool, layout } = store;
   const bytes = inputs.reduce((sum, input) => sum + input.bytes, 0);
@@ -23,6 +23,8 @@ export function* merge(store: Store, inputs: readonly Segment[]): Work<void> {
       x.mergeAdd(handle, input.handle);
     }
     yield;
+    while (x.mergeBorrowers(handle, store.handle)) yield;
+    x.mergeNumbers(handle);
     for (const step of [x.mergeLengths, x.mergeNorms, x.mergeKeys]) {
       while (step(handle)) yield;
     }
@@ -37,6 +39,7 @@ export function* merge(store: Store, inputs: readonly Segment[]): Work<void> {
     x.mergeSeal(handle);
     output.openVectors();
     while (x.mergeRemovals(handle)) yield;
+    x.mergeLenders(handle);
     output.file?.complete();
     store.replace(inputs, output.hold());
   } finally {
@@ -56,7 +59,7 @@ function* mergeVectors(
   const sources = inputs.map(({ vectors }) => vectors[at]);
   const [largest] = sources.filter(({ isLinked }, index) =>
     isLinked &&
-    inputs[index].liveCount >= inputs[index].count * REUSED_LIVE_SHARE_MIN
+    inputs[index].keptCount >= inputs[index].count * REUSED_LIVE_SHARE_MIN
   ).sort((a, b) => b.count - a.count) as (Codes | undefined)[];
   const count = sources.reduce((sum, source) => sum + source.count, 0);
   // Sealing does not yield, so it leaves the graph to a later merge.

@@ -21,14 +21,17 @@ const INPUTS_MAX = 32;
 const DOCUMENTS_MAX = 1 << 21;
 /** A segment is rewritten when more of it is garbage. */
 export const GARBAGE_SHARE_MAX = 1 / 3;
+/** Under light writes, a segment with more lenders is merged with all later ones, which have the borrowers. */
+const LENDER_SHARE_MAX = 1 / 4;
 /** Smaller segments count as this large, because each costs every query a lookup. */
 const FLOOR_BYTES = 16 * 1024;
 
-/** A sealed segment. The sizes are those of its live documents. */
+/** A sealed segment. The sizes are those of its live documents and lenders. */
 export interface Candidate {
   readonly isMerging: boolean;
   readonly bytes: number;
   readonly documentCount: number;
+  readonly lenderCount: number;
   /** The memory to build its largest vector field. */
   readonly vectorBytes: number;
   readonly garbageShare: number;
@@ -69,7 +72,16 @@ export function* dueRuns(
         vectorBytes + next.vectorBytes > limits.vectorBytes ||
         documentCount + next.documentCount > DOCUMENTS_MAX);
       if (isFull) growth = Math.min(growth, FULL_GROWTH);
-      if (bytes >= largestBytes * growth) run = { start, end, vectorBytes };
+      // The borrowers may also be in the mutable segment, which the merge would not help.
+      const returnedCount = Math.min(
+        first.lenderCount,
+        documentCount - first.documentCount,
+      );
+      const endsLoans = pressure === "light" && next === undefined &&
+        returnedCount > first.documentCount * LENDER_SHARE_MAX;
+      if (bytes >= largestBytes * growth || endsLoans) {
+        run = { start, end, vectorBytes };
+      }
       if (next === undefined || next.isMerging || isFull) break;
       bytes += Math.max(next.bytes, FLOOR_BYTES);
       largestBytes = Math.max(largestBytes, next.bytes);

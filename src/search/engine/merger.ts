@@ -19,7 +19,7 @@ import type { Store } from "./store.ts";
 
 /** A mutable segment with less garbage than this is not sealed for it. */
 const GARBAGE_BYTES_MIN = 32 * 1024;
-/** Under light writes, a mutable segment is sealed so that this many vectors get a graph. */
+/** Under light writes, a mutable segment is sealed so that this many vectors get a graph, or can return to their documents. */
 const MUTABLE_VECTORS_MAX = 4 * GRAPH_VECTORS_MIN;
 /** While sealing fails, a mutable segment takes writes up to this multiple of its limit. */
 const OVERSIZE_MAX = 4;
@@ -48,13 +48,14 @@ function lacksGraph({ vectors }: Segment, countMin: number): boolean {
 }
 
 function candidateOf(segment: Segment): Candidate {
-  const { isMerging, garbageShare, liveCount, vectors } = segment;
+  const { isMerging, garbageShare, keptCount, lenderCount, vectors } = segment;
   const vectorBytes = Math.max(0, ...vectors.map((one) => one.mergedBytes));
   return {
     isMerging,
     bytes: segment.bytes * (1 - garbageShare),
-    documentCount: liveCount,
-    vectorBytes: vectorBytes * liveCount / segment.count,
+    documentCount: keptCount,
+    lenderCount,
+    vectorBytes: vectorBytes * keptCount / segment.count,
     garbageShare,
     lacksGraph: lacksGraph(segment, GRAPH_VECTORS_MIN),
   };
@@ -189,7 +190,9 @@ export class Merger {
         this.#owesGarbage &&
           mutable.garbageShare > pool.garbageBytes / pool.usedBytes ||
         pressure === "short" && mutable.garbageShare > 0 ||
-        pressure === "light" && lacksGraph(mutable, MUTABLE_VECTORS_MAX);
+        pressure === "light" &&
+          (lacksGraph(mutable, MUTABLE_VECTORS_MAX) ||
+            mutable.borrowerCount >= MUTABLE_VECTORS_MAX);
       if (isDue && retryTicks.seal === 0) {
         this.#attempt("seal", () => this.seal());
       }
@@ -221,7 +224,7 @@ export class Merger {
     const { pool, pool: { limits } } = this.#store;
     let [documentCount, bytes] = [0, 0];
     for (const input of inputs) {
-      documentCount += input.liveCount;
+      documentCount += input.keptCount;
       bytes += input.bytes - input.garbageBytes;
     }
     // A segment from before `maxmemory` was lowered must not block all small merges.

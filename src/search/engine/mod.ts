@@ -25,6 +25,7 @@ import type {
   Version,
 } from "./interfaces.ts";
 import { tagNamespace } from "./layout.ts";
+import { lenderFor } from "./lenders.ts";
 import type { Pressure } from "./merge_policy.ts";
 import { Merger } from "./merger.ts";
 import type { Pool } from "./pool.ts";
@@ -140,22 +141,28 @@ export class Index {
   /** Adds or replaces a document. If it throws, it has tried to remove the key. */
   put(key: string, document: AnalyzedDocument, digest?: number): void {
     const store = this.#store;
-    const wasPresent = this.remove(key);
+    store.pool.trim();
+    const live = store.find(key);
+    const lender = live && lenderFor(store, key, live, document);
+    const borrows = lender !== undefined;
+    if (live !== undefined) store.remove(key, live, lender === live);
     let effort = 0;
     try {
+      if (!borrows) store.removeLender(key);
+      if (live !== undefined) this.#merger.pay(REMOVAL_EFFORT);
       this.#merger.makeRoom();
       const bytesBefore = store.core.usedBytes;
       // Writes leave headroom in the module for queries and merges.
       store.x.memoryCap(CAP_DATA);
-      putDocument(store, key, document, digest);
+      putDocument(store, key, document, digest, borrows);
       effort = Math.max(0, store.core.usedBytes - bytesBefore) * BYTE_EFFORT;
     } catch (error) {
-      if (wasPresent) store.lossCount++;
+      if (live !== undefined) store.lossCount++;
       throw error;
     } finally {
       store.x.memoryCap(CAP_NONE);
     }
-    for (const { field, values } of document.vectors) {
+    for (const { field, values } of borrows ? [] : document.vectors) {
       const codes = store.mutable.vectors[store.layout.vectorIndexOf(field)];
       effort += values.length * codes.linkingEffort;
     }
@@ -164,10 +171,13 @@ export class Index {
 
   /** Returns whether the key was in the index. */
   remove(key: string): boolean {
-    this.#store.pool.trim();
-    const wasPresent = this.#store.remove(key);
-    if (wasPresent) this.#merger.pay(REMOVAL_EFFORT);
-    return wasPresent;
+    const store = this.#store;
+    store.pool.trim();
+    const live = store.find(key);
+    if (live !== undefined) store.remove(key, live, false);
+    store.removeLender(key);
+    if (live !== undefined) this.#merger.pay(REMOVAL_EFFORT);
+    return live !== undefined;
   }
 
   /** Removes a key whose update has failed. Queries that have begun would miss it, so they fail. */

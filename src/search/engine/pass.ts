@@ -16,7 +16,7 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import { type Field, omits } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
-import { Filter } from "../vector/mod.ts";
+import { DocumentSet } from "../vector/mod.ts";
 import type { Scorer } from "./interfaces.ts";
 import { type PlanContext, Planner, type PlanNode } from "./planner.ts";
 import { allocated, type Store } from "./store.ts";
@@ -99,14 +99,14 @@ export class Pass {
   }
 
   /** Evaluates just one part, and returns its matches. */
-  *filterOf(part: Part): Work<Filter> {
+  *matchesIn(part: Part): Work<DocumentSet> {
     const { core, x } = this.#store;
     const countBefore = this.matchCount;
     this.#enter(part);
     const at = x.queryMarks(this.#query) >>> 2;
     while (!this.#stepInPart()) yield;
     const words = core.u32.slice(at, at + Math.ceil(part.limit / 32));
-    return new Filter(words, this.matchCount - countBefore);
+    return new DocumentSet(words, this.matchCount - countBefore);
   }
 
   #enter({ segment, live, firstId }: Part): void {

@@ -12,10 +12,12 @@ export class Segment {
   handle = 0;
   /** In the order of `Layout.vectorFields`. */
   readonly vectors: Codes[] = [];
-  /** The file with the live set, if that has been saved and has not changed since. */
+  /** The file with the live set and the lenders, if they have been saved and have not changed since. */
   liveFile: PageFile | undefined = undefined;
   isMerging = false;
   isSealed = true;
+  /** The documents that were added to this mutable segment as borrowers. */
+  borrowerCount = 0;
   /** Its part of `Store.garbageBytes`. */
   garbageBytes = 0;
   readonly #pool: Pool;
@@ -93,6 +95,20 @@ export class Segment {
     return this.#x.liveCount(this.live);
   }
 
+  /** The current set of lenders (`asm/search/lenders.ts`), or 0. */
+  get lenders(): number {
+    return this.#x.segmentLenders(this.handle);
+  }
+
+  get lenderCount(): number {
+    return this.#x.liveCount(this.lenders);
+  }
+
+  /** The documents that are no garbage: the live ones and the lenders. */
+  get keptCount(): number {
+    return this.liveCount + this.lenderCount;
+  }
+
   /** The number of documents, removed ones included. */
   get count(): number {
     return this.#x.liveLimit(this.live) - 1;
@@ -103,8 +119,11 @@ export class Segment {
     return this.handle !== 0 && this.#x.liveHas(this.live, doc) !== 0;
   }
 
-  remove(doc: number): void {
-    this.#x.documentRemove(this.handle, doc);
+  /** Removes a live document, which may become a lender, or else a lender. */
+  remove(doc: number, lends = false): void {
+    if (lends) this.#x.lenderAdd(this.handle, doc);
+    else if (this.has(doc)) this.#x.documentRemove(this.handle, doc);
+    else this.#x.lenderRemove(this.handle, doc);
     this.liveFile?.close();
     this.liveFile = undefined;
   }
@@ -113,9 +132,15 @@ export class Segment {
   get garbageShare(): number {
     const { count, liveCount } = this;
     if (count === liveCount) return 0;
-    const size = Math.max(1, this.#x.segmentTotalSize(this.handle));
-    const liveShare = this.#x.liveTotalSize(this.live) / size;
-    return 1 - Math.min(liveShare, liveCount / count);
+    const x = this.#x;
+    const { handle, lenderCount } = this;
+    const size = x.segmentTotalSize(handle);
+    const byNumber = 1 - (liveCount + lenderCount) / count;
+    const bySize = size === 0 ? 0 : 1 - x.liveTotalSize(this.live) / size;
+    if (lenderCount === 0) return Math.max(byNumber, bySize);
+    // Of a lender, a merge drops only the postings and the cells.
+    const bytes = x.segmentPostingBytes(handle) + x.segmentColumnBytes(handle);
+    return byNumber + Math.max(0, bySize - byNumber) * bytes / this.bytes;
   }
 
   get vectorBytes(): number {

@@ -1,6 +1,6 @@
 /** The saved state of an index (docs/internals/formats/search-index.md). */
 
-import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import type { PageFile } from "../../base/page_file.ts";
 import {
   joinPieces,
@@ -56,15 +56,24 @@ function savedLive(core: SearchCore, live: number): Uint8Array {
   return core.view(core.x.liveSaved(live), core.x.liveSavedBytes(live));
 }
 
+/** The live set, and behind it the lenders if there are any. */
+function savedSets(
+  core: SearchCore,
+  { live, lenders }: Pick<Part, "live" | "lenders">,
+): Uint8Array {
+  if (core.x.liveCount(lenders) === 0) return savedLive(core, live);
+  return concatenated([savedLive(core, live), savedLive(core, lenders)]);
+}
+
 /** The state of an index whose documents are all sealed, for a checkpoint: it names their files. */
 export function checkpointState(store: Store): Pieces {
   const { core, x, pool } = store;
-  const sealed = store.segments.filter(({ liveCount }) => liveCount > 0);
+  const sealed = store.segments.filter(({ keptCount }) => keptCount > 0);
   for (const segment of sealed) {
     if (segment.liveCount === segment.count || segment.liveFile) continue;
     const file = pool.files!.create();
     try {
-      file.write(0, savedLive(core, segment.live));
+      file.write(0, savedSets(core, segment));
     } catch (error) {
       file.close();
       throw error;
@@ -87,7 +96,7 @@ export function snapshotState(store: Store): LazyPieces {
   const bodies = view.parts.map((part, at): LazyPieces => {
     const [pageCount, bytes] = entries[at];
     const byteCount = (pageCount + 1) * FRAME_HEAD_BYTES + bytes +
-      x.liveSavedBytes(part.live);
+      savedSets(core, part).length;
     return {
       byteCount,
       [Symbol.iterator]: () => padded(framesOf(core, view, part), byteCount),
@@ -101,14 +110,15 @@ export function snapshotState(store: Store): LazyPieces {
 function* framesOf(
   core: SearchCore,
   view: View,
-  { segment: { handle, file }, live }: Part,
+  part: Part,
 ): Generator<Uint8Array> {
   const { x } = core;
+  const { handle, file } = part.segment;
   let frame: Uint8Array;
   const take = (page: Uint8Array): void => void (frame = frameOf(core, page));
   for (let at = 0; view.parts.length > 0; at++) {
     if (at === x.pagesCount(handle)) {
-      return yield frameOf(core, savedLive(core, live));
+      return yield frameOf(core, savedSets(core, part));
     }
     if (file !== undefined) file.read(at, take);
     else take(core.view(x.pageAddress(handle, at), x.pageBytes(handle, at)));
@@ -179,9 +189,12 @@ function loadLive(
   segment: Segment,
   bytes: Uint8Array | undefined,
 ): boolean {
-  const saved = savedLive(core, segment.live);
-  if (bytes?.length !== saved.length) return false;
-  saved.set(bytes);
+  const length = core.x.liveSavedBytes(segment.live);
+  if (bytes?.length === 2 * length) {
+    const lenders = core.x.lendersToChange(segment.handle);
+    savedLive(core, lenders).set(bytes.subarray(length));
+  } else if (bytes?.length !== length) return false;
+  savedLive(core, segment.live).set(bytes.subarray(0, length));
   return core.x.liveCheck(segment.handle) !== 0;
 }
 

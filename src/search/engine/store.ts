@@ -159,22 +159,41 @@ export class Store {
     return undefined;
   }
 
-  /** Returns whether the key had a live document. If it throws, the key still has it. */
-  remove(key: string): boolean {
-    const found = this.find(key);
-    if (found === undefined) return false;
+  /** The lender (`asm/search/lenders.ts`) of a key. */
+  findLender(key: string): Version | undefined {
+    if (this.layout.vectorFields.length === 0) return undefined;
+    const length = this.write(KEYS, key);
+    for (const segment of this.segments) {
+      if (segment.lenderCount === 0) continue;
+      const { handle, lenders } = segment;
+      const doc = this.x.documentFind(handle, lenders, this.#input, length);
+      if (doc !== 0) return { segment, doc };
+    }
+    return undefined;
+  }
+
+  /** Removes the live document of a key, which may become its lender. If it throws, the key still has it. */
+  remove(key: string, live: Version, lends: boolean): void {
     for (const segment of this.#heldReplaced()) {
       const copy = this.find(key, [segment]);
       if (copy !== undefined) segment.remove(copy.doc);
     }
-    const { segment, doc } = found;
+    this.#removeVersion(live, lends);
+  }
+
+  /** Removes the lender of a key that has no live document, if there is one. */
+  removeLender(key: string): void {
+    const lender = this.findLender(key);
+    if (lender !== undefined) this.#removeVersion(lender, false);
+  }
+
+  #removeVersion({ segment, doc }: Version, lends: boolean): void {
     const wasDue = segment.garbageShare > GARBAGE_SHARE_MAX;
-    segment.remove(doc);
+    segment.remove(doc, lends);
     const { garbageShare } = segment;
     this.noteGarbage(segment, garbageShare);
     this.hasNewGarbage ||= segment.isSealed &&
-      (wasDue ? segment.liveCount === 0 : garbageShare > GARBAGE_SHARE_MAX);
-    return true;
+      (wasDue ? segment.keptCount === 0 : garbageShare > GARBAGE_SHARE_MAX);
   }
 
   /** Counts this share of a segment as garbage, in place of the one before. */
@@ -209,10 +228,10 @@ export class Store {
     }
   }
 
-  /** Drops the sealed segments that have no live document, except the inputs of merges. */
+  /** Drops the sealed segments that are all garbage, except the inputs of merges. */
   dropEmpty(): void {
     for (const segment of this.segments.slice(0, -1)) {
-      if (segment.liveCount === 0 && !segment.isMerging) {
+      if (segment.keptCount === 0 && !segment.isMerging) {
         this.replace([segment]);
       }
     }

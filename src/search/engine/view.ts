@@ -5,10 +5,11 @@ import { KEYS } from "./layout.ts";
 import type { Segment } from "./segment.ts";
 import type { Store } from "./store.ts";
 
-/** A segment, and those of its documents that were live. */
+/** A segment, and those of its documents that were live or lenders. */
 export interface Part {
   readonly segment: Segment;
   readonly live: number;
+  readonly lenders: number;
   readonly firstId: number;
   /** All its documents have lower numbers. */
   readonly limit: number;
@@ -26,9 +27,16 @@ export class View {
     let firstId = 0;
     for (const segment of store.segments) {
       const { live, liveCount } = segment;
-      if (liveCount === 0) continue;
+      if (liveCount === 0 && segment.lenderCount === 0) continue;
+      const lenders = x.liveHold(segment.lenders);
       const limit = x.liveLimit(x.liveHold(live));
-      this.parts.push({ segment: segment.hold(), live, firstId, limit });
+      this.parts.push({
+        segment: segment.hold(),
+        live,
+        lenders,
+        firstId,
+        limit,
+      });
       this.documentCount += liveCount;
       this.totalLength += x.liveTotalLength(live);
       firstId += limit;
@@ -37,20 +45,47 @@ export class View {
 
   /** It may be called again. */
   release(): void {
-    for (const { segment, live } of this.parts.splice(0)) {
+    for (const { segment, live, lenders } of this.parts.splice(0)) {
       this.store.x.liveRelease(live);
+      this.store.x.liveRelease(lenders);
       segment.release();
     }
   }
 
   partOf(id: number): Part {
+    return this.parts[this.partIndexOf(id)];
+  }
+
+  partIndexOf(id: number): number {
     let low = 0;
     for (let high = this.parts.length - 1; low < high;) {
       const middle = low + high + 1 >> 1;
       if (this.parts[middle].firstId <= id) low = middle;
       else high = middle - 1;
     }
-    return this.parts[low];
+    return low;
+  }
+
+  /** The live document that has the vectors of an id: itself, its borrower, or else 0. */
+  ownerOf(id: number): number {
+    const { parts, store, store: { x } } = this;
+    const at = this.partIndexOf(id);
+    const { segment: { handle }, live, lenders, firstId } = parts[at];
+    const doc = id - firstId;
+    if (x.liveHas(live, doc)) return id;
+    if (!x.liveHas(lenders, doc)) return 0;
+    for (let later = parts.length - 1; later > at; later--) {
+      const part = parts[later];
+      const found = x.documentFindSame(
+        store.handle,
+        handle,
+        doc,
+        part.segment.handle,
+        part.live,
+      );
+      if (found !== 0) return part.firstId + found;
+    }
+    return 0;
   }
 
   versionOf(id: number): Version {

@@ -65,12 +65,13 @@ class TokenBatch {
   }
 }
 
-/** Adds a document for a key that has none. If it throws, the key still has none. */
+/** Adds a document for a key that has none. One that `borrows` gets no codes. If it throws, the key still has none. */
 export function putDocument(
   store: Store,
   key: string,
   document: AnalyzedDocument,
   digest: number | undefined,
+  borrows: boolean,
 ): void {
   const { x, mutable, layout: { digestColumn } } = store;
   let tokenCount = store.schema.fields.length;
@@ -89,11 +90,12 @@ export function putDocument(
     }
     for (const { field, values } of document.vectors) {
       const codes = mutable.vectors[store.layout.vectorIndexOf(field)];
-      for (const vector of values) codes.put(doc, vector);
+      if (!borrows) values.forEach((vector) => codes.put(doc, vector));
       putCopies(store, store.layout.valueColumns[field.position], values);
     }
     length = Math.min(length, DOCUMENT_LENGTH_MAX);
     allocated(x.putEnd(store.write(KEYS, key), length));
+    if (borrows) mutable.borrowerCount++;
   } catch (error) {
     x.putAbort();
     throw error;

@@ -130,6 +130,17 @@ export class Codes {
     if (!this.core.x.vectorsPut(this.pointer, id)) throw new OutOfMemory();
   }
 
+  /** Whether a document has just the codes of these vectors. O(n²) in their number. */
+  has(id: number, vectors: readonly Uint8Array[]): boolean {
+    const { x } = this.core;
+    if (vectors.length === 0) return x.vectorsHas(this.pointer, id, 0) !== 0;
+    this.#query = undefined;
+    return vectors.every((vector) => {
+      this.#input(vector);
+      return x.vectorsHas(this.pointer, id, vectors.length) !== 0;
+    });
+  }
+
   /** The exact distance of the nearest of some vectors. One that is no number is infinite. */
   distance(query: Uint8Array, vectors: readonly Uint8Array[]): number {
     this.#select(query);

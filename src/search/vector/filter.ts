@@ -1,5 +1,17 @@
-/** The documents of a segment that match the rest of a KNN query, as a bitmap. */
-export class Filter {
+/** Restricts a KNN query to the documents that match the rest of the query. */
+
+import type { Work } from "../../base/work.ts";
+
+/** The documents of a segment whose vectors may be in the result. */
+export interface Filter {
+  /** An estimate of their number, which is 0 only if there are none. */
+  readonly count: number;
+  has(doc: number): boolean;
+  list(): Work<Uint32Array>;
+}
+
+/** Some documents of a segment, as a bitmap. */
+export class DocumentSet {
   readonly #words: Uint32Array;
 
   constructor(words: Uint32Array, readonly count: number) {

@@ -1,7 +1,7 @@
 /** Indexes of vector fields: FLAT and HNSW (decision 0079). */
 
 export { Codes, componentBytes } from "./codes.ts";
-export { Filter } from "./filter.ts";
+export { DocumentSet, type Filter } from "./filter.ts";
 export {
   checkNeighborCount,
   type Neighbor,

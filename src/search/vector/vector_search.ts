@@ -18,6 +18,8 @@ export interface Neighbor {
 
 /** The index around a search. */
 export interface VectorSource {
+  /** The live document for which the codes of an id stand, or 0. */
+  ownerOf(id: number): number;
   /** Reads a document's vectors from its key; undefined if the query must skip the document. */
   vectorsOf(id: number): readonly Uint8Array[] | undefined;
   /** Runs a call that may fetch many pages, and may run it again. */
@@ -101,10 +103,10 @@ export class VectorSearch {
     knn: Knn,
     filter: Filter | undefined,
   ): Work<void> {
-    if (this.#k === 0 || filter?.count === 0) return;
+    if (this.#k === 0 || filter?.count === 0 || codes.count === 0) return;
     this.#enter(codes, firstId);
     if (!(yield* this.#traverseNearest(knn, filter))) {
-      yield* this.#scan(filter?.toArray());
+      yield* this.#scan(filter && (yield* filter.list()));
     }
   }
 
@@ -225,10 +227,11 @@ export class VectorSearch {
       if (rankedIds.has(id) || this.#traversedIds.has(id)) continue;
       if (filter?.has(id) === false) continue;
       rankedIds.add(id);
-      const vectors = this.#source.vectorsOf(this.#firstId + id);
+      const owner = this.#source.ownerOf(this.#firstId + id);
+      const vectors = owner === 0 ? undefined : this.#source.vectorsOf(owner);
       if (vectors?.length) {
         this.#offer(
-          this.#firstId + id,
+          owner,
           this.#codes.distance(this.#query, vectors),
         );
       }

@@ -11,7 +11,7 @@ const LIMITS = { segmentBytes: 200 * MIB, vectorBytes: 40 * MIB };
 
 const segmentOf = (bytes: number, vectorBytes = 0): Candidate => ({
   ...{ bytes, vectorBytes, documentCount: bytes / 1000, garbageShare: 0 },
-  ...{ isMerging: false, lacksGraph: false },
+  ...{ isMerging: false, lacksGraph: false, lenderCount: 0 },
 });
 
 /** Adds 2,000 segments and merges what is due after each. */
