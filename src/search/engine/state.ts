@@ -16,7 +16,9 @@ import type { Store } from "./store.ts";
 import { loadVersion1 } from "./version_1.ts";
 import { type Part, View } from "./view.ts";
 
-const STATE_VERSION = 2;
+const STATE_VERSION = 3;
+/** A state without lenders is written as this version, which earlier releases load. */
+const PLAIN_VERSION = 2;
 const FRAME_HEAD_BYTES = 8;
 const FILLER = new Uint8Array(32 * 1024);
 
@@ -47,9 +49,14 @@ function readFrame(
   return bytes && core.checksumOf([bytes]) === checksum ? bytes : undefined;
 }
 
-function headOf({ core, layout }: Store, entries: readonly Entry[]): Pieces {
+function headOf(
+  { core, layout, segments }: Store,
+  entries: readonly Entry[],
+): Pieces {
   const manifest = toBytes(JSON.stringify([layout.signature, ...entries]));
-  return [u32Bytes(0), u32Bytes(STATE_VERSION, true), frameOf(core, manifest)];
+  const hasLenders = segments.some(({ lenderCount }) => lenderCount > 0);
+  const version = hasLenders ? STATE_VERSION : PLAIN_VERSION;
+  return [u32Bytes(0), u32Bytes(version, true), frameOf(core, manifest)];
 }
 
 function savedLive(core: SearchCore, live: number): Uint8Array {
@@ -167,7 +174,8 @@ export function loadState(store: Store, reader: PieceReader): boolean {
   const { x, pool } = store;
   const [checksum, version] = [reader.u32(true), reader.u32(true)];
   if (version === 1) return loadVersion1(store, checksum, reader);
-  const entries = version === STATE_VERSION && entriesOf(store, reader);
+  const entries = (version === PLAIN_VERSION || version === STATE_VERSION) &&
+    entriesOf(store, reader);
   if (!entries) return false;
   for (const [pageCount, bytes, fileId, liveFileId] of entries) {
     const file = fileId === 0 ? pool.newFile(bytes) : pool.files?.open(fileId);

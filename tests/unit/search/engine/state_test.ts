@@ -32,17 +32,18 @@ const VERSION_1 = Deno.readFileSync(new URL("version_1.bin", import.meta.url));
 const emptyIndex = (core = newSearchCore()) =>
   new Index(poolOf(core), schema, vectorsOf);
 
-/** Two segments with blocks, tails, a graph and garbage. */
-function sample(core: SearchCore) {
+/** Two segments with blocks, tails, a graph and garbage, or in version 3 lenders. */
+function sample(core: SearchCore, version = 3) {
   const index = emptyIndex(core);
   for (const [at, [key, document]] of [...writes()].entries()) {
+    if (version < 3) index.remove(key);
     index.put(key, document);
     if (at === 400) settle(index);
   }
   return index;
 }
 
-/** Corrects the checksums of a state of either version. */
+/** Corrects the checksums of a state of any version. */
 function withChecksum(core: SearchCore, bytes: Uint8Array): Uint8Array {
   const view = new DataView(bytes.buffer);
   const sum = (at: number, end?: number) =>
@@ -65,12 +66,16 @@ Deno.test("a loaded index is saved as the same bytes", () => {
 });
 
 Deno.test("the format is frozen, so a change must raise STATE_VERSION", () => {
-  const index = sample(newSearchCore());
-  index.remove("k7");
-  const digest = createHash("sha1").update(save(index)).digest(
-    "hex",
-  );
-  assert.equal(digest, "e00fdfd899a88904958bf9721a37bd4e63840273");
+  const digests = [2, 3].map((version) => {
+    const index = sample(newSearchCore(), version);
+    index.remove("k7");
+    assert.equal(save(index)[4], version);
+    return createHash("sha1").update(save(index)).digest("hex");
+  });
+  assert.deepEqual(digests, [
+    "e00fdfd899a88904958bf9721a37bd4e63840273",
+    "1dade498ff206b832d4e8a7ad2bb83bdc87fe0fa",
+  ]);
 });
 
 Deno.test("a state that is cut, changed, newer or of another schema is refused and changes nothing", () => {
@@ -88,7 +93,7 @@ Deno.test("a state that is cut, changed, newer or of another schema is refused a
     }
   }
   assert.equal(load(index, [saved.with(999, saved[999] ^ 1)]), false);
-  assert.equal(load(index, [withChecksum(core, saved.with(4, 3))]), false);
+  assert.equal(load(index, [withChecksum(core, saved.with(4, 4))]), false);
   assert.equal(core.usedBytes, usedBytes);
   assert.deepEqual(save(index), saved);
   assert.equal(
@@ -99,7 +104,7 @@ Deno.test("a state that is cut, changed, newer or of another schema is refused a
   );
 });
 
-for (const version of [1, 2]) {
+for (const version of [1, 3]) {
   Deno.test(`a corrupt state of version ${version} with a valid checksum is refused, or gives an index that works`, () => {
     const core = newSearchCore();
     const original = sample(core);
