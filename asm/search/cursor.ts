@@ -5,6 +5,7 @@
 import { varintRead, varintValue } from "../lsm/varint";
 import { setWord, wordAt } from "./arrays";
 import { addEffort } from "./effort";
+import { unpackSums } from "./packed";
 import { Pages } from "./pages";
 import { Block, BLOCK_POSTINGS, COUNT_SHIFT, HAS_MASK, HAS_SURPLUS, Term, unpack } from "./postings";
 
@@ -21,6 +22,31 @@ export const sharedCursor = changetype<Cursor>(memory.data(CURSOR_BYTES, 8));
 @inline
 export function nextVarint(at: u32): u32 {
   return varintRead(at, u32.MAX_VALUE);
+}
+
+/** The bits that continue a varint, in eight bytes. */
+const CONTINUATIONS: u64 = 0x8080808080808080;
+/** The bits that are clear in the head of a *plain* posting: one byte, and neither surplus nor mask. */
+const NOT_PLAIN: u32 = 0x80 | HAS_SURPLUS | HAS_MASK;
+
+/** The address behind so many valid varints. */
+// @ts-ignore: decorator
+@inline
+function skipVarints(at: u32, count: u32): u32 {
+  let ends = ~load<u64>(at) & CONTINUATIONS;
+  for (; count > <u32>popcnt(ends); ends = ~load<u64>(at += 8) & CONTINUATIONS) count -= <u32>popcnt(ends);
+  // Each byte gets the number of ends up to it, and overflows into its top bit at the count.
+  const reached = ((ends >> 7) + (128 - count)) * 0x0101010101010101 & CONTINUATIONS;
+  return at + (<u32>ctz(reached) >> 3) + <u32>(count != 0);
+}
+
+/** One bit for each of 16 document numbers: whether it is below that of `docs`. */
+// @ts-ignore: decorator
+@inline
+function areBelow(at: u32, docs: v128): u32 {
+  const low = i16x8.narrow_i32x4_s(i32x4.gt_s(docs, v128.load(at)), i32x4.gt_s(docs, v128.load(at, 16)));
+  const high = i16x8.narrow_i32x4_s(i32x4.gt_s(docs, v128.load(at, 32)), i32x4.gt_s(docs, v128.load(at, 48)));
+  return i8x16.bitmask(i8x16.narrow_i16x8_s(low, high));
 }
 
 @unmanaged
@@ -76,20 +102,24 @@ export class Cursor {
   /** The first block that ends at `doc` or later, or else the tail. */
   blockOf(doc: u32): u32 {
     let low: u32 = 0;
-    let high = this.term.blockCount;
+    const term = this.term;
+    let high = term.blockCount;
     const near = this.index;
     if (near < high) {
       if (this.lastOf(near) < doc) {
         low = near + 1;
         if (this.lastOf(low) >= doc) return low;
       } else {
+        if (near == 0 || this.lastOf(near - 1) < doc) return near;
         high = near;
       }
     }
+    // Without branches, which the processor would mispredict.
     while (low < high) {
       const middle = low + high >> 1;
-      if (this.lastOf(middle) < doc) low = middle + 1;
-      else high = middle;
+      const isBefore = -<u32>(term.skip(middle).last < doc);
+      low += middle + 1 - low & isBefore;
+      high = middle + (high - middle & isBefore);
     }
     return low;
   }
@@ -109,22 +139,7 @@ export class Cursor {
     this.block = block;
     this.count = BLOCK_POSTINGS;
     this.hasStarts = false;
-    const docs = this.docs;
-    const gaps = block.gaps;
-    const width = <u32>block.gapWidth;
-    if (width > 14) {
-      for (let i: u32 = 0; i < BLOCK_POSTINGS; i++) setWord(docs, i, doc += unpack(gaps, width, i) + 1);
-      return;
-    }
-    // Four narrow gaps come with one load.
-    const mask = (<u32>1 << width) - 1;
-    for (let i: u32 = 0, bit: u32 = 0; i < BLOCK_POSTINGS << 2; i += 16, bit += width << 2) {
-      let word = load<u64>(gaps + (bit >> 3)) >> <u64>(bit & 7);
-      store<u32>(docs + i, doc += (<u32>word & mask) + 1);
-      store<u32>(docs + i, doc += (<u32>(word >>= width) & mask) + 1, 4);
-      store<u32>(docs + i, doc += (<u32>(word >>= width) & mask) + 1, 8);
-      store<u32>(docs + i, doc += (<u32>(word >> width) & mask) + 1, 12);
-    }
+    unpackSums(block.gaps, block.gapWidth, 1, doc, this.docs);
   }
 
   private loadTail(doc: u32): void {
@@ -132,11 +147,25 @@ export class Cursor {
     const end = this.term.tail + this.term.tailBytes;
     let count: u32 = 0;
     for (let at = this.term.tail; at < end; count++) {
-      at = nextVarint(at);
-      setWord(this.docs, count, doc += varintValue + 1);
+      const bytes = load<u32>(at);
+      if ((bytes & 0x8080) == 0x8080) {
+        at = nextVarint(at);
+        doc += varintValue + 1;
+      } else {
+        // Gaps of one byte and of two alternate unpredictably.
+        const isLong = bytes >> 7 & 1;
+        at += 1 + isLong;
+        doc += (bytes & 0x7f | bytes >> 1 & 0x3f80 & -isLong) + 1;
+      }
+      setWord(this.docs, count, doc);
       setWord(this.starts, count, at);
-      at = this.parse(count);
-      for (let left = this.positionCount; left != 0; at++) left -= <u32>(load<u8>(at) < 128);
+      const head = <u32>load<u8>(at++);
+      let positionCount = head >> COUNT_SHIFT;
+      if (head & NOT_PLAIN) {
+        at = this.parse(count);
+        positionCount = this.positionCount;
+      }
+      at = skipVarints(at, positionCount);
     }
     this.count = count;
   }
@@ -165,11 +194,11 @@ export class Cursor {
       if (doc > this.lastOf(this.term.blockCount)) return false;
       this.load(this.blockOf(doc));
     }
-    // Four at a time. The last posting is not below `doc`, so the words behind it do not matter.
+    // The last posting is not below `doc`, so the words behind it do not matter.
     let at: u32 = this.doc(this.at) > doc ? 0 : this.at;
-    let found: u32 = 0;
-    for (; found == 0; at += 4) found = i32x4.bitmask(i32x4.ge_u(v128.load(this.docs + (at << 2)), i32x4.splat(doc)));
-    this.at = at - 4 + ctz(found);
+    let below: u32 = 0xffff;
+    for (; below == 0xffff; at += 16) below = areBelow(this.docs + (at << 2), i32x4.splat(doc));
+    this.at = at - 16 + ctz(~below);
     return true;
   }
 
@@ -188,8 +217,10 @@ export class Cursor {
   }
 
   @inline frequencyAt(posting: u32): u32 {
-    const count = max<u32>(this.positionCountAt(posting), 1);
     const block = this.block;
+    const head = block ? NOT_PLAIN : <u32>load<u8>(wordAt(this.starts, posting));
+    if ((head & NOT_PLAIN) == 0) return max<u32>(head >> COUNT_SHIFT, 1);
+    const count = max<u32>(this.positionCountAt(posting), 1);
     return count + (block ? unpack(block.surpluses, block.surplusWidth, posting) : this.surplus);
   }
 
@@ -215,13 +246,8 @@ export class Cursor {
   }
 
   findStarts(block: Block): void {
-    const starts = this.starts;
-    const counts = block.counts;
-    const width = <u32>block.countWidth;
-    const base = block.countBase;
-    let start: u32 = 0;
-    setWord(starts, 0, 0);
-    for (let i: u32 = 0; i < BLOCK_POSTINGS; i++) setWord(starts, i + 1, start += base + unpack(counts, width, i));
+    setWord(this.starts, 0, 0);
+    unpackSums(block.counts, block.countWidth, block.countBase, 0, this.starts + 4);
     this.hasStarts = true;
   }
 }

@@ -56,3 +56,4 @@ export {
   planTerm,
 } from "./query/plan";
 export * from "./query/run";
+export { wildcardScore } from "./query/bm25";

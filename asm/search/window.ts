@@ -93,25 +93,38 @@ export function windowOr(target: u32, source: u32): void {
 }
 
 /** The offsets that `windowList` has written, as words. */
-export const LISTED = <u32>memory.data(WINDOW + 1 << 2, 4);
+export const LISTED = <u32>memory.data(WINDOW << 2, 4);
+
+// @ts-ignore: decorator
+@inline
+function emptyBytes(at: u32): u64 {
+  return <u64>i8x16.bitmask(i8x16.eq(v128.load(at), i8x16.splat(0)));
+}
 
 /** Writes the offsets of the set bits to `LISTED`, and returns their end. */
 export function windowList(bits: u32): u32 {
   let end = LISTED;
-  for (let at: u32 = 0; at < WINDOW_BYTES; at += 8) {
-    let word = load<u64>(bits + at);
-    // Most words of a sparse window have no bit or one, and these take no branch.
-    do {
-      store<u32>(end, (at << 3) + <u32>ctz(word));
-      end += <u32>(word != 0) << 2;
-      word &= word - 1;
-    } while (word != 0);
+  for (let at: u32 = 0; at < WINDOW_BYTES; at += 64) {
+    // Most bytes of a sparse window have no bit, and the others mostly one.
+    const empty = emptyBytes(bits + at) | emptyBytes(bits + at + 16) << 16 |
+      emptyBytes(bits + at + 32) << 32 | emptyBytes(bits + at + 48) << 48;
+    for (let rest = ~empty; rest != 0; rest &= rest - 1) {
+      const index = at + <u32>ctz(rest);
+      let byte = <u32>load<u8>(bits + index);
+      do {
+        store<u32>(end, (index << 3) + ctz(byte));
+        end += 4;
+      } while ((byte &= byte - 1) != 0);
+    }
   }
   return end;
 }
 
 export function windowCount(bits: u32): u32 {
   let count: u64 = 0;
-  for (let at: u32 = 0; at < WINDOW_BYTES; at += 8) count += popcnt(load<u64>(bits + at));
+  for (let at: u32 = 0; at < WINDOW_BYTES; at += 32) {
+    count += popcnt(load<u64>(bits + at)) + popcnt(load<u64>(bits + at, 8)) +
+      (popcnt(load<u64>(bits + at, 16)) + popcnt(load<u64>(bits + at, 24)));
+  }
   return <u32>count;
 }

@@ -23,6 +23,7 @@ export class SearchCore {
   /** Views of the whole memory, replaced by any call that allocates. */
   u8!: Uint8Array<ArrayBuffer>;
   u32!: Uint32Array<ArrayBuffer>;
+  f32!: Float32Array<ArrayBuffer>;
   f64!: Float64Array<ArrayBuffer>;
   /** Answers the module's question whether the running query may return a document. */
   accepts: ((id: number) => boolean) | undefined = undefined;
@@ -66,6 +67,7 @@ export class SearchCore {
     const buffer = this.#memory.buffer as ArrayBuffer;
     this.u8 = new Uint8Array(buffer);
     this.u32 = new Uint32Array(buffer);
+    this.f32 = new Float32Array(buffer);
     this.f64 = new Float64Array(buffer);
   }
 

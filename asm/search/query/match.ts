@@ -128,13 +128,37 @@ function probeTerm(node: TermNode, base: u32, candidates: u32): bool {
   for (let at = LISTED; at < end; at += 4) {
     const offset = load<u32>(at);
     if (!cursor.seek(base + offset)) break;
-    if (node.fieldMask != u32.MAX_VALUE && (cursor.maskAt(cursor.at) & node.fieldMask) == 0) continue;
+    if (!node.isInFields(cursor.at)) continue;
     const isMatch = <u32>(cursor.doc(cursor.at) == base + offset);
     setBitIf(node.bits, offset, isMatch);
     any |= isMatch;
   }
   addEffort(32 + (end - LISTED));
   return any != 0;
+}
+
+/** Marks eight postings at a time while they fit in 64 bits. Returns the first posting for `markPostings`, which is below `end`. */
+// @ts-ignore: decorator
+@inline
+function markDense(cursor: Cursor, bits: u32, base: u32, end: u32): u32 {
+  const one: u64 = 1;
+  const start = cursor.at;
+  let at = start;
+  for (const count = cursor.count; at + 8 <= count; at += 8) {
+    const docs = cursor.docs + (at << 2);
+    const first = load<u32>(docs);
+    const last = load<u32>(docs, 28);
+    if (last >= end || last - first >= 64) break;
+    const marks = one << first | one << load<u32>(docs, 4) | one << load<u32>(docs, 8) | one << load<u32>(docs, 12) |
+      one << load<u32>(docs, 16) | one << load<u32>(docs, 20) | one << load<u32>(docs, 24) | one << last;
+    // Shifts wrap around, so the marks below the first belong to the next word.
+    const own = marks & -(one << first);
+    const word = bits + (first - base >> 6 << 3);
+    const next = bits + (last - base >> 6 << 3);
+    store<u64>(word, load<u64>(word) | own);
+    store<u64>(next, load<u64>(next) | marks ^ own);
+  }
+  return at - <u32>(at != start);
 }
 
 /**
@@ -146,7 +170,7 @@ function markPostings(cursor: Cursor, bits: u32, base: u32, end: u32, fieldMask:
   const count = cursor.count;
   const checksFields = fieldMask != u32.MAX_VALUE &&
     (!block || block.maskWidth != 0 || (block.maskBase & fieldMask) == 0);
-  let at = cursor.at;
+  let at = checksFields ? cursor.at : markDense(cursor, bits, base, end);
   // The word is kept in a register, because reading it back would stall on the last store.
   let wordIndex = cursor.doc(at) - base >> 6;
   let word = load<u64>(bits + (wordIndex << 3));

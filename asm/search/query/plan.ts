@@ -11,6 +11,7 @@ import { free } from "../../base/memory";
 import { allocZeroed, grown, wordAt } from "../arrays";
 import { PLAN_AND, PLAN_EXPANSION, PLAN_OR } from "../constants";
 import { Cursor, CURSOR_BYTES } from "../cursor";
+import { addEffort } from "../effort";
 import { Live } from "../live";
 import { version } from "../pages";
 import { Segment } from "../segment";
@@ -38,6 +39,8 @@ export class Node {
   weight: f64;
   /** An upper bound of the node's share of the scores in the current window. */
   bound: f64;
+  /** The product of the weights from the root down to here, if `strategy.ts` has visited the node. */
+  factor: f64;
   kind: u32;
   /** The matches in the current window. They are undefined unless `hasMatches`. */
   bits: u32;
@@ -55,6 +58,8 @@ export class Node {
   rarestChild: Node;
   nextRarest: Node;
   nextInQuery: Node;
+  /** The term that a child of the query's `intersection` amounts to. */
+  onlyTerm: TermNode;
 
   /** Whether the document at this offset in the window matches. */
   @inline has(offset: u32): bool {
@@ -77,6 +82,11 @@ export class TermNode extends Node {
 
   @inline get text(): u32 {
     return changetype<u32>(this.cursor) + CURSOR_BYTES;
+  }
+
+  /** Whether a loaded posting is in one of the node's fields. */
+  @inline isInFields(posting: u32): bool {
+    return this.fieldMask == u32.MAX_VALUE || (this.cursor.maskAt(posting) & this.fieldMask) != 0;
   }
 }
 
@@ -131,8 +141,8 @@ export class Query {
   lengthFactor: f64;
   /** One bit for each 64 documents of the window, set if any of them may have been scored. */
   scoredWords: u64;
-  /** The product of the weights from the root down to `singleTerm`. */
-  singleFactor: f64;
+  /** The intersection of terms that the query amounts to (`leapfrog.ts`), or null. */
+  intersection: Node;
   /** The one term that the query amounts to (`single_term.ts`), or null. */
   singleTerm: TermNode;
   /** The block of that term that begins at `position`, if it is known. */
@@ -151,6 +161,13 @@ export class Query {
   /** The memory was refused because one document has too many positions to compare. */
   hasTooManyPositions: bool;
   hits: TopK;
+
+  /** Makes a match a hit if it is among the best so far. */
+  @inline offer(doc: u32, score: f64): void {
+    if (score <= this.hits.threshold) return;
+    if (!this.hits.offer(this.segment, doc, this.firstId + doc, score)) this.isOutOfMemory = true;
+    addEffort(4);
+  }
 }
 
 /** A node of `bytes` bytes; 0 if out of memory. */

@@ -108,13 +108,18 @@ export function matchOrderedPair(query: Query, node: Node): bool {
     const offset = load<u32>(at);
     left.seek(query.base + offset);
     right.seek(query.base + offset);
-    const isMatch = <u32>(left.block && right.block
-      ? followsWithin(left, right, <u32>node.slop + 1)
-      : isWithinSlop(query, node, offset));
+    const isMatch = <u32>isPairWithinSlop(query, node, offset);
     setBitIf(node.bits, offset, isMatch);
     any |= isMatch;
   }
   return any != 0;
+}
+
+/** `isWithinSlop` for an ordered pair whose cursors are at the document. */
+export function isPairWithinSlop(query: Query, node: Node, offset: u32): bool {
+  const left = changetype<TermNode>(node.firstChild).cursor;
+  const right = changetype<TermNode>(node.lastChild).cursor;
+  return left.block && right.block ? followsWithin(left, right, <u32>node.slop + 1) : isWithinSlop(query, node, offset);
 }
 
 /** `hasOrderedSpan` for the current postings of two blocks, whose positions are read in place. */

@@ -8,11 +8,14 @@ import { needed, version } from "../pages";
 import { Segment } from "../segment";
 import { bitmapBytes, clearBit, nextBit, WINDOW, WINDOW_BYTES, windowCopy, windowCount, windowOr } from "../window";
 import { Workspace } from "../workspace";
+import { setAverageLength } from "./bm25";
 import { isAccepted } from "./host";
+import { collectIntersection } from "./leapfrog";
 import { matchNode } from "./match";
 import { bindNodes, freeNodes, Node, Query } from "./plan";
-import { clearSums, scoreWindow, setAverageLength, takeScore } from "./score";
-import { collectBlock, findSingleTerm } from "./single_term";
+import { clearSums, scoreWindow, takeScore } from "./score";
+import { collectBlock } from "./single_term";
+import { chooseStrategy } from "./strategy";
 import { Hit, TopK } from "./top_k";
 
 /** A step of a query without a limit ends when it has this many hits. */
@@ -85,21 +88,21 @@ export function queryStep(handle: u32, root: u32): u32 {
   query.root = changetype<Node>(root);
   if (query.version != version) {
     if (!bindNodes(query)) return SEARCH_OUT_OF_MEMORY;
-    findSingleTerm(query);
+    chooseStrategy(query);
   }
   if (isStepping) clearSums();
   isStepping = true;
   resetEffort();
   while (query.position < limit && effort < STEP_EFFORT && !query.isOutOfMemory) {
     if (query.hits.limit < 0 && query.hits.count >= BATCH_HITS) break;
-    if (query.singleTerm) {
-      collectBlock(query);
-      continue;
+    if (query.singleTerm) collectBlock(query);
+    else if (query.intersection) collectIntersection(query);
+    else {
+      query.base = query.position & ~(WINDOW - 1);
+      query.end = min(query.base + WINDOW, query.position + query.span);
+      if (matchWindow(query)) collectWindow(query);
+      query.position = min(query.end, limit);
     }
-    query.base = query.position & ~(WINDOW - 1);
-    query.end = min(query.base + WINDOW, query.position + query.span);
-    if (matchWindow(query)) collectWindow(query);
-    query.position = min(query.end, limit);
   }
   resetEffort();
   isStepping = false;
@@ -142,10 +145,8 @@ function collectWindow(query: Query): void {
       const offset = (at << 3) + <u32>ctz(word);
       const score = takeScore(query, offset, threshold);
       if (score <= threshold) continue;
-      const doc = query.base + offset;
-      if (!hits.offer(query.segment, doc, query.firstId + doc, score)) query.isOutOfMemory = true;
+      query.offer(query.base + offset, score);
       threshold = hits.threshold;
-      addEffort(4);
     }
   }
 }

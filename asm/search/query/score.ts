@@ -19,19 +19,11 @@ import {
   SCORER_TFIDF,
 } from "../constants";
 import { addEffort } from "../effort";
-import { SPARSITY_SCALE, Term } from "../postings";
 import { hasBit, LISTED, nextBit, WINDOW, windowAnd, windowAndNot, windowCount, windowList, windowOr } from "../window";
+import { blockBound, BOUND_MARGIN, leafScore, SINGLE_BOUND } from "./bm25";
+import { dropWeakMatches } from "./lone_terms";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
 import { distancePenalty } from "./proximity";
-
-/** The parameters of BM25, rounded to 32 bits as in RediSearch. */
-const K1: f64 = <f32>1.2;
-const K1_PLUS_1: f64 = <f32>2.2;
-const B: f64 = 0.75;
-const LEGACY_B: f64 = 0.5;
-
-/** Covers the rounding errors of a bound. */
-export const BOUND_MARGIN: f64 = 1 + 1e-9;
 
 /** Up to this many matches in a window, few of their lengths share a cache line. */
 const SPARSE_MATCHES: u32 = 256;
@@ -41,39 +33,6 @@ const SUMS = <u32>memory.data(WINDOW << 3, 8);
 
 export function clearSums(): void {
   memory.fill(SUMS, 0, WINDOW << 3);
-}
-
-/** The score of a leaf of weight 1. */
-// @ts-ignore: decorator
-@inline
-export function leafScore(query: Query, frequency: f64, doc: u32): f64 {
-  if (frequency > query.frequencyMax) frequency = query.frequencyMax;
-  if (query.scorer == SCORER_BM25STD) {
-    const length = <f64>query.segment.lengthOf(doc);
-    return frequency * K1_PLUS_1 / (frequency + K1 * (1 - B) + query.lengthFactor * length);
-  }
-  if (query.scorer != SCORER_BM25) return frequency;
-  return frequency / (frequency + K1 * (1 - LEGACY_B + LEGACY_B * query.averageLength));
-}
-
-export function setAverageLength(query: Query, length: f64): void {
-  query.averageLength = length;
-  query.lengthFactor = length == 0 ? 0 : K1 * B / length;
-}
-
-/** An upper bound of BM25STD's `leafScore` in a block or the tail. */
-export function blockBound(query: Query, term: Term, block: u32): f64 {
-  return frequencyBound(query, term, block, block == term.blockCount ? term.frequencyMax : term.skip(block).frequencyMax);
-}
-
-/** The same for the postings up to a frequency. */
-// @ts-ignore: decorator
-@inline
-export function frequencyBound(query: Query, term: Term, block: u32, frequency: u32): f64 {
-  const isTail = block == term.blockCount;
-  const sparsity = <f64>(isTail ? term.sparsityMin : term.skip(block).sparsityMin) / SPARSITY_SCALE;
-  const saturation = frequency == u16.MAX_VALUE ? 0 : K1 * (1 - B) / frequency;
-  return K1_PLUS_1 / (1 + saturation + query.lengthFactor * sparsity);
 }
 
 /** Sets and returns the bound of a node that has matches. */
@@ -87,7 +46,7 @@ function boundNode(query: Query, node: Node, factor: f64): f64 {
       bound = max(bound, factor * blockBound(query, cursor.term, block));
     }
   } else if (!node.firstChild) {
-    bound = factor * K1_PLUS_1 / (1 + K1 * (1 - B));
+    bound = factor * SINGLE_BOUND;
   } else if (node.kind != PLAN_NOT) {
     for (let child = node.firstChild; child; child = child.nextSibling) {
       if (child.hasMatches) bound += boundNode(query, child, factor);
@@ -110,7 +69,7 @@ export function scoreWindow(query: Query, threshold: f64): u64 {
     const scoreMax = query.segment.scoreMax;
     if (bound * scoreMax <= threshold) return 0;
     excess = bound - threshold / scoreMax;
-    if (!keepRequired(query.root, query.root.bits, excess)) return 0;
+    if (!keepRequired(query.root, query.root.bits, excess) || !dropWeakMatches(query)) return 0;
   }
   addScores(query, query.root, 1, excess);
   return query.scoredWords;

@@ -12,9 +12,8 @@
  * A query is compared with many codes, so its bytes are widened to i16 once: a *wide code*.
  */
 import { Graph } from "../../structures/hnsw/layout";
-import { CACHE_LINE_BYTES } from "../arrays";
 import { COSINE, dotProduct, IP, normalize, padded, sumOfLanes } from "./exact";
-import { codeOf, Field } from "./layout";
+import { Field } from "./layout";
 
 @unmanaged
 export class Code {
@@ -26,10 +25,12 @@ export class Code {
   squares: f64;
 }
 
-const HEADER_BYTES: u32 = <u32>offsetof<Code>();
+export const HEADER_BYTES: u32 = <u32>offsetof<Code>();
 /** Vectors of up to this many components are not quantized. */
-const SHORT_MAX: u32 = 32;
+export const SHORT_MAX: u32 = 32;
 const STEPS: f64 = 127;
+/** Adding 1.5 × 2^52 rounds a small number to an integer, which is then in the lowest bits. */
+const ROUNDER: f64 = 6755399441055744;
 /** More than the relative error of rounding to f32. */
 const ROUNDING: f64 = 1e-6;
 /** More than the relative error of a sum of products in f64. */
@@ -59,24 +60,28 @@ function narrow(dimension: u32, vector: u32, code: Code): f64 {
 function quantize(dimension: u32, vector: u32, code: Code): f64 {
   const end = vector + (padded(dimension) << 3);
   let sizes = f64x2.splat(0);
-  for (let at = vector; at < end; at += 16) {
+  let others = sizes;
+  for (let at = vector; at < end; at += 32) {
     sizes = f64x2.pmax(sizes, f64x2.abs(v128.load(at)));
+    others = f64x2.pmax(others, f64x2.abs(v128.load(at, 16)));
   }
+  sizes = f64x2.pmax(sizes, others);
   const greatest = Math.max(f64x2.extract_lane(sizes, 0), f64x2.extract_lane(sizes, 1));
   code.scale = <f32>(greatest / STEPS);
-  if (code.scale < f32.MIN_NORMAL_VALUE) return dotProduct(dimension, vector, vector);
+  if (code.scale < f32.MIN_NORMAL_VALUE) return dotProduct<f64, f64>(dimension, vector, vector);
   const scale = f64x2.splat(code.scale);
   const inverse = f64x2.splat(1 / <f64>code.scale);
+  const rounder = f64x2.splat(ROUNDER);
   let errors = f64x2.splat(0);
   let to = changetype<u32>(code) + HEADER_BYTES;
   for (let at = vector; at < end; at += 16, to += 2) {
     const values = v128.load(at);
-    const steps = f64x2.nearest(f64x2.mul(values, inverse));
+    const integers = f64x2.add(f64x2.mul(values, inverse), rounder);
+    const steps = f64x2.sub(integers, rounder);
     const error = f64x2.sub(values, f64x2.mul(steps, scale));
     errors = f64x2.add(errors, f64x2.mul(error, error));
-    const integers = i32x4.trunc_sat_f64x2_s_zero(steps);
     v128.store8_lane(to, integers, 0);
-    v128.store8_lane(to, integers, 4, 1);
+    v128.store8_lane(to, integers, 8, 1);
   }
   code.squares = quantizedProduct(dimension, code, code);
   return sumOfLanes(errors);
@@ -139,7 +144,7 @@ function wideProduct(dimension: u32, wide: Code, other: Code): f64 {
 
 // @ts-ignore: decorator
 @inline
-function scaledSum(sums: v128, one: Code, other: Code): f64 {
+export function scaledSum(sums: v128, one: Code, other: Code): f64 {
   const sum = i32x4.extract_lane(sums, 0) + i32x4.extract_lane(sums, 1) +
     (i32x4.extract_lane(sums, 2) + i32x4.extract_lane(sums, 3));
   return <f64>sum * (<f64>one.scale * <f64>other.scale);
@@ -166,6 +171,13 @@ function measure(field: Field, a: u32, b: u32, isWide: bool): f64 {
   const one = changetype<Code>(a);
   const other = changetype<Code>(b);
   const product = isWide ? wideProduct(dimension, one, other) : quantizedProduct(dimension, one, other);
+  return measureOf(field, one, other, product);
+}
+
+/** `measure` of two quantized codes with this inner product. */
+// @ts-ignore: decorator
+@inline
+export function measureOf(field: Field, one: Code, other: Code, product: f64): f64 {
   return field.metric == IP ? product : one.squares + other.squares - 2 * product;
 }
 
@@ -179,7 +191,7 @@ export function ownDistance(graph: Graph, a: u32, b: u32): f32 {
 
 // @ts-ignore: decorator
 @inline
-function orderOf(field: Field, measured: f64): f32 {
+export function orderOf(field: Field, measured: f64): f32 {
   const distance = <f32>(field.metric == IP ? -measured : measured);
   return distance < f32.MAX_VALUE ? distance : f32.MAX_VALUE;
 }
@@ -211,42 +223,26 @@ export function ownQueryDistance(graph: Graph, wide: u32, code: u32): f32 {
   return orderOf(field, measure(field, wide, code, true));
 }
 
-/** The processor's own prefetcher takes over in a longer code. */
-const PREFETCH_BYTES_MAX: u32 = 2048;
-/** Receives the bytes that `ownPrefetch` has loaded, so that no compiler drops the loads. */
-const SINK = memory.data(4, 4);
-
-/**
- * Brings the codes of some nodes into the cache. WASM has no prefetch instruction, so this
- * loads a byte of each cache line, and the misses overlap. Each 8 bytes of the batch hold
- * the u32 number of a node, and a u32 that is overwritten.
- */
-// @ts-ignore: decorator
-@global
-export function ownPrefetch(graph: Graph, batch: u32, end: u32): void {
-  for (let at = batch; at < end; at += 8) {
-    store<u32>(at, codeOf(changetype<Field>(graph), load<u32>(at)), 4);
-  }
-  const last = min(graph.vectorBytes, PREFETCH_BYTES_MAX) - 1;
-  let sum: u32 = 0;
-  for (let line: u32 = 0; line < last + CACHE_LINE_BYTES; line += CACHE_LINE_BYTES) {
-    const offset = min(line, last);
-    for (let at = batch; at < end; at += 8) sum += load<u8>(load<u32>(at, 4) + offset);
-  }
-  store<u32>(SINK, sum);
-}
-
 /**
  * A distance that the vectors of a wide code and a code have at least. With a `share` of 1
  * that is certain, by the Cauchy-Schwarz inequality. A smaller share assumes that only so
  * much of the codes' errors lies in the one direction that matters.
  */
 export function lowerBound(field: Field, a: u32, b: u32, share: f64): f32 {
-  const one = changetype<Code>(a);
-  const other = changetype<Code>(b);
+  return boundOf(field, changetype<Code>(a), changetype<Code>(b), measure(field, a, b, true), share);
+}
+
+/** `lowerBound` of codes whose `ownQueryDistance` is known. */
+export function lowerBoundAt(field: Field, a: u32, b: u32, distance: f32, share: f64): f32 {
+  const size = abs(distance);
+  if (size >= f32.MAX_VALUE || size < f32.MIN_NORMAL_VALUE || field.components <= SHORT_MAX) return lowerBound(field, a, b, share);
+  const least = <f64>distance - <f64>size * <f64>f32.EPSILON;
+  return boundOf(field, changetype<Code>(a), changetype<Code>(b), field.metric == IP ? -least : least, share);
+}
+
+function boundOf(field: Field, one: Code, other: Code, measured: f64, share: f64): f32 {
   const oneError = <f64>one.error;
   const otherError = <f64>other.error;
-  const measured = measure(field, a, b, true);
   const rounding = (one.squares + other.squares) * CANCELLATION;
   if (field.metric == IP) {
     const margin = oneError * Math.sqrt(other.squares) +

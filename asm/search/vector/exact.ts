@@ -4,7 +4,7 @@
  */
 
 /** Types of components and metrics. `src/search/vector/codes.ts` has the same order. */
-const FLOAT32: u32 = 0;
+export const FLOAT32: u32 = 0;
 const FLOAT64: u32 = 1;
 const FLOAT16: u32 = 2;
 const BFLOAT16: u32 = 3;
@@ -60,22 +60,31 @@ export function sumOfLanes(sums: v128): f64 {
   return f64x2.extract_lane(sums, 0) + f64x2.extract_lane(sums, 1);
 }
 
-export function dotProduct(dimension: u32, a: u32, b: u32): f64 {
+/** One of the two pairs of components at an address, as f64. */
+// @ts-ignore: decorator
+@inline
+function pairAt<T>(at: u32, isSecond: bool): v128 {
+  if (sizeof<T>() == 8) return isSecond ? v128.load(at, 16) : v128.load(at);
+  return f64x2.promote_low_f32x4(isSecond ? v128.load64_zero(at, 8) : v128.load64_zero(at));
+}
+
+/** The inner product of vectors of f32 or f64, which are padded to a multiple of four components. */
+export function dotProduct<A, B>(dimension: u32, a: u32, b: u32): f64 {
   let x = f64x2.splat(0);
   let y = f64x2.splat(0);
-  for (const end = a + (padded(dimension) << 3); a < end; a += 32, b += 32) {
-    x = f64x2.add(x, f64x2.mul(v128.load(a), v128.load(b)));
-    y = f64x2.add(y, f64x2.mul(v128.load(a, 16), v128.load(b, 16)));
+  for (const end = a + dimension * <u32>sizeof<A>(); a < end; a += 4 * sizeof<A>(), b += 4 * sizeof<B>()) {
+    x = f64x2.add(x, f64x2.mul(pairAt<A>(a, false), pairAt<B>(b, false)));
+    y = f64x2.add(y, f64x2.mul(pairAt<A>(a, true), pairAt<B>(b, true)));
   }
   return sumOfLanes(f64x2.add(x, y));
 }
 
-function squaredDistance(dimension: u32, a: u32, b: u32): f64 {
+function squaredDistance<B>(dimension: u32, a: u32, b: u32): f64 {
   let x = f64x2.splat(0);
   let y = f64x2.splat(0);
-  for (const end = a + (padded(dimension) << 3); a < end; a += 32, b += 32) {
-    const low = f64x2.sub(v128.load(a), v128.load(b));
-    const high = f64x2.sub(v128.load(a, 16), v128.load(b, 16));
+  for (const end = a + (dimension << 3); a < end; a += 32, b += 4 * sizeof<B>()) {
+    const low = f64x2.sub(v128.load(a), pairAt<B>(b, false));
+    const high = f64x2.sub(v128.load(a, 16), pairAt<B>(b, true));
     x = f64x2.add(x, f64x2.mul(low, low));
     y = f64x2.add(y, f64x2.mul(high, high));
   }
@@ -84,7 +93,7 @@ function squaredDistance(dimension: u32, a: u32, b: u32): f64 {
 
 /** Scales a vector to length 1. False for the zero vector, which stays. */
 export function normalize(dimension: u32, vector: u32): bool {
-  const length = Math.sqrt(dotProduct(dimension, vector, vector));
+  const length = Math.sqrt(dotProduct<f64, f64>(dimension, vector, vector));
   if (length == 0) return false;
   const factor = f64x2.splat(1 / length);
   for (let at = vector; at < vector + (dimension << 3); at += 16) {
@@ -95,12 +104,13 @@ export function normalize(dimension: u32, vector: u32): bool {
 
 /**
  * The distance as RediSearch defines it: the squared Euclidean distance, or 1 less the
- * inner product or the cosine. A zero vector is at a right angle to every vector.
+ * inner product or the cosine. A zero vector is at a right angle to every vector. The
+ * second vector has components of type B.
  */
-export function exactDistance(metric: u32, dimension: u32, a: u32, b: u32): f64 {
-  if (metric == L2) return squaredDistance(dimension, a, b);
-  const product = dotProduct(dimension, a, b);
+export function exactDistance<B>(metric: u32, dimension: u32, a: u32, b: u32): f64 {
+  if (metric == L2) return squaredDistance<B>(dimension, a, b);
+  const product = dotProduct<f64, B>(dimension, a, b);
   if (metric == IP) return 1 - product;
-  const lengths = Math.sqrt(dotProduct(dimension, a, a) * dotProduct(dimension, b, b));
+  const lengths = Math.sqrt(dotProduct<f64, f64>(dimension, a, a) * dotProduct<B, B>(dimension, b, b));
   return lengths == 0 ? 1 : Math.max(0, 1 - product / lengths);
 }

@@ -44,6 +44,8 @@ export class Field extends Graph {
   documentCount: u32;
   /** The array of a sealed field's nodes, with `1 << chunkBits` in a page. */
   nodes: u32;
+  /** The last traversal of a query follows no links from this many of its farthest candidates. */
+  spareCount: u32;
 }
 
 /** The nodes in a page of a sealed field, as a power of two. */

@@ -15,6 +15,8 @@ import {
 import {
   descend,
   foundAt,
+  foundDistance,
+  Search,
   searchBegin,
   searchEnd,
   searchLayer,
@@ -22,8 +24,10 @@ import {
   SEARCH_DONE,
 } from "../../structures/hnsw/search";
 import { touch } from "../arrays";
-import { encode, likelyShare, lowerBound, ownPrefetch, ownQueryWrite } from "./code";
-import { exactDistance, padded, widen } from "./exact";
+import { Segment } from "../segment";
+import { prefetchCodes } from "./batch";
+import { encode, likelyShare, lowerBound, lowerBoundAt, ownQueryWrite } from "./code";
+import { exactDistance, FLOAT32, padded, widen } from "./exact";
 import {
   CODE,
   codeOf,
@@ -51,9 +55,14 @@ export function vectorsQuery(index: u32): void {
 /** The exact distance of the vector in the input from the query. */
 export function vectorsDistance(index: u32): f64 {
   const field = changetype<Field>(index);
-  const vector = scratchAt(field, VECTOR);
-  widen(field.component, field.components, scratchAt(field, INPUT), vector);
-  return exactDistance(field.metric, field.components, scratchAt(field, QUERY), vector);
+  const input = scratchAt(field, INPUT);
+  const query = scratchAt(field, QUERY);
+  if (field.component == FLOAT32) {
+    for (let i = field.components; i & 3; i++) store<f32>(input + (i << 2), 0);
+    return exactDistance<f32>(field.metric, field.components, query, input);
+  }
+  widen(field.component, field.components, input, scratchAt(field, VECTOR));
+  return exactDistance<f64>(field.metric, field.components, query, scratchAt(field, VECTOR));
 }
 
 /** The number that all document IDs are below. */
@@ -81,7 +90,7 @@ function prefetch(field: Field, ids: u32, count: u32): void {
     if (number != NO_NODE) end += 8;
   }
   for (let at = BATCH; at < end; at += 8) touch(nextSlot(field, load<u32>(at)));
-  ownPrefetch(field, BATCH, end);
+  prefetchCodes(field, BATCH, end);
 }
 
 /**
@@ -123,24 +132,49 @@ export function vectorsScan(
   return foundCount;
 }
 
+/** Whether a node is one of the spare candidates of a traversal, which ends it. */
+// @ts-ignore: decorator
+@global
+export function ownIsOutsideBeam(search: Search, near: u64): bool {
+  const spareCount = changetype<Field>(search.graph).spareCount;
+  if (spareCount == 0 || search.foundCount < search.foundMax) return false;
+  let fartherCount: u32 = 0;
+  for (let i: u32 = 0; i < search.foundCount; i++) fartherCount += <u32>(load<u64>(search.found + (i << 3)) > near);
+  return fartherCount < spareCount;
+}
+
 /**
  * Searches a graph that is not empty for the `ef` codes nearest to the query. Writes a
  * candidate with a likely bound for each and returns their number; 0 when out of memory.
  */
-export function vectorsTraverse(index: u32, ef: u32, candidates: u32): u32 {
+export function vectorsTraverse(index: u32, ef: u32, spareCount: u32, candidates: u32): u32 {
   const field = changetype<Field>(index);
   const query = wideQueryAt(field);
+  field.spareCount = spareCount;
   const search = searchBegin(field, scratchAt(field, CODE), 0, ef);
   if (!search) return 0;
   searchLayer(search, 0, descend(search, 0));
   const count = searchRun(search) == SEARCH_DONE ? search.foundCount : 0;
   const share = likelyShare(field.components);
+  for (let i: u32 = 0; i < count; i++) touch(changetype<u32>(nodeAt(field, foundAt(search, i))));
   for (let i: u32 = 0; i < count; i++) {
     const number = foundAt(search, i);
-    const bound = lowerBound(field, query, codeOf(field, number), share);
+    const bound = lowerBoundAt(field, query, codeOf(field, number), foundDistance(search, i), share);
     heapPush(candidates, i, nearOf(bound, nodeAt(field, number).item));
   }
   searchEnd(search);
   sortCandidates(candidates, count);
+  prefetchKeys(changetype<Segment>(field.pages), candidates, min(count, BATCH_IDS));
   return count;
+}
+
+/** Brings into the cache what the host will read of the first candidates, unless that may fetch pages. */
+function prefetchKeys(segment: Segment, candidates: u32, count: u32): void {
+  if (!segment || !segment.isPinned) return;
+  const end = candidates + (count << 3);
+  for (let at = candidates; at < end; at += 8) {
+    touch(segment.item(segment.keys, load<u32>(at), 4));
+    touch(segment.item(segment.lengths, load<u32>(at), 4));
+  }
+  for (let at = candidates; at < end; at += 8) touch(segment.keyOf(load<u32>(at)));
 }

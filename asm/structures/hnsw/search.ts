@@ -78,7 +78,7 @@ const QUERY_OFFSET: u32 = <u32>offsetof<Search>() + 15 & ~15;
 /** Nodes to look from that there is room for at first. */
 const OPEN_MIN: u32 = 256;
 
-/** Links that `followAll` takes at a time, and a u64 for the node of each. */
+/** Links that `measureUnmarked` takes at a time, and a u64 for the node of each. */
 const BATCH_MAX: u32 = 64;
 const BATCH: u32 = <u32>memory.data(BATCH_MAX << 3, 8);
 
@@ -218,15 +218,24 @@ export function descend(search: Search, to: u32): u32 {
   const graph = search.graph;
   let here = graph.entry;
   let distance = distanceTo(search, here);
+  if (isDefined(ownMeasureBatch)) search.mark = marksClear(graph);
   for (let at = nodeAt(graph, here).level; at > to; at--) {
     for (let from = NO_NODE; from != here;) {
       from = here;
       const steps = linksOf(graph, from, at);
       const count = load<u32>(steps);
-      if (isDefined(ownPrefetch)) {
-        const fetched = min(count, BATCH_MAX);
-        for (let i: u32 = 0; i < fetched; i++) store<u32>(BATCH + (i << 3), linkAt(steps, i));
-        ownPrefetch(graph, BATCH, BATCH + (fetched << 3));
+      if (isDefined(ownMeasureBatch)) {
+        // A node that has been measured is no nearer than this one.
+        markNode(graph, here);
+        for (let next: u32 = 0; next < count; next += BATCH_MAX) {
+          for (let each = BATCH, end = measureUnmarked(search, steps, next); each < end; each += 8) {
+            const near = load<u64>(each);
+            if (nearDistance(near) >= distance) continue;
+            distance = nearDistance(near);
+            here = nearNode(near);
+          }
+        }
+        continue;
       }
       for (let i: u32 = 0; i < count; i++) {
         const number = linkAt(steps, i);
@@ -299,6 +308,7 @@ export function searchRun(search: Search): u32 {
     const open = search.open;
     const nearest = ~load<u64>(open);
     if (isFull(search) && nearest > load<u64>(search.found)) break;
+    if (isDefined(ownIsOutsideBeam)) if (ownIsOutsideBeam(search, nearest)) break;
     if (search.asks && search.effort-- == 0) break;
     const left = --search.openCount;
     if (left != 0) heapReplace(open, left, load<u64>(open + (left << 3)));
@@ -330,27 +340,39 @@ function follow(search: Search): bool {
 }
 
 /**
- * `follow` for a search that asks nothing. Marking, measuring and keeping are separate
- * loops, so that the first two have no branch that the processor would mispredict.
+ * Marks the nodes of up to BATCH_MAX links from `next` on. Writes those that had no mark to
+ * BATCH with their distances, and returns their end. Marking and measuring are separate
+ * loops, which have no branch that the processor would mispredict.
  */
+// @ts-ignore: decorator
+@inline
+function measureUnmarked(search: Search, links: u32, next: u32): u32 {
+  const marks = search.graph.marks;
+  const mark = search.mark;
+  let end = BATCH;
+  for (const last = min(load<u32>(links), next + BATCH_MAX); next < last; next++) {
+    const number = linkAt(links, next);
+    store<u32>(end, number);
+    end += <u32>(<u32>load<u8>(marks + number, 4) != mark) << 3;
+    store<u8>(marks + number, <u8>mark, 4);
+  }
+  if (isDefined(ownMeasureBatch)) {
+    ownMeasureBatch(search.graph, changetype<u32>(search) + QUERY_OFFSET, BATCH, end);
+    return end;
+  }
+  for (let at = BATCH; at < end; at += 8) {
+    const number = load<u32>(at);
+    store<u64>(at, nearOf(distanceTo(search, number), number));
+  }
+  return end;
+}
+
+/** `follow` for a search that asks nothing. */
 function followAll(search: Search): void {
   const links = search.links;
   const count = load<u32>(links);
-  const marks = search.graph.marks;
-  const mark = search.mark;
-  for (let next: u32 = 0; next < count;) {
-    let end = BATCH;
-    for (const last = min(count, next + BATCH_MAX); next < last; next++) {
-      const number = linkAt(links, next);
-      store<u32>(end, number);
-      end += <u32>(<u32>load<u8>(marks + number, 4) != mark) << 3;
-      store<u8>(marks + number, <u8>mark, 4);
-    }
-    if (isDefined(ownPrefetch)) ownPrefetch(search.graph, BATCH, end);
-    for (let at = BATCH; at < end; at += 8) {
-      const number = load<u32>(at);
-      store<u64>(at, nearOf(distanceTo(search, number), number));
-    }
+  for (let next: u32 = 0; next < count; next += BATCH_MAX) {
+    const end = measureUnmarked(search, links, next);
     for (let at = BATCH; at < end; at += 8) {
       const near = load<u64>(at);
       if (!isWorthKeeping(search, near)) continue;

@@ -12,12 +12,13 @@ export interface Entry {
   readonly position: number;
 }
 
+type RowEntry = Entry & { readonly row: Row };
 type Order = (a: Entry, b: Entry) => number;
 
 export function arranged(input: Rows, step: ArrangeStep, budget: Budget): Rows {
   const sorts = (step.keys.length > 0 || step.isCounted) && step.count > 0 &&
     !step.isSorted;
-  return sliced(sorts ? sorted(input, step, budget) : input, step);
+  return sorts ? sorted(input, step, budget) : sliced(input, step);
 }
 
 function sortValuesOf(row: Row, { keys }: ArrangeStep): Row["sortValues"] {
@@ -40,12 +41,13 @@ function* sliced(input: Rows, step: ArrangeStep): Rows {
   }
 }
 
-/** The first `offset + count` rows in order, selected by a bounded max-heap. */
+/** The rows from `offset` on of the first `offset + count`, which a bounded max-heap selects. */
 function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
   const order = orderOf(step.keys);
-  const heap = new PriorityQueue<Entry & { readonly row: Row }>((a, b) =>
-    order(b, a) < 0
-  );
+  const countMax = step.offset + step.count;
+  // A short input often arrives in order, and then needs no heap.
+  const run: RowEntry[] = [];
+  const heap = new PriorityQueue<RowEntry>((a, b) => order(b, a) < 0);
   let position = 0;
   for (const row of input) {
     if (row === undefined) {
@@ -54,7 +56,16 @@ function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
     }
     if (!step.isMerge) row.sortValues = sortValuesOf(row, step);
     const entry = { row, position: step.isReversed ? --position : position++ };
-    if (heap.length < step.offset + step.count) {
+    if (
+      heap.length === 0 && run.length < Math.min(countMax, ROWS_PER_PAUSE) &&
+      (run.length === 0 || order(run[run.length - 1], entry) < 0)
+    ) {
+      budget.hold(row.bytes);
+      run.push(entry);
+      continue;
+    }
+    while (run.length > 0) heap.push(run.pop()!);
+    if (heap.length < countMax) {
       budget.hold(row.bytes);
       heap.push(entry);
     } else if (order(entry, heap.first) < 0) {
@@ -63,15 +74,16 @@ function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
     }
   }
   const descending: Row[] = [];
+  while (run.length > 0) descending.push(run.pop()!.row);
   while (heap.length > 0) {
     descending.push(heap.pop().row);
-    if (heap.length % ROWS_PER_PAUSE === 1) yield;
+    if (descending.length % ROWS_PER_PAUSE === 0) yield;
   }
-  while (descending.length > 0) {
+  for (let count = 1; descending.length > 0; count++) {
     const row = descending.pop()!;
     budget.release(row.bytes);
-    yield row;
-    if (descending.length % ROWS_PER_PAUSE === 1) yield;
+    if (count > step.offset) yield row;
+    if (count % ROWS_PER_PAUSE === 0) yield;
   }
 }
 
@@ -81,6 +93,7 @@ export function orderOf(keys: readonly SortKey[]): Order {
     for (let i = 0; i < keys.length; i++) {
       const left = a.row.sortValues[i];
       const right = b.row.sortValues[i];
+      if (left === right) continue;
       const order = left === null || right === null
         ? Number(left === null) - Number(right === null)
         : compare(left, right) * (keys[i].isAscending ? 1 : -1);

@@ -6,6 +6,12 @@ import { QUERY_BYTES_MAX, queryTooLarge } from "./memory.ts";
 
 const ROW_BYTES = 280;
 const PROPERTY_BYTES = 32;
+const NO_VALUES: readonly Value[] = [];
+const NO_PROPERTIES: ReadonlyMap<string, Value> = new Map();
+
+function propertyBytes(name: string, value: Value): number {
+  return PROPERTY_BYTES + name.length + valueBytes(value);
+}
 
 /** A matching document or a group, with its properties. */
 export class Row {
@@ -13,7 +19,7 @@ export class Row {
   readonly key: string;
   score: number;
   /** The values by which it was last sorted; null for those that it lacks. */
-  sortValues: readonly Value[] = [];
+  sortValues: readonly Value[] = NO_VALUES;
   /** An estimate of its heap, which never decreases. */
   bytes: number;
   /** For a match of this node: whether its key, as it is now, passes the query. */
@@ -26,44 +32,50 @@ export class Row {
   payload: string | null = null;
   /** Of its score, or in an aggregation the terms by which it has matched. */
   explanation: Value = null;
-  readonly #properties = new Map<string, Value>();
+  #properties: Map<string, Value> | undefined;
 
-  constructor(key = "", score = 0) {
+  /** It takes over the map of its first properties. */
+  constructor(key = "", score = 0, properties?: Map<string, Value>) {
     this.key = key;
     this.score = score;
     this.bytes = ROW_BYTES + key.length;
+    this.#properties = properties;
+    if (properties === undefined) return;
+    for (const [name, value] of properties) {
+      this.bytes += propertyBytes(name, value);
+    }
   }
 
   /** In the order in which they were first set. */
   get properties(): ReadonlyMap<string, Value> {
-    return this.#properties;
+    return this.#properties ?? NO_PROPERTIES;
   }
 
   get(name: string): Value | undefined {
-    return this.#properties.get(name);
+    return this.#properties?.get(name);
   }
 
   /** Throws `SearchError` if the row alone exceeds the limit of a query. */
   set(name: string, value: Value, whole?: string): void {
-    this.bytes += PROPERTY_BYTES + name.length + valueBytes(value) +
+    this.bytes += propertyBytes(name, value) +
       (whole?.length ?? 0);
     if (this.bytes > QUERY_BYTES_MAX) throw queryTooLarge();
-    this.#properties.set(name, value);
+    (this.#properties ??= new Map()).set(name, value);
     if (whole === undefined) this.wholes?.delete(name);
     else (this.wholes ??= new Map()).set(name, whole);
   }
 
   /** Moves those of some properties that it has in front of the others. */
   putFirst(names: readonly string[]): void {
-    const all = new Map(this.#properties);
-    this.#properties.clear();
+    const all = this.properties;
+    this.#properties = new Map();
     for (const name of [...names, ...all.keys()]) {
       if (all.has(name)) this.#properties.set(name, all.get(name)!);
     }
   }
 
   delete(name: string): void {
-    this.#properties.delete(name);
+    this.#properties?.delete(name);
   }
 }
 

@@ -71,9 +71,14 @@ export class ExpiryQueue {
     index.put(key, documentOfTags([tagOf(dueMs)]));
   }
 
+  /** False only if no key has a time before `nowMs`. O(1). */
+  mayBeDue(nowMs: number): boolean {
+    return this.#earliestMs < nowMs;
+  }
+
   /** Visits the keys whose time is before `nowMs`. A key stays until it is `set`. */
   *eachDue(nowMs: number, visit: (key: string) => void): Work<void> {
-    if (this.#earliestMs >= nowMs) return;
+    if (!this.mayBeDue(nowMs)) return;
     const index = this.index!;
     yield* this.#findEarliest(index);
     const end = tagOf(nowMs);

@@ -46,7 +46,7 @@ export class Execution implements PlanContext {
   readonly #query: Query;
   readonly #options: MatchOptions;
   readonly #readVectors: KeyVectorReader;
-  readonly #passes = new Set<Pass>();
+  readonly #passes: Pass[] = [];
   readonly #ranges = new Map<VectorRangeNode | ShapeNode, readonly number[]>();
   /** By name, the distance of each id. */
   readonly #distances = new Map<string, Map<number, number>>();
@@ -71,7 +71,7 @@ export class Execution implements PlanContext {
   }
 
   close(): void {
-    for (const pass of this.#passes) this.#end(pass);
+    while (this.#passes.length > 0) this.#passes.pop()!.close();
     this.#listing = null;
   }
 
@@ -90,7 +90,7 @@ export class Execution implements PlanContext {
     let total = pass.matchCount;
     const hits: Hit[] = [];
     for (let match, count = 1; (match = pass.pop()) !== undefined; count++) {
-      const hit = this.#hitOf(match);
+      const hit = this.#hitOf(match.id, match.score);
       if (hit === undefined) total--;
       else hits.push(hit);
       if (count % STEP_HITS === 0 || this.view.store.pool.isPauseDue) yield;
@@ -130,7 +130,10 @@ export class Execution implements PlanContext {
     }
     while (this.#listing !== null) {
       const isComplete = this.#listing.step();
-      const hits = yield* this.#hitsOf(this.#listing.takeListed());
+      const hits = yield* this.#hitsOf(
+        this.#listing.takeListed(),
+        ({ score }) => score,
+      );
       if (isComplete) this.close();
       if (hits.length > 0 || isComplete) return hits;
       yield;
@@ -141,24 +144,40 @@ export class Execution implements PlanContext {
   *#nearestHits(knn: Knn): Work<Hit[]> {
     const neighbors = yield* this.#nearest(knn);
     const { scorer } = this.#options;
-    const scores = scorer &&
-      (yield* this.scoresOf(among(neighbors, this.#query.root), scorer));
+    const { root } = this.#query;
+    // The most common KNN query needs no pass for its scores.
+    const isWildcard = root.kind === "all" && scorer === "BM25STD";
+    const scores = scorer === undefined || isWildcard
+      ? undefined
+      : yield* this.scoresOf(among(neighbors, root), scorer);
     this.close();
     return yield* this.#hitsOf(
-      neighbors.map(({ id }) => ({ id, score: scores?.get(id) ?? 0 })),
+      neighbors,
+      ({ id }) => isWildcard ? this.#wildcardScore(id) : scores?.get(id) ?? 0,
+    );
+  }
+
+  #wildcardScore(id: number): number {
+    const { store: { x }, totalLength, documentCount } = this.view;
+    const { segment, doc } = this.view.versionOf(id);
+    return x.wildcardScore(
+      segment.handle,
+      doc,
+      this.#query.root.weight,
+      totalLength / documentCount,
     );
   }
 
   *#begin(node: PlanNode, options: PassOptions): Work<Pass> {
     const pass = new Pass(this.view, options);
-    this.#passes.add(pass);
+    this.#passes.push(pass);
     yield* pass.plan(this, node);
     return pass;
   }
 
   #end(pass: Pass): void {
     pass.close();
-    this.#passes.delete(pass);
+    this.#passes.splice(this.#passes.lastIndexOf(pass), 1);
   }
 
   /** The score of each id that matches a node, hidden ones included. */
@@ -188,7 +207,7 @@ export class Execution implements PlanContext {
     return isVisible ? key : undefined;
   }
 
-  #hitOf({ id, score }: Match): Hit | undefined {
+  #hitOf(id: number, score: number): Hit | undefined {
     const key = this.view.keyOf(id);
     if (key === undefined) return undefined;
     let distances: Map<string, number> | undefined;
@@ -200,10 +219,13 @@ export class Execution implements PlanContext {
     return { key, score, distances, segment, doc };
   }
 
-  *#hitsOf(matches: readonly Match[]): Work<Hit[]> {
+  *#hitsOf<Found extends Match | Neighbor>(
+    matches: readonly Found[],
+    scoreOf: (match: Found) => number,
+  ): Work<Hit[]> {
     const hits: Hit[] = [];
     for (const match of matches) {
-      const hit = this.#hitOf(match);
+      const hit = this.#hitOf(match.id, scoreOf(match));
       if (hit !== undefined) hits.push(hit);
       if (this.view.store.pool.isPauseDue) yield;
     }
@@ -269,7 +291,7 @@ export class Execution implements PlanContext {
     for (const [index, { segment, firstId }] of parts.entries()) {
       const filter = matches && new PartFilter(this.view, matches, index);
       yield* search.addNearest(segment.vectors[at], firstId, knn, filter);
-      yield;
+      if (index + 1 < parts.length) yield;
     }
     const neighbors = search.nearest();
     this.#keepDistances(knn, neighbors);
@@ -323,10 +345,9 @@ export class Execution implements PlanContext {
     this.#neighborCount += neighbors.length;
     checkNeighborCount(this.#neighborCount);
     if (query.distanceName === undefined) return;
-    const entries = neighbors.map(({ id, distance }) =>
-      [id, distance] as const
-    );
-    this.#distances.set(query.distanceName, new Map(entries));
+    const byId = new Map<number, number>();
+    for (const { id, distance } of neighbors) byId.set(id, distance);
+    this.#distances.set(query.distanceName, byId);
   }
 }
 

@@ -56,7 +56,7 @@ export interface Hit extends Version {
   readonly key: string;
   readonly score: number;
   /** The distances to the query's vectors by name, if it has any. */
-  readonly distances: ReadonlyMap<string, number> | undefined;
+  readonly distances: Map<string, number> | undefined;
 }
 
 export interface SearchResult {
@@ -68,7 +68,7 @@ export interface SearchResult {
 }
 
 /**
- * All matches of a query, in the order of indexing, or for KNN the nearest first. The index
+ * All matches of a query, in the order of indexing, or for KNN the nearest first and in one batch. The index
  * may change between batches: a key that matched at the start is returned exactly once,
  * unless it has been removed.
  */

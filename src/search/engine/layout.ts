@@ -112,14 +112,17 @@ export class Layout {
 
   /** The scopes that cover some text fields, or all. */
   scopesOf(fields: readonly TextField[] | undefined): TextScope[] {
-    return this.#groups.flatMap((group) => {
+    const scopes: TextScope[] = [];
+    for (const group of this.#groups) {
       let mask = fields === undefined ? group.mask : 0;
       for (const { position } of fields ?? []) {
         const scope = this.textScopes[position];
         if (scope?.words === group.words) mask |= scope.mask;
       }
-      if (mask === 0) return [];
-      return { ...group, mask: mask === group.mask ? ALL_FIELDS : mask };
-    });
+      if (mask === 0) continue;
+      if (mask === group.mask) mask = ALL_FIELDS;
+      scopes.push({ words: group.words, markedWords: group.markedWords, mask });
+    }
+    return scopes;
   }
 }

@@ -16,6 +16,8 @@ export type Pressure = "heavy" | "light" | "short";
 const TIERED_GROWTH = 7;
 const FULL_GROWTH = 3 / 2;
 const LEVELED_GROWTH = 9 / 8;
+/** In memory, copying a node of a graph costs far less than inserting it, and each graph costs every query a search. */
+const GRAPH_GROWTH = 65 / 64;
 const INPUTS_MAX = 32;
 /** A checkpoint rewrites the whole live set of a segment that has lost a document. */
 const DOCUMENTS_MAX = 1 << 21;
@@ -35,6 +37,7 @@ export interface Candidate {
   /** The memory to build its largest vector field. */
   readonly vectorBytes: number;
   readonly garbageShare: number;
+  readonly isMostlyGraphs: boolean;
   readonly lacksGraph: boolean;
 }
 
@@ -48,7 +51,7 @@ export interface Run {
 /** The runs that are due, which do not overlap. A segment with more than `garbageShareMax` is in one. */
 export function* dueRuns(
   candidates: readonly Candidate[],
-  limits: Pick<PoolLimits, "segmentBytes" | "vectorBytes">,
+  limits: Pick<PoolLimits, "segmentBytes" | "vectorBytes" | "hasFiles">,
   pressure: Pressure,
   garbageShareMax: number = GARBAGE_SHARE_MAX,
 ): Generator<Run> {
@@ -61,7 +64,10 @@ export function* dueRuns(
     let { documentCount, vectorBytes } = first;
     let bytes = Math.max(first.bytes, FLOOR_BYTES);
     let largestBytes = bytes;
-    let growth = pressure === "heavy" ? TIERED_GROWTH : LEVELED_GROWTH;
+    const leveledGrowth = first.isMostlyGraphs && !limits.hasFiles
+      ? GRAPH_GROWTH
+      : LEVELED_GROWTH;
+    let growth = pressure === "heavy" ? TIERED_GROWTH : leveledGrowth;
     let run = isDueAlone(first, pressure, garbageShareMax)
       ? { start, end: start + 1, vectorBytes }
       : undefined;

@@ -50,6 +50,10 @@ function lacksGraph({ vectors }: Segment, countMin: number): boolean {
 function candidateOf(segment: Segment): Candidate {
   const { isMerging, garbageShare, keptCount, lenderCount, vectors } = segment;
   const vectorBytes = Math.max(0, ...vectors.map((one) => one.mergedBytes));
+  const graphBytes = vectors.reduce(
+    (sum, one) => sum + (one.isLinked ? one.bytes : 0),
+    0,
+  );
   return {
     isMerging,
     bytes: segment.bytes * (1 - garbageShare),
@@ -57,6 +61,7 @@ function candidateOf(segment: Segment): Candidate {
     lenderCount,
     vectorBytes: vectorBytes * keptCount / segment.count,
     garbageShare,
+    isMostlyGraphs: 2 * graphBytes > segment.bytes,
     lacksGraph: lacksGraph(segment, GRAPH_VECTORS_MIN),
   };
 }

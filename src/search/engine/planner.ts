@@ -217,13 +217,24 @@ export class Planner {
     return node;
   }
 
-  *#select(selections: readonly Selection[], weight: number): Work<number> {
+  #select(selections: readonly Selection[], weight: number): Work<number> {
     if (selections.length === 1) {
-      return yield* this.#expand(selections[0], weight);
+      return this.#selection(selections[0], weight);
     }
+    return this.#union(selections, weight);
+  }
+
+  #selection(selection: Selection, weight: number): Work<number> {
+    const { namespace, pattern, mask } = selection;
+    return pattern.kind === "exact"
+      ? this.#term(namespace, pattern.text, mask, weight)
+      : this.#expand(selection, weight);
+  }
+
+  *#union(selections: readonly Selection[], weight: number): Work<number> {
     const union = this.#node(PLAN_OR, weight);
     for (const selection of selections) {
-      this.#x.planAddChild(union, yield* this.#expand(selection, 1));
+      this.#x.planAddChild(union, yield* this.#selection(selection, 1));
       if (this.#isYieldDue()) yield;
     }
     return union;
@@ -233,9 +244,6 @@ export class Planner {
     { namespace, pattern, mask }: Selection,
     weight: number,
   ): Work<number> {
-    if (pattern.kind === "exact") {
-      return yield* this.#term(namespace, pattern.text, mask, weight);
-    }
     const { view, expansionsMax } = this.#context;
     const termsMax = Math.min(expansionsMax, PLAN_NODES_MAX);
     const { terms, isTruncated } = yield* expansionOf(

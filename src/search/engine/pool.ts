@@ -33,6 +33,8 @@ export interface PoolLimits {
   /** Merges make no segment larger than this, nor the index of a vector field, which is built in memory. */
   readonly segmentBytes: number;
   readonly vectorBytes: number;
+  /** Whether merges write to a disk. */
+  readonly hasFiles: boolean;
   /** Running merges set aside no more than this for their output together. */
   readonly reservedBytes: number;
   /** The cache takes what the rest of the module leaves of `moduleBytes`, and at least `cacheBytes`. */
@@ -93,6 +95,7 @@ export class Pool implements SearchPages {
       ),
       segmentBytes,
       vectorBytes: Math.min(segmentBytes, budget * 3 / 8),
+      hasFiles: files !== undefined,
       reservedBytes: files === undefined ? copyBytes * 5 / 4 : Infinity,
       moduleBytes: files === undefined ? 0 : budget,
       cacheBytes: files === undefined ? heapBytes / 8 : budget / 4,

@@ -45,7 +45,8 @@ export class View {
 
   /** It may be called again. */
   release(): void {
-    for (const { segment, live, lenders } of this.parts.splice(0)) {
+    while (this.parts.length > 0) {
+      const { segment, live, lenders } = this.parts.pop()!;
       this.store.x.liveRelease(live);
       this.store.x.liveRelease(lenders);
       segment.release();

@@ -12,7 +12,11 @@ export class Arguments {
   readonly #words: readonly string[];
   #position = 0;
 
-  constructor(words: readonly string[]) {
+  /** `bytesOf` may return a copy of the bytes from which a word was made. */
+  constructor(
+    words: readonly string[],
+    readonly bytesOf?: (word: string) => Uint8Array | undefined,
+  ) {
     this.#words = words;
   }
 
@@ -39,8 +43,12 @@ export class Arguments {
 
   /** Reads the next argument if it is this keyword, which is given in lower case. */
   accept(keyword: string): boolean {
-    const word = this.peek();
-    if (word?.length !== keyword.length) return false;
+    // This much is inlined, and rules out most keywords.
+    return this.peek()?.length === keyword.length && this.#acceptEqual(keyword);
+  }
+
+  #acceptEqual(keyword: string): boolean {
+    const word = this.peek()!;
     // A query tries dozens of keywords, so this makes no copy in lower case.
     for (let at = 0; at < word.length; at++) {
       const code = word.charCodeAt(at);

@@ -355,6 +355,12 @@ export class LiveIndex implements KeyObserver {
 
   // ------------------------------------------------------------- catching up
 
+  /** Whether neither `backfill` nor `expire` has anything to do. */
+  get isCurrent(): boolean {
+    return this.progress.isComplete &&
+      !this.#expiries.mayBeDue(this.#host.server.turns.nowMs);
+  }
+
   /** Runs the backfill until it has ended, cannot go on, or the monotonic clock is at `endMs`. */
   *backfill(endMs: number): Work<void> {
     const { clock } = this.#host.server;

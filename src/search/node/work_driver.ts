@@ -59,7 +59,7 @@ export class WorkDriver<Result> implements SlicedWork {
     this.#options = options;
     const { timeoutMs } = options;
     this.#deadlineMs = server.clock.monotonicMs() + (timeoutMs || Infinity);
-    this.#preparation = this.#prepare();
+    this.#preparation = index.isCurrent ? undefined : this.#prepare();
   }
 
   *#prepare(): Work<void> {

@@ -111,7 +111,9 @@ function alternativesOf(
 
 /** Also bounds the depth, which attributes and dialect 1 raise without parentheses. */
 export function expand(root: Syntax, options: QueryOptions): Syntax {
-  const language = lowerCase(options.language ?? options.schema.language);
+  const language = options.language === undefined
+    ? options.schema.language
+    : lowerCase(options.language);
   if (!isLanguage(language)) throw new SearchError("No such language");
   const stemmer = stemmerOf(language);
   const split = options.verbatim || options.synonyms.size === 0
@@ -121,13 +123,13 @@ export function expand(root: Syntax, options: QueryOptions): Syntax {
     if (depth > QUERY_DEPTH_MAX) throw tooDeep(options);
     const { isPhonetic = outer } = node;
     if ("children" in node) {
-      const children = node.children
-        .map((child) => visit(child, depth + 1, isPhonetic))
-        .flatMap((child) =>
-          node.kind === "phrase" && child.kind === "phrase"
-            ? child.children
-            : child
-        );
+      const children: Syntax[] = [];
+      for (const each of node.children) {
+        const child = visit(each, depth + 1, isPhonetic);
+        if (node.kind === "phrase" && child.kind === "phrase") {
+          for (const word of child.children) children.push(word);
+        } else children.push(child);
+      }
       return { ...node, children };
     }
     if (node.kind !== "term") return node;
@@ -145,11 +147,11 @@ export function expand(root: Syntax, options: QueryOptions): Syntax {
 /** Intersects a query with its `FILTER`, `GEOFILTER` and `INKEYS` options. */
 export function withFilters(root: Syntax, options: QueryOptions): Syntax {
   const { filters = [], geoFilters = [], inKeys } = options;
+  if (filters.length + geoFilters.length === 0 && !inKeys) return root;
   const children = [
     ...filters.map((words) => numericFilter(options, words)),
     ...geoFilters.map((words) => geoFilter(options, words)),
   ];
   if (inKeys) children.push({ kind: "keys", keys: inKeys });
-  if (children.length === 0) return root;
   return { kind: "and", children: [...children, root] };
 }

@@ -58,15 +58,24 @@ const INFINITY = `[+-]?[iI][nN][fF](?!${WORD_BYTE})`;
 
 const sticky = (source: string): RegExp => new RegExp(source, "y");
 const PATTERNS = {
-  wordPart: sticky(String.raw`${WORD_BYTE}+|\\${ESCAPABLE}`),
-  wordByte: sticky(WORD_BYTE),
+  escapable: sticky(ESCAPABLE),
   textNumber: sticky(`${TEXT_NUMBER}|${INFINITY}`),
   number: sticky(`${NUMBER}|${INFINITY}`),
   comparison: sticky(
     String.raw`(?:[!=]=|[<>]=?)(?=\s*(?:[+-]?(?:\.?\d|\$)|${INFINITY}))`,
   ),
 };
+const IS_WORD_BYTE = bytesMatching(new RegExp(WORD_BYTE));
+const MAY_BEGIN_NUMBER = bytesMatching(/[-+.\diI]/);
 const SYMBOLS = '|(){}[]:;-~*%"';
+
+/** A table by byte, which is faster than a call of the matcher. */
+function bytesMatching(pattern: RegExp): readonly boolean[] {
+  return Array.from(
+    { length: 256 },
+    (_, byte) => pattern.test(String.fromCharCode(byte)),
+  );
+}
 
 /** Removes the backslashes before punctuation and white space. */
 export function unescaped(text: string): string {
@@ -197,10 +206,16 @@ export class Lexer {
     return pattern.test(this.#query) ? pattern.lastIndex : 0;
   }
 
-  /** The same for a word. One pattern for all of it could overflow the stack of V8's matcher. */
+  /** The same for a word. */
   #wordEnd(start: number): number {
     let at = start;
-    for (let end; (end = this.#endOf(PATTERNS.wordPart, at)) !== 0;) at = end;
+    for (const query = this.#query; at < query.length; at++) {
+      if (IS_WORD_BYTE[query.charCodeAt(at)]) continue;
+      if (query[at] !== "\\" || this.#endOf(PATTERNS.escapable, at + 1) === 0) {
+        break;
+      }
+      at++;
+    }
     return at === start ? 0 : at;
   }
 
@@ -254,7 +269,7 @@ export class Lexer {
     if (first === '"' || first === "'") {
       // An apostrophe within a word begins no quotation.
       const isInWord = first === "'" && at > 0 &&
-        this.#endOf(PATTERNS.wordByte, at - 1) > 0;
+        IS_WORD_BYTE[query.charCodeAt(at - 1)];
       return this.#isLegacy || isInWord ? undefined : this.#quoted(at);
     }
     if (first === "$") {
@@ -262,7 +277,9 @@ export class Lexer {
       return end ? ["parameter", query.slice(at, end), end] : undefined;
     }
     const wordEnd = this.#wordEnd(at);
-    const numberEnd = this.#endOf(number, at);
+    const numberEnd = MAY_BEGIN_NUMBER[query.charCodeAt(at)]
+      ? this.#endOf(number, at)
+      : 0;
     const end = Math.max(wordEnd, numberEnd);
     if (end === 0) return undefined;
     return [end === numberEnd ? "number" : "word", query.slice(at, end), end];

@@ -20,6 +20,8 @@ export interface QueryOptions {
   /** From 1 to 4. Dialects 3 and 4 have the syntax of dialect 2. */
   readonly dialect: number;
   readonly params?: ReadonlyMap<string, string>;
+  /** The bytes of a parameter, if they are at hand without encoding its value. */
+  readonly bytesOf?: ((value: string) => Uint8Array | undefined) | undefined;
   readonly language?: string;
   readonly verbatim?: boolean;
   /** Words match their synonyms, but not their stems. */

@@ -1,6 +1,6 @@
 /** Parses and checks `KNN` and `VECTOR_RANGE`. */
 
-import { upperCase } from "../../base/byte_string.ts";
+import { equalsIgnoringCase, upperCase } from "../../base/byte_string.ts";
 import { pooledLatin1 } from "../../base/latin1.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Knn, VectorRangeNode } from "../model/query.ts";
@@ -54,7 +54,8 @@ function vectorNode(
 ): VectorSyntax {
   const token = operands.tokens.expect("parameter");
   const field = operands.field(name, "VECTOR")!;
-  const vector = pooledLatin1(operands.valueOf(token));
+  const text = operands.valueOf(token);
+  const vector = operands.options.bytesOf?.(text) ?? pooledLatin1(text);
   return { kind, field, vector, parameter: token.text, bound, settings: [] };
 }
 
@@ -75,7 +76,7 @@ export function parseKnn(operands: Operands): VectorSyntax {
   const { tokens } = operands;
   tokens.expect("[");
   const command = tokens.expect("word", "quoted");
-  if (upperCase(command.text) !== "KNN") {
+  if (!equalsIgnoringCase(command.text, "KNN")) {
     throw errorAt(command, "Syntax error: Expecting Vector Similarity command");
   }
   const count = tokens.expect("number", "parameter");
@@ -92,7 +93,7 @@ export function parseKnn(operands: Operands): VectorSyntax {
   const node = vectorNode(operands, "knn", tokens.expect("field"), Number(k));
   while (node.distanceName === undefined && tokens.is("word")) {
     const name = tokens.take().text;
-    if (upperCase(name) === "AS") node.distanceName = operands.word();
+    if (/^as$/i.test(name)) node.distanceName = operands.word();
     else node.settings.push([name, operands.word()]);
   }
   tokens.expect("]");
@@ -160,7 +161,7 @@ function settingsOf(
 ): Map<string, string> {
   const settings = new Map<string, string>();
   for (const [given, value] of node.settings) {
-    const name = upperCase(given);
+    const name = VECTOR_SETTINGS.includes(given) ? given : upperCase(given);
     if (!VECTOR_SETTINGS.includes(name) || !suits(name, node.field)) {
       throw settingError("OPTION_INVALID");
     }
@@ -197,12 +198,13 @@ export function toKnn(node: VectorSyntax, isHybrid: boolean): Knn {
   if (settings.has("EPSILON")) {
     throw settingError("RANGE_ATTR_NON_RANGE");
   }
-  shardRatioOf(settings.get("SHARD_K_RATIO") ?? "1");
+  const ratio = settings.get("SHARD_K_RATIO");
+  if (ratio !== undefined) shardRatioOf(ratio);
   const efRuntime = candidatesOf(settings);
   const batchSize = count(settings.get("BATCH_SIZE"));
   const policy = settings.get("HYBRID_POLICY");
   const hybridPolicy = (["ADHOC_BF", "BATCHES"] as const)
-    .find((name) => name === upperCase(policy ?? ""));
+    .find((name) => policy !== undefined && name === upperCase(policy));
   if (policy !== undefined && hybridPolicy === undefined) {
     throw settingError("HYBRID_POLICY_BAD");
   }

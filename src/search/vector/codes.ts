@@ -31,8 +31,8 @@ function insertionCandidates(field: VectorField): number {
 
 /** Documents, and ascending lower bounds of their distances from the query. */
 export interface Candidates {
-  readonly ids: Uint32Array;
-  readonly bounds: Float32Array;
+  readonly ids: readonly number[];
+  readonly bounds: readonly number[];
 }
 
 /** Documents to scan: a list of IDs, or `length` IDs from `first` on. */
@@ -181,27 +181,30 @@ export class Codes {
     });
   }
 
-  /** The `ef` best candidates that a search of the graph finds. It must not be empty. */
-  traverse(query: Uint8Array, ef: number): Candidates {
+  /** The `ef` best candidates that a search of the graph finds, which follows no links from the last `spareCount`. It must not be empty. */
+  traverse(query: Uint8Array, ef: number, spareCount: number): Candidates {
     this.#select(query);
     return this.withBlock(ef * CANDIDATE_BYTES, (block) => {
-      const count = this.core.x.vectorsTraverse(this.pointer, ef, block);
+      const count = this.core.x.vectorsTraverse(
+        this.pointer,
+        ef,
+        spareCount,
+        block,
+      );
       if (count === 0) throw new OutOfMemory();
       return this.#candidates(block, count);
     });
   }
 
   #candidates(block: number, count: number): Candidates {
-    const { u32 } = this.core;
-    const words = new Uint32Array(2 * count);
+    const { u32, f32 } = this.core;
+    const ids: number[] = [];
+    const bounds: number[] = [];
     for (let i = 0, at = block / 4; i < count; i++, at += 2) {
-      words[i] = u32[at];
-      words[count + i] = u32[at + 1];
+      ids.push(u32[at]);
+      bounds.push(f32[at + 1]);
     }
-    return {
-      ids: words.subarray(0, count),
-      bounds: new Float32Array(words.buffer, 4 * count),
-    };
+    return { ids, bounds };
   }
 
   /** Queries take turns at their yields, so each call names its query. */

@@ -53,6 +53,20 @@ function byDistance(a: Neighbor, b: Neighbor): number {
   return a.distance - b.distance || a.id - b.id;
 }
 
+/** Neighbors are found almost in order, so up to this many are sorted faster by insertion. */
+const INSERTED_MAX = 64;
+
+function sortByInsertion(neighbors: Neighbor[]): void {
+  for (let end = 1; end < neighbors.length; end++) {
+    const neighbor = neighbors[end];
+    let at = end;
+    for (; at > 0 && byDistance(neighbors[at - 1], neighbor) > 0; at--) {
+      neighbors[at] = neighbors[at - 1];
+    }
+    neighbors[at] = neighbor;
+  }
+}
+
 export class VectorSearch {
   /** The codes of the current segment, and the id of its document 0. */
   #codes!: Codes;
@@ -91,7 +105,7 @@ export class VectorSearch {
     this.#codes = codes;
     this.#firstId = firstId;
     this.#documentCount += codes.documentCount;
-    this.#traversedIds.clear();
+    if (this.#traversedIds.size > 0) this.#traversedIds.clear();
     this.#documentCost = (codes.field.dimension + VECTOR_OVERHEAD) *
       Math.max(1, codes.count / Math.max(1, codes.documentCount));
   }
@@ -139,8 +153,10 @@ export class VectorSearch {
     }
   }
 
-  #traverse(ef: number): Work<Candidates> {
-    return this.#source.inSteps(() => this.#codes.traverse(this.#query, ef));
+  #traverse(ef: number, spareCount = 0): Work<Candidates> {
+    return this.#source.inSteps(() =>
+      this.#codes.traverse(this.#query, ef, spareCount)
+    );
   }
 
   /** Whether to search the graph rather than scan a share of the documents. */
@@ -168,8 +184,11 @@ export class VectorSearch {
     const wanted = Math.max(SPARE_CANDIDATES, Math.ceil(whole * part));
     const scannedShare = knn.hybridPolicy === "BATCHES" ? 1 : share;
     let ef = Math.max(wanted, knn.batchSize ?? Math.ceil(wanted / share));
+    // Only a query's own EF_RUNTIME narrows the search, because fields have a low default.
+    const beam = Math.max(knn.efRuntime ?? whole, knn.k);
+    const spareCount = Math.floor((whole - beam) * part);
     for (; this.#isTraversalCheaper(ef, scannedShare); ef *= 2) {
-      const candidates = yield* this.#traverse(ef);
+      const candidates = yield* this.#traverse(ef, spareCount);
       yield* this.#rank(candidates, this.#traversedIds, filter);
       if (this.#isTooFar(candidates.bounds.at(-1)!)) return true;
       yield;
@@ -252,7 +271,8 @@ export class VectorSearch {
 
   /** Sorts the documents found and keeps the nearest `k`. */
   #prune(): void {
-    this.neighbors.sort(byDistance);
+    if (this.neighbors.length > INSERTED_MAX) this.neighbors.sort(byDistance);
+    else sortByInsertion(this.neighbors);
     if (this.neighbors.length < this.#k) return;
     this.neighbors.length = this.#k;
     this.#limit = this.neighbors[this.#k - 1].distance;

@@ -7,7 +7,7 @@ import {
   queryTooLarge,
 } from "../../aggregate/memory.ts";
 import { type Context, filtered, readInto } from "../../aggregate/pipeline.ts";
-import { paced, Row, type Rows } from "../../aggregate/rows.ts";
+import { paced, Row, type Rows, ROWS_PER_PAUSE } from "../../aggregate/rows.ts";
 import type { Load, LoadStep, Step } from "../../aggregate/steps.ts";
 import type { StoredDocument } from "../../catalog/documents.ts";
 import type { Hit, MatchOptions, SortOrder } from "../../engine/mod.ts";
@@ -187,7 +187,8 @@ export class Execution implements Context {
 
   *#matches(query: Query, scoring: Scoring | undefined): Rows {
     const matches = this.index.engine.matches(query, {
-      ...this.#options,
+      accepts: this.#options.accepts,
+      expansionsMax: this.#options.expansionsMax,
       scorer: scoring && engineScorerOf(scoring),
     });
     try {
@@ -195,10 +196,13 @@ export class Execution implements Context {
         const hits = yield* matches.next();
         if (matches.isTruncated()) this.warnings.add(TRUNCATED);
         if (hits.length === 0) return;
-        for (const row of paced(rowsOf(hits, stillMatches))) {
-          if (row !== undefined) this.total++;
-          yield row;
+        for (let at = 0; at < hits.length;) {
+          this.total++;
+          yield rowOf(hits[at], stillMatches);
+          if (++at % ROWS_PER_PAUSE === 0) yield;
         }
+        // The nearest neighbors come in one batch.
+        if (query.knn !== undefined) return;
         yield;
       }
     } finally {
@@ -220,7 +224,10 @@ export class Execution implements Context {
     const { total, hits, isTruncated } = yield* search;
     if (isTruncated) this.warnings.add(TRUNCATED);
     this.total += total;
-    yield* paced(rowsOf(hits, stillMatches));
+    for (let at = 0; at < hits.length;) {
+      yield rowOf(hits[at], stillMatches);
+      if (++at % ROWS_PER_PAUSE === 0) yield;
+    }
   }
 
   /** The test for rows that match from now on. Other clients may write before they are loaded. */
@@ -281,17 +288,14 @@ export class Execution implements Context {
   }
 }
 
-function* rowsOf(
-  hits: readonly Hit[],
+function rowOf(
+  { key, score, distances, segment, doc }: Hit,
   stillMatches: Row["stillMatches"],
-): Generator<Row> {
-  for (const { key, score, distances, segment, doc } of hits) {
-    const row = new Row(key, score);
-    row.version = { segment, doc };
-    row.stillMatches = stillMatches;
-    distances?.forEach((distance, name) => row.set(name, distance));
-    yield row;
-  }
+): Row {
+  const row = new Row(key, score, distances);
+  row.version = { segment, doc };
+  row.stillMatches = stillMatches;
+  return row;
 }
 
 function hashValue(document: StoredDocument, load: Load): Value | undefined {

@@ -186,6 +186,7 @@ function parseParams(args: Arguments, options: CommonOptions): void {
     params.set(words[i], words[i + 1]);
   }
   options.params = params;
+  options.bytesOf = args.bytesOf;
 }
 
 /** The count of a `LIMIT`, cut off where an option ends the results. Throws `SearchError` if either number is beyond it. */

@@ -9,13 +9,13 @@ export function childrenOf(node: QueryNode): readonly QueryNode[] {
 
 /** The properties that a query's matches have from the start. */
 export function distanceNames({ root, knn }: Query): string[] {
-  const within = (node: QueryNode): (string | undefined)[] =>
-    node.kind === "vector range"
-      ? [node.distanceName]
-      : childrenOf(node).flatMap(within);
-  return [knn?.distanceName, ...within(root)].filter((name) =>
-    name !== undefined
-  );
+  const names = knn?.distanceName === undefined ? [] : [knn.distanceName];
+  const visit = (node: QueryNode): void => {
+    if (node.kind !== "vector range") childrenOf(node).forEach(visit);
+    else if (node.distanceName !== undefined) names.push(node.distanceName);
+  };
+  visit(root);
+  return names;
 }
 
 /** The same query, in which tags only filter. */

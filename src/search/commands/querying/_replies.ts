@@ -64,7 +64,7 @@ export function replyRows(
     reply.array(1 + page.rows.length * columns.length);
     reply.integer(page.total);
     for (const row of page.rows) {
-      for (const [, write] of columns) write(call, row, expands);
+      for (const column of columns) column[1](call, row, expands);
     }
     return;
   }

@@ -3,6 +3,7 @@
  * arguments again, and replies with lines of JSON: a `Summary`, and then its rows.
  */
 
+import { pooledBytes } from "../../../base/byte_pool.ts";
 import type { Call } from "../../../framework/call.ts";
 import { decodeRow, encodeRow } from "../../aggregate/distribution.ts";
 import type { Budget } from "../../aggregate/memory.ts";
@@ -47,6 +48,22 @@ interface Summary {
   readonly profile: Report | undefined;
 }
 
+/** Among more words, it takes longer to find a vector than to encode it. */
+const SEARCHED_WORDS_MAX = 64;
+
+/** The words must be the call's last arguments. */
+function argumentsOf(call: Call, words: readonly string[]): Arguments {
+  return new Arguments(words, (word) => {
+    const at = words.length > SEARCHED_WORDS_MAX ? -1 : words.indexOf(word);
+    if (at < 0) return undefined;
+    const bytes = pooledBytes(word.length);
+    bytes.set(
+      call.core.view(call.argPtr(call.argc - words.length + at), word.length),
+    );
+    return bytes;
+  });
+}
+
 function prepare(
   call: Call,
   words: QueryWords,
@@ -60,7 +77,11 @@ function prepare(
     ? undefined
     : new Profiler(clock, profile === "limited");
   const parse = () =>
-    PARSERS.get(kind)!(new Arguments(words.slice(3)), index, search.options);
+    PARSERS.get(kind)!(
+      argumentsOf(call, words.slice(3)),
+      index,
+      search.options,
+    );
   let request: Request;
   try {
     request = profiler?.time("Parsing time", parse) ?? parse();

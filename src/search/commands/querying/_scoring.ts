@@ -6,6 +6,9 @@ import { excerpt } from "../../expression/value.ts";
 import { SearchError } from "../../model/errors.ts";
 
 const DERIVED = ["BM25STD.NORM", "BM25STD.TANH", "HAMMING"] as const;
+const NAMES: ReadonlyMap<string, Scoring["scorer"]> = new Map(
+  [...SCORERS, ...DERIVED].map((name) => [name, name]),
+);
 
 export interface Scoring {
   scorer: Scorer | typeof DERIVED[number];
@@ -15,9 +18,7 @@ export interface Scoring {
 }
 
 export function scorerNamed(name: string): Scoring["scorer"] {
-  const scorer = [...SCORERS, ...DERIVED].find((known) =>
-    known === upperCase(name)
-  );
+  const scorer = NAMES.get(name) ?? NAMES.get(upperCase(name));
   if (scorer !== undefined) return scorer;
   throw new SearchError(`No such scorer ${excerpt(name)}`);
 }

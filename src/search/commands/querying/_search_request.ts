@@ -51,6 +51,8 @@ const FLAGS = [
   "withsortkeys",
 ] as const;
 
+const KEY_COLUMN: Column = ["id", ({ reply }, row) => reply.text(row.key)];
+
 interface SearchArguments {
   readonly options: CommonOptions;
   readonly flags: Set<typeof FLAGS[number]>;
@@ -122,7 +124,7 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   if (flags.has("explainscore") && !flags.has("withscores")) {
     throw new SearchError("EXPLAINSCORE must be accompanied with WITHSCORES");
   }
-  const columns: Column[] = [["id", ({ reply }, row) => reply.text(row.key)]];
+  const columns: Column[] = [KEY_COLUMN];
   if (flags.has("withscores")) columns.push(["score", replyScore]);
   if (flags.has("withpayloads")) {
     columns.push([
@@ -274,7 +276,7 @@ function contentStep(
     const form = options.expands ? "first and all" : "all matches";
     loads = loads.map((load) => ({ ...load, form }));
   } else if (paths === undefined) {
-    return { kind: "load", loads, allExcept: new Set(distances) };
+    return { kind: "load", loads, allExcept: names };
   }
   return { kind: "load", loads };
 }

@@ -83,3 +83,17 @@ Deno.test("when memory is short, the smallest segment with garbage is rewritten 
   segments[2].isMerging = true;
   assert.deepEqual(runs(), []);
 });
+
+Deno.test("under light writes, a graph in memory takes in a far smaller one", () => {
+  const graphs = [32, 1].map((size) => ({
+    ...segmentOf(size * MIB, size * MIB),
+    isMostlyGraphs: true,
+  }));
+  const count = (pressure: Pressure, hasFiles: boolean) =>
+    [...dueRuns(graphs, { ...LIMITS, hasFiles }, pressure)].length;
+  assert.deepEqual([
+    count("light", false),
+    count("light", true),
+    count("heavy", false),
+  ], [1, 0, 0]);
+});
