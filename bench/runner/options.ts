@@ -47,9 +47,10 @@ const OPTIONS = {
   ],
   "python": [
     "PATH",
-    "search-vectors: an interpreter with hnswlib, faiss and numpy",
+    "search-*: an interpreter with hnswlib, faiss, numpy and psycopg",
   ],
   "lucene": ["PATH", "search-text: the class path of Lucene 8"],
+  "postgres": ["PATH", "search-servers: the folder of PostgreSQL's programs"],
   "keep": ["PATH", "search-*: a directory that keeps the indexes between runs"],
 } as const;
 
@@ -137,6 +138,7 @@ const CONFLICTS: readonly (readonly [OptionName, ...OptionName[]])[] = [
 const NEEDS: readonly (readonly [OptionName, OptionName])[] = [
   ["flush", "port"],
   ["baseline-args", "baseline"],
+  ["postgres", "python"],
 ];
 
 /** Shorter turns would measure the stopping and starting of the servers. */

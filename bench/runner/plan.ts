@@ -17,7 +17,8 @@ const PEERS: readonly OptionName[] = ["peers", "reference", "valkey"];
 const NEUTRAL: readonly OptionName[] = [
   ...["only", "workloads", "tests", "pipelines", "rounds", "seconds"] as const,
   ...["server", "reference", "valkey", "kvrocks", "modules", "python"] as const,
-  ...["lucene", "keep", "prepared", "save", "write", "no-write"] as const,
+  ...["lucene", "postgres"] as const,
+  ...["keep", "prepared", "save", "write", "no-write"] as const,
 ];
 const PUBLISHED_PEERS = /^Redis 8\.8\.\d+,Valkey 9\.1\.\d+$/;
 

@@ -22,6 +22,7 @@ import { DEFRAG, RELEASE } from "./release.ts";
 import { SCRIPTS } from "./scripts.ts";
 import {
   LSM_SEARCH,
+  SEARCH_SERVERS,
   SEARCH_TEXT,
   SEARCH_VECTORS,
   SEARCH_WRITES,
@@ -51,5 +52,5 @@ export const SUITES: readonly Suite[] = [
     FORWARDING,
   ],
   ...[JSON_SUITE, FILTERS, TIME_SERIES],
-  ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_WRITES],
+  ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_SERVERS, SEARCH_WRITES],
 ];

@@ -9,7 +9,7 @@ import type { Program } from "../../servers/programs.ts";
 
 export const SEARCH_VECTORS: Suite = {
   name: "search-vectors",
-  summary: "KNN queries and their recall, beside hnswlib and FAISS",
+  summary: "KNN queries and their recall in process, beside hnswlib and FAISS",
   rounds: ROUNDS,
   runs: "one build",
   takes: ["scale", "python", "keep"],
@@ -17,14 +17,18 @@ export const SEARCH_VECTORS: Suite = {
     (["fashion-mnist", "knn"] as const).map((name) => ({
       name,
       async *measure() {
-        yield* await (await import("./vectors.ts")).measureVectors(run, name);
+        yield* await (await import("./vectors.ts")).measureVectors(
+          run,
+          name,
+          "libraries",
+        );
       },
     })),
 };
 
 export const SEARCH_TEXT: Suite = {
   name: "search-text",
-  summary: "indexing and text queries, beside Lucene",
+  summary: "indexing and text queries in process, beside Lucene",
   rounds: ROUNDS,
   runs: "one build",
   takes: ["scale", "lucene", "keep"],
@@ -32,7 +36,43 @@ export const SEARCH_TEXT: Suite = {
     (["gcide", "queries"] as const).map((name) => ({
       name,
       async *measure() {
-        yield* await (await import("./text.ts")).measureText(run, name);
+        yield* await (await import("./text.ts")).measureText(
+          run,
+          name,
+          "libraries",
+        );
+      },
+    })),
+};
+
+export const SEARCH_SERVERS: Suite = {
+  name: "search-servers",
+  summary:
+    "KNN, text queries and updates, beside PostgreSQL and Redis's vector sets",
+  rounds: ROUNDS,
+  takes: ["scale", "python", "postgres", "keep"],
+  cases: (run) =>
+    (["fashion-mnist", "gcide", "updates", "knn", "queries"] as const).map((
+      name,
+    ) => ({
+      name,
+      isOptional: name === "knn" || name === "queries",
+      async *measure() {
+        if (name === "updates") {
+          yield* await (await import("./updates.ts")).measureUpdates(run);
+        } else if (name === "gcide" || name === "queries") {
+          yield* await (await import("./text.ts")).measureText(
+            run,
+            name,
+            "servers",
+          );
+        } else {
+          yield* await (await import("./vectors.ts")).measureVectors(
+            run,
+            name,
+            "servers",
+          );
+        }
       },
     })),
 };

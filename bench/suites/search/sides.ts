@@ -3,13 +3,22 @@
 import { strict as assert } from "node:assert";
 import type { Buffer } from "node:buffer";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 import { Redis } from "ioredis";
+import type { Figures } from "../../runner/results.ts";
 import type { Run } from "../../runner/suite.ts";
-import { ServerProcess, temporaryDirectory } from "../../servers/process.ts";
+import {
+  findFreePort,
+  ServerProcess,
+  temporaryDirectory,
+} from "../../servers/process.ts";
 import type { Program } from "../../servers/programs.ts";
 
 const PIPELINE = 50;
 const SETTLING_SECONDS = 5;
+
+/** The engine in process beside libraries, or the server beside servers. */
+export type Comparison = "libraries" | "servers";
 
 export type Command = [string, ...(string | number | Buffer)[]];
 
@@ -133,6 +142,48 @@ export class Peer {
     await this.#input.close();
     await this.#child.status;
   }
+}
+
+/** The builds of AiKv among the programs. */
+export function buildsOf({ programs }: Run): Program[] {
+  return programs.filter(({ kind }) => kind === "aikv");
+}
+
+/** Starts a program's server with the data that it has in a case's directory, and has `build` make that if there is none. */
+export async function startWithData(
+  { options, stack }: Run,
+  program: Program,
+  directory: string,
+  build: (server: SearchServer) => Promise<Figures>,
+): Promise<[SearchServer, built?: Figures]> {
+  const own = `${directory}/${program.title.split(" ")[0].toLowerCase()}`;
+  await Deno.mkdir(own, { recursive: true });
+  const server = stack.use(await SearchServer.start(program, own));
+  if (await server.client.dbsize() > 0) return [server];
+  const built = await build(server);
+  if (options.keep !== undefined) await server.client.save();
+  return [server, built];
+}
+
+/** Runs one of this folder's Python programs. */
+export function startPython(
+  { options, stack }: Run,
+  name: string,
+  job: object,
+): Peer {
+  const script = fileURLToPath(new URL(name, import.meta.url));
+  return stack.use(new Peer(options.python!, [script, JSON.stringify(job)]));
+}
+
+/** Runs PostgreSQL and its client, with its data in a case's directory. */
+export function startPostgres(run: Run, directory: string, job: object): Peer {
+  const programs = run.options.postgres;
+  return startPython(run, "postgres_peer.py", {
+    ...job,
+    programs,
+    directory,
+    port: findFreePort(),
+  });
 }
 
 /** The directory of a case's files: one in that of `--keep`, or a temporary one. */

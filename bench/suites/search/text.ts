@@ -1,6 +1,6 @@
 /**
- * Indexing, index memory and text queries through a server, and beside it Lucene in its own
- * process. Where both sides count the matches, they must count the same.
+ * Indexing, index memory and text queries: in process beside Lucene, or through a server
+ * beside PostgreSQL. Where several sides count the matches, they must count the same.
  */
 
 import { strict as assert } from "node:assert";
@@ -9,11 +9,17 @@ import type { Figures, Measured, Side } from "../../runner/results.ts";
 import { alternate } from "../../runner/rounds.ts";
 import type { Run } from "../../runner/suite.ts";
 import { MIB } from "../../servers/server.ts";
+import type { Program } from "../../servers/programs.ts";
+import { InProcessIndex } from "./in_process.ts";
 import {
+  buildsOf,
   cachedFile,
   type Command,
+  type Comparison,
   Peer,
-  SearchServer,
+  type SearchServer,
+  startPostgres,
+  startWithData,
   workDirectory,
 } from "./sides.ts";
 import {
@@ -26,6 +32,8 @@ import {
 
 /** Both runtimes compile their code during these. */
 const WARM_UP_ROUNDS = 3;
+/** PostgreSQL ranks every match, which is slow. It gets the next of so many parts of the queries in each round. */
+const POSTGRES_PARTS = 5;
 
 /** The CPU time per query, and the sum of the queries' counts. */
 interface Round {
@@ -37,7 +45,8 @@ interface Round {
 interface Engine extends Side {
   /** The cost of building the index, unless `--keep` had it. */
   readonly built?: Figures;
-  run(result: Result, queries: readonly Query[]): Promise<Round>;
+  readonly skipsCounts?: boolean;
+  run(result: Result, queries: readonly Query[]): Round | Promise<Round>;
 }
 
 function* writes(corpus: TextCorpus): Generator<Command> {
@@ -73,14 +82,16 @@ async function build(
 
 async function startServer(
   run: Run,
+  program: Program,
   corpus: TextCorpus,
   directory: string,
 ): Promise<Engine> {
-  const [program] = run.programs;
-  const server = run.stack.use(await SearchServer.start(program, directory));
-  const isNew = await server.client.dbsize() === 0;
-  const built = isNew ? await build(server, corpus) : undefined;
-  if (isNew && run.options.keep !== undefined) await server.client.save();
+  const [server, built] = await startWithData(
+    run,
+    program,
+    directory,
+    (server) => build(server, corpus),
+  );
   const search = async (
     result: Result,
     queries: readonly Query[],
@@ -105,14 +116,39 @@ async function startServer(
     );
     return { us, matches };
   };
-  return { title: program.title, isPeer: false, built, run: search };
+  return { ...program, built, run: search };
 }
 
-async function startLucene(
-  { options, stack }: Run,
+function openInProcess(
+  { programs: [{ title }] }: Run,
   corpus: TextCorpus,
   directory: string,
-): Promise<Engine> {
+): Engine {
+  const index = new InProcessIndex(`index ${corpus.definition}`);
+  const addUs = index.open(directory, writes(corpus));
+  const verbatim = corpus.options.includes("VERBATIM");
+  return {
+    title,
+    isPeer: false,
+    built: addUs === undefined
+      ? undefined
+      : { "CPU per document, µs": addUs, "index, MiB": index.sizeMib },
+    run(result, queries) {
+      let matches = 0;
+      const us = index.timed(
+        queries.map(([query]) => index.parse(query, { verbatim })),
+        result === "count"
+          ? { scorer: undefined, limit: 0 }
+          : { scorer: "BM25STD", limit: 10 },
+        ({ total }) => matches += total,
+      );
+      return { us, matches };
+    },
+  };
+}
+
+/** Writes the documents as tab-separated values, and returns the path. */
+function documentsFile(corpus: TextCorpus, directory: string): string {
   const path = `${directory}/products.tsv`;
   cachedFile(path, () => {
     const lines = Array.from(
@@ -121,6 +157,45 @@ async function startLucene(
     );
     return new TextEncoder().encode(lines.join("\n"));
   });
+  return path;
+}
+
+async function startTextSearch(
+  run: Run,
+  corpus: TextCorpus,
+  directory: string,
+): Promise<Engine> {
+  const job = {
+    count: corpus.count,
+    textsPath: documentsFile(corpus, directory),
+  };
+  const peer = startPostgres(run, directory, job);
+  const { title, addUs } = await peer.read<
+    { title: string; addUs: number | null }
+  >();
+  const rounds = new Map<readonly Query[], number>();
+  return {
+    title,
+    isPeer: true,
+    built: addUs === null ? undefined : { "CPU per document, µs": addUs },
+    skipsCounts: true,
+    run(_, queries) {
+      const round = rounds.get(queries) ?? 0;
+      rounds.set(queries, round + 1);
+      const part = queries.filter((_, at) =>
+        (at - round) % POSTGRES_PARTS === 0
+      );
+      return peer.ask(JSON.stringify(part.map(([, query]) => query)));
+    },
+  };
+}
+
+async function startLucene(
+  { options, stack }: Run,
+  corpus: TextCorpus,
+  directory: string,
+): Promise<Engine> {
+  const path = documentsFile(corpus, directory);
   const peer = stack.use(
     new Peer("java", [
       ...["-XX:+UseSerialGC", "-cp", options.lucene!],
@@ -142,21 +217,33 @@ async function startLucene(
   };
 }
 
-/** The rows of one case of the suite `search-text`. */
+/** The rows of one case of the suite `search-text` or `search-servers`. */
 export async function measureText(
   run: Run,
   name: "gcide" | "queries",
+  comparison: Comparison,
 ): Promise<Measured[]> {
   const corpus = (name === "gcide" ? dictionaryCorpus : productCorpus)(run);
   const directory = await workDirectory(run, name);
-  const engines = [await startServer(run, corpus, directory)];
-  if (run.options.lucene) {
-    engines.push(await startLucene(run, corpus, directory));
+  const engines: Engine[] = [];
+  if (comparison === "libraries") {
+    engines.push(openInProcess(run, corpus, directory));
+    if (run.options.lucene) {
+      engines.push(await startLucene(run, corpus, directory));
+    }
+  } else {
+    for (const program of buildsOf(run)) {
+      engines.push(await startServer(run, program, corpus, directory));
+    }
+    if (run.options.postgres && name === "gcide") {
+      engines.push(await startTextSearch(run, corpus, directory));
+    }
   }
   const counted = new Map<string, number>();
   const round = async (engine: Engine): Promise<Record<string, Figures>> => {
     const rows: Record<string, Figures> = {};
     for (const [label, [result, queries]] of Object.entries(corpus.rows)) {
+      if (engine.skipsCounts && result !== "top") continue;
       const { us, matches } = await engine.run(result, queries);
       rows[label] = { cpuUs: us };
       if (result === "top") continue;

@@ -34,7 +34,7 @@ export class Corpus {
       new Uint8Array(vectors(count, queries).buffer);
     this.#vectors = new Float32Array(cachedFile(this.path, make).buffer);
     const truths = cachedFile(
-      `${directory}/truths.json`,
+      `${directory}/truths-${dataset.metric}.json`,
       () => Buffer.from(JSON.stringify(this.#bruteForce())),
     );
     this.#truths = JSON.parse(new TextDecoder().decode(truths));
@@ -43,6 +43,11 @@ export class Corpus {
   bytesOf(index: number): Buffer {
     const bytes = 4 * this.dataset.dimension;
     return Buffer.from(this.#vectors.buffer, index * bytes, bytes);
+  }
+
+  get queries(): Buffer[] {
+    const { count, queries } = this.dataset;
+    return Array.from({ length: queries }, (_, at) => this.bytesOf(count + at));
   }
 
   recallOf(ids: readonly number[][], groupCount: GroupCount): number {

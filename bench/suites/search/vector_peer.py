@@ -102,7 +102,7 @@ else:
     start = time.process_time()
     engine.build()
     add_us = (time.process_time() - start) / len(ids) * 1e6
-print(json.dumps({"addUs": add_us}), flush=True)
+print(json.dumps({"title": job["library"], "addUs": add_us}), flush=True)
 for line in sys.stdin:
     request = json.loads(line)
     print(json.dumps(search(request["ef"], request["groupCount"])), flush=True)
