@@ -209,6 +209,8 @@ coreTest(
       and([frequent, rare]),
       and([frequent, other], 0),
       and([other, frequent], 2),
+      and([rare, frequent], 0),
+      and([or(termOf("absent"), frequent), rare, other], 3),
     ];
     for (const isClean of [true, false]) {
       for (const root of [...roots, ...roots]) {

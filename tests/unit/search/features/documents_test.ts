@@ -62,3 +62,25 @@ serverTest("FT.ADD and FT.GET need access to their key", async (server) => {
   // A score would change the definition, which other users rely on.
   await refuses(client, "FT.ADD i own:2 0.5 FIELDS t x", /^NOPERM/);
 });
+
+serverTest(
+  "a query is no use of its hits for LRU and LFU",
+  async (server, world) => {
+    const query = async () => {
+      assert.equal((await run(server, "FT.SEARCH i word"))[0], 1);
+      await run(server, "FT.AGGREGATE i word LOAD *");
+    };
+    await run(server, "FT.CREATE i SCHEMA t TEXT");
+    await run(server, "HSET k t word");
+    await world.run(3000);
+    await query();
+    assert(await run(server, "OBJECT IDLETIME k") >= 2);
+    await run(
+      server,
+      "CONFIG SET maxmemory-policy allkeys-lfu lfu-log-factor 0",
+    );
+    const before = await run(server, "OBJECT FREQ k");
+    await query();
+    assert.equal(await run(server, "OBJECT FREQ k"), before);
+  },
+);

@@ -153,6 +153,32 @@ Deno.test("HNSW finds the nearest by each metric, and reads few keys", () => {
   }
 });
 
+Deno.test("only a query's own EF_RUNTIME narrows its search below k + 8", () => {
+  const core = newSearchCore("paged");
+  const vectors = new Vectors({
+    dimension: 600,
+    m: 4,
+    efConstruction: 8,
+    efRuntime: 2,
+  }, core);
+  const draw = embeddings(600);
+  for (const id of range(500)) vectors.put(id, draw());
+  settle(vectors.index);
+  const queries = range(10).map(draw);
+  const [narrow, wide, usual] = [2, 10, undefined].map((efRuntime) => {
+    const before = poolOf(core).fetchCount;
+    for (const query of queries) {
+      assert.equal(
+        vectors.nearest(query, 2, undefined, { efRuntime }).length,
+        2,
+      );
+    }
+    return poolOf(core).fetchCount - before;
+  });
+  assert(narrow < wide, `${narrow} and ${wide} pages`);
+  assert.equal(usual, wide);
+});
+
 Deno.test("HNSW finds the nearest under any filter, and within a radius", () => {
   const { vectors, draw } = filled({}, 3000);
   for (const step of [2, 10, 100]) {
