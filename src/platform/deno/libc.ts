@@ -75,12 +75,12 @@ function bindCachedRead({ posix_fadvise, preadv2 }: Symbols): CachedRead {
   ): boolean => {
     for (let done = 0; done < bytes.length;) {
       vector[2] = Math.min(bytes.length - done, BUFFER_BYTES);
-      // The runtime also takes a number, which is not allocated.
+      // The runtime also takes a number, but V8 would deoptimize this function for it again and again.
       const count = preadv2(
         descriptor,
         vector,
         1,
-        (offset + done) as unknown as bigint,
+        BigInt(offset + done),
         RWF_NOWAIT,
       );
       if (count <= 0) return false;
