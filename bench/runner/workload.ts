@@ -48,6 +48,8 @@ export interface Workload extends Traffic, Pick<Case, "name" | "isOptional"> {
   readonly reset?: Data;
   /** The length of a side's turns within a round, if each side is one server of its own. */
   readonly turnSeconds?: number;
+  /** A side's running time between calls of its `beforeTurn`; by default, every turn has one. */
+  readonly beforeTurnSeconds?: number;
 }
 
 /** The servers of the current workload, which stay for the next if that can use them. */
@@ -109,6 +111,7 @@ async function* inTurns(
   newTrial: (side: Deployment) => Trial,
   turns: number,
   limits: Limits,
+  beforeTurnPeriod: number,
 ): AsyncIterable<[Deployment, Figures]> {
   using stack = new DisposableStack();
   const trials: Trial[] = [];
@@ -127,7 +130,7 @@ async function* inTurns(
     await sleep(0);
     for (const trial of trials) {
       await naming(trial.side, () => {
-        trial.side.beforeTurn?.();
+        if (turn % beforeTurnPeriod === 0) trial.side.beforeTurn?.();
         trial.server.suspend(false);
         trial.send(limits);
         trial.server.suspend(true);
@@ -148,7 +151,7 @@ async function measureRow(
   clientsOf: (side: Deployment) => Clients,
 ): Promise<Measured> {
   const { rate: perSecond, requests: operations } = options;
-  const { label, turnSeconds = Infinity } = workload;
+  const { label, turnSeconds = Infinity, beforeTurnSeconds = 0 } = workload;
   const trialsOf = (isMeasured: boolean) => (side: Deployment): Trial =>
     new Trial(side, workload, clientsOf(side), isMeasured);
   const warmUp = options["warm-up"] ?? Math.min(WARM_UP_SECONDS, 4 * seconds);
@@ -163,8 +166,9 @@ async function measureRow(
   const needsTurns = sides.length > 1 || sides[0].beforeTurn !== undefined;
   if (turns > 1 && needsTurns && operations === undefined) {
     const limits = { seconds: seconds / turns, perSecond };
+    const period = Math.max(1, Math.round(beforeTurnSeconds / limits.seconds));
     const [row] = await collect(sides, rounds, async function* (order) {
-      const round = inTurns(order, trialsOf(true), turns, limits);
+      const round = inTurns(order, trialsOf(true), turns, limits, period);
       for await (const [side, figures] of round) {
         yield [side, { [label]: figures }];
       }

@@ -28,6 +28,9 @@ const MAXMEMORY_MIB_MIN = 32;
 const ELEMENTS = 20_000;
 const ELEMENT_BYTES = 100;
 const AMPLE_MIB = 2048;
+/** These workloads also run with a page cache that is dropped only every so many seconds. */
+const PARTLY_WARM = ["get", "hget", "hset", "zrangebyscore", "zadd"];
+const PARTLY_WARM_SECONDS = 3;
 
 /** Half of a value is noise: as compressible as those of RocksDB's `db_bench`. */
 export function halfNoise(bytes: number): string {
@@ -257,6 +260,17 @@ async function measureDevice(seconds: number): Promise<RowFigures> {
   }
 }
 
+function withPartlyWarm(workload: Workload): Workload[] {
+  if (!PARTLY_WARM.includes(workload.name)) return [workload];
+  return [workload, {
+    ...workload,
+    name: `${workload.name}-warm`,
+    label: `${workload.label}, partly warm`,
+    pipelines: [1],
+    beforeTurnSeconds: PARTLY_WARM_SECONDS,
+  }];
+}
+
 const ON_DEVICE: Suite = workloadSuite(
   "lsm-device",
   "the LSM engine beside Kvrocks, with the files out of the page cache; needs fio",
@@ -268,7 +282,7 @@ const ON_DEVICE: Suite = workloadSuite(
       ...collectionWorkloads(run.scaled(320), lineup, "")
         .map((workload) => ({ ...workload, pipelines: [1] })),
       ...jsonWorkloads(run.scaled(320), lineup),
-    ].map((workload) => ({
+    ].flatMap(withPartlyWarm).map((workload) => ({
       ...workload,
       connections: DEVICE_CONNECTIONS,
       turnSeconds: TURN_SECONDS,
