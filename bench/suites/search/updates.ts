@@ -10,9 +10,13 @@ import { buildsOf, type Command, SearchServer } from "./sides.ts";
 import { definitionOf } from "./vector_sides.ts";
 
 const DOCUMENTS = 10_000;
-const ROUND_WRITES = 3000;
+const ROUND_WRITES = 5000;
 /** A prime, by which successive writes are spread over all documents. */
 const STRIDE = 7919;
+const KINDS = [["n", "updates: a number beside the vector"], [
+  "vector",
+  "updates: the vector",
+]] as const;
 
 /** The rows of the case `updates` of the suite `search-servers`. */
 export async function measureUpdates(run: Run): Promise<Measured[]> {
@@ -51,10 +55,18 @@ export async function measureUpdates(run: Run): Promise<Measured[]> {
     await write("vector", count);
     sides.push({ ...program, write });
   }
-  return await alternate(sides, run.rounds, async ({ write }) => ({
-    "updates: a number beside the vector": {
-      cpuUs: await write("n", roundWrites),
-    },
-    "updates: the vector": { cpuUs: await write("vector", roundWrites) },
-  }));
+  // The kinds do not alternate, because a merge would then collect the other kind's garbage.
+  const rows: Measured[] = [];
+  for (const [field, label] of KINDS) {
+    rows.push(
+      ...await alternate(
+        sides,
+        run.rounds,
+        async ({ write }) => ({
+          [label]: { cpuUs: await write(field, roundWrites) },
+        }),
+      ),
+    );
+  }
+  return rows;
 }

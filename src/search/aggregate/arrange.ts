@@ -1,7 +1,7 @@
 /** `SORTBY` and `LIMIT`. */
 
 import { PriorityQueue } from "../../base/priority_queue.ts";
-import { compare } from "../expression/value.ts";
+import { compare, type Value } from "../expression/value.ts";
 import type { Budget } from "./memory.ts";
 import { type Row, type Rows, ROWS_PER_PAUSE } from "./rows.ts";
 import type { ArrangeStep, SortKey } from "./steps.ts";
@@ -21,10 +21,13 @@ export function arranged(input: Rows, step: ArrangeStep, budget: Budget): Rows {
   return sorts ? sorted(input, step, budget) : sliced(input, step);
 }
 
+function sortValueOf(row: Row, { name }: SortKey): Value {
+  return name === undefined ? row.score : row.get(name) ?? null;
+}
+
 function sortValuesOf(row: Row, { keys }: ArrangeStep): Row["sortValues"] {
-  return keys.map(({ name }) =>
-    name === undefined ? row.score : row.get(name) ?? null
-  );
+  if (keys.length === 1) return [sortValueOf(row, keys[0])];
+  return keys.map((key) => sortValueOf(row, key));
 }
 
 /** Stops reading after the last row. With a count of 0 it reads all, so that they are counted. */

@@ -290,7 +290,7 @@ export class LiveIndex implements KeyObserver {
         const standIns = this.#selectors.map((selector) =>
           noted(selector, this.#reader.standInOf(entry, selector))
         );
-        this.#putChanged(key, standIns, read);
+        this.#putChanged(key, entry, standIns, read);
       }
     } catch (error) {
       if (!isClientError(error)) throw error;
@@ -307,7 +307,12 @@ export class LiveIndex implements KeyObserver {
   }
 
   /** Analyzes a key unless the index has it with the same values and synonyms. */
-  #putChanged(key: string, standIns: FieldValue[][], read: ValueReader): void {
+  #putChanged(
+    key: string,
+    entry: number,
+    standIns: FieldValue[][],
+    read: ValueReader,
+  ): void {
     const { schema, synonyms } = this.definition;
     const digest = digestOf([synonyms.digest, standIns]);
     if (this.engine.hasDigest(key, digest)) return;
@@ -315,7 +320,17 @@ export class LiveIndex implements KeyObserver {
     const reread: ValueReader = schema.on === "HASH"
       ? read
       : (selector) => standIns[this.#selectors.indexOf(selector)];
-    const document = analyze(schema, reread, synonyms, this.#valueGap);
+    const readBlob = (field: VectorField): Uint8Array[] | undefined =>
+      schema.on === "HASH"
+        ? this.#reader.vectorsOf(entry, field)?.map((view) => view.slice())
+        : undefined;
+    const document = analyze(
+      schema,
+      reread,
+      synonyms,
+      this.#valueGap,
+      readBlob,
+    );
     this.engine.put(key, document, digest);
     const counts = this.#host.fieldCounts;
     for (const { values } of document.tags) {

@@ -3,7 +3,7 @@
 import { lowerCase } from "../../base/byte_string.ts";
 import type { FieldValue } from "../../types/fields.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
-import type { Field, Schema } from "../model/schema.ts";
+import type { Field, Schema, VectorField } from "../model/schema.ts";
 import {
   checkSingleShape,
   DocumentSize,
@@ -23,6 +23,9 @@ import { foldCase } from "../../base/words.ts";
 
 /** Returns a key's values for a hash field or a JSONPath; none if the key lacks it. */
 export type ValueReader = (selector: string) => readonly FieldValue[];
+
+/** Returns the vectors of a field if they are valid and need no conversion. */
+type VectorReader = (field: VectorField) => Uint8Array[] | undefined;
 
 type Lists = Required<Omit<AnalyzedDocument, "score">>;
 type Draft = { [Name in keyof Lists]: Lists[Name][number][] } & {
@@ -90,6 +93,7 @@ export function analyze(
   read: ValueReader,
   synonyms: Synonyms,
   valueGap?: number,
+  readVectors?: VectorReader,
 ): AnalyzedDocument {
   const document: Draft = {
     score: scoreOf(schema, read),
@@ -110,7 +114,9 @@ export function analyze(
   const size = new DocumentSize();
   const isJson = schema.on === "JSON";
   for (const field of schema.fields) {
-    const raw = read(field.selector);
+    const values = field.type === "VECTOR" && readVectors?.(field);
+    if (values) document.vectors.push({ field, values });
+    const raw = values ? [] : read(field.selector);
     let first = raw.length === 0
       ? undefined
       : addField(document, field, raw, isJson, terms, size);
