@@ -6,9 +6,6 @@ import { excerpt } from "../../expression/value.ts";
 import { SearchError } from "../../model/errors.ts";
 
 const DERIVED = ["BM25STD.NORM", "BM25STD.TANH", "HAMMING"] as const;
-const NAMES: ReadonlyMap<string, Scoring["scorer"]> = new Map(
-  [...SCORERS, ...DERIVED].map((name) => [name, name]),
-);
 
 export interface Scoring {
   scorer: Scorer | typeof DERIVED[number];
@@ -17,8 +14,13 @@ export interface Scoring {
   payload?: string;
 }
 
+function findScorer(name: string): Scoring["scorer"] | undefined {
+  const isNamed = (known: string): boolean => known === name;
+  return SCORERS.find(isNamed) ?? DERIVED.find(isNamed);
+}
+
 export function scorerNamed(name: string): Scoring["scorer"] {
-  const scorer = NAMES.get(name) ?? NAMES.get(upperCase(name));
+  const scorer = findScorer(name) ?? findScorer(upperCase(name));
   if (scorer !== undefined) return scorer;
   throw new SearchError(`No such scorer ${excerpt(name)}`);
 }
