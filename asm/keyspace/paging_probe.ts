@@ -19,7 +19,7 @@ export function pagingProbed(db: u32, keyIndex: u32): u32 {
 
 /**
  * Reads the pages for the element that an argument names, with the score at another
- * argument, or 0 for none. It changes nothing, and throws as any read of a page does.
+ * argument, or 0 for none. It changes nothing, and skips the pages that cannot be had.
  */
 export function pagingProbe(entry: u32, nameIndex: u32, scoreIndex: u32): void {
   const probe = pagedOperations(entryType(entry)).probe;

@@ -30,6 +30,7 @@ import {
 } from "./layout";
 import {
   childCount,
+  childIndex,
   childPage,
   countBefore,
   isExact,
@@ -175,11 +176,27 @@ export function treeSeek(cursor: u32, tree: u32, number: u64, name: u32, length:
   let page = begin(cursor, tree);
   if (page == 0) return false;
   for (let level = treeHeight(tree) - 1; level != 0; level--) {
-    const index = pageSearch(page, 1, keyBytes, number, name, length);
-    page = descend(cursor, level, page, isExact ? index : index - 1);
+    page = descend(cursor, level, page, childIndex(page, keyBytes, number, name, length));
   }
   pathSetIndex(cursor, 0, pageSearch(page, 0, keyBytes, number, name, length));
   return isExact;
+}
+
+/** Reads the pages that `treeSeek` would, as optional ones, so it does not throw; true if all are in memory. */
+export function treeProbe(tree: u32, number: u64, name: u32, length: u32): bool {
+  operationBegin();
+  let next = treeRoot(tree);
+  let count = treeLength(tree);
+  for (let level = <i32>treeHeight(tree) - 1; level >= 0; level--) {
+    const frame = treePage(tree, next, level, count, true);
+    if (frame == 0) return false;
+    if (level == 0) break;
+    const page = frameBlock(frame);
+    const index = childIndex(page, treeKeyBytes(tree), number, name, length);
+    next = childPage(page, index);
+    count = childCount(page, index);
+  }
+  return true;
 }
 
 /**

@@ -32,6 +32,9 @@ import { pagesInTier } from "./tier_swap";
 const RECENT_OPERATIONS: u32 = 16;
 /** Leaves on probation may keep an eighth of the frames. */
 const PROBATION_SHIFT: u32 = 3;
+/** One eviction in so many applies a smaller share, or leaves would stay there for as long as only writes fetch. */
+const DECAY_PERIOD: u32 = 16;
+const DECAYED_PROBATION_SHIFT: u32 = 6;
 const HOLDERS_MAX: u32 = 64;
 /** Frames that CLOCK passes over before it takes a referenced one, and before it gives up. */
 const SECOND_CHANCES_MAX: u32 = 256;
@@ -42,6 +45,7 @@ const SWAPS_MAX: i32 = 256;
 /** Addresses of the words in which cursors keep their leaf's frame. */
 const holders: u32 = <u32>memory.data(HOLDERS_MAX * 4, 4);
 let holderCount: u32 = 0;
+let evictions: u32 = 0;
 let operation: u32 = 0;
 /** Memory in use from which a command evicts pages, and the bytes of pages that it leaves. */
 let commandBytesMax: u64 = u64.MAX_VALUE;
@@ -133,7 +137,8 @@ function probationVictim(isInCommand: bool): u32 {
 /** Frees a clean frame; false if there is none. */
 export function pagesEvictOne(isInCommand: bool): bool {
   let frame = queueFirst(UNUSED);
-  if (frame == 0 && probationCount > frameCount >> PROBATION_SHIFT) frame = probationVictim(isInCommand);
+  const shift = ++evictions % DECAY_PERIOD == 0 ? DECAYED_PROBATION_SHIFT : PROBATION_SHIFT;
+  if (frame == 0 && probationCount > frameCount >> shift) frame = probationVictim(isInCommand);
   if (frame == 0) frame = victim(CLEAN, isInCommand);
   if (frame == 0) frame = victim(PROBATION, isInCommand);
   if (frame != 0) frameFree(frame);

@@ -43,7 +43,7 @@ export const FRAME_SWAPPED: u32 = 4;
 /** The reference bit of CLOCK. */
 export const FRAME_REFERENCED: u32 = 8;
 /** The frame is in PROBATION. */
-const FRAME_ON_PROBATION: u32 = 16;
+export const FRAME_ON_PROBATION: u32 = 16;
 
 const sentinels: u32 = <u32>memory.data(8 * 32, 8);
 /** Pages that the store has as they are. */

@@ -162,6 +162,14 @@ export function pageSearch(
   return low;
 }
 
+/** The index of the record of an inner page below which a key belongs. */
+// @ts-ignore: decorator
+@inline
+export function childIndex(page: u32, keyBytes: u32, number: u64, name: u32, length: u32): u32 {
+  const index = pageSearch(page, 1, keyBytes, number, name, length);
+  return isExact ? index : index - 1;
+}
+
 /** The address of the value of an inner page's record. */
 // @ts-ignore: decorator
 @inline

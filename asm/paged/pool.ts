@@ -34,7 +34,9 @@ import {
   FRAME_LENGTH,
   FRAME_LOGGED,
   FRAME_NEW,
+  FRAME_ON_PROBATION,
   FRAME_PERIOD,
+  FRAME_REFERENCED,
   FRAME_SWAPPED,
   frameBlock,
   frameClear,
@@ -162,6 +164,8 @@ function beforeChange(frame: u32, keepsBlock: bool): void {
   }
   frameDropSwapped(frame);
   if (!isFirst) return;
+  // A command that has waited for this leaf has used it more than once, which does not make it hot.
+  if (frameHas(frame, FRAME_ON_PROBATION)) frameSet(frame, FRAME_REFERENCED, false);
   store<u32>(frame, period, FRAME_PERIOD);
   changedBytesAdd(<i64>frameLength(frame));
   frameRequeue(frame);

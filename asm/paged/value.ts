@@ -54,6 +54,7 @@ import { pagesInTier } from "./tier_swap";
 const TEST_PAGE_SHIFT: u32 = 7;
 /** The second tier moves 4 KiB nearly as fast as 1 KiB, and each page keeps a frame in the heap. */
 const TIER_LEAF_SHIFT: u32 = 12;
+const TIER_INNER_SHIFT: u32 = 11;
 const BUILDING_MAX: u32 = 8;
 
 let nextId: u64 = 1;
@@ -166,7 +167,10 @@ export function pagedNew(tag: u32): u32 {
 
 /** Gives an empty tree its TREE_* flags, and the log2 of the bytes of its leaves and inner pages. */
 export function treeInit(tree: u32, flags: u32, leafShift: u32, innerShift: u32): void {
-  if (pagesInTier) leafShift = TIER_LEAF_SHIFT;
+  if (pagesInTier) {
+    leafShift = TIER_LEAF_SHIFT;
+    innerShift = max<u32>(innerShift, TIER_INNER_SHIFT);
+  }
   store<u8>(tree, <u8>(treeFlags(tree) & TREE_SECOND | flags), TREE_FLAGS);
   store<u8>(tree, <u8>(hasTestPages ? TEST_PAGE_SHIFT : leafShift), TREE_LEAF_SHIFT);
   store<u8>(tree, <u8>(hasTestPages ? TEST_PAGE_SHIFT : innerShift), TREE_INNER_SHIFT);

@@ -22,6 +22,7 @@ import {
   cursorValue,
   cursorValueLength,
   treeEdge,
+  treeProbe,
   treeSeek,
   treeSelect,
 } from "../../paged/cursor";
@@ -135,7 +136,7 @@ export function pagedFind(paged: u32, name: u32, length: u32): bool {
 
 /** The `probe` of hashes and sets. */
 export function pagedFieldsProbe(paged: u32, name: u32, length: u32, _score: f64): void {
-  pagedFind(paged, name, length);
+  treeProbe(fieldsTree(paged), nameHash(name, length), name, length);
 }
 
 /** A cursor on the field of a rank. It stays there while that field is looked up. */

@@ -21,6 +21,7 @@ import {
   cursorValue,
   cursorValueLength,
   treeEdge,
+  treeProbe,
   treeSeek,
   treeSelect,
 } from "../../paged/cursor";
@@ -35,8 +36,9 @@ import { TYPE_ZSET } from "./tag";
 export const BY_SCORE: u32 = 0;
 export const BY_MEMBER: u32 = 1;
 
-const LEAF_SHIFT: u32 = 10;
-const INNER_SHIFT: u32 = 11;
+/** Each change rewrites the counts in inner pages, so those are the smaller ones (decision 0061). */
+const LEAF_SHIFT: u32 = 11;
+const INNER_SHIFT: u32 = 10;
 const SCORE_BYTES: u32 = 8;
 const SIGN: u64 = <u64>1 << 63;
 /** A range with more than one in so many elements is removed in one pass over the members. */
@@ -125,8 +127,11 @@ export function pagedFoundScore(): f64 {
 
 /** Reads the places of a member: by its hash, at its score, and at a new one unless that is NaN. */
 export function pagedProbe(paged: u32, ptr: u32, length: u32, score: f64): void {
-  if (pagedFind(paged, ptr, length)) seekScore(paged, ptr, length, pagedFoundScore());
-  if (score == score) seekScore(paged, ptr, length, score);
+  const scores = pagedTree(paged, BY_SCORE);
+  if (treeProbe(pagedTree(paged, BY_MEMBER), nameHash(ptr, length), ptr, length) && pagedFind(paged, ptr, length)) {
+    treeProbe(scores, scoreKey(pagedFoundScore()), ptr, length);
+  }
+  if (score == score) treeProbe(scores, scoreKey(score), ptr, length);
 }
 
 /** The rank of an element of the set. */

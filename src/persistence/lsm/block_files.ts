@@ -181,9 +181,9 @@ export class BlockFiles {
   /**
    * {@linkcode loadNow} of the block that the module has asked for with NEED.
    *
-   * @param onMiss called before a read that is known to wait for a device; it may throw
+   * @param defers asked before a read that is known to wait for a device; if it agrees, the result is 0
    */
-  loadNeededNow(onMiss?: () => void): number {
+  loadNeededNow(defers?: () => boolean): number {
     const { x } = this.#core;
     const number = x.neededTable() >>> 0;
     const offset = x.neededOffset() >>> 0;
@@ -192,7 +192,7 @@ export class BlockFiles {
     if (this.#cachedReads === "unknown") this.#probe(number, offset);
     const block = this.loadNeededCached();
     if (block !== 0) return block;
-    if (this.detectsMisses) onMiss?.();
+    if (this.detectsMisses && defers?.()) return 0;
     return this.#readNow(number, offset, stored, heat);
   }
 

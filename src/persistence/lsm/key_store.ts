@@ -8,19 +8,16 @@ import { FileError } from "../../base/file_error.ts";
 import type { LazyPieces } from "../../base/pieces.ts";
 import { type ColdStore, type Core, problemText } from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
-import {
-  FetchWouldBlock,
-  OutOfMemory,
-  StoreUnreadable,
-} from "../../keyspace/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
 import { Checkpoint } from "./checkpoint.ts";
+import { DeferredReads, WOULD_BLOCK } from "./deferred_reads.ts";
 import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import { ExpiryIndex } from "./expiry_index.ts";
 import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
-import type { OnMiss } from "./lookups.ts";
+import type { OnMiss, Visited } from "./lookups.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
@@ -52,8 +49,6 @@ const BLESSED = serverKey("blessed");
 
 /** Reading from the page cache takes a tenth of this. */
 const SLOW_FETCH_MS = 0.5;
-/** One instance, because a stack trace costs more than a fetch. */
-const WOULD_BLOCK = new FetchWouldBlock();
 
 /** Dependencies of a key store. */
 export interface KeyStoreParts {
@@ -96,6 +91,7 @@ export class KeyStore implements ColdStore {
   /** For commands that look at all keys. */
   readonly stored: StoredKeys;
   readonly pages: PageStore;
+  readonly deferred: DeferredReads;
   readonly pageFiles: StoredPageFiles;
   readonly observerState: StoredObserverState;
   readonly victims: Victims;
@@ -133,10 +129,6 @@ export class KeyStore implements ColdStore {
   fileFetches = 0;
   /** Of these, those that took so long that others should not have to wait. */
   slowFetches = 0;
-  /** Reads that were known to need a device. */
-  misses = 0;
-  /** The key in the store whose fetch last threw `FetchWouldBlock`. */
-  missedKey: Uint8Array = new Uint8Array(0);
 
   /**
    * Puts the store below the databases, which must be empty.
@@ -155,10 +147,12 @@ export class KeyStore implements ColdStore {
       store,
       (error) => this.#unreadable(error),
     );
+    this.deferred = new DeferredReads(core);
     this.pages = new PageStore({
       core,
       swap: parts.swap,
       read: this.pageReader(),
+      deferred: this.deferred,
       whenSettled: parts.whenSettled,
     });
     this.observerState = new StoredObserverState(store);
@@ -206,18 +200,17 @@ export class KeyStore implements ColdStore {
   /** Reads pages from a version of the store that is held, or else from the current one. */
   pageReader(
     version?: Version,
-    onNeededMiss: OnMiss = this.#onMiss,
+    onNeededMiss: OnMiss = this.deferred.onMiss,
   ): PageReader {
     const readAhead: OnMiss = (key) => {
       const { x } = this.#core;
-      const id = idOfPage(key);
       for (let i = 0, count = x.pagesAhead(); i < count; i++) {
-        this.store.hint(pageKey(id, x.pageAheadAt(i)), version);
+        this.store.hint(pageKey(idOfPage(key), x.pageAheadAt(i)), version);
       }
-      onNeededMiss(key);
+      return onNeededMiss(key);
     };
     return (key, visit, isOptional) => {
-      const onMiss = isOptional ? undefined : readAhead;
+      const onMiss = isOptional ? this.deferred.onOptionalMiss : readAhead;
       try {
         return this.store.visitNow(key, visit, version, onMiss);
       } catch (error) {
@@ -287,14 +280,6 @@ export class KeyStore implements ColdStore {
 
   // ----------------------------------------------------------------- fetching
 
-  /** Abandons the running command, if that is possible, before a read waits for a device. */
-  readonly #onMiss = (key: Uint8Array): void => {
-    this.misses++;
-    if (!this.#core.isAbandonable?.()) return;
-    this.missedKey = key.slice();
-    throw WOULD_BLOCK;
-  };
-
   fetch(keyPtr: number, keyLength: number): number {
     const core = this.#core;
     const { monotonicMs } = this.#parts;
@@ -308,8 +293,9 @@ export class KeyStore implements ColdStore {
     const startMs = isTimed ? monotonicMs() : 0;
     const { fileReads } = this.store;
     let length = -1;
+    let visited: Visited;
     try {
-      this.store.visitNow(
+      visited = this.store.visitNow(
         core.view(keyPtr, keyLength),
         (value) => {
           length = value.length;
@@ -318,10 +304,14 @@ export class KeyStore implements ColdStore {
           core.u8.set(value, room >>> 0);
         },
         undefined,
-        this.#onMiss,
+        this.deferred.onMiss,
       );
     } catch (error) {
       throw this.#unreadable(error);
+    }
+    if (typeof visited !== "boolean") {
+      this.deferred.add(visited);
+      throw WOULD_BLOCK;
     }
     this.fetches++;
     if (this.store.fileReads === fileReads) return length;

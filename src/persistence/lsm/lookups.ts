@@ -5,12 +5,16 @@ import type { BlockFiles } from "./block_files.ts";
 import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
 import { isReadFailure, LsmCorruption } from "./errors.ts";
 import { tableName } from "./names.ts";
+import { RowCache } from "./row_cache.ts";
 import type { Counters } from "./statistics.ts";
 import type { Version, Versions } from "./versions.ts";
 import type { MissQueue } from "./miss_queue.ts";
 
-/** Called before a lookup makes a read that is known to wait for a device. It may throw. */
-export type OnMiss = (key: Uint8Array) => void;
+/** Called before a lookup makes a read that is known to wait for a device; true defers the lookup. */
+export type OnMiss = (key: Uint8Array) => boolean;
+
+/** Whether a key was found; for a deferred lookup, a promise after which to repeat it. */
+export type Visited = boolean | Promise<void>;
 
 /** The lookups of one store. */
 export class Lookups {
@@ -20,6 +24,7 @@ export class Lookups {
   readonly #versions: Versions;
   readonly #blocks: BlockFiles;
   readonly #counters: Counters;
+  readonly #rows = new RowCache();
   readonly #onCorruption: (error: LsmCorruption) => void;
 
   constructor(
@@ -73,28 +78,35 @@ export class Lookups {
     visit: (value: Uint8Array<ArrayBuffer>) => void,
     version: Version,
     onMiss?: OnMiss,
-  ): boolean {
+  ): Visited {
+    const row = this.#rows.take(version, key);
+    if (row !== undefined) {
+      this.#counters.found++;
+      visit(row);
+      return true;
+    }
     const { x } = this.#core;
     const op = this.#beginLookup(version.ptr, key);
-    let pinned = 0;
+    let isDeferred = false;
+    const defers = onMiss && ((): boolean => isDeferred = onMiss(key));
     try {
-      for (;;) {
+      for (let pinned = 0; !isDeferred;) {
         const code = x.lookupRun(op);
         x.cacheUnpin(pinned);
-        pinned = 0;
         if (code !== NEED) return this.#found(op, code, visit);
-        pinned = this.#loadNeeded(op, onMiss && (() => onMiss(key)));
+        pinned = this.#loadNeeded(op, defers);
       }
+      return this.#defer(op, key, version);
     } finally {
-      x.lookupFree(op);
+      if (!isDeferred) x.lookupFree(op);
     }
   }
 
-  /** The block that a look-up needs, pinned; 0 for a corrupt filter, which costs no key. */
-  #loadNeeded(op: number, onMiss?: () => void): number {
+  /** The block that a look-up needs, pinned; 0 if it is deferred, or for a corrupt filter, which costs no key. */
+  #loadNeeded(op: number, defers?: () => boolean): number {
     const { x } = this.#core;
     try {
-      return this.#blocks.loadNeededNow(onMiss);
+      return this.#blocks.loadNeededNow(defers);
     } catch (error) {
       if (!(error instanceof LsmCorruption && x.lookupSkipFilter(op))) {
         throw error;
@@ -126,7 +138,13 @@ export class Lookups {
   ): Promise<void> | undefined {
     const { x } = this.#core;
     const op = this.#beginLookup(version.ptr, key);
-    if (this.#advance(op)) return void x.lookupFree(op);
+    if (this.#advance(op, key, version)) return void x.lookupFree(op);
+    return this.#defer(op, key, version);
+  }
+
+  /** Continues a lookup as its blocks arrive, and frees it. */
+  #defer(op: number, key: Uint8Array, version: Version): Promise<void> {
+    const { x } = this.#core;
     const copy = key.slice();
     this.#versions.hold(version);
     const end = (): void => {
@@ -135,7 +153,7 @@ export class Lookups {
     };
     const miss = {
       advance: (): boolean => {
-        const isDone = this.#advance(op);
+        const isDone = this.#advance(op, copy, version);
         if (isDone) end();
         return isDone;
       },
@@ -152,17 +170,20 @@ export class Lookups {
   /** Has the device begin the first read that a lookup of a key would wait for. */
   hint(key: Uint8Array, version: Version = this.#versions.current): void {
     const op = this.#beginLookup(version.ptr, key);
-    this.#advance(op);
+    this.#advance(op, key, version);
     this.#core.x.lookupFree(op);
   }
 
   /** Runs a lookup as far as no read waits; true if it has ended or failed. */
-  #advance(op: number): boolean {
+  #advance(op: number, key: Uint8Array, version: Version): boolean {
     const { x } = this.#core;
     try {
       for (let pinned = 0;;) {
         const code = x.lookupRun(op);
         x.cacheUnpin(pinned);
+        if (code === FOUND && version === this.#versions.current) {
+          this.#rows.put(version, key, this.#valueOf(op));
+        }
         if (code !== NEED) return true;
         pinned = this.#blocks.loadNeededCached();
         if (pinned === 0) return false;
@@ -186,6 +207,11 @@ export class Lookups {
     return value;
   }
 
+  #valueOf(op: number): Uint8Array<ArrayBuffer> {
+    const { x } = this.#core;
+    return this.#core.view(x.lookupValue(op), x.lookupValueLength(op));
+  }
+
   #found(
     op: number,
     code: number,
@@ -195,7 +221,7 @@ export class Lookups {
     if (code === END || code === TOMBSTONE) return false;
     if (code === FOUND) {
       this.#counters.found++;
-      visit(this.#core.view(x.lookupValue(op), x.lookupValueLength(op)));
+      visit(this.#valueOf(op));
       return true;
     }
     if (code !== CORRUPT) present(0);

@@ -5,7 +5,7 @@
  * one promise.
  */
 
-/** Reads that take longer are left to background threads. */
+/** A round in which no read ends for so long is left to background threads. */
 const POLLED_MS_MAX = 4;
 /** A pass in which no read has ended sleeps so long, about half of a fast device's latency. */
 const PAUSE_MS = 0.03;
@@ -23,7 +23,8 @@ export interface Miss {
 
 interface Round {
   misses: Miss[];
-  readonly startMs: number;
+  /** When it began, or one of its misses last ended. */
+  progressMs: number;
   hasProgressed: boolean;
   readonly done: Promise<void>;
   readonly resolve: (value?: Promise<void>) => void;
@@ -57,8 +58,14 @@ export class MissQueue {
     if (this.#open === undefined) {
       let resolve!: Round["resolve"];
       const done = new Promise<void>((settle) => resolve = settle);
-      const startMs = this.#monotonicMs();
-      this.#open = { misses: [], startMs, hasProgressed: false, done, resolve };
+      const progressMs = this.#monotonicMs();
+      this.#open = {
+        misses: [],
+        progressMs,
+        hasProgressed: false,
+        done,
+        resolve,
+      };
       if (this.#rounds.push(this.#open) === 1) {
         this.#afterWaitingEvents(this.#pass);
       }
@@ -94,10 +101,13 @@ export class MissQueue {
   #poll(round: Round, nowMs: number): boolean {
     const count = round.misses.length;
     round.misses = round.misses.filter((miss) => !miss.advance());
-    round.hasProgressed ||= round.misses.length < count;
+    if (round.misses.length < count) {
+      round.hasProgressed = true;
+      round.progressMs = nowMs;
+    }
     if (round.hasProgressed) this.#futileRounds = 0;
     if (round.misses.length === 0) round.resolve();
-    else if (nowMs - round.startMs < POLLED_MS_MAX) return true;
+    else if (nowMs - round.progressMs < POLLED_MS_MAX) return true;
     else {
       this.#handOver(round);
       if (!round.hasProgressed && ++this.#futileRounds >= FUTILE_ROUNDS_MAX) {

@@ -195,7 +195,8 @@ export class PageCollector {
     const visit = (
       key: Uint8Array,
       take: (value: Uint8Array<ArrayBuffer>) => void,
-    ): boolean => store.visitNow(key, take, undefined, this.#misses.onMiss);
+    ): boolean =>
+      store.visitNow(key, take, undefined, this.#misses.onMiss) === true;
     try {
       let owner!: Uint8Array;
       if (!visit(pageKey(id, OWNER_PAGE), (value) => owner = value.slice())) {

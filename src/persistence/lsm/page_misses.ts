@@ -22,9 +22,9 @@ export class PageMisses {
   }
 
   /** The `OnMiss` of the work's lookups. */
-  readonly onMiss = (key: Uint8Array): void => {
+  readonly onMiss = (key: Uint8Array): false => {
     const name = key.join();
-    if (!this.#isAttempting || this.#seen.has(name)) return;
+    if (!this.#isAttempting || this.#seen.has(name)) return false;
     this.#seen.add(name);
     this.#key = key.slice();
     throw MISSED;

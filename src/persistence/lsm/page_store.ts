@@ -5,20 +5,21 @@
 
 import { type Core, PAGE_KEY_BYTES, type PageHost } from "../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
+import { type DeferredReads, WOULD_BLOCK } from "./deferred_reads.ts";
+import type { Visited } from "./lookups.ts";
 import type { SwapFile } from "./swap_file.ts";
 
 /** Frames that one step of the cron frees. */
 const TIDY_STEP = 1024;
 
 /**
- * Shows the value of a key to `visit`; false if there is none. Throws `StoreUnreadable`,
- * and `FetchWouldBlock` unless the page is optional.
+ * Shows the value of a key to `visit`. Throws `StoreUnreadable`.
  */
 export type PageReader = (
   key: Uint8Array,
   visit: (value: Uint8Array<ArrayBuffer>) => void,
   isOptional: boolean,
-) => boolean;
+) => Visited;
 
 /** Dependencies of a page store. */
 export interface PageStoreParts {
@@ -26,6 +27,7 @@ export interface PageStoreParts {
   readonly swap: SwapFile;
   /** Reads from the current version of the store. */
   readonly read: PageReader;
+  readonly deferred: DeferredReads;
   readonly whenSettled: (callback: () => void) => void;
 }
 
@@ -59,15 +61,18 @@ export class PageStore implements PageHost {
 
   fetchPage(keyPtr: number, reader: number, isOptional: boolean): number {
     const key = this.#parts.core.view(keyPtr, PAGE_KEY_BYTES);
-    this.fetches++;
+    let visited: Visited = false;
     try {
-      return this.#readers.get(reader)!(key, this.#take, isOptional)
-        ? this.#length
-        : -1;
+      visited = this.#readers.get(reader)!(key, this.#take, isOptional);
     } catch (error) {
-      if (isOptional && isPageFailure(error)) return -1;
-      throw error;
+      if (!isOptional || !isPageFailure(error)) throw error;
     }
+    if (typeof visited === "boolean") this.fetches++;
+    else {
+      this.#parts.deferred.add(visited);
+      if (!isOptional) throw WOULD_BLOCK;
+    }
+    return visited === true ? this.#length : -1;
   }
 
   readonly #take = (page: Uint8Array): void => {

@@ -20,7 +20,7 @@ import { compareBytes } from "./byte_codec.ts";
 import { Compactor, type ReclaimOutcome } from "./compactor.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import type { LiveBytes } from "./live_bytes.ts";
-import { Lookups, type OnMiss } from "./lookups.ts";
+import { Lookups, type OnMiss, type Visited } from "./lookups.ts";
 import { makeDurableDirectory } from "../../base/replace_file.ts";
 import { ASIDE, LOCK, parseName, tableName } from "./names.ts";
 import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
@@ -258,7 +258,7 @@ export class LsmStore {
     visit: (value: Uint8Array<ArrayBuffer>) => void,
     version: Version = this.#log.versions.current,
     onMiss?: OnMiss,
-  ): boolean {
+  ): Visited {
     return this.#lookups.visitNow(key, visit, version, onMiss);
   }
 

@@ -1,12 +1,11 @@
 /**
- * Prefetching for commands that name many elements of one paged value. A command cannot
+ * Prefetching for commands that need several leaves of one paged value. A command cannot
  * be abandoned after its first change, so the pages of all elements are read before it
  * runs, and those that need a device are read in parallel.
  */
 
 import type { ArgumentSpec, CommandSpec } from "../../framework/spec.ts";
 import type { Core } from "../../core/mod.ts";
-import { FetchWouldBlock, isFetchFailure } from "../../keyspace/mod.ts";
 import type { KeyStore } from "../mod.ts";
 
 /** The pages of more elements might leave the buffer pool before the command runs. */
@@ -35,10 +34,6 @@ function layoutOf(list: readonly ArgumentSpec[] | undefined): Layout | null {
   return { step: names.length, name, score: names.indexOf("score") };
 }
 
-function isAbandonable(): boolean {
-  return true;
-}
-
 /** Reads the pages for the command in the current frame; returns the reads that take time. */
 export function probeElements(
   core: Core,
@@ -54,25 +49,16 @@ export function probeElements(
   const argc = x.frameCount();
   // An option before the elements may be taken for one, which only costs a read.
   const count = Math.floor((argc - AFTER_KEY) / step);
-  const entry = count < 2 ? 0 : x.pagingProbed(db, 1);
+  // One element has several places only with a score, and options may make some needless.
+  const isWorthIt = count > 1 || score >= 0 && argc === AFTER_KEY + step;
+  const entry = isWorthIt ? x.pagingProbed(db, 1) : 0;
   if (entry === 0) return [];
-  const reads: Promise<void>[] = [];
-  core.isAbandonable = isAbandonable;
-  try {
+  const probe = (): void => {
     for (let i = 0; i < Math.min(count, ELEMENTS_MAX); i++) {
       const at = argc - (count - i) * step;
-      try {
-        x.pagingProbe(entry, at + name, score < 0 ? 0 : at + score);
-      } catch (error) {
-        if (!isFetchFailure(error)) throw error;
-        // The command meets any other failure itself, and reports it.
-        if (!(error instanceof FetchWouldBlock)) break;
-        const read = keys.store.warm(keys.missedKey);
-        if (read !== undefined) reads.push(read);
-      }
+      x.pagingProbe(entry, at + name, score < 0 ? 0 : at + score);
     }
-  } finally {
-    core.isAbandonable = undefined;
-  }
-  return reads;
+  };
+  // The command meets any failure itself, and reports it.
+  return keys.deferred.collect(() => core.tryRead(probe));
 }

@@ -6,7 +6,7 @@
  */
 
 import type { Client } from "../../framework/client.ts";
-import type { CommandEntry } from "../../framework/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import type { Server } from "../../server/server.ts";
@@ -28,6 +28,10 @@ const PIPELINE_COMMANDS_MAX = 32;
 
 /** Waits for the pages of a command's elements: one for each level of a few trees. */
 const ROUNDS_MAX = 8;
+
+function allOf(reads: readonly Promise<unknown>[]): Promise<unknown> {
+  return reads.length === 1 ? reads[0] : Promise.all(reads);
+}
 
 /** Decides when keys are prefetched, and starts the reads. */
 export class Prefetch {
@@ -51,7 +55,8 @@ export class Prefetch {
 
   /** Whether fetches have lately waited for the disk. */
   get isOn(): boolean {
-    return this.#untilMs !== 0 || this.#keys.misses !== this.#seen.misses;
+    return this.#untilMs !== 0 ||
+      this.#keys.deferred.misses !== this.#seen.misses;
   }
 
   /**
@@ -82,7 +87,8 @@ export class Prefetch {
    */
   #wasDiskSlow(): boolean {
     const before = this.#seen;
-    const { fileFetches: reads, slowFetches: slow, misses } = this.#keys;
+    const { fileFetches: reads, slowFetches: slow } = this.#keys;
+    const { misses } = this.#keys.deferred;
     const blocks = this.#server.process.blocksRead();
     this.#seen = { reads, slow, blocks, misses };
     if (misses !== before.misses) return true;
@@ -97,6 +103,11 @@ export class Prefetch {
    * time: the command is to wait for it.
    */
   before(client: Client, entry: CommandEntry): Promise<unknown> | undefined {
+    const missed = this.#keys.deferred.take();
+    // Its kernel has missed, and so would its handler.
+    if (missed !== undefined && hasKeys(entry.spec)) {
+      return this.#waitForMissed(client, entry, missed);
+    }
     const round = this.#rounds.get(client);
     if (round !== undefined) return this.#nextRound(client, entry, round + 1);
     if (!this.isOn) return this.#nextRound(client, entry, 0);
@@ -120,7 +131,7 @@ export class Prefetch {
     if (reads.length === 0) return undefined;
     this.#rounds.set(client, round);
     this.waits++;
-    return Promise.all(reads);
+    return allOf(reads);
   }
 
   /** Begins to read the keys of a command that is being queued in a transaction. */
@@ -132,23 +143,36 @@ export class Prefetch {
 
   /** Reads what the command in the current frame missed when it threw `FetchWouldBlock`. */
   afterMiss(client: Client, entry: CommandEntry): Promise<unknown> {
-    const missed = this.#keys.store.warm(this.#keys.missedKey);
-    return this.#waitFor(client, [missed, ...this.#read(client, entry)]);
+    const missed = this.#keys.deferred.take() ?? Promise.resolve();
+    return this.#waitForMissed(client, entry, missed);
+  }
+
+  /** Adds the reads for the command's other keys. Its elements are probed after the wait. */
+  #waitForMissed(
+    client: Client,
+    entry: CommandEntry,
+    missed: Promise<void>,
+  ): Promise<unknown> {
+    const hasOneKey = entry.firstKey === entry.lastKey &&
+      (entry.flagBits & FLAG_BITS.movablekeys) === 0;
+    const others = hasOneKey ? [] : this.#read(client, entry);
+    return this.#waitFor(client, [missed, ...others]);
   }
 
   /** Adds the reads for the rest of the client's pipeline. */
   #waitFor(
     client: Client,
-    reads: (Promise<unknown> | undefined)[],
+    reads: Promise<unknown>[],
   ): Promise<unknown> {
     const { core, lane: { position, left } } = this.#server;
     const query = core.view(position, left);
     for (const key of firstArguments(query, PIPELINE_COMMANDS_MAX)) {
-      reads.push(this.#keys.warm(client.db, position + key.start, key.length));
+      const read = this.#keys.warm(client.db, position + key.start, key.length);
+      if (read !== undefined && read !== reads.at(-1)) reads.push(read);
     }
     this.waits++;
     this.#rounds.set(client, 0);
-    return Promise.all(reads);
+    return allOf(reads);
   }
 
   /** Begins to read the keys that a command declares, and the pages of its elements. */

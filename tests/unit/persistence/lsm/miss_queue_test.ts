@@ -62,6 +62,17 @@ Deno.test("a slow read goes to a thread, and so do all for a while on a slow dev
   assert.equal(polled.handOvers, 0);
 });
 
+Deno.test("a long round of events hands no miss over while others end", async () => {
+  const { queue, pass } = setUp();
+  const late = missOf(2);
+  queue.add(missOf(1));
+  const done = queue.add(late);
+  pass(5);
+  pass(5);
+  await done;
+  assert.equal(late.handOvers, 0);
+});
+
 Deno.test("closing hands every miss over once", async () => {
   const { queue, pass, callbacks } = setUp();
   const miss = missOf(Infinity);

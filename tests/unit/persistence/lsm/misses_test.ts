@@ -1,6 +1,7 @@
 /** Fetches that miss the page cache, where the file system reports that. */
 
 import { strict as assert } from "node:assert";
+import { MissQueue } from "../../../../src/persistence/lsm/mod.ts";
 import { firstArguments } from "../../../../src/persistence/node/pipeline_keys.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { openEngine } from "../../commands/lsm_harness.ts";
@@ -156,6 +157,40 @@ Deno.test("elements are probed although the first of them needs no device", asyn
   cold.reads = 0;
   await cold.expectToWait([`ZADD big CH ${members(100, 12)}`], ":1\r\n");
   assert.equal(cold.blockingReads, 0);
+});
+
+Deno.test("a ZADD that moves one member reads its old and its new place together", async () => {
+  const name = (i: number) => `${i}`.padEnd(100, "m");
+  const members = Array.from({ length: 1200 }, (_, i) => `${i} ${name(i)}`);
+  const cold = await ColdServer.start(
+    {},
+    true,
+    `ZADD big ${members.join(" ")}`,
+  );
+  const client = cold.test.connect();
+  cold.files.isCached = () => true;
+  await client.send(`ZSCORE big ${name(100)}`);
+  cold.files.isCached = () => false;
+  cold.reads = 0;
+  await cold.expectToWait([`ZADD big 1000.5 ${name(100)}`], ":0\r\n");
+  assert.equal(cold.blockingReads, 0);
+  assert.ok(cold.waits <= 3, `${cold.waits} waits for a tree of three levels`);
+  cold.files.isCached = () => true;
+  assert.equal(await client.send(`ZRANK big ${name(100)}`), ":1000\r\n");
+});
+
+Deno.test("a key that misses the page cache is looked up once", async () => {
+  const cold = await ColdServer.start();
+  const { store } = cold.test.server.get(Storage).engine!.keys;
+  const passes: (() => void)[] = [];
+  store.pollMisses(new MissQueue((pass) => passes.push(pass), () => 0));
+  const { lookups } = store;
+  const client = cold.test.connect();
+  assert.equal(await client.send("GET key:1"), "");
+  cold.files.isCached = () => true;
+  passes.pop()!();
+  assert.equal(await client.receive(), BULK);
+  assert.equal(store.lookups - lookups, 1);
 });
 
 Deno.test("a script's first miss blocks, and then the keys of a transaction are prefetched", async () => {

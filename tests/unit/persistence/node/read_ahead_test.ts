@@ -29,7 +29,7 @@ function coldTest(name, test) {
       store.visitNow = (key, visit, version, onMiss) =>
         visitNow.call(store, key, visit, version, (missed) => {
           waits++;
-          onMiss?.(missed);
+          return onMiss?.(missed);
         });
       await evictAll(world, server);
       await server.call("ZSCORE", "z", "x");
