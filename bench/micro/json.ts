@@ -20,8 +20,6 @@ const json = new JsonDocuments(core, 2 ** 31);
 const small = json.store(0, core.putText("small"), 5, {
   root: json.parse(bytes),
 });
-// The next document would evict a tree that has not been used.
-json.of(small);
 const members = Array.from({ length: MEMBERS }, (_, i) => `"key:${i}":${i}`);
 const large = json.store(
   0,
@@ -29,7 +27,8 @@ const large = json.store(
   5,
   { root: json.parse(new TextEncoder().encode(`{${members.join(",")}}`)) },
 );
-const root = json.of(large).root as JsonObject;
+const root = json.trees.of(large).root as JsonObject;
+const tree = json.parse(bytes);
 const stock = compilePath("$.stock");
 
 Deno.bench("read a text of 150 bytes", () => {
@@ -37,7 +36,7 @@ Deno.bench("read a text of 150 bytes", () => {
 });
 
 Deno.bench("write a text of 150 bytes", () => {
-  json.writer.write(json.of(small).root);
+  json.writer.write(tree);
 });
 
 Deno.bench("find a place by a remembered path", () => {
@@ -69,5 +68,6 @@ Deno.bench(
 Deno.bench("expand a text of 150 bytes, change a number, and pack it", () => {
   json.trees.configure(0, 0);
   json.begin(false);
+  json.trees.of(small);
   json.edit(0, small, (edit) => edit.replaceAt(["stock"], 26));
 });

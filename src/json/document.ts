@@ -85,7 +85,7 @@ export class JsonEdit<Document extends Rooted = Rooted> {
   /** Bytes the document may take more. */
   readonly #bytesMax: number;
   readonly #undos: (() => void)[] = [];
-  readonly #sparse = new Set<JsonObject>();
+  #sparse: Set<JsonObject> | undefined = undefined;
 
   constructor(document: Document, work: JsonWork, bytesMax: number) {
     this.document = document;
@@ -146,6 +146,7 @@ export class JsonEdit<Document extends Rooted = Rooted> {
 
   /** Tidies up once nothing can be taken back any more. */
   settle(): void {
+    if (this.#sparse === undefined) return;
     for (const object of this.#sparse) if (object.isSparse) object.compact();
   }
 
@@ -229,7 +230,7 @@ export class JsonEdit<Document extends Rooted = Rooted> {
     this.#count(0, keyBytes(object.size - 1, key) + this.bytesOf(value));
     this.willChange(object);
     const slot = object.remove(key);
-    this.#sparse.add(object);
+    (this.#sparse ??= new Set()).add(object);
     this.#undos.push(() => object.restore(slot, key, value));
     return true;
   }

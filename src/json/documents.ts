@@ -1,6 +1,6 @@
 /**
- * The documents of a server. The core keeps them as texts; those that commands
- * query or edit are expanded into trees (tree_cache.ts).
+ * The documents of a server. The core keeps them as texts, which commands read and edit
+ * through views (packed/). A document is expanded into a tree (tree_cache.ts) once that is cheaper.
  *
  * The core never calls back. What it has done meanwhile (edits undone, documents
  * gone, or wanted by a snapshot) is looked at before anything else happens to
@@ -17,7 +17,10 @@ import {
   TEXT_BYTES_MAX,
   TEXT_BYTES_PER_BYTE,
   TEXT_DEPTH_MAX,
+  TREE_BYTES_PER_BYTE,
 } from "./limits.ts";
+import { canonicalText, lasting } from "./packed/canonical.ts";
+import { PackedDocuments } from "./packed/documents.ts";
 import {
   parseJson,
   parseJsonChecked,
@@ -48,8 +51,25 @@ export interface NewDocument {
   readonly root: JsonValue;
   /** Its canonical text, if it came as that. A view of the core must be used at once. */
   readonly text?: Uint8Array | undefined;
-  /** A valid text that is long enough to be paged. Reading `root` parses it. */
-  readonly longText?: Uint8Array;
+}
+
+/** A new document as a valid text in bytes of its own. Reading `root` parses it. */
+export class UnparsedDocument implements NewDocument {
+  /** @param form a text that is to be packed is canonical */
+  constructor(
+    readonly form: "packed" | "paged",
+    readonly bytes: Uint8Array,
+    readonly limits: ParseLimits,
+  ) {}
+
+  get root(): JsonValue {
+    return parseWhole(this.bytes, this.limits, false).root;
+  }
+}
+
+/** The same document without any view of the core, so that it outlasts allocations. */
+export function ownDocument(document: NewDocument): NewDocument {
+  return document.text === undefined ? document : { root: document.root };
 }
 
 /** Encodings in which a whole document is stored. */
@@ -67,6 +87,9 @@ export class JsonDocuments {
   readonly #core: Core;
   /** Bytes all trees may take: V8 ends the process rather than refuse memory. */
   readonly #bytesMax: number;
+  readonly #packed: PackedDocuments;
+  /** The length up to which the tree of any text is small enough to be packed. */
+  readonly #packableTextBytesMax: number;
   readonly #undoable: UndoableEdits;
   /** The free space, 0 or less, that the last `vacateHeap` left. */
   #vacatedAtBytes = 0;
@@ -81,6 +104,13 @@ export class JsonDocuments {
     this.trees = new TreeCache(core, bytesMax);
     this.#undoable = new UndoableEdits(this.trees);
     this.paged = new PagedDocuments(core, this.work);
+    this.#packableTextBytesMax = this.trees.packableBytesMax /
+      TREE_BYTES_PER_BYTE;
+    this.#packed = new PackedDocuments(core, this.work, {
+      packableTextBytesMax: this.#packableTextBytesMax,
+      expand: (entry) => this.#expand(entry).root,
+      edit: (db, entry, change) => this.#editTree(db, entry, change),
+    });
   }
 
   /** Another command begins that may use documents. */
@@ -125,7 +155,7 @@ export class JsonDocuments {
     for (const entry of this.#entries()) {
       if (x.jsonText(entry) === 0) continue;
       if (x.memoryDataFree() >= goalBytes) break;
-      if (x.jsonBytes(entry) > this.#room) break;
+      if (this.trees.bytesOf(entry) > this.#room) break;
       this.trees.unpack(entry);
       hasFreed = true;
     }
@@ -251,9 +281,28 @@ export class JsonDocuments {
   }
 
   /** `parse` or `parseReplayed` of a whole document. */
-  parseDocument(bytes: Uint8Array, isReplay: boolean): NewDocument {
-    const limits = this.#limits(isReplay);
-    return this.#long(bytes, limits) ?? parseWhole(bytes, limits, isReplay);
+  parseDocument(
+    bytes: Uint8Array,
+    isReplay: boolean,
+    otherBytes = 0,
+  ): NewDocument {
+    const limits = this.#limits(isReplay, otherBytes);
+    return this.#long(bytes, limits) ?? this.#whole(bytes, limits, isReplay);
+  }
+
+  /** The document of a text that is not paged. It is parsed only if the core declines it. */
+  #whole(
+    bytes: Uint8Array,
+    limits: ParseLimits,
+    isPrefix = false,
+  ): NewDocument {
+    const source = lasting(this.#core, bytes);
+    const text = bytes.length <= this.#packableTextBytesMax
+      ? canonicalText(this.#core, source, limits.depthMax)
+      : undefined;
+    return text === undefined
+      ? parseWhole(source(), limits, isPrefix)
+      : new UnparsedDocument("packed", text, limits);
   }
 
   /** The document of a text that is valid and is to be paged, without its tree. */
@@ -261,13 +310,7 @@ export class JsonDocuments {
     const { paged } = this;
     if (bytes.length < paged.textBytesMin) return undefined;
     if (!paged.isValid(bytes, limits.depthMax)) return undefined;
-    const longText = bytes.slice();
-    return {
-      longText,
-      get root(): JsonValue {
-        return parseWhole(longText, limits, false).root;
-      },
-    };
+    return new UnparsedDocument("paged", bytes.slice(), limits);
   }
 
   /** A stored document; undefined if the bytes are none. @throws OutOfMemory */
@@ -278,7 +321,7 @@ export class JsonDocuments {
     const limits = this.#limits(true);
     try {
       return encoding === "json"
-        ? this.#long(bytes, limits) ?? parseWhole(bytes, limits, false)
+        ? this.#long(bytes, limits) ?? this.#whole(bytes, limits)
         : { root: orOutOfMemory(() => parseCbor(bytes, limits)) };
     } catch (error) {
       if (error instanceof JsonSyntaxError) return undefined;
@@ -296,11 +339,13 @@ export class JsonDocuments {
     return this.holds(entry) && !this.paged.holds(entry);
   }
 
-  /** The bytes that the tree of an entry takes, or would take. */
+  /** The bytes that the tree of an entry takes, or may take. */
   #treeBytes(entry: number): number {
+    const { x } = this.#core;
     return this.paged.holds(entry)
       ? this.paged.textLength(entry) * TEXT_BYTES_PER_BYTE
-      : this.#core.x.jsonBytes(entry);
+      : x.jsonBytes(entry) ||
+        x.jsonTextLength(x.jsonText(entry)) * TREE_BYTES_PER_BYTE;
   }
 
   /** A budget for reading one entry's document, apart from that of the running command. */
@@ -310,9 +355,12 @@ export class JsonDocuments {
     return work;
   }
 
-  /** The tree of an entry of type TYPE_JSON. */
+  /** The document of an entry of type TYPE_JSON; valid until a key is looked up or changed. */
   of(entry: number): Rooted {
-    return this.paged.holds(entry) ? this.paged.of(entry) : this.#expand(entry);
+    if (this.paged.holds(entry)) return this.paged.of(entry);
+    return this.trees.isPreferredFor(entry)
+      ? this.#expand(entry)
+      : this.#packed.of(entry);
   }
 
   #expand(entry: number): JsonDocument {
@@ -322,24 +370,29 @@ export class JsonDocuments {
     return document;
   }
 
-  /** Whether the document of an entry has no tree. */
-  isPacked(entry: number): boolean {
-    return this.paged.holds(entry) || this.#core.x.jsonHandle(entry) === 0;
+  #hasTree(entry: number): boolean {
+    return !this.paged.holds(entry) && this.#core.x.jsonHandle(entry) !== 0;
   }
 
-  #create({ root, text }: NewDocument): number {
-    // Settling can grow the core's memory, which would detach `text`.
-    const document = this.trees.create(root, this.#room, text);
+  #create(document: NewDocument): number {
+    const { trees } = this;
+    const packed = document instanceof UnparsedDocument
+      ? trees.createPacked(document.bytes)
+      : 0;
+    const block = packed ||
+      trees.create(document.root, this.#room, document.text);
+    // Settling can grow the core's memory, which would have detached `text`.
     this.settle();
-    this.trees.admit(document);
-    return document.block;
+    return block;
   }
 
   /** The head of a new document if it is to be paged; else 0. */
   #page(document: NewDocument): number {
     const { paged } = this;
     if (paged.textBytesMin === Infinity) return 0;
-    if (document.longText) return paged.build(document.longText);
+    if (document instanceof UnparsedDocument) {
+      return document.form === "paged" ? paged.build(document.bytes) : 0;
+    }
     const { root, text } = document;
     if (text !== undefined || valueBytes(root) < paged.treeBytesMin) return 0;
     return this.#pageTree(root);
@@ -374,7 +427,7 @@ export class JsonDocuments {
     text: Uint8Array,
   ): number {
     try {
-      const block = this.#create(parseWhole(text, this.#limits(true), false));
+      const block = this.#create(this.#whole(text, this.#limits(true)));
       return this.#core.x.jsonStore(db, keyPtr, keyLength, block);
     } catch (error) {
       if (error instanceof JsonSyntaxError) return 0;
@@ -413,7 +466,8 @@ export class JsonDocuments {
       if (isReplaced === 0) throw new OutOfMemory();
       return;
     }
-    if (!this.isPacked(entry)) {
+    // A new tree may need the space of the old one.
+    if (this.#hasTree(entry) && !(document instanceof UnparsedDocument)) {
       this.edit(db, entry, (edit) => edit.replaceAt([], document.root));
       return;
     }
@@ -425,10 +479,19 @@ export class JsonDocuments {
 
   /**
    * Edits the document of an entry: everything the callback does, or nothing if
-   * it throws. Counts as one change if there was any.
+   * it throws. Counts as one change if there was any. The callback may be abandoned and
+   * run again, so it must set anew whatever it keeps outside the edit.
    */
   edit<T>(db: number, entry: number, change: (edit: JsonEdit) => T): T {
     if (this.paged.holds(entry)) return this.paged.edit(db, entry, change);
+    return orOutOfMemory(() =>
+      this.trees.isPreferredFor(entry)
+        ? this.#editTree(db, entry, change)
+        : this.#packed.edit(db, entry, change)
+    );
+  }
+
+  #editTree<T>(db: number, entry: number, change: (edit: JsonEdit) => T): T {
     const document = this.#expand(entry);
     const room = this.#room;
     if (room === 0) this.#checkOverdraft(entry);
@@ -443,7 +506,6 @@ export class JsonDocuments {
       }
     } catch (error) {
       edit.rollback();
-      if (error instanceof JsonTooLarge) throw new OutOfMemory();
       throw error;
     }
     const isUndoable = this.#core.x.undoIsOpen() !== 0;
@@ -588,7 +650,7 @@ export class JsonDocuments {
    * @throws OutOfMemory
    */
   digestText(entry: number): Uint8Array {
-    const root = this.holdsWhole(entry) && this.isPacked(entry)
+    const root = this.holdsWhole(entry) && !this.#hasTree(entry)
       ? this.trees.parse(entry)
       : this.of(entry).root;
     return orOutOfMemory(() => this.#writerFor(entry).writeSorted(root));

@@ -31,6 +31,8 @@ export const PACKED_BYTES_MAX = 64 * 1024 * 1024;
 export const CACHE_BYTES = 32 * 1024 * 1024;
 /** A byte of a tree takes at most so many in its text, as `\u0001` does. */
 export const TEXT_BYTES_PER_BYTE = 6;
+/** A byte of a text takes at most so many in its tree; `{},` comes closest. */
+export const TREE_BYTES_PER_BYTE = 64;
 
 /** Compiled paths that are remembered, and the longest text of one that is. */
 export const CACHED_PATHS_MAX = 1024;

@@ -8,7 +8,12 @@ export {
   type JsonLocation,
   type Rooted as JsonDocument,
 } from "./document.ts";
-export { JsonDocuments, type NewDocument } from "./documents.ts";
+export {
+  JsonDocuments,
+  type NewDocument,
+  ownDocument,
+  UnparsedDocument,
+} from "./documents.ts";
 export {
   asPrinted,
   FLOAT_FORMATS,
@@ -60,4 +65,5 @@ export {
   typeOf,
   utf8Length,
 } from "./value.ts";
+export { forReadingWhole } from "./view.ts";
 export { JsonWork } from "./work.ts";

@@ -14,6 +14,16 @@ import {
 import { formatNumber, fromDouble, numberOf } from "./number.ts";
 import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
 import { stringBytes } from "./size.ts";
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  QUOTE,
+} from "./syntax.ts";
 import { type JsonNumber, JsonObject, type JsonValue } from "./value.ts";
 
 /** Limits of a text. */
@@ -24,14 +34,6 @@ export interface ParseLimits {
   readonly bytesMax: number;
 }
 
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const COMMA = 0x2c;
-const COLON = 0x3a;
-const OPEN_BRACKET = 0x5b;
-const CLOSE_BRACKET = 0x5d;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 const MINUS = 0x2d;
 const PLUS = 0x2b;
 const POINT = 0x2e;
@@ -84,6 +86,13 @@ export function parseJson(
   limits: ParseLimits = { depthMax: TEXT_DEPTH_MAX, bytesMax: Infinity },
 ): JsonValue {
   return new Parser(bytes, limits).parse();
+}
+
+const NO_LIMITS: ParseLimits = { depthMax: Infinity, bytesMax: Infinity };
+
+/** `parseJson` of a text that the core has stored, and so was within every limit. */
+export function parseStored(bytes: Uint8Array): JsonValue {
+  return parseJson(bytes, NO_LIMITS);
 }
 
 /** `parseJson` of the value that a text begins with. */

@@ -3,7 +3,14 @@
 import { STRING_LENGTH_MAX, TEXT_LENGTH_A_STEP } from "./limits.ts";
 import { formatNumber } from "./number.ts";
 import { JsonTooLarge } from "./problems.ts";
-import { isContainer, isNumber, JsonObject, type JsonValue } from "./value.ts";
+import {
+  isContainer,
+  isNumber,
+  type JsonArray,
+  JsonObject,
+  type JsonValue,
+} from "./value.ts";
+import { membersOf } from "./view.ts";
 import type { JsonWork } from "./work.ts";
 
 /** Options of JSON.GET for the text. */
@@ -162,6 +169,7 @@ export class JsonWriter {
   /** Writes a value that stands `level` levels deep. */
   #value(value: JsonValue, level: number): void {
     if (!isContainer(value)) this.#scalar(value);
+    else if (this.#copyView(value)) return;
     else if (value instanceof JsonObject) this.#object(value, level);
     else {
       const { length } = value;
@@ -176,6 +184,19 @@ export class JsonWriter {
       this.#text += "]";
     }
     if (this.#text.length > PIECE_LENGTH) this.#flush();
+  }
+
+  /** Appends the stored text of a container, if it has one in the wanted format. */
+  #copyView(container: JsonArray | JsonObject): boolean {
+    if (this.#format !== COMPACT || this.#isSorted) return false;
+    const text = membersOf(container)?.text?.();
+    if (text === undefined) return false;
+    this.#flush();
+    if (this.#length + text.length > this.#lengthMax) throw new JsonTooLarge();
+    this.#makeRoom(text.length);
+    this.#bytes.set(text, this.#length);
+    this.#length += text.length;
+    return true;
   }
 
   #scalar(value: Exclude<JsonValue, JsonObject | JsonValue[]>): void {

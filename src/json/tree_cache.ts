@@ -20,7 +20,8 @@ import {
   TEXT_BYTES_PER_BYTE,
 } from "./limits.ts";
 import { grow, LruList } from "./lru_list.ts";
-import { parseJson, type ParseLimits } from "./parse.ts";
+import { lasting } from "./packed/canonical.ts";
+import { parseStored } from "./parse.ts";
 import { JsonTooLarge } from "./problems.ts";
 import { COMPACT, JsonWriter } from "./serialize.ts";
 import { DOCUMENT_BYTES, valueBytes } from "./size.ts";
@@ -28,6 +29,8 @@ import type { JsonValue } from "./value.ts";
 
 /** The largest small tree, which is packed in about a millisecond. */
 const SMALL_BYTES_MAX = 256 * 1024;
+/** Parsing such a text costs little more than one command on it, so it is expanded at once. */
+const SHORT_TEXT_BYTES_MAX = 256;
 /** Trees that a list keeps whatever its budget, so that a few can be edited in turn. */
 const KEPT_TREES = 4;
 /** Seconds without use after which a tree is evicted. */
@@ -40,9 +43,6 @@ const LARGE_SHARE = 1 / 4;
 const PACKABLE_SHARE = 1 / 32;
 /** Bytes of trees after which a command stops evicting. */
 const STEP_BYTES = 1024 * 1024;
-
-/** A text in the core was a tree within every limit. */
-const NO_LIMITS: ParseLimits = { depthMax: Infinity, bytesMax: Infinity };
 
 /** A large tree whose text is being written in steps. */
 interface Packing {
@@ -69,8 +69,6 @@ export class TreeCache {
   #smallBytesMax = 0;
   #largeBytesMax = 0;
   #keptTrees = 0;
-  /** The document that was created last, until it is used. The next one evicts it. */
-  #unused: JsonDocument | undefined = undefined;
   #packing: Packing | undefined = undefined;
   #nowSeconds = 0;
 
@@ -99,6 +97,14 @@ export class TreeCache {
       this.#keptTrees * this.packableBytesMax,
       memoryMax * LARGE_SHARE,
     );
+  }
+
+  /** Whether commands use the tree of an entry's document, and not its text. */
+  isPreferredFor(entry: number): boolean {
+    const { x } = this.#core;
+    return x.jsonHandle(entry) !== 0 ||
+      this.#keptTrees > 0 &&
+        x.jsonTextLength(x.jsonText(entry)) <= SHORT_TEXT_BYTES_MAX;
   }
 
   /** The number of trees. */
@@ -146,10 +152,17 @@ export class TreeCache {
       this.#evict((isSmall ? this.#small : this.#large).oldest!);
     }
     const { x } = this.#core;
-    const document = this.#add(this.parse(entry), x.jsonBytes(entry));
-    document.block = x.jsonExpanded(entry, document.handle);
+    const root = this.parse(entry);
+    const document = this.#add(root, this.bytesOf(entry, root));
+    document.block = x.jsonExpanded(entry, document.handle, document.bytes);
     this.expansions++;
     return document;
+  }
+
+  /** The size that the tree of an entry's document has, or would have. */
+  bytesOf(entry: number, root?: JsonValue): number {
+    return this.#core.x.jsonBytes(entry) ||
+      DOCUMENT_BYTES + valueBytes(root ?? this.parse(entry));
   }
 
   /** A new tree from the text of an entry's document. */
@@ -157,11 +170,11 @@ export class TreeCache {
     const core = this.#core;
     const text = core.x.jsonText(entry);
     assert(text !== 0, "a document without a tree has a text");
-    return parseJson(core.view(text, core.x.jsonTextLength(text)), NO_LIMITS);
+    return parseStored(core.view(text, core.x.jsonTextLength(text)));
   }
 
   /**
-   * A document in the core that belongs to no key yet. It evicts nothing.
+   * The address of a new document that belongs to no key yet. It is packed if it can be.
    *
    * @param roomBytes the size that the tree may have if it cannot be packed
    * @param canonical the text of `root`, if the caller has it; it may be a view of the core
@@ -171,32 +184,29 @@ export class TreeCache {
     root: JsonValue,
     roomBytes: number,
     canonical?: Uint8Array,
-  ): JsonDocument {
+  ): number {
     const bytes = DOCUMENT_BYTES + valueBytes(root);
-    let text = 0;
     if (bytes <= this.packableBytesMax) {
-      text = this.#copyToCore(canonical ?? this.#write(root));
+      const packed = this.createPacked(canonical ?? this.#write(root), bytes);
       this.#writer.begin(COMPACT);
+      if (packed !== 0) return packed;
     }
-    if (text === 0 && bytes > roomBytes) throw new OutOfMemory();
+    if (bytes > roomBytes) throw new OutOfMemory();
     const document = this.#add(root, bytes);
-    const block = this.#core.x.jsonNew(document.handle, text, bytes);
+    const block = this.#core.x.jsonNew(document.handle, 0, bytes);
     if (block === 0) {
       this.release(document.handle);
       throw new OutOfMemory();
     }
     document.block = block;
     this.#touch(document);
-    return document;
+    return block;
   }
 
-  /**
-   * Keeps the tree of a new document for the command that may follow, and evicts that of
-   * the previous one unless it has been used. Loading therefore does not fill the cache.
-   */
-  admit(document: JsonDocument): void {
-    if (this.#unused !== undefined) this.#evict(this.#unused);
-    if (!this.#isEdited(document)) this.#unused = document;
+  /** `create` from a canonical text, whose tree need not have been measured; 0 if there is no space. */
+  createPacked(canonical: Uint8Array | undefined, treeBytes = 0): number {
+    const text = this.#copyToCore(canonical);
+    return text === 0 ? 0 : this.#core.x.jsonNew(0, text, treeBytes);
   }
 
   #add(root: JsonValue, bytes: number): JsonDocument {
@@ -235,7 +245,6 @@ export class TreeCache {
   }
 
   #unmark(document: JsonDocument): void {
-    if (document === this.#unused) this.#unused = undefined;
     if (document === this.#packing?.document) this.#packing = undefined;
   }
 
@@ -250,13 +259,10 @@ export class TreeCache {
   #copyToCore(bytes: Uint8Array | undefined): number {
     if (bytes === undefined || bytes.length > PACKED_BYTES_MAX) return 0;
     const core = this.#core;
-    const { byteOffset, length } = bytes;
-    assert(length > 0, "the view of a text is not detached");
-    const text = core.x.jsonTextNew(length);
-    if (text === 0) return 0;
-    // The allocation detaches a view of the core if it grows the memory.
-    const source = bytes.length === 0 ? core.view(byteOffset, length) : bytes;
-    core.u8.set(source, text >>> 0);
+    assert(bytes.length > 0, "the view of a text is not detached");
+    const source = lasting(core, bytes);
+    const text = core.x.jsonTextNew(bytes.length);
+    if (text !== 0) core.u8.set(source(), text >>> 0);
     return text;
   }
 

@@ -28,12 +28,18 @@ function textOf(value: JsonValue): string {
   return decoder.decode(writer.write(value));
 }
 
-/** Declares a test with the default cache of trees, and one that packs before every command. */
+/** Declares a test that edits trees, and one without a cache that mostly edits texts. */
 function testSpaces(name: string, test: (space: JsonSpace) => void): void {
-  Deno.test(name, async () => test(await JsonSpace.create()));
+  Deno.test(name, async () => {
+    const space = await JsonSpace.create();
+    space.expands = () => true;
+    test(space);
+  });
   Deno.test(`${name}, without a cache`, async () => {
     const space = await JsonSpace.create();
     space.json.trees.configure(0, 0);
+    let edits = 0;
+    space.expands = () => ++edits % 5 === 0;
     test(space);
   });
 }
@@ -183,7 +189,7 @@ class Model {
   check(): void {
     const { space, name } = this;
     assert.equal(space.text(name), JSON.stringify(this.root));
-    const bytes = space.core.x.jsonBytes(space.entry(name));
+    const bytes = space.json.trees.bytesOf(space.entry(name));
     const anew = parseJson(utf8(JSON.stringify(this.root)));
     assert.equal(bytes, 64 + valueBytes(anew), "bytes as if never edited");
   }

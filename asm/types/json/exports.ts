@@ -45,3 +45,5 @@ export {
   jsonReplaceMember,
 } from "./paged";
 export { jsonPagesText } from "./paged_text";
+export { jsonCanonicalize, jsonUncheckedCount, jsonUncheckedLength, jsonUncheckedPtr } from "./canonical";
+export { jsonSeek, jsonSeekCommas, jsonSeekName, jsonTextSplice } from "./scan";

@@ -8,7 +8,7 @@
  *   document, 16 bytes; it does not move while the host has a tree, and so its address
  *   +0 u32 handle, by which the host knows the tree; 0 if there is none
  *   +4 u32 text, 0 if there is none; of a retired document, the next one
- *   +8 f64 bytes the tree takes in the host, or would take
+ *   +8 f64 bytes the tree takes in the host, or would take; 0 until it is measured
  *
  *   text block, which holds no pointers; a `text` is the address of its bytes
  *   +0 u32 length   +4 the bytes, as JSON.GET returns them
@@ -144,16 +144,16 @@ export function jsonText(entry: u32): u32 {
   return documentOf(entry).text;
 }
 
-/** Bytes the tree of an entry takes in the host, or would take. */
+/** Bytes the tree of an entry takes in the host, or would take; 0 if it has never had one. */
 export function jsonBytes(entry: u32): f64 {
   return documentOf(entry).treeBytes;
 }
 
 /** The host has made the tree of an entry's packed document. Returns the document. */
-export function jsonExpanded(entry: u32, handle: u32): u32 {
+export function jsonExpanded(entry: u32, handle: u32, treeBytes: f64): u32 {
   const document = documentOf(entry);
   if (INVARIANTS) if (document.handle != 0) unreachable();
-  documentChange(document, handle, document.text, 0);
+  documentChange(document, handle, document.text, treeBytes - document.treeBytes);
   return changetype<u32>(document);
 }
 

@@ -3,7 +3,7 @@
 import { toText } from "../../base/byte_string.ts";
 import { lastProblemText, PROBLEM_MEMORY } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { NewDocument } from "../../json/mod.ts";
+import { type NewDocument, ownDocument } from "../../json/mod.ts";
 import { checkList } from "../../types/list/elements.ts";
 import { allOrNone, allOrNoneIfScarce } from "../../framework/all_or_none.ts";
 import { bigNowMs, needRounded } from "../../framework/integers.ts";
@@ -303,10 +303,7 @@ function parse(call: Call): Decoded | undefined {
     const text = core.view(x.rdbText(), x.rdbTextLength() >>> 0);
     const encoding = x.decodedIsCbor() === 0 ? "json" : "cbor";
     const document = services.json.tryParseOwn(text, encoding);
-    // The text is a view, which would not outlast the allocations before `store`.
-    if (document !== undefined) {
-      return document.longText ? document : { root: document.root };
-    }
+    if (document !== undefined) return ownDocument(document);
     x.documentRefuse();
     return undefined;
   } finally {

@@ -1,22 +1,21 @@
 /**
- * A paged document as a tree of JSON values, for one command. Its containers look like any array
- * or object, but read their members from the pages whenever they are asked. A fragment becomes
- * an ordinary small tree each time, so nothing stays in memory that the command does not keep.
+ * A paged document as views (../view.ts), for one command. A fragment becomes an ordinary small
+ * tree whenever it is read, so nothing stays in memory that the command does not keep.
  */
 
-import { DOCUMENT_DEPTH_MAX, TEXT_BYTES_PER_BYTE } from "../limits.ts";
-import { parseJson } from "../parse.ts";
+import { TEXT_BYTES_PER_BYTE } from "../limits.ts";
+import { parseStored } from "../parse.ts";
 import { JsonWriter } from "../serialize.ts";
 import {
   isContainer,
   type JsonArray,
-  JsonObject,
+  type JsonObject,
   type JsonValue,
 } from "../value.ts";
+import { arrayView, type Members, membersOf, ObjectView } from "../view.ts";
 import type { JsonWork } from "../work.ts";
 import { type DocumentPages, type Member, TOP } from "./pages.ts";
 
-const LIMITS = { depthMax: DOCUMENT_DEPTH_MAX, bytesMax: Infinity };
 const writer = new JsonWriter(Infinity);
 
 function textOf(value: JsonValue): Uint8Array {
@@ -31,7 +30,7 @@ interface Fragment {
 }
 
 /** The members of a paged array or object. */
-export class Container {
+class Container implements Members {
   readonly #document: PagedDocument;
   readonly #number: number;
   #version = -1;
@@ -64,10 +63,13 @@ export class Container {
 
   keyAt(index: number): string {
     const { key } = this.#document.pages.memberAt(this.rankOf(index));
-    return parseJson(key) as string;
+    return parseStored(key) as string;
   }
 
-  /** A member by its key or, in an object too, by its index. */
+  has(key: string | number): boolean {
+    return this.rankOf(key) >= 0;
+  }
+
   get(key: string | number): JsonValue | undefined {
     const rank = this.rankOf(key);
     if (rank < 0) return undefined;
@@ -92,89 +94,6 @@ export class Container {
   remove(key: string | number, count: number): void {
     this.#document.pages.remove(this.rankOf(key), count);
   }
-}
-
-class PagedObject extends JsonObject {
-  readonly #members: Container;
-
-  constructor(members: Container) {
-    super();
-    this.#members = members;
-  }
-
-  override get size(): number {
-    return this.#members.length;
-  }
-
-  override get slots(): number {
-    return this.#members.length;
-  }
-
-  override get(key: string): JsonValue | undefined {
-    return this.#members.get(key);
-  }
-
-  override has(key: string): boolean {
-    return this.#members.rankOf(key) >= 0;
-  }
-
-  override set(key: string, value: JsonValue): void {
-    this.#members.set(key, value);
-  }
-
-  /** The core's undo log restores a key, so there is no slot. */
-  override remove(key: string): number {
-    this.#members.remove(key, 1);
-    return -1;
-  }
-
-  override keyAt(slot: number): string {
-    return this.#members.keyAt(slot);
-  }
-
-  override valueAt(slot: number): JsonValue {
-    return this.#members.get(slot)!;
-  }
-
-  override *keys(): Generator<string> {
-    for (let slot = 0; slot < this.slots; slot++) yield this.keyAt(slot);
-  }
-
-  override forEach(callback: (key: string, value: JsonValue) => void): void {
-    for (let slot = 0; slot < this.slots; slot++) {
-      callback(this.keyAt(slot), this.valueAt(slot));
-    }
-  }
-}
-
-const MEMBERS = Symbol("members");
-
-/** The members of an array if it is paged. */
-export function membersOf(array: JsonArray): Container | undefined {
-  return (array as { [MEMBERS]?: Container })[MEMBERS];
-}
-
-function indexOf(name: string | symbol): number {
-  return typeof name === "string" ? Number(name) : NaN;
-}
-
-/** A proxy, because paths, filters and writers take JavaScript's arrays. */
-function pagedArray(members: Container): JsonArray {
-  return new Proxy<JsonArray>([], {
-    get: (target, name) => {
-      if (name === "length") return members.length;
-      if (name === MEMBERS) return members;
-      const index = indexOf(name);
-      return Number.isNaN(index)
-        ? Reflect.get(target, name)
-        : members.get(index);
-    },
-    has: (target, name) => name in target || members.rankOf(indexOf(name)) >= 0,
-    set: (_, name, value) => {
-      members.set(indexOf(name), value);
-      return true;
-    },
-  });
 }
 
 /** See the top of the file. */
@@ -225,10 +144,7 @@ export class PagedDocument {
 
   /** Must precede each change of an array or object. */
   willChange(container: JsonArray | JsonObject): void {
-    const isPaged = container instanceof JsonObject
-      ? container instanceof PagedObject
-      : membersOf(container) !== undefined;
-    if (isPaged) return;
+    if (membersOf(container) !== undefined) return;
     const fragment = this.#fragments?.get(container);
     if (fragment === undefined) throw new Error("the value is not editable");
     if (fragment !== this.#edited) this.writeBack();
@@ -238,10 +154,10 @@ export class PagedDocument {
   valueOf(member: Member, parent: Container, key: string | number): JsonValue {
     if (typeof member.value === "number") {
       const members = new Container(this, member.value);
-      return member.isObject ? new PagedObject(members) : pagedArray(members);
+      return member.isObject ? new ObjectView(members) : arrayView(members);
     }
     this.#work.noteParsed(member.value.length * TEXT_BYTES_PER_BYTE);
-    const value = parseJson(member.value, LIMITS);
+    const value = parseStored(member.value);
     if (this.#isReadingEditable) this.#register(value, { value, parent, key });
     return value;
   }

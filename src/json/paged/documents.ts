@@ -108,7 +108,7 @@ export class PagedDocuments {
     const { x } = this.#core;
     const document = this.of(entry);
     const { textLength } = document.pages;
-    const edit = new PagedEdit(document, this.#work, Infinity);
+    const edit = new PagedEdit(document, this.#work);
     const isNested = x.undoIsOpen() !== 0;
     const mark = isNested ? x.undoMark() : 0;
     if (!isNested) x.undoBegin();

@@ -6,15 +6,17 @@
 import { parseJsonChecked } from "../parse.ts";
 import { JsonSyntaxError } from "../problems.ts";
 import { JsonWriter } from "../serialize.ts";
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  QUOTE,
+} from "../syntax.ts";
 
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const COMMA = 0x2c;
-const COLON = 0x3a;
-const OPEN_BRACKET = 0x5b;
-const CLOSE_BRACKET = 0x5d;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
 const NOWHERE = -1;
 
 /** Canonical text, or a new container that is empty so far. */

@@ -6,6 +6,7 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import { FieldError, type FieldReader, type FieldValue } from "../fields.ts";
 import {
   compilePath,
+  forReadingWhole,
   isLegacyPath,
   isNumber,
   type JsonDocuments,
@@ -68,7 +69,9 @@ function fieldValueOf(
   work.step();
   work.hold(VALUE_BYTES);
   if (Array.isArray(value)) {
-    return value.map((element) => fieldValueOf(json, element, work));
+    return forReadingWhole(value).map((element) =>
+      fieldValueOf(json, element, work)
+    );
   }
   if (value instanceof JsonObject) {
     const text = json.writer.write(value);

@@ -16,7 +16,7 @@ const CACHE_SIZE = option.number(
   "json-cache-size",
   BigInt(CACHE_BYTES),
   [0n, BigInt(Number.MAX_SAFE_INTEGER)],
-  "Memory for small JSON documents that stay expanded after a path has read or edited them, up to a sixteenth of `maxmemory`. Large documents have a separate budget. With 0, every command parses its documents again.",
+  "Memory for small JSON documents that stay expanded because paths use them heavily, up to a sixteenth of `maxmemory`. Large documents have a separate budget. With 0, no document stays expanded after its command.",
   { form: "memory", since: "aikv", scope: "machine" },
 );
 

@@ -98,9 +98,13 @@ export function valueAt(
 }
 
 /** `valueAt` of a whole document, which must be stored before the core allocates anything. */
-export function documentAt(call: Call, index: number): NewDocument {
+export function documentAt(
+  call: Call,
+  index: number,
+  otherBytes = 0,
+): NewDocument {
   const bytes = call.core.view(call.argPtr(index), call.argLength(index));
-  return call.services.json.parseDocument(bytes, call.isReplay);
+  return call.services.json.parseDocument(bytes, call.isReplay, otherBytes);
 }
 
 /** The JSON values from an argument on. */

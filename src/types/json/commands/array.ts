@@ -46,7 +46,7 @@ import {
 
 const WRITE_KEY = keyAt(1, "RW", "access", "update");
 const ON_ARRAY =
-  "O(N) per match, for N elements, plus the path search and parsing an uncached document";
+  "O(N) per match, for N elements, plus the path search and scanning an uncached document";
 
 /** `JSON.ARRAPPEND` */
 export const jsonArrappend: CommandSpec = {
@@ -55,7 +55,7 @@ export const jsonArrappend: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) per match, for N bytes added, plus the path search and parsing an uncached document",
+    "O(N) per match, for N bytes added, plus the path search and scanning an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [WRITE_KEY],
@@ -89,7 +89,7 @@ export const jsonArrpop: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) per match, for N elements shifted, plus the path search and parsing an uncached document",
+    "O(N) per match, for N elements shifted, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "delete")],

@@ -26,7 +26,7 @@ export const jsonResp: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) for N bytes of reply, plus the path search and parsing an uncached document",
+    "O(N) for N bytes of reply, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["readonly"],
   docFlags: ["deprecated"],
@@ -43,7 +43,7 @@ export const jsonDebug: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) for N values measured, plus the path search and parsing an uncached document",
+    "O(N) for N values measured, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [keyAt(2, "RO", "access")],

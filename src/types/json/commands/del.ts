@@ -32,7 +32,7 @@ const DEL = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) for N values removed or shifted, plus the path search and parsing an uncached document",
+    "O(N) for N values removed or shifted, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "delete")],
@@ -59,7 +59,7 @@ export const jsonClear: CommandSpec = {
   since: "2.0.0",
   group: "json",
   complexity:
-    "O(N) for N values removed, plus the path search and parsing an uncached document",
+    "O(N) for N values removed, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "update")],

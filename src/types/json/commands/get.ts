@@ -53,7 +53,7 @@ export const jsonGet: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) for N bytes of reply, plus the path search and parsing an uncached document",
+    "O(N) for N bytes of reply, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],
@@ -74,7 +74,7 @@ export const jsonMget: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) for N bytes of reply, plus the path search and parsing an uncached document",
+    "O(N) for N bytes of reply, plus the path search and scanning an uncached document",
   arity: -3,
   flags: ["readonly"],
   keys: [keyRange(1, -2, 1, "RO", "access")],

@@ -32,7 +32,7 @@ import { replyEach, replyKeys } from "./_replies.ts";
 
 const READ_KEY = keyAt(1, "RO", "access");
 const O1 =
-  "O(1) per match, plus the path search and parsing an uncached document";
+  "O(1) per match, plus the path search and scanning an uncached document";
 
 /** `JSON.ARRLEN` */
 export const jsonArrlen: CommandSpec = {
@@ -41,7 +41,7 @@ export const jsonArrlen: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(1) per match, plus the path search and parsing an uncached document",
+    "O(1) per match, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -56,7 +56,7 @@ export const jsonArrindex: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) per match, for N elements, plus the path search and parsing an uncached document",
+    "O(N) per match, for N elements, plus the path search and scanning an uncached document",
   arity: -4,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -76,7 +76,7 @@ export const jsonObjkeys: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) for N names, plus the path search and parsing an uncached document",
+    "O(N) for N names, plus the path search and scanning an uncached document",
   arity: -2,
   flags: ["readonly"],
   keys: [READ_KEY],

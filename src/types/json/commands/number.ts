@@ -45,7 +45,7 @@ const NUMBER = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(1) per match, plus the path search and parsing an uncached document",
+    "O(1) per match, plus the path search and scanning an uncached document",
   arity: 4,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "update")],

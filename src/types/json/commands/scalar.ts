@@ -37,7 +37,7 @@ import {
 import { isResp3, replyEach } from "./_replies.ts";
 
 const O1 =
-  "O(1) per match, or a string's length, plus the path search and parsing an uncached document";
+  "O(1) per match, or a string's length, plus the path search and scanning an uncached document";
 
 /** `JSON.TYPE` */
 export const jsonType: CommandSpec = {

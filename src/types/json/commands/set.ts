@@ -13,7 +13,9 @@ import {
   type JsonWork,
   keysTo,
   type NewDocument,
+  ownDocument,
   roundArrays,
+  UnparsedDocument,
   valueBytes,
   withRoot,
 } from "../../../json/mod.ts";
@@ -49,7 +51,7 @@ export const jsonSet: CommandSpec = {
   since: "1.0.0",
   group: "json",
   complexity:
-    "O(N) for N bytes written, plus the path search and parsing an uncached document",
+    "O(N) for N bytes written, plus the path search and scanning an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],
@@ -74,7 +76,7 @@ export const jsonMset: CommandSpec = {
   since: "2.6.0",
   group: "json",
   complexity:
-    "O(N) for N bytes written, plus the path search and parsing an uncached document",
+    "O(N) for N bytes written, plus the path search and scanning an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyRange(1, -1, 3, "RW", "access", "update")],
@@ -92,7 +94,7 @@ export const jsonMerge: CommandSpec = {
   since: "2.6.0",
   group: "json",
   complexity:
-    "O(N) for N bytes of patch and target, plus the path search and parsing an uncached document",
+    "O(N) for N bytes of patch and target, plus the path search and scanning an uncached document",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],
@@ -266,9 +268,7 @@ function setHandler(call: Call): void {
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
-  const isStoredAsText = isRoot && isPlain(options) &&
-    (entry === 0 || json.isPacked(entry));
-  const document = isStoredAsText
+  const document = isRoot && isPlain(options)
     ? documentAt(call, 3)
     : { root: givenValue(call, options) };
   if (entry === 0) {
@@ -302,7 +302,7 @@ function setHandler(call: Call): void {
 /** One key of JSON.MSET; no updates where the document is replaced whole. */
 interface Action {
   readonly index: number;
-  readonly value: JsonValue;
+  readonly value: NewDocument;
   readonly updates: readonly Update[] | undefined;
 }
 
@@ -312,7 +312,7 @@ function actionAt(call: Call, index: number, otherBytes: number): Action {
   const entry = documentEntry(call, index);
   const text = pathText(call, index + 1);
   if (withRoot(text) === "$") {
-    const value = valueAt(call, index + 2, otherBytes);
+    const value = ownDocument(documentAt(call, index + 2, otherBytes));
     return { index, value, updates: undefined };
   }
   if (entry === 0) throw new JsonError(NEW_AT_ROOT);
@@ -323,7 +323,8 @@ function actionAt(call: Call, index: number, otherBytes: number): Action {
     undefined,
     json.work,
   );
-  return { index, value: valueAt(call, index + 2, otherBytes), updates };
+  const value = { root: valueAt(call, index + 2, otherBytes) };
+  return { index, value, updates };
 }
 
 /** Outcome of an action. */
@@ -333,17 +334,17 @@ function act(call: Call, { index, value, updates }: Action): Outcome {
   const { services: { json }, db } = call;
   const entry = documentEntry(call, index);
   if (entry === 0) {
-    storeNew(call, index, { root: value });
+    storeNew(call, index, value);
     return "new";
   }
   if (updates === undefined) {
-    json.replace(db, entry, { root: value });
+    json.replace(db, entry, value);
     return "changed";
   }
   const isStored = json.edit(db, entry, (edit) => {
     const replace = (location: JsonLocation, each: JsonValue) =>
       edit.replaceAt(location, each);
-    return applyUpdates(edit, updates, new ValueSource([value]), replace);
+    return applyUpdates(edit, updates, new ValueSource([value.root]), replace);
   });
   return isStored ? "changed" : "unchanged";
 }
@@ -377,7 +378,9 @@ function msetHandler(call: Call): void {
   for (let i = 1; i < call.argc; i += 3) {
     const action = actionAt(call, i, bytes);
     actions.push(action);
-    if (i + 3 < call.argc) bytes += valueBytes(action.value);
+    if (i + 3 < call.argc && !(action.value instanceof UnparsedDocument)) {
+      bytes += valueBytes(action.value.root);
+    }
   }
   const outcomes = actAll(call, actions);
   actions.forEach(({ index }, place) => {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { toBytes } from "../../../../src/base/byte_string.ts";
 import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
 import { TypeServer } from "../_type_server.ts";
-import { testEachCache } from "./_cache_sizes.ts";
+import { expand, testEachCache } from "./_cache_sizes.ts";
 
 async function effectsOf(server: TypeServer, line: string): Promise<string[]> {
   server.takeBatches();
@@ -201,8 +201,9 @@ testEachCache(
       "JSON.NUMINCRBY doc $.s 0.5",
       "JSON.CLEAR doc $.a",
       "JSON.DEL doc $.new.x",
-      "JSON.SET doc $ '[1,[2]]'",
+      "JSON.MERGE doc $ '[1,[2]]'",
     ];
+    expand(server, "doc");
     for (const line of edits) {
       await server.ask(line);
       const text = await server.ask("JSON.GET doc") as string;

@@ -15,6 +15,7 @@ import {
 } from "../../../_support/simulation/small_heap.ts";
 import { checkpoint } from "../../../property/_damaged_store.ts";
 import { times } from "../suite/_fixture.ts";
+import { expand } from "./_cache_sizes.ts";
 import { nodeOf } from "../suite/_simulated.ts";
 
 const SYNC_AT_ONCE = "repl-diskless-sync-delay 0\n";
@@ -74,6 +75,7 @@ Deno.test("a master that fills its heap while documents are edited fits a replic
     assert.equal(await master.call("WAIT", 1, 20_000), 1);
     for (let i = 0; i < 60; i++) {
       await master.call("JSON.SET", `j${i}`, "$", padded(190_000));
+      expand(master, `j${i}`);
       await master.call("JSON.NUMINCRBY", `j${i}`, ".n", 1);
     }
     assert.equal(await trees(master), 60);
@@ -182,15 +184,16 @@ Deno.test("documents too large to pack have their own limit, at which packed one
 Deno.test("packing and expanding leave an entry of the LSM engine clean", () =>
   simulate(async (world) => {
     const node = await world.start("node", 'save ""\nstorage-engine lsm');
-    await node.call("JSON.SET", "k", "$", arrays(10));
+    await node.call("JSON.SET", "k", "$", arrays(100));
+    expand(node, "k");
     await node.call("JSON.SET", "k", "$.n", 1);
     await checkpoint(world, node);
     await world.run(12_000);
     assert.equal(await trees(node), 0);
-    assert.equal(await node.call("JSON.GET", "k", ".n"), "1");
+    expand(node, "k");
     await node.call("LSM", "EVICT");
     assert.equal(node.server!.core.x.databaseKeys(0), 0);
-    // A fetch parses the text once.
+    // A fetch makes no tree.
     assert.equal(await node.call("JSON.GET", "k", ".n"), "1");
-    assert.equal(await node.info("json_expansions"), "1");
+    assert.equal(await node.info("json_expansions"), "2");
   }));

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { TypeServer } from "../_type_server.ts";
 import { list, NO_MEMORY, testBudgets } from "./_budgets.ts";
-import { testEachCache } from "./_cache_sizes.ts";
+import { expand, testEachCache } from "./_cache_sizes.ts";
 
 /** Bytes that all trees take. */
 const bytesOf = ({ server }: TypeServer) => server.core.x.jsonTreeBytes();
@@ -63,6 +63,7 @@ testEachCache(
     const big = list("12345678", 100_000);
     const refused = async (element: string, ...commands: string[][]) => {
       await server.call("JSON.SET", "j", "$", list(element, places));
+      expand(server, "j");
       const used = bytesOf(server);
       for (const command of commands) {
         assert.equal(await server.call(...command), NO_MEMORY, command[0]);

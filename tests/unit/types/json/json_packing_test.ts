@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { LocalNode } from "../suite/_node.ts";
 import { times } from "../suite/_fixture.ts";
+import { expand } from "./_cache_sizes.ts";
 
 const NO_CACHE = { "json-cache-size": "0" };
 
@@ -32,7 +33,7 @@ function usage(node: LocalNode, key: string): number {
   return Number(node.run("MEMORY", "USAGE", key));
 }
 
-Deno.test("a document takes about the size of its text, except while it is being edited", async () => {
+Deno.test("a document takes about the size of its text, except while its tree is being edited", async () => {
   const node = await start();
   const { trees } = node.server.json;
   const text = records(100);
@@ -43,6 +44,7 @@ Deno.test("a document takes about the size of its text, except while it is being
   assert.equal(trees.count, 0);
   const used = node.usedBytes();
   assert.equal(node.run("JSON.GET", "k", "$.items[7].id"), "[7]");
+  expand(node, "k");
   assert.deepEqual([trees.count, node.usedBytes()], [1, used]);
   node.run("JSON.NUMINCRBY", "k", "$.n", "1");
   assert(usage(node, "k") > 5 * text.length);
@@ -51,6 +53,34 @@ Deno.test("a document takes about the size of its text, except while it is being
   idle(node, 2);
   assert.deepEqual([trees.count, usage(node, "k")], [0, packed]);
   assert.equal(node.run("JSON.GET", "k"), text.replace('"n":0', '"n":1'));
+});
+
+Deno.test("paths read and edit a text until that has cost as much as its tree", async () => {
+  const node = await start();
+  const { trees } = node.server.json;
+  node.run("JSON.SET", "small", "$", records(100));
+  node.run("JSON.SET", "large", "$", records(10_000));
+  const increment = (key) =>
+    node.run("JSON.NUMINCRBY", key, ".items[-1].id", "1");
+  times(3, () => increment("small"));
+  times(5, () => increment("large"));
+  assert.equal(
+    node.run("JSON.GET", "small", "$.items[9][?(@==9)]"),
+    "[9]",
+  );
+  assert.equal(trees.expansions, 0);
+  times(100, () => increment("large"));
+  assert.equal(increment("large"), "10105");
+  assert.equal(trees.expansions, 1);
+});
+
+Deno.test("a command that turns to the tree halfway sees and changes each match once", async () => {
+  const node = await start(NO_CACHE);
+  node.run("JSON.SET", "k", "$", records(200));
+  const ids = JSON.stringify(times(200, (i) => i + 1));
+  assert.equal(node.run("JSON.NUMINCRBY", "k", "$.items[*].id", "1"), ids);
+  assert.equal(node.run("JSON.GET", "k", "$..id"), ids);
+  assert.equal(node.server.json.trees.expansions, 2);
 });
 
 Deno.test("reading, replacing, copying and saving a whole document do not expand it", async () => {
@@ -86,10 +116,12 @@ Deno.test("packing keeps the kinds of numbers, the order of keys and any nesting
           words.map((word) => `$${word.length}\r\n${word}\r\n`).join(""),
       );
     node.run("JSON.SET", "k", "$", text);
+    expand(node, "k");
     node.run("JSON.NUMINCRBY", "k", "$.b[2]", "1");
     replay("JSON.SET", "half", "$", "[0.1,1,3]", "FPHA", "FP16");
     replay("JSON.SET", "rest", "$", "[1]x");
     replay("JSON.SET", "deep", "$", "[".repeat(900) + "]".repeat(900));
+    expand(node, "half", "deep");
     node.run("JSON.ARRAPPEND", "deep", "$", "1");
     assert.equal(node.run("JSON.GET", "half"), "[0.0999755859375,1.0,3.0]");
     assert.equal(node.run("JSON.GET", "rest"), "[1]");
@@ -98,7 +130,7 @@ Deno.test("packing keeps the kinds of numbers, the order of keys and any nesting
       node.run("JSON.TYPE", key, "$..*"),
       node.run("JSON.DEBUG", "MEMORY", key),
     ]));
-    assert.equal(node.server.json.trees.expansions > 4, settings === NO_CACHE);
+    assert.equal(node.server.json.trees.count === 3, settings !== NO_CACHE);
   }
   assert.deepEqual(results[1], results[0]);
 });
@@ -110,8 +142,9 @@ Deno.test("the cache keeps the most recently used trees within its size", async 
   for (const key of ["hot", ...keys]) {
     node.run("JSON.SET", key, "$", records(10));
   }
-  assert.equal(trees.count, 1);
+  assert.equal(trees.count, 0);
   for (const key of keys) {
+    expand(node, key, "hot");
     node.run("JSON.NUMINCRBY", key, "$.n", "1");
     node.run("JSON.NUMINCRBY", "hot", "$.n", "1");
     assert(x.jsonTreeBytes() <= 100_000);
@@ -132,6 +165,7 @@ Deno.test("large documents that are edited in turn stay expanded, also beside a 
   for (const key of small) node.run("JSON.SET", key, "$", records(1));
   for (const key of small) {
     for (const each of [key, ...large]) {
+      expand(node, each);
       node.run("JSON.NUMINCRBY", each, "$.n", "1");
     }
     idle(node, 30);
@@ -145,6 +179,7 @@ Deno.test("a large document is packed in steps, and an edit in between is kept",
   const long = "\\u0001\xc3\xa9".repeat(40_000);
   const text = `{"gone":1,"s":"${long}",${records(20_000).slice(1)}`;
   node.run("JSON.SET", "k", "$", text);
+  expand(node, "k");
   node.run("JSON.DEL", "k", "$.gone");
   node.elapse(61_000);
   for (let i = 0; i < 20; i++) assert(json.cron(node.test.nowMs, () => true));
@@ -184,6 +219,7 @@ Deno.test("at maxmemory, edited documents are packed before a write is refused",
   node.run("CONFIG", "SET", "maxmemory", String(maxmemory));
   const { memoryCheck } = node.server;
   for (const key of keys) {
+    expand(node, key);
     node.run("JSON.SET", key, "$.n", "1");
     assert(node.usedBytes() > maxmemory);
     assert.equal(memoryCheck.isExceeded(), false);
@@ -200,7 +236,7 @@ for (const policy of ["allkeys-lru", "noeviction"]) {
     const maxmemory = node.usedBytes() * 2;
     node.run("CONFIG", "SET", "maxmemory", String(maxmemory));
     const script =
-      "for i = 0, 499 do redis.call('JSON.SET', 'k' .. i, '$.n', '1') end";
+      "for i = 0, 499 do redis.call('JSON.SET', 'k' .. i, '$..id', '1') end";
     node.run("EVAL", script, "0");
     assert(node.usedBytes() > 2 * maxmemory);
     assert.equal(node.server.memoryCheck.isExceeded(), false);

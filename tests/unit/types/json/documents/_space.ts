@@ -27,6 +27,8 @@ export class JsonSpace {
   readonly core: Core;
   readonly json: JsonDocuments;
   readonly databases = 2;
+  /** Whether the next edit is made in a tree. */
+  expands = (): boolean => false;
 
   private constructor(core: Core, bytesMax: number) {
     this.core = core;
@@ -55,6 +57,7 @@ export class JsonSpace {
 
   edit<T>(key: string, change: (edit: JsonEdit) => T): T {
     this.json.begin(false);
+    if (this.expands()) this.json.trees.of(this.entry(key));
     return this.json.edit(0, this.entry(key), change);
   }
 
@@ -82,7 +85,7 @@ export class JsonSpace {
             this.core.bytes(x.entryKey(entry), x.entryKeyLength(entry)),
           );
           found.push(
-            `${db} ${key} ${x.jsonBytes(entry)} ${
+            `${db} ${key} ${this.json.trees.bytesOf(entry)} ${
               decoder.decode(this.json.text(entry))
             }`,
           );

@@ -7,8 +7,17 @@ import {
 } from "../../../../../src/json/mod.ts";
 import { JsonSpace } from "./_space.ts";
 
-Deno.test("an edit that throws leaves the document as it was", async () => {
-  const space = await JsonSpace.create();
+function testForms(name, test) {
+  for (const form of ["text", "tree"]) {
+    Deno.test(`${name}, in a ${form}`, async () => {
+      const space = await JsonSpace.create();
+      if (form === "text") space.json.trees.configure(0, 0);
+      test(space);
+    });
+  }
+}
+
+testForms("an edit that throws leaves the document as it was", (space) => {
   space.store("k", '{"a":[1,2,3],"b":{"c":1}}');
   const before = space.contents();
   assert.throws(
@@ -25,8 +34,7 @@ Deno.test("an edit that throws leaves the document as it was", async () => {
   assert.deepEqual(space.contents(), before);
 });
 
-Deno.test("undoing puts a removed key back where it was", async () => {
-  const space = await JsonSpace.create();
+testForms("undoing puts a removed key back where it was", (space) => {
   const { x } = space.core;
   space.store("k", '{"a":1,"b":2,"c":3}');
   x.undoBegin();
@@ -45,30 +53,31 @@ Deno.test("undoing puts a removed key back where it was", async () => {
   assert.equal(space.text("k"), '{"a":1,"b":2,"c":3}');
 });
 
-Deno.test("edits, whole documents and marks are undone in whatever order they were done", async () => {
-  const space = await JsonSpace.create();
-  const { x } = space.core;
-  space.store("k", "[1]");
-  const before = space.contents();
-  x.undoBegin();
-  space.edit("k", (edit) => edit.insert(edit.document.root as [], 0, 1, [2]));
-  space.delete("k");
-  space.store("k", '{"new":1}');
-  const mark = x.undoMark();
-  space.edit("k", (edit) => edit.replaceAt(["new"], 2));
-  space.edit("k", (edit) => edit.replaceAt([], 3));
-  assert.equal(x.undoRollback(mark), 1);
-  assert.equal(space.text("k"), '{"new":1}');
-  space.edit("k", (edit) => edit.replaceAt(["new"], 4));
-  assert.equal(space.text("k"), '{"new":4}');
-  assert.equal(x.undoRollback(0), 1);
-  assert.deepEqual(space.contents(), before);
-  space.json.settle();
-  assert.equal(space.json.count, 1);
-});
+testForms(
+  "edits, whole documents and marks are undone in whatever order they were done",
+  (space) => {
+    const { x } = space.core;
+    space.store("k", "[1]");
+    const before = space.contents();
+    x.undoBegin();
+    space.edit("k", (edit) => edit.insert(edit.document.root as [], 0, 1, [2]));
+    space.delete("k");
+    space.store("k", '{"new":1}');
+    const mark = x.undoMark();
+    space.edit("k", (edit) => edit.replaceAt(["new"], 2));
+    space.edit("k", (edit) => edit.replaceAt([], 3));
+    assert.equal(x.undoRollback(mark), 1);
+    assert.equal(space.text("k"), '{"new":1}');
+    space.edit("k", (edit) => edit.replaceAt(["new"], 4));
+    assert.equal(space.text("k"), '{"new":4}');
+    assert.equal(x.undoRollback(0), 1);
+    assert.deepEqual(space.contents(), before);
+    space.json.settle();
+    assert.equal(space.json.count, 1);
+  },
+);
 
-Deno.test("what is committed can no longer be undone", async () => {
-  const space = await JsonSpace.create();
+testForms("what is committed can no longer be undone", (space) => {
   const { x } = space.core;
   space.store("k", "[1]");
   x.undoBegin();
@@ -85,7 +94,7 @@ Deno.test("undoing a small edit does not read a large document", async () => {
   const { x } = space.core;
   const members = Array.from({ length: 100_000 }, (_, i) => `"k${i}":${i}`);
   space.store("k", `{${members.join(",")}}`);
-  const root = space.json.of(space.entry("k")).root as JsonObject;
+  const root = space.json.trees.of(space.entry("k")).root as JsonObject;
   let reads = 0;
   const { forEach } = root;
   root.forEach = (callback) => {
@@ -114,7 +123,7 @@ Deno.test("holes that removed keys leave are closed, but not while they can be u
   const { x } = space.core;
   const members = Array.from({ length: 100 }, (_, i) => `"k${i}":${i}`);
   space.store("k", `{${members.join(",")}}`);
-  const root = space.json.of(space.entry("k")).root as JsonObject;
+  const root = space.json.trees.of(space.entry("k")).root as JsonObject;
   x.undoBegin();
   for (let i = 0; i < 90; i++) {
     space.edit("k", (edit) => edit.removeKey(root, `k${i}`));
@@ -199,23 +208,25 @@ Deno.test("values that may have to be put back take room as long as that may be"
   replace();
 });
 
-Deno.test("when there is no memory for the undo record, the edit is taken back", async () => {
-  const space = await JsonSpace.create();
-  const { x } = space.core;
-  space.store("k", "[1]");
-  x.undoBegin();
-  x.memoryLimitPages(1);
-  let done = 1;
-  assert.throws(() => {
-    while (true) {
-      space.edit("k", (edit) => edit.replaceAt([0], done + 1));
-      done++;
-    }
-  }, OutOfMemory);
-  assert.equal(space.text("k"), `[${done}]`);
-  assert.equal(x.undoRollback(0), 1);
-  assert.equal(space.text("k"), "[1]");
-});
+testForms(
+  "when there is no memory for the undo record, the edit is taken back",
+  (space) => {
+    const { x } = space.core;
+    space.store("k", "[1]");
+    x.undoBegin();
+    x.memoryLimitPages(1);
+    let done = 1;
+    assert.throws(() => {
+      while (true) {
+        space.edit("k", (edit) => edit.replaceAt([0], done + 1));
+        done++;
+      }
+    }, OutOfMemory);
+    assert.equal(space.text("k"), `[${done}]`);
+    assert.equal(x.undoRollback(0), 1);
+    assert.equal(space.text("k"), "[1]");
+  },
+);
 
 Deno.test("what a document counts is the sum of what its values count", async () => {
   const space = await JsonSpace.create();
@@ -223,7 +234,7 @@ Deno.test("what a document counts is the sum of what its values count", async ()
     "k",
     '{"a":[1,2.5,"x",{"b":null}],"ä":12345678901}',
   );
-  const { root } = space.json.of(entry);
+  const { root } = space.json.trees.of(entry);
   assert.equal(space.core.x.jsonBytes(entry), 64 + valueBytes(root));
   assert.equal(space.core.x.jsonTreeBytes(), 64 + valueBytes(root));
 });

@@ -1,0 +1,122 @@
+/**
+ * Views: arrays and objects that read and change their members where the core stores them,
+ * in a text (packed/) or in pages (paged/). Paths, filters and commands cannot tell them from
+ * the nodes of a tree. A view lasts for one command.
+ */
+
+import { parseStored } from "./parse.ts";
+import { type JsonArray, JsonObject, type JsonValue } from "./value.ts";
+
+/** The stored members of an array or object. Those of an object have indexes too. */
+export interface Members {
+  readonly length: number;
+  keyAt(index: number): string;
+  has(key: string | number): boolean;
+  get(key: string | number): JsonValue | undefined;
+  /** Replaces a member, or adds a key at the end. */
+  set(key: string | number, value: JsonValue): void;
+  insert(index: number, values: readonly JsonValue[]): void;
+  remove(key: string | number, count: number): void;
+  /** The container's canonical text, if that is at hand. It must be used at once. */
+  text?(): Uint8Array | undefined;
+}
+
+const MEMBERS: unique symbol = Symbol("members");
+const NONE: never[] = [];
+
+/** The view of an object. */
+export class ObjectView extends JsonObject {
+  readonly [MEMBERS]: Members;
+
+  constructor(members: Members) {
+    super(NONE, NONE);
+    this[MEMBERS] = members;
+  }
+
+  override get size(): number {
+    return this[MEMBERS].length;
+  }
+
+  override get slots(): number {
+    return this[MEMBERS].length;
+  }
+
+  override get(key: string): JsonValue | undefined {
+    return this[MEMBERS].get(key);
+  }
+
+  override has(key: string): boolean {
+    return this[MEMBERS].has(key);
+  }
+
+  override set(key: string, value: JsonValue): void {
+    this[MEMBERS].set(key, value);
+  }
+
+  /** The core's undo log restores a key, so there is no slot. */
+  override remove(key: string): number {
+    this[MEMBERS].remove(key, 1);
+    return -1;
+  }
+
+  override keyAt(slot: number): string {
+    return this[MEMBERS].keyAt(slot);
+  }
+
+  override valueAt(slot: number): JsonValue {
+    return this[MEMBERS].get(slot)!;
+  }
+
+  override *keys(): Generator<string> {
+    for (let slot = 0; slot < this.slots; slot++) yield this.keyAt(slot);
+  }
+
+  override forEach(callback: (key: string, value: JsonValue) => void): void {
+    for (let slot = 0; slot < this.slots; slot++) {
+      callback(this.keyAt(slot), this.valueAt(slot));
+    }
+  }
+}
+
+function indexOf(name: string | symbol): number {
+  return typeof name === "string" ? Number(name) : NaN;
+}
+
+const ARRAY_TRAPS: ProxyHandler<[Members]> = {
+  get: (target, name) => {
+    if (name === "length") return target[0].length;
+    if (name === MEMBERS) return target[0];
+    const index = indexOf(name);
+    return Number.isNaN(index)
+      ? Reflect.get(target, name)
+      : target[0].get(index);
+  },
+  has: (target, name) => {
+    const index = indexOf(name);
+    return Number.isNaN(index) ? name in target : target[0].has(index);
+  },
+  set: (target, name, value) => {
+    target[0].set(indexOf(name), value);
+    return true;
+  },
+};
+
+/** The view of an array. It is a proxy, because paths, filters and writers take JavaScript's arrays. */
+export function arrayView(members: Members): JsonArray {
+  return new Proxy<[Members]>([members], ARRAY_TRAPS) as unknown as JsonArray;
+}
+
+/** The members of an array or object if it is a view. */
+export function membersOf(
+  container: JsonArray | JsonObject,
+): Members | undefined {
+  return (container as { [MEMBERS]?: Members })[MEMBERS];
+}
+
+/** The same container in the form that is quickest to read whole. */
+export function forReadingWhole<T extends JsonArray | JsonObject>(
+  container: T,
+): T {
+  const text = membersOf(container)?.text?.();
+  return text === undefined ? container : parseStored(text) as T;
+}

@@ -1,0 +1,205 @@
+/** The core's scanners of JSON text beside the parser, and commands on texts beside those on trees. */
+
+import assert from "node:assert/strict";
+import { fromText } from "../../src/base/byte_string.ts";
+import { canonicalText } from "../../src/json/packed/canonical.ts";
+import { Rents } from "../../src/json/packed/rents.ts";
+import { parseJson } from "../../src/json/parse.ts";
+import { JsonWriter } from "../../src/json/serialize.ts";
+import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled } from "../_support/scale.ts";
+import { JsonSpace, utf8 } from "../unit/types/json/documents/_space.ts";
+import { times } from "../unit/types/suite/_fixture.ts";
+import { LocalNode } from "../unit/types/suite/_node.ts";
+
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+const writer = new JsonWriter();
+
+const PIECES = [
+  ...["a", " ", ",", ":", "[", "]", "{", "}", "é", "€", "😀", "\x7f", "\ufeff"],
+  ...['\\"', "\\\\", "\\/", "\\b", "\\f", "\\n", "\\r", "\\t", '\\"a\\":'],
+  ...["\\u0022", "\\u005C", "\\u00e9", "\\u07ff", "\\u0800", "\\uFFFF"],
+  ...["\\ud83d\\ude00", "\\udbff\\udfff", "\u{10ffff}", "\ud7ff", "\u0800"],
+];
+const NAMES = ["a", "ab", "b", "", "é", 'q"', "\\", "a,b", "k".repeat(300)];
+const EDGES = [
+  ...["-0", "-0.0", "0.00", "1e2", "1e-7", "1E+300", "1e999", "0.00001"],
+  ...["0.000001", "9223372036854775807", "18446744073709551615", "0.1e1"],
+  ...["18446744073709551616", "0.30000000000000004", "9007199254740993.0"],
+];
+
+function stringText(random) {
+  const piece = () =>
+    random.chance(0.7) ? random.pick(PIECES) : random.pick([
+      `\\u00${random.integer(0, 0x90).toString(16).padStart(2, "0")}`,
+      random.pick(["x", "\\\\"]).repeat(random.integer(1, 70)),
+    ]);
+  return `"${times(random.integer(0, 5), piece).join("")}"`;
+}
+
+function numberText(random, isPlain) {
+  if (!isPlain && random.chance(0.2)) return random.pick(EDGES);
+  const digits = () =>
+    times(
+      random.integer(0, isPlain ? 3 : 20),
+      () => random.pick([0, random.integer(0, 9)]),
+    ).join("");
+  const whole = random.integer(1, 9) + digits();
+  return random.pick(["", "-"]) + random.pick([
+    whole,
+    `${random.pick([0, whole])}.${digits()}${random.integer(0, 9)}`,
+  ]);
+}
+
+/** A plain text repeats no name, and has only numbers that the core can check. */
+function valueText(random, depth, isPlain = false) {
+  const space = () => random.chance(0.9) ? "" : random.pick([..." \t\r\n"]);
+  const value = () => space() + valueText(random, depth - 1, isPlain) + space();
+  const length = random.integer(0, 5);
+  if (depth === 0 || random.chance(0.1)) {
+    return random.pick([
+      stringText,
+      numberText,
+      () => random.pick(["true", "false", "null"]),
+    ])(random, isPlain);
+  }
+  if (random.chance(0.5)) return `[${times(length, value)}${space()}]`;
+  const names = times(length, () => random.pick(NAMES));
+  const members = (isPlain ? [...new Set(names)] : names)
+    .map((name) => `${space()}${JSON.stringify(name)}${space()}:${value()}`);
+  return `{${members}${space()}}`;
+}
+
+function damage(random, bytes) {
+  const all = [...bytes];
+  const at = random.integer(0, all.length - 1);
+  const byte = random.pick([
+    random.integer(0, 255),
+    all[at] ^ 1 << random.integer(0, 7),
+    random.pick(all),
+  ]);
+  all.splice(
+    at,
+    random.pick([0, 1, 1, Infinity]),
+    ...random.pick([[], [byte]]),
+  );
+  return new Uint8Array(all);
+}
+
+Deno.test("the core's canonical text is the parser's, and it accepts nothing that the parser refuses", async () => {
+  const { core } = await JsonSpace.create();
+  const random = new SeededRandom(testSeed());
+  const usedBytes = core.x.memoryUsed();
+  for (let i = 0; i < scaled(20_000); i++) {
+    const [isPlain, isDamaged] = [i % 2 === 0, i % 4 > 1];
+    const valid = utf8(valueText(random, random.integer(0, 2), isPlain));
+    const bytes = isDamaged ? damage(random, valid) : valid;
+    const depthMax = isDamaged ? random.integer(1, 2) : 2;
+    const text = canonicalText(core, () => bytes, depthMax);
+    const told = `seed ${random.seed}: ${decoder.decode(bytes)}`;
+    if (text === undefined) assert(isDamaged || !isPlain, told);
+    else {
+      const root = parseJson(bytes, { depthMax, bytesMax: Infinity });
+      assert.equal(
+        decoder.decode(text),
+        decoder.decode(writer.write(root)),
+        told,
+      );
+    }
+  }
+  assert.equal(core.x.memoryUsed(), usedBytes);
+});
+
+Deno.test("texts beyond the core's lists, or with a name escaped in two ways, are stored alike", async () => {
+  const space = await JsonSpace.create();
+  const names = (count) => times(count, (i) => `"k${i}":${i}`);
+  for (
+    const text of [
+      '{"a":1,"\\u0061":2}',
+      ...[1022, 1023, 1024, 3000].map((count) => `{${names(count)},"k7":0}`),
+      ...[127, 128, 500].map((count) => `[${"1e-7,".repeat(count)}1e2]`),
+    ]
+  ) {
+    space.store("k", text);
+    const expected = decoder.decode(writer.write(parseJson(utf8(text))));
+    assert.equal(space.text("k"), expected);
+  }
+});
+
+/** A path that mostly leads somewhere in a value. */
+function pathIn(random, value) {
+  let path = "$";
+  while (typeof value === "object" && value !== null && random.chance(0.85)) {
+    const isArray = Array.isArray(value);
+    const key = isArray
+      ? random.integer(-2, value.length)
+      : random.pick([...Object.keys(value), random.pick(NAMES)]);
+    value = isArray ? value.at(key) : value[key];
+    path += random.chance(0.8) ? `[${JSON.stringify(key)}]` : random.pick([
+      ...[".*", "..*", "..a", "[::-1]", "[2,0,2]", '["b","a"]'],
+      ...["[?(@.a)]", "[?(@>0)]", "[?(@==$.a)]"],
+    ]);
+  }
+  return path;
+}
+
+function commandOn(random, document) {
+  const path = pathIn(random, document);
+  const value = () => valueText(random, random.integer(0, 2));
+  const index = () => `${random.integer(-3, 4)}`;
+  const [name, ...rest] = random.pick([
+    ...["GET", "MGET", "TYPE", "RESP", "ARRLEN", "OBJLEN", "OBJKEYS", "STRLEN"]
+      .concat("DEL", "DEL", "CLEAR", "TOGGLE").map((name) => () => [name]),
+    ...["SET", "SET", "MERGE", "MERGE", "ARRINDEX", "ARRAPPEND"]
+      .map((name) => () => [name, value()]),
+    () => ["GET", pathIn(random, document), "INDENT", " "],
+    () => ["MSET", value(), "k", pathIn(random, document), value()],
+    () => ["NUMINCRBY", numberText(random, false)],
+    () => ["STRAPPEND", stringText(random)],
+    () => ["ARRINSERT", index(), value(), value()],
+    () => ["ARRPOP", index()],
+    () => ["ARRTRIM", index(), index()],
+  ])();
+  return [`JSON.${name}`, "k", path, ...rest].map(fromText);
+}
+
+Deno.test("commands do the same on a text as on a tree", async () => {
+  const random = new SeededRandom(testSeed());
+  const onText = await LocalNode.start({ "json-cache-size": "0" });
+  const onTree = await LocalNode.start();
+  // Such short texts would soon be expanded, so most commands get them for nothing.
+  using stack = new DisposableStack();
+  const { pay } = Rents.prototype;
+  stack.defer(() => Rents.prototype.pay = pay);
+  const outcome = (node, command) => {
+    const reply = node.send(command);
+    return [
+      reply instanceof Error ? reply.message : reply,
+      node.run("JSON.GET", "k"),
+      node.server.core.x.dirtyCount(),
+    ];
+  };
+  const rounds = scaled(600);
+  for (let round = 0; round < rounds; round++) {
+    Rents.prototype.pay = round % 4 === 0 ? pay : () => {};
+    const text = valueText(random, 3, true);
+    for (const node of [onText, onTree]) {
+      node.run("JSON.SET", "k", "$", fromText(text));
+    }
+    for (let step = 0; step < 10; step++) {
+      const { core, json } = onTree.server;
+      const entry = core.x.find(0, core.putText("k"), 1);
+      if (entry === 0) break;
+      json.trees.of(entry);
+      const before = decoder.decode(json.text(entry));
+      const command = commandOn(random, JSON.parse(before));
+      assert.deepEqual(
+        outcome(onText, command),
+        outcome(onTree, command),
+        `seed ${random.seed}: ${command.join(" ")} on ${before}`,
+      );
+    }
+  }
+  const { expansions } = onText.server.json.trees;
+  assert(expansions > 0 && expansions < 3 * rounds, `${expansions}`);
+});
