@@ -10,6 +10,7 @@ import { COMMANDS } from "./commands/mod.ts";
 import { EMBEDDED } from "./embedded/mod.ts";
 import { FILTERS } from "./filters.ts";
 import { JSON_SUITE } from "./json.ts";
+import { JSON_PATHS } from "./json_paths.ts";
 import { LATENCY } from "./latency.ts";
 import { LIBRARIES } from "./libraries.ts";
 import { LSM, LSM_DEVICE } from "./lsm.ts";
@@ -51,6 +52,6 @@ export const SUITES: readonly Suite[] = [
     REPLICATION,
     FORWARDING,
   ],
-  ...[JSON_SUITE, FILTERS, TIME_SERIES],
+  ...[JSON_SUITE, JSON_PATHS, FILTERS, TIME_SERIES],
   ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_SERVERS, SEARCH_WRITES],
 ];
