@@ -44,7 +44,7 @@ const nameHashes: u32 = <u32>memory.data(NAMES_MAX * 4 + 16, 16);
 
 /** A number of the output that is canonical only if the host prints its value alike. */
 @unmanaged
-class Unchecked {
+export class Unchecked {
   ptr: u32;
   length: u32;
 }
