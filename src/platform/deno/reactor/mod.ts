@@ -40,6 +40,9 @@ const SATURATED_SLICE_MS = 4;
 const SLICE_MS_MAX = 500;
 /** From this length on, a slice ends with one of the reactor's timers, which saves a wake-up. */
 const LONG_SLICE_MS = 250;
+/** Rounds of this length make much garbage, so a slice ends after so much of them for V8 to collect it. */
+const HEAVY_ROUND_MS = 0.5;
+const HEAVY_MS_MAX = 8;
 /** How long the reactor polls after a use of the runtime's sockets. */
 const POLLING_MS = 100;
 /** While it polls, it stays awake for as many slices as cost about one wake-up. */
@@ -94,6 +97,8 @@ export class Reactor implements StreamHost, AcceptorHost {
   /** Whether it found events that are not a stream's. */
   #hasOtherEvents = false;
   #lastEventMs = -Infinity;
+  /** When the wait of the last round ended. */
+  #wokenMs = -Infinity;
   #pollUntilMs: number;
   /** When a slice last ended because the runtime had work. */
   #runtimeWorkMs = -Infinity;
@@ -233,6 +238,7 @@ export class Reactor implements StreamHost, AcceptorHost {
     let mustReturn = this.#hasRuntimeWork(nowMs);
     let lengthMs = this.#lengthOfSlice(nowMs);
     let endMs = this.#endOfSlice(beginMs, lengthMs);
+    let heavyMs = 0;
     do {
       const yields = this.#yielded.length;
       const isDue = yields !== 0 || this.#passed.length !== 0;
@@ -242,6 +248,9 @@ export class Reactor implements StreamHost, AcceptorHost {
       if (isDue) this.#resume(this.#yielded.splice(0, yields));
       nowMs = this.calls.monotonicMs();
       if (hadEvents) this.#lastEventMs = nowMs;
+      const roundMs = nowMs - this.#wokenMs;
+      if (roundMs >= HEAVY_ROUND_MS) heavyMs += roundMs;
+      if (heavyMs >= HEAVY_MS_MAX) lengthMs = 0;
       if (!this.#isSaturated && this.#timers.nextMs <= nowMs) {
         nowMs = this.#fire(nowMs);
         if (nowMs - beginMs >= LONG_SLICE_MS) lengthMs = 0;
@@ -333,13 +342,16 @@ export class Reactor implements StreamHost, AcceptorHost {
     if (this.#isSaturated || untilMs <= nowMs) {
       const count = calls.wait(set, 0);
       if (count === 0) this.#isSaturated = false;
+      this.#wokenMs = nowMs;
       return count;
     }
     if (untilMs < this.#timerMs || this.#timerMs <= nowMs) {
       calls.setTimer(this.#timer, untilMs - nowMs + TIMER_MARGIN_MS);
       this.#timerMs = untilMs;
     }
-    return calls.wait(set, FOREVER);
+    const count = calls.wait(set, FOREVER);
+    this.#wokenMs = calls.monotonicMs();
+    return count;
   }
 
   #accept(count: number): boolean {
