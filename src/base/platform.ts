@@ -30,6 +30,8 @@ export interface ProcessFigures {
   /** Collects all garbage now, which may take seconds. */
   collectGarbage(): void;
   residentBytes(): number;
+  /** Releases the free pages of libc's heaps, where that is possible. */
+  readonly trimMalloc?: (() => void) | undefined;
   cpuSeconds(): {
     user: number;
     system: number;

@@ -8,6 +8,7 @@ import {
   releasePages,
   socketCalls,
   threadCpuSeconds,
+  trimMalloc,
   unixMs,
 } from "../platform/deno/libc.ts";
 import { SystemClock } from "../platform/clock.ts";
@@ -23,7 +24,7 @@ export async function main(): Promise<void> {
   await serve({
     ...denoPlatform,
     clock: new SystemClock(monotonicMs, unixMs),
-    process: new DenoProcess(threadCpuSeconds),
+    process: new DenoProcess(threadCpuSeconds, trimMalloc),
     files: new DenoFiles(cachedRead),
     releasePages,
     openReactor: (hasBell) => openReactor(socketCalls, hasBell),

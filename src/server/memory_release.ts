@@ -20,8 +20,10 @@ const LIVE_BYTES_MAX = 8 * 1024 * 1024;
 const GARBAGE_SECONDS = 10;
 /** Reading the resident size costs as much as the rest of INFO. Redis samples it as often. */
 const RESIDENT_SAMPLE_MS = 100;
+/** The CPU time between two trims of libc's heaps, which keeps their share of it small. */
+const TRIM_CPU_SECONDS = 0.1;
 
-/** Releases the free pages of the WASM heaps, and V8's garbage after large deletions. */
+/** Releases the free pages of the WASM heaps and of libc's, and V8's garbage after large deletions. */
 export class MemoryRelease implements MemoryReleaseControl {
   /** The heaps of further WASM modules, which subsystems add. */
   readonly heaps: (() => DecayingHeap | undefined)[] = [];
@@ -34,6 +36,7 @@ export class MemoryRelease implements MemoryReleaseControl {
   #garbageSeconds = 0;
   /** The count of commands at the last decay. */
   #commands = 0;
+  #trimmedAtCpuSeconds = 0;
   #residentBytes = 0;
   /** When that was read, on the monotonic clock. */
   #residentMs = -Infinity;
@@ -61,6 +64,7 @@ export class MemoryRelease implements MemoryReleaseControl {
       this.#second += seconds;
       this.#decay(Math.min(seconds, PURGE_SECONDS));
       this.#collectIfIdle(seconds);
+      this.#trimIfUsed();
       this.#services.core.x.tierRetry();
     }
     return this.#release(isTimeUp);
@@ -105,6 +109,16 @@ export class MemoryRelease implements MemoryReleaseControl {
     core.scratch(0);
     core.x.emittedReset();
     for (const { x } of this.#heaps()) x.memoryDecay(seconds);
+  }
+
+  /** glibc keeps the tens of MiB that V8's compiler threads have freed. */
+  #trimIfUsed(): void {
+    const { process } = this.#services;
+    if (process.trimMalloc === undefined) return;
+    const { user, system } = process.mainThreadCpuSeconds();
+    if (user + system - this.#trimmedAtCpuSeconds < TRIM_CPU_SECONDS) return;
+    this.#trimmedAtCpuSeconds = user + system;
+    process.trimMalloc();
   }
 
   #release(isTimeUp: () => boolean): boolean {

@@ -44,6 +44,7 @@ const SYMBOLS = {
   },
   posix_fadvise: { parameters: ["i32", "i64", "i64", "i32"], result: "i32" },
   madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
+  malloc_trim: { parameters: ["usize"], result: "i32", optional: true },
   clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
   getrusage: { parameters: ["i32", "buffer"], result: "i32" },
 } as const;
@@ -57,6 +58,7 @@ interface SystemCalls {
   readonly unixMs?: () => number;
   readonly threadCpuSeconds?: () => CpuSeconds;
   readonly releasePages?: ReleasePages;
+  readonly trimMalloc?: () => void;
   readonly socketCalls?: SocketCalls;
 }
 
@@ -171,6 +173,7 @@ function bindAndRevoke(): SystemCalls {
       unixMs: bindUnixMs(symbols),
       threadCpuSeconds: bindThreadCpuSeconds(symbols),
       releasePages: bindReleasePages(symbols),
+      trimMalloc: () => void symbols.malloc_trim?.(0n),
       socketCalls: new SocketCalls(symbols, monotonicMs),
     };
   } catch {
@@ -194,5 +197,7 @@ export const threadCpuSeconds: (() => CpuSeconds) | undefined =
   calls.threadCpuSeconds;
 /** Undefined where `madvise` is not available. */
 export const releasePages: ReleasePages | undefined = calls.releasePages;
+/** Undefined where libc is not bound. */
+export const trimMalloc: (() => void) | undefined = calls.trimMalloc;
 /** Undefined where `epoll` is not available. */
 export const socketCalls: SocketCalls | undefined = calls.socketCalls;

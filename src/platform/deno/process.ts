@@ -12,7 +12,10 @@ export class DenoProcess extends NodeProcess {
   #systemBytes: number | undefined = undefined;
   #system: string | undefined = undefined;
 
-  constructor(threadCpuSeconds?: () => CpuSeconds) {
+  constructor(
+    threadCpuSeconds?: () => CpuSeconds,
+    readonly trimMalloc?: () => void,
+  ) {
     super();
     this.#threadCpuSeconds = threadCpuSeconds;
   }
