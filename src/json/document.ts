@@ -97,6 +97,11 @@ export class JsonEdit<Document extends Rooted = Rooted> {
     return this.#undos.length + this.changes === 0;
   }
 
+  /** The heap that is kept for a rollback, beyond that of any single change. */
+  get undoBytes(): number {
+    return this.keptBytes + Math.max(0, this.#undos.length - 1) * UNDO_BYTES;
+  }
+
   /** Takes everything back. */
   rollback(): void {
     for (

@@ -27,7 +27,7 @@ interface Recorded {
 
 /** A stack of edits, in the order of their records. */
 export class UndoableEdits {
-  /** Bytes of what the edits have removed. */
+  /** Bytes of what the edits have removed, and of the inverses of their further changes. */
   keptBytes = 0;
   readonly #trees: TreeCache;
   readonly #records: Recorded[] = [];
@@ -55,12 +55,12 @@ export class UndoableEdits {
 
   /** Returns whether the document should be replaced by a copy, for `noteCopy`. */
   push(edit: Edit): boolean {
-    const { document, bytes, keptBytes } = edit;
+    const { document, bytes, undoBytes } = edit;
     this.#records.push({ document, bytes, edit });
-    this.keptBytes += keptBytes;
+    this.keptBytes += undoBytes;
     if (this.#copies.has(document)) return false;
     const taken = this.#taken.get(document) ?? 0;
-    this.#taken.set(document, taken + keptBytes + EDIT_BYTES);
+    this.#taken.set(document, taken + undoBytes + EDIT_BYTES);
     return taken > Math.max(COPY_FROM_BYTES, document.bytes);
   }
 
@@ -75,7 +75,7 @@ export class UndoableEdits {
       const record = records[this.#endedCount++];
       if (!this.#copies.has(record.document)) continue;
       record.edit!.settle();
-      this.keptBytes -= record.edit!.keptBytes;
+      this.keptBytes -= record.edit!.undoBytes;
       record.edit = undefined;
       this.#stubCount++;
     }
@@ -85,7 +85,7 @@ export class UndoableEdits {
     const { document, bytes, edit } = this.#records.pop()!;
     this.#endedCount = Math.min(this.#endedCount, this.#records.length);
     if (edit === undefined) this.#stubCount--;
-    else this.keptBytes -= edit.keptBytes;
+    else this.keptBytes -= edit.undoBytes;
     this.#trees.changed(document, -bytes, -1);
     edit?.rollback();
     if (this.isEmpty) this.commit();

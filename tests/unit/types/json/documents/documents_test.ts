@@ -238,3 +238,13 @@ Deno.test("what a document counts is the sum of what its values count", async ()
   assert.equal(space.core.x.jsonBytes(entry), 64 + valueBytes(root));
   assert.equal(space.core.x.jsonTreeBytes(), 64 + valueBytes(root));
 });
+
+Deno.test("each place that an edit changes counts toward the memory of a rollback", async () => {
+  const space = await JsonSpace.create();
+  space.store("k", `[${"0,".repeat(999)}0]`);
+  space.core.x.undoBegin();
+  space.edit("k", (edit) => {
+    for (let i = 0; i < 1000; i++) edit.replaceAt([i], 1);
+  });
+  assert(space.json.rollbackBytes > 100 * 1000);
+});
