@@ -119,23 +119,24 @@ export function valuesFrom(call: Call, index: number): JsonValue[] {
   return values;
 }
 
-/** Gives values out several times: themselves first, then copies. */
+/** Gives values to one place, or copies to several, since a later place may lie within an earlier one. */
 export class ValueSource {
-  #isGiven = false;
+  #givesCopies = false;
 
   constructor(readonly values: readonly JsonValue[]) {}
 
   /** Before they are given to so many places of a document. @throws JsonTooLarge */
   reserve(edit: JsonEdit, places: number): void {
     if (places < 2) return;
+    this.#givesCopies = true;
     let bytes = 0;
     for (const value of this.values) bytes += valueBytes(value);
     edit.reserve(places, bytes);
   }
 
   next(): readonly JsonValue[] {
-    if (this.#isGiven) return this.values.map(cloneValue);
-    this.#isGiven = true;
+    if (this.#givesCopies) return this.values.map(cloneValue);
+    this.#givesCopies = true;
     return this.values;
   }
 }
