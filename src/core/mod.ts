@@ -102,6 +102,8 @@ export class Core {
     message: number,
     length: number,
   ) => number = () => -1;
+  /** The host's part of the kernels that write JSON (asm/types/json/lane_write.ts). */
+  announceJson: () => boolean = () => false;
   /** Every export, raw. Unsigned results may arrive negative. */
   readonly x: Exports;
   /** All of the memory; replaced when the memory grows. */
@@ -178,6 +180,7 @@ export class Core {
           message: number,
           length: number,
         ) => started.core!.publish(db, channel, channelLength, message, length),
+        announceJson: () => started.core!.announceJson(),
         fetch: (key: number, length: number) =>
           started.core!.cold!.fetch(key, length),
         fetchDocument: (

@@ -88,8 +88,6 @@ export class JsonDocuments {
   /** Bytes all trees may take: V8 ends the process rather than refuse memory. */
   readonly #bytesMax: number;
   readonly #packed: PackedDocuments;
-  /** The length up to which the tree of any text is small enough to be packed. */
-  readonly #packableTextBytesMax: number;
   readonly #undoable: UndoableEdits;
   /** The free space, 0 or less, that the last `vacateHeap` left. */
   #vacatedAtBytes = 0;
@@ -104,10 +102,7 @@ export class JsonDocuments {
     this.trees = new TreeCache(core, bytesMax);
     this.#undoable = new UndoableEdits(this.trees);
     this.paged = new PagedDocuments(core, this.work);
-    this.#packableTextBytesMax = this.trees.packableBytesMax /
-      TREE_BYTES_PER_BYTE;
     this.#packed = new PackedDocuments(core, this.work, {
-      packableTextBytesMax: this.#packableTextBytesMax,
       expand: (entry) => this.#expand(entry).root,
       edit: (db, entry, change) => this.#editTree(db, entry, change),
     });
@@ -195,9 +190,8 @@ export class JsonDocuments {
     const { x } = this.#core;
     if (x.jsonPending() !== 0) {
       // Before documents are given up: a handle must not be used again first.
-      for (let undone = x.jsonUndone(); undone > 0; undone--) {
-        this.#undoable.rollBackLast();
-      }
+      const undone = x.jsonUndone();
+      if (undone > 0) this.#undoable.rollBack(undone);
       this.#writeWanted();
       for (
         let handle = x.jsonRetired();
@@ -297,7 +291,7 @@ export class JsonDocuments {
     isPrefix = false,
   ): NewDocument {
     const source = lasting(this.#core, bytes);
-    const text = bytes.length <= this.#packableTextBytesMax
+    const text = bytes.length <= this.trees.packableTextBytesMax
       ? canonicalText(this.#core, source, limits.depthMax)
       : undefined;
     return text === undefined
@@ -358,9 +352,7 @@ export class JsonDocuments {
   /** The document of an entry of type TYPE_JSON; valid until a key is looked up or changed. */
   of(entry: number): Rooted {
     if (this.paged.holds(entry)) return this.paged.of(entry);
-    return this.trees.isPreferredFor(entry)
-      ? this.#expand(entry)
-      : this.#packed.of(entry);
+    return this.#hasTree(entry) ? this.#expand(entry) : this.#packed.of(entry);
   }
 
   #expand(entry: number): JsonDocument {
@@ -485,7 +477,7 @@ export class JsonDocuments {
   edit<T>(db: number, entry: number, change: (edit: JsonEdit) => T): T {
     if (this.paged.holds(entry)) return this.paged.edit(db, entry, change);
     return orOutOfMemory(() =>
-      this.trees.isPreferredFor(entry)
+      this.#hasTree(entry)
         ? this.#editTree(db, entry, change)
         : this.#packed.edit(db, entry, change)
     );

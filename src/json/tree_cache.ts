@@ -18,6 +18,7 @@ import {
   CACHE_BYTES,
   PACKED_BYTES_MAX,
   TEXT_BYTES_PER_BYTE,
+  TREE_BYTES_PER_BYTE,
 } from "./limits.ts";
 import { grow, LruList } from "./lru_list.ts";
 import { lasting } from "./packed/canonical.ts";
@@ -29,8 +30,6 @@ import type { JsonValue } from "./value.ts";
 
 /** The largest small tree, which is packed in about a millisecond. */
 const SMALL_BYTES_MAX = 256 * 1024;
-/** Parsing such a text costs little more than one command on it, so it is expanded at once. */
-const SHORT_TEXT_BYTES_MAX = 256;
 /** Trees that a list keeps whatever its budget, so that a few can be edited in turn. */
 const KEPT_TREES = 4;
 /** Seconds without use after which a tree is evicted. */
@@ -54,6 +53,8 @@ interface Packing {
 export class TreeCache {
   /** The size of the largest tree that is packed. */
   readonly packableBytesMax: number;
+  /** The length up to which the tree of any text is that small. */
+  readonly packableTextBytesMax: number;
   /** Texts that were parsed into trees. */
   expansions = 0;
   readonly #core: Core;
@@ -80,7 +81,8 @@ export class TreeCache {
       PACKED_BYTES_MAX,
       Math.floor(bytesMax * PACKABLE_SHARE),
     );
-    core.x.jsonPackUpTo(this.packableBytesMax);
+    this.packableTextBytesMax = this.packableBytesMax / TREE_BYTES_PER_BYTE;
+    core.x.jsonPackUpTo(this.packableBytesMax, this.packableTextBytesMax);
     this.configure(CACHE_BYTES, 0);
   }
 
@@ -97,14 +99,6 @@ export class TreeCache {
       this.#keptTrees * this.packableBytesMax,
       memoryMax * LARGE_SHARE,
     );
-  }
-
-  /** Whether commands use the tree of an entry's document, and not its text. */
-  isPreferredFor(entry: number): boolean {
-    const { x } = this.#core;
-    return x.jsonHandle(entry) !== 0 ||
-      this.#keptTrees > 0 &&
-        x.jsonTextLength(x.jsonText(entry)) <= SHORT_TEXT_BYTES_MAX;
   }
 
   /** The number of trees. */

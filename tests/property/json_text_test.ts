@@ -21,7 +21,10 @@ const PIECES = [
   ...["\\u0022", "\\u005C", "\\u00e9", "\\u07ff", "\\u0800", "\\uFFFF"],
   ...["\\ud83d\\ude00", "\\udbff\\udfff", "\u{10ffff}", "\ud7ff", "\u0800"],
 ];
-const NAMES = ["a", "ab", "b", "", "é", 'q"', "\\", "a,b", "k".repeat(300)];
+const NAMES = [
+  ...["a", "ab", "b", "0", "A-_1"],
+  ...["", "é", 'q"', "q'", "\\", "a,b", "k".repeat(300)],
+];
 const EDGES = [
   ...["-0", "-0.0", "0.00", "1e2", "1e-7", "1E+300", "1e999", "0.00001"],
   ...["0.000001", "9223372036854775807", "18446744073709551615", "0.1e1"],
@@ -135,12 +138,16 @@ function pathIn(random, value) {
       ? random.integer(-2, value.length)
       : random.pick([...Object.keys(value), random.pick(NAMES)]);
     value = isArray ? value.at(key) : value[key];
-    path += random.chance(0.8) ? `[${JSON.stringify(key)}]` : random.pick([
+    const plain = isArray
+      ? `[${key}]`
+      : random.pick([`[${JSON.stringify(key)}]`, `['${key}']`, `.${key}`]);
+    path += random.chance(0.8) ? plain : random.pick([
       ...[".*", "..*", "..a", "[::-1]", "[2,0,2]", '["b","a"]'],
       ...["[?(@.a)]", "[?(@>0)]", "[?(@==$.a)]"],
     ]);
   }
-  return path;
+  if (random.chance(0.05)) return decoder.decode(damage(random, utf8(path)));
+  return random.chance(0.8) ? path : path.slice(1) || ".";
 }
 
 function commandOn(random, document) {
@@ -149,7 +156,9 @@ function commandOn(random, document) {
   const index = () => `${random.integer(-3, 4)}`;
   const [name, ...rest] = random.pick([
     ...["GET", "MGET", "TYPE", "RESP", "ARRLEN", "OBJLEN", "OBJKEYS", "STRLEN"]
-      .concat("DEL", "DEL", "CLEAR", "TOGGLE").map((name) => () => [name]),
+      .concat("DEL", "DEL", "CLEAR", "TOGGLE", "ARRPOP").map(
+        (name) => () => [name],
+      ),
     ...["SET", "SET", "MERGE", "MERGE", "ARRINDEX", "ARRAPPEND"]
       .map((name) => () => [name, value()]),
     () => ["GET", pathIn(random, document), "INDENT", " "],
@@ -157,22 +166,33 @@ function commandOn(random, document) {
     () => ["NUMINCRBY", numberText(random, false)],
     () => ["STRAPPEND", stringText(random)],
     () => ["ARRINSERT", index(), value(), value()],
+    () => ["SET", value(), random.pick(["NX", "xx"])],
+    () => ["ARRAPPEND", value(), value()],
     () => ["ARRPOP", index()],
     () => ["ARRTRIM", index(), index()],
   ])();
   return [`JSON.${name}`, "k", path, ...rest].map(fromText);
 }
 
-Deno.test("commands do the same on a text as on a tree", async () => {
+/** A local client reaches the kernels only through a transaction. */
+function transact(node, command) {
+  return [["MULTI"], command, ["EXEC"]].map((each) => node.send(each))[2][0];
+}
+
+Deno.test("handlers and kernels do the same on a text as on a tree", async () => {
   const random = new SeededRandom(testSeed());
-  const onText = await LocalNode.start({ "json-cache-size": "0" });
-  const onTree = await LocalNode.start();
+  const onText = await LocalNode.start({
+    "json-cache-size": "0",
+    "fast-lane": "no",
+  });
+  const inLane = await LocalNode.start({ "json-cache-size": "0" });
+  const onTree = await LocalNode.start({ "fast-lane": "no" });
   // Such short texts would soon be expanded, so most commands get them for nothing.
   using stack = new DisposableStack();
   const { pay } = Rents.prototype;
   stack.defer(() => Rents.prototype.pay = pay);
   const outcome = (node, command) => {
-    const reply = node.send(command);
+    const reply = transact(node, command);
     return [
       reply instanceof Error ? reply.message : reply,
       node.run("JSON.GET", "k"),
@@ -183,7 +203,7 @@ Deno.test("commands do the same on a text as on a tree", async () => {
   for (let round = 0; round < rounds; round++) {
     Rents.prototype.pay = round % 4 === 0 ? pay : () => {};
     const text = valueText(random, 3, true);
-    for (const node of [onText, onTree]) {
+    for (const node of [onText, inLane, onTree]) {
       node.run("JSON.SET", "k", "$", fromText(text));
     }
     for (let step = 0; step < 10; step++) {
@@ -193,13 +213,49 @@ Deno.test("commands do the same on a text as on a tree", async () => {
       json.trees.of(entry);
       const before = decoder.decode(json.text(entry));
       const command = commandOn(random, JSON.parse(before));
-      assert.deepEqual(
-        outcome(onText, command),
-        outcome(onTree, command),
-        `seed ${random.seed}: ${command.join(" ")} on ${before}`,
-      );
+      const expected = outcome(onTree, command);
+      const told = `seed ${random.seed}: ${command.join(" ")} on ${before}`;
+      assert.deepEqual(outcome(onText, command), expected, told);
+      inLane.server.json.trees.trim();
+      assert.deepEqual(outcome(inLane, command), expected, told);
     }
   }
   const { expansions } = onText.server.json.trees;
   assert(expansions > 0 && expansions < 3 * rounds, `${expansions}`);
+  const { laneCommands } = inLane.server.stats;
+  assert(laneCommands > rounds / 2, `${laneCommands}`);
+});
+
+Deno.test("the kernel adds numbers as the handler does", async () => {
+  const random = new SeededRandom(testSeed());
+  const open = await LocalNode.start();
+  const closed = await LocalNode.start({ "fast-lane": "no" });
+  const { stats } = open.server;
+  const number = () => numberText(random, random.chance(0.7));
+  const rounds = scaled(3000);
+  let ranCount = 0;
+  for (let round = 0; round < rounds; round++) {
+    const [value, operand] = [number(), number()];
+    for (const node of [open, closed]) {
+      node.send(["JSON.SET", "k", "$", `[${value}]`]);
+    }
+    const command = ["JSON.NUMINCRBY", "k", "$[0]", operand];
+    const before = stats.laneCommands;
+    assert.equal(
+      String(transact(open, command)),
+      String(closed.send(command)),
+      `${value} + ${operand}`,
+    );
+    ranCount += stats.laneCommands - before;
+  }
+  assert(ranCount > rounds / 3, `${ranCount}`);
+});
+
+Deno.test("matches within each other all get the value as it was given", async () => {
+  const node = await LocalNode.start();
+  const { core, json } = node.server;
+  node.run("JSON.SET", "k", "$", "[[0],[0]]");
+  json.trees.of(core.x.find(0, core.putText("k"), 1));
+  node.run("JSON.SET", "k", "$..*", "[1]");
+  assert.equal(node.run("JSON.GET", "k"), "[[[1]],[[1]]]");
 });

@@ -29,6 +29,7 @@ const KEYS = {
   zset: ["z1", "z2"],
   stream: ["x1", "x2"],
   array: ["a1", "a2"],
+  json: ["j1", "j2"],
 };
 const ALL_KEYS = Object.values(KEYS).flat();
 
@@ -128,6 +129,20 @@ function range(
     ...given,
     ...words(random, 0.3, [...optional, "withScores"]),
     ...random.chance(0.3) ? ["LIMIT", integer(random), integer(random)] : [],
+  ];
+}
+
+const DOCUMENT = '{"n":1,"t":true,"s":"x","a":[1,2.5],"o":{"a":[]}}';
+const jsonValue: End = (random) => random.pick([1, -0.5, '"y"', "[]", "x"]);
+
+/** A document, a path that mostly names one member, and further arguments. */
+function member(name: string, ...rest: End[]): Maker {
+  return (random) => [
+    keyOf("json")(random),
+    random.chance(0.8)
+      ? random.pick([`$.${name}`, `.${name}`])
+      : random.pick(["$", ".", "$.a[1]", "$.new", "$..a"]),
+    ...rest.map((make) => make(random)),
   ];
 }
 
@@ -321,6 +336,21 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   arcount: (random) => [array(random)],
   arlen: (random) => [array(random)],
   arnext: (random) => [array(random)],
+  "json.get": member("o"),
+  "json.arrlen": member("a"),
+  "json.objlen": member("o"),
+  "json.strlen": member("s"),
+  "json.set": (random) => [
+    ...member("o.b", jsonValue)(random),
+    ...condition(random),
+  ],
+  "json.del": member("a[0]"),
+  "json.forget": member("o"),
+  "json.numincrby": member("n", integer),
+  "json.toggle": member("t"),
+  "json.strappend": member("s", () => '"y"'),
+  "json.arrappend": member("a", integer),
+  "json.arrpop": member("a"),
   xlen: (random) => [stream(random)],
   xack: (random) => [
     random.chance(0.2) ? stream(random) : "queue",
@@ -377,10 +407,13 @@ function commandOf(random: SeededRandom): string {
   return [name, ...args].join(" ");
 }
 
-/** A command, behind one that keeps it from blocking, or that gives its kernel a cached count. */
+/** A command, behind one that keeps it from blocking, or that gives its kernel a cached count or a text. */
 function prepared(command: string): string[] {
   const [name, ...args] = command.split(" ");
   const key = args.at(-2) ?? args[0];
+  if (/^json\.(?!.et$)/.test(name)) {
+    return [`json.set ${args[0]} $ ${DOCUMENT}`, command];
+  }
   if (name === "pfcount") return [command, command];
   if (/^b.pop$/.test(name)) return [`rpush ${key} c`, command];
   return name.startsWith("bz") ? [`zadd ${key} 1.5 c`, command] : [command];

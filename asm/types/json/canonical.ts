@@ -9,26 +9,35 @@
  *   ^ output, which never gains on the input, so 16 bytes can be copied at once
  */
 import { JSON_PADDING_BYTES } from "./constants";
-import { BACKSLASH, CLOSE_BRACE, CLOSE_BRACKET, COLON, COMMA, OPEN_BRACE, OPEN_BRACKET, QUOTE, SPACE } from "./syntax";
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  LETTER_A,
+  LETTER_E,
+  LOWER_CASE,
+  MINUS,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  POINT,
+  QUOTE,
+  SPACE,
+  WORD_FALS,
+  WORD_NULL,
+  WORD_TRUE,
+  ZERO,
+} from "./syntax";
 
 /** The addresses of the next byte to read (low half) and to write (high half). */
 type Cursor = u64;
 const DECLINED: Cursor = 0;
 const BOTH: Cursor = 0x100000001;
 
-const MINUS: u32 = 0x2d;
 const PLUS: u32 = 0x2b;
-const POINT: u32 = 0x2e;
 const SLASH: u32 = 0x2f;
-const ZERO: u32 = 0x30;
-const LETTER_A: u32 = 0x61;
-const LETTER_E: u32 = 0x65;
 const LETTER_U: u32 = 0x75;
-const LOWER_CASE: u32 = 0x20;
-/** Four letters, the first one lowest. */
-const WORD_TRUE: u32 = 0x65757274;
-const WORD_NULL: u32 = 0x6c6c756e;
-const WORD_FALS: u32 = 0x736c6166;
 const WORD_ZEROS: u32 = 0x30303030;
 const WORD_CONTROL_ESCAPE: u32 = 0x3030755c;
 /** The letters that escape the characters 8 to 13, the first one lowest: b, t, n, none, f, r. */

@@ -23,7 +23,7 @@ export {
   jsonUnpackedBytes,
   jsonWithdraw,
 } from "./json";
-export { jsonEdited, jsonPending, jsonReplace, jsonStore } from "./json_edit";
+export { jsonEdited, jsonEditedBytesMax, jsonPending, jsonReplace, jsonStore } from "./json_edit";
 export { decodedIsCbor } from "./rdb_decode";
 export {
   jsonFindRank,

@@ -33,6 +33,7 @@ import {
   usableSize,
 } from "../../base/memory";
 import { relocate, relocateAt } from "../../base/relocation";
+import { blockBytes } from "../../base/size_classes";
 import { entryBody, valuePtr } from "../../keyspace/entry";
 
 @unmanaged
@@ -62,6 +63,8 @@ let total: f64 = 0;
 export let unpackedBytes: f64 = 0;
 /** The largest tree that the host packs. */
 let packableBytesMax: f64 = 0;
+/** The length up to which the tree of any text is that small. */
+export let packableTextBytesMax: f64 = 0;
 
 // @ts-ignore: decorator
 @inline
@@ -93,7 +96,8 @@ export function documentChange(document: Document, handle: u32, text: u32, bytes
 }
 
 /** Sets the size of the largest tree that the host packs, before there is any document. */
-export function jsonPackUpTo(bytes: f64): void {
+export function jsonPackUpTo(bytes: f64, textBytes: f64): void {
+  packableTextBytesMax = textBytes;
   packableBytesMax = bytes;
 }
 
@@ -119,6 +123,13 @@ export function jsonTextFree(text: u32): void {
 
 export function jsonTextLength(text: u32): u32 {
   return load<u32>(text - TEXT_HEADER_BYTES);
+}
+
+/** Gives a text another length if a new one would take the same block; false if not. */
+export function jsonTextResize(text: u32, length: u32): bool {
+  if (blockBytes(TEXT_HEADER_BYTES + length) != blockBytes(TEXT_HEADER_BYTES + jsonTextLength(text))) return false;
+  store<u32>(text - TEXT_HEADER_BYTES, length);
+  return true;
 }
 
 /** A document of a tree, a text or both; 0 when out of memory, and the text is freed. */

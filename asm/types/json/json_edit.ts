@@ -1,4 +1,5 @@
 /** JSON documents (json.ts) that the host stores under keys, and edits. */
+import { bytesCopy, bytesMove } from "../../base/bytes";
 import { collectionStore } from "../../keyspace/collection";
 import { ENCODING_RAW, valuePtr } from "../../keyspace/entry";
 import { replaceValue } from "../../keyspace/entry_value";
@@ -9,11 +10,17 @@ import {
   documentChange,
   documentOf,
   jsonFree,
+  jsonNew,
   jsonNote,
   jsonTextFree,
+  jsonTextLength,
+  jsonTextResize,
+  packableTextBytesMax,
   retiredDocuments,
   undoneEdits,
 } from "./json";
+import { jsonPagingBytes } from "./paged";
+import { jsonTextSplice } from "./scan";
 import { TYPE_JSON } from "./tag";
 
 /** Undo records that `replaceValue` takes. */
@@ -53,6 +60,31 @@ export function jsonReplace(db: u32, entry: u32, document: u32): bool {
   replaceValue(entry, ENCODING_RAW, document);
   touched(db, entry, 1);
   return true;
+}
+
+/** The longest text that an edit may leave. A longer document may have to be paged, or to stay expanded. */
+export function jsonEditedBytesMax(): f64 {
+  return min<f64>(packableTextBytesMax, jsonPagingBytes() - 1);
+}
+
+/** Replaces a range of a packed document's text with bytes: one change. False when out of memory. */
+export function jsonSplice(db: u32, entry: u32, start: u32, end: u32, ptr: u32, length: u32): bool {
+  const document = documentOf(entry);
+  const text = document.text;
+  if (INVARIANTS) if (document.handle != 0 || start > end || end > jsonTextLength(text)) unreachable();
+  const tailBytes = jsonTextLength(text) - end;
+  if (!undoOpen && jsonTextResize(text, start + length + tailBytes)) {
+    if (start + length != end) bytesMove(text + start + length, text + end, tailBytes);
+    bytesCopy(text + start, ptr, length);
+    document.treeBytes = 0;
+    touched(db, entry, 1);
+    return true;
+  }
+  const copy = jsonTextSplice(text, start, end, length);
+  if (copy == 0) return false;
+  bytesCopy(copy + start, ptr, length);
+  const replacement = jsonNew(0, copy, 0);
+  return replacement != 0 && jsonReplace(db, entry, replacement);
 }
 
 /**

@@ -7,6 +7,8 @@ import { RDB_JSON } from "../../rdb/layout";
 import { documentType, FORM_AIKV } from "../../rdb/record";
 import { loaded, registerModule, registerRdbType, registerType } from "../table";
 import { jsonBytes, jsonCopy, jsonFree, jsonHandle, jsonText, jsonUsage } from "./json";
+import { addJsonReadingKernels } from "./lane_read";
+import { addJsonWritingKernels } from "./lane_write";
 import { jsonPagesNew } from "./paged";
 import { pagedDocumentCheck, rewritePaged, savePaged, savePiece, visitsFree } from "./paged_text";
 import { decodeDocument } from "./rdb_decode";
@@ -84,4 +86,6 @@ export function registerJson(): void {
   const versions = 1 << JSON_VERSION_TREE | 1 << JSON_VERSION_INDEXED |
     1 << JSON_VERSION_TEXT | 1 << JSON_VERSION_CBOR;
   registerModule(TYPE_JSON, JSON_MODULE, versions);
+  addJsonReadingKernels();
+  addJsonWritingKernels();
 }

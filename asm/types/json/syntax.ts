@@ -9,3 +9,14 @@ export const CLOSE_BRACKET: u32 = 0x5d;
 export const OPEN_BRACE: u32 = 0x7b;
 export const CLOSE_BRACE: u32 = 0x7d;
 export const SPACE: u32 = 0x20;
+export const MINUS: u32 = 0x2d;
+export const POINT: u32 = 0x2e;
+export const ZERO: u32 = 0x30;
+export const LETTER_A: u32 = 0x61;
+export const LETTER_E: u32 = 0x65;
+export const LOWER_CASE: u32 = 0x20;
+
+/** Four letters, the first one lowest. */
+export const WORD_TRUE: u32 = 0x65757274;
+export const WORD_NULL: u32 = 0x6c6c756e;
+export const WORD_FALS: u32 = 0x736c6166;

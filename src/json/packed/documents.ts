@@ -11,8 +11,6 @@ import { NEEDS_TREE, PackedText, type TextHost } from "./text.ts";
 
 /** The trees, to which a document goes when its text does not serve. */
 export interface Trees {
-  /** The length up to which the tree of any text is small enough to be packed. */
-  readonly packableTextBytesMax: number;
   expand(entry: number): JsonValue;
   edit<T>(db: number, entry: number, change: (edit: JsonEdit) => T): T;
 }
@@ -50,12 +48,6 @@ export class PackedDocuments implements TextHost {
     this.core = core;
     this.#work = work;
     this.#trees = trees;
-  }
-
-  /** A longer document may have to be paged, or to stay expanded. */
-  get editedBytesMax(): number {
-    const pagedBytesMin = this.core.x.jsonPagingBytes();
-    return Math.min(this.#trees.packableTextBytesMax, pagedBytesMin - 1);
   }
 
   expand(entry: number): JsonValue {

@@ -34,8 +34,6 @@ export const NEEDS_TREE: Error = new Error("the edit needs a tree");
 export interface TextHost {
   readonly core: Core;
   readonly rents: Rents;
-  /** The longest text that an edit may leave. */
-  readonly editedBytesMax: number;
   /** The root of the tree of an entry's document. */
   expand(entry: number): JsonValue;
 }
@@ -146,9 +144,9 @@ export class PackedText {
   /** Replaces a range with bytes. @throws NEEDS_TREE */
   splice(start: number, end: number, bytes: Uint8Array = NOTHING): void {
     assert(this.#isEditable, "only an edit changes a text");
-    const { core, editedBytesMax } = this.#host;
+    const { core } = this.#host;
     const length = this.length - (end - start) + bytes.length;
-    if (this.isSpent || length > editedBytesMax) throw NEEDS_TREE;
+    if (this.isSpent || length > core.x.jsonEditedBytesMax()) throw NEEDS_TREE;
     const copy = core.x.jsonTextSplice(this.#ptr, start, end, bytes.length);
     if (copy === 0) throw NEEDS_TREE;
     core.u8.set(bytes, (copy >>> 0) + start);

@@ -96,6 +96,7 @@ export class Lane {
     this.#report = core.x.laneReport() >>> 2;
     this.#detour = core.x.laneDetour() >>> 2;
     core.publish = this.#publish;
+    core.announceJson = this.#announceJson;
     this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
     this.#kernels = new Uint8Array(table.entries.length);
     for (const entry of table.entries) {
@@ -119,6 +120,13 @@ export class Lane {
     const receivers = pubsub.publish(channel, channelLength, message, length);
     if (effects.isRecording) effects.forReplicas(() => effects.emitFrame(db));
     return receivers;
+  };
+
+  readonly #announceJson: Core["announceJson"] = () => {
+    const { replication } = this.#services;
+    if (replication.hasRedisReplicas) return false;
+    replication.noteForeign("aikv");
+    return true;
   };
 
   /**

@@ -13,6 +13,7 @@ import {
   toInt64,
   typeOf,
 } from "../../../json/mod.ts";
+import { CLOSE_BRACKET, OPEN_BRACKET } from "../../../json/syntax.ts";
 import { fromText } from "../../../base/byte_string.ts";
 import { JSON_REPLY_BYTES_MAX as REPLY_BYTES_MAX } from "../../../base/limits.ts";
 import type { Call } from "../../../framework/call.ts";
@@ -24,9 +25,6 @@ export function isResp3(call: Call): boolean {
 
 /** Longer strings become bytes at once, not a byte string first. */
 const SHORT_TEXT_LENGTH_MAX = 1024;
-
-const OPEN_BRACKET = 0x5b;
-const CLOSE_BRACKET = 0x5d;
 
 const encoder = new TextEncoder();
 

@@ -345,7 +345,10 @@ Deno.test("scripts without a shebang wait for the LSM engine's checkpoints", () 
   }));
 
 Deno.test("a script that overwrites a JSON value keeps few of them, and rolls back exactly", async () => {
-  const node = await LocalNode.start({ "first-tier-size": "0" });
+  const node = await LocalNode.start({
+    "first-tier-size": "0",
+    "fast-lane": "no",
+  });
   const { json } = node.server;
   node.run("JSON.SET", "k", "$", '{"a":"x","n":0,"gone":[1,2]}');
   const before = node.state();
@@ -362,4 +365,29 @@ Deno.test("a script that overwrites a JSON value keeps few of them, and rolls ba
   assert.equal(node.run("JSON.GET", "k", "n"), "300");
   assert.match(node.run("JSON.GET", "k", "a"), /p300"$/);
   assert.ok(peak > 0 && peak < MIB, `${peak} bytes were kept`);
+});
+
+Deno.test("what a script keeps on V8's heap does not grow with its edits of one tree", async () => {
+  const node = await LocalNode.start({ "first-tier-size": "0" });
+  const { json } = node.server;
+  node.run("JSON.SET", "k", "$", '{"n":0}');
+  const before = node.state();
+  const kept = [];
+  afterEachCall(node, () => kept.push(json.rollbackBytes));
+  node.send(loop(2000, "c('JSON.NUMINCRBY', 'k', '$..n', 1)", FAIL));
+  assert(kept[1000] > 0);
+  assert.equal(kept[1999], kept[1000]);
+  assert.deepEqual(node.state(), before);
+});
+
+Deno.test("a script's new JSON trees count with the collector's share", async () => {
+  const node = await LocalNode.start({ maxmemory: "8mb" });
+  const { x } = node.server.core;
+  node.run("JSON.SET", "k", "$", "[]");
+  let peak = 0;
+  afterEachCall(node, () => peak = Math.max(peak, x.jsonTotalBytes()));
+  const body = `c('JSON.ARRAPPEND', 'k', '$', '"' .. pad:rep(2000) .. '"')`;
+  assert.match(String(node.send(loop(5000, body))), /OOM/);
+  assert(peak > 30 * MIB && peak < 40 * MIB, `${peak}`);
+  assert.equal(node.run("JSON.GET", "k"), "[]");
 });

@@ -1,0 +1,79 @@
+/** Kernels of the fast lane that read one place of a document's text. */
+import { bytesCopy, bytesIndexOf } from "../../base/bytes";
+import { addReadingKernel } from "../../commands/kernels";
+import { KEY_ABSENT, KEY_OTHER, peekOf, touchFound } from "../../commands/lane_common";
+import { entryIsPaged } from "../../keyspace/entry";
+import { countLookup } from "../../keyspace/keyspace";
+import { frameArgc } from "../../resp/frame";
+import { replyArray, replyBulk, replyBulkRoom, replyInteger, replyNull } from "../../resp/reply";
+import { jsonText, jsonTextLength } from "./json";
+import { byteAt, countMembers, hasPlainPath, locate, Match, place, SCANNED_BYTES_MAX, valueEnd } from "./place";
+import { BACKSLASH, CLOSE_BRACKET, OPEN_BRACE, OPEN_BRACKET, QUOTE } from "./syntax";
+import { TYPE_JSON } from "./tag";
+
+/** The entry of the command's document, or KEY_ABSENT or KEY_OTHER. */
+export let target: u32 = KEY_OTHER;
+
+/** Sets `target` and `place` by the key and the path of a command with so many arguments. */
+export function peekPlace(argcMin: u32, argcMax: u32): Match {
+  target = frameArgc >= argcMin && frameArgc <= argcMax && hasPlainPath() ? peekOf(TYPE_JSON) : KEY_OTHER;
+  const text = target <= KEY_OTHER || entryIsPaged(target) ? 0 : jsonText(target);
+  return text == 0 || jsonTextLength(text) > SCANNED_BYTES_MAX ? Match.Declined : locate(text);
+}
+
+/** Replies with the text of the path's only match, or of none. */
+export function replyMatch(ptr: u32, length: u32): void {
+  if (place.isLegacy) return replyBulk(ptr, length);
+  const room = replyBulkRoom(length + 2);
+  if (room == 0) return;
+  store<u8>(room, OPEN_BRACKET);
+  bytesCopy(room + 1, ptr, length);
+  store<u8>(room + 1 + length, CLOSE_BRACKET);
+}
+
+/** Replies with an integer about the path's only match. */
+export function replyCount(count: u32): void {
+  if (!place.isLegacy) replyArray(1);
+  replyInteger(<i64>count);
+}
+
+/** Whether the text of a value is a string without escapes. */
+export function isPlainString(ptr: u32, length: u32): bool {
+  return <u32>load<u8>(ptr) == QUOTE && bytesIndexOf(ptr, length, BACKSLASH) == length;
+}
+
+function noteRead(): bool {
+  touchFound(target);
+  countLookup(target != KEY_ABSENT);
+  return true;
+}
+
+function laneGet(): bool {
+  const match = peekPlace(2, 3);
+  if (match == Match.Found) replyMatch(place.text + place.start, valueEnd() - place.start);
+  else if (match == Match.Missing && !place.isLegacy) replyMatch(0, 0);
+  else if (target == KEY_ABSENT) replyNull();
+  else return false;
+  return noteRead();
+}
+
+function laneLength(bracket: u32): bool {
+  if (peekPlace(2, 3) != Match.Found || byteAt(place.start) != bracket) return false;
+  replyCount(countMembers());
+  return noteRead();
+}
+
+function laneStrlen(): bool {
+  if (peekPlace(2, 3) != Match.Found) return false;
+  const length = valueEnd() - place.start;
+  if (!isPlainString(place.text + place.start, length)) return false;
+  replyCount(length - 2);
+  return noteRead();
+}
+
+export function addJsonReadingKernels(): void {
+  addReadingKernel("json.get", laneGet);
+  addReadingKernel("json.arrlen", (): bool => laneLength(OPEN_BRACKET));
+  addReadingKernel("json.objlen", (): bool => laneLength(OPEN_BRACE));
+  addReadingKernel("json.strlen", laneStrlen);
+}

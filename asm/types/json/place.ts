@@ -1,0 +1,175 @@
+/**
+ * The place that a singular path (RFC 9535) names in a canonical text, for the kernels. It
+ * understands `.name`, `["name"]` and `[index]` in plain ASCII, and leaves all else to the host.
+ */
+import { bytesCopy } from "../../base/bytes";
+import { argLength, argPtr, frameArgc } from "../../resp/frame";
+import { jsonTextLength } from "./json";
+import { jsonSeek, jsonSeekCommas, jsonSeekName } from "./scan";
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  LETTER_A,
+  LOWER_CASE,
+  MINUS,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  POINT,
+  QUOTE,
+  SPACE,
+  ZERO,
+} from "./syntax";
+
+/** A longer text takes longer to scan than a handler takes on its tree. */
+export const SCANNED_BYTES_MAX: u32 = 16384;
+/** Such a path is too short to make a document exceed its depth. */
+export const PATH_BYTES_MAX: u32 = 256;
+
+const DOLLAR: u32 = 0x24;
+const APOSTROPHE: u32 = 0x27;
+const UNDERSCORE: u32 = 0x5f;
+const TILDE: u32 = 0x7e;
+
+export const enum Match {
+  /** The handler has to decide. */
+  Declined,
+  Found,
+  /** The path's last name is not in its object. `separator` is the closing brace. */
+  Missing,
+}
+
+/** Offsets count from the start of the text. */
+@unmanaged
+export class Place {
+  text: u32;
+  /** The opening bracket of the value's container, and the value's separator (scan.ts). */
+  parent: u32;
+  separator: u32;
+  /** The value's first byte; 0 for the root. */
+  start: u32;
+  /** The length of the path's last name, which is at `jsonSeekName` with its quotes. */
+  nameBytes: u32;
+  /** The closing bracket that `countMembers` has found. */
+  closing: u32;
+  /** Whether the path has no `$`, so that replies have a value instead of an array of matches. */
+  isLegacy: bool;
+}
+
+export const place = changetype<Place>(memory.data(offsetof<Place>(), 4));
+
+/** A copy of the path that ends with a zero byte. */
+const path: u32 = <u32>memory.data(PATH_BYTES_MAX + 1);
+let cursor: u32 = 0;
+
+// @ts-ignore: decorator
+@inline
+export function byteAt(offset: u32): u32 {
+  return <u32>load<u8>(place.text + offset);
+}
+
+export function isClosing(offset: u32): bool {
+  return byteAt(offset) == CLOSE_BRACE || byteAt(offset) == CLOSE_BRACKET;
+}
+
+/** The offset behind the value. */
+export function valueEnd(): u32 {
+  return place.start == 0 ? jsonTextLength(place.text) : jsonSeek(place.text, place.start - 1, 1, 0);
+}
+
+/** The number of members of the value, which is a container. */
+export function countMembers(): u32 {
+  place.closing = jsonSeek(place.text, place.start, u32.MAX_VALUE, 0);
+  return place.closing == place.start + 1 ? 0 : jsonSeekCommas() + 1;
+}
+
+/** Goes from an array to one of its elements; false if it has too few. */
+export function enterElement(index: u32): bool {
+  place.parent = place.start;
+  place.separator = jsonSeek(place.text, place.start, index, 0);
+  place.start = place.separator + 1;
+  return !isClosing(place.separator) && !isClosing(place.start);
+}
+
+function enterMember(name: u32, length: u32): Match {
+  if (length == 0 || byteAt(place.start) != OPEN_BRACE) return Match.Declined;
+  const quoted = jsonSeekName();
+  store<u8>(quoted, QUOTE);
+  bytesCopy(quoted + 1, name, length);
+  store<u8>(quoted + 1 + length, QUOTE);
+  place.nameBytes = length + 2;
+  place.parent = place.start;
+  place.separator = jsonSeek(place.text, place.start, u32.MAX_VALUE, place.nameBytes);
+  place.start = place.separator + place.nameBytes + 2;
+  return isClosing(place.separator) ? Match.Missing : Match.Found;
+}
+
+// @ts-ignore: decorator
+@inline
+function next(): u32 {
+  return <u32>load<u8>(cursor);
+}
+
+function eat(byte: u32): bool {
+  if (next() != byte) return false;
+  cursor++;
+  return true;
+}
+
+function followShorthand(): Match {
+  const name = cursor;
+  while ((next() | LOWER_CASE) - LETTER_A < 26 || next() - ZERO <= 9 || next() == UNDERSCORE || next() == MINUS) cursor++;
+  return enterMember(name, cursor - name);
+}
+
+function followQuoted(quote: u32): Match {
+  const name = cursor;
+  while (next() - SPACE <= TILDE - SPACE && next() != quote && next() != QUOTE && next() != BACKSLASH) cursor++;
+  const length = cursor - name;
+  return eat(quote) && eat(CLOSE_BRACKET) ? enterMember(name, length) : Match.Declined;
+}
+
+function followIndex(): Match {
+  const isFromEnd = eat(MINUS);
+  let index: u32 = 0;
+  if (isFromEnd || !eat(ZERO)) {
+    if (next() - ZERO - 1 > 8) return Match.Declined;
+    for (; next() - ZERO <= 9 && index < SCANNED_BYTES_MAX; cursor++) index = index * 10 + next() - ZERO;
+  }
+  if (!eat(CLOSE_BRACKET) || byteAt(place.start) != OPEN_BRACKET) return Match.Declined;
+  // An index before the first element wraps round to one behind the last.
+  return enterElement(isFromEnd ? countMembers() - index : index) ? Match.Found : Match.Declined;
+}
+
+function followSegment(): Match {
+  if (eat(POINT)) return followShorthand();
+  if (!eat(OPEN_BRACKET)) return Match.Declined;
+  const quote = next();
+  return eat(QUOTE) || eat(APOSTROPHE) ? followQuoted(quote) : followIndex();
+}
+
+/** Whether argument 2 is absent, or is short and begins as a path does. Sets `isLegacy`. */
+export function hasPlainPath(): bool {
+  const first = frameArgc == 2 ? POINT : argLength(2) - 1 < PATH_BYTES_MAX ? <u32>load<u8>(argPtr(2)) : 0;
+  place.isLegacy = first == POINT;
+  return first == POINT || first == DOLLAR;
+}
+
+/** Whether such a path names the whole document. */
+export function isRootPath(): bool {
+  return frameArgc == 2 || argLength(2) == 1;
+}
+
+/** Sets `place` by such a path. */
+export function locate(text: u32): Match {
+  place.text = text;
+  place.start = 0;
+  if (isRootPath()) return Match.Found;
+  const end = path + argLength(2);
+  bytesCopy(path, argPtr(2), argLength(2));
+  store<u8>(end, 0);
+  cursor = place.isLegacy ? path : path + 1;
+  let match = Match.Found;
+  while (match == Match.Found && cursor != end) match = followSegment();
+  return cursor == end ? match : Match.Declined;
+}
