@@ -7,19 +7,16 @@
 
 import { fileURLToPath } from "node:url";
 import { UNSUPPORTED } from "./load/libc.ts";
+import { staleBlocks } from "./pages/page.ts";
 import { markdownTable } from "./runner/format.ts";
 import { findPrograms } from "./runner/lineup.ts";
+import { measure } from "./runner/measure.ts";
 import { type Options, parseOptions, USAGE } from "./runner/options.ts";
-import { chooseSuites, type Plan, plansOf } from "./runner/plan.ts";
+import { chooseSuites, optionsOf, plansOf } from "./runner/plan.ts";
 import { merge, readRows, type Row, saveRows } from "./runner/results.ts";
-import {
-  groupTableOf,
-  progressLine,
-  ratiosOf,
-  tablesOf,
-} from "./runner/tables.ts";
+import { groupTableOf, ratiosOf, tablesOf } from "./runner/tables.ts";
 import { verdictsOf, verdictTable } from "./runner/targets.ts";
-import { describeMachine } from "./servers/programs.ts";
+import { DEFAULT_SERVER, requireProgram } from "./servers/programs.ts";
 import { DEFAULT_SUITES, SUITES } from "./suites/mod.ts";
 import { ServerProcess } from "./servers/process.ts";
 
@@ -46,35 +43,6 @@ function listSuites(): string {
     ]),
     ["ycsb", "", "YCSB, failover, migration and replica lag; runs alone"],
   ]);
-}
-
-/** Measures a suite, and passes on each row as soon as it is complete. */
-async function measure(
-  { suite, run, cases, deviations }: Plan,
-  onRow: (row: Row) => Promise<void>,
-): Promise<void> {
-  await using _ = run.stack;
-  const origin = {
-    suite: suite.name,
-    machine: describeMachine(),
-    rounds: run.rounds,
-    seconds: suite.seconds && !run.options.requests ? run.seconds : undefined,
-    deviations,
-  };
-  for (const { name, position, measure } of cases) {
-    try {
-      for await (const measured of measure()) {
-        const seconds = Math.round(performance.now() / 1000);
-        console.error(`[${seconds} s] ${progressLine(measured)}`);
-        await onRow({ ...origin, workload: name, position, ...measured });
-      }
-    } catch (error) {
-      // When a server has died, the cleanup fails too, and hides the first error.
-      let first = error;
-      while (first instanceof SuppressedError) first = first.suppressed;
-      fail(`${suite.name}, ${name}: ${(first as Error).message}`);
-    }
-  }
 }
 
 function print(name: string, rows: readonly Row[]): void {
@@ -113,7 +81,7 @@ async function runSuites(names: string[], options: Options): Promise<void> {
     await measure(plan, async (row) => {
       rows.push(row);
       if (options.save !== undefined) await saveRows(options.save, [row]);
-    });
+    }, fail);
     print(plan.suite.name, rows.slice(first));
     if (shouldPublish && rows.length > first) {
       await publishRows(rows.slice(first));
@@ -125,6 +93,36 @@ async function runSuites(names: string[], options: Options): Promise<void> {
   }
 }
 
+/** Measures and publishes the page's workloads that have no results from this version. */
+async function runStale(names: string[], options: Options): Promise<void> {
+  const { publishedRows } = await import("./runner/publish.ts");
+  const { PERFORMANCE_PAGE } = await import("./pages/performance.ts");
+  const suites = chooseSuites(SUITES, SUITES, names, {});
+  const { title } = requireProgram("server", options.server ?? DEFAULT_SERVER);
+  const blocks = staleBlocks(
+    PERFORMANCE_PAGE,
+    await publishedRows(ROOT),
+    title,
+  );
+  for (const { suite: name, workloads, needs = [] } of blocks) {
+    const suite = suites.find((each) => each.name === name);
+    if (suite === undefined) continue;
+    const missing = needs.find((option) => !(option in options));
+    if (options.list) console.log(`${name}: ${workloads?.join() ?? "all"}`);
+    else if (missing !== undefined) fail(`${name} needs --${missing}`);
+    else {
+      const own = optionsOf(suite).filter((option) => option in options).map((
+        option,
+      ) => [option, options[option]]);
+      await runSuites([name], {
+        ...Object.fromEntries(own),
+        workloads,
+        write: true,
+      });
+    }
+  }
+}
+
 async function main(args: readonly string[]): Promise<void> {
   if (args[0] === "ycsb") {
     const { runYcsb } = await import("./ycsb/command.ts");
@@ -132,6 +130,7 @@ async function main(args: readonly string[]): Promise<void> {
   }
   const { suites, options } = parseOptions(args);
   if (options.help) return console.log(USAGE);
+  if (options.stale) return await runStale(suites, options);
   if (options.list && suites.length === 0) return console.log(listSuites());
   if (!options.report && !options.merge) {
     return await runSuites(suites, options);

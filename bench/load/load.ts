@@ -5,11 +5,14 @@
 
 import { Histogram } from "../../src/monitoring/stats/histogram.ts";
 import { connectConsumer, type Deliveries } from "./consumer.ts";
+import { DialogSender } from "./dialog.ts";
 import { Generator } from "./generator.ts";
 import { nowMs } from "./libc.ts";
 import { Sender } from "./sender.ts";
 import { Mix } from "./template.ts";
 import type { Clients, Limits, Target, Traffic } from "./traffic.ts";
+
+type AnySender = Sender | DialogSender;
 
 /** The outcome of a run. Latencies are those of a pipeline's round trip. */
 export interface LoadResult {
@@ -36,9 +39,9 @@ export class Load implements Deliveries {
   readonly generator: Generator;
   readonly messageBytes: number;
   unanswered = 0;
-  readonly #senders: Sender[] = [];
+  readonly #senders: AnySender[] = [];
   /** The senders without a pipeline in flight, the longest idle first. */
-  readonly #idle: Sender[] = [];
+  readonly #idle: AnySender[] = [];
   readonly #pipeline: number;
   readonly #fanOut: number;
   readonly #backlogMax: number;
@@ -59,7 +62,7 @@ export class Load implements Deliveries {
   #onRoundTrip: Hooks["onRoundTrip"];
 
   constructor(targets: readonly Target[], traffic: Traffic, clients: Clients) {
-    const { operations, consumers } = traffic;
+    const { operations, dialogs, consumers } = traffic;
     this.generator = new Generator(clients.transport === "tls");
     this.#pipeline = clients.pipeline;
     this.#fanOut = consumers?.fanOut ?? 0;
@@ -70,12 +73,20 @@ export class Load implements Deliveries {
         new Mix(operations, { ...traffic.variables, ...variables })
       );
       const { generator } = this;
-      const onAnswered = (sender: Sender): void => this.#onAnswered(sender);
+      const onAnswered = (sender: AnySender): void => this.#onAnswered(sender);
       for (let index = 0; index < clients.connections; index++) {
         const { port } = targets[index % targets.length];
         const mix = mixes[index % targets.length];
         this.#senders.push(
-          new Sender(generator, port, mix, clients, onAnswered),
+          dialogs === undefined
+            ? new Sender(generator, port, mix, clients, onAnswered)
+            : new DialogSender(
+              generator,
+              targets,
+              dialogs,
+              clients,
+              onAnswered,
+            ),
         );
       }
       this.#idle.push(...this.#senders);
@@ -171,7 +182,7 @@ export class Load implements Deliveries {
     }
   }
 
-  #send(sender: Sender): void {
+  #send(sender: AnySender): void {
     const count = this.#isOpen
       ? Math.min(
         this.#pipeline - sender.followUps,
@@ -183,7 +194,7 @@ export class Load implements Deliveries {
     this.#begun += count;
   }
 
-  #onAnswered(sender: Sender): void {
+  #onAnswered(sender: AnySender): void {
     const latencyMs = this.generator.nowMs - sender.dueMs;
     this.#latencies.add(latencyMs * 1000, 1);
     if (latencyMs > this.#maxMs) this.#maxMs = latencyMs;

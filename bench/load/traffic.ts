@@ -1,5 +1,6 @@
-/** The description of a load. It is plain data, so it can be sent to another thread. */
+/** The description of a load. Without dialogs it is plain data, and can be sent to another thread. */
 
+import type { Dialogs } from "./dialog.ts";
 import type { Command } from "./resp.ts";
 
 /** A whole number that is drawn once per operation, and written with leading zeros. */
@@ -61,6 +62,8 @@ export interface Consumers {
 export interface Traffic {
   readonly variables?: Variables;
   readonly operations: readonly Operation[];
+  /** Replaces the operations. Each client then has a connection to every target. */
+  readonly dialogs?: Dialogs;
   readonly consumers?: Consumers;
 }
 

@@ -30,6 +30,7 @@ const OPTIONS = {
   "save": ["PATH", "merge the results into this file"],
   "write": ["", "merge the results into the published ones, and render them"],
   "no-write": ["", "do not publish, even after a full run"],
+  "stale": ["", "measure and publish what the page lacks from this version"],
   "merge": ["NAMES", "measure nothing; publish the results in these files"],
   "report": ["", "measure nothing; render the published results again"],
   "tests": ["NAMES", "throughput: the same as --workloads"],
@@ -132,6 +133,7 @@ const CONFLICTS: readonly (readonly [OptionName, ...OptionName[]])[] = [
   ["port", "server", "server-args", "baseline", "peers", "reference", "valkey"],
   ["port", "turn"],
   ["write", "no-write"],
+  ["stale", "workloads", "tests", "no-write", "port", "merge", "report"],
   ["requests", "seconds", "turn"],
   ["tests", "workloads"],
 ];

@@ -24,7 +24,7 @@ const PUBLISHED_PEERS = /^Redis 8\.8\.\d+,Valkey 9\.1\.\d+$/;
 
 /** The part of a suite that is measured. */
 export interface Plan {
-  readonly suite: Suite;
+  readonly suite: Pick<Suite, "name" | "seconds">;
   readonly run: Run;
   readonly cases: readonly (Case & { readonly position: number })[];
   /** The ways in which the run differs from one that can be published. */
@@ -35,7 +35,8 @@ function namesOf(options: Options): OptionName[] {
   return Object.keys(options) as OptionName[];
 }
 
-function optionsOf({ takes, runs }: Suite): OptionName[] {
+/** The options that a suite reads. */
+export function optionsOf({ takes, runs }: Suite): OptionName[] {
   return [
     ...GENERAL,
     ...takes,

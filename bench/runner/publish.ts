@@ -1,29 +1,17 @@
-/**
- * Renders the published results into the documentation. A suite's block in
- * `performance.md` stays as it is until the suite has results. Suites without a block of
- * their own share the block `others`.
- */
+/** Saves results beside a page of the documentation, and renders its blocks from them. */
 
-import { join } from "node:path";
-import { drawChart, drawCurves } from "./chart.ts";
-import { count, rate } from "./format.ts";
-import { curveRowsOf, pacedHeadlineOf, rateChartOf } from "./paced_summary.ts";
+import { existsSync } from "node:fs";
+import { join, relative } from "node:path";
+import { headlineOf } from "../pages/headline.ts";
+import { type Page, rowsOf } from "../pages/page.ts";
+import { PERFORMANCE_PAGE } from "../pages/performance.ts";
 import { shortfalls } from "./plan.ts";
-import { medianOf, ratioOf, readRows, type Row, saveRows } from "./results.ts";
-import { geometricMean } from "./statistics.ts";
+import { merge, readRows, type Row, saveRows } from "./results.ts";
 import type { Suite } from "./suite.ts";
-import { groupTableOf, ratiosOf, tablesOf } from "./tables.ts";
-import { verdictsOf, verdictTable } from "./targets.ts";
+import { tablesOf } from "./tables.ts";
 
-const PAGE = "docs/reference/performance.md";
-const RESULTS = "docs/reference/performance/results.json";
-const CHART = "docs/reference/performance/applications.svg";
-const CHART_TEXT = "Operations per second in the application workloads";
+const PAGES = "docs/reference";
 const END_MARKER = "<!-- bench:end -->";
-const DEPTHS = [
-  [16, "with pipelines of 16"],
-  [1, "without pipelining"],
-] as const;
 
 function beginMarker(name: string): string {
   return `<!-- bench:begin ${name} -->`;
@@ -64,164 +52,92 @@ function checkPublishable(
   }
 }
 
-function chartOf(rows: readonly Row[]): string {
-  const labels = [...new Set(rows.map(({ label }) => label))];
-  return drawChart({
-    sides: rows[0].sides.map(({ title }) => title),
-    rows: labels,
-    labelsWidth: 190,
-    panels: DEPTHS.map(([depth, text]) => ({
-      title: `Operations per second ${text}`,
-      subtitle: "higher is better; bars are scaled within each workload",
-      groups: labels.map((label) =>
-        rows.find((row) => row.label === label && row.pipeline === depth)?.sides
-          .map((side) => medianOf(side, "perSecond"))
-          .map((value) => ({ value, label: rate(value) })) ?? []
-      ),
-    })),
-  });
-}
-
-/** A plot for each set of vectors and filter, whose rows differ in the width of the search. */
-function recallChartOf(all: readonly Row[]): string {
-  const rows = all.filter(({ sides }) => "recall" in sides[0].figures);
-  const plots = Map.groupBy(
-    rows,
-    ({ label }) => label.replace(/[:,] ef \d+$/, ""),
-  );
-  return drawCurves(
-    rows[0].sides.map(({ title }) => title),
-    ["recall", "queries per second of CPU time"],
-    Array.from(plots, ([title, some]) => ({
-      title,
-      curves: some[0].sides.map((_, at) =>
-        some.map(({ sides }) =>
-          [
-            medianOf(sides[at], "recall"),
-            1e6 / medianOf(sides[at], "cpuUs"),
-          ] as const
-        )
-      ),
-    })),
-  );
-}
-
-/** The block of the README: the chart, and a summary of the tables. */
-function headlineOf(all: readonly Row[]): string {
-  const rows = all.filter(({ suite }) => suite === "applications");
-  const [, ...peers] = rows[0].sides.map(({ title }) => title);
-  const lines = DEPTHS.flatMap(([depth, text]) => {
-    const ratios = ratiosOf(rows.filter(({ pipeline }) => pipeline === depth));
-    if (ratios.length === 0) return [];
-    const [mean, low, high] = [
-      geometricMean(ratios),
-      Math.min(...ratios),
-      Math.max(...ratios),
-    ].map((ratio) => ratio.toFixed(2));
-    return `- ${mean}× ${text} (geometric mean of ${ratios.length} workloads, ` +
-      `from ${low}× to ${high}×)`;
-  });
-  const settings = all.find(({ suite, workload, pipeline }) =>
-    suite === "settings" && workload === "all" && pipeline === 16
-  );
-  if (settings !== undefined) {
-    lines.push(
-      `- ${ratioOf(settings)?.value.toFixed(2)}× for pipelined \`GET\` and ` +
-        "`SET`, with ACL rules, a blocked client and monitoring",
-    );
-  }
-  const memory = all.filter(({ suite }) => suite === "memory").map((row) =>
-    `With ${row.label}, the process takes ` +
-    row.sides.map((side) =>
-      `${count(medianOf(side, "residentMib"))} MiB in ${
-        side.title.split(" ")[0]
-      }`
-    ).join(", ") + "."
-  );
-  return [
-    `![${CHART_TEXT}](${CHART})`,
-    `AiKv's throughput relative to the faster of ${
-      peers.join(" and ")
-    }, with the ` +
-    "settings of a production server:",
-    lines.join("\n"),
-    ...pacedHeadlineOf(all),
-    [...memory, `Measured on ${rows[0].machine}.`].join(" "),
-  ].join("\n\n");
-}
-
-function targetsOf(rows: readonly Row[]): string {
-  const verdicts = verdictsOf(rows);
-  const missed = verdicts.filter(({ isMet }) => !isMet);
-  const summary = `${verdicts.length - missed.length} of the ` +
-    `${verdicts.length} checks that these results allow pass.`;
-  return missed.length === 0
-    ? summary
-    : `${summary} The others are:\n\n${verdictTable(missed)}`;
-}
-
-/** The new contents of the documents and the chart, by path. */
+/** The new contents of a page and its charts, by their paths from the page's folder. */
 function render(
+  page: Page,
+  document: string,
   rows: readonly Row[],
-  documents: { page: string; readme: string },
 ): Record<string, string> {
-  let page = withBlock(documents.page, "targets", targetsOf(rows));
   const files: Record<string, string> = {};
-  const others: string[] = [];
-  for (const [suite, some] of Map.groupBy(rows, ({ suite }) => suite)) {
-    let text = some[0].group ? groupTableOf(some) : tablesOf(some);
-    if (suite === "applications") {
-      text = `![${CHART_TEXT}](performance/applications.svg)\n\n${text}`;
-      files[CHART] = chartOf(some);
-      files["README.md"] = withBlock(
-        documents.readme,
-        "headline",
-        headlineOf(rows),
-      );
+  const machine = Object.values(page.blocks).flatMap((block) =>
+    rowsOf(block, rows)
+  ).at(0)?.machine;
+  for (const [name, block] of Object.entries(page.blocks)) {
+    const { chart, figures, text = tablesOf } = block;
+    const shown = rowsOf(block, rows);
+    const parts = shown.length === 0 ? [] : [text(shown, machine, figures)];
+    const svg = shown.length > 0 &&
+      chart?.draw(rowsOf({ ...block, labels: undefined }, rows));
+    if (chart && svg) {
+      const path = `${page.name}/${chart.file}.svg`;
+      files[path] = svg;
+      parts.unshift(`![${chart.text}](${path})`);
     }
-    if (suite === "search-vectors") {
-      text =
-        `![Queries per second against recall](performance/recall.svg)\n\n${text}`;
-      files[CHART.replace("applications", "recall")] = recallChartOf(some);
-    }
-    const curveRows = curveRowsOf(some);
-    if (curveRows.length > 0) {
-      text =
-        `![CPU time and p99 against the rate](performance/rates.svg)\n\n${text}`;
-      files[CHART.replace("applications", "rates")] = rateChartOf(curveRows);
-    }
-    if (page.includes(beginMarker(suite))) page = withBlock(page, suite, text);
-    else others.push(`### The suite \`${suite}\`\n\n${text}`);
+    document = withBlock(document, name, parts.join("\n\n"));
   }
-  return { ...files, [PAGE]: withBlock(page, "others", others.join("\n\n")) };
+  const note = machine === undefined
+    ? ""
+    : `Unless a caption names another, the machine has ${machine}.`;
+  return {
+    ...files,
+    [`${page.name}.md`]: withBlock(document, "machine", note),
+  };
 }
 
-/** Merges rows into the published results of the checkout at `root`, and renders those. */
+/**
+ * Merges rows into the results of a page in `directory`, renders those, and returns the
+ * paths written. A directory without the page gets a copy of this checkout's.
+ */
+export async function writePage(
+  directory: string,
+  page: Page,
+  newRows: readonly Row[],
+): Promise<string[]> {
+  const results = join(directory, page.name, "results.json");
+  await saveRows(results, newRows);
+  const own = join(directory, `${page.name}.md`);
+  const original = new URL(`../../${PAGES}/${page.name}.md`, import.meta.url);
+  const document = await Deno.readTextFile(existsSync(own) ? own : original);
+  // Rendering what was saved makes `--report` reproduce the documents exactly.
+  const files = render(page, document, (await readRows(results))!);
+  const paths = [results];
+  for (const [name, text] of Object.entries(files)) {
+    paths.push(join(directory, name));
+    await Deno.writeTextFile(join(directory, name), text);
+  }
+  await formatFiles(paths);
+  return paths;
+}
+
+/** The published results of the checkout at `root`. */
+export async function publishedRows(root: string): Promise<Row[]> {
+  return await readRows(
+    join(root, PAGES, PERFORMANCE_PAGE.name, "results.json"),
+  ) ?? [];
+}
+
+/** Merges rows into those results, and renders the performance page and the README. */
 export async function publish(
   root: string,
   suites: readonly Suite[],
   newRows: readonly Row[],
 ): Promise<string[]> {
-  checkPublishable(suites, newRows);
-  if (newRows.length > 0) await saveRows(join(root, RESULTS), newRows);
-  // Rendering what was saved makes `--report` reproduce the documents exactly.
-  const rows = await readRows(join(root, RESULTS));
-  if (rows === undefined) throw new Error(`${RESULTS} does not exist yet`);
-  checkPublishable(suites, rows);
-  const files = render(rows, {
-    page: await Deno.readTextFile(join(root, PAGE)),
-    readme: await Deno.readTextFile(join(root, "README.md")),
-  });
-  for (const [name, text] of Object.entries(files)) {
-    await Deno.writeTextFile(join(root, name), text);
-  }
-  const names = [RESULTS, ...Object.keys(files)];
-  await formatFiles(names.map((name) => join(root, name)));
-  return names;
+  const all = merge(await publishedRows(root), newRows);
+  if (all.length === 0) throw new Error("there are no results to publish");
+  checkPublishable(suites, all);
+  const paths = await writePage(join(root, PAGES), PERFORMANCE_PAGE, newRows);
+  const readme = join(root, "README.md");
+  const headline = headlineOf(await publishedRows(root));
+  await Deno.writeTextFile(
+    readme,
+    withBlock(await Deno.readTextFile(readme), "headline", headline),
+  );
+  await formatFiles([readme]);
+  return [...paths, readme].map((path) => relative(root, path));
 }
 
 /** Runs `deno fmt` on generated files. */
-export async function formatFiles(paths: readonly string[]): Promise<void> {
+async function formatFiles(paths: readonly string[]): Promise<void> {
   const { success, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["fmt", "--quiet", "--no-config", ...paths],
   }).output();

@@ -26,6 +26,8 @@ export interface Measured {
   readonly pipeline?: number;
   /** The operations per second that were offered, if the row compares costs at a fixed rate. */
   readonly fixedRate?: number;
+  /** Whether its rounds ended with their work, although those of its suite have a fixed length. */
+  readonly isUntimed?: boolean;
   /** Rows with a group are published as one line per group. */
   readonly group?: string;
   readonly sides: readonly SideResult[];
@@ -37,6 +39,8 @@ export interface Row extends Measured {
   readonly workload: string;
   /** The workload's position in its suite. */
   readonly position: number;
+  /** The server measured, such as "AiKv 0.5.0". Without it, the first side's title says so. */
+  readonly build?: string;
   readonly machine: string;
   readonly rounds: number;
   readonly seconds?: number;

@@ -26,6 +26,9 @@ const HEADINGS: Readonly<Record<string, string>> = {
   stallMs: "max without CPU waits, ms",
   startMs: "start, ms",
   residentMib: "RSS, MiB",
+  durationSeconds: "duration, s",
+  bytesPerKey: "RSS per key, bytes",
+  idleMib: "empty process, MiB",
   diskMib: "disk, MiB",
 };
 
@@ -67,21 +70,29 @@ export function progressLine(row: Measured): string {
     .filter((part) => part !== "").join("; ");
 }
 
-function caption(row: Row): string {
-  const { sides, seconds, machine } = row;
-  const rounds = Object.values(sides[0].figures)[0].length;
-  const isTimed = seconds !== undefined &&
-    /^(perSecond|cpuUs|corePercent)$/.test(figuresOf(row)[0]);
-  const length = isTimed ? ` of ${seconds} s` : "";
-  const method = rounds === 1
-    ? `One round${length}`
-    : `Medians of ${rounds} rounds${length}`;
-  const titles = sides.map(({ title }) => title).join(" / ");
-  return `${titles}. ${method} on ${machine}.`;
+function roundsOf({ sides }: Row): number {
+  return Object.values(sides[0].figures)[0].length;
 }
 
-function table(rows: readonly Row[]): string {
-  const figures = [...new Set(rows.flatMap(figuresOf))];
+/** The sides and the origin of rows that differ at most in their number of rounds. */
+function caption(row: Row, rounds: string, knownMachine?: string): string {
+  const { sides, seconds, machine, build = "", deviations } = row;
+  const isTimed = seconds !== undefined && !row.isUntimed &&
+    /^(perSecond|cpuUs|corePercent)$/.test(figuresOf(row)[0]);
+  const titles = sides.map(({ title }) => title).join(" / ");
+  return [
+    titles.includes(build) ? `${titles}. ` : `${build}: ${titles}. `,
+    roundsOf(row) === 1 ? "One round" : `Medians of ${rounds} rounds`,
+    isTimed ? ` of ${seconds} s` : "",
+    machine === knownMachine ? "" : ` on ${machine}`,
+    deviations.length === 0 ? "." : `, with ${deviations.join(", ")}.`,
+  ].join("");
+}
+
+function table(
+  rows: readonly Row[],
+  figures: readonly string[] = [...new Set(rows.flatMap(figuresOf))],
+): string {
   const columns: [string, (row: Row) => string][] = [
     ["workload", ({ label }) => label],
     ["pipeline", ({ pipeline }) => `${pipeline ?? ""}`],
@@ -101,11 +112,24 @@ function table(rows: readonly Row[]): string {
   ]);
 }
 
-/** The rows of one suite: a table for each set of sides, kind of figures and origin. */
-export function tablesOf(rows: readonly Row[]): string {
-  const groups = Map.groupBy(rows, (row) => caption(row) + figuresOf(row)[0]);
-  return [...groups.values()]
-    .map((group) => `${caption(group[0])}\n\n${table(group)}`).join("\n\n");
+/**
+ * The rows of one suite: a table for each set of sides, kind of figures and origin.
+ * Captions leave out `knownMachine`, and tables have only `figures`, if these are given.
+ */
+export function tablesOf(
+  rows: readonly Row[],
+  knownMachine?: string,
+  figures?: readonly string[],
+): string {
+  const groups = Map.groupBy(
+    rows,
+    (row) => caption(row, "") + figuresOf(row)[0],
+  );
+  return [...groups.values()].map((group) => {
+    const rounds = [...new Set(group.map(roundsOf))].sort((a, b) => a - b);
+    const text = caption(group[0], rounds.join(" or "), knownMachine);
+    return `${text}\n\n${table(group, figures)}`;
+  }).join("\n\n");
 }
 
 /** The ratios of those rows that have one. */
@@ -114,7 +138,10 @@ export function ratiosOf(rows: readonly Measured[]): number[] {
 }
 
 /** The geometric mean of each group's ratios, the highest first. */
-export function groupTableOf(rows: readonly Row[]): string {
+export function groupTableOf(
+  rows: readonly Row[],
+  knownMachine?: string,
+): string {
   const compared = rows.filter((row) => ratioOf(row) !== undefined);
   if (compared.length === 0) return "No peer has these commands.";
   const meanOf = (some: readonly Row[]): number =>
@@ -131,5 +158,6 @@ export function groupTableOf(rows: readonly Row[]): string {
   const widest = compared.reduce((a, b) =>
     b.sides.length > a.sides.length ? b : a
   );
-  return `${caption(widest)}\n\n${markdownTable([head, ...lines])}`;
+  const text = caption(widest, `${roundsOf(widest)}`, knownMachine);
+  return `${text}\n\n${markdownTable([head, ...lines])}`;
 }

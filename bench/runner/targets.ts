@@ -29,15 +29,19 @@ function verdict(
   kind: "required" | "aim",
   name: string,
   value: number | undefined,
-  relation: "≥" | "≤",
+  relation: "≥" | "≤" | "<",
   bound: number,
 ): Verdict[] {
   if (value === undefined || !Number.isFinite(value)) return [];
   return [{
     isRequired: kind === "required",
-    target: `${name} ${relation} ${bound}`,
+    target: `${name} ${relation} ${bound.toLocaleString("en")}`,
     value,
-    isMet: relation === "≥" ? value >= bound : value <= bound,
+    isMet: {
+      "≥": value >= bound,
+      "≤": value <= bound,
+      "<": value < bound,
+    }[relation],
   }];
 }
 
@@ -198,6 +202,49 @@ function aging(rows: readonly Row[]): Verdict[] {
   );
 }
 
+/** The targets that the project was founded with. */
+function ycsb(rows: readonly Row[]): Verdict[] {
+  return rows.flatMap(({ workload, label, sides: [side] }) => {
+    const own = (figure: string): number => medianOf(side, figure);
+    const name = `Workload ${label}, operations/s on`;
+    if (workload === "memory" && label === "A") {
+      return verdict("aim", `${name} one node`, own("perSecond"), "≥", 220_000);
+    }
+    if (workload === "cluster" && label.startsWith("A")) {
+      const projected = 1e6 / (own("cpuUs") * own("busiestShare"));
+      return [
+        ...verdict(
+          "aim",
+          `${name} three nodes`,
+          own("perSecond"),
+          "≥",
+          420_000,
+        ),
+        ...verdict(
+          "aim",
+          `${name} three nodes, projected`,
+          projected,
+          "≥",
+          420_000,
+        ),
+      ];
+    }
+    if (workload === "migration") {
+      return verdict("aim", `${label}, s`, own("durationSeconds"), "<", 25);
+    }
+    if (workload === "failover") {
+      const longest = Math.max(...side.figures.durationSeconds);
+      return verdict("aim", `${label}, longest, s`, longest, "<", 10);
+    }
+    if (workload === "lag") {
+      return verdict("aim", `${label}, p99.9, ms`, own("p999Ms"), "<", 50);
+    }
+    if (workload !== "capacity" || own("bytesPerKey") <= 0) return [];
+    const gb = own("bytesPerKey") + own("idleMib") * MB_PER_MIB / 1000;
+    return verdict("aim", "A billion keys, projected, GB", gb, "<", 120);
+  });
+}
+
 /** The verdicts that these rows allow, the required ones first. */
 export function verdictsOf(rows: readonly Row[]): Verdict[] {
   const checks = {
@@ -210,6 +257,7 @@ export function verdictsOf(rows: readonly Row[]): Verdict[] {
     startup,
     memory,
     aging,
+    ycsb,
   };
   return Object.entries(checks)
     .flatMap(([name, check]) => check(rows.filter((row) => row.suite === name)))

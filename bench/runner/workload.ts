@@ -90,7 +90,7 @@ class Stage {
 }
 
 /** Sends the traffic to one side without a break. */
-async function inOneGo(
+export async function inOneGo(
   side: Deployment,
   newTrial: (side: Deployment) => Trial,
   limits: Limits,
@@ -144,7 +144,7 @@ async function* inTurns(
 }
 
 /** Warms every side up with these clients, and measures the rounds. */
-async function measureRow(
+export async function measureRow(
   { options, rounds, seconds }: Run,
   sides: readonly Deployment[],
   workload: Workload,

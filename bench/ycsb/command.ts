@@ -1,19 +1,15 @@
 /**
- * `deno task ycsb`: measures YCSB's workloads and the project's targets, and writes
- * `docs/reference/ycsb.md`. The report is written after each part, so a run that is
- * interrupted keeps the parts that it has finished.
+ * `deno task ycsb`: passes its parts to the benchmark runner. The report is written after
+ * each part, so a run that is interrupted keeps the parts that it has finished.
  */
 
 import { UNSUPPORTED } from "../load/libc.ts";
-import { describeMachine } from "../servers/programs.ts";
-import { readResults, writeReport } from "./files.ts";
+import { YCSB_PAGE } from "../pages/ycsb.ts";
+import { measure } from "../runner/measure.ts";
+import { writePage } from "../runner/publish.ts";
+import type { Row } from "../runner/results.ts";
 import { parseOptions, USAGE } from "./options.ts";
-import { preparePart } from "./parts.ts";
-import { failuresOf } from "./results.ts";
-
-function elapsed(): string {
-  return `${Math.round(performance.now() / 1000)} s`;
-}
+import { planOf } from "./parts.ts";
 
 /** Runs a command line. `fail` reports a part that failed, and the others still run. */
 export async function runYcsb(
@@ -22,30 +18,20 @@ export async function runYcsb(
 ): Promise<void> {
   const options = parseOptions(args);
   if (options.wantsHelp) return console.log(USAGE);
-  const { parts, directory, command } = options;
+  const { parts, directory } = options;
   if (parts.length > 0 && UNSUPPORTED !== undefined) {
     throw new Error(UNSUPPORTED);
   }
-  const measures = parts.map((part) => preparePart(part, options));
-  let results = await readResults(directory);
+  const plans = parts.map((part) => planOf(part, options));
   // This also finds a directory that cannot be written before anything is measured.
-  await writeReport(directory, results);
-  for (const [index, part] of parts.entries()) {
-    console.log(`Measuring ${part}, ${elapsed()} after the start`);
-    const measured = await measures[index]().catch((error: Error) =>
-      fail(`${part} failed, and keeps its saved results: ${error.message}`)
-    );
-    if (measured === undefined) continue;
-    if (
-      "rows" in measured && Object.values(measured.rows).flat().some(failuresOf)
-    ) {
-      fail(`operations of ${part} failed; the report counts them`);
-    }
-    results = {
-      ...results,
-      [part]: { command, machine: describeMachine(), ...measured },
-    };
-    await writeReport(directory, results);
+  await writePage(directory, YCSB_PAGE, []);
+  for (const plan of plans) {
+    const rows: Row[] = [];
+    await measure(plan, (row) => void rows.push(row), (message) => {
+      rows.length = 0;
+      fail(`${message}; the part keeps its saved results`);
+    });
+    await writePage(directory, YCSB_PAGE, rows);
   }
-  console.log(`Wrote ycsb.md in ${directory} after ${elapsed()}`);
+  console.log(`Wrote ycsb.md in ${directory}`);
 }

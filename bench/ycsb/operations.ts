@@ -4,6 +4,7 @@ import { sleep, within } from "../../src/base/sleep.ts";
 import { beside } from "../load/background.ts";
 import { fill } from "../load/data.ts";
 import type { Figures } from "../runner/results.ts";
+import type { RowFigures } from "../runner/rounds.ts";
 import { until } from "../servers/client.ts";
 import type { Program } from "../servers/programs.ts";
 import {
@@ -26,7 +27,7 @@ const WRITE_MS_MAX = 30_000;
 export async function measureMigration(
   aikv: Program,
   keysMin: number,
-): Promise<Figures> {
+): Promise<RowFigures> {
   await using stack = new AsyncDisposableStack();
   const [source, target] = await formCluster(stack, aikv, 2);
   const variables = {
@@ -56,7 +57,7 @@ export async function measureMigration(
     await sleep(SETTLE_MS);
   });
   await target.expectKeys(keys);
-  return { keys, rate: MIGRATION_RATE, seconds, longestWaitMs: maxMs };
+  return { "Slot migration": { keys, durationSeconds: seconds, maxMs } };
 }
 
 /** The seconds from a signal to a new shard's master until its replica accepts a write. */
@@ -85,20 +86,16 @@ async function failoverSeconds(
   return seconds;
 }
 
-/** The longest failovers, after a master has exited and after it has fallen silent. */
+/** The failovers, after a master has exited and after it has fallen silent. */
 export async function measureFailover(
   aikv: Program,
-  rounds: number,
-): Promise<Figures> {
-  const [killed, frozen]: number[][] = [[], []];
-  for (let round = 0; round < rounds; round++) {
-    killed.push(await failoverSeconds(aikv, "SIGKILL"));
-    frozen.push(await failoverSeconds(aikv, "SIGSTOP"));
-  }
+): Promise<RowFigures> {
+  const after = async (signal: Deno.Signal): Promise<Figures> => ({
+    durationSeconds: await failoverSeconds(aikv, signal),
+  });
   return {
-    rounds,
-    killedSeconds: Math.max(...killed),
-    frozenSeconds: Math.max(...frozen),
+    "Failover after `SIGKILL`": await after("SIGKILL"),
+    "Failover after `SIGSTOP`": await after("SIGSTOP"),
   };
 }
 
@@ -106,21 +103,26 @@ export async function measureFailover(
 export async function measureLag(
   aikv: Program,
   seconds: number,
-): Promise<Figures> {
-  const lagOf = async (form: typeof formPair): Promise<[number, number]> => {
+): Promise<RowFigures> {
+  const lagOf = async (form: typeof formPair): Promise<Figures> => {
     await using stack = new AsyncDisposableStack();
-    return await lagUnderHalfLoad(...await form(stack, aikv), seconds);
+    const [p999Ms, perSecond] = await lagUnderHalfLoad(
+      ...await form(stack, aikv),
+      seconds,
+    );
+    return { p999Ms, perSecond };
   };
-  const [shardMs, shardRate] = await lagOf(formShard);
-  const [asynchronousMs, asynchronousRate] = await lagOf(formPair);
-  return { seconds, shardMs, shardRate, asynchronousMs, asynchronousRate };
+  return {
+    "Replica lag in a cluster": await lagOf(formShard),
+    "Replica lag with `REPLICAOF`": await lagOf(formPair),
+  };
 }
 
 /** The resident memory of a small string key, and of the process without keys. */
 export async function measureCapacity(
   aikv: Program,
   keys: number,
-): Promise<Figures> {
+): Promise<RowFigures> {
   const { residentBytes, idleMib } = await measureStrings(aikv, keys);
-  return { keys, bytesPerKey: residentBytes, idleMib };
+  return { "Small strings": { bytesPerKey: residentBytes, idleMib, keys } };
 }

@@ -4,14 +4,31 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { latestBinary } from "../../tests/_support/latest.ts";
 import { DEFAULT_SERVER } from "../servers/programs.ts";
-import { type PartName, PARTS } from "./results.ts";
+import { ROUNDS } from "../runner/suite.ts";
+
+const PARTS = [
+  "memory",
+  "lsm",
+  "cluster",
+  "migration",
+  "failover",
+  "lag",
+  "capacity",
+] as const;
+
+export type PartName = typeof PARTS[number];
 
 /** Each numeric option: its default, its least and greatest value, and its meaning. */
 const NUMBERS = {
   "records": [600_000, 1, 1e9, "records of memory, lsm and cluster"],
   "clients": [50, 1, 500, "connections to each node"],
-  "rounds": [3, 1, 1000, "rounds of each workload, and failovers of each kind"],
-  "seconds": [0.7, 0.01, 3600, "length of a round"],
+  "rounds": [
+    ROUNDS,
+    1,
+    1000,
+    "rounds of each workload, and failovers of each kind",
+  ],
+  "seconds": [3, 0.01, 3600, "length of a round"],
   "maxmemory-mib": [256, 64, 1e6, "AiKv's maxmemory in lsm"],
   "migration-keys": [1_000_000, 1000, 1e9, "keys in the 1,000 slots that move"],
   "lag-seconds": [6, 0.01, 3600, "length of each measurement of lag"],
@@ -51,8 +68,8 @@ export interface Options {
     Record<"server" | "reference" | "valkey" | "kvrocks", string>
   >;
   readonly numbers: Readonly<Record<NumberName, number>>;
-  /** The command for the report, without the paths of this machine. */
-  readonly command: string;
+  /** The sizes that were given, which the captions of the report repeat. */
+  readonly deviations: readonly string[];
 }
 
 function numberOf(name: NumberName, text: string | undefined): number {
@@ -100,7 +117,7 @@ export function parseOptions(args: readonly string[]): Options {
   if (report && Object.keys(texts).some((name) => name !== "out")) {
     throw new RangeError("--report measures nothing, and takes only --out");
   }
-  const shown = ["only", ...numberNames].filter((name) => name in texts);
+  const shown = numberNames.filter((name) => name in texts);
   return {
     wantsHelp: help === true,
     parts: report ? [] : partsOf(texts.only),
@@ -115,9 +132,6 @@ export function parseOptions(args: readonly string[]): Options {
     numbers: Object.fromEntries(
       numberNames.map((name) => [name, numberOf(name, texts[name])]),
     ) as Options["numbers"],
-    command: [
-      "deno task ycsb",
-      ...shown.map((name) => `--${name} ${texts[name]}`),
-    ].join(" "),
+    deviations: shown.map((name) => `--${name} ${texts[name]}`),
   };
 }

@@ -1,119 +1,192 @@
-/** The parts of the report: the servers that each starts, and what it measures on them. */
+/** The parts of the YCSB report: the servers that each starts, and what it measures on them. */
 
-import type { Figures } from "../runner/results.ts";
-import { startKvrocks, startLsm } from "../servers/disk.ts";
-import { ServerProcess } from "../servers/process.ts";
-import { type Program, requireProgram } from "../servers/programs.ts";
+import { type Deployment, type Lineup, startEach } from "../runner/lineup.ts";
+import type { Plan } from "../runner/plan.ts";
+import type { Figures, Measured } from "../runner/results.ts";
+import { alternate, scenario } from "../runner/rounds.ts";
+import { sum } from "../runner/statistics.ts";
+import type { Case, Run } from "../runner/suite.ts";
+import { Trial } from "../runner/trial.ts";
+import {
+  inOneGo,
+  measureRow,
+  TURN_SECONDS,
+  type Workload,
+} from "../runner/workload.ts";
+import { fillPageCache, startKvrocks, startLsm } from "../servers/disk.ts";
+import { requireProgram } from "../servers/programs.ts";
 import { formCluster } from "../servers/topologies.ts";
-import { compare, type Nodes } from "./comparison.ts";
+import { Table } from "./binding.ts";
 import {
   measureCapacity,
   measureFailover,
   measureLag,
   measureMigration,
 } from "./operations.ts";
-import type { Options } from "./options.ts";
+import type { Options, PartName } from "./options.ts";
 import {
-  type Comparison,
-  NODE_COUNT,
-  type PartName,
-  type Plan,
-  RUNTIME_MIB,
-} from "./results.ts";
+  LOADING,
+  type Workload as CoreWorkload,
+  WORKLOADS,
+} from "./workloads.ts";
 
-/** Measures one part. */
-export type Measure = () => Promise<Comparison | { figures: Figures }>;
-
+const NODE_COUNT = 3;
+const PIPELINE = 16;
+/** About how much the LSM engine exceeds a small `maxmemory`. Kvrocks gets as much more. */
+const RUNTIME_MIB = 128;
 /** Kvrocks fills two write buffers for each of the three column families that YCSB uses. */
 const KVROCKS_BUFFERS_PER_FAMILY = 2;
 const KVROCKS_FAMILIES = 3;
 
-function programOf(
-  { paths }: Options,
-  option: keyof Options["paths"],
-): Program {
-  return requireProgram(option, paths[option]);
-}
+/** The workloads that insert come last, in the order that YCSB recommends. */
+const SEQUENCE: readonly (readonly [string, CoreWorkload, pipeline: number])[] =
+  [
+    ["A", WORKLOADS.A, 1],
+    ["A, pipelined", WORKLOADS.A, PIPELINE],
+    ["B", WORKLOADS.B, 1],
+    ["C", WORKLOADS.C, 1],
+    ["F", WORKLOADS.F, 1],
+    ["D", WORKLOADS.D, 1],
+    ["E", WORKLOADS.E, 1],
+  ];
 
-async function compareOnDisk(
-  aikv: Program,
-  kvrocks: Program,
-  plan: Plan,
-  maxmemoryMib: number,
-): Promise<Comparison> {
-  const kvrocksMib = maxmemoryMib + RUNTIME_MIB;
-  const bufferMib = kvrocksMib / 2 /
-    (KVROCKS_BUFFERS_PER_FAMILY * KVROCKS_FAMILIES);
-  await using lsm = await startLsm(aikv, maxmemoryMib, [
-    ...["--appendfsync", "no"],
-  ]);
-  await using peer = await startKvrocks(kvrocks, kvrocksMib, [
-    ...["--rocksdb.write_buffer_size", String(Math.ceil(bufferMib))],
-    ...[
+const PEERS: Partial<Record<PartName, (keyof Options["paths"])[]>> = {
+  memory: ["reference", "valkey"],
+  lsm: ["kvrocks"],
+  cluster: ["reference"],
+};
+
+const IN_MEMORY: Lineup = ({ programs }, stack) => startEach(programs, stack);
+
+function onDisk(maxmemoryMib: number): Lineup {
+  return async ({ programs }, stack) => {
+    const [aikv, kvrocks] = programs;
+    const kvrocksMib = maxmemoryMib + RUNTIME_MIB;
+    const bufferMib = kvrocksMib / 2 /
+      (KVROCKS_BUFFERS_PER_FAMILY * KVROCKS_FAMILIES);
+    const buffers = [
+      "--rocksdb.write_buffer_size",
+      String(Math.ceil(bufferMib)),
       "--rocksdb.max_write_buffer_number",
       String(KVROCKS_BUFFERS_PER_FAMILY),
-    ],
-  ]);
-  return await compare([[lsm], [peer]], { ...plan, maxmemoryMib });
+    ];
+    return [
+      stack.use(await startLsm(aikv, maxmemoryMib, ["--appendfsync", "no"])),
+      stack.use(await startKvrocks(kvrocks, kvrocksMib, buffers)),
+    ].map((server, at) => ({
+      title: programs[at].title,
+      isPeer: programs[at].isPeer,
+      servers: [server],
+      beforeRound: () => fillPageCache(server.directory),
+      afterRound: () => server.untilIdle(),
+    }));
+  };
 }
 
-/** Compares single servers, or clusters of so many nodes. */
-async function compareInMemory(
-  programs: readonly Program[],
-  plan: Plan,
-  nodeCount: number,
-): Promise<Comparison> {
-  await using stack = new AsyncDisposableStack();
-  const clusters: Nodes[] = [];
+const CLUSTERS: Lineup = async ({ programs }, stack) => {
+  const sides: Deployment[] = [];
   for (const program of programs) {
-    clusters.push(
-      nodeCount === 1
-        ? [stack.use(await ServerProcess.start(program))]
-        : await formCluster(stack, program, nodeCount),
-    );
+    const servers = await formCluster(stack, program, NODE_COUNT);
+    let startUs: number[] = [];
+    sides.push({
+      title: program.title,
+      isPeer: program.isPeer,
+      isNative: program.kind !== "aikv",
+      servers,
+      targets: servers.map(({ port }) => ({ port })),
+      beforeRound(): void {
+        startUs = servers.map((node) => node.cpuUs());
+      },
+      afterRound(): Promise<Figures> {
+        const cpuUs = servers.map((node, at) => node.cpuUs() - startUs[at]);
+        return Promise.resolve({
+          busiestShare: Math.max(...cpuUs) / sum(cpuUs),
+        });
+      },
+    });
   }
-  return await compare(clusters, plan);
+  return sides;
+};
+
+/** Loads empty servers, and measures every workload and the peak of their memory. */
+async function* compare(
+  run: Run,
+  lineup: Lineup,
+  { records, clients: connections }: Options["numbers"],
+): AsyncIterable<Measured> {
+  const sides = await lineup(run, run.stack);
+  const tables = sides.map(({ servers }) => new Table(records, servers.length));
+  const running = (mix: CoreWorkload): Deployment[] =>
+    sides.map((side, at) => ({
+      ...side,
+      adapt: () => tables[at].trafficOf(mix),
+    }));
+  const named = (label: string): Workload => ({
+    name: label,
+    label,
+    pipelines: [],
+    data: [],
+    operations: [],
+    turnSeconds: lineup === IN_MEMORY ? TURN_SECONDS : undefined,
+  });
+  const loader = (side: Deployment): Trial =>
+    new Trial(side, named("Load"), { connections, pipeline: PIPELINE }, false);
+  const loaded = await alternate(running(LOADING), 1, async (side) => (
+    { Load: await inOneGo(side, loader, { operations: records }) }
+  ));
+  for (const [label, mix, pipeline] of SEQUENCE) {
+    const clients = { connections, pipeline };
+    yield await measureRow(run, running(mix), named(label), () => clients);
+  }
+  yield* loaded.map((row) => ({ ...row, isUntimed: true }));
+  yield* await alternate(sides, 1, ({ servers }) => ({
+    "Peak of all workloads": {
+      residentMib: sum(servers.map((node) => node.takePeakMib())),
+    },
+  }));
+}
+
+function caseOf(name: PartName, run: Run, { numbers }: Options): Case {
+  const comparison = (lineup: Lineup): Case => ({
+    name,
+    measure: () => compare(run, lineup, numbers),
+  });
+  const once = (measure: typeof measureLag, size: number): Case =>
+    scenario(name, run.programs, 1, (aikv) => measure(aikv, size));
+  switch (name) {
+    case "memory":
+      return comparison(IN_MEMORY);
+    case "lsm":
+      return comparison(onDisk(numbers["maxmemory-mib"]));
+    case "cluster":
+      return comparison(CLUSTERS);
+    case "migration":
+      return once(measureMigration, numbers["migration-keys"]);
+    case "failover":
+      return scenario(name, run.programs, run.rounds, measureFailover);
+    case "lag":
+      return once(measureLag, numbers["lag-seconds"]);
+    case "capacity":
+      return once(measureCapacity, numbers["capacity-keys"]);
+  }
 }
 
 /**
  * Finds the programs of a part, so that a missing one fails before anything is measured.
  * @throws {Error} if one is not installed
  */
-export function preparePart(part: PartName, options: Options): Measure {
-  const { numbers } = options;
-  const { records, clients, rounds, seconds } = numbers;
-  const plan: Plan = { records, clients, rounds, seconds };
-  const aikv = programOf(options, "server");
-  const target =
-    (measure: typeof measureLag, size: number): Measure => async () => {
-      const figures = await measure(aikv, size);
-      console.log(`  ${JSON.stringify(figures)}`);
-      return { figures };
-    };
-  switch (part) {
-    case "memory": {
-      const programs = [
-        aikv,
-        programOf(options, "reference"),
-        programOf(options, "valkey"),
-      ];
-      return () => compareInMemory(programs, plan, 1);
-    }
-    case "lsm": {
-      const kvrocks = programOf(options, "kvrocks");
-      return () => compareOnDisk(aikv, kvrocks, plan, numbers["maxmemory-mib"]);
-    }
-    case "cluster": {
-      const programs = [aikv, programOf(options, "reference")];
-      return () => compareInMemory(programs, plan, NODE_COUNT);
-    }
-    case "migration":
-      return target(measureMigration, numbers["migration-keys"]);
-    case "failover":
-      return target(measureFailover, rounds);
-    case "lag":
-      return target(measureLag, numbers["lag-seconds"]);
-    case "capacity":
-      return target(measureCapacity, numbers["capacity-keys"]);
-  }
+export function planOf(part: PartName, options: Options): Plan {
+  const { paths, numbers: { rounds, seconds }, deviations } = options;
+  const run: Run = {
+    options: {},
+    rounds,
+    seconds,
+    programs: ["server" as const, ...PEERS[part] ?? []].map((name) =>
+      requireProgram(name, paths[name])
+    ),
+    stack: new AsyncDisposableStack(),
+    scaled: (count) => count,
+  };
+  const cases = [{ ...caseOf(part, run, options), position: 0 }];
+  return { suite: { name: "ycsb", seconds }, run, cases, deviations };
 }

@@ -4,12 +4,27 @@ import { strict as assert } from "node:assert";
 import { latestTest } from "../_support/latest.ts";
 import { findFreePorts } from "../_support/ports.ts";
 import { repositoryRoot, startServer } from "../_support/server.ts";
-import { Driver } from "../../bench/ycsb/driver.ts";
-import { WORKLOADS } from "../../bench/ycsb/workloads.ts";
+import { Load } from "../../bench/load/load.ts";
+import { Table } from "../../bench/ycsb/binding.ts";
+import {
+  LOADING,
+  type Workload,
+  WORKLOADS,
+} from "../../bench/ycsb/workloads.ts";
 
 const RECORDS = 300;
 const SHAPE = { connections: 4, pipeline: 3 };
-const NO_FAILURES = { error: 0, miss: 0, wrong: 0 };
+
+/** Runs so many operations, of which none may fail. */
+function run(
+  port: number,
+  table: Table,
+  workload: Workload,
+  operations: number,
+): void {
+  using load = new Load([{ port }], table.trafficOf(workload), SHAPE);
+  assert.equal(load.run({ operations }).operations, operations);
+}
 
 // The generator needs epoll.
 const isLinux = Deno.build.os === "linux";
@@ -30,11 +45,8 @@ for (const engine of ["memory", "lsm"]) {
         options: ["--storage-engine", engine],
       });
       using client = await server.connect();
-      const driver = new Driver([server.port], RECORDS);
-      assert.deepEqual(driver.load(SHAPE).outcomes, {
-        ok: RECORDS,
-        ...NO_FAILURES,
-      });
+      const table = new Table(RECORDS);
+      run(server.port, table, LOADING, RECORDS);
       assert.equal(await client.call("ZCARD", "_indices"), RECORDS);
       assert.equal(
         await client.call("HSTRLEN", "user6284781860667377211", "field9"),
@@ -43,14 +55,7 @@ for (const engine of ["memory", "lsm"]) {
       const calls: Record<string, Record<string, number>> = {};
       for (const [name, workload] of Object.entries(WORKLOADS)) {
         await client.call("CONFIG", "RESETSTAT");
-        const { outcomes, latencies } = driver.run(
-          workload,
-          SHAPE,
-          Infinity,
-          500,
-        );
-        assert.deepEqual(outcomes, { ok: 500, ...NO_FAILURES }, name);
-        assert.equal(latencies.total, 500);
+        run(server.port, table, workload, 500);
         const stats = `${await client.call("INFO", "commandstats")}`;
         calls[name] = Object.fromEntries(
           [...stats.matchAll(/cmdstat_([hz]\w+):calls=(\d+)/g)]
@@ -75,12 +80,12 @@ for (const engine of ["memory", "lsm"]) {
 }
 
 linuxTest(
-  "wrong records, misses and errors are counted, and are not throughput",
+  "wrong records, misses and errors fail a run",
   async () => {
     await using server = await startServer();
     using client = await server.connect();
-    const driver = new Driver([server.port], 1);
-    driver.load(SHAPE);
+    const table = new Table(1);
+    run(server.port, table, LOADING, 1);
     const key = "user6284781860667377211";
     for (
       const [outcome, ...damage] of [
@@ -90,14 +95,10 @@ linuxTest(
       ]
     ) {
       await client.call(...damage);
-      const { outcomes, latencies } = driver.run(
-        WORKLOADS.F,
-        SHAPE,
-        Infinity,
-        50,
+      assert.throws(
+        () => run(server.port, table, WORKLOADS.F, 50),
+        new RegExp(`${outcome}: read.* of record 0 was answered`),
       );
-      assert.deepEqual(outcomes, { ok: 0, ...NO_FAILURES, [outcome]: 50 });
-      assert.equal(latencies.total, 0);
     }
   },
 );
@@ -138,12 +139,17 @@ if (isLinux) {
         directory,
       );
       assert.equal(first.code, 0, first.text);
-      const { cluster } = JSON.parse(read("ycsb/results.json"));
-      for (const [name, row] of Object.entries(cluster.rows)) {
-        assert.deepEqual(row.map(({ perSecond }) => perSecond > 0), [
+      const clusterRows = () =>
+        JSON.parse(read("ycsb/results.json")).filter(({ workload }) =>
+          workload === "cluster"
+        );
+      const cluster = clusterRows();
+      assert.equal(cluster.length, 9);
+      for (const { label, sides } of cluster.slice(0, -1)) {
+        assert.deepEqual(sides.map(({ figures }) => figures.perSecond[0] > 0), [
           true,
           true,
-        ], name);
+        ], label);
       }
       const chart = read("ycsb/cluster.svg");
       assert.match(chart, /^<svg.*Redis 8\.8.*<\/svg>\n$/s);
@@ -153,10 +159,11 @@ if (isLinux) {
         directory,
       );
       assert.equal(second.code, 0, second.text);
-      assert.deepEqual(JSON.parse(read("ycsb/results.json")).cluster, cluster);
+      assert.deepEqual(clusterRows(), cluster);
       assert.equal(read("ycsb/cluster.svg"), chart);
       const page = read("ycsb.md");
-      assert.match(page, /ycsb\/cluster\.svg.*from 100,000 keys/s);
+      assert.match(page, /ycsb\/cluster\.svg.*--records\s300.*\| 100,000 /s);
+      assert.doesNotMatch(page, /NaN|undefined/);
 
       const third = await runTask(
         `--only lsm --kvrocks ${directory}/none`,

@@ -75,7 +75,7 @@ Deno.test("every benchmark command in the documentation can be followed", async 
   for (const page of pages.filter((path) => path.endsWith(".md"))) {
     const text = Deno.readTextFileSync(`${ROOT}/${page}`);
     for (const [, line] of text.matchAll(/deno task bench ([^`#\n]*)/g)) {
-      if (/^(ycsb|SUITE|--(merge|report|help))/.test(line)) continue;
+      if (/^(ycsb|SUITE|--(merge|report|stale|help))/.test(line)) continue;
       await assert.doesNotReject(plan(line), `${page}: ${line}`);
     }
   }

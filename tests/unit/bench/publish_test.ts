@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
-import { publish } from "../../../bench/runner/publish.ts";
+import { staleBlocks } from "../../../bench/pages/page.ts";
+import { PERFORMANCE_PAGE } from "../../../bench/pages/performance.ts";
+import { plansOf } from "../../../bench/runner/plan.ts";
+import { tablesOf } from "../../../bench/runner/tables.ts";
+import { publish, publishedRows } from "../../../bench/runner/publish.ts";
 import { ratioOf, type Row } from "../../../bench/runner/results.ts";
-import { verdictsOf } from "../../../bench/runner/targets.ts";
+import { verdictsOf, verdictTable } from "../../../bench/runner/targets.ts";
 import { SUITES } from "../../../bench/suites/mod.ts";
 import { ROOT } from "../_sources.ts";
 
@@ -101,9 +105,15 @@ Deno.test("partial runs are merged into the documents, and short ones are refuse
   const page = read(PAGE);
   assert.match(
     page,
-    /\| first +\| 16 +\| 1\.00 \(0\.90–1\.10\) +\| 1\.00k ±10%/,
+    /\| first +\| 16 +\| 1\.00 \(0\.90–1\.10\) +\| 1\.00 \/ 2\.00 \/ 1\.00 /,
   );
-  assert.match(page, /\| second .*### The suite `scripts`/s);
+  assert.match(page, /\| second .*machine has two cores/s);
+  assert.match(page, /begin json -->\s+<!-- bench:end/);
+  assert.doesNotMatch(page, /without a block/);
+  assert.match(
+    read("docs/reference/performance/results.json"),
+    /without a block/,
+  );
   assert.match(read("README.md"), /2\.00× with pipelines of 16/);
   assert.match(
     read("docs/reference/performance/applications.svg"),
@@ -129,7 +139,7 @@ Deno.test("partial runs are merged into the documents, and short ones are refuse
   ]);
   assert.match(read(PAGE), /relative CPU time.*\n.*\n\| php +\| 2\.00 /);
   assert.match(
-    read(PAGE),
+    verdictTable(verdictsOf(await publishedRows(root))),
     /get-set-200, relative CPU time ≤ 1\.4 +\| 1\.50 +\| MISS/,
   );
   assert.match(
@@ -137,4 +147,33 @@ Deno.test("partial runs are merged into the documents, and short ones are refuse
     /1\.50× at 200 and 0\.80× at 1,000 .*\n- 2\.00× under real/s,
   );
   assert.match(read("docs/reference/performance/rates.svg"), /^<svg.*p99/s);
+});
+
+Deno.test("a table names its build, its machine and the spread of a rate", () => {
+  const text = tablesOf([{
+    ...row("settings", "all", 1),
+    build: "AiKv 2.0.0",
+  }]);
+  assert.match(text, /^AiKv 2\.0\.0: .* of 5 s on two cores\..*1\.00k ±10%/s);
+});
+
+Deno.test("a workload is stale if its results are missing or from another version", () => {
+  const blocks = { one: { suite: "s", workloads: ["new", "old", "missing"] } };
+  const rows = [
+    { ...row("s", "new", 1), build: "AiKv 1.0.1" },
+    { ...row("s", "old", 1), build: "AiKv 1.0.10" },
+    { ...row("s", "not shown", 1), build: "AiKv 1.0.0" },
+  ];
+  assert.deepEqual(staleBlocks({ name: "page", blocks }, rows, "AiKv 1.0.1"), [{
+    suite: "s",
+    workloads: ["old", "missing"],
+  }]);
+});
+
+Deno.test("the performance page shows only workloads that exist", async () => {
+  for (const { suite, workloads } of Object.values(PERFORMANCE_PAGE.blocks)) {
+    const suites = SUITES.filter(({ name }) => name === suite);
+    assert.equal(suites.length, 1, suite);
+    if (workloads) await plansOf(suites, { workloads }, []);
+  }
 });

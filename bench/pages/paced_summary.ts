@@ -1,9 +1,9 @@
 /** The chart and the README's lines for the suites at fixed rates. */
 
-import { drawCurves } from "./chart.ts";
-import { count } from "./format.ts";
-import { medianOf, multipleOf, type Row } from "./results.ts";
-import { geometricMean } from "./statistics.ts";
+import { drawCurves } from "../runner/chart.ts";
+import { count } from "../runner/format.ts";
+import { medianOf, multipleOf, type Row } from "../runner/results.ts";
+import { geometricMean } from "../runner/statistics.ts";
 
 const PLOTS = [
   ["Server CPU time per request, µs", "cpuUs", 1],
@@ -11,14 +11,16 @@ const PLOTS = [
 ] as const;
 
 /** The rows of `GET` and `SET`, which differ only in their rate. */
-export function curveRowsOf(rows: readonly Row[]): Row[] {
+function curveRowsOf(rows: readonly Row[]): Row[] {
   return rows.filter(({ suite, workload }) =>
     suite === "rates" && workload.startsWith("get-set-")
   );
 }
 
-/** CPU time and p99 against the rate, from {@linkcode curveRowsOf}. */
-export function rateChartOf(rows: readonly Row[]): string {
+/** CPU time and p99 against the rate. */
+export function rateChartOf(all: readonly Row[]): string | undefined {
+  const rows = curveRowsOf(all);
+  if (rows.length === 0) return undefined;
   return drawCurves(
     rows[0].sides.map(({ title }) => title),
     ["requests per second, half GET and half SET", "lower is better"],

@@ -1,5 +1,9 @@
-/** The counterpart of a YCSB thread: it runs one operation at a time, command by command. */
+/** The operations of YCSB's Redis binding, as traffic for the load generator. */
 
+import type { Dialog, Dialogs } from "../load/dialog.ts";
+import type { Reply } from "../load/resp.ts";
+import type { Traffic } from "../load/traffic.ts";
+import { nodeOfSlot } from "../servers/topologies.ts";
 import { Key } from "./key.ts";
 import {
   ADDED_REPLY,
@@ -9,23 +13,39 @@ import {
   type Outcome,
   ScannedKeys,
 } from "./replies.ts";
-import { INDEX_KEY, type RequestBuffer } from "./requests.ts";
-import type { Chooser, Operation, Workload } from "./workloads.ts";
+import { INDEX_KEY, RequestBuffer } from "./requests.ts";
+import { Chooser, type Operation, type Workload } from "./workloads.ts";
 
 /** The state that all clients of one database share. */
-export interface Table {
+export class Table {
   readonly chooser: Chooser;
   /** The highest score that the index has acknowledged. */
-  lastScore: number;
+  lastScore = -Infinity;
+
+  /** Several nodes must be those of a cluster that `formCluster` has formed. */
+  constructor(recordCount: number, readonly nodeCount: number = 1) {
+    this.chooser = new Chooser(recordCount);
+  }
+
+  trafficOf(workload: Workload): Traffic {
+    const { nodeCount } = this;
+    const nodeOf = (key: Key): number =>
+      nodeCount > 1 ? nodeOfSlot(key.slot(), nodeCount) : 0;
+    const dialogs: Dialogs<RequestBuffer> = {
+      newOutput: (requestsMax) => new RequestBuffer(requestsMax),
+      newDialog: (outputFor) =>
+        new Binding(this, workload, (key) => outputFor(nodeOf(key))),
+    };
+    return { operations: [], dialogs };
+  }
 }
 
-/** Queues a client for the next reply of the node that owns a key; returns its buffer. */
-export type Route = (client: Client, key: Key) => RequestBuffer;
+/** Returns the buffer for one command to the node that owns a key. */
+type Route = (key: Key) => RequestBuffer;
 
-/** A client without I/O. It has at most one command outstanding. */
-export class Client {
-  /** When the current operation began. */
-  startMs = 0;
+/** The commands of one operation after another. */
+class Binding implements Dialog {
+  readonly #workload: Workload;
   readonly #table: Table;
   readonly #route: Route;
   readonly #key = new Key();
@@ -38,13 +58,14 @@ export class Client {
   /** The end of the index when the scan began. */
   #lastScore = 0;
 
-  constructor(table: Table, route: Route) {
+  constructor(table: Table, workload: Workload, route: Route) {
+    this.#workload = workload;
     this.#table = table;
     this.#route = route;
   }
 
-  /** Chooses an operation and issues its first command. */
-  begin(workload: Workload): void {
+  begin(): void {
+    const workload = this.#workload;
     const { chooser, lastScore } = this.#table;
     const operation = this.#operation = chooser.operation(workload);
     this.#step = 0;
@@ -55,17 +76,25 @@ export class Client {
     if (operation === "scan") {
       this.#scanLength = chooser.scanLength();
       this.#lastScore = lastScore;
-      this.#route(this, INDEX_KEY).scanIndex(key, this.#scanLength);
-    } else if (operation === "insert") this.#route(this, key).insert(key);
+      this.#route(INDEX_KEY).scanIndex(key, this.#scanLength);
+    } else if (operation === "insert") this.#route(key).insert(key);
     else if (operation === "update") this.#update();
-    else this.#route(this, key).read(key);
+    else this.#route(key).read(key);
+  }
+
+  accept(reply: Reply): boolean {
+    const outcome = this.#continue(reply.bytes, reply.start);
+    if (outcome === undefined || outcome === "ok") return outcome === "ok";
+    throw reply.unexpected(
+      `${outcome}: ${this.#operation} of record ${this.#record}`,
+    );
   }
 
   /**
    * Takes a complete reply. Returns the outcome of the operation, which ends at its first
    * failure, or undefined after issuing its next command.
    */
-  accept(bytes: Uint8Array, start: number): Outcome | undefined {
+  #continue(bytes: Uint8Array, start: number): Outcome | undefined {
     const step = this.#step++;
     switch (this.#operation) {
       case "read":
@@ -87,7 +116,7 @@ export class Client {
   }
 
   #update(): void {
-    this.#route(this, this.#key).update(this.#key, this.#table.chooser.field());
+    this.#route(this.#key).update(this.#key, this.#table.chooser.field());
   }
 
   #continueInsert(
@@ -99,7 +128,7 @@ export class Client {
     const outcome = checkExact(bytes, start, step > 0 ? ADDED_REPLY : OK_REPLY);
     if (outcome === "ok") {
       if (step === 0) {
-        this.#route(this, INDEX_KEY).addToIndex(this.#key);
+        this.#route(INDEX_KEY).addToIndex(this.#key);
         return undefined;
       }
       table.lastScore = Math.max(table.lastScore, this.#key.score);
@@ -119,7 +148,7 @@ export class Client {
       ? scanned.take(bytes, start, score, this.#scanLength, this.#lastScore)
       : checkRecord(bytes, start, scanned.keys[step - 1]);
     if (outcome !== "ok" || step === scanned.count) return outcome;
-    this.#route(this, scanned.keys[step]).read(scanned.keys[step]);
+    this.#route(scanned.keys[step]).read(scanned.keys[step]);
     return undefined;
   }
 }

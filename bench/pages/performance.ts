@@ -1,0 +1,105 @@
+/** The generated blocks of `docs/reference/performance.md`. Every release measures their rows again. */
+
+import { groupTableOf } from "../runner/tables.ts";
+import { applicationsChartOf, recallChartOf } from "./charts.ts";
+import { rateChartOf } from "./paced_summary.ts";
+import type { Block, Page } from "./page.ts";
+
+/** Each has the name of its suite. */
+const BLOCKS: readonly Block[] = [
+  {
+    suite: "applications",
+    figures: ["cpuUs", "p999Ms"],
+    chart: {
+      file: "applications",
+      text: "Operations per second in the application workloads",
+      draw: applicationsChartOf,
+    },
+  },
+  { suite: "settings", workloads: ["all"], figures: ["perSecond"] },
+  { suite: "commands", text: groupTableOf },
+  {
+    suite: "rates",
+    workloads: [
+      ...[200, 1000, 10_000, 30_000].map((rate) => `get-set-${rate}`),
+      ...["common-1000", "tls", "info", "start"],
+    ],
+    figures: ["p99Ms"],
+    chart: {
+      file: "rates",
+      text: "CPU time and p99 against the rate",
+      draw: rateChartOf,
+    },
+  },
+  { suite: "libraries", figures: ["corePercent"] },
+  {
+    suite: "latency",
+    workloads: ["insert", "expire"],
+    figures: ["p50Ms", "p99Ms", "stallMs"],
+  },
+  {
+    suite: "persistence",
+    workloads: ["always", "snapshot"],
+    figures: ["perSecond", "p99Ms", "stallMs", "memory growth, %"],
+  },
+  { suite: "memory", figures: ["residentMib", "RSS per key, bytes"] },
+  {
+    suite: "startup",
+    workloads: ["idle"],
+    figures: ["startMs", "residentMib"],
+  },
+  { suite: "footprint", workloads: ["memory-256", "lsm-256", "lsm-1024"] },
+  {
+    suite: "lsm-device",
+    workloads: [
+      ...["get", "hget", "hset", "zrangebyscore", "zadd"].flatMap((
+        name,
+      ) => [name, `${name}-warm`]),
+      "zrank",
+    ],
+    figures: ["perSecond"],
+    needs: ["kvrocks"],
+  },
+  {
+    suite: "forwarding",
+    workloads: ["get", "set", "mget", "transaction", "script"],
+    figures: ["cpuUs"],
+  },
+  { suite: "json", figures: ["RSS per byte", "RSS per byte after edits"] },
+  { suite: "json-paths", labels: /nested number|nested string|whole/ },
+  {
+    suite: "search-servers",
+    workloads: ["fashion-mnist", "gcide"],
+    labels: /ef 20$|1% filter|top 10$/,
+    figures: ["cpuUs", "recall"],
+    needs: ["python", "postgres"],
+  },
+  {
+    suite: "search-vectors",
+    workloads: ["fashion-mnist"],
+    labels: /ef 20$|1% filter/,
+    needs: ["python"],
+    chart: {
+      file: "recall",
+      text: "Queries per second against recall",
+      draw: recallChartOf,
+    },
+  },
+  {
+    suite: "search-text",
+    workloads: ["gcide"],
+    labels: /, (top 10|count)$/,
+    figures: ["cpuUs"],
+    needs: ["lucene"],
+  },
+  {
+    suite: "embedded",
+    workloads: ["calls", "mock", "writes", "http"],
+    labels: /^(?!`GET`,)/,
+  },
+];
+
+export const PERFORMANCE_PAGE: Page = {
+  name: "performance",
+  blocks: Object.fromEntries(BLOCKS.map((block) => [block.suite, block])),
+};
