@@ -75,7 +75,7 @@ Deno.test("the documentation names and links only what exists", () => {
 Deno.test("every decision is in the list of decisions", () => {
   const folder = join(ROOT, "docs/internals/decisions");
   const list = Deno.readTextFileSync(join(folder, "README.md"));
-  const listed = [...list.matchAll(/^\| \[\d+\]\((.+?)\)/gm)].map(([, name]) =>
+  const listed = [...list.matchAll(/^- \[\d+\]\((.+?)\)/gm)].map(([, name]) =>
     name
   );
   const files = [...Deno.readDirSync(folder)].map(({ name }) => name).sort();
