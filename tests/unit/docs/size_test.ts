@@ -8,6 +8,12 @@ import { readText } from "./_manual.ts";
 
 const WORDS_MAX = 100_000;
 const NOT_SOURCES = /^(\.(?!github$|ci$).*|node_modules|dist)$/;
+const GENERATED = /<!-- \w+: generated[^]*?<!-- \w+: end -->/;
+const TABLES_COUNTED_APART = {
+  "docs/reference/commands.md": GENERATED,
+  "docs/reference/options.md": GENERATED,
+  "docs/reference/metrics.md": /^\|.*/gm,
+};
 
 function pagesBelow(folder) {
   return readdirSync(join(ROOT, folder), { withFileTypes: true })
@@ -19,17 +25,10 @@ function pagesBelow(folder) {
     });
 }
 
-/**
- * A word is any text between spaces that has a letter or a digit, so the bars of tables
- * and the marks of lists are none. Headings, tables and inline code count. Generated
- * blocks, the tables of metrics and fenced code do not.
- */
+/** Counts as `wc -w` does, so code, benchmark results and the bars of tables count too. */
 function wordsOf(page) {
-  let text = readText(page)
-    .replace(/<!-- (bench:begin|\w+: generated)[^]*?<!-- \w+: ?end -->/g, "")
-    .replace(/^ *```[^]*?^ *```$/gm, "");
-  if (page === "docs/reference/metrics.md") text = text.replace(/^\|.*/gm, "");
-  return text.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
+  return readText(page).replace(TABLES_COUNTED_APART[page] ?? "", "")
+    .split(/\s+/).filter(Boolean).length;
 }
 
 function linksOf(page) {
@@ -37,8 +36,11 @@ function linksOf(page) {
     .map(([, file]) => join(dirname(page), file));
 }
 
-Deno.test("all Markdown files together have fewer than 100,000 words of prose", () => {
-  const words = pagesBelow(".").reduce((sum, page) => sum + wordsOf(page), 0);
+Deno.test("docs/ has fewer than 100,000 words", () => {
+  const words = pagesBelow("docs").reduce(
+    (sum, page) => sum + wordsOf(page),
+    0,
+  );
   assert(words < WORDS_MAX, `they have ${words}`);
 });
 
