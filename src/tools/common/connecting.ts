@@ -9,7 +9,7 @@ import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { pathMistake } from "../../base/typed_path.ts";
 import type { Endpoint, TlsPaths } from "./address.ts";
-import type { Connect } from "./server.ts";
+import { type Connect, retryDropped } from "./server.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
 
 const CONNECT_MS_MAX = 5000;
@@ -64,9 +64,11 @@ export async function settleLogin(
 ): Promise<Endpoint> {
   if (userPassword === undefined) return endpoint;
   try {
-    const connection = await connect(endpoint);
-    const reply = await connection.call("AUTH", fromText(endpoint.password))
-      .finally(() => connection.close());
+    const reply = await retryDropped(async () => {
+      const connection = await connect(endpoint);
+      return await connection.call("AUTH", fromText(endpoint.password))
+        .finally(() => connection.close());
+    });
     if (!(reply instanceof RespError)) return endpoint;
     return { ...endpoint, user: endpoint.password, password: userPassword };
   } catch (error) {

@@ -61,7 +61,7 @@ async function saveSnapshot(server: Server, pause: Pause): Promise<boolean> {
   };
   await untilIdle();
   try {
-    await server.call("BGSAVE");
+    await server.callIdempotent("BGSAVE");
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     if (isUnavailable(error.message)) return false;

@@ -26,9 +26,47 @@ export class ServerError extends Error {
   /** The server is not there, or gone: nobody knows whether it did what it was told. */
   readonly isAbsence: boolean;
 
-  constructor(message: string, isAbsence = false) {
-    super(message);
+  constructor(message: string, isAbsence = false, options?: ErrorOptions) {
+    super(message, options);
     this.isAbsence = isAbsence;
+  }
+}
+
+/** Makes a {@linkcode ServerError} of a connection's failure, and returns any other error as it is. */
+export function absenceOf(name: string, cause: unknown): unknown {
+  return cause instanceof ConnectError || cause instanceof RespConnectionError
+    ? new ServerError(`${name} cannot be reached: ${cause.message}`, true, {
+      cause,
+    })
+    : cause;
+}
+
+/** Whether the other side has closed a connection, as `CLIENT KILL`, `timeout` and proxies do. */
+function isDrop(error: unknown): boolean {
+  if (error instanceof ServerError) return isDrop(error.cause);
+  // A TLS handshake is a part of connecting.
+  if (error instanceof ConnectError) return /reset by peer/.test(error.message);
+  return error instanceof RespConnectionError && !error.isTimeout;
+}
+
+const ATTEMPTS_MAX = 5;
+
+/**
+ * Runs an operation again from its start if its connection is dropped, so it must be safe
+ * to repeat from any point. A server that is down or silent fails it at once.
+ */
+export async function retryDropped<Result>(
+  operation: (isRetry: boolean) => Promise<Result>,
+  isWanted: () => boolean = () => true,
+): Promise<Result> {
+  for (let attempt = 1;; attempt++) {
+    try {
+      return await operation(attempt > 1);
+    } catch (error) {
+      if (!isDrop(error) || attempt === ATTEMPTS_MAX || !isWanted()) {
+        throw error;
+      }
+    }
   }
 }
 
@@ -137,7 +175,10 @@ export class Info {
   }
 }
 
-/** A server that takes one call at a time. A connection that is lost is made anew by the next call. */
+/**
+ * A server that takes one call at a time, and reconnects when a call needs it. `call` and
+ * `transaction` send their commands at most once. The other methods survive a dropped connection.
+ */
 export class Server {
   readonly endpoint: Endpoint;
   /** Its product, once that is known, and its address. */
@@ -145,6 +186,7 @@ export class Server {
   readonly #connect: Connect;
   readonly #passwordAdvice: string;
   #connection: Connection | undefined = undefined;
+  #closeCount = 0;
 
   /** @param passwordAdvice tells the user how to supply a missing password */
   constructor(
@@ -160,7 +202,21 @@ export class Server {
   }
 
   close(): void {
+    this.#closeCount++;
     this.#connection?.close();
+  }
+
+  /** {@linkcode retryDropped} for calls of this server. `close` ends the retries. */
+  retry<Result>(
+    operation: (isRetry: boolean) => Promise<Result>,
+  ): Promise<Result> {
+    const closeCount = this.#closeCount;
+    return retryDropped(operation, () => closeCount === this.#closeCount);
+  }
+
+  /** `call`, for a command that may run twice and needs no state of the connection. */
+  callIdempotent(...args: readonly string[]): Promise<RespReply> {
+    return this.retry(() => this.call(...args));
   }
 
   /** The reply to a command of texts; rejects with {@linkcode ServerError}, also where it is an error. */
@@ -200,11 +256,7 @@ export class Server {
       const present = connection ?? await this.#connected();
       return await present.call(...args.map(fromText));
     } catch (error) {
-      const isAbsence = error instanceof ConnectError ||
-        error instanceof RespConnectionError;
-      if (!isAbsence) throw error;
-      const text = `${this.name} cannot be reached: ${error.message}`;
-      throw new ServerError(text, true);
+      throw absenceOf(this.name, error);
     }
   }
 
@@ -234,7 +286,7 @@ export class Server {
   ): Promise<ReadonlyMap<string, string>> {
     const refusals = new Map<string, string>();
     for (const command of commands) {
-      const refusal = await this.#refusalOf(command);
+      const refusal = await this.retry(() => this.#refusalOf(command));
       if (refusal !== undefined) refusals.set(command[0], refusal);
     }
     return refusals;
@@ -253,7 +305,9 @@ export class Server {
   }
 
   async info(...sections: readonly string[]): Promise<Info> {
-    const info = new Info(textOf(await this.call("INFO", ...sections)));
+    const info = new Info(
+      textOf(await this.callIdempotent("INFO", ...sections)),
+    );
     this.name = `${info.product} at ${addressText(this.endpoint)}`;
     return info;
   }
@@ -262,24 +316,30 @@ export class Server {
   async infoWithDatatypes(): Promise<Info> {
     const info = await this.info();
     if (!info.isAikv) return info;
-    return new Info(info.text + textOf(await this.call("INFO", "datatypes")));
+    return new Info(
+      info.text + textOf(await this.callIdempotent("INFO", "datatypes")),
+    );
   }
 
   /** Whether the server knows a command by this name; it must need arguments. */
   async hasCommand(name: string): Promise<boolean> {
-    const reply = await this.#reply([name]);
+    const reply = await this.retry(() => this.#reply([name]));
     return !(reply instanceof RespError && /unknown command/.test(reply.text));
   }
 
   /** Settings by their names; none where the server does not tell. */
   async settings(): Promise<ReadonlyMap<string, string>> {
-    const reply = await this.call("CONFIG", "GET", "*").catch(ifRefused([]));
+    const reply = await this.callIdempotent("CONFIG", "GET", "*").catch(
+      ifRefused([]),
+    );
     return new Map(Object.entries(recordOf(reply)));
   }
 
   /** Users as `ACL LIST` has them; none where the server does not tell. */
   async users(): Promise<readonly string[]> {
-    return textsOf(await this.call("ACL", "LIST").catch(ifRefused([])));
+    return textsOf(
+      await this.callIdempotent("ACL", "LIST").catch(ifRefused([])),
+    );
   }
 }
 

@@ -50,7 +50,11 @@ export async function factsOf(
 }
 
 async function sentinelsOf(server: Server): Promise<number> {
-  const reply = await server.call("PUBSUB", "NUMSUB", SENTINEL_CHANNEL).catch(
+  const reply = await server.callIdempotent(
+    "PUBSUB",
+    "NUMSUB",
+    SENTINEL_CHANNEL,
+  ).catch(
     ifRefused(null),
   );
   return Array.isArray(reply) ? Number(textOf(reply[1])) : 0;

@@ -67,6 +67,6 @@ async function missingIndexes(from: Server, to: Server): Promise<string[]> {
 
 async function indexesOf(server: Server): Promise<readonly string[]> {
   return await server.hasCommand("FT._LIST")
-    ? textsOf(await server.call("FT._LIST"))
+    ? textsOf(await server.callIdempotent("FT._LIST"))
     : [];
 }

@@ -31,7 +31,7 @@ export function needsModuleFormat(
 
 /** Sets an AiKv to write documents as the module's values. */
 export async function useModuleFormat(server: Server): Promise<void> {
-  await server.call("CONFIG", "SET", SETTING, MODULE_FORMAT);
+  await server.callIdempotent("CONFIG", "SET", SETTING, MODULE_FORMAT);
 }
 
 /** Findings about the documents of an old server that is an AiKv, if the new one is not. */

@@ -23,7 +23,7 @@ export async function prepareLink(
     // A server that was built without TLS has no such setting.
     const old = present.get(name) ?? (name === "tls-replication" ? "no" : "");
     if (old === value) continue;
-    await server.call("CONFIG", "SET", name, value);
+    await server.callIdempotent("CONFIG", "SET", name, value);
     before.set(name, old);
   }
   return before;
@@ -36,7 +36,7 @@ export async function restoreLink(
 ): Promise<void> {
   try {
     for (const [name, value] of before) {
-      await server.call("CONFIG", "SET", name, value);
+      await server.callIdempotent("CONFIG", "SET", name, value);
     }
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;

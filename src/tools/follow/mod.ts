@@ -153,7 +153,7 @@ class Move {
       );
     }
     if (needsSkipOption(from, to, this.#options)) {
-      await this.#to.call("CONFIG", "SET", SKIP_OPTION, "yes");
+      await this.#to.callIdempotent("CONFIG", "SET", SKIP_OPTION, "yes");
       this.#screen.line(
         `The new server was set to ${SKIP_OPTION} yes. Its log names what it skips.`,
       );
@@ -175,11 +175,11 @@ class Move {
       ? [toInfo.get("master_host"), toInfo.get("master_port")]
       : ["NO", "ONE"];
     this.#stopFollowing = async () => {
-      await to.call("REPLICAOF", ...master);
+      await to.callIdempotent("REPLICAOF", ...master);
       await restoreLink(to, settings);
     };
     try {
-      await to.call("REPLICAOF", from.host, String(from.port));
+      await to.callIdempotent("REPLICAOF", from.host, String(from.port));
     } catch (error) {
       await restoreLink(to, settings);
       throw error;
@@ -332,7 +332,7 @@ class Move {
   /** Has a server write its role to its configuration file. */
   async #remember(server: Server, consequence: string): Promise<void> {
     try {
-      await server.call("CONFIG", "REWRITE");
+      await server.callIdempotent("CONFIG", "REWRITE");
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       if (consequence === "") return;

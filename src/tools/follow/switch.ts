@@ -61,10 +61,23 @@ export async function switchOver(
   const startMs = clock.monotonicMs();
   const deadlineMs = startMs + holdMs;
   try {
-    await from.call("CLIENT", "PAUSE", String(holdMs + MARGIN_MS), "WRITE");
+    await from.callIdempotent(
+      "CLIENT",
+      "PAUSE",
+      String(holdMs + MARGIN_MS),
+      "WRITE",
+    );
     for (let tries = 1;; tries++) {
-      const offset = await catchUp(cutover, deadlineMs);
-      if (await demote(from, toAddress, offset)) break;
+      const isDemoted = await from.retry(async (isRetry) => {
+        // The transaction may have run, and only its reply says whether the stream had grown.
+        if (isRetry) await from.call("REPLICAOF", "NO", "ONE");
+        return await demote(
+          from,
+          toAddress,
+          await catchUp(cutover, deadlineMs),
+        );
+      });
+      if (isDemoted) break;
       if (tries === TRIES_MAX) {
         throw new SwitchError("The old server kept writing while paused.");
       }
@@ -139,7 +152,7 @@ async function demote(
     ["REPLICAOF", host, String(port)],
   );
   const isSame = new Info(textOf(info)).number("master_repl_offset") === offset;
-  if (!isSame) await from.call("REPLICAOF", "NO", "ONE");
+  if (!isSame) await from.callIdempotent("REPLICAOF", "NO", "ONE");
   return isSame;
 }
 
@@ -163,9 +176,9 @@ async function restore({ from }: Cutover): Promise<void> {
   try {
     const info = await from.info();
     if (info.get("role") === "slave") {
-      await from.call("REPLICAOF", "NO", "ONE");
+      await from.callIdempotent("REPLICAOF", "NO", "ONE");
     }
-    await from.call("CLIENT", "UNPAUSE");
+    await from.callIdempotent("CLIENT", "UNPAUSE");
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     throw new SwitchError(
@@ -182,9 +195,9 @@ async function restore({ from }: Cutover): Promise<void> {
  */
 async function release(from: Server): Promise<void> {
   try {
-    await from.call("CLIENT", "KILL", "TYPE", "normal");
-    await from.call("CLIENT", "KILL", "TYPE", "pubsub");
-    await from.call("CLIENT", "UNPAUSE");
+    await from.callIdempotent("CLIENT", "KILL", "TYPE", "normal");
+    await from.callIdempotent("CLIENT", "KILL", "TYPE", "pubsub");
+    await from.callIdempotent("CLIENT", "UNPAUSE");
   } catch (error) {
     // The pause ends by itself, and the switch has been made.
     if (!(error instanceof ServerError)) throw error;

@@ -99,7 +99,7 @@ export class Cluster {
   async refresh(): Promise<ClusterMap> {
     if (this.#map === undefined) {
       const { server } = this.#memberOf(this.endpoint);
-      const text = await nodesOf(server);
+      const text = await server.retry(() => nodesOf(server));
       this.#map = new ClusterMap([{ host: this.endpoint.host, text }]);
     }
     const answers = await this.ask(this.nodes, async (server, node) => ({
@@ -117,7 +117,10 @@ export class Cluster {
     return this.#map;
   }
 
-  /** Asks several nodes at once; the answers of those that have one, and soon. */
+  /**
+   * Asks several nodes at once, and returns the answers that come soon. A question is
+   * repeated if its connection is dropped.
+   */
   async ask<Answer>(
     nodes: readonly ClusterNode[],
     question: (server: Server, node: ClusterNode) => Promise<Answer>,
@@ -129,7 +132,8 @@ export class Cluster {
       member.open++;
       return member.last = member.last.then(async () => {
         try {
-          answers.set(node, await question(member.server, node));
+          const { server } = member;
+          answers.set(node, await server.retry(() => question(server, node)));
         } catch (error) {
           if (!(error instanceof ServerError)) throw error;
         } finally {

@@ -162,12 +162,13 @@ export class ClusterCopy {
       : [];
     if (wanted === undefined && this.#definitions.length === 0) return;
     await to.ask(to.map.masters.slice(0, 1), async (server) => {
-      const queued = [...this.#definitions];
-      const problems = wanted === undefined
-        ? await define(server, queued)
-        : await copyDefinitions(wanted, server);
-      this.#definitions.splice(0, queued.length);
-      for (const problem of problems) this.warnings.add(problem);
+      const warn = (problems: readonly string[]): void =>
+        problems.forEach((problem) => this.warnings.add(problem));
+      if (wanted !== undefined) warn(await copyDefinitions(wanted, server));
+      // One at a time, so that none that has been answered is sent again.
+      for (const queue = this.#definitions; queue.length > 0; queue.shift()) {
+        warn(await define(server, [queue[0]]));
+      }
     });
   }
 

@@ -3,10 +3,16 @@
 import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
 import { keySlot } from "../../../base/key_slot.ts";
+import { RespConnectionError } from "../../../base/resp/client.ts";
 import type { Part } from "../../../base/resp/encoder.ts";
 import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
-import type { Endpoint } from "../../common/address.ts";
-import { type Info, ServerError } from "../../common/server.ts";
+import { addressText, type Endpoint } from "../../common/address.ts";
+import {
+  absenceOf,
+  type Info,
+  retryDropped,
+  ServerError,
+} from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
 import { type Found, risk } from "../finding.ts";
@@ -33,8 +39,12 @@ export async function checkCompactions(
   { info, settings }: ServerFacts,
 ): Promise<Found> {
   const policy = settings.get("ts-compaction-policy") ?? "";
+  const rules = await retryDropped(() => checkRules(open, endpoint, info))
+    .catch((error) => {
+      throw absenceOf(addressText(endpoint), error);
+    });
   return [
-    ...await checkRules(open, endpoint, info),
+    ...rules,
     ...policy === "" ? [] : risk(
       "compactions",
       "The old server has a ts-compaction-policy. A cluster puts the compactions of a new series in its slot, " +
@@ -112,6 +122,7 @@ async function readPage(
       return { cursor: fromBytes(bulkOf(next)!), names, infos };
     }
   }
+  if (reader.isClosed) throw new RespConnectionError(problem);
   throw new ServerError(
     `The time series of the old server cannot be read: ${problem}`,
   );

@@ -162,6 +162,7 @@ class ClusterMove {
   ): Promise<number> {
     const { info: oldInfo } = oldFacts;
     const { clock, open, screen } = this.#parts;
+    const orderIds = new Set<string>();
     const copy = await ClusterCopy.start({
       clock,
       codec: await RdbCodec.start(this.#parts.readCore()),
@@ -178,9 +179,8 @@ class ClusterMove {
       ),
       onOrder: (order) => {
         // Each node passes it on.
-        if (!this.#orders.some(({ id }) => id === order.id)) {
-          this.#orders.push(order);
-        }
+        if (!orderIds.has(order.id)) this.#orders.push(order);
+        orderIds.add(order.id);
       },
     });
     const running = copy.run();

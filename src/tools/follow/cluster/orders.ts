@@ -5,13 +5,21 @@
  *
  *   aikv-follow       switch ID HOLD-MS
  *   aikv-follow:ID    text TEXT | end EXIT-CODE
+ *
+ * A message is sent again if its connection is dropped, so both sides ignore duplicates.
  */
 
 import type { Stream } from "../../../base/interfaces.ts";
-import { RespClient, RespError } from "../../../base/resp/client.ts";
+import {
+  RespClient,
+  RespConnectionError,
+  RespError,
+} from "../../../base/resp/client.ts";
 import type { Endpoint } from "../../common/address.ts";
 import {
+  absenceOf,
   authenticate,
+  retryDropped,
   type Server,
   ServerError,
   textOf,
@@ -52,9 +60,9 @@ export async function answerOrder(
   exitCode?: number,
 ): Promise<void> {
   const channel = `${ORDERS}:${id}`;
-  await server.call("PUBLISH", channel, `text ${text}`);
+  await server.callIdempotent("PUBLISH", channel, `text ${text}`);
   if (exitCode === undefined) return;
-  await server.call("PUBLISH", channel, `end ${exitCode}`);
+  await server.callIdempotent("PUBLISH", channel, `end ${exitCode}`);
 }
 
 /** Has the other run switch; resolves to its exit code. Rejects with `ServerError`. */
@@ -64,22 +72,45 @@ export async function giveOrder(
   order: Order,
   tell: (text: string) => void,
 ): Promise<number> {
-  const { endpoint } = server;
-  const timeoutMs = order.holdMs + PATIENCE_MS;
-  const listener = new RespClient(await open(endpoint), timeoutMs);
+  const listener = await retryDropped(async () =>
+    await subscribe(await open(server.endpoint), server.endpoint, order)
+  ).catch((error) => {
+    throw absenceOf(server.name, error);
+  });
   try {
-    await authenticate(listener, endpoint);
-    const reply = await listener.call("SUBSCRIBE", `${ORDERS}:${order.id}`);
-    if (reply instanceof RespError) throw new ServerError(reply.text);
-    await server.call("PUBLISH", ORDERS, `switch ${order.id} ${order.holdMs}`);
-    for (;;) {
+    await server.callIdempotent(
+      "PUBLISH",
+      ORDERS,
+      `switch ${order.id} ${order.holdMs}`,
+    );
+    for (let told = "";;) {
       const message = await listener.receive() as readonly Uint8Array[];
       const [, kind, text] = /^(text|end) (.*)$/s.exec(textOf(message[2])) ??
         [];
       if (kind === "end") return Number(text);
-      if (kind === "text") tell(text);
+      if (kind === "text" && text !== told) tell(told = text);
     }
+  } catch (error) {
+    if (!(error instanceof RespConnectionError)) throw error;
+    throw new ServerError(
+      `No answer from the other aikv-follow process: ${error.message}. Its output says whether it has switched.`,
+      true,
+    );
   } finally {
     listener.close();
   }
+}
+
+/** Makes a new connection listen for the answers to an order. */
+async function subscribe(
+  stream: Stream,
+  endpoint: Endpoint,
+  { id, holdMs }: Order,
+): Promise<RespClient> {
+  const listener = new RespClient(stream, holdMs + PATIENCE_MS);
+  await authenticate(listener, endpoint);
+  const reply = await listener.call("SUBSCRIBE", `${ORDERS}:${id}`);
+  if (!(reply instanceof RespError)) return listener;
+  listener.close();
+  throw new ServerError(reply.text);
 }

@@ -191,9 +191,9 @@ async function restore(masters: Crew): Promise<void> {
  */
 async function release(server: Server): Promise<void> {
   try {
-    await server.call("CLIENT", "UNPAUSE");
-    await server.call("CLIENT", "KILL", "TYPE", "normal");
-    await server.call("CLIENT", "KILL", "TYPE", "pubsub");
+    await server.callIdempotent("CLIENT", "UNPAUSE");
+    await server.callIdempotent("CLIENT", "KILL", "TYPE", "normal");
+    await server.callIdempotent("CLIENT", "KILL", "TYPE", "pubsub");
   } catch (error) {
     // The pause ends by itself, and the switch has been made.
     if (!(error instanceof ServerError)) throw error;

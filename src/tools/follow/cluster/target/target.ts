@@ -5,7 +5,7 @@
 
 import { SLOTS } from "../../../../base/key_slot.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
-import type { Server } from "../../../common/server.ts";
+import { ifRefused, type Server } from "../../../common/server.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClusterMap, ClusterNode } from "../cluster_map.ts";
 import { type TargetContext, TargetNode } from "./target_node.ts";
@@ -101,7 +101,9 @@ export class Target {
     );
     if (node === undefined || node.settingsBefore.size === 0) return;
     // AiKv keeps a relay's settings on the node, and out of the cluster's catalog.
-    await server.call("REPLCONF", "capa", RELAY_CAPABILITY).catch(() => {});
+    await server.call("REPLCONF", "capa", RELAY_CAPABILITY).catch(
+      ifRefused(null),
+    );
     for (const [name, value] of node.settingsBefore) {
       await server.call("CONFIG", "SET", name, value);
     }
