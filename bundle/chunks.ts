@@ -1,5 +1,7 @@
 /** The chunks of the bundle, and which modules belong in each (decision 0045). */
 
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+
 /** The chunk that every server loads. It has all modules that no other chunk claims. */
 export const SERVER = "server";
 export const SERVER_ENTRY = "src/bin/deno_server.ts";
@@ -11,38 +13,58 @@ export const WORKERS: readonly string[] = [
   "lsm_worker",
 ];
 
-/** The chunks that load on first use, with the paths of their modules. The first match counts. */
-const DEFERRED: Readonly<Record<string, RegExp>> = {
-  cluster: /^src\/cluster\//,
-  io_threads: /^src\/io_threads\//,
-  json_path: /^src\/json\/path\/|\/json-p3\//,
-  lsm: /^src\/persistence\/(lsm\/|node\/lsm_)/,
-  lua: /^src\/scripting\/(?!node\/)|^fengari:/,
-  regex: /\/re2js\//,
-  local_client:
-    /^src\/(base\/resp\/values|server\/clients\/(call_kinds|local_client))/,
-  rest: /^src\/rest\/(?!mod)/,
-  stemmers:
-    /^src\/search\/text\/(snowball|phonetics)|\/(@orama\/stemmers|porter2|double-metaphone)\//,
-  geometry: /^src\/search\/geometry\/|\/(jsts|fastpriorityqueue)\//,
-  search: /^src\/search\/(?!catalog\/|model\/|node\/)/,
-  telemetry: /^src\/admin\/otel\/|\/@opentelemetry\//,
+/**
+ * The modules of each chunk. A pattern that begins with `./` is the start of a path from
+ * the folder that declares it. Any other is a part of the path of a package's module.
+ */
+type Declaration = Readonly<Record<string, readonly string[]>>;
+
+/** The chunks below the subsystems, from src/. Each subsystem has its own in a chunks.json. */
+const LIBRARIES: Declaration = {
+  io_threads: ["./io_threads/"],
+  json_path: ["./json/path/", "/json-p3/"],
+  regex: ["/re2js/"],
+  local_client: [
+    "./base/resp/values",
+    "./server/clients/call_kinds",
+    "./server/clients/local_client",
+  ],
 };
 
-/** The modules of those folders that every server uses. */
-const RESIDENT: readonly RegExp[] = [
-  // COMMAND, ACL, CONFIG and INFO know all subsystems.
-  /^src\/\w+\/(commands\/|subsystem\.ts|options\.ts)/,
-  // State that exists from the start, and the checks whether there is more to do.
-  /^src\/cluster\/(node\/cluster|slot_statistics)\.ts/,
-  /^src\/persistence\/(lsm\/(names|options)|node\/lsm_start)\.ts/,
-  /^src\/scripting\/(arguments|flags|libraries|lua\/meter|reply_to_lua)\.ts/,
-  /^src\/search\/aggregate\/(cursors|memory)\.ts/,
-];
+/** COMMAND, ACL, CONFIG and INFO know all subsystems, so every server loads these modules. */
+const RESIDENT = /^src\/\w+\/(commands\/|subsystem\.ts|options\.ts)/;
+const SOURCES = new URL("../src/", import.meta.url);
+
+interface Claim {
+  readonly chunk: string;
+  readonly pattern: string;
+}
+
+function claimsOf(folder: string, declaration: Declaration): Claim[] {
+  return Object.entries(declaration).flatMap(([chunk, patterns]) =>
+    patterns.map((one) => ({ chunk, pattern: one.replace(/^\./, folder) }))
+  );
+}
+
+function readClaims(name: string): Claim[] {
+  const file = new URL(`${name}/chunks.json`, SOURCES);
+  return existsSync(file)
+    ? claimsOf(`src/${name}`, JSON.parse(readFileSync(file, "utf8")))
+    : [];
+}
+
+/** The longest pattern comes first, and wins. */
+const CLAIMS: readonly Claim[] = [
+  ...claimsOf("src", LIBRARIES),
+  ...readdirSync(SOURCES).flatMap(readClaims),
+].sort((one, other) => other.pattern.length - one.pattern.length);
 
 /** The chunk of a module, by its path from the root of the repository. */
 export function chunkOf(path: string): string {
-  if (RESIDENT.some((pattern) => pattern.test(path))) return SERVER;
-  return Object.keys(DEFERRED).find((name) => DEFERRED[name].test(path)) ??
-    SERVER;
+  if (RESIDENT.test(path)) return SERVER;
+  return CLAIMS.find(({ pattern }) =>
+    pattern.startsWith("src/")
+      ? path.startsWith(pattern)
+      : path.includes(pattern)
+  )?.chunk ?? SERVER;
 }

@@ -40,7 +40,7 @@ export class Linker {
       // Its variables would be undefined, and nobody would notice.
       throw new Error(
         `The chunk "${name}" is used before it has loaded. One of its modules uses ` +
-          "another chunk at the top level: change that module, or bundle/chunks.ts.",
+          "another chunk at the top level: change that module, or its chunk (bundle/chunks.ts).",
       );
     }
     const module = { exports: {} };

@@ -24,7 +24,6 @@ import { Core } from "../core/mod.ts";
 import { MetricsPort } from "../admin/prometheus/mod.ts";
 import { Log } from "../monitoring/log/log.ts";
 import { adoptLibraryDirectory } from "../persistence/mod.ts";
-import { restPortOf } from "../rest/mod.ts";
 import { userContext } from "../server/execution/access.ts";
 import { ServerLifecycle } from "../server/lifecycle.ts";
 import { hostsOf } from "../server/clients/listen_targets.ts";
@@ -41,6 +40,7 @@ import { Supervision } from "../server/supervision.ts";
 import {
   assemble,
   loadData,
+  openSubsystemPorts,
   openSubsystems,
   startService,
 } from "../server/assembly.ts";
@@ -268,20 +268,6 @@ async function openPorts(
   return listeners;
 }
 
-async function openRest(platform: Platform, server: Server): Promise<void> {
-  const { config, lifecycle, log } = server;
-  const rest = restPortOf(server, platform);
-  const problem = await rest.open();
-  if (problem !== undefined) {
-    log.clients.warning(
-      `Failed listening on port ${config.values.restPort} (REST), aborting: ${problem}`,
-    );
-    abort(platform);
-  }
-  rest.follow();
-  lifecycle.onExit(rest);
-}
-
 /** The locks that last as long as the process. A file that is collected would be closed. */
 const locks: OpenFile[] = [];
 
@@ -425,7 +411,7 @@ export async function serve(
   warnIfOpen(server);
   if (!await loadData(server)) abort(platform);
   if (!platform.isEmbedded && hasTelemetry()) await sendTelemetry(server);
-  await openRest(platform, server);
+  if (!await openSubsystemPorts(server, platform)) abort(platform);
   startService(server, listeners);
   lifecycle.onExit(supervision);
   const consoleServer = new ConsoleServer(server, platform);

@@ -19,6 +19,7 @@ import type { CommandSpec } from "../framework/spec.ts";
 import { MIGRATE } from "../migrate/subsystem.ts";
 import { PERSISTENCE } from "../persistence/subsystem.ts";
 import { REPLICATION } from "../replication/subsystem.ts";
+import { REST } from "../rest/subsystem.ts";
 import { SCRIPTING } from "../scripting/subsystem.ts";
 import { SEARCH } from "../search/subsystem.ts";
 import type { Subsystem } from "../server/server.ts";
@@ -37,6 +38,7 @@ export const SUBSYSTEMS: readonly Subsystem[] = [
   CLUSTER,
   SEARCH,
   BACKUP,
+  REST,
 ];
 
 /** The data types and the subsystems, each with its commands. */

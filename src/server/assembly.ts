@@ -51,6 +51,17 @@ export async function loadData(server: Server): Promise<boolean> {
   return true;
 }
 
+/** After the data is loaded. False if a subsystem cannot listen, and the log says why. */
+export async function openSubsystemPorts(
+  server: Server,
+  platform: Platform,
+): Promise<boolean> {
+  for (const one of server.subsystems) {
+    if (one.listen && !await one.listen(server, platform)) return false;
+  }
+  return true;
+}
+
 /** Starts all that a server does by itself, and arranges how it shuts down. */
 export function startService(server: Server, listeners: Listeners): void {
   const { lifecycle } = server;

@@ -31,6 +31,8 @@ export interface SubsystemOf<Server> extends CommandOwner<CommandSpec> {
   open?(server: Server, platform: Platform): Promise<boolean>;
   /** Loads data, while clients are answered LOADING. False ends the process. */
   load?(server: Server): Promise<boolean>;
+  /** Opens ports that serve the loaded data. False ends the process. */
+  listen?(server: Server, platform: Platform): Promise<boolean>;
   /** All data is loaded, and the cron has started. */
   start?(server: Server): void;
 

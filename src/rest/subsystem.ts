@@ -9,10 +9,28 @@ import {
   tlsMaterial,
 } from "../server/clients/listen_targets.ts";
 import { handshakesMax } from "../server/clients/open_files.ts";
-import type { Server } from "../server/server.ts";
+import type { Server, Subsystem } from "../server/server.ts";
+
+export const REST: Subsystem = {
+  commands: [],
+  async listen(server, platform): Promise<boolean> {
+    const { config, lifecycle, log } = server;
+    const port = restPortOf(server, platform);
+    const problem = await port.open();
+    if (problem !== undefined) {
+      log.clients.warning(
+        `Failed listening on port ${config.values.restPort} (REST), aborting: ${problem}`,
+      );
+      return false;
+    }
+    port.follow();
+    lifecycle.onExit(port);
+    return true;
+  },
+};
 
 /** The port, which is not open yet. */
-export function restPortOf(server: Server, platform: Platform): HttpPort {
+function restPortOf(server: Server, platform: Platform): HttpPort {
   const { clients, config, log } = server;
   const { http, network } = platform;
   const material = () =>
