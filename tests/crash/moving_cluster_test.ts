@@ -7,9 +7,9 @@
 import { strict as assert } from "node:assert";
 import type { Stream } from "../../src/base/interfaces.ts";
 import { RespClient as OwnClient } from "../../src/base/resp/client.ts";
-import { Cluster } from "../../src/tools/follow/cluster/cluster.ts";
+import { Cluster } from "../../src/tools/common/cluster/cluster.ts";
 import { ClusterCopy } from "../../src/tools/follow/cluster/cluster_copy.ts";
-import { DEFAULT_INTAKE } from "../../src/tools/follow/cluster/snapshot/intake.ts";
+import { DEFAULT_INTAKE } from "../../src/tools/common/cluster/intake.ts";
 import { SystemClock } from "../../src/platform/clock.ts";
 import { DenoNetwork } from "../../src/platform/deno/network.ts";
 import type { Endpoint } from "../../src/tools/common/address.ts";

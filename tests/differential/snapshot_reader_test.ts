@@ -4,7 +4,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { DEFAULT_INTAKE } from "../../src/tools/follow/cluster/snapshot/intake.ts";
+import { DEFAULT_INTAKE } from "../../src/tools/common/cluster/intake.ts";
 import {
   type SnapshotReader,
   writingCommands,

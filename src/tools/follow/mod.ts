@@ -37,26 +37,8 @@ export { EXIT } from "./parts.ts";
 export type { MovingParts } from "./parts.ts";
 
 // For aikv-backup.
-export { Cluster } from "./cluster/cluster.ts";
-export { ClusterMap, type ClusterNode } from "./cluster/cluster_map.ts";
-export {
-  conflictsOf,
-  copyDefinitions,
-  defineMissing,
-  type Definition,
-  definitionsOf,
-  inverseOf,
-} from "./cluster/definitions.ts";
-
 export { seriesLinksOf } from "./cluster/source/series_links.ts";
 export { RdbCodec } from "./cluster/snapshot/codec.ts";
-export {
-  clientBytesMax,
-  type Command,
-  type Intake,
-  intakeOf,
-  PAYLOAD_BYTES_MIN,
-} from "./cluster/snapshot/intake.ts";
 export { payloadKind, SERIES_TYPE } from "./cluster/snapshot/payload_kind.ts";
 export {
   blessingOf,

@@ -6,7 +6,7 @@
 import { SLOTS } from "../../../base/key_slot.ts";
 import { addressText, type Endpoint } from "../../common/address.ts";
 import { type Connect, ServerError, textOf } from "../../common/server.ts";
-import { ClusterMap } from "../../follow/mod.ts";
+import { ClusterMap } from "../../common/cluster/cluster_map.ts";
 import { STANDALONE } from "../words.ts";
 import { SourceNode, type Status } from "./source_node.ts";
 

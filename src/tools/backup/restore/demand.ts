@@ -7,9 +7,8 @@ import {
   clientBytesMax,
   type Command,
   PAYLOAD_BYTES_MIN,
-  payloadKind,
-  type SnapshotKey,
-} from "../../follow/mod.ts";
+} from "../../common/cluster/intake.ts";
+import { payloadKind, type SnapshotKey } from "../../follow/mod.ts";
 import { keyText } from "../words.ts";
 import { engineOf, overheadBytes } from "./inventory.ts";
 

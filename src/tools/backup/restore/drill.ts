@@ -1,7 +1,7 @@
 /** `verify --drill`: a whole restore into a private server, and a report of what that holds. */
 
 import { count, megabytes } from "../../common/words.ts";
-import { definitionsOf } from "../../follow/mod.ts";
+import { definitionsOf } from "../../common/cluster/definitions.ts";
 import type { Archive } from "../archive/archive.ts";
 import { usersAt } from "../archive/users.ts";
 import { Omissions } from "../errors.ts";

@@ -3,14 +3,14 @@
 import { fromText } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
 import { type Server, ServerError } from "../../common/server.ts";
+import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
 import {
-  type ClusterNode,
-  type Command,
   conflictsOf,
   definitionsOf,
   inverseOf,
-  writingCommands,
-} from "../../follow/mod.ts";
+} from "../../common/cluster/definitions.ts";
+import type { Command } from "../../common/cluster/intake.ts";
+import { writingCommands } from "../../follow/mod.ts";
 import { SKIP } from "../archive/plan.ts";
 import { Refusal } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";

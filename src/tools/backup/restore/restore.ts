@@ -2,7 +2,7 @@
 
 import type { Endpoint } from "../../common/address.ts";
 import { count } from "../../common/words.ts";
-import type { Cluster } from "../../follow/mod.ts";
+import type { Cluster } from "../../common/cluster/cluster.ts";
 import type { Archive } from "../archive/archive.ts";
 import { Omissions } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";

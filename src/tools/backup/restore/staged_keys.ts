@@ -2,7 +2,8 @@
 
 import { keySlot } from "../../../base/key_slot.ts";
 import { ServerError } from "../../common/server.ts";
-import { type Intake, RdbCodec, type SnapshotKey } from "../../follow/mod.ts";
+import type { Intake } from "../../common/cluster/intake.ts";
+import { RdbCodec, type SnapshotKey } from "../../follow/mod.ts";
 import { OWNED, SECONDARY } from "../archive/plan.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { progressText } from "../words.ts";

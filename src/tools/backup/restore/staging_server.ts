@@ -1,7 +1,10 @@
 /** A private server that turns a snapshot and a log into one RDB file. */
 
 import type { Info } from "../../common/server.ts";
-import { type Definition, definitionsOf } from "../../follow/mod.ts";
+import {
+  type Definition,
+  definitionsOf,
+} from "../../common/cluster/definitions.ts";
 import type { BackupParts } from "../parts.ts";
 import { type Inventory, takeInventory } from "./inventory.ts";
 import { LogFeed, LOOPBACK } from "./log_feed.ts";

@@ -3,15 +3,19 @@
 import type { Endpoint } from "../../common/address.ts";
 import { type Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
+import { Cluster } from "../../common/cluster/cluster.ts";
+import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
 import {
-  blessingOf,
-  Cluster,
-  type ClusterNode,
-  type Command,
   copyDefinitions,
   defineMissing,
+} from "../../common/cluster/definitions.ts";
+import {
+  type Command,
   type Intake,
   intakeOf,
+} from "../../common/cluster/intake.ts";
+import {
+  blessingOf,
   type SnapshotKey,
   writingCommands,
 } from "../../follow/mod.ts";

@@ -2,7 +2,7 @@
 
 import { type Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
-import type { Cluster } from "../../follow/mod.ts";
+import type { Cluster } from "../../common/cluster/cluster.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { Moment } from "../archive/objects.ts";
 import { usersAt } from "../archive/users.ts";

@@ -12,7 +12,7 @@ import { checkDatatypes } from "../datatypes.ts";
 import { type Finding, type Found, KINDS, stop } from "../finding.ts";
 import { checkDocuments } from "../json_format.ts";
 import type { MovingOptions } from "../options.ts";
-import type { ClusterMap } from "./cluster_map.ts";
+import type { ClusterMap } from "../../common/cluster/cluster_map.ts";
 import { type ClusterFacts, databasesOf } from "./facts.ts";
 
 /** Results of the checks of two clusters that are whole, the gravest first. */

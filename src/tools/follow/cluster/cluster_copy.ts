@@ -8,13 +8,13 @@ import type { Clock } from "../../../base/interfaces.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { ignoreServerError, type Server, textOf } from "../../common/server.ts";
-import type { Cluster } from "./cluster.ts";
+import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
   copyDefinitions,
   define,
   type Definition,
   definitionsOf,
-} from "./definitions.ts";
+} from "../../common/cluster/definitions.ts";
 import { copyLibraries, librariesOf } from "./functions.ts";
 import type { Order } from "./orders.ts";
 import type { CopySettings } from "./shard/context.ts";

@@ -4,7 +4,7 @@ import { DATA_TYPES } from "../../../types/registry.ts";
 import { Info } from "../../common/server.ts";
 import { count, megabytes } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
-import type { Cluster } from "./cluster.ts";
+import type { Cluster } from "../../common/cluster/cluster.ts";
 
 /** See the top of the file. */
 export interface ClusterFacts extends ServerFacts {

@@ -2,8 +2,8 @@
 
 import type { Clock } from "../../../base/interfaces.ts";
 import type { Info } from "../../common/server.ts";
-import type { Cluster } from "./cluster.ts";
-import type { ClusterNode } from "./cluster_map.ts";
+import type { Cluster } from "../../common/cluster/cluster.ts";
+import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
 import type { ShardFigures } from "./progress.ts";
 import type { Shards } from "./shards.ts";
 

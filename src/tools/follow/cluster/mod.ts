@@ -16,7 +16,7 @@ import type { MovingOptions } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
 import { SwitchError } from "../switch.ts";
 import { checkClusters, checkMaps } from "./checks.ts";
-import { Cluster } from "./cluster.ts";
+import { Cluster } from "../../common/cluster/cluster.ts";
 import { ClusterCopy, emptied } from "./cluster_copy.ts";
 import { checkCompactions } from "./compactions.ts";
 import {
@@ -30,7 +30,7 @@ import { ClusterFigures } from "./figures.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
 import { ClusterProgress, type ShardFigures } from "./progress.ts";
 import { RdbCodec } from "./snapshot/codec.ts";
-import { intakeOf } from "./snapshot/intake.ts";
+import { intakeOf } from "../../common/cluster/intake.ts";
 import { switchClusters } from "./switch.ts";
 import { compareIndexes } from "../indexes.ts";
 

@@ -2,8 +2,11 @@
  * The shards of the source, each with its follower, as nodes fail and slots move.
  */
 
-import type { Cluster } from "./cluster.ts";
-import type { ClusterMap, ClusterNode } from "./cluster_map.ts";
+import type { Cluster } from "../../common/cluster/cluster.ts";
+import type {
+  ClusterMap,
+  ClusterNode,
+} from "../../common/cluster/cluster_map.ts";
 import type { CopyContext } from "./shard/context.ts";
 import { ShardFollower } from "./shard/shard_follower.ts";
 

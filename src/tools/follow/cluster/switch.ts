@@ -15,9 +15,9 @@ import { isOnDisk } from "../../common/disk.ts";
 import { type Info, type Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import { type Cutover, SwitchError } from "../switch.ts";
-import type { Cluster, Crew } from "./cluster.ts";
+import type { Cluster, Crew } from "../../common/cluster/cluster.ts";
 import type { ClusterCopy } from "./cluster_copy.ts";
-import type { ClusterNode } from "./cluster_map.ts";
+import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
 import { sumOf } from "./facts.ts";
 import { fence, unfence } from "./fence.ts";
 

@@ -3,9 +3,9 @@
 import type { Stream } from "../../../../base/interfaces.ts";
 import type { RdbForm } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
-import type { Definition } from "../definitions.ts";
+import type { Definition } from "../../../common/cluster/definitions.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
-import type { Intake } from "../snapshot/intake.ts";
+import type { Intake } from "../../../common/cluster/intake.ts";
 import type { CommandKinds } from "../source/command_kinds.ts";
 import type { Target } from "../target/target.ts";
 import type { Times } from "./dispatcher.ts";

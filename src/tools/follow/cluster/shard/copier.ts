@@ -9,7 +9,7 @@ import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
 import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
 import { Info } from "../../../common/server.ts";
 import { brokenRuleText } from "../compactions.ts";
-import { restoreCommands } from "../snapshot/intake.ts";
+import { restoreCommands } from "../../../common/cluster/intake.ts";
 import { isSeries, linkingCommands } from "../source/series_links.ts";
 import type { SourceReader } from "../source/source_reader.ts";
 import type { TargetNode } from "../target/target_node.ts";

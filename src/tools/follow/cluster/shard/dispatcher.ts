@@ -5,7 +5,7 @@
 
 import { toText } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
-import type { Definition } from "../definitions.ts";
+import type { Definition } from "../../../common/cluster/definitions.ts";
 import {
   type CommandKind,
   type CommandKinds,

@@ -1,7 +1,7 @@
 /** The core, as far as copying a cluster needs it: it reads RDB and holds no keys. */
 
 import { Core } from "../../../../core/mod.ts";
-import type { Intake } from "./intake.ts";
+import type { Intake } from "../../../common/cluster/intake.ts";
 import { SnapshotReader } from "./snapshot_reader.ts";
 
 /** No key is hashed, so the seed need not be random. */

@@ -34,7 +34,7 @@ import {
   type Command,
   DEFAULT_INTAKE,
   type Intake,
-} from "./intake.ts";
+} from "../../../common/cluster/intake.ts";
 
 const OPCODE_MODULE_AUX = 247;
 const WINDOW_BYTES_MIN = 1024 * 1024;

@@ -6,8 +6,11 @@
 import { SLOTS } from "../../../../base/key_slot.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
 import { ifRefused, type Server } from "../../../common/server.ts";
-import type { Cluster } from "../cluster.ts";
-import type { ClusterMap, ClusterNode } from "../cluster_map.ts";
+import type { Cluster } from "../../../common/cluster/cluster.ts";
+import type {
+  ClusterMap,
+  ClusterNode,
+} from "../../../common/cluster/cluster_map.ts";
 import { type TargetContext, TargetNode } from "./target_node.ts";
 
 /** Nodes by slot. Never changed: another takes its place. */

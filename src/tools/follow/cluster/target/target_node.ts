@@ -33,7 +33,10 @@ import {
 } from "../../../common/server.ts";
 import { type Order, orderOf, ORDERS } from "../orders.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
-import { type Command, DEFAULT_INTAKE } from "../snapshot/intake.ts";
+import {
+  type Command,
+  DEFAULT_INTAKE,
+} from "../../../common/cluster/intake.ts";
 
 /**
  * Classes of events: E by their names, x expired keys, h hashes and so expired fields,

@@ -3,7 +3,7 @@ import {
   checkClusters,
   checkMaps,
 } from "../../../../../src/tools/follow/cluster/checks.ts";
-import { ClusterMap } from "../../../../../src/tools/follow/cluster/cluster_map.ts";
+import { ClusterMap } from "../../../../../src/tools/common/cluster/cluster_map.ts";
 import {
   type ClusterFacts,
   sumOf,

@@ -1,13 +1,8 @@
 /** A cluster as it is asked about itself and told things: one connection to each node. */
 
 import { within } from "../../../base/sleep.ts";
-import type { Endpoint } from "../../common/address.ts";
-import {
-  type Connect,
-  Server,
-  ServerError,
-  textOf,
-} from "../../common/server.ts";
+import type { Endpoint } from "../address.ts";
+import { type Connect, Server, ServerError, textOf } from "../server.ts";
 import { ClusterMap, type ClusterNode } from "./cluster_map.ts";
 import { isMigrating } from "./migrations.ts";
 

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { ClusterMap } from "../../../../../src/tools/follow/cluster/cluster_map.ts";
+import { ClusterMap } from "../../../../../src/tools/common/cluster/cluster_map.ts";
 
 const A = "a".repeat(40);
 const B = "b".repeat(40);

@@ -1,10 +1,10 @@
 /** How a target takes large values. */
 
-import { PAYLOAD_CHUNK_BYTES } from "../../../../base/limits.ts";
-import type { Pieces } from "../../../../base/pieces.ts";
-import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
-import { ifRefused, type Server } from "../../../common/server.ts";
-import type { Cluster } from "../cluster.ts";
+import { PAYLOAD_CHUNK_BYTES } from "../../../base/limits.ts";
+import type { Pieces } from "../../../base/pieces.ts";
+import { RELAY_CAPABILITY } from "../../../replication/protocol/mod.ts";
+import { ifRefused, type Server } from "../server.ts";
+import type { Cluster } from "./cluster.ts";
 
 export type Command = readonly (string | Uint8Array)[];
 

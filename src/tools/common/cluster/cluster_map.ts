@@ -5,13 +5,13 @@
  */
 
 import { SLOTS } from "../../../base/key_slot.ts";
-import type { Address } from "../../common/address.ts";
+import type { Address } from "../address.ts";
 import {
   NODE_FIELD,
   nodeFieldsOf,
   type NodeLine,
   nodeLineOf,
-} from "../../common/node_lines.ts";
+} from "../node_lines.ts";
 
 /** A node as others find it. */
 export interface ClusterNode extends NodeLine, Address {

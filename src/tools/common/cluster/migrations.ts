@@ -6,7 +6,7 @@ import {
   type Server,
   ServerError,
   textOf,
-} from "../../common/server.ts";
+} from "../server.ts";
 
 const ENDED = ["success", "failed", "cancelled"];
 

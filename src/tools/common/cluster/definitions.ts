@@ -1,7 +1,7 @@
 /** Search indexes, aliases, synonyms and dictionaries, which any node takes for its whole cluster. */
 
 import type { RespReply } from "../../../base/resp/client.ts";
-import { type Server, ServerError, textsOf } from "../../common/server.ts";
+import { type Server, ServerError, textsOf } from "../server.ts";
 
 /** A command, as texts. */
 export type Definition = readonly string[];
