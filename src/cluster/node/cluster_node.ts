@@ -41,6 +41,7 @@ import { ViewKeeper } from "./view_keeper.ts";
 import { VoluntaryMoves } from "./voluntary_moves.ts";
 import { queuedRequests } from "./queued_requests.ts";
 import { ShardQueries } from "./shard_queries.ts";
+import { Scripting } from "../../scripting/node/scripting.ts";
 import type { Server } from "../../server/server.ts";
 import type { LocalNode } from "./local_node.ts";
 import type { MeetingPlace } from "./meeting.ts";
@@ -164,16 +165,24 @@ export class ClusterNode implements LocalNode, Sharding {
       this.shard.isLeading && server.pause.mode === undefined &&
       !server.state.isLoading && !server.state.isEnding;
     const isStoreWritable = (): boolean => health.storeState === "available";
-    const catalog = this.catalog = new Catalog(server, keeper, links, {
-      hasData: () => this.#hasData,
-      mayWrite,
-      isStoreWritable,
-    });
+    const scripting = server.get(Scripting);
+    const catalog = this.catalog = new Catalog(
+      server,
+      scripting,
+      keeper,
+      links,
+      {
+        hasData: () => this.#hasData,
+        mayWrite,
+        isStoreWritable,
+      },
+    );
     this.settings = new SharedSettings(server, {
       catalog,
       shareEventClasses: (client) => this.events.shareSetting(client),
     });
     this.code = new SharedCode(server, {
+      scripting,
       catalog,
       links,
       mayWrite,

@@ -3,8 +3,9 @@
  * measured. A write that would be refused waits for that, if keys were deleted meanwhile.
  */
 
+import type { Clock } from "../../base/interfaces.ts";
 import { type Obstacle, WaitQueue } from "../../framework/wait.ts";
-import type { Server } from "../../server/server.ts";
+import type { Keyspace } from "../../keyspace/mod.ts";
 
 /** A wait ends after this long, measured or not. */
 const WAIT_MS_MAX = 30_000;
@@ -15,7 +16,8 @@ const PAUSE_MS = 1000;
 export class DeletionWait {
   /** The epoch whose measurement they wait for. */
   epoch: number | undefined = undefined;
-  readonly #server: Server;
+  readonly #clock: Clock;
+  readonly #keyspace: Keyspace;
   readonly #epochOfNow: () => number;
   readonly #writers = new WaitQueue("disk");
   /** The number of keys when the last wait began; undefined if none has since the disk is full. */
@@ -25,16 +27,17 @@ export class DeletionWait {
   #untilMs = 0;
 
   /** `epochOfNow` returns the epoch of the first batch that has all changes so far. */
-  constructor(server: Server, epochOfNow: () => number) {
-    this.#server = server;
+  constructor(clock: Clock, keyspace: Keyspace, epochOfNow: () => number) {
+    this.#clock = clock;
+    this.#keyspace = keyspace;
     this.#epochOfNow = epochOfNow;
   }
 
   /** What a write waits for while the disk is full; undefined if it is to be refused. */
   obstacle(): Obstacle | undefined {
     if (this.epoch !== undefined) return this.#writers;
-    const { clock, keyspace } = this.#server;
-    const nowMs = clock.monotonicMs();
+    const keyspace = this.#keyspace;
+    const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#untilMs) return undefined;
     let keys = 0;
     for (let db = 0; db < keyspace.databases; db++) keys += keyspace.size(db);
@@ -49,7 +52,7 @@ export class DeletionWait {
   /** To be called by the cron while the disk is full, with the epoch that is measured. */
   follow(measuredEpoch: number): void {
     if (this.epoch === undefined) return;
-    const nowMs = this.#server.clock.monotonicMs();
+    const nowMs = this.#clock.monotonicMs();
     if (measuredEpoch < this.epoch && nowMs < this.#untilMs) return;
     this.epoch = undefined;
     this.#untilMs = nowMs + this.#pauseMs;

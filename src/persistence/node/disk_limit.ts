@@ -94,7 +94,11 @@ export class DiskLimit {
     this.#throttle = throttle;
     this.#reclaimer = reclaimer;
     this.#needCheckpoint = needCheckpoint;
-    this.#deletions = new DeletionWait(server, () => this.#epochOfNow());
+    this.#deletions = new DeletionWait(
+      server.clock,
+      server.keyspace,
+      () => this.#epochOfNow(),
+    );
   }
 
   get figures(): LsmFigures["disk"] {

@@ -6,6 +6,7 @@
 
 import { strict as assert } from "node:assert";
 import { sleep, within } from "../../../base/sleep.ts";
+import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
 import { StoreError } from "../../metadata_store/store.ts";
@@ -27,7 +28,12 @@ import { CatalogCopy } from "./catalog_copy.ts";
 import { CatalogPeers, formatsOf } from "./catalog_peers.ts";
 import { CatalogStore, type Repair } from "./catalog_store.ts";
 import { catalogPathOf } from "./copy_file.ts";
-import { type CatalogDocument, type Parts, partsOf } from "./parts.ts";
+import {
+  type CatalogDocument,
+  type Parts,
+  type PartsHost,
+  partsOf,
+} from "./parts.ts";
 
 const POLL_MS = 10;
 /** A repair waits so long, because the mirror may only be late. It doubles while repairs fail. */
@@ -48,6 +54,11 @@ export interface Change extends Item {
   /** Makes the value again if another change of the item has come first. */
   readonly redo?: ((value: string | null) => string | null) | undefined;
 }
+
+/** What the catalog uses of its server. */
+type CatalogHost =
+  & PartsHost
+  & Pick<Server, "clock" | "files" | "log" | "replyGate" | "whenSettled">;
 
 /** What the catalog asks of its node. */
 export interface CatalogNode {
@@ -74,7 +85,7 @@ export class Catalog {
   isCaughtUp = false;
   /** Called when it has applied entries. */
   onReady: () => void = () => {};
-  readonly #server: Server;
+  readonly #server: CatalogHost;
   readonly #keeper: ViewKeeper;
   readonly #node: CatalogNode;
   /** The items whose entries have not been applied. */
@@ -96,7 +107,8 @@ export class Catalog {
   #isClosed = false;
 
   constructor(
-    server: Server,
+    server: CatalogHost,
+    scripting: Scripting,
     keeper: ViewKeeper,
     links: Links,
     node: CatalogNode,
@@ -107,7 +119,7 @@ export class Catalog {
     this.#keeper = keeper;
     this.#node = node;
     this.#cluster = keeper.membership.cluster;
-    this.parts = partsOf(server, node.mayWrite, () => this.document);
+    this.parts = partsOf(server, scripting, node.mayWrite, () => this.document);
     this.copy = new CatalogCopy(server.files, path, this.parts, warn);
     this.store = new CatalogStore(keeper.mirror, () => this.#cluster, warn);
     this.peers = new CatalogPeers(keeper, links, {

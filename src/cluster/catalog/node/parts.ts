@@ -2,7 +2,7 @@
 
 import { describeUser, userOfRules } from "../../../acl/mod.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
-import { Scripting } from "../../../scripting/node/scripting.ts";
+import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import { OVERSIZED, type PartName } from "../entries.ts";
 import { mergeUserEdit } from "../user_edits.ts";
@@ -44,7 +44,13 @@ export interface CatalogDocument {
   clear(): Promise<void>;
 }
 
-function users({ access, config }: Server): Part {
+/** The state that the parts read and change, besides scripts and functions. */
+export type PartsHost = Pick<
+  Server,
+  "access" | "config" | "core" | "effects" | "state"
+>;
+
+function users({ access, config }: PartsHost): Part {
   const { users } = access;
   return {
     file: {
@@ -73,7 +79,7 @@ function users({ access, config }: Server): Part {
   };
 }
 
-function options({ config, state }: Server): Part {
+function options({ config, state }: PartsHost): Part {
   const { table } = config;
   const optionOf = (name: string) => {
     const option = table.find(name)?.option;
@@ -107,9 +113,11 @@ function options({ config, state }: Server): Part {
 }
 
 /** Libraries are data of a shard, so its leader changes them with effects. */
-function functions(server: Server, mayWrite: () => boolean): Part {
-  const { core, effects } = server;
-  const scripting = server.get(Scripting);
+function functions(
+  { core, effects }: PartsHost,
+  scripting: Scripting,
+  mayWrite: () => boolean,
+): Part {
   return {
     isReady: mayWrite,
     valueOf(name) {
@@ -136,31 +144,31 @@ function functions(server: Server, mayWrite: () => boolean): Part {
 }
 
 /** The only deletion among scripts is that of `SCRIPT FLUSH`. */
-function scripts(server: Server): Part {
-  const { core } = server;
+function scripts({ core }: PartsHost, scripting: Scripting): Part {
   return {
     // EVAL may have cached the script, but not for good.
     valueOf: () => undefined,
     apply(_name, value) {
-      if (value === null) return void server.get(Scripting).flushScripts();
+      if (value === null) return void scripting.flushScripts();
       const ptr = core.putText(value);
       if (ptr === 0) return "out of memory";
-      const script = server.get(Scripting).load(ptr, value.length, true);
+      const script = scripting.load(ptr, value.length, true);
       return typeof script === "string" ? script : undefined;
     },
   };
 }
 
 export function partsOf(
-  server: Server,
+  host: PartsHost,
+  scripting: Scripting,
   mayWrite: () => boolean,
   document: () => CatalogDocument | undefined,
 ): Parts {
   return {
-    users: users(server),
-    options: options(server),
-    functions: functions(server, mayWrite),
-    scripts: scripts(server),
+    users: users(host),
+    options: options(host),
+    functions: functions(host, scripting, mayWrite),
+    scripts: scripts(host, scripting),
     search: { valueOf: () => undefined, apply: () => void document()?.adopt() },
   };
 }

@@ -4,7 +4,7 @@ import { fromBytes } from "../../../base/byte_string.ts";
 import { LINK_MESSAGE_BYTES_MAX } from "../../../base/limits.ts";
 import type { Call } from "../../../framework/call.ts";
 import type { CodeControl } from "../../../framework/services/roles.ts";
-import { Scripting } from "../../../scripting/node/scripting.ts";
+import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
 import type { CodeCatalog } from "../../forwarding/divided.ts";
@@ -18,10 +18,13 @@ const PART_ENTRIES_MAX = 1000;
 /** Asks for libraries besides those that are named. */
 const LIBRARIES = "libraries";
 
+type CodeHost = Pick<Server, "config" | "isSettled" | "whenSettled">;
+
 /** Dependencies of {@linkcode SharedCode}. */
 export interface SharedCodeParts {
   readonly catalog: Catalog;
   readonly links: Links;
+  readonly scripting: Scripting;
   isStoreWritable(): boolean;
   /** Whether this node leads its shard, and may execute writes now. */
   mayWrite(): boolean;
@@ -29,14 +32,14 @@ export interface SharedCodeParts {
 
 /** Records changes of code, and gives a new shard the libraries that the catalog lacks. */
 export class SharedCode implements CodeCatalog, CodeControl<Call> {
-  readonly #server: Server;
+  readonly #server: CodeHost;
   readonly #parts: SharedCodeParts;
   /** The leader from which this node's new shard is to take libraries. */
   #donor: string | undefined = undefined;
   #isAsking = false;
   #leadsSlots = false;
 
-  constructor(server: Server, parts: SharedCodeParts) {
+  constructor(server: CodeHost, parts: SharedCodeParts) {
     this.#server = server;
     this.#parts = parts;
     parts.links.answer(LIBRARIES, (text) => this.#others(JSON.parse(text)));
@@ -151,7 +154,7 @@ export class SharedCode implements CodeCatalog, CodeControl<Call> {
 
   async #inherit(donor: string): Promise<void> {
     const { catalog, links, mayWrite } = this.#parts;
-    const { libraries } = this.#server.get(Scripting);
+    const { libraries } = this.#parts.scripting;
     const known = (): string[] =>
       [
         ...libraries.all(),
@@ -183,7 +186,7 @@ export class SharedCode implements CodeCatalog, CodeControl<Call> {
     const found: [string, string][] = [];
     // A byte may take two in the message.
     let room = LINK_MESSAGE_BYTES_MAX / 2 - 1024;
-    for (const { name, code } of this.#server.get(Scripting).libraries.all()) {
+    for (const { name, code } of this.#parts.scripting.libraries.all()) {
       if (known.includes(name)) continue;
       const pair: [string, string] = [name, fromBytes(code)];
       const { length } = JSON.stringify(pair);

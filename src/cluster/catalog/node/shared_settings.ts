@@ -17,6 +17,8 @@ import type { Catalog, Change } from "./catalog.ts";
 const TOO_LARGE =
   "ERR The change holds on this node only: the user is too large for the cluster's catalog";
 
+type SettingsHost = Pick<Server, "access" | "config" | "log" | "replication">;
+
 /** Dependencies of {@linkcode SharedSettings}. */
 export interface SharedSettingsParts {
   readonly catalog: Catalog;
@@ -26,10 +28,10 @@ export interface SharedSettingsParts {
 
 /** Shares changes that a handler has made on this node already. */
 export class SharedSettings implements SettingsControl<Call> {
-  readonly #server: Server;
+  readonly #server: SettingsHost;
   readonly #parts: SharedSettingsParts;
 
-  constructor(server: Server, parts: SharedSettingsParts) {
+  constructor(server: SettingsHost, parts: SharedSettingsParts) {
     this.#server = server;
     this.#parts = parts;
   }
