@@ -5,6 +5,7 @@ import { SUBSYSTEMS } from "../../src/composition/mod.ts";
 import { option } from "../../src/config/mod.ts";
 import { WaitQueue } from "../../src/framework/wait.ts";
 import { SEARCH } from "../../src/search/subsystem.ts";
+import { watchAdmission } from "../_support/admission.ts";
 import { SeededRandom } from "../_support/random.ts";
 import { TestServer } from "./commands/server_harness.ts";
 import { fixture } from "./types/string/fixture.ts";
@@ -95,4 +96,16 @@ Deno.test("a subsystem brings an option, an INFO section and an admission rule",
   );
   assert.equal(await operator.send("CONFIG SET gate-closed no"), "+OK\r\n");
   assert.equal(await writer.receive(), "+OK\r\n$1\r\n1\r\n");
+});
+
+Deno.test("a rule that comes into force without updateAdmission is detected", async () => {
+  const test = await TestServer.start({}, undefined, "aikv", [
+    ...SUBSYSTEMS,
+    GATE,
+  ]);
+  const stale = new Set<string>();
+  watchAdmission(test.server, (rule) => stale.add(rule));
+  test.server.config.assign("gate-closed", ["yes"]);
+  await test.connect().send("SET a 1");
+  assert.deepEqual([...stale], ["gate"]);
 });

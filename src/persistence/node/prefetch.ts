@@ -47,6 +47,8 @@ export class Prefetch {
   #pageFetches: readonly [earlier: number, later: number] = [0, 0];
   #untilMs = 0;
   waits = 0;
+  /** Whether kernels must not run, because their fetches would block unnoticed. The cron sets it. */
+  closesLane = false;
 
   constructor(server: Server, keys: KeyStore) {
     this.#server = server;
@@ -67,17 +69,13 @@ export class Prefetch {
     return this.isOn || this.#keys.pages.fetches !== this.#pageFetches[0];
   }
 
-  /** Whether kernels must not run, because their fetches would block unnoticed. */
-  get closesLane(): boolean {
-    return this.#untilMs !== 0 && !this.#keys.store.detectsMisses;
-  }
-
   /** To be called by the cron. */
   cron(nowMs: number): void {
     const closedLane = this.closesLane;
     this.#pageFetches = [this.#pageFetches[1], this.#keys.pages.fetches];
     if (this.#wasDiskSlow()) this.#untilMs = nowMs + AHEAD_MS;
     else if (nowMs > this.#untilMs) this.#untilMs = 0;
+    this.closesLane = this.#untilMs !== 0 && !this.#keys.store.detectsMisses;
     if (this.closesLane || closedLane) this.#server.updateAdmission();
   }
 

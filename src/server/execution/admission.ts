@@ -72,6 +72,13 @@ export class Admission {
     this.#checks = noChecks();
   }
 
+  /** The names of the rules that have come into force or ended since `update`. Tests expect none. */
+  staleRules(): string[] {
+    return this.#rules.filter((rule) =>
+      (rule.isInForce?.() !== false) !== this.#inForce.includes(rule)
+    ).map(({ name }) => name);
+  }
+
   /** For whom the rules in force keep a command out of the fast lane. */
   closesLane(entry: CommandEntry): LaneUser | undefined {
     let closed: LaneUser | undefined = undefined;

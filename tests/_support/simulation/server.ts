@@ -38,6 +38,7 @@ import { TYPE_TABLE } from "../../../src/types/derived.ts";
 import { PERSISTENCE } from "../../../src/persistence/subsystem.ts";
 import { CLUSTER } from "../../../src/cluster/subsystem.ts";
 import { Storage } from "../../../src/persistence/node/storage.ts";
+import { watchAdmission } from "../admission.ts";
 
 export const CONFIG_FILE = "/redis.conf";
 /** Options of all servers; the secret is for those that are nodes of a cluster. */
@@ -234,6 +235,7 @@ export class SimulatedServer implements Clock {
     // All servers of this process share the compiled JSON paths. Reading the clock
     // only on a miss would make a world depend on the worlds before it.
     server.json.work.timed = (action) => action();
+    watchAdmission(server);
     this.#world.onCreated(server);
     const problems = server.access.loadAtStart(this.#users);
     if (problems !== undefined) throw new Error(problems.join("\n"));

@@ -25,6 +25,7 @@ import { PERSISTENCE } from "../../../src/persistence/subsystem.ts";
 import { ClientChecks } from "../../../src/server/clients/client_checks.ts";
 import { assemble } from "../../../src/server/assembly.ts";
 import { TYPE_TABLE } from "../../../src/types/derived.ts";
+import { watchAdmission } from "../../_support/admission.ts";
 
 /** What one outermost command, transaction or script propagated. */
 export interface Batch {
@@ -261,7 +262,14 @@ export class TestServer {
       settings["cluster-enabled"] === "yes",
     );
     const tier = { "first-tier-size": chosenFirstTier() ?? "0" };
-    return new TestServer(core, { ...tier, ...settings }, files, subsystems);
+    const test = new TestServer(
+      core,
+      { ...tier, ...settings },
+      files,
+      subsystems,
+    );
+    if (build === "aikv_invariants") watchAdmission(test.server);
+    return test;
   }
 
   connect(): TestClient {
