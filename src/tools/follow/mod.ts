@@ -37,26 +37,8 @@ export { EXIT } from "./parts.ts";
 export type { MovingParts } from "./parts.ts";
 
 // For aikv-backup.
-export { Cluster } from "./cluster/cluster.ts";
-export { ClusterMap, type ClusterNode } from "./cluster/cluster_map.ts";
-export {
-  conflictsOf,
-  copyDefinitions,
-  defineMissing,
-  type Definition,
-  definitionsOf,
-  inverseOf,
-} from "./cluster/definitions.ts";
-
 export { seriesLinksOf } from "./cluster/source/series_links.ts";
 export { RdbCodec } from "./cluster/snapshot/codec.ts";
-export {
-  clientBytesMax,
-  type Command,
-  type Intake,
-  intakeOf,
-  PAYLOAD_BYTES_MIN,
-} from "./cluster/snapshot/intake.ts";
 export { payloadKind, SERIES_TYPE } from "./cluster/snapshot/payload_kind.ts";
 export {
   blessingOf,
@@ -153,7 +135,7 @@ class Move {
       );
     }
     if (needsSkipOption(from, to, this.#options)) {
-      await this.#to.call("CONFIG", "SET", SKIP_OPTION, "yes");
+      await this.#to.callIdempotent("CONFIG", "SET", SKIP_OPTION, "yes");
       this.#screen.line(
         `The new server was set to ${SKIP_OPTION} yes. Its log names what it skips.`,
       );
@@ -175,11 +157,11 @@ class Move {
       ? [toInfo.get("master_host"), toInfo.get("master_port")]
       : ["NO", "ONE"];
     this.#stopFollowing = async () => {
-      await to.call("REPLICAOF", ...master);
+      await to.callIdempotent("REPLICAOF", ...master);
       await restoreLink(to, settings);
     };
     try {
-      await to.call("REPLICAOF", from.host, String(from.port));
+      await to.callIdempotent("REPLICAOF", from.host, String(from.port));
     } catch (error) {
       await restoreLink(to, settings);
       throw error;
@@ -332,7 +314,7 @@ class Move {
   /** Has a server write its role to its configuration file. */
   async #remember(server: Server, consequence: string): Promise<void> {
     try {
-      await server.call("CONFIG", "REWRITE");
+      await server.callIdempotent("CONFIG", "REWRITE");
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       if (consequence === "") return;

@@ -8,13 +8,13 @@ import type { Clock } from "../../../base/interfaces.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { ignoreServerError, type Server, textOf } from "../../common/server.ts";
-import type { Cluster } from "./cluster.ts";
+import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
   copyDefinitions,
   define,
   type Definition,
   definitionsOf,
-} from "./definitions.ts";
+} from "../../common/cluster/definitions.ts";
 import { copyLibraries, librariesOf } from "./functions.ts";
 import type { Order } from "./orders.ts";
 import type { CopySettings } from "./shard/context.ts";
@@ -162,12 +162,13 @@ export class ClusterCopy {
       : [];
     if (wanted === undefined && this.#definitions.length === 0) return;
     await to.ask(to.map.masters.slice(0, 1), async (server) => {
-      const queued = [...this.#definitions];
-      const problems = wanted === undefined
-        ? await define(server, queued)
-        : await copyDefinitions(wanted, server);
-      this.#definitions.splice(0, queued.length);
-      for (const problem of problems) this.warnings.add(problem);
+      const warn = (problems: readonly string[]): void =>
+        problems.forEach((problem) => this.warnings.add(problem));
+      if (wanted !== undefined) warn(await copyDefinitions(wanted, server));
+      // One at a time, so that none that has been answered is sent again.
+      for (const queue = this.#definitions; queue.length > 0; queue.shift()) {
+        warn(await define(server, [queue[0]]));
+      }
     });
   }
 

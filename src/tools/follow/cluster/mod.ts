@@ -16,7 +16,7 @@ import type { MovingOptions } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
 import { SwitchError } from "../switch.ts";
 import { checkClusters, checkMaps } from "./checks.ts";
-import { Cluster } from "./cluster.ts";
+import { Cluster } from "../../common/cluster/cluster.ts";
 import { ClusterCopy, emptied } from "./cluster_copy.ts";
 import { checkCompactions } from "./compactions.ts";
 import {
@@ -30,7 +30,7 @@ import { ClusterFigures } from "./figures.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
 import { ClusterProgress, type ShardFigures } from "./progress.ts";
 import { RdbCodec } from "./snapshot/codec.ts";
-import { intakeOf } from "./snapshot/intake.ts";
+import { intakeOf } from "../../common/cluster/intake.ts";
 import { switchClusters } from "./switch.ts";
 import { compareIndexes } from "../indexes.ts";
 
@@ -162,6 +162,7 @@ class ClusterMove {
   ): Promise<number> {
     const { info: oldInfo } = oldFacts;
     const { clock, open, screen } = this.#parts;
+    const orderIds = new Set<string>();
     const copy = await ClusterCopy.start({
       clock,
       codec: await RdbCodec.start(this.#parts.readCore()),
@@ -178,9 +179,8 @@ class ClusterMove {
       ),
       onOrder: (order) => {
         // Each node passes it on.
-        if (!this.#orders.some(({ id }) => id === order.id)) {
-          this.#orders.push(order);
-        }
+        if (!orderIds.has(order.id)) this.#orders.push(order);
+        orderIds.add(order.id);
       },
     });
     const running = copy.run();
