@@ -31,6 +31,9 @@ const AMPLE_MIB = 2048;
 /** These workloads also run with a page cache that is dropped only every so many seconds. */
 const PARTLY_WARM = ["get", "hget", "hset", "zrangebyscore", "zadd"];
 const PARTLY_WARM_SECONDS = 3;
+/** These also run after this share of the members has moved, by when most delta chains have been consolidated. */
+const AGED = ["zrangebyscore", "zadd"];
+const AGED_SHARE = 1 / 5;
 
 /** Half of a value is noise: as compressible as those of RocksDB's `db_bench`. */
 export function halfNoise(bytes: number): string {
@@ -271,16 +274,31 @@ function withPartlyWarm(workload: Workload): Workload[] {
   }];
 }
 
+function agedWorkloads(collections: readonly Workload[]): Workload[] {
+  const fresh = collections.filter(({ name }) => AGED.includes(name));
+  const variables = fresh[0].variables!;
+  const times = Math.ceil(variables.c.count * ELEMENTS * AGED_SHARE);
+  const data: Data = [...fresh[0].data, { send: ZADD, variables, times }];
+  return fresh.map((workload) => ({
+    ...workload,
+    name: `${workload.name}-aged`,
+    label: `${workload.label}, aged`,
+    data,
+  }));
+}
+
 const ON_DEVICE: Suite = workloadSuite(
   "lsm-device",
   "the LSM engine beside Kvrocks, with the files out of the page cache; needs fio",
   ["kvrocks"],
   (run) => {
     const lineup = besideKvrocks(MAXMEMORY_MIB_MIN, onDevice);
+    const collections = collectionWorkloads(run.scaled(320), lineup, "")
+      .map((workload) => ({ ...workload, pipelines: [1] }));
     return [
       stringWorkloads(run, onDevice)[0],
-      ...collectionWorkloads(run.scaled(320), lineup, "")
-        .map((workload) => ({ ...workload, pipelines: [1] })),
+      ...collections,
+      ...agedWorkloads(collections),
       ...jsonWorkloads(run.scaled(320), lineup),
     ].flatMap(withPartlyWarm).map((workload) => ({
       ...workload,
