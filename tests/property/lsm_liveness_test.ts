@@ -72,6 +72,21 @@ Deno.test("no writer is stalled without a checkpoint under way", async () => {
   }
 });
 
+Deno.test("a command is refused if it alone exceeds the memory for data, and not for earlier writes", () =>
+  simulate(async (world) => {
+    // Half of this is for data.
+    const server = await world.start("a", `${LSM}maxmemory 8mb`);
+    const mset = (count: number): Promise<unknown> => {
+      const pairs = Array.from(
+        { length: count },
+        (_, i) => [`k${i}`, "x".repeat(18_000)],
+      );
+      return server.call("MSET", ...pairs.flat());
+    };
+    await assert.rejects(mset(250), /OOM /);
+    for (let i = 0; i < 3; i++) assert.equal(await mset(150), "OK");
+  }));
+
 Deno.test("a writer gets an error while checkpoints fail, and room when they work again", () =>
   simulate(async (world) => {
     const server = await world.start("a", `${LSM}maxmemory 4mb`);
