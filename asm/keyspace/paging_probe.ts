@@ -1,5 +1,6 @@
 /** Reading the pages that a command will need for an element, before it runs. */
 import { parsedF64, parseF64 } from "../base/float_parse";
+import { blindProbesBegin } from "../paged/blind";
 import { pagedOperations } from "../paged/operations";
 import { argLength, argPtr } from "../resp/frame";
 import { databaseDict } from "./database";
@@ -14,7 +15,9 @@ export function pagingProbed(db: u32, keyIndex: u32): u32 {
   const key = argPtr(keyIndex);
   const length = argLength(keyIndex);
   const entry = keysFind(databaseDict(db), key, length, keyHash(key, length));
-  return entry != 0 && entryIsPaged(entry) && pagedOperations(entryType(entry)).probe ? entry : 0;
+  if (entry == 0 || !entryIsPaged(entry) || !pagedOperations(entryType(entry)).probe) return 0;
+  blindProbesBegin();
+  return entry;
 }
 
 /**

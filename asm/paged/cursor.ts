@@ -16,9 +16,10 @@
  * The spare words of the two lowest levels have the leaves crossed since the last seek, and
  * 1 if the last was crossed backwards.
  */
+import { chainIsCold, deltasApply, deltasRead, linkedPage } from "./chain";
 import { holderAdd, operationBegin } from "./evict";
-import { frameBlock, frameFree, frameLength, frameOnProbation } from "./frame";
-import { hostPageFailed, PAGE_CORRUPT } from "./host";
+import { frameBlock, frameFree, frameLength, frameOnProbation, frameResize } from "./frame";
+import { hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "./host";
 import {
   HEIGHT_MAX,
   treeHeight,
@@ -29,8 +30,10 @@ import {
   treeValue,
 } from "./layout";
 import {
+  Child,
   childCount,
   childIndex,
+  childOf,
   childPage,
   countBefore,
   isExact,
@@ -107,22 +110,38 @@ export function pathSet(cursor: u32, level: u32, frame: u32): void {
 /** Stands for the count of a page whose parent is not at hand. */
 export const ANY_COUNT: u32 = 0;
 
-function validate(tree: u32, frame: u32, level: u32, count: u32, isOptional: bool): u32 {
-  const page = frameBlock(frame);
-  if (
-    pageIsSound(page, frameLength(frame), treeKeyBytes(tree)) && pageLevel(page) == level &&
-    (count == ANY_COUNT || !treeIsCounted(tree) || countBefore(page, pageCount(page)) == count)
-  ) {
-    if (level == 0) frameOnProbation(frame);
-    return frame;
-  }
+function reject(frame: u32, code: u32, isOptional: bool): u32 {
   frameFree(frame);
-  if (!isOptional) hostPageFailed(PAGE_CORRUPT);
+  if (!isOptional) hostPageFailed(code);
   return 0;
 }
 
-/** The frame of a page of a tree, with `count` records below it. One from the store is validated. */
-export function treePage(tree: u32, number: u64, level: u32, count: u32, isOptional: bool): u32 {
+function hasCount(tree: u32, page: u32, count: u32): bool {
+  return count == ANY_COUNT || !treeIsCounted(tree) || countBefore(page, pageCount(page)) == count;
+}
+
+function validate(tree: u32, frame: u32, level: u32, count: u32, isOptional: bool): u32 {
+  const page = frameBlock(frame);
+  const isValid = pageIsSound(page, frameLength(frame), treeKeyBytes(tree)) && pageLevel(page) == level;
+  if (!isValid || !hasCount(tree, page, count)) return reject(frame, PAGE_CORRUPT, isOptional);
+  if (level == 0) frameOnProbation(frame);
+  return frame;
+}
+
+/** Fetches a leaf that has deltas. The leaf comes last, so that no throw leaves it without them. */
+function fetchChain(tree: u32, link: u64, count: u32, isOptional: bool): u32 {
+  const bytes = deltasRead(tree, link, isOptional);
+  const frame = bytes == 0 ? 0 : treePage(tree, linkedPage(tree, link, 0), 0, ANY_COUNT, isOptional);
+  if (frame == 0) return 0;
+  if (!frameResize(frame, frameLength(frame) + bytes)) return reject(frame, PAGE_NO_MEMORY, isOptional);
+  const isValid = deltasApply(tree, link, frame) && hasCount(tree, frameBlock(frame), count);
+  return isValid ? frame : reject(frame, PAGE_CORRUPT, isOptional);
+}
+
+/** The frame of the page that a link leads to, with `count` records below it. One from the store is validated. */
+export function treePage(tree: u32, link: u64, level: u32, count: u32, isOptional: bool): u32 {
+  const number = linkedPage(tree, link, level);
+  if (number != link && chainIsCold(tree, link)) return fetchChain(tree, link, count, isOptional);
   const frame = pageRead(treeValue(tree), number, isOptional);
   return pageIsFetched ? validate(tree, frame, level, count, isOptional) : frame;
 }
@@ -169,34 +188,64 @@ function descend(cursor: u32, level: u32, page: u32, index: u32): u32 {
 
 // --------------------------------------------------------------------- seeking
 
-/** Moves to the record of a key and returns true, or to the gap where it belongs. */
-export function treeSeek(cursor: u32, tree: u32, number: u64, name: u32, length: u32): bool {
+/** The first part of `treeSeek` in a tree with inner pages: it stops above the leaf. */
+export function treeSeekChild(cursor: u32, tree: u32, number: u64, name: u32, length: u32): Child {
   const keyBytes = treeKeyBytes(tree);
-  if (INVARIANTS) if (keyBytes == 0 || keyBytes == 4 && number >> 32 != 0) unreachable();
   let page = begin(cursor, tree);
-  if (page == 0) return false;
-  for (let level = treeHeight(tree) - 1; level != 0; level--) {
+  for (let level = treeHeight(tree) - 1; level != 1; level--) {
     page = descend(cursor, level, page, childIndex(page, keyBytes, number, name, length));
   }
-  pathSetIndex(cursor, 0, pageSearch(page, 0, keyBytes, number, name, length));
+  const index = childIndex(page, keyBytes, number, name, length);
+  pathSetIndex(cursor, 1, index);
+  return childOf(page, index);
+}
+
+// @ts-ignore: decorator
+@inline
+function searchLeaf(cursor: u32, leaf: u32, number: u64, name: u32, length: u32): bool {
+  pathSetIndex(cursor, 0, pageSearch(leaf, 0, treeKeyBytes(cursorTree(cursor)), number, name, length));
   return isExact;
+}
+
+/** The rest of `treeSeek`. */
+// @ts-ignore: decorator
+@inline
+export function cursorSeekLeaf(cursor: u32, child: Child, number: u64, name: u32, length: u32): bool {
+  return searchLeaf(cursor, enter(cursor, 0, child.link, child.count), number, name, length);
+}
+
+/** Moves to the record of a key and returns true, or to the gap where it belongs. */
+export function treeSeek(cursor: u32, tree: u32, number: u64, name: u32, length: u32): bool {
+  if (INVARIANTS) if (treeKeyBytes(tree) == 0 || treeKeyBytes(tree) == 4 && number >> 32 != 0) unreachable();
+  if (treeHeight(tree) > 1) {
+    return cursorSeekLeaf(cursor, treeSeekChild(cursor, tree, number, name, length), number, name, length);
+  }
+  const root = begin(cursor, tree);
+  return root != 0 && searchLeaf(cursor, root, number, name, length);
+}
+
+/** `treeSeekChild` with optional pages; null if one cannot be had. */
+export function treeProbeChild(tree: u32, number: u64, name: u32, length: u32): Child | null {
+  operationBegin();
+  let level = treeHeight(tree) - 1;
+  let frame = treePage(tree, treeRoot(tree), level, treeLength(tree), true);
+  while (frame != 0) {
+    const page = frameBlock(frame);
+    const child = childOf(page, childIndex(page, treeKeyBytes(tree), number, name, length));
+    if (--level == 0) return child;
+    frame = treePage(tree, child.link, level, child.count, true);
+  }
+  return null;
 }
 
 /** Reads the pages that `treeSeek` would, as optional ones, so it does not throw; true if all are in memory. */
 export function treeProbe(tree: u32, number: u64, name: u32, length: u32): bool {
-  operationBegin();
-  let next = treeRoot(tree);
-  let count = treeLength(tree);
-  for (let level = <i32>treeHeight(tree) - 1; level >= 0; level--) {
-    const frame = treePage(tree, next, level, count, true);
-    if (frame == 0) return false;
-    if (level == 0) break;
-    const page = frameBlock(frame);
-    const index = childIndex(page, treeKeyBytes(tree), number, name, length);
-    next = childPage(page, index);
-    count = childCount(page, index);
+  if (treeHeight(tree) > 1) {
+    const child = treeProbeChild(tree, number, name, length);
+    return child != null && treePage(tree, child.link, 0, child.count, true) != 0;
   }
-  return true;
+  operationBegin();
+  return treeHeight(tree) == 0 || treePage(tree, treeRoot(tree), 0, treeLength(tree), true) != 0;
 }
 
 /**

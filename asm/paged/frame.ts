@@ -44,6 +44,8 @@ export const FRAME_SWAPPED: u32 = 4;
 export const FRAME_REFERENCED: u32 = 8;
 /** The frame is in PROBATION. */
 export const FRAME_ON_PROBATION: u32 = 16;
+/** The page was made as a delta (chain.ts). */
+export const FRAME_DELTA: u32 = 32;
 
 const sentinels: u32 = <u32>memory.data(8 * 32, 8);
 /** Pages that the store has as they are. */

@@ -6,6 +6,7 @@
  * which the caller fills before its next operation. No argument may point into the same
  * tree. A failure throws before the tree changes, unless the heap itself is exhausted.
  */
+import { treePageNew } from "./chain";
 import {
   cursorLeaf,
   cursorTree,
@@ -27,7 +28,6 @@ import {
   treeLength,
   treePageBytes,
   treeRoot,
-  treeValue,
 } from "./layout";
 import {
   CHILD_BYTES,
@@ -51,12 +51,12 @@ import {
   spanBytes,
 } from "./page";
 import { changeBegin, pathAddCount, pathWrite, treeAddBytes, treeSetRoot } from "./path";
-import { pageNew, pageResize } from "./pool";
+import { pageResize } from "./pool";
 
 /** A new page with one record, of which the value is not filled. */
 function pageOfOne(tree: u32, level: u32, number: u64, name: u32, length: u32, valueLength: u32): u32 {
   const bytes = keySize(treeKeyBytes(tree), length) + valueLength;
-  const frame = pageNew(treeValue(tree), EMPTY_PAGE_BYTES + SLOT_BYTES + bytes);
+  const frame = treePageNew(tree, level, EMPTY_PAGE_BYTES + SLOT_BYTES + bytes);
   pageInit(frameBlock(frame), level);
   keyWrite(pageInsert(frameBlock(frame), 0, bytes), treeKeyBytes(tree), number, name, length);
   return frame;
@@ -141,7 +141,7 @@ function split(cursor: u32, level: u32): void {
   const page = frameBlock(left);
   const count = pageCount(page);
   const cut = cutOf(cursor, level, page);
-  const right = pageNew(treeValue(cursorTree(cursor)), EMPTY_PAGE_BYTES + spanBytes(page, cut, count));
+  const right = treePageNew(cursorTree(cursor), level, EMPTY_PAGE_BYTES + spanBytes(page, cut, count));
   pageInit(frameBlock(right), level);
   pageAppend(frameBlock(right), page, cut);
   pageRemove(page, cut, count);

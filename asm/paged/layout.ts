@@ -52,7 +52,11 @@ export const TREE_KEY_32: u32 = 4;
 export const TREE_KEY_64: u32 = 8;
 /** Neighbors may have the same key. They are found by rank, and added with `cursorToGapAfter`. */
 export const TREE_REPEATS: u32 = 16;
+/** Leaves may have deltas (chain.ts). The tree must be counted, and its keys unique. */
+export const TREE_CHAINED: u32 = 64;
 
+/** The page numbers that are set aside for a leaf and its deltas. */
+export const CHAIN_PAGES: u64 = 16;
 export const HEIGHT_MAX: u32 = 48;
 export const RECORDS_MAX: u32 = 0x7fffffff;
 
@@ -161,6 +165,19 @@ export function treeHeight(tree: u32): u32 {
 @inline
 export function treeIsCounted(tree: u32): bool {
   return (treeFlags(tree) & TREE_COUNTED) != 0;
+}
+
+// @ts-ignore: decorator
+@inline
+export function treeIsChained(tree: u32): bool {
+  return (treeFlags(tree) & TREE_CHAINED) != 0;
+}
+
+/** The number of the leaf whose chain has a page. */
+// @ts-ignore: decorator
+@inline
+export function chainStart(number: u64): u64 {
+  return number & ~(CHAIN_PAGES - 1);
 }
 
 /** Bytes of the number that keys begin with: 0, 4 or 8. */

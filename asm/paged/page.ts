@@ -8,8 +8,7 @@
  * Keys are ordered by their number, and then by the bytes of their name.
  *
  * A record of an inner page has a separator as its key, which is at most the keys below
- * it and above those before it; that of the first record means nothing. Its value is the
- * u64 number of a page, and the u32 count of the records below that.
+ * it and above those before it; that of the first record means nothing. Its value is a `Child`.
  */
 import { bytesCompare } from "../base/bytes";
 
@@ -19,6 +18,15 @@ export const CHILD_BYTES: u32 = 12;
 /** Fewer records are searched by bisection. */
 const INTERPOLATED_MIN: u32 = 4;
 const LONG_NAME: u32 = 255;
+
+/** The value of an inner page's record. */
+@unmanaged
+export class Child {
+  /** The number of a page, or of its last delta (chain.ts). */
+  link!: u64;
+  /** The leaf records below it. */
+  count!: u32;
+}
 
 // @ts-ignore: decorator
 @inline
@@ -175,6 +183,12 @@ export function childIndex(page: u32, keyBytes: u32, number: u64, name: u32, len
 @inline
 export function childAt(page: u32, index: u32): u32 {
   return recordAt(page, index + 1) - CHILD_BYTES;
+}
+
+// @ts-ignore: decorator
+@inline
+export function childOf(page: u32, index: u32): Child {
+  return changetype<Child>(childAt(page, index));
 }
 
 // @ts-ignore: decorator

@@ -1,6 +1,7 @@
 /** Steps that insertions and removals share, on the path of a cursor. */
 import { put32, put64, put8, undoHasWord, undoOpen, undoReserve } from "../keyspace/undo";
-import { cursorTree, pathFrame, pathIndex } from "./cursor";
+import { deltasDelete } from "./chain";
+import { cursorTree, pathFrame, pathIndex, pathPage } from "./cursor";
 import { operationBegin } from "./evict";
 import { frameBlock } from "./frame";
 import { hostPageFailed, PAGE_NO_MEMORY } from "./host";
@@ -9,18 +10,38 @@ import {
   TREE_HEIGHT,
   TREE_SIZE,
   treeHeight,
+  treeIsChained,
   treeIsCounted,
   treeLength,
 } from "./layout";
-import { childAt } from "./page";
+import { childAt, childOf, childPage } from "./page";
 import { pageWrite } from "./pool";
 
-/** Starts a change: brings the cursor's path into memory, so that nothing fails halfway. */
-export function changeBegin(cursor: u32): void {
+/** Starts a change: brings the cursor's path from a level up into memory, so that nothing fails halfway. */
+export function pathBegin(cursor: u32, level: u32): void {
   operationBegin();
   if (!undoReserve(64)) hostPageFailed(PAGE_NO_MEMORY);
-  const height = treeHeight(cursorTree(cursor));
-  for (let level: u32 = 0; level < height; level++) pathFrame(cursor, level);
+  for (const height = treeHeight(cursorTree(cursor)); level < height; level++) pathFrame(cursor, level);
+}
+
+/** Starts a change of the cursor's leaf. */
+export function changeBegin(cursor: u32): void {
+  pathBegin(cursor, 0);
+  const tree = cursorTree(cursor);
+  if (!treeIsChained(tree) || treeHeight(tree) < 2) return;
+  const index = pathIndex(cursor, 1);
+  if (childPage(frameBlock(pathFrame(cursor, 1)), index) != pathPage(cursor, 0)) {
+    consolidate(cursor, index, pathFrame(cursor, 0));
+  }
+}
+
+/** Replaces the chain at an index of the path's lowest inner page with its leaf, which is in memory. */
+export function consolidate(cursor: u32, index: u32, leaf: u32): void {
+  const child = childOf(frameBlock(pathWrite(cursor, 1)), index);
+  const link = child.link;
+  pageWrite(leaf);
+  child.link = load<u64>(leaf);
+  deltasDelete(cursorTree(cursor), link, 0);
 }
 
 /** The frame of the page on the path at a level, ready to be changed. */

@@ -31,6 +31,7 @@ import {
   FRAME_BYTES,
   FRAME_CRC,
   FRAME_DELETED,
+  FRAME_DELTA,
   FRAME_LENGTH,
   FRAME_LOGGED,
   FRAME_NEW,
@@ -38,6 +39,7 @@ import {
   FRAME_PERIOD,
   FRAME_REFERENCED,
   FRAME_SWAPPED,
+  FRAME_VALUE,
   frameBlock,
   frameClear,
   frameDropBlock,
@@ -52,7 +54,7 @@ import {
 } from "./frame";
 import { frozenKeep, frozenSource } from "./frozen";
 import { hostFetchPage, hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "./host";
-import { HEAD_NEXT_PAGE, HEAD_READER, pagedId } from "./layout";
+import { chainStart, HEAD_NEXT_PAGE, HEAD_READER, pagedId } from "./layout";
 import { swapOut, swapRead } from "./swap";
 import { pagesInTier } from "./tier_swap";
 
@@ -185,7 +187,7 @@ export function pageResize(frame: u32, length: u32): u32 {
   return frameBlock(frame);
 }
 
-/** The frame of a new page with a number that the value has not used. Its bytes are undefined. */
+/** The frame of a new page with a number that neither the pool nor the store has. Its bytes are undefined. */
 export function pageNewAt(value: u32, number: u64, length: u32): u32 {
   pagesMakeRoom();
   const frame = frameNew(value, number);
@@ -239,9 +241,19 @@ function imageFree(image: u32): void {
   free(image);
 }
 
+/** Frees a frame, and with a new delta also the leaf that it has been applied to. */
+function forget(frame: u32): void {
+  if (frameHas(frame, FRAME_DELTA) && frameHas(frame, FRAME_NEW)) {
+    const leaf = frameFind(load<u32>(frame, FRAME_VALUE), chainStart(load<u64>(frame)));
+    if (leaf != 0 && frameIsDirty(leaf)) unreachable();
+    if (leaf != 0) frameFree(leaf);
+  }
+  frameFree(frame);
+}
+
 /** Rolls a page back to its image. */
 export function pageUndo(frame: u32, image: u32): void {
-  if (image == 0) return frameFree(frame);
+  if (image == 0) return forget(frame);
   frameClear(frame);
   moveState(image, frame);
   free(image);

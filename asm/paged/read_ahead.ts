@@ -3,15 +3,16 @@
  * leaves that the walk will need next, so that the device reads them together. As in Linux's
  * read-ahead of files, the window grows with the distance that the walk has come.
  */
+import { linkedPage } from "./chain";
 import { cursorLeavesCrossed, cursorMovesBack, cursorTree, movingCursor, pathIndex, pathPage } from "./cursor";
 import { FRAME_VALUE, frameBlock, frameFind, frameLength } from "./frame";
-import { HEAD_READER, treeKeyBytes, treeValue } from "./layout";
+import { CHAIN_PAGES, HEAD_READER, treeKeyBytes, treeValue } from "./layout";
 import { childPage, pageCount, pageIsSound, pageLevel } from "./page";
 import { arriving } from "./pool";
 
 const WINDOW_MAX: u32 = 64;
 
-const numbers: u32 = <u32>memory.data(WINDOW_MAX * 8, 8);
+const numbers: u32 = <u32>memory.data((WINDOW_MAX + <u32>CHAIN_PAGES) * 8, 8);
 
 /** The inner page through which the moving cursor is entering the page that is being fetched; else 0. */
 function parentOfArriving(value: u32): u32 {
@@ -22,7 +23,10 @@ function parentOfArriving(value: u32): u32 {
   // The cursor may be one that an earlier command has left.
   if (page == 0 || !pageIsSound(page, frameLength(frame), treeKeyBytes(cursorTree(cursor)))) return 0;
   const index = pathIndex(cursor, 1);
-  return pageLevel(page) == 1 && index < pageCount(page) && childPage(page, index) == load<u64>(arriving) ? page : 0;
+  if (pageLevel(page) != 1 || index >= pageCount(page)) return 0;
+  const link = childPage(page, index);
+  const number = load<u64>(arriving);
+  return linkedPage(cursorTree(cursor), link, 0) <= number && number <= link ? page : 0;
 }
 
 /** During `hostFetchPage`: lists the pages to read ahead for `pageAheadAt`, and returns their count. */
@@ -36,8 +40,11 @@ export function pagesAhead(): u32 {
   const step: u32 = cursorMovesBack(movingCursor) ? <u32>-1 : 1;
   let count: u32 = 0;
   for (let index = pathIndex(movingCursor, 1) + step; left != 0 && index < pageCount(parent); index += step, left--) {
-    const number = childPage(parent, index);
-    if (frameFind(value, number) == 0) store<u64>(numbers + (count++ << 3), number);
+    const link = childPage(parent, index);
+    const leaf = linkedPage(cursorTree(movingCursor), link, 0);
+    if (frameFind(value, leaf) != 0) continue;
+    for (let number = leaf; number <= link; number++) store<u64>(numbers + (count++ << 3), number);
+    if (count >= WINDOW_MAX) break;
   }
   return count;
 }

@@ -3,6 +3,7 @@
  * with a neighbor if they fit into one. Afterwards the cursor must seek again.
  */
 import { put64, undoReserve } from "../keyspace/undo";
+import { deltasDelete, linkedPage } from "./chain";
 import {
   ANY_COUNT,
   cursorLeaf,
@@ -37,7 +38,7 @@ import {
   SLOT_BYTES,
   spanBytes,
 } from "./page";
-import { changeBegin, pathAddCount, pathWrite, treeAddBytes, treeSetRoot } from "./path";
+import { changeBegin, consolidate, pathAddCount, pathWrite, treeAddBytes, treeSetRoot } from "./path";
 import { pageDelete, pageResize, pageWrite } from "./pool";
 
 /** Moves the records of the child at an index of the path's page at `level` + 1 to the child before it. */
@@ -70,19 +71,22 @@ function tryMerge(cursor: u32, level: u32, neighbor: u32): bool {
   const own = pathFrame(cursor, level);
   const limit = treePageBytes(tree, level);
   if (other == 0 || frameLength(own) + frameLength(other) > limit - (limit >> 3)) return false;
+  if (childPage(parent, neighbor) != load<u64>(other)) consolidate(cursor, neighbor, other);
   const index = pathIndex(cursor, level + 1);
   if (neighbor < index) merge(cursor, level, index, other, own);
   else merge(cursor, level, neighbor, own, other);
   return true;
 }
 
-/** Makes the only child of the root the root, as long as it can be read. */
+/** Makes the only child of the root the root, as long as it can be read and has no deltas. */
 function collapseRoot(tree: u32): void {
   for (let level = treeHeight(tree) - 1; level != 0; level--) {
     const root = treeRoot(tree);
     const frame = treePage(tree, root, level, ANY_COUNT, true);
     if (frame == 0 || pageCount(frameBlock(frame)) != 1) return;
-    treeSetRoot(tree, childPage(frameBlock(frame), 0), level);
+    const link = childPage(frameBlock(frame), 0);
+    if (linkedPage(tree, link, level - 1) != link) return;
+    treeSetRoot(tree, link, level);
     pageDelete(treeValue(tree), root);
   }
 }
@@ -130,12 +134,12 @@ export function treeRemove(cursor: u32): void {
 }
 
 /** Deletes a page and all below it. Leaves are not read. */
-function deleteSubtree(tree: u32, number: u64, level: u32): void {
+function deleteSubtree(tree: u32, link: u64, level: u32): void {
   if (level != 0) {
-    const page = frameBlock(treePage(tree, number, level, ANY_COUNT, false));
+    const page = frameBlock(treePage(tree, link, level, ANY_COUNT, false));
     for (let i: u32 = 0; i < pageCount(page); i++) deleteSubtree(tree, childPage(page, i), level - 1);
   }
-  pageDelete(treeValue(tree), number);
+  pageDelete(treeValue(tree), deltasDelete(tree, link, level));
 }
 
 /** The records below the path's page at a level. */

@@ -12,6 +12,7 @@ import { putRaw } from "../rdb/out";
 import { problem, PROBLEM_LENGTH, PROBLEM_MEMORY, problemNote } from "../rdb/problem";
 import { operationsOf } from "../types/table";
 import { atOnce } from "./absorption";
+import { linkedPage } from "./chain";
 import { changedBytes, deletedCount, frameIsDirty, frameIsLeaving } from "./checkpoint";
 import { ANY_COUNT, treePage } from "./cursor";
 import { operationBegin } from "./evict";
@@ -33,6 +34,7 @@ import {
   recordBytes,
   RECORDS_MAX,
   STORED_BYTES,
+  TREE_CHAINED,
   TREE_FLAGS,
   TREE_INNER_SHIFT,
   TREE_LEAF_SHIFT,
@@ -46,7 +48,7 @@ import {
   treesOf,
 } from "./layout";
 import { isPageable, pagedOperations } from "./operations";
-import { childPage, pageCount } from "./page";
+import { childOf, childPage, pageCount } from "./page";
 import { pageNewAt } from "./pool";
 import { pagesInTier } from "./tier_swap";
 
@@ -168,6 +170,7 @@ export function pagedNew(tag: u32): u32 {
 /** Gives an empty tree its TREE_* flags, and the log2 of the bytes of its leaves and inner pages. */
 export function treeInit(tree: u32, flags: u32, leafShift: u32, innerShift: u32): void {
   if (pagesInTier) {
+    flags &= ~TREE_CHAINED;
     leafShift = TIER_LEAF_SHIFT;
     innerShift = max<u32>(innerShift, TIER_INNER_SHIFT);
   }
@@ -199,12 +202,16 @@ export function pagedAbort(): void {
   }
 }
 
-function copySubtree(tree: u32, copy: u32, number: u64, level: u32): void {
+function copySubtree(tree: u32, copy: u32, link: u64, level: u32): void {
   operationBegin();
-  const frame = treePage(tree, number, level, ANY_COUNT, false);
+  const frame = treePage(tree, link, level, ANY_COUNT, false);
+  const number = linkedPage(tree, link, level);
   const length = frameLength(frame);
-  memory.copy(frameBlock(pageNewAt(copy, number, length)), frameBlock(frame), length);
-  const children: u32 = level == 0 ? 0 : pageCount(frameBlock(frame));
+  const block = frameBlock(pageNewAt(copy, number, length));
+  memory.copy(block, frameBlock(frame), length);
+  const children: u32 = level == 0 ? 0 : pageCount(block);
+  // Leaves are copied with their deltas applied.
+  for (let i: u32 = 0; i < children; i++) childOf(block, i).link = linkedPage(tree, childPage(block, i), level - 1);
   for (let i: u32 = 0; i < children; i++) {
     // The page may have been evicted during the last child.
     const page = frameBlock(treePage(tree, number, level, ANY_COUNT, false));

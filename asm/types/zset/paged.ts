@@ -6,10 +6,12 @@
  *   BY_SCORE    u64 `scoreKey`, ranked  member   nothing, or one byte if the score is -0
  *   BY_MEMBER   u32 `nameHash`          member   f64 score
  *
+ * BY_MEMBER tells what BY_SCORE has, so a change seldom reads a leaf of that (paged/blind.ts).
  * A change of one element seeks all of its places first, so it is complete or throws
  * before it has begun. A change of several needs the undo log.
  */
 import { bytesCompare } from "../../base/bytes";
+import { blindInsert, blindProbe, blindRemove, blindSeek, TO_INSERT, TO_REMOVE, TO_REMOVE_AGAIN } from "../../paged/blind";
 import {
   CURSOR_BYTES,
   cursorName,
@@ -27,7 +29,7 @@ import {
 } from "../../paged/cursor";
 import { hostPageFailed, PAGE_CORRUPT } from "../../paged/host";
 import { treeInsert, treeUpdate } from "../../paged/insert";
-import { pagedTree, TREE_COUNTED, TREE_KEY_32, TREE_KEY_64, treeLength } from "../../paged/layout";
+import { pagedTree, TREE_CHAINED, TREE_COUNTED, TREE_KEY_32, TREE_KEY_64, treeLength } from "../../paged/layout";
 import { treeRemove, treeRemoveRange } from "../../paged/remove";
 import { nameHash, pagedNew, treeInit } from "../../paged/value";
 import { TYPE_ZSET } from "./tag";
@@ -36,11 +38,14 @@ import { TYPE_ZSET } from "./tag";
 export const BY_SCORE: u32 = 0;
 export const BY_MEMBER: u32 = 1;
 
-/** Each change rewrites the counts in inner pages, so those are the smaller ones (decision 0061). */
-const LEAF_SHIFT: u32 = 11;
+/** Leaves by score are large, so that the inner pages, which each change rewrites, are few (decision 0061). */
+const SCORE_LEAF_SHIFT: u32 = 13;
+const MEMBER_LEAF_SHIFT: u32 = 11;
 const INNER_SHIFT: u32 = 10;
 const SCORE_BYTES: u32 = 8;
 const SIGN: u64 = <u64>1 << 63;
+/** The value in BY_SCORE for the score -0. */
+const MINUS_ZERO: u32 = <u32>memory.data<u8>([1]);
 /** A range with more than one in so many elements is removed in one pass over the members. */
 const SWEEP_SHARE: u32 = 8;
 
@@ -55,8 +60,8 @@ let foundHash: u64 = 0;
 /** An empty set (`pagedNew`). */
 export function pagedCreate(): u32 {
   const paged = pagedNew(TYPE_ZSET);
-  treeInit(pagedTree(paged, BY_SCORE), TREE_KEY_64 | TREE_COUNTED, LEAF_SHIFT, INNER_SHIFT);
-  treeInit(pagedTree(paged, BY_MEMBER), TREE_KEY_32, LEAF_SHIFT, INNER_SHIFT);
+  treeInit(pagedTree(paged, BY_SCORE), TREE_KEY_64 | TREE_COUNTED | TREE_CHAINED, SCORE_LEAF_SHIFT, INNER_SHIFT);
+  treeInit(pagedTree(paged, BY_MEMBER), TREE_KEY_32, MEMBER_LEAF_SHIFT, INNER_SHIFT);
   return paged;
 }
 
@@ -96,8 +101,7 @@ export function numberOf(index: u32, ptr: u32, length: u32, score: f64): u64 {
 
 function insertByScore(ptr: u32, length: u32, score: f64): void {
   const isMinusZero = reinterpret<u64>(score) == SIGN;
-  const value = treeInsert(byScore, scoreKey(score), ptr, length, <u32>isMinusZero);
-  if (isMinusZero) store<u8>(value, 1);
+  blindInsert(byScore, scoreKey(score), ptr, length, MINUS_ZERO, <u32>isMinusZero);
 }
 
 function insertByMember(ptr: u32, length: u32, score: f64): void {
@@ -111,6 +115,10 @@ function seekScore(paged: u32, ptr: u32, length: u32, score: f64): bool {
 /** Reports corruption unless the two trees agree. */
 function requireAgreement(agrees: bool): void {
   if (!agrees) hostPageFailed(PAGE_CORRUPT);
+}
+
+function seekToChange(paged: u32, ptr: u32, length: u32, score: f64, purpose: u32): void {
+  requireAgreement(blindSeek(byScore, pagedTree(paged, BY_SCORE), scoreKey(score), ptr, length, purpose));
 }
 
 // --------------------------------------------------------------------- reading
@@ -129,9 +137,9 @@ export function pagedFoundScore(): f64 {
 export function pagedProbe(paged: u32, ptr: u32, length: u32, score: f64): void {
   const scores = pagedTree(paged, BY_SCORE);
   if (treeProbe(pagedTree(paged, BY_MEMBER), nameHash(ptr, length), ptr, length) && pagedFind(paged, ptr, length)) {
-    treeProbe(scores, scoreKey(pagedFoundScore()), ptr, length);
+    blindProbe(scores, scoreKey(pagedFoundScore()), ptr, length, TO_REMOVE);
   }
-  if (score == score) treeProbe(scores, scoreKey(score), ptr, length);
+  if (score == score) blindProbe(scores, scoreKey(score), ptr, length, TO_INSERT);
 }
 
 /** The rank of an element of the set. */
@@ -183,7 +191,7 @@ export function pagedBeforeMember(paged: u32, ptr: u32, length: u32, included: b
 
 /** Adds the member that `pagedFind` has not found. */
 export function pagedAdd(paged: u32, ptr: u32, length: u32, score: f64): void {
-  requireAgreement(!seekScore(paged, ptr, length, score));
+  seekToChange(paged, ptr, length, score, TO_INSERT);
   insertByScore(ptr, length, score);
   insertByMember(ptr, length, score);
 }
@@ -204,18 +212,20 @@ export function pagedSetFoundScore(score: f64): void {
 /** Gives the member that `pagedFind` has found another score. */
 export function pagedSetScore(paged: u32, ptr: u32, length: u32, score: f64): void {
   const old = pagedFoundScore();
-  requireAgreement(seekScore(paged, ptr, length, old) && !seekScore(paged, ptr, length, score));
+  seekToChange(paged, ptr, length, old, TO_REMOVE);
+  seekToChange(paged, ptr, length, score, TO_INSERT);
   // The insertion comes first, since a removal can lead a key to a leaf that has not been read.
   insertByScore(ptr, length, score);
-  seekScore(paged, ptr, length, old);
-  treeRemove(byScore);
+  seekToChange(paged, ptr, length, old, TO_REMOVE_AGAIN);
+  blindRemove(byScore, scoreKey(old), ptr, length);
   pagedSetFoundScore(score);
 }
 
 /** Removes the member that `pagedFind` has found. */
 export function pagedRemove(paged: u32, ptr: u32, length: u32): void {
-  requireAgreement(seekScore(paged, ptr, length, pagedFoundScore()));
-  treeRemove(byScore);
+  const score = pagedFoundScore();
+  seekToChange(paged, ptr, length, score, TO_REMOVE);
+  blindRemove(byScore, scoreKey(score), ptr, length);
   treeRemove(byMember);
 }
 

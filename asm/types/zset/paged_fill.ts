@@ -13,7 +13,7 @@ import {
 } from "../../paged/cursor";
 import { addInHashOrder } from "../../paged/hash_order";
 import { treeInsert } from "../../paged/insert";
-import { pagedTree, TREE_KEY_64, TREE_SIZE, treeLength } from "../../paged/layout";
+import { pagedTree, TREE_KEY_64, TREE_SIZE, treeLength, treePageBytes } from "../../paged/layout";
 import { pagesInTier } from "../../paged/tier_swap";
 import { nameHash, pagedFreeSome, pagedNew, pagingIsEager, treeInit } from "../../paged/value";
 import { elementScore, leafAfter, leafElement, nodeCount, treeFirst } from "../../structures/btree";
@@ -27,6 +27,7 @@ const DIRECT_BYTES_MAX: f64 = 4 * 1024 * 1024;
 /**
  * The leaves of a sample become the buckets. Its bytes are this times the square root of
  * the tree's, so that the last pages of all buckets take about as much memory as one bucket.
+ * Leaves that are larger than those pages need a sample that is larger in proportion.
  */
 const SAMPLE_FACTOR: f64 = 12;
 const BUCKET_PAGE_SHIFT: u32 = 11;
@@ -113,7 +114,8 @@ function distribute(paged: u32, index: u32): bool {
 export function pagedDerive(paged: u32, index: u32): bool {
   const from = pagedTree(paged, index ^ 1);
   const isSorted = bytesOf(from) > DIRECT_BYTES_MAX || pagingIsEager();
-  const directBytes = isSorted ? SAMPLE_FACTOR * sqrt<f64>(bytesOf(from)) : Infinity;
+  const scale = <f64>max<u32>(treePageBytes(pagedTree(paged, index), 0) >> BUCKET_PAGE_SHIFT, 1);
+  const directBytes = isSorted ? SAMPLE_FACTOR * scale * sqrt<f64>(bytesOf(from)) : Infinity;
   for (let more = treeEdge(source, from, false); more; more = cursorNext(source)) {
     if (bytesOf(pagedTree(paged, index)) > directBytes) return distribute(paged, index);
     const score = scoreUnder(source, index ^ 1);

@@ -23,12 +23,8 @@ import { CURRENT, CURRENT_NEW, manifestName, parseName } from "./names.ts";
 
 export type Checksum = (bytes: Uint8Array) => number;
 
-/**
- * Earlier versions are read too. The stores of version 3 have no paged documents, vector sets,
- * filters, sketches or suggestions. Those of version 2 have no paged values and no
- * summaries in indexes, and those of version 1 no SSTables of format 2.
- */
-const FORMAT_VERSION = 4;
+/** Earlier versions are read too (docs/internals/formats/lsm.md#earlier-versions). */
+const FORMAT_VERSION = 5;
 /** "AiKvLSMM" */
 const MAGIC = 0x4d4d534c764b6941n;
 const HEADER_BYTES = 16;
