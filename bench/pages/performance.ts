@@ -55,7 +55,7 @@ const BLOCKS: readonly Block[] = [
       ...["get", "hget", "hset", "zrangebyscore", "zadd"].flatMap((
         name,
       ) => [name, `${name}-warm`]),
-      "zrank",
+      ...["zrank", "zrangebyscore-aged", "zadd-aged"],
     ],
     figures: ["perSecond"],
     needs: ["kvrocks"],
@@ -69,8 +69,8 @@ const BLOCKS: readonly Block[] = [
   { suite: "json-paths", labels: /nested number|nested string|whole/ },
   {
     suite: "search-servers",
-    workloads: ["fashion-mnist", "gcide"],
-    labels: /ef 20$|1% filter|top 10$/,
+    workloads: ["fashion-mnist", "gcide", "updates"],
+    labels: /: ef [12]0$|top 10$|^updates/,
     figures: ["cpuUs", "recall"],
     needs: ["python", "postgres"],
   },

@@ -232,9 +232,6 @@ export class SimulatedServer implements Clock {
       TYPE_TABLE,
       this.#subsystems(actor),
     );
-    // All servers of this process share the compiled JSON paths. Reading the clock
-    // only on a miss would make a world depend on the worlds before it.
-    server.json.work.timed = (action) => action();
     watchAdmission(server);
     this.#world.onCreated(server);
     const problems = server.access.loadAtStart(this.#users);
