@@ -4,7 +4,14 @@ import { SeededRandom } from "../_support/random.ts";
 import baseline from "../conformance/baseline.json" with { type: "json" };
 import type { Baseline } from "../conformance/_report.ts";
 import type { RunOptions } from "./options.ts";
-import { canShare, testFiles, type Tier, tierOf, TIERS } from "./tiers.ts";
+import {
+  canShare,
+  matches,
+  testFiles,
+  type Tier,
+  tierOf,
+  TIERS,
+} from "./tiers.ts";
 
 export interface Job {
   readonly name: string;
@@ -23,7 +30,9 @@ const SOAK_UNIT_FLAGS = ["--soak", "--unit-timeout", "1800"];
 const UNIT_FILES_MAX = 40;
 const OTHER_FILES_MAX = 10;
 /** The cores are busy already, so parallel collection of garbage only adds work. */
-const SHARED_V8_FLAGS = "--single-threaded-gc,--min-semi-space-size=32";
+const V8_FLAGS = "--v8-flags=--single-threaded-gc,--min-semi-space-size=32";
+/** Files that run alone, and mostly simulate servers in their own process. */
+const SIMULATING = ["compatibility/", "metamorphic/", "operator/"];
 
 /** The job for test files; `flags` go to `deno test`. */
 function filesJob(paths: readonly string[], flags: readonly string[]): Job {
@@ -31,9 +40,10 @@ function filesJob(paths: readonly string[], flags: readonly string[]): Job {
   const args = ["test", "-A", "--no-check", "--permit-no-files"];
   const [first, ...others] = paths;
   if (others.length === 0) {
+    if (matches(SIMULATING, first)) args.push(V8_FLAGS);
     return { name: first, paths, args: [...args, ...flags, first] };
   }
-  args.push(`--v8-flags=${SHARED_V8_FLAGS}`, ...flags);
+  args.push(V8_FLAGS, ...flags);
   args.push("tests/runner/shared_process.ts", "--", ...paths);
   return { name: `${first} and ${others.length} more`, paths, args };
 }
