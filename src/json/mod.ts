@@ -54,6 +54,7 @@ export {
 export { isSame } from "./same.ts";
 export { COMPACT, type JsonFormat, type JsonWriter } from "./serialize.ts";
 export { valueBytes } from "./size.ts";
+export { CLOSE_BRACKET, OPEN_BRACKET } from "./syntax.ts";
 export {
   cloneValue,
   isContainer,

@@ -23,7 +23,8 @@ Deno.test("a server loads only the chunks that it uses, from their code caches",
   ) await client.call(...line.split(" "));
   await client.call("EVAL", "return 1", 0);
   await client.call("JSON.SET", "a", "$", "[]");
-  assert.deepEqual(await client.call("EXEC"), [1, "OK"]);
+  await client.call("JSON.GET", "a", "$[*]");
+  assert.deepEqual(await client.call("EXEC"), [1, "OK", "[]"]);
   await server.waitForLog(/<json_path/);
   assert.deepEqual(server.logs.match(/^<.*>$/gm), [
     "<server>",

@@ -1,6 +1,7 @@
 /** Values as replies. */
 
 import {
+  CLOSE_BRACKET,
   COMPACT,
   type JsonFormat,
   type JsonNumber,
@@ -8,12 +9,12 @@ import {
   type JsonPath,
   JsonTooLarge,
   type JsonValue,
+  OPEN_BRACKET,
   TEXT_LENGTH_A_STEP,
   toDouble,
   toInt64,
   typeOf,
 } from "../../../json/mod.ts";
-import { CLOSE_BRACKET, OPEN_BRACKET } from "../../../json/syntax.ts";
 import { fromText } from "../../../base/byte_string.ts";
 import { JSON_REPLY_BYTES_MAX as REPLY_BYTES_MAX } from "../../../base/limits.ts";
 import type { Call } from "../../../framework/call.ts";
