@@ -1,7 +1,7 @@
 /**
  * Eviction after a failed allocation. A heap can run out below `maxmemory`: that may
  * be larger than the heap, and free slots fit one size only. The command is then run
- * again after keys have been evicted, twice as many bytes after each further failure.
+ * again after keys have been evicted, more of them after each further failure.
  * Eviction frees slots all over the heap and hardly a whole slab, so from the second
  * failure on a pass of defragmentation follows it, whatever `activedefrag` says.
  */
@@ -16,6 +16,8 @@ import type { Services } from "../../framework/services.ts";
 
 /** The first attempt evicts at least this share of the heap: 1 MiB of 4 GiB. */
 const STEP_SHARE_MIN = 1 / 4096;
+/** Faster growth evicts more than is needed; slower growth takes more passes of defragmentation. */
+const STEP_GROWTH = 1.5;
 /** A command that has failed removes expired keys of at most this share of the heap. */
 const EXPIRED_SHARE_MAX = 1 / 256;
 /** Pause between two looks at a checkpoint that has to finish first. */
@@ -122,7 +124,7 @@ export class HeapPressure {
     return Math.max(
       failedBytes,
       capacity.heapBytesMax * STEP_SHARE_MIN,
-      2 * (last?.stepBytes ?? 0),
+      STEP_GROWTH * (last?.stepBytes ?? 0),
     );
   }
 
