@@ -261,9 +261,9 @@ export class KeyBrowser {
   }
 
   /** Looks up all columns of the keys that are in sight, and again a TTL that has run out. */
-  async measureRows(rows: readonly Row[]): Promise<void> {
+  async measureRows(from: number, count: number): Promise<void> {
     const table = this.#table;
-    const keys = rows.flatMap((row) =>
+    const keys = this.rows(from, count).flatMap((row) =>
       !row.isFolder
         ? [row.number]
         : Number.isNaN(this.summary(row).size)

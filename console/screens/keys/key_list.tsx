@@ -47,7 +47,7 @@ export function KeyList({ browser, selection, isReadOnly, onOpen }: {
   const { height, visible, firstMax, scrollMax, from, setFirst, follow } =
     useWindow(scroller, rowCount);
   const rows = browser.rows(from, visible + 1);
-  useMeasuring(browser, rows);
+  useMeasuring(browser, from, rows.length);
   useCountdown();
 
   const select = (row: Row) => {
@@ -163,10 +163,10 @@ function usePicking(browser: KeyBrowser): Picking {
   };
 }
 
-/** Looks up the rows in sight, as often as they are drawn. */
-function useMeasuring(browser: KeyBrowser, rows: readonly Row[]): void {
+/** Looks up the rows in sight after each drawing. A new search may replace them meanwhile. */
+function useMeasuring(browser: KeyBrowser, from: number, count: number): void {
   useEffect(() => {
-    const timer = setTimeout(() => browser.measureRows(rows), REST_MS);
+    const timer = setTimeout(() => browser.measureRows(from, count), REST_MS);
     return () => clearTimeout(timer);
   });
 }

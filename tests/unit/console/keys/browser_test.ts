@@ -104,3 +104,19 @@ Deno.test("picked keys are those that still exist, and none after another search
   await browser.search({});
   assert.deepEqual(browser.picked, []);
 });
+
+Deno.test("rows that a new search has replaced are not looked up", async () => {
+  const session = sessionWith(8);
+  const browser = new KeyBrowser(session, { sampleKeys: 0 });
+  browser.show("keys", { by: "name", isDescending: false });
+  await browser.search({});
+  await browser.measureRows(2, 3);
+  const lookups = () =>
+    session.calls.filter((call) => call.startsWith("TYPE ")).length;
+  assert.equal(lookups(), 3);
+  session.keys.clear();
+  await browser.search({});
+  await browser.measureRows(0, 8);
+  assert.equal(lookups(), 3);
+  assert.equal(browser.table.count, 0);
+});
