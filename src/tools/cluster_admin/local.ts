@@ -2,6 +2,7 @@
 
 import { busPortOf } from "../../base/address.ts";
 import { toText } from "../../base/byte_string.ts";
+import { NODE_USER } from "../../cluster/bus/node_login.ts";
 import type { Address } from "../common/address.ts";
 import type { NodeLine } from "../common/node_lines.ts";
 import {
@@ -32,7 +33,9 @@ export class LocalCluster {
 
   /** The credentials with which the nodes authenticate to each other. */
   get login(): Login {
-    const login = this.folder.loginOf(this.#nodes[0]);
+    // A node that has lost its files may have an outdated password.
+    const logins = this.#nodes.map((node) => this.folder.loginOf(node));
+    const login = logins.find(({ user }) => user === NODE_USER) ?? logins[0];
     const [user, password] = [login.user, login.password]
       .map((bytes) => toText(bytes ?? ""));
     return { isTls: false, user, password };
@@ -64,6 +67,15 @@ export class LocalCluster {
     throw new FolderError(
       `The cluster in ${this.folder.path} has not finished adding nodes; cluster.log there shows its progress.`,
     );
+  }
+
+  /** Lets the supervisor start those of these nodes that have lost their directory. */
+  restore(addresses: readonly Address[]): void {
+    for (const node of this.#nodes) {
+      if (addresses.some(({ name }) => name === node.name)) {
+        this.folder.restore(node);
+      }
+    }
   }
 
   /** Has the supervisor stop a node, and never start it again. */

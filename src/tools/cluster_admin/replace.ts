@@ -26,6 +26,7 @@ export async function replace(
 ): Promise<void> {
   const acceptsDataLoss = options.isYes("accept-data-loss");
   const [addresses] = options.addressLists("new", parts.local?.addresses);
+  parts.local?.restore(addresses);
   const fresh = await reach(parts, addresses);
   const census = await settledCensus(parts);
   const isNew = ({ id }: NodeLine) => fresh.some(({ self }) => self.id === id);

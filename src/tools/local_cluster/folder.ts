@@ -71,6 +71,8 @@ export const DIRECT_PORT_OFFSET = 5000;
 /** The shared port of a new folder is so far above the first node's, clear of the bus ports. */
 const SHARED_PORT_OFFSET = 15_000;
 const PORT_MAX = 65535;
+/** Options whose files two nodes cannot share. */
+const OWN_FILES = ["pidfile", "unixsocket"] as const;
 const FIRST_CONFIGURATION =
   `# Settings of one node of a cluster. "aikv-cluster start --OPTION VALUE" changes an
 # option for all nodes, and an edit or CONFIG REWRITE for this one.
@@ -124,13 +126,11 @@ export class ClusterFolder {
   get nodes(): readonly LocalNode[] {
     return indexesOf(this.facts).map((index) => {
       const directory = this.#directoryOf(index);
-      const configurationPath = `${directory}/redis.conf`;
-      const text = decodeTextFile(this.#files.readFile(configurationPath));
       return {
         name: `node${index + 1}`,
         directory,
-        configurationPath,
-        settings: readConfiguration(this.#files, text),
+        configurationPath: this.#configurationPathOf(index),
+        settings: readConfiguration(this.#files, this.#configurationOf(index)),
       };
     });
   }
@@ -141,6 +141,36 @@ export class ClusterFolder {
 
   #directoryOf(index: number): string {
     return `${this.path}/node${index + 1}`;
+  }
+
+  #configurationPathOf(index: number): string {
+    return `${this.#directoryOf(index)}/redis.conf`;
+  }
+
+  #hasConfiguration(index: number): boolean {
+    return this.#files.stat(this.#configurationPathOf(index)) !== null;
+  }
+
+  /** A node that is new, or has lost its file, gets the settings of the first that has one. */
+  #configurationOf(index: number): string {
+    const read = (of: number) =>
+      decodeTextFile(this.#files.readFile(this.#configurationPathOf(of)));
+    if (this.#hasConfiguration(index)) return read(index);
+    if (!this.isUsed && index === 0) return FIRST_CONFIGURATION;
+    const model = (this.isUsed ? indexesOf(this.facts) : [0])
+      .find((other) => this.#hasConfiguration(other));
+    if (model === undefined) {
+      throw new FolderError(
+        `No node in ${this.path} has a redis.conf. Put one back, or use a different --dir.`,
+      );
+    }
+    const text = read(model);
+    const directives = directivesIn(text).map((directive): Directive =>
+      OWN_FILES.some((name) => name === directive[0])
+        ? [directive[0], ""]
+        : forNode(directive, index - model)
+    );
+    return withDirectives(text, directives);
   }
 
   // ------------------------------------------------------------- the keeper
@@ -240,10 +270,7 @@ export class ClusterFolder {
     const files = this.#files;
     const directory = this.#directoryOf(index);
     makeDurableDirectory(files, directory, true);
-    const path = `${directory}/redis.conf`;
-    const old = files.stat(path) === null
-      ? this.#newConfiguration(index)
-      : decodeTextFile(files.readFile(path));
+    const old = this.#configurationOf(index);
     const given = withDirectives(old, [
       ...directives.map((directive) => forNode(directive, index)),
       ...passwordDirectives(files, directory, old, directives),
@@ -258,30 +285,22 @@ export class ClusterFolder {
         ...index > 0 ? this.#withoutFilesOfFirst(given) : [],
       ],
     );
-    if (text !== old) this.#write(path, text);
+    if (text === old && this.#hasConfiguration(index)) return;
+    this.#write(this.#configurationPathOf(index), text);
   }
 
-  /** The settings of the first node, for another one. */
-  #newConfiguration(index: number): string {
-    if (index === 0) return FIRST_CONFIGURATION;
-    const path = `${this.#directoryOf(0)}/redis.conf`;
-    const text = decodeTextFile(this.#files.readFile(path));
-    const ports = directivesIn(text)
-      .map((directive) => forNode(directive, index));
-    return withDirectives(text, ports);
+  /** Makes the directory and the configuration of a node again if it has lost them. */
+  restore(node: LocalNode): void {
+    const index = numberOf(node) - 1;
+    if (!this.#hasConfiguration(index)) this.#configureNode(index, []);
   }
 
   /** Another node that had the same socket would take it from the first one. */
   #withoutFilesOfFirst(text: string): Directive[] {
-    const path = `${this.#directoryOf(0)}/redis.conf`;
-    const first = readConfiguration(
-      this.#files,
-      decodeTextFile(this.#files.readFile(path)),
-    );
+    const first = readConfiguration(this.#files, this.#configurationOf(0));
     const own = readConfiguration(this.#files, text);
-    const isShared = (name: "pidfile" | "unixsocket") =>
-      own[name] !== null && own[name] === first[name];
-    return (["pidfile", "unixsocket"] as const).filter(isShared)
+    return OWN_FILES
+      .filter((name) => own[name] !== null && own[name] === first[name])
       .map((name) => [name, ""]);
   }
 
@@ -305,10 +324,10 @@ export class ClusterFolder {
   }
 
   /** Remembers that a joined node leaves for good. Its directory stays, and its number is not used again. */
-  noteRemoved({ name }: LocalNode): void {
+  noteRemoved(node: LocalNode): void {
     const { facts } = this;
     const { nodes, joined, removed = [] } = facts;
-    const number = Number(name.slice("node".length));
+    const number = numberOf(node);
     if (removed.includes(number)) return;
     this.#keepFacts({
       ...facts,
@@ -338,6 +357,10 @@ function parseObject(text: string): any {
     if (error instanceof SyntaxError) return {};
     throw error;
   }
+}
+
+function numberOf({ name }: LocalNode): number {
+  return Number(name.slice("node".length));
 }
 
 /** The node numbers that are in use, counted from 0. */

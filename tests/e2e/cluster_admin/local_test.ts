@@ -86,6 +86,23 @@ Deno.test("start names a node that has lost its files, and replace takes it back
   });
 });
 
+Deno.test("the first node is replaced after its directory was deleted, with its port and password", async () => {
+  const options = ["--nodes", "2", "--replicas", "1"];
+  await withCluster(options, async (clients, folder) => {
+    await clients.call("SET", "key", "kept");
+    const status = await succeeds(["status", ...folder]);
+    const pid = Number(/^node1 +\d+ +(\d+)/m.exec(status)[1]);
+    Deno.kill(pid, "SIGSTOP");
+    await Deno.remove(`${folder[1]}/node1`, { recursive: true });
+    Deno.kill(pid, "SIGKILL");
+    await succeeds(["replace", ...folder, "--new", "node1"]);
+    using client = await RespClient.connect({ port: clients.port });
+    await assert.rejects(client.call("GET", "key"), /NOAUTH/);
+    await client.call("AUTH", PASSWORD);
+    assert.equal(await client.call("GET", "key"), "kept");
+  });
+});
+
 Deno.test("the shared port reaches every node, and a new password outlasts growth and a restart", async () => {
   await withCluster(["--nodes", "2"], async (clients, folder) => {
     const shared = clients.port + 15_000;
