@@ -479,9 +479,25 @@ export class Access implements AccessControl {
     }
     this.#logWarnings();
     const problem = aclfile === "" ? undefined : this.#load(aclfile);
-    return problem === undefined
-      ? undefined
-      : [`Aborting Redis startup because of ACL errors: ${toText(problem)}`];
+    if (problem !== undefined) {
+      return [
+        `Aborting Redis startup because of ACL errors: ${toText(problem)}`,
+      ];
+    }
+    this.#warnOfOverriddenPassword();
+    return undefined;
+  }
+
+  /** Whoever edits `requirepass` expects the former password to stop working. */
+  #warnOfOverriddenPassword(): void {
+    const { aclfile, requirepass } = this.#services.config.values;
+    const user = this.users.default;
+    if (requirepass === null) return;
+    if (!user.isPasswordFree && user.accepts(requirepass)) return;
+    const source = aclfile === "" ? 'the line "user default"' : "the ACL file";
+    this.#services.log.commands.warning(
+      `requirepass has no effect, because ${source} defines the default user. Set the password there.`,
+    );
   }
 
   loadFile(asking: Client): string | undefined {
