@@ -52,6 +52,9 @@ function check(name: string, value: unknown, [expected, holds]: Rule): void {
   );
 }
 
+const PATH_NAME = /^(?:dir|directory|path|file|filename)$/;
+const PATH_ADVICE = ' Nothing is saved there: use open("./data") to keep data.';
+
 /** Warns of an unknown option, and throws a `TypeError` for a wrong type. The server checks the names in `config`. */
 export function checkOptions(
   options: Options,
@@ -60,8 +63,10 @@ export function checkOptions(
   check("the options", options, RULES.config);
   for (const [name, value] of Object.entries(options)) {
     if (!names.includes(name)) {
-      const advice = didYouMean(name, names, " ") ||
-        ` The options are ${names.join(", ")}; the server's go in config.`;
+      const advice = PATH_NAME.test(name)
+        ? PATH_ADVICE
+        : didYouMean(name, names, " ") ||
+          ` The options are ${names.join(", ")}; the server's go in config.`;
       warn(
         "AIKV_UNKNOWN_OPTION",
         `ignoring the unknown option '${name}'.${advice}`,

@@ -445,10 +445,11 @@ test("an unknown option causes a warning", async () => {
   const note = ({ code, message }) =>
     code === "AIKV_UNKNOWN_OPTION" && warnings.push(message);
   process.on("warning", note);
-  await (await open(temporary(), { cofig: {} })).close();
-  await until(() => warnings.length > 0);
+  await (await open(temporary(), { cofig: {}, dir: "d" })).close();
+  await until(() => warnings.length > 1);
   process.off("warning", note);
   assert.match(warnings[0], /Did you mean 'config'/);
+  assert.match(warnings[1], /'dir'. Nothing is saved there/);
 });
 
 test(

@@ -121,7 +121,7 @@ function explain(
     ...inTheWay.length > 0 ? [`move ${inTheWay.join(" and ")} away`] : [],
     isIgnored ? "and start with appendonly yes" : "and start again",
   ];
-  return `${path} is not loaded, because ${reason}. To load it, ${
+  return `${path} is not loaded, because ${reason}. To load it instead, ${
     steps.join(", ")
   }`;
 }
