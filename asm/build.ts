@@ -239,7 +239,6 @@ async function build(jobs: readonly Job[]): Promise<void> {
     PROGRESS_INTERVAL_MS,
   );
   await Deno.mkdir(OUT_DIR, { recursive: true });
-  await writeConstants();
   const queue = jobs.values();
   const work = async () => {
     for (const job of queue) {
@@ -250,7 +249,8 @@ async function build(jobs: readonly Job[]): Promise<void> {
       report(`wrote ${OUT_DIR}/${binaryOf(job)}`);
     }
   };
-  await Promise.all(Array.from({ length: navigator.hardwareConcurrency }, work));
+  const workers = Array.from({ length: navigator.hardwareConcurrency }, work);
+  await Promise.all([...workers, writeConstants()]);
   clearInterval(timer);
 }
 
