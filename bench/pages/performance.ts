@@ -17,7 +17,10 @@ const BLOCKS: readonly Block[] = [
     },
   },
   { suite: "settings", workloads: ["all"], figures: ["perSecond"] },
-  { suite: "commands", text: groupTableOf },
+  {
+    suite: "commands",
+    text: (rows, machine) => groupTableOf(rows, machine, 5),
+  },
   {
     suite: "rates",
     workloads: [
@@ -57,6 +60,7 @@ const BLOCKS: readonly Block[] = [
       ) => [name, `${name}-warm`]),
       ...["zrank", "zrangebyscore-aged", "zadd-aged"],
     ],
+    labels: /^zadd|(?<!partly warm)$/,
     figures: ["perSecond"],
     needs: ["kvrocks"],
   },
@@ -88,7 +92,7 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "search-text",
     workloads: ["gcide"],
-    labels: /, (top 10|count)$/,
+    labels: /top 10$|term, count$/,
     figures: ["cpuUs"],
     needs: ["lucene"],
   },
