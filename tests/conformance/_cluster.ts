@@ -49,11 +49,13 @@ proc cluster_allocate_with_continuous_slots {n} {
 }
 `;
 
-/**
- * This unit gives a replica 5 s to replace a master that sleeps. AiKv waits for a busy leader
- * and then for a silent one, and the suite's node timeout is already spent on the latter.
- */
-const REPLACES_BUSY_MASTER = "cluster/10-manual-failover";
+/** Units that expect the cluster to go on without a node that sleeps. AiKv waits for a busy one. */
+const DROPS_BUSY_NODE: ReadonlySet<string> = new Set([
+  // A replica must miss writes, so that the other one is the better successor.
+  "cluster/05-slave-selection",
+  // A replica has 5 s to take over, which the wait for a silent master uses up.
+  "cluster/10-manual-failover",
+]);
 const NO_WAIT_FOR_BUSY =
   "foreach_redis_id id {catch {R $id config set cluster-busy-timeout 0}}";
 
@@ -73,7 +75,7 @@ proc spawn_instance {type base_port count args} {
     # So many servers may all stand still for longer than AiKv waits by default until it
     # elects another leader. Redis has no such option.
     foreach_redis_id id {catch {R $id config set cluster-failover-timeout ${failoverMs}}}
-    ${unit === REPLACES_BUSY_MASTER ? NO_WAIT_FOR_BUSY : ""}
+    ${DROPS_BUSY_NODE.has(unit) ? NO_WAIT_FOR_BUSY : ""}
 }
 ${MOVES_ALL_SLOTS.has(unit) ? FEW_SLOTS : ""}`;
 }
