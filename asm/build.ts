@@ -25,6 +25,8 @@ interface Module {
   readonly name: string;
   /** The file of its declarations, beside it. */
   readonly declarations: string;
+  /** The core's compilation decides how long a first start takes (decision 0045). */
+  readonly optimization: "-O1" | "-O3";
 }
 
 /** One run of the compiler. */
@@ -34,16 +36,23 @@ interface Job {
 }
 
 const MODULES: readonly Module[] = [
-  { entry: "asm/index.ts", name: "aikv", declarations: "exports.d.ts" },
+  {
+    entry: "asm/index.ts",
+    name: "aikv",
+    declarations: "exports.d.ts",
+    optimization: "-O1",
+  },
   {
     entry: "asm/lsm/index.ts",
     name: "aikv_lsm",
     declarations: "lsm_exports.d.ts",
+    optimization: "-O3",
   },
   {
     entry: "asm/search/index.ts",
     name: "aikv_search",
     declarations: "search_exports.d.ts",
+    optimization: "-O3",
   },
 ];
 
@@ -145,8 +154,7 @@ async function compile(job: Job): Promise<void> {
     `INVARIANTS=${invariants ? 1 : 0}`,
     "--outFile",
     `${OUT_DIR}/${binaryOf(job)}`,
-    // -O1 compiles in a third of the time.
-    ...(invariants ? ["-O1", "--debug"] : ["-O3", "--bindings", "raw"]),
+    ...(invariants ? ["-O1", "--debug"] : [module.optimization, "--bindings", "raw"]),
   ], (name, contents) => Deno.writeFileSync(name, contents));
   if (!invariants) await writeDeclarations(module);
 }
