@@ -55,12 +55,9 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "lsm-device",
     workloads: [
-      ...["get", "hget", "hset", "zrangebyscore", "zadd"].flatMap((
-        name,
-      ) => [name, `${name}-warm`]),
+      ...["get", "hget", "hset", "zrangebyscore", "zadd", "zadd-warm"],
       ...["zrank", "zrangebyscore-aged", "zadd-aged"],
     ],
-    labels: /^zadd|(?<!partly warm)$/,
     figures: ["perSecond"],
     needs: ["kvrocks"],
   },
