@@ -76,9 +76,10 @@ export const PERSISTENCE: Subsystem = {
     !server.lifecycle.signalWords.includes("force") &&
     server.get(Storage).appendOnly.control.delaysExit(),
   cron(server): void {
-    const { appendOnly, ledger, snapshots } = server.get(Storage);
+    const { appendOnly, ledger, repair, snapshots } = server.get(Storage);
     const { debug, state } = server;
     appendOnly.cron();
+    repair.updateMarks();
     if (debug.cronPaused || state.isScriptBusy || state.isLoading) return;
     dropOrphanedRecords(server, ledger);
     snapshots.saving.cron();

@@ -9,6 +9,8 @@
  *   #AT:OFFSET:DB:ID        AiKv's: the data up to here are those of replication
  *                           history ID up to OFFSET, and its stream has selected
  *                           database DB; without an ID, the last one in the file
+ *   #AFTER:FIRST:BYTES      AiKv's: while the log begins with the file numbered FIRST,
+ *                           the files before this one have BYTES in all
  *   #AIKV:VERSION:SEMANTICS AiKv's: the release that wrote what follows
  *   #STATE:BASE64           AiKv's: a piece of the state of key observers, at the
  *                           end of a base
@@ -71,6 +73,25 @@ export function parsePositionLine(
   return id === undefined
     ? undefined
     : { id, offset: Number(offset), db: Number(db) };
+}
+
+/** The files of a log that precede one of them. */
+export interface Predecessors {
+  /** The sequence number of the first, which every rewrite raises. */
+  readonly first: number;
+  readonly bytes: number;
+}
+
+/** The line, with its end. */
+export function predecessorsLine({ first, bytes }: Predecessors): string {
+  return `#AFTER:${first}:${bytes}\r\n`;
+}
+
+/** Reads a line about predecessors; undefined for any other annotation. */
+export function parsePredecessorsLine(line: string): Predecessors | undefined {
+  const match = /^#AFTER:(\d{1,15}):(\d{1,15})\r?\n?$/.exec(line);
+  if (match === null) return undefined;
+  return { first: Number(match[1]), bytes: Number(match[2]) };
 }
 
 const SIGNATURE_PREFIX = "#AIKV:";

@@ -12,6 +12,7 @@ import type { Confirmations, Effects } from "../../effects/mod.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 import type { Watermark } from "../watermark.ts";
 import { SnapshotAborted } from "../snapshots/snapshot.ts";
+import { predecessorsLine } from "./annotation.ts";
 import {
   AofDirectory,
   AofError,
@@ -144,18 +145,35 @@ export class Aof {
   #earlierBytes = 0;
   /** Bytes of all files when they were last rewritten. */
   #baseBytes = 0;
+  /** The annotation about earlier files, which changes only with the manifest. */
+  #described: { manifest: Manifest; line: string } | undefined = undefined;
 
   constructor(parts: AofParts) {
     this.#parts = parts;
     this.directory = new AofDirectory(parts);
     this.writer = new AofWriter({
       ...parts,
+      predecessors: () => this.#predecessors(),
       isBackgroundBusy: () => parts.isSnapshotBusy() || this.isRewriting,
       onMissed: () => {
         this.#isScheduled = true;
         parts.onGap();
       },
     });
+  }
+
+  #predecessors(): string {
+    if (this.#target !== "listed" || this.#rotation?.pending) return "";
+    const { manifest } = this.directory;
+    if (this.#described?.manifest !== manifest) {
+      const files = manifest.files.slice(0, -1);
+      const line = files.length === 0 ? "" : predecessorsLine({
+        first: files[0].sequence,
+        bytes: this.#earlierBytes,
+      });
+      this.#described = { manifest, line };
+    }
+    return this.#described.line;
   }
 
   get isOn(): boolean {

@@ -10,6 +10,7 @@ import type { Files, OpenFile } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import { fileSource, RdbError, RdbLoad } from "../rdb/load.ts";
 import { isRdb, SIGNATURE_BYTES } from "../rdb/signature.ts";
+import { logMarkPath, writeRepairMark } from "../repair_mark.ts";
 import type { Documents } from "../snapshots/snapshot.ts";
 import { lockName } from "./directory.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
@@ -135,11 +136,8 @@ export class AofChecker {
     const { print } = this.#options;
     const manifest = Manifest.parse(this.#files.readFile(path));
     const directory = path.slice(0, path.lastIndexOf("/") + 1);
-    for (const [index, file] of manifest.files.entries()) {
-      // One that was begun, and never written to, changes nothing.
-      const isLast = manifest.files.slice(index + 1).every(({ name }) =>
-        this.#files.stat(directory + name)?.sizeBytes === 0
-      );
+    for (const file of manifest.files) {
+      const isLast = !this.#isFollowed(directory + file.name, path);
       if (!this.#checkFile(directory + file.name, isLast)) return false;
     }
     print("All AOF files and manifest are valid");
@@ -276,9 +274,33 @@ export class AofChecker {
     return this.#cut(file);
   }
 
+  /** Marks the log before a repair, unless that only cuts off its end, position included. */
+  #mark(path: string, isTailOnly: boolean): void {
+    const prefix = PREFIX.exec(path)?.[1] ?? path;
+    if (isTailOnly && !this.#isFollowed(path, `${prefix}.manifest`)) return;
+    const reason = `aikv-check repaired ${path}`;
+    writeRepairMark(this.#files, logMarkPath(prefix), reason);
+  }
+
+  /** Whether a manifest lists a file with data after this one. */
+  #isFollowed(path: string, manifestPath: string): boolean {
+    if (this.#files.stat(manifestPath) === null) return false;
+    const directory = path.slice(0, path.lastIndexOf("/") + 1);
+    const paths = Manifest.parse(this.#files.readFile(manifestPath)).files
+      .map(({ name }) => directory + name);
+    // One that was begun, and never written to, changes nothing.
+    return paths.slice(paths.indexOf(path) + 1)
+      .some((later) => this.#files.stat(later)?.sizeBytes !== 0);
+  }
+
   /** Leaves out what cannot be run, and nothing else. */
   #skip({ path, size, survey }: Damaged): boolean {
     const { damages, holes, unverified, writtenBytes } = survey;
+    const isTailOnly = holes.length === 0 &&
+      damages.every(({ reason, to }) =>
+        reason !== "badChecksum" && to >= writtenBytes
+      );
+    this.#mark(path, isTailOnly);
     const omissions: Omission[] = [
       ...holes.map((hole) => ({ ...hole, isChecksum: false })),
       ...unverified.map((line) => ({ ...line, isChecksum: true })),
@@ -306,6 +328,7 @@ export class AofChecker {
   #cut({ path, size, survey, validBytes, lostCommands }: Damaged): boolean {
     const { print } = this.#options;
     const holes = survey.holes.filter(({ offset }) => offset < validBytes);
+    this.#mark(path, holes.length === 0);
     if (holes.length > 0) {
       leaveOut(this.#files, path, [
         ...holes.map((hole) => ({ ...hole, isChecksum: false })),

@@ -4,6 +4,7 @@ import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import { isRdb, SIGNATURE_BYTES } from "../rdb/signature.ts";
+import { parsePredecessorsLine } from "./annotation.ts";
 import type { AofDirectory, AofLog } from "./directory.ts";
 import { AofError } from "./directory.ts";
 import type { Unchecked } from "./incr_file.ts";
@@ -28,6 +29,8 @@ export interface LoadParts {
   readonly log: AofLog;
   readonly directory: AofDirectory;
   readonly runner: LogRunner;
+  /** No LSM store has the data from before the log. */
+  readonly needsBase?: boolean;
   /** `aof-load-truncated` */
   readonly mayTruncate: boolean;
   /** The position matters more than the complete commands of a torn write, which was never synced. */
@@ -54,8 +57,8 @@ export interface LoadResult {
   readonly truncatedBytes: number;
   /** The problem there; empty if there was none. */
   readonly truncatedWhy: string;
-  /** Zeros between commands, which were passed over. */
-  readonly holeBytes: number;
+  /** Why writes may be missing before the end of the log. */
+  readonly loss: string | undefined;
   /** Of the last file: what no checksum guards yet, if that is known. */
   readonly unchecked: Unchecked | undefined;
   /** Where replication stands; `unchanged`: where it did in the base. */
@@ -89,7 +92,7 @@ class Loader {
   #truncatedBytes = 0;
   #truncatedWhy = "";
   #unchecked: Unchecked | undefined = undefined;
-  #holeBytes = 0;
+  #loss: string | undefined = undefined;
   #position: LogPosition = "unchanged";
 
   constructor(parts: LoadParts) {
@@ -105,7 +108,7 @@ class Loader {
       bytes: this.#doneBytes,
       truncatedBytes: this.#truncatedBytes,
       truncatedWhy: this.#truncatedWhy,
-      holeBytes: this.#holeBytes,
+      loss: this.#loss,
       unchecked: this.#unchecked,
       position: this.#position,
     };
@@ -128,7 +131,7 @@ class Loader {
     const { directory, log, clock } = this.#parts;
     const { files, base } = directory.manifest;
     this.#doneBytes = 0;
-    this.#holeBytes = 0;
+    this.#loss = undefined;
     this.#position = "unchanged";
     for (const [index, file] of files.entries()) {
       // One that was begun, and never written to, changes nothing.
@@ -157,7 +160,10 @@ class Loader {
     const file = this.#open(name);
     file.seek(offset);
     const reader = new LogReader(core, file, runner, offset);
-    reader.onAnnotation = this.#parts.onAnnotation;
+    reader.onAnnotation = (line) => {
+      this.#checkPredecessors(name, line);
+      this.#parts.onAnnotation(line);
+    };
     runner.begin();
     try {
       const end = yield* this.#readAll(name, reader);
@@ -169,9 +175,21 @@ class Loader {
     }
   }
 
+  /** A file that was shortened between two writes, or left out, has no bad checksum. */
+  #checkPredecessors(name: string, line: string): void {
+    const expected = parsePredecessorsLine(line);
+    if (expected === undefined || expected.bytes === this.#doneBytes) return;
+    const { directory: { manifest }, needsBase } = this.#parts;
+    const isRewritten = expected.first !== manifest.files[0].sequence &&
+      !(needsBase && manifest.base === undefined);
+    if (isRewritten) return;
+    this.#loss =
+      `the files before ${name} have ${this.#doneBytes} bytes instead of ${expected.bytes}`;
+  }
+
   #noteHoles(name: string, holes: readonly Stretch[]): void {
     for (const { offset, bytes } of holes) {
-      this.#holeBytes += bytes;
+      this.#loss = `${name} has a gap`;
       this.#parts.log.warning(
         `The AOF file ${name} has a gap of ${bytes} zero bytes at offset ${offset}, left when the disk was full. No data was written there; loading continues after the gap.`,
       );

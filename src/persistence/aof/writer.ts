@@ -61,6 +61,8 @@ export interface WriterParts {
   readonly settings: WriterSettings;
   /** Where replication stands between turns; undefined where that is of no use later. */
   position(): ReplicationPosition | undefined;
+  /** The annotation about the files before the current one; empty if there is none. */
+  predecessors?(): string;
   /** Whether data are being written in the background. */
   isBackgroundBusy(): boolean;
   afterWaitingEvents(callback: () => void): void;
@@ -119,6 +121,8 @@ export class AofWriter implements Sink, Medium {
   #stampedSeconds = 0;
   /** Where replication stood when that was last written to the file. */
   #position: ReplicationPosition | undefined = undefined;
+  /** The annotation about earlier files that was written last. */
+  #predecessors = "";
 
   constructor(parts: WriterParts) {
     this.#parts = parts;
@@ -376,8 +380,14 @@ export class AofWriter implements Sink, Medium {
   #notePosition(): void {
     const position = this.#parts.position();
     if (position === undefined || this.#error !== undefined) return;
+    // The position holds only as long as the earlier files are whole.
+    const predecessors = this.#parts.predecessors?.() ?? "";
+    const isKnown = this.#position !== undefined &&
+      predecessors === this.#predecessors;
     const line = positionLine(position, this.#position?.id ?? "");
-    if (this.#feed.write(line)) this.#position = position;
+    if (!this.#feed.write(isKnown ? line : predecessors + line)) return;
+    this.#position = position;
+    this.#predecessors = predecessors;
   }
 
   /**
@@ -391,6 +401,14 @@ export class AofWriter implements Sink, Medium {
     if (!this.#hasMoved || this.#endHold !== undefined) return;
     this.#notePosition();
     if (this.#feed.length > 0) this.#writeAll(file, false);
+  }
+
+  /** Writes and syncs everything. Returns whether the disk has the present position. */
+  syncPosition(): boolean {
+    this.flush(true);
+    this.notePosition();
+    this.endFile();
+    return this.isSynced && !this.#hasMoved;
   }
 
   /** Whether the file does not say where replication stands. */

@@ -6,6 +6,7 @@
 
 import type { Files } from "../../base/interfaces.ts";
 import type { LsmCore } from "../../core/mod.ts";
+import { storeMarkPath, writeRepairMark } from "../repair_mark.ts";
 import { Chunks } from "./batch.ts";
 import type { State } from "./edit.ts";
 import { LsmUnusable } from "./errors.ts";
@@ -63,6 +64,10 @@ export async function repairStore(
       throw new LsmUnusable(
         "the end of its manifest is corrupt. Start a server once to truncate it; if that fails, restore a backup",
       );
+    }
+    if (corrupt.length > 0) {
+      const reason = `aikv-check repaired ${corrupt.join(", ")}`;
+      writeRepairMark(files, storeMarkPath(directory), reason);
     }
     return await new Repair(files, directory, core, state).run(corrupt);
   } finally {

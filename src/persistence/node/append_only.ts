@@ -73,6 +73,8 @@ export class AppendOnly implements CheckpointLog {
     this.#storage = storage;
     this.#loading = snapshots.loading;
     this.#runner = new Apply(server, LOG);
+    this.#runner.onIgnored = () =>
+      storage.repair.note("a command of the log was skipped");
     this.#hasStore = values.storageEngine === "lsm";
     this.#log = server.log.storage;
     this.#aof = new Aof({
@@ -181,10 +183,9 @@ export class AppendOnly implements CheckpointLog {
     this.#aof.writer.notePosition();
   }
 
-  /** `notePosition`, and returns when the disk has it. */
-  syncPosition(): void {
-    this.notePosition();
-    this.#aof.writer.endFile();
+  /** `notePosition`, and waits for the disk. Returns whether that has the position. */
+  syncPosition(): boolean {
+    return this.#aof.writer.syncPosition();
   }
 
   rewrite(): RewriteStart {
@@ -281,7 +282,7 @@ export class AppendOnly implements CheckpointLog {
         }
       }
       const result = await this.#loadInSlices(this.#aof.directory);
-      this.#aof.open(result.unchecked, result.holeBytes > 0);
+      this.#aof.open(result.unchecked, result.loss !== undefined);
       this.control.noteLoaded();
       this.loadedPosition = result.position === "unchanged"
         ? this.#loading.loadedPosition
@@ -343,10 +344,12 @@ export class AppendOnly implements CheckpointLog {
   /** Begins with the libraries, blessed keys, ledger and search indexes of the last checkpoint, and the log that follows it. */
   #beginBehindStore(): void {
     const { engine, scripting } = this.#storage;
-    const warn = (problem: string) =>
+    const warn = (problem: string): void => {
+      this.#storage.repair.note("functions could not be loaded");
       this.#log.warning(
         `Cannot load functions from the LSM store; continuing without them. Load them again with FUNCTION LOAD: ${problem}`,
       );
+    };
     try {
       for (const code of engine!.keys.libraries()) {
         const problem = scripting.loadSaved(code, true);
@@ -386,6 +389,7 @@ export class AppendOnly implements CheckpointLog {
       catalog.load({ commands: engine!.keys.catalog(), moduleData: [] });
     } catch (error) {
       if (!(error instanceof StoreUnreadable)) throw error;
+      this.#storage.repair.note("search indexes could not be loaded");
       this.#log.warning(
         `Cannot load search indexes from the LSM store; continuing without them. Create them again with FT.CREATE: ${error.message}`,
       );
@@ -479,6 +483,8 @@ export class AppendOnly implements CheckpointLog {
       }
       // The log may have filled the headroom, which replies and snapshots need.
       this.#server.json.vacateHeap();
+      const { loss } = step.value;
+      if (loss !== undefined) this.#storage.repair.note(loss);
       return step.value;
     } finally {
       provenance.end();
@@ -507,6 +513,7 @@ export class AppendOnly implements CheckpointLog {
       log: this.#log,
       directory,
       runner: this.#runner,
+      needsBase: !this.#hasStore || directory === this.#other,
       mayTruncate: this.#storage.options.aofLoadTruncated,
       needsPosition: this.#storage.isElectedByPosition(),
       loadRdb: (path) => {

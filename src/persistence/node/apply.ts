@@ -63,6 +63,8 @@ export class Apply implements LogRunner {
   failure: RunFailure | undefined = undefined;
   /** Told when a command of the stream has failed, whether that stops it or not. */
   onProblem: () => void = () => {};
+  /** Told when a write is lost to `propagation-error-behavior ignore`. */
+  onIgnored: () => void = () => {};
   readonly #server: Server;
   readonly #context: Context;
   /** The stream comes from another server, not from a log. */
@@ -341,9 +343,10 @@ export class Apply implements LogRunner {
         `This ${self} panicked, as propagation-error-behavior demands: '${command}' from its ${sender} failed`,
       );
     }
-    const isSkipped = mayDiffer || behavior === "ignore" ||
-      entry?.traits.mayFailInStream;
-    if (isSkipped && !isResource) return;
+    if (!isResource) {
+      if (mayDiffer || entry?.traits.mayFailInStream) return;
+      if (behavior === "ignore") return this.onIgnored();
+    }
     this.failure = { command, problem: shown, isResource };
   }
 

@@ -181,7 +181,7 @@ export class LsmEngine implements StorageEngine, Engine {
       );
     }
     const { core, keyspace, json, log } = server;
-    logProblems(store, log);
+    logProblems(store, log, storage.repair);
     const { files } = environment;
     const onSwapFailure = ({ message }: Error): void =>
       log.storage.warning(`The swap file of the LSM store failed: ${message}`);

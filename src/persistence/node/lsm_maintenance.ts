@@ -9,6 +9,7 @@ import type { Logs, MessageLog } from "../../monitoring/log/log.ts";
 import type { Server } from "../../server/server.ts";
 import type { KeyStore, LsmStore } from "../mod.ts";
 import type { MaintenanceFigures } from "./figures.ts";
+import type { RepairState } from "./repair_state.ts";
 import type { CheckpointLog } from "./storage_state.ts";
 
 /** How fast the store is verified by and by: all of a terabyte in twelve days. */
@@ -26,17 +27,24 @@ interface Backup {
 }
 
 /** Logs what opening a store has cut off, and has it log the problems that it meets. */
-export function logProblems(store: LsmStore, { storage: log }: Logs): void {
+export function logProblems(
+  store: LsmStore,
+  { storage: log }: Logs,
+  repair: RepairState,
+): void {
   const { torn } = store.report;
   if (torn !== null) {
     log.warning(
       `Truncated the last ${torn.bytes} bytes of ${torn.file} in the LSM store, which were incomplete or corrupt`,
     );
   }
-  store.onCorruption = ({ message }) =>
+  store.onCorruption = ({ file, message }) => {
     log.warning(
       `The LSM store is corrupt: ${message}. To repair it, stop the server and run aikv-check --skip-damage on its directory.`,
     );
+    repair.note(`${file} is corrupt`);
+    repair.onCorruption();
+  };
   store.onCompactionFailure = (error) =>
     log.warning(
       `A compaction of the LSM store failed: ${fileErrorText(error)}`,

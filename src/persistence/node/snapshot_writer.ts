@@ -3,6 +3,7 @@
  * append-only files, from memory or from the LSM store.
  */
 
+import { randomId } from "../../base/random_id.ts";
 import type { Server } from "../../server/server.ts";
 import {
   BackgroundExport,
@@ -245,7 +246,10 @@ export class SnapshotWriter {
       position: () => {
         const position = this.#storage.position();
         onFixed(position);
-        return position;
+        // An RDB file has no repair mark, so it must not claim the shared history.
+        return position && !isAofBase && this.#storage.repair.isRepaired
+          ? { ...position, id: randomId(this.#server.random) }
+          : position;
       },
       observerState: () => this.#server.observers.save("snapshot"),
       ledger: () => this.#storage.ledger.save(),

@@ -45,6 +45,8 @@ export class Storage extends StorageState<LsmEngine> {
   }
 
   reviewWrites(): void {
+    // A log that has just been turned on needs the mark before it has a base.
+    if (this.repair.isRepaired) this.repair.updateMarks();
     this.#server.updateAdmission();
     this.heldWriters.resumeAll();
     if (!this.defersWrites) this.#server.blocking.endPause();
@@ -64,6 +66,7 @@ export class Storage extends StorageState<LsmEngine> {
     const server = this.#server;
     const { appendOnly, engine, snapshots } = this;
     removeAbandoned(server.files);
+    this.repair.load();
     const reportUnread = surveyData(server, this.options);
     if (
       engine !== undefined &&

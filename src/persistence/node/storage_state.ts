@@ -14,6 +14,7 @@ import {
 } from "../mod.ts";
 import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
 import type { LogControl } from "./log_control.ts";
+import { RepairState } from "./repair_state.ts";
 
 /** The append-only file. It is also the log of an LSM store, whose checkpoints are its rewrites. */
 export interface CheckpointLog {
@@ -27,6 +28,7 @@ export interface CheckpointLog {
   /** The position in the stream of effects after the last one that was logged. */
   readonly loggedOffset: number;
   rewrite(): RewriteStart;
+  syncPosition(): boolean;
 }
 
 /** The catalog of a server without search. */
@@ -45,6 +47,7 @@ export abstract class StorageState<Engine = unknown> {
   /** The LSM engine, once it is open. */
   engine: Engine | undefined = undefined;
   readonly options: PersistenceValues;
+  readonly repair: RepairState;
   /** Where replication stands between turns; undefined where that is of no use later. */
   position: () => ReplicationPosition | undefined = () => undefined;
   /** Whether data without a position would be replaced by that of any other node. */
@@ -57,6 +60,7 @@ export abstract class StorageState<Engine = unknown> {
 
   constructor(server: Server) {
     this.options = server.config.of(PERSISTENCE_OPTIONS).values;
+    this.repair = new RepairState(server, this);
     this.scripting = server.get(Scripting);
     this.ledger = new TransactionLedger(server.core, server.effects);
   }

@@ -42,7 +42,12 @@ export class DirectedReplication {
 
   /** Whether the data are exactly what the stream says up to its offset. */
   get isIntact(): boolean {
-    return this.#follower.position !== undefined;
+    return this.#follower.position !== undefined && !this.isRepaired;
+  }
+
+  /** Whether the data may lack writes from before their offset, until a full sync or `lead`. */
+  get isRepaired(): boolean {
+    return this.#follower.isRepaired;
   }
 
   /** The stream stays from the returned offset on, however much that is. */

@@ -10,6 +10,7 @@ import { VALKEY_VERSION } from "../../base/version.ts";
 import { Client } from "../../framework/client.ts";
 import * as errors from "../../framework/errors.ts";
 import type { ReplicationPosition, Watermark } from "../../persistence/mod.ts";
+import type { RepairState } from "../../persistence/node/repair_state.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
 import { silentPort } from "../../server/execution/silent_port.ts";
@@ -51,6 +52,7 @@ export class Follower implements Copy {
   onRoleChange: () => void = () => {};
   readonly #server: Server;
   readonly #watermark: Watermark;
+  readonly #repair: RepairState;
   readonly #log: Log;
   readonly #stream: ReplicationStream;
   readonly #replicas: Replicas;
@@ -82,6 +84,14 @@ export class Follower implements Copy {
   ) {
     this.#server = server;
     this.#watermark = server.get(Storage).watermark;
+    this.#repair = server.get(Storage).repair;
+    // The read that has found it may belong to a command of the stream.
+    this.#repair.onCorruption = () =>
+      server.afterWaitingEvents(() => {
+        if (this.isRepaired && this.#link?.state === "connected") {
+          this.#link.reconnect();
+        }
+      });
     this.#log = log;
     this.#stream = stream;
     this.#replicas = replicas;
@@ -298,8 +308,14 @@ export class Follower implements Copy {
       server.get(Storage).appendOnly.control.endReplacement();
     }
     const stream = this.#stream;
-    if (this.#isWhole) stream.branch(historyId);
-    else stream.begin();
+    if (!this.#isWhole) stream.begin();
+    else if (!this.isRepaired) stream.branch(historyId);
+    else {
+      stream.begin(historyId);
+      // The log records the new history only while there is a backlog.
+      stream.open();
+    }
+    this.#repair.clear();
     this.#isWhole = true;
     stream.isWriting = true;
     // They are to learn the new history's name, and can go on at once.
@@ -362,6 +378,10 @@ export class Follower implements Copy {
     return this.#isWhole ? { id: history.id, offset } : undefined;
   }
 
+  get isRepaired(): boolean {
+    return this.#repair.isRepaired;
+  }
+
   get syncedOffset(): number | undefined {
     const { effects } = this.#server;
     if (!this.#watermark.isLogged) return undefined;
@@ -398,6 +418,7 @@ export class Follower implements Copy {
     this.#syncedOffset = 0;
     this.#awaitedSync = undefined;
     this.#isWhole = true;
+    this.#repair.clear();
     this.#log.notice("MASTER <-> REPLICA sync: Finished with success");
   }
 
@@ -405,6 +426,7 @@ export class Follower implements Copy {
   async empty(): Promise<void> {
     this.#replicas.disconnectAll();
     await this.#intake.empty();
+    this.#repair.clear();
     this.#isWhole = true;
   }
 

@@ -55,6 +55,8 @@ export class MasterStream {
     this.#stream = stream;
     this.#apply = new Apply(server, MASTER);
     this.#apply.onProblem = () => this.#logLatest();
+    this.#apply.onIgnored = () =>
+      server.get(Storage).repair.note("a command of the master was skipped");
     this.#query = new QueryBuffer(server.core, 0);
   }
 

@@ -481,6 +481,11 @@ export class Replication implements Replicator {
       stream.open();
       stream.descend(position.id, position.offset);
     }
+    const { repair } = this.#server.get(Storage);
+    if (this.master === undefined && repair.isRepaired) {
+      stream.begin();
+      repair.clear();
+    }
     this.#configureGate();
   }
 

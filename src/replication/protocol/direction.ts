@@ -30,6 +30,8 @@ export interface DirectedCopy {
   readonly leastOffset: number;
   /** The old data stay until the new ones take their place in one step. */
   readonly isInPlace: boolean;
+  /** The shard says that the old data are a prefix of the new, so they need no rollback copy. */
+  readonly isBehind?: boolean;
 }
 
 /** Where a directed replica asks its master to begin; undefined: with all data. */

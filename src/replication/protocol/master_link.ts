@@ -61,6 +61,8 @@ export interface MasterAddress {
 export interface Copy {
   /** Where they stand; undefined if that is in no history. */
   readonly position: Position | undefined;
+  /** They may lack writes from before their position, so no stream can complete them. */
+  readonly isRepaired: boolean;
   /** How much of the history is on this server's disk; undefined where it keeps nothing there. */
   readonly syncedOffset: number | undefined;
   /**
@@ -327,9 +329,7 @@ export class MasterLink {
     if (!this.#isCurrent(attempt)) return;
     const takeover = this.#takeover;
     const direction = this.#direction;
-    const position = direction === undefined
-      ? copy.position
-      : directedPosition(direction, copy.position);
+    const position = this.#positionToResume();
     const answer = await session.request(position, takeover !== undefined);
     if (!this.#isCurrent(attempt)) return;
     if (direction !== undefined) checkAnswer(direction, answer);
@@ -354,6 +354,18 @@ export class MasterLink {
     // A master that has sent a snapshot may wait for that before it goes on.
     this.acknowledge();
     await this.#follow(source, attempt);
+  }
+
+  /** The position for PSYNC; undefined asks for a full sync. */
+  #positionToResume(): Position | undefined {
+    const { position, isRepaired } = this.#parts.copy;
+    if (isRepaired) {
+      // FAILOVER must name the history, so it asks for an offset that no backlog has.
+      return this.#takeover && position && { id: position.id, offset: -1 };
+    }
+    return this.#direction === undefined
+      ? position
+      : directedPosition(this.#direction, position);
   }
 
   #noteHeard(): void {

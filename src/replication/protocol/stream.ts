@@ -172,8 +172,8 @@ export class ReplicationStream implements Sink {
   }
 
   /** Nobody is to go on from any earlier offset. */
-  begin(): void {
-    this.history.replace(this.#parts.newId());
+  begin(id = this.#parts.newId()): void {
+    this.history.replace(id);
   }
 
   /** Database that a master's stream has selected; any, while the next effect says its own. */
