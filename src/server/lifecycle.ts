@@ -145,6 +145,11 @@ export class ServerLifecycle implements Lifecycle {
     this.#onFailure.push(onFailure);
   }
 
+  /** Whether a shutdown waits for replicas or for its final save. */
+  get isStopping(): boolean {
+    return this.#awaited !== undefined || this.#isSavingLater;
+  }
+
   get shutdownInMs(): number | undefined {
     return this.#awaited === undefined
       ? undefined

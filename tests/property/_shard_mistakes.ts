@@ -308,7 +308,7 @@ export const MISTAKES: readonly Mistake[] = [
     text: "a new leader begins with itself as the only member",
     edits: [[
       REPLICA,
-      "this.#stand(record, record.inSync);",
+      "this.#stand(record, inSync);",
       "this.#stand(record, [{ node: settings.node, copy: held.copy }]);",
     ]],
   },

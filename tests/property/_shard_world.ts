@@ -115,6 +115,7 @@ export class ShardWorld {
       minInSync,
       priority,
       isDurable,
+      isPersistent: isDurable,
       uncommittedBytesMax: 20,
       absenceMsMax: 4 * failoverMs,
       emptyAbsenceMsMax: Infinity,
@@ -245,10 +246,10 @@ export class ShardWorld {
   #noteChange(before: ShardRecord): void {
     const { record } = this.store;
     if (record.epoch > before.epoch) this.electionCount++;
-    const taken = record.inSync.find(({ copy }) =>
-      record.epoch > before.epoch && !isListed(before.inSync, copy)
-    );
-    if (taken !== undefined) this.#noteTakeover(before, taken.node, taken.copy);
+    const [{ node, copy }] = record.inSync;
+    const isTaken = record.epoch > before.epoch &&
+      record.recovery?.gaps.at(-1)?.epoch === record.epoch;
+    if (isTaken) this.#noteTakeover(before, node, copy);
     this.#check();
     for (const node of this.nodes) this.tellRecord(node);
   }
@@ -258,12 +259,15 @@ export class ShardWorld {
     if (this.nodes.some((node) => isListed(inSync, node.copy))) {
       throw new BrokenHistory("a takeover although a listed copy is left");
     }
-    if (!this.canLoseAll) throw new BrokenHistory("no listed copy is left");
     const node = this.nodeOf(name);
     if (node.copy !== copy) return;
     const dataOf = ({ process, disk }: ShardNode) =>
       (process?.disk ?? process ?? disk)?.data ?? NO_DATA;
     const data = dataOf(node);
+    // A restart gives a whole copy another number (R31), and loses nothing.
+    if (!this.canLoseAll && !this.history.isIn(data)) {
+      throw new BrokenHistory("no whole copy is left");
+    }
     const isWorse = data.entries.length === 0 && !this.isForced &&
       this.nodes.some((other) =>
         other.isWanted && node.process?.others.includes(other.name) &&

@@ -27,6 +27,14 @@ export interface Position {
   readonly epoch: number;
 }
 
+/** The position of a copy without data. */
+export const NO_POSITION: Position = { offset: 0, epoch: 0 };
+
+/** Positive if the first log is further, 0 if neither is. */
+export function comparePositions(one: Position, other: Position): number {
+  return one.epoch - other.epoch || one.offset - other.offset;
+}
+
 /** Epochs that are remembered where nobody needs more. */
 const EPOCHS_MAX = 64;
 

@@ -34,6 +34,12 @@ export interface ShardSettings {
    * if nobody else has its data.
    */
   readonly hasDiskError?: boolean;
+  /** Its data may lack writes that its offset counts, so it is not elected (R32). */
+  readonly damage?: Damage;
+  /** The process is shutting down, and must not become the only listed copy (R35). */
+  readonly isStopping?: boolean;
+  /** The node has a log or save points, so a restart is expected to find its data (R33b). */
+  readonly isPersistent?: boolean;
   /** The copy may outlive its process: only what a restart finds is acknowledged. */
   readonly isDurable: boolean;
   /** So much may be written before every member has it. */
@@ -46,6 +52,9 @@ export interface ShardSettings {
   /** The same, if the best that there is has no data at all. */
   readonly emptyAbsenceMsMax: number;
 }
+
+/** A repair has removed some of the data, or they differ from the leader's. */
+export type Damage = "repaired" | "inconsistent";
 
 export type ShardEvent =
   /** Due at `dueMs` at the latest. */
@@ -68,6 +77,10 @@ export type ShardEvent =
   | { readonly kind: "command"; readonly isRunning: boolean }
   /** The data are not what the log says: they end at this offset, and are like no others. */
   | { readonly kind: "diverged"; readonly offset: number }
+  /** A full sync has ended before it touched the old data, which end at this offset. */
+  | { readonly kind: "kept"; readonly offset: number }
+  /** An operator wants this replica's data replaced by the present leader's. */
+  | { readonly kind: "resync" }
   /** The record's revision was another, or nothing is known. Else `record` is told. */
   | { readonly kind: "swap"; readonly outcome: "refused" | "unknown" }
   /** The log has grown, by a client's command or the leader's stream, or is on disk. */
@@ -178,6 +191,8 @@ export type ShardAction =
     readonly kind: "take-copy";
     /** The old data stay until the new ones take their place in one step (R6). */
     readonly isInPlace: boolean;
+    /** The leader has everything that the old data have. */
+    readonly isBehind: boolean;
     /** A snapshot from before that is of no use. */
     readonly leastOffset: number;
   } & StreamSource)
@@ -233,6 +248,7 @@ export type GiveUpReason =
   | "another-leads"
   | "copies-in-sync"
   | "newer-copy"
+  | "damaged"
   | "disk-error";
 
 /** Reason why this node does not stand for election, or does not serve although it leads. */
@@ -241,10 +257,12 @@ export type Obstacle =
   | { readonly kind: "store" }
   /**
    * `unconfirmed`: these nodes may know a newer record (R26, R27). `not-in-sync`: only
-   * these have listed copies. None of them answers.
+   * these have listed copies. `incomplete`: these may have writes that all others lack
+   * (R33). None of them answers. `conflict`: these answer, but neither their copies nor
+   * the best one is known to contain the others (R32c).
    */
   | {
-    readonly kind: "unconfirmed" | "not-in-sync";
+    readonly kind: "unconfirmed" | "not-in-sync" | "incomplete" | "conflict";
     readonly nodes: readonly string[];
     /** The node with the most data of those that answer; undefined: this one. */
     readonly best: string | undefined;
@@ -256,4 +274,6 @@ export type Obstacle =
     readonly needed: number;
   }
   /** It leaves the lead to others, for its priority or its disk. */
-  | { readonly kind: "priority" | "disk-error" };
+  | { readonly kind: "priority" | "disk-error" }
+  /** It keeps writes that the leader lacks, and so does not follow (R34). */
+  | { readonly kind: "protected" };

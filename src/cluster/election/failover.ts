@@ -5,10 +5,12 @@
 
 import type { Canvass } from "./canvass.ts";
 import { ElectionBackoff } from "./election_backoff.ts";
+import { comparePositions } from "./epochs.ts";
 import type { FailoverMode, Obstacle } from "./events.ts";
 import type { Following } from "./following.ts";
 import type { Here } from "./messages.ts";
 import { isListed, type ShardRecord } from "./record.ts";
+import { chooseCopy, isIncomplete, isPreferred } from "./recovery.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
@@ -145,7 +147,9 @@ export class Candidacy {
 
   /** Whether it leaves the lead to others. */
   #isBarred(record: ShardRecord): boolean {
-    const { priority, node, hasDiskError } = this.#parts.state.settings;
+    const { priority, node, hasDiskError, damage } = this.#parts.state.settings;
+    // A damaged copy goes on, to give up its number in the place of a campaign.
+    if (damage !== undefined) return false;
     const isUnwilling = hasDiskError === true ||
       (priority === 0 && record.leader?.node !== node);
     return isUnwilling && this.#hasOtherCopy(record);
@@ -195,7 +199,7 @@ export class Candidacy {
 
   /** Whether to lead with a copy that is not listed, as all that are have gone (R22). */
   mayTakeOver(record: ShardRecord): boolean {
-    const { state, canvass, here } = this.#parts;
+    const { state, canvass } = this.#parts;
     const { settings, held } = state;
     const isDue = this.#isAsked(record) &&
       record.inSync.every((one) => canvass.isGone(one));
@@ -203,12 +207,9 @@ export class Candidacy {
       this.#aloneSinceMs = undefined;
       return false;
     }
-    const { answers } = canvass;
-    const own = here();
-    for (const [name, { here: other }] of answers) {
-      if (isPreferred(name, other, settings.node, own)) return false;
-    }
-    const absent = settings.others.filter((name) => !answers.has(name));
+    const isChosen = chooseCopy(record, this.#copies).node === settings.node;
+    if (!isChosen || this.#recoveryObstacle(record)) return false;
+    const absent = this.#absent;
     if (absent.length === 0) return true;
     if (this.#aloneSinceMs === undefined) {
       this.#aloneSinceMs = state.nowMs;
@@ -218,6 +219,38 @@ export class Candidacy {
       ? settings.emptyAbsenceMsMax
       : settings.absenceMsMax;
     return state.isPast(this.#aloneSinceMs + waitMs);
+  }
+
+  /** The copies of this node and of those that answer, except nodes of other shards. */
+  get #copies(): ReadonlyMap<string, Here> {
+    const { state: { settings }, canvass, here } = this.#parts;
+    const copies = new Map([[settings.node, here()]]);
+    for (const [name, { here: other }] of canvass.answers) {
+      const shard = other.record?.shard ?? settings.shard;
+      if (shard === settings.shard) copies.set(name, other);
+    }
+    return copies;
+  }
+
+  get #absent(): readonly string[] {
+    const { state: { settings }, canvass: { answers } } = this.#parts;
+    return settings.others.filter((name) => !answers.has(name));
+  }
+
+  /** Why no amount of waiting lets the nodes that answer recover the shard. */
+  #recoveryObstacle(record: ShardRecord): Obstacle | undefined {
+    const { settings } = this.#parts.state;
+    const copies = this.#copies;
+    const { node, rivals } = chooseCopy(record, copies);
+    const best = node === settings.node ? undefined : node;
+    const awaitsAll = rivals.length > 0 ||
+      (settings.isPersistent && isIncomplete(record, copies.get(node)!)); // R33b
+    const nodes = this.#absent.filter((name) =>
+      awaitsAll || record.inSync.some((one) => one.node === name) // R33a
+    );
+    if (nodes.length > 0) return { kind: "incomplete", nodes, best };
+    if (rivals.length === 0) return undefined;
+    return { kind: "conflict", nodes: rivals, best };
   }
 
   /** Whether an operator's takeover would leave a better copy behind (R22). */
@@ -238,12 +271,12 @@ export class Candidacy {
 
   /** The node that leads, or else has the most data, of those that answer; undefined: this one. */
   get best(): string | undefined {
-    const { canvass, state: { held } } = this.#parts;
+    const { held } = this.#parts.state;
     let best: string | undefined = undefined;
     let most = held.position;
-    for (const [name, { here: { position, leader } }] of canvass.answers) {
+    for (const [name, { position, leader, isDamaged }] of this.#copies) {
       if (leader?.node === name) return name;
-      if ((position.epoch - most.epoch || position.offset - most.offset) > 0) {
+      if (!isDamaged && comparePositions(position, most) > 0) {
         best = name;
         most = position;
       }
@@ -259,9 +292,9 @@ export class Candidacy {
     if (!isListed(record.inSync, held.copy)) {
       const nodes = record.inSync.filter((one) => !canvass.isGone(one))
         .map(({ node }) => node);
+      if (nodes.length === 0) return this.#recoveryObstacle(record);
       // Otherwise it is for one of them to stand, or to say why not.
-      const isAlone = nodes.length > 0 &&
-        !nodes.some((one) => answers.has(one));
+      const isAlone = !nodes.some((one) => answers.has(one));
       return isAlone
         ? { kind: "not-in-sync", nodes, best: this.best }
         : undefined;
@@ -272,21 +305,4 @@ export class Candidacy {
     if (!this.#isBarred(record)) return undefined;
     return { kind: settings.hasDiskError ? "disk-error" : "priority" };
   }
-}
-
-/** Whether one node is to lead rather than another, if both can: it saves an election. */
-function isPreferred(
-  name: string,
-  here: Here,
-  otherName: string,
-  other: Here,
-): boolean {
-  const order = here.position.epoch - other.position.epoch ||
-    here.position.offset - other.position.offset ||
-    rankOf(other) - rankOf(here);
-  return order === 0 ? name < otherName : order > 0;
-}
-
-function rankOf({ priority }: Here): number {
-  return priority === 0 ? Number.MAX_SAFE_INTEGER : priority;
 }

@@ -7,6 +7,7 @@
  */
 
 import { RetryInterval } from "../retry_interval.ts";
+import { EpochStarts } from "./epochs.ts";
 import type { Accept, Decline, Heartbeat, LeaderName } from "./messages.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
@@ -47,6 +48,10 @@ export class Following {
   promised = { epoch: -1, sinceMs: -Infinity };
   /** Epoch of a leader that lacks effects of this listed copy (R20). */
   aheadOfEpoch = -1;
+  /** Epoch of a leader from which this copy keeps writes that may have been acknowledged (R34). */
+  protectedEpoch = -1;
+  /** Epoch of the leader whose data an operator wants in the place of this copy. */
+  #resyncEpoch = -1;
 
   /** @param newCopy gives a number that no other copy has */
   constructor(
@@ -202,12 +207,17 @@ export class Following {
   /** The leader takes it as a replica. */
   begin(message: Accept): void {
     if (this.#phase !== "asking" || !this.#takesAnswer(message)) return;
-    const { kind, link, epoch, epochs } = message;
-    const { held } = this.#state;
+    const { link, epoch, epochs } = message;
+    const { held, settings: { damage } } = this.#state;
+    const isResync = epoch === this.#resyncEpoch;
+    const kind = isResync || damage === "repaired" ? "full" : message.kind; // R32a
     // Another was elected, so its own request to lead will never be done.
     this.#store.settle();
     this.#leader = { node: this.#leader.node, epoch };
     this.aheadOfEpoch = -1;
+    if (this.#keepsData(message)) return this.stop();
+    const isBehind = damage !== "inconsistent" &&
+      new EpochStarts(epochs).includes(held.position);
     if (kind === "full") held.empty(this.#newCopy());
     if (kind === "continue") held.epochs.replace(epochs);
     held.acceptedEpoch = epoch;
@@ -223,9 +233,36 @@ export class Following {
       this.#accepted = message;
       const isInPlace = kind === "replace";
       const leastOffset = held.offset;
-      this.#state.act({ kind: "take-copy", ...from, isInPlace, leastOffset });
+      const copy = { isInPlace, isBehind, leastOffset };
+      this.#state.act({ kind: "take-copy", ...from, ...copy });
     }
     this.hear(message);
+  }
+
+  /** Whether only an operator may give these data up (R34). */
+  #keepsData({ isProtected, epoch }: Accept | Decline): boolean {
+    const keeps = isProtected === true && epoch !== this.#resyncEpoch;
+    this.protectedEpoch = keeps ? epoch : -1;
+    return keeps;
+  }
+
+  /** Asks for a full sync, whatever that discards. The consent ends with the leadership. */
+  resync(): void {
+    this.stop();
+    this.#resyncEpoch = this.#leader.epoch;
+  }
+
+  /** A full sync has failed, and the old data count again. */
+  keep(offset: number): void {
+    this.stop();
+    this.#state.held.keep(offset);
+    this.#state.save();
+  }
+
+  /** Gives up the copy's number, and with it its place in the in-sync set. */
+  renumber(): void {
+    this.#state.held.renumber(this.#newCopy());
+    this.#state.save();
   }
 
   /** All data of the snapshot are there. */
@@ -234,6 +271,7 @@ export class Following {
     this.#state.held.load(offset, this.#accepted.epochs);
     this.#state.save();
     this.#accepted = undefined;
+    this.#resyncEpoch = -1;
     this.#phase = "following";
     this.acknowledge();
   }
@@ -256,7 +294,7 @@ export class Following {
   dismiss(message: Decline): boolean {
     if (!this.#takesAnswer(message)) return false;
     this.stop();
-    return this.#state.settings.isLeaving;
+    return this.#state.settings.isLeaving && !this.#keepsData(message);
   }
 
   hear(message: Omit<Heartbeat, "kind">): void {
@@ -283,6 +321,7 @@ export class Following {
   acknowledge(): void {
     if (this.#phase !== "following" || this.#sentMs === -Infinity) return;
     const { held, run } = this.#state;
+    if (held.isInherited) this.renumber(); // R31
     const { node, epoch } = this.#leader;
     const offset = held.safeOffset; // R7b
     const sentMs = this.#sentMs;

@@ -34,6 +34,8 @@ export interface FoundCopy {
 export class HeldCopy {
   /** Its number. */
   copy: string;
+  /** An earlier process has used the number, so this one may not add to its promises (R31). */
+  isInherited = false;
   /** The highest epoch that it has accepted; it lives as long as the copy (R3). */
   acceptedEpoch = 0;
   offset = 0;
@@ -45,6 +47,8 @@ export class HeldCopy {
   readonly #isDurable: boolean;
   /** Nothing of this copy is on disk yet: there may be the data of another. */
   #isNotOnDisk = false;
+  /** The log that a full sync is about to replace. */
+  #replaced: { offset: number; epochs: readonly EpochStart[] } | undefined;
 
   /** @param newCopy a number that no other copy has */
   constructor(
@@ -65,6 +69,13 @@ export class HeldCopy {
     // Without the epoch, a leader could go on neither with this copy nor without it.
     const isKnown = offset === 0 || this.position.epoch !== 0;
     if (isWhole && isKnown) this.copy = saved.copy; // R2
+    this.isInherited = this.copy === saved.copy;
+  }
+
+  /** The same data go on under another number, which nobody has listed yet. */
+  renumber(newCopy: string): void {
+    this.copy = newCopy;
+    this.isInherited = false;
   }
 
   /** Facts to be kept: they always describe the log that is on disk. */
@@ -76,7 +87,8 @@ export class HeldCopy {
 
   /** Another copy, which has nothing yet, takes the place of this one. */
   empty(newCopy: string): void {
-    this.copy = newCopy;
+    this.#replaced = { offset: this.offset, epochs: this.epochs.all };
+    this.renumber(newCopy);
     this.acceptedEpoch = 0;
     this.offset = 0;
     this.durableOffset = 0;
@@ -84,6 +96,12 @@ export class HeldCopy {
     this.committedOffset = 0;
     this.epochs.replace([]);
     this.#isNotOnDisk = this.#isDurable;
+  }
+
+  /** The data that `empty` gave up are still there. */
+  keep(offset: number): void {
+    const replaced = this.#replaced;
+    this.load(offset, replaced?.offset === offset ? replaced.epochs : []);
   }
 
   /** The data turn out to be those of no known history, and so of another copy. */
@@ -102,6 +120,7 @@ export class HeldCopy {
     this.durableOffset = 0;
     this.streamOffset = offset;
     this.epochs.replace(epochs);
+    this.#replaced = undefined;
   }
 
   /** Effects from here on are those of this epoch. */

@@ -5,8 +5,10 @@ import { Leadership } from "./leadership.ts";
 import type {
   Acknowledgement,
   Follow,
+  HandOver,
   HeardLeader,
   Heartbeat,
+  Verdict,
 } from "./messages.ts";
 import { RecordChanges } from "./record_changes.ts";
 import type { RecordCheck } from "./record_check.ts";
@@ -76,17 +78,18 @@ export class LeaderRole {
     const { link, attempt, run } = message;
     if (this.#leadership.isMute) return;
     if (this.#leadership.isOutdated(from, message)) return;
-    if (this.#isOutside(from)) return this.#dismiss(from, link);
+    const verdict = this.#leadership.verdictOn(message);
+    if (this.#isOutside(from)) return this.#dismiss(from, link, verdict);
     // The replica asks again.
     if (this.#changes.removesBeforeResync(from, message)) return;
     const kind = this.#leadership.answerTo(message);
     if (kind === "ahead") {
       return this.#state.send(from, { kind, link, epoch: this.epoch });
     }
-    links.set(from, { link, attempt, run });
+    links.set(from, { link, attempt, run, verdict });
     const { epochs } = this.#state.held;
     const beat = this.#heartbeat(link);
-    this.#state.send(from, { ...beat, kind, epochs: epochs.all });
+    this.#state.send(from, { ...beat, ...verdict, kind, epochs: epochs.all });
   }
 
   acknowledge(from: string, message: Acknowledgement): void {
@@ -94,8 +97,8 @@ export class LeaderRole {
   }
 
   /** A member wants to lead. */
-  handOver(to: string, timeoutMs: number): void {
-    this.#changes.handOver(to, this.#state.nowMs + timeoutMs);
+  handOver(to: string, message: HandOver): void {
+    this.#changes.handOver(to, message);
   }
 
   /** Asks for this journal until the record has it (R29). */
@@ -199,8 +202,8 @@ export class LeaderRole {
     ) {
       this.offer(failoverMs);
     }
-    for (const [to, { link }] of this.#leadership.links) {
-      if (this.#isOutside(to)) this.#dismiss(to, link);
+    for (const [to, { link, verdict }] of this.#leadership.links) {
+      if (this.#isOutside(to)) this.#dismiss(to, link, verdict);
       else this.#state.send(to, this.#heartbeat(link));
     }
   }
@@ -211,9 +214,9 @@ export class LeaderRole {
       !this.#leadership.hasMember(node);
   }
 
-  #dismiss(node: string, link: string): void {
+  #dismiss(node: string, link: string, verdict: Verdict): void {
     this.#leadership.forget(node);
     const { epoch } = this;
-    this.#state.send(node, { kind: "dismissed", link, epoch });
+    this.#state.send(node, { kind: "dismissed", link, epoch, ...verdict });
   }
 }

@@ -5,8 +5,14 @@
 
 import { strict as assert } from "node:assert";
 import type { Service } from "./events.ts";
-import type { Acknowledgement, Follow } from "./messages.ts";
-import { isListed, type ListedCopy, type ShardRecord } from "./record.ts";
+import type { Acknowledgement, Follow, Verdict } from "./messages.ts";
+import {
+  isListed,
+  type ListedCopy,
+  type RecoveryFacts,
+  type ShardRecord,
+} from "./record.ts";
+import { isProtected } from "./recovery.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
@@ -15,7 +21,7 @@ const CLOCK_DRIFT_MAX = 0.05;
 
 /** A copy that has acknowledged something in this epoch. */
 export interface AcknowledgedCopy extends ListedCopy {
-  /** The process that acknowledged last: a copy outlives an orderly restart. */
+  /** The process that acknowledged last: in earlier releases a copy outlives a restart. */
   run: string;
   offset: number;
   /** Sending time of the latest heartbeat that it has answered. */
@@ -33,6 +39,7 @@ export interface FollowerLink {
   readonly link: string;
   readonly attempt: number;
   readonly run: string;
+  readonly verdict: Verdict;
 }
 
 /** See the top of the file. */
@@ -160,6 +167,20 @@ export class Leadership {
     // It will be dropped, and must not be asked for any more.
     this.#drop(copy);
     return "full";
+  }
+
+  verdictOn({ position }: Follow): Verdict {
+    const isAtRisk = !this.#state.held.includes(position) &&
+      isProtected(this.record, position); // R34
+    return isAtRisk ? { isProtected: true } : {};
+  }
+
+  /** The record's facts for a smaller in-sync set (R33b). */
+  get raisedFloor(): RecoveryFacts {
+    const { committedOffset, epochs } = this.#state.held;
+    const offset = Math.max(committedOffset, this.startOffset);
+    const floor = { offset, epoch: epochs.epochAt(offset) };
+    return { floor, gaps: this.record.recovery?.gaps ?? [] };
   }
 
   #drop(copy: string): void {

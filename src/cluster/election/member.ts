@@ -7,12 +7,17 @@
  *      ▲       └── the record names this process (R21) ─────────────┘       │
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
  *
- * The rules R1 to R29 are those of docs/internals/cluster-protocol.md; each is named where it
+ * The rules R1 to R35 are those of docs/internals/cluster-protocol.md; each is named where it
  * is kept. docs/internals/decisions/0036-failover.md says why it is pure.
  */
 
 import { strict as assert } from "node:assert";
-import type { ShardAction, ShardEvent, ShardSettings } from "./events.ts";
+import type {
+  Obstacle,
+  ShardAction,
+  ShardEvent,
+  ShardSettings,
+} from "./events.ts";
 import { type FoundCopy, HeldCopy } from "./held_copy.ts";
 import { LeaderRole } from "./leader_role.ts";
 import type { LocalPauses } from "./local_pauses.ts";
@@ -90,9 +95,9 @@ export class ShardMember {
     return this.#check.isInDoubt;
   }
 
-  /** Whether it has reported why the shard is down, and that still holds. */
-  get isObstructed(): boolean {
-    return this.#outage.isReported;
+  /** The reported reason why it neither serves nor follows, while there is one. */
+  get obstacle(): Obstacle | undefined {
+    return this.#outage.reported;
   }
 
   /** From here on the stream should be kept for the other members (R5b). */
@@ -157,6 +162,10 @@ export class ShardMember {
         return this.#isDraining ? this.#endEpoch() : undefined;
       case "diverged":
         return following.disown(event.offset);
+      case "kept":
+        return this.#leader ? undefined : following.keep(event.offset);
+      case "resync":
+        return following.resync();
       case "swap":
         return this.#store.fail(event.outcome);
       case "log":
@@ -243,11 +252,12 @@ export class ShardMember {
       case "here":
         if (message.question === "") following.hurry(from);
         this.#check.note(from, message);
+        this.#replica.compareWith(from, message);
         return canvass.note(from, message);
       case "offer":
         return this.#replica.takeOffer(message);
       case "hand-over":
-        return leader?.handOver(from, message.timeoutMs);
+        return leader?.handOver(from, message);
     }
   }
 
@@ -259,8 +269,8 @@ export class ShardMember {
   }
 
   #here(question: string): Here {
-    const { settings: { isLeaving, priority, hasDiskError }, held } =
-      this.#state;
+    const { settings, held } = this.#state;
+    const { isLeaving, isStopping, priority, hasDiskError, damage } = settings;
     const leader = this.#leader === undefined
       ? this.#heardLeader
       : this.#leader.name;
@@ -269,7 +279,10 @@ export class ShardMember {
       question,
       copy: held.copy,
       position: held.position,
-      priority: isLeaving || hasDiskError ? 0 : priority,
+      ...damage && { isDamaged: true },
+      priority: isLeaving || isStopping || hasDiskError || damage
+        ? 0
+        : priority,
       leader,
       record: this.#check.own,
     };
@@ -283,7 +296,7 @@ export class ShardMember {
   // ------------------------------------------------------------- changes of role
 
   #learn(record: ShardRecord): void {
-    const { record: before, request } = this.#store;
+    const { record: before } = this.#store;
     if (!this.#store.learn(record)) return;
     const { epoch, leader } = record;
     if (before !== undefined) this.#noteMembers(before, record);
@@ -293,9 +306,11 @@ export class ShardMember {
     // R1: the process, not the node; and once an epoch, whatever is heard late.
     if (leader?.run !== this.#state.run) return;
     if (epoch <= this.#state.held.acceptedEpoch) return;
-    const kept = request?.next.inSync;
+    // The copy was given up during a handover to it, so the others elect again.
+    if (!isListed(record.inSync, this.copy)) return;
+    const isRecovery = record.recovery?.gaps.at(-1)?.epoch === epoch;
     const lost = before?.inSync.filter((one) =>
-      kept !== undefined && !isListed(kept, one.copy)
+      isRecovery && !isListed(record.inSync, one.copy)
     );
     this.#lead(record, before, lost ?? []);
   }
@@ -317,15 +332,14 @@ export class ShardMember {
     before: ShardRecord | undefined,
     lost: readonly ListedCopy[],
   ): void {
-    assert(
-      isListed(inSync, this.copy),
-      "a copy was elected that is not listed",
-    );
     const { canvass, candidacy } = this.#replica;
     const hasLostLeader = before !== undefined && candidacy.hasLost(before);
     if (hasLostLeader) candidacy.backoff.noteReplaced(before.leader?.run);
     this.#replica.end();
-    this.#state.held.lead(epoch);
+    const { held, settings } = this.#state;
+    // No other copy may continue from damaged data (R32a).
+    if (settings.damage && inSync.length === 1) held.epochs.replace([]);
+    held.lead(epoch);
     this.#state.save(); // R3
     this.#leader = new LeaderRole(this.#state, this.#store, this.#check);
     if (hasLostLeader) this.#leader.doubt(before.leader?.node ?? "");

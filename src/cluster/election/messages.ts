@@ -32,8 +32,14 @@ export interface Heartbeat {
   readonly committedOffset: number;
 }
 
+/** How a replica's log relates to the leader's. Earlier releases do not say. */
+export interface Verdict {
+  /** It has writes that the leader lacks, and that may have been acknowledged (R34). */
+  readonly isProtected?: true;
+}
+
 /** The replica may follow. It is a heartbeat, too. */
-export interface Accept extends Omit<Heartbeat, "kind"> {
+export interface Accept extends Omit<Heartbeat, "kind">, Verdict {
   /**
    * `continue`: the stream goes on from the replica's offset. `replace`: it does not,
    * but a snapshot may take the place of the data in one step, which lose nothing by
@@ -48,7 +54,7 @@ export interface Accept extends Omit<Heartbeat, "kind"> {
  * `ahead`: the replica's copy is listed, and has effects that the leader lacks (R20).
  * `dismissed`: the node is no longer in the shard, and its copy is not needed.
  */
-export interface Decline {
+export interface Decline extends Verdict {
   readonly kind: "ahead" | "dismissed";
   readonly link: string;
   readonly epoch: number;
@@ -80,13 +86,15 @@ export interface Where {
   readonly question: string;
 }
 
-/** The answer. Only availability rests on it, but for the copy number (R22) and the record (R26). */
+/** The answer. Safety rests on it in a recovery (R22) and for a record in doubt (R26). */
 export interface Here {
   readonly kind: "here";
   /** The question that it answers; empty: a new leader says that it leads. */
   readonly question: string;
   readonly copy: string;
   readonly position: Position;
+  /** Its data may lack writes that its position counts (R32). */
+  readonly isDamaged?: true;
   readonly priority: number;
   /** The leader that it hears, or is. */
   readonly leader?: HeardLeader;
@@ -125,6 +133,8 @@ export interface Offer {
 export interface HandOver {
   readonly kind: "hand-over";
   readonly timeoutMs: number;
+  /** Its release reads the record's `recovery`. */
+  readonly readsRecovery?: true;
 }
 
 export type ShardMessage =

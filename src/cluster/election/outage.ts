@@ -11,8 +11,8 @@ const REPEAT_MS = 60_000;
 
 /** See the top of the file. */
 export class Outage {
-  /** An obstacle has been reported, and there has been one ever since. */
-  isReported = false;
+  /** The obstacle that was reported last, if there has been one ever since. */
+  reported: Obstacle | undefined = undefined;
   readonly #state: MemberState;
   readonly #store: StoreDialogue;
   /** The present obstacle as text; empty if there is none. */
@@ -32,9 +32,9 @@ export class Outage {
       this.#obstacle = text;
       this.#dueMs = state.nowMs + PATIENCE * this.#store.failoverMs;
     }
-    if (obstacle === undefined) this.isReported = false;
+    if (obstacle === undefined) this.reported = undefined;
     if (obstacle === undefined || state.nowMs < this.#dueMs) return;
-    this.isReported = true;
+    this.reported = obstacle;
     this.#dueMs = state.nowMs + REPEAT_MS;
     state.act({ kind: "note", note: { kind: "outage", obstacle } });
   }

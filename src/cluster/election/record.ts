@@ -4,8 +4,10 @@
  *
  *     {"format":1,"epoch":3,"leader":{"node":"…","run":"…"},
  *      "inSync":[{"node":"…","copy":"…"}],"failoverMs":500,"version":2,"restored":"…",
- *      "journal":"…"}
+ *      "journal":"…","recovery":{"floor":{"offset":90,"epoch":3},"gaps":[…]}}
  */
+
+import type { Position } from "./epochs.ts";
 
 /** One start of a node's program; its run number is no other's. */
 export interface Process {
@@ -28,6 +30,22 @@ export interface RecordVersion {
   readonly restored?: string;
 }
 
+/** The part of the history that a recovery has skipped: after `from`, and before `epoch`. */
+export interface Gap {
+  readonly from: Position;
+  readonly epoch: number;
+  /** An operator has given up the writes in it. */
+  readonly isDiscarded?: true;
+}
+
+/** Facts against which the nodes' files are checked, because no node's disk holds them. */
+export interface RecoveryFacts {
+  /** The shard had at least this much when a node last left the in-sync set (R33b). */
+  readonly floor: Position;
+  /** The oldest comes first (R34). */
+  readonly gaps: readonly Gap[];
+}
+
 /** Contents of the record. */
 export interface ShardState extends RecordVersion {
   /** The process that leads in this epoch (R1); undefined before the first election. */
@@ -41,6 +59,8 @@ export interface ShardState extends RecordVersion {
   readonly failoverMs: number;
   /** Text that a leader has left for itself and all later ones (R29). */
   readonly journal?: string;
+  /** A leader of release 0.5.0 or earlier drops it. */
+  readonly recovery?: RecoveryFacts;
 }
 
 /** See the top of the file. */
@@ -102,7 +122,8 @@ const FORMAT = 1;
 export function recordText(state: ShardState): string {
   const { epoch, leader, inSync, failoverMs, version, restored } = state;
   const content = { epoch, leader, inSync, failoverMs, version, restored };
-  return JSON.stringify({ format: FORMAT, ...content, journal: state.journal });
+  const { journal, recovery } = state;
+  return JSON.stringify({ format: FORMAT, ...content, journal, recovery });
 }
 
 /** Reads a text of the store; undefined if this version cannot have written it. */
@@ -122,12 +143,14 @@ export function parseRecord(text: string): ShardState | undefined {
     version,
     restored,
     journal,
+    recovery,
   } = content;
   const isSound = format === FORMAT && isCount(epoch) && isCount(failoverMs) &&
     (leader === undefined || hasTexts(leader, "node", "run")) &&
     (version === undefined || isCount(version)) &&
     (restored === undefined || typeof restored === "string") &&
     (journal === undefined || typeof journal === "string") &&
+    (recovery === undefined || isRecovery(recovery)) &&
     Array.isArray(inSync) && inSync.length > 0 &&
     inSync.every((one) => hasTexts(one, "node", "copy"));
   if (!isSound) return undefined;
@@ -136,7 +159,19 @@ export function parseRecord(text: string): ShardState | undefined {
     ...version !== undefined && { version },
     ...restored !== undefined && { restored },
     ...journal !== undefined && { journal },
+    ...recovery !== undefined && { recovery },
   };
+}
+
+function isRecovery(value: unknown): boolean {
+  const { floor, gaps } = Object(value);
+  return isPosition(floor) && Array.isArray(gaps) &&
+    gaps.every((gap) => isPosition(gap?.from) && isCount(gap.epoch));
+}
+
+function isPosition(value: unknown): boolean {
+  const { offset, epoch } = Object(value);
+  return isCount(offset) && isCount(epoch);
 }
 
 function isCount(value: unknown): value is number {

@@ -5,7 +5,7 @@
 
 import type { RemovalReason } from "./events.ts";
 import type { AcknowledgedCopy, Leadership } from "./leadership.ts";
-import type { Follow } from "./messages.ts";
+import type { Follow, HandOver } from "./messages.ts";
 import {
   isListed,
   type ListedCopy,
@@ -28,6 +28,7 @@ interface Handover {
   readonly target: string;
   readonly sinceMs: number;
   readonly untilMs: number;
+  readonly readsRecovery: boolean | undefined;
 }
 
 /** See the top of the file. */
@@ -122,10 +123,11 @@ export class RecordChanges {
   }
 
   /** A member that wants to lead is let to, until the time is up. */
-  handOver(target: string, untilMs: number): void {
+  handOver(target: string, { timeoutMs, readsRecovery }: HandOver): void {
     if (!this.#leadership.hasMember(target)) return;
     const sinceMs = this.#handover?.sinceMs ?? this.#state.nowMs;
-    this.#handover = { target, sinceMs, untilMs };
+    const untilMs = this.#state.nowMs + timeoutMs;
+    this.#handover = { target, sinceMs, untilMs, readsRecovery };
   }
 
   /** Whether writes have to wait for that. Without the store it would be in vain. */
@@ -153,7 +155,11 @@ export class RecordChanges {
       this.#leadership.record;
     const heir = this.#heir(inSync);
     if (heir !== undefined) {
-      return { epoch: epoch + 1, leader: heir, inSync, failoverMs }; // R21
+      const next = { epoch: epoch + 1, leader: heir, inSync, failoverMs }; // R21
+      // A leader has to reproduce the record's text to compare it (R29).
+      return this.#handover?.readsRecovery
+        ? next
+        : { ...next, recovery: undefined };
     }
     const set = this.#joined(inSync) ?? this.#reduced(inSync);
     const { settings } = this.#state;
@@ -169,6 +175,8 @@ export class RecordChanges {
       inSync: set ?? inSync,
       failoverMs: settings.failoverMs,
       ...journal !== undefined && { journal },
+      ...set !== undefined && set.length < inSync.length &&
+        { recovery: this.#leadership.raisedFloor },
     };
   }
 
@@ -275,6 +283,8 @@ export class RecordChanges {
         : "left";
       if (reason === undefined) continue;
       if (reason === "silent" && !this.#isOverdue(copy)) continue;
+      const isSlow = reason === "silent" || reason === "stuck";
+      if (isSlow && settings.isStopping && inSync.length === 2) continue; // R35
       this.#state.act({
         kind: "note",
         note: { kind: "removes", node, reason },

@@ -5,6 +5,7 @@
 
 import { Candidacy } from "./failover.ts";
 import { Canvass } from "./canvass.ts";
+import { comparePositions, NO_POSITION } from "./epochs.ts";
 import type {
   FailoverMode,
   GiveUpReason,
@@ -15,6 +16,7 @@ import { Following } from "./following.ts";
 import type { Here, LeaderName, Offer } from "./messages.ts";
 import { isListed, type ListedCopy, type ShardRecord } from "./record.ts";
 import type { RecordCheck } from "./record_check.ts";
+import { afterRecovery } from "./recovery.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
@@ -33,7 +35,7 @@ interface Wish {
  * An operator's takeover of a record in doubt skips so many epochs, so that it is newer
  * than whatever absent nodes know (R26).
  */
-const EPOCHS_SKIPPED = 1_000_000;
+export const EPOCHS_SKIPPED = 1_000_000;
 
 /** See the top of the file. */
 export class ReplicaRole {
@@ -99,7 +101,7 @@ export class ReplicaRole {
       this.#note({ kind: "leader-lost", silentMs });
     }
     canvass.ask();
-    if (record === undefined) return;
+    if (record === undefined || this.#state.settings.isStopping) return; // R35
     if (this.#check.isInDoubt) { // R26, R27
       if (mode === "takeover") this.#overrule(record);
     } else if (this.#store.request === undefined) {
@@ -120,9 +122,26 @@ export class ReplicaRole {
     if (record === undefined || this.#store.isSilent(failoverMs)) {
       return { kind: "store" };
     }
+    if (this.following.protectedEpoch === record.epoch) {
+      const isLed = this.canvass.answers.get(record.leader!.node)?.here.leader;
+      if (isLed) return { kind: "protected" };
+    }
     if (!this.#check.isInDoubt) return this.candidacy.obstacle(record);
     const { best } = this.candidacy;
     return { kind: "unconfirmed", nodes: this.#check.missing, best };
+  }
+
+  /**
+   * An inherited number is given up if a member that has lost its own is ahead. A recovery
+   * then compares the copies, and does not depend on a mark that may be stale (R31).
+   */
+  compareWith(node: string, { copy, position, record, isDamaged }: Here): void {
+    const { held, settings } = this.#state;
+    const isAhead = held.isInherited && record?.shard === settings.shard &&
+      !isDamaged && comparePositions(position, held.position) > 0;
+    if (!isAhead) return;
+    const listed = this.#store.record?.inSync.find((one) => one.node === node);
+    if (listed !== undefined && listed.copy !== copy) this.following.renumber();
   }
 
   /** A busy leader counts as heard, unless an operator wants it replaced regardless. */
@@ -154,20 +173,23 @@ export class ReplicaRole {
     const { candidacy } = this;
     if (isListed(record.inSync, held.copy)) {
       if (!candidacy.mayStand(record, mode)) return;
-      return this.#stand(record, record.inSync); // R18
+      if (settings.damage !== undefined) return this.following.renumber(); // R32b
+      if (held.isInherited) this.following.renumber(); // R31
+      const inSync = record.inSync.map((one) =>
+        one.node === settings.node ? { ...one, copy: held.copy } : one
+      );
+      return this.#stand(record, inSync); // R18
     }
-    const own = [{ node: settings.node, copy: held.copy }];
-    if (candidacy.mayTakeOver(record)) return this.#stand(record, own);
+    if (candidacy.mayTakeOver(record)) return this.#recover(record, mode);
     if (mode !== "takeover") return;
     const hasBetter = candidacy.hasBetter(record);
     if (hasBetter === undefined) return;
-    if (!hasBetter) return this.#stand(record, own); // R22
+    if (!hasBetter) return this.#recover(record, mode); // R22
     this.#giveUpWish("copies-in-sync");
   }
 
   /** The operator has decided not to wait for the nodes that may know a newer record. */
   #overrule(record: ShardRecord): void {
-    const { settings: { node }, held: { copy } } = this.#state;
     const { candidacy } = this;
     if (!candidacy.isReadyToOverrule(record)) return;
     if (candidacy.best !== undefined) return this.#giveUpWish("newer-copy");
@@ -175,7 +197,23 @@ export class ReplicaRole {
     this.#wish = undefined;
     this.#check.confirm();
     this.#store.settle();
-    this.#stand(record, [{ node, copy }], epoch);
+    this.#recover(record, "takeover", epoch);
+  }
+
+  /** Stands alone in the set, and records which writes that may leave out (R34). */
+  #recover(
+    record: ShardRecord,
+    mode: FailoverMode | undefined,
+    epoch = record.epoch + 1,
+  ): void {
+    const { settings: { node, damage }, held } = this.#state;
+    if (held.isInherited) this.following.renumber(); // R31
+    const recovery = afterRecovery(record, {
+      from: damage === undefined ? held.position : NO_POSITION,
+      epoch,
+      ...mode === "takeover" && { isDiscarded: true },
+    });
+    this.#stand({ ...record, recovery }, [{ node, copy: held.copy }], epoch);
   }
 
   #stand(
@@ -184,7 +222,7 @@ export class ReplicaRole {
     epoch = record.epoch + 1,
   ): void {
     const { settings: { node }, held, run } = this.#state;
-    const { failoverMs } = record;
+    const { failoverMs, recovery } = record;
     this.following.stop();
     // From now on it follows only leaders of this epoch or later ones (R17).
     held.acceptedEpoch = Math.max(held.acceptedEpoch, record.epoch);
@@ -192,7 +230,13 @@ export class ReplicaRole {
     this.candidacy.end();
     this.#note({ kind: "stands", epoch });
     const leader = { node, run };
-    this.#store.ask({ epoch, leader, inSync, failoverMs });
+    this.#store.ask({
+      epoch,
+      leader,
+      inSync,
+      failoverMs,
+      ...recovery && { recovery },
+    });
   }
 
   // --------------------------------------------------------------------- wishes
@@ -208,15 +252,24 @@ export class ReplicaRole {
     const isWilling = isLeaving || (priority !== 0 && !hasDiskError);
     // Another replica may have been faster.
     const isLate = epoch < this.#epoch;
-    if (isWilling && !isLate && this.#wish === undefined) {
+    if (isWilling && !isLate && this.#maySucceed && this.#wish === undefined) {
       this.#begin("hand-over", timeoutMs, epoch);
     }
   }
 
+  /** Whether a leader may hand over to this node (R32b, R35). */
+  get #maySucceed(): boolean {
+    const { damage, isStopping } = this.#state.settings;
+    return damage === undefined && !isStopping;
+  }
+
   /** An operator would like this replica to lead. */
   wishFor(mode: FailoverMode, timeoutMs: number): void {
-    if (mode === "hand-over" && this.#state.settings.hasDiskError) {
+    const { damage, hasDiskError } = this.#state.settings;
+    if (mode === "hand-over" && hasDiskError) {
       this.#giveUpWish("disk-error");
+    } else if (mode !== "takeover" && damage !== undefined) {
+      this.#giveUpWish("damaged");
     } else this.#begin(mode, timeoutMs, this.#epoch);
   }
 
@@ -245,7 +298,7 @@ export class ReplicaRole {
       return undefined;
     }
     const { leader } = this.following;
-    if (leader !== undefined) this.#askLeader(leader, wish);
+    if (leader !== undefined && this.#maySucceed) this.#askLeader(leader, wish);
     if (wish.mode === "hand-over") return undefined;
     if (leader !== undefined) {
       const waitedMs = wish.sinceMs + this.#store.failoverMs;
@@ -263,6 +316,10 @@ export class ReplicaRole {
     if (!this.#state.isPast(wish.askedMs + pauseMs)) return;
     wish.askedMs = this.#state.nowMs;
     const timeoutMs = wish.untilMs - wish.askedMs;
-    this.#state.send(node, { kind: "hand-over", timeoutMs });
+    this.#state.send(node, {
+      kind: "hand-over",
+      timeoutMs,
+      readsRecovery: true,
+    });
   }
 }

@@ -124,8 +124,10 @@ export class StoreDialogue {
     const isElection = next.epoch !== record.epoch;
     const version = (record.version ?? 0) + 1;
     const journal = next.journal ?? record.journal; // R29
+    const { recovery } = record;
     this.#request = {
       next: {
+        ...recovery !== undefined && { recovery },
         ...next,
         ...!isElection && { version },
         ...journal !== undefined && { journal },
@@ -285,6 +287,8 @@ export class StoreDialogue {
 }
 
 function isSameState(one: ShardState, other: ShardState): boolean {
-  return recordText({ ...one, restored: undefined }) ===
-    recordText({ ...other, restored: undefined });
+  // An earlier release remembers a record without `recovery`.
+  const ignored = { restored: undefined, recovery: undefined };
+  return recordText({ ...one, ...ignored }) ===
+    recordText({ ...other, ...ignored });
 }

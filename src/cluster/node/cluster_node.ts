@@ -149,7 +149,7 @@ export class ClusterNode implements LocalNode, Sharding {
       server,
       keeper,
       store,
-      () => this.shard.isObstructed,
+      () => this.shard.problem !== undefined,
       () => this.#noteFormatProblem(),
     );
     const routing = this.routing = new Routing(server, view);

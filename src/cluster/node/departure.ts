@@ -74,6 +74,7 @@ export class Departure implements LateReplicas {
     const { forwarding, shard } = this.#node;
     this.#drainsUntilMs = clock.monotonicMs() + DRAIN_MS_MAX;
     forwarding.drain(true);
+    shard.checkCondition();
     this.#hasBegun = true;
     this.#hasOffered = false;
     if (this.#hasSuccessor) this.follow();
@@ -98,12 +99,14 @@ export class Departure implements LateReplicas {
     this.#hasBegun = false;
     this.#drainsUntilMs = Infinity;
     this.#node.forwarding.drain(false);
+    this.#node.shard.checkCondition();
     this.#catchUp.end();
   }
 
   report(): void {
     // The final save follows, for which the shard is not to wait.
     this.#node.neighbours.heartbeats.mute();
+    this.#node.shard.checkCondition();
     this.#catchUp.report();
   }
 }

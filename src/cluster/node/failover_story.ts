@@ -24,8 +24,17 @@ const ADVICE: Readonly<Partial<Record<GiveUpReason, string>>> = {
     " (an in-sync node is reachable; send the command to that node)",
   "newer-copy":
     " (a node with newer data is reachable; send the command to that node)",
+  damaged: " (this node's data was repaired, or differs from its master's)",
   "disk-error": " (this node cannot write to its disk)",
 };
+
+const ABSENCES = {
+  unconfirmed:
+    "the store's record may be out of date, and the nodes that could confirm it",
+  "not-in-sync": "this node is not in sync, and the in-sync nodes",
+  incomplete:
+    "the running nodes may lack acknowledged writes, and the nodes that could have them",
+} as const;
 
 /** See the top of the file. */
 export class FailoverStory {
@@ -94,11 +103,7 @@ export class FailoverStory {
         );
       }
       case "outage":
-        return this.#log.warning(
-          `The shard is down as seen from this node: ${
-            obstacleText(note.obstacle)
-          }`,
-        );
+        return this.#log.warning(problemText(note.obstacle));
     }
   }
 
@@ -143,8 +148,16 @@ export class FailoverStory {
   }
 }
 
-/** The reason, and what the operator can do about it. */
-function obstacleText(obstacle: Obstacle): string {
+/** The reason why a node neither serves nor replicates, and what the operator can do. */
+export function problemText(obstacle: Obstacle): string {
+  return obstacle.kind === "protected"
+    ? "This node refuses a full sync: it has writes that its master lacks, and they may have been acknowledged. To discard them, run CLUSTER RESYNC on this node. To discard the master's data instead, stop the shard's in-sync nodes, run CLUSTER FAILOVER TAKEOVER on this node, and start them again"
+    : `The shard is down as seen from this node: ${obstacleText(obstacle)}`;
+}
+
+function obstacleText(
+  obstacle: Exclude<Obstacle, { kind: "protected" }>,
+): string {
   const force =
     "To make it the master anyway, run CLUSTER FAILOVER FORCE on this node";
   switch (obstacle.kind) {
@@ -158,11 +171,13 @@ function obstacleText(obstacle: Obstacle): string {
       return `this node is not eligible for election, because it cannot write to its disk. ${force}`;
   }
   const nodes = obstacle.nodes.join(", ") || "another node";
-  const reason = obstacle.kind === "unconfirmed"
-    ? `the store's record may be out of date, and the nodes that could confirm it are unreachable: ${nodes}`
-    : `this node is not in sync, and the in-sync nodes are unreachable: ${nodes}`;
   const place = obstacle.best === undefined
     ? "this node"
     : `node ${obstacle.best}`;
-  return `${reason}. Start them. If they are permanently lost, run CLUSTER FAILOVER TAKEOVER on ${place}, which discards any writes that only they have`;
+  if (obstacle.kind === "conflict") {
+    return `no copy is known to be complete. The best one is on ${place}, but these nodes have damaged or diverged data with writes that it may lack: ${nodes}. Run CLUSTER FAILOVER TAKEOVER on the node whose data you want to keep`;
+  }
+  return `${
+    ABSENCES[obstacle.kind]
+  } are unreachable: ${nodes}. Start them. If they are permanently lost, run CLUSTER FAILOVER TAKEOVER on ${place}, which discards any writes that only they have`;
 }

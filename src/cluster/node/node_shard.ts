@@ -23,7 +23,8 @@ import type { MasterAddress } from "../../replication/protocol/mod.ts";
 import type { BusyNode } from "../bus/node/busy_nodes.ts";
 import { ServiceHold } from "./service_hold.ts";
 import { ShardFile, type ShardNotes } from "./shard_file.ts";
-import { historyOf, ShardRunner } from "./shard_runner.ts";
+import { identifiedCopy, notedCopy } from "./loaded_copy.ts";
+import { ShardRunner } from "./shard_runner.ts";
 import { fromBytes } from "../../base/byte_string.ts";
 import { FrameError } from "../bus/frame_reader.ts";
 import type { Server } from "../../server/server.ts";
@@ -103,6 +104,9 @@ export class NodeShard {
   #saved: SavedCopy | undefined = undefined;
   #memory: RecordMemory | undefined = undefined;
   #hasDiskError = false;
+  /** The facts of `checkCondition` as the election was last told them. */
+  #condition = "";
+  #isInconsistent = false;
   #diskTimer: ReturnType<typeof setInterval> | undefined = undefined;
   #executes: Executable | undefined = undefined;
   #placeCount = 0;
@@ -157,17 +161,24 @@ export class NodeShard {
     const record = parseRecord(notes?.record ?? "");
     const hasAsked = notes?.hasAsked === true;
     const memory = record && { record, hasAsked, askedFor: notes?.askedFor };
+    this.#isInconsistent = notes?.isInconsistent === true;
     this.#enter(this.#foundAtStart(notes), memory);
-    this.#diskTimer = setInterval(() => this.#checkDisk(), DISK_CHECK_MS);
+    this.#diskTimer = setInterval(() => this.checkCondition(), DISK_CHECK_MS);
   }
 
-  #checkDisk(): void {
-    const { log } = this.#server;
+  /** Tells the election if the state of the disk or of the process has changed. */
+  checkCondition(): void {
+    const { log, lifecycle: { isStopping } } = this.#server;
+    const { isRepaired } = this.#replication.directed;
     const hasDiskError = this.#server.get(Storage).diskText !== undefined;
-    if (hasDiskError === this.#hasDiskError) return;
+    const condition = [hasDiskError, isRepaired, isStopping, this.#isPersistent]
+      .join();
+    if (condition === this.#condition) return;
+    const hasFailed = hasDiskError && !this.#hasDiskError;
+    this.#condition = condition;
     this.#hasDiskError = hasDiskError;
     this.#tellSettings();
-    if (!hasDiskError || !this.#place?.others.size) return;
+    if (!hasFailed || !this.#place?.others.size) return;
     log.cluster.warning(
       "This node cannot write to its disk. Until it can, it yields the master role to any other in-sync node",
     );
@@ -311,9 +322,27 @@ export class NodeShard {
       (!this.isLeading || place.runner.isInDoubt);
   }
 
-  /** Whether the log has said why the shard is down, and that still holds. */
-  get isObstructed(): boolean {
-    return this.#place?.runner.isObstructed === true;
+  /** Why this node neither serves nor replicates, and the way out, once the log has said so. */
+  get problem(): string | undefined {
+    return this.#place?.runner.problem;
+  }
+
+  /** Whether this replica's data differ from its master's, which bars it from elections. */
+  get isInconsistent(): boolean {
+    return this.#isInconsistent;
+  }
+
+  /** The finding outlasts restarts, until a full sync or a takeover. */
+  setInconsistent(differs: boolean): void {
+    if (differs === this.#isInconsistent) return;
+    this.#isInconsistent = differs;
+    this.#write();
+    this.#tellSettings();
+  }
+
+  /** Has this replica give up its data for those of its present master. */
+  resync(): void {
+    this.#place?.runner.tell({ kind: "resync" });
   }
 
   /** The length of its log, in bytes. */
@@ -394,6 +423,10 @@ export class NodeShard {
         this.#update();
         this.#settle();
       },
+      onAuthoritative: () => {
+        this.setInconsistent(false);
+        this.#tellSettings();
+      },
       onCommitted: this.#events.onCommitted,
       hasRunningCommand: () => server.effects.isInTransaction,
       onDeposedCommand: () => server.get(Scripting).depose(),
@@ -418,6 +451,7 @@ export class NodeShard {
     if (this.#place !== undefined) this.#end(this.#place.runner);
     directed.rest(NOBODY);
     await directed.empty();
+    this.#isInconsistent = false;
     if (!this.#isClosed) this.#enter(undefined);
     this.#isEmptying = false;
   }
@@ -468,24 +502,27 @@ export class NodeShard {
 
   /** Data that the server has loaded. */
   #foundAtStart(notes: ShardNotes | undefined): FoundCopy | undefined {
-    const { directed: { offset }, stream } = this.#replication;
-    // No data are no others' either.
-    const isEmpty = offset === 0 && !this.#hasData();
-    if (
-      notes === undefined || !(isEmpty || isPartOf(notes, stream.id, offset))
-    ) {
+    const { directed, stream } = this.#replication;
+    const { me, myShard } = this.#keeper.view;
+    const loaded = { id: stream.id, offset: directed.offset };
+    const stored = this.#keeper.mirror.get(shardKey(myShard.id))?.value;
+    const epoch = parseRecord(stored ?? notes?.record ?? "")?.epoch ?? 0;
+    const found = (notes && notedCopy(notes, loaded)) ??
+      identifiedCopy(myShard.id, epoch, loaded);
+    if (found === undefined || (loaded.offset === 0 && this.#hasData())) {
       if (this.#hasKeys()) {
         this.#warnOfLoadedData("is not this node's copy of its shard");
       }
       return this.#foreignCopy();
     }
-    const { endOffset, saved } = notes;
-    if (this.#hasKeys() && offset < (endOffset ?? 0)) {
+    directed.skipIdle(found.offset);
+    if (this.#hasKeys() && found.offset < (notes?.endOffset ?? 0)) {
       this.#warnOfLoadedData(
         "is older than what this node had when it stopped",
       );
     }
-    return { saved, offset, isWhole: endOffset === offset };
+    const isOwn = (notes?.node ?? me) === me && !directed.isRepaired;
+    return { ...found, isWhole: found.isWhole && isOwn };
   }
 
   /** The data may be a backup, which the other nodes are about to undo. */
@@ -527,7 +564,12 @@ export class NodeShard {
     if (saved === undefined || shard === undefined) return;
     const record = this.#memory && recordText(this.#memory.record);
     const { hasAsked, askedFor } = this.#memory ?? {};
-    this.#file.write({ shard, saved, record, hasAsked, askedFor, endOffset });
+    this.#file.write({
+      ...{ shard, saved, record, hasAsked, askedFor, endOffset },
+      node: this.#keeper.view.me,
+      idle: this.#replication.directed.idle,
+      isInconsistent: this.#isInconsistent,
+    });
   }
 
   // -------------------------------------------------------------------- settings
@@ -559,6 +601,10 @@ export class NodeShard {
       others: [...others.keys()],
       isLeaving,
       hasDiskError: this.#hasDiskError,
+      ...this.#isInconsistent && { damage: "inconsistent" },
+      ...this.#replication.directed.isRepaired && { damage: "repaired" },
+      isStopping: this.#server.lifecycle.isStopping,
+      isPersistent: this.#isPersistent,
       failoverMs: values.clusterFailoverTimeout,
       minInSync: values.clusterMinInSync,
       priority: isUnwilling ? 0 : replicaPriority,
@@ -567,6 +613,11 @@ export class NodeShard {
       absenceMsMax: values.clusterNodeTimeout,
       emptyAbsenceMsMax: EMPTY_PATIENCE * values.clusterNodeTimeout,
     };
+  }
+
+  get #isPersistent(): boolean {
+    return this.#server.get(Storage).watermark.isLogged ||
+      this.#server.lifecycle.saver?.hasSavePoints === true;
   }
 
   #tellSettings(): void {
@@ -585,17 +636,3 @@ export class NodeShard {
 const processOf = (run: string) => run.slice(0, run.indexOf("/"));
 
 const NOBODY: MasterAddress = { host: "", port: 0 };
-
-/** Whether data of a history, up to an offset, are a part of what a copy had. */
-function isPartOf(
-  { shard, saved: { epochs } }: ShardNotes,
-  historyId: string,
-  offset: number,
-): boolean {
-  const index = epochs.findIndex(({ epoch }) =>
-    historyOf(shard, epoch) === historyId
-  );
-  if (index < 0 || offset < epochs[index].offset) return false;
-  // Where an epoch ends the next begins, which may have no effects yet.
-  return offset <= (epochs[index + 1]?.offset ?? Infinity);
-}

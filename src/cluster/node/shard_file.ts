@@ -4,7 +4,8 @@
  *
  *     {"format":1,"shard":"<id>","copy":"<id>","acceptedEpoch":3,
  *      "epochs":[{"epoch":3,"offset":120}],"record":"…","hasAsked":true,
- *      "askedFor":["<id>"],"endOffset":4000}
+ *      "askedFor":["<id>"],"node":"<id>","idle":{"from":3986,"to":4000},
+ *      "isInconsistent":true,"endOffset":4000}
  *
  * `endOffset` is there after an orderly end: data that reach it are all that the copy
  * ever had.
@@ -26,6 +27,12 @@ export interface ShardNotes {
   readonly hasAsked?: boolean;
   /** The nodes of that change. */
   readonly askedFor?: readonly string[];
+  /** The node that wrote the file. */
+  readonly node?: string;
+  /** The stream has only pings between these offsets, which the data files do not count. */
+  readonly idle?: { readonly from: number; readonly to: number };
+  /** The data were found to differ from the leader's. */
+  readonly isInconsistent?: boolean;
   readonly endOffset: number | undefined;
 }
 
@@ -92,6 +99,7 @@ function parse(text: string): ShardNotes | undefined {
       isCount(Object(one).epoch) && isCount(Object(one).offset)
     );
   if (!isSound) return undefined;
+  const { from, to } = Object(content.idle);
   return {
     shard,
     saved: { copy, acceptedEpoch, epochs },
@@ -99,6 +107,9 @@ function parse(text: string): ShardNotes | undefined {
     hasAsked: content.hasAsked === true,
     ...Array.isArray(content.askedFor) &&
       { askedFor: content.askedFor.map(String) },
+    ...typeof content.node === "string" && { node: content.node },
+    ...isCount(from) && isCount(to) && { idle: { from, to } },
+    ...content.isInconsistent === true && { isInconsistent: true },
     endOffset: isCount(endOffset) ? endOffset : undefined,
   };
 }

@@ -32,7 +32,7 @@ import { newerFormatOf } from "../topology/formats.ts";
 import { shardKey } from "../topology/store_keys.ts";
 import type { Watermark } from "../../persistence/mod.ts";
 import { ShardOutbox } from "./shard_outbox.ts";
-import { FailoverStory } from "./failover_story.ts";
+import { FailoverStory, problemText } from "./failover_story.ts";
 import type {
   Direction,
   MasterAddress,
@@ -71,6 +71,8 @@ export interface ShardRunnerParts {
   hasRunningCommand?(): boolean;
   /** It has stepped down while a command was under way (R23). */
   onDeposedCommand?(): void;
+  /** The data are the shard's from here on: a snapshot was loaded, or this node leads. */
+  onAuthoritative?(): void;
   /** More of the log is committed. */
   onCommitted?(): void;
   /** This node serves in the place of a master whose last sign is so long ago. */
@@ -91,6 +93,8 @@ export interface ShardReplication {
   readonly startOffset: number;
   /** Whether the data are exactly what the stream says up to its offset. */
   readonly isIntact: boolean;
+  /** Whether they keep their offset, although a repair has removed some of them. */
+  readonly isRepaired: boolean;
   /** Called when the stream has more. */
   set onGrown(onGrown: () => void);
   /** The stream stays from the returned offset on. */
@@ -130,6 +134,8 @@ export class ShardRunner {
   #hasGrown = false;
   /** Data are being replaced: offsets mean nothing meanwhile. */
   #isLoading = false;
+  /** The member has given up data that the replication has yet to replace. */
+  #hasOldData = false;
   #executes: Executable | undefined = undefined;
   #leaseEndMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
@@ -179,9 +185,10 @@ export class ShardRunner {
     return this.#member.isInDoubt;
   }
 
-  /** Whether it has logged why the shard is down, and that still holds. */
-  get isObstructed(): boolean {
-    return this.#member.isObstructed;
+  /** The logged reason why it neither serves nor replicates, while there is one. */
+  get problem(): string | undefined {
+    const { obstacle } = this.#member;
+    return obstacle && problemText(obstacle);
   }
 
   /** When this server took the place of a master that it followed, in monotonic time. */
@@ -306,7 +313,8 @@ export class ShardRunner {
         );
         this.#leaseEndMs = -Infinity;
         this.#serve("nothing");
-        return replication.lead(this.#historyOf(action.epoch));
+        replication.lead(this.#historyOf(action.epoch));
+        return this.#parts.onAuthoritative?.();
       case "step-down":
         this.#parts.log.notice(
           "This node is no longer the master of its shard",
@@ -326,8 +334,7 @@ export class ShardRunner {
       case "take-copy":
         return this.#follow(action);
       case "unfollow":
-        this.#isLoading = false;
-        return replication.rest(NOBODY);
+        return this.#unfollow();
       case "left":
         return onLeft();
       case "note":
@@ -356,6 +363,7 @@ export class ShardRunner {
       replication.offset === this.#member.offset;
     if (copy === undefined && !isAsTold) return this.#disown();
     this.#isLoading = copy !== undefined;
+    this.#hasOldData = copy?.isInPlace === false;
     this.#outbox.follow(
       action.kind === "take-stream" ? action.committedOffset : 0,
       copy !== undefined || replication.offset === 0,
@@ -364,10 +372,23 @@ export class ShardRunner {
     replication.follow(addressOf(leader), {
       historyId: this.#historyOf(epoch),
       copy,
-      onLoaded: (offset) => this.tell({ kind: "loaded", link, offset }),
+      onLoaded: (offset) => {
+        this.#hasOldData = false;
+        this.tell({ kind: "loaded", link, offset });
+        this.#parts.onAuthoritative?.();
+      },
       onConnected: () => this.#outbox.noteConnected(),
       onEnd: () => this.tell({ kind: "disconnected", link }),
     });
+  }
+
+  #unfollow(): void {
+    const { replication } = this.#parts;
+    replication.rest(NOBODY);
+    if (this.#hasOldData && (replication.isIntact || replication.isRepaired)) {
+      this.#events.unshift({ kind: "kept", offset: replication.offset });
+    }
+    this.#isLoading = this.#hasOldData = false;
   }
 
   /** A partial resync would be applied to other data than the leader has compared. */

@@ -35,6 +35,18 @@ export class DirectedReplication {
     return this.#stream.offset;
   }
 
+  /** The end of the stream in which nothing changes the data. */
+  get idle(): { readonly from: number; readonly to: number } {
+    return { from: this.#stream.idleOffset, to: this.offset };
+  }
+
+  /** The loaded data are also those of a later offset, because only pings came between. */
+  skipIdle(offset: number): void {
+    const { idleOffset } = this.#stream;
+    this.#stream.restart(offset);
+    this.#stream.idleOffset = idleOffset;
+  }
+
   /** The stream is there from this offset on. */
   get startOffset(): number {
     return this.#stream.resumableOffset;

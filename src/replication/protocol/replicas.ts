@@ -22,11 +22,10 @@ import {
 import type { ReplicaTraits } from "./replica.ts";
 import { ReplicaForms } from "./replica_forms.ts";
 import { ReplicaLink, type ReplicaPort } from "./replica_link.ts";
-import type { ReplicationStream } from "./stream.ts";
+import { PING, type ReplicationStream } from "./stream.ts";
 
 const encoder = new TextEncoder();
 const NEWLINE = encoder.encode("\n");
-const PING = "*1\r\n$4\r\nPING\r\n";
 const GETACK = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
 
 /**

@@ -7,6 +7,7 @@
  * all turns that are due, like those for the append-only file.
  */
 
+import { fromBytes } from "../../base/byte_string.ts";
 import { inMicrotask } from "../../base/microtask.ts";
 import { strict as assert } from "node:assert";
 import type { Core } from "../../core/mod.ts";
@@ -37,6 +38,9 @@ export interface StreamParts {
   nowMs(): number;
 }
 
+/** A master writes this from time to time. No log records it. */
+export const PING = "*1\r\n$4\r\nPING\r\n";
+
 /** Gathered bytes that go to the backlog at once, whatever else is due. */
 const GATHERED_BYTES_MAX = 1024 * 1024;
 
@@ -45,6 +49,8 @@ export class ReplicationStream implements Sink {
   readonly audience = "replicas";
   readonly history: History;
   readonly times: StreamTimes;
+  /** Nothing after this offset has changed the data. */
+  idleOffset = 0;
   /** Whether a backup reads the stream, which therefore stays open. */
   isHeld = false;
   /** The offset from which the stream stays for backups. */
@@ -136,7 +142,7 @@ export class ReplicationStream implements Sink {
   restart(offset: number): void {
     const wasOpen = this.#backlog !== undefined;
     this.close();
-    this.#restingOffset = offset;
+    this.#restingOffset = this.idleOffset = offset;
     if (wasOpen) this.open();
   }
 
@@ -165,6 +171,7 @@ export class ReplicationStream implements Sink {
     assert(this.#isWriting && this.#backlog !== undefined);
     this.flush();
     this.#backlog.shift(offset);
+    this.idleOffset = this.offset;
     this.times.restart(offset);
     this.times.mark(this.offset);
     this.history.replace(id);
@@ -194,6 +201,7 @@ export class ReplicationStream implements Sink {
       this.#placeForeign();
     } else this.missed();
     const { offset } = this;
+    this.idleOffset = offset;
     this.times.mark(offset);
     this.onBatch(batch, offset);
   }
@@ -220,6 +228,8 @@ export class ReplicationStream implements Sink {
   /** Adds what a replica has applied of its master's stream. */
   passOn(bytes: Uint8Array): void {
     assert(!this.#isWriting, "a master's stream is its own");
+    const isPing = bytes.length === PING.length && fromBytes(bytes) === PING;
+    if (!isPing) this.idleOffset = this.offset + bytes.length;
     if (this.#backlog === undefined) {
       this.#restingOffset += bytes.length;
       return;

@@ -27,7 +27,8 @@ Deno.test("the only node of a shard leads at once when it starts with all its da
   });
   const [{ next }] = probe.take("swap");
   assert.deepEqual(next.leader, { node: "a", run: "run-a" });
-  assert.deepEqual(next.inSync, probe.record.inSync);
+  assert.deepEqual(next.inSync, [probe.own]);
+  assert.notEqual(probe.own.copy, "copy-a");
   probe.learn(next);
   const [{ epoch, lost }] = probe.take("lead");
   assert.deepEqual([epoch, lost], [4, []]);

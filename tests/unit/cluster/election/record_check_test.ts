@@ -84,7 +84,7 @@ Deno.test("a request outlasts a loss of the store, and is repeated on the record
   probe.follower({ offset: 0, epoch: 0 }, B.copy);
   probe.acknowledge(B.copy, 0);
   const [asked] = probe.take("swap");
-  assert.deepEqual(asked.next.inSync, [A, B]);
+  assert.deepEqual(asked.next.inSync, [probe.own, B]);
   probe.wait(10);
   probe.tell({ kind: "unreachable", node: "b" });
   probe.tell({ kind: "no-record" });
