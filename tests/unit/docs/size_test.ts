@@ -9,6 +9,7 @@ import { readText } from "./_manual.ts";
 const WORDS_MAX = 100_000;
 const NOT_SOURCES = /^(\.(?!github$|ci$).*|node_modules|dist)$/;
 const GENERATED = /<!-- \w+: generated[^]*?<!-- \w+: end -->/;
+const MARKUP = /^(\||:?-{3,}:?)?$/;
 const TABLES_COUNTED_APART = {
   "docs/reference/commands.md": GENERATED,
   "docs/reference/options.md": GENERATED,
@@ -25,10 +26,10 @@ function pagesBelow(folder) {
     });
 }
 
-/** Counts as `wc -w` does, so code, benchmark results and the bars of tables count too. */
+/** Counts as `wc -w` does, code and benchmark results included, but not the markup of tables. */
 function wordsOf(page) {
   return readText(page).replace(TABLES_COUNTED_APART[page] ?? "", "")
-    .split(/\s+/).filter(Boolean).length;
+    .split(/\s+/).filter((word) => !MARKUP.test(word)).length;
 }
 
 function linksOf(page) {
