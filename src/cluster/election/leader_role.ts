@@ -192,12 +192,13 @@ export class LeaderRole {
   }
 
   #beat(): void {
-    const { settings: { isLeaving, hasDiskError }, nowMs } = this.#state;
+    const { settings: { isLeaving, hasDiskError, damage }, nowMs } =
+      this.#state;
     const { failoverMs } = this.#store;
     this.#beatMs = nowMs;
     this.#changes.noteBeat();
     if (
-      (isLeaving || hasDiskError) &&
+      (isLeaving || hasDiskError || damage) &&
       this.#state.isPast(this.#offeredMs + failoverMs)
     ) {
       this.offer(failoverMs);

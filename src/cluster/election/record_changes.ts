@@ -51,6 +51,8 @@ export class RecordChanges {
   #nearOffset: number;
   #nextNearOffset: number;
   #joiningMs = -Infinity;
+  /** The last member, which fell silent during a shutdown. It stays even if its connection times out. */
+  #spared: string | undefined = undefined;
   /** When it last looked for a change. */
   #lookedMs = -Infinity;
 
@@ -283,8 +285,10 @@ export class RecordChanges {
         : "left";
       if (reason === undefined) continue;
       if (reason === "silent" && !this.#isOverdue(copy)) continue;
-      const isSlow = reason === "silent" || reason === "stuck";
-      if (isSlow && settings.isStopping && inSync.length === 2) continue; // R35
+      if (settings.isStopping && inSync.length === 2) { // R35
+        if (reason === "silent" || reason === "stuck") this.#spared = copy;
+        if (this.#spared === copy) continue;
+      }
       this.#state.act({
         kind: "note",
         note: { kind: "removes", node, reason },

@@ -12,6 +12,7 @@ import { historyOf } from "./shard_runner.ts";
 export interface LoadedPosition {
   readonly id: string;
   readonly offset: number;
+  readonly isRepaired: boolean;
 }
 
 /** A replication ID is compared with those of so many epochs on either side of a known one. */
@@ -32,10 +33,12 @@ export function notedCopy(
     : loaded.offset <= (epochs[index + 1]?.offset ?? Infinity);
   // No data are the beginning of every history.
   if (!isPart && loaded.offset > 0) return undefined;
-  const offset = idle !== undefined && loaded.offset >= idle.from
-    ? Math.max(loaded.offset, idle.to)
-    : loaded.offset;
-  return { saved, offset, isWhole: endOffset === offset };
+  let { offset } = loaded;
+  // Pings must neither leave an intact copy behind, nor put a repaired one ahead.
+  if (idle !== undefined && idle.from <= offset && offset <= idle.to) {
+    offset = loaded.isRepaired ? idle.from : idle.to;
+  }
+  return { saved, offset, isWhole: endOffset === offset && !loaded.isRepaired };
 }
 
 /**

@@ -504,24 +504,27 @@ export class NodeShard {
   #foundAtStart(notes: ShardNotes | undefined): FoundCopy | undefined {
     const { directed, stream } = this.#replication;
     const { me, myShard } = this.#keeper.view;
-    const loaded = { id: stream.id, offset: directed.offset };
+    const { offset, isRepaired } = directed;
+    const loaded = { id: stream.id, offset, isRepaired };
     const stored = this.#keeper.mirror.get(shardKey(myShard.id))?.value;
     const epoch = parseRecord(stored ?? notes?.record ?? "")?.epoch ?? 0;
     const found = (notes && notedCopy(notes, loaded)) ??
       identifiedCopy(myShard.id, epoch, loaded);
-    if (found === undefined || (loaded.offset === 0 && this.#hasData())) {
+    if (found === undefined || (offset === 0 && this.#hasData())) {
       if (this.#hasKeys()) {
         this.#warnOfLoadedData("is not this node's copy of its shard");
       }
       return this.#foreignCopy();
     }
     directed.skipIdle(found.offset);
-    if (this.#hasKeys() && found.offset < (notes?.endOffset ?? 0)) {
+    if (
+      this.#hasKeys() && !isRepaired && found.offset < (notes?.endOffset ?? 0)
+    ) {
       this.#warnOfLoadedData(
         "is older than what this node had when it stopped",
       );
     }
-    const isOwn = (notes?.node ?? me) === me && !directed.isRepaired;
+    const isOwn = (notes?.node ?? me) === me;
     return { ...found, isWhole: found.isWhole && isOwn };
   }
 

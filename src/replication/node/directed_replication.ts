@@ -40,11 +40,11 @@ export class DirectedReplication {
     return { from: this.#stream.idleOffset, to: this.offset };
   }
 
-  /** The loaded data are also those of a later offset, because only pings came between. */
+  /** The loaded data are also those of another offset, because only pings come between. */
   skipIdle(offset: number): void {
     const { idleOffset } = this.#stream;
     this.#stream.restart(offset);
-    this.#stream.idleOffset = idleOffset;
+    this.#stream.idleOffset = Math.min(idleOffset, offset);
   }
 
   /** The stream is there from this offset on. */
