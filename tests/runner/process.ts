@@ -7,10 +7,16 @@ import { killGroup } from "../conformance/_suite.ts";
 /** The time from SIGTERM to SIGKILL, and the wait for output after the exit. */
 const GRACE_MS = 3000;
 
+/** The shell reports the CPU time of its children, and outlasts SIGTERM while they clean up. */
+const TIMED = 'trap : TERM; "$@"; code=$?; times >&2; exit $code';
+const TIMES = /\d+m[\d.,]+s \S+\n(\d+)m([\d.,]+)s (\d+)m([\d.,]+)s\n/;
+
 export interface Execution {
   /** Standard output, then standard error. */
   readonly output: string;
   readonly code: number;
+  /** User and system time of the job and of all processes that it has waited for. */
+  readonly cpuSeconds: number;
 }
 
 /** Runs `deno` with these arguments to its end, or until the signal aborts it. */
@@ -21,8 +27,8 @@ export async function execute(
 ): Promise<Execution> {
   // The programs in bin/ look for Deno on the path.
   const PATH = Deno.env.get("PATH") + delimiter + dirname(Deno.execPath());
-  const child = new Deno.Command(Deno.execPath(), {
-    args: [...args],
+  const child = new Deno.Command("/bin/sh", {
+    args: ["-c", TIMED, "sh", Deno.execPath(), ...args],
     cwd: repositoryRoot,
     env: { ...env, PATH, NO_COLOR: "1" },
     detached: true,
@@ -49,7 +55,12 @@ export async function execute(
   const timer = setTimeout(() => reading.abort(), GRACE_MS);
   const output = (await Promise.all(texts)).join("");
   clearTimeout(timer);
-  return { output, code };
+  const cpuSeconds = (TIMES.exec(output)?.slice(1) ?? []).reduce(
+    (sum, text, index) =>
+      sum + Number(text.replace(",", ".")) * (index % 2 ? 1 : 60),
+    0,
+  );
+  return { output: output.replace(TIMES, ""), code, cpuSeconds };
 }
 
 async function readText(

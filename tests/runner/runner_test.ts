@@ -71,6 +71,19 @@ Deno.test("a job whose program is missing is skipped with the reason", async () 
   assert.match(text, /^skipped: 1 .*needs no-such-program/m);
 });
 
+Deno.test("a job's CPU time includes its children, and stays out of its output", async () => {
+  const child = "while (process.cpuUsage().user < 300_000);";
+  const job = `new Deno.Command(Deno.execPath(), {
+    args: ["eval", "${child}"] }).outputSync(); console.log("done"); Deno.exit(3);`;
+  const { output, code, cpuSeconds } = await execute(
+    ["eval", job],
+    {},
+    new AbortController().signal,
+  );
+  assert.deepEqual([output, code], ["done\n", 3]);
+  assert(cpuSeconds >= 0.25, String(cpuSeconds));
+});
+
 Deno.test("aborting a job ends the servers that it started", async () => {
   const address = { hostname: "127.0.0.1", port: findFreePort() };
   const server = `const listener = Deno.listen(${JSON.stringify(address)});

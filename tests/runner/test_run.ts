@@ -15,6 +15,7 @@ const OVERTIME_MS = 5 * 60_000;
 interface Result extends Outcome {
   readonly name: string;
   readonly output: string;
+  readonly cpuSeconds: number;
 }
 
 /** One run of a tier. Times count from the start of the process. */
@@ -70,7 +71,7 @@ export class TestRun {
     this.print(
       `[${position}] ${status} ${job.name} (${
         countsOf([result])
-      }, ${seconds} s)`,
+      }, ${seconds} s, CPU ${result.cpuSeconds.toFixed(1)} s)`,
     );
     if (result.failed > 0 || this.options.isVerbose) this.print(result.output);
   }
@@ -79,7 +80,7 @@ export class TestRun {
     for (const program of needs) {
       if (await findOnPath(program) !== undefined) continue;
       const skipped = [`all tests (ignored: needs ${program})`];
-      return { name, output: "", passed: 0, failed: 0, skipped };
+      return { name, output: "", cpuSeconds: 0, passed: 0, failed: 0, skipped };
     }
     const stretch = Math.max(1, this.scale);
     const timeoutMs = Math.ceil(Math.min(
@@ -93,7 +94,8 @@ export class TestRun {
       ? `timed out after ${Math.round(timeoutMs / 1000)} s`
       : `exit code ${execution.code}`;
     const output = `${execution.output}\n${note}\n`;
-    return { name, output, ...outcomeOf(execution) };
+    const { cpuSeconds } = execution;
+    return { name, output, cpuSeconds, ...outcomeOf(execution) };
   }
 
   /** `.ci/run` reads the lines that begin with `skipped:`, the failures and the last line. */
