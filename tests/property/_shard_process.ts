@@ -105,6 +105,10 @@ export class ShardProcess {
   /** Name of the stream that it takes. */
   #link = "";
   #closeStream: () => void = () => {};
+  /** A full sync has dropped the data, and has brought no others yet. */
+  #isEmptied = false;
+  /** Events that the present one's actions have caused. */
+  readonly #afterwards: ShardEvent[] = [];
   /** When the next tick comes. */
   #tickMs = Infinity;
   readonly #world: Surroundings;
@@ -162,6 +166,7 @@ export class ShardProcess {
     for (const action of this.member.handle(event, this.#world.nowMs())) {
       this.#carryOut(action);
     }
+    for (const next of this.#afterwards.splice(0)) this.handle(next);
     this.#answer();
     if (this.#stalled === undefined) this.streams.pump();
     this.#scheduleTick();
@@ -317,12 +322,15 @@ export class ShardProcess {
       case "take-copy":
         if (!action.isInPlace) {
           world.drop(this.#copies.at(-2)!);
+          this.#isEmptied = true;
           this.data = NO_DATA;
           this.#durableLength = 0;
           this.streamStart = 0;
         }
         return this.#connect(action, undefined, action.leastOffset);
       case "unfollow":
+        if (this.#isEmptied) this.#afterwards.push({ kind: "kept", offset: 0 });
+        this.#isEmptied = false;
         this.#link = "";
         return this.#closeStream();
       case "left":
@@ -373,6 +381,7 @@ export class ShardProcess {
   }
 
   #load(data: Data, link: string): void {
+    this.#isEmptied = false;
     this.data = data;
     this.#durableLength = 0;
     this.streamStart = this.#length;

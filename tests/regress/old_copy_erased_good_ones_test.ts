@@ -244,17 +244,26 @@ Deno.test("a replica that differs is not elected, also after a restart", () =>
     assert.equal(await roleOf(master), "master");
   }));
 
-Deno.test("a replica's data count again when its master dies during a full sync", () =>
-  simulate(async (world) => {
-    const [master, replica] = await startShard(world, 1);
-    await fill(world, master, "key", KEYS);
-    await master.call("CONFIG", "SET", "rdb-key-save-delay", 100_000);
-    shardOf(replica).resync();
-    await world.run(1000);
-    const old = master.files.readFile("nodes.conf");
-    master.kill();
-    master.forget();
-    master.files.put("nodes.conf", old);
-    await master.start();
-    await untilAllHave(world, [master, replica], KEYS);
-  }));
+for (const load of ["disabled", "flush-before-load"]) {
+  Deno.test(`a replica's data count again when its master is lost during a full sync (${load})`, () =>
+    simulate(async (world) => {
+      const settings =
+        `${ENGINES.memory}repl-diskless-sync-delay 0\nrepl-diskless-load ${load}`;
+      const [master, replica] = await startShard(world, 1, settings);
+      await fill(world, master, "key", KEYS);
+      await master.call("CONFIG", "SET", "rdb-key-save-delay", 100_000);
+      shardOf(replica).resync();
+      await world.run(1000);
+      const identity = master.files.readFile("nodes.conf");
+      master.kill();
+      master.forget();
+      master.files.put("nodes.conf", identity);
+      await master.start();
+      if (load !== "disabled") {
+        await untilLogged(world, replica, /Restart this node to load them/);
+        await shutDown(world, replica);
+        await replica.start();
+      }
+      await untilAllHave(world, [master, replica], KEYS);
+    }));
+}

@@ -275,5 +275,7 @@ export type Obstacle =
   }
   /** It leaves the lead to others, for its priority or its disk. */
   | { readonly kind: "priority" | "disk-error" }
+  /** A full sync has not ended, and its earlier data are ahead of all intact copies. */
+  | { readonly kind: "unloaded" }
   /** It keeps writes that the leader lacks, and so does not follow (R34). */
   | { readonly kind: "protected" };

@@ -239,9 +239,12 @@ export class Candidacy {
 
   /** Why no amount of waiting lets the nodes that answer recover the shard. */
   #recoveryObstacle(record: ShardRecord): Obstacle | undefined {
-    const { settings } = this.#parts.state;
+    const { settings, held } = this.#parts.state;
     const copies = this.#copies;
     const { node, rivals } = chooseCopy(record, copies);
+    if (held.replaced && [node, ...rivals].includes(settings.node)) {
+      return { kind: "unloaded" };
+    }
     const best = node === settings.node ? undefined : node;
     const awaitsAll = rivals.length > 0 ||
       (settings.isPersistent && isIncomplete(record, copies.get(node)!)); // R33b

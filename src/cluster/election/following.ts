@@ -279,7 +279,9 @@ export class Following {
   /** The data are not what the log says, so no stream can be applied to them. */
   disown(offset: number): void {
     this.stop();
-    this.#state.held.disown(this.#newCopy(), offset);
+    const { held, settings } = this.#state;
+    held.disown(this.#newCopy(), offset);
+    if (!settings.isPersistent) held.replaced = undefined;
     this.#state.save();
   }
 

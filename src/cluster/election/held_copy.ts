@@ -47,8 +47,8 @@ export class HeldCopy {
   readonly #isDurable: boolean;
   /** Nothing of this copy is on disk yet: there may be the data of another. */
   #isNotOnDisk = false;
-  /** The log that a full sync is about to replace. */
-  #replaced: { offset: number; epochs: readonly EpochStart[] } | undefined;
+  /** The log from before an unfinished full sync, which memory or the disk may still have. */
+  replaced: { position: Position; epochs: readonly EpochStart[] } | undefined;
 
   /** @param newCopy a number that no other copy has */
   constructor(
@@ -87,7 +87,10 @@ export class HeldCopy {
 
   /** Another copy, which has nothing yet, takes the place of this one. */
   empty(newCopy: string): void {
-    this.#replaced = { offset: this.offset, epochs: this.epochs.all };
+    const { position } = this;
+    if (position.epoch > 0) {
+      this.replaced = { position, epochs: this.epochs.all };
+    }
     this.renumber(newCopy);
     this.acceptedEpoch = 0;
     this.offset = 0;
@@ -100,14 +103,18 @@ export class HeldCopy {
 
   /** The data that `empty` gave up are still there. */
   keep(offset: number): void {
-    const replaced = this.#replaced;
-    this.load(offset, replaced?.offset === offset ? replaced.epochs : []);
+    const { replaced } = this;
+    this.load(
+      offset,
+      replaced?.position.offset === offset ? replaced.epochs : [],
+    );
   }
 
   /** The data turn out to be those of no known history, and so of another copy. */
   disown(newCopy: string, offset: number): void {
-    const { acceptedEpoch } = this;
+    const { acceptedEpoch, replaced } = this;
     this.empty(newCopy);
+    this.replaced = replaced;
     this.acceptedEpoch = acceptedEpoch;
     this.offset = offset;
     this.streamOffset = offset;
@@ -120,7 +127,7 @@ export class HeldCopy {
     this.durableOffset = 0;
     this.streamOffset = offset;
     this.epochs.replace(epochs);
-    this.#replaced = undefined;
+    this.replaced = undefined;
   }
 
   /** Effects from here on are those of this epoch. */
@@ -129,6 +136,7 @@ export class HeldCopy {
     // Data of no known epoch are of this one: nobody else has led in it.
     const isUnknown = offset > 0 && this.position.epoch === 0;
     this.acceptedEpoch = epoch;
+    this.replaced = undefined;
     this.epochs.begin(epoch, isUnknown ? offset - 1 : offset);
     // More may have been committed, and is lost (R22).
     this.committedOffset = this.neededOffset;

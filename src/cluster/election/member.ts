@@ -278,8 +278,8 @@ export class ShardMember {
       kind: "here",
       question,
       copy: held.copy,
-      position: held.position,
-      ...damage && { isDamaged: true },
+      position: (held.replaced ?? held).position,
+      ...(damage || held.replaced) && { isDamaged: true },
       priority: isLeaving || isStopping || hasDiskError || damage
         ? 0
         : priority,

@@ -165,6 +165,8 @@ function obstacleText(
       return "the cluster store is unreachable or has no record of the shard. Elections and changes to the in-sync set are blocked until it recovers";
     case "too-few":
       return `only ${obstacle.count} of the ${obstacle.needed} nodes required by cluster-min-in-sync are reachable. Start another node, or run CONFIG SET cluster-min-in-sync ${obstacle.count} on the running nodes`;
+    case "unloaded":
+      return "this node lost its master during a full sync, and its files may have writes that no other node has. Restart this node to load them";
     case "priority":
       return `this node is not eligible for election (cluster-replica-no-failover, or replica-priority 0). ${force}`;
     case "disk-error":

@@ -93,8 +93,8 @@ export interface ShardReplication {
   readonly startOffset: number;
   /** Whether the data are exactly what the stream says up to its offset. */
   readonly isIntact: boolean;
-  /** Whether they keep their offset, although a repair has removed some of them. */
-  readonly isRepaired: boolean;
+  /** Whether they have that offset at all, if only with the losses of a repair. */
+  readonly hasPosition: boolean;
   /** Called when the stream has more. */
   set onGrown(onGrown: () => void);
   /** The stream stays from the returned offset on. */
@@ -359,9 +359,7 @@ export class ShardRunner {
     const { addressOf, replication } = this.#parts;
     const { leader, link, epoch } = action;
     const copy = action.kind === "take-copy" ? action : undefined;
-    const isAsTold = replication.isIntact &&
-      replication.offset === this.#member.offset;
-    if (copy === undefined && !isAsTold) return this.#disown();
+    if (copy === undefined && !this.#isAsTold) return this.#disown();
     this.#isLoading = copy !== undefined;
     this.#hasOldData = copy?.isInPlace === false;
     this.#outbox.follow(
@@ -382,12 +380,18 @@ export class ShardRunner {
     });
   }
 
+  /** Whether the data are what the member takes them for. */
+  get #isAsTold(): boolean {
+    const { isIntact, offset } = this.#parts.replication;
+    return isIntact && offset === this.#member.offset;
+  }
+
   #unfollow(): void {
     const { replication } = this.#parts;
     replication.rest(NOBODY);
-    if (this.#hasOldData && (replication.isIntact || replication.isRepaired)) {
+    if (this.#hasOldData && replication.hasPosition) {
       this.#events.unshift({ kind: "kept", offset: replication.offset });
-    }
+    } else if (this.#isLoading && !this.#isAsTold) this.#disown();
     this.#isLoading = this.#hasOldData = false;
   }
 

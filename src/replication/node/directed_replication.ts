@@ -54,7 +54,12 @@ export class DirectedReplication {
 
   /** Whether the data are exactly what the stream says up to its offset. */
   get isIntact(): boolean {
-    return this.#follower.position !== undefined && !this.isRepaired;
+    return this.hasPosition && !this.isRepaired;
+  }
+
+  /** Whether they have that offset at all, if only with the losses of a repair. */
+  get hasPosition(): boolean {
+    return this.#follower.position !== undefined;
   }
 
   /** Whether the data may lack writes from before their offset, until a full sync or `lead`. */

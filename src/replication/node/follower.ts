@@ -308,8 +308,7 @@ export class Follower implements Copy {
       server.get(Storage).appendOnly.control.endReplacement();
     }
     const stream = this.#stream;
-    if (!this.#isWhole) stream.begin();
-    else if (!this.isRepaired) stream.branch(historyId);
+    if (this.#isWhole && !this.isRepaired) stream.branch(historyId);
     else {
       stream.begin(historyId);
       // The log records the new history only while there is a backlog.
