@@ -48,6 +48,8 @@ export interface LinksParts extends GreetingParts {
   };
   /** Connects to a node's cluster port. Rejects if it has none, or cannot be reached. */
   connect(node: string, timeoutMs: number): Promise<Stream>;
+  /** The process of a node that the store names, if that is known. */
+  registeredRun?(node: string): string | undefined;
   /** A link on which nothing is heard for so long is lost. */
   timeoutMs(): number;
   /** Called when a node can be sent messages, and when it cannot any more. */
@@ -72,6 +74,8 @@ export class Links {
   readonly #peers = new Map<string, Peer>();
   /** Those that others have made, by node and purpose. */
   readonly #incoming = new Map<string, Link>();
+  /** Connections that wait for their process to be registered, by node and purpose. */
+  readonly #held = new Map<string, [Wire, Identity, Purpose]>();
   readonly #strangers: Strangers;
   readonly #receivers = new Map<string, Receiver>();
   readonly #answerers = new Map<string, Answerer>();
@@ -181,6 +185,7 @@ export class Links {
       for (const way of ways) way.close();
     }
     for (const node of kept) this.#peer(node).messages.call();
+    this.#welcomeHeld();
   }
 
   /** A node is known to run: if there is no link for messages to it, one is made at once. */
@@ -268,6 +273,7 @@ export class Links {
 
   close(): void {
     clearTimeout(this.#timer);
+    this.#closeHeld();
     this.keep([]);
     for (const link of [...this.#incoming.values()]) link.lose("shutting down");
     this.#strangers.close();
@@ -368,6 +374,12 @@ export class Links {
     // Questions of one node may overlap, as CLUSTER MEET and its check of peers do.
     const use = purpose === "question" ? this.#linkCount : purpose;
     const name = `${peer.node} ${use}`;
+    this.#held.get(name)?.[0].close();
+    this.#held.delete(name);
+    if (purpose !== "question" && this.#isSecondProcess(peer)) {
+      this.#held.set(name, [wire, peer, purpose]);
+      return;
+    }
     const flows = purpose === "flows" || purpose === "publish"
       ? this.#flowsFrom(wire, peer)
       : undefined;
@@ -394,6 +406,27 @@ export class Links {
     this.#incoming.set(name, link);
     link.start();
     this.hurry(peer.node);
+  }
+
+  /** Whether another process of that node is both registered and connected. */
+  #isSecondProcess({ node, run }: Identity): boolean {
+    const connected = this.#incoming.get(`${node} messages`)?.peer.run;
+    return connected !== undefined && connected !== run &&
+      connected === this.#parts.registeredRun?.(node);
+  }
+
+  /** After a power cut, a node may connect a moment before its registration is seen here. */
+  #welcomeHeld(): void {
+    for (const [name, [wire, peer, purpose]] of this.#held) {
+      if (this.#isSecondProcess(peer)) continue;
+      this.#held.delete(name);
+      this.#welcome(wire, peer, purpose);
+    }
+  }
+
+  #closeHeld(): void {
+    for (const [wire] of this.#held.values()) wire.close();
+    this.#held.clear();
   }
 
   #flowsFrom(wire: Wire, peer: Identity): Flows {
@@ -449,6 +482,8 @@ export class Links {
       // Bytes that came while this process did nothing have not been read yet.
       link.check(wasAway ? Infinity : timeoutMs, this.#intervalMs);
     }
+    this.#welcomeHeld();
+    this.#closeHeld();
     for (const { messages } of this.#peers.values()) messages.call();
   }
 }

@@ -126,6 +126,7 @@ export class ClusterNode implements LocalNode, Sharding {
       identity,
       this.#documents,
       (view, before) => this.#follow(view, before),
+      () => this.neighbours.duplicates,
     );
     this.#compactor = newCompactor(server, store, keeper);
     this.neighbours = new Neighbours(server, identity, store, secrets, {

@@ -33,9 +33,11 @@ export function answerStrangers(links: Links): void {
 export async function identify(
   port: ClusterPort,
   address: NodeAddress,
+  connectMs: number = CONNECT_MS,
+  answerMs: number = ANSWER_MS,
 ): Promise<Identity & { readonly ownIp: string }> {
-  const stream = await port.connect(address, CONNECT_MS);
-  const { from } = await port.links.askStranger(stream, WHO, "", ANSWER_MS);
+  const stream = await port.connect(address, connectMs);
+  const { from } = await port.links.askStranger(stream, WHO, "", answerMs);
   return { ...from, ownIp: hostOf(stream.localAddress) };
 }
 

@@ -13,6 +13,7 @@ import {
   type NodeAddress,
 } from "../bus/node/cluster_port.ts";
 import { HeartbeatThread } from "../bus/node/heartbeat_thread.ts";
+import { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
 import { answerStrangers, lookUp, type MeetingPlace } from "./meeting.ts";
 import { PeerCheck } from "./peer_check.ts";
@@ -39,11 +40,13 @@ export class Neighbours {
   /** Tells the other nodes of the shard when this one is busy. */
   readonly heartbeats: HeartbeatThread;
   readonly peerCheck: PeerCheck;
+  readonly duplicates: DuplicateCheck;
   readonly #port: ClusterPort;
   readonly #publishing: Publishing;
   readonly #reports: ReachReports;
   /** Name by which the others know this node. */
   #me: string;
+  #nodes: ClusterView["nodes"] = new Map();
   /**
    * Nodes that are in the view, or were: those that leave have to be reached until
    * nobody needs their copies.
@@ -67,6 +70,7 @@ export class Neighbours {
       },
       ...secrets,
       addressOf: (node) => this.#addresses.get(node),
+      registeredRun: (node) => this.#nodes.get(node)?.facts.run,
       timeoutMs: () =>
         Math.max(optionsOf(server).clusterNodeTimeout, TIMEOUT_MS_MIN),
       onChange: (node) => {
@@ -80,6 +84,7 @@ export class Neighbours {
     hearBusyNodes(server, this.links, events.onBusy);
     answerStrangers(this.links);
     this.peerCheck = new PeerCheck(server, store, port);
+    this.duplicates = new DuplicateCheck(server, identity, port);
     this.#reports = new ReachReports(this.links, server.log.cluster);
     this.#publishing = new Publishing(server, this.links);
   }
@@ -108,6 +113,7 @@ export class Neighbours {
   /** Keeps links to the nodes of a view, this one among them. */
   follow(view: ClusterView): void {
     const { me, myShard, nodes } = view;
+    this.#nodes = nodes;
     const addresses = this.#addresses;
     for (const [node, { facts: { ip, busPort } }] of nodes) {
       addresses.delete(node);

@@ -1,6 +1,7 @@
 /** Makes a server a node of its cluster, before it loads its data. */
 
 import { BUS_PORT_DISTANCE, PORT_MAX } from "../../base/address.ts";
+import { sleep } from "../../base/sleep.ts";
 import { parseStoreAddress } from "../metadata_store/address.ts";
 import {
   type OpenStore,
@@ -10,6 +11,7 @@ import {
 import { StoreError } from "../metadata_store/store.ts";
 import { clusterSecrets } from "../bus/node/cluster_secret.ts";
 import { ClusterNode } from "./cluster_node.ts";
+import { duplicateText } from "./duplicate_check.ts";
 import { Identity, IdentityError } from "./identity.ts";
 import { ProcessLocks } from "./process_locks.ts";
 import { catalogRules, routingRules, waitingRules } from "./admission_rules.ts";
@@ -119,7 +121,7 @@ async function openNode(
       : new ProcessLocks(files, folder, server.lifecycle.runId);
     if (processes?.takeNode(node) === false) {
       log.cluster.warning(
-        `Another process is running as node ${node}. Each node needs its own ${path}: remove the copied file to start this one as a new node.`,
+        duplicateText(server, node),
       );
       return undefined;
     }
@@ -130,6 +132,12 @@ async function openNode(
       secrets,
       processes,
     );
+    const patience = sleep(FIRST_READING_MS_MAX);
+    const other = !isNew && await cluster.keeper.findDuplicate(store, patience);
+    if (other) {
+      log.cluster.warning(duplicateText(server, node, other));
+      return undefined;
+    }
     if (!await cluster.neighbours.open()) return undefined;
     cluster.neighbours.peerCheck.start();
     const reading = cluster.start().then(() => {
@@ -137,9 +145,6 @@ async function openNode(
       // The folder may be there only now.
       processes?.takeNode(node);
     });
-    const patience = new Promise((resolve) =>
-      setTimeout(resolve, FIRST_READING_MS_MAX)
-    );
     await Promise.race([reading, patience]);
     return cluster;
   } catch (error) {

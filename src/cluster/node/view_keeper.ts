@@ -25,6 +25,7 @@ import {
 import { ClusterView, type Leadership } from "../topology/view.ts";
 import { AttendanceList } from "./attendance.ts";
 import { ClusterCopy, type Remembered } from "./cluster_copy.ts";
+import type { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
 import { Membership } from "./membership.ts";
 import { NewerFormats } from "./newer_formats.ts";
@@ -80,6 +81,7 @@ export class ViewKeeper {
     identity: Identity,
     store: Store,
     onView: (view: ClusterView, before: ClusterView) => void,
+    duplicates: () => DuplicateCheck,
   ) {
     this.#server = server;
     const { files, log } = server;
@@ -111,6 +113,7 @@ export class ViewKeeper {
       this.mirror,
       identity,
       (known) => this.#facts(known),
+      duplicates,
     );
     this.#view = this.#look();
   }
@@ -129,6 +132,15 @@ export class ViewKeeper {
   /** Whether the store, as last read, shows this node as running. Until then, others take it for failed. */
   get isRegistered(): boolean {
     return this.mirror.get(aliveKey(this.#view.me)) !== undefined;
+  }
+
+  /** Resolves to the facts of a process that already runs as this node. To be called before `start`. */
+  findDuplicate(
+    store: Store,
+    deadline: Promise<void>,
+  ): Promise<NodeFacts | undefined> {
+    const remembered = this.#remembered.get(this.identity.ids.node);
+    return this.#registration.findDuplicate(store, remembered, deadline);
   }
 
   /** Follows the store; resolves when it has been read. */
@@ -318,7 +330,10 @@ export class ViewKeeper {
   /** Facts about this node: an address that others have met it by stays, also in another store. */
   #facts(known: NodeFacts): NodeFacts {
     const met = this.#remembered.get(this.identity.ids.node);
-    const ip = known.ip || met?.ip || "";
+    const run = this.#server.lifecycle.runId;
+    // The entry of another process may have the address of a copy of this node.
+    const isOwn = known.run === run || known.run === "";
+    const ip = (isOwn && known.ip) || met?.ip || known.ip;
     const values = optionsOf(this.#server);
     const { replicaPriority } = this.#server.config.valuesOf(
       REPLICATION_OPTIONS,
@@ -337,7 +352,8 @@ export class ViewKeeper {
       // An entry without a run number is missing from the store.
       preferredIn: this.#preferredIn ??
         (known.run === "" ? met ?? known : known).preferredIn,
-      run: this.#server.lifecycle.runId,
+      run,
+      fencedRun: isOwn ? known.fencedRun : "",
       release: AIKV_VERSION,
       formats: formatsText(FORMATS),
     };

@@ -20,6 +20,8 @@ export interface NodeFacts {
   readonly preferredIn: string;
   /** Random number of the process: another one after each start. */
   readonly run: string;
+  /** The run of a second process with this node's ID, which must exit; empty if there was none. */
+  readonly fencedRun: string;
   /** Its version of AiKv. Empty for a release that does not publish it, as the next. */
   readonly release: string;
   /** The formats that it reads (formats.ts). */
@@ -38,6 +40,7 @@ export const UNKNOWN_FACTS: NodeFacts = {
   staysReplica: false,
   preferredIn: "",
   run: "",
+  fencedRun: "",
   release: "",
   formats: "",
 };

@@ -42,6 +42,8 @@ export interface ClusterPortSettings extends Secrets {
   readonly self: Identity;
   /** Where a node is; undefined if that is not known. */
   addressOf(node: string): NodeAddress | undefined;
+  /** The process of a node that the store names, if that is known. */
+  registeredRun?(node: string): string | undefined;
   /** A link on which nothing is heard for so long is lost. */
   timeoutMs(): number;
   /** Called when a node can be sent messages, and when it cannot any more. */
