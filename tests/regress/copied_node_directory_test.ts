@@ -45,7 +45,7 @@ async function prepare(world: World, role: string, hasOwnAddress = true) {
   await master.call("SET", "key", "new");
 
   async function expectOnly(survivor: SimulatedServer) {
-    await world.run(20_000);
+    await world.run(11_000);
     assert.deepEqual(
       [original, copy].filter((one) => one.isAlive).map(({ name }) => name),
       [survivor.name],
@@ -127,7 +127,7 @@ for (const role of ["master", "replica"]) {
         );
         original.stop();
         await copy.start();
-        await world.run(12_000);
+        await world.run(7000);
         if (fate === "has ended") copy.kill();
         if (fate === "runs out of reach") {
           world.network.separate(copy.machine, original.machine);
@@ -156,4 +156,21 @@ Deno.test("a node that has moved neither waits for its old lease, nor yields to 
     await expectOnly(copy);
     restore();
     await expectOnly(copy);
+  }));
+
+Deno.test("a paused master without replicas keeps its data and its slots after a copy has run", () =>
+  simulate(async (world) => {
+    const [original, witness] = await startCluster(world, 2, SETTINGS);
+    await original.call("SET", "bar", "old");
+    const copy = new SimulatedServer(world, "copy", "");
+    copy.files = original.files.afterCrash((limit) => limit - 1);
+    await original.call("SET", "bar", "new");
+    original.stop();
+    await copy.start();
+    await world.run(7000);
+    copy.kill();
+    original.goOn();
+    await world.run(11_000);
+    await untilAgreed(world, [original, witness]);
+    assert.equal(await original.call("GETSET", "bar", "newer"), "new");
   }));
