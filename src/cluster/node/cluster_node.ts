@@ -24,6 +24,7 @@ import { DeletedSlots } from "./deleted_slots.ts";
 import { DeltaStore } from "./delta_store.ts";
 import { Departure } from "./departure.ts";
 import type { Identity } from "./identity.ts";
+import { boundAddress } from "./own_address.ts";
 import { Routing } from "./routing.ts";
 import { Neighbours } from "./neighbours.ts";
 import { hasEnded } from "../slot_migration/node/move_tasks.ts";
@@ -481,7 +482,8 @@ export class ClusterNode implements LocalNode, Sharding {
     this.#finishLater(call, async () => {
       const found = await this.neighbours.lookUp(place);
       if (typeof found === "string") return { error: found };
-      const me = { node: this.view.me, ip: found.ownIp };
+      const ip = boundAddress(found.ownIp, this.server.config.values.bind);
+      const me = { node: this.view.me, ip };
       return await this.#changes.meet(me, found.other);
     });
   }

@@ -29,6 +29,7 @@ import type { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
 import { Membership } from "./membership.ts";
 import { NewerFormats } from "./newer_formats.ts";
+import { correctedAddress } from "./own_address.ts";
 import { Registration } from "./registration.ts";
 import { StoreMirror } from "../metadata_store/store_mirror.ts";
 import type { Server } from "../../server/server.ts";
@@ -341,7 +342,7 @@ export class ViewKeeper {
     const [port, tlsPort] = [values.port, values.tlsPort]
       .map((port) => directPortOf(port, values) || port);
     return {
-      ip: values.clusterAnnounceIp ?? ip,
+      ip: values.clusterAnnounceIp ?? correctedAddress(ip, values.bind),
       port: values.clusterAnnouncePort || port,
       tlsPort: values.clusterAnnounceTlsPort || tlsPort,
       busPort: values.clusterAnnounceBusPort || this.#busPort,

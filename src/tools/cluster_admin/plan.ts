@@ -24,6 +24,7 @@ const PHASES: readonly Phase[] = [
   joinCluster,
   awaitAgreement,
   awaitMasters,
+  awaitBus,
   joinShards,
   assignSlots,
   awaitReplicas,
@@ -145,6 +146,22 @@ function awaitMasters(layout: Layout, goal: Goal): Step | undefined {
       layout.nameOf(node)
     } and giving up the keys of ${slots}`;
     return { ...act(text, layout.anchor, "FORGET", node.id), removed: node };
+  }
+}
+
+/** Nodes agree through the store even if they cannot reach each other. Goals that move no slots do not wait. */
+function awaitBus(layout: Layout, goal: Goal): Step | undefined {
+  if (!goal.isBalanced) return undefined;
+  for (const { name, lines } of layout.listed) {
+    const other = lines.find((line) =>
+      !line.isConnected && !line.isFailed && layout.isListed(line)
+    );
+    if (other === undefined) continue;
+    return wait(
+      `${name} cannot reach the cluster bus of ${
+        layout.nameOf(other)
+      } at ${other.ip}:${other.busPort}; check that node's bind and cluster-announce-ip, and the firewall`,
+    );
   }
 }
 

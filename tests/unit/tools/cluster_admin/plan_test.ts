@@ -9,10 +9,15 @@ import { Info } from "../../../../src/tools/common/server.ts";
 import { parseNodeLines } from "../../../../src/tools/common/node_lines.ts";
 
 /** The next step in balancing two masters, of which the first owns slots 0 to `last`. */
-function stepOf(last: number, store: string, migrations: Migration[] = []) {
+function stepOf(
+  last: number,
+  store: string,
+  migrations: Migration[] = [],
+  link = "connected",
+) {
   const lines = parseNodeLines(
     `a 10.0.0.1:1@2 master - 0 0 1 connected 0-${last}
-b 10.0.0.2:1@2 master - 0 0 1 connected ${last + 1}-16383`,
+b 10.0.0.2:1@2 master - 0 0 1 ${link} ${last + 1}-16383`,
   );
   const info = new Info(
     `role:master connected_slaves:0 cluster_shard_nodes_in_sync:1 cluster_store_state:${store}`
@@ -30,6 +35,15 @@ b 10.0.0.2:1@2 master - 0 0 1 connected ${last + 1}-16383`,
   const goal = { ...KEEPING, shards, isBalanced: true };
   return nextStep({ wanted, others: [] }, goal);
 }
+
+Deno.test("a cluster whose nodes cannot reach each other is not ready, and the address is named", () => {
+  const step = stepOf(8191, "available", [], "disconnected");
+  assert.equal(step.kind, "wait");
+  assert.match(
+    step.text,
+    /^a cannot reach the cluster bus of b at 10.0.0.2:2;/,
+  );
+});
 
 Deno.test("without the store, no change is begun and a migration is not progress", () => {
   const running = [{ slots: "0-9", isCopying: true, lastError: "" }];
