@@ -44,7 +44,10 @@ export function join(
   assert(replies.length > 0, "no replies to join");
   const error = replies.find(isError);
   if (joining === "any") {
-    return replies.find((reply) => !isError(reply)) ?? error!;
+    // An idle shard must not hide why another one cannot end its script.
+    return replies.find((reply) => !isError(reply)) ??
+      replies.find((reply) => !fromBytes(reply).startsWith("-NOTBUSY")) ??
+      error!;
   }
   if (error !== undefined) return error;
   switch (joining) {

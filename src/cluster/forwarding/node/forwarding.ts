@@ -228,7 +228,10 @@ export class Forwarding implements Hold {
       case "spanning":
         return this.#elsewhere;
     }
-    return isClusterTool(client) || this.#isAlone(client, map)
+    // The masters know nothing of a script that keeps a replica busy.
+    const isForOwnScript = map.own < 0 && this.#server.state.isScriptBusy &&
+      (entry.flagBits & FLAG_BITS.allow_busy) !== 0;
+    return isForOwnScript || isClusterTool(client) || this.#isAlone(client, map)
       ? undefined
       : this.#elsewhere;
   }
