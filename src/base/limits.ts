@@ -30,7 +30,7 @@ export const QUERY_IDLE_SECONDS = 2;
 export const TLS_HANDSHAKE_MS_MAX = 10_000;
 /** Unfinished TLS handshakes of a thread, where descriptors do not allow fewer. */
 export const TLS_HANDSHAKES_MAX = 4096;
-/** A client that has sent its last byte waits so long after its last turn for what it is owed. */
+/** A client that has sent its last byte waits so long without any progress for what it is owed. */
 export const ENDED_CLIENT_SECONDS_MAX = 5;
 
 /** Replies that end a client's turn until they have been sent. */

@@ -4,7 +4,7 @@ import type { Config } from "../../config/mod.ts";
 import type { BufferPeaks } from "../../monitoring/stats/buffer_peaks.ts";
 import type { Turns } from "../execution/turns.ts";
 import type { ClientEviction } from "./client_eviction.ts";
-import { ClientSweep, isIdle } from "./client_sweep.ts";
+import { ClientSweep } from "./client_sweep.ts";
 import type { Connection } from "./connection.ts";
 import type { Registry } from "./registry.ts";
 
@@ -39,8 +39,8 @@ export class ClientChecks {
   }
 
   readonly #checkTimeout = (connection: Connection): void => {
-    const { clients, config, turns } = this.#parts;
-    if (isIdle(connection.client, turns.nowMs, config.values.timeout)) {
+    const { clients, config } = this.#parts;
+    if (connection.checkIdle(config.values.timeout * 1000)) {
       clients.close(connection, "Closing idle client");
     }
   };

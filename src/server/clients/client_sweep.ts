@@ -1,6 +1,5 @@
 /** The pace of the cron's checks of clients. A run takes only a share of a large crowd. */
 
-import type { Client } from "../../framework/client.ts";
 import type { Connection } from "./connection.ts";
 
 /** A run checks at least so many connections, or all if there are fewer. */
@@ -13,18 +12,6 @@ const HZ_MAX = 500;
 export function frequencyFor(clientCount: number, hz: number): number {
   while (clientCount / hz > CHECKS_MAX && hz < HZ_MAX) hz *= 2;
   return Math.min(HZ_MAX, hz);
-}
-
-/** Clients that wait on purpose are never idle, nor are masters and replicas. */
-export function isIdle(
-  client: Client,
-  nowMs: number,
-  timeoutSeconds: number,
-): boolean {
-  return !client.isMonitor && !client.isReplica && !client.isMaster &&
-    client.wait === undefined &&
-    !client.isSubscriber && client.origin === undefined &&
-    nowMs - client.lastInteractionMs > timeoutSeconds * 1000;
 }
 
 /** Visits the connections round-robin, each at least once per second. */

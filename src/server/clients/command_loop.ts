@@ -222,6 +222,7 @@ export class CommandLoop implements InputTaker {
     const { arrivals } = parts;
     const client = this.#client;
     if (!query.isReady || this.#isHeldUp()) {
+      client.lastInteractionMs = parts.turns.nowMs;
       parts.clientEviction.afterTurn(client);
     } else if (this.#isInRounds && !isAlone && query.length === bytes) {
       arrivals.add(this, client.db, query.ptr, bytes);

@@ -24,6 +24,8 @@ export class Connection implements ClientPort, SendingConnection {
   readonly #parts: ConnectionParts;
   readonly #sender: ReplySender;
   readonly #loop: CommandLoop;
+  /** Whether the client was waiting for the server at the last `checkIdle`. */
+  #wasWaiting = false;
 
   constructor(
     parts: ConnectionParts,
@@ -59,6 +61,21 @@ export class Connection implements ClientPort, SendingConnection {
     this.#loop.trim(idleMs);
     this.#sender.trim(nowMs, idleMs);
     if (this.#sender.checkOutputLimit()) this.#loop.checkEnded(idleMs);
+  }
+
+  /** Whether the client has exceeded `timeout`. Time spent waiting for the server does not count. */
+  checkIdle(timeoutMs: number): boolean {
+    const { client } = this;
+    const isExempt = client.isMonitor || client.isReplica || client.isMaster ||
+      client.isSubscriber || client.origin !== undefined;
+    if (isExempt) return false;
+    const { nowMs } = this.#parts.turns;
+    const isWaiting = client.wait !== undefined || this.#sender.isDelayed ||
+      client.forwarded?.isBusy === true && this.outputBytes() === 0;
+    // The reply that ends a wait may not have been sent yet, or be turned off.
+    if (this.#wasWaiting && !isWaiting) client.lastInteractionMs = nowMs;
+    this.#wasWaiting = isWaiting;
+    return !isWaiting && nowMs - client.lastInteractionMs > timeoutMs;
   }
 
   /** Whether nothing about it can change until it is read from or written to. */

@@ -127,6 +127,11 @@ export class ReplySender implements HeldConnection, PushTarget {
     return this.#isHeld;
   }
 
+  /** Whether the server itself keeps replies from leaving. */
+  get isDelayed(): boolean {
+    return this.#isHeld || this.#isAtFence;
+  }
+
   /** Whether it holds no replies and no block for them, and has forgotten its peak. */
   get isBare(): boolean {
     return this.#replyPeak.bytes === 0 && !this.#isHeld &&
@@ -297,6 +302,7 @@ export class ReplySender implements HeldConnection, PushTarget {
       this.#freeSending();
       return;
     }
+    this.client.lastInteractionMs = this.#parts.turns.nowMs;
     this.#sendStart += bytes;
     this.#sendLeft -= bytes;
     this.#fences?.noteSent(bytes);
