@@ -11,6 +11,7 @@ import type {
   HttpResponse,
   HttpTrust,
 } from "../base/interfaces.ts";
+import { assertKeyPair } from "./_key_pair.ts";
 import { runtimeIo } from "./_runtime_io.ts";
 import { type ChainCheck, trustOptions } from "./_socket_connect.ts";
 
@@ -24,6 +25,7 @@ export class NodeHttpClient implements HttpClient {
   readonly #secure: HttpsAgent;
 
   constructor(trust: HttpTrust, checkChain?: ChainCheck) {
+    if (trust.own) assertKeyPair(trust.own.certificate, trust.own.key);
     this.#plain = new (http().Agent)({ keepAlive: true });
     this.#secure = new (https().Agent)({
       keepAlive: true,

@@ -4,11 +4,9 @@ import { HTTP_CONNECTIONS_MAX, REST_WAITING_MAX } from "../base/limits.ts";
 import { ListenError } from "../base/listen_error.ts";
 import type { Platform } from "../base/platform.ts";
 import { HttpPort } from "../http/http_port.ts";
-import {
-  TLS_MATERIAL_OPTIONS,
-  tlsMaterial,
-} from "../server/clients/listen_targets.ts";
+import { tlsMaterial } from "../server/clients/listen_targets.ts";
 import { handshakesMax } from "../server/clients/open_files.ts";
+import { TLS_RELOAD_OPTIONS } from "../server/clients/tls_files.ts";
 import type { Server, Subsystem } from "../server/server.ts";
 
 export const REST: Subsystem = {
@@ -41,7 +39,7 @@ function restPortOf(server: Server, platform: Platform): HttpPort {
     http,
     name: "rest",
     greeting: "The REST API is at",
-    tls: { options: ["rest-tls", ...TLS_MATERIAL_OPTIONS], material },
+    tls: { options: ["rest-tls", ...TLS_RELOAD_OPTIONS], material },
     obstacle({ hostname: host, tls }): string | undefined {
       if (!config.values.restTls) return undefined;
       if (tls === undefined) return "TLS is not configured";

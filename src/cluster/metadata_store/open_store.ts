@@ -31,6 +31,8 @@ export interface OpenStore {
   readonly name: string;
   /** Where it is on this machine; undefined for a store elsewhere. */
   readonly folder?: string;
+  /** Reads its TLS files again. Throws {@linkcode StoreError}, and then keeps the former ones. */
+  readonly reloadTls?: () => void;
 }
 
 /** Throws {@linkcode StoreError}. Whether it can be reached, the first reading shows. */
@@ -77,24 +79,33 @@ function openEtcd(
 ): OpenStore {
   const { cacert, cert, key } = pemPaths;
   const read = (path: string) => readPem(files, path);
-  const trust = {
+  const readTrust = (): HttpTrust => ({
     authorities: cacert === undefined ? [] : [read(cacert)],
     ...cert !== undefined && key !== undefined && {
       own: { certificate: read(cert), key: read(key) },
     },
-  };
+  });
   const hosts = endpoints.map((endpoint) => new URL(endpoint).host);
   const scheme = endpoints[0].startsWith("https:") ? "etcds" : "etcd";
-  let http: HttpClient;
-  try {
-    http = openHttp(trust);
-  } catch (error) {
-    const paths = Object.values(pemPaths).join(", ");
-    throw new StoreError(`cannot use ${paths}: ${(error as Error).message}`);
-  }
+  const httpOf = (trust: HttpTrust): HttpClient => {
+    try {
+      return openHttp(trust);
+    } catch (error) {
+      const paths = Object.values(pemPaths).join(", ");
+      throw new StoreError(`cannot use ${paths}: ${(error as Error).message}`);
+    }
+  };
+  let trust = readTrust();
+  const store = new EtcdStore(httpOf(trust), { endpoints, user }, prefix);
   return {
-    store: new EtcdStore(http, { endpoints, user }, prefix),
+    store,
     name: `${scheme}://${hosts.join(",")}/${prefix}`,
+    reloadTls(): void {
+      const renewed = readTrust();
+      if (JSON.stringify(renewed) === JSON.stringify(trust)) return;
+      store.useHttp(httpOf(renewed));
+      trust = renewed;
+    },
   };
 }
 

@@ -17,6 +17,10 @@ import { ProcessLocks } from "./process_locks.ts";
 import { catalogRules, routingRules, waitingRules } from "./admission_rules.ts";
 import type { Platform } from "../../base/platform.ts";
 import type { StartHeartbeatThread } from "../bus/node/heartbeat_thread.ts";
+import {
+  TLS_RELOAD_OPTIONS,
+  TLS_RELOAD_PROBLEM,
+} from "../../server/clients/tls_files.ts";
 import type { Server } from "../../server/server.ts";
 import { optionsOf } from "../options.ts";
 import { LabelIndexes } from "../../types/time_series/multi/node/label_indexes.ts";
@@ -82,6 +86,22 @@ export async function joinCluster(
   return true;
 }
 
+/** Renews the store's certificates together with the server's. */
+function followTls({ config, log }: Server, reload: () => void): void {
+  config.onChange(TLS_RELOAD_OPTIONS, () => {
+    try {
+      reload();
+      return null;
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      log.cluster.warning(
+        `Failed to configure TLS for the cluster store: ${error.message}`,
+      );
+      return TLS_RELOAD_PROBLEM;
+    }
+  });
+}
+
 /** The node, which knows its cluster unless the store is out of reach. */
 async function openNode(
   server: Server,
@@ -107,7 +127,8 @@ async function openNode(
     );
     const nodename = values.clusterAnnounceHumanNodename;
     if (nodename) log.cluster.notice(`This node is named ${nodename}`);
-    const { store, name, folder } = open();
+    const { store, name, folder, reloadTls } = open();
+    if (reloadTls !== undefined) followTls(server, reloadTls);
     log.cluster.notice(`Using cluster store ${name}`);
     const secrets = clusterSecrets(server, folder);
     if (secrets === undefined) {

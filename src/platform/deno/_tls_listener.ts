@@ -5,7 +5,6 @@
  * A reactor, if there is one, accepts the connections and serves their sockets.
  */
 
-import process from "node:process";
 import type { Server, TLSSocket } from "node:tls";
 import type {
   Listener,
@@ -15,6 +14,7 @@ import type {
 import { ListenError } from "../../base/listen_error.ts";
 import type { Handshakes } from "../_handshakes.ts";
 import { keepAccepting } from "../_keep_accepting.ts";
+import { assertKeyPair } from "../_key_pair.ts";
 import { runtimeIo } from "../_runtime_io.ts";
 import { createTlsServer, materialOf, type TlsTarget } from "../_tls_server.ts";
 import { clientProblem } from "./_certificate_checks.ts";
@@ -149,10 +149,6 @@ export function assertUsable(
   } catch (error) {
     // `node:tls` serves an X.509 v1 certificate, but does not compare it with the key.
     if (!/UnsupportedCertVersion/.test((error as Error).message)) throw error;
-    const crypto = process.getBuiltinModule("node:crypto");
-    const own = new crypto.X509Certificate(certificate);
-    if (!own.checkPrivateKey(crypto.createPrivateKey(key))) {
-      throw new Error("the private key does not match the certificate");
-    }
+    assertKeyPair(certificate, key);
   }
 }

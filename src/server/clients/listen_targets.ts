@@ -24,15 +24,6 @@ export function hostsOf(addresses: readonly string[]): readonly string[] {
     : hosts;
 }
 
-/** The options that `tlsMaterial` reads. */
-export const TLS_MATERIAL_OPTIONS = [
-  "tls-cert-file",
-  "tls-key-file",
-  "tls-ca-cert-file",
-  "tls-ca-cert-dir",
-  "tls-auth-clients",
-] as const;
-
 /** Certificates and key from their files; undefined if one is missing, and the log says which. */
 export function tlsMaterial(
   { config: { values }, files, log }: Services,

@@ -8,12 +8,9 @@ import type {
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import {
-  hostsOf,
-  TLS_MATERIAL_OPTIONS,
-  tlsMaterial,
-} from "./listen_targets.ts";
+import { hostsOf, tlsMaterial } from "./listen_targets.ts";
 import { type InternetTarget, SocketSet } from "./socket_set.ts";
+import { TLS_RELOAD_OPTIONS, TLS_RELOAD_PROBLEM } from "./tls_files.ts";
 import type { Services } from "../../framework/services.ts";
 
 /** Sockets that are opened anew together. */
@@ -101,11 +98,8 @@ export class Listeners {
       return isBound ? null : "Failed to bind to specified addresses.";
     });
     config.onChange(
-      TLS_MATERIAL_OPTIONS,
-      () =>
-        this.#reopen("tls")
-          ? null
-          : "Unable to update TLS configuration. Check server logs.",
+      TLS_RELOAD_OPTIONS,
+      () => this.#reopen("tls") ? null : TLS_RELOAD_PROBLEM,
     );
   }
 

@@ -5,6 +5,24 @@ import type { ConnectTarget, Files } from "../../base/interfaces.ts";
 import type { Config } from "../../config/mod.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
 
+/**
+ * Setting any of these, even to the same value, renews the certificates. Whatever keeps
+ * the contents of TLS files follows this list; the rest reads them for each connection.
+ */
+export const TLS_RELOAD_OPTIONS = [
+  "tls-cert-file",
+  "tls-key-file",
+  "tls-client-cert-file",
+  "tls-client-key-file",
+  "tls-ca-cert-file",
+  "tls-ca-cert-dir",
+  "tls-auth-clients",
+] as const;
+
+/** The reason that `CONFIG SET` gives if the new files cannot be used. */
+export const TLS_RELOAD_PROBLEM =
+  "Unable to update TLS configuration. Check server logs.";
+
 /** A file could not be read; the message says which, and why. */
 export class TlsFileError extends Error {
   override readonly name = "TlsFileError";

@@ -12,7 +12,7 @@ import { RespClient, RespConnectionError } from "../../base/resp/client.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { checkPath, pathMistake } from "../../base/typed_path.ts";
-import { makeOpen, readPem, settleLogin } from "../common/connecting.ts";
+import { makeOpen, pemReader, settleLogin } from "../common/connecting.ts";
 import { Screen, writerTo } from "../common/screen.ts";
 import { ServerError } from "../common/server.ts";
 import { count } from "../common/words.ts";
@@ -102,7 +102,7 @@ async function execute(
   const { files } = parts.platform;
   checkPaths(parts, request);
   const open = async ({ location, s3, retryMs, isCompressed }: Place) => {
-    const authority = readPem(files, request.tls.cacert);
+    const authority = pemReader(files, request.tls.cacert);
     const bucket = s3 && (await loadS3()).openBucket(s3, authority);
     const storage = bucket === undefined
       ? new DirectoryStorage(files, location)

@@ -15,7 +15,7 @@ import { decodeTextFile } from "../../base/text_file.ts";
 const CONNECT_MS_MAX = 5000;
 
 /** The text of a file; empty without a path. Throws {@linkcode UsageError}. */
-export function readPem(files: Files, path: string | undefined): string {
+function readPem(files: Files, path: string | undefined): string {
   if (path === undefined) return "";
   try {
     return decodeTextFile(files.readFile(path));
@@ -29,6 +29,26 @@ export function readPem(files: Files, path: string | undefined): string {
 }
 
 /**
+ * Returns a function that gives the current text of a PEM file, so that a tool outlives
+ * a renewal. Throws {@linkcode UsageError} if the file cannot be read at first.
+ */
+export function pemReader(
+  files: Files,
+  path: string | undefined,
+): () => string {
+  let text = readPem(files, path);
+  return () => {
+    try {
+      text = readPem(files, path) || text;
+    } catch (error) {
+      // A file that is being replaced may be empty or missing for a moment.
+      if (!(error instanceof UsageError)) throw error;
+    }
+    return text;
+  };
+}
+
+/**
  * Returns a function that connects, or rejects with `ConnectError`. Throws
  * {@linkcode UsageError} if a PEM file cannot be read.
  */
@@ -36,10 +56,11 @@ export function makeOpen(
   { files, network }: Pick<ToolPlatform, "files" | "network">,
   tls: TlsPaths,
 ): (endpoint: Endpoint) => Promise<Stream> {
-  const authority = readPem(files, tls.cacert);
-  const certificate = readPem(files, tls.cert);
-  const key = readPem(files, tls.key);
+  const readers = [tls.cacert, tls.cert, tls.key].map((path) =>
+    pemReader(files, path)
+  );
   return async ({ host, port, isTls }) => {
+    const [authority, certificate, key] = readers.map((read) => read());
     const target: ConnectTarget = isTls
       ? {
         kind: "tls",

@@ -16,7 +16,11 @@ import {
   type InternetTarget,
   SocketSet,
 } from "../../../server/clients/socket_set.ts";
-import { TlsFileError, tlsTarget } from "../../../server/clients/tls_files.ts";
+import {
+  TLS_RELOAD_OPTIONS,
+  TlsFileError,
+  tlsTarget,
+} from "../../../server/clients/tls_files.ts";
 import type { Services } from "../../../framework/services.ts";
 import { optionsOf } from "../../options.ts";
 
@@ -24,11 +28,7 @@ import { optionsOf } from "../../options.ts";
 const FOLLOWED_OPTIONS = [
   "bind",
   "tls-cluster",
-  "tls-cert-file",
-  "tls-key-file",
-  "tls-ca-cert-file",
-  "tls-ca-cert-dir",
-  "tls-auth-clients",
+  ...TLS_RELOAD_OPTIONS,
 ] as const;
 
 /** Address of a node's cluster port. */

@@ -7,7 +7,10 @@
 import { FileError } from "../../../base/file_error.ts";
 import type { WorkerLine } from "../../../base/platform.ts";
 import { type HeartbeatPlan, MUTE, PROBE } from "../heartbeat_sender.ts";
-import { TlsFileError } from "../../../server/clients/tls_files.ts";
+import {
+  TLS_RELOAD_OPTIONS,
+  TlsFileError,
+} from "../../../server/clients/tls_files.ts";
 import { busyLimitMs } from "./busy_nodes.ts";
 import type {
   ClusterPort,
@@ -27,12 +30,7 @@ const FOLLOWED_OPTIONS = [
   "cluster-node-timeout",
   "cluster-secret",
   "tls-cluster",
-  "tls-cert-file",
-  "tls-key-file",
-  "tls-client-cert-file",
-  "tls-client-key-file",
-  "tls-ca-cert-file",
-  "tls-ca-cert-dir",
+  ...TLS_RELOAD_OPTIONS,
   "tls-verify-hostname",
 ] as const;
 

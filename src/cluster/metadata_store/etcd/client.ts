@@ -34,11 +34,11 @@ const TOKEN_IS_OLD =
 
 /** See the top of the file. */
 export class EtcdClient {
-  readonly #http: HttpClient;
+  #http: HttpClient;
   readonly #settings: EtcdSettings;
   readonly #answerMsMax: number;
   #endpointIndex = 0;
-  /** Aborted when requests go to another member, so that streams do, too. */
+  /** Aborted when requests go to another member or HTTP client, so that streams do, too. */
   #stay = new AbortController();
   readonly #end = new AbortController();
   #token: string | undefined = undefined;
@@ -57,8 +57,24 @@ export class EtcdClient {
     const { length } = this.#settings.endpoints;
     if (index % length === this.#endpointIndex) return;
     this.#endpointIndex = index % length;
+    this.#endStreams();
+  }
+
+  #endStreams(): void {
     this.#stay.abort();
     this.#stay = new AbortController();
+  }
+
+  /** Continues with another HTTP client. Streams move to it, and requests under way finish first. */
+  useHttp(http: HttpClient): void {
+    const former = this.#http;
+    this.#http = http;
+    this.#endStreams();
+    const drained = new Alarm(this.#answerMsMax, [this.#end.signal]);
+    drained.signal.addEventListener("abort", () => {
+      drained.clear();
+      former.close();
+    });
   }
 
   /** Asks the next member from now on, unless that has happened already. */

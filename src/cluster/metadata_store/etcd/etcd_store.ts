@@ -135,6 +135,11 @@ export class EtcdStore implements Store {
     return this.#leases.keep(String(answer.ID), givenMs, onEnded);
   }
 
+  /** Continues with an HTTP client that has other certificates. Leases and watches stay. */
+  useHttp(http: HttpClient): void {
+    this.#client.useHttp(http);
+  }
+
   close(): Promise<void> {
     for (const watch of [...this.#watches]) watch.close();
     this.#leases.abandon();

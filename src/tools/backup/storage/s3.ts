@@ -64,7 +64,7 @@ class S3Bucket implements Bucket {
   readonly #client: S3Client;
   #hasAnswered = false;
 
-  constructor(settings: S3Settings, authority: string) {
+  constructor(settings: S3Settings, authority: () => string) {
     this.#settings = settings;
     this.#client = clientOf(settings, authority);
   }
@@ -180,6 +180,9 @@ class S3Bucket implements Bucket {
 }
 
 /** The objects below the prefix of a bucket. */
-export function openBucket(settings: S3Settings, authority: string): Bucket {
+export function openBucket(
+  settings: S3Settings,
+  authority: () => string,
+): Bucket {
   return new S3Bucket(settings, authority);
 }

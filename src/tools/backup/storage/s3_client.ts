@@ -32,8 +32,10 @@ function handlerOf(ca?: string): Handler {
  * both is not possible: Deno reveals its own only with all `--allow-sys` permissions, and
  * Node.js 20 leaves out `NODE_EXTRA_CA_CERTS`.
  */
-function alsoTrusting(authority: string): Pick<Handler, "handle"> {
-  const [usual, own] = [handlerOf(), handlerOf(authority)];
+function alsoTrusting(authority: () => string): Pick<Handler, "handle"> {
+  const usual = handlerOf();
+  let trusted = authority();
+  let own = handlerOf(trusted);
   const ownHosts = new Set<string>();
   return {
     handle: async (request, options) => {
@@ -43,6 +45,8 @@ function alsoTrusting(authority: string): Pick<Handler, "handle"> {
       } catch (error) {
         if (!/certificate/i.test(`${error}`)) throw error;
       }
+      const current = authority();
+      if (current !== trusted) [trusted, own] = [current, handlerOf(current)];
       const response = await own.handle(request, options);
       ownHosts.add(host);
       return response;
@@ -50,10 +54,10 @@ function alsoTrusting(authority: string): Pick<Handler, "handle"> {
   };
 }
 
-/** @param authority further CA certificates to trust (PEM), or empty */
+/** @param authority returns further CA certificates to trust (PEM), or empty */
 export function clientOf(
   { endpoint, region, credentials }: S3Settings,
-  authority: string,
+  authority: () => string,
 ): S3Client {
   let found: Promise<string> | undefined;
   // The SDK has no default region, and most other services need none.
@@ -64,6 +68,6 @@ export function clientOf(
     endpoint,
     region: region ?? findRegion,
     credentials,
-    requestHandler: authority ? alsoTrusting(authority) : handlerOf(),
+    requestHandler: authority() ? alsoTrusting(authority) : handlerOf(),
   });
 }

@@ -54,9 +54,9 @@ export interface S3Module {
   /**
    * The errors of the result are plain, because the module may be bundled separately.
    *
-   * @param authority further CA certificates to trust (PEM), or empty
+   * @param authority returns further CA certificates to trust (PEM), or empty
    */
-  openBucket(settings: S3Settings, authority: string): Bucket;
+  openBucket(settings: S3Settings, authority: () => string): Bucket;
 }
 
 /** A read that keeps what it has received when it fails. */
