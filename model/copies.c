@@ -103,7 +103,10 @@ static void elect(const State *s, int n) {
   lead(t, n);
   EACH(m) if (m != n) list(t, m, false);
   u8 own = position(s, x->copy.log);
-  for (int e = own / 8 + 1; e < t->epoch; e++) t->gapFrom[e] = NONE;
+  for (int e = own / 8 + 1; e < t->epoch; e++) {  // Of a gap in which the winner ends, the earlier epochs remain.
+    if (t->gapFrom[e] / 8 < own / 8) t->gapFrom[own / 8] = t->gapFrom[e];
+    t->gapFrom[e] = NONE;
+  }
   t->gapFrom[t->epoch] = own;
   t->floor = own; t->recorded = t->current;
   step(t, (Step){ PROGRESS, n }, "node %d recovers the shard", n);

@@ -244,7 +244,7 @@ Deno.test("a replica that differs is not elected, also after a restart", () =>
     assert.equal(await roleOf(master), "master");
   }));
 
-for (const load of ["disabled", "flush-before-load"]) {
+for (const load of ["disabled", "swapdb", "flush-before-load"]) {
   Deno.test(`a replica's data count again when its master is lost during a full sync (${load})`, () =>
     simulate(async (world) => {
       const settings =
@@ -255,11 +255,11 @@ for (const load of ["disabled", "flush-before-load"]) {
       shardOf(replica).resync();
       await world.run(1000);
       const identity = master.files.readFile("nodes.conf");
-      master.kill();
+      master.cutPower();
       master.forget();
       master.files.put("nodes.conf", identity);
       await master.start();
-      if (load !== "disabled") {
+      if (load === "flush-before-load") {
         await untilLogged(world, replica, /Restart this node to load them/);
         await shutDown(world, replica);
         await replica.start();

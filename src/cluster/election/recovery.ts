@@ -16,7 +16,10 @@ export function afterRecovery(
   { recovery }: ShardState,
   gap: Gap,
 ): RecoveryFacts {
-  const earlier = recovery?.gaps.filter(({ epoch }) => epoch <= gap.from.epoch);
+  // Of a gap in which the winner ends, the earlier epochs remain.
+  const { epoch } = gap.from;
+  const earlier = recovery?.gaps.filter(({ from }) => from.epoch < epoch)
+    .map((one) => ({ ...one, epoch: Math.min(one.epoch, epoch) }));
   const gaps = [...earlier ?? [], gap];
   if (gaps.length > GAPS_MAX) {
     gaps.splice(0, 2, { from: gaps[0].from, epoch: gaps[1].epoch });

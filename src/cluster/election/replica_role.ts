@@ -180,6 +180,10 @@ export class ReplicaRole {
       );
       return this.#stand(record, inSync); // R18
     }
+    // After a power cut, nothing else may tell that the snapshot's sender is gone.
+    const isOrphaned = this.following.leader?.epoch === record.epoch &&
+      record.inSync.every((one) => this.canvass.isGone(one));
+    if (isOrphaned) return this.following.stop();
     if (candidacy.mayTakeOver(record)) return this.#recover(record, mode);
     if (mode !== "takeover") return;
     const hasBetter = candidacy.hasBetter(record);

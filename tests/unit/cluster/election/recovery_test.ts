@@ -37,6 +37,15 @@ Deno.test("only logs that end in a gap are protected, and none after a takeover"
   );
 });
 
+Deno.test("a winner from a gap leaves the earlier epochs of that gap protected", () => {
+  const record = recordAfter({ from: at(0, 0), epoch: 3 }, {
+    from: at(2, 10),
+    epoch: 4,
+  });
+  assert(isProtected(record, at(1, 10)));
+  assert(!isProtected(record, at(2, 10)));
+});
+
 Deno.test("a hundred recoveries keep the record small, and forget no gap", () => {
   const gaps = Array.from(
     { length: 100 },
