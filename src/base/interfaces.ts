@@ -124,6 +124,8 @@ export interface Files {
   remove(path: string): void;
   /** `remove` while the process goes on: that of a large file takes its time. */
   removeInBackground(path: string): Promise<void>;
+  /** The bytes that this user can still write to the file system of a path, if that is known. */
+  freeBytes?(path: string): number | undefined;
   /** Cuts a file off at a length. */
   truncate(path: string, bytes: number): void;
   /** Makes a directory, unless it is there. */

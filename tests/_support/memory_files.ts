@@ -125,6 +125,10 @@ export class MemoryFiles implements Files {
       : this.#usedBytes() + bytes;
   }
 
+  freeBytes(): number {
+    return this.roomBytes;
+  }
+
   #usedBytes(): number {
     let bytes = 0;
     const inodes = new Set([...this.#names.values(), ...this.#unnamed]);

@@ -180,6 +180,7 @@ Deno.test("a replica that finds a corrupt SSTable takes a full sync", () =>
     await replica.start();
     await world.run(10_000);
     assert.equal(await replica.digest(), await master.digest());
+    assert.equal(await master.info("sync_full"), "2");
   }));
 
 Deno.test("a replica that has skipped a failed write counts as repaired", () =>

@@ -111,9 +111,13 @@ export class KeyStore implements ColdStore {
   isImporting = false;
   /**
    * All data are being replaced, and would be of no use in part: after a restart
-   * the store has none, and the log goes on from there.
+   * the store has those of `#kept`, or none, and the log goes on from there.
    */
   isReplacing = false;
+  /** The checkpoint whose data stay in the store during a replacement. */
+  #kept: Mark | undefined = undefined;
+  /** The replication position that checkpoints record while this is set. */
+  position: Mark["position"] = undefined;
   readonly #ledgerWriter: LedgerWriter;
   /** A store that has never had a search index has no key for them. */
   #mayHaveCatalog = false;
@@ -225,6 +229,28 @@ export class KeyStore implements ColdStore {
     const mark = decodeMark(this.store.mark);
     if (mark?.isImporting === false) this.#place(mark.databases);
     this.due.reset();
+    this.#followSpaces();
+    for (const space of this.#spaces) this.#abandoned.delete(space);
+  }
+
+  /** With `keepsOld`, `reset` and a restart return to the last checkpoint before this call. */
+  beginReplacement(keepsOld: boolean): void {
+    this.isReplacing = true;
+    this.#kept = keepsOld ? decodeMark(this.store.mark) : undefined;
+  }
+
+  /** The next checkpoint has the databases as they are then, and drops all others. */
+  endReplacement(): void {
+    for (const { space } of this.#kept?.databases ?? []) {
+      this.#abandoned.add(space);
+    }
+    this.isReplacing = false;
+    this.#kept = undefined;
+  }
+
+  /** The replication position that the last checkpoint has recorded, if any. */
+  get storedPosition(): Mark["position"] {
+    return decodeMark(this.store.mark)?.position;
   }
 
   #place(databases: readonly StoredDatabase[]): void {
@@ -451,24 +477,34 @@ export class KeyStore implements ColdStore {
     ).filter((db) => keyspace.size(db) > 0 || this.#core.x.coldIsEstimated(db));
   }
 
+  /** Abandons the spaces that databases have given up, and returns the present ones. */
+  #followSpaces(): readonly number[] {
+    const spaces = this.#currentSpaces();
+    const kept = this.#kept?.databases.map(({ space }) => space) ?? [];
+    for (const space of this.#spaces) {
+      if (!spaces.includes(space) && !kept.includes(space)) {
+        this.#abandoned.add(space);
+      }
+    }
+    return this.#spaces = spaces;
+  }
+
   #mark(): Mark {
     const { x } = this.#core;
     const { keyspace } = this.#parts;
-    const spaces = this.#currentSpaces();
-    for (const space of this.#spaces) {
-      if (!spaces.includes(space)) this.#abandoned.add(space);
-    }
-    this.#spaces = spaces;
+    const spaces = this.#followSpaces();
     return {
       seed: this.#seed,
       log: this.#parts.logSequence(),
-      databases: this.#databasesWithKeys().map((database) => ({
-        database,
-        space: spaces[database],
-        keys: keyspace.size(database),
-        volatileKeys: keyspace.volatileSize(database),
-        ...x.coldIsEstimated(database) ? { isEstimated: true } : {},
-      })),
+      position: this.#kept?.position ?? this.position,
+      databases: this.#kept?.databases ??
+        this.#databasesWithKeys().map((database) => ({
+          database,
+          space: spaces[database],
+          keys: keyspace.size(database),
+          volatileKeys: keyspace.volatileSize(database),
+          ...x.coldIsEstimated(database) ? { isEstimated: true } : {},
+        })),
       nextSpace: x.coldNextSpace() >>> 0,
       ...x.pagedNextId() > 1 ? { nextPagedId: x.pagedNextId() } : {},
       abandoned: [...this.#abandoned, ...this.isReplacing ? spaces : []],
@@ -480,6 +516,10 @@ export class KeyStore implements ColdStore {
   #addServer(batch: Batch): Pick<Mark, "ledger"> {
     this.#freed.seal(this.store.epoch + 1);
     this.collector.addTo(batch);
+    if (this.#kept !== undefined) {
+      this.#slotCounts?.carryOver(batch);
+      return { ledger: this.#kept.ledger };
+    }
     batch.put(LIBRARIES, joinParts(this.#parts.savedLibraries()));
     const catalog = this.#parts.savedCatalog();
     this.#mayHaveCatalog ||= catalog.length > 0;

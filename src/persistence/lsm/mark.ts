@@ -3,6 +3,7 @@
  * log goes on, and which space each database has. JSON, in ASCII.
  */
 
+import type { ReplicationPosition } from "../rdb/bytes.ts";
 import { LsmUnusable } from "./errors.ts";
 
 /** A database as it was when the checkpoint began. */
@@ -40,6 +41,8 @@ export interface Mark {
   readonly isImporting: boolean;
   /** Set if the expiry index needs no sweep for stale entries (expiry_index.ts). */
   readonly isIndexExact?: boolean;
+  /** Where replication stands, recorded before a full sync, whose checkpoints leave the log empty. */
+  readonly position?: ReplicationPosition;
   /** Absent if the ledger is empty. */
   readonly ledger?: LedgerPlace;
 }

@@ -78,6 +78,14 @@ export class SlotCounts {
     batch.put(KEY, encode(this.#store.epoch + 1, counts));
   }
 
+  /** Adds the figures of the last checkpoint to the batch that is open. */
+  carryOver(batch: Batch): void {
+    const counts = this.#read();
+    if (counts !== undefined) {
+      batch.put(KEY, encode(this.#store.epoch + 1, counts));
+    }
+  }
+
   #read(): Counts | undefined {
     try {
       const bytes = this.#store.getNow(KEY);

@@ -494,6 +494,23 @@ export class LsmStore {
     this.#compactor.wake();
   }
 
+  /**
+   * Removes the corrupt tables of the batches up to an epoch, of which no entry may be
+   * needed any more. Compaction cannot read them, and would keep them for ever.
+   */
+  async dropCorrupt(epoch: number): Promise<void> {
+    if (this.#corrupt.size === 0) return;
+    await this.#log.commit(({ levels }) => ({
+      removed: levels.flatMap((tables, level) =>
+        tables.filter(({ number, epochTo }) =>
+          epochTo <= epoch && this.#corrupt.has(number)
+        )
+          .map(({ number }) => ({ level, number }))
+      ),
+    }));
+    this.#compactor.wake();
+  }
+
   // --------------------------------------------------------------- background
 
   /** Has a function called whenever tables begin to be merged. */

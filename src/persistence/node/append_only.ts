@@ -285,7 +285,8 @@ export class AppendOnly implements CheckpointLog {
       this.#aof.open(result.unchecked, result.loss !== undefined);
       this.control.noteLoaded();
       this.loadedPosition = result.position === "unchanged"
-        ? this.#loading.loadedPosition
+        ? this.#loading.loadedPosition ??
+          this.#storage.engine?.keys.storedPosition
         : result.position;
       if (!result.isEmpty) this.#report(result, clock.monotonicMs() - startMs);
       return true;
@@ -341,8 +342,23 @@ export class AppendOnly implements CheckpointLog {
     this.#beginBehindStore();
   }
 
-  /** Begins with the libraries, blessed keys, ledger and search indexes of the last checkpoint, and the log that follows it. */
+  /** Undoes a replacement that has kept the old data in the store. */
+  undoReplacement(): void {
+    const { keys } = this.#storage.engine!;
+    this.#flushAll();
+    keys.endReplacement();
+    keys.reset();
+    this.#loadStoredMetadata();
+  }
+
+  /** Begins with the last checkpoint, and the log that follows it. */
   #beginBehindStore(): void {
+    this.#loadStoredMetadata();
+    this.#passOver();
+  }
+
+  /** Loads the libraries, blessed keys, ledger and search indexes of the last checkpoint. */
+  #loadStoredMetadata(): void {
     const { engine, scripting } = this.#storage;
     const warn = (problem: string): void => {
       this.#storage.repair.note("functions could not be loaded");
@@ -363,7 +379,6 @@ export class AppendOnly implements CheckpointLog {
     }
     this.#loadStoredLedger();
     this.#loadStoredCatalog();
-    this.#passOver();
   }
 
   /** Throws `AofError`: without its records, a shard would split transactions. */

@@ -24,13 +24,15 @@ export interface ReplaceOptions {
   /**
    * `replace`: the old data go first. `keep`: they stay until the new ones are
    * whole, in case these never are. `serve`: clients are served the old data
-   * meanwhile, too; else they are answered `-LOADING`.
+   * meanwhile, too; else, and with the LSM engine, they are answered `-LOADING`.
    */
   readonly oldData: "replace" | "keep" | "serve";
   /** Gives the new data up, at any time. */
   readonly signal: AbortSignal;
   /** Called again and again while work goes on: the master wants to hear from its replica. */
   onProgress(): void;
+  /** Called just before the old data go for good, so that no file gives the new ones their position. */
+  onReplace?(): void;
 }
 
 /**
@@ -61,6 +63,10 @@ export class DataReplacement {
   readonly #options: ReplaceOptions;
   /** The new data are loaded beside the old ones. */
   readonly #isAside: boolean;
+  /** The old data leave memory, and stay in the LSM store. */
+  readonly #isKeptInStore: boolean;
+  /** They have come back from there. */
+  #isUndone = false;
   readonly #libraries: Libraries;
   /** Data have been touched: there is something to give up. */
   #hasBegun = false;
@@ -83,15 +89,11 @@ export class DataReplacement {
     this.#source = source;
     this.#options = options;
     this.#isAside = options.oldData !== "replace" &&
-      storage.canLoadAside;
+      storage.engine === undefined;
+    this.#isKeptInStore = options.oldData !== "replace" && !this.#isAside;
     this.#libraries = this.#isAside
       ? new Libraries()
       : storage.scripting.libraries;
-    if (options.oldData !== "replace" && !this.#isAside) {
-      server.log.storage.notice(
-        "The LSM engine cannot keep the old and new data side by side; deleting the old data first",
-      );
-    }
   }
 
   /** Never rejects for what the source gives, or does not. */
@@ -129,7 +131,10 @@ export class DataReplacement {
     }
     // No file has these data yet.
     if (result.kind === "loaded") this.#server.core.x.dirtyAdd(1);
-    if (result.kind === "loaded" || !this.#server.state.followsMaster) {
+    if (
+      result.kind === "loaded" || this.#isUndone ||
+      !this.#server.state.followsMaster
+    ) {
       this.#storage.appendOnly.control.endReplacement();
     }
     this.#serveWaiting();
@@ -145,6 +150,7 @@ export class DataReplacement {
       const { position, rest } = load;
       while (!this.#server.isSettled) await this.#settle();
       this.#checkAborted();
+      if (this.#options.oldData !== "replace") this.#options.onReplace?.();
       if (this.#isAside) this.#swap(load);
       else await this.#storage.engine?.maintenance.endReplacement();
       return { kind: "loaded", position, rest };
@@ -162,6 +168,10 @@ export class DataReplacement {
   async #begin(): Promise<void> {
     const { core, log } = this.#server;
     const { appendOnly, engine } = this.#storage;
+    if (this.#isKeptInStore) {
+      this.#giveUpSnapshots();
+      await engine!.maintenance.prepareReplacement(this.#storage.position());
+    }
     while (!this.#server.isSettled) await this.#settle();
     this.#checkAborted();
     this.#hasBegun = true;
@@ -171,8 +181,9 @@ export class DataReplacement {
       return;
     }
     log.storage.notice("MASTER <-> REPLICA sync: Flushing old data");
+    if (!this.#isKeptInStore) this.#options.onReplace?.();
     appendOnly.control.beginReplacement();
-    engine?.maintenance.beginReplacement();
+    engine?.maintenance.beginReplacement(this.#isKeptInStore);
     this.#flush();
     if (this.#server.config.values.replicaLazyFlush) return;
     await this.#free();
@@ -237,12 +248,33 @@ export class DataReplacement {
       );
       return;
     }
+    if (this.#isKeptInStore) return this.#undo();
     this.#flush();
     try {
       await this.#storage.engine?.maintenance.endReplacement();
     } catch (error) {
       log.storage.warning(
         `The LSM store may still contain old data: ${fileErrorText(error)}`,
+      );
+    }
+  }
+
+  /** Returns to the data that the LSM store has kept. Key observers rebuild their state. */
+  #undo(): void {
+    const { lifecycle, log, observers } = this.#server;
+    log.storage.notice(
+      "MASTER <-> REPLICA sync: Returning to the previous data",
+    );
+    try {
+      observers.beginLoad();
+      this.#storage.appendOnly.undoReplacement();
+      this.#isUndone = true;
+    } catch (error) {
+      // The next checkpoint would drop what a restart may still read.
+      lifecycle.fatal(
+        `Cannot return to the data from before the full sync: ${
+          fileErrorText(error)
+        }`,
       );
     }
   }

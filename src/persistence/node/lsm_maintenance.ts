@@ -7,7 +7,7 @@ import { fileErrorText } from "../../base/file_error.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Logs, MessageLog } from "../../monitoring/log/log.ts";
 import type { Server } from "../../server/server.ts";
-import type { KeyStore, LsmStore } from "../mod.ts";
+import type { KeyStore, LsmStore, ReplicationPosition } from "../mod.ts";
 import type { MaintenanceFigures } from "./figures.ts";
 import type { RepairState } from "./repair_state.ts";
 import type { CheckpointLog } from "./storage_state.ts";
@@ -63,6 +63,8 @@ export class LsmMaintenance {
   #isVerifying = false;
   #nextScrubMs = 0;
   #isCompacting = false;
+  /** The last epoch of the data that are being replaced. */
+  #replacedEpoch = 0;
 
   constructor(server: Server, keys: KeyStore, appendOnly: CheckpointLog) {
     this.#server = server;
@@ -71,9 +73,18 @@ export class LsmMaintenance {
     this.#log = server.log.storage;
   }
 
+  /** Makes the checkpoint that a replacement can return to. */
+  async prepareReplacement(
+    position: ReplicationPosition | undefined,
+  ): Promise<void> {
+    this.#keys.position = position;
+    await this.checkpoint().finally(() => this.#keys.position = undefined);
+  }
+
   /** All data are about to be emptied and replaced: a part of the new ones is not to be kept. */
-  beginReplacement(): void {
-    this.#keys.isReplacing = true;
+  beginReplacement(keepsOld: boolean): void {
+    this.#replacedEpoch = this.#keys.store.epoch;
+    this.#keys.beginReplacement(keepsOld);
   }
 
   /**
@@ -81,8 +92,9 @@ export class LsmMaintenance {
    * does not tell how they came. Rejects if it cannot have them.
    */
   async endReplacement(): Promise<void> {
-    this.#keys.isReplacing = false;
+    this.#keys.endReplacement();
     await this.checkpoint();
+    await this.#keys.store.dropCorrupt(this.#replacedEpoch);
   }
 
   /** Makes a checkpoint as soon as that may be, and waits for its end. */

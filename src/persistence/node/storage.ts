@@ -10,6 +10,9 @@ import { ServerPersistence } from "./persistence.ts";
 import { StorageState } from "./storage_state.ts";
 import { surveyData } from "./unread_data.ts";
 
+/** A generous estimate, which includes the space that compaction needs. */
+const STORE_BYTES_PER_SNAPSHOT_BYTE = 4;
+
 /** The state of the persistence subsystem: snapshots, the append-only file and the LSM engine. */
 export class Storage extends StorageState<LsmEngine> {
   readonly snapshots: ServerPersistence;
@@ -42,6 +45,19 @@ export class Storage extends StorageState<LsmEngine> {
     // As in Redis, the other policies promise nothing until the log is on.
     return !this.#server.state.followsMaster && (state === "stale" ||
       state === "incomplete" && this.options.appendfsync === "always");
+  }
+
+  /** Whether the LSM store should keep its data, unasked, while it loads a snapshot of this size. */
+  canKeepBeside(snapshotBytes: number): boolean {
+    const { appendOnly, engine, options: { lsmDir, lsmMaxDisk } } = this;
+    if (engine === undefined || !appendOnly.figures.isLastRewriteOk) {
+      return false;
+    }
+    const { fileBytes } = engine.keys.store;
+    const freeBytes = this.#server.files.freeBytes?.(lsmDir) ?? 0;
+    const neededBytes = snapshotBytes * STORE_BYTES_PER_SNAPSHOT_BYTE;
+    return neededBytes <=
+      Math.min(freeBytes, (lsmMaxDisk || Infinity) - fileBytes);
   }
 
   reviewWrites(): void {

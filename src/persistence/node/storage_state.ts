@@ -29,6 +29,7 @@ export interface CheckpointLog {
   readonly loggedOffset: number;
   rewrite(): RewriteStart;
   syncPosition(): boolean;
+  undoReplacement(): void;
 }
 
 /** The catalog of a server without search. */
@@ -63,11 +64,6 @@ export abstract class StorageState<Engine = unknown> {
     this.repair = new RepairState(server, this);
     this.scripting = server.get(Scripting);
     this.ledger = new TransactionLedger(server.core, server.effects);
-  }
-
-  /** Whether new data can be loaded beside the old. The LSM store has room for one set. */
-  get canLoadAside(): boolean {
-    return this.engine === undefined;
   }
 
   /** Whether a later start may have a use for the RDB file. */

@@ -18,6 +18,7 @@ import {
   toFileError,
 } from "../_descriptor_file.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
+import { freeBytesAt } from "../_free_space.ts";
 import { type Bind, LockSocket } from "../_lock_socket.ts";
 import { followLink, standardFile } from "../_standard_files.ts";
 import { AppendFile, type Descriptor } from "../append_file.ts";
@@ -172,6 +173,10 @@ export class DenoFiles implements Files {
 
   removeInBackground(path: string): Promise<void> {
     return attemptLater(path, () => Deno.remove(path));
+  }
+
+  freeBytes(path: string): number | undefined {
+    return freeBytesAt(path);
   }
 
   truncate(path: string, bytes: number): void {

@@ -20,6 +20,7 @@ import {
   toFileStat,
 } from "../_descriptor_file.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
+import { freeBytesAt } from "../_free_space.ts";
 import { followLink, standardFile } from "../_standard_files.ts";
 import {
   AppendFile,
@@ -183,6 +184,10 @@ export class NodeFiles implements Files {
 
   removeInBackground(path: string): Promise<void> {
     return attemptLater(path, () => fs.promises.unlink(this.#at(path)));
+  }
+
+  freeBytes(path: string): number | undefined {
+    return freeBytesAt(this.#at(path));
   }
 
   truncate(path: string, bytes: number): void {

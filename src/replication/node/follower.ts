@@ -418,6 +418,7 @@ export class Follower implements Copy {
     this.#awaitedSync = undefined;
     this.#isWhole = true;
     this.#repair.clear();
+    this.#server.get(Storage).appendOnly.notePosition();
     this.#log.notice("MASTER <-> REPLICA sync: Finished with success");
   }
 

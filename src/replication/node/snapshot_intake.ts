@@ -26,7 +26,7 @@ export interface IntakeOptions {
   readonly isSameHistory: boolean;
   /** The old data stay until the new ones take their place in one step. */
   readonly isInPlace: boolean;
-  /** Called just before the old data go, or have gone. */
+  /** Called just before the old data go. */
   onReplace(): void;
 }
 
@@ -67,8 +67,7 @@ export class SnapshotIntake {
     const emptying = before.then(() =>
       this.#load(
         { ...noData(), whenReadable: () => Promise.resolve() },
-        "replace",
-        signal,
+        { oldData: "replace", signal },
         "disk",
       )
     );
@@ -91,11 +90,12 @@ export class SnapshotIntake {
     if (!isDirect) return await this.#takeByFile(transfer, signal, onReplace);
     const isSwapped = isInPlace || this.#options.replDisklessLoad === "swapdb";
     const oldData = isSwapped ? isSameHistory ? "serve" : "keep" : "replace";
-    const isAside = isSwapped && this.#storage.canLoadAside;
-    if (!isAside) onReplace();
     const source = new TransferSource(transfer);
-    const db = await this.#load(source, oldData, signal, "socket");
-    if (isAside) onReplace();
+    const db = await this.#load(
+      source,
+      { oldData, signal, onReplace },
+      "socket",
+    );
     if (!await source.isWhole()) {
       throw new LinkLost("Replication stream EOF marker is broken", true);
     }
@@ -117,13 +117,11 @@ export class SnapshotIntake {
 
   async #load(
     source: ReplicaSource,
-    oldData: ReplaceOptions["oldData"],
-    signal: AbortSignal,
+    options: Omit<ReplaceOptions, "onProgress">,
     from: "socket" | "disk",
   ): Promise<number> {
     const result = await this.#storage.snapshots.replaceData(source, {
-      oldData,
-      signal,
+      ...options,
       // The link's cron sends signs of life.
       onProgress: () => {},
     });
@@ -161,7 +159,9 @@ export class SnapshotIntake {
       if (isTemporary) this.#remove(path);
       throw lostBy(error, `Failed trying to open the received DB ${path}`);
     }
-    onReplace();
+    const oldData = this.#storage.canKeepBeside(source.totalBytes)
+      ? "keep"
+      : "replace";
     try {
       return await this.#load(
         {
@@ -170,8 +170,7 @@ export class SnapshotIntake {
           close: () => source.close(),
           whenReadable: () => Promise.resolve(),
         },
-        "replace",
-        signal,
+        { oldData, signal, onReplace },
         "disk",
       );
     } finally {
