@@ -179,6 +179,27 @@ export const PERSISTENCE_OPTIONS = [
     false,
     "Keep the AOF files that a rewrite has superseded.",
   ),
+  option.number(
+    "rollback-max-size",
+    16n << 30n,
+    [0n, 1n << 52n],
+    "Total size of the rollback copies that full syncs set aside; 0 disables and deletes them.",
+    { form: "memory", since: "aikv" },
+  ),
+  option.number(
+    "rollback-max-age",
+    604800n,
+    [1n, INT_MAX],
+    "Seconds after which a rollback copy is deleted.",
+    { since: "aikv" },
+  ),
+  option.number(
+    "rollback-timeout",
+    300n,
+    [1n, 86400n],
+    "Seconds that a full sync waits for its rollback copy before continuing without one.",
+    { since: "aikv" },
+  ),
 ] as const;
 
 /** The values of these options, and of the server's own. */

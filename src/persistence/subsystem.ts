@@ -2,7 +2,10 @@
 
 import type { Subsystem } from "../server/server.ts";
 import { bgrewriteaof } from "./commands/bgrewriteaof.ts";
-import { writePersistence } from "./commands/info_durability.ts";
+import {
+  addRollbackMetrics,
+  writePersistence,
+} from "./commands/info_durability.ts";
 import { addLsmMetrics, writeLsm } from "./commands/info_lsm.ts";
 import { lsm } from "./commands/lsm.ts";
 import { bgsave, lastsave, save } from "./commands/save.ts";
@@ -38,7 +41,10 @@ export const PERSISTENCE: Subsystem = {
       write: writeLsm,
     },
   ],
-  metrics: addLsmMetrics,
+  metrics(text, services): void {
+    addRollbackMetrics(text, services);
+    addLsmMetrics(text, services);
+  },
   unreadiness(server): string | undefined {
     if (server.state.isLoading) return "loading data";
     if (server.get(Storage).diskText === undefined) return undefined;
@@ -76,10 +82,13 @@ export const PERSISTENCE: Subsystem = {
     !server.lifecycle.signalWords.includes("force") &&
     server.get(Storage).appendOnly.control.delaysExit(),
   cron(server): void {
-    const { appendOnly, ledger, repair, snapshots } = server.get(Storage);
+    const { appendOnly, ledger, repair, rollback, snapshots } = server.get(
+      Storage,
+    );
     const { debug, state } = server;
     appendOnly.cron();
     repair.updateMarks();
+    rollback.cron();
     if (debug.cronPaused || state.isScriptBusy || state.isLoading) return;
     dropOrphanedRecords(server, ledger);
     snapshots.saving.cron();

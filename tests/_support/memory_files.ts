@@ -179,7 +179,7 @@ export class MemoryFiles implements Files {
 
   readDirectory(path: string): string[] {
     const prefix = path === "." ? "" : `${path}/`;
-    return [...this.#names.keys()]
+    return [...this.#names.keys(), ...this.#directories]
       .filter((name) =>
         name.startsWith(prefix) && !name.slice(prefix.length).includes("/")
       )
@@ -255,6 +255,12 @@ export class MemoryFiles implements Files {
 
   remove(path: string): void {
     this.ask("remove", path);
+    if (this.#directories.has(path)) {
+      if (this.readDirectory(path).length > 0) {
+        throw new FileError("ENOTEMPTY", path);
+      }
+      return void this.#directories.delete(path);
+    }
     this.#inode(path);
     this.#change(path, (names) => void names.delete(path));
   }

@@ -2,13 +2,14 @@
 
 import { hundredths, type InfoOutput } from "../../framework/info_text.ts";
 import type { Services } from "../../framework/services.ts";
+import type { MetricsText } from "../../monitoring/metrics_text.ts";
 import type { AofFigures } from "../mod.ts";
 import type { PersistenceFigures } from "../node/figures.ts";
 import { Storage } from "../node/storage.ts";
 
 /** `# Persistence` */
 export function writePersistence(out: InfoOutput, services: Services): void {
-  const { appendOnly, snapshots, watermark } = services.get(Storage);
+  const { appendOnly, rollback, snapshots, watermark } = services.get(Storage);
   const now = snapshots.figures();
   const { figures: aof } = appendOnly;
   // A snapshot or a rewrite: both count their keys here, and only one is under way.
@@ -42,6 +43,22 @@ export function writePersistence(out: InfoOutput, services: Services): void {
   writeLoading(out, now);
   out.field("aikv_disk_state", watermark.state);
   out.field("aikv_persistent", Number(isPersistent));
+  out.field("aikv_rollback_copies", rollback.directory.count);
+  out.field("aikv_rollback_bytes", rollback.directory.bytes);
+}
+
+/** Adds the number and the size of the rollback copies. */
+export function addRollbackMetrics(
+  text: MetricsText,
+  services: Services,
+): void {
+  const { count, bytes } = services.get(Storage).rollback.directory;
+  text.gauge(
+    "aikv_rollback_copies",
+    "Copies of data that full syncs have set aside.",
+    count,
+  );
+  text.gauge("aikv_rollback_bytes", "Size of the rollback copies.", bytes);
 }
 
 function writeAof(out: InfoOutput, aof: AofFigures): void {

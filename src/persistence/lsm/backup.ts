@@ -63,10 +63,11 @@ export async function backUp(
   to: string,
   state: State,
   checksum: Checksum,
+  signal?: AbortSignal,
 ): Promise<void> {
   prepareBackup(files, to);
   try {
-    await fill(files, from, to, state, checksum);
+    await fill(files, from, to, state, checksum, signal);
   } catch (error) {
     // Half a copy takes up room, and would keep another one from being made.
     clear(files, to);
@@ -91,8 +92,10 @@ async function fill(
   to: string,
   state: State,
   checksum: Checksum,
+  signal: AbortSignal | undefined,
 ): Promise<void> {
   for (const { number } of state.levels.flat()) {
+    signal?.throwIfAborted();
     const name = tableName(number);
     await linkOrCopy(files, `${from}/${name}`, `${to}/${name}`);
   }

@@ -618,7 +618,7 @@ export class LsmStore {
    * Copies the store as it is now to a new directory: links where possible.
    * Resolves once it is on the disk; it can be opened there.
    */
-  async backUp(directory: string): Promise<void> {
+  async backUp(directory: string, signal?: AbortSignal): Promise<void> {
     const version = this.#log.versions.hold();
     try {
       await backUp(
@@ -627,6 +627,7 @@ export class LsmStore {
         directory,
         version.state,
         (bytes) => this.#core.crc32c(bytes),
+        signal,
       );
     } finally {
       this.#log.versions.release(version);

@@ -98,7 +98,7 @@ export class LsmMaintenance {
   }
 
   /** Makes a checkpoint as soon as that may be, and waits for its end. */
-  async checkpoint(): Promise<void> {
+  async checkpoint(signal?: AbortSignal): Promise<void> {
     let outcome: "stored" | "failed" | undefined;
     this.#keys.awaitNext({
       stored: () => outcome = "stored",
@@ -106,6 +106,7 @@ export class LsmMaintenance {
     });
     // The cron leaves that to whoever loads.
     while (outcome === undefined || this.#appendOnly.isRewriting) {
+      signal?.throwIfAborted();
       this.startAwaited();
       await new Promise<void>((resolve) =>
         this.#server.setTimer(resolve, STORE_LOOK_MS)

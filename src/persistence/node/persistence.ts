@@ -126,6 +126,17 @@ export class ServerPersistence {
     return this.#background.track(this.writer.start(output, slots));
   }
 
+  /** Begins a rollback copy, in place of the snapshots that its full sync would abort anyway. */
+  startRollback(sink: RdbSink): Background {
+    this.#giveUpSnapshots();
+    return this.#background.track(this.writer.startRollback(sink));
+  }
+
+  #giveUpSnapshots(): void {
+    this.#background.abort();
+    this.writer.makeRoom();
+  }
+
   /** Whether {@linkcode startStream} would throw, as another snapshot is under way. */
   get isSnapshotBusy(): boolean {
     return this.isSavingInBackground ||
@@ -142,15 +153,11 @@ export class ServerPersistence {
     options: ReplaceOptions,
   ): Promise<ReplaceResult> {
     if (this.loading.isBusy) throw new Error("loading is already in progress");
-    const giveUpSnapshots = () => {
-      this.#background.abort();
-      this.writer.makeRoom();
-    };
     return new DataReplacement(
       this.#server,
       this.#storage,
       this.loading,
-      giveUpSnapshots,
+      () => this.#giveUpSnapshots(),
       source,
       options,
     ).run();

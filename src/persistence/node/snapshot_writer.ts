@@ -107,6 +107,17 @@ export class SnapshotWriter {
       : new BareStream(stream);
   }
 
+  /** Starts to send the memory engine's data to a rollback copy, without what a start can rebuild. */
+  startRollback(sink: RdbSink): Background {
+    const { afterWaitingEvents, core } = this.#server;
+    const frame = { ...this.#frameOptions(false), observerState: undefined };
+    return new BackgroundSave(
+      { ...this.saveParts(), keyDelayMicroseconds: () => 0 },
+      new RdbStream(core, sink, frame, afterWaitingEvents),
+      this.#access(),
+    );
+  }
+
   /** Starts to write all keys, or those of some slots, with either engine. */
   start(
     output: SnapshotOutput & (RecordOutput | CommandOutput),

@@ -7,6 +7,7 @@ import { AppendOnly } from "./append_only.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
 import { importAtStart } from "./lsm_start.ts";
 import { ServerPersistence } from "./persistence.ts";
+import { Rollback } from "./rollback.ts";
 import { StorageState } from "./storage_state.ts";
 import { surveyData } from "./unread_data.ts";
 
@@ -17,6 +18,7 @@ const STORE_BYTES_PER_SNAPSHOT_BYTE = 4;
 export class Storage extends StorageState<LsmEngine> {
   readonly snapshots: ServerPersistence;
   readonly appendOnly: AppendOnly;
+  readonly rollback: Rollback;
   /** Where replication stood with the data that was loaded at the start, if the files say so. */
   loadedPosition: ReplicationPosition | undefined = undefined;
   /** Called before a server without a log loads its RDB file. */
@@ -31,6 +33,7 @@ export class Storage extends StorageState<LsmEngine> {
     this.#server = server;
     this.snapshots = new ServerPersistence(server, this);
     this.appendOnly = new AppendOnly(server, this, this.snapshots);
+    this.rollback = new Rollback(server, this, this.snapshots);
   }
 
   /** The error for writes while they cannot be kept on disk. */
@@ -83,6 +86,7 @@ export class Storage extends StorageState<LsmEngine> {
     const { appendOnly, engine, snapshots } = this;
     removeAbandoned(server.files);
     this.repair.load();
+    this.rollback.load();
     const reportUnread = surveyData(server, this.options);
     if (
       engine !== undefined &&

@@ -18,6 +18,7 @@ import type { Server } from "../../server/server.ts";
 import { REPLICATION_OPTIONS } from "../options.ts";
 import {
   type Copy,
+  type DirectedCopy,
   type Direction,
   type Introduction,
   LinkLost,
@@ -35,6 +36,7 @@ import {
 } from "../protocol/mod.ts";
 import type { MasterFigures } from "./figures.ts";
 import { MasterStream } from "./master_stream.ts";
+import { RollbackGuard } from "./rollback_guard.ts";
 import { SnapshotIntake } from "./snapshot_intake.ts";
 
 /** A place in the history, and the position of its effects. */
@@ -58,6 +60,7 @@ export class Follower implements Copy {
   readonly #replicas: Replicas;
   readonly #masterStream: MasterStream;
   readonly #intake: SnapshotIntake;
+  readonly #guard: RollbackGuard;
   /** In a cluster each attempt is a link of its own. */
   readonly #directedBackoff = new ReconnectBackoff();
   /** The master has been told that a Redis reads the stream behind this server. */
@@ -95,6 +98,7 @@ export class Follower implements Copy {
     this.#log = log;
     this.#stream = stream;
     this.#replicas = replicas;
+    this.#guard = new RollbackGuard(server, stream);
     this.#intake = new SnapshotIntake(server, log);
     this.#masterStream = new MasterStream(server, stream);
     this.#masterStream.onBroken = (reason) => {
@@ -393,7 +397,7 @@ export class Follower implements Copy {
   async replace(
     transfer: Transfer,
     position: Position,
-    isInPlace: boolean,
+    directed: DirectedCopy | undefined,
   ): Promise<void> {
     const stream = this.#stream;
     const isSameHistory = stream.history.id === position.id;
@@ -404,12 +408,15 @@ export class Follower implements Copy {
       stream.begin();
       stream.close();
     };
-    const options = { isSameHistory, isInPlace, onReplace };
+    const { isInPlace = false, isBehind = false } = directed ?? {};
+    const protect = () => this.#guard.protect(position, isBehind);
+    const options = { isSameHistory, isInPlace, protect, onReplace };
     const taking = this.#intake.take(transfer, options);
     this.#server.trace.follow("full sync", taking);
     this.#db = await taking.finally(() =>
       this.#server.stats.replicationInputBytes += transfer.readBytes
     );
+    this.#guard.noteReplaced(position);
     // Somebody may have chosen another master, or none, at the very end.
     if (this.#intake.isGivenUp) throw new LinkLost("attempt cancelled");
     stream.history.replace(position.id);

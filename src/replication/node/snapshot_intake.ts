@@ -26,6 +26,8 @@ export interface IntakeOptions {
   readonly isSameHistory: boolean;
   /** The old data stay until the new ones take their place in one step. */
   readonly isInPlace: boolean;
+  /** Resolves when the old data and their files may be touched. */
+  protect(): Promise<void>;
   /** Called just before the old data go. */
   onReplace(): void;
 }
@@ -78,8 +80,9 @@ export class SnapshotIntake {
   async #take(
     transfer: Transfer,
     signal: AbortSignal,
-    { isSameHistory, isInPlace, onReplace }: IntakeOptions,
+    options: IntakeOptions,
   ): Promise<number> {
+    const { isSameHistory, isInPlace, onReplace } = options;
     const isDirect = isInPlace || this.#isDirect;
     const to = isDirect ? "to parser" : "to disk";
     this.#log.notice(
@@ -87,7 +90,8 @@ export class SnapshotIntake {
         ? `MASTER <-> REPLICA sync: receiving ${transfer.totalBytes} bytes from master ${to}`
         : `MASTER <-> REPLICA sync: receiving a snapshot of unknown size ${to}`,
     );
-    if (!isDirect) return await this.#takeByFile(transfer, signal, onReplace);
+    if (!isDirect) return await this.#takeByFile(transfer, signal, options);
+    await this.#protect(signal, options);
     const isSwapped = isInPlace || this.#options.replDisklessLoad === "swapdb";
     const oldData = isSwapped ? isSameHistory ? "serve" : "keep" : "replace";
     const source = new TransferSource(transfer);
@@ -100,6 +104,12 @@ export class SnapshotIntake {
       throw new LinkLost("Replication stream EOF marker is broken", true);
     }
     return db;
+  }
+
+  /** A rollback copy is finished even if the link ends meanwhile, so that the next attempt has it. */
+  async #protect(signal: AbortSignal, options: IntakeOptions): Promise<void> {
+    if (!signal.aborted) await options.protect();
+    if (signal.aborted) throw new LinkLost("attempt cancelled");
   }
 
   /** Whether no file is needed. */
@@ -139,7 +149,7 @@ export class SnapshotIntake {
   async #takeByFile(
     transfer: Transfer,
     signal: AbortSignal,
-    onReplace: () => void,
+    options: IntakeOptions,
   ): Promise<number> {
     const { files } = this.#server;
     const { startsFromSnapshot, options: values } = this.#storage;
@@ -148,6 +158,10 @@ export class SnapshotIntake {
         error,
         "Cannot write the master's snapshot to disk",
       );
+    });
+    await this.#protect(signal, options).catch((error) => {
+      this.#remove(received);
+      throw error;
     });
     const isTemporary = !startsFromSnapshot;
     const path = isTemporary ? received : values.dbfilename;
@@ -170,7 +184,7 @@ export class SnapshotIntake {
           close: () => source.close(),
           whenReadable: () => Promise.resolve(),
         },
-        { oldData, signal, onReplace },
+        { oldData, signal, onReplace: options.onReplace },
         "disk",
       );
     } finally {

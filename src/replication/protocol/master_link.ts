@@ -15,6 +15,7 @@ import { beginChannelSync, type ChannelSync } from "./channel_sync.ts";
 import {
   checkAnswer,
   checkSnapshot,
+  type DirectedCopy,
   directedPosition,
   type Direction,
 } from "./direction.ts";
@@ -69,12 +70,12 @@ export interface Copy {
    * Takes all data anew, which are of this position. Rejects if that fails;
    * {@linkcode LinkLost} tells the log why.
    *
-   * @param isInPlace whatever the options say, the old data stay until then
+   * @param directed what the shard says of this sync, in a cluster
    */
   replace(
     transfer: Transfer,
     position: Position,
-    isInPlace: boolean,
+    directed: DirectedCopy | undefined,
   ): Promise<void>;
   /** The stream follows, under another name of the history if one is given. */
   begin(stream: Stream, id: string | undefined): void;
@@ -417,8 +418,7 @@ export class MasterLink {
   ): Promise<void> {
     if (!this.#isCurrent(attempt)) return;
     this.#transfer = transfer;
-    const isInPlace = this.#direction?.copy?.isInPlace ?? false;
-    await this.#parts.copy.replace(transfer, position, isInPlace);
+    await this.#parts.copy.replace(transfer, position, this.#direction?.copy);
     if (!this.#isCurrent(attempt)) return;
     this.#transfer = undefined;
     this.#direction?.onLoaded(position.offset);

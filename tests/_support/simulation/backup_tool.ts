@@ -41,11 +41,12 @@ class NestedFiles extends MemoryFiles {
     const inner = [...this.#directories]
       .filter((each) => posix.dirname(each) === path)
       .map((each) => posix.basename(each));
-    return [...super.readDirectory(path), ...inner];
+    return [...new Set([...super.readDirectory(path), ...inner])];
   }
 
   override remove(path: string): void {
-    if (!this.#directories.delete(path)) super.remove(path);
+    super.remove(path);
+    this.#directories.delete(path);
   }
 }
 
