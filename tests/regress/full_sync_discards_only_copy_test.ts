@@ -7,6 +7,11 @@ import {
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
+import {
+  addReplicas,
+  startCluster,
+  untilLeads,
+} from "../unit/cluster/node/_nodes.ts";
 import { ENGINES, fill, inSync, startPair } from "../unit/replication/_pair.ts";
 
 const copiesOf = async (server: SimulatedServer) =>
@@ -169,6 +174,29 @@ Deno.test("only a greater loss pushes a copy out", () =>
     assert.equal(await copiesOf(replica), 1);
     assert.equal(await open(world, replica), digest);
   }));
+
+for (const [engine, settings] of Object.entries(ENGINES)) {
+  Deno.test(`a plain server opens what a cluster's takeover has discarded: ${engine}`, () =>
+    simulate(async (world) => {
+      const [master] = await startCluster(world, 1, settings);
+      await master.call("SET", "first", "1");
+      const [replica] = await addReplicas(world, master, 1, settings);
+      replica.kill();
+      await fill(world, master, "key");
+      const digest = await master.digest();
+      master.kill();
+      await replica.start();
+      await world.run(2000);
+      await replica.call("CLUSTER", "FAILOVER", "TAKEOVER");
+      await untilLeads(world, replica);
+      await master.start();
+      await inSync(world, replica, master);
+      assert.equal(await master.call("DBSIZE"), 1);
+      assert.equal(await open(world, master), digest);
+      assert.equal(await world.servers.at(-1)!.call("GET", "first"), "1");
+      assert.equal(await copiesOf(replica), 0);
+    }));
+}
 
 const OBSTACLES = {
   "no persistence": ["", () => {}],

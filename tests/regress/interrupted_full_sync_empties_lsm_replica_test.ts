@@ -9,6 +9,11 @@ import {
   type World,
 } from "../_support/simulation/mod.ts";
 import {
+  addReplicas,
+  startCluster,
+  untilLeads,
+} from "../unit/cluster/node/_nodes.ts";
+import {
   ENGINES,
   inSync,
   rewrite,
@@ -118,3 +123,32 @@ for (const mode of ["swapdb", "disabled"]) {
       await assertOld(world, master, replica);
     }));
 }
+
+Deno.test("a cluster node counts the keys of its slots after an interrupted sync", () =>
+  simulate(async (world) => {
+    const [master] = await startCluster(world, 1, "rdbcompression no");
+    await master.call("SET", "old", "1");
+    const [replica] = await addReplicas(
+      world,
+      master,
+      1,
+      `${ENGINES.lsm}maxmemory 16mb\nrepl-diskless-load swapdb\nkey-load-delay 100`,
+    );
+    replica.kill();
+    await master.call("DEBUG", "POPULATE", "14000", "new", "900");
+    for (let i = 0; i < 5; i++) {
+      await master.call("SET", "large", "x".repeat(500_000));
+    }
+    await replica.start();
+    await untilPartlyStored(world, replica);
+    master.kill();
+    await world.until(
+      "the sync has failed",
+      () => !replica.server!.state.isLoading,
+    );
+    await replica.call("CLUSTER", "FAILOVER", "TAKEOVER");
+    await untilLeads(world, replica);
+    const slot = await replica.call("CLUSTER", "KEYSLOT", "old");
+    assert.equal(await replica.call("CLUSTER", "COUNTKEYSINSLOT", slot), 1);
+    assert.deepEqual(await replica.call("KEYS", "*"), ["old"]);
+  }));

@@ -34,6 +34,7 @@ import { Counters, type LsmStatistics } from "./statistics.ts";
 import {
   isAffected,
   isCovered,
+  placesOf,
   sumBytes,
   type TableInfo,
 } from "./table_info.ts";
@@ -477,10 +478,7 @@ export class LsmStore {
     if (compareBytes(from, to) >= 0) return;
     await this.#log.commit((state) => {
       const drop = { number: state.lastDrop + 1, from, to };
-      const removed = state.levels.flatMap((tables, level) =>
-        tables.filter((table) => isCovered(table, drop))
-          .map(({ number }) => ({ level, number }))
-      );
+      const removed = placesOf(state.levels, (table) => isCovered(table, drop));
       const isPartial = state.levels.flat().some((table) =>
         isAffected(table, drop) && !isCovered(table, drop)
       );
@@ -500,13 +498,10 @@ export class LsmStore {
    */
   async dropCorrupt(epoch: number): Promise<void> {
     if (this.#corrupt.size === 0) return;
+    const isDead = ({ number, epochTo }: TableInfo): boolean =>
+      epochTo <= epoch && this.#corrupt.has(number);
     await this.#log.commit(({ levels }) => ({
-      removed: levels.flatMap((tables, level) =>
-        tables.filter(({ number, epochTo }) =>
-          epochTo <= epoch && this.#corrupt.has(number)
-        )
-          .map(({ number }) => ({ level, number }))
-      ),
+      removed: placesOf(levels, isDead),
     }));
     this.#compactor.wake();
   }

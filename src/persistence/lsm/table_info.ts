@@ -151,3 +151,13 @@ export function keyRange(
 export function sumBytes(tables: readonly TableInfo[]): number {
   return tables.reduce((sum, table) => sum + table.fileBytes, 0);
 }
+
+/** The level and number of each table that matches, as an edit names them. */
+export function placesOf(
+  levels: readonly (readonly TableInfo[])[],
+  matches: (table: TableInfo) => boolean,
+): { level: number; number: number }[] {
+  return levels.flatMap((tables, level) =>
+    tables.filter(matches).map(({ number }) => ({ level, number }))
+  );
+}
