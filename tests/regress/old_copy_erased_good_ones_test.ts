@@ -244,6 +244,25 @@ Deno.test("a replica that differs is not elected, also after a restart", () =>
     assert.equal(await roleOf(master), "master");
   }));
 
+Deno.test("a resync sets the data of a replica aside only if they differ", () =>
+  simulate(async (world) => {
+    const nodes = await startShard(
+      world,
+      1,
+      `${ENGINES.memory}repl-diskless-sync-delay 0`,
+    );
+    for (const differs of [false, true]) {
+      shardOf(nodes[1]).setInconsistent(differs);
+      shardOf(nodes[1]).resync();
+      await untilAllHave(world, nodes, 0);
+      assert.equal(
+        await nodes[1].info("aikv_rollback_copies"),
+        differs ? "1" : "0",
+      );
+      assert(!shardOf(nodes[1]).isInconsistent);
+    }
+  }));
+
 for (const load of ["disabled", "swapdb", "flush-before-load"]) {
   Deno.test(`a replica's data count again when its master is lost during a full sync (${load})`, () =>
     simulate(async (world) => {

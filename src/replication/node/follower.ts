@@ -408,7 +408,7 @@ export class Follower implements Copy {
       stream.begin();
       stream.close();
     };
-    const { isInPlace = false, isBehind = false } = directed ?? {};
+    const { isInPlace = false, isBehind } = directed ?? {};
     const protect = () => this.#guard.protect(position, isBehind);
     const options = { isSameHistory, isInPlace, protect, onReplace };
     const taking = this.#intake.take(transfer, options);

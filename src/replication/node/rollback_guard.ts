@@ -54,14 +54,17 @@ export class RollbackGuard {
   /**
    * Resolves when a snapshot may replace the data. Rejects with {@linkcode LinkLost}.
    *
-   * @param isBehind the shard says that the data are a prefix of the snapshot's
+   * @param isBehind whether the shard, if there is one, takes the data for a prefix of the snapshot's
    */
-  async protect(snapshot: Position, isBehind: boolean): Promise<void> {
+  async protect(
+    snapshot: Position,
+    isBehind: boolean | undefined,
+  ): Promise<void> {
     const { rollback } = this.#server.get(Storage);
     const old = this.#describe();
     if (!rollback.isEnabled || old.keys === 0 || old.copy) return;
     const aheadBytes = Math.max(0, old.offset - snapshot.offset);
-    if (aheadBytes === 0 && (isBehind || old.id === snapshot.id)) return;
+    if (aheadBytes === 0 && (isBehind ?? old.id === snapshot.id)) return;
     this.#server.log.replication.warning(
       `This full sync may discard writes that the master lacks: the data is at ${old.id}:${old.offset}, and the snapshot at ${snapshot.id}:${snapshot.offset}`,
     );
