@@ -4,6 +4,7 @@
  */
 import { alloc, memoryUseReserve, reserveOpen } from "../../base/memory";
 import { undoIsOpen, undoReserve } from "../../keyspace/undo";
+import { duplicateAround, joinRing, passLead, takeLead } from "./duplicates";
 import {
   Graph,
   isMarked,
@@ -43,7 +44,7 @@ import {
   searchRun,
   searchScratch,
 } from "./search";
-import { distanceBetween, Vector, vectorIsStored, vectorStore } from "./vector";
+import { areDuplicates, distanceBetween, Vector, vectorIsStored, vectorStore } from "./vector";
 
 /** The highest layer of a node, from 64 evenly distributed bits: above 0 for one of M. */
 function levelOf(graph: Graph, hash: u64): u32 {
@@ -146,6 +147,18 @@ function linkFound(search: Search, number: u32, layer: u32): void {
   }
 }
 
+/** Returns another node with the vector of the one that was searched for, or NO_NODE. */
+function foundDuplicate(search: Search, number: u32): u32 {
+  const graph = search.graph;
+  const distance = distanceBetween(graph, number, number);
+  for (let i: u32 = 0; i < search.foundCount && foundDistance(search, i) <= distance; i++) {
+    if (areDuplicates(graph, number, foundAt(search, i))) return foundAt(search, i);
+  }
+  // A zero vector, or a short one by the inner product, is not among its own nearest.
+  if (foundDistance(search, 0) > distance) return NO_NODE;
+  return duplicateAround(graph, foundAt(search, 0), number, search.layer);
+}
+
 /**
  * Links a node that has no links to the others, in all its layers; `ef` nodes are
  * looked at in each. False when out of memory.
@@ -159,15 +172,24 @@ function linkNode(graph: Graph, number: u32, ef: u32): bool {
   const search = searchBeginAt(graph, number, kept);
   if (!search) return false;
   linksBegin(graph);
+  let isLeader = false;
   let from = descend(search, min<u32>(level, top));
   for (let layer = min<u32>(level, top) + 1; layer-- > 0;) {
     searchLayer(search, layer, from);
     if (searchRun(search) != SEARCH_DONE) linksFail(graph);
-    else linkFound(search, number, layer);
+    else {
+      const duplicate = foundDuplicate(search, number);
+      if (duplicate == NO_NODE) linkFound(search, number, layer);
+      else {
+        joinRing(graph, number, duplicate, layer);
+        isLeader = level > nodeAt(graph, duplicate).level;
+      }
+    }
     if (graph.linksFailed) break;
     from = foundAt(search, 0);
   }
   searchEnd(search);
+  if (isLeader || level > top) takeLead(graph, number);
   return !graph.linksFailed && (level <= top || setEntry(graph, number));
 }
 
@@ -349,13 +371,16 @@ function nextEntry(graph: Graph, number: u32): u32 {
 
 /** Takes all links of a node away; false when out of memory for undoing it. */
 function unlinkNode(graph: Graph, number: u32): bool {
-  if (graph.entry == number) {
+  const wasEntry = graph.entry == number;
+  if (wasEntry) {
     if (!setEntry(graph, nextEntry(graph, number))) return false;
   }
   linksBegin(graph);
+  passLead(graph, number);
   for (let layer = nodeAt(graph, number).level + 1; layer-- > 0;) {
     leaveLayer(graph, number, layer);
   }
+  if (wasEntry && graph.entry != NO_NODE) takeLead(graph, graph.entry);
   return !graph.linksFailed;
 }
 

@@ -214,3 +214,7 @@ export function isMarked(graph: Graph, number: u32): bool {
 export function markNode(graph: Graph, number: u32): void {
   store<u8>(graph.marks + number, <u8>currentMark(graph), 4);
 }
+
+export function unmarkNode(graph: Graph, number: u32): void {
+  store<u8>(graph.marks + number, 0, 4);
+}

@@ -20,7 +20,7 @@ import {
   putLink,
 } from "./layout";
 import { heapPush, heapSort, nearDistance, nearNode, nearOf } from "./near";
-import { distanceBetween } from "./vector";
+import { areDuplicates, distanceBetween } from "./vector";
 
 /** Links of a full node that one may take the place of, and their links looked at. */
 const WINDOW: u32 = 64;
@@ -156,6 +156,8 @@ function giveUp(
       continue;
     }
     if (hasWayRound(graph, to, layer, byAnyWay ? FAR : nearDistance(near))) {
+      // By the inner product, a link within a ring of duplicates can be the longest.
+      if (areDuplicates(graph, number, to)) continue;
       unlink(graph, number, to, layer);
       return !graph.linksFailed;
     }

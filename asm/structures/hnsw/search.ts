@@ -3,6 +3,10 @@
  * long as that leads nearer. At most `foundMax` nodes are kept; those not looked
  * from yet are in another heap, the nearest first, as complements.
  *
+ * The followers of a ring of duplicates (duplicates.ts) would displace the candidates that
+ * lead to nearer nodes. A first pass therefore skips them, and a second one continues
+ * from their leaders.
+ *
  * A filtered search keeps only nodes that its caller accepts. It is suspended for
  * each question (SEARCH_ASK), and the next `searchRun` resumes it. Until it ends,
  * its graph must be neither changed nor traversed by anything else.
@@ -13,6 +17,7 @@
  *              then u64 for each node found (near.ts)
  */
 import { alloc, free, usableSize } from "../../base/memory";
+import { isFollower, leaderOf } from "./duplicates";
 import {
   currentMark,
   Graph,
@@ -22,6 +27,7 @@ import {
   marksClear,
   nodeAt,
   NO_NODE,
+  unmarkNode,
   vectorOf,
 } from "./layout";
 import {
@@ -45,6 +51,8 @@ export class Search {
   asked: u64;
   /** The item of that node. */
   askedItem: u32;
+  /** The node whose links are being followed, with its distance. */
+  current: u64;
   graph: Graph;
   /** The greatest component of the query, if it is quantised to 8 bits. */
   queryRange: f32;
@@ -63,6 +71,8 @@ export class Search {
   mark: u32;
   /** The number of nodes that a filtered search may still look from. */
   effort: u32;
+  /** The effort with which each pass begins. */
+  effortMax: u32;
   /** The links that are being followed; 0 if none are. */
   links: u32;
   /** The index of the next link, or the next node of a scan. */
@@ -71,7 +81,15 @@ export class Search {
   asks: bool;
   /** Whether the search looks at all nodes and follows no links. */
   scans: bool;
+  /** Whether the search is for nodes to link to, and so has no second pass. */
+  isLinking: bool;
+  isSecondPass: bool;
+  /** Whether `open` holds a leader for the second pass. */
+  hasDeferred: bool;
 }
+
+/** Replaces the distance of a leader in `open` until the second pass, and sorts after all distances. */
+const DEFERRED: u64 = 0xffffffff00000000;
 
 const QUERY_OFFSET: u32 = <u32>offsetof<Search>() + 15 & ~15;
 
@@ -116,14 +134,16 @@ export function searchBegin(
   return search;
 }
 
-/** As `searchBegin`, for the vector of one of the graph's nodes. */
+/** As `searchBegin`, for the nodes that one of the graph's own may be linked to. */
 export function searchBeginAt(
   graph: Graph,
   number: u32,
   foundMax: u32,
 ): Search | null {
   const node = nodeAt(graph, number);
-  return searchBegin(graph, vectorOf(graph, node), node.range, foundMax);
+  const search = searchBegin(graph, vectorOf(graph, node), node.range, foundMax);
+  if (search) search.isLinking = true;
+  return search;
 }
 
 /** Frees the search of a paged graph that a page has thrown out of. */
@@ -253,7 +273,7 @@ export function descend(search: Search, to: u32): u32 {
 /** The next `searchRun` searches a layer from a node on. */
 export function searchLayer(search: Search, layer: u32, from: u32): void {
   search.layer = layer;
-  search.first = from;
+  search.first = from == search.graph.entry ? from : leaderOf(search.graph, from, layer);
   search.links = 0;
   search.openCount = 0;
   search.foundCount = 0;
@@ -264,7 +284,7 @@ export function searchLayer(search: Search, layer: u32, from: u32): void {
 export function searchAsking(search: Search, effortMax: u32, from: u32): void {
   searchLayer(search, 0, from);
   search.asks = true;
-  search.effort = effortMax;
+  search.effort = search.effortMax = effortMax;
 }
 
 /** The next `searchRun` looks at all nodes. */
@@ -274,11 +294,51 @@ export function searchAll(search: Search, isFiltered: bool): void {
   search.next = 0;
 }
 
+/** Whether a neighbor of the current node is its follower, and is left to the second pass. */
+// @ts-ignore: decorator
+@inline
+function defers(search: Search, near: u64): bool {
+  return (near ^ search.current) >> 32 == 0 && deferFollower(search, nearNode(near));
+}
+
+function deferFollower(search: Search, number: u32): bool {
+  if (search.isSecondPass || search.links == 0 || !isFollower(search.graph, number, search.layer)) return false;
+  if (search.isLinking) return true;
+  unmarkNode(search.graph, number);
+  heapPush(search.open, search.openCount++, ~(DEFERRED | search.current));
+  search.hasDeferred = true;
+  return true;
+}
+
+/** Leaves only the deferred leaders in `open`, at their distances. */
+function beginSecondPass(search: Search): void {
+  const count = search.openCount;
+  search.openCount = 0;
+  for (let i: u32 = 0; i < count; i++) {
+    const near = ~load<u64>(search.open + (i << 3));
+    if (near < DEFERRED) continue;
+    const leader = nearNode(near);
+    heapPush(search.open, search.openCount++, ~nearOf(distanceTo(search, leader), leader));
+  }
+  search.effort = search.effortMax;
+  search.hasDeferred = false;
+  search.isSecondPass = true;
+}
+
+// @ts-ignore: decorator
+@inline
+function endsPass(search: Search, nearest: u64): bool {
+  if (nearest >= DEFERRED || isFull(search) && nearest > load<u64>(search.found)) return true;
+  if (isDefined(ownIsOutsideBeam)) if (ownIsOutsideBeam(search, nearest)) return true;
+  return search.asks && search.effort-- == 0;
+}
+
 /** Comes to a marked node; true if the caller is to be asked about it. */
 // @ts-ignore: decorator
 @inline
 function meet(search: Search, number: u32): bool {
   const near = nearOf(distanceTo(search, number), number);
+  if (defers(search, near)) return false;
   const isNear = isWorthKeeping(search, near);
   if (isNear || search.asks && search.openCount < search.foundMax) {
     heapPush(search.open, search.openCount++, ~near);
@@ -307,9 +367,12 @@ export function searchRun(search: Search): u32 {
     if (search.openCount == 0) break;
     const open = search.open;
     const nearest = ~load<u64>(open);
-    if (isFull(search) && nearest > load<u64>(search.found)) break;
-    if (isDefined(ownIsOutsideBeam)) if (ownIsOutsideBeam(search, nearest)) break;
-    if (search.asks && search.effort-- == 0) break;
+    if (endsPass(search, nearest)) {
+      if (!search.hasDeferred) break;
+      beginSecondPass(search);
+      continue;
+    }
+    search.current = nearest;
     const left = --search.openCount;
     if (left != 0) heapReplace(open, left, load<u64>(open + (left << 3)));
     const links = linksOf(graph, nearNode(nearest), search.layer);
@@ -375,7 +438,7 @@ function followAll(search: Search): void {
     const end = measureUnmarked(search, links, next);
     for (let at = BATCH; at < end; at += 8) {
       const near = load<u64>(at);
-      if (!isWorthKeeping(search, near)) continue;
+      if (!isWorthKeeping(search, near) || defers(search, near)) continue;
       heapPush(search.open, search.openCount++, ~near);
       keep(search, near);
     }

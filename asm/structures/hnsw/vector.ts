@@ -10,6 +10,7 @@
  * which replaces these distances when it is compiled. It may define `ownPrefetch`, and
  * the three `ownQuery` functions for a faster form of a query (asm/search/vector/code.ts).
  */
+import { bytesEqual } from "../../base/bytes";
 import {
   Graph,
   Node,
@@ -111,6 +112,14 @@ export function vectorStore(graph: Graph, node: Node, vector: Vector): void {
 export function vectorIsStored(graph: Graph, node: Node, vector: Vector): bool {
   return vector.length == node.length && vector.range == node.range &&
     memory.compare(vector.data, vectorOf(graph, node), graph.vectorBytes) == 0;
+}
+
+/** Whether two nodes have the same stored vector, and so the same distance from any other. */
+export function areDuplicates(graph: Graph, one: u32, other: u32): bool {
+  const a = nodeAt(graph, one);
+  const b = nodeAt(graph, other);
+  return bytesEqual(vectorOf(graph, a), vectorOf(graph, b), graph.vectorBytes) &&
+    (isDefined(ownDistance) || a.range == b.range);
 }
 
 /** A component of a node's vector as it was given, as far as that is still known. */

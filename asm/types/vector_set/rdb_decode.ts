@@ -17,6 +17,7 @@ import { Loading } from "../../rdb/loading";
 import { loadingAdopt } from "../../rdb/module_loading";
 import { passModuleString, readModuleEnd, readModuleString, readModuleUnsigned } from "../../rdb/module_value";
 import { problem, PROBLEM_EMPTY, PROBLEM_MEMORY, PROBLEM_VECTORS, problemNote } from "../../rdb/problem";
+import { takeLead } from "../../structures/hnsw/duplicates";
 import { graphMend } from "../../structures/hnsw/graph";
 import {
   currentMark,
@@ -324,6 +325,8 @@ function linkNext(loading: Loading, graph: Graph): bool {
   }
   // AiKv's graphs are connected, and checking that reads a paged one at random.
   if (progress.hasKeys || graph.pages == 0) expectMemory(graphMend(graph));
+  // The file does not name the entry, so the one chosen may be a follower.
+  takeLead(graph, graph.entry);
   return false;
 }
 
