@@ -6,7 +6,8 @@
 
 import * as byteString from "../../src/base/byte_string.ts";
 import { type Caller, ReplyError } from "../session.ts";
-import { escapeBytes, readEscaped, showInLine, toBytes } from "./bytes.ts";
+import { escapeBytes, showInLine, toBytes } from "./bytes.ts";
+import type { Exported } from "./parse_export.ts";
 import type { Pace } from "./slices.ts";
 
 /** Keys whose commands are under way together. */
@@ -62,36 +63,6 @@ export async function exportKeys(
     onProgress(lines.length);
   }
   return lines;
-}
-
-/** One line of a file. */
-export interface Exported {
-  readonly name: Uint8Array;
-  /** 0 if it does not expire. */
-  readonly expiresAt: number;
-  readonly dump: Uint8Array;
-}
-
-function parseLine(line: string): Exported {
-  const { key, expiresAt = 0, dump } = JSON.parse(line);
-  const isValid = typeof key === "string" && typeof dump === "string" &&
-    Number.isInteger(expiresAt) && expiresAt >= 0;
-  if (!isValid) throw new Error();
-  const bytes = byteString.toBytes(atob(dump));
-  return { name: readEscaped(key), expiresAt, dump: bytes };
-}
-
-/** All keys of a file. Throws at the first line that is none, so that nothing is imported. */
-export function parseExport(text: string): Exported[] {
-  return text.split("\n").flatMap((line, index) => {
-    try {
-      return line.trim() === "" ? [] : [parseLine(line)];
-    } catch {
-      throw new Error(
-        `Line ${index + 1} is not an exported key. Nothing was imported.`,
-      );
-    }
-  });
 }
 
 /** The outcome of an import, so far. */

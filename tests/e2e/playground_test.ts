@@ -56,7 +56,7 @@ browserTest(
       "and 1 failed",
     );
     await importing(
-      Buffer.from('{"key":"old","expiresAt":1,"dump":"AAAA"}'),
+      Buffer.from('{"key":"old","expiresAt":1000000000000,"dump":"AAAA"}'),
       "skipped 1 that had expired",
     );
     // As a Windows editor saves it.

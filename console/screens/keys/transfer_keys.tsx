@@ -3,16 +3,14 @@
 
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { toText } from "../../../src/base/byte_string.ts";
-import { decodeTextFile } from "../../../src/base/text_file.ts";
 import { formatCount, formatCounted } from "../../keys/format.ts";
+import { parseExport } from "../../keys/parse_export.ts";
 import { Slices } from "../../keys/slices.ts";
 import {
   exportKeys,
   FILE_BYTES_MAX,
   type Imported,
   importKeys,
-  parseExport,
 } from "../../keys/transfer.ts";
 import type { Session } from "../../session.ts";
 import { Dialog } from "./dialog.tsx";
@@ -76,7 +74,7 @@ export function ImportKeys({ session, onClose }: {
       throw new Error("The file is larger than 256 MiB.");
     }
     const bytes = new Uint8Array(await file!.arrayBuffer());
-    const keys = parseExport(toText(decodeTextFile(bytes)));
+    const keys = parseExport(bytes);
     await importKeys(session, keys, replaces, pace, setImported);
   };
   return (
