@@ -91,7 +91,7 @@ function limitFindings(services: Services): string[] {
     findings.push(
       `JSON: expanded documents use ${humanBytes(jsonBytes)} of their ${
         humanBytes(jsonBytesMax)
-      } limit, which is independent of maxmemory. To raise it, set V8's --max-old-space-size in AIKV_V8_FLAGS.`,
+      } limit, which is independent of maxmemory. To raise it, set V8's --max-old-space-size in AIKV_V8_FLAGS, which replaces the default flags.`,
     );
   }
   return findings;

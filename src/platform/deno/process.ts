@@ -1,9 +1,7 @@
 /** Figures of the process and the machine. */
 
-import process from "node:process";
 import { fileURLToPath } from "node:url";
 import type { CpuSeconds } from "../../base/platform.ts";
-import { memoryLimitBytes } from "../_memory_limit.ts";
 import { NodeProcess } from "../_process.ts";
 
 /** The metrics for which Deno has better calls of its own. */
@@ -34,11 +32,10 @@ export class DenoProcess extends NodeProcess {
 
   override memoryLimitBytes(): number {
     // The launcher reads the limit where Deno misses it.
-    return memoryLimitBytes(
-      this.totalSystemMemoryBytes(),
-      () =>
-        process.constrainedMemory() ||
-        Number(environment("AIKV_CONTAINER_MEMORY_BYTES")),
+    const givenBytes = Number(environment("AIKV_CONTAINER_MEMORY_BYTES"));
+    return Math.min(
+      super.memoryLimitBytes(),
+      givenBytes > 0 ? givenBytes : Infinity,
     );
   }
 

@@ -184,6 +184,16 @@ async function denoArguments(path: string, ...args: string[]) {
   return new TextDecoder().decode(stdout).trim();
 }
 
+Deno.test("AIKV_V8_FLAGS replaces all default flags", async () => {
+  const { stdout } = await launch(LAUNCHER, [], "/", {
+    AIKV_DENO: "/bin/echo",
+    AIKV_V8_FLAGS: "--max-old-space-size=200",
+  }).output();
+  assert.deepEqual(new TextDecoder().decode(stdout).match(/--v8-flags=\S+/g), [
+    "--v8-flags=--max-old-space-size=200",
+  ]);
+});
+
 Deno.test("the launcher runs the bundle, unless a checkout has changed since it was made", async () => {
   const root = await temporaryDirectory();
   const inputs = [
