@@ -1340,3 +1340,27 @@ for key, value in pairs(t) do return tostring(key), value, t[0], cjson.encode(t)
 ---
 local n = 0 / 0
 return n ^ 3, n ^ 2, n ^ -3, n ^ 0.5, n ^ (1 / 0), n ^ n, (-n) ^ 3, (-n) ^ -2, 2 ^ n, (-1) ^ 0.5, (1 % 0) ^ 7, n ^ 2 ^ 53
+---
+local r = {} for i, mark in ipairs({true, false, 0, "", {}, cjson.null}) do r[i] = cjson.encode(setmetatable({}, {__is_cjson_array = mark})) end return r
+---
+local r = {} for i, t in ipairs({{a = 1}, {1, 2, a = 1}, {[2] = 1}, {1, nil, 3}, {1, [100] = 2}, {[true] = 1}, {{}}}) do r[i] = cjson.encode({x = setmetatable(t, {__is_cjson_array = true})}) end return r
+---
+return cjson.encode({__is_cjson_array = true}), cjson.encode(setmetatable({}, {__index = {__is_cjson_array = true}}))
+---
+return cjson.encode(setmetatable({1, nil, 3}, {__is_cjson_array = true, __metatable = 1, __index = {7, 8}, __len = function() return 5 end}))
+---
+return cjson.encode(setmetatable({}, setmetatable({}, {__index = {__is_cjson_array = true}})))
+---
+local other = cjson.new() return cjson.encode({1, setmetatable({}, setmetatable({}, {__index = function() return other.encode({2}) end})), 3})
+---
+local m = {} m.__index = m return cjson.encode(setmetatable({}, setmetatable(m, m)))
+---
+return cjson.encode(setmetatable({}, setmetatable({}, {__index = 5})))
+---
+return cjson.encode(setmetatable({1}, _G))
+---
+return cmsgpack.pack(setmetatable({a = 1}, {__is_cjson_array = true}))
+---
+local c = cjson.new() c.decode_array_with_array_mt(true) local m = getmetatable(c.decode("[]")) return m, getmetatable(c.decode("{}")), cjson.encode(setmetatable({}, m)), pcall(function() m.x = 1 end)
+---
+local c = cjson.new() c.decode_array_with_array_mt(true) local t = c.decode("[[]]") return getmetatable(t) == getmetatable(t[1])

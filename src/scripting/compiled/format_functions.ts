@@ -10,6 +10,7 @@ import {
   unpackPlain,
   unpackValues,
 } from "../lua/mod.ts";
+import { bail } from "./bail.ts";
 import type { InterpreterCalls } from "./interpreter_calls.ts";
 import { type FindRest, type LibraryFunctions, written } from "./names.ts";
 import { Values } from "./values.ts";
@@ -17,6 +18,10 @@ import { Values } from "./values.ts";
 /** Which sign a NaN has, the interpreter knows. */
 function isKnown(value: unknown): boolean {
   return value === value;
+}
+
+function getField(): never {
+  return bail("a metatable whose fields a function computes");
 }
 
 /** See the top of the file. */
@@ -46,7 +51,7 @@ export function formatFunctions(
     "cjson.encode": written({
       run: (...args) =>
         args.length === 1
-          ? encodeJson(calls.thread, settings, args[0])
+          ? encodeJson(calls.thread, settings, args[0], getField)
           : encode(...args),
       type: "string",
     }),

@@ -7,6 +7,7 @@ import {
   checkOption,
   checkText,
   pushBoolean,
+  pushNil,
   pushNumber,
   pushTable,
   pushText,
@@ -24,6 +25,7 @@ import {
   type LuaFunction,
   type LuaState,
 } from "./fengari.ts";
+import { getTable } from "./metamethods.ts";
 import { globalsOf } from "./state.ts";
 import { Table } from "./table.ts";
 import { tagged, untagged } from "./tags.ts";
@@ -107,6 +109,12 @@ function checkSingle(state: LuaState): void {
   }
 }
 
+function getField(state: LuaState, table: Table, name: string): unknown {
+  pushNil(state);
+  getTable(state, tagged(table), tagged(name), state.top - 1);
+  return untagged(state.stack[--state.top]);
+}
+
 /** By table of functions. */
 const settingsOf = new WeakMap<Table, JsonSettings>();
 
@@ -124,7 +132,7 @@ function newLibrary(): Table {
     encode: (state) => {
       checkSingle(state);
       const value = untagged(argument(state, 1));
-      pushText(state, encodeJson(state, settings, value));
+      pushText(state, encodeJson(state, settings, value, getField));
       return 1;
     },
     decode: (state) => {

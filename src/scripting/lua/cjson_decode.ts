@@ -3,7 +3,7 @@
  * numbers and whatever is wrong are left to the tokens, which begin where this stopped.
  */
 
-import { ARRAY_MARK, type JsonSettings } from "./cjson_settings.ts";
+import { type JsonSettings, newArrayMark } from "./cjson_settings.ts";
 import { Tokens } from "./cjson_tokens.ts";
 import { libraryError } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
@@ -354,7 +354,10 @@ class Decoder {
     this.#position++;
     this.#depth--;
     const table = Table.fromItems(this.#take(first));
-    if (this.#settings.markArrays === 1) table.metatable = ARRAY_MARK;
+    if (this.#settings.markArrays === 1) {
+      countValue(this.#state, TABLE_BYTES);
+      table.metatable = newArrayMark();
+    }
     return table;
   }
 }

@@ -1,11 +1,12 @@
 /** Lua values to JSON text. */
 
-import { ARRAY_MARK, type JsonSettings } from "./cjson_settings.ts";
+import { ARRAY_FIELD, type JsonSettings } from "./cjson_settings.ts";
 import { STRING_BYTES_MAX } from "./concatenate.ts";
 import { libraryError, typeName } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
 import { countValue } from "./interrupt.ts";
-import { announceText } from "./meter.ts";
+import { CHAIN_MAX } from "./metamethods.ts";
+import { allocate, announceText } from "./meter.ts";
 import { numberToText } from "./number_text.ts";
 import { formatG } from "../../base/printf.ts";
 import type { Order } from "./shapes.ts";
@@ -46,14 +47,19 @@ const [NULL, TRUE, FALSE] = ["null", "true", "false"].map((each) =>
   new Phrase(each)
 );
 
+/** Evaluates `table[name]` where that may run a function of the script. */
+type GetField = (state: LuaState, table: Table, name: string) => unknown;
+
 export function encodeJson(
   state: LuaState,
   settings: JsonSettings,
   value: unknown,
+  getField: GetField,
 ): string {
   try {
-    new Encoder(state, settings).encode(value, 0);
-    return writer.text();
+    const encoder = new Encoder(state, settings, getField);
+    encoder.encode(value, 0);
+    return encoder.prefix + writer.text();
   } finally {
     writer.clear();
   }
@@ -138,7 +144,14 @@ function encodeNames({ keys }: Order): Phrase[] {
 const PIECE_BYTES = 64;
 
 class Encoder {
-  constructor(readonly state: LuaState, readonly settings: JsonSettings) {}
+  /** The text that precedes what the writer holds. */
+  prefix = "";
+
+  constructor(
+    readonly state: LuaState,
+    readonly settings: JsonSettings,
+    readonly getField: GetField,
+  ) {}
 
   encode(value: unknown, depth: number): void {
     countValue(this.state, PIECE_BYTES);
@@ -198,11 +211,11 @@ class Encoder {
         `Cannot serialise, excessive nesting (${depth})`,
       );
     }
+    const isArray = table.metatable !== null &&
+      this.#marksArray(table.metatable);
     const listLength = table.listLength();
     if (listLength > 0) return this.#list(table.array, listLength, depth);
-    if (table.metatable === ARRAY_MARK) {
-      return this.#array(table, table.length(), depth);
-    }
+    if (isArray) return this.#array(table, table.length(), depth);
     const order = table.recordOrder();
     if (order !== undefined) {
       return this.#record(table.nodes!.values, order, depth);
@@ -211,6 +224,23 @@ class Encoder {
     return length > 0
       ? this.#array(table, length, depth)
       : this.#object(table, depth);
+  }
+
+  /** Unlike a metamethod, the mark can be inherited through `__index`. */
+  #marksArray(metatable: Table): boolean {
+    let holder: unknown = metatable;
+    for (let links = 0; links < CHAIN_MAX && holder instanceof Table; links++) {
+      const mark = holder.getString(ARRAY_FIELD);
+      if (mark !== undefined) return mark !== false;
+      holder = holder.metatable?.getString("__index");
+      if (holder === undefined) return false;
+    }
+    // The script's function may encode another value with the same writer.
+    allocate(writer.length);
+    this.prefix += writer.text();
+    writer.clear();
+    const mark = this.getField(this.state, metatable, ARRAY_FIELD);
+    return mark !== undefined && mark !== false;
   }
 
   #list(items: readonly unknown[], length: number, depth: number): void {

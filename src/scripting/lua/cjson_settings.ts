@@ -1,9 +1,15 @@
 import { Table } from "./table.ts";
 
-/** The metatable by which an array is known as one when it is empty. */
-export const ARRAY_MARK = new Table();
-ARRAY_MARK.setNode("__is_cjson_array", true);
-ARRAY_MARK.isReadOnly = true;
+/** A table is encoded as an array, even an empty one, if this field of its metatable is true. */
+export const ARRAY_FIELD = "__is_cjson_array";
+
+/** Returns a metatable for a decoded array. As in Redis, each array has its own. */
+export function newArrayMark(): Table {
+  const metatable = new Table();
+  metatable.setNode(ARRAY_FIELD, true);
+  metatable.isReadOnly = true;
+  return metatable;
+}
 
 /** Settings of one instance of the library; Redis's defaults. */
 export class JsonSettings {
@@ -15,7 +21,7 @@ export class JsonSettings {
   /** 0: an error, 1: as C prints them, 2: null. */
   encodeInvalidNumbers = 0;
   decodeInvalidNumbers = 1;
-  /** Whether arrays get `ARRAY_MARK`. */
+  /** Whether decoded arrays get a metatable with `ARRAY_FIELD`. */
   markArrays = 0;
   keepBuffer = 1;
   numberPrecision = 14;

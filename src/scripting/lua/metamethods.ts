@@ -34,7 +34,7 @@ const enum Type {
 }
 
 /** How long a chain of `__index` or `__newindex` may be. */
-const CHAIN_MAX = 100;
+export const CHAIN_MAX = 100;
 const FUNCTION = 6;
 
 /** A metatable's field, or `undefined`; that there is none is remembered. */
