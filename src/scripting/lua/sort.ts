@@ -4,13 +4,13 @@
  * what an inconsistent comparison leads to, follow from it.
  */
 
+import { pushValue } from "./arguments.ts";
 import { libraryError, runError } from "./errors.ts";
 import {
   LUA_TNIL,
   LUA_TNUMBER,
   LUA_TSTRING,
   type LuaState,
-  TaggedValue,
   type TValue,
 } from "./fengari.ts";
 import { isFalse } from "./errors.ts";
@@ -120,12 +120,10 @@ class Sorter {
       }
       method = orderMethod(state, left, right);
     }
-    const { stack } = state;
-    const slot = state.top;
-    stack[slot] = new TaggedValue(method.type, method.value);
-    stack[slot + 1] = left;
-    stack[slot + 2] = right;
-    state.top = slot + 3;
+    // The callee gets copies, because it may overwrite or capture its arguments' cells.
+    pushValue(state, method);
+    pushValue(state, left);
+    pushValue(state, right);
     return undefined;
   }
 
