@@ -1,5 +1,6 @@
 /** Runs Lua programs and functions compiled, and describes what they give as the interpreter's driver does. */
 
+import assert from "node:assert/strict";
 import { Bail } from "../../src/scripting/compiled/bail.ts";
 import { InterpreterCalls } from "../../src/scripting/compiled/interpreter_calls.ts";
 import { Library } from "../../src/scripting/compiled/library.ts";
@@ -20,6 +21,15 @@ export class CompiledPrograms {
     this.#calls,
     {},
   );
+
+  /** Describes a program's results, which must be the same in both tiers unless compiled code bails out. */
+  runBoth(program: string): string {
+    const interpreted = this.interpreter.run(program);
+    // The interpreter's driver leaves the program's text in ARGV.
+    const compiled = this.run(program, new Table(), Table.fromItems([program]));
+    assert.equal(compiled ?? interpreted, interpreted, program);
+    return interpreted;
+  }
 
   /** Undefined if the interpreter has to run it. */
   run(

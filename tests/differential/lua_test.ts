@@ -1,4 +1,4 @@
-/** The interpreter beside Redis's, on programs written for the purpose and on generated ones. */
+/** Both tiers beside Redis's interpreter, on programs written for the purpose and on generated ones. */
 
 import { strict as assert } from "node:assert";
 import {
@@ -10,7 +10,9 @@ import {
   startServer,
   testSeed,
 } from "../_support/mod.ts";
-import { Interpreter, runInRedis } from "./_lua_driver.ts";
+import { CompiledPrograms } from "./_compiled_programs.ts";
+import { CALLBACK_PROGRAMS } from "./_lua_callbacks.ts";
+import { runInRedis } from "./_lua_driver.ts";
 import { LuaGenerator } from "./_lua_generator.ts";
 import { LuaMetatables } from "./_lua_metatables.ts";
 
@@ -23,12 +25,12 @@ async function compare(programs: readonly string[]): Promise<void> {
   const server = await startServer({ binary: redisBinary() });
   try {
     const client = await RespClient.connect(server.address);
-    const interpreter = new Interpreter();
+    const tiers = new CompiledPrograms();
     for (let start = 0; start < programs.length; start += BATCH) {
       const batch = programs.slice(start, start + BATCH);
       const expected = await runInRedis(client, batch);
       batch.forEach((program, index) =>
-        assert.equal(interpreter.run(program), expected[index], program)
+        assert.equal(tiers.runBoth(program), expected[index], program)
       );
     }
     client.close();
@@ -49,6 +51,11 @@ redisTest(
     assert.ok(programs.length > 600);
     await compare(programs);
   },
+);
+
+redisTest(
+  "callbacks that overwrite or keep their arguments give what they give in Redis",
+  () => compare(CALLBACK_PROGRAMS),
 );
 
 for (const seed of [...FIXED_SEEDS, testSeed()]) {

@@ -7,6 +7,7 @@ import {
   sleep,
   type TestServer,
 } from "../_support/mod.ts";
+import { LUA_TIERS } from "../unit/commands/lua_tiers.ts";
 import { formatStep } from "./_step.ts";
 import { startPair } from "./_pair.ts";
 import { SCRIPT_FACTS } from "./_script_facts.ts";
@@ -25,9 +26,11 @@ async function transcript(
   return lines;
 }
 
-for (const protocol of [2, 3] as const) {
+for (
+  const [protocol, mode] of LUA_TIERS.flatMap((mode) => [[2, mode], [3, mode]])
+) {
   redisTest(
-    `What scripts may not do is told as by Redis in RESP${protocol}`,
+    `What scripts may not do is told as by Redis in RESP${protocol} (lua-compile ${mode})`,
     async () => {
       await using pair = await startPair();
       const texts: string[][] = [];
@@ -35,7 +38,7 @@ for (const protocol of [2, 3] as const) {
         const client = await server.connect();
         await client.send("HELLO", protocol);
         await client.send("CONFIG", "SET", "lua-transactional", "no");
-        await client.send("CONFIG", "SET", "lua-compile", "always");
+        await client.send("CONFIG", "SET", "lua-compile", mode);
         texts.push(
           await transcript(client, [...SCRIPT_FACTS, ...SCRIPT_ODDITIES]),
         );

@@ -1,5 +1,6 @@
 import type { Argument, SeededRandom } from "../_support/mod.ts";
 import { sha1 } from "../../src/base/sha1.ts";
+import { LUA_TIERS } from "../unit/commands/lua_tiers.ts";
 import { differentialGroup } from "./_group.ts";
 import { SCRIPTS } from "./_scripts.ts";
 import type { Step } from "./_step.ts";
@@ -48,15 +49,17 @@ function generate(random: SeededRandom, length: number): Step[] {
   });
 }
 
-differentialGroup({
-  name: "Scripts of applications",
-  generate,
-  prelude: [
-    // What a failed script has done stays in Redis.
-    ["CONFIG", "SET", "lua-transactional", "no"],
-    ["CONFIG", "SET", "lua-compile", "always"],
-    ["FUNCTION", "LOAD", "REPLACE", LIBRARY],
-  ],
-  commandCount: 600,
-  alsoWithLaneClosed: true,
-});
+for (const mode of LUA_TIERS) {
+  differentialGroup({
+    name: `Scripts of applications (lua-compile ${mode})`,
+    generate,
+    prelude: [
+      // What a failed script has done stays in Redis.
+      ["CONFIG", "SET", "lua-transactional", "no"],
+      ["CONFIG", "SET", "lua-compile", mode],
+      ["FUNCTION", "LOAD", "REPLACE", LIBRARY],
+    ],
+    commandCount: 600,
+    alsoWithLaneClosed: true,
+  });
+}

@@ -5,11 +5,12 @@
 
 import assert from "node:assert/strict";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
-import { TestServer } from "../unit/commands/server_harness.ts";
+import { scriptTest } from "../unit/commands/lua_tiers.ts";
+import type { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
 import { randomCommand } from "./_script_commands.ts";
 
-const SCRIPTS = scaled(1000, "AIKV_ROLLBACK_SCRIPTS");
+const SCRIPTS = scaled(500, "AIKV_ROLLBACK_SCRIPTS");
 
 /** Runs the commands in its arguments, each after its number of words, and ends as told. */
 const SCRIPT = `
@@ -76,8 +77,8 @@ function details(client: DirectClient): string[] {
 }
 
 /** A server on which scripts that take long are killed, and whose clock can be set. */
-async function start(): Promise<TestServer> {
-  const test = await TestServer.start({ "enable-debug-command": "yes" });
+async function start(inTier: typeof TestServer.start): Promise<TestServer> {
+  const test = await inTier({ "enable-debug-command": "yes" });
   let nowMs = test.nowMs;
   Object.defineProperty(test, "nowMs", {
     get() {
@@ -91,68 +92,71 @@ async function start(): Promise<TestServer> {
   return test;
 }
 
-Deno.test("a script that fails leaves no trace, whatever it has done", async () => {
-  const random = new SeededRandom(testSeed());
-  const test = await start();
-  const { server } = test;
-  const client = new DirectClient(test);
-  const { x } = server.core;
-  const listener = new DirectClient(test);
-  server.config.assign("notify-keyspace-events", ["AKE"]);
-  listener.run("PSUBSCRIBE", "*");
-  assert.match(client.run("FUNCTION", "LOAD", LIBRARY), /rollback/);
-  const digest = () => client.run("DEBUG", "DIGEST");
-  let kept = 0;
-  /** What the data are, if that is known. */
-  let before: string | undefined;
-  for (let i = 0; i < 300; i++) client.run(...randomCommand(random));
-  for (let i = 0; i < SCRIPTS; i++) {
-    if (before === undefined || random.chance(0.2)) {
-      // Now and then some keys are past their time when the script meets them.
-      if (random.chance(0.2)) test.nowMs += random.integer(0, 100_000);
-      server.turns.tick();
-      client.run(...randomCommand(random));
-      client.run("SELECT", "0");
-      before = undefined;
+scriptTest(
+  "a script that fails leaves no trace, whatever it has done",
+  async (inTier) => {
+    const random = new SeededRandom(testSeed());
+    const test = await start(inTier);
+    const { server } = test;
+    const client = new DirectClient(test);
+    const { x } = server.core;
+    const listener = new DirectClient(test);
+    server.config.assign("notify-keyspace-events", ["AKE"]);
+    listener.run("PSUBSCRIBE", "*");
+    assert.match(client.run("FUNCTION", "LOAD", LIBRARY), /rollback/);
+    const digest = () => client.run("DEBUG", "DIGEST");
+    let kept = 0;
+    /** What the data are, if that is known. */
+    let before: string | undefined;
+    for (let i = 0; i < 300; i++) client.run(...randomCommand(random));
+    for (let i = 0; i < SCRIPTS; i++) {
+      if (before === undefined || random.chance(0.2)) {
+        // Now and then some keys are past their time when the script meets them.
+        if (random.chance(0.2)) test.nowMs += random.integer(0, 100_000);
+        server.turns.tick();
+        client.run(...randomCommand(random));
+        client.run("SELECT", "0");
+        before = undefined;
+      }
+      const inDetail = i % DETAILS_EVERY === 0 ? details(client) : undefined;
+      if (inDetail !== undefined) before = undefined;
+      test.takeBatches();
+      listener.takeMessages();
+      before ??= digest();
+      const dirty = x.dirtyCount();
+      const commands = Array.from(
+        { length: random.integer(1, 12) },
+        () => randomCommand(random),
+      );
+      const ending = random.pick(ENDINGS);
+      const reply = client.run(
+        ...(random.chance(0.3) ? ["FCALL", "run"] : ["EVAL", SCRIPT]),
+        ...["0", ending],
+        ...commands.flatMap((words) => [String(words.length), ...words]),
+      );
+      const what = () =>
+        `seed ${random.seed}, script ${i}, ${ending}:\n${
+          commands.map((words) => words.join(" ")).join("\n")
+        }`;
+      if (ending === "none") {
+        const [batch, ...others] = test.takeBatches();
+        assert.equal(others.length, 0, what());
+        const after = digest();
+        if (after !== before && batch.isTransaction) kept++;
+        before = after;
+        continue;
+      }
+      assert.ok(reply.startsWith("-"), what());
+      assert.equal(digest(), before, what());
+      assert.equal(x.dirtyCount(), dirty, what());
+      assert.deepEqual(test.takeBatches(), [], what());
+      assert.equal(listener.takeMessages(), "", what());
+      if (inDetail !== undefined) {
+        assert.deepEqual(details(client), inDetail, what());
+        assert.equal(x.databasesCheck(), 0, what());
+        assert.equal(x.valuesCheck(), 0, what());
+      }
     }
-    const inDetail = i % DETAILS_EVERY === 0 ? details(client) : undefined;
-    if (inDetail !== undefined) before = undefined;
-    test.takeBatches();
-    listener.takeMessages();
-    before ??= digest();
-    const dirty = x.dirtyCount();
-    const commands = Array.from(
-      { length: random.integer(1, 12) },
-      () => randomCommand(random),
-    );
-    const ending = random.pick(ENDINGS);
-    const reply = client.run(
-      ...(random.chance(0.3) ? ["FCALL", "run"] : ["EVAL", SCRIPT]),
-      ...["0", ending],
-      ...commands.flatMap((words) => [String(words.length), ...words]),
-    );
-    const what = () =>
-      `seed ${random.seed}, script ${i}, ${ending}:\n${
-        commands.map((words) => words.join(" ")).join("\n")
-      }`;
-    if (ending === "none") {
-      const [batch, ...others] = test.takeBatches();
-      assert.equal(others.length, 0, what());
-      const after = digest();
-      if (after !== before && batch.isTransaction) kept++;
-      before = after;
-      continue;
-    }
-    assert.ok(reply.startsWith("-"), what());
-    assert.equal(digest(), before, what());
-    assert.equal(x.dirtyCount(), dirty, what());
-    assert.deepEqual(test.takeBatches(), [], what());
-    assert.equal(listener.takeMessages(), "", what());
-    if (inDetail !== undefined) {
-      assert.deepEqual(details(client), inDetail, what());
-      assert.equal(x.databasesCheck(), 0, what());
-      assert.equal(x.valuesCheck(), 0, what());
-    }
-  }
-  assert.ok(kept > SCRIPTS / 20, `only ${kept} scripts changed anything`);
-});
+    assert.ok(kept > SCRIPTS / 20, `only ${kept} scripts changed anything`);
+  },
+);

@@ -1,7 +1,7 @@
 /** `{pcall(f)}` left the registers above its results deleted, and their next use threw a TypeError. */
 
 import assert from "node:assert/strict";
-import { Interpreter } from "../differential/_lua_driver.ts";
+import { CompiledPrograms } from "../differential/_compiled_programs.ts";
 
 Deno.test("a function can use all its registers after a table of a call's results", () => {
   for (
@@ -13,6 +13,6 @@ Deno.test("a function can use all its registers after a table of a call's result
     ]
   ) {
     const program = `local t = {${call}} return math.min(#t, 3, 4, 5, 6, 7, 8)`;
-    assert.equal(new Interpreter().run(program), "true 2", call);
+    assert.equal(new CompiledPrograms().runBoth(program), "true 2", call);
   }
 });

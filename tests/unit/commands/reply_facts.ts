@@ -11,6 +11,7 @@ import {
   startLatest,
 } from "../../_support/latest.ts";
 import type { Reply } from "../../_support/mod.ts";
+import { scriptTest } from "./lua_tiers.ts";
 import { TestServer } from "./server_harness.ts";
 
 /**
@@ -35,14 +36,17 @@ export function checkFacts(
   facts: readonly Fact[],
   servers: readonly LatestServer[] = BOTH,
 ): void {
-  Deno.test(name, async () => {
-    const server = await TestServer.start({ save: "" });
+  const check = async (start: typeof TestServer.start) => {
+    const server = await start({ save: "" });
     const client = server.connect();
     for (const [command, reply] of facts) {
       const sent = await client.sendRaw(`${command}\r\n`);
       assert.equal(words(sent), reply, command);
     }
-  });
+  };
+  if (facts.some(([command]) => /^(EVAL|FCALL)/i.test(command))) {
+    scriptTest(name, check);
+  } else Deno.test(name, () => check(TestServer.start));
   for (const server of servers) checkServer(server, name, facts);
 }
 

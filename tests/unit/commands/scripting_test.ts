@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { fromBytes } from "../../../src/base/byte_string.ts";
+import { scriptTest } from "./lua_tiers.ts";
 import { type TestClient, TestServer } from "./server_harness.ts";
 
 /** A command with words that may hold blanks. */
@@ -13,16 +14,6 @@ function run(client: TestClient, script: string, ...rest: string[]) {
 }
 
 const FAIL = "error('on purpose')";
-
-type Start = typeof TestServer.start;
-
-/** A test of scripts in the interpreter, and of the same compiled. */
-function scriptTest(name: string, run: (start: Start) => Promise<void>): void {
-  for (const mode of ["no", "always"]) {
-    Deno.test(`${name} (lua-compile ${mode})`, () =>
-      run((options) => TestServer.start({ "lua-compile": mode, ...options })));
-  }
-}
 
 scriptTest(
   "a script that fails is undone, and propagates nothing",

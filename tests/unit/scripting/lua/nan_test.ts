@@ -1,7 +1,7 @@
 /** Signs of NaN, which C prints. V8 loses them where it makes one kind of array another. */
 
 import { strict as assert } from "node:assert";
-import { Interpreter } from "../../../differential/_lua_driver.ts";
+import { CompiledPrograms } from "../../../differential/_compiled_programs.ts";
 
 const NAN = "\\255\\248" + "\\000".repeat(6);
 
@@ -19,10 +19,10 @@ for (
   ]
 ) {
   Deno.test(`the sign of a NaN is kept: ${program}`, () => {
-    const interpreter = new Interpreter();
+    const programs = new CompiledPrograms();
     // V8 changes its mind when code has run a few times.
     for (let run = 0; run < 30; run++) {
-      assert.equal(interpreter.run(program), `true ${result}`, `run ${run}`);
+      assert.equal(programs.runBoth(program), `true ${result}`, `run ${run}`);
     }
   });
 }
