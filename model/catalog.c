@@ -1,4 +1,4 @@
-// One item of the catalog (C1 to C6 of docs/internals/cluster-protocol.md), in the store and on three nodes.
+// One item of the catalog (C1 to C5 of docs/internals/cluster-protocol.md), in the store and on three nodes.
 //
 // A value is the number of the change that made it, so a higher one is newer, and 0 is what the files say at first.
 // A deletion is a value like any other. Nodes compare only versions. Equal versions are decided for the older value here,
@@ -11,19 +11,16 @@ typedef struct { u8 version, value; } Entry;
 typedef struct {
   Entry entry;
   u8 isDown;
-  u8 file, isEdited;         // the value in its file, and whether the file has changed since the node read it
-  u8 isOvertaken;            // an entry has arrived since that edit
-  u8 isSeen;                 // the file has a value that the node has had before
   u8 owes;                   // it has not confirmed the change that is under way
 } Node;
 typedef struct {
   Node node[NODES];
   Entry store, snapshot, change;
-  u8 writer, count, acknowledged, edits;
+  u8 writer, count, acknowledged;
 } State;
 #include "check.h"
 
-enum { PROGRESS, FAULT, EDITS_MAX = 1, STEP = 8 };
+enum { PROGRESS, FAULT, STEP = 8 };
 static int changesMax = 3;
 #define EACH(n) for (int n = 0; n < NODES; n++)
 
@@ -35,19 +32,16 @@ static int changesMax = 3;
   M(C3b, "a node makes a change before it has the entries of the running nodes") \
   M(C4a, "a change is acknowledged before the running nodes have it") \
   M(C4b, "a change through some port gets no version") \
-  M(C5, "a change without the store takes a whole step") \
-  M(C6a, "an edit counts although an entry has arrived since") \
-  M(C6b, "an old file counts as an edit")
+  M(C5, "a change without the store takes a whole step")
 #include "options.h"
 
 static bool outranks(Entry a, Entry b) { return a.version != b.version ? a.version > b.version : a.value < b.value; }
-static void take(Node *y, Entry entry) { y->entry = entry; y->isOvertaken = y->isEdited; }
 static Entry withoutStore(Entry known, int value) { return (Entry){ known.version + (KEPT(C5) ? 1 : STEP), value }; }
 
 static void change(const State *s, int n) {
   State copy, *t = &copy;
   const Node *x = &s->node[n]; Node *y = &t->node[n];
-  *t = *s; take(y, withoutStore(x->entry, ++t->count));
+  *t = *s; y->entry = withoutStore(x->entry, ++t->count);
   step(t, (Step){ FAULT, n }, "node %d makes change %d without the store, and replies with an error", n, t->count);
   if (!KEPT(C4b)) {
     *t = *s; y->entry.value = t->acknowledged = ++t->count;
@@ -67,7 +61,7 @@ static void change(const State *s, int n) {
   for (int clock = 1; clock <= (KEPT(C3a) ? 1 : 2); clock++) {
     *t = *s; t->writer = n;
     t->store = t->change = (Entry){ KEPT(C3a) ? x->entry.version + STEP : clock * STEP, ++t->count };
-    take(y, t->change);
+    y->entry = t->change;
     EACH(m) t->node[m].owes = m != n && !s->node[m].isDown;
     step(t, (Step){ FAULT, n }, "node %d writes change %d to the store", n, t->count);
   }
@@ -79,15 +73,8 @@ static void next(const State *s) {
   EACH(n) {
     const Node *x = &s->node[n]; Node *y = &t->node[n];
     isOwed |= x->owes;
-    if (s->edits < EDITS_MAX && x->entry.version && !s->change.version) {
-      *t = *s; t->edits++; y->isEdited = y->isSeen = true;
-      step(t, (Step){ FAULT, n }, "node %d gets an old file", n);
-      *t = *s; t->edits++; y->isEdited = true; y->file = ++t->count;
-      if (s->count < changesMax) step(t, (Step){ FAULT, n }, "change %d is an edit of the file of node %d", t->count, n);
-    }
     if (x->isDown) {
-      bool isFresh = x->isEdited && !(x->isOvertaken && KEPT(C6a)) && !(x->isSeen && KEPT(C6b));
-      *t = *s; *y = (Node){ isFresh ? withoutStore(x->entry, x->file) : x->entry };
+      *t = *s; y->isDown = false;
       step(t, (Step){ PROGRESS, n }, "node %d starts", n);
       continue;
     }
@@ -96,12 +83,12 @@ static void next(const State *s) {
     if (s->writer == n) { t->change = (Entry){ 0 }; t->writer = 0; EACH(m) t->node[m].owes = false; }
     step(t, (Step){ FAULT, n }, "node %d stops", n);
     if (outranks(s->store, x->entry) || (!KEPT(C1a) && outranks(x->entry, s->store))) {
-      *t = *s; take(y, s->store); step(t, (Step){ PROGRESS, n }, "node %d reads the store", n);
+      *t = *s; y->entry = s->store; step(t, (Step){ PROGRESS, n }, "node %d reads the store", n);
     } else if (outranks(x->entry, s->store) && KEPT(C1b)) {
       *t = *s; t->store = x->entry; step(t, (Step){ PROGRESS, n }, "node %d repairs the store", n);
     }
     EACH(m) if (!s->node[m].isDown && outranks(s->node[m].entry, x->entry)) {
-      *t = *s; take(y, s->node[m].entry); step(t, (Step){ PROGRESS, n, m }, "node %d pulls from node %d", n, m);
+      *t = *s; y->entry = s->node[m].entry; step(t, (Step){ PROGRESS, n, m }, "node %d pulls from node %d", n, m);
     }
     if (x->owes && !outranks(s->change, x->entry)) {
       *t = *s; y->owes = false; step(t, (Step){ PROGRESS, n }, "node %d confirms", n);
@@ -136,9 +123,9 @@ static bool healed(const State *s, int fault) {
 
 static u64 fingerprint(const State *s) {
   u64 nodes = 0, rest = 0;
-  EACH(n) { u64 word; memcpy(&word, &s->node[n], sizeof word); nodes += mix(mix(word, 1), s->change.version && s->writer == n); }
+  EACH(n) { u64 word = 0; memcpy(&word, &s->node[n], sizeof(Node)); nodes += mix(mix(word, 1), s->change.version && s->writer == n); }
   memcpy(&rest, &s->store, 3 * sizeof(Entry));
-  return mix(mix(nodes, rest), s->count << 16 | s->acknowledged << 8 | s->edits);
+  return mix(mix(nodes, rest), s->count << 8 | s->acknowledged);
 }
 
 static void show(const State *s) {
