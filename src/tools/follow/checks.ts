@@ -11,6 +11,7 @@ import { checkDocuments } from "./json_format.ts";
 import { isLoopback } from "./link.ts";
 import { checkModules } from "./modules.ts";
 import type { MovingOptions } from "./options.ts";
+import { checkPermissions } from "./permissions.ts";
 
 type Check = (
   from: ServerFacts,
@@ -281,6 +282,7 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
       text: `ACL users missing on the new server: ${missing.join(", ")}`,
     });
   }
+  found.push(...checkPermissions(from.users, from.categories, to.categories));
   const hasPassword = ({ settings }: ServerFacts) =>
     (settings.get("requirepass") ?? "") !== "";
   if (hasPassword(from) && !hasPassword(to)) {

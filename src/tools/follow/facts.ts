@@ -2,6 +2,7 @@
 
 import { ifRefused, type Info, type Server } from "../common/server.ts";
 import { textOf } from "../common/server.ts";
+import { type Categories, categoriesOf } from "./permissions.ts";
 
 export interface ServerFacts {
   readonly info: Info;
@@ -9,6 +10,7 @@ export interface ServerFacts {
   readonly settings: ReadonlyMap<string, string>;
   /** Lines of `ACL LIST`. */
   readonly users: readonly string[];
+  readonly categories?: Categories | undefined;
   /** Commands that moving needs and the server refuses, with its reasons. */
   readonly refusals: ReadonlyMap<string, string>;
   /** Sentinels that watch it. */
@@ -43,6 +45,7 @@ export async function factsOf(
     info,
     settings: await server.settings(),
     users: await server.users(),
+    categories: await categoriesOf(server),
     refusals,
     sentinels: await sentinelsOf(server),
     lacksEval: !await server.hasCommand("EVAL"),

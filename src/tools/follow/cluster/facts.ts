@@ -4,6 +4,7 @@ import { DATA_TYPES } from "../../../types/registry.ts";
 import { Info } from "../../common/server.ts";
 import { count, megabytes } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
+import { categoriesOf } from "../permissions.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 
 /** See the top of the file. */
@@ -40,6 +41,7 @@ export async function clusterFactsOf(
     info: await server.infoWithDatatypes(),
     settings: await server.settings(),
     users: await server.users(),
+    categories: await categoriesOf(server),
     refusals: await server.refusalsOf(commands),
   }));
   const all = [...answers.values()];
@@ -51,6 +53,7 @@ export async function clusterFactsOf(
     // Masters of a cluster are set up alike.
     settings: all[0]?.settings ?? new Map(),
     users: all[0]?.users ?? [],
+    categories: all[0]?.categories,
     refusals: new Map(all.flatMap(({ refusals }) => [...refusals])),
     sentinels: 0,
     name: `${[...products].join(" and ")} at ${host}:${port}`,
