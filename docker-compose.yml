@@ -142,6 +142,7 @@ services:
 configs:
   node:
     content: |
+      # aikv: generated
       appendonly yes
       requirepass "${AIKV_PASSWORD:-}"
       masterauth "${AIKV_PASSWORD:-}"

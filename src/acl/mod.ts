@@ -23,10 +23,12 @@ export {
   describeCommands,
   describeDatabases,
   describeKeys,
+  describeSelectors,
   describeUser,
   userFlags,
 } from "./describe.ts";
 export { parseAclFile } from "./file.ts";
+export { allowsAllOf, commonSelectors } from "./intersection.ts";
 export { type AclEvent, AclLog, type AclLogEntry } from "./log.ts";
 export { hashPassword } from "./password.ts";
 export { hasSpace, type Pattern, READ, WRITE } from "./pattern.ts";

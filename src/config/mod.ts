@@ -49,3 +49,4 @@ export { startUp } from "./startup.ts";
 export type { Startup } from "./startup.ts";
 export { parsePeers, type PeerAddress } from "./peers.ts";
 export { SEARCH_OPTION_NAMES, searchOptionValue } from "./bundled_modules.ts";
+export { REWRITE_SIGNATURE } from "./rewrite.ts";

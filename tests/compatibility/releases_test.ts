@@ -7,6 +7,7 @@ import { strict as assert } from "node:assert";
 import { existsSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import { readCopy } from "../../src/cluster/catalog/node/copy_file.ts";
 import { ExpiryIndex } from "../../src/persistence/lsm/expiry_index.ts";
 import { decodeMark } from "../../src/persistence/lsm/mod.ts";
 import { timeKey } from "../../src/persistence/lsm/spaces.ts";
@@ -133,22 +134,29 @@ Deno.test("a stream that dc183fd2 has paged takes many pending entries", async (
   );
 });
 
-Deno.test("the cluster catalog of 76842b24 keeps its user and its option", async () => {
-  const directory = await temporaryDirectory();
-  await cp(`${GOLDEN}/76842b24/cluster_catalog`, directory, {
-    recursive: true,
+for (const release of RELEASES) {
+  const source = `${GOLDEN}/${release}/cluster_catalog`;
+  if (!existsSync(source)) continue;
+  Deno.test(`the cluster catalog of ${release} keeps its user and its option`, async () => {
+    const directory = await temporaryDirectory();
+    await cp(source, directory, { recursive: true });
+    const { items } = readCopy(
+      new DenoFiles(),
+      `${directory}/nodes.conf.catalog`,
+    );
+    assert(items.some(({ entry }) => entry.name === "app"));
+    await using server = await startOn(directory, "cluster_catalog");
+    await until(server, ["CLUSTER", "INFO"], /cluster_state:ok/);
+    using client = await server.connect();
+    assert.deepEqual(await client.call("CONFIG", "GET", "slowlog-max-len"), [
+      "slowlog-max-len",
+      "77",
+    ]);
+    await client.call("AUTH", "app", "secret");
+    assert.equal(await client.call("GET", "base:text"), "hello");
+    await assert.rejects(client.call("GET", "log:text"), /NOPERM/);
   });
-  await using server = await startOn(directory, "cluster_catalog");
-  await until(server, ["CLUSTER", "INFO"], /cluster_state:ok/);
-  using client = await server.connect();
-  assert.deepEqual(await client.call("CONFIG", "GET", "slowlog-max-len"), [
-    "slowlog-max-len",
-    "77",
-  ]);
-  await client.call("AUTH", "app", "secret");
-  assert.equal(await client.call("GET", "base:text"), "hello");
-  await assert.rejects(client.call("GET", "log:text"), /NOPERM/);
-});
+}
 
 Deno.test("a log that 76842b24 wrote across a jump of the clock is restored to its end", async () => {
   const archive = await copyOfArchive("76842b24/backup_jump");

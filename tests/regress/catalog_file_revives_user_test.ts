@@ -4,21 +4,14 @@ import { strict as assert } from "node:assert";
 import {
   addSetting,
   ask,
+  FILE,
   inCluster,
   putText,
   restart,
+  useAclFiles,
 } from "../unit/cluster/catalog/_catalog.ts";
 
-const FILE = "/users.acl";
 const OLD = "user guest on >guest ~* +@all\nuser app on >old ~* +@all\n";
-
-async function useAclFiles(world, servers) {
-  for (const node of servers) {
-    putText(node, FILE, "");
-    addSetting(node, `aclfile ${FILE}`);
-  }
-  await restart(world, servers);
-}
 
 async function assertLogins(servers, expected) {
   for (const node of servers) {
@@ -47,7 +40,8 @@ inCluster(
     await restart(world, [servers[1]]);
     await assertLogins(servers, "app new");
     await restart(world, servers, () => putText(servers[0], FILE, OLD));
-    await assertLogins(servers, "app new");
+    // The file has lost the new password, and cannot bring back the old one.
+    await assertLogins(servers, undefined);
     assert.match(servers[0].log.join("\n"), /Ignoring "app"/);
     putText(servers[1], FILE, OLD.replace(">old", ">edited"));
     await restart(world, [servers[1]]);
@@ -56,15 +50,15 @@ inCluster(
 );
 
 inCluster(
-  "a user is deleted by an edit of a saved file, but not by the file from before",
+  "a user is deleted by an edit of a saved file, and not revived by that file",
   async ({ world, servers }) => {
     await useAclFiles(world, servers);
     await ask(servers[0], ["ACL SETUSER app on >new"]);
     for (const node of servers) await node.call("ACL", "SAVE");
+    const saved = servers[0].files.readFile(FILE).slice();
     await restart(world, [servers[0]], () => putText(servers[0], FILE, ""));
-    await assertLogins(servers, "app new");
-    const edited = "user default on nopass ~* &* +@all\n";
-    await restart(world, [servers[1]], () => putText(servers[1], FILE, edited));
+    await assertLogins(servers, undefined);
+    await restart(world, servers, () => servers[0].files.put(FILE, saved));
     await assertLogins(servers, undefined);
   },
 );
@@ -84,7 +78,7 @@ inCluster(
 );
 
 inCluster(
-  "an edit that was never loaded loses to a later command",
+  "an edit takes effect when a node reads it, even after a later command",
   async ({ world, servers }) => {
     await useAclFiles(world, servers);
     await ask(servers[0], ["ACL SETUSER app on"]);
@@ -92,7 +86,7 @@ inCluster(
     for (const node of servers) putText(node, FILE, "user app on >edited\n");
     await ask(servers[0], ["ACL SETUSER app >new"]);
     await restart(world, servers);
-    await assertLogins(servers, "app new");
+    await assertLogins(servers, "app edited");
   },
 );
 
@@ -150,6 +144,9 @@ inCluster(
         /NOPERM/,
       );
     }
-    assert.match(servers[1].log.join("\n"), /Ignoring "app"/);
+    assert.match(
+      await ask(servers[0], ["AUTH app edited", "SET a 1"]),
+      /NOPERM/,
+    );
   },
 );

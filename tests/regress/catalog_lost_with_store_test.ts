@@ -112,7 +112,7 @@ inCluster(
 );
 
 inCluster(
-  "scripts beyond the bound of a node's copy come from the store",
+  "large scripts outlive the store",
   async ({ world, servers }) => {
     const digests = [];
     for (let at = 0; at < 4; at++) {
@@ -124,8 +124,7 @@ inCluster(
         ),
       );
     }
-    assert.equal(readCopy(servers[1].files, COPY).items.length, 2);
-    await restart(world, servers);
+    await restart(world, servers, () => world.store.lose());
     assert.deepEqual(await servers[1].call("SCRIPT", "EXISTS", ...digests), [
       1,
       1,

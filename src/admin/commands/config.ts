@@ -155,7 +155,7 @@ function configRewriteHandler(call: Call): void {
   const { cluster, config } = call.services;
   const problem = config.rewrite();
   if (problem !== null) return call.reply.error(problem);
-  cluster?.settings.noteFile("options");
-  if (config.values.aclfile === "") cluster?.settings.noteFile("users");
+  cluster?.settings.noteFile("options", "save");
+  if (config.values.aclfile === "") cluster?.settings.noteFile("users", "save");
   call.reply.ok();
 }

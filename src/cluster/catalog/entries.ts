@@ -31,9 +31,21 @@ export interface Item {
   readonly value: string | null;
 }
 
+/** What each entry of a user or option hands on to the next, for edits of files (C6). */
+export interface History {
+  /** The marks of the latest passwords that a user has had. */
+  readonly passwords: readonly string[];
+  /** The marks of the value that a node last read from a file, and of those that nodes have saved since. */
+  readonly files: readonly string[];
+  /** The version of the last entry that an edit of a file went into. */
+  readonly fileVersion: number;
+}
+
 /** An item with a number that grows with each change. */
 export interface CatalogEntry extends Item {
   readonly version: number;
+  /** Releases before 0.6.0 leave it out. */
+  readonly history?: History;
 }
 
 /** The search definitions are one item, whose value is their commands as JSON. */
@@ -47,6 +59,11 @@ export const UNVERSIONED = -1;
 
 export function digestOf(text: string): string {
   return toHex(sha1(toBytes(text)));
+}
+
+/** A short digest, which is empty for an absent value. */
+export function markOf(value: string | null): string {
+  return value === null ? "" : digestOf(value).slice(0, 12);
 }
 
 /** The key of an item, after the cluster's prefix. A name may be any bytes, of any length. */
@@ -77,6 +94,10 @@ export function outranks(
   if (other === undefined) return true;
   if (entry.version !== other.version) return entry.version > other.version;
   const [a, b] = [entry.value, other.value];
+  if (a === b) {
+    return (entry.history?.fileVersion ?? -1) >
+      (other.history?.fileVersion ?? -1);
+  }
   if (a === null || b === null) return b !== null;
   return a.length === b.length ? a > b : a.length > b.length;
 }
@@ -132,9 +153,16 @@ export function parseStored(
 }
 
 export function entryText(
-  { part, name, version, value }: CatalogEntry,
+  { part, name, version, value, history }: CatalogEntry,
 ): string {
-  return JSON.stringify({ format: CATALOG_FORMAT, part, name, version, value });
+  return JSON.stringify({
+    format: CATALOG_FORMAT,
+    part,
+    name,
+    version,
+    value,
+    history,
+  });
 }
 
 /** Undefined for a text that is corrupt, or of a later format. */
@@ -151,5 +179,18 @@ export function parseEntry(text: string): CatalogEntry | undefined {
     typeof name === "string" && typeof version === "number" &&
     Number.isSafeInteger(version) &&
     (value === null || typeof value === "string");
-  return isSound ? { part, name, version, value } : undefined;
+  if (!isSound) return undefined;
+  const { passwords, files, fileVersion } = Object(object.history);
+  const hasHistory =
+    [passwords, files].every((marks) =>
+      Array.isArray(marks) && marks.every((one) => typeof one === "string")
+    ) &&
+    Number.isSafeInteger(fileVersion);
+  return {
+    part,
+    name,
+    version,
+    value,
+    ...hasHistory && { history: { passwords, files, fileVersion } },
+  };
 }

@@ -9,6 +9,7 @@ export function clusterLines(node: ClusterNode | undefined): string[] {
   if (node === undefined) return ["cluster_enabled:0"];
   const { formats, me, myShard: { replicas, inSync }, nodes } = node.view;
   const { facts } = nodes.get(me)!;
+  const { problem } = node.catalog.edits;
   return [
     "cluster_enabled:1",
     `cluster_shard_nodes:${replicas.length + 1}`,
@@ -21,6 +22,7 @@ export function clusterLines(node: ClusterNode | undefined): string[] {
     `cluster_node_formats:${facts.formats}`,
     `cluster_formats:${formats}`,
     `cluster_format_error:${node.health.formatProblem ?? ""}`,
+    ...problem === undefined ? [] : [`cluster_catalog_problem:${problem}`],
   ];
 }
 
@@ -89,7 +91,7 @@ function addShardMetrics(
 /** This node's place in its shard's in-sync set, and among the cluster's releases. */
 function addMemberMetrics(
   text: MetricsText,
-  { server, view, health }: ClusterNode,
+  { server, view, health, catalog }: ClusterNode,
 ): void {
   const { formats, isMaster, me, myShard, nodes } = view;
   text.gauge(
@@ -111,6 +113,11 @@ function addMemberMetrics(
     "aikv_cluster_format_error",
     "1 if the cluster's state has a newer format than this node reads.",
     Number(health.formatProblem !== undefined),
+  );
+  text.gauge(
+    "aikv_cluster_catalog_ignored_edits",
+    "Number of users and options whose edit in this node's files is not fully in force.",
+    catalog.copy.ignored.size,
   );
   text.gauge(
     "aikv_cluster_formats_held_back",

@@ -108,6 +108,23 @@ export class StoreMirror {
     if (isLost) this.#openWatch();
   }
 
+  /** Reads one key as it is now, and everything only if the store has lost something. Rejects with `StoreError`. */
+  async refreshKey(key: string): Promise<void> {
+    const [before, known, lossCount] = [
+      this.#revision,
+      this.get(key),
+      this.#lossCount,
+    ];
+    const reading = await this.#store.read(key);
+    const entry = reading.entries.get(key);
+    const isDoubtful = before === 0 || lossCount !== this.#lossCount ||
+      reading.revision < before ||
+      known !== undefined &&
+        (entry === undefined || contradicts(reading, key, known));
+    if (isDoubtful) await this.refresh();
+    else if (entry !== undefined) this.note(entry);
+  }
+
   /** Finds out whether the store has lost something, as soon as it answers. */
   async #verify(): Promise<void> {
     try {
@@ -180,10 +197,12 @@ export class StoreMirror {
    * is known now. Resolves when the outcome is certain, however long that takes.
    * Rejects with `StoreError` if the store is out of reach and nothing has been done.
    * @param onRejected is told why the store refused, if nobody else was faster
+   * @param isIndependent the entries depend on no other keys, so those need not be read again
    */
   async swap(
     swaps: readonly Swap[],
     onRejected?: (reason: string) => void,
+    isIndependent = false,
   ): Promise<boolean> {
     const conditions = swaps.map(({ key, revision }) => ({ key, revision }));
     const changes = swaps.map(({ key, value }) => ({ key, value }));
@@ -191,7 +210,9 @@ export class StoreMirror {
       const outcome = await this.commit({ conditions, changes });
       if (outcome.kind === "done") return true;
       if (outcome.kind === "refused" && !isAsked) {
-        await this.refresh();
+        const isNarrow = isIndependent && swaps.length === 1;
+        if (isNarrow) await this.refreshKey(swaps[0].key);
+        if (!isNarrow || !this.#isOvertaken(swaps)) await this.refresh();
         if (!this.#isOvertaken(swaps)) onRejected?.(outcome.reason);
         return false;
       }

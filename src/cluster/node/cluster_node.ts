@@ -290,7 +290,7 @@ export class ClusterNode implements LocalNode, Sharding {
   }
 
   get login(): Sharding["login"] {
-    return this.catalog.isOn && this.catalog.entriesOf("users").length > 0
+    return this.catalog.isOn && this.catalog.copy.of("users").size > 0
       ? this.#login.credentials
       : undefined;
   }

@@ -76,7 +76,13 @@ export class DeltaStore implements Store {
   // -------------------------------------------------------------------- reading
 
   async read(prefix: string): Promise<Reading> {
-    assert(prefix === "", "a delta is read without its base");
+    if (prefix !== "") {
+      assert(
+        !CLUSTER_PREFIX.startsWith(prefix.slice(0, CLUSTER_PREFIX.length)),
+        "a delta is read without its base",
+      );
+      return await this.#store.read(prefix);
+    }
     const before = this.#revision;
     const { revision, entries: stored } = await this.#store.read(prefix);
     // One that is older than the call is of a store that was wiped or restored.

@@ -52,13 +52,13 @@ function aclLoadHandler(call: Call): void {
     .filter((line) => before.has(line) !== after.has(line))
     .map((line) => line.split(" ")[1]);
   replyWhenShared(call, { users, isFromFile: true });
-  call.services.cluster?.settings.noteFile("users");
+  call.services.cluster?.settings.noteFile("users", "load");
 }
 
 function aclSaveHandler(call: Call): void {
   if (!hasFile(call)) return;
   if (call.services.access.saveFile()) {
-    call.services.cluster?.settings.noteFile("users");
+    call.services.cluster?.settings.noteFile("users", "save");
     call.reply.ok();
   } else {
     call.reply.error(

@@ -99,7 +99,7 @@ export interface SettingsControl<Call> {
   /** Has the other nodes take a change, if it concerns them, and then replies. */
   share(call: Call, change: SettingsChange, reply: (call: Call) => void): void;
   /** This node has just read or written their file. */
-  noteFile(part: "users" | "options"): void;
+  noteFile(part: "users" | "options", source: "load" | "save"): void;
 }
 
 /** The code that all nodes have in common. The reply to a shared change waits for the other nodes. */

@@ -4,11 +4,14 @@ import { toBytes } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { NODE_USER, nodePassword } from "../../cluster/bus/node_login.ts";
 import { readSecret } from "../../cluster/bus/secret.ts";
-import { catalogPathOf } from "../../cluster/catalog/node/copy_file.ts";
+import {
+  catalogPathOf,
+  readCopy,
+} from "../../cluster/catalog/node/copy_file.ts";
 import type { NodeSettings } from "./configuration.ts";
 
 /**
- * Those of the nodes among themselves, as byte strings. Once a node has a copy of the
+ * Those of the nodes among themselves, as byte strings. Once a node has entries of the
  * catalog, its configuration may no longer have the password.
  */
 export function loginOf(
@@ -16,9 +19,12 @@ export function loginOf(
   { directory, settings }: { directory: string; settings: NodeSettings },
 ): { readonly user: string | null; readonly password: string | null } {
   const { clusterConfigFile, clusterSecret, clusterStore } = settings;
-  const hasCatalog = files.stat(
+  const copy = readCopy(
+    files,
     `${directory}/${catalogPathOf(clusterConfigFile)}`,
   );
+  const hasCatalog = copy === undefined ||
+    copy?.items.some(({ entry }) => entry !== undefined);
   const secret = hasCatalog &&
     (clusterSecret
       ? toBytes(clusterSecret)

@@ -146,16 +146,16 @@ export function overrideCatalog(
     vouchForEdits(
       files,
       `${directory}/${catalogPathOf(settings.clusterConfigFile)}`,
-      ({ entry, configured }) =>
-        wishes.get(idOf(entry))?.isMetBy(configured) === false,
+      (item) =>
+        wishes.get(idOf(item))?.isMetBy(item.configured ?? null) === false,
     )
   );
   return [...wishes].filter(([id, { isMetBy }]) => {
-    const known = copies.filter(({ entry }) => idOf(entry) === id);
+    const known = copies.filter((item) => idOf(item) === id);
     return known.some(({ entry, isSaved }) =>
-      !isSaved && !isMetBy(entry.value)
+      !isSaved && !isMetBy(entry!.value)
     ) &&
-      known.every(({ configured }) => isMetBy(configured));
+      known.every(({ configured }) => isMetBy(configured ?? null));
   }).map(([, { option }]) =>
     `Ignoring --${option}, because a command has since changed it for the whole cluster. Change it with CONFIG SET.`
   );

@@ -11,10 +11,10 @@ interface Copy {
   running: Value[];
   inFile: Value[];
   /**
-   * An edit of the file that no start has read. A `new` one wins over the catalog, and an
-   * `outdated` one loses. One with an earlier value, or beside other changes, is `unclear`.
+   * An edit of the file that no start has read. A `new` one wins over the catalog.
+   * One with an earlier value, or beside other changes, is `unclear`.
    */
-  edit?: "new" | "unclear" | "outdated";
+  edit?: "new" | "unclear";
   /** The file may have a value for this machine that is newer than the catalog's. */
   mayKeepOwn?: boolean;
 }
@@ -57,13 +57,15 @@ export class Setting {
   /** Begins a change of the whole cluster. Call the result when it is acknowledged. */
   changeAll(...values: Value[]): () => void {
     this.#entry = [...this.#entry, ...values];
-    this.#doubtEdits();
+    for (const copy of this.#copies.values()) {
+      // An edit counts once, and brings back no password.
+      if (values.includes(copy.inFile[0])) copy.edit &&= "unclear";
+    }
     for (const node of this.#copies.keys()) this.change(node, ...values);
     return () => {
       this.#entry = values;
       for (const copy of this.#copies.values()) {
         copy.running = values;
-        copy.edit &&= "outdated";
         copy.mayKeepOwn = false;
       }
     };
@@ -103,7 +105,7 @@ export class Setting {
     const { inFile, edit } = copy;
     copy.edit = undefined;
     // No file revives a deleted user.
-    const mayWin = edit !== undefined && edit !== "outdated" &&
+    const mayWin = edit !== undefined &&
       this.#entry.some((one) => typeof one === "string");
     if (mayWin && this.scope === "cluster") {
       const isCertain = edit === "new" && this.#entry.length === 1;

@@ -57,6 +57,8 @@ data:
     if grep -qs . /proc/net/if_inet6; then echo 'metrics-bind ::'; fi
     {{- end }}
     {{- if $isCluster }}
+    # The next pod lacks what CONFIG REWRITE adds, which must not count as an edit.
+    echo '# aikv: generated'
     add_option() {
       printf '%s "%s"\n' "$1" "$(printf %s "$2" | sed 's/[\\"]/\\&/g')"
     }

@@ -1,7 +1,7 @@
 /**
  * The cluster's catalog: users, options, functions, scripts and search definitions. The store
  * and every node have an entry for each item that has been changed, and the higher version wins
- * wherever two entries meet. C1 to C6 are the rules of cluster-protocol.md and model/catalog.c.
+ * wherever two entries meet. C1 to C6 are the rules of cluster-protocol.md and model/.
  */
 
 import { strict as assert } from "node:assert";
@@ -22,12 +22,14 @@ import {
   type Item,
   outranks,
   type PartName,
+  SEARCH_ID,
   UNVERSIONED,
 } from "../entries.ts";
 import { CatalogCopy } from "./catalog_copy.ts";
 import { CatalogPeers, formatsOf } from "./catalog_peers.ts";
 import { CatalogStore, type Repair } from "./catalog_store.ts";
 import { catalogPathOf } from "./copy_file.ts";
+import { FileEdits } from "./file_edits.ts";
 import {
   type CatalogDocument,
   type Parts,
@@ -43,7 +45,6 @@ const REPAIR_MS_MAX = 5000;
 const WRITE_MS_MAX = 5000;
 /** A client waits so long for the store. */
 const STORE_MS_MAX = 15_000;
-const DELETIONS_MAX = 1000;
 /** The distance between the versions of changes, which leaves room for those of C5. */
 const STEP = 2 ** 10;
 /** The distance that outranks what an absent node may have, and the store may have lost. */
@@ -74,6 +75,7 @@ export class Catalog {
   readonly store: CatalogStore;
   readonly peers: CatalogPeers;
   readonly copy: CatalogCopy;
+  readonly edits: FileEdits;
   readonly parts: Parts;
   /** The libraries that the catalog has changed here, and no command since. */
   readonly adopted: Set<string> = new Set();
@@ -92,6 +94,8 @@ export class Catalog {
   readonly #pending = new Set<string>();
   /** The items for which the store may need a repair. */
   readonly #unchecked = new Set<string>();
+  /** Those of them that have changed during the present wait, for which the mirror may be late. */
+  readonly #recent = new Set<string>();
   /** The last change of each item that has been made here and has no entry yet. */
   readonly #changing = new Map<string, Change>();
   /** Entries that are merged when the data has been loaded. */
@@ -100,6 +104,8 @@ export class Catalog {
   #hadSlots = false;
   #hasReadStore = false;
   #leapedTo = Infinity;
+  /** The store has dropped the expired deletions below this version. */
+  #sweptVersion = 0;
   #isWorkDue = false;
   #isRepairing = false;
   /** This node's changes get their entries one after another. */
@@ -120,7 +126,8 @@ export class Catalog {
     this.#node = node;
     this.#cluster = keeper.membership.cluster;
     this.parts = partsOf(server, scripting, node.mayWrite, () => this.document);
-    this.copy = new CatalogCopy(server.files, path, this.parts, warn);
+    this.copy = new CatalogCopy(server.files, path, warn);
+    this.edits = new FileEdits(this.copy, this.parts, warn);
     this.store = new CatalogStore(keeper.mirror, () => this.#cluster, warn);
     this.peers = new CatalogPeers(keeper, links, {
       cluster: () => this.#cluster,
@@ -139,9 +146,13 @@ export class Catalog {
 
   /** Applies this node's copy, before the data is loaded and any client can connect. */
   start(): void {
-    const { cluster, ids } = this.copy.open(this.#owner);
+    const { cluster, isPartial = false } = this.copy.open(this.#owner);
     this.#cluster = cluster;
-    for (const id of ids) this.#pending.add(id);
+    this.edits.find("users", isPartial);
+    this.edits.find("options", isPartial);
+    for (const [id] of this.copy.all()) {
+      if (!this.copy.item(id)!.isSaved) this.#pending.add(id);
+    }
     this.#work();
   }
 
@@ -154,7 +165,7 @@ export class Catalog {
   }
 
   entriesOf(part: PartName): CatalogEntry[] {
-    return this.copy.all().flatMap(([, one]) => one.part === part ? one : []);
+    return [...this.copy.of(part).values()];
   }
 
   /** Whether an entry waits to be applied. */
@@ -175,14 +186,37 @@ export class Catalog {
 
   /** A command has changed an option for this node alone. */
   noteOwn(name: string): void {
-    this.copy.noteOwn(idOf({ part: "options", name }));
+    this.edits.noteOwn(idOf({ part: "options", name }));
     this.copy.save(this.#owner);
   }
 
   /** The server has just read or written the file of a part. */
-  noteFile(part: PartName): void {
-    this.copy.noteFile(part, (id) => this.isCurrent(id));
+  noteFile(part: PartName, source: "load" | "save"): void {
+    this.edits.noteFile(part, source, (id) => this.isCurrent(id));
+    this.#shareEdits();
     this.copy.save(this.#owner);
+  }
+
+  /** Gives the edits of files their entries, once the node knows what it has missed (C6). */
+  #shareEdits(): void {
+    if (!this.#hasReadStore || this.copy.edited.size === 0) return;
+    const changes: Change[] = [];
+    for (const id of this.copy.edited) {
+      const item = this.copy.item(id)!;
+      const { affectsLoading, mayDiffer } = this.parts[item.part];
+      if (this.#isChanging(id)) continue;
+      if (!this.#node.hasData() && affectsLoading?.(item.name)) continue;
+      if (item.entry === undefined || mayDiffer?.(item.name)) {
+        if (this.#pending.has(id)) continue;
+        this.edits.keepLocal(item);
+        this.#workSoon();
+      } else if (this.#node.isStoreWritable()) {
+        changes.push({ ...item.entry, redo: (value) => value });
+      }
+    }
+    for (const some of batches(changes)) {
+      this.#record(some, () => WRITE_MS_MAX, true).then(() => this.#workSoon());
+    }
   }
 
   // -------------------------------------------------------------------- merging
@@ -202,17 +236,20 @@ export class Catalog {
       ...this.store.ids(),
       ...this.copy.all().map(([id]) => id),
     ]);
+    this.#shareEdits();
   }
 
   /** A node with slots brings its entries along, unless the other cluster has its own. */
   #enter(cluster: string): void {
     this.#cluster = cluster;
     this.#hasReadStore = false;
-    this.#deferred.length = 0;
+    this.#deferred.length = this.#sweptVersion = 0;
     for (const [id, entry] of this.copy.all()) {
       const isBrought = this.#hadSlots && this.store.get(id) === null &&
-        (entry.value ?? this.copy.configuredOf(entry)) !== null;
-      if (isBrought) this.copy.set(id, { ...entry, version: 0 });
+        (entry.value ?? this.copy.configuredOf(id)) !== null;
+      const { part, name } = entry;
+      const { value } = this.edits.outcomeOf(id);
+      if (isBrought) this.#take(id, { part, name, value, version: 0 });
       else this.#forget(id);
     }
     this.#workSoon();
@@ -240,11 +277,15 @@ export class Catalog {
     ) {
       return void this.#deferred.push(entry);
     }
-    this.copy.set(id, entry);
+    this.#take(id, entry);
     this.#pending.add(id);
     this.#check(id);
     if (id === FLUSH_ID) this.applyAgain("scripts");
     this.#workSoon();
+  }
+
+  #take(id: string, entry: CatalogEntry): void {
+    this.copy.update(entry, { ...this.edits.notesFor(id, entry), entry });
   }
 
   #isFlushed({ part, version }: CatalogEntry): boolean {
@@ -253,7 +294,9 @@ export class Catalog {
   }
 
   #forget(id: string): void {
-    this.copy.delete(id);
+    const { part, name } = this.copy.get(id)!;
+    this.copy.update({ part, name }, { entry: undefined });
+    this.edits.keepLocal({ part, name });
     this.#pending.delete(id);
     this.#check(id);
   }
@@ -262,9 +305,9 @@ export class Catalog {
 
   /** The server may lack entries of a part that it had, as a new leader may lack functions. */
   applyAgain(part: PartName): void {
-    for (const [id, entry] of this.copy.all()) {
+    for (const [id, entry] of this.copy.of(part)) {
       if (this.#isFlushed(entry)) this.#forget(id);
-      else if (entry.part === part) this.#pending.add(id);
+      else this.#pending.add(id);
     }
     this.#workSoon();
   }
@@ -276,6 +319,7 @@ export class Catalog {
       for (const entry of this.#deferred.splice(0)) this.merge(entry);
       if (this.#hasReadStore) this.document?.offer();
     }
+    this.#shareEdits();
     if (this.#applicable().length > 0) this.#workSoon();
   }
 
@@ -299,9 +343,11 @@ export class Catalog {
       Number(a.value !== null) - Number(b.value !== null) ||
       a.version - b.version
     );
-    for (const { part, name, value } of entries) {
+    for (const { part, name } of entries) {
       const { valueOf, apply } = this.parts[part];
-      this.#pending.delete(idOf({ part, name }));
+      const id = idOf({ part, name });
+      const { value } = this.edits.outcomeOf(id);
+      this.#pending.delete(id);
       if (valueOf(name) === value) continue;
       if (part === "functions") this.adopted.add(name);
       const problem = apply(name, value);
@@ -342,18 +388,19 @@ export class Catalog {
   /** Writes an item's entry to the store soon, unless the store has it by then (C1). */
   async #check(id: string): Promise<void> {
     this.#unchecked.add(id);
+    this.#recent.add(id);
     if (this.#isRepairing) return;
     this.#isRepairing = true;
     for (let ms = REPAIR_MS; this.#unchecked.size > 0;) {
+      this.#recent.clear();
       await sleep(ms);
       if (this.#isClosed) return;
       if (!this.#hasReadStore || !this.#node.isStoreWritable()) continue;
-      const expired = this.#expiredDeletions();
       const repairs: Repair[] = [];
       for (const one of [...this.#unchecked]) {
-        const entry = this.#repairOf(one, expired.has(one));
+        const entry = this.#repairOf(one);
         if (entry === undefined) this.#unchecked.delete(one);
-        else repairs.push([one, entry]);
+        else if (!this.#recent.has(one)) repairs.push([one, entry]);
       }
       const isDone = await this.store.repair(repairs);
       ms = isDone ? REPAIR_MS : Math.min(2 * ms, REPAIR_MS_MAX);
@@ -362,25 +409,32 @@ export class Catalog {
   }
 
   /** Returns undefined if the store needs no change, and null if it should drop its entry. */
-  #repairOf(id: string, isExpired: boolean): Repair[1] | undefined {
+  #repairOf(id: string): Repair[1] | undefined {
     const [stored, known] = [this.store.get(id), this.copy.get(id)];
     if (stored === undefined) return undefined;
     if (!known) return stored && this.#isFlushed(stored) ? null : undefined;
     if (stored !== null) return outranks(known, stored) ? known : undefined;
     // Release 0.4.0 removes the entries of code that is out of date.
-    const isRemoved = isExpired || isCode(known) && this.peers.isMixed;
+    const isRemoved = this.#isExpired(id, known.version) ||
+      isCode(known) && this.peers.isMixed;
     return isRemoved ? void this.#forget(id) : known;
   }
 
-  /** The deletions before the latest ones, except of users whom this node's files define. */
-  #expiredDeletions(): Set<string> {
-    const old = this.copy.all()
-      .filter(([id, { value }]) => value === null && id !== FLUSH_ID)
-      .sort(([one, a], [other, b]) =>
-        b.version - a.version || (one < other ? -1 : 1)
-      ).slice(DELETIONS_MAX)
-      .filter(([, entry]) => this.copy.configuredOf(entry) === null);
-    return new Set(old.map(([id]) => id));
+  /** Whether it is a deletion before the latest ones, and not of a user whom this node's files define. */
+  #isExpired(id: string, version: number): boolean {
+    return this.copy.deletions.isOld(id, version) &&
+      this.copy.configuredOf(id) === null;
+  }
+
+  async #dropExpired(): Promise<void> {
+    const old = this.copy.deletions.oldFrom(this.#sweptVersion);
+    if (old.length === 0) return;
+    const repairs = old.filter(({ id, version }) =>
+      this.#isExpired(id, version) && this.store.get(id)
+    )
+      .map(({ id }): Repair => [id, null]);
+    this.#sweptVersion = old.at(-1)!.version;
+    if (!await this.store.repair(repairs)) this.#sweptVersion = 0;
   }
 
   // ------------------------------------------------------------------- changing
@@ -442,20 +496,24 @@ export class Catalog {
   #record(
     changes: readonly Change[],
     leftMs: () => number,
+    isEdit = false,
   ): Promise<{ entries: CatalogEntry[]; isStored: boolean }> {
     const ids = changes.map(idOf);
     const bases = ids.map((id) => this.isCurrent(id) && this.copy.get(id));
     ids.forEach((id, at) => this.#changing.set(id, changes[at]));
+    const commits: ((() => void) | undefined)[] = [];
     const entriesAt = (version: number | undefined): CatalogEntry[] =>
       changes.map(({ part, name, value, redo }, at) => {
         const known = this.copy.get(ids[at]);
-        if (redo && known && known !== bases[at]) value = redo(known.value);
-        const entry = {
-          part,
-          name,
-          value,
-          version: version ?? (known?.version ?? 0) + 1,
-        };
+        if (redo && known && (isEdit || known !== bases[at])) {
+          value = redo(this.edits.outcomeOf(ids[at]).value);
+        }
+        const { entry, commit } = this.edits.draft(
+          { part, name, value },
+          version ?? (known?.version ?? 0) + 1,
+          isEdit,
+        );
+        commits[at] = commit;
         assert(outranks(entry, known), "a change has an old version");
         return entry;
       });
@@ -465,19 +523,26 @@ export class Catalog {
       if (this.#hasReadStore && this.#node.isStoreWritable() && leftMs() > 0) {
         await this.peers.whenPulled();
         const writing = this.store.write(() =>
-          isStored === undefined ? entries = entriesAt(this.#nextVersion()) : []
+          isStored === undefined
+            ? entries = entriesAt(isEdit ? undefined : this.#nextVersion())
+            : []
         ).then(() => true, (error) => {
           if (!(error instanceof StoreError)) throw error;
           return false;
         });
         isStored = await within(writing, Math.max(leftMs(), 0), false);
       }
+      // An edit holds on this node, and waits until the store is back.
+      if (isEdit) entries ??= [];
       // C5. Code is acknowledged without the store, so it takes a whole step.
       entries ??= entriesAt(
         isCode(changes[0]) ? this.#nextVersion() : undefined,
       );
+      for (const [at, entry] of entries.entries()) {
+        this.merge(entry);
+        commits[at]?.();
+      }
       for (const [at, id] of ids.entries()) {
-        this.merge(entries[at]);
         if (this.#changing.get(id) === changes[at]) this.#changing.delete(id);
         // A second flush would drop the scripts that have been cached since.
         if (id === FLUSH_ID) this.#pending.delete(id);
@@ -489,12 +554,12 @@ export class Catalog {
   }
 
   /**
-   * Makes a change that takes effect only if the store takes it. `make` is called again if
+   * Makes a change of the search definitions that takes effect only if the store takes it. `make` is called again if
    * another node was faster. Rejects with `StoreError`, and with what `make` throws.
    */
   async transact(make: () => Item): Promise<void> {
     let entries: CatalogEntry[] = [];
-    await this.#keeper.mirror.refresh();
+    await this.store.refresh(SEARCH_ID);
     await this.peers.whenPulled();
     await this.store.write(() =>
       entries = [{ ...make(), version: this.#nextVersion() }]
@@ -513,10 +578,7 @@ export class Catalog {
     ]);
     // No node is away, so none needs the old deletions.
     if (isKept && isUnanimous && entries.some(({ value }) => value === null)) {
-      const expired = [...this.#expiredDeletions()].filter((id) =>
-        this.store.get(id)
-      );
-      this.store.repair(expired.map((id) => [id, null]));
+      await within(this.#dropExpired(), WRITE_MS_MAX, undefined);
     }
     return silent;
   }

@@ -1,5 +1,6 @@
 /** The exchange of the catalog's entries between nodes. */
 
+import { STORE_OPERATIONS_MAX } from "../../../base/limits.ts";
 import { sleep, within } from "../../../base/sleep.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Entry } from "../../metadata_store/store.ts";
@@ -167,9 +168,9 @@ export class CatalogPeers {
       isMixed && isCode(one) ? [] : one
     );
     if (entries === undefined) return "";
-    const [page = []] = digest === this.#digest
-      ? []
-      : batches(entries.slice(Number(from)));
+    const [page = []] = from === "0" && digest === this.#digest ? [] : batches(
+      entries.slice(Number(from), Number(from) + STORE_OPERATIONS_MAX),
+    );
     return JSON.stringify([this.#local.cluster(), ...page.map(entryText)]);
   }
 

@@ -53,6 +53,11 @@ export class CatalogStore {
     return text === undefined ? null : parseStored(id, text);
   }
 
+  /** Reads an entry as it is now. Rejects with `StoreError`. */
+  refresh(id: string): Promise<void> {
+    return this.#mirror.refreshKey(keyOf(this.#cluster(), id));
+  }
+
   #swapOf([id, entry]: Repair): Swap {
     const key = keyOf(this.#cluster(), id);
     return {
@@ -69,7 +74,9 @@ export class CatalogStore {
     };
     for (;;) {
       const swaps = make().map((entry) => this.#swapOf([idOf(entry), entry]));
-      if (swaps.length === 0 || await this.#mirror.swap(swaps, refuse)) return;
+      if (swaps.length === 0 || await this.#mirror.swap(swaps, refuse, true)) {
+        return;
+      }
     }
   }
 
@@ -83,7 +90,7 @@ export class CatalogStore {
       if (swaps.length === 0) return;
       let reason: string | undefined = undefined;
       await within(
-        this.#mirror.swap(swaps, (text) => reason = text),
+        this.#mirror.swap(swaps, (text) => reason = text, true),
         REPAIR_MS_MAX,
         false,
       );

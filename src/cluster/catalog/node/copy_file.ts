@@ -1,36 +1,46 @@
-/** The file that holds a node's copy of the catalog. */
+/** The file that holds a node's copy of the catalog (docs/internals/formats/catalog.md). */
 
 import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { replaceFile } from "../../../base/replace_file.ts";
 import { parseChecked, withCheck } from "../../node/checked_json.ts";
 import {
-  CATALOG_FORMAT,
   type CatalogEntry,
-  entryText,
+  idOf,
   parseEntry,
+  type PartName,
 } from "../entries.ts";
+import type { Edit } from "../user_edits.ts";
 
-/** An entry, and what the node's files say of its item. */
+/** An item's entry, and what the node's files say of the item. */
 export interface Copied {
-  readonly entry: CatalogEntry;
-  /** The item's value in those files. */
-  configured: string | null;
+  readonly part: PartName;
+  readonly name: string;
+  readonly entry?: CatalogEntry | undefined;
+  /** The item's value in those files, when the node last read or wrote them. */
+  readonly configured?: string | undefined;
   /** The files have this node's own value, which holds until the entry changes. */
-  isSaved: boolean;
-  /** Digests of the latest values that the item has had, in entries and in the files. */
-  seen: readonly string[];
-  /** The files had no unread edit when the entry arrived, so any edit is newer than the entry. */
-  isEditable: boolean;
+  readonly isSaved?: boolean;
+  /** The marks of the latest passwords that a user has had. */
+  readonly passwords?: readonly string[];
+  /** The edits that the entry lacks, the oldest first. */
+  readonly edits?: readonly Edit[];
+  /** Some of the last edit had no effect. */
+  readonly isIgnored?: boolean;
+  /** `aikv-cluster start` has edited the item since the node stopped. */
+  readonly isVouched?: boolean;
 }
 
 export interface CopyFile {
   readonly cluster: string;
   /** The ID of the node that wrote it, which release 0.4.0 leaves out. */
   readonly node: string;
+  /** It lacks the items that have no entry, as format 1 does. */
+  readonly isPartial?: boolean;
   readonly items: readonly Copied[];
 }
 
+const COPY_FORMAT = 2;
 /** The copy holds password hashes. */
 const ONLY_OWNER = 0o600;
 
@@ -38,61 +48,90 @@ export function catalogPathOf(clusterConfigFile: string): string {
   return `${clusterConfigFile}.catalog`;
 }
 
+/** Whether there is nothing to keep of an item. */
+export function isVoid({ entry, configured, edits }: Copied): boolean {
+  return entry === undefined && configured === undefined && !edits?.length;
+}
+
 /** Returns null if the file is missing, and undefined if it is unreadable or corrupt. */
 export function readCopy(
   files: Files,
   path: string,
 ): CopyFile | null | undefined {
-  let content: ReturnType<typeof parseChecked>;
+  let text = "";
   try {
     if (files.stat(path) === null) return null;
-    content = parseChecked(new TextDecoder().decode(files.readFile(path)));
+    text = new TextDecoder().decode(files.readFile(path));
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
   }
-  if (content?.format !== CATALOG_FORMAT || !Array.isArray(content.entries)) {
-    return undefined;
-  }
-  const items = content.entries.flatMap((fields) => {
-    const [text, configured, isSaved, seen = [], isEditable = false] = fields;
-    const entry = parseEntry(text);
-    return entry ? { entry, configured, isSaved, seen, isEditable } : [];
-  });
-  return {
-    cluster: String(content.cluster),
-    node: String(content.node ?? ""),
-    items,
+  const [head, ...changes] = text.split("\n").map(parseChecked);
+  const owner = {
+    cluster: String(head?.cluster),
+    node: String(head?.node ?? ""),
   };
+  if (head?.format === 1 && Array.isArray(head.entries)) {
+    const items = head.entries.flatMap(
+      ([text, configured, isSaved, passwords]) => {
+        const entry = parseEntry(text);
+        if (entry === undefined) return [];
+        const { part, name } = entry;
+        return {
+          part,
+          name,
+          entry,
+          configured: configured ?? undefined,
+          isSaved,
+          passwords,
+        };
+      },
+    );
+    return { ...owner, isPartial: true, items };
+  }
+  if (head?.format !== COPY_FORMAT) return undefined;
+  // A crash may have torn the last change, which the node had not confirmed.
+  changes.length = changes.findLastIndex((line) => line?.items !== undefined) +
+    1;
+  const byId = new Map<string, Copied>();
+  for (const line of [head, ...changes]) {
+    if (!Array.isArray(line?.items)) return undefined;
+    for (const item of line.items) byId.set(idOf(item), item);
+  }
+  const items = [...byId.values()].filter((item) => !isVoid(item));
+  return { ...owner, isPartial: head.isPartial === true, items };
 }
 
-/** Throws `FileError`. */
-export function writeCopy(
+function lineOf(members: object): Uint8Array {
+  return new TextEncoder().encode(withCheck(JSON.stringify(members)));
+}
+
+/** Replaces the file, and returns its size. Throws `FileError`. */
+export function writeCopy(files: Files, path: string, copy: CopyFile): number {
+  const bytes = lineOf({ format: COPY_FORMAT, ...copy });
+  replaceFile(files, path, bytes, { permissions: ONLY_OWNER });
+  return bytes.length;
+}
+
+/** Adds changed items durably, all or none, and returns their size. Throws `FileError`. */
+export function appendToCopy(
   files: Files,
   path: string,
-  { cluster, node, items }: CopyFile,
-): void {
-  const entries = items.map((
-    one,
-  ) => [
-    entryText(one.entry),
-    one.configured,
-    one.isSaved,
-    one.seen,
-    one.isEditable,
-  ]);
-  const json = JSON.stringify({
-    format: CATALOG_FORMAT,
-    cluster,
-    node,
-    entries,
-  });
-  const bytes = new TextEncoder().encode(withCheck(json));
-  replaceFile(files, path, bytes, { permissions: ONLY_OWNER });
+  items: readonly Copied[],
+): number {
+  const bytes = lineOf({ items });
+  const file = files.open(path, { mode: "append-existing" });
+  try {
+    file.write(bytes);
+    file.sync();
+  } finally {
+    file.close();
+  }
+  return bytes.length;
 }
 
 /**
- * Tells a stopped node that some items have just been edited in its files, so that it does
- * not take a value that it has seen before for an old file (C6). Returns all items.
+ * Tells a stopped node that some items have just been edited in its files, so that it accepts
+ * even an old password (C6). Returns all items that have an entry.
  */
 export function vouchForEdits(
   files: Files,
@@ -101,8 +140,11 @@ export function vouchForEdits(
 ): readonly Copied[] {
   const copy = readCopy(files, path);
   if (!copy) return [];
-  const edited = copy.items.filter(isEdited);
-  for (const item of edited) [item.seen, item.isEditable] = [[], true];
-  if (edited.length > 0) writeCopy(files, path, copy);
-  return copy.items;
+  if (copy.items.some(isEdited)) {
+    const items = copy.items.map((item) =>
+      isEdited(item) ? { ...item, isVouched: true } : item
+    );
+    writeCopy(files, path, { ...copy, items });
+  }
+  return copy.items.filter(({ entry }) => entry !== undefined);
 }

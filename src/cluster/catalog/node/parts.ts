@@ -2,10 +2,18 @@
 
 import { describeUser, userOfRules } from "../../../acl/mod.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
+import { FileError } from "../../../base/file_error.ts";
+import { REWRITE_SIGNATURE } from "../../../config/mod.ts";
 import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import { OVERSIZED, type PartName } from "../entries.ts";
-import { mergeUserEdit } from "../user_edits.ts";
+import { applyUserEdit, type Edit, type EditOutcome } from "../user_edits.ts";
+
+/** The line of a configuration file that is made again for each new container, as the chart's is. */
+const GENERATED = /^# aikv: generated$/m;
+
+/** A generated file is `temporary` after `CONFIG REWRITE`, because what that wrote will be lost. */
+type FileKind = "lasting" | "generated" | "temporary";
 
 /** Reads and changes the items of one part on this node. Values are null for what is absent. */
 export interface Part {
@@ -15,10 +23,8 @@ export interface Part {
   apply(name: string, value: string | null): string | undefined;
   /** For a part that configuration files define: the file, and the names of its items. */
   readonly file?: {
-    path(): string | null;
+    kind(): FileKind;
     names(): string[];
-    /** Whether the file holds nothing but this part. */
-    isOnlyForPart?(): boolean;
   };
   /** Whether an item can be applied now. By default it can. */
   readonly isReady?: (name: string) => boolean;
@@ -26,8 +32,12 @@ export interface Part {
   readonly affectsLoading?: (name: string) => boolean;
   /** Whether a node may have a value of its own. */
   readonly mayDiffer?: (name: string) => boolean;
-  /** Applies an edit of a file to the current value. Returns undefined if the two conflict. */
-  readonly mergeEdit?: typeof mergeUserEdit;
+  /** Applies an edit of a file to the current value. By default it replaces that. */
+  readonly applyEdit?: (
+    value: string | null,
+    edit: Edit,
+    passwords: readonly string[],
+  ) => EditOutcome;
   /** A value that an earlier release may have written, in this one's words. */
   readonly normalize?: (name: string, value: string) => string;
 }
@@ -47,22 +57,35 @@ export interface CatalogDocument {
 /** The state that the parts read and change, besides scripts and functions. */
 export type PartsHost = Pick<
   Server,
-  "access" | "config" | "core" | "effects" | "state"
+  "access" | "config" | "core" | "effects" | "files" | "state"
 >;
 
-function users({ access, config }: PartsHost): Part {
+function configurationKind({ config, files }: PartsHost): FileKind {
+  let text = "";
+  try {
+    if (config.file !== null) text = fromBytes(files.readFile(config.file));
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+  }
+  if (!GENERATED.test(text)) return "lasting";
+  return text.includes(REWRITE_SIGNATURE) ? "temporary" : "generated";
+}
+
+function users(host: PartsHost): Part {
+  const { access, config } = host;
   const { users } = access;
   return {
     file: {
-      path: () => config.values.aclfile || config.file,
-      isOnlyForPart: () => config.values.aclfile !== "",
+      kind: () =>
+        config.values.aclfile === "" ? configurationKind(host) : "lasting",
       names: () => users.all().map(({ name }) => name),
     },
     valueOf(name) {
       const user = users.get(name);
       return user === undefined ? null : describeUser(user);
     },
-    mergeEdit: mergeUserEdit,
+    applyEdit: (value, edit, passwords) =>
+      applyUserEdit(value, edit, passwords, users.context),
     normalize(name, value) {
       const user = userOfRules(name, value, users.context);
       return typeof user === "string" ? value : describeUser(user);
@@ -79,7 +102,8 @@ function users({ access, config }: PartsHost): Part {
   };
 }
 
-function options({ config, state }: PartsHost): Part {
+function options(host: PartsHost): Part {
+  const { config, state } = host;
   const { table } = config;
   const optionOf = (name: string) => {
     const option = table.find(name)?.option;
@@ -89,7 +113,7 @@ function options({ config, state }: PartsHost): Part {
     optionOf(name)?.isDeniedLoading === true;
   return {
     file: {
-      path: () => config.file,
+      kind: () => configurationKind(host),
       names: () => table.options.map(({ name }) => name).filter(optionOf),
     },
     isReady: (name) => !state.isLoading || !affectsLoading(name),

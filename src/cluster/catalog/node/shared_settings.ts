@@ -43,8 +43,8 @@ export class SharedSettings implements SettingsControl<Call> {
       !this.#server.replication.isRelay(client);
   }
 
-  noteFile(part: "users" | "options"): void {
-    this.#parts.catalog.noteFile(part);
+  noteFile(part: "users" | "options", source: "load" | "save"): void {
+    this.#parts.catalog.noteFile(part, source);
   }
 
   share(call: Call, change: SettingsChange, reply: (call: Call) => void): void {
@@ -83,7 +83,7 @@ export class SharedSettings implements SettingsControl<Call> {
     const { copy } = this.#parts.catalog;
     for (const change of changes) {
       const entry = copy.get(idOf(change));
-      if (!entry || copy.configuredOf(entry) !== change.value) continue;
+      if (!entry || copy.configuredOf(idOf(entry)) !== change.value) continue;
       this.#server.log.cluster.warning(
         `ACL LOAD reverts the user ${
           JSON.stringify(change.name)

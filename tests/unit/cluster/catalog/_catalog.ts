@@ -79,3 +79,20 @@ export function addSetting(node, line) {
   const text = new TextDecoder().decode(node.files.readFile("/redis.conf"));
   putText(node, "/redis.conf", `${text}\n${line}\n`);
 }
+
+export const FILE = "/users.acl";
+
+export async function useAclFiles(world, servers, text = "") {
+  for (const node of servers) {
+    putText(node, FILE, text);
+    addSetting(node, `aclfile ${FILE}`);
+  }
+  await restart(world, servers);
+}
+
+/** What the nodes report as `cluster_catalog_problem`. */
+export async function problemsOf(nodes) {
+  let text = "";
+  for (const node of nodes) text += await node.call("INFO", "cluster");
+  return text.match(/(?<=cluster_catalog_problem:).*/g)?.join("\n") ?? "";
+}
