@@ -88,7 +88,8 @@ for (const release of RELEASES) {
   });
 }
 
-for (const release of RELEASES) {
+// From 0.5.0 on, a store has no stale entries, and is marked as exact.
+for (const release of ["c51d6d7", "acacf855", "dc183fd2", "76842b24"]) {
   for (const form of ["lsm", "lsm_paged"]) {
     const source = `${GOLDEN}/${release}/${form}/lsm`;
     if (!existsSync(source)) continue;
