@@ -397,7 +397,11 @@ export { slotChangedSince, slotVersionsTick, slotVersionsTouchAll } from "./keys
 export { epochsRenew } from "./keyspace/epochs";
 export * from "./types/registry";
 export { typeSetForms } from "./types/table";
-export { valueDigest } from "./types/digest";
+export { elementCount, elementDigest, elementNamesScan, hasNamedElements, valueDigest } from "./types/digest";
+export { elementNamesData, elementNamesFree, elementNamesLength } from "./types/digest";
+export { pieceBegin, pieceReset, pieceHasMore, pieceIsFull } from "./base/digest_piece";
+export { pieceLast, pieceNext, pieceNextSequence } from "./base/digest_piece";
+export { peekClose, peekIsDocumentText, peekIsResident, peekOpen } from "./keyspace/peek";
 export { kernelCount, kernelName, kernelNameLength } from "./commands/kernels";
 export { valuePtr } from "./keyspace/entry";
 export { undoReserve } from "./keyspace/undo";

@@ -18,6 +18,9 @@ const tail: u32 = <u32> memory.data(128, 16);
 /** A number, or a digest, on its way into another digest. */
 const small: u32 = <u32> memory.data(32, 16);
 
+/** The blocks that have been hashed so far, as a measure of work. */
+export let digestBlocks: u64 = 0;
+
 let state0: u32 = 0;
 let state1: u32 = 0;
 let state2: u32 = 0;
@@ -40,6 +43,7 @@ function start(): void {
 
 /** Mixes the block whose 16 words begin the schedule into the state. */
 function mixSchedule(): void {
+  digestBlocks++;
   for (let at = schedule + 64; at < schedule + 320; at += 4) {
     const mixed = load<u32>(at - 12) ^ load<u32>(at - 32) ^
       load<u32>(at - 56) ^ load<u32>(at - 64);

@@ -3,6 +3,7 @@ import { bufferData, bufferFree, bufferLength } from "../base/buffer";
 import { alloc, free, memoryUsed, usableSize } from "../base/memory";
 import { pagesBytes, pagesEvictOne } from "../paged/evict";
 import { pagedHasFrames, pagedUnload } from "../paged/value";
+import { RDB_STRING } from "../rdb/layout";
 import { problem } from "../rdb/problem";
 import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import { attach, takeOut } from "./attach";
@@ -133,11 +134,32 @@ export function fetch(db: u32, key: u32, length: u32): bool {
   // A paged value would take its cached pages with it.
   if (!entryIsPaged(entry)) probationAdd(db, entry, keyHash(key, length));
   surplusNote(db, entry, keyHash(key, length));
-  if (usableSize(room) > KEEP_BYTES) {
-    free(room);
-    room = 0;
-  }
+  trimRoom();
   return true;
+}
+
+function trimRoom(): void {
+  if (usableSize(room) <= KEEP_BYTES) return;
+  free(room);
+  room = 0;
+}
+
+/** Whether `coldPeek` has found a whole document. It gives its text as a string, because only the host creates documents. */
+export let coldPeekedDocument: bool = false;
+
+/** An entry, which belongs to no database, of a key that is only in the store; 0 if there is none. */
+export function coldPeek(db: u32, key: u32, length: u32): u32 {
+  const cold = databaseCold(db);
+  if (!isStored(cold) || isBuried(cold, key, length, keyHash(key, length))) return 0;
+  if (!putKey(cold, key, length)) fail();
+  const bytes = hostFetch(keyRoom, KEY_HEAD_BYTES + length);
+  if (bytes < 0) return 0;
+  coldPeekedDocument = storedIsDocument(room);
+  if (coldPeekedDocument) store<u8>(room, RDB_STRING);
+  const entry = entryOfStored(key, length, room, <u32>bytes);
+  if (entry == 0) fail();
+  trimRoom();
+  return entry;
 }
 
 /** Puts a value into the database that stands somewhere, as if it were fetched; 0 if that cannot be. */

@@ -5,6 +5,7 @@
  * `pages` is the head of the value, or 0 if it is whole. A place is an address, or an offset
  * from FIRST_PLACE, so it is never 0. With pages, each function can throw.
  */
+import { pieceClip } from "../base/digest_piece";
 import { digestFeed, digestMixInput, digestOpen } from "../base/sha1";
 import { put32, put64, put8, putBytes, undoReserve } from "../keyspace/undo";
 import { pagedBytesNew, pagedCopyOut, pagedFeed, pagedOverwrite, pagedRead } from "./bytes";
@@ -77,10 +78,12 @@ export function flatWrite(pages: u32, at: u64, from: u32, length: u32): bool {
   return true;
 }
 
-/** Feeds bytes to the input of a digest (base/sha1.ts). */
+/** Feeds the bytes that are within the current piece to the input of a digest (base/sha1.ts). */
 export function flatFeed(pages: u32, at: u64, length: u32): void {
-  if (pages == 0) digestFeed(<u32>at, length);
-  else pagedFeed(pages, at - FIRST_PLACE, length);
+  const span = pieceClip(length);
+  at += span >> 32;
+  if (pages == 0) digestFeed(<u32>at, <u32>span);
+  else pagedFeed(pages, at - FIRST_PLACE, <u32>span);
 }
 
 /** `digestMix` of an array. */

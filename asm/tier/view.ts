@@ -2,9 +2,12 @@
 import { RECORD_BYTES_MAX } from "./state";
 import { databaseDict } from "../keyspace/database";
 import { undoResume, undoSuspend } from "../keyspace/undo";
-import { tierLocate, tierOf } from "./keys";
+import { hostFailed } from "./host";
+import { hashSlotOf, tableOf, tierLocate, tierOf } from "./keys";
 import { isFlat, isRecord, recordHash } from "./record";
 import { entryFreeNow, recordEntry } from "./record_value";
+import { segmentFind } from "./segment";
+import { segmentOf } from "./table";
 
 const opening: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
 let opened: u32 = 0;
@@ -24,6 +27,15 @@ export function tierOpen(db: u32, entry: u32): u32 {
   if (!isRecord(entry)) return entry;
   tierLocate(tierOf(databaseDict(db)), entry, recordHash(entry), opening);
   return recordOpen(opening);
+}
+
+/** `recordOpen` of a key; 0 if the second tier does not have it. Throws when out of memory. */
+export function tierPeek(db: u32, key: u32, length: u32, hash: u64): u32 {
+  const table = tableOf(tierOf(databaseDict(db)), hashSlotOf(hash));
+  if (table.count == 0 || segmentFind(segmentOf(table, hash), key, length, hash, opening) < 0) return 0;
+  const entry = recordOpen(opening);
+  if (entry == 0) hostFailed();
+  return entry;
 }
 
 export function tierClose(): void {

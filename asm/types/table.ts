@@ -48,7 +48,7 @@ export class TypeOperations {
   load!: (rdbType: u32, version: u32) => u64;
   /** Writes the next commands that recreate the value (rewrite/progress.ts); true while more remain. */
   rewrite!: (entry: u32) => bool;
-  /** Adds the value to a digest (digest.ts); false when out of memory. */
+  /** Adds the value, or its current piece (base/digest_piece.ts), to a digest; false when out of memory. */
   digest!: (digest: u32, entry: u32) => bool;
   /** Checks the invariants: 0, or a code for the one that is violated. */
   check!: (db: u32, entry: u32) => u32;
@@ -71,6 +71,15 @@ export class TypeOperations {
   isDivisible: ((rdbType: u32, isForAikv: bool) => bool) | null;
   /** Optional: writes those commands for a piece that is not decoded as a value of its own. */
   extractPiece: ((isFirst: bool) => void) | null;
+  /**
+   * Optional, for elements whose order differs between nodes: passes about `count` names to
+   * `elementNameAdd` (digest.ts), with the cursors of SCAN. `digest` then only stops at a full piece.
+   */
+  scanNames: ((entry: u32, cursor: f64, count: u32) => f64) | null;
+  /** With `scanNames`: the number of names, in any encoding. */
+  countNames: ((entry: u32) => u32) | null;
+  /** With `scanNames`: adds the element of a name to a digest, if it exists. */
+  digestElement: ((digest: u32, entry: u32, name: u32, length: u32) => void) | null;
   /** Optional: passes all elements to `sortAdd`; false when out of memory. */
   sortLoad: ((entry: u32) => bool) | null;
   /** Optional: the dict of the value's members, or 0, for the fast lane to prefetch from. */

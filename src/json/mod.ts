@@ -36,7 +36,8 @@ export {
   PATH_LENGTH_MAX,
   TEXT_LENGTH_A_STEP,
 } from "./limits.ts";
-export { decodeText } from "./parse.ts";
+export { decodeText, parseStored } from "./parse.ts";
+export { pieceAt } from "./piece.ts";
 export {
   compilePath,
   isLegacyPath,

@@ -27,7 +27,7 @@ import { tableDict } from "../../structures/field_table/table";
 import { loaded, registerRdbType, registerType } from "../table";
 import { hashCheck } from "./check";
 import { hashDefrag } from "./defrag";
-import { hashDigest } from "./digest";
+import { hashDigest, hashDigestField, hashScanNames } from "./digest";
 import { addHashKernels } from "./lane";
 import { hashCopy, hashFreeSome, hashLength, hashUsage } from "./mod";
 import { decodeHash, hashEncoding } from "./rdb_decode";
@@ -109,6 +109,9 @@ function savePiece(entry: u32, rdbType: u32): bool {
 
 export function registerHash(): void {
   const type = registerType<HashOperations>(TYPE_HASH);
+  type.scanNames = hashScanNames;
+  type.countNames = (entry: u32): u32 => hashLength(entryEncoding(entry), valuePtr(entry));
+  type.digestElement = hashDigestField;
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_HASH;
   type.defrag = hashDefrag;
   type.hasSizeClasses = true;

@@ -1,13 +1,17 @@
 /** Lists in the digests of DEBUG DIGEST (types/digest.ts). */
+import { piece, pieceEndsAt } from "../../base/digest_piece";
 import { digestMix } from "../../base/sha1";
-import { listWalk, listWalkLength, listWalkNext, listWalkPtr } from "./figures";
+import { entryLength } from "../../keyspace/entry_value";
+import { listWalk, listWalkEnd, listWalkLength, listWalkNext, listWalkPtr } from "./figures";
 
 /** Adds the elements in order; false when out of memory. */
 export function listDigest(digest: u32, entry: u32): bool {
-  listWalk(entry);
+  if (piece.start >= entryLength(entry)) return true;
+  listWalk(entry, <u32>piece.start);
   let found = listWalkNext();
-  for (; found > 0; found = listWalkNext()) {
+  for (let index = piece.start; found > 0 && !pieceEndsAt(index++); found = listWalkNext()) {
     digestMix(digest, listWalkPtr(), listWalkLength());
   }
-  return found == 0;
+  listWalkEnd();
+  return found >= 0;
 }

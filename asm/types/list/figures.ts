@@ -10,6 +10,7 @@ import {
   listHead,
   listNodes,
   nodeBytes,
+  nodeCount,
   nodeIsCompressed,
   nodeIsPlain,
   nodeNext,
@@ -81,13 +82,21 @@ let length: u32 = 0;
 /** The entry of the paged list that is walked, or 0, and whether its first element is next. */
 let pagedEntry: u32 = 0;
 let isAtStart: bool = false;
+let startIndex: u32 = 0;
 
-/** Begins a walk over a list, which must not be changed before the walk has ended. */
-export function listWalk(entry: u32): void {
-  if (!entryIsPaged(entry)) return walkFrom(listHead(listOf(entry)));
-  listWalkEnd();
-  pagedEntry = entry;
-  isAtStart = true;
+/** Begins a walk at an index that exists. The list must not be changed before the walk has ended. */
+export function listWalk(entry: u32, index: u32): void {
+  if (entryIsPaged(entry)) {
+    listWalkEnd();
+    pagedEntry = entry;
+    isAtStart = true;
+    startIndex = index;
+    return;
+  }
+  let node = listHead(listOf(entry));
+  for (; index != 0 && index >= nodeCount(node); node = nodeNext(node)) index -= nodeCount(node);
+  walkFrom(node);
+  for (; index != 0; index--) listWalkNext();
 }
 
 function walkFrom(node: u32): void {
@@ -104,7 +113,7 @@ export function listWalkOneNode(node: u32): void {
 }
 
 function nextPaged(): i32 {
-  if (isAtStart) elementSeek(pagedEntry, 0);
+  if (isAtStart) elementSeek(pagedEntry, startIndex);
   else if (!elementStep(false)) return 0;
   isAtStart = false;
   ptr = elementPtr();

@@ -96,7 +96,7 @@ export class ListOperations {
 
 /** Passes the elements to SORT. */
 function sortElements(entry: u32): bool {
-  listWalk(entry);
+  listWalk(entry, 0);
   let found = listWalkNext();
   while (found > 0 && sortAdd(listWalkPtr(), listWalkLength())) {
     found = listWalkNext();

@@ -31,7 +31,7 @@ import {
   laneSrem,
 } from "./lane";
 import { setDefrag } from "./defrag";
-import { setDigest } from "./digest";
+import { setDigest, setDigestMember, setScanNames } from "./digest";
 import { eachBegin, eachNext } from "./each";
 import { setFreeSome, viewAsText, viewLength, viewPtr } from "./member";
 import { setCopy, setLength, setUsage } from "./mod";
@@ -130,6 +130,9 @@ function savePiece(entry: u32, rdbType: u32): bool {
 
 export function registerSet(): void {
   const type = registerType<SetOperations>(TYPE_SET);
+  type.scanNames = setScanNames;
+  type.countNames = (entry: u32): u32 => setLength(entryEncoding(entry), valuePtr(entry));
+  type.digestElement = setDigestMember;
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_SET;
   type.defrag = setDefrag;
   type.hasSizeClasses = true;

@@ -1,12 +1,11 @@
 /** The operations of strings (types/table.ts). Their `value` is the entry, or the head of a paged one. */
 import { bytesMove } from "../../base/bytes";
 import { alloc, usableSize } from "../../base/memory";
-import { digestFeed, digestMixInput, digestOpen } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { ENCODING_PAGED, ENCODING_RAW, entryBody, entryBodyBytes, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { entryFreeValue, entryLength, isLongString } from "../../keyspace/entry_value";
 import { ABSORBED_STEP_BYTES, Absorption } from "../../paged/absorption";
-import { pagedBytesCheck, pagedFeed, pagedSaveBytes } from "../../paged/bytes";
+import { pagedBytesCheck, pagedSaveBytes } from "../../paged/bytes";
 import { pagedOperations } from "../../paged/operations";
 import { pagesInTier } from "../../paged/tier_swap";
 import { pagedCopy, pagedFreeSome, pagedUsage, pagingIsEager } from "../../paged/value";
@@ -18,6 +17,7 @@ import { goOnAt, place } from "../../rewrite/progress";
 import { hllLooksRight } from "../../structures/hyperloglog";
 import { loaded, registerRdbType, registerType } from "../table";
 import { decodeBitmap } from "./decode_bitmap";
+import { stringDigest } from "./digest";
 import {
   laneAddInteger,
   laneAppend,
@@ -93,10 +93,7 @@ export class StringOperations {
   }
 
   digest(digest: u32, entry: u32): bool {
-    digestOpen();
-    if (entryIsPaged(entry)) pagedFeed(valuePtr(entry), 0, entryLength(entry));
-    else digestFeed(stringView(entry), stringViewLength());
-    digestMixInput(digest);
+    stringDigest(digest, entry);
     return true;
   }
 

@@ -1,7 +1,9 @@
 /** The operations that every type has, for suggestion dictionaries (types/table.ts). */
+import { piece, pieceEndsAt } from "../../base/digest_piece";
 import { DefragCursor } from "../../base/relocation";
 import { digestClear, digestMix, digestXorDigest } from "../../base/sha1";
 import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { entryLength } from "../../keyspace/entry_value";
 import { Absorption } from "../../paged/absorption";
 import { pagedCheck } from "../../paged/check";
 import { pagedRest } from "../../paged/layout";
@@ -58,6 +60,12 @@ function digestMember(member: u64, digest: u32): void {
   digestXorDigest(digest, DIGEST_ELEMENT);
 }
 
+let digestedRank: u64 = 0;
+
+function digestMemberOfPiece(member: u64, digest: u32): void {
+  if (!piece.hasMore && !pieceEndsAt(digestedRank++)) digestMember(member, digest);
+}
+
 function absorb(paged: u32, entry: u32, progress: Absorption): bool {
   let rank = <u32>progress.place;
   do {
@@ -104,7 +112,12 @@ export class SuggestionsOperations {
   }
 
   digest(digest: u32, entry: u32): bool {
-    walkAll(entry, digestMember, digest);
+    if (!piece.isBounded) walkAll(entry, digestMember, digest);
+    else if (piece.start < entryLength(entry)) {
+      digestedRank = piece.start;
+      const next = walkPiece(entry, <u32>piece.start, digestMemberOfPiece, digest);
+      if (next != 0 && !piece.hasMore) pieceEndsAt(next);
+    }
     return true;
   }
 

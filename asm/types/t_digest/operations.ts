@@ -1,4 +1,5 @@
 /** The operations that every type has, for t-digests (types/table.ts). */
+import { piece, PIECE_BYTES } from "../../base/digest_piece";
 import { free, usableSize } from "../../base/memory";
 import { DefragCursor } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
@@ -106,9 +107,15 @@ export class TDigestOperations {
 
   /** Covers what RDB holds: the fields from `weight` on, and the sorted centroids. */
   digest(digest: u32, entry: u32): bool {
-    const copy = sortedCopy(tDigestOf(entry));
-    if (!copy) return false;
     const start = <u32>offsetof<TDigest>("weight");
+    const value = tDigestOf(entry);
+    if (piece.isBounded && bytesFor(value.count) > <u32>PIECE_BYTES) {
+      // Centroids have a common order only when all are sorted, so the totals stand for them.
+      digestMix(digest, changetype<u32>(value) + start, <u32>offsetof<TDigest>() - start);
+      return true;
+    }
+    const copy = sortedCopy(value);
+    if (!copy) return false;
     digestMixNumber(digest, copy.compression);
     digestMix(digest, changetype<u32>(copy) + start, bytesFor(copy.count) - start);
     free(changetype<u32>(copy));

@@ -1,4 +1,5 @@
 /** The operations that every type has, for time series (types/table.ts). */
+import { piece, pieceEndsAt } from "../../base/digest_piece";
 import { DefragCursor, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix } from "../../base/sha1";
 import { addKeepingKernel, addReadingKernel } from "../../commands/kernels";
@@ -15,7 +16,7 @@ import { NO_TIME } from "./accumulator";
 import { chunkBytes, SAMPLE_BYTES } from "./chunk";
 import { chunkIsValid } from "./decoder";
 import { laneTsAdd, laneTsGet } from "./lane";
-import { nextRule, Rule, Series, seriesOf, seriesOfValue, TEXT_HEADER_BYTES, textBytes } from "./layout";
+import { nextRule, retainedFrom, Rule, Series, seriesOf, seriesOfValue, TEXT_HEADER_BYTES, textBytes } from "./layout";
 import { pagedSeriesAbsorb, pagedSeriesCopy, pagedSeriesFreeSome, pagedSeriesNew } from "./paged";
 import { loadSeriesPart } from "./rdb_decode";
 import { MODULE_TYPE, VERSIONS_READ } from "./rdb_fields";
@@ -137,12 +138,21 @@ export class TimeSeriesOperations {
 
   /** The digest does not depend on where chunks end. */
   digest(digest: u32, entry: u32): bool {
-    digestSettings(digest, seriesOf(entry));
+    const series = seriesOf(entry);
+    const tail = series.tail;
+    if (piece.start == 0) digestSettings(digest, series);
+    if (tail) piece.last = tail.last;
+    // Samples beyond the retention period are removed by the chunk.
+    const from = piece.isBounded ? max(<i64>piece.start, retainedFrom(series)) : 0;
     scannedDigest = digest;
-    return scan(seriesOf(entry), 0, i64.MAX_VALUE, false, (at: u32, end: u32): bool => {
-      for (; at < end; at += SAMPLE_BYTES) digestMix(scannedDigest, at, SAMPLE_BYTES);
+    return scan(series, from, i64.MAX_VALUE, false, (at: u32, end: u32): bool => {
+      for (; at < end; at += SAMPLE_BYTES) {
+        const timestamp = load<u64>(at);
+        if (timestamp != piece.start && pieceEndsAt(timestamp)) return false;
+        digestMix(scannedDigest, at, SAMPLE_BYTES);
+      }
       return true;
-    });
+    }) || piece.hasMore;
   }
 
   check(_db: u32, entry: u32): u32 {

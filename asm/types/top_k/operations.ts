@@ -1,4 +1,5 @@
 /** The operations of Top-K sketches (types/flat_type.ts). */
+import { pieceClip } from "../../base/digest_piece";
 import { usableSize } from "../../base/memory";
 import { DefragCursor, relocateAt, workIsOver } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
@@ -112,7 +113,10 @@ export class TopKOperations {
     const sketch = changetype<TopK>(value);
     digestMix(digest, changetype<u32>(sketch), <u32>offsetof<TopK>("logDecay"));
     flatDigest(digest, sketch.pages, bucketsOf(sketch), bucketBytesOf(sketch));
+    // In a piece, a slot counts as the six blocks that are hashed for it.
+    const slotBytes: u32 = 6 * 64;
     for (let i: u32 = 0; i < sketch.k; i++) {
+      if (pieceClip(slotBytes) == 0) continue;
       const slot = slotAt(sketch, i);
       if (slot.item == 0) continue;
       digestMixNumber(digest, i);

@@ -7,7 +7,7 @@ import { loadInParts } from "../../rdb/module_loading";
 import { writePayload } from "../../rewrite/restore";
 import { registerModule, registerType } from "../table";
 import { vectorSetCheck } from "./check";
-import { vectorSetDigest } from "./commands/digest";
+import { vectorSetDigest, vectorSetDigestElement, vectorSetScanNames } from "./commands/digest";
 import { setCount } from "./layout";
 import { vectorSetCopy, vectorSetFreeSome, vectorSetUsage } from "./mod";
 import {
@@ -70,7 +70,10 @@ export class VectorSetOperations {
 }
 
 export function registerVectorSet(): void {
-  registerType<VectorSetOperations>(TYPE_VECTOR_SET);
+  const type = registerType<VectorSetOperations>(TYPE_VECTOR_SET);
+  type.scanNames = vectorSetScanNames;
+  type.countNames = (entry: u32): u32 => setCount(entryRest(entry));
+  type.digestElement = vectorSetDigestElement;
   registerModule(TYPE_VECTOR_SET, VECTOR_SET_MODULE, 1 << VECTOR_SET_VERSION);
   const paged = pagedOperations(TYPE_VECTOR_SET);
   paged.weight = vectorSetWeight;

@@ -57,7 +57,7 @@ export function withListPayload(
   if (x.listLengthOf(list) > CHUNKS_MAX) {
     return call.reply.error(`ERR a payload has at most ${CHUNKS_MAX} chunks`);
   }
-  x.listWalk(list);
+  x.listWalk(list, 0);
   if (x.listWalkNext() < 0) throw new OutOfMemory();
   const id = x.payloadPartsId(x.listWalkPtr(), x.listWalkLength());
   if (id !== 0n) return use(payloadInParts(call, list, id));

@@ -15,7 +15,7 @@ export function eachElement(
   entry: number,
   visit: (ptr: number, length: number) => void,
 ): void {
-  x.listWalk(entry);
+  x.listWalk(entry, 0);
   for (let result; (result = x.listWalkNext()) !== 0;) {
     if (result < 0) throw new OutOfMemory();
     visit(x.listWalkPtr(), x.listWalkLength() >>> 0);

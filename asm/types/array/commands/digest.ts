@@ -1,4 +1,5 @@
 /** Arrays in the fingerprints of DEBUG DIGEST. */
+import { piece, pieceEndsAt } from "../../../base/digest_piece";
 import { digestMix } from "../../../base/sha1";
 import { writeU64 } from "../../../base/number";
 import { walkBegin, walkIndex, walkNext, walkWord } from "../array";
@@ -14,11 +15,11 @@ const HOLES_MAX: u64 = 1 << 16;
 
 /** Adds an entry's array to a digest, value by value. */
 export function arrayDigest(digest: u32, entry: u32): void {
-  let expected: u64 = 0;
-  walkBegin(arrayOf(entry), 0, INDEX_MAX);
-  while (walkNext()) {
+  let expected = piece.start;
+  walkBegin(arrayOf(entry), piece.start, INDEX_MAX);
+  while (walkNext() && !pieceEndsAt(expected)) {
     const holes = walkIndex - expected;
-    if (holes > HOLES_MAX) digestMix(digest, TEXT, writeU64(TEXT, holes));
+    if (holes > HOLES_MAX || piece.isBounded) digestMix(digest, TEXT, writeU64(TEXT, holes));
     else {
       for (let i: u64 = 0; i < holes; i++) digestMix(digest, HOLE, HOLE_BYTES);
     }
@@ -26,4 +27,7 @@ export function arrayDigest(digest: u32, entry: u32): void {
     digestMix(digest, textPtr, textLength);
     expected = walkIndex + 1;
   }
+  if (!piece.hasMore) return;
+  walkBegin(arrayOf(entry), INDEX_MAX, 0);
+  if (walkNext()) piece.last = walkIndex;
 }
