@@ -164,7 +164,27 @@ tests:
         values: 2x20
       - series: redis_cluster_transactions_in_doubt{instance="resolved"}
         values: 0 1 0x18
+      - series: redis_cluster_node_inconsistent{instance="stuck"}
+        values: 1x20
+      - series: aikv_cluster_shard_problem{instance="stuck"}
+        values: 1x20
+      - series: aikv_cluster_shard_problem{instance="resolved"}
+        values: 0 1 0x18
     alert_rule_test:
+      - eval_time: 2m
+        alertname: AikvReplicaInconsistent
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: stuck }
+            exp_annotations:
+              summary: stuck has other data than its master
+              description: It will not be elected. aikv-cluster status names the slots and says what to do.
+      - eval_time: 2m
+        alertname: AikvShardNeedsOperator
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: stuck }
+            exp_annotations:
+              summary: The shard of stuck needs an operator
+              description: aikv-cluster status says why, and what to do.
       - eval_time: 2m
         alertname: AikvTransactionsInDoubt
         exp_alerts:

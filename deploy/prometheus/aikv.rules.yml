@@ -137,6 +137,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running but not in its shard's in-sync set"
           description: "It is still copying the data, or cannot replicate. See INFO replication and its log."
+      - alert: AikvReplicaInconsistent
+        expr: redis_cluster_node_inconsistent == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has other data than its master"
+          description: "It will not be elected. aikv-cluster status names the slots and says what to do."
+      - alert: AikvShardNeedsOperator
+        expr: aikv_cluster_shard_problem == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The shard of {{ $labels.instance }} needs an operator"
+          description: "aikv-cluster status says why, and what to do."
       - alert: AikvClusterFormatUnreadable
         expr: aikv_cluster_format_error == 1
         labels: { severity: critical }

@@ -123,6 +123,12 @@ export const CLUSTER_OPTIONS = [
     "Minimum number of nodes, including the master, that must have a write before it is acknowledged. With fewer in sync, the shard is down. With 1, a master continues alone when its replicas fail.",
     { since: "aikv" },
   ),
+  option.bool(
+    "cluster-compare-replicas",
+    true,
+    "Let a master compare its keys with its replicas' in the background. A replica that differs is not elected.",
+    { since: "aikv" },
+  ),
   option.number(
     "cluster-migration-barrier",
     1n,

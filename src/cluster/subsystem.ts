@@ -60,7 +60,12 @@ export const CLUSTER: Subsystem = {
   cron(server): void {
     server.get(Cluster).node?.cron();
   },
-
+  chores: (server) => [{
+    work(_isTimeUp, startMs): boolean {
+      server.get(Cluster).node?.checker.poll(startMs);
+      return false;
+    },
+  }],
   start(server): void {
     server.get(Cluster).node?.serve();
   },

@@ -1,6 +1,7 @@
 /** Clusters of servers for tests: AiKv's, whose store is a folder of theirs, or Redis's. */
 
 import { strict as assert } from "node:assert";
+import { assertNoAlarm } from "./consistency.ts";
 import type { RespClient } from "./resp_client.ts";
 import { aikvBinary, sleep, startServer, type TestServer } from "./server.ts";
 
@@ -163,6 +164,8 @@ export class TestCluster implements AsyncDisposable {
     await Promise.all(this.nodes.map((node) => node.stop()));
     await Promise.all(this.#former.map((node) => node.stop()));
     await Deno.remove(this.#store, { recursive: true });
+    const all = [...this.nodes, ...this.#former];
+    assertNoAlarm(all.map(({ logs }) => ({ log: logs.split("\n") })));
   }
 }
 

@@ -5,6 +5,7 @@ import { SeededRandom } from "../_support/random.ts";
 import { synchronousWasm } from "../_support/simulation/backup_tool.ts";
 import { World } from "../_support/simulation/mod.ts";
 import { describe, entryOf, keysOf } from "../unit/types/suite/_commands.ts";
+import { assertNoAlarm, compare } from "../_support/consistency.ts";
 import { type Command } from "../unit/types/suite/_fixture.ts";
 import { pipeline } from "../unit/types/suite/_simulated.ts";
 import {
@@ -220,6 +221,11 @@ class Run {
     await this.subject.finish();
     await this.subject.catchUp();
     await checkData(this.subject, this.reference, keys);
+    if (!this.subject.isCluster || this.subject.replicas.length === 0) return;
+    for (const master of this.subject.masters) {
+      await compare(this.subject.world, master);
+    }
+    assertNoAlarm(this.subject.nodes);
   }
 
   async #checkAndConnect(number: number): Promise<void> {

@@ -38,6 +38,9 @@ export function addRedisMetrics(text: MetricsText, services: Services): void {
 
 /** Fields that hold text, even when it is empty or looks like a number. */
 const TEXT_FIELDS: ReadonlySet<string> = new Set([
+  "cluster_compare_differing_slots",
+  "cluster_compare_outvoted_slots",
+  "cluster_compare_skipped_slots",
   "cluster_format_error",
   "cluster_node_name",
   "cluster_peers",

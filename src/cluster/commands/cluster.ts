@@ -1,6 +1,7 @@
 /** CLUSTER: the view that clients and tools have of a cluster, and changes of it. */
 
 import type { CommandSpec } from "../../framework/spec.ts";
+import { clusterCompare, clusterResync } from "./consistency.ts";
 import { clusterSyncslots } from "./foreign_migration.ts";
 import {
   clusterCountkeysinslot,
@@ -66,6 +67,7 @@ export const cluster: CommandSpec = {
     clusterAddslotsrange,
     clusterBumpepoch,
     clusterCancelslotmigrations,
+    clusterCompare,
     clusterCountFailureReports,
     clusterCountkeysinslot,
     clusterDelslots,
@@ -92,6 +94,7 @@ export const cluster: CommandSpec = {
     clusterReplicas,
     clusterReplicate,
     clusterReset,
+    clusterResync,
     clusterSaveconfig,
     clusterScanstep,
     clusterSetConfigEpoch,

@@ -1,8 +1,10 @@
 /** The cluster's section of INFO, its metrics, and its answer to `/readyz`. */
 
+import { rangesText } from "../../base/slot_ranges.ts";
 import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 import { optionsOf } from "../options.ts";
+import { rangesOf } from "../slot_migration/node/move_tasks.ts";
 
 /** `# Cluster` */
 export function clusterLines(node: ClusterNode | undefined): string[] {
@@ -18,11 +20,33 @@ export function clusterLines(node: ClusterNode | undefined): string[] {
     `cluster_store_state:${node.health.storeState}`,
     `cluster_node_name:${facts.nodename}`,
     `cluster_peers:${node.neighbours.peerCheck.text}`,
+    ...consistencyLines(node),
     ...node.transactions.infoLines(),
     `cluster_node_formats:${facts.formats}`,
     `cluster_formats:${formats}`,
     `cluster_format_error:${node.health.formatProblem ?? ""}`,
     ...problem === undefined ? [] : [`cluster_catalog_problem:${problem}`],
+  ];
+}
+
+function consistencyLines(
+  { checker, replicaCheck, shard }: ClusterNode,
+): string[] {
+  const { comparison } = checker;
+  const textOf = (slots: Iterable<number> = []): string =>
+    rangesText(rangesOf([...slots].sort((one, other) => one - other)));
+  return [
+    ...shard.problem === undefined
+      ? []
+      : [`cluster_shard_problem:${shard.problem}`],
+    `cluster_node_inconsistent:${Number(shard.isInconsistent)}`,
+    `cluster_compare_differing_slots:${textOf(replicaCheck.differingSlots)}`,
+    `cluster_compare_outvoted_slots:${textOf(comparison?.outvotedSlots)}`,
+    `cluster_compare_skipped_slots:${textOf(comparison?.skippedSlots)}`,
+    `cluster_compare_replicas:${comparison?.replicas.size ?? 0}`,
+    `cluster_compare_pending_slots:${checker.pendingSlots}`,
+    `cluster_compare_passes:${checker.passes}`,
+    `cluster_compare_request:${checker.requestState}`,
   ];
 }
 
@@ -45,6 +69,11 @@ export function nodeUnreadiness(
 export function addNodeMetrics(text: MetricsText, node: ClusterNode): void {
   addShardMetrics(text, node);
   addMemberMetrics(text, node);
+  text.gauge(
+    "aikv_cluster_shard_problem",
+    "1 if this node's shard needs an operator; INFO cluster says why.",
+    Number(node.shard.problem !== undefined),
+  );
 }
 
 function addShardMetrics(

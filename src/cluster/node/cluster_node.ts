@@ -18,6 +18,8 @@ import { type Answer, ClusterChanges } from "./changes.ts";
 import { Forwarding } from "../forwarding/node/forwarding.ts";
 import { receiveStandIns } from "../forwarding/node/stand_ins.ts";
 import { ClusterEvents } from "../events/node/cluster_events.ts";
+import { ConsistencyChecker } from "../consistency/node/consistency_checker.ts";
+import { ReplicaCheck } from "../consistency/node/replica_check.ts";
 import { forwardingMap } from "./forwarding_map.ts";
 import { CopyOffsets } from "./copy_offsets.ts";
 import { DeletedSlots } from "./deleted_slots.ts";
@@ -94,6 +96,8 @@ export class ClusterNode implements LocalNode, Sharding {
   readonly moves: NodeMoves;
   readonly strayKeys: StrayKeys;
   readonly queries: ShardQueries = new ShardQueries(this);
+  readonly checker: ConsistencyChecker = new ConsistencyChecker(this);
+  readonly replicaCheck: ReplicaCheck;
   readonly catalog: Catalog;
   readonly settings: SharedSettings;
   readonly sharedPort: SharedPort;
@@ -227,6 +231,7 @@ export class ClusterNode implements LocalNode, Sharding {
       },
     );
     this.#offsets = new CopyOffsets(this);
+    this.replicaCheck = new ReplicaCheck(this);
     this.usage = new SlotUsage(server, routing);
     this.#replies = this.#newReplies(view);
     this.journal = new SlotJournal(

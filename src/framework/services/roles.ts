@@ -124,6 +124,8 @@ export interface Sharding<Call> {
     | { readonly user: string; readonly password: string }
     | undefined;
   readonly events: EventsControl<Call>;
+  /** Takes a replayed `REPLCONF capa`, which may carry digests of the master's data. */
+  readonly replicaCheck: { takeRemark(call: Call): void };
   /** The slots of this node's shard. */
   readonly ownSlots: readonly SlotRange[];
   /** `formatProblem` says why this release cannot read the cluster's state, if it cannot. */

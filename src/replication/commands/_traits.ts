@@ -33,6 +33,7 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map<string, Setter>([
     return false;
   }],
   ["capa", (call, value, traits) => {
+    if (call.isReplay) call.services.cluster?.replicaCheck.takeRemark(call);
     if (call.isReplay) takeDocument(call, value);
     else traits.capabilities.add(call.argWord(value));
     return true;
