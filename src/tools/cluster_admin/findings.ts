@@ -8,9 +8,10 @@ import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";
 
 /** One diagnosis. */
 export interface Finding {
-  /** A problem affects service or redundancy now; a warning is about what may come. */
-  readonly level: "Problem" | "Warning";
+  /** A problem affects service or redundancy now; a warning is about what may come; a note only informs. */
+  readonly level: "Problem" | "Warning" | "Note";
   readonly text: string;
+  /** Empty if the text includes it. */
   readonly advice: string;
 }
 
@@ -22,6 +23,8 @@ export function diagnose(census: Census): Finding[] {
   const serving = census.shards.filter(({ slotCount }) => slotCount > 0);
   const findings = [
     ...ofNodes(census),
+    ...ofOwnReports(census),
+    ...ofConsistency(census),
     ...ofBus(census),
     ...ofStore(census),
     ...serving.flatMap((shard) => [...ofReplication(census, shard)]),
@@ -36,10 +39,10 @@ export function diagnose(census: Census): Finding[] {
     const text = `${down.name} reports cluster_state:fail`;
     problems.push(problem(text, "Its log says why"));
   }
-  return [...problems, ...findings.filter(({ level }) => level === "Warning")];
+  return [...problems, ...findings.filter(({ level }) => level !== "Problem")];
 }
 
-function problem(text: string, advice: string): Finding {
+export function problem(text: string, advice: string): Finding {
   return { level: "Problem", text, advice };
 }
 
@@ -77,6 +80,55 @@ function* ofNodes(census: Census): Iterable<Finding> {
           ? silence.problem
           : `${name} does not answer: ${silence.problem}`,
         "Check that it runs, and that this is its address",
+      );
+    }
+  }
+}
+
+/** What nodes report in their own words, whether or not their shard has a master. */
+function* ofOwnReports(census: Census): Iterable<Finding> {
+  for (const { info, name } of census.reportsOf(census.lines)) {
+    for (const field of ["cluster_shard_problem", "cluster_catalog_problem"]) {
+      const text = info.get(field).replace(/\.$/, "");
+      if (text !== "") yield problem(`${name}: ${text}`, "");
+    }
+    const copies = info.number("aikv_rollback_copies");
+    if (copies > 0) {
+      yield {
+        level: "Note",
+        text: `${name} keeps ${copies} rollback ${
+          copies === 1 ? "copy" : "copies"
+        } of data that a full sync replaced`,
+        advice: "See docs/operating/replication.md#rollback-files",
+      };
+    }
+  }
+}
+
+/** The differences that comparisons of replicas with their masters have found. */
+export function* ofConsistency(census: Census): Iterable<Finding> {
+  const inSlots = (text: string): string =>
+    text && ` in slots ${text.replace(/^((?:[^,]+,){10}).+/, "$1…")}`;
+  for (const { master, nodes } of census.shards) {
+    const replicas = census.reportsOf(nodes.slice(1))
+      .filter(({ info }) => info.get("cluster_node_inconsistent") === "1");
+    const outvoted = census.reportOf(master)?.info.get(
+      "cluster_compare_outvoted_slots",
+    );
+    if (outvoted && replicas.length > 0) {
+      yield problem(
+        `All replicas agree against their master ${census.nameOf(master)}${
+          inSlots(outvoted)
+        }`,
+        "Its data is probably wrong. To keep theirs, stop all nodes of the shard but one replica, send CLUSTER FAILOVER TAKEOVER to that, and start the others again",
+      );
+    }
+    for (const { info, name } of replicas) {
+      yield problem(
+        `The replica ${name} differs from its master${
+          inSlots(info.get("cluster_compare_differing_slots"))
+        }, and will not be elected`,
+        "If the master's data is right, send CLUSTER RESYNC to the replica; otherwise see docs/operating/cluster.md#comparing-replicas",
       );
     }
   }

@@ -23,6 +23,7 @@ import {
   FolderError,
 } from "../local_cluster/mod.ts";
 import { apply } from "./apply.ts";
+import { compare } from "./compare.ts";
 import { Connections } from "./connections.ts";
 import { LocalCluster } from "./local.ts";
 import { restoreMasters } from "./masters.ts";
@@ -103,6 +104,7 @@ async function run(
   if (command === "status") {
     return await status(parts, connectLocally(platform));
   }
+  if (command === "compare") return await compare(parts);
   if (command === "add-shard" && local && options.text("shard") === undefined) {
     await startLocalShard(platform, local, options);
   } else await CHANGES[command](parts, options);

@@ -16,6 +16,7 @@ const TARGET = ["dir", "node", ...LOGIN];
 /** The options of each command. */
 const COMMANDS = {
   "status": TARGET,
+  "compare": TARGET,
   "apply": [
     ...["shard", "remove", "keep-masters", "accept-data-loss", "wait", "dir"],
     ...LOGIN,

@@ -18,7 +18,9 @@ export async function status(
     const census = await takeCensus(parts);
     screen.line(nodeTable(census));
     const findings = diagnose(census);
-    if (findings.length === 0) screen.line("\nNo problems found.");
+    if (findings.every(({ level }) => level === "Note")) {
+      screen.line("\nNo problems found.");
+    }
     return print(parts, findings);
   }
   const { text, isWell, ids } = await statusText(
@@ -43,11 +45,15 @@ export async function status(
   }
 }
 
-function print({ screen }: AdminParts, findings: readonly Finding[]): boolean {
+/** Prints findings, and returns whether none is a problem. */
+export function print(
+  { screen }: AdminParts,
+  findings: readonly Finding[],
+): boolean {
   for (const { level, text, advice } of findings) {
-    screen.line(`\n${level}: ${text}.\n  ${advice}.`);
+    screen.line(`\n${level}: ${text}.${advice && `\n  ${advice}.`}`);
   }
-  return findings.every(({ level }) => level === "Warning");
+  return findings.every(({ level }) => level !== "Problem");
 }
 
 function nodeTable(census: Census): string {

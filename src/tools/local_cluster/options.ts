@@ -72,6 +72,7 @@ These commands administer a running cluster: a local one by --dir, or any by
   replace --new NODES        put new nodes in the place of the failed ones,
         [--old HOST[:PORT]]  or of those of one machine
   restore-masters            make the preferred nodes masters again
+  compare                    compare all replicas with their masters
   rotate-secret              change cluster-secret on all nodes
         --secret-file FILE   to the content of this file
         [--persist no]       without CONFIG REWRITE
@@ -84,7 +85,7 @@ These commands administer a running cluster: a local one by --dir, or any by
 
 const COMMANDS = [
   ...["start", "stop", "status", "apply", "add-shard", "remove-shard"],
-  ...["rebalance", "replace", "restore-masters", "rotate-secret"],
+  ...["rebalance", "replace", "restore-masters", "rotate-secret", "compare"],
 ];
 const OWN_OPTIONS = ["nodes", "replicas", "dir", "daemonize"];
 /** The default of `--dir`. */

@@ -82,6 +82,7 @@ Deno.test("start names a node that has lost its files, and replace takes it back
     await succeeds(["replace", ...folder, "--new", "node2"]);
     await succeeds(["restore-masters", ...folder]);
     assert.match(await succeeds(["status", ...folder]), /replica of node1/);
+    assert.match(await succeeds(["compare", ...folder]), /All replicas agree/);
     assert.equal(await clients.call("GET", "key"), "kept");
   });
 });

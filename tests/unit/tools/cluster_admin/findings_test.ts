@@ -52,6 +52,26 @@ Deno.test("status names each thing that is wrong, and nothing else", () => {
     );
   const cases = [
     [findingsOf(NODES), ""],
+    [
+      findingsOf(failed("a"), {
+        b: "master_link_status:down aikv_rollback_copies:2 cluster_shard_problem:Waits. cluster_catalog_problem:Ignored cluster_node_inconsistent:1",
+      }),
+      [
+        "Problem: 10.0.0.1:1 (node a) is down",
+        "Problem: b: Waits",
+        "Problem: b: Ignored",
+        "Problem: The replica b differs from its master, and will not be elected",
+        "Problem: The shard of slots 0-8191 has no master that answers",
+        "Note: b keeps 2 rollback copies of data that a full sync replaced",
+      ].join("\n"),
+    ],
+    [
+      findingsOf(NODES, {
+        a: "cluster_compare_outvoted_slots:7",
+        b: "cluster_node_inconsistent:1 cluster_compare_differing_slots:7,9-10",
+      }),
+      "Problem: All replicas agree against their master a in slots 7\nProblem: The replica b differs from its master in slots 7,9-10, and will not be elected",
+    ],
     [findingsOf(failed("b")), "Problem: 10.0.0.2:1 (node b) is down"],
     [
       findingsOf(failed("b").replaceAll(":1@2", ":11379@16379")),
