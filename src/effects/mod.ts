@@ -97,6 +97,8 @@ export class Effects {
   /** Whether a sink takes what is for replicas only. */
   #hasReplicas = false;
   #transactionDepth = 0;
+  /** A client has kept a write from replicas on purpose, so they are expected to differ. */
+  hasLocalWrites = false;
   /** Bits for the audience of what is being recorded. */
   #audience: number = BITS.both;
   #isSuspended = false;

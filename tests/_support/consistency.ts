@@ -24,7 +24,7 @@ export async function compare(world: World, master: SimulatedServer) {
   assert.deepEqual([...checker.comparison.skippedSlots], []);
 }
 
-/** Runs a write on a master that its replicas are not told of. */
+/** Runs a write on a master that its replicas are not told of, as if by a fault. */
 export async function diverge(
   master: SimulatedServer,
   ...command: (string | number)[]
@@ -34,4 +34,5 @@ export async function diverge(
     await master.call("EVAL", script, 1, command[1], ...command),
     null,
   );
+  master.server!.effects.hasLocalWrites = false;
 }

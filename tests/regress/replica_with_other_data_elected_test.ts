@@ -38,3 +38,14 @@ Deno.test("a replica that lacks a key is found, and is not elected until it has 
     await untilLeads(world, replica);
     assert.equal(await replica.call("GET", "key"), "value");
   }));
+
+Deno.test("a write that a script keeps from replicas on purpose does not prevent a failover", () =>
+  simulate(async (world) => {
+    const [master] = await startCluster(world, 1);
+    const [replica] = await addReplicas(world, master, 1);
+    const script = "redis.set_repl(redis.REPL_AOF) redis.call('INCR', KEYS[1])";
+    await master.call("EVAL", script, 1, "key");
+    await world.run(30_000);
+    master.kill();
+    await untilLeads(world, replica);
+  }));

@@ -207,6 +207,7 @@ export function debugPopulate(call: Call): void {
   const block = keyspace.need(room <= MAX_BLOCK_BYTES ? x.alloc(room) : 0);
   const dirty = x.dirtyCount();
   call.suppressEffect();
+  call.services.effects.hasLocalWrites = true;
   try {
     call.core.view(block, room).fill(0);
     for (let i = 0; i < count; i++) {

@@ -235,6 +235,8 @@ export class ScriptCaller implements ScriptHost {
 
   #executeFor(audience: Audience | "nobody", entry: CommandEntry): void {
     const { effects, executor } = this.#server;
+    effects.hasLocalWrites ||= audience !== "replicas" &&
+      (entry.flagBits & WRITE) !== 0;
     effects.limit(audience, () => executor.execute(this.client, entry));
   }
 

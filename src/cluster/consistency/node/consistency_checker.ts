@@ -69,6 +69,8 @@ export class ConsistencyChecker {
     if (this.comparison?.isCurrent === false) this.#restart(undefined);
     if (!shard.isLeading || view.myShard.replicas.length === 0) return;
     if (!optionsOf(server).clusterCompareReplicas) return;
+    // An intended difference must not take the shard's failover away.
+    if (server.effects.hasLocalWrites) return;
     if (this.#hasNewConnection() || this.comparison === undefined) {
       this.#restart(new Comparison(this.#node));
       this.#batchDueMs = nowMs + REST_MS;
