@@ -27,6 +27,30 @@ jobs:
       - run: deno task build
       - run: deno task check
 
+  # The README's two commands. This job was written without a Mac, and has not run yet.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - name: Build, serve and answer
+        run: |
+          npx --yes deno@2.9.6 task start &
+          curl --silent --show-error --fail --output /dev/null --retry 300 \
+            --retry-delay 1 --retry-connrefused http://127.0.0.1:8379/
+          exec 3<>/dev/tcp/127.0.0.1/6379
+          printf 'PING\r\n' >&3
+          read -r -t 10 reply <&3
+          printf 'SHUTDOWN NOSAVE\r\n' >&3
+          wait $!
+          test "$reply" = $'+PONG\r'
+      - run: npx --yes deno@2.9.6 task test
+
   test:
     runs-on: ubuntu-latest
     container:

@@ -67,7 +67,8 @@ proc cmdrstat {args} {
 
 /**
  * The suite polls for a condition or a log line for as little as half a second, which a
- * loaded machine exceeds. Here it polls for at least 20 seconds.
+ * loaded machine exceeds. Here it polls for at least 20 seconds. The wrapper avoids
+ * `tailcall`, which the Tcl 8.5 of macOS lacks.
  */
 function patient(procedure: string, parameters: string): string {
   const values = parameters.replace(/\w+/g, "$$$&");
@@ -75,7 +76,8 @@ function patient(procedure: string, parameters: string): string {
 rename ${procedure} brief_${procedure}
 proc ${procedure} {${parameters}} {
     set tries [expr {max($tries, 20000 / max($delay, 1))}]
-    tailcall brief_${procedure} ${values}
+    set code [catch {uplevel 1 [list brief_${procedure} ${values}]} result]
+    return -code $code $result
 }
 `;
 }

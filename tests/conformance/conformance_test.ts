@@ -205,10 +205,12 @@ const ignore = Deno.env.get("CI") !== "true" && !hasTcl();
 const reason = ignore ? " (ignored: needs tclsh)" : "";
 
 Deno.test({
-  name: `short waits get longer, and still see the caller's variables${reason}`,
+  name:
+    `short waits get longer, and still see the caller's variables, as in Tcl 8.5${reason}`,
   ignore,
   async fn() {
     const output = await runTcl(`
+catch {rename tailcall {}}
 proc wait_for_condition {tries delay condition else script} {
     puts "$tries [uplevel 1 [list expr $condition]]"
 }
