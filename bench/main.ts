@@ -5,22 +5,21 @@
  * @module
  */
 
-import { fileURLToPath } from "node:url";
 import { UNSUPPORTED } from "./load/libc.ts";
-import { staleBlocks } from "./pages/page.ts";
+import { missingWorkloads, staleBlocks } from "./pages/page.ts";
 import { markdownTable } from "./runner/format.ts";
 import { findPrograms } from "./runner/lineup.ts";
 import { measure } from "./runner/measure.ts";
 import { type Options, parseOptions, USAGE } from "./runner/options.ts";
 import { chooseSuites, optionsOf, plansOf } from "./runner/plan.ts";
+import { checkRegressions } from "./runner/regression_check.ts";
 import { merge, readRows, type Row, saveRows } from "./runner/results.ts";
 import { groupTableOf, ratiosOf, tablesOf } from "./runner/tables.ts";
 import { verdictsOf, verdictTable } from "./runner/targets.ts";
+import { buildServer, ROOT } from "./servers/checkouts.ts";
 import { DEFAULT_SERVER, requireProgram } from "./servers/programs.ts";
 import { DEFAULT_SUITES, SUITES } from "./suites/mod.ts";
 import { ServerProcess } from "./servers/process.ts";
-
-const ROOT = fileURLToPath(new URL("../", import.meta.url));
 
 function fail(message: string): void {
   console.error(`bench: ${message}`);
@@ -65,6 +64,8 @@ async function runSuites(names: string[], options: Options): Promise<void> {
   }
   if (UNSUPPORTED !== undefined) throw new Error(UNSUPPORTED);
   if (options.prepared) console.error("Requests are always prepared.");
+  // A result names a commit, so it must not come from an older build.
+  if ((options.server ?? options.port) === undefined) buildServer(ROOT);
   const plans = await plansOf(suites, options, findPrograms(options));
   const deviations = [...new Set(plans.flatMap((plan) => plan.deviations))];
   if (options.write && deviations.length > 0) {
@@ -88,9 +89,10 @@ async function runSuites(names: string[], options: Options): Promise<void> {
     }
   }
   const verdicts = verdictsOf(rows);
-  if (verdicts.length > 0) {
+  if (verdicts.length > 0 && !options.regressions) {
     console.log(`\n## Targets\n\n${verdictTable(verdicts)}`);
   }
+  if (options.regressions) await checkRegressions(suites, plans, rows, fail);
 }
 
 /** Measures and publishes the page's workloads that have no results from this version. */
@@ -99,17 +101,17 @@ async function runStale(names: string[], options: Options): Promise<void> {
   const { PERFORMANCE_PAGE } = await import("./pages/performance.ts");
   const suites = chooseSuites(SUITES, SUITES, names, {});
   const { title } = requireProgram("server", options.server ?? DEFAULT_SERVER);
-  const blocks = staleBlocks(
-    PERFORMANCE_PAGE,
-    await publishedRows(ROOT),
-    title,
-  );
-  for (const { suite: name, workloads, needs = [] } of blocks) {
+  const rows = await publishedRows(ROOT);
+  for (const block of staleBlocks(PERFORMANCE_PAGE, rows, title)) {
+    const { suite: name, workloads, needs = [] } = block;
     const suite = suites.find((each) => each.name === name);
     if (suite === undefined) continue;
     const missing = needs.find((option) => !(option in options));
-    if (options.list) console.log(`${name}: ${workloads?.join() ?? "all"}`);
-    else if (missing !== undefined) fail(`${name} needs --${missing}`);
+    if (options.list) {
+      console.log(`${name}: ${workloads?.join() ?? "all"}`);
+      const absent = missingWorkloads(block, rows);
+      if (absent.length > 0) console.log(`  without results: ${absent}`);
+    } else if (missing !== undefined) fail(`${name} needs --${missing}`);
     else {
       const own = optionsOf(suite).filter((option) => option in options).map((
         option,

@@ -3,14 +3,16 @@
 import type { OptionName } from "../runner/options.ts";
 import type { Row } from "../runner/results.ts";
 
-/** The text between a `bench:begin` and a `bench:end` comment. It is empty without results. */
+/** The text between a `bench:begin` and a `bench:end` comment. */
 export interface Block {
   readonly suite: string;
-  /** The workloads that it shows; all by default. */
+  /** The workloads that it shows, or names as missing; by default all that have results. */
   readonly workloads?: readonly string[];
+  /** Those of them that must have a row with pipelines and one without. */
+  readonly atBothDepths?: readonly string[];
   /** The rows of those that it shows; all by default. */
   readonly labels?: RegExp;
-  /** The columns of its tables, besides the ratio; all by default. */
+  /** The columns of its tables, besides the ratio, CPU time and p99; all by default. */
   readonly figures?: readonly string[];
   /** The options without which a run would lack a peer. */
   readonly needs?: readonly OptionName[];
@@ -41,6 +43,16 @@ export function rowsOf(
   );
 }
 
+/** The workloads of a block that lack a row. */
+export function missingWorkloads(block: Block, rows: readonly Row[]): string[] {
+  const shown = rowsOf(block, rows);
+  return (block.workloads ?? []).filter((name) => {
+    const depths = shown.filter(({ workload }) => workload === name)
+      .map(({ pipeline }) => pipeline === 1);
+    return new Set(depths).size < (block.atBothDepths?.includes(name) ? 2 : 1);
+  });
+}
+
 /** The blocks that lack results of a build such as "AiKv 0.5.0", with only the workloads that do. */
 export function staleBlocks(
   { blocks }: Page,
@@ -53,8 +65,11 @@ export function staleBlocks(
     const shown = rowsOf(block, rows);
     if (shown.every(isOld)) return [block];
     const results = Map.groupBy(shown, ({ workload }) => workload);
+    const missing = missingWorkloads(block, rows);
     const workloads = (block.workloads ?? [...results.keys()])
-      .filter((name) => results.get(name)?.some(isOld) ?? true);
+      .filter((name) =>
+        missing.includes(name) || results.get(name)!.some(isOld)
+      );
     return workloads.length === 0 ? [] : [{ ...block, workloads }];
   });
 }

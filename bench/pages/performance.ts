@@ -1,15 +1,25 @@
-/** The generated blocks of `docs/reference/performance.md`. Every release measures their rows again. */
+/**
+ * The generated blocks of `docs/reference/performance.md`. Every release measures their rows
+ * again. Each block includes the worst row of its suite, and a row stays when it loses.
+ */
 
 import { groupTableOf } from "../runner/tables.ts";
 import { applicationsChartOf, recallChartOf } from "./charts.ts";
 import { rateChartOf } from "./paced_summary.ts";
 import type { Block, Page } from "./page.ts";
 
+const APPLICATIONS = [
+  ...["sessions", "cache", "rate-limiter", "leaderboard", "job-queue"],
+  ...["streams", "chat"],
+];
+
 /** Each has the name of its suite. */
 const BLOCKS: readonly Block[] = [
   {
     suite: "applications",
-    figures: ["cpuUs", "p999Ms"],
+    workloads: APPLICATIONS,
+    atBothDepths: APPLICATIONS,
+    figures: ["cpuUs", "p99Ms", "p999Ms"],
     chart: {
       file: "applications",
       text: "Operations per second in the application workloads",
@@ -27,14 +37,18 @@ const BLOCKS: readonly Block[] = [
       ...[200, 1000, 10_000, 30_000].map((rate) => `get-set-${rate}`),
       ...["common-1000", "tls", "info", "start"],
     ],
-    figures: ["p99Ms"],
+    figures: [],
     chart: {
       file: "rates",
       text: "CPU time and p99 against the rate",
       draw: rateChartOf,
     },
   },
-  { suite: "libraries", figures: ["corePercent"] },
+  {
+    suite: "libraries",
+    workloads: ["bullmq", "socket-io", "rate-limiter", "sidekiq", "php"],
+    figures: [],
+  },
   {
     suite: "latency",
     workloads: ["insert", "expire"],
@@ -43,9 +57,14 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "persistence",
     workloads: ["always", "snapshot"],
-    figures: ["perSecond", "p99Ms", "stallMs", "memory growth, %"],
+    atBothDepths: ["always"],
+    figures: ["perSecond", "cpuUs", "p99Ms", "stallMs", "memory growth, %"],
   },
-  { suite: "memory", figures: ["residentMib", "RSS per key, bytes"] },
+  {
+    suite: "memory",
+    workloads: ["strings"],
+    figures: ["residentMib", "RSS per key, bytes"],
+  },
   {
     suite: "startup",
     workloads: ["idle"],
@@ -58,16 +77,42 @@ const BLOCKS: readonly Block[] = [
       ...["get", "hget", "hset", "zrangebyscore", "zadd", "zadd-warm"],
       ...["zrank", "zrangebyscore-aged", "zadd-aged"],
     ],
+    atBothDepths: ["get"],
     figures: ["perSecond"],
     needs: ["kvrocks"],
   },
   {
-    suite: "forwarding",
-    workloads: ["get", "set", "mget", "transaction", "script"],
-    figures: ["cpuUs"],
+    suite: "replicas",
+    workloads: ["idle", "get-set-1000", "bullmq", "one-client", "saturated"]
+      .flatMap((name) => [`${name}-file`, `${name}-etcd`]),
+    atBothDepths: ["saturated-file", "saturated-etcd"],
+    figures: ["corePercent", "cpuUs", "p50Ms"],
   },
-  { suite: "json", figures: ["RSS per byte", "RSS per byte after edits"] },
-  { suite: "json-paths", labels: /nested number|nested string|whole/ },
+  {
+    suite: "forwarding",
+    workloads: [
+      ...["get", "set", "mget", "mset", "transaction", "script", "bullmq"],
+      ...["direct-set", "direct-get"],
+    ],
+    atBothDepths: ["direct-set", "direct-get"],
+    figures: [],
+  },
+  {
+    suite: "shards",
+    workloads: ["string", "mget", "mset", "one-client"],
+    atBothDepths: ["string"],
+    figures: [],
+  },
+  {
+    suite: "json",
+    workloads: ["small", "medium", "large"],
+    figures: ["RSS per byte", "RSS per byte after edits", "edit, µs"],
+  },
+  {
+    suite: "json-paths",
+    workloads: ["1kb", "8kb"],
+    labels: /nested number|nested string|whole/,
+  },
   {
     suite: "search-servers",
     workloads: ["fashion-mnist", "gcide", "updates"],
@@ -78,7 +123,7 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "search-vectors",
     workloads: ["fashion-mnist"],
-    labels: /ef 20$|1% filter/,
+    labels: /ef 20$|filter, ef 10$|1% filter/,
     needs: ["python"],
     chart: {
       file: "recall",

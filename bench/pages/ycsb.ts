@@ -8,7 +8,7 @@ function comparison(part: string): Block {
   return {
     suite: "ycsb",
     workloads: [part],
-    figures: ["perSecond", "p99Ms", "cpuUs", "generatorUs", "residentMib"],
+    figures: ["perSecond", "p99Ms", "cpuUs", "residentMib"],
     chart: {
       file: part,
       text: "Throughput, p99 latency and CPU time",

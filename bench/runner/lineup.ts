@@ -2,6 +2,7 @@
 
 import { latestBinary } from "../../tests/_support/latest.ts";
 import type { Target, Traffic } from "../load/traffic.ts";
+import { checkoutOf } from "../servers/checkouts.ts";
 import { ServerProcess } from "../servers/process.ts";
 import {
   DEFAULT_SERVER,
@@ -12,7 +13,12 @@ import {
 import { Server } from "../servers/server.ts";
 import type { Options } from "./options.ts";
 import type { Figures, Side } from "./results.ts";
+import { sum } from "./statistics.ts";
 import type { Run } from "./suite.ts";
+import { withTuned } from "./tuning.ts";
+
+/** The title of the baseline's side begins with this. */
+export const BASELINE_TITLE = "Baseline";
 
 /** The running servers of one side. */
 export interface Deployment extends Side {
@@ -20,7 +26,12 @@ export interface Deployment extends Side {
   readonly isNative?: boolean;
   /** The CPU time of all counts. The first is set up, and gets the load by default. */
   readonly servers: readonly Server[];
+  /** Other processes whose CPU time counts, such as a proxy. */
+  readonly helpers?: readonly Server[];
+  /** The data set is loaded through the first. */
   readonly targets?: readonly Target[];
+  /** Whether its clients cannot authenticate as the user of a profile. */
+  readonly hasNoUsers?: boolean;
   /** Changes the traffic for this side. */
   readonly adapt?: (traffic: Traffic) => Traffic;
   /** Runs before each round, outside the measurement. */
@@ -29,6 +40,18 @@ export interface Deployment extends Side {
   readonly beforeTurn?: () => void;
   /** Waits for background work, which counts as CPU time. It may return further figures. */
   readonly afterRound?: () => Promise<Figures | void>;
+}
+
+/** A port for clients, and the CPU time of all processes behind it. */
+export type Endpoint = Pick<Server, "port" | "cpuUs">;
+
+export function endpointOf(
+  { servers, helpers = [], targets }: Deployment,
+): Endpoint {
+  return {
+    port: (targets ?? servers)[0].port,
+    cpuUs: () => sum([...servers, ...helpers].map((each) => each.cpuUs())),
+  };
 }
 
 /** Starts all sides of a workload; `stack` stops them. */
@@ -72,16 +95,18 @@ function findPeers(
 /** AiKv, the baseline and the peers. Without other peers, the baseline is the peer. */
 export function findPrograms(options: Options): Program[] {
   if (options.port !== undefined) return [];
-  const peers = findPeers(options);
+  const namesPeers = options.peers ?? options.reference ?? options.valkey;
+  const peers = options.regressions && !namesPeers ? [] : findPeers(options);
   const programs: Program[] = [{
     ...requireProgram("server", options.server ?? DEFAULT_SERVER),
     isPeer: false,
     args: argsOf(options["server-args"]),
   }];
   if (options.baseline !== undefined) {
+    const checkout = checkoutOf(options.baseline);
     programs.push({
-      ...requireProgram("baseline", `${options.baseline}/bin/aikv-server`),
-      title: "Baseline",
+      ...requireProgram("baseline", `${checkout}/bin/aikv-server`),
+      title: BASELINE_TITLE,
       isPeer: peers.length === 0,
       args: argsOf(options["baseline-args"]),
     });
@@ -115,9 +140,9 @@ export function withModules({ options, programs }: Run): Program[] {
   );
 }
 
-/** One server for each of those. */
+/** One server for each of those, and for each tuned peer. */
 export const WITH_MODULES: Lineup = (run, stack) =>
-  startEach(withModules(run), stack);
+  startEach(withTuned(withModules(run)), stack);
 
 /** The server on a port. Workloads delete and evict keys, so it must not have any. */
 async function attach(port: number, mayFlush: boolean): Promise<Deployment> {
@@ -131,8 +156,12 @@ async function attach(port: number, mayFlush: boolean): Promise<Deployment> {
   return { title: server.label, isPeer: false, servers: [server] };
 }
 
-/** The default lineup: one server for each program, or the one that `--port` names. */
+/** One server for each program, or the one that `--port` names. */
 export const STANDALONE: Lineup = async ({ options, programs }, stack) =>
   options.port === undefined
     ? await startEach(programs, stack)
     : [await attach(options.port, options.flush === true)];
+
+/** The same with the tuned peers too, for workloads that measure the highest rate. */
+export const AT_PEAK: Lineup = (run, stack) =>
+  STANDALONE({ ...run, programs: withTuned(run.programs) }, stack);

@@ -1,9 +1,11 @@
 /** Measures the workloads of a plan. */
 
 import { describeMachine } from "../servers/programs.ts";
+import { BASELINE_TITLE } from "./lineup.ts";
 import type { Plan } from "./plan.ts";
 import type { Row } from "./results.ts";
 import { progressLine } from "./tables.ts";
+import { withBetterSettings } from "./tuning.ts";
 
 /** Passes on each row as soon as it is complete. After `fail`, the other workloads still run. */
 export async function measure(
@@ -15,6 +17,9 @@ export async function measure(
   const origin = {
     suite: suite.name,
     build: run.programs.at(0)?.title,
+    commit: run.programs.at(0)?.commit,
+    baselineCommit: run.programs.find(({ title }) => title === BASELINE_TITLE)
+      ?.commit,
     machine: describeMachine(),
     rounds: run.rounds,
     seconds: suite.seconds && !run.options.requests ? run.seconds : undefined,
@@ -22,7 +27,8 @@ export async function measure(
   };
   for (const { name, position, measure } of cases) {
     try {
-      for await (const measured of measure()) {
+      for await (const all of measure()) {
+        const measured = withBetterSettings(all);
         const seconds = Math.round(performance.now() / 1000);
         console.error(`[${seconds} s] ${progressLine(measured)}`);
         await onRow({ ...origin, workload: name, position, ...measured });

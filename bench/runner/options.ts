@@ -20,8 +20,15 @@ const OPTIONS = {
   "rate": ["N", "operations per second, on a schedule (an open loop)"],
   "server": ["PATH", "the server measured (bin/aikv-server)"],
   "server-args": ["TEXT", 'its further arguments: --server-args="--hz 20"'],
-  "baseline": ["PATH", "another built checkout of AiKv, as a further side"],
+  "baseline": [
+    "TEXT",
+    "a further side: release, a commit, or a built checkout",
+  ],
   "baseline-args": ["TEXT", "its further arguments"],
+  "regressions": [
+    "",
+    "list the rows that are worse than the baseline (release)",
+  ],
   "peers": ["NAMES", "of redis, valkey, or none (both, if installed)"],
   "reference": ["PATH", "Redis ($AIKV_TEST_REDIS_8, or redis-server)"],
   "valkey": ["PATH", "Valkey ($AIKV_TEST_VALKEY, or valkey-server)"],
@@ -42,6 +49,8 @@ const OPTIONS = {
   "expire-keys": ["N", "latency: keys that expire at once (500000)"],
   "save-keys": ["N", "persistence: keys in the snapshot (1000000)"],
   "kvrocks": ["PATH", "lsm: Kvrocks (kvrocks, if it is installed)"],
+  "twemproxy": ["PATH", "shards: twemproxy (/usr/sbin/nutcracker)"],
+  "shards": ["N", "shards: their number (3)"],
   "modules": [
     "NAMES",
     "commands, json, filters, time-series: modules for Redis",
@@ -88,7 +97,8 @@ N is a whole number, X any number, and NAMES a list with commas.
 Publishing rewrites docs/reference/performance.md and a part of README.md. It needs
 Redis 8.8, Valkey 9.1, unchanged workloads, and at least the default number and length
 of rounds. Such a run of the default suites publishes without --write.
-The exit code is 1 if a workload failed, but not for a missed target.`;
+The exit code is 1 if a workload failed or a regression has no recorded reason, but not
+for a missed target.`;
 
 function numberOf(name: string, text: string, isWhole: boolean): number {
   const number = Number(text);
@@ -121,6 +131,7 @@ export function parseOptions(
       ]),
     ),
   });
+  if (values.regressions) values.baseline ??= "release";
   const options: Options = Object.fromEntries(
     Object.entries(values)
       .map(([name, text]) => [name, valueOf(name as OptionName, `${text}`)]),
@@ -130,6 +141,7 @@ export function parseOptions(
 }
 
 const CONFLICTS: readonly (readonly [OptionName, ...OptionName[]])[] = [
+  ["regressions", "port", "stale", "write"],
   ["port", "server", "server-args", "baseline", "peers", "reference", "valkey"],
   ["port", "turn"],
   ["write", "no-write"],

@@ -2,9 +2,13 @@
 
 import { sleep } from "../../src/base/sleep.ts";
 import { ClientProgram, type CommandLine } from "../load/client_program.ts";
-import type { Server } from "../servers/server.ts";
 import { rounded } from "./format.ts";
-import { type Deployment, STANDALONE } from "./lineup.ts";
+import {
+  type Deployment,
+  type Endpoint,
+  type Lineup,
+  STANDALONE,
+} from "./lineup.ts";
 import { type Figures, type Measured, medianOf } from "./results.ts";
 import { alternate, naming } from "./rounds.ts";
 import { type Case, ROUNDS, type Run, type Suite } from "./suite.ts";
@@ -25,6 +29,8 @@ export interface Pacer {
 /** A workload at a fixed rate, which gets new servers. */
 export interface PacedWorkload extends Pick<Case, "name" | "aliases"> {
   readonly label: string;
+  /** One server for each program by default. */
+  readonly lineup?: Lineup;
   /** It is 0 for an idle server. */
   readonly perSecond: number;
   readonly warmUpSeconds: number;
@@ -52,7 +58,7 @@ export function costOf(
 export async function startProgram(
   commandLine: CommandLine,
   perSecond: number,
-  server: Server,
+  server: Endpoint,
   stack: AsyncDisposableStack,
 ): Promise<Pacer> {
   const client = stack.use(
@@ -90,10 +96,10 @@ function checkRate({ sides }: Measured, perSecond: number, run: Run): void {
 
 async function measure(run: Run, workload: PacedWorkload): Promise<Measured> {
   const { options, rounds, seconds } = run;
-  const { label, perSecond } = workload;
+  const { label, perSecond, lineup = STANDALONE } = workload;
   await using stack = new AsyncDisposableStack();
   const sides: (Deployment & { pacer: Pacer })[] = [];
-  for (const side of await STANDALONE(run, stack)) {
+  for (const side of await lineup(run, stack)) {
     if (options.port !== undefined) {
       const flush = async (): Promise<void> => {
         await side.servers[0].call("FLUSHALL");
@@ -112,9 +118,11 @@ async function measure(run: Run, workload: PacedWorkload): Promise<Measured> {
       naming(side, () => side.pacer.warmUp(warmUp))
     ),
   );
-  const [row] = await alternate(sides, rounds, async ({ pacer }) => (
-    { [label]: await pacer.round(seconds) }
-  ));
+  const [row] = await alternate(sides, rounds, async (side) => {
+    await side.beforeRound?.();
+    const figures = await side.pacer.round(seconds);
+    return { [label]: { ...figures, ...await side.afterRound?.() } };
+  });
   if (perSecond > 0 && !workload.mayFallBehind) checkRate(row, perSecond, run);
   return { ...row, fixedRate: perSecond };
 }

@@ -11,13 +11,17 @@ const GENERAL: readonly OptionName[] = [
   ...["list", "only", "workloads", "rounds", "quick", "server"] as const,
   ...["server-args", "save", "write", "no-write"] as const,
 ];
-const BASELINE: readonly OptionName[] = ["baseline", "baseline-args"];
+const BASELINE: readonly OptionName[] = [
+  "baseline",
+  "baseline-args",
+  "regressions",
+];
 const PEERS: readonly OptionName[] = ["peers", "reference", "valkey"];
 /** The options that leave a run fit for publication. */
 const NEUTRAL: readonly OptionName[] = [
   ...["only", "workloads", "tests", "pipelines", "rounds", "seconds"] as const,
   ...["server", "reference", "valkey", "kvrocks", "modules", "python"] as const,
-  ...["lucene", "postgres"] as const,
+  ...["lucene", "postgres", "twemproxy"] as const,
   ...["keep", "prepared", "save", "write", "no-write"] as const,
 ];
 const PUBLISHED_PEERS = /^Redis 8\.8\.\d+,Valkey 9\.1\.\d+$/;

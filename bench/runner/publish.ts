@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { headlineOf } from "../pages/headline.ts";
-import { type Page, rowsOf } from "../pages/page.ts";
+import { missingWorkloads, type Page, rowsOf } from "../pages/page.ts";
 import { PERFORMANCE_PAGE } from "../pages/performance.ts";
 import { shortfalls } from "./plan.ts";
 import { merge, readRows, type Row, saveRows } from "./results.ts";
@@ -73,6 +73,8 @@ function render(
       files[path] = svg;
       parts.unshift(`![${chart.text}](${path})`);
     }
+    const missing = missingWorkloads(block, rows).map((each) => `\`${each}\``);
+    if (missing.length > 0) parts.push(`Not measured: ${missing.join(", ")}.`);
     document = withBlock(document, name, parts.join("\n\n"));
   }
   const note = machine === undefined

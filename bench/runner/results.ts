@@ -17,6 +17,8 @@ export interface Side {
 
 /** A side with the value of each figure in each round. */
 export interface SideResult extends Side {
+  /** The setting with which a peer was faster than with its default. */
+  readonly setting?: string;
   readonly figures: Readonly<Record<string, readonly number[]>>;
 }
 
@@ -41,6 +43,9 @@ export interface Row extends Measured {
   readonly position: number;
   /** The server measured, such as "AiKv 0.5.0". Without it, the first side's title says so. */
   readonly build?: string;
+  /** The commits of that server and of the baseline, with `-dirty` for changed sources. */
+  readonly commit?: string;
+  readonly baselineCommit?: string;
   readonly machine: string;
   readonly rounds: number;
   readonly seconds?: number;

@@ -14,8 +14,19 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
+export function mean(values: readonly number[]): number {
+  return sum(values) / values.length;
+}
+
+/** The standard error of the mean; 0 for a single value. */
+export function standardError(values: readonly number[]): number {
+  const center = mean(values);
+  const squares = values.map((value) => (value - center) ** 2);
+  return Math.sqrt(mean(squares) / Math.max(1, values.length - 1));
+}
+
 export function geometricMean(values: readonly number[]): number {
-  return Math.exp(sum(values.map(Math.log)) / values.length);
+  return Math.exp(mean(values.map(Math.log)));
 }
 
 /** Half the distance between the lowest and the highest value, relative to the median. */

@@ -17,6 +17,7 @@ const HEADINGS: Readonly<Record<string, string>> = {
   perSecond: "operations/s",
   cpuUs: "server CPU, µs",
   corePercent: "server CPU, % of a core",
+  etcdPercent: "etcd, % of a core",
   donePerSecond: "completed/s",
   generatorUs: "generator CPU, µs",
   p50Ms: "p50, ms",
@@ -31,6 +32,18 @@ const HEADINGS: Readonly<Record<string, string>> = {
   idleMib: "empty process, MiB",
   diskMib: "disk, MiB",
 };
+
+/** Every table has these figures if they were measured, since a rate alone hides its price. */
+const ALWAYS_SHOWN = ["cpuUs", "p99Ms"];
+
+export function headingOf(figure: string): string {
+  return HEADINGS[figure] ?? figure;
+}
+
+function settingsText({ sides }: Measured): string {
+  if (sides.every(({ setting }) => setting === undefined)) return "";
+  return sides.map(({ setting }) => setting ?? "-").join(" / ");
+}
 
 /** A ratio with its range. */
 function ratioText({ value, low, high }: Ratio): string {
@@ -64,7 +77,7 @@ function cells(row: Measured, figure: string): string {
 /** One line about a row that has just been measured. */
 export function progressLine(row: Measured): string {
   const parts = figuresOf(row).slice(0, 3)
-    .map((figure) => `${HEADINGS[figure] ?? figure}: ${cells(row, figure)}`);
+    .map((figure) => `${headingOf(figure)}: ${cells(row, figure)}`);
   const pipeline = row.pipeline ? `, pipeline ${row.pipeline}` : "";
   return [row.label + pipeline, ratiosText(row), ...parts]
     .filter((part) => part !== "").join("; ");
@@ -76,12 +89,13 @@ function roundsOf({ sides }: Row): number {
 
 /** The sides and the origin of rows that differ at most in their number of rounds. */
 function caption(row: Row, rounds: string, knownMachine?: string): string {
-  const { sides, seconds, machine, build = "", deviations } = row;
+  const { sides, seconds, machine, build = "", commit, deviations } = row;
   const isTimed = seconds !== undefined && !row.isUntimed &&
     /^(perSecond|cpuUs|corePercent)$/.test(figuresOf(row)[0]);
   const titles = sides.map(({ title }) => title).join(" / ");
   return [
     titles.includes(build) ? `${titles}. ` : `${build}: ${titles}. `,
+    commit === undefined ? "" : `Commit ${commit}. `,
     roundsOf(row) === 1 ? "One round" : `Medians of ${rounds} rounds`,
     isTimed ? ` of ${seconds} s` : "",
     machine === knownMachine ? "" : ` on ${machine}`,
@@ -93,6 +107,7 @@ function table(
   rows: readonly Row[],
   figures: readonly string[] = [...new Set(rows.flatMap(figuresOf))],
 ): string {
+  const shown = [...new Set([...figures, ...ALWAYS_SHOWN])];
   const columns: [string, (row: Row) => string][] = [
     ["workload", ({ label }) => label],
     ["pipeline", ({ pipeline }) => `${pipeline ?? ""}`],
@@ -100,10 +115,11 @@ function table(
       rows[0].fixedRate === undefined ? "ratio" : "relative CPU time",
       ratiosText,
     ],
-    ...figures.map((figure): [string, (row: Row) => string] => [
-      HEADINGS[figure] ?? figure,
+    ...shown.map((figure): [string, (row: Row) => string] => [
+      headingOf(figure),
       (row) => figuresOf(row).includes(figure) ? cells(row, figure) : "",
     ]),
+    ["tuning", settingsText],
   ];
   const used = columns.filter(([, textOf]) => rows.some(textOf));
   return markdownTable([
@@ -114,7 +130,7 @@ function table(
 
 /**
  * The rows of one suite: a table for each set of sides, kind of figures and origin.
- * Captions leave out `knownMachine`, and tables have only `figures`, if these are given.
+ * Captions leave out `knownMachine`, and tables have only `figures`, CPU time and p99, if given.
  */
 export function tablesOf(
   rows: readonly Row[],

@@ -146,20 +146,51 @@ function pair(row: Row, title: RegExp, figure: string): [number, number] {
   return [medianOf(row.sides[0], figure), medianOf(other, figure)];
 }
 
+/** The aim for a figure as a multiple of the last side's, which is the peer. */
+function relativeCost(
+  { label, pipeline, sides }: Row,
+  bound: number,
+  figure: "cpuUs" | "p50Ms" = "cpuUs",
+): Verdict[] {
+  if (sides.length < 2) return [];
+  const depth = pipeline === undefined ? "" : `, pipeline ${pipeline}`;
+  const name = figure === "cpuUs" ? "CPU time" : "median latency";
+  const value = medianOf(sides[0], figure) / medianOf(sides.at(-1), figure);
+  return verdict(
+    "aim",
+    `${label}${depth}, relative ${name}`,
+    value,
+    "≤",
+    bound,
+  );
+}
+
+function replicas(rows: readonly Row[]): Verdict[] {
+  return rows.flatMap((row) => {
+    const { workload, label, fixedRate, sides: [own] } = row;
+    if (workload.startsWith("one-client")) {
+      return relativeCost(row, 1.3, "p50Ms");
+    }
+    if (fixedRate !== 0) return relativeCost(row, fixedRate ? 2 : 1.2);
+    const nodes = medianOf(own, "corePercent") -
+      (medianOf(own, "etcdPercent") || 0);
+    return verdict("aim", `${label}, nodes' % of a core`, nodes, "<", 4.5);
+  });
+}
+
+function shards(rows: readonly Row[]): Verdict[] {
+  const bounds: Readonly<Record<string, number>> = { mget: 1.2, mset: 4 };
+  return rows.filter(({ workload }) => workload !== "one-client")
+    .flatMap((row) => relativeCost(row, bounds[row.workload] ?? 1));
+}
+
 /** CPU time as a multiple of one server's or, for direct clients, of Redis Cluster's. */
 function forwarding(rows: readonly Row[]): Verdict[] {
   const bounds = { mget: 5, mset: 8, bullmq: 4, direct: 1 };
   return Object.entries(bounds).flatMap(([name, bound]) =>
-    rows.filter(({ workload, sides }) =>
-      workload.startsWith(name) && sides.length > 1
-    ).flatMap((row) => {
-      const [own, other] = row.sides.map((side) => medianOf(side, "cpuUs"));
-      const depth = row.pipeline === undefined
-        ? ""
-        : `, pipeline ${row.pipeline}`;
-      const target = `${row.label}${depth}, relative CPU time`;
-      return verdict("aim", target, own / other, "≤", bound);
-    })
+    rows.filter(({ workload }) => workload.startsWith(name)).flatMap((row) =>
+      relativeCost(row, bound)
+    )
   );
 }
 
@@ -184,7 +215,7 @@ function memory(rows: readonly Row[]): Verdict[] {
     });
 }
 
-/** The figures of the last round, as multiples of the third round's. */
+/** The figures of the last round, as multiples of the third round's: for CPU time, of the cheaper one. */
 function aging(rows: readonly Row[]): Verdict[] {
   const figures = [
     ["RSS", "residentMib", 0],
@@ -193,9 +224,11 @@ function aging(rows: readonly Row[]): Verdict[] {
   ] as const;
   return rows.flatMap(({ label, sides }) =>
     figures.flatMap(([name, figure, least]) => {
-      const [third, last] = sides.map((side) =>
+      const values = sides.map((side) =>
         Math.max(least, medianOf(side, figure))
       );
+      const last = values.pop()!;
+      const third = figure === "cpuUs" ? Math.min(...values) : values[0];
       const target = `${label}, ${name} relative to the third round`;
       return verdict("required", target, last / third, "≤", 1.2);
     })
@@ -254,6 +287,8 @@ export function verdictsOf(rows: readonly Row[]): Verdict[] {
     libraries,
     commands,
     forwarding,
+    replicas,
+    shards,
     startup,
     memory,
     aging,

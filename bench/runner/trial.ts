@@ -7,10 +7,9 @@ import { Load, type LoadResult } from "../load/load.ts";
 import type { Clients, Limits } from "../load/traffic.ts";
 import { until } from "../servers/client.ts";
 import type { Info, Server } from "../servers/server.ts";
-import type { Deployment } from "./lineup.ts";
+import { type Deployment, endpointOf } from "./lineup.ts";
 import { Bystanders } from "./profile.ts";
 import type { Figures } from "./results.ts";
-import { sum } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
 
 const SETTLE_SECONDS_MAX = 300;
@@ -100,7 +99,7 @@ export class Trial {
       throw new Error(`${raises} did not rise during a round`);
     }
     this[Symbol.dispose]();
-    await untilSettled(server);
+    await Promise.all(this.side.servers.map(untilSettled));
     const more = await this.side.afterRound?.() ?? {};
     const cpuUs = this.#serverUs() - this.#startUs;
     loadData(server.port, reset);
@@ -119,7 +118,7 @@ export class Trial {
   }
 
   #serverUs(): number {
-    return sum(this.side.servers.map((server) => server.cpuUs()));
+    return endpointOf(this.side).cpuUs();
   }
 
   [Symbol.dispose](): void {

@@ -3,7 +3,7 @@
 import { type Data, loadData } from "../load/data.ts";
 import type { Command } from "../load/resp.ts";
 import type { Clients, Limits, Traffic } from "../load/traffic.ts";
-import { type Deployment, type Lineup, STANDALONE } from "./lineup.ts";
+import { AT_PEAK, type Deployment, endpointOf, type Lineup } from "./lineup.ts";
 import type { OptionName } from "./options.ts";
 import { applyProfile, memoryLimitOf, type Profile } from "./profile.ts";
 import type { Figures, Measured } from "./results.ts";
@@ -33,7 +33,8 @@ const WORKLOAD_OPTIONS: readonly OptionName[] = [
 ];
 
 /** One line of a table for each pipeline depth. */
-export interface Workload extends Traffic, Pick<Case, "name" | "isOptional"> {
+export interface Workload
+  extends Traffic, Pick<Case, "name" | "aliases" | "isOptional"> {
   readonly label: string;
   readonly pipelines: readonly number[];
   /** 50 by default. */
@@ -64,14 +65,14 @@ class Stage {
 
   /** Returns the sides, and whether they have the workload's data already. */
   async enter(workload: Workload): Promise<[Deployment[], boolean]> {
-    const { lineup = STANDALONE, data } = workload;
+    const { lineup = AT_PEAK, data } = workload;
     const last = this.#workload;
     this.#workload = undefined;
     if (last?.data === data && last.lineup === workload.lineup) {
       return [this.#deployments, true];
     }
     const isAttached = this.run.options.port !== undefined;
-    if (isAttached && lineup !== STANDALONE) {
+    if (isAttached && lineup !== AT_PEAK) {
       throw new Error("it starts its own servers, so it cannot use --port");
     }
     if (!isAttached || this.#deployments.length === 0) {
@@ -202,9 +203,10 @@ async function* measure(
       );
       // The rest of the profile would only make loading slower.
       await applyProfile(server, memoryLimitOf(profile), stack);
-      if (!hasData && isFirst) loadData(server.port, workload.data);
-      handshakes.set(side, await applyProfile(server, profile, stack));
-      await untilSettled(server);
+      if (!hasData && isFirst) loadData(endpointOf(side).port, workload.data);
+      const handshake = await applyProfile(server, profile, stack);
+      if (!side.hasNoUsers) handshakes.set(side, handshake);
+      await Promise.all(side.servers.map(untilSettled));
       await side.afterRound?.();
     });
   }
@@ -226,6 +228,7 @@ function casesOf(run: Run, workloads: readonly Workload[]): Case[] {
   const stage = new Stage(run);
   return workloads.map((workload) => ({
     name: workload.name,
+    aliases: workload.aliases,
     isOptional: workload.isOptional,
     measure: () => measure(stage, workload),
   }));

@@ -27,7 +27,7 @@ export function startLsm(
   ]);
 }
 
-/** Starts Kvrocks with one worker, and half of this memory as its block cache. */
+/** Starts Kvrocks with half of this memory as its block cache. */
 export function startKvrocks(
   program: Program,
   memoryMib: number,

@@ -18,7 +18,7 @@ const BUS_PORT_OFFSET = 10_000;
 
 /** The options that turn persistence off and put the log into the server's directory. */
 function baseOptions({ kind }: Program, directory: string): string[] {
-  if (kind === "kvrocks") return ["--log-dir", directory, "--workers", "1"];
+  if (kind === "kvrocks") return ["--log-dir", directory];
   const cores = allowedCores().join(",");
   return [
     ...["--save", "", "--appendonly", "no"],
@@ -31,6 +31,16 @@ function baseOptions({ kind }: Program, directory: string): string[] {
   ];
 }
 
+/** Whether a process has started. It may also reject while it has not. */
+type Probe = (server: Server) => Promise<boolean>;
+
+const ANSWERS_INFO: Probe = async (server) => {
+  await server.call("PING");
+  const info = await server.call("INFO", "server");
+  // Somebody else's server may have taken the port meanwhile.
+  return info.includes(`process_id:${server.pid}\r\n`);
+};
+
 /** The servers that have not been disposed. */
 const live = new Set<ServerProcess>();
 
@@ -39,6 +49,7 @@ export class ServerProcess extends Server {
   /** The time from the last start until the first reply. */
   startMs = 0;
   readonly #command: Deno.Command;
+  readonly #probe: Probe;
   #child!: Deno.ChildProcess;
   #hasExited = false;
 
@@ -47,9 +58,11 @@ export class ServerProcess extends Server {
     port: number,
     readonly directory: string,
     command: Deno.Command,
+    probe: Probe,
   ) {
     super(label, port, 0);
     this.#command = command;
+    this.#probe = probe;
   }
 
   /** Starts a program without persistence, unless `options` say otherwise. */
@@ -66,12 +79,13 @@ export class ServerProcess extends Server {
   }
 
   /**
-   * Starts any program that answers `INFO`.
+   * Starts any program that answers `INFO`, or has a probe of its own.
    * @throws {Error} with the end of its log, if it exits or does not answer
    */
   static async launch(
     { title, path }: Pick<Program, "title" | "path">,
     argsFor: (port: number, directory: string) => string[],
+    probe: Probe = ANSWERS_INFO,
   ): Promise<ServerProcess> {
     const directory = await Deno.makeTempDir({ prefix: "aikv-bench-" });
     const port = findFreePort();
@@ -81,7 +95,7 @@ export class ServerProcess extends Server {
       stdout: "null",
       stderr: "inherit",
     });
-    const server = new ServerProcess(title, port, directory, command);
+    const server = new ServerProcess(title, port, directory, command, probe);
     live.add(server);
     try {
       await server.#spawn();
@@ -133,11 +147,9 @@ export class ServerProcess extends Server {
     this.#child.status.then(() => this.#hasExited = true);
     while (!this.#hasExited && performance.now() < beginMs + READY_MS_MAX) {
       // It fails while the server does not listen yet, or is loading.
-      const info = await this.call("PING")
-        .then(() => this.call("INFO", "server")).catch(() => "");
+      const isReady = await this.#probe(this).catch(() => false);
       this.startMs = performance.now() - beginMs;
-      // Somebody else's server may have taken the port meanwhile.
-      if (info.includes(`process_id:${this.pid}\r\n`)) return;
+      if (isReady) return;
       await sleep(Math.max(POLL_MS, this.startMs / 100));
     }
     const log = await Deno.readTextFile(`${this.directory}/server.log`)

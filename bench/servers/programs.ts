@@ -1,11 +1,11 @@
 /** The server programs under comparison, and the machine that they run on. */
 
-import { fileURLToPath } from "node:url";
+import { cpus, type as systemName } from "node:os";
+import { join } from "node:path";
+import { commitOf, ROOT } from "./checkouts.ts";
 
 /** The server measured unless another is named. */
-export const DEFAULT_SERVER: string = fileURLToPath(
-  new URL("../../bin/aikv-server", import.meta.url),
-);
+export const DEFAULT_SERVER: string = join(ROOT, "bin/aikv-server");
 
 /** A server program. */
 export interface Program {
@@ -15,6 +15,8 @@ export interface Program {
   /** Ratios are relative to the faster peer. */
   readonly isPeer: boolean;
   readonly path: string;
+  /** The commit of an AiKv that runs from a checkout. */
+  readonly commit?: string;
   /** Arguments that every server of this program gets. */
   readonly args?: readonly string[];
 }
@@ -39,7 +41,10 @@ export function findProgram(path: string): Program | undefined {
   const [, name, version, aikvVersion] = match;
   const kind = name.toLowerCase() as Program["kind"];
   const title = `${name.replace(/^k/, "K")} ${aikvVersion ?? version}`;
-  return { title, kind, isPeer: kind !== "aikv", path };
+  const commit = path.endsWith("bin/aikv-server")
+    ? commitOf(join(path, "../.."))
+    : undefined;
+  return { title, kind, isPeer: kind !== "aikv", path, commit };
 }
 
 /** @throws {Error} if the program that this option names is not installed */
@@ -51,10 +56,9 @@ export function requireProgram(option: string, path: string): Program {
 
 /** The hardware and software, without anything that names the machine. */
 export function describeMachine(): string {
-  const cpuInfo = Deno.readTextFileSync("/proc/cpuinfo");
-  const cpu = /^model name\s*:\s*(.+)$/m.exec(cpuInfo)?.[1] ?? "an unknown CPU";
+  const cpu = cpus().at(0)?.model || "an unknown CPU";
   const memoryGib = Math.round(Deno.systemMemoryInfo().total / 2 ** 30);
   const kernel = Deno.osRelease().replace(/^(\d+\.\d+\.\d+).*/, "$1");
   return `${navigator.hardwareConcurrency} cores of ${cpu} with ${memoryGib} GiB ` +
-    `of memory, Linux ${kernel} and Deno ${Deno.version.deno}`;
+    `of memory, ${systemName()} ${kernel} and Deno ${Deno.version.deno}`;
 }

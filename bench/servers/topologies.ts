@@ -10,6 +10,14 @@ import type { Server } from "./server.ts";
 const TAG_DIGITS = 6;
 const SYNC_SECONDS_MAX = 1800;
 
+/** The persistence that `aikv-cluster` sets up, and the same with its forwarding. */
+export const LOGGED: readonly string[] = ["--appendonly", "yes"];
+export const FORWARDS: readonly string[] = [
+  ...LOGGED,
+  "--cluster-forward",
+  "yes",
+];
+
 /** The node that {@linkcode formCluster} gives a slot to. */
 export function nodeOfSlot(slot: number, nodeCount: number): number {
   return Math.floor(slot * nodeCount / SLOT_COUNT);
@@ -28,6 +36,20 @@ export function tags(
   return { count, digits: TAG_DIGITS, among: [...numbers.values()] };
 }
 
+/** Starts servers that do not know each other. */
+export async function startServers(
+  stack: AsyncDisposableStack,
+  program: Program,
+  count: number,
+  options: readonly string[],
+): Promise<ServerProcess[]> {
+  const servers: ServerProcess[] = [];
+  while (servers.length < count) {
+    servers.push(stack.use(await ServerProcess.start(program, options)));
+  }
+  return servers;
+}
+
 async function startNodes(
   stack: AsyncDisposableStack,
   program: Program,
@@ -35,14 +57,10 @@ async function startNodes(
   more: readonly string[] = [],
 ): Promise<ServerProcess[]> {
   const options = ["--cluster-enabled", "yes", ...more];
-  if (program.kind === "aikv") {
+  if (program.kind === "aikv" && !more.includes("--cluster-store")) {
     options.push("--cluster-store", `file:${await temporaryDirectory(stack)}`);
   }
-  const nodes: ServerProcess[] = [];
-  while (nodes.length < count) {
-    nodes.push(stack.use(await ServerProcess.start(program, options)));
-  }
-  return nodes;
+  return await startServers(stack, program, count, options);
 }
 
 /** Starts masters without replicas, and gives each an equal range of slots. */
@@ -73,25 +91,31 @@ export async function formCluster(
   return nodes;
 }
 
-/** Starts an AiKv master of all slots, and its synchronous replica. */
+/** Starts an AiKv master of all slots, and then its synchronous replicas. */
 export async function formShard(
   stack: AsyncDisposableStack,
   program: Program,
-): Promise<[master: ServerProcess, replica: ServerProcess]> {
-  const [master, replica] = await startNodes(stack, program, 2);
+  replicaCount: number = 1,
+  options: readonly string[] = [],
+): Promise<ServerProcess[]> {
+  const nodes = await startNodes(stack, program, 1 + replicaCount, options);
+  const [master, ...replicas] = nodes;
   await master.call("CLUSTER", "ADDSLOTSRANGE", 0, SLOT_COUNT - 1);
-  await master.call("CLUSTER", "MEET", "127.0.0.1", replica.port);
   const id = await master.call("CLUSTER", "MYID");
+  for (const replica of replicas) {
+    await master.call("CLUSTER", "MEET", "127.0.0.1", replica.port);
+    await until(
+      async () => (await replica.call("CLUSTER", "NODES")).includes(id),
+      "the nodes did not meet",
+    );
+    await replica.call("CLUSTER", "REPLICATE", id);
+  }
   await until(
-    async () => (await replica.call("CLUSTER", "NODES")).includes(id),
-    "the nodes did not meet",
+    async () =>
+      (await master.info()).cluster_shard_nodes_in_sync === nodes.length,
+    "a replica did not synchronize",
   );
-  await replica.call("CLUSTER", "REPLICATE", id);
-  await until(
-    async () => (await master.info()).cluster_shard_nodes_in_sync === 2,
-    "the replica did not synchronize",
-  );
-  return [master, replica];
+  return nodes;
 }
 
 /** Makes one server the asynchronous replica of another, and waits until it has the data. */
@@ -106,13 +130,14 @@ export async function replicate(
   await until(isUp, "the replica did not synchronize", SYNC_SECONDS_MAX);
 }
 
-/** Starts a master and its asynchronous replica. */
-export async function formPair(
+/** Starts a master, and then its asynchronous replicas. */
+export async function formReplicated(
   stack: AsyncDisposableStack,
   program: Program,
-): Promise<[master: ServerProcess, replica: ServerProcess]> {
-  const master = stack.use(await ServerProcess.start(program));
-  const replica = stack.use(await ServerProcess.start(program));
-  await replicate(master, replica);
-  return [master, replica];
+  replicaCount: number = 1,
+  options: readonly string[] = [],
+): Promise<ServerProcess[]> {
+  const servers = await startServers(stack, program, 1 + replicaCount, options);
+  for (const replica of servers.slice(1)) await replicate(servers[0], replica);
+  return servers;
 }

@@ -1,6 +1,6 @@
 /** BullMQ itself as the client: jobs are added in bulks, and then processed. */
 
-import { type Lineup, STANDALONE } from "../runner/lineup.ts";
+import { AT_PEAK, type Lineup } from "../runner/lineup.ts";
 import type { Figures, Measured } from "../runner/results.ts";
 import { alternate, type RowFigures } from "../runner/rounds.ts";
 import { ROUNDS, type Run, type Suite } from "../runner/suite.ts";
@@ -79,5 +79,5 @@ export const BULLMQ: Suite = {
   takes: ["scale", "port", "flush"],
   cases: (
     run,
-  ) => [{ name: "jobs", measure: () => measureJobs(run, STANDALONE, 15) }],
+  ) => [{ name: "jobs", measure: () => measureJobs(run, AT_PEAK, 15) }],
 };

@@ -6,14 +6,16 @@ import type { Run, Suite } from "../runner/suite.ts";
 import { type Workload, workloadSuite } from "../runner/workload.ts";
 import {
   formCluster,
-  formPair,
+  formReplicated,
   formShard,
+  FORWARDS,
+  LOGGED,
   nodeOfSlot,
   tags,
 } from "../servers/topologies.ts";
 import { ServerProcess } from "../servers/process.ts";
 import { measureJobs } from "./bullmq.ts";
-import type { Variable } from "../load/traffic.ts";
+import type { Variable, Variables } from "../load/traffic.ts";
 
 const NODES = 3;
 const TAGS_PER_NODE = 1000;
@@ -32,7 +34,7 @@ const WITH_REPLICA: Lineup = async ({ programs }, stack) => {
           title: `${title} with WAIT`,
           isPeer,
           isNative: true,
-          servers: await formPair(stack, program),
+          servers: await formReplicated(stack, program),
           adapt: ({ variables }) => ({ variables, operations }),
         },
     );
@@ -55,20 +57,30 @@ export const REPLICATION: Suite = workloadSuite(
   }],
 );
 
-/** The persistence that `aikv-cluster` sets up. */
-const LOGGED = ["--appendonly", "yes"];
+const TEN_NAMES = Array.from({ length: 10 }, (_, at) => `k${at}`);
+const ten = (value: string): string =>
+  TEN_NAMES.map((name) => `key:<${name}>${value}`).join(" ");
+export const MGET: string = `MGET ${ten("")}`;
+export const MSET: string = `MSET ${ten(" <text:32>")}`;
+
+/** The variables of those two commands. */
+export function tenKeys(count: number): Variables {
+  return Object.fromEntries(TEN_NAMES.map((name) => [name, keys(count).key]));
+}
 
 /** A cluster that forwards, with its clients spread over the nodes, and one server. */
 function besideOneServer(...options: string[]): Lineup {
-  return async ({ programs: [program] }, stack) => {
-    const all = [...LOGGED, "--cluster-forward", "yes", ...options];
-    const nodes = await formCluster(stack, program, NODES, all);
-    const targets = nodes.map(({ port }) => ({ port }));
-    const single = stack.use(await ServerProcess.start(program, LOGGED));
-    return [
-      { title: "three nodes", isPeer: false, servers: nodes, targets },
-      { title: "one server", isPeer: true, servers: [single] },
-    ];
+  return async ({ programs }, stack) => {
+    const all = [...FORWARDS, ...options];
+    const sides: Deployment[] = [];
+    for (const program of programs.filter(({ kind }) => kind === "aikv")) {
+      const servers = await formCluster(stack, program, NODES, all);
+      const targets = servers.map(({ port }) => ({ port }));
+      const title = sides.length === 0 ? "three nodes" : program.title;
+      sides.push({ title, isPeer: false, servers, targets });
+    }
+    const single = stack.use(await ServerProcess.start(programs[0], LOGGED));
+    return [...sides, { title: "one server", isPeer: true, servers: [single] }];
   };
 }
 
@@ -93,14 +105,10 @@ const DIRECT: Lineup = async ({ programs }, stack) => {
 
 function forwardingWorkloads({ scaled }: Run): Workload[] {
   const count = scaled(100_000);
-  const { key } = keys(count);
-  const names = Array.from({ length: 10 }, (_, at) => `k${at}`);
-  const ten = (value: string): string =>
-    names.map((name) => `key:<${name}>${value}`).join(" ");
   const forwarded = {
     lineup: FORWARDED,
     data: [strings(count)],
-    variables: Object.fromEntries(["key", ...names].map((name) => [name, key])),
+    variables: { ...keys(count), ...tenKeys(count) },
   };
   const reordered = {
     ...forwarded,
@@ -118,15 +126,8 @@ function forwardingWorkloads({ scaled }: Run): Workload[] {
   return ([
     [forwarded, "get", "`GET`", [1], `GET ${KEY}`, "$"],
     [forwarded, "set", "`SET`", [16], SET, "+OK"],
-    [forwarded, "mget", "`MGET` of 10 keys", [1], `MGET ${ten("")}`, "*10"],
-    [
-      forwarded,
-      "mset",
-      "`MSET` of 10 keys",
-      [1],
-      `MSET ${ten(" <text:32>")}`,
-      "+OK",
-    ],
+    [forwarded, "mget", "`MGET` of 10 keys", [1], MGET, "*10"],
+    [forwarded, "mset", "`MSET` of 10 keys", [1], MSET, "+OK"],
     [forwarded, "transaction", "transfer in `MULTI`", [1], transfer, "*2"],
     [forwarded, "script", "script on a hot key", [1], script, ":"],
     [reordered, "set-parallel", "`SET` in any order", [16], SET, "+OK"],

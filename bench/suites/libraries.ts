@@ -7,6 +7,7 @@ import {
   succeeds,
 } from "../load/client_program.ts";
 import { count } from "../runner/format.ts";
+import { endpointOf } from "../runner/lineup.ts";
 import {
   PACED,
   pacedCase,
@@ -82,21 +83,22 @@ const WORKLOADS: readonly Library[] = [
   },
 ];
 
+export const LIBRARY_WORKLOADS: readonly PacedWorkload[] = WORKLOADS.map(
+  ({ name, title, perSecond, unit, commandLine, missing }) => ({
+    name,
+    label: `${title}, ${count(perSecond)} ${unit}/s`,
+    perSecond,
+    warmUpSeconds: WARM_UP_SECONDS,
+    missing,
+    start: (side, stack) =>
+      startProgram(commandLine, perSecond, endpointOf(side), stack),
+  }),
+);
+
 export const LIBRARIES: Suite = {
   ...PACED,
   name: "libraries",
   summary:
     "CPU time under BullMQ, Socket.IO, a rate limiter, Sidekiq and PHP at fixed rates",
-  cases: (run) =>
-    WORKLOADS.map(({ name, title, perSecond, unit, commandLine, missing }) =>
-      pacedCase(run, {
-        name,
-        label: `${title}, ${count(perSecond)} ${unit}/s`,
-        perSecond,
-        warmUpSeconds: WARM_UP_SECONDS,
-        missing,
-        start: ({ servers: [server] }, stack) =>
-          startProgram(commandLine, perSecond, server, stack),
-      })
-    ),
+  cases: (run) => LIBRARY_WORKLOADS.map((each) => pacedCase(run, each)),
 };

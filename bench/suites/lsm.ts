@@ -4,6 +4,7 @@ import { type Data, KEY, keys, strings } from "../load/data.ts";
 import type { Operation, Variables } from "../load/traffic.ts";
 import type { Deployment, Lineup } from "../runner/lineup.ts";
 import type { Run, Suite } from "../runner/suite.ts";
+import { withTuned } from "../runner/tuning.ts";
 import {
   TURN_SECONDS,
   type Workload,
@@ -94,9 +95,11 @@ function besideKvrocks(
       const server = stack.use(await startLsm(program, maxmemoryMib));
       sides.push(deploy(program.title, program.isPeer, server));
     }
-    if (kvrocks === undefined) return sides;
-    const server = stack.use(await startKvrocks(kvrocks, maxmemoryMib));
-    return [...sides, deploy(kvrocks.title, true, server)];
+    for (const program of withTuned(kvrocks ? [kvrocks] : [])) {
+      const server = stack.use(await startKvrocks(program, maxmemoryMib));
+      sides.push(deploy(program.title, true, server));
+    }
+    return sides;
   };
 }
 

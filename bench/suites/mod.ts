@@ -20,6 +20,7 @@ import { MEMBERS, MEMORY } from "./memory.ts";
 import { BACKUP, PERSISTENCE } from "./persistence.ts";
 import { RATES } from "./rates.ts";
 import { DEFRAG, RELEASE } from "./release.ts";
+import { REPLICAS_SUITE } from "./replicas.ts";
 import { SCRIPTS } from "./scripts.ts";
 import {
   LSM_SEARCH,
@@ -29,6 +30,7 @@ import {
   SEARCH_WRITES,
 } from "./search/mod.ts";
 import { SETTINGS } from "./settings.ts";
+import { SHARDS } from "./shards.ts";
 import { FOOTPRINT, STARTUP } from "./startup.ts";
 import { THROUGHPUT } from "./throughput.ts";
 import { TIME_SERIES } from "./time_series.ts";
@@ -50,7 +52,9 @@ export const SUITES: readonly Suite[] = [
     LSM_TYPES,
     LSM_SEARCH,
     REPLICATION,
+    REPLICAS_SUITE,
     FORWARDING,
+    SHARDS,
   ],
   ...[JSON_SUITE, JSON_PATHS, FILTERS, TIME_SERIES],
   ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_SERVERS, SEARCH_WRITES],

@@ -9,6 +9,7 @@ import { Load } from "../load/load.ts";
 import { hasOpenSsl } from "../load/tls.ts";
 import type { Clients, Operation, Traffic } from "../load/traffic.ts";
 import { count } from "../runner/format.ts";
+import { type Endpoint, endpointOf } from "../runner/lineup.ts";
 import {
   costOf,
   PACED,
@@ -40,8 +41,8 @@ const SPARE_CONNECTIONS = 100;
 const START_PER_SECOND = 10_000;
 const LOG = { appendfsync: "everysec", appendonly: "yes" };
 
-const GET: Operation = { send: `GET ${KEY}`, expect: "$32" };
-const SET: Operation = { send: `SET ${KEY} <text:32>`, expect: "+OK" };
+export const GET: Operation = { send: `GET ${KEY}`, expect: "$32" };
+export const SET: Operation = { send: `SET ${KEY} <text:32>`, expect: "+OK" };
 /** They also work on an empty server. */
 const COMMON: readonly Operation[] = [
   { ...GET, mayMiss: true },
@@ -116,7 +117,7 @@ function trafficOf(operations: readonly Operation[], run: Run): Traffic {
 /** Sends every request that is due in so many seconds, however late: none escapes the p99. */
 function sendRound(
   load: Load,
-  server: Server,
+  server: Endpoint,
   perSecond: number,
   seconds: number,
 ): Figures {
@@ -146,7 +147,7 @@ async function listenForTls(
   return port;
 }
 
-function requestsWorkload(run: Run, requests: Requests): PacedWorkload {
+export function requestsWorkload(run: Run, requests: Requests): PacedWorkload {
   const { title, perSecond, operations, config, transport } = requests;
   const isTls = transport === "tls";
   return {
@@ -155,10 +156,11 @@ function requestsWorkload(run: Run, requests: Requests): PacedWorkload {
     warmUpSeconds: WARM_UP_SECONDS,
     mayFallBehind: true,
     missing: () => isTls && !hasOpenSsl() ? "OpenSSL 3" : undefined,
-    async start({ servers: [server], isNative }, stack): Promise<Pacer> {
+    async start(side, stack): Promise<Pacer> {
+      const { servers: [server, ...others], isNative } = side;
       loadData(server.port, [strings(run.scaled(KEYS))]);
       await applyProfile(server, { config }, stack);
-      await untilSettled(server);
+      await Promise.all(side.servers.map(untilSettled));
       const port = isTls ? await listenForTls(server, stack) : server.port;
       const traffic = trafficOf(operations, run);
       const load = stack.use(
@@ -173,15 +175,15 @@ function requestsWorkload(run: Run, requests: Requests): PacedWorkload {
           // A signal is heard only between tasks.
           await sleep(0);
           const send = (): Figures =>
-            sendRound(load, server, perSecond, seconds);
-          return onSeparateCores(server.pid, send);
+            sendRound(load, endpointOf(side), perSecond, seconds);
+          return others.length > 0 ? send() : onSeparateCores(server.pid, send);
         },
       };
     },
   };
 }
 
-function idleWorkload(
+export function idleWorkload(
   name: string,
   label: string,
   connections: number,
@@ -192,12 +194,13 @@ function idleWorkload(
     label,
     perSecond: 0,
     warmUpSeconds: WARM_UP_SECONDS,
-    async start({ servers: [server] }, stack): Promise<Pacer> {
+    async start(side, stack): Promise<Pacer> {
+      const [server] = side.servers;
       const maxclients = `${connections + SPARE_CONNECTIONS}`;
       const config = connections > 0 ? { maxclients } : undefined;
       await applyProfile(server, { config }, stack);
       const program = denoProgram(module, `${connections}`);
-      return await startProgram(program, 0, server, stack);
+      return await startProgram(program, 0, endpointOf(side), stack);
     },
   };
 }

@@ -4,6 +4,7 @@ import { KEY, keys, strings } from "../load/data.ts";
 import { type Lineup, startEach } from "../runner/lineup.ts";
 import type { Profile } from "../runner/profile.ts";
 import type { Suite } from "../runner/suite.ts";
+import { withTuned } from "../runner/tuning.ts";
 import {
   TURN_SECONDS,
   type Workload,
@@ -26,7 +27,7 @@ const ROWS: readonly (readonly [string, string, Profile])[] = [
 
 const WITHOUT_LANE: Lineup = ({ programs }, stack) =>
   startEach(
-    programs.map((program) =>
+    withTuned(programs).map((program) =>
       program.kind === "aikv"
         ? { ...program, args: [...program.args ?? [], "--fast-lane", "no"] }
         : program

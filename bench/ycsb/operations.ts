@@ -9,7 +9,7 @@ import { until } from "../servers/client.ts";
 import type { Program } from "../servers/programs.ts";
 import {
   formCluster,
-  formPair,
+  formReplicated,
   formShard,
   tags,
 } from "../servers/topologies.ts";
@@ -104,17 +104,19 @@ export async function measureLag(
   aikv: Program,
   seconds: number,
 ): Promise<RowFigures> {
-  const lagOf = async (form: typeof formPair): Promise<Figures> => {
+  const lagOf = async (form: typeof formReplicated): Promise<Figures> => {
     await using stack = new AsyncDisposableStack();
+    const [master, replica] = await form(stack, aikv);
     const [p999Ms, perSecond] = await lagUnderHalfLoad(
-      ...await form(stack, aikv),
+      master,
+      replica,
       seconds,
     );
     return { p999Ms, perSecond };
   };
   return {
     "Replica lag in a cluster": await lagOf(formShard),
-    "Replica lag with `REPLICAOF`": await lagOf(formPair),
+    "Replica lag with `REPLICAOF`": await lagOf(formReplicated),
   };
 }
 

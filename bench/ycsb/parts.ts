@@ -6,6 +6,7 @@ import type { Figures, Measured } from "../runner/results.ts";
 import { alternate, scenario } from "../runner/rounds.ts";
 import { sum } from "../runner/statistics.ts";
 import type { Case, Run } from "../runner/suite.ts";
+import { withTuned } from "../runner/tuning.ts";
 import { Trial } from "../runner/trial.ts";
 import {
   inOneGo,
@@ -56,11 +57,11 @@ const PEERS: Partial<Record<PartName, (keyof Options["paths"])[]>> = {
   cluster: ["reference"],
 };
 
-const IN_MEMORY: Lineup = ({ programs }, stack) => startEach(programs, stack);
+const IN_MEMORY: Lineup = ({ programs }, stack) =>
+  startEach(withTuned(programs), stack);
 
 function onDisk(maxmemoryMib: number): Lineup {
   return async ({ programs }, stack) => {
-    const [aikv, kvrocks] = programs;
     const kvrocksMib = maxmemoryMib + RUNTIME_MIB;
     const bufferMib = kvrocksMib / 2 /
       (KVROCKS_BUFFERS_PER_FAMILY * KVROCKS_FAMILIES);
@@ -70,16 +71,22 @@ function onDisk(maxmemoryMib: number): Lineup {
       "--rocksdb.max_write_buffer_number",
       String(KVROCKS_BUFFERS_PER_FAMILY),
     ];
-    return [
-      stack.use(await startLsm(aikv, maxmemoryMib, ["--appendfsync", "no"])),
-      stack.use(await startKvrocks(kvrocks, kvrocksMib, buffers)),
-    ].map((server, at) => ({
-      title: programs[at].title,
-      isPeer: programs[at].isPeer,
-      servers: [server],
-      beforeRound: () => fillPageCache(server.directory),
-      afterRound: () => server.untilIdle(),
-    }));
+    const sides: Deployment[] = [];
+    for (const program of withTuned(programs)) {
+      const server = stack.use(
+        program.kind === "aikv"
+          ? await startLsm(program, maxmemoryMib, ["--appendfsync", "no"])
+          : await startKvrocks(program, kvrocksMib, buffers),
+      );
+      sides.push({
+        title: program.title,
+        isPeer: program.isPeer,
+        servers: [server],
+        beforeRound: () => fillPageCache(server.directory),
+        afterRound: () => server.untilIdle(),
+      });
+    }
+    return sides;
   };
 }
 

@@ -144,6 +144,8 @@ export const NOT_QUICK: readonly string[] = [
 export const SOAK: Readonly<Record<string, string>> = {
   "e2e/cluster_admin/day_two":
     "takes a real cluster through every procedure; tests/operator simulates them in CI",
+  "e2e/bench_aging":
+    "ages real servers with ten times the benchmark's data; property/aging simulates it in CI",
   "e2e/deploy/chart_shards":
     "restarts a whole cluster pod by pod; chart_one_shard runs the chart in CI",
   "e2e/deploy/compose":

@@ -20,12 +20,12 @@ const OPTIONS = ["--enable-debug-command", "local"];
 export class AgingServer {
   figures: Figures = {};
   #rounds = 0;
+  #send!: Round;
 
   private constructor(
     readonly server: ServerProcess,
     readonly engine: Engine,
-    readonly stepSeconds: number,
-    readonly send: Round,
+    readonly workload: AgingWorkload,
   ) {}
 
   /** Starts a server, which `stack` stops. `clients` closes the workload's connections. */
@@ -41,8 +41,15 @@ export class AgingServer {
         ? startLsm(program, LSM_MAXMEMORY_MIB, OPTIONS)
         : ServerProcess.start(program, [...OPTIONS, "--appendonly", "yes"])),
     );
-    const send = await workload.begin(server, engine, clients);
-    return new AgingServer(server, engine, workload.stepSeconds, send);
+    const aging = new AgingServer(server, engine, workload);
+    aging.#send = await workload.begin(server, engine, clients);
+    return aging;
+  }
+
+  /** Deletes the data and begins again, with the code that V8 has compiled so far. */
+  async startOver(clients: AsyncDisposableStack): Promise<void> {
+    await this.server.call("FLUSHALL", "SYNC");
+    this.#send = await this.workload.begin(this.server, this.engine, clients);
   }
 
   /** Runs the next round, and pauses after each of its steps. Sizes are the largest after a step. */
@@ -52,7 +59,7 @@ export class AgingServer {
       (await server.info("stats")).total_commands_processed;
     const [startCommands, startUs] = [await commands(), server.cpuUs()];
     let [step, residentBytes, diskBytes, maxMs] = [0, 0, 0, 0];
-    for await (const roundTripMs of this.send(this.#rounds++ > 0)) {
+    for await (const roundTripMs of this.#send(this.#rounds++ > 0)) {
       maxMs = Math.max(maxMs, roundTripMs);
       residentBytes = Math.max(residentBytes, server.residentBytes());
       diskBytes = Math.max(diskBytes, dataBytesOf(server.directory));
@@ -69,7 +76,11 @@ export class AgingServer {
 
   async #endStep(step: number): Promise<void> {
     using client = await this.server.connect();
-    await client.call("DEBUG", "ADVANCE-CLOCK", this.stepSeconds * 1000);
+    await client.call(
+      "DEBUG",
+      "ADVANCE-CLOCK",
+      this.workload.stepSeconds * 1000,
+    );
     const isIdle = async (): Promise<boolean> =>
       !isMaintaining(await client.call("INFO", "persistence", "lsm"));
     for (const command of maintenanceOf(this.engine, step)) {

@@ -1,6 +1,7 @@
 /**
  * Whether a server gets worse with use. An old server's last round is compared with the
- * third round of a young one, which runs at the same time.
+ * third round of two others, which run at the same time. A young one has leaked nothing,
+ * but may still be compiling. A warm one has run as long as the old one, and was emptied.
  */
 
 import { fill, KEY, keys, strings } from "../../load/data.ts";
@@ -37,12 +38,16 @@ const ENGINE_LABELS: Readonly<Record<Engine, string>> = {
   lsm: "LSM engine",
 };
 
-/** A row with the figures of the young and the old server, in this order. */
-function rowOf(run: Run, label: string, both: readonly Figures[]): Measured {
-  const titles = [`${run.programs[0].title} in its third round`, "in its last"];
+/** A row with the figures of the young, the warm and the old server, in this order. */
+function rowOf(run: Run, label: string, all: readonly Figures[]): Measured {
+  const titles = [
+    `${run.programs[0].title} in its third round`,
+    "warm, in its third",
+    "in its last",
+  ];
   return {
     label,
-    sides: both.map((figures, side) => ({
+    sides: all.map((figures, side) => ({
       title: titles[side],
       isPeer: false,
       figures: Object.fromEntries(
@@ -86,23 +91,26 @@ async function* measure(
 ): AsyncIterable<Measured> {
   await using stack = new AsyncDisposableStack();
   await using clients = new AsyncDisposableStack();
-  const start = (): Promise<AgingServer> =>
-    AgingServer.start(run.programs[0], engine, workload, stack, clients);
-  const old = await start();
+  await using warmUpClients = new AsyncDisposableStack();
+  const start = (owner: AsyncDisposableStack): Promise<AgingServer> =>
+    AgingServer.start(run.programs[0], engine, workload, stack, owner);
+  const [warm, old] = [await start(warmUpClients), await start(clients)];
   for (let round = BASELINE_ROUND; round < run.rounds; round++) {
-    await runRound([old]);
+    await runRound([warm, old]);
   }
-  const both = [await start(), old];
-  for (let round = 0; round < BASELINE_ROUND; round++) await runRound(both);
+  await warmUpClients.disposeAsync();
+  await warm.startOver(clients);
+  const all = [await start(clients), warm, old];
+  for (let round = 0; round < BASELINE_ROUND; round++) await runRound(all);
   const row = (label: string, figures: readonly Figures[]): Measured =>
     rowOf(run, `${label}, ${ENGINE_LABELS[engine]}`, figures);
-  yield row(workload.label, both.map(({ figures }) => figures));
+  yield row(workload.label, all.map(({ figures }) => figures));
   if (workload.name !== ALL) return;
   await clients.disposeAsync();
   deleteEnMasse(run, old.server);
   yield row(
     "Every command after that and a mass deletion",
-    await runEveryCommand(both.map(({ server }) => server)),
+    await runEveryCommand(all.map(({ server }) => server)),
   );
 }
 

@@ -46,6 +46,7 @@ Deno.test("a command line that cannot be followed is refused", async () => {
       ["startup --seconds 1", /--seconds does not apply to startup/],
       ["backup --peers redis", /--peers does not apply to backup/],
       ["--port 1 --baseline old", /cannot be combined/],
+      ["aging --regressions", /--regressions does not apply to aging/],
       ["--flush", /--flush needs --port/],
     ] as const
   ) await assert.rejects(plan(line), message, line);

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { staleBlocks } from "../../../bench/pages/page.ts";
+import { rowsOf, staleBlocks } from "../../../bench/pages/page.ts";
 import { PERFORMANCE_PAGE } from "../../../bench/pages/performance.ts";
 import { plansOf } from "../../../bench/runner/plan.ts";
-import { tablesOf } from "../../../bench/runner/tables.ts";
+import { ratiosOf, tablesOf } from "../../../bench/runner/tables.ts";
 import { publish, publishedRows } from "../../../bench/runner/publish.ts";
 import { ratioOf, type Row } from "../../../bench/runner/results.ts";
 import { verdictsOf, verdictTable } from "../../../bench/runner/targets.ts";
+import { withBetterSettings, withTuned } from "../../../bench/runner/tuning.ts";
 import { SUITES } from "../../../bench/suites/mod.ts";
 import { ROOT } from "../_sources.ts";
 
@@ -97,18 +98,21 @@ Deno.test("partial runs are merged into the documents, and short ones are refuse
   }
   const read = (name: string) => Deno.readTextFileSync(`${root}/${name}`);
   await publish(root, SUITES, [
-    row("applications", "first", 3),
-    row("applications", "second", 4),
+    row("applications", "cache", 3),
+    row("applications", "chat", 4),
     row("scripts", "without a block", 1),
   ]);
-  await publish(root, SUITES, [row("applications", "first", 1)]);
+  await publish(root, SUITES, [row("applications", "cache", 1)]);
   const page = read(PAGE);
   assert.match(
     page,
-    /\| first +\| 16 +\| 1\.00 \(0\.90–1\.10\) +\| 1\.00 \/ 2\.00 \/ 1\.00 /,
+    /\| cache +\| 16 +\| 1\.00 \(0\.90–1\.10\) +\| 1\.00 \/ 2\.00 \/ 1\.00 /,
   );
-  assert.match(page, /\| second .*machine has two cores/s);
-  assert.match(page, /begin json -->\s+<!-- bench:end/);
+  assert.match(page, /\| chat .*machine has two cores/s);
+  assert.match(
+    page,
+    /begin json -->\s+Not measured: `small`, `medium`, `large`/,
+  );
   assert.doesNotMatch(page, /without a block/);
   assert.match(
     read("docs/reference/performance/results.json"),
@@ -124,7 +128,7 @@ Deno.test("partial runs are merged into the documents, and short ones are refuse
   ) {
     await assert.rejects(
       publish(root, SUITES, [{
-        ...row("applications", "first", 9),
+        ...row("applications", "cache", 9),
         ...change,
       }]),
       /applications cannot be published/,
@@ -153,7 +157,9 @@ Deno.test("a table names its build, its machine and the spread of a rate", () =>
   const text = tablesOf([{
     ...row("settings", "all", 1),
     build: "AiKv 2.0.0",
+    commit: "abc-dirty",
   }]);
+  assert.match(text, /Commit abc-dirty\./);
   assert.match(text, /^AiKv 2\.0\.0: .* of 5 s on two cores\..*1\.00k ±10%/s);
 });
 
@@ -176,4 +182,51 @@ Deno.test("the performance page shows only workloads that exist", async () => {
     assert.equal(suites.length, 1, suite);
     if (workloads) await plansOf(suites, { workloads }, []);
   }
+});
+
+Deno.test("a workload is stale if it lacks one of its pipeline depths", () => {
+  const blocks = { one: { suite: "s", workloads: ["w"], atBothDepths: ["w"] } };
+  const stale = (...depths) =>
+    staleBlocks({ blocks }, depths.map((n) => row("s", "w", 1, n)), "AiKv");
+  assert.deepEqual([stale(16).length, stale(16, 1).length], [1, 0]);
+});
+
+Deno.test("every block of the performance page shows the worst row of its suite", async () => {
+  const rows = await publishedRows(ROOT);
+  for (const block of Object.values(PERFORMANCE_PAGE.blocks)) {
+    const [shown, all] = [block, { suite: block.suite }].map((each) =>
+      Math.min(...ratiosOf(rowsOf(each, rows))).toFixed(2)
+    );
+    assert.equal(shown, all, block.suite);
+  }
+});
+
+Deno.test("a table has the better setting of a peer, with its CPU time and p99", () => {
+  const programs = withTuned([
+    { title: "AiKv", kind: "aikv", isPeer: false },
+    { title: "Kvrocks", kind: "kvrocks", isPeer: true },
+  ]);
+  assert.deepEqual(programs.map(({ args }) => args?.join(" ")), [
+    undefined,
+    undefined,
+    "--workers 1",
+  ]);
+  const lineOf = (...rates) => {
+    const sides = programs.map((side, at) => ({
+      ...side,
+      figures: { perSecond: [rates[at]], cpuUs: [100 + at], p99Ms: [200 + at] },
+    }));
+    const best = withBetterSettings({ ...row("s", "w", 1), sides });
+    return tablesOf([best], "", []).split("\n").at(-1).replaceAll(" ", "");
+  };
+  assert.equal(lineOf(4, 8, 2), "|w|16|0.50|100/101|200/201|");
+  assert.equal(lineOf(4, 1, 2), "|w|16|2.00|100/102|200/202|-/workers1|");
+});
+
+Deno.test("an old server cannot hide behind one that compiles, or one that has leaked", () => {
+  const sides = [[100, 4], [130, 2], [130, 3]].map(([mib, us]) => (
+    { title: "AiKv", figures: { residentMib: [mib], cpuUs: [us] } }
+  ));
+  const verdicts = verdictsOf([{ ...row("aging", "keys", 1), sides }]);
+  assert.deepEqual(verdicts.map(({ value }) => value), [1.3, 1.5]);
 });

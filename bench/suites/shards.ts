@@ -1,0 +1,113 @@
+/** Shards behind their shared port, beside as many Redis servers behind twemproxy. */
+
+import { keys, strings } from "../load/data.ts";
+import type { Operation } from "../load/traffic.ts";
+import type { Deployment, Lineup } from "../runner/lineup.ts";
+import type { Run, Suite } from "../runner/suite.ts";
+import { tuned } from "../runner/tuning.ts";
+import { type Workload, workloadSuite } from "../runner/workload.ts";
+import { startTwemproxy } from "../servers/helpers.ts";
+import { findFreePort } from "../servers/process.ts";
+import {
+  formCluster,
+  FORWARDS,
+  LOGGED,
+  startServers,
+} from "../servers/topologies.ts";
+import { MGET, MSET, tenKeys } from "./cluster.ts";
+import { GET, SET } from "./rates.ts";
+
+const BESIDE_TWEMPROXY: Lineup = async ({ options, programs }, stack) => {
+  const { shards = 3, twemproxy: path = "/usr/sbin/nutcracker" } = options;
+  const sides: Deployment[] = [];
+  for (const program of programs) {
+    const { title, isPeer, kind } = program;
+    if (kind === "aikv") {
+      const port = findFreePort();
+      const args = [...FORWARDS, "--cluster-shared-port", `${port}`];
+      const servers = await formCluster(stack, program, shards, args);
+      sides.push({ title, isPeer, servers, targets: [{ port }] });
+    } else if (kind === "redis") {
+      const servers = await startServers(stack, program, shards, LOGGED);
+      const plain = { title: `${title} behind twemproxy`, path };
+      for (const variant of [plain, tuned(plain, "mbuf-size 512")]) {
+        const proxy = stack.use(await startTwemproxy(variant, servers));
+        sides.push({
+          title: variant.title,
+          isPeer,
+          isNative: true,
+          hasNoUsers: true,
+          servers,
+          helpers: [proxy],
+          targets: [{ port: proxy.port }],
+        });
+      }
+    }
+  }
+  return sides;
+};
+
+/** A write and a read for each other core type that twemproxy supports. */
+const TYPES: Readonly<Record<string, readonly Operation[]>> = {
+  hash: [
+    { send: "HSET hash:<key> field <text:32>", expect: ":" },
+    { send: "HGET hash:<key> field", expect: "$32", mayMiss: true },
+  ],
+  list: [
+    { send: "LPUSH list:<key> <text:32>", expect: ":" },
+    { send: "RPOP list:<key>", expect: "$32", mayMiss: true },
+  ],
+  set: [
+    { send: "SADD set:<key> member", expect: ":" },
+    { send: "SISMEMBER set:<key> member", expect: ":" },
+  ],
+  zset: [
+    { send: "ZADD zset:<key> <k0> member", expect: ":" },
+    { send: "ZSCORE zset:<key> member", expect: "$", mayMiss: true },
+  ],
+};
+
+function workloadsOf({ scaled }: Run): Workload[] {
+  const count = scaled(100_000);
+  const common = {
+    lineup: BESIDE_TWEMPROXY,
+    data: [strings(count)],
+    variables: { ...keys(count), ...tenKeys(count) },
+    connections: 48,
+    pipelines: [16, 1],
+  };
+  const mget = { pipelines: [1], operations: [{ send: MGET, expect: "*10" }] };
+  const mset = { pipelines: [1], operations: [{ send: MSET, expect: "+OK" }] };
+  return [
+    ...Object.entries({ string: [GET, SET], ...TYPES }).map((
+      [name, operations],
+    ) => ({
+      name,
+      label: operations.map(({ send }) => `\`${send.split(" ")[0]}\``).join(
+        " and ",
+      ),
+      operations,
+    })),
+    {
+      name: "acl",
+      label: "`GET` and `SET`, restricted user",
+      profile: { user: "~key:* +@all -flushall" },
+      operations: [GET, SET],
+    },
+    { ...mget, name: "mget", label: "`MGET` of 10 keys" },
+    { ...mset, name: "mset", label: "`MSET` of 10 keys" },
+    {
+      ...mset,
+      name: "one-client",
+      label: "one client's `MSET`",
+      connections: 1,
+    },
+  ].map((workload) => ({ ...common, ...workload }));
+}
+
+export const SHARDS: Suite = workloadSuite(
+  "shards",
+  "three shards beside three Redis servers behind twemproxy",
+  ["twemproxy", "shards"],
+  workloadsOf,
+);
