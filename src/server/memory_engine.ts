@@ -24,6 +24,7 @@ export const MEMORY_ENGINE: Engine = {
     averageTtlMs: () => 0,
   },
   uncounted: (read) => read(),
+  scanning: (read) => read(),
   afterMiss: () => assert.fail("a key in memory has missed the disk"),
   add: () => assert.fail("a client waits for a checkpoint without a store"),
   listKeys: (call, replyNow) => replyNow(call),

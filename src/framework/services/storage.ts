@@ -88,6 +88,8 @@ export interface Engine<Call> {
   readonly compactionDebtBytes: number;
   /** Runs `read`, whose fetches are not counted as those of clients. */
   uncounted(read: () => void): void;
+  /** `uncounted` for a pass over all data, which must not displace cached blocks. */
+  scanning(read: () => void): void;
   /** Reads the keys of the command in the current frame, whose fetch would have blocked. */
   afterMiss(client: Client, entry: CommandEntry): Promise<unknown>;
   /** Parks a client until a write stall ends. */

@@ -44,6 +44,8 @@ export interface ReadFigures {
 /** Open files, the ones used last at most so many. */
 export class BlockFiles {
   readonly figures: ReadFigures = { reads: 0, readBytes: 0 };
+  /** While it is set, lookups cache data blocks as scans do, and so displace no hot block. */
+  isScanning = false;
   readonly #files: Files;
   readonly #directory: string;
   readonly #core: LsmCore;
@@ -173,6 +175,11 @@ export class BlockFiles {
     return this.#admitted(number, offset, scratch, stored, heat);
   }
 
+  #neededHeat(): number {
+    const heat = this.#core.x.neededHeat();
+    return this.isScanning && heat < HEAT_PARTITION ? HEAT_SCAN : heat;
+  }
+
   /** Whether {@linkcode loadNeededNow} knows that a read will wait for a device. */
   get detectsMisses(): boolean {
     return this.#cachedReads === "yes";
@@ -188,7 +195,7 @@ export class BlockFiles {
     const number = x.neededTable() >>> 0;
     const offset = x.neededOffset() >>> 0;
     const stored = x.neededLength() >>> 0;
-    const heat = x.neededHeat();
+    const heat = this.#neededHeat();
     if (this.#cachedReads === "unknown") this.#probe(number, offset);
     const block = this.loadNeededCached();
     if (block !== 0) return block;
@@ -201,7 +208,7 @@ export class BlockFiles {
     const { x } = this.#core;
     const number = x.neededTable() >>> 0;
     const offset = x.neededOffset() >>> 0;
-    const heat = x.neededHeat();
+    const heat = this.#neededHeat();
     const block = this.#loadSecondary(number, offset, heat);
     if (block !== 0 || !this.detectsMisses) return block;
     const stored = x.neededLength() >>> 0;

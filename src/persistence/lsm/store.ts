@@ -288,6 +288,16 @@ export class LsmStore {
     return this.#blocks.detectsMisses;
   }
 
+  /** Runs `read`, whose lookups displace no hot block from the caches. */
+  scanning(read: () => void): void {
+    this.#blocks.isScanning = true;
+    try {
+      read();
+    } finally {
+      this.#blocks.isScanning = false;
+    }
+  }
+
   /** The number of lookups so far. */
   get lookups(): number {
     return this.#counters.lookups;

@@ -271,6 +271,10 @@ export class LsmEngine implements StorageEngine, Engine {
     this.keys.uncounted(read);
   }
 
+  scanning(read: () => void): void {
+    this.uncounted(() => this.keys.store.scanning(read));
+  }
+
   afterMiss(client: Client, entry: CommandEntry): Promise<unknown> {
     return this.prefetch.afterMiss(client, entry);
   }

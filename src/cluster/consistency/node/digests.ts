@@ -48,7 +48,7 @@ export class Digests {
     let result: Result | undefined;
     x.holdExpiry(1);
     try {
-      engine.uncounted(() => result = core.tryRead(read));
+      engine.scanning(() => result = core.tryRead(read));
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
     } finally {
