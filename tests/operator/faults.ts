@@ -15,10 +15,7 @@ function crash(site: Site, first?: Node): void {
     first ?? random.pick(nodes),
     ...random.pick([[], someOf(random, nodes), nodes]),
   ]);
-  const names = [...victims].map(({ name }) => name).join(", ");
-  site.note(`${ending === "kill" ? "kill -9" : "the power fails"}: ${names}`);
-  site.isDisturbed = true;
-  for (const node of victims) node.crash(ending);
+  site.crash([...victims], ending);
   if (random.chance(0.3)) site.administration?.kill();
 }
 

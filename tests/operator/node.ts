@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { fromBytes, toBytes } from "../../src/base/byte_string.ts";
 import { sleep } from "../../src/base/sleep.ts";
+import { Cluster } from "../../src/cluster/node/cluster.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 import type { Argument } from "../_support/resp_client.ts";
 import {
   type SimulatedClient,
@@ -34,6 +36,8 @@ export class Node {
   readonly disk = new DiskModel();
   /** Its outages since the deployment was last healthy. */
   readonly outages: Outage[] = [];
+  /** Since the deployment was last healthy, its files have lost writes that it had at this time. */
+  liedMs: number | undefined = undefined;
   /** Is called before each change of its files. */
   onFileChange: () => void = () => {};
   /** The options of its last process that has served. */
@@ -63,6 +67,29 @@ export class Node {
     return this.#state === "down";
   }
 
+  /** Its part of the cluster, while it runs. */
+  get cluster() {
+    return this.server.server?.get(Cluster).node;
+  }
+
+  get isLeading(): boolean {
+    return this.cluster?.shard.isLeading === true;
+  }
+
+  get isLoading(): boolean {
+    return this.server.server?.get(Storage).snapshots.loading.isBusy === true;
+  }
+
+  /** It was in sync when the deployment was last healthy, and must have the writes before this time. */
+  get keptMs(): number {
+    if (this.liedMs !== undefined) return 0;
+    return Math.min(...this.outages.flatMap((one) => [one.fromMs, one.keptMs]));
+  }
+
+  noteLie(atMs = this.#endedMs): void {
+    this.liedMs = atMs;
+  }
+
   editOption(name: string, value: string): void {
     this.#edit(CONFIG_FILE, name, value || '""');
   }
@@ -86,22 +113,26 @@ export class Node {
     this.#earlierOptions.push({ atMs, options: { ...this.options } });
   }
 
-  /** Starts its process, and does so again if that crashes on the way. */
-  async start(): Promise<void> {
+  /** Starts its process, again if that crashes on the way. Returns false if it refuses to start. */
+  async start(): Promise<boolean> {
     while (this.isDown) {
       this.#state = "starting";
       this.#prepareDisk();
       await this.server.start().catch((error) => {
-        if (!this.isDown || !/did not start/.test(error.message)) throw error;
+        if (!/did not start/.test(error.message)) throw error;
       });
+      if (this.isDown || this.server.isAlive) continue;
+      this.#state = "down";
+      return false;
     }
     this.#state = "serving";
     this.options = this.server.server!.config.values;
     this.#earlierOptions = [];
     const recovered = this.disk.noteStart(this.options);
-    if (this.#endedMs === undefined) return;
+    if (this.#endedMs === undefined) return true;
     const toMs = this.#world.time.nowMs;
     this.outages.push({ fromMs: this.#endedMs, toMs, ...recovered });
+    return true;
   }
 
   #prepareDisk(): void {

@@ -12,7 +12,7 @@ const KEPT: Readonly<Record<string, RegExp>> = {
     /^(min-replicas-to-.*|cluster-min-in-sync|cluster-replica-no-failover)$/,
   "the node would refuse to start after a power cut": /^aof-load-truncated$/,
   "a failover could lose any write": /^cluster-acknowledge$/,
-  "the model knows only the layout that the operator has chosen":
+  "the swarm decides whether replicas may change the layout":
     /^cluster-allow-replica-migration$/,
 };
 

@@ -1,12 +1,14 @@
 /** One run of the generated operator: a deployment and a sequence of actions, all from one seed. */
 
 import assert from "node:assert/strict";
-import { SeededRandom } from "../_support/random.ts";
+import { SEED_DEFAULT, SeededRandom, testSeed } from "../_support/random.ts";
+import { scaled, wholeNumberIn } from "../_support/scale.ts";
 import { synchronousWasm } from "../_support/simulation/backup_tool.ts";
 import { World } from "../_support/simulation/mod.ts";
 import { backups, clocks } from "./actions/backups.ts";
 import { definitions, redefine, storage } from "./actions/data.ts";
-import { apply, layout } from "./actions/layout.ts";
+import { disks } from "./actions/disks.ts";
+import { apply, layout, migration } from "./actions/layout.ts";
 import { restarts } from "./actions/restarts.ts";
 import { options, users } from "./actions/settings.ts";
 import { store } from "./actions/store.ts";
@@ -15,7 +17,19 @@ import { DEFINITIONS } from "./definitions.ts";
 import { withFaults } from "./faults.ts";
 import { Load } from "./load.ts";
 import { Site } from "./site.ts";
-import { drawSwarm, someOf } from "./swarm.ts";
+import { someOf, type Swarm } from "./swarm.ts";
+
+/** The runs of one test file. */
+interface Runs {
+  readonly file: string;
+  readonly drawSwarm: (random: SeededRandom) => Swarm;
+  /** Seeds that reach a delicate transition. A change of the generator's choices needs new ones. */
+  readonly chosen: Readonly<Record<string, number>>;
+  /** The chosen seeds reach it within this many steps. */
+  readonly chosenStepCount?: number;
+  /** The number of other seeds. */
+  readonly count: number;
+}
 
 const ACTIONS_MAX = 9;
 const STEPS_MAX = 20;
@@ -32,6 +46,12 @@ const SUBJECTS = [
   [0.25, store],
   [0.3, backups],
   [0.3, clocks],
+] as const;
+
+const LYING_SUBJECTS = [
+  [1, disks],
+  [1, migration],
+  ...SUBJECTS.map(([chance, subject]) => [chance / 2, subject] as const),
 ] as const;
 
 /** A deployment that acknowledged nothing would lose nothing, so these writes must succeed. */
@@ -58,9 +78,10 @@ async function deploy(site: Site, load: Load): Promise<void> {
 /** Returns the few actions of this run, with their weights. */
 function drawActions(site: Site, load: Load) {
   const { random } = site;
+  const subjects = site.swarm.hasLyingDisks ? LYING_SUBJECTS : SUBJECTS;
   for (;;) {
     const share = random.pick([0.35, 0.6, 0.9]);
-    const actions = SUBJECTS.filter(([chance]) => random.chance(chance))
+    const actions = subjects.filter(([chance]) => random.chance(chance))
       .flatMap(([, subject]) =>
         Object.entries(subject(site, load))
           .filter(() => random.chance(share))
@@ -70,7 +91,7 @@ function drawActions(site: Site, load: Load) {
   }
 }
 
-async function operate(site: Site): Promise<void> {
+async function operate(site: Site, stepCount: number): Promise<void> {
   const { random, world } = site;
   const load = new Load(site);
   const actions = drawActions(site, load);
@@ -80,7 +101,7 @@ async function operate(site: Site): Promise<void> {
   await deploy(site, load);
   for (
     let step = 1;
-    step <= STEPS_MAX && world.time.taskCount < TASKS_MAX;
+    step <= stepCount && world.time.taskCount < TASKS_MAX;
     step++
   ) {
     const { name, act, subject } = random.pickWeighted(actions);
@@ -104,21 +125,25 @@ async function operate(site: Site): Promise<void> {
 }
 
 /** Rejects with the seed, the deployment and the actions, if anything breaks a promise. */
-export async function runSeed(seed: number): Promise<void> {
+async function runSeed(
+  seed: number,
+  { file, drawSwarm }: Runs,
+  stepCount = STEPS_MAX,
+): Promise<void> {
   const world = new World(seed);
   const random = new SeededRandom(seed).fork().fork();
   const site = new Site(world, random, drawSwarm(random));
   const uninstall = world.time.install();
   using _ = synchronousWasm();
   try {
-    await operate(site);
+    await operate(site, stepCount);
   } catch (cause) {
     const logs = Deno.env.get("AIKV_OPERATOR_LOGS")
       ? world.servers.flatMap(({ log }) => log)
         .sort((one, other) => parseFloat(one) - parseFloat(other))
       : [];
     const lines = [
-      `AIKV_OPERATOR_SEED=${seed} deno task test tests/operator`,
+      `AIKV_OPERATOR_SEED=${seed} deno task test tests/operator/${file}`,
       JSON.stringify(site.swarm),
       ...logs,
       ...site.journal,
@@ -129,4 +154,24 @@ export async function runSeed(seed: number): Promise<void> {
     await world.time.stop();
     uninstall();
   }
+}
+
+/**
+ * `AIKV_OPERATOR_RUNS` sets the number of runs, and `AIKV_OPERATOR_SEED` repeats one. With
+ * `AIKV_OPERATOR_LOGS`, a failure prints the servers' logs too.
+ */
+export function testRuns(runs: Runs): void {
+  const test = (seed: number, stepCount?: number) =>
+    Deno.test(`the operator of seed ${seed} loses nothing`, () =>
+      runSeed(seed, runs, stepCount));
+  const only = wholeNumberIn("AIKV_OPERATOR_SEED", 0);
+  if (only !== undefined) return test(only);
+  const first = testSeed();
+  if (first === SEED_DEFAULT) {
+    for (const seed of Object.values(runs.chosen)) {
+      test(seed, runs.chosenStepCount);
+    }
+  }
+  const count = scaled(runs.count, "AIKV_OPERATOR_RUNS");
+  for (let index = 0; index < count; index++) test((first + index) >>> 0);
 }

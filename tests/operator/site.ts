@@ -7,13 +7,26 @@ import {
   type ToolRun,
 } from "../_support/simulation/backup_tool.ts";
 import type { World } from "../_support/simulation/mod.ts";
+import { startOrRepair } from "./directory.ts";
 import { Model } from "./model/mod.ts";
+import type { Period } from "./model/register.ts";
 import { Node } from "./node.ts";
 import type { Port, Swarm } from "./swarm.ts";
 
 const TOOL_MS_MAX = 400_000;
 const TOOL_ATTEMPTS_MAX = 3;
+/** This outlasts every outage of the store, and every wait for an absent node. */
+const TAKEOVER_AFTER_MS = 30_000;
+/** A reply can arrive this long after its sender has died. */
+const REPLY_MS = 5;
 const FIRST_PASSWORD = "v0";
+
+/** Returns the period whose acknowledged writes may have been on lying disks only, if there is one. */
+function periodAtRisk(shard: readonly Node[]): Period | undefined {
+  const fromMs = Math.max(...shard.map(({ keptMs }) => keptMs));
+  const toMs = Math.max(...shard.map(({ liedMs }) => liedMs ?? 0));
+  return fromMs < toMs ? { fromMs, toMs: toMs + REPLY_MS } : undefined;
+}
 
 export class Site {
   readonly model: Model;
@@ -88,7 +101,7 @@ export class Site {
       }
       node.onFileChange = () => this.onFileChange(node);
       this.nodes.push(node);
-      await node.start();
+      await startOrRepair(this, node);
       for (const option of options) {
         option.noteNode(node.name, node.optionText(option.name));
       }
@@ -102,14 +115,25 @@ export class Site {
     this.nodes = this.nodes.filter((node) => !nodes.includes(node));
   }
 
+  crash(nodes: readonly Node[], ending: "kill" | "power"): void {
+    const names = nodes.map(({ name }) => name).join(", ");
+    this.note(`${ending === "kill" ? "kill -9" : "the power fails"}: ${names}`);
+    this.isDisturbed = true;
+    for (const node of nodes) node.crash(ending);
+  }
+
+  async start(node: Node): Promise<void> {
+    this.note(`${node.name} starts`);
+    await startOrRepair(this, node);
+    for (const setting of this.model.settings) setting.noteRestart(node.name);
+  }
+
   /** Starts the nodes that are down, in any order. */
   async startNodes(): Promise<void> {
     for (;;) {
       const node = this.random.pick(this.nodes.filter(({ isDown }) => isDown));
       if (node === undefined) return;
-      this.note(`${node.name} starts`);
-      await node.start();
-      for (const setting of this.model.settings) setting.noteRestart(node.name);
+      await this.start(node);
     }
   }
 
@@ -165,16 +189,42 @@ export class Site {
 
   /** Starts all nodes, waits until they are healthy, and tells the model what they may have lost. */
   async recover(): Promise<void> {
+    const takeoverMs = this.nowMs + TAKEOVER_AFTER_MS;
     const deadlineMs = this.nowMs + 90_000;
     for (let pauseMs = 50;; pauseMs = Math.min(2 * pauseMs, 2_000)) {
       await this.startNodes();
       const problem = await this.#problem();
       if (problem === undefined) break;
       assert(this.nowMs < deadlineMs, `the nodes do not recover\n${problem}`);
+      if (this.nowMs > takeoverMs) await this.#takeOver();
       await this.world.run(pauseMs);
     }
+    if (this.swarm.hasReplicaMigration) this.#followMigrations();
     this.#allowLosses();
     this.#healthyShards = this.shards;
+  }
+
+  /** Follows "When a shard stays down". A shard must not need that if an honest node has everything. */
+  async #takeOver(): Promise<void> {
+    for (const shard of this.#healthyShards.filter(periodAtRisk)) {
+      if (shard.some(({ isLeading }) => isLeading)) continue;
+      const best = shard.reduce((one, other) =>
+        other.keptMs > one.keptMs ? other : one
+      );
+      await this.command(best, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
+    }
+  }
+
+  /** Accepts the layout that replicas have chosen by themselves. */
+  #followMigrations(): void {
+    const shardOf = (node: Node) => node.cluster.view.myShard.id;
+    const found = [...Map.groupBy(this.shards.flat(), shardOf).values()];
+    const text = (shards: Node[][]) =>
+      shards.map((shard) => shard.map(({ name }) => name)).join(" and ");
+    if (text(found) === text(this.shards)) return;
+    this.note(`a replica has migrated: the shards are ${text(found)}`);
+    assert.equal(found.length, this.shards.length);
+    this.shards = found;
   }
 
   async #problem(): Promise<string | undefined> {
@@ -210,6 +260,7 @@ export class Site {
     const exposed = shards
       .filter((shard) => !shard.some((node) => survivors.includes(node)));
     for (const node of new Set(exposed.flat())) {
+      if (node.liedMs !== undefined) continue;
       for (const { fromMs, toMs, keptMs, isFromLog } of node.outages) {
         if (keptMs === Infinity) continue;
         this.note(`${node.name} may lose writes since ${keptMs.toFixed()} ms`);
@@ -221,6 +272,17 @@ export class Site {
         }
       }
     }
-    for (const node of shards.flat()) node.outages.length = 0;
+    for (const period of this.#healthyShards.map(periodAtRisk)) {
+      if (period === undefined) continue;
+      this.note(
+        `no honest node has the writes since ${period.fromMs.toFixed()} ms`,
+      );
+      this.model.mayLose(period, period.toMs);
+      if (this.shards.length > 1) this.model.isAtomic = false;
+    }
+    for (const node of shards.flat()) {
+      node.outages.length = 0;
+      node.liedMs = undefined;
+    }
   }
 }

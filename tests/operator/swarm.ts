@@ -27,6 +27,8 @@ export interface Swarm {
   /** The probabilities that an action meets a crash, and a fault of the store. */
   readonly crashChance: number;
   readonly storeFaultChance: number;
+  readonly hasLyingDisks?: boolean;
+  readonly hasReplicaMigration?: boolean;
 }
 
 /** Returns from `min` to `max` of the items. */
@@ -39,8 +41,31 @@ export function someOf<T>(
   return random.shuffle(items).slice(0, random.integer(min, max));
 }
 
-export function drawSwarm(random: SeededRandom): Swarm {
-  const shardCount = random.pick([0, 0, 0, 1, 1, 1, 2, 2, 2, 3]);
+/** Only another copy can make up for a lying disk, so these runs have replicas and mostly a log. */
+export function drawLyingSwarm(random: SeededRandom): Swarm {
+  const swarm = drawSwarm(random, random.pick([1, 1, 2]));
+  const hasReplicaMigration = swarm.shardCount > 1 && random.chance(0.6);
+  return {
+    ...swarm,
+    replicaCount: swarm.shardCount > 1 ? 1 : random.pick([1, 2]),
+    configuration: {
+      ...swarm.configuration,
+      "storage-engine": random.pick(["memory", "lsm"]),
+      ...random.chance(0.7) && { "appendonly": "yes", "appendfsync": "always" },
+      "repl-backlog-size": "16384",
+      "repl-diskless-load": random.pick(["disabled", "swapdb"]),
+      "cluster-allow-replica-migration": hasReplicaMigration ? "yes" : "no",
+    },
+    crashChance: random.pick([0, 0, 0.3]),
+    hasLyingDisks: true,
+    hasReplicaMigration,
+  };
+}
+
+export function drawSwarm(
+  random: SeededRandom,
+  shardCount = random.pick([0, 0, 0, 1, 1, 1, 2, 2, 2, 3]),
+): Swarm {
   const isCluster = shardCount > 0;
   const others = SETTABLE.filter(({ noop }) => !noop || random.chance(0.1));
   const options = [

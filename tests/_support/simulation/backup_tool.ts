@@ -1,9 +1,10 @@
-/** `aikv-backup` and `aikv-cluster` on a simulated machine. Private servers are simulated too. */
+/** The command-line tools on a simulated machine. Private servers are simulated too. */
 
 import { posix } from "node:path";
 import { fromBytes } from "../../../src/base/byte_string.ts";
 import type { Network } from "../../../src/base/interfaces.ts";
 import { runBackup } from "../../../src/tools/backup/main.ts";
+import { runCheck } from "../../../src/tools/check/main.ts";
 import { runCluster } from "../../../src/tools/cluster_admin/main.ts";
 import { MemoryFiles } from "../memory_files.ts";
 import { SimulatedServer, type World } from "./mod.ts";
@@ -102,6 +103,11 @@ export class BackupMachine {
   /** Starts `aikv-cluster`, which then runs as time passes. */
   startAdmin(...args: string[]): ToolRun {
     return this.#start((platform) => runCluster(platform, args));
+  }
+
+  /** Starts `aikv-check` on the disk of a stopped server. */
+  startCheck(files: MemoryFiles, ...args: string[]): ToolRun {
+    return this.#start((platform) => runCheck({ ...platform, files }, args));
   }
 
   #start(main: (platform) => Promise<void>): ToolRun {

@@ -146,7 +146,8 @@ export class SimulatedStream implements Stream {
     if (write === undefined || write.taken !== undefined) return;
     if (this.isClosed || this.#isBroken) return this.#failAll("Broken pipe");
     const { time, random } = this.#connection;
-    const room = this.#line.windowBytes - this.#unreadBytes;
+    // A test may have made the window smaller than what is on its way.
+    const room = Math.max(0, this.#line.windowBytes - this.#unreadBytes);
     const countMax = Math.min(room, write.bytes.length);
     if (countMax === 0 && write.bytes.length > 0) return;
     const count = random.chance(0.1) ? random.integer(1, countMax) : countMax;

@@ -43,7 +43,7 @@ export interface LinkQuality {
   readonly windowBytes: number;
 }
 
-const QUALITY_DEFAULT: LinkQuality = {
+export const QUALITY_DEFAULT: LinkQuality = {
   latencyMs: 0.1,
   jitterMs: 0.2,
   bytesPerMs: Infinity,

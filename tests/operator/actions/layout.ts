@@ -92,6 +92,32 @@ async function changeReplicas(site: Site): Promise<void> {
   }
 }
 
+/** Leaves a master without replicas until another shard's spare replica has come to it. */
+async function orphanMaster(site: Site): Promise<void> {
+  const { random, world } = site;
+  if (site.shards.length < 2) return;
+  const [donor, orphan] = site.shards.toSorted((one, other) =>
+    other.length - one.length
+  );
+  if (donor.length < 3) {
+    const added = await site.addNodes(3 - donor.length);
+    exchange(site, donor[0], [donor[0], ...added]);
+    await apply(site);
+    await site.recover();
+  }
+  const [staying, ...others] = random.shuffle(orphan);
+  site.crash(others, "kill");
+  const hasCome = () =>
+    staying.cluster?.view.myShard.replicas.length !== others.length;
+  await world.time.runUntil(hasCome, 20_000);
+  await world.run(random.pick([0, 20, 1_000]));
+}
+
+export const migration: Subject = (site) =>
+  site.swarm.hasReplicaMigration
+    ? { "orphan a master": () => orphanMaster(site) }
+    : {};
+
 export const layout: Subject = (site) =>
   !site.isCluster ? {} : {
     "replace a node": () => replace(site),
