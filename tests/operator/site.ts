@@ -15,8 +15,6 @@ import type { Port, Swarm } from "./swarm.ts";
 
 const TOOL_MS_MAX = 400_000;
 const TOOL_ATTEMPTS_MAX = 3;
-/** This outlasts every outage of the store, and every wait for an absent node. */
-const TAKEOVER_AFTER_MS = 30_000;
 /** A reply can arrive this long after its sender has died. */
 const REPLY_MS = 5;
 const FIRST_PASSWORD = "v0";
@@ -189,14 +187,15 @@ export class Site {
 
   /** Starts all nodes, waits until they are healthy, and tells the model what they may have lost. */
   async recover(): Promise<void> {
-    const takeoverMs = this.nowMs + TAKEOVER_AFTER_MS;
     const deadlineMs = this.nowMs + 90_000;
     for (let pauseMs = 50;; pauseMs = Math.min(2 * pauseMs, 2_000)) {
       await this.startNodes();
       const problem = await this.#problem();
       if (problem === undefined) break;
       assert(this.nowMs < deadlineMs, `the nodes do not recover\n${problem}`);
-      if (this.nowMs > takeoverMs) await this.#takeOver();
+      if (this.swarm.hasLyingDisks) {
+        for (const shard of this.#healthyShards) await this.#decide(shard);
+      }
       await this.world.run(pauseMs);
     }
     if (this.swarm.hasReplicaMigration) this.#followMigrations();
@@ -204,14 +203,26 @@ export class Site {
     this.#healthyShards = this.shards;
   }
 
-  /** Follows "When a shard stays down". A shard must not need that if an honest node has everything. */
-  async #takeOver(): Promise<void> {
-    for (const shard of this.#healthyShards.filter(periodAtRisk)) {
-      if (shard.some(({ isLeading }) => isLeading)) continue;
-      const best = shard.reduce((one, other) =>
-        other.keptMs > one.keptMs ? other : one
-      );
-      await this.command(best, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
+  /** Follows "Restored and repaired directories" of docs/operating/cluster-failures.md. */
+  async #decide(shard: readonly Node[]): Promise<void> {
+    for (const node of shard) {
+      const problem = node.cluster?.shard.problem ?? "";
+      if (problem.includes("refuses a full sync")) {
+        await this.command(node, ["CLUSTER", "RESYNC"]);
+      } else if (problem.includes("no copy is known to be complete")) {
+        assert(
+          periodAtRisk(shard),
+          `the shard waits, although an honest node has everything\n${problem}`,
+        );
+        const best = shard.reduce((one, other) =>
+          other.keptMs > one.keptMs ? other : one
+        );
+        return void await this.command(best, [
+          "CLUSTER",
+          "FAILOVER",
+          "TAKEOVER",
+        ]);
+      }
     }
   }
 

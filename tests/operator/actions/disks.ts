@@ -134,6 +134,7 @@ class Disks {
     return random.pickWeighted(
       [...directoryIn(node.server.files)]
         .filter(([path, { length }]) => path !== IDENTITY_FILE && length > 0)
+        .filter(([path]) => !path.startsWith("rollback/"))
         .map(([path, { length }]) => [
           Math.min(length, 8_192),
           { path, offset: random.integer(0, length - 1) },
