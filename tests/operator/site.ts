@@ -209,6 +209,9 @@ export class Site {
       const problem = node.cluster?.shard.problem ?? "";
       if (problem.includes("refuses a full sync")) {
         await this.command(node, ["CLUSTER", "RESYNC"]);
+      } else if (problem.includes("Restart this node")) {
+        this.note(`${node.name} asks for a restart`);
+        return void await node.shutDown("shutdown");
       } else if (problem.includes("no copy is known to be complete")) {
         assert(
           periodAtRisk(shard),

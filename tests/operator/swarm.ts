@@ -53,7 +53,12 @@ export function drawLyingSwarm(random: SeededRandom): Swarm {
       "storage-engine": random.pick(["memory", "lsm"]),
       ...random.chance(0.7) && { "appendonly": "yes", "appendfsync": "always" },
       "repl-backlog-size": "16384",
-      "repl-diskless-load": random.pick(["disabled", "swapdb"]),
+      "repl-diskless-load": random.pick([
+        "disabled",
+        "flushdb",
+        "swapdb",
+        "swapdb",
+      ]),
       "cluster-allow-replica-migration": hasReplicaMigration ? "yes" : "no",
     },
     crashChance: random.pick([0, 0, 0.3]),

@@ -48,6 +48,15 @@ class Disks {
     for (let count = 0; count < 10; count++) await this.#load.write();
   }
 
+  /** A checkpoint spreads an LSM node's data over SSTables and the log. */
+  async #maybeCheckpoint(node: Node): Promise<void> {
+    const site = this.#site;
+    if (node.options.storageEngine === "lsm" && site.random.chance(0.5)) {
+      await site.command(node, ["LSM", "CHECKPOINT"], "own", /in progress/);
+      await this.#write();
+    }
+  }
+
   /** Copies a directory after a clean stop, or as a snapshot of the running machine's disk. */
   async #takeCopy(node: Node): Promise<void> {
     const site = this.#site;
@@ -71,7 +80,7 @@ class Disks {
   }
 
   /** Stops some nodes of a shard, alone or with others, and starts them with changed files. */
-  async tell(shard: Node[], prepare: (node: Node) => Promise<Lie> | Lie) {
+  async tell(shard: Node[], prepare: (node: Node) => Promise<Lie>) {
     const site = this.#site;
     const { random, world } = site;
     const countMax = random.pick([1, shard.length - 1]);
@@ -114,6 +123,7 @@ class Disks {
   async rollBackPart(node: Node): Promise<Lie> {
     const { random } = this.#site;
     const { atMs, files } = await this.#copyOf(node);
+    await this.#maybeCheckpoint(node);
     return () => {
       const now = directoryIn(node.server.files);
       const changed = [...new Set([...files.keys(), ...now.keys()])]
@@ -128,23 +138,24 @@ class Disks {
     };
   }
 
-  /** Returns a place in a file, and prefers large files. A corrupt identity is simply refused. */
-  #drawPlace(node: Node): { path: string; offset: number } {
+  /** Returns a place in a file, whose weight is its size. A corrupt identity is simply refused. */
+  #drawPlace(node: Node, weightMax: number): { path: string; offset: number } {
     const { random } = this.#site;
     return random.pickWeighted(
       [...directoryIn(node.server.files)]
         .filter(([path, { length }]) => path !== IDENTITY_FILE && length > 0)
         .filter(([path]) => !path.startsWith("rollback/"))
         .map(([path, { length }]) => [
-          Math.min(length, 8_192),
+          Math.min(length, weightMax),
           { path, offset: random.integer(0, length - 1) },
         ]),
     );
   }
 
-  truncate(node: Node): Lie {
+  async truncate(node: Node): Promise<Lie> {
+    await this.#maybeCheckpoint(node);
     return () => {
-      const { path, offset } = this.#drawPlace(node);
+      const { path, offset } = this.#drawPlace(node, 1);
       this.#site.note(`${node.name}'s ${path} is cut to ${offset} bytes`);
       node.server.files.damage(path, (bytes) => bytes.subarray(0, offset));
     };
@@ -153,12 +164,9 @@ class Disks {
   async damage(node: Node): Promise<Lie> {
     const site = this.#site;
     const { random } = site;
-    if (node.options.storageEngine === "lsm" && random.chance(0.5)) {
-      await site.command(node, ["LSM", "CHECKPOINT"], "own", /in progress/);
-      await this.#write();
-    }
+    await this.#maybeCheckpoint(node);
     return () => {
-      const { path, offset } = this.#drawPlace(node);
+      const { path, offset } = this.#drawPlace(node, 8_192);
       const length = random.pick([1, 64, 512, 4_096]);
       const junk = random.pick([random.bytes(length), new Uint8Array(length)]);
       site.note(`${node.name}'s ${path} has ${length} bad bytes at ${offset}`);
@@ -233,8 +241,7 @@ class Disks {
     await world.run(random.pick([0, 20, 100]));
     site.crash([master], random.pick(["kill", "power"]));
     world.network.setQuality(...machines, QUALITY_DEFAULT);
-    // With any other setting, the replica may have given up its data.
-    if (replica.options.replDisklessLoad === "swapdb" && random.chance(0.7)) {
+    if (random.chance(0.7)) {
       master.noteLie();
       removeData(site, master);
     }
@@ -248,7 +255,7 @@ export const disks: Subject = (site, load) => {
     const shard = site.random.pick(site.shards.filter((one) => one.length > 1));
     return shard && act(shard);
   };
-  const lie = (prepare: (node: Node) => Promise<Lie> | Lie) =>
+  const lie = (prepare: (node: Node) => Promise<Lie>) =>
     inShard((shard) => all.tell(shard, prepare));
   return {
     "roll back a directory": lie((node) => all.rollBack(node)),
