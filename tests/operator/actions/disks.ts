@@ -241,7 +241,11 @@ class Disks {
     await world.run(random.pick([0, 20, 100]));
     site.crash([master], random.pick(["kill", "power"]));
     world.network.setQuality(...machines, QUALITY_DEFAULT);
-    if (random.chance(0.7)) {
+    // The manual promises an LSM replica its old data only with these settings.
+    const { storageEngine, replDisklessLoad } = replica.options;
+    const keepsData = storageEngine !== "lsm" ||
+      ["swapdb", "disabled"].includes(replDisklessLoad);
+    if (keepsData && random.chance(0.7)) {
       master.noteLie();
       removeData(site, master);
     }
