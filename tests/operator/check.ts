@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { DEFINITIONS, INDEXES, valueIn } from "./definitions.ts";
 import type { Value } from "./model/register.ts";
+import { assertNoAlarm } from "../_support/consistency.ts";
 import type { Node } from "./node.ts";
 import type { Site } from "./site.ts";
 import { userIn } from "./users.ts";
@@ -81,6 +82,7 @@ async function checkIndexes(site: Site, documents: string[]): Promise<void> {
 export async function check(site: Site): Promise<void> {
   const documents = await checkKeys(site, site.anyNode());
   await checkReplicas(site);
+  assertNoAlarm(site.world.servers);
   for (const node of site.nodes) {
     await checkCatalog(site, node);
     const info = await node.call("INFO", "persistence");

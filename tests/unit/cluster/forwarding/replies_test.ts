@@ -140,7 +140,8 @@ Deno.test("one error is the reply of all, unless one success is enough", () => {
     );
   }
   assert.equal(joined("any", "-NOTBUSY\r\n", "+OK\r\n"), "+OK\r\n");
-  assert.equal(joined("any", "-NOTBUSY\r\n", "-B\r\n"), "-NOTBUSY\r\n");
+  assert.equal(joined("any", "-NOTBUSY\r\n", "-B\r\n"), "-B\r\n");
+  assert.equal(joined("any", "-A\r\n", "-B\r\n"), "-A\r\n");
 });
 
 Deno.test("elements from several shards stand where their keys stood", () => {
