@@ -7,6 +7,7 @@ import {
   withCheck,
 } from "../../src/cluster/node/checked_json.ts";
 import { Cluster } from "../../src/cluster/node/cluster.ts";
+import { SIGNATURE_LINE } from "../../src/persistence/aof/annotation.ts";
 import { simulate } from "../_support/simulation/mod.ts";
 import {
   addReplicas,
@@ -17,7 +18,7 @@ import {
   untilLogged,
 } from "../unit/cluster/node/_nodes.ts";
 import { check } from "../unit/persistence/aof/_check.ts";
-import { ENGINES, fill } from "../unit/replication/_pair.ts";
+import { ENGINES, fill, rewrite } from "../unit/replication/_pair.ts";
 
 const KEYS = 50;
 const SHARD_FILE = "nodes.conf.shard";
@@ -122,7 +123,8 @@ Deno.test("a master that was rolled back waits for the replica that stopped befo
 
 Deno.test("pings that only a replica's files count neither stop a recovery nor a resync", () =>
   simulate(async (world) => {
-    const [master, replica] = await startShard(world, 1);
+    const [master, replica] = await startShard(world, 1, "save 3600 1");
+    await master.call("SAVE");
     await world.run(PATIENCE_MS);
     await shutDown(world, replica);
     for (let count = 0; count < 2; count++) {
@@ -145,6 +147,24 @@ Deno.test("the best data win although their shard file is lost", () =>
     for (const node of [master, replica]) await node.start();
     await untilAllHave(world, [master, replica], KEYS);
   }));
+
+Deno.test("an LSM master keeps its position if a crash leaves nothing whole after a checkpoint", async () => {
+  for (const tail of ["", "*3\r\n$3\r\nSET\r\n$4\r\ntorn\r\n$1\r\n1\r\n"]) {
+    await simulate(async (world) => {
+      const [master, replica] = await startShard(world, 1, ENGINES.lsm);
+      await shutDown(world, replica);
+      await fill(world, master, "key", KEYS);
+      await rewrite(world, master);
+      master.kill();
+      const log = [...master.files.contents.keys()].findLast((path) =>
+        path.endsWith(".incr.aof")
+      );
+      master.files.damage(log, () => toBytes(tail && SIGNATURE_LINE + tail));
+      for (const node of [master, replica]) await node.start();
+      await untilAllHave(world, [master, replica], KEYS);
+    });
+  }
+});
 
 /** The shard goes on from old directories, and then one node gets its right one back. */
 async function returnTooLate(world) {

@@ -72,10 +72,14 @@ export function chooseCopy(
   );
   const filled = ranked.filter(([, { position }]) => position.offset > 0);
   const intact = filled.find(([, copy]) => !isSuspect(record, copy));
+  const isMember = (name: string) =>
+    record.inSync.some(({ node }) => node === name);
   const rivals = intact === undefined
     ? filled.slice(1)
-    : filled.filter(([, { position }]) =>
-      comparePositions(position, intact[1].position) > 0 // R32c
+    : filled.filter(([node, { position }]) =>
+      comparePositions(position, intact[1].position) > 0 || // R32c
+      // Data that have lost their position may be anywhere after the last removal.
+      (position.epoch === 0 && isMember(node) && !isMember(intact[0]))
     );
   return {
     node: (intact ?? ranked[0])[0],

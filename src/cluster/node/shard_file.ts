@@ -29,7 +29,7 @@ export interface ShardNotes {
   readonly askedFor?: readonly string[];
   /** The node that wrote the file. */
   readonly node?: string;
-  /** The stream has only pings between these offsets, which the data files do not count. */
+  /** The stream has only pings between these offsets, which the data files may not count. */
   readonly idle?: { readonly from: number; readonly to: number };
   /** The data were found to differ from the leader's. */
   readonly isInconsistent?: boolean;

@@ -283,9 +283,9 @@ class Loader {
       return false;
     }
     // A file without any checksum may be all that a Redis has appended.
-    if (end.positionedBytes === 0 && typeof this.#position !== "object") {
-      return false;
-    }
+    const mayBeOfRedis = this.#parts.needsBase !== false &&
+      typeof this.#position !== "object";
+    if (end.positionedBytes === 0 && mayBeOfRedis) return false;
     if (!isSigned() || name === directory.manifest.base?.name) return false;
     return end.reason === "end" || end.reason === "openTransaction" ||
       end.reason === "cutOff" && !this.#hasCommands(name, end.offset);

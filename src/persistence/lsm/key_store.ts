@@ -68,6 +68,8 @@ export interface KeyStoreParts {
   savedLedger(): Uint8Array;
   /** Number of the log's file that is being written. */
   logSequence(): number;
+  /** The replication position of the data in memory, if they have one. */
+  position(): Mark["position"];
   /** Resolves when a restart would find that file; rejects if it never will. */
   whenLogNamed(): Promise<void>;
   readonly whenSettled: (callback: () => void) => void;
@@ -116,8 +118,6 @@ export class KeyStore implements ColdStore {
   isReplacing = false;
   /** The checkpoint whose data stay in the store during a replacement. */
   #kept: Mark | undefined = undefined;
-  /** The replication position that checkpoints record while this is set. */
-  position: Mark["position"] = undefined;
   readonly #ledgerWriter: LedgerWriter;
   /** A store that has never had a search index has no key for them. */
   #mayHaveCatalog = false;
@@ -496,7 +496,7 @@ export class KeyStore implements ColdStore {
     return {
       seed: this.#seed,
       log: this.#parts.logSequence(),
-      position: this.#kept?.position ?? this.position,
+      position: this.#kept?.position ?? this.#parts.position(),
       databases: this.#kept?.databases ??
         this.#databasesWithKeys().map((database) => ({
           database,

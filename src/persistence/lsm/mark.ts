@@ -41,7 +41,7 @@ export interface Mark {
   readonly isImporting: boolean;
   /** Set if the expiry index needs no sweep for stale entries (expiry_index.ts). */
   readonly isIndexExact?: boolean;
-  /** Where replication stands, recorded before a full sync, whose checkpoints leave the log empty. */
+  /** The replication position of these data. The log that follows may be empty. */
   readonly position?: ReplicationPosition;
   /** Absent if the ledger is empty. */
   readonly ledger?: LedgerPlace;

@@ -170,7 +170,7 @@ export class DataReplacement {
     const { appendOnly, engine } = this.#storage;
     if (this.#isKeptInStore) {
       this.#giveUpSnapshots();
-      await engine!.maintenance.prepareReplacement(this.#storage.position());
+      await engine!.maintenance.checkpoint();
     }
     while (!this.#server.isSettled) await this.#settle();
     this.#checkAborted();

@@ -202,6 +202,8 @@ export class LsmEngine implements StorageEngine, Engine {
       savedCatalog: () => storage.catalog.save(),
       savedLedger: () => storage.ledger.save(),
       logSequence: () => appendOnly.logSequence,
+      position: () =>
+        storage.watermark.isMemoryWhole ? storage.position() : undefined,
       whenLogNamed: () => appendOnly.whenLogNamed,
       afterWaitingEvents: server.afterWaitingEvents,
       whenSettled: server.whenSettled,

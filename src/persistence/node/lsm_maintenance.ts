@@ -7,7 +7,7 @@ import { fileErrorText } from "../../base/file_error.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Logs, MessageLog } from "../../monitoring/log/log.ts";
 import type { Server } from "../../server/server.ts";
-import type { KeyStore, LsmStore, ReplicationPosition } from "../mod.ts";
+import type { KeyStore, LsmStore } from "../mod.ts";
 import type { MaintenanceFigures } from "./figures.ts";
 import type { RepairState } from "./repair_state.ts";
 import type { CheckpointLog } from "./storage_state.ts";
@@ -71,14 +71,6 @@ export class LsmMaintenance {
     this.#keys = keys;
     this.#appendOnly = appendOnly;
     this.#log = server.log.storage;
-  }
-
-  /** Makes the checkpoint that a replacement can return to. */
-  async prepareReplacement(
-    position: ReplicationPosition | undefined,
-  ): Promise<void> {
-    this.#keys.position = position;
-    await this.checkpoint().finally(() => this.#keys.position = undefined);
   }
 
   /** All data are about to be emptied and replaced: a part of the new ones is not to be kept. */

@@ -38,7 +38,7 @@ export interface StreamParts {
   nowMs(): number;
 }
 
-/** A master writes this from time to time. No log records it. */
+/** A master writes this from time to time. It changes no data. */
 export const PING = "*1\r\n$4\r\nPING\r\n";
 
 /** Gathered bytes that go to the backlog at once, whatever else is due. */

@@ -95,6 +95,14 @@ Deno.test("a damaged or abandoned copy is chosen only if it is the only one with
     node: "a",
     rivals: ["b"],
   });
+  assert.deepEqual(choose(intact(0, 1), intact(1, 90)), {
+    node: "b",
+    rivals: ["a"],
+  });
+  assert.deepEqual(choose(intact(1, 90), intact(0, 1)), {
+    node: "a",
+    rivals: [],
+  });
   assert.deepEqual(choose(intact(2, 50), intact(1, 100)), {
     node: "b",
     rivals: ["a"],
