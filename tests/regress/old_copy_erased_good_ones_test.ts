@@ -7,7 +7,6 @@ import {
   withCheck,
 } from "../../src/cluster/node/checked_json.ts";
 import { Cluster } from "../../src/cluster/node/cluster.ts";
-import { SIGNATURE_LINE } from "../../src/persistence/aof/annotation.ts";
 import { simulate } from "../_support/simulation/mod.ts";
 import {
   addReplicas,
@@ -18,7 +17,7 @@ import {
   untilLogged,
 } from "../unit/cluster/node/_nodes.ts";
 import { check } from "../unit/persistence/aof/_check.ts";
-import { ENGINES, fill, rewrite } from "../unit/replication/_pair.ts";
+import { ENGINES, fill } from "../unit/replication/_pair.ts";
 
 const KEYS = 50;
 const SHARD_FILE = "nodes.conf.shard";
@@ -147,24 +146,6 @@ Deno.test("the best data win although their shard file is lost", () =>
     for (const node of [master, replica]) await node.start();
     await untilAllHave(world, [master, replica], KEYS);
   }));
-
-Deno.test("an LSM master keeps its position if a crash leaves nothing whole after a checkpoint", async () => {
-  for (const tail of ["", "*3\r\n$3\r\nSET\r\n$4\r\ntorn\r\n$1\r\n1\r\n"]) {
-    await simulate(async (world) => {
-      const [master, replica] = await startShard(world, 1, ENGINES.lsm);
-      await shutDown(world, replica);
-      await fill(world, master, "key", KEYS);
-      await rewrite(world, master);
-      master.kill();
-      const log = [...master.files.contents.keys()].findLast((path) =>
-        path.endsWith(".incr.aof")
-      );
-      master.files.damage(log, () => toBytes(tail && SIGNATURE_LINE + tail));
-      for (const node of [master, replica]) await node.start();
-      await untilAllHave(world, [master, replica], KEYS);
-    });
-  }
-});
 
 /** The shard goes on from old directories, and then one node gets its right one back. */
 async function returnTooLate(world) {

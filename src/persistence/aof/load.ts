@@ -35,6 +35,8 @@ export interface LoadParts {
   readonly mayTruncate: boolean;
   /** The position matters more than the complete commands of a torn write, which was never synced. */
   readonly needsPosition?: boolean;
+  /** Whether the base that was loaded, or the LSM store, has a position. */
+  hasBasePosition?(): boolean;
   /**
    * Reads an RDB at the start of a file; gives the offset of what follows it,
    * yields how far it is.
@@ -282,11 +284,17 @@ class Loader {
     if (!needsPosition || !mayTruncate || end.positionedBytes === undefined) {
       return false;
     }
+    const isPositioned = this.#position === "unchanged"
+      ? this.#parts.hasBasePosition?.()
+      : this.#position !== undefined;
     // A file without any checksum may be all that a Redis has appended.
-    const mayBeOfRedis = this.#parts.needsBase !== false &&
-      typeof this.#position !== "object";
-    if (end.positionedBytes === 0 && mayBeOfRedis) return false;
-    if (!isSigned() || name === directory.manifest.base?.name) return false;
+    if (end.positionedBytes === 0 && !isPositioned) {
+      return false;
+    }
+    const { base } = directory.manifest;
+    // Only AiKv writes the log of an LSM store, which has no base to sign it.
+    const isOwn = isSigned() || !base && this.#parts.hasBasePosition?.();
+    if (!isOwn || name === base?.name) return false;
     return end.reason === "end" || end.reason === "openTransaction" ||
       end.reason === "cutOff" && !this.#hasCommands(name, end.offset);
   }

@@ -183,6 +183,12 @@ export class AppendOnly implements CheckpointLog {
     this.#aof.writer.notePosition();
   }
 
+  /** The position of the data from before the log. */
+  get #basePosition(): ReplicationPosition | undefined {
+    return this.#loading.loadedPosition ??
+      this.#storage.engine?.keys.storedPosition;
+  }
+
   /** `notePosition`, and waits for the disk. Returns whether that has the position. */
   syncPosition(): boolean {
     return this.#aof.writer.syncPosition();
@@ -285,8 +291,7 @@ export class AppendOnly implements CheckpointLog {
       this.#aof.open(result.unchecked, result.loss !== undefined);
       this.control.noteLoaded();
       this.loadedPosition = result.position === "unchanged"
-        ? this.#loading.loadedPosition ??
-          this.#storage.engine?.keys.storedPosition
+        ? this.#basePosition
         : result.position;
       if (!result.isEmpty) this.#report(result, clock.monotonicMs() - startMs);
       return true;
@@ -530,6 +535,7 @@ export class AppendOnly implements CheckpointLog {
       runner: this.#runner,
       needsBase: !this.#hasStore || directory === this.#other,
       mayTruncate: this.#storage.options.aofLoadTruncated,
+      hasBasePosition: () => this.#basePosition !== undefined,
       needsPosition: this.#storage.isElectedByPosition(),
       loadRdb: (path) => {
         provenance.readBase(directory.files, path);
