@@ -123,7 +123,10 @@ export class Site {
   async start(node: Node): Promise<void> {
     this.note(`${node.name} starts`);
     await startOrRepair(this, node);
-    for (const setting of this.model.settings) setting.noteRestart(node.name);
+    for (const setting of this.model.settings) {
+      if (node.liedMs !== undefined) setting.noteRollback(node.name);
+      setting.noteRestart(node.name);
+    }
   }
 
   /** Starts the nodes that are down, in any order. */

@@ -123,7 +123,7 @@ const KINDS: Record<string, Kind> = {
   "the files of a cluster node": {
     settings: `${AOF}cluster-enabled yes\n`,
     paths: /nodes\.conf/,
-    count: 3,
+    count: 4,
   },
 };
 

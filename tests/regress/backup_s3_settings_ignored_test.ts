@@ -83,7 +83,7 @@ Deno.test("the endpoint is that of the profile, or else of the region", async ()
   const script = await fileOf(`
     import { GetObjectCommand } from "@aws-sdk/client-s3";
     import { clientOf } from "${repositoryRoot}src/tools/backup/storage/s3_client.ts";
-    const client = clientOf({});
+    const client = clientOf({}, () => "");
     client.middlewareStack.add(() => ({ request }) => {
       console.log(request.hostname);
       Deno.exit();

@@ -100,6 +100,11 @@ export class Setting {
     }
   }
 
+  /** A node with an older copy of the catalog may take its file for an edit once more. */
+  noteRollback(node: string): void {
+    this.#copies.get(node)!.mayKeepOwn ||= this.scope === "machine";
+  }
+
   noteRestart(node: string): void {
     const copy = this.#copies.get(node)!;
     const { inFile, edit } = copy;
