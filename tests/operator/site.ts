@@ -216,8 +216,14 @@ export class Site {
         this.note(`${node.name} asks for a restart`);
         return void await node.shutDown("shutdown");
       } else if (problem.includes("no copy is known to be complete")) {
+        // Nothing proves that a write which was on its way had no reply.
+        const endOf = (hasLied: boolean) =>
+          Math.max(
+            ...shard.filter(({ liedMs }) => hasLied === (liedMs !== undefined))
+              .map(({ cluster }) => cluster?.shard.offset ?? 0),
+          );
         assert(
-          periodAtRisk(shard),
+          periodAtRisk(shard) || endOf(true) > endOf(false),
           `the shard waits, although an honest node has everything\n${problem}`,
         );
         const best = shard.reduce((one, other) =>
