@@ -5,15 +5,27 @@ import { repositoryRoot } from "../_support/server.ts";
 import { type Job, selectJobs } from "./jobs.ts";
 import { parseOptions, type RunOptions, USAGE } from "./options.ts";
 import { TestRun } from "./test_run.ts";
+import type { Tier } from "./tiers.ts";
 
 const SOAK_SCALE = "3";
 
-/** The variables of a soak run. A variable that is already set keeps its value. */
-function soakEnvironment(): Record<string, string> {
+/**
+ * The launcher's flags without its low thresholds of optimization, on which a short-lived
+ * server spends a third of its CPU time. The quick and soak tiers keep them.
+ */
+const FULL_V8_FLAGS =
+  "--minor-gc-task-trigger=15,--heap-growing-percent=50,--min-semi-space-size=4";
+
+/** The variables of a tier. A variable that is already set keeps its value. */
+function environmentOf(tier: Tier): Record<string, string> {
   const defaults = {
-    AIKV_TEST_SEED: String(crypto.getRandomValues(new Uint32Array(1))[0]),
-    AIKV_TEST_SCALE: SOAK_SCALE,
-  };
+    quick: {},
+    full: { AIKV_V8_FLAGS: FULL_V8_FLAGS },
+    soak: {
+      AIKV_TEST_SEED: String(crypto.getRandomValues(new Uint32Array(1))[0]),
+      AIKV_TEST_SCALE: SOAK_SCALE,
+    },
+  }[tier];
   return Object.fromEntries(
     Object.entries(defaults).map((
       [name, value],
@@ -52,7 +64,7 @@ async function main(): Promise<number> {
     for (const { paths } of jobs) console.log(paths.join("\n"));
     return 0;
   }
-  const env = options.tier === "soak" ? soakEnvironment() : {};
+  const env = environmentOf(options.tier);
   const run = new TestRun(jobs, options, env, testScale(env.AIKV_TEST_SCALE));
   console.log(`Running ${jobs.length} jobs, ${options.workers} at a time`);
   const settings = Object.entries(env).map((each) => each.join("=")).join(" ");
