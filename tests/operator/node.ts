@@ -166,6 +166,10 @@ export class Node {
     });
     if (this.isDown) return false;
     this.#noteEnd(ending);
+    // The process may have waited for the store after it stopped replicating.
+    this.#endedMs = parseFloat(
+      this.server.log.findLast((line) => line.includes("ready to exit")),
+    );
     // A shutdown syncs what it needs, so the power may fail right after it.
     if (this.#world.random.chance(this.#swarm.crashChance)) {
       this.server.files = files.afterCrash(() => 0);
