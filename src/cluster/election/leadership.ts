@@ -130,8 +130,8 @@ export class Leadership {
     if (one === undefined) {
       one = { node, copy, run, offset: -1, sentMs: -Infinity, progressMs: 0 };
       this.acknowledged.set(copy, one);
-      this.#forgetEarlier(node, copy);
     }
+    if (one.offset < 0 || this.hasOutsiders) this.#forgetEarlier(node, copy);
     if (ack.offset > one.offset || ack.offset === held.offset) {
       one.offset = ack.offset;
       one.progressMs = nowMs;
@@ -146,7 +146,9 @@ export class Leadership {
   #forgetEarlier(node: string, copy: string): void {
     for (const one of this.acknowledged.values()) {
       if (one.node !== node || one.copy === copy) continue;
-      if (!this.isMember(one.copy)) this.acknowledged.delete(one.copy);
+      // Once the new copy has taken its place, it must not join again.
+      if (this.isMember(one.copy)) one.isDetached = true;
+      else this.acknowledged.delete(one.copy);
     }
   }
 

@@ -231,6 +231,19 @@ Deno.test("a leader lets a copy join, which counts from then on", () => {
   assert.equal(probe.take("serve").at(-1)?.committedOffset, 20);
 });
 
+Deno.test("a copy that a node has given up does not take the place of its new one", () => {
+  const probe = newLeader();
+  for (const copy of ["copy-b", "copy-b2"]) {
+    probe.wait(10);
+    probe.acknowledge(copy, 0);
+    const [{ next }] = probe.take("swap");
+    assert.deepEqual(next.inSync, [probe.own, { node: "b", copy }]);
+    probe.learn(next);
+  }
+  probe.wait(10);
+  assert.deepEqual(probe.take("swap"), []);
+});
+
 Deno.test("a copy that is told that it is of no use is not asked to join", () => {
   const probe = newLeader({ others: ["b", "c"] });
   probe.write(10);
