@@ -18,6 +18,7 @@ import {
 } from "../unit/cluster/node/_nodes.ts";
 import { check } from "../unit/persistence/aof/_check.ts";
 import { ENGINES, fill } from "../unit/replication/_pair.ts";
+import { pipeline } from "../unit/types/suite/_simulated.ts";
 
 const KEYS = 50;
 const SHARD_FILE = "nodes.conf.shard";
@@ -221,11 +222,32 @@ Deno.test("an operator chooses between a repaired copy and an older one", () =>
     for (const node of [master, replica]) await node.start();
     await world.run(PATIENCE_MS);
     assert.match(shardOf(replica).problem, /no copy is known to be complete/);
+    assert.match(
+      String(await replica.call("CLUSTER", "RESYNC").catch(String)),
+      /no master/,
+    );
     await master.call("CLUSTER", "FAILOVER", "TAKEOVER");
     await untilLeads(world, master);
     const count = await master.call("DBSIZE") - 1;
     assert(count < KEYS);
     await untilAllHave(world, [master, replica], count);
+  }));
+
+Deno.test("a node loads all commands that a repair has kept of its last write", () =>
+  simulate(async (world) => {
+    const [master, replica] = await startShard(world, 1);
+    const sets = Array.from(
+      { length: 200 },
+      (_, at) => ["SET", `key${at}`, "v".repeat(30)],
+    );
+    master.stall();
+    world.after(20, () => master.goOn());
+    await pipeline(master, sets);
+    for (const node of [master, replica]) node.kill();
+    await damageAndRepair(world, master);
+    await master.start();
+    const { keyspace } = master.server;
+    assert(keyspace.size(0) > 170, master.log.join("\n"));
   }));
 
 Deno.test("a replica that differs is not elected, also after a restart", () =>

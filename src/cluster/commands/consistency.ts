@@ -36,7 +36,7 @@ export const clusterResync: CommandSpec = {
     if (shard.isLeading || view.myShard.replicas.length === 0) {
       return reply.error("ERR You should send CLUSTER RESYNC to a replica");
     }
-    shard.resync();
-    reply.ok();
+    if (shard.resync()) reply.ok();
+    else reply.error("ERR The shard has no master to resync from");
   }),
 };

@@ -177,7 +177,7 @@ function obstacleText(
     ? "this node"
     : `node ${obstacle.best}`;
   if (obstacle.kind === "conflict") {
-    return `no copy is known to be complete. The best one is on ${place}, but these nodes have damaged, diverged or unidentified data with writes that it may lack: ${nodes}. Run CLUSTER FAILOVER TAKEOVER on the node whose data you want to keep`;
+    return `no copy is known to be complete. That of ${place} may lack many writes, which are in the damaged, diverged or unidentified data of these nodes: ${nodes}. Compare their INFO keyspace, and run CLUSTER FAILOVER TAKEOVER on the node whose data you want to keep`;
   }
   return `${
     ABSENCES[obstacle.kind]

@@ -340,9 +340,11 @@ export class NodeShard {
     this.#tellSettings();
   }
 
-  /** Has this replica give up its data for those of its present master. */
-  resync(): void {
-    this.#place?.runner.tell({ kind: "resync" });
+  /** Has this replica give up its data for those of its present master; false if it has none. */
+  resync(): boolean {
+    if (this.#place?.runner.isLeaderless !== false) return false;
+    this.#place.runner.tell({ kind: "resync" });
+    return true;
   }
 
   /** The length of its log, in bytes. */

@@ -191,6 +191,11 @@ export class ShardRunner {
     return obstacle && problemText(obstacle);
   }
 
+  /** Whether it has found no master for a while. */
+  get isLeaderless(): boolean {
+    return (this.#member.obstacle?.kind ?? "protected") !== "protected";
+  }
+
   /** When this server took the place of a master that it followed, in monotonic time. */
   get takenOverMs(): number {
     return this.#story.takenOverMs;

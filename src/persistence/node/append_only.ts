@@ -536,7 +536,9 @@ export class AppendOnly implements CheckpointLog {
       needsBase: !this.#hasStore || directory === this.#other,
       mayTruncate: this.#storage.options.aofLoadTruncated,
       hasBasePosition: () => this.#basePosition !== undefined,
-      needsPosition: this.#storage.isElectedByPosition(),
+      // A repair voids the checksum of the commands that it keeps, which are no torn write.
+      needsPosition: this.#storage.isElectedByPosition() &&
+        !this.#storage.repair.isRepaired,
       loadRdb: (path) => {
         provenance.readBase(directory.files, path);
         followProvenance();

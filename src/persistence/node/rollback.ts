@@ -114,7 +114,7 @@ export class Rollback {
       "'\\''",
     );
     log.storage.warning(
-      `Saved a rollback copy, which is kept for up to ${this.#storage.options.rollbackMaxAge} seconds. To open it, run: aikv-server --port 6399 --dir '${directory}' --databases ${databases}${flags}`,
+      `Saved a rollback copy, which is kept for up to ${this.#storage.options.rollbackMaxAge} seconds. To open it, run: aikv-server --bind 127.0.0.1 --port 6399 --dir '${directory}' --databases ${databases}${flags}`,
     );
   }
 

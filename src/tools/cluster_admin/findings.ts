@@ -89,7 +89,13 @@ function* ofNodes(census: Census): Iterable<Finding> {
 function* ofOwnReports(census: Census): Iterable<Finding> {
   for (const { info, name } of census.reportsOf(census.lines)) {
     for (const field of ["cluster_shard_problem", "cluster_catalog_problem"]) {
-      const text = info.get(field).replace(/\.$/, "");
+      const text = info.get(field).replace(/\.$/, "").replace(
+        /[\da-f]{40}/g,
+        (id) => {
+          const line = census.lines.find((one) => one.id === id);
+          return line ? census.nameOf(line) : id;
+        },
+      );
       if (text !== "") yield problem(`${name}: ${text}`, "");
     }
     const copies = info.number("aikv_rollback_copies");
@@ -181,6 +187,14 @@ function* ofStore(census: Census): Iterable<Finding> {
 function* ofReplication(census: Census, shard: Shard): Iterable<Finding> {
   const master = census.reportOf(shard.master);
   const replicas = census.reportsOf(shard.nodes.slice(1));
+  // Nodes that all run and need a decision have given better advice themselves.
+  const reports = census.reportsOf(shard.nodes);
+  if (
+    reports.length === shard.nodes.length &&
+    reports.some(({ info }) =>
+      info.get("cluster_shard_problem").includes("TAKEOVER")
+    )
+  ) return;
   const isLinked = replicas.some(({ info }) =>
     info.get("master_link_status") === "up"
   );

@@ -38,7 +38,7 @@ function directPortsLine(nodes: readonly LocalNode[]): string {
 
 /** Says that the nodes serve without their replicas. */
 export function notReadyLine(problem: string): string {
-  return `The nodes are running, but replication is broken: ${problem}.`;
+  return `The nodes are running, but replication is broken: ${problem}. aikv-cluster status says more.`;
 }
 
 /** Says that a node has started without its identity, and how to take it back. */

@@ -77,7 +77,7 @@ These commands administer a running cluster: a local one by --dir, or any by
         --secret-file FILE   to the content of this file
         [--persist no]       without CONFIG REWRITE
 
-  --wait SECONDS             give up after so long without progress (300)
+  --wait SECONDS             how long a change may make no progress (300)
   --accept-data-loss yes     let apply or replace drop a shard without nodes
   --user NAME                ACL user; the password is read from AIKV_PASSWORD
                              or REDISCLI_AUTH

@@ -84,6 +84,7 @@ export class SharedSettings implements SettingsControl<Call> {
     for (const change of changes) {
       const entry = copy.get(idOf(change));
       if (!entry || copy.configuredOf(idOf(entry)) !== change.value) continue;
+      if (copy.ignored.has(idOf(entry))) continue;
       this.#server.log.cluster.warning(
         `ACL LOAD reverts the user ${
           JSON.stringify(change.name)
