@@ -244,10 +244,16 @@ Deno.test("a node loads all commands that a repair has kept of its last write", 
     world.after(20, () => master.goOn());
     await pipeline(master, sets);
     for (const node of [master, replica]) node.kill();
+    const path = "appendonlydir/appendonly.aof.1.incr.aof";
+    const log = () => fromBytes(master.files.readFile(path));
+    master.files.truncate(
+      path,
+      log().indexOf("#AT", 6100),
+    );
     await damageAndRepair(world, master);
+    const kept = log().match(/SET/g).length;
     await master.start();
-    const { keyspace } = master.server;
-    assert(keyspace.size(0) > 170, master.log.join("\n"));
+    assert.equal(master.server.keyspace.size(0), kept);
   }));
 
 Deno.test("a replica that differs is not elected, also after a restart", () =>

@@ -536,7 +536,7 @@ export class AppendOnly implements CheckpointLog {
       needsBase: !this.#hasStore || directory === this.#other,
       mayTruncate: this.#storage.options.aofLoadTruncated,
       hasBasePosition: () => this.#basePosition !== undefined,
-      // A repair voids the checksum of the commands that it keeps, which are no torn write.
+      // A repair may keep commands without their checksum, and those are no torn write.
       needsPosition: this.#storage.isElectedByPosition() &&
         !this.#storage.repair.isRepaired,
       loadRdb: (path) => {

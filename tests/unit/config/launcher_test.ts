@@ -179,6 +179,7 @@ Deno.test("the launcher says what is missing", async () => {
 async function denoArguments(path: string, ...args: string[]) {
   const { stdout } = await launch(path, args, "/", {
     AIKV_MAIN: "",
+    AIKV_V8_FLAGS: "",
     AIKV_DENO: "/bin/echo",
   }).output();
   return new TextDecoder().decode(stdout).trim();
