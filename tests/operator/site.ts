@@ -7,6 +7,7 @@ import {
   type ToolRun,
 } from "../_support/simulation/backup_tool.ts";
 import type { World } from "../_support/simulation/mod.ts";
+import { discardIgnoredEdits } from "./actions/settings.ts";
 import { startOrRepair } from "./directory.ts";
 import { Model } from "./model/mod.ts";
 import type { Period } from "./model/register.ts";
@@ -198,6 +199,9 @@ export class Site {
       assert(this.nowMs < deadlineMs, `the nodes do not recover\n${problem}`);
       if (this.swarm.hasLyingDisks) {
         for (const shard of this.#healthyShards) await this.#decide(shard);
+      }
+      if (problem.includes("Ignoring ")) {
+        for (const node of this.members) await discardIgnoredEdits(this, node);
       }
       await this.world.run(pauseMs);
     }

@@ -1,5 +1,6 @@
 /** Changes of users and options, by command and in files. */
 
+import assert from "node:assert/strict";
 import type { Value } from "../model/register.ts";
 import type { Setting } from "../model/settings.ts";
 import type { Node } from "../node.ts";
@@ -42,12 +43,32 @@ export function rewritten({ model, swarm }: Site): readonly Setting[] {
   return swarm.hasAclFile ? model.options : model.settings;
 }
 
-async function save(site: Site, command: string[], all: readonly Setting[]) {
-  for (const node of oneOrAll(site)) {
+async function save(
+  site: Site,
+  command: string[],
+  all: readonly Setting[],
+  nodes = oneOrAll(site),
+) {
+  for (const node of nodes) {
     const begun = all.map((setting) => setting.save(node.name));
     if (!await site.command(node, command)) continue;
     for (const acknowledge of begun) acknowledge();
   }
+}
+
+/** Follows the advice of `status` for a node that reports an ignored edit. */
+export async function discardIgnoredEdits(site: Site, node: Node) {
+  const info = String(await node.send(["INFO", "cluster"], "own"));
+  const [, name] = /cluster_catalog_problem:Ignoring "(.*?)"/.exec(info) ?? [];
+  if (name === undefined) return;
+  const setting = site.model.settings.find((one) => one.name === name);
+  assert(
+    setting?.wasEdited(node.name),
+    `${node.name} reports an edit of ${name} that nobody made`,
+  );
+  if (rewritten(site).includes(setting)) {
+    await save(site, ["CONFIG", "REWRITE"], rewritten(site), [node]);
+  } else await save(site, ["ACL", "SAVE"], site.model.users, [node]);
 }
 
 function drawOption(site: Site): [Setting, string] {

@@ -17,6 +17,8 @@ interface Copy {
   edit?: "new" | "unclear";
   /** The file may have a value for this machine that is newer than the catalog's. */
   mayKeepOwn?: boolean;
+  /** Since its last save, the file may have differed from what the node had noted about it. */
+  wasEdited?: boolean;
 }
 
 /** One user or option. Nodes are known by their names. */
@@ -43,6 +45,10 @@ export class Setting {
 
   inFile(node: string): readonly Value[] {
     return this.#copies.get(node)!.inFile;
+  }
+
+  wasEdited(node: string): boolean {
+    return this.#copies.get(node)!.wasEdited === true;
   }
 
   /** Begins a change of one node. Call the result when it is acknowledged. */
@@ -78,7 +84,10 @@ export class Setting {
     copy.inFile = [...copy.inFile, ...running];
     copy.mayKeepOwn = this.scope === "machine";
     this.#doubtEdits();
+    // After a crash between the file and the note about it, the file looks edited.
+    copy.wasEdited = true;
     return () => {
+      copy.wasEdited = false;
       copy.inFile = running;
       copy.edit = undefined;
     };
@@ -91,7 +100,11 @@ export class Setting {
     if (!isAlone) this.#doubtEdits();
     const isNew = isAlone && value !== null && !this.#seen.has(value);
     const edit = isNew ? "new" : "unclear";
-    Object.assign(this.#copies.get(node)!, { inFile: [value], edit });
+    Object.assign(this.#copies.get(node)!, {
+      inFile: [value],
+      edit,
+      wasEdited: true,
+    });
   }
 
   #doubtEdits(): void {
@@ -102,7 +115,9 @@ export class Setting {
 
   /** A node with an older copy of the catalog may take its file for an edit once more. */
   noteRollback(node: string): void {
-    this.#copies.get(node)!.mayKeepOwn ||= this.scope === "machine";
+    const copy = this.#copies.get(node)!;
+    copy.mayKeepOwn ||= this.scope === "machine";
+    copy.wasEdited = true;
   }
 
   noteRestart(node: string): void {
