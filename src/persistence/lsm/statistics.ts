@@ -1,6 +1,7 @@
 /** Figures of a store, since it was opened unless they say otherwise. */
 
 import type { SecondaryCacheFigures } from "./secondary_cache.ts";
+import { sumBytes, type TableInfo } from "./table_info.ts";
 
 export interface LevelFigures {
   readonly tables: number;
@@ -82,4 +83,19 @@ export class Counters {
   backgroundErrors = 0;
   lastBackgroundError = "";
   scrubbedTables = 0;
+}
+
+/** The figures that follow from the tables of each level. */
+export function sizesOf(
+  tablesByLevel: readonly (readonly TableInfo[])[],
+): Pick<LsmStatistics, "levels" | "fileBytes" | "spaceAmplification"> {
+  const levels = tablesByLevel.map((tables) => ({
+    tables: tables.length,
+    fileBytes: sumBytes(tables),
+    entries: tables.reduce((sum, { entries }) => sum + entries, 0),
+    tombstones: tables.reduce((sum, { tombstones }) => sum + tombstones, 0),
+  }));
+  const fileBytes = levels.reduce((sum, level) => sum + level.fileBytes, 0);
+  const last = levels.findLast((level) => level.fileBytes > 0)?.fileBytes;
+  return { levels, fileBytes, spaceAmplification: last ? fileBytes / last : 0 };
 }

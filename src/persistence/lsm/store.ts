@@ -30,7 +30,7 @@ import { Scan } from "./scan.ts";
 import { SecondaryCache } from "./secondary_cache.ts";
 import { SegmentAllocator } from "./segments.ts";
 import { StateLog } from "./state_log.ts";
-import { Counters, type LsmStatistics } from "./statistics.ts";
+import { Counters, type LsmStatistics, sizesOf } from "./statistics.ts";
 import {
   isAffected,
   isCovered,
@@ -654,20 +654,10 @@ export class LsmStore {
   get statistics(): LsmStatistics {
     const { x } = this.#core;
     const { state } = this.#log;
-    const levels = state.levels.map((tables) => ({
-      tables: tables.length,
-      fileBytes: sumBytes(tables),
-      entries: tables.reduce((sum, { entries }) => sum + entries, 0),
-      tombstones: tables.reduce((sum, { tombstones }) => sum + tombstones, 0),
-    }));
-    const fileBytes = levels.reduce((sum, level) => sum + level.fileBytes, 0);
-    const last = levels.findLast((level) => level.fileBytes > 0)?.fileBytes ??
-      0;
     const { ingestedBytes, compactedWrittenBytes } = this.#counters;
     return {
       ...this.#counters,
-      levels,
-      fileBytes,
+      ...sizesOf(state.levels),
       isMerging: this.#compactor.isTaskRunning,
       epoch: state.epoch,
       drops: state.drops.length,
@@ -689,7 +679,6 @@ export class LsmStore {
       writeAmplification: ingestedBytes === 0
         ? 0
         : (ingestedBytes + compactedWrittenBytes) / ingestedBytes,
-      spaceAmplification: last === 0 ? 0 : fileBytes / last,
       corruptTables: this.corruptions.map(({ file }) => file),
     };
   }
