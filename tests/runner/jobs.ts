@@ -27,7 +27,8 @@ const UNIT_PREFIX = "conformance/";
 /** A unit with twenty servers takes more than the usual ten minutes beside others. */
 const SOAK_UNIT_FLAGS = ["--soak", "--unit-timeout", "1800"];
 /** Short jobs keep all cores busy until the end of a run. */
-const UNIT_FILES_MAX = 40;
+const QUICK_UNIT_FILES_MAX = 40;
+const UNIT_FILES_MAX = 20;
 const OTHER_FILES_MAX = 10;
 /** The cores are busy already, so parallel collection of garbage only adds work. */
 const V8_FLAGS = "--v8-flags=--single-threaded-gc,--min-semi-space-size=32";
@@ -76,7 +77,8 @@ function jobsOf(paths: readonly string[], { flags, tier }: RunOptions): Job[] {
   const jobs = paths.filter((path) => !shared.includes(path)).map((path) =>
     path.startsWith(UNIT_PREFIX) ? unitJob(path, tier) : filesJob([path], flags)
   );
-  const size = kindOf(paths[0]) === "unit" ? UNIT_FILES_MAX : OTHER_FILES_MAX;
+  const unitSize = tier === "quick" ? QUICK_UNIT_FILES_MAX : UNIT_FILES_MAX;
+  const size = kindOf(paths[0]) === "unit" ? unitSize : OTHER_FILES_MAX;
   const groups: Job[] = [];
   while (shared.length > 0) {
     groups.push(filesJob(shared.splice(0, size), flags));
