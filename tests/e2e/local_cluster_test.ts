@@ -116,7 +116,10 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
       async () => {
         const started = await run("start", ...folder, "--daemonize", "yes");
         assert.equal(started.code, 0, started.text);
-        assert.match(started.text, /^Ready. Connect to any node/);
+        assert.match(
+          started.text,
+          /^(Still waiting: .*\n)*Ready. Connect to any node/,
+        );
         await clients.assertKeys();
         const stopped = await run("stop", ...folder);
         assert.equal(stopped.code, 0, stopped.text);
