@@ -9,15 +9,20 @@ import { Archive, writeArchive } from "./runtime/archive.ts";
 
 /** bin/aikv-server compares the same paths with the bundle. */
 const INPUTS = ["src", "bundle", "wasm/constants.ts", "deno.json", "deno.lock"];
-/** The section with the version of Deno whose V8 has made the caches. */
+/** The section with the {@linkcode cacheKey} of the caches. */
 const VERSION = "deno.version";
 /** Variables that would configure the server of the warm-up. */
-const SERVER_VARIABLES = /^(AIKV_|OTEL_|NOTIFY_SOCKET|WATCHDOG_)/;
+const SERVER_VARIABLES = /^(AIKV_(?!V8_FLAGS)|OTEL_|NOTIFY_SOCKET|WATCHDOG_)/;
+
+/** V8 rejects a code cache that another version has made, or one with other flags. */
+function cacheKey(): string {
+  return Deno.version.deno + (Deno.env.get("AIKV_V8_FLAGS") ?? "");
+}
 
 function isFresh(): boolean {
   try {
     using archive = new Archive(BUNDLE);
-    return archive.text(VERSION) === Deno.version.deno &&
+    return archive.text(VERSION) === cacheKey() &&
       changedMs(BUNDLE) > Math.max(...INPUTS.map(changedMs));
   } catch {
     return false;
@@ -56,7 +61,7 @@ async function build(): Promise<void> {
   const started = new Date();
   const { compileChunks, compileProgram } = await import("./compile.ts");
   const sections = new Map(await compileChunks());
-  writeArchive(NEW_BUNDLE, sections.set(VERSION, Deno.version.deno));
+  writeArchive(NEW_BUNDLE, sections.set(VERSION, cacheKey()));
   await warmUp();
   Deno.writeTextFileSync("dist/server/main.mjs.new", await compileProgram());
   Deno.renameSync("dist/server/main.mjs.new", PROGRAM);
