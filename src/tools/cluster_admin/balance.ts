@@ -1,7 +1,7 @@
 /** Plans which slots go where, so that shards own equal numbers and as few as possible move. */
 
 import { SLOT_COUNT, type SlotRange } from "../../base/slot_ranges.ts";
-import { countOf, takeLast } from "../local_cluster/mod.ts";
+import { countOf, takeLast } from "../local_cluster/shares.ts";
 
 /** A shard's slots, and its part in the plan. */
 export interface Holding {

@@ -5,11 +5,8 @@ import { toText } from "../../base/byte_string.ts";
 import { NODE_USER } from "../../cluster/bus/node_login.ts";
 import type { Address } from "../common/address.ts";
 import type { NodeLine } from "../common/node_lines.ts";
-import {
-  type ClusterFolder,
-  FolderError,
-  type LocalNode,
-} from "../local_cluster/mod.ts";
+import { FolderError } from "../local_cluster/errors.ts";
+import type { ClusterFolder, LocalNode } from "../local_cluster/folder.ts";
 import type { Login } from "./connections.ts";
 
 const LOOPBACK = "127.0.0.1";

@@ -15,13 +15,8 @@ import { absolutePath } from "../../config/mod.ts";
 import { makeOpen } from "../common/connecting.ts";
 import { Screen, writerTo } from "../common/screen.ts";
 import { ServerError } from "../common/server.ts";
-import { connectLocally, runLocalCluster } from "../local_cluster/main.ts";
-import {
-  ClusterFolder,
-  ConfigurationError,
-  DIRECTORY,
-  FolderError,
-} from "../local_cluster/mod.ts";
+import { ConfigurationError, FolderError } from "../local_cluster/errors.ts";
+import { connectLocally } from "../local_cluster/host.ts";
 import { apply } from "./apply.ts";
 import { compare } from "./compare.ts";
 import { Connections } from "./connections.ts";
@@ -88,7 +83,9 @@ async function run(
 ): Promise<boolean> {
   const { clock, environment, files } = platform;
   const { command, tls, waitMs } = options;
-  const local = options.isLocal ? openLocal(platform, options) : undefined;
+  const local = options.isLocal
+    ? await openLocal(platform, options)
+    : undefined;
   const login = local?.login ?? options.login(environment);
   const parts: AdminParts = {
     connections: new Connections(makeOpen(platform, tls), login),
@@ -111,7 +108,21 @@ async function run(
   return true;
 }
 
-function openLocal({ files }: ToolPlatform, options: Options): LocalCluster {
+/** A local cluster needs the whole server's options, so its modules load on demand. */
+async function runLocalCluster(
+  platform: ToolPlatform,
+  args: readonly string[],
+): Promise<void> {
+  const local = await import("../local_cluster/main.ts");
+  await local.runLocalCluster(platform, args);
+}
+
+async function openLocal(
+  { files }: ToolPlatform,
+  options: Options,
+): Promise<LocalCluster> {
+  const { ClusterFolder } = await import("../local_cluster/folder.ts");
+  const { DIRECTORY } = await import("../local_cluster/options.ts");
   const path = absolutePath(
     fromText(options.text("dir") ?? DIRECTORY),
     fromText(files.currentDirectory()),

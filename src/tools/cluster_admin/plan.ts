@@ -7,7 +7,7 @@ import { isIP } from "node:net";
 import { rangesText, type SlotRange } from "../../base/slot_ranges.ts";
 import { isOnDisk, isOnlyInMemory, isSaving } from "../common/disk.ts";
 import type { NodeLine } from "../common/node_lines.ts";
-import { countOf, takeLast } from "../local_cluster/mod.ts";
+import { countOf, takeLast } from "../local_cluster/shares.ts";
 import { planTransfers, type Transfer } from "./balance.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { Layout, type Survey } from "./layout.ts";

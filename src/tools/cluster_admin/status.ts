@@ -1,7 +1,8 @@
 /** `aikv-cluster status`: a table of the nodes, followed by what is wrong and what to do. */
 
 import { rangesText } from "../../base/slot_ranges.ts";
-import { type NodeAccess, statusText, tableOf } from "../local_cluster/mod.ts";
+import type { NodeAccess } from "../local_cluster/host.ts";
+import { statusText, tableOf } from "../local_cluster/status.ts";
 import { type Census, takeCensus } from "./discovery.ts";
 import { diagnose, type Finding, releaseOf } from "./findings.ts";
 import { AdminError, type AdminParts } from "./parts.ts";

@@ -12,7 +12,7 @@ import {
   ServerError,
   textOf,
 } from "../common/server.ts";
-import { countOf } from "../local_cluster/mod.ts";
+import { countOf } from "../local_cluster/shares.ts";
 import type { Connections } from "./connections.ts";
 
 /** An atomic slot migration that has not ended. */

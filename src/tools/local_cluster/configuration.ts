@@ -22,14 +22,10 @@ import {
   type ReplicationValues,
 } from "../../replication/options.ts";
 import { CLUSTER_OPTIONS, type ClusterValues } from "../../cluster/options.ts";
+import { ConfigurationError } from "./errors.ts";
 
 /** Line of a configuration file: a name in lower case, and its arguments. */
 export type Directive = readonly [name: string, ...args: string[]];
-
-/** Text of a configuration that no node can start with; the message says why. */
-export class ConfigurationError extends Error {
-  override readonly name = "ConfigurationError";
-}
 
 const PLAIN = /^[\w.:/@%+*-]+$/;
 

@@ -25,6 +25,7 @@ import {
   readConfiguration,
   withDirectives,
 } from "./configuration.ts";
+import { FolderError } from "./errors.ts";
 import type { StartOptions } from "./options.ts";
 import {
   makeDurableDirectory,
@@ -34,11 +35,6 @@ import {
 import { loginOf } from "./login.ts";
 import { passwordDirectives } from "./overrides.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
-
-/** Folder that cannot be used as it was asked to; the message says why. */
-export class FolderError extends Error {
-  override readonly name = "FolderError";
-}
 
 /** Facts about the whole cluster, in `cluster.json`. */
 interface ClusterFacts {

@@ -1,6 +1,17 @@
 /** The machine on which a local cluster runs. */
 
 import type { Clock, Files, Programs, Stream } from "../../base/interfaces.ts";
+import type { ToolPlatform } from "../../base/tool_platform.ts";
+
+const CONNECT_MS_MAX = 5000;
+
+/** Returns a function that connects to a port of this machine. */
+export function connectLocally(
+  { network }: ToolPlatform,
+): (port: number) => Promise<Stream> {
+  return (port) =>
+    network.connect({ kind: "tcp", host: "127.0.0.1", port }, CONNECT_MS_MAX);
+}
 
 /** The means to reach a node. */
 export interface NodeAccess {

@@ -6,31 +6,18 @@
 
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
-import type { Stream } from "../../base/interfaces.ts";
 import { sleep } from "../../base/sleep.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { checkPath } from "../../base/typed_path.ts";
 import { writerTo } from "../common/screen.ts";
-import {
-  ConfigurationError,
-  FolderError,
-  NodeError,
-  parseOptions,
-  run,
-  USAGE,
-} from "./mod.ts";
+import { ConfigurationError, FolderError } from "./errors.ts";
+import { connectLocally } from "./host.ts";
+import { run } from "./mod.ts";
+import { NodeError } from "./node_client.ts";
+import { parseOptions, USAGE } from "./options.ts";
 
 const SIGINT_COPIES_MS = 500;
-const CONNECT_MS_MAX = 5000;
-
-/** Returns a function that connects to a port of this machine. */
-export function connectLocally(
-  { network }: ToolPlatform,
-): (port: number) => Promise<Stream> {
-  return (port) =>
-    network.connect({ kind: "tcp", host: "127.0.0.1", port }, CONNECT_MS_MAX);
-}
 
 /** Runs a command for the cluster on this machine, and exits. */
 export async function runLocalCluster(

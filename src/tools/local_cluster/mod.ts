@@ -16,15 +16,6 @@ import { awaitReplication } from "./replication.ts";
 import { Service } from "./service.ts";
 import { awaitNodes } from "./waiting.ts";
 
-export { ConfigurationError } from "./configuration.ts";
-export { ClusterFolder, FolderError, type LocalNode } from "./folder.ts";
-export type { NodeAccess } from "./host.ts";
-export { NodeError } from "./node_client.ts";
-
-export { DIRECTORY, parseOptions, USAGE } from "./options.ts";
-export { countOf, takeLast } from "./shares.ts";
-export { statusText, tableOf } from "./status.ts";
-
 /** Parts of the world that the program takes. */
 export interface LocalClusterParts extends Omit<Host, "log"> {
   /** Path of `aikv-cluster`. */
@@ -41,7 +32,7 @@ export interface LocalClusterParts extends Omit<Host, "log"> {
 
 const POLL_MS = 50;
 
-/** Does what was asked for; resolves to the exit code. Rejects with the errors above. */
+/** Does what was asked for; resolves to the exit code. main.ts lists the expected errors. */
 export async function run(
   parts: LocalClusterParts,
   request: Request,

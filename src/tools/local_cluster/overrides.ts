@@ -13,7 +13,6 @@ import {
 } from "../../cluster/catalog/node/copy_file.ts";
 import { idOf } from "../../cluster/catalog/entries.ts";
 import {
-  ConfigurationError,
   type Directive,
   directivesIn,
   loadConfiguration,
@@ -21,6 +20,7 @@ import {
   readConfiguration,
   withDirectives,
 } from "./configuration.ts";
+import { ConfigurationError } from "./errors.ts";
 
 const PASSWORD_RULE = /^[<>#!]|^(?:nopass|resetpass)$/i;
 

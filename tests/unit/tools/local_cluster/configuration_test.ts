@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import {
-  ConfigurationError,
   readConfiguration,
   withDirectives,
 } from "../../../../src/tools/local_cluster/configuration.ts";
+import { ConfigurationError } from "../../../../src/tools/local_cluster/errors.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 
 Deno.test("directives take the place of all lines of their names, aliases and cases included", () => {

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { fromBytes } from "../../../../src/base/byte_string.ts";
-import {
-  ClusterFolder,
-  FolderError,
-} from "../../../../src/tools/local_cluster/folder.ts";
+import { ClusterFolder } from "../../../../src/tools/local_cluster/folder.ts";
+import { FolderError } from "../../../../src/tools/local_cluster/errors.ts";
 import type { StartOptions } from "../../../../src/tools/local_cluster/options.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 

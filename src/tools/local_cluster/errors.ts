@@ -1,0 +1,11 @@
+/** The errors of a local cluster's files. */
+
+/** Text of a configuration that no node can start with; the message says why. */
+export class ConfigurationError extends Error {
+  override readonly name = "ConfigurationError";
+}
+
+/** Folder that cannot be used as it was asked to; the message says why. */
+export class FolderError extends Error {
+  override readonly name = "FolderError";
+}
