@@ -248,6 +248,7 @@ export class Aof {
     const { files, core, log } = this.#parts;
     const { directory } = this;
     directory.make();
+    directory.setUnlistedAside();
     let { manifest } = directory;
     if (manifest.isEmpty && this.#parts.hasBase) {
       manifest = this.#firstBase(manifest);

@@ -263,20 +263,48 @@ export class AofDirectory {
     if (this.manifest.isEmpty) this.setAside("is missing");
   }
 
+  /**
+   * Renames files with data that follow the manifest's last one, as when it was truncated.
+   * The log would append to them or overwrite them. Throws `AofError`.
+   */
+  setUnlistedAside(): void {
+    const { files, history, incrSequence } = this.manifest;
+    const listed = new Set([...files, ...history].map(({ name }) => name));
+    this.#renameToOrphans(
+      "lacks the end of the log",
+      (names) =>
+        names.filter((name) =>
+          name.endsWith(".incr.aof") && !listed.has(name) &&
+          Number.parseInt(name.slice(this.prefix.length + 1)) > incrSequence &&
+          this.sizeOf(name) > 0
+        ),
+    );
+  }
+
   /** Renames the files of the log, and leaves it empty. Throws `AofError`. */
   setAside(reason: string): void {
+    this.#renameToOrphans(reason, (names) => {
+      if (!this.manifest.isEmpty) return [`${this.prefix}.manifest`, ...names];
+      // A base alone is left by a first start that was interrupted.
+      return names.some((name) => name.endsWith(".incr.aof")) ? names : [];
+    });
+    this.manifest = new Manifest();
+  }
+
+  /** `select` is given the names of all bases and incremental files. */
+  #renameToOrphans(
+    reason: string,
+    select: (names: string[]) => string[],
+  ): void {
     const { appenddirname } = this.#settings;
     const start = `${this.prefix}.`;
     try {
-      const names = this.files.readDirectory(appenddirname).filter((name) =>
-        name.startsWith(start) && LOG_SUFFIX.test(name.slice(start.length))
+      const names = select(
+        this.files.readDirectory(appenddirname).filter((name) =>
+          name.startsWith(start) && LOG_SUFFIX.test(name.slice(start.length))
+        ),
       );
-      // A base alone is left by a first start that was interrupted.
-      const isListed = !this.manifest.isEmpty;
-      if (!isListed && !names.some((name) => name.endsWith(".incr.aof"))) {
-        return;
-      }
-      if (isListed) names.unshift(`${start}manifest`);
+      if (names.length === 0) return;
       let suffix = ".orphaned";
       while (names.some((name) => this.exists(name + suffix))) suffix += "~";
       // The incremental files go last, so an interruption leaves them to be found.
@@ -287,7 +315,6 @@ export class AofDirectory {
         this.files.rename(this.path(name), this.path(name + suffix));
       }
       this.files.syncDirectory(appenddirname);
-      this.manifest = new Manifest();
       this.#log.warning(
         `The AOF manifest ${this.#manifestPath} ${reason}, so these files are not loaded, and were renamed to *${suffix}: ${
           names.join(", ")
