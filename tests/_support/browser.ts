@@ -4,10 +4,13 @@
  */
 
 import { type Browser, chromium, type Page } from "playwright-core";
-import { redisTest } from "./redis_tools.ts";
+import { hasProgram, redisTest } from "./redis_tools.ts";
 import { shared } from "./shared.ts";
 
-const CHROMIUM = Deno.env.get("AIKV_TEST_CHROMIUM") ?? "chromium";
+/** It draws no window around a page, which more than halves the cost of opening one. */
+const SHELL = "chromium-headless-shell";
+const CHROMIUM = Deno.env.get("AIKV_TEST_CHROMIUM") ??
+  (hasProgram(SHELL) ? SHELL : "chromium");
 /** A machine that is busy is slow to draw. */
 const WAIT_MS = 30_000;
 
