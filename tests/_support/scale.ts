@@ -17,6 +17,16 @@ export function scaled(count: number, variable?: string): number {
     Math.ceil(count * testScale());
 }
 
+/** Like {@linkcode scaled}, for a test that needs at least `count` to cover its subject. */
+export function scaledUp(count: number, variable?: string): number {
+  return scaled(count / Math.min(1, testScale()), variable);
+}
+
+/** `part` below scale 1, as in CI, and otherwise `whole`: a count, or a list of variants. */
+export function sampled<T>(whole: T, part: T): T {
+  return testScale() < 1 ? part : whole;
+}
+
 /** Like {@linkcode scaled}, for a test that tries every n-th case: n shrinks instead. */
 export function scaledStride(stride: number, variable: string): number {
   return wholeNumberIn(variable, 1) ?? Math.ceil(stride / testScale());

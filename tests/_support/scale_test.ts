@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { scaled, scaledStride, testScale } from "./scale.ts";
+import { sampled, scaled, scaledStride, scaledUp, testScale } from "./scale.ts";
 
 function withVariables(variables, run) {
   const before = Deno.env.toObject();
@@ -26,6 +26,20 @@ Deno.test("the scale multiplies counts and divides strides, and neither falls be
     withVariables({ AIKV_TEST_SCALE: scale }, () => {
       assert.equal(scaled(6), count);
       assert.equal(scaledStride(6, "AIKV_EXAMPLE"), stride);
+    });
+  }
+});
+
+Deno.test("a scale below 1 selects samples, and keeps necessary counts", () => {
+  for (
+    const [scale, ...expected] of [["0.25", 6, "part"], ["", 6, "whole"], [
+      "3",
+      18,
+      "whole",
+    ]]
+  ) {
+    withVariables({ AIKV_TEST_SCALE: scale }, () => {
+      assert.deepEqual([scaledUp(6), sampled("whole", "part")], expected);
     });
   }
 });

@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { simulate } from "../_support/simulation/mod.ts";
+import { sampled } from "../_support/scale.ts";
 import { pipeline } from "../unit/types/suite/_simulated.ts";
 import { checkpoint } from "../property/_damaged_store.ts";
 
@@ -49,7 +50,13 @@ async function stateOf(server) {
   return { digest: await server.call("DEBUG", "DIGEST"), found };
 }
 
-for (const release of ["c51d6d7", "acacf855", "dc183fd2"]) {
+// The first two releases write the same formats.
+for (
+  const release of sampled(["c51d6d7", "acacf855", "dc183fd2"], [
+    "c51d6d7",
+    "dc183fd2",
+  ])
+) {
   Deno.test(`power cuts while the store of ${release} is converted lose no key and rebuild no index`, () =>
     simulate(async (world) => {
       const server = await world.start("server", CONFIG);

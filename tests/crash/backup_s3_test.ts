@@ -5,7 +5,7 @@
 
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
-import { scaled, sleep } from "../_support/mod.ts";
+import { scaledUp, sleep } from "../_support/mod.ts";
 import { BUCKET, seaweedTest, TestS3 } from "../_support/seaweedfs.ts";
 import {
   Ledger,
@@ -15,7 +15,7 @@ import {
   urlOf,
 } from "../e2e/_backup.ts";
 
-const OUTAGE_MS = scaled(4, "AIKV_BACKUP_OUTAGE_SECONDS") * 1000;
+const OUTAGE_MS = scaledUp(4, "AIKV_BACKUP_OUTAGE_SECONDS") * 1000;
 const PLACE = `s3://${BUCKET}/some prefix`;
 
 seaweedTest(

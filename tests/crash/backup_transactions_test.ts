@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
 import { until } from "../_support/contents.ts";
 import {
+  sampled,
   scaled,
   sleep,
   startServer,
@@ -76,7 +77,8 @@ async function assertBalanced(
   assert(count >= least, `${count} transfers instead of ${least}`);
 }
 
-for (const engine of ["memory", "lsm"]) {
+// unit/tools/backup/cut_test.ts has both engines.
+for (const engine of sampled(["memory", "lsm"], ["memory"])) {
   Deno.test(`${engine}: the sum of all accounts is the same in every restore, although the clocks differ`, async () => {
     await using cluster = await TestCluster.create(AHEAD_MS.length, {
       options: [

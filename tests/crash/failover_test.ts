@@ -10,13 +10,13 @@
 import { strict as assert } from "node:assert";
 import { PATIENT_FAILOVER } from "../_support/cluster.ts";
 import { until } from "../_support/contents.ts";
-import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { etcdTest } from "../unit/cluster/metadata_store/_etcd.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 
-const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaledUp(2, "AIKV_CRASH_ROUNDS");
 const IS_REPORTED = Deno.env.has("AIKV_CRASH_ROUNDS");
 const CLIENTS = 6;
 const LIFE_MS_MAX = 600;

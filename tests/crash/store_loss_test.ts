@@ -8,7 +8,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import {
   etcdTest,
@@ -18,7 +18,7 @@ import { until } from "../unit/cluster/metadata_store/store_suite.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 
-const ROUNDS = scaled(4, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaledUp(4, "AIKV_CRASH_ROUNDS");
 const CLIENTS = 2;
 /** Longer than a failover takes, and than a stall that counts as an absence. */
 const ABSENCE_MS = 2_500;

@@ -8,14 +8,14 @@
  * `AIKV_TEST_SEED` repeats the choices.
  */
 
-import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { Namespaces } from "../_support/namespaces.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import { Bank } from "../property/_bank.ts";
 import { connectionOf, work } from "./_bank_clients.ts";
 import { NetworkedNodes, networkTest, PORT } from "./_networked_nodes.ts";
 
-const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaledUp(2, "AIKV_CRASH_ROUNDS");
 const IS_REPORTED = Deno.env.has("AIKV_CRASH_ROUNDS");
 /** The nodes of each shard; the first is its master at the start. */
 const SHARDS = [[0, 1], [2, 3], [4, 5]] as const;

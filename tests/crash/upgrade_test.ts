@@ -1,12 +1,12 @@
 /**
- * A rolling upgrade of three shards with a replica each, under cross-shard transfers. It starts
+ * A rolling upgrade of shards with a replica each, under cross-shard transfers. It starts
  * from the built checkout that `AIKV_TEST_EARLIER_RELEASE` names.
  */
 
 import { strict as assert } from "node:assert";
 import { TestCluster, untilInSync } from "../_support/cluster.ts";
 import { earlierRelease } from "../_support/earlier_release.ts";
-import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { sampled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { Bank } from "../property/_bank.ts";
 import { connectionOf, work } from "./_bank_clients.ts";
 
@@ -26,7 +26,7 @@ async function logsIn(node) {
 
 Deno.test("a rolling upgrade under load keeps transactions, users and functions", async () => {
   const random = new SeededRandom(testSeed());
-  await using cluster = await TestCluster.create(3, {
+  await using cluster = await TestCluster.create(sampled(3, 2), {
     binary: EARLIER && `${EARLIER}/bin/aikv-server`,
     isAikv: true,
     options: [

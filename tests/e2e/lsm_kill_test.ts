@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { fileURLToPath } from "node:url";
 import { DenoFiles } from "../../src/platform/deno/files.ts";
-import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, testSeed } from "../_support/mod.ts";
 import {
   openStore,
   readAll,
@@ -10,7 +10,7 @@ import {
 } from "../unit/persistence/lsm/_store.ts";
 import { contentsAt } from "./_lsm_changes.ts";
 
-const ROUNDS = scaled(4, "AIKV_KILL_ROUNDS");
+const ROUNDS = scaledUp(4, "AIKV_KILL_ROUNDS");
 
 /** Starts a writer, kills it after a while; the last epoch it was told is safe. */
 async function writeAndKill(

@@ -8,7 +8,7 @@ import { infoField, settled } from "../crash/_pairs.ts";
 import { Victim } from "../crash/_victim.ts";
 import {
   type RespClient,
-  scaled,
+  scaledUp,
   SeededRandom,
   sleep,
 } from "../_support/mod.ts";
@@ -26,7 +26,7 @@ const COMMON = [
   ...["--repl-backlog-size", "8mb"],
 ];
 
-const KEYS = 2 * scaled(1_500);
+const KEYS = 2 * scaledUp(1_500);
 /** As many as the backlog does not have room for. */
 const KILLED_KEYS = 3_000;
 const VALUE_BYTES = 4000;

@@ -10,6 +10,7 @@ import {
   oldRedisTest,
   repositoryRoot,
   RespClient,
+  sampled,
   sleep,
   type TestServer,
 } from "../_support/mod.ts";
@@ -157,7 +158,8 @@ async function assertRefuses(cluster: TestCluster): Promise<void> {
   }
 }
 
-for (const forwards of ["no", "yes"]) {
+// crash/moving_cluster_test.ts has a cluster that does not forward.
+for (const forwards of sampled(["no", "yes"], ["yes"])) {
   oldRedisTest(
     `a live cluster moves to AiKv and back, and every write is there once (cluster-forward ${forwards})`,
     async () => {

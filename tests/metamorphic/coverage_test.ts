@@ -8,6 +8,7 @@ import { times } from "../unit/types/suite/_fixture.ts";
 import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
 import { LocalNode } from "../unit/types/suite/_node.ts";
 import { CHOICES } from "./_configuration.ts";
+import { coverOf, featuresOf } from "./_cover.ts";
 import { DIALOGUES } from "./_dialogues.ts";
 import { EVENTS } from "./_events.ts";
 import { EXCLUDED_NAMES, isExcluded } from "./_exclusions.ts";
@@ -39,14 +40,9 @@ async function generatedNames(): Promise<Set<string>> {
     .difference(new Set(sent.map(nameOf)));
 }
 
-Deno.test("the fixed seeds use every event, way, choice and command that is not excluded", async () => {
+Deno.test("the seeds that CI runs use every event, way, choice and command that is not excluded", async () => {
   const used = new Set(
-    plans().flatMap(({ configuration, steps }) => [
-      ...Object.entries(configuration).map(String),
-      ...steps.flatMap((
-        { name, commands = [] },
-      ) => [name, ...commands.map(nameOf)]),
-    ]),
+    coverOf(plans()).flatMap((plan) => [...featuresOf(plan)]),
   );
   const wanted = [
     ...await generatedNames(),

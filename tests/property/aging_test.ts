@@ -18,7 +18,7 @@ import {
   STEPS_PER_ROUND,
 } from "../../bench/suites/aging/schedule.ts";
 import { NodeProcess } from "../../src/platform/_process.ts";
-import { scaled } from "../_support/mod.ts";
+import { scaledUp } from "../_support/mod.ts";
 import {
   simulate,
   type SimulatedServer,
@@ -88,7 +88,7 @@ async function begin(world: World, engine: Engine) {
     // A flush empties the tracking table, which is to age on one of the servers.
     if (churn.name === "flushes" && engine === "memory") continue;
     // With fewer items, caches would still be filling in the third round.
-    const live = Math.max(churn.live, scaled(churn.live));
+    const live = Math.max(churn.live, scaledUp(churn.live));
     steps.push(await beginChurn(server, churn, live));
   }
   return async (isMeasured: boolean): Promise<Figures> => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { KeySpace, LAYOUTS } from "../unit/asm/_keyspace.ts";
 import { assertSameDatabase, drive, Workload } from "./_model.ts";
-import { operations } from "./_operations.ts";
+import { scaledUp } from "../_support/scale.ts";
 
 const PAGE_BYTES = 65536;
 
@@ -35,7 +35,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         valueBytesMax: 30_000,
         mayRunOut: true,
       });
-      drive(workload, operations(10_000), 2_000);
+      drive(workload, scaledUp(10_000, "AIKV_PROPERTY_OPERATIONS"), 2_000);
       assert.ok(workload.refused > 0, "memory ran out");
       workload.clear();
       assert.notEqual(workload.space.set(0, "k", "v".repeat(500)), 0);

@@ -14,12 +14,13 @@ import {
   untilInSync,
 } from "../unit/cluster/node/_nodes.ts";
 import type { SimulatedServer } from "../_support/simulation/mod.ts";
+import { sampled } from "../_support/scale.ts";
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { loseStore, makeTrouble, stallInScript } from "./_cluster_trouble.ts";
 import { CopiesInSync } from "./_copies_in_sync.ts";
 import { inWorlds } from "./_worlds.ts";
 
-const FAULTS = 10;
+const FAULTS = sampled(10, 4);
 const REPLICAS = 2;
 const NO_FILES = 'save ""\n';
 const LOG = 'save ""\nappendonly yes\nappendfsync always\n';

@@ -10,6 +10,7 @@
 import { strict as assert } from "node:assert";
 import type { Argument, SeededRandom } from "../_support/mod.ts";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
+import { sampled } from "../_support/scale.ts";
 import {
   nodeIdOf,
   startCluster,
@@ -18,7 +19,7 @@ import {
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { inWorlds } from "./_worlds.ts";
 
-const MOVES = 25;
+const MOVES = sampled(25, 10);
 const TAGS = ["{a}", "{b}", "{c}", "{d}"];
 /** Slots of these tags. */
 const SLOTS = [15495, 3300, 7365, 11298];

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { fromBytes } from "../../src/base/byte_string.ts";
 import { EVICT_LRU } from "../../src/core/mod.ts";
 import { Snapshots } from "../../src/persistence/mod.ts";
-import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
+import { sampled, scaledUp, SeededRandom, testSeed } from "../_support/mod.ts";
 import { restart } from "../_support/simulation/small_heap.ts";
 import { startCluster } from "../unit/cluster/node/_nodes.ts";
 import { describe, TAG } from "../unit/types/suite/_commands.ts";
@@ -28,7 +28,7 @@ import { script } from "../unit/types/suite/_script.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import { inWorlds } from "./_worlds.ts";
 
-const STEPS = scaled(1500, "AIKV_PROPERTY_ROUNDS");
+const STEPS = scaledUp(1500, "AIKV_PROPERTY_ROUNDS");
 const THRESHOLDS: Readonly<Record<string, string>> = Object.assign(
   {},
   ...FIXTURES.map((fixture) => fixture.lowThresholds),
@@ -175,7 +175,7 @@ Deno.test("moving blocks loses no write in a cluster node with the LSM engine", 
     );
     const node = nodeOf(server);
     await pipeline(server, largeValues(300));
-    for (let round = 0; round < 60; round++) {
+    for (let round = 0; round < sampled(60, 20); round++) {
       await pipeline(server, times(10, () => randomCommand(random)));
       if (random.chance(0.2)) node.send(["LSM", "CHECKPOINT"]);
       if (random.chance(0.2)) node.send(["LSM", "EVICT"]);

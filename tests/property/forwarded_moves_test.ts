@@ -10,14 +10,14 @@
 
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
-import { encodeCommand, type SeededRandom } from "../_support/mod.ts";
+import { encodeCommand, sampled, type SeededRandom } from "../_support/mod.ts";
 import type { SimulatedClient, World } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import { ForwardingCluster } from "../unit/cluster/forwarding/node/_cluster.ts";
 import { inWorlds } from "./_worlds.ts";
 
 const NODES = 3;
-const MOVES = 25;
+const MOVES = sampled(25, 8);
 const TAGS = ["{a}", "{b}", "{c}", "{d}"];
 /** Last element of a queue. */
 const END = "end";

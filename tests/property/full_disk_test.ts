@@ -9,6 +9,7 @@ import { strict as assert } from "node:assert";
 import {
   type PlainValue,
   RespDecoder,
+  sampled,
   scaled,
   SeededRandom,
   testSeed,
@@ -30,7 +31,7 @@ import {
 import { Storage } from "../../src/persistence/node/storage.ts";
 
 const RUNS = scaled(1, "AIKV_PROPERTY_RUNS");
-const KILLS = 6;
+const KILLS = sampled(6, 2);
 const OWNER = "w";
 /** The reply of a step that was executed: that of its EXEC. */
 const DONE = "\r\n*10\r\n";

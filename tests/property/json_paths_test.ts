@@ -15,7 +15,7 @@ import {
 } from "../../src/json/mod.ts";
 import { parseJson } from "../../src/json/parse.ts";
 import { utf8 } from "../unit/types/json/documents/_space.ts";
-import { scaled } from "../_support/scale.ts";
+import { scaledUp } from "../_support/scale.ts";
 
 const { plain } = fc.letrec((tie) => ({
   plain: fc.oneof(
@@ -106,7 +106,7 @@ Deno.test("a path finds what json-p3 finds, or ends at its limit", () => {
       const nodes = query(text, document as never).nodes;
       assert.deepEqual(places, nodes.map((node) => node.location));
     }),
-    { numRuns: scaled(3000) },
+    { numRuns: scaledUp(3000) },
   );
   assert.ok(found > 1000, `only ${found} paths ended`);
 });
@@ -124,6 +124,6 @@ Deno.test("a path that is repeated until it multiplies ends all the same", () =>
         assert.ok(typeof places === "string" || places.length <= STEPS_MAX);
       },
     ),
-    { numRuns: scaled(500) },
+    { numRuns: scaledUp(500) },
   );
 });

@@ -6,12 +6,11 @@
  */
 
 import assert from "node:assert/strict";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, testSeed } from "../_support/mod.ts";
 import {
   type TestClient,
   TestServer,
 } from "../unit/commands/server_harness.ts";
-import { operations } from "./_operations.ts";
 
 /** Commands sent together. */
 const PIPELINE = 25;
@@ -501,7 +500,11 @@ async function compare(
   const random = new SeededRandom(testSeed());
   const open = await Side.start(true, settings);
   const closed = await Side.start(false, settings);
-  for (let done = 0; done < operations(4_000); done += PIPELINE) {
+  for (
+    let done = 0;
+    done < scaledUp(4_000, "AIKV_PROPERTY_OPERATIONS");
+    done += PIPELINE
+  ) {
     const commands = Array.from(
       { length: PIPELINE },
       () => commandOf(random),

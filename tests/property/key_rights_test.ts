@@ -12,11 +12,11 @@ import type {
   CommandSpec,
 } from "../../src/framework/spec.ts";
 import { commandSpecs } from "../../src/composition/mod.ts";
-import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, testSeed } from "../_support/mod.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
 
-const CALLS = scaled(40_000, "AIKV_RIGHTS_COMMANDS");
+const CALLS = scaledUp(40_000, "AIKV_RIGHTS_COMMANDS");
 /** All keys are made anew after so many. */
 const CALLS_A_ROUND = 400;
 

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import type { SeededRandom } from "../_support/random.ts";
 import { simulate, type World } from "../_support/simulation/mod.ts";
+import { sampled } from "../_support/scale.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { ENGINES, nodeOf } from "../unit/types/suite/_simulated.ts";
 import {
@@ -88,7 +89,7 @@ const WORKLOAD: Workload = {
 };
 
 Deno.test("paged arrays behave like arrays in memory", () =>
-  inWorlds((world) => compareEngines(world, WORKLOAD, 120)));
+  inWorlds((world) => compareEngines(world, WORKLOAD, sampled(120, 50))));
 
 const LENGTH = 5 * 4096;
 const valueAt = (index: number): string => `value ${index}`.padEnd(30, ".");

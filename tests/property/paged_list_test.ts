@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import type { SeededRandom } from "../_support/random.ts";
 import { simulate, type World } from "../_support/simulation/mod.ts";
 import { restart } from "../_support/simulation/small_heap.ts";
+import { sampled } from "../_support/scale.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import {
@@ -72,7 +73,7 @@ const WORKLOAD: Workload = {
 };
 
 Deno.test("paged lists behave like lists in memory", () =>
-  inWorlds((world) => compareEngines(world, WORKLOAD, 150)));
+  inWorlds((world) => compareEngines(world, WORKLOAD, sampled(150, 50))));
 
 const LENGTH = 20_000;
 const valueAt = (index: number): string => `element ${index}`.padEnd(50, ".");

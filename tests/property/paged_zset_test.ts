@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import type { SeededRandom } from "../_support/random.ts";
 import { simulate, type SimulatedServer } from "../_support/simulation/mod.ts";
+import { sampled } from "../_support/scale.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import {
@@ -179,7 +180,7 @@ const WORKLOAD: Workload = {
 };
 
 Deno.test("paged sorted sets answer as those of the memory engine do", () =>
-  simulate((world) => compareEngines(world, WORKLOAD, 250)));
+  simulate((world) => compareEngines(world, WORKLOAD, sampled(250, 50))));
 
 /** Gives a key the members from `m0` on, each with its number as its score. */
 async function fill(server: SimulatedServer, key: string, count: number) {

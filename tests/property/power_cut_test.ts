@@ -10,8 +10,8 @@ import {
   type Argument,
   type PlainValue,
   RespDecoder,
-  scaled,
   scaledStride,
+  scaledUp,
   SeededRandom,
   testSeed,
   toPlain,
@@ -32,7 +32,7 @@ import {
 import { Storage } from "../../src/persistence/node/storage.ts";
 
 const STRIDE = scaledStride(19, "AIKV_CRASH_STRIDE");
-const STEPS = scaled(60);
+const STEPS = scaledUp(60);
 const CUTS_MIN = 25;
 const OWNER = "w";
 /** The reply of a step that was executed: that of its EXEC. */

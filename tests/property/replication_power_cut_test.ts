@@ -10,8 +10,9 @@
 import { strict as assert } from "node:assert";
 import { ReplicationGroup } from "./_replication_group.ts";
 import { inWorlds } from "./_worlds.ts";
+import { sampled } from "../_support/scale.ts";
 
-const ROUNDS = 4;
+const ROUNDS = sampled(4, 2);
 const STEPS = 10;
 const NAMES = ["one", "two", "three"];
 

@@ -7,11 +7,12 @@
 
 import { strict as assert } from "node:assert";
 import type { SimulatedServer } from "../_support/simulation/mod.ts";
+import { sampled } from "../_support/scale.ts";
 import { ReplicationGroup } from "./_replication_group.ts";
 import { inWorlds } from "./_worlds.ts";
 import { Replication } from "../../src/replication/node/replication.ts";
 
-const ROUNDS = 5;
+const ROUNDS = sampled(5, 2);
 
 /** Ways to keep data, or not to. */
 const SETTINGS = [

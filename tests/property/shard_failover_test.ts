@@ -5,10 +5,10 @@
 
 import { strict as assert } from "node:assert";
 import { ShardMember } from "../../src/cluster/election/member.ts";
-import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, testSeed } from "../_support/mod.ts";
 import { type ShardOptions, ShardWorld } from "./_shard_world.ts";
 
-const KILLS = scaled(100);
+const KILLS = scaledUp(100);
 
 const OPTIONS: Omit<ShardOptions, "random" | "nodeCount" | "hasProofs"> = {
   Member: ShardMember,

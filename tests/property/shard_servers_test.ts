@@ -8,7 +8,7 @@ import {
 } from "../_support/simulation/mod.ts";
 import { SimulatedShard } from "../_support/simulation/shard.ts";
 import { testSeed } from "../_support/random.ts";
-import { scaled } from "../_support/scale.ts";
+import { sampled, scaled } from "../_support/scale.ts";
 import { AppendedList } from "./_appended_list.ts";
 
 const SETTINGS =
@@ -17,7 +17,7 @@ const NAMES = ["one", "two", "three"];
 const CLIENTS = 4;
 /** A reading shows the whole list, which costs more and more. */
 const READ_SHARE = 0.02;
-const FAULTS = 12;
+const FAULTS = sampled(12, 6);
 /** Without faults, so long until everything is as it should be. */
 const RECOVERY_MS_MAX = 60_000;
 

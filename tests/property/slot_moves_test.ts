@@ -11,6 +11,7 @@
 import { strict as assert } from "node:assert";
 import type { SeededRandom } from "../_support/mod.ts";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
+import { sampled } from "../_support/scale.ts";
 import {
   addReplicas,
   nodeIdOf,
@@ -23,7 +24,7 @@ import { CopiesInSync } from "./_copies_in_sync.ts";
 import { assertCrossed, TINY_TIER } from "./_tiers.ts";
 import { inWorlds } from "./_worlds.ts";
 
-const MOVES = 10;
+const MOVES = sampled(10, 4);
 const TAGS = ["{a}", "{b}", "{c}", "{d}"];
 /** Slots of these tags. */
 const SLOTS = [15495, 3300, 7365, 11298];

@@ -7,7 +7,7 @@
 import { strict as assert } from "node:assert";
 import type { LsmEngine } from "../../src/persistence/node/lsm_engine.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
-import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaledUp, SeededRandom, testSeed } from "../_support/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import { openEngine } from "../unit/commands/lsm_harness.ts";
 import {
@@ -18,7 +18,7 @@ import { HeldSink } from "../unit/persistence/rdb/_sinks.ts";
 import { DATABASES, randomWrite } from "./_writes.ts";
 import { Storage } from "../../src/persistence/node/storage.ts";
 
-const ROUNDS = scaled(4, "AIKV_PROPERTY_ROUNDS");
+const ROUNDS = scaledUp(4, "AIKV_PROPERTY_ROUNDS");
 const SETTINGS = {
   "cluster-enabled": "yes",
   "enable-debug-command": "yes",

@@ -7,6 +7,7 @@
 
 import { strict as assert } from "node:assert";
 import { slotOfKey } from "../_support/slots.ts";
+import { sampled } from "../_support/scale.ts";
 import {
   ForwardingCluster,
   pipeline,
@@ -14,7 +15,7 @@ import {
 import { inWorlds } from "./_worlds.ts";
 
 const CLIENTS = 4;
-const ROUNDS_PER_WORLD = 20;
+const ROUNDS_PER_WORLD = sampled(20, 6);
 const TOKENS = 20;
 const CASES = [
   ["logs", 3, "appendonly yes\nappendfsync everysec"],

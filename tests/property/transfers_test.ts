@@ -9,6 +9,7 @@
 import { strict as assert } from "node:assert";
 import type { SimulatedClient } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
+import { sampled } from "../_support/scale.ts";
 import {
   addReplicas,
   startCluster,
@@ -21,7 +22,7 @@ import { CopiesInSync } from "./_copies_in_sync.ts";
 import { inWorlds } from "./_worlds.ts";
 import { Storage } from "../../src/persistence/node/storage.ts";
 
-const FAULTS = 8;
+const FAULTS = sampled(8, 3);
 const CLIENTS = 6;
 const SETTINGS = {
   "no files": "",

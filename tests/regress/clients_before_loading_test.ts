@@ -5,14 +5,14 @@
 
 import { strict as assert } from "node:assert";
 import {
-  scaled,
+  scaledUp,
   sleep,
   spawnServer,
   startServer,
   type TestServer,
 } from "../_support/mod.ts";
 
-const ROUNDS = scaled(2);
+const ROUNDS = scaledUp(2);
 const START_MS_MAX = 60_000;
 
 /** The first reply to `GET key` that is not about loading, asked for as early as can be. */

@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { SeededRandom } from "../_support/random.ts";
-import { scaled } from "../_support/scale.ts";
+import { scaledUp } from "../_support/scale.ts";
 import { load, settle } from "../unit/search/engine/_documents.ts";
 import { Vectors } from "../unit/search/vector/_vectors.ts";
 import { LocalNode } from "../unit/types/suite/_node.ts";
 
 const OTHER_COUNT = 200;
-const DUPLICATE_COUNT = scaled(3000);
+const DUPLICATE_COUNT = scaledUp(3000);
 
 /** Unit vectors, each of which is its own nearest by every metric. With no groups, the duplicates are zero. */
 function dataOf(dimension: number, groupCount: number, order: string) {

@@ -6,6 +6,7 @@ import type { Baseline } from "../conformance/_report.ts";
 import type { RunOptions } from "./options.ts";
 import {
   canShare,
+  LONGEST,
   matches,
   testFiles,
   type Tier,
@@ -30,8 +31,9 @@ const SOAK_UNIT_FLAGS = ["--soak", "--unit-timeout", "1800"];
 const QUICK_UNIT_FILES_MAX = 40;
 const UNIT_FILES_MAX = 20;
 const OTHER_FILES_MAX = 10;
-/** The cores are busy already, so parallel collection of garbage only adds work. */
-const V8_FLAGS = "--v8-flags=--single-threaded-gc,--min-semi-space-size=32";
+/** The cores are busy already, so parallel or incremental collection only adds work. */
+const V8_FLAGS =
+  "--v8-flags=--single-threaded-gc,--no-incremental-marking,--initial-old-space-size=512,--min-semi-space-size=32";
 /** Files that run alone, and mostly simulate servers in their own process. */
 const SIMULATING = ["compatibility/", "metamorphic/", "operator/"];
 
@@ -96,6 +98,14 @@ function interleave(kinds: readonly (readonly Job[])[]): Job[] {
     .map(({ job }) => job);
 }
 
+/** A job's place in {@linkcode LONGEST}, or the place after its end. */
+function rankOf({ paths }: Job): number {
+  const rank = LONGEST.findIndex((rule) =>
+    paths.some((path) => matches([rule], path))
+  );
+  return rank < 0 ? LONGEST.length : rank;
+}
+
 function selectPaths(
   { tier, paths, flags, skippedTier }: RunOptions,
 ): string[] {
@@ -138,6 +148,6 @@ export function selectJobs(options: RunOptions): Job[] {
   const kinds = Map.groupBy(selectPaths(options), kindOf).values();
   const jobs = interleave([...kinds].map((paths) => jobsOf(paths, options)));
   return orderSeed === undefined
-    ? jobs
+    ? jobs.toSorted((a, b) => rankOf(a) - rankOf(b))
     : new SeededRandom(orderSeed).shuffle(jobs);
 }

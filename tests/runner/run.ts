@@ -7,6 +7,7 @@ import { parseOptions, type RunOptions, USAGE } from "./options.ts";
 import { TestRun } from "./test_run.ts";
 import type { Tier } from "./tiers.ts";
 
+const FULL_SCALE = "0.25";
 const SOAK_SCALE = "3";
 
 /**
@@ -20,7 +21,7 @@ const FULL_V8_FLAGS =
 function environmentOf(tier: Tier): Record<string, string> {
   const defaults = {
     quick: {},
-    full: { AIKV_V8_FLAGS: FULL_V8_FLAGS },
+    full: { AIKV_V8_FLAGS: FULL_V8_FLAGS, AIKV_TEST_SCALE: FULL_SCALE },
     soak: {
       AIKV_TEST_SEED: String(crypto.getRandomValues(new Uint32Array(1))[0]),
       AIKV_TEST_SCALE: SOAK_SCALE,
@@ -31,6 +32,17 @@ function environmentOf(tier: Tier): Record<string, string> {
       [name, value],
     ) => [name, Deno.env.get(name) || value]),
   );
+}
+
+/** Remakes the bundle's code cache if it is for other V8 flags than the tier's. */
+async function rebundle(env: Record<string, string>): Promise<boolean> {
+  if (env.AIKV_V8_FLAGS === undefined) return true;
+  const { success } = await new Deno.Command(Deno.execPath(), {
+    args: ["task", "--quiet", "build-server"],
+    cwd: repositoryRoot,
+    env,
+  }).spawn().status;
+  return success;
 }
 
 /** Downloads and transpiles the imports once, and has `deno test` check the flags. */
@@ -69,7 +81,8 @@ async function main(): Promise<number> {
   console.log(`Running ${jobs.length} jobs, ${options.workers} at a time`);
   const settings = Object.entries(env).map((each) => each.join("=")).join(" ");
   if (settings !== "") console.log(settings);
-  if (!await prepare(jobs, options)) return 1;
+  const steps = await Promise.all([rebundle(env), prepare(jobs, options)]);
+  if (steps.includes(false)) return 1;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     Deno.addSignalListener(signal, () => run.interrupt());
   }

@@ -171,6 +171,21 @@ export const SOAK: Readonly<Record<string, string>> = {
     "uses up the real step budget, and builds a reply of 1 GiB",
 };
 
+/** The longest jobs, in the order in which they start before all others. */
+export const LONGEST: readonly string[] = [
+  "e2e/library",
+  "unit/types/suite/",
+  "e2e/manual/examples",
+  "regress/restore_deletes_before_it_fails",
+  "e2e/examples",
+  "e2e/oldest_node",
+  "e2e/node_alone",
+  "compatibility/releases",
+  "metamorphic/metamorphic",
+  "property/transfers",
+  "e2e/npm",
+];
+
 /** Files that run in groups, each in one process. */
 export const SHARED: readonly string[] = [
   "unit/",

@@ -8,6 +8,7 @@ import { parseOptions } from "./options.ts";
 import { outcomeOf } from "./outcome.ts";
 import { execute } from "./process.ts";
 import {
+  LONGEST,
   matches,
   NOT_QUICK,
   NOT_SHARED,
@@ -74,6 +75,10 @@ Deno.test("a shared process runs the tests of each of its files", async () => {
   });
 });
 
+Deno.test("the longest job starts first", () => {
+  assert.equal(namesOf("full")[0], `tests/${LONGEST[0]}_test.ts`);
+});
+
 Deno.test("a new file takes the tier of its folder", () => {
   assert.equal(tierOf("tests/unit/new/thing_test.ts"), "quick");
   assert.equal(tierOf("tests/e2e/thing_test.ts"), "full");
@@ -83,6 +88,7 @@ Deno.test("a new file takes the tier of its folder", () => {
 Deno.test("every rule of the tiers applies to a file", () => {
   const files = testFiles();
   const unused = [
+    ...LONGEST,
     ...QUICK,
     ...NOT_QUICK,
     ...SHARED,

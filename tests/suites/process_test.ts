@@ -8,7 +8,7 @@ import {
   aikvBinary,
   findFreePort,
   RespClient,
-  scaled,
+  scaledUp,
   sleep,
   spawnServer,
   startServer,
@@ -120,7 +120,7 @@ Deno.test("SHUTDOWN NOSAVE in a pipeline ends the server at once", async () => {
 });
 
 Deno.test("who sees its connection end with the server cannot connect any more", async () => {
-  for (let i = 0; i < scaled(2); i++) {
+  for (let i = 0; i < scaledUp(2); i++) {
     await using server = await startServer();
     await sendLast(server, "SHUTDOWN", "NOSAVE");
     await assert.rejects(server.connect(), { name: "ConnectionRefused" });

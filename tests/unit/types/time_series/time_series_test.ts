@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { AGGREGATORS } from "../../../../src/types/time_series/aggregators.ts";
 import { POLICIES } from "../../../../src/types/time_series/settings.ts";
-import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
+import { scaledUp, SeededRandom, testSeed } from "../../../_support/mod.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 import { times } from "../suite/_fixture.ts";
 import { LocalNode } from "../suite/_node.ts";
@@ -127,7 +127,7 @@ function checkQuery(
 Deno.test("a series, its queries and its compaction agree with a model", async () => {
   const random = new SeededRandom(testSeed());
   const node = await LocalNode.start();
-  for (let round = 0; round < scaled(8); round++) {
+  for (let round = 0; round < scaledUp(8); round++) {
     const model = new ModelSeries();
     const name = random.pick(AGGREGATORS.filter((name) => name !== "twa"));
     const encoding = round % 4 === 3 ? "UNCOMPRESSED" : "COMPRESSED";
