@@ -154,8 +154,8 @@ Deno.test("the quick tier covers every subsystem", () => {
 
 Deno.test("paths select files of any tier, and an order is the same for the same seed", () => {
   assert.deepEqual(namesOf("quick", "tests/compatibility/"), [
-    "tests/compatibility/migration_test.ts",
     "tests/compatibility/releases_test.ts",
+    "tests/compatibility/migration_test.ts",
   ]);
   assert.deepEqual(namesOf("full", "conformance/unit/auth"), [
     "conformance/unit/auth",
