@@ -5,7 +5,7 @@ import { concatenated } from "../../../../src/base/byte_string.ts";
 import { evenPieces } from "../../../../src/base/pieces.ts";
 import type { SearchCore } from "../../../../src/core/search.ts";
 import { Index } from "../../../../src/search/engine/mod.ts";
-import { scaled } from "../../../_support/scale.ts";
+import { scaledUp } from "../../../_support/scale.ts";
 import {
   coreTest,
   newSearchCore,
@@ -112,7 +112,7 @@ for (const version of [1, 3]) {
     original.free();
     const random = new Random(5);
     let refusedCount = 0;
-    for (let round = 0; round < scaled(300); round++) {
+    for (let round = 0; round < scaledUp(300); round++) {
       const index = emptyIndex(core);
       const at = 4 +
         random.below(random.pick([200, saved.length - 4, saved.length - 4]));
