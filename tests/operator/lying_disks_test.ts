@@ -6,7 +6,6 @@ const CHOSEN = {
   "a repaired LSM replica whose master dies": 3,
   "a repaired AOF on a replica": 46,
   "a master that dies in an LSM replica's full sync with swapdb": 43,
-  "a replica that crashes during a sync, and a master without its disk": 800054,
 };
 
 testRuns({

@@ -23,17 +23,12 @@ const REPLY_MS_MAX = 50_000;
 /** A stricter `appendfsync` covers the earlier writes after this long. */
 const POLICY_CHANGE_MS = 2_200;
 
-/** The longest that a disk takes for anything but a background write. */
-const SYNC_MS_MAX = 5;
-
 /** A time in which a node was down. Its disk had to keep the writes before `keptMs`. */
 export interface Outage {
   readonly fromMs: number;
   readonly toMs: number;
   readonly keptMs: number;
   readonly isFromLog: boolean;
-  /** It was a replica, and had acknowledged writes from memory that it was still syncing. */
-  readonly wasSyncing: boolean;
 }
 
 export class Node {
@@ -51,7 +46,6 @@ export class Node {
   readonly #swarm: Swarm;
   #state: "down" | "starting" | "serving" = "down";
   #endedMs: number | undefined = undefined;
-  #wasSyncing = false;
   #idleClients: Partial<Record<Port, SimulatedClient[]>> = {};
   #earlierOptions: { atMs: number; options: Durability }[] = [];
 
@@ -89,12 +83,7 @@ export class Node {
   /** It was in sync when the deployment was last healthy, and must have the writes before this time. */
   get keptMs(): number {
     if (this.liedMs !== undefined) return 0;
-    // A write waits for the sync under way, and then for its own.
-    return Math.min(
-      ...this.outages.flatMap((
-        one,
-      ) => [one.fromMs - (one.wasSyncing ? 2 * SYNC_MS_MAX : 0), one.keptMs]),
-    );
+    return Math.min(...this.outages.flatMap((one) => [one.fromMs, one.keptMs]));
   }
 
   noteLie(atMs = this.#endedMs): void {
@@ -142,13 +131,7 @@ export class Node {
     const recovered = this.disk.noteStart(this.options);
     if (this.#endedMs === undefined) return true;
     const toMs = this.#world.time.nowMs;
-    this.outages.push({
-      fromMs: this.#endedMs,
-      toMs,
-      wasSyncing: this.#wasSyncing,
-      ...recovered,
-    });
-    this.#wasSyncing = false;
+    this.outages.push({ fromMs: this.#endedMs, toMs, ...recovered });
     return true;
   }
 
@@ -161,7 +144,7 @@ export class Node {
     };
     files.delay = (operation) => {
       if (this.#state !== "serving" || diskDelayMs === 0) return;
-      const limitMs = operation === "write" ? diskDelayMs : SYNC_MS_MAX;
+      const limitMs = operation === "write" ? diskDelayMs : 5;
       return sleep(this.#world.random.integer(0, limitMs));
     };
   }
@@ -169,11 +152,6 @@ export class Node {
   crash(ending: "kill" | "power"): void {
     // A process that has shut down is left to `shutDown`.
     if (this.#state !== "starting" && !this.server.isAlive) return;
-    if (this.#state === "serving") {
-      const { server } = this.server;
-      this.#wasSyncing = server.state.followsMaster &&
-        !server.get(Storage).watermark.covers(server.effects.offset);
-    }
     if (ending === "kill") this.server.kill();
     else this.server.cutPower();
     this.#noteEnd(ending);
