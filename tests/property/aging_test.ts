@@ -88,7 +88,7 @@ async function begin(world: World, engine: Engine) {
     // A flush empties the tracking table, which is to age on one of the servers.
     if (churn.name === "flushes" && engine === "memory") continue;
     // With fewer items, caches would still be filling in the third round.
-    const live = Math.max(churn.live, scaledUp(churn.live));
+    const live = scaledUp(churn.live);
     steps.push(await beginChurn(server, churn, live));
   }
   return async (isMeasured: boolean): Promise<Figures> => {
