@@ -1,7 +1,8 @@
-// Elections and full syncs while disks lie (R31 to R34).
+// Elections and full syncs while disks lie (R31 to R34, R36).
 //
 // The directory of a stopped node can be rolled back to a snapshot of any node's, lose the end of its log, or lose a write
 // from the middle in a repair. Leases, messages and the store are as shard.c and recovery.c show, so each step is atomic.
+// With --power, a node syncs a write some time after it has executed it, and a crash before that loses it.
 // A set of writes is a bit mask, and a log has its writes in the order of their bits.
 
 enum { NODES_MAX = 3, WRITES_MAX = 3, EPOCHS_MAX = 5, NONE = 255 };
@@ -10,13 +11,14 @@ typedef unsigned char u8;
 // isListed: the record has this copy's number. On a disk, that takes the mark of a clean stop.
 typedef struct { u8 log, holes, isListed; } Copy;
 // isMember: the record lists some copy of this node. isInherited: an earlier process has given the copy its number.
-typedef struct { Copy copy; u8 isUp, isMember, isInherited, follows; } Node;
+typedef struct { Copy copy; u8 isUp, isMember, isInherited, follows, unsynced; } Node;
 typedef struct {
   Node node[NODES_MAX];
   Copy snapshot; u8 snapshotOf, lies;
   u8 leader, epoch, writes, epochOf[WRITES_MAX];
   u8 floor, gapFrom[EPOCHS_MAX + 1];             // Both are in the record. A gap ends where the epoch of its index begins.
   u8 acknowledged, current, recorded;            // All acknowledged writes; those that no recovery has left out; those below the floor.
+  u8 replicated;                                 // With --power: those that were acknowledged while a replica was in sync.
   u8 harm;
 } State;
 #include "check.h"
@@ -24,6 +26,7 @@ typedef struct {
 enum { PROGRESS, CLIENT, FAULT };
 enum { WORSE_LEADER = 1, DISCARDED };
 static int nodes = 3, writesMax = 2, epochsMax = 3, liesMax = 1;
+static bool power;
 #define EACH(n) for (int n = 0; n < nodes; n++)
 
 #define MISTAKES(M) \
@@ -34,7 +37,8 @@ static int nodes = 3, writesMax = 2, epochsMax = 3, liesMax = 1;
   M(R32d, "a copy of an abandoned epoch is chosen for its position") \
   M(R33a, "a recovery does not wait for a member") \
   M(R33b, "a copy below the floor does not wait for absent nodes") \
-  M(R34, "a copy in a gap takes a full sync")
+  M(R34, "a copy in a gap takes a full sync") \
+  M(R36, "a replica acknowledges a write that it has not synced")
 #include "options.h"
 
 static int last(u8 log) { return 31 - __builtin_clz(log); }
@@ -118,33 +122,37 @@ static void replicate(const State *s, int n) {
   bool isBehind = isPrefix(x->copy.log, leader->copy.log);
   u8 lacks = leader->copy.log & ~x->copy.log;
   if (x->follows) {
-    if (lacks) { y->copy.log |= lacks & -lacks; step(t, (Step){ PROGRESS, n }, "node %d receives a write", n); }
-    else if (!x->copy.isListed) { list(t, n, true); step(t, (Step){ PROGRESS, n }, "node %d joins", n); }
+    if (lacks) { y->copy.log |= lacks & -lacks; y->unsynced |= power * (lacks & -lacks); step(t, (Step){ PROGRESS, n }, "node %d receives a write", n); }
+    else if (!x->copy.isListed && !x->unsynced) { list(t, n, true); step(t, (Step){ PROGRESS, n }, "node %d joins", n); }
   } else if (isBehind && (!x->copy.holes || !KEPT(R32a))) {
     y->follows = true; renew(y);
     step(t, (Step){ PROGRESS, n }, "node %d resyncs partially", n);
   } else if (!x->copy.isListed && (isBehind || !isInGap(s, x->copy.log) || !KEPT(R34))) {
     if (s->acknowledged & data(x) & ~data(leader)) t->harm = DISCARDED;
-    y->copy = (Copy){ leader->copy.log, leader->copy.holes }; y->follows = true; y->isInherited = false;
+    y->copy = (Copy){ leader->copy.log, leader->copy.holes }; y->follows = true; y->isInherited = y->unsynced = 0;
     step(t, (Step){ PROGRESS, n }, "node %d takes a full sync", n);
   }
 }
 
 static void serve(const State *s) {
   State copy, *t = &copy;
-  u8 committed = s->node[s->leader].copy.log; bool holdsLease = true;
+  u8 committed = s->node[s->leader].copy.log & ~s->node[s->leader].unsynced; bool holdsLease = true, hasReplica = false;
   EACH(n) {
     const Node *x = &s->node[n];
     if (!x->isMember || n == s->leader) continue;
-    committed &= x->copy.log;
+    committed &= x->copy.log & ~(KEPT(R36) ? x->unsynced : 0); hasReplica = true;
     if (x->follows && x->copy.isListed) continue;
     holdsLease = false;
     *t = *s; list(t, n, false); raiseFloor(t); step(t, (Step){ PROGRESS, n }, "node %d is removed", n);
   }
   if (!holdsLease) return;
-  if (committed & ~s->current) { *t = *s; t->acknowledged |= committed; t->current |= committed; step(t, (Step){ PROGRESS }, "the leader replies"); }
+  if (committed & ~s->current) {
+    *t = *s; t->acknowledged |= committed; t->current |= committed;
+    if (power && hasReplica) t->replicated |= committed;
+    step(t, (Step){ PROGRESS }, "the leader replies");
+  }
   if (s->writes == writesMax) return;
-  *t = *s; t->epochOf[t->writes] = s->epoch; t->node[s->leader].copy.log |= 1 << t->writes++;
+  *t = *s; t->epochOf[t->writes] = s->epoch; t->node[s->leader].unsynced |= power << t->writes; t->node[s->leader].copy.log |= 1 << t->writes++;
   step(t, (Step){ CLIENT }, "a client writes");
 }
 
@@ -176,8 +184,11 @@ static void next(const State *s) {
     Node *y = &t->node[n];
     if (s->lies < liesMax) lie(s, n);
     if (!s->node[n].isUp) { *t = *s; y->isUp = true; y->isInherited = y->copy.isListed; step(t, (Step){ PROGRESS, n }, "node %d starts", n); continue; }
+    if (s->node[n].unsynced) { *t = *s; y->unsynced = 0; step(t, (Step){ PROGRESS, n }, "node %d syncs its log", n); }
     for (int isClean = 0; isClean < 2; isClean++) {
       *t = *s; y->isUp = y->follows = y->isInherited = false; y->copy.isListed &= isClean;
+      if (!isClean) y->copy.log &= ~y->unsynced;
+      y->unsynced = 0;
       if (n == s->leader) { t->leader = NONE; EACH(m) t->node[m].follows = false; }
       step(t, (Step){ FAULT, n }, isClean ? "node %d shuts down" : "node %d is killed", n);
     }
@@ -188,6 +199,9 @@ static void next(const State *s) {
 
 static void settle(State *t) {
   if (t->harm) violated(t->harm == DISCARDED ? "a full sync discards an acknowledged write" : "a worse copy is elected");
+  u8 lost = t->replicated;
+  EACH(n) lost &= ~data(&t->node[n]);
+  if (lost && t->lies < 2) violated("one bad disk loses a replicated write");
   if (t->lies == liesMax) { t->snapshot = (Copy){ 0 }; t->snapshotOf = NONE; }
 }
 
@@ -225,14 +239,14 @@ int main(int count, char **words) {
   for (int i = 1; i < count; i++) {
     const char *word = words[i], *value = i + 1 < count ? words[i + 1] : "";
     int *bound = !strcmp(word, "--nodes") ? &nodes : !strcmp(word, "--writes") ? &writesMax : !strcmp(word, "--epochs") ? &epochsMax : !strcmp(word, "--lies") ? &liesMax : NULL;
-    if (bound) { *bound = atoi(value); i++; } else i += sharedOption(word, value);
+    if (bound) { *bound = atoi(value); i++; } else if (!strcmp(word, "--power")) power = true; else i += sharedOption(word, value);
   }
   if (nodes > NODES_MAX || writesMax > WRITES_MAX || epochsMax > EPOCHS_MAX) { puts("a bound is too large"); return 2; }
   State s = { .snapshotOf = NONE, .epoch = 1 };
   memset(s.gapFrom, NONE, sizeof s.gapFrom);
   EACH(n) s.node[n] = (Node){ .copy.isListed = true, .isUp = true, .isMember = true, .follows = n > 0 };
   if (mistake) printf("%s: %s. ", mistakes[mistake].id, mistakes[mistake].text);
-  printf("%d nodes, %d writes, %d epochs, %d faults of disks%s%s", nodes, writesMax, epochsMax, liesMax, heal ? ", always heals" : "", mistake ? "\n" : ": ");
+  printf("%d nodes, %d writes, %d epochs, %d faults of disks%s%s%s", nodes, writesMax, epochsMax, liesMax, power ? ", losses of power" : "", heal ? ", always heals" : "", mistake ? "\n" : ": ");
   fflush(stdout);
   return !search(&s, heal ? 0 : -1);
 }

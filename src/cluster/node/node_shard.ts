@@ -410,6 +410,7 @@ export class NodeShard {
       },
       replication: this.#replication.directed,
       watermark: server.get(Storage).watermark,
+      gate: server.replyGate,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
       send: (node, message) =>
         this.#links.send(node, CHANNEL, JSON.stringify(message)),

@@ -1,9 +1,11 @@
 /**
  * The messages of a shard's member on their way out. Two of them let another copy of the
  * data be destroyed, and so wait for this node's durability watermark (R30).
+ * An acknowledgement's offset also waits for the log, as a reply does (R36).
  */
 
 import type { DiskDemand, Watermark } from "../../persistence/mod.ts";
+import type { ReplyGate } from "../../server/clients/reply_gate.ts";
 import type {
   Acknowledgement,
   Decline,
@@ -19,11 +21,20 @@ interface Joining {
   latest?: { readonly to: string; readonly ack: Acknowledgement };
 }
 
+/** The acknowledgements of one attempt to follow. */
+interface Progress {
+  /** The member's latest, whose offset may be ahead of the log. */
+  latest: Acknowledgement;
+  loggedOffset: number;
+}
+
 /** Marks acknowledgements until the copy may be listed, and delays dismissals. */
 export class ShardOutbox {
   readonly #watermark: Pick<Watermark, "whenDurable">;
+  readonly #gate: ReplyGate;
   readonly #send: (to: string, message: ShardMessage) => void;
   #joining: Joining | undefined = undefined;
+  #progress: Progress | undefined = undefined;
   /** By node: the latest dismissal, and whether the disk has allowed it. */
   readonly #dismissals = new Map<
     string,
@@ -32,9 +43,11 @@ export class ShardOutbox {
 
   constructor(
     watermark: Pick<Watermark, "whenDurable">,
+    gate: ReplyGate,
     send: (to: string, message: ShardMessage) => void,
   ) {
     this.#watermark = watermark;
+    this.#gate = gate;
     this.#send = send;
   }
 
@@ -46,6 +59,7 @@ export class ShardOutbox {
       demand: isUnsaved ? "saved" : "synced",
       offset: committedOffset,
     };
+    this.#progress = undefined;
     this.#dismissals.clear();
   }
 
@@ -60,12 +74,33 @@ export class ShardOutbox {
   send(to: string, message: ShardMessage): void {
     if (message.kind === "dismissed") return this.#dismiss(to, message);
     if (message.kind === "heartbeat") this.#dismissals.delete(to);
+    if (message.kind === "ack") this.#awaitLog(to, message);
+    else this.#send(to, message);
+  }
+
+  /** R36. A new promise leaves at once, with the offset that the log has so far. */
+  #awaitLog(to: string, ack: Acknowledgement): void {
+    const isNewPromise = ack.sentMs !== this.#progress?.latest.sentMs;
+    const progress = this.#progress ??= { latest: ack, loggedOffset: 0 };
+    progress.latest = ack;
+    const report = (offset: number): void => {
+      if (this.#progress !== progress) return;
+      progress.loggedOffset = offset;
+      this.#acknowledge(to, { ...progress.latest, offset });
+    };
+    if (this.#gate.isOpen) return report(ack.offset);
+    if (isNewPromise) report(progress.loggedOffset);
+    // If the log is given up, the next heartbeat's answer takes this one's place.
+    this.#gate.whenCommitted(() => report(ack.offset), () => {});
+  }
+
+  #acknowledge(to: string, ack: Acknowledgement): void {
     const joining = this.#joining;
-    if (message.kind !== "ack" || joining === undefined) {
-      return this.#send(to, message);
-    }
-    joining.latest = { to, ack: message };
-    this.#send(to, { ...message, isDetached: true });
+    if (joining === undefined) return this.#send(to, ack);
+    joining.latest = { to, ack };
+    // A copy that was replaced in place is listed, but its log has no base yet (R36).
+    const offset = joining.demand === "saved" ? 0 : ack.offset;
+    this.#send(to, { ...ack, offset, isDetached: true });
     this.#awaitDisk(joining);
   }
 
@@ -99,7 +134,7 @@ export class ShardOutbox {
   }
 
   close(): void {
-    this.#joining = undefined;
+    this.#joining = this.#progress = undefined;
     this.#dismissals.clear();
   }
 }

@@ -31,6 +31,7 @@ import type { Entry, Outcome, Store, Watch } from "../metadata_store/store.ts";
 import { newerFormatOf } from "../topology/formats.ts";
 import { shardKey } from "../topology/store_keys.ts";
 import type { Watermark } from "../../persistence/mod.ts";
+import type { ReplyGate } from "../../server/clients/reply_gate.ts";
 import { ShardOutbox } from "./shard_outbox.ts";
 import { FailoverStory, problemText } from "./failover_story.ts";
 import type {
@@ -58,6 +59,7 @@ export interface ShardRunnerParts {
   readonly pauses?: LocalPauses;
   readonly replication: ShardReplication;
   readonly watermark: Pick<Watermark, "whenDurable">;
+  readonly gate: ReplyGate;
   /** Address of a node for replicas. */
   addressOf(node: string): MasterAddress;
   send(node: string, message: ShardMessage): void;
@@ -149,7 +151,7 @@ export class ShardRunner {
     this.#knowsRecord = memory !== undefined;
     this.#parts = parts;
     this.#recordKey = shardKey(parts.shard);
-    this.#outbox = new ShardOutbox(parts.watermark, parts.send);
+    this.#outbox = new ShardOutbox(parts.watermark, parts.gate, parts.send);
     this.#story = new FailoverStory(parts.clock, parts.log, parts.onFailover);
     this.#member = new ShardMember(
       { settings, run, newCopy: () => parts.newId(), found, memory, pauses },
