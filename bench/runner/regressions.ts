@@ -5,6 +5,7 @@
  * drift. The first run only selects suspects: among hundreds of rows some look bad by
  * chance, and all rounds of one process share its compiled code and memory layout. The
  * verdict therefore rests on further runs with new processes, each of which is one sample.
+ * They stop early for a figure that can hardly turn out worse (stopping for futility).
  */
 
 import type { Accepted } from "../accepted_regressions.ts";
@@ -17,6 +18,8 @@ import { headingOf } from "./tables.ts";
 const TOLERANCE_PERCENT = 5;
 /** The first run clears a row that is so many standard errors within the tolerance. */
 const CLEARING_ERRORS = 2;
+/** A figure is cleared as soon as so many runs are within the tolerance. */
+const CLEARING_RUNS = 2;
 const REPEATS = 6;
 /** Student's t for a 95% confidence interval, with REPEATS - 1 degrees of freedom. */
 const STUDENT_T = 2.571;
@@ -69,15 +72,32 @@ function suspectFiguresOf(row: Row): string[] {
   ).map(([figure]) => figure);
 }
 
+/** The logarithm of a figure's relative cost in each run of a row. */
+function samplesOf(
+  row: string,
+  figure: string,
+  runs: readonly Row[],
+): number[] {
+  return runs.filter((each) => nameOf(each) === row)
+    .map((each) => mean(logRatiosOf(each).get(figure) ?? []))
+    .filter(Number.isFinite);
+}
+
+function openFiguresOf(row: Row, repeated: readonly Row[]): string[] {
+  return suspectFiguresOf(row).filter((figure) =>
+    samplesOf(nameOf(row), figure, [row, ...repeated])
+      .filter((sample) => percentOf(sample) <= TOLERANCE_PERCENT).length <
+      CLEARING_RUNS
+  );
+}
+
 function judge(
   row: string,
   figure: string,
   repeated: readonly Row[],
   accepted: readonly Accepted[],
 ): Finding {
-  const samples = repeated.filter((each) => nameOf(each) === row)
-    .map((each) => mean(logRatiosOf(each).get(figure) ?? []))
-    .filter(Number.isFinite);
+  const samples = samplesOf(row, figure, repeated);
   const margin = samples.length === REPEATS
     ? STUDENT_T * standardError(samples)
     : NaN;
@@ -100,13 +120,15 @@ export async function findRegressions(
   repeat: (suspects: readonly Row[]) => Promise<Row[]>,
   accepted: readonly Accepted[],
 ): Promise<Finding[]> {
-  const suspects = rows.filter((row) => suspectFiguresOf(row).length > 0);
   const repeated: Row[] = [];
-  for (let run = 0; run < REPEATS && suspects.length > 0; run++) {
-    repeated.push(...await repeat(suspects));
+  for (let run = 0; run < REPEATS; run++) {
+    const suspects = rows.filter((row) =>
+      openFiguresOf(row, repeated).length > 0
+    );
+    if (suspects.length > 0) repeated.push(...await repeat(suspects));
   }
-  return suspects.flatMap((row) =>
-    suspectFiguresOf(row).map((figure) =>
+  return rows.flatMap((row) =>
+    openFiguresOf(row, repeated).map((figure) =>
       judge(nameOf(row), figure, repeated, accepted)
     )
   ).filter(({ highPercent }) => !(highPercent <= TOLERANCE_PERCENT));

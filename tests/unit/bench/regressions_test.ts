@@ -43,13 +43,19 @@ Deno.test("a drift of the machine hides no regression, and one slow process make
   const drifting = (run) => row([107 * 2 ** run], [100 * 2 ** run]);
   assert.equal(await verdicts(SLOW, drifting), "worse");
   assert.equal(
-    await verdicts(SLOW, (run) => row([run ? 100 : 300])),
+    await verdicts(SLOW, (run) => row([run ? 106 : 300])),
     "unclear",
   );
 });
 
+Deno.test("two runs within the tolerance end the repeats", async () => {
+  const upTo = (count) => (run) => run < count ? row([100]) : assert.fail();
+  assert.equal(await verdicts(row([80, 120]), upTo(1)), "");
+  assert.equal(await verdicts(SLOW, upTo(2)), "");
+});
+
 Deno.test("a failed repeat does not clear a row", async () => {
-  const next = (run) => run > 0 ? row([100]) : undefined;
+  const next = (run) => run === 1 ? row([100]) : undefined;
   assert.equal(await verdicts(SLOW, next), "unclear");
 });
 
