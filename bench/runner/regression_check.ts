@@ -13,8 +13,10 @@ import {
 import type { Row } from "./results.ts";
 import type { Suite } from "./suite.ts";
 
-/** Each of the two builds goes first once. */
-const ROUNDS = 2;
+/**
+ * Each build goes first for so long at least. More rounds cancel the machine's drift, which
+ * longer ones would not.
+ */
 const SECONDS_MIN = 0.25;
 
 /** The plan that measures some of a suite's rows again, without the peers. */
@@ -24,8 +26,8 @@ async function planAgain(
   rows: readonly Row[],
 ): Promise<Plan> {
   const workloads = rows.map(({ workload }) => workload);
-  const seconds = Math.max(run.seconds, SECONDS_MIN);
-  const options = { ...run.options, workloads, rounds: ROUNDS, seconds };
+  const rounds = 2 * Math.ceil(SECONDS_MIN / (run.seconds || SECONDS_MIN));
+  const options = { ...run.options, workloads, rounds };
   const [plan] = await plansOf([suite], options, run.programs.slice(0, 2));
   // The name of a workload may also be an alias of others.
   const cases = plan.cases.filter(({ name }) => workloads.includes(name));
