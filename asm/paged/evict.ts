@@ -111,11 +111,16 @@ function isPinned(frame: u32): bool {
 
 /** The frame of a queue that CLOCK chooses; 0 if there is none. */
 function victim(queue: u32, isInCommand: bool): u32 {
+  // The first of the latest run of pinned frames. If it comes up again, all are pinned.
+  let firstPinned: u32 = 0;
   for (let step: u32 = 0; step < STEPS_MAX; step++) {
     const frame = queueFirst(queue);
-    if (frame == 0) return 0;
+    if (frame == 0 || frame == firstPinned) return 0;
     const isSpared = step < SECOND_CHANCES_MAX && frameHas(frame, FRAME_REFERENCED);
-    if (!isSpared && !(isInCommand && isPinned(frame))) return frame;
+    if (isInCommand && isPinned(frame)) {
+      if (firstPinned == 0) firstPinned = frame;
+    } else if (isSpared) firstPinned = 0;
+    else return frame;
     frameSet(frame, FRAME_REFERENCED, false);
     enqueue(queue == PROBATION ? CLEAN : queue, frame);
   }
