@@ -14,6 +14,7 @@ const QUIET_SLICES = 4;
 const SLICE_MS = 25;
 /** Threads that use more than this share of the main thread's CPU time are compiling. */
 const QUIET_SHARE = 0.06;
+const REST_MS_MAX = 5;
 
 /** Commands that are written together. */
 interface Batch {
@@ -41,6 +42,18 @@ export function prepare(form: Form): PreparedForm {
     pass.push(batchOf(groups.slice(start, start + step).flat()));
   }
   return { form, setup: batchOf(setupCommands(form.fixture)), pass };
+}
+
+/**
+ * The CPU time of a server once it sleeps. Linux adds a running thread's time only at a tick,
+ * so the end of a fixture's rebuild would otherwise count for the pass that follows.
+ */
+function cpuUsAtRest(pid: number): number {
+  const endMs = nowMs() + REST_MS_MAX;
+  const isRunning = (): boolean =>
+    Deno.readTextFileSync(`/proc/${pid}/task/${pid}/stat`).includes(") R ");
+  while (isRunning() && nowMs() < endMs);
+  return cpuUsOf(pid);
 }
 
 /** The connections on which one server is sent one form. `using` closes them. */
@@ -99,11 +112,11 @@ export class Passes {
     do {
       if (form.rebuilds) this.#rebuild();
       this.#allowsNull = form.allowsNull === true;
-      cpuUs -= cpuUsOf(this.server.pid);
+      cpuUs -= cpuUsAtRest(this.server.pid);
       generatorUs -= cpuUsOf(Deno.pid);
       this.#send(pass, form.rebuilds ? pass.length : Infinity, durationMs);
       generatorUs += cpuUsOf(Deno.pid);
-      cpuUs += cpuUsOf(this.server.pid);
+      cpuUs += cpuUsAtRest(this.server.pid);
       commands += this.#commands;
     } while (cpuUs <= 0 || nowMs() < endMs);
     return { cpuUs: cpuUs / commands, generatorUs: generatorUs / commands };
