@@ -13,6 +13,8 @@ import type { TreeCache } from "./tree_cache.ts";
 const EDIT_BYTES = 512;
 /** A document is copied when its edits keep more than this, and more than the copy takes. */
 const COPY_FROM_BYTES = 256 * 1024;
+/** The first few edits count for no document, so most commands leave the maps empty. */
+const UNCOUNTED_BYTES = 8 * EDIT_BYTES;
 
 type Edit = JsonEdit<JsonDocument>;
 
@@ -48,7 +50,9 @@ export class UndoableEdits {
     const { document, undoBytes } = edit;
     this.#edits.push(edit);
     this.keptBytes += undoBytes;
-    if (this.#copies.has(document)) return false;
+    if (this.heapBytes < UNCOUNTED_BYTES || this.#copies.has(document)) {
+      return false;
+    }
     const taken = this.#taken.get(document) ?? 0;
     this.#taken.set(document, taken + undoBytes + EDIT_BYTES);
     return taken > Math.max(COPY_FROM_BYTES, document.bytes);
@@ -96,8 +100,9 @@ export class UndoableEdits {
       this.#trees.changed(copy, 0, -count);
     }
     this.#edits.length = 0;
-    this.#taken.clear();
-    this.#copies.clear();
+    // V8 allocates a new table even for a map that is empty.
+    if (this.#taken.size > 0) this.#taken.clear();
+    if (this.#copies.size > 0) this.#copies.clear();
     this.keptBytes = this.#endedCount = 0;
   }
 }

@@ -83,6 +83,8 @@ export class PubSub {
   readonly #channels: LinkedMap<Set<Subscriber>>;
   readonly #shardChannels: LinkedMap<Set<Subscriber>>;
   readonly #patterns = new Map<string, Pattern>();
+  /** Empty tables for the next subscriber, which cost more to make than a subscription. */
+  #spare: Subscriptions | undefined = undefined;
   readonly #onChange: () => void;
   readonly #retain: (bytes: number) => void;
   /** Text on its way into the core. */
@@ -163,9 +165,9 @@ export class PubSub {
     }
     this.#subscribersOf(kind, name).add(client);
     const isFirst = client.subscriptions === undefined;
-    const subscriptions = client.subscriptions ??= new Subscriptions(
-      this.#hashSeed,
-    );
+    const subscriptions = client.subscriptions ??= this.#spare ??
+      new Subscriptions(this.#hashSeed);
+    if (isFirst) this.#spare = undefined;
     const { bytes } = subscriptions;
     subscriptions.add(kind, name);
     this.#retain(subscriptions.bytes - bytes);
@@ -212,13 +214,12 @@ export class PubSub {
     if (!subscriptions.has(kind, name)) return subscriptions.count(kind);
     this.#leave(client, kind, name);
     const { bytes } = subscriptions;
-    if (subscriptions.size === 1) {
-      this.#retain(-bytes);
-      this.#forget(client);
-      return 0;
-    }
     subscriptions.delete(kind, name);
     this.#retain(subscriptions.bytes - bytes);
+    if (subscriptions.size === 0) {
+      this.#spare = subscriptions;
+      this.#forget(client);
+    }
     return subscriptions.count(kind);
   }
 

@@ -129,7 +129,10 @@ export function replyEach<T>(
 /** The keys of an object. */
 export function replyKeys(call: Call, object: JsonObject): void {
   replyArray(call, object.size);
-  for (const key of object.keys()) replyString(call, key);
+  for (let slot = 0, { slots } = object; slot < slots; slot++) {
+    const key = object.keyAt(slot);
+    if (key !== undefined) replyString(call, key);
+  }
 }
 
 /** JSON.RESP: arrays and objects as arrays that begin with their bracket. */
