@@ -16,7 +16,6 @@ scope.onmessage = ({ data }) => {
     random: new SystemRandom(),
     network: new DenoNetwork(),
     line: {
-      send: (message) => scope.postMessage(message),
       listen: (hear) => scope.onmessage = (event) => hear(event.data),
     },
   });

@@ -1,14 +1,7 @@
 /**
- * The heartbeat thread. It is a watchdog of the executing thread: while that does not
- * answer a probe, it tells the other nodes of the shard that this node is busy and not
+ * The heartbeat thread. It is a watchdog of the executing thread: while the pulse of
+ * that is overdue, it tells the other nodes of the shard that this node is busy and not
  * dead, up to a limit. Decision 0036 says why nothing else rests on that.
- *
- *   executing thread          heartbeat thread          another node
- *          plan          ──▶
- *                        ◀──       probe
- *          answer        ──▶
- *                        ◀──       probe
- *       (no answer)                 busy           ──▶
  *
  * It only makes connections, and accepts none. A heartbeat is a question on a link
  * for questions, which nodes that do not know it answer with an error and ignore.
@@ -22,6 +15,7 @@ import type {
 } from "../../base/interfaces.ts";
 import type { Identity } from "./greeting.ts";
 import { Links } from "./links.ts";
+import { Pulse } from "./pulse.ts";
 
 /** Name of the question that is a heartbeat; its text is a {@linkcode BusyHeartbeat} as JSON. */
 export const BUSY_QUESTION = "busy";
@@ -41,7 +35,10 @@ export interface HeartbeatPlan {
   readonly secret: Uint8Array;
   /** Cluster ports of the shard's other nodes, by their names. */
   readonly targets: ReadonlyMap<string, ConnectTarget>;
-  /** Time between two probes, and between two heartbeats. */
+  /** The memory of the {@linkcode Pulse}, and the time between its beats. */
+  readonly pulse: SharedArrayBuffer;
+  readonly beatMs: number;
+  /** Time between two heartbeats. The first is sent when a beat is half of that late. */
   readonly intervalMs: number;
   /** No heartbeats are sent for a longer stall. */
   readonly limitMs: number;
@@ -49,19 +46,13 @@ export interface HeartbeatPlan {
   readonly linkTimeoutMs: number;
 }
 
-/** The thread's only message, which the executing thread sends back. */
-export const PROBE = "probe";
-/** Sent by the executing thread before a stall that nobody is to wait for. */
-export const MUTE = "mute";
-
 /** Dependencies of the heartbeat thread. */
 export interface HeartbeatSenderParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Pick<Network, "connect">;
-  /** Messages to and from the executing thread. */
+  /** New plans from the executing thread. */
   readonly line: {
-    send(message: unknown): void;
     listen(hear: (message: unknown) => void): void;
   };
 }
@@ -74,22 +65,18 @@ export class HeartbeatSender {
   readonly #parts: HeartbeatSenderParts;
   #plan: HeartbeatPlan;
   #links: Links;
-  /** When the probe was sent that has not been answered; undefined if all have been. */
-  #probedMs: number | undefined = undefined;
-  #isMute = false;
+  readonly #pulse: Pulse;
+  /** The count of the latest beat that was seen, and when the next one is due. */
+  #beatCount: number | undefined = undefined;
+  #dueMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(plan: HeartbeatPlan, parts: HeartbeatSenderParts) {
     this.#parts = parts;
     this.#plan = plan;
     this.#links = this.#newLinks(plan.self);
-    parts.line.listen((message) => {
-      if (message === PROBE) {
-        this.#probedMs = undefined;
-        this.#isMute = false;
-      } else if (message === MUTE) this.#isMute = true;
-      else this.#adopt(message as HeartbeatPlan);
-    });
+    this.#pulse = new Pulse(plan.pulse);
+    parts.line.listen((message) => this.#adopt(message as HeartbeatPlan));
     this.#adopt(plan);
   }
 
@@ -119,31 +106,30 @@ export class HeartbeatSender {
     // A plan also comes when a node has restarted.
     for (const node of plan.targets.keys()) this.#links.hurry(node);
     clearTimeout(this.#timer);
-    this.#schedule();
+    this.#check();
   }
 
-  #schedule(): void {
-    const { targets, intervalMs } = this.#plan;
+  readonly #check = (): void => {
+    const { clock } = this.#parts;
+    const { targets, beatMs, intervalMs } = this.#plan;
     if (targets.size === 0) return;
-    this.#timer = setTimeout(() => {
-      this.#schedule();
-      this.#check();
-    }, intervalMs);
-  }
-
-  #check(): void {
-    const { clock, line } = this.#parts;
-    const { self: { node }, targets, limitMs } = this.#plan;
     const nowMs = clock.monotonicMs();
     // A link that was lost is made again before it is needed.
     this.#links.keep(targets.keys());
-    if (this.#probedMs === undefined) {
-      this.#probedMs = nowMs;
-      line.send(PROBE);
-      return;
+    const { count } = this.#pulse;
+    if (count === this.#beatCount) {
+      this.#timer = setTimeout(this.#check, intervalMs);
+      return this.#report(Math.round(nowMs - this.#dueMs));
     }
-    const stalledMs = Math.round(nowMs - this.#probedMs);
-    if (stalledMs > limitMs || this.#isMute) return;
+    const leftMs = beatMs - this.#pulse.ageMs(clock.nowMs(), beatMs);
+    this.#beatCount = count;
+    this.#dueMs = nowMs + leftMs;
+    this.#timer = setTimeout(this.#check, leftMs + intervalMs / 2);
+  };
+
+  #report(stalledMs: number): void {
+    const { self: { node }, targets, limitMs } = this.#plan;
+    if (stalledMs <= 0 || stalledMs > limitMs || this.#pulse.isMuted) return;
     const heartbeat: BusyHeartbeat = { node, stalledMs, limitMs };
     for (const to of targets.keys()) {
       // The next heartbeat makes up for one that is lost.

@@ -107,7 +107,7 @@ export class NodeShard {
   /** The facts of `checkCondition` as the election was last told them. */
   #condition = "";
   #isInconsistent = false;
-  #diskTimer: ReturnType<typeof setInterval> | undefined = undefined;
+  #cancelDiskCheck: (() => void) | undefined = undefined;
   #executes: Executable | undefined = undefined;
   #placeCount = 0;
   #hasStarted = false;
@@ -163,7 +163,14 @@ export class NodeShard {
     const memory = record && { record, hasAsked, askedFor: notes?.askedFor };
     this.#isInconsistent = notes?.isInconsistent === true;
     this.#enter(this.#foundAtStart(notes), memory);
-    this.#diskTimer = setInterval(() => this.checkCondition(), DISK_CHECK_MS);
+    this.#checkDiskLater();
+  }
+
+  #checkDiskLater(): void {
+    this.#cancelDiskCheck = this.#server.setTimer(() => {
+      this.#checkDiskLater();
+      this.checkCondition();
+    }, DISK_CHECK_MS);
   }
 
   /** Tells the election if the state of the disk or of the process has changed. */
@@ -373,7 +380,7 @@ export class NodeShard {
 
   close(): void {
     this.#isClosed = true;
-    clearInterval(this.#diskTimer);
+    this.#cancelDiskCheck?.();
     this.#hold.close();
     this.#place?.runner.close();
     if (this.#place === undefined) return;
@@ -410,6 +417,7 @@ export class NodeShard {
       },
       replication: this.#replication.directed,
       watermark: server.get(Storage).watermark,
+      setTimer: server.setTimer,
       gate: server.replyGate,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
       send: (node, message) =>

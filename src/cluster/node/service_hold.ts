@@ -30,7 +30,7 @@ export class ServiceHold {
   #mode: PauseMode | undefined = undefined;
   #heldMs = 0;
   #isOutage = false;
-  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #cancelTick: (() => void) | undefined = undefined;
   #isClosed = false;
 
   constructor(server: Server, health: NodeHealth, routing: Routing) {
@@ -68,11 +68,13 @@ export class ServiceHold {
   }
 
   #tickLater(): void {
-    if (!this.#isClosed) this.#timer ??= setTimeout(this.#tick, TICK_MS);
+    if (!this.#isClosed) {
+      this.#cancelTick ??= this.#server.setTimer(this.#tick, TICK_MS);
+    }
   }
 
   readonly #tick = (): void => {
-    this.#timer = undefined;
+    this.#cancelTick = undefined;
     this.#heldMs += TICK_MS;
     this.#poll();
     if (this.#mode === undefined) return;
@@ -110,7 +112,7 @@ export class ServiceHold {
 
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#cancelTick?.();
   }
 }
 

@@ -8,6 +8,7 @@
 
 import { toHex } from "../../base/newer_builtins.ts";
 import type { Clock } from "../../base/interfaces.ts";
+import type { SetTimer } from "../../base/platform.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
 import type {
@@ -42,6 +43,7 @@ import type {
 /** Dependencies of {@linkcode ShardRunner}. */
 export interface ShardRunnerParts {
   readonly clock: Pick<Clock, "monotonicMs">;
+  readonly setTimer: SetTimer;
   readonly log: { notice(text: string): void; warning(text: string): void };
   readonly store: Store;
   /** Id of the shard. */
@@ -140,7 +142,7 @@ export class ShardRunner {
   #hasOldData = false;
   #executes: Executable | undefined = undefined;
   #leaseEndMs = -Infinity;
-  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #cancelTick: (() => void) | undefined = undefined;
   #timerMs = Infinity;
   #isClosed = false;
   /** While it leads: everything up to here is in every copy in sync. */
@@ -211,7 +213,7 @@ export class ShardRunner {
 
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#cancelTick?.();
     this.#outbox.close();
     this.#watch?.close();
   }
@@ -287,10 +289,10 @@ export class ShardRunner {
     const { dueMs } = this.#member;
     // One that comes too early does no harm, and costs less than another timer.
     if (this.#isClosed || dueMs === Infinity || this.#timerMs <= dueMs) return;
-    clearTimeout(this.#timer);
+    this.#cancelTick?.();
     this.#timerMs = dueMs;
     const delayMs = dueMs - this.#parts.clock.monotonicMs();
-    this.#timer = setTimeout(() => {
+    this.#cancelTick = this.#parts.setTimer(() => {
       this.#timerMs = Infinity;
       this.tell({ kind: "tick" });
     }, Math.max(0, Math.ceil(delayMs)));

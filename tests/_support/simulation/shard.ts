@@ -72,6 +72,7 @@ export class SimulatedShard {
       found: undefined,
       replication: server.server!.get(Replication).directed,
       watermark: server.server!.get(Storage).watermark,
+      setTimer: server.server!.setTimer,
       gate: server.server!.replyGate,
       addressOf: (node) => {
         const { host, port } = this.#members.get(node)!.server;

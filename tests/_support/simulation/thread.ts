@@ -15,22 +15,17 @@ export function startHeartbeatThread(
   parts: Omit<HeartbeatSenderParts, "line">,
   plan: HeartbeatPlan,
 ): Promise<WorkerLine> {
-  const [toParent, toThread] = [parent, own].map((actor) => {
-    let hear = (_message: unknown) => {};
-    return {
-      send: (message: unknown) =>
-        void time.schedule(0, actor, () => hear(message)),
-      listen: (listener: typeof hear) => void (hear = listener),
-    };
-  });
+  let hear = (_message: unknown) => {};
   return new Promise((resolve) =>
     time.schedule(0, own, () => {
-      const line = { send: toParent.send, listen: toThread.listen };
+      const line = {
+        listen: (listener: typeof hear) => void (hear = listener),
+      };
       new HeartbeatSender(plan, { ...parts, line });
       time.schedule(0, parent, () =>
         resolve({
-          send: toThread.send,
-          listen: toParent.listen,
+          send: (message) => void time.schedule(0, own, () => hear(message)),
+          listen: () => {},
           close: () => own.isAlive = false,
         }));
     })

@@ -1,12 +1,13 @@
 /**
  * The executing thread's side of the heartbeat thread
  * (src/cluster/bus/heartbeat_sender.ts): starts it when the shard has other nodes,
- * keeps its plan up to date, and answers its probes.
+ * keeps its plan up to date, and beats the pulse that it watches.
  */
 
 import { FileError } from "../../../base/file_error.ts";
 import type { WorkerLine } from "../../../base/platform.ts";
-import { type HeartbeatPlan, MUTE, PROBE } from "../heartbeat_sender.ts";
+import type { HeartbeatPlan } from "../heartbeat_sender.ts";
+import { Pulse } from "../pulse.ts";
 import {
   TLS_RELOAD_OPTIONS,
   TlsFileError,
@@ -35,10 +36,12 @@ const FOLLOWED_OPTIONS = [
 ] as const;
 
 /**
- * Probes in the time T. A stall is reported after two at most, and a replica is
+ * Intervals in the time T. A stall is reported after two at most, and a replica is
  * removed 0.3 T after it stalls at the earliest.
  */
-const PROBES = 10;
+const INTERVALS = 10;
+/** Intervals between two beats of the pulse. */
+const BEAT_INTERVALS = 1.5;
 /** T is the master's option, which may be shorter than this node's. */
 const INTERVAL_MS_MAX = 50;
 /** Pause before a thread that has failed is started again. */
@@ -53,6 +56,9 @@ export class HeartbeatThread {
   #start: StartHeartbeatThread | undefined = undefined;
   #peers: ReadonlyMap<string, NodeAddress> = new Map();
   #line: WorkerLine | undefined = undefined;
+  /** Made when it is first needed, since some runtimes have no shared memory. */
+  #pulse: Pulse | undefined = undefined;
+  #cancelBeat: (() => void) | undefined = undefined;
   /** The thread is starting, or waits to be started again. */
   #isPending = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
@@ -91,12 +97,13 @@ export class HeartbeatThread {
 
   /** No heartbeats are sent for a stall that begins in this turn. */
   mute(): void {
-    this.#line?.send(MUTE);
+    this.#pulse?.mute();
   }
 
   close(): void {
     this.#start = undefined;
     clearTimeout(this.#timer);
+    this.#cancelBeat?.();
     this.#line?.close();
   }
 
@@ -105,6 +112,8 @@ export class HeartbeatThread {
     if (start === undefined || this.#isPending) return;
     const plan = this.#plan();
     if (plan === undefined) return;
+    this.#cancelBeat?.();
+    if (plan.targets.size > 0) this.#beat(plan.beatMs);
     if (this.#line !== undefined) this.#line.send(plan);
     else if (plan.targets.size > 0) {
       this.#isPending = true;
@@ -115,14 +124,18 @@ export class HeartbeatThread {
     }
   }
 
+  #beat(beatMs: number): void {
+    const server = this.#server;
+    this.#pulse!.beat(server.clock.nowMs());
+    this.#cancelBeat = server.setTimer(() => this.#beat(beatMs), beatMs);
+  }
+
   #attach(line: WorkerLine): void {
     if (this.#start === undefined) return line.close();
     this.#server.log.cluster.notice("Heartbeat thread started");
     this.#line = line;
     this.#isPending = false;
-    line.listen(() => line.send(PROBE), (reason) => this.#fail(reason));
-    // The first probe may have come before anybody listened.
-    line.send(PROBE);
+    line.listen(() => {}, (reason) => this.#fail(reason));
     this.#update();
   }
 
@@ -146,6 +159,10 @@ export class HeartbeatThread {
     const limitMs = busyLimitMs(values);
     const peers = limitMs === 0 ? [] : [...this.#peers];
     if (peers.length === 0 && this.#line === undefined) return undefined;
+    const intervalMs = Math.min(
+      values.clusterFailoverTimeout / INTERVALS,
+      INTERVAL_MS_MAX,
+    );
     try {
       return {
         self: { ...this.#settings.self },
@@ -153,10 +170,9 @@ export class HeartbeatThread {
         targets: new Map(
           peers.map(([node, at]) => [node, this.#port.targetOf(at)]),
         ),
-        intervalMs: Math.min(
-          values.clusterFailoverTimeout / PROBES,
-          INTERVAL_MS_MAX,
-        ),
+        pulse: (this.#pulse ??= new Pulse()).memory,
+        beatMs: BEAT_INTERVALS * intervalMs,
+        intervalMs,
         limitMs,
         linkTimeoutMs: this.#settings.timeoutMs(),
       };
