@@ -4,11 +4,9 @@
  */
 
 import { changedMs } from "./file_times.ts";
-import { BUNDLE, FOLDER, NEW_BUNDLE, PROGRAM } from "./output.ts";
+import { BUNDLE, FOLDER, INPUTS, NEW_BUNDLE, PROGRAM } from "./output.ts";
 import { Archive, writeArchive } from "./runtime/archive.ts";
 
-/** bin/aikv-server compares the same paths with the bundle. */
-const INPUTS = ["src", "bundle", "wasm/constants.ts", "deno.json", "deno.lock"];
 /** The section with the {@linkcode cacheKey} of the caches. */
 const VERSION = "deno.version";
 /** Variables that would configure the server of the warm-up. */

@@ -230,17 +230,33 @@ export async function compileProgram(): Promise<string> {
   return outputFiles[0].text;
 }
 
+const TOOL_OPTIONS = {
+  ...OPTIONS,
+  format: "esm",
+  // The S3 client has CommonJS modules.
+  banner: { js: "const require=(name)=>process.getBuiltinModule(name);" },
+  plugins: [FENGARI],
+} satisfies esbuild.BuildOptions;
+
 /** The text of a module with all tools. */
 export async function compileTools(): Promise<string> {
   const { outputFiles } = await esbuild.build({
-    ...OPTIONS,
+    ...TOOL_OPTIONS,
     entryPoints: ["src/bin/executable_tools.ts"],
-    format: "esm",
-    // The S3 client has CommonJS modules.
-    banner: {
-      js: "const require=(name)=>process.getBuiltinModule(name);",
-    },
-    plugins: [FENGARI],
   });
   return outputFiles[0].text;
+}
+
+/** Writes a module for each tool, and those that they share or load on demand. */
+export async function writeToolModules(folder: string): Promise<void> {
+  await esbuild.build({
+    ...TOOL_OPTIONS,
+    entryPoints: ["backup", "check", "follow", "local_cluster"].map((name) =>
+      `src/bin/${name}.ts`
+    ),
+    splitting: true,
+    write: true,
+    outdir: folder,
+    outExtension: { ".js": ".mjs" },
+  });
 }

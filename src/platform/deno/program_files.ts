@@ -1,6 +1,6 @@
 /** The locations of the program's files, whether it runs from its sources or its bundle. */
 
-/** In the bundle, every module has the URL of dist/server/main.mjs. */
+/** In a bundle, every module has the URL of dist/server/main.mjs, or one in dist/tools. */
 const [BUNDLE_URL] = /^.*\.mjs(?=\?|$)/.exec(import.meta.url) ?? [];
 
 /** The root of the repository, or of what was compiled of it. */

@@ -3,14 +3,14 @@
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { denoPlatform } from "./mod.ts";
 import { coreCount, programPath, takeEnvironment } from "./process.ts";
+import { ROOT } from "./program_files.ts";
 import { DenoPrograms } from "./programs.ts";
 
 /** See {@linkcode ToolPlatform}. */
 export const denoToolPlatform: ToolPlatform = {
   ...denoPlatform,
   programs: new DenoPrograms(),
-  programPath: (name) =>
-    programPath(new URL(`../../../bin/${name}`, import.meta.url)),
+  programPath: (name) => programPath(new URL(`bin/${name}`, ROOT)),
   coreCount,
   terminalColumns: () =>
     Deno.stdout.isTerminal() ? Deno.consoleSize().columns : undefined,

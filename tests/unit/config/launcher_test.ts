@@ -225,6 +225,14 @@ Deno.test("the launcher runs the bundle, unless a checkout has changed since it 
     touch(path, 0);
   }
 
+  Deno.symlinkSync("aikv-server", `${root}/bin/aikv-follow`);
+  const tool = () => denoArguments(`${root}/bin/aikv-follow`);
+  create("dist/tools/follow.mjs");
+  touch("dist/tools", 1);
+  assert.match(await tool(), /dist\/tools\/follow\.mjs$/);
+  touch("dist/tools", -1);
+  assert.match(await tool(), /src\/bin\/follow\.ts$/);
+
   // An installation has no bundle/, and its times mean nothing.
   touch("src/deep", 2);
   Deno.removeSync(`${root}/bundle`, { recursive: true });
