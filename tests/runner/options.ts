@@ -9,7 +9,8 @@ import { type Tier, TIERS } from "./tiers.ts";
 export const USAGE = `deno task test|test:full|test:soak [options] [path …]
   path          run only this file, or the full tier's files below this folder;
                 conformance/ or conformance/unit/expire selects units
-  --jobs N      processes at a time (one more than the cores, at most 16)
+  --jobs N      processes at a time (one more than the cores, at most 16,
+                and two more while cores are idle)
   --minutes N   start nothing after N minutes, and list what was left out
   --order SEED  shuffle the jobs; the same number gives the same order
   --skip-quick  leave out the quick tier
@@ -19,6 +20,7 @@ export const USAGE = `deno task test|test:full|test:soak [options] [path …]
 Other flags, such as --filter TEXT or --fail-fast, go to deno test.`;
 
 const WORKERS_MAX = 16;
+const SPARE_WORKERS = 2;
 
 export interface RunOptions {
   readonly tier: Tier;
@@ -26,6 +28,7 @@ export interface RunOptions {
   /** Flags for `deno test`. */
   readonly flags: readonly string[];
   readonly workers: number;
+  readonly spareWorkers: number;
   readonly budgetMs: number;
   readonly orderSeed: number | undefined;
   /** The tier that is left out, with those that it includes. */
@@ -78,6 +81,7 @@ export function parseOptions([name, ...args]: readonly string[]): RunOptions {
     flags,
     workers: numberOf("jobs", values.jobs, 1) ??
       Math.min(availableParallelism() + 1, WORKERS_MAX),
+    spareWorkers: values.jobs === undefined ? SPARE_WORKERS : 0,
     budgetMs: (numberOf("minutes", values.minutes, 0) ?? Infinity) * 60_000,
     orderSeed: numberOf("order", values.order, 0),
     skippedTier: TIERS.findLast((each) => values[`skip-${each}`] === true),

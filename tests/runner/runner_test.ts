@@ -116,6 +116,24 @@ Deno.test("the pool uses all workers, and no more", async () => {
   assert.deepEqual([most, finished.length, leftOut], [3, jobs.length, []]);
 });
 
+Deno.test("the pool starts a spare job only while a core is idle", async () => {
+  const mostWith = async (idleMsPerSample) => {
+    let [samples, running, most] = [0, 0, 0];
+    await runPool([1, 2, 3], async () => {
+      most = Math.max(most, ++running);
+      while (samples < 3) await sleep(20);
+      running--;
+    }, {
+      workers: 1,
+      spareWorkers: 1,
+      isOver: () => false,
+      idleMs: () => samples++ * idleMsPerSample,
+    });
+    return most;
+  };
+  assert.deepEqual(await Promise.all([0, 1000].map(mostWith)), [1, 2]);
+});
+
 Deno.test("the pool finishes running jobs when time is up", async () => {
   const jobs = [{ id: 1 }, { id: 2 }, { id: 3 }];
   let finished = 0;

@@ -39,11 +39,12 @@ export class TestRun {
 
   /** Runs the jobs and prints the summary; resolves to whether the run passed. */
   async complete(): Promise<boolean> {
-    const { workers, budgetMs, flags } = this.options;
+    const { workers, spareWorkers, budgetMs, flags } = this.options;
     const { signal } = this.#interruption;
     const hasFailed = () => this.#results.some(({ failed }) => failed > 0);
     const leftOut = await runPool(this.jobs, (job) => this.#run(job), {
       workers,
+      spareWorkers,
       isOver: () =>
         signal.aborted || performance.now() >= budgetMs ||
         (flags.includes("--fail-fast") && hasFailed()),

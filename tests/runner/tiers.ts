@@ -142,8 +142,6 @@ export const NOT_QUICK: readonly string[] = [
 
 /** The files that CI leaves to the soak tier, with the reason. */
 export const SOAK: Readonly<Record<string, string>> = {
-  "e2e/cluster_admin/day_two":
-    "takes a real cluster through every procedure; tests/operator simulates them in CI",
   "e2e/bench_aging":
     "ages real servers with ten times the benchmark's data; property/aging simulates it in CI",
   "e2e/deploy/chart_shards":
@@ -177,6 +175,7 @@ export const LONGEST: readonly string[] = [
   "unit/types/suite/",
   "e2e/manual/examples",
   "regress/restore_deletes_before_it_fails",
+  "e2e/cluster_admin/day_two",
   "e2e/examples",
   "e2e/oldest_node",
   "e2e/node_alone",
