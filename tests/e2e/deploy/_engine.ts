@@ -242,6 +242,8 @@ export class Engine implements AsyncDisposable {
       HOSTNAME: spec.name,
       NO_COLOR: "1",
       AIKV_DENO: "/image/deno",
+      // Those of the tier, for which the bundle has its code cache.
+      AIKV_V8_FLAGS: Deno.env.get("AIKV_V8_FLAGS") ?? "",
       ...image.variables,
       ...spec.variables,
     };

@@ -39,6 +39,8 @@ export async function openShell(project) {
       DENO_DIR: cache,
       // Deno's cache has a folder for each registry.
       NPM_CONFIG_REGISTRY: registry,
+      // With other flags than the bundle's, each start task would build it again.
+      AIKV_V8_FLAGS: Deno.env.get("AIKV_V8_FLAGS") ?? "",
       NO_COLOR: "1",
       DENO_NO_UPDATE_CHECK: "1",
       npm_config_offline: "true",
