@@ -46,7 +46,7 @@ for (const [engine, config] of Object.entries(ENGINES)) {
 
 for (const kind of ["scratch", ...Object.keys(ENGINES)]) {
   // Each open of the LSM engine starts a thread, which takes most of a second.
-  const opens = KILLS * (kind === "lsm" ? 3 : 10);
+  const opens = Math.max(KILLS, 4) * (kind === "lsm" ? 3 : 10);
   test(`${kind}: ${opens} opens and closes leak nothing`, LIMIT, async () => {
     const config = JSON.stringify(ENGINES[kind] ?? {});
     const directory = kind === "scratch" ? "" : temporary();

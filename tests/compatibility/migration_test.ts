@@ -64,8 +64,9 @@ for (
       await server.start();
       const expected = await stateOf(server);
       assert.equal(expected.found.length, release === "dc183fd2" ? 2 : 0);
+      const stride = sampled(1, 3);
       let cutCount = 0;
-      for (let operations = 0, isCut = true; isCut; operations++) {
+      for (let operations = 0, isCut = true; isCut; operations += stride) {
         installStore(server, release);
         server.cutPowerAfter(operations);
         try {

@@ -7,6 +7,7 @@ import { strict as assert } from "node:assert";
 import { caughtUp, infoField, until } from "../_support/contents.ts";
 import {
   findFreePort,
+  sampled,
   scaled,
   SeededRandom,
   sleep,
@@ -26,7 +27,7 @@ import {
 /** The holds must keep the log, because the backlog is too small for that. */
 const SMALL_BACKLOG = ["--repl-backlog-size", "16384", "--save", ""];
 
-for (const engine of ["memory", "lsm"]) {
+for (const engine of sampled(["memory", "lsm"], ["lsm"])) {
   Deno.test(`${engine}: a FLUSHALL is undone although the backup is killed and its storage fails`, async () => {
     const random = new SeededRandom(testSeed());
     await using server = await startServer({

@@ -3,13 +3,18 @@
 import { strict as assert } from "node:assert";
 import { dirname } from "node:path";
 import { Archive } from "../../src/tools/backup/archive/archive.ts";
-import { SeededRandom, startServer, testSeed } from "../_support/mod.ts";
+import {
+  sampled,
+  SeededRandom,
+  startServer,
+  testSeed,
+} from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { History, KEYS, START_MS } from "../unit/tools/backup/_history.ts";
 import { MemoryStorage } from "../unit/tools/backup/_memory_storage.ts";
 import { TestArchive, urlOf } from "./_backup.ts";
 
-for (const skewMs of [0, 3000]) {
+for (const skewMs of sampled([0, 3000], [0])) {
   Deno.test(`with clocks up to ${skewMs} ms off, a restored server has whole transactions`, async () => {
     const storage = new MemoryStorage();
     const made = new Archive(storage);

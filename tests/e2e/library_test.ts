@@ -1,7 +1,7 @@
 /** `open()` and `start()` of the installed package, on each runtime. */
 
 import { findNode } from "../_support/node.ts";
-import { testScale, wholeNumberIn } from "../_support/scale.ts";
+import { sampled, testScale, wholeNumberIn } from "../_support/scale.ts";
 import {
   installPackage,
   LIBRARY_CLIENTS,
@@ -16,7 +16,7 @@ const RUNTIMES = {
 };
 /** Kills, each with ten opens and closes. The soak tier has 50. */
 const ROUNDS = wholeNumberIn("AIKV_TEST_ROUNDS", 1) ??
-  (testScale() > 1 ? 50 : 4);
+  (testScale() > 1 ? 50 : sampled(4, 2));
 let project: Promise<string> | undefined;
 
 for (const [name, runtime] of Object.entries(RUNTIMES)) {

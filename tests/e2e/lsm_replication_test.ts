@@ -8,6 +8,7 @@ import { infoField, settled } from "../crash/_pairs.ts";
 import { Victim } from "../crash/_victim.ts";
 import {
   type RespClient,
+  sampled,
   scaledUp,
   SeededRandom,
   sleep,
@@ -141,7 +142,7 @@ async function assertSmall(server: Victim): Promise<void> {
 
 for (
   const [name, master, replica] of [
-    ["an LSM store follows an LSM store", LSM, LSM],
+    ...sampled([["an LSM store follows an LSM store", LSM, LSM]], []),
     ["an LSM store follows data in memory", MEMORY, LSM],
     ["data in memory follow an LSM store", LSM, MEMORY],
   ] as const
@@ -190,14 +191,14 @@ for (const way of ["disabled", "swapdb"]) {
       // More than the backlog has.
       await write(client, 0, KILLED_KEYS);
       const bytes = KILLED_KEYS * VALUE_BYTES;
-      for (const share of [0.3, 0.8]) {
+      for (const share of sampled([0.3, 0.8], [0.8])) {
         // Without a delay, loading may end between two polls.
         await pair.startReplica("--key-load-delay", "1000");
         await hasLoaded(pair.replica, share * bytes);
         await pair.replica.kill();
       }
       await pair.startReplica();
-      await pair.compare(4, 0);
+      await pair.compare(sampled(4, 3), 0);
     });
   });
 }

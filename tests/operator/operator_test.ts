@@ -1,5 +1,6 @@
 import { testRuns } from "./run.ts";
 import { drawSwarm } from "./swarm.ts";
+import { sampled } from "../_support/scale.ts";
 
 const CHOSEN = {
   "a restart with appendonly from the catalog": 23189,
@@ -12,4 +13,9 @@ const CHOSEN = {
   "SHUTDOWN repeated during the first rewrite": 553257549,
 };
 
-testRuns({ file: "operator_test.ts", drawSwarm, chosen: CHOSEN, count: 7 });
+testRuns({
+  file: "operator_test.ts",
+  drawSwarm,
+  chosen: CHOSEN,
+  count: sampled(7, 1),
+});

@@ -12,6 +12,7 @@ import {
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { loseLatestChanges } from "./_cluster_trouble.ts";
 import { inWorlds } from "./_worlds.ts";
+import { sampled } from "../_support/scale.ts";
 
 const LOSSES = 4;
 const SLOTS = { "{a}": 15495, "{b}": 3300 };
@@ -61,8 +62,10 @@ async function moveKeyByKey(world, random) {
 
 const CLUSTERS = {
   "in one step, three masters": [3, 0, moveAtomically],
-  "in one step, with replicas": [2, 1, moveAtomically],
-  "key by key, three masters": [3, 0, moveKeyByKey],
+  ...sampled({
+    "in one step, with replicas": [2, 1, moveAtomically],
+    "key by key, three masters": [3, 0, moveKeyByKey],
+  }, {}),
   "key by key, with replicas": [2, 1, moveKeyByKey],
 };
 

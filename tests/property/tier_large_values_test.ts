@@ -14,6 +14,7 @@ import {
   saveInBackground,
   startSmall,
 } from "../_support/simulation/small_heap.ts";
+import { sampled } from "../_support/scale.ts";
 import { startCluster } from "../unit/cluster/node/_nodes.ts";
 import { TAG } from "../unit/types/suite/_commands.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
@@ -103,7 +104,9 @@ async function untilEmpty(world: World, server: SimulatedServer) {
   );
 }
 
-for (const [type, shape] of Object.entries(SHAPES)) {
+// unit/types/suite/tier_paged_test.ts pages every type above the second tier.
+for (const type of sampled(Object.keys(SHAPES), ["list", "zset"])) {
+  const shape = SHAPES[type];
   Deno.test(`a ${type} outgrows the heap, and is saved, loaded, rolled back and copied`, () =>
     simulate(async (world) => {
       const server = await startSmall(world, "server", HEAP_MIB, SETTINGS);

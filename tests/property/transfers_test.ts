@@ -37,7 +37,8 @@ const connectionOf = (client: SimulatedClient) => async (commands) => {
   return replies;
 };
 
-for (const [name, settings] of Object.entries(SETTINGS)) {
+for (const name of sampled(Object.keys(SETTINGS), ["logs", "LSM stores"])) {
+  const settings = SETTINGS[name];
   Deno.test(`transfers between shards are strictly serializable through faults and migrations (${name})`, async () => {
     await inWorlds(async (world) => {
       const random = world.random.fork();

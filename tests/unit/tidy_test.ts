@@ -90,6 +90,9 @@ Deno.test("every source file is reachable from the program, the build or a test"
     .map(({ text }) => text).join("\n") +
     Deno.readTextFileSync(join(ROOT, "deno.json")) +
     Deno.readTextFileSync(join(ROOT, "bin/aikv-server"));
+  const named = [...new Set(allText.match(/(?<![\w./-])[\w./-]+\.tsx?/g))].join(
+    "\n",
+  );
   const roots = [...sources.keys()].filter((path) =>
     ["src/main.ts", "asm/index.ts", "console/main.tsx"].includes(path) ||
     ["npm/server.ts", "npm/mod.ts"].includes(path) ||
@@ -99,7 +102,7 @@ Deno.test("every source file is reachable from the program, the build or a test"
     /^src\/bin\/\w+_worker\.ts$/.test(path) ||
     /^asm\/types\/\w+\/constants\.ts$/.test(path) ||
     /^tests\/unit\/types\/\w+\/fixture\.ts$/.test(path) ||
-    /_(?:test|bench)\.ts$/.test(path) || allText.includes(path) ||
+    /_(?:test|bench)\.ts$/.test(path) || named.includes(path) ||
     // A script that is run by hand says how at its top.
     sources.get(path)!.text.includes(`deno run --allow-all ${path}`)
   );

@@ -78,7 +78,10 @@ export async function untilAgreed(
   world: World,
   nodes: readonly SimulatedServer[],
 ): Promise<void> {
+  const startMs = world.time.nowMs;
   await world.until("the nodes agree", async () => {
+    // The questions cost more than the simulated time between them.
+    if (world.time.nowMs > startMs + 2000) await world.run(200);
     const told = new Set<string | undefined>();
     for (const node of nodes) told.add(await slotsOf(node));
     return told.size === 1 && !told.has(undefined);

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { FileError } from "../../../../src/base/file_error.ts";
 import { parseAofCommands } from "../../../_support/aof_commands.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
+import { sampled } from "../../../_support/scale.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
 import { Storage } from "../../../../src/persistence/node/storage.ts";
 
@@ -276,7 +277,7 @@ Deno.test("a file cut off anywhere gives the whole commands before", async () =>
   const text = new TextDecoder().decode(whole);
   const ends = [...text.matchAll(/RPUSH\r\n\$1\r\nl\r\n\$1\r\n.\r\n|EXEC\r\n/g)]
     .map(({ index, 0: match }) => index + match.length);
-  for (let cut = 0; cut <= whole.length; cut++) {
+  for (let cut = 0; cut <= whole.length; cut += sampled(1, 3)) {
     files.put(INCR, whole.slice(0, cut));
     const other = await started({}, files);
     assert.equal(other.isLoaded, true, `cut at ${cut}`);

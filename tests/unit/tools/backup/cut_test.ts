@@ -20,7 +20,12 @@ import {
   type WantedPoint,
 } from "../../../../src/tools/backup/restore/point.ts";
 import { replay } from "../../../../src/tools/backup/restore/replay.ts";
-import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
+import {
+  sampled,
+  scaled,
+  SeededRandom,
+  testSeed,
+} from "../../../_support/mod.ts";
 import { History, KEYS, type Plot, slotOf, START_MS } from "./_history.ts";
 import { MemoryStorage } from "./_memory_storage.ts";
 
@@ -87,7 +92,7 @@ async function timesOf(archive: Archive, random: SeededRandom) {
   ]);
 }
 
-for (const skewMs of [0, 3000]) {
+for (const skewMs of sampled([0, 3000], [3000])) {
   Deno.test(`with clocks up to ${skewMs} ms off, no transaction is split across failovers, gaps and migrations`, async () => {
     const random = new SeededRandom(testSeed());
     let [restores, refusals] = [0, 0];

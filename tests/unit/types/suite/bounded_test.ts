@@ -7,12 +7,13 @@ import assert from "node:assert/strict";
 import { Storage } from "../../../../src/persistence/node/storage.ts";
 import { simulate } from "../../../_support/simulation/mod.ts";
 import { restart } from "../../../_support/simulation/small_heap.ts";
+import { sampled } from "../../../_support/scale.ts";
 import { evictAll, isPaged, pagesReadBy } from "../../../property/_paged.ts";
 import { largeValue } from "./_large.ts";
 import { nodeOf, pipeline, simulateEachType } from "./_simulated.ts";
 
 const MIB = 2 ** 20;
-const VALUE_BYTES = 32 * MIB;
+const VALUE_BYTES = sampled(32, 24) * MIB;
 /** It leaves 4 MiB for data. */
 const CONFIG = `storage-engine lsm
 maxmemory 8mb

@@ -7,6 +7,7 @@ import type {
   World,
 } from "../../../_support/simulation/mod.ts";
 import { restart } from "../../../_support/simulation/small_heap.ts";
+import { sampled } from "../../../_support/scale.ts";
 import { CHURN, evictAll, isPaged } from "../../../property/_paged.ts";
 import {
   describe,
@@ -115,7 +116,10 @@ simulateEachType(
       const expected = nodeOf(server).state(keysOf(command));
       const isScript = random.chance(0.3);
       // With each attempt one more page is readable, until the command succeeds.
-      for (let readable = 0;; readable += 1 + (readable >> 2)) {
+      for (
+        let readable = 0;;
+        readable += 1 + sampled(readable >> 2, readable)
+      ) {
         await evictAll(world, server);
         const sent = isScript ? script([command], "succeed") : command;
         const { hasFailed, isRefused } = await sendWithFailure(
