@@ -315,3 +315,26 @@ for (const load of ["disabled", "swapdb", "flush-before-load"]) {
       await untilAllHave(world, [master, replica], KEYS);
     }));
 }
+
+for (const keepsNotes of [true, false]) {
+  Deno.test(`a snapshot from an epoch without writes is no rival of an equal one (${keepsNotes ? "with" : "without"} its shard file)`, () =>
+    simulate(async (world) => {
+      const nodes = await startShard(
+        world,
+        1,
+        'save ""\nrepl-ping-replica-period 3600',
+      );
+      const [first, second] = nodes;
+      await first.call("SAVE");
+      await second.call("CLUSTER", "FAILOVER");
+      await untilLeads(world, second);
+      await untilAllHave(world, nodes, 0);
+      await second.call("SAVE");
+      for (let crash = 0; crash < 3; crash++) {
+        for (const node of nodes) node.kill();
+        if (!keepsNotes && crash > 0) second.files.remove(SHARD_FILE);
+        for (const node of nodes) await node.start();
+        await untilAllHave(world, nodes, 0);
+      }
+    }));
+}

@@ -6,7 +6,8 @@
  *            |────────────|───────|──────▶ offset
  *            0            120     180          120 is the end of an effect of epoch 1
  *
- * While an epoch lasts it may have no effects yet; without any it leaves no trace.
+ * An epoch without effects is remembered too: data files name the epoch in which they were
+ * written, and a node may have nothing else by which to place them.
  */
 
 import { strict as assert } from "node:assert";
@@ -37,6 +38,8 @@ export function comparePositions(one: Position, other: Position): number {
 
 /** Epochs that are remembered where nobody needs more. */
 const EPOCHS_MAX = 64;
+/** Epochs in a row that are remembered although they have no effects. */
+const EMPTY_EPOCHS_MAX = 16;
 
 /** See the top of the file. */
 export class EpochStarts {
@@ -56,8 +59,16 @@ export class EpochStarts {
     return this.#starts.findLast((start) => start.offset < offset)?.epoch ?? 0;
   }
 
+  /** The epochs whose logs begin with this one's effects up to an offset. */
+  laterThan(offset: number): number[] {
+    return this.#starts.filter((start) => start.offset >= offset).map((
+      { epoch },
+    ) => epoch);
+  }
+
   /** Whether a log that ends there is the beginning of this one, if this is as long. */
   includes({ offset, epoch }: Position): boolean {
+    if (this.laterThan(offset).includes(epoch)) return true;
     return offset === 0 || (epoch !== 0 && this.epochAt(offset) === epoch); // R5a
   }
 
@@ -70,12 +81,14 @@ export class EpochStarts {
   begin(epoch: number, offset: number): void {
     this.cut(offset);
     assert(epoch > (this.#starts.at(-1)?.epoch ?? 0), "an epoch went back");
-    this.#starts = [...this.#starts, { epoch, offset }];
+    const dropped = this.laterThan(offset).at(-EMPTY_EPOCHS_MAX);
+    const kept = this.#starts.filter((start) => start.epoch !== dropped);
+    this.#starts = [...kept, { epoch, offset }];
   }
 
-  /** Forgets epochs whose effects all stand behind an offset: they never came. */
+  /** Forgets epochs that begin behind an offset: the log never got there. */
   cut(offset: number): void {
-    this.#starts = this.#starts.filter((start) => start.offset < offset);
+    this.#starts = this.#starts.filter((start) => start.offset <= offset);
   }
 
   /** Forgets the oldest epochs, but none with effects behind the offset. */

@@ -274,11 +274,13 @@ export class ShardMember {
     const leader = this.#leader === undefined
       ? this.#heardLeader
       : this.#leader.name;
+    const laterEpochs = held.epochs.laterThan(held.offset);
     return {
       kind: "here",
       question,
       copy: held.copy,
       position: (held.replaced ?? held).position,
+      ...laterEpochs.length > 0 && { laterEpochs },
       ...(damage || held.replaced) && { isDamaged: true },
       priority: isLeaving || isStopping || hasDiskError || damage
         ? 0

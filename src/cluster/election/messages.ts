@@ -93,6 +93,8 @@ export interface Here {
   readonly question: string;
   readonly copy: string;
   readonly position: Position;
+  /** Epochs whose logs begin with all of its own. Earlier releases do not say. */
+  readonly laterEpochs?: readonly number[];
   /** Its data may lack writes that its position counts (R32). */
   readonly isDamaged?: true;
   readonly priority: number;

@@ -54,6 +54,13 @@ function isSuspect(record: ShardState, copy: Here): boolean {
     (from.offset > 0 && from.epoch !== copy.position.epoch);
 }
 
+/** Whether a copy only seems ahead of another, as its files name an epoch that has added nothing to it. */
+function isPrefixOf({ position }: Here, other: Here): boolean {
+  return position.offset <= other.position.offset &&
+    position.epoch > other.position.epoch &&
+    other.laterEpochs?.includes(position.epoch) === true;
+}
+
 /** The outcome of comparing the copies of the nodes that answer. */
 export interface Choice {
   /** The node with the best copy. */
@@ -67,9 +74,12 @@ export function chooseCopy(
   record: ShardState,
   copies: ReadonlyMap<string, Here>,
 ): Choice {
-  const ranked = [...copies].toSorted((one, other) =>
-    isPreferred(...one, ...other) ? -1 : 1
+  const trusted = [...copies.values()].filter((copy) =>
+    !isSuspect(record, copy)
   );
+  const ranked = [...copies]
+    .filter(([, copy]) => !trusted.some((other) => isPrefixOf(copy, other)))
+    .toSorted((one, other) => isPreferred(...one, ...other) ? -1 : 1);
   const filled = ranked.filter(([, { position }]) => position.offset > 0);
   const intact = filled.find(([, copy]) => !isSuspect(record, copy));
   const isMember = (name: string) =>
