@@ -1,6 +1,7 @@
 /** The deployment that is operated: its nodes and tools, with the model of what they hold. */
 
 import assert from "node:assert/strict";
+import { readCopy } from "../../src/cluster/catalog/node/copy_file.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import {
   BackupMachine,
@@ -123,8 +124,11 @@ export class Site {
 
   async start(node: Node): Promise<void> {
     this.note(`${node.name} starts`);
+    const isCorrupt = node.liedMs !== undefined &&
+      readCopy(node.server.files, "nodes.conf.catalog") === undefined;
     await startOrRepair(this, node);
     for (const setting of this.model.settings) {
+      if (isCorrupt) setting.noteCorruptCopy(node.name);
       if (node.liedMs !== undefined) setting.noteRollback(node.name);
       setting.noteRestart(node.name);
     }

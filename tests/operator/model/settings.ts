@@ -120,6 +120,11 @@ export class Setting {
     copy.wasEdited = true;
   }
 
+  /** A node whose copy of the catalog is corrupt reports an edit instead of applying it. */
+  noteCorruptCopy(node: string): void {
+    this.#copies.get(node)!.edit &&= "unclear";
+  }
+
   noteRestart(node: string): void {
     const copy = this.#copies.get(node)!;
     const { inFile, edit } = copy;

@@ -236,7 +236,19 @@ export class Catalog {
       ...this.store.ids(),
       ...this.copy.all().map(([id]) => id),
     ]);
+    if (this.copy.wasCorrupt) this.#reportDifferences();
     this.#shareEdits();
+  }
+
+  /** Without its copy, the node cannot tell an edit from a file that is older than a command. */
+  #reportDifferences(): void {
+    const { file, values } = this.#server.config;
+    this.copy.wasCorrupt = false;
+    if (file !== null) this.edits.reportDifferences("options");
+    if (file !== null || values.aclfile !== "") {
+      this.edits.reportDifferences("users");
+    }
+    this.#workSoon();
   }
 
   /** A node with slots brings its entries along, unless the other cluster has its own. */

@@ -31,6 +31,8 @@ const GROWTH_BYTES_MIN = 64 * 1024;
 export class CatalogCopy {
   /** The highest version of any entry so far. */
   version = 0;
+  /** The file could not be read at the start. */
+  wasCorrupt = false;
   readonly deletions: Deletions = new Deletions();
   /** The items that have `edits`, and those that have `isIgnored`. */
   readonly edited: Set<string> = new Set();
@@ -107,6 +109,7 @@ export class CatalogCopy {
   open(owner: Owner): CopyFile {
     const copy = readCopy(this.#files, this.#path);
     if (copy === undefined) {
+      this.wasCorrupt = true;
       this.#warn(
         `Cannot read ${this.#path}; taking the catalog from the cluster`,
       );

@@ -67,7 +67,7 @@ function reportOf(items: readonly Copied[]): string {
   );
   return `Ignoring ${
     names.join(", ")
-  }, in whole or in part: the edit of the file grants access, or repeats one that a command has overridden. ` +
+  }, in whole or in part: the edit of the file grants access, repeats one that a command has overridden, or cannot be told from an old value as the catalog's copy was corrupt. ` +
     "Apply it with ACL LOAD, ACL SETUSER or CONFIG SET, or discard it with ACL SAVE or CONFIG REWRITE on this node";
 }
 
@@ -146,6 +146,15 @@ export class FileEdits {
         ...item.isVouched && { isVouched: false },
         ...isEdited && { edits: [...edits, edit] },
       });
+    }
+  }
+
+  /** Takes every item that the files and the entries disagree on for an ignored edit. */
+  reportDifferences(part: PartName): void {
+    for (const [id, entry] of this.#copy.of(part)) {
+      if (entry.value === this.#copy.configuredOf(id)) continue;
+      this.#copy.update(entry, { isIgnored: true });
+      this.#warn(reportOf([entry]));
     }
   }
 
