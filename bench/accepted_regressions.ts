@@ -11,4 +11,13 @@ export interface Accepted {
   readonly reason: string;
 }
 
-export const ACCEPTED: readonly Accepted[] = [];
+export const ACCEPTED: readonly Accepted[] = [
+  "JSON.ARRINSERT k:# $.items @ 7",
+  "JSON.ARRTRIM k:# $.items 1 -1",
+].map((form) => ({
+  baseline: "AiKv 0.4.0",
+  row: `commands: ${form}: pipeline 16`,
+  percentMax: 60,
+  reason:
+    "a new document is edited as text until that has cost as much as parsing it, which spares rarely used ones the parse",
+}));
