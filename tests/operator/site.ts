@@ -237,11 +237,10 @@ export class Site {
         const best = shard.reduce((one, other) =>
           other.keptMs > one.keptMs ? other : one
         );
-        return void await this.command(best, [
-          "CLUSTER",
-          "FAILOVER",
-          "TAKEOVER",
-        ]);
+        await this.command(best, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
+        if (!best.cluster?.shard.problem?.includes("Restart this node")) return;
+        // It has to refuse, and its own advice comes next.
+        await this.world.run(1_000);
       }
     }
   }

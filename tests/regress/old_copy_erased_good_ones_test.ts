@@ -309,6 +309,8 @@ for (const load of ["disabled", "swapdb", "flush-before-load"]) {
       await master.start();
       if (load === "flush-before-load") {
         await untilLogged(world, replica, /Restart this node to load them/);
+        await replica.call("CLUSTER", "FAILOVER", "TAKEOVER");
+        await untilLogged(world, replica, /Failover aborted: unloaded/);
         await shutDown(world, replica);
         await replica.start();
       }

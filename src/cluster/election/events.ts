@@ -249,6 +249,7 @@ export type GiveUpReason =
   | "copies-in-sync"
   | "newer-copy"
   | "damaged"
+  | "unloaded"
   | "disk-error";
 
 /** Reason why this node does not stand for election, or does not serve although it leads. */

@@ -102,6 +102,8 @@ export class ReplicaRole {
     }
     canvass.ask();
     if (record === undefined || this.#state.settings.isStopping) return; // R35
+    // It would lead with a part of a snapshot, and write that over its files.
+    if (mode === "takeover" && this.#state.held.replaced) return;
     if (this.#check.isInDoubt) { // R26, R27
       if (mode === "takeover") this.#overrule(record);
     } else if (this.#store.request === undefined) {
@@ -298,7 +300,8 @@ export class ReplicaRole {
     if (wish === undefined) return undefined;
     const isLed = this.#epoch > wish.epoch;
     if (isLed || this.#state.isPast(wish.untilMs)) {
-      this.#giveUpWish(isLed ? "another-leads" : "timeout");
+      const reason = this.#state.held.replaced ? "unloaded" : "timeout";
+      this.#giveUpWish(isLed ? "another-leads" : reason);
       return undefined;
     }
     const { leader } = this.following;

@@ -25,6 +25,8 @@ const ADVICE: Readonly<Partial<Record<GiveUpReason, string>>> = {
   "newer-copy":
     " (a node with newer data is reachable; send the command to that node)",
   damaged: " (this node's data was repaired, or differs from its master's)",
+  unloaded:
+    " (a full sync has not finished; if the master is lost, restart this node to load its files)",
   "disk-error": " (this node cannot write to its disk)",
 };
 
