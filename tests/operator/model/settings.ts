@@ -19,6 +19,8 @@ interface Copy {
   mayKeepOwn?: boolean;
   /** Since its last save, the file may have differed from what the node had noted about it. */
   wasEdited?: boolean;
+  /** A start has read the last edit before there was an entry, so the cluster knows nothing of it. */
+  hasLocalEdit?: boolean;
 }
 
 /** One user or option. Nodes are known by their names. */
@@ -104,6 +106,7 @@ export class Setting {
       inFile: [value],
       edit,
       wasEdited: true,
+      hasLocalEdit: false,
     });
   }
 
@@ -118,6 +121,7 @@ export class Setting {
     const copy = this.#copies.get(node)!;
     copy.mayKeepOwn ||= this.scope === "machine";
     copy.wasEdited = true;
+    if (copy.hasLocalEdit) copy.edit ??= "unclear";
   }
 
   /** A node whose copy of the catalog is corrupt reports an edit instead of applying it. */
@@ -129,6 +133,9 @@ export class Setting {
     const copy = this.#copies.get(node)!;
     const { inFile, edit } = copy;
     copy.edit = undefined;
+    if (edit !== undefined) {
+      copy.hasLocalEdit ||= this.#entry.includes(undefined);
+    }
     // No file revives a deleted user.
     const mayWin = edit !== undefined &&
       this.#entry.some((one) => typeof one === "string");
