@@ -203,6 +203,7 @@ export class Site {
       assert(this.nowMs < deadlineMs, `the nodes do not recover\n${problem}`);
       if (this.swarm.hasLyingDisks) {
         for (const shard of this.#healthyShards) await this.#decide(shard);
+        await this.#deleteStrayKeys(problem);
       }
       if (problem.includes("Ignoring ")) {
         for (const node of this.members) await discardIgnoredEdits(this, node);
@@ -242,6 +243,23 @@ export class Site {
         // It has to refuse, and its own advice comes next.
         await this.world.run(1_000);
       }
+    }
+  }
+
+  /** A shard whose only data are another shard's files starts with them, and reports their keys. */
+  async #deleteStrayKeys(problem: string): Promise<void> {
+    const [, address] = /are open on (\S+) for/.exec(problem) ?? [];
+    const node = this.nodes.find((one) => one.address === address);
+    const shard = this.#healthyShards.find((one) => one.includes(node));
+    if (shard === undefined || periodAtRisk(shard)?.fromMs !== 0) return;
+    this.note(`${node.name}'s keys of other shards are deleted`);
+    for (const slot of [...node.cluster?.view.myShard.importing.keys() ?? []]) {
+      const keys = await node.send(["CLUSTER", "GETKEYSINSLOT", slot, 1000]);
+      if (keys instanceof Error) return;
+      await node.pipeline([
+        ...keys.flatMap((key) => [["ASKING"], ["DEL", key]]),
+        ["CLUSTER", "SETSLOT", slot, "STABLE"],
+      ], "direct");
     }
   }
 
