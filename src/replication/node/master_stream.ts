@@ -117,10 +117,13 @@ export class MasterStream {
     // Fewer than that were all there were: clients have had their turn.
     if (bytes.length < STREAM_STEP_BYTES) this.#beginSlice();
     this.goOn();
-    // One command may need more than is held otherwise.
-    const isFull = query.length > HELD_STREAM_BYTES_MAX && query.isReady;
-    if (!this.#isBehind && !isFull) return undefined;
+    if (!this.#isBehind && !this.#isFull) return undefined;
     return new Promise((resolve) => this.#onRoom = resolve);
+  }
+
+  /** One command may need more than is held otherwise. */
+  get #isFull(): boolean {
+    return this.#query.length > HELD_STREAM_BYTES_MAX && this.#query.isReady;
   }
 
   #makeRoom(): void {
@@ -167,9 +170,11 @@ export class MasterStream {
     });
   }
 
-  /** The part that holds up the stream says when it goes on. */
+  /** The part that holds up the stream says when it goes on. Receiving continues meanwhile. */
   #waitForOthers(client: Client): void {
     const { pause, state, whenSettled } = this.#server;
+    this.#isBehind = false;
+    if (!this.#isFull) this.#makeRoom();
     if (pause.holdsStream) pause.add(client);
     else if (!state.isEnding) this.#schedule(whenSettled);
   }
