@@ -170,12 +170,9 @@ oldRedisTest(
       stderr: "null",
     }).spawn();
     try {
-      const argumentsOf = () => Deno.readTextFile(`/proc/${child.pid}/cmdline`);
-      let shown = "";
-      while (!shown.includes("follow.ts")) {
-        shown = await argumentsOf();
-        await sleep(5);
-      }
+      using _connection = await silent.accept();
+      const shown = await Deno.readTextFile(`/proc/${child.pid}/cmdline`);
+      assert.match(shown, /follow\.(ts|mjs)/);
       assert(!shown.includes("geheim"), shown);
     } finally {
       child.kill();
