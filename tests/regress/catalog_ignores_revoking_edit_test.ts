@@ -202,3 +202,57 @@ inCluster(
     await assert.rejects(servers[1].call("AUTH", "app", "one"), /WRONGPASS/);
   },
 );
+
+for (const isAway of [false, true]) {
+  inCluster(
+    `an edit from before the first entry holds${
+      isAway ? ", though its node missed that entry" : ""
+    }`,
+    async ({ world, servers }) => {
+      const [first, edited] = servers;
+      const old = "user old on ~* >a +@all\n";
+      await useAclFiles(world, servers, `user app on ~* >a +@all\n${old}`);
+      await restart(world, [edited], () => deploy([edited], ">b +@read"));
+      await restart(world, [edited]);
+      await assertAccess([edited], "b GET");
+      if (isAway) edited.kill();
+      await ask(first, [
+        "ACL SETUSER app -del",
+        "ACL SETUSER app -keys",
+        "ACL SETUSER old -del",
+      ]);
+      if (isAway) await edited.start();
+      for (let round = 0; round < 2; round++) {
+        await world.run(3000);
+        await assertAccess(servers, "b GET");
+        assert.match(await ask(first, ["AUTH old a"]), /WRONGPASS/);
+        assert.equal(await problemsOf(servers), "");
+        await restart(world, servers);
+      }
+      await ask(first, ["ACL SETUSER app +del"]);
+      await restart(world, [edited]);
+      await assertAccess(servers, "b GET DEL");
+    },
+  );
+}
+
+for (
+  const [name, count, commands, expected] of [
+    ["its node had the edit", 3, ["ACL SETUSER app +del"], "b GET DEL"],
+    ["it resets the user", 1, ["ACL SETUSER app reset on ~* >c +del"], "c DEL"],
+    ["it replaces the password", 1, ["ACL SETUSER app resetpass >c"], "c GET"],
+  ]
+) {
+  inCluster(
+    `a first command keeps its effect over an earlier edit if ${name}`,
+    async ({ world, servers }) => {
+      await useAclFiles(world, servers, "user app on ~* >a +@all\n");
+      const edited = servers.slice(-count);
+      await restart(world, edited, () => deploy(edited, ">b +@read"));
+      await ask(servers[0], commands);
+      await world.run(3000);
+      await assertAccess(servers, expected);
+      assert.equal(await problemsOf(servers), "");
+    },
+  );
+}

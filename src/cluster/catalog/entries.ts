@@ -39,6 +39,8 @@ export interface History {
   readonly files: readonly string[];
   /** The version of the last entry that an edit of a file went into. */
   readonly fileVersion: number;
+  /** The mark of the value in a node's files on which the commands for a user have built. */
+  readonly origin?: string;
 }
 
 /** An item with a number that grows with each change. */
@@ -180,17 +182,23 @@ export function parseEntry(text: string): CatalogEntry | undefined {
     Number.isSafeInteger(version) &&
     (value === null || typeof value === "string");
   if (!isSound) return undefined;
-  const { passwords, files, fileVersion } = Object(object.history);
+  const { passwords, files, fileVersion, origin } = Object(object.history);
   const hasHistory =
     [passwords, files].every((marks) =>
       Array.isArray(marks) && marks.every((one) => typeof one === "string")
     ) &&
     Number.isSafeInteger(fileVersion);
+  const history = {
+    passwords,
+    files,
+    fileVersion,
+    ...typeof origin === "string" && { origin },
+  };
   return {
     part,
     name,
     version,
     value,
-    ...hasHistory && { history: { passwords, files, fileVersion } },
+    ...hasHistory && { history },
   };
 }

@@ -18,8 +18,9 @@ export interface Edit {
   /**
    * `start`: a start has found it. `tool`: `aikv-cluster start` has just made it, so it may
    * set any password. `load` and `save`: a command has made it, so it is in force already.
+   * `local`: it was made before the user had an entry, and the entry was built without it.
    */
-  readonly source: "start" | "tool" | "load" | "save";
+  readonly source: "start" | "tool" | "load" | "save" | "local";
 }
 
 /** The value of an item after an edit, and whether some of the edit had no effect. */
@@ -36,6 +37,15 @@ export function passwordMarksOf(description: string | null): string[] {
 
 function loginsOf({ isPasswordFree, passwords }: User): string {
   return `${isPasswordFree} ${passwords.toSorted()}`;
+}
+
+/** Whether the user has a login that an edit has removed. */
+function hasRemovedLogin(user: User, before: User, after: User): boolean {
+  if (after.isPasswordFree) return false;
+  return user.isPasswordFree && before.isPasswordFree ||
+    user.passwords.some((hash) =>
+      before.passwords.includes(hash) && !after.passwords.includes(hash)
+    );
 }
 
 /** Returns whether the user has got every login that the edit adds. */
@@ -87,10 +97,15 @@ export function applyUserEdit(
   if (before?.skipsSanitizing !== after.skipsSanitizing) {
     user.skipsSanitizing = after.skipsSanitizing;
   }
+  // An earlier edit must not replace the passwords that a command has set since.
+  const editsLogins = !before ||
+    (edit.source === "local"
+      ? hasRemovedLogin(user, before, after)
+      : loginsOf(before) !== loginsOf(after));
   if (edit.source === "tool") {
     user.isPasswordFree = after.isPasswordFree;
     user.passwords = after.passwords;
-  } else if (!before || loginsOf(before) !== loginsOf(after)) {
+  } else if (editsLogins) {
     // Release 0.5.0 kept the marks of whole descriptions.
     const wasSeen = marks.includes(markOf(edit.after));
     const isOld = (hash: string): boolean =>

@@ -524,6 +524,7 @@ export class Catalog {
           { part, name, value },
           version ?? (known?.version ?? 0) + 1,
           isEdit,
+          redo !== undefined && redo(null) !== value,
         );
         commits[at] = commit;
         assert(outranks(entry, known), "a change has an old version");

@@ -25,6 +25,8 @@ export interface Copied {
   readonly passwords?: readonly string[];
   /** The edits that the entry lacks, the oldest first. */
   readonly edits?: readonly Edit[];
+  /** The latest values of a user that edits have replaced while there was no entry. */
+  readonly replaced?: readonly string[] | undefined;
   /** Some of the last edit had no effect. */
   readonly isIgnored?: boolean;
   /** `aikv-cluster start` has edited the item since the node stopped. */
@@ -49,8 +51,9 @@ export function catalogPathOf(clusterConfigFile: string): string {
 }
 
 /** Whether there is nothing to keep of an item. */
-export function isVoid({ entry, configured, edits }: Copied): boolean {
-  return entry === undefined && configured === undefined && !edits?.length;
+export function isVoid(item: Copied): boolean {
+  return item.entry === undefined && item.configured === undefined &&
+    !item.edits?.length && !item.replaced?.length;
 }
 
 /** Returns null if the file is missing, and undefined if it is unreadable or corrupt. */

@@ -5,6 +5,7 @@
 
 import {
   type CatalogEntry,
+  type History,
   idOf,
   type Item,
   markOf,
@@ -20,20 +21,22 @@ const FILES_MAX = 10;
 /** A report names so many items. */
 const NAMES_MAX = 5;
 
+/** The value that the files gave an item before its waiting edits. */
+function settledOf(item: Copied | undefined): string | null {
+  return item?.edits?.length ? item.edits[0].before : item?.configured ?? null;
+}
+
 /** The marks of a user's passwords, the latest first, with those of a further value. */
 function passwordsOf(
   item: Copied | undefined,
   value: string | null,
   more: readonly string[] = [],
 ): string[] {
-  const configured = item?.edits?.length
-    ? item.edits[0].before
-    : item?.configured ?? null;
   const marks = [
     ...passwordMarksOf(value),
     ...more,
     ...item?.passwords ?? [],
-    ...passwordMarksOf(configured),
+    ...passwordMarksOf(settledOf(item)),
   ];
   return [...new Set(marks)].slice(0, PASSWORDS_MAX);
 }
@@ -47,7 +50,7 @@ function isRepeat(
   files: readonly string[],
   { before, after, source }: Edit,
 ): boolean {
-  return source === "start" &&
+  return (source === "start" || source === "local") &&
     files.indexOf(markOf(after)) > files.indexOf(markOf(before));
 }
 
@@ -207,13 +210,26 @@ export class FileEdits {
     if (isMissed || !history) this.#entered.delete(id);
     const isResolved = history?.fileVersion !== version ||
       value === this.#copy.configuredOf(id);
+    const missed = isMissed ? entered.edits : this.#localEditsOf(item, history);
     return {
       ...part === "users" &&
         { passwords: passwordsOf(item, value, history?.passwords) },
-      ...isMissed && { edits: [...entered.edits, ...item?.edits ?? []] },
+      ...missed.length > 0 && { edits: [...missed, ...item?.edits ?? []] },
+      ...item?.replaced && { replaced: undefined },
       ...item?.isSaved && { isSaved: false },
       ...item?.isIgnored && isResolved && { isIgnored: false },
     };
+  }
+
+  /** The edit, if any, that has taken access from the value on which a user's first entry builds. */
+  #localEditsOf(item: Copied | undefined, history?: History): Edit[] {
+    const before = item?.replaced?.find((one) =>
+      markOf(one) === history?.origin
+    );
+    if (before === undefined) return [];
+    const edit: Edit = { before, after: settledOf(item), source: "local" };
+    const { value } = this.#parts.users.applyEdit!(before, edit, []);
+    return value === before ? [] : [edit];
   }
 
   /** Applies the waiting edits of an item to its entry, which must exist. */
@@ -225,9 +241,13 @@ export class FileEdits {
     let [value, isIgnored] = [entry!.value, false];
     let files = entry!.history?.files ?? [];
     for (const edit of edits) {
+      // The password of a local edit is in use here, so only the cluster's history makes it old.
+      const marks = edit.source === "local"
+        ? entry!.history?.passwords ?? passwords
+        : passwords;
       const outcome = isInForce(edit)
         ? { value, isIgnored: false }
-        : applyEdit?.(value, edit, passwords) ??
+        : applyEdit?.(value, edit, marks) ??
           { value: edit.after, isIgnored: false };
       if (isRepeat(files, edit) && !mayDiffer?.(name)) {
         isIgnored = outcome.value !== value;
@@ -240,11 +260,13 @@ export class FileEdits {
   /**
    * Makes the entry of a value that includes the item's waiting edits. Call `commit` once the
    * entry has been merged.
+   * @param isDerived the value builds on the earlier one
    */
   draft(
     change: Item,
     version: number,
     isEdit: boolean,
+    isDerived: boolean,
   ): { entry: CatalogEntry; commit?: () => void } {
     const { part, name, value } = change;
     if (!this.#parts[part].file) {
@@ -254,7 +276,11 @@ export class FileEdits {
     const item = this.#copy.item(id);
     const edits = item?.edits ?? [];
     const { files = [], fileVersion = 0 } = item?.entry?.history ?? {};
+    const origin = item?.entry
+      ? item.entry.history?.origin
+      : markOf(item?.configured ?? null);
     const history = {
+      ...isDerived && origin && { origin },
       files: edits.reduce(filesAfter, files),
       fileVersion: edits.length > 0 ? version : fileVersion,
       passwords: part === "users" ? passwordsOf(item, value) : [],
@@ -282,6 +308,14 @@ export class FileEdits {
     this.#entered.delete(idOf(item));
     const isSaved = item.entry !== undefined &&
       item.entry.value !== item.configured;
-    this.#copy.update(item, { edits: [], isIgnored: false, isSaved });
+    const values = item.edits?.flatMap(({ before }) => before ?? []) ?? [];
+    const replaced = [...new Set([...values, ...item.replaced ?? []])]
+      .slice(0, FILES_MAX);
+    this.#copy.update(item, {
+      edits: [],
+      isIgnored: false,
+      isSaved,
+      ...item.part === "users" && replaced.length > 0 && { replaced },
+    });
   }
 }
