@@ -46,7 +46,7 @@ export function problem(text: string, advice: string): Finding {
   return { level: "Problem", text, advice };
 }
 
-function warning(text: string, advice: string): Finding {
+export function warning(text: string, advice: string): Finding {
   return { level: "Warning", text, advice };
 }
 

@@ -6,6 +6,7 @@ import { statusText, tableOf } from "../local_cluster/status.ts";
 import { type Census, takeCensus } from "./discovery.ts";
 import { diagnose, type Finding, releaseOf } from "./findings.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
+import { compareUsers } from "./users.ts";
 
 const HEADINGS = ["node", "role", "slots", "keys", "memory", "release"];
 
@@ -18,7 +19,7 @@ export async function status(
   if (local === undefined) {
     const census = await takeCensus(parts);
     screen.line(nodeTable(census));
-    const findings = diagnose(census);
+    const findings = await findingsOf(parts, census);
     if (findings.every(({ level }) => level === "Note")) {
       screen.line("\nNo problems found.");
     }
@@ -38,12 +39,20 @@ export async function status(
         `\nWith the nodes outside this directory:\n${nodeTable(census)}`,
       );
     }
-    return print(parts, diagnose(census)) && isWell;
+    return print(parts, await findingsOf(parts, census)) && isWell;
   } catch (error) {
     // No node answers, as the table says.
     if (error instanceof AdminError) return false;
     throw error;
   }
+}
+
+async function findingsOf(
+  { connections }: AdminParts,
+  census: Census,
+): Promise<Finding[]> {
+  const reports = census.reportsOf(census.lines);
+  return [...diagnose(census), ...await compareUsers(connections, reports)];
 }
 
 /** Prints findings, and returns whether none is a problem. */
