@@ -179,7 +179,7 @@ function obstacleText(
     ? "this node"
     : `node ${obstacle.best}`;
   if (obstacle.kind === "conflict") {
-    return `no copy is known to be complete. That of ${place} may lack many writes, which are in the damaged, diverged or unidentified data of these nodes: ${nodes}. Compare their INFO keyspace, and run CLUSTER FAILOVER TAKEOVER on the node whose data you want to keep`;
+    return `no copy is known to be complete. The best copy is on ${place}, but these nodes may have later writes, in data that is damaged, has diverged or has no known offset: ${nodes}. Compare their INFO keyspace, and run CLUSTER FAILOVER TAKEOVER on the node whose data you want to keep`;
   }
   return `${
     ABSENCES[obstacle.kind]
