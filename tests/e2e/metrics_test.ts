@@ -40,6 +40,8 @@ async function use(server: TestServer): Promise<void> {
       ["SET", "a"],
       ["DEBUG", "SLEEP", "0.01"],
       ["CONFIG", "SET", "slowlog-log-slower-than", "-1"],
+      // A later spike would replace this one between two scrapes.
+      ["CONFIG", "SET", "latency-monitor-threshold", "0"],
     ]
   ) await client.send(...command);
 }
