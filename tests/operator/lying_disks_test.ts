@@ -1,11 +1,19 @@
 import { testRuns } from "./run.ts";
 import { drawLyingSwarm } from "./swarm.ts";
 
+const OLD_COPY = /SHUTDOWN\n.*is copied[^]*directory is as at/;
+const REPAIR = /aikv-check --\S+ exits with 0/;
+
+/** The first two fail without R31, and the next two without R32. */
 const CHOSEN = {
-  "old copies of replicas after a crash of all nodes": 32,
-  "a repaired LSM replica whose master dies": 3,
-  "a repaired AOF on a replica": 46,
-  "a master that dies in an LSM replica's full sync with swapdb": 43,
+  "an old copy of a replica with an AOF": [40, OLD_COPY],
+  "an old copy of an LSM replica": [452, OLD_COPY],
+  "a repaired AOF": [1026, REPAIR],
+  "a repaired LSM replica whose master dies": [98, REPAIR],
+  "a master that dies in an LSM replica's full sync with swapdb": [
+    1306,
+    /loads a snapshot[^]*data files are removed/,
+  ],
 };
 
 testRuns({

@@ -23,10 +23,13 @@ import { someOf, type Swarm } from "./swarm.ts";
 interface Runs {
   readonly file: string;
   readonly drawSwarm: (random: SeededRandom) => Swarm;
-  /** Seeds that reach a delicate transition. A change of the generator's choices needs new ones. */
-  readonly chosen: Readonly<Record<string, number>>;
+  /**
+   * Seeds that reach a delicate transition, each with what its journal then shows. A change of
+   * the generator's choices needs new ones.
+   */
+  readonly chosen: Readonly<Record<string, [seed: number, journal: RegExp]>>;
   /** The chosen seeds reach it within this many steps. */
-  readonly chosenStepCount?: number;
+  readonly chosenStepCount: number;
   /** The number of other seeds. */
   readonly count: number;
 }
@@ -124,12 +127,12 @@ async function operate(site: Site, stepCount: number): Promise<void> {
   await writeAndCheck(site, load);
 }
 
-/** Rejects with the seed, the deployment and the actions, if anything breaks a promise. */
+/** Resolves to the journal. Rejects with the seed, the deployment and the actions, if anything breaks a promise. */
 async function runSeed(
   seed: number,
   { file, drawSwarm }: Runs,
   stepCount = STEPS_MAX,
-): Promise<void> {
+): Promise<string> {
   const world = new World(seed);
   const random = new SeededRandom(seed).fork().fork();
   const site = new Site(world, random, drawSwarm(random));
@@ -137,6 +140,7 @@ async function runSeed(
   using _ = synchronousWasm();
   try {
     await operate(site, stepCount);
+    return site.journal.join("\n");
   } catch (cause) {
     const logs = Deno.env.get("AIKV_OPERATOR_LOGS")
       ? world.servers.flatMap(({ log }) => log)
@@ -161,15 +165,18 @@ async function runSeed(
  * `AIKV_OPERATOR_LOGS`, a failure prints the servers' logs too.
  */
 export function testRuns(runs: Runs): void {
-  const test = (seed: number, stepCount?: number) =>
-    Deno.test(`the operator of seed ${seed} loses nothing`, () =>
-      runSeed(seed, runs, stepCount));
+  const test = (seed: number) =>
+    Deno.test(`the operator of seed ${seed} loses nothing`, async () => {
+      await runSeed(seed, runs);
+    });
   const only = wholeNumberIn("AIKV_OPERATOR_SEED", 0);
   if (only !== undefined) return test(only);
   const first = testSeed();
   if (first === SEED_DEFAULT) {
-    for (const seed of Object.values(runs.chosen)) {
-      test(seed, runs.chosenStepCount);
+    for (const [name, [seed, journal]] of Object.entries(runs.chosen)) {
+      Deno.test(`the operator loses nothing in ${name}`, async () => {
+        assert.match(await runSeed(seed, runs, runs.chosenStepCount), journal);
+      });
     }
   }
   const count = scaled(runs.count, "AIKV_OPERATOR_RUNS");

@@ -41,6 +41,17 @@ export function someOf<T>(
   return random.shuffle(items).slice(0, random.integer(min, max));
 }
 
+/** It needs a generator of its own, or each new option would change what every seed does. */
+function drawOptions(random: SeededRandom): string[] {
+  const storage = STORAGE_OPTIONS.filter((_, at) =>
+    random.chance(0.6 / (at + 1))
+  );
+  const countMax = random.pick([1, 2, 12]);
+  const others = SETTABLE.filter(({ noop }) => !noop || random.chance(0.1));
+  const names = someOf(random, others, 1, countMax).map(({ name }) => name);
+  return [...storage, ...names];
+}
+
 /** Only another copy can make up for a lying disk, so these runs have replicas and mostly a log. */
 export function drawLyingSwarm(random: SeededRandom): Swarm {
   const swarm = drawSwarm(random, random.pick([1, 1, 2]));
@@ -72,12 +83,7 @@ export function drawSwarm(
   shardCount = random.pick([0, 0, 0, 1, 1, 1, 2, 2, 2, 3]),
 ): Swarm {
   const isCluster = shardCount > 0;
-  const others = SETTABLE.filter(({ noop }) => !noop || random.chance(0.1));
-  const options = [
-    ...STORAGE_OPTIONS.filter((_, at) => random.chance(0.6 / (at + 1))),
-    ...someOf(random, others, 1, random.pick([1, 2, 12]))
-      .map(({ name }) => name),
-  ];
+  const options = drawOptions(random.fork());
   return {
     shardCount,
     replicaCount: random.pick(
