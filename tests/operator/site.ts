@@ -235,9 +235,10 @@ export class Site {
           periodAtRisk(shard) || endOf(true) > endOf(false),
           `the shard waits, although an honest node has everything\n${problem}`,
         );
-        const best = shard.reduce((one, other) =>
-          other.keptMs > one.keptMs ? other : one
-        );
+        // A repaired copy has holes, so an honest one is better even if it promises nothing.
+        const best = shard.filter(({ liedMs }) => liedMs === undefined)
+          .concat(shard)
+          .reduce((one, other) => other.keptMs > one.keptMs ? other : one);
         await this.command(best, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
         if (!best.cluster?.shard.problem?.includes("Restart this node")) return;
         // It has to refuse, and its own advice comes next.
