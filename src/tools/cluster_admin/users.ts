@@ -1,5 +1,6 @@
 /** Compares the users of nodes that forward, since any of them gives access to all data. */
 
+import { groupBy } from "../../base/newer_builtins.ts";
 import { ignoreServerError, recordOf, textsOf } from "../common/server.ts";
 import type { Connections } from "./connections.ts";
 import { type Finding, warning } from "./findings.ts";
@@ -31,7 +32,7 @@ export async function compareUsers(
   const lists = (await Promise.all(
     reports.map((report) => usersOf(connections, report)),
   )).filter((list) => list !== undefined);
-  const differing = [...Map.groupBy(lists.flat(), (line) => line)]
+  const differing = [...groupBy(lists.flat(), (line) => line)]
     .filter(([, copies]) => copies.length < lists.length)
     .map(([line]) => JSON.stringify(line.split(" ")[1]));
   const names = [...new Set(differing)].sort();
