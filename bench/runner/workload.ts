@@ -10,6 +10,7 @@ import type { Figures, Measured } from "./results.ts";
 import { alternate, collect, naming } from "./rounds.ts";
 import { type Case, ROUNDS, type Run, SECONDS, type Suite } from "./suite.ts";
 import { Trial, untilSettled } from "./trial.ts";
+import { outrunIn } from "./tuning.ts";
 import { sleep } from "../../src/base/sleep.ts";
 
 const CONNECTIONS = 50;
@@ -168,10 +169,16 @@ export async function measureRow(
   if (turns > 1 && needsTurns && operations === undefined) {
     const limits = { seconds: seconds / turns, perSecond };
     const period = Math.max(1, Math.round(beforeTurnSeconds / limits.seconds));
+    // A peer's setting that loses the first round gets no more.
+    let losers: Deployment[] | undefined;
     const [row] = await collect(sides, rounds, async function* (order) {
-      const round = inTurns(order, trialsOf(true), turns, limits, period);
-      for await (const [side, figures] of round) {
-        yield [side, { [label]: figures }];
+      const rest = order.filter((side) => !losers?.includes(side));
+      const round = await Array.fromAsync(
+        inTurns(rest, trialsOf(true), turns, limits, period),
+      );
+      losers ??= outrunIn(round);
+      for (const [side, figures] of round) {
+        if (!losers.includes(side)) yield [side, { [label]: figures }];
       }
     });
     return row;

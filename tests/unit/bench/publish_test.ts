@@ -6,7 +6,11 @@ import { ratiosOf, tablesOf } from "../../../bench/runner/tables.ts";
 import { publish, publishedRows } from "../../../bench/runner/publish.ts";
 import { ratioOf, type Row } from "../../../bench/runner/results.ts";
 import { verdictsOf, verdictTable } from "../../../bench/runner/targets.ts";
-import { withBetterSettings, withTuned } from "../../../bench/runner/tuning.ts";
+import {
+  outrunIn,
+  withBetterSettings,
+  withTuned,
+} from "../../../bench/runner/tuning.ts";
 import { SUITES } from "../../../bench/suites/mod.ts";
 import { ROOT } from "../_sources.ts";
 
@@ -221,6 +225,18 @@ Deno.test("a table has the better setting of a peer, with its CPU time and p99",
   };
   assert.equal(lineOf(4, 8, 2), "|w|16|0.50|100/101|200/201|");
   assert.equal(lineOf(4, 1, 2), "|w|16|2.00|100/102|200/202|-/workers1|");
+});
+
+Deno.test("only a setting that the same peer has clearly outrun gets no more rounds", () => {
+  const round = Object.entries({
+    AiKv: 10,
+    Baseline: 100,
+    Redis: 50,
+    "Redis [io-threads 2]": 60,
+    Valkey: 40,
+    "Valkey [io-threads 2]": 37,
+  }).map(([title, perSecond]) => [{ title }, { perSecond }]);
+  assert.deepEqual(outrunIn(round), [{ title: "Redis" }]);
 });
 
 Deno.test("an old server cannot hide behind one that compiles, or one that has leaked", () => {
