@@ -31,10 +31,20 @@ export const DOCUMENT_BYTES = 64;
 
 // deno-lint-ignore no-control-regex
 const WIDE = /[^\x00-\xff]/;
+/** Up to here a loop is faster than the call of a regular expression. */
+const LOOPED_LENGTH_MAX = 32;
+
+function isWide(text: string): boolean {
+  if (text.length > LOOPED_LENGTH_MAX) return WIDE.test(text);
+  for (let i = 0; i < text.length; i++) {
+    if (text.charCodeAt(i) > 0xff) return true;
+  }
+  return false;
+}
 
 /** Bytes of a string: one or two a character. */
 export function stringBytes(text: string): number {
-  const bytes = WIDE.test(text) ? 2 * text.length : text.length;
+  const bytes = isWide(text) ? 2 * text.length : text.length;
   return STRING_BYTES + ((bytes + 7) & ~7);
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { JsonObject, type JsonValue } from "../value.ts";
+import { membersOf } from "../view.ts";
 import type { JsonWork } from "../work.ts";
 import {
   indexIn,
@@ -149,8 +150,12 @@ class Follower {
   #descend(value: JsonValue, node: JsonNode | undefined, at: number): void {
     this.#select(value, node, at);
     if (Array.isArray(value)) {
-      for (let i = 0; i < value.length && !this.#isDone; i++) {
-        this.#descendInto(value[i], node, i, at);
+      // Once V8 has met a view's proxy here, it would index every array slowly.
+      const members = membersOf(value);
+      const length = members === undefined ? value.length : members.length;
+      for (let i = 0; i < length && !this.#isDone; i++) {
+        const element = members === undefined ? value[i] : members.get(i)!;
+        this.#descendInto(element, node, i, at);
       }
     } else if (value instanceof JsonObject) {
       for (let slot = 0; slot < value.slots && !this.#isDone; slot++) {
