@@ -27,10 +27,9 @@ export interface Job {
 const UNIT_PREFIX = "conformance/";
 /** A unit with twenty servers takes more than the usual ten minutes beside others. */
 const SOAK_UNIT_FLAGS = ["--soak", "--unit-timeout", "1800"];
-/** Short jobs keep all cores busy until the end of a run. */
+/** Each process compiles the server anew, but short jobs keep all cores busy until the end. */
 const QUICK_UNIT_FILES_MAX = 40;
-const UNIT_FILES_MAX = 20;
-const OTHER_FILES_MAX = 10;
+const FILES_MAX = 20;
 /** The cores are busy already, so parallel or incremental collection only adds work. */
 const V8_FLAGS =
   "--v8-flags=--single-threaded-gc,--no-incremental-marking,--initial-old-space-size=512,--min-semi-space-size=32";
@@ -79,8 +78,8 @@ function jobsOf(paths: readonly string[], { flags, tier }: RunOptions): Job[] {
   const jobs = paths.filter((path) => !shared.includes(path)).map((path) =>
     path.startsWith(UNIT_PREFIX) ? unitJob(path, tier) : filesJob([path], flags)
   );
-  const unitSize = tier === "quick" ? QUICK_UNIT_FILES_MAX : UNIT_FILES_MAX;
-  const size = kindOf(paths[0]) === "unit" ? unitSize : OTHER_FILES_MAX;
+  const isQuickUnit = tier === "quick" && kindOf(paths[0]) === "unit";
+  const size = isQuickUnit ? QUICK_UNIT_FILES_MAX : FILES_MAX;
   const groups: Job[] = [];
   while (shared.length > 0) {
     groups.push(filesJob(shared.splice(0, size), flags));
