@@ -7,8 +7,9 @@ import process from "node:process";
 
 export const IS_WINDOWS = process.platform === "win32";
 
+/** The options of each storage engine, or only of the LSM engine if AIKV_TEST_ENGINES names it. */
 export const ENGINES = {
-  memory: {},
+  ...process.env.AIKV_TEST_ENGINES === "lsm" ? {} : { memory: {} },
   lsm: { "storage-engine": "lsm", maxmemory: "32mb" },
 };
 

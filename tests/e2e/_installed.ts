@@ -74,20 +74,28 @@ export const LIBRARY_CLIENTS = [
   ...["ioredis", "redis", "bullmq", "keyv", "@keyv/redis", "@upstash/redis"],
 ].map(pinned);
 
-/** Runs a file of npm/tests in a project, on the Node.js, Deno or Bun at `runtime`. */
+/**
+ * Runs a file of npm/tests in a project, on the Node.js, Deno or Bun at `runtime`.
+ * @param filter a regular expression for the names of the tests
+ * @returns what it printed
+ */
 export async function runLibraryTests(
   project: string,
   runtime: string,
   name: string,
   env: Environment = {},
-): Promise<void> {
+  filter = ".",
+): Promise<string> {
   await cp(`${repositoryRoot}npm/tests`, project, { recursive: true });
   const words = /deno[^/]*$/.test(runtime)
-    ? ["test", "--allow-all", "--no-check", "--node-modules-dir=manual"]
+    ? [
+      ...["test", "--allow-all", "--no-check", "--node-modules-dir=manual"],
+      `--filter=/${filter}/`,
+    ]
     : /bun[^/]*$/.test(runtime)
-    ? ["test", "--timeout", "120000"]
-    : ["--test"];
-  await outputOf([runtime, ...words, `./${name}.test.mjs`], {
+    ? ["test", "--timeout", "120000", `--test-name-pattern=${filter}`]
+    : ["--test", `--test-name-pattern=${filter}`];
+  return await outputOf([runtime, ...words, `./${name}.test.mjs`], {
     cwd: project,
     env,
   });

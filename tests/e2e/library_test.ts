@@ -1,5 +1,6 @@
 /** `open()` and `start()` of the installed package, on each runtime. */
 
+import assert from "node:assert/strict";
 import { findNode } from "../_support/node.ts";
 import { sampled, testScale, wholeNumberIn } from "../_support/scale.ts";
 import {
@@ -17,6 +18,9 @@ const RUNTIMES = {
 /** Kills, each with ten opens and closes. The soak tier has 50. */
 const ROUNDS = wholeNumberIn("AIKV_TEST_ROUNDS", 1) ??
   (testScale() > 1 ? 50 : sampled(4, 2));
+/** The tests of start() that depend on the runtime's threads and processes. */
+const OF_RUNTIME =
+  "a server in a|clients may do|LSM engine|preloads|not start|whose end";
 let project: Promise<string> | undefined;
 
 for (const [name, runtime] of Object.entries(RUNTIMES)) {
@@ -27,21 +31,29 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
     ignore: reason !== "",
     async fn(t) {
       const installed = await (project ??= installPackage(...LIBRARY_CLIENTS));
-      const files = [
-        "database",
-        ...name === "Node.js" || testScale() > 1 ? ["sharing"] : [],
-        // Minutes of starts. Deno and Bun are left to the soak tier.
-        ...name === "Node.js" || testScale() > 1 ? ["endurance"] : [],
-        // npm_test.ts and oldest_node_test.ts run start() on the other two.
-        ...name === "Bun" ? ["library"] : [],
-      ];
-      for (const file of files) {
-        const env = { AIKV_TEST_ROUNDS: `${ROUNDS}` };
+      const isNode = name === "Node.js";
+      const env = {
+        AIKV_TEST_ROUNDS: `${ROUNDS}`,
+        // The LSM engine also has a log, and adds threads.
+        AIKV_TEST_ENGINES: isNode ? "" : sampled("", "lsm"),
+      };
+      // Minutes of starts. Deno and Bun are left to the soak tier.
+      const long = isNode || testScale() > 1 ? ["sharing", "endurance"] : [];
+      for (const file of ["database", ...long]) {
         await t.step(
           file,
           () => runLibraryTests(installed, runtime, file, env),
         );
       }
+      // oldest_node_test.ts runs all tests of start() on Node.js.
+      if (isNode) return;
+      await t.step("library", async () => {
+        const filter = name === "Bun" ? sampled(".", OF_RUNTIME) : OF_RUNTIME;
+        assert.match(
+          await runLibraryTests(installed, runtime, "library", env, filter),
+          / ([6-9]|\d\d) pass/,
+        );
+      });
     },
   });
 }

@@ -1,6 +1,6 @@
 /**
  * The npm package as whoever installs it gets it: packed, in an empty folder.
- * oldest_node_test.ts runs its commands and tools, and its library on Node.js.
+ * oldest_node_test.ts runs its commands and tools, and library_test.ts its library.
  */
 
 import { strict as assert } from "node:assert";
@@ -85,24 +85,6 @@ async function asCommand(directory: string): Promise<void> {
   assert.match(text, /v=\d/);
 }
 
-async function asLibrary(directory: string): Promise<void> {
-  const name = "library.test.mjs";
-  await copyFile(`${repositoryRoot}/npm/tests/${name}`, `${directory}/${name}`);
-  // Those that depend on the runtime's threads and processes.
-  const filter =
-    "/a server in a|clients may do|LSM engine|not start|whose end/";
-  const isInstalled = ["--no-check", "--node-modules-dir=manual"];
-  const text = await mustRun(directory, Deno.execPath(), ...[
-    "test",
-    "--allow-all",
-    ...isInstalled,
-    "--filter",
-    filter,
-    name,
-  ]);
-  assert.match(text, / 6 passed/);
-}
-
 Deno.test({
   name: `the npm package, installed from its tarball${node.reason}`,
   ignore: node.path === undefined,
@@ -128,10 +110,6 @@ Deno.test({
     await t.step(
       "has a heartbeat thread as a node of a cluster",
       () => checkBusyShard(`${directory}/node_modules/.bin/aikv`),
-    );
-    await t.step(
-      "starts, stops and fails as it says, in Deno",
-      () => asLibrary(directory),
     );
     await t.step(
       "serves clients in tests of node:test and Vitest",

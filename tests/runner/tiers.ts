@@ -150,6 +150,8 @@ export const SOAK: Readonly<Record<string, string>> = {
     "upgrades and grows a cluster of nine containers; compose_by_hand forms it in CI",
   "e2e/full_heap": "fills real heaps of 4 GiB",
   "e2e/json_memory": "fills V8's heap with documents of a million elements",
+  "e2e/npm_conformance":
+    "repeats units of Redis's suite on Node.js; oldest_node runs every command there in CI",
   "e2e/systems/arm64": "emulates another processor",
   "e2e/systems/image":
     "builds the image from nothing; image_test checks its inputs in CI",
