@@ -48,10 +48,13 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
       // oldest_node_test.ts runs all tests of start() on Node.js.
       if (isNode) return;
       await t.step("library", async () => {
-        const filter = name === "Bun" ? sampled(".", OF_RUNTIME) : OF_RUNTIME;
+        // Deno skips the test of preloads.
+        const [filter, passed] = name === "Bun"
+          ? sampled([".", / 15 pass/], [OF_RUNTIME, / 7 pass/])
+          : [OF_RUNTIME, / 6 passed/];
         assert.match(
           await runLibraryTests(installed, runtime, "library", env, filter),
-          / ([6-9]|\d\d) pass/,
+          passed,
         );
       });
     },
