@@ -1,4 +1,4 @@
-// One shard: replication, the in-sync set, failover. R1 to R24 are rules of docs/internals/cluster-protocol.md.
+// One shard: replication, the in-sync set, failover. R1 to R24 and R37 are rules of docs/internals/cluster-protocol.md.
 //
 // Read next(): it lists everything that can happen, each with the conditions under which it may.
 //
@@ -97,7 +97,8 @@ static bool longCommands = false;  // a command may outlive the lease and the ep
   M(R21, "a leader whose handover gets no answer resumes") \
   M(R22, "the operator chooses although a process with a listed copy still runs") \
   M(R23, "a replaced leader follows its successor while a command of its own still runs") \
-  M(R24, "the thread that answers heartbeats goes on when its node stands for election")
+  M(R24, "the thread that answers heartbeats goes on when its node stands for election") \
+  M(R37, "a leader waits for a busy member although two other copies keep up")
 #include "options.h"
 static bool exact = false;       // tell more states apart than needed, to check that those taken for the same are the same
 
@@ -436,9 +437,11 @@ static void settle(State *t) {
 
 // ---------------------------------------------------------------- when all is healthy again
 // From here on no process ends and no message is lost, but for one fault that may last. With node f = fault % nodes:
-// it is silent; it reaches etcd but no other node; it reaches the others, but they do not reach each other; it does not reach etcd.
-enum { SILENT_NODE, CUT_OFF, CUT_LINK, NO_ETCD, FAULTS };
+// it is silent; it reaches etcd but no other node; it reaches the others, but they do not reach each other; it does not reach etcd;
+// it is busy, so it takes no step while another thread says that it is alive. (A busy leader is silent once its time is up.)
+enum { SILENT_NODE, CUT_OFF, CUT_LINK, NO_ETCD, BUSY, FAULTS };
 static bool is(int kind, int n, int fault) { return fault >= 0 && fault / nodes == kind && fault % nodes == n; }
+static bool stalls(int n, int fault) { return is(SILENT_NODE, n, fault) || is(BUSY, n, fault); }
 static bool reach(int a, int b, int fault) {
   int f = fault % nodes, kind = fault / nodes;
   if (fault < 0 || kind == NO_ETCD || a == b) return true;
@@ -452,7 +455,7 @@ static int reached(const State *s, int n, int fault) {
 }
 // R13: without etcd a leader cannot replace a lost member. When that keeps it from answering, it stops sending.
 static bool sends(const State *s, int l, int fault) {
-  return !is(SILENT_NODE, l, fault) && !(is(NO_ETCD, l, fault) && KEPT(R13b) && (s->node[l].role != LEADER || s->node[l].lost || !mayAnswer(s, l) || !heardFromAll(s, l)));
+  return !stalls(l, fault) && !(is(NO_ETCD, l, fault) && KEPT(R13b) && (s->node[l].role != LEADER || s->node[l].lost || !mayAnswer(s, l) || !heardFromAll(s, l)));
 }
 static bool hears(const State *s, int n, int l, int fault) { return reach(n, l, fault) && sends(s, l, fault); }
 
@@ -460,14 +463,18 @@ static bool hears(const State *s, int n, int l, int fault) { return reach(n, l, 
 static bool wanted(const State *s, Step what, int fault) {
   int n = what.node, other = what.other, leader = s->record.leader;
   if (what.kind == EXECUTE) return true;
-  if (is(SILENT_NODE, n, fault)) return false;
+  if (stalls(n, fault)) return false;
   if (what.kind == FINISH) return true;
   if (is(NO_ETCD, n, fault) && what.kind != FLUSH && what.kind != RECEIVE && what.kind != FOLLOW && what.kind != DROP) return false;
   switch (what.kind) {
     case FLUSH: case LEARN: return true;
     case RECEIVE: case FOLLOW: case DROP: return other == leader && reach(n, other, fault);
     case ADD: return HAS(reached(s, n, fault), other);
-    case REMOVE: return HAS(s->node[n].lost, other) || !HAS(reached(s, n, fault), other) || (is(NO_ETCD, other, fault) && !isBeginning(&s->node[other], &s->node[n]));
+    case REMOVE:
+      // R37. A member that has followed this leader is waited for, unless two copies remain. With two nodes its time runs out.
+      if (is(BUSY, other, fault) && nodes > 2 && HAS(s->node[n].inSync, other) && acked(s, n, other, false) >= 0)
+        return size(s->node[n].inSync) > 2 && KEPT(R37);
+      return HAS(s->node[n].lost, other) || !HAS(reached(s, n, fault), other) || (is(NO_ETCD, other, fault) && !isBeginning(&s->node[other], &s->node[n]));
     case STAND:
       if (leader != NOBODY && hears(s, n, leader, fault))                                 // R20
         return s->node[leader].role == LEADER && !isBeginning(&s->node[n], &s->node[leader]) && KEPT(R20);
@@ -481,7 +488,7 @@ static bool wanted(const State *s, Step what, int fault) {
 // Where it must end: one leader, all that it reaches in sync and up to date, and it answers reads and writes.
 static bool healed(const State *s, int fault) {
   int l = s->record.leader; bool possible = false;
-  EACH(n) if (HAS(s->record.inSync, n) && !is(SILENT_NODE, n, fault) && !is(NO_ETCD, n, fault) && size(reached(s, n, fault)) >= minInSync) possible = true;
+  EACH(n) if (HAS(s->record.inSync, n) && !stalls(n, fault) && !is(NO_ETCD, n, fault) && size(reached(s, n, fault)) >= minInSync) possible = true;
   if (!possible) return true;                    // R22
   if (l == NOBODY || !sends(s, l, fault) || !mayAnswer(s, l) || !heardFromAll(s, l) || s->record.lost) return false;
   if (s->record.inSync != reached(s, l, fault) && !is(NO_ETCD, l, fault)) return false;
@@ -550,7 +557,7 @@ static void show(const State *s) {
     if (durable && x->disk < x->length) printf(" (%d on disk)", x->disk);
     printf(n < nodes - 1 ? "," : "\n");
   }
-  const char *faults[FAULTS] = { "is silent", "reaches etcd but no other node", "reaches the others, but they do not reach each other", "does not reach etcd" };
+  const char *faults[FAULTS] = { "is silent", "reaches etcd but no other node", "reaches the others, but they do not reach each other", "does not reach etcd", "is busy" };
   if (faultNow >= 0) printf("       and %c %s\n", NAME(faultNow % nodes), faults[faultNow / nodes]);
 }
 int main(int count, char **words) {
