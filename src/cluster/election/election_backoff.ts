@@ -4,17 +4,17 @@
  * and the node waits twice as long the next time. Leaders that died do not count.
  */
 
+import { RecentFailures } from "./recent_failures.ts";
+
 /** The wait is at most 2³ T. */
 const DOUBLINGS_MAX = 3;
-/** A false suspicion counts for so many times T: two minutes by default. */
-const MEMORY = 240;
 
 /** The recent false suspicions of one node. */
 export class ElectionBackoff {
   /** Run number of the leader that this node replaced last, until it is heard again. */
   #replacedRun: string | undefined = undefined;
-  /** Times at which replaced leaders were heard again, oldest first. */
-  #mistakesMs: readonly number[] = [];
+  /** Replaced leaders that were heard again. */
+  readonly #mistakes = new RecentFailures(DOUBLINGS_MAX);
 
   /** This node was elected in the place of a silent process. */
   noteReplaced(run: string | undefined): void {
@@ -25,13 +25,11 @@ export class ElectionBackoff {
   noteAlive(run: string, nowMs: number): void {
     if (run !== this.#replacedRun) return;
     this.#replacedRun = undefined;
-    this.#mistakesMs = [...this.#mistakesMs, nowMs].slice(-DOUBLINGS_MAX);
+    this.#mistakes.note(nowMs);
   }
 
   /** Milliseconds to wait for a silent leader in addition to T. */
   delayMs(failoverMs: number, nowMs: number): number {
-    const sinceMs = nowMs - MEMORY * failoverMs;
-    const count = this.#mistakesMs.filter((ms) => ms > sinceMs).length;
-    return (2 ** count - 1) * failoverMs;
+    return this.#mistakes.delayMs(failoverMs, nowMs);
   }
 }

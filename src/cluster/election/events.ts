@@ -241,7 +241,12 @@ export type ShardNote =
     readonly reason: GiveUpReason;
   };
 
-export type RemovalReason = "disconnected" | "silent" | "stuck" | "left";
+export type RemovalReason =
+  | "disconnected"
+  | "silent"
+  | "stuck"
+  | "slow"
+  | "left";
 
 export type GiveUpReason =
   | "timeout"

@@ -28,6 +28,8 @@ export interface AcknowledgedCopy extends ListedCopy {
   sentMs: number;
   /** When it last got further, or had everything. */
   progressMs: number;
+  /** Since when it has kept up without a break. */
+  steadySinceMs: number;
   /** It may not join yet: it has no stream, or its disk lacks the data (R30a). */
   isDetached?: boolean;
   /** It asks to be waited for so much longer, as its machine is overloaded. */
@@ -128,11 +130,20 @@ export class Leadership {
     const { nowMs, held } = this.#state;
     let one = this.acknowledged.get(copy);
     if (one === undefined) {
-      one = { node, copy, run, offset: -1, sentMs: -Infinity, progressMs: 0 };
+      one = {
+        node,
+        copy,
+        run,
+        offset: -1,
+        sentMs: -Infinity,
+        progressMs: 0,
+        steadySinceMs: nowMs,
+      };
       this.acknowledged.set(copy, one);
     }
     if (one.offset < 0 || this.hasOutsiders) this.#forgetEarlier(node, copy);
     if (ack.offset > one.offset || ack.offset === held.offset) {
+      if (!this.keepsUp(one)) one.steadySinceMs = nowMs;
       one.offset = ack.offset;
       one.progressMs = nowMs;
     }
@@ -140,6 +151,11 @@ export class Leadership {
     one.isDetached = ack.isDetached;
     if (ack.sentMs >= one.sentMs) one.overloadMs = ack.overloadMs;
     one.sentMs = Math.max(ack.sentMs, one.sentMs); // R11
+  }
+
+  /** Whether a copy has got further, or had everything, within half of T. */
+  keepsUp({ progressMs }: AcknowledgedCopy): boolean {
+    return this.#state.nowMs < progressMs + this.#store.failoverMs / 2;
   }
 
   /** A node has another copy since: but for members, its earlier ones do not matter. */

@@ -14,6 +14,7 @@ import {
   withCopy,
   withoutCopy,
 } from "./record.ts";
+import { SlowMembers } from "./slow_members.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
@@ -38,6 +39,7 @@ export class RecordChanges {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;
   readonly #leadership: Leadership;
+  readonly #slow: SlowMembers;
   #handover: Handover | undefined = undefined;
   /** Since then it has listened: before, silence says nothing about the others. */
   #listensSinceMs: number;
@@ -64,6 +66,7 @@ export class RecordChanges {
     this.#state = state;
     this.#store = store;
     this.#leadership = leadership;
+    this.#slow = new SlowMembers(state, store, leadership);
     this.#listensSinceMs = state.nowMs;
     this.#nearOffset = leadership.startOffset;
     this.#nextNearOffset = leadership.startOffset;
@@ -262,7 +265,8 @@ export class RecordChanges {
     const { settings: { others } } = this.#state;
     const canJoin = (one: AcknowledgedCopy) =>
       !isListed(inSync, one.copy) && others.includes(one.node) &&
-      !one.isDetached && this.#silenceOf(one) === undefined;
+      !one.isDetached && this.#silenceOf(one) === undefined &&
+      !this.#slow.isOnProbation(one);
     const present = joining && acknowledged.get(joining);
     if (
       present && canJoin(present) &&
@@ -274,21 +278,29 @@ export class RecordChanges {
     return undefined;
   }
 
+  #reasonToRemove(one: ListedCopy): RemovalReason | undefined {
+    if (!this.#state.settings.others.includes(one.node)) return "left";
+    const reason = this.#silenceOf(one);
+    const isExcused = reason === "silent" && !this.#isOverdue(one.copy);
+    if (reason !== undefined && !isExcused) return reason;
+    return this.#slow.isSlow(one.copy, this.#listensSinceMs)
+      ? "slow"
+      : undefined; // R37
+  }
+
   #reduced(inSync: readonly ListedCopy[]): readonly ListedCopy[] | undefined {
     const { settings, held } = this.#state;
     if (inSync.length <= settings.minInSync) return undefined; // R14a
     for (const one of inSync) {
       const { node, copy } = one;
       if (copy === held.copy) continue;
-      const reason = settings.others.includes(node)
-        ? this.#silenceOf(one)
-        : "left";
+      const reason = this.#reasonToRemove(one);
       if (reason === undefined) continue;
-      if (reason === "silent" && !this.#isOverdue(copy)) continue;
       if (settings.isStopping && inSync.length === 2) { // R35
         if (reason === "silent" || reason === "stuck") this.#spared = copy;
         if (this.#spared === copy) continue;
       }
+      if (reason !== "disconnected") this.#slow.noteRemoved(one);
       this.#state.act({
         kind: "note",
         note: { kind: "removes", node, reason },

@@ -16,6 +16,7 @@ const REMOVALS: Readonly<Record<RemovalReason, string>> = {
   silent:
     "no acknowledgement for half of cluster-failover-timeout, or for its cluster-busy-timeout if it was busy",
   stuck: "it is responding, but its replication offset is not advancing",
+  slow: "it is delaying replies, and enough other nodes keep up",
   left: "it has left the shard",
 };
 
