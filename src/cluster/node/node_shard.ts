@@ -8,7 +8,7 @@ import { randomId } from "../../base/random_id.ts";
 import type { Executable, ShardSettings } from "../election/events.ts";
 import type { FoundCopy, SavedCopy } from "../election/held_copy.ts";
 import { LocalPauses } from "../election/local_pauses.ts";
-import { parseMessage, type ShardMessage } from "../election/messages.ts";
+import type { ShardMessage } from "../election/messages.ts";
 import {
   foundingState,
   parseRecord,
@@ -25,8 +25,7 @@ import { ServiceHold } from "./service_hold.ts";
 import { ShardFile, type ShardNotes } from "./shard_file.ts";
 import { identifiedCopy, notedCopy } from "./loaded_copy.ts";
 import { ShardRunner } from "./shard_runner.ts";
-import { fromBytes } from "../../base/byte_string.ts";
-import { FrameError } from "../bus/frame_reader.ts";
+import { ShardChannel } from "./shard_channel.ts";
 import type { Server } from "../../server/server.ts";
 import type { Routing } from "./routing.ts";
 import type { ViewKeeper } from "./view_keeper.ts";
@@ -58,9 +57,6 @@ export interface LedShard {
   writeJournal(text: string): void;
 }
 
-/** Messages between the members of a shard. */
-const CHANNEL = "shard";
-
 /** So much may be written before every replica in sync has it: bytes. */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024;
 /** Without any data left, others are waited for so many times longer. */
@@ -91,7 +87,7 @@ interface Place {
 export class NodeShard {
   readonly #server: Server;
   readonly #keeper: ViewKeeper;
-  readonly #links: Links;
+  readonly #channel: ShardChannel;
   readonly #health: NodeHealth;
   readonly #store: Store;
   readonly #processes: ProcessLocks | undefined;
@@ -129,7 +125,6 @@ export class NodeShard {
   ) {
     this.#server = server;
     this.#keeper = keeper;
-    this.#links = links;
     this.#health = health;
     this.#store = store;
     this.#processes = processes;
@@ -145,11 +140,10 @@ export class NodeShard {
     // Until somebody leads, data are those of a replica: nothing of them expires.
     this.#replication.directed.rest(NOBODY);
     this.#update();
-    links.receive(CHANNEL, (payload, { node }) => {
-      const message = parseMessage(fromBytes(payload));
-      if (message === undefined) throw new FrameError("invalid shard message");
-      this.#receive(node, message);
-    });
+    this.#channel = new ShardChannel(
+      links,
+      (from, message) => this.#receive(from, message),
+    );
   }
 
   /** To be called when the server has loaded its data. */
@@ -420,8 +414,7 @@ export class NodeShard {
       setTimer: server.setTimer,
       gate: server.replyGate,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
-      send: (node, message) =>
-        this.#links.send(node, CHANNEL, JSON.stringify(message)),
+      send: (node, message) => this.#channel.send(node, message),
       awaitsReplicas: () =>
         server.config.values.clusterAcknowledge === "replicas",
       save: (saved) => {

@@ -7,13 +7,14 @@
 import type { Config } from "../../config/mod.ts";
 import type { Confirmer, TimedConfirmations } from "../../effects/mod.ts";
 import type { Server } from "../../server/server.ts";
-import type { ReplicationStream } from "../protocol/mod.ts";
+import type { Replicas, ReplicationStream } from "../protocol/mod.ts";
 import { OffsetMarks } from "./offset_marks.ts";
 
 /** Holds replies at the reply gate until the shard has committed their writes. */
 export class CommittedReplies {
   readonly #gate: TimedConfirmations;
   readonly #stream: ReplicationStream;
+  readonly #replicas: Replicas;
   readonly #config: Config;
   readonly #marks = new OffsetMarks();
   /** Present while this server leads. */
@@ -31,10 +32,12 @@ export class CommittedReplies {
   constructor(
     server: Server,
     stream: ReplicationStream,
+    replicas: Replicas,
   ) {
     this.#gate = server.replyGate;
     this.#config = server.config;
     this.#stream = stream;
+    this.#replicas = replicas;
   }
 
   /** From now on replies wait until `release` lets them go. */
@@ -78,6 +81,10 @@ export class CommittedReplies {
     if (this.#confirmer === undefined) return;
     this.#committedOffset = committedOffset;
     this.#untilMs = untilMs;
+    // The replicas get the next batch before clients get the replies to this one.
+    this.#replicas.groupCommit.noteCommitted(
+      committedOffset === Infinity ? undefined : committedOffset,
+    );
     if (this.#onProgress !== undefined) {
       queueMicrotask(this.#onProgress);
       this.#onProgress = undefined;
@@ -119,6 +126,7 @@ export class CommittedReplies {
     this.#confirmer?.abandon();
     this.#confirmer = undefined;
     this.#marks.clear();
+    this.#replicas.groupCommit.noteCommitted(undefined);
     this.#gate.limit(Infinity);
   }
 }

@@ -111,7 +111,11 @@ export class Replication implements Replicator {
       stream,
       replicas,
     );
-    const committed = this.committed = new CommittedReplies(server, stream);
+    const committed = this.committed = new CommittedReplies(
+      server,
+      stream,
+      replicas,
+    );
     stream.onBatch = ({ offset: position }, offset) => {
       this.#acknowledged.note(position, offset);
       committed.note(position, offset);
@@ -151,6 +155,7 @@ export class Replication implements Replicator {
       history: stream.history,
       settings: values.clusterEnabled ? hurried(values) : values,
       clock: server.clock,
+      setTimer: server.setTimer,
       counters: server.stats.syncs,
       files: server.files,
       log,

@@ -11,6 +11,7 @@ import {
 } from "./announced_types.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { OutputLimit } from "../../base/output_limit.ts";
+import type { SetTimer } from "../../base/platform.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
 import {
   FileSync,
@@ -19,6 +20,7 @@ import {
   type SnapshotRequest,
   SocketSync,
 } from "./full_sync.ts";
+import { GroupCommit } from "./group_commit.ts";
 import type { ReplicaTraits } from "./replica.ts";
 import { ReplicaForms } from "./replica_forms.ts";
 import { ReplicaLink, type ReplicaPort } from "./replica_link.ts";
@@ -27,14 +29,6 @@ import { PING, type ReplicationStream } from "./stream.ts";
 const encoder = new TextEncoder();
 const NEWLINE = encoder.encode("\n");
 const GETACK = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
-
-/**
- * Under load the stream is sent in larger pieces, at most so many milliseconds
- * after the last one, or once there is so much of it: a write to a socket costs a
- * master more than dozens of commands.
- */
-const GATHERING_MS = 1;
-const GATHERED_BYTES = 32 * 1024;
 
 /** Within this time a Redis that has gone mostly comes back, and goes on where it was. */
 const REDIS_AWAY_MS = 60_000;
@@ -66,6 +60,7 @@ export interface ReplicasParts extends FullSyncParts {
   readonly stream: ReplicationStream;
   readonly settings: MasterSettings;
   readonly clock: Clock;
+  readonly setTimer: SetTimer;
   readonly counters: SyncCounters;
   /** Whether a snapshot cannot be begun, as another is under way. */
   isSnapshotBusy(): boolean;
@@ -87,6 +82,7 @@ export interface ReplicasParts extends FullSyncParts {
 
 /** See the top of the file. */
 export class Replicas {
+  readonly groupCommit: GroupCommit;
   readonly #parts: ReplicasParts;
   readonly #links = new Map<number, ReplicaLink>();
   /** Full syncs that are under way. */
@@ -98,10 +94,6 @@ export class Replicas {
   #aloneSinceMs: number;
   /** When the last replica went that is a Redis. */
   #redisLeftMs = -Infinity;
-  /** Offset and time when the stream was last sent on. */
-  #pumpedOffset = 0;
-  #pumpedMs = -Infinity;
-  #isPumpScheduled = false;
 
   constructor(parts: ReplicasParts) {
     this.#parts = parts;
@@ -111,8 +103,16 @@ export class Replicas {
       () => parts.clock.nowMs(),
       parts.hasNewStreams,
     );
-    const { stream } = parts;
-    stream.onGrown = () => this.#pumpSoon();
+    const { clock, setTimer, stream } = parts;
+    this.groupCommit = new GroupCommit({
+      clock,
+      setTimer,
+      offset: () => stream.backlog?.end ?? 0,
+      send: () => this.#pump(),
+    });
+    stream.onGrown = () => {
+      if (this.#links.size > 0) this.groupCommit.noteGrown();
+    };
     stream.onMissed = () => this.#lose();
   }
 
@@ -494,27 +494,7 @@ export class Replicas {
 
   // ------------------------------------------------------------------ running
 
-  /** Sends what there is, unless that was done just now and more can be expected. */
-  #pumpSoon(): void {
-    if (this.#links.size === 0) return;
-    const { clock, stream } = this.#parts;
-    const isDue = stream.offset - this.#pumpedOffset >= GATHERED_BYTES ||
-      clock.monotonicMs() - this.#pumpedMs >= GATHERING_MS;
-    if (isDue) return this.#pump();
-    if (this.#isPumpScheduled) return;
-    this.#isPumpScheduled = true;
-    setTimeout(this.#pumpLater, GATHERING_MS);
-  }
-
-  readonly #pumpLater = (): void => {
-    this.#isPumpScheduled = false;
-    this.#pump();
-  };
-
   #pump(): void {
-    const { clock, stream } = this.#parts;
-    this.#pumpedMs = clock.monotonicMs();
-    this.#pumpedOffset = stream.offset;
     for (const link of this.#links.values()) {
       this.#checkLimit(link);
       link.pump();
@@ -550,7 +530,7 @@ export class Replicas {
     this.#isRequestLate = this.#parts.isQuiet();
     if (this.#isRequestLate || this.#links.size === 0) return;
     // Somebody waits: it is sent at once.
-    this.#pumpedMs = -Infinity;
+    this.groupCommit.hurry();
     this.#parts.stream.ask(GETACK);
   }
 
