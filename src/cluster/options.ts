@@ -49,6 +49,14 @@ function checkSecret(secret: string): string | null {
     : `must have at least ${SECRET_BYTES_MIN} characters`;
 }
 
+export const SENTINEL_PORT_OPTION = option.number(
+  "cluster-sentinel-port",
+  0n,
+  [0n, 65535n],
+  "Port on which this node tells clients that are configured for Sentinel where the master is. 0 disables it.",
+  { since: "aikv" },
+);
+
 export const CLUSTER_OPTIONS = [
   option.string(
     "cluster-store",
@@ -272,6 +280,32 @@ export const CLUSTER_OPTIONS = [
     [0n, 65535n],
     "With `cluster-forward`, a port on which all nodes of one machine listen together. Linux spreads its connections over them. 0 disables it.",
     { since: "aikv" },
+  ),
+  SENTINEL_PORT_OPTION,
+  option.string(
+    "cluster-sentinel-name",
+    "mymaster",
+    "Name by which clients ask for the master on `cluster-sentinel-port`.",
+    {
+      isImmutable: true,
+      since: "aikv",
+      validate: (name) =>
+        /^[^\s,]{1,128}$/.test(name)
+          ? null
+          : "must have 1 to 128 characters, without blanks or commas",
+    },
+  ),
+  option.string(
+    "cluster-sentinel-password",
+    null,
+    "Password of `cluster-sentinel-port`. Without one, its clients can read the nodes' addresses, but start a failover only if the default user needs no password and has every command.",
+    { isSensitive: true, since: "aikv" },
+  ),
+  option.bool(
+    "cluster-sentinel-tls",
+    false,
+    "Serve `cluster-sentinel-port` over TLS, with the certificates and client authentication of `tls-port`.",
+    { isImmutable: true, since: "aikv" },
   ),
   option.string(
     "cluster-secret",

@@ -1,5 +1,6 @@
 /** The server as a node of a cluster. */
 
+import type { Config } from "../config/mod.ts";
 import { writeLines } from "../framework/info_text.ts";
 import type { Subsystem } from "../server/server.ts";
 import { asking, readonly, readwrite } from "./commands/redirection.ts";
@@ -11,8 +12,15 @@ import {
   clusterLines,
   nodeUnreadiness,
 } from "./commands/monitoring.ts";
-import { CLUSTER_OPTIONS } from "./options.ts";
+import { CLUSTER_OPTIONS, optionsOf, SENTINEL_PORT_OPTION } from "./options.ts";
 import { Cluster } from "./node/cluster.ts";
+
+function sentinelProblem(server: { readonly config: Config }): string | null {
+  const { clusterEnabled, clusterSentinelPort } = optionsOf(server);
+  return clusterEnabled || clusterSentinelPort === 0
+    ? null
+    : "cluster-sentinel-port needs cluster-enabled yes";
+}
 
 export const CLUSTER: Subsystem = {
   commands: [asking, cluster, clusterscan, readonly, readwrite, trimslots],
@@ -50,9 +58,17 @@ export const CLUSTER: Subsystem = {
       server.updateAdmission();
       return null;
     });
+    server.config.onChange(
+      [SENTINEL_PORT_OPTION],
+      () => sentinelProblem(server),
+    );
   },
   async open(server, platform): Promise<boolean> {
-    if (!server.config.values.clusterEnabled) return true;
+    if (!server.config.values.clusterEnabled) {
+      const problem = sentinelProblem(server);
+      if (problem !== null) server.log.cluster.warning(problem);
+      return problem === null;
+    }
     // A standalone server does not load the code of a node.
     const { joinConfiguredCluster } = await import("./node/open_cluster.ts");
     return await joinConfiguredCluster(server, platform);

@@ -57,6 +57,7 @@ import { Catalog } from "../catalog/node/catalog.ts";
 import { SharedCode } from "../catalog/node/shared_code.ts";
 import { SharedSettings } from "../catalog/node/shared_settings.ts";
 import { SharedPort } from "./shared_port.ts";
+import { SentinelPort } from "../sentinel/node/sentinel_port.ts";
 import { NodeLogin } from "../bus/node/node_login.ts";
 
 /** Options that a view follows from, what this node publishes of itself, or its shard. */
@@ -67,6 +68,7 @@ const FOLLOWED_OPTIONS = [
   "cluster-announce-bus-port",
   "cluster-announce-hostname",
   "cluster-announce-human-nodename",
+  "cluster-sentinel-port",
   "cluster-failover-timeout",
   "cluster-min-in-sync",
   "cluster-node-timeout",
@@ -101,6 +103,7 @@ export class ClusterNode implements LocalNode, Sharding {
   readonly catalog: Catalog;
   readonly settings: SharedSettings;
   readonly sharedPort: SharedPort;
+  readonly sentinel: SentinelPort;
   readonly code: SharedCode;
   readonly #login: NodeLogin;
   readonly #documents: DeltaStore;
@@ -231,6 +234,7 @@ export class ClusterNode implements LocalNode, Sharding {
       },
     );
     this.#offsets = new CopyOffsets(this);
+    this.sentinel = new SentinelPort(this);
     this.replicaCheck = new ReplicaCheck(this);
     this.usage = new SlotUsage(server, routing);
     this.#replies = this.#newReplies(view);
@@ -283,6 +287,7 @@ export class ClusterNode implements LocalNode, Sharding {
   cron(): void {
     this.catalog.resume();
     this.code.cron();
+    this.sentinel.cron();
     this.#updateSharedPort();
   }
 
@@ -325,7 +330,11 @@ export class ClusterNode implements LocalNode, Sharding {
     await Promise.all([this.keeper.close(), this.#documents.close()]);
     this.forwarding.close();
     this.events.close();
-    await Promise.all([this.neighbours.close(), this.sharedPort.close()]);
+    await Promise.all([
+      this.neighbours.close(),
+      this.sharedPort.close(),
+      this.sentinel.close(),
+    ]);
     this.keeper.identity.close();
   }
 
@@ -365,6 +374,7 @@ export class ClusterNode implements LocalNode, Sharding {
     this.#updateSharedPort();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);
+    this.sentinel.follow();
     this.strayKeys.follow(view, before);
     this.#voluntaryMoves.follow(view, before);
     this.usage.forget((slot) => view.ownerOf(slot) === view.myShard);

@@ -160,6 +160,7 @@ async function openNode(
       return undefined;
     }
     if (!await cluster.neighbours.open()) return undefined;
+    if (!await cluster.sentinel.open()) return undefined;
     cluster.neighbours.peerCheck.start();
     const reading = cluster.start().then(() => {
       processes?.take(log.cluster);

@@ -341,11 +341,20 @@ export class ViewKeeper {
     );
     const [port, tlsPort] = [values.port, values.tlsPort]
       .map((port) => directPortOf(port, values) || port);
+    // An announced port may be the only one that clients can reach.
+    const forwarding = (own: number, announced: number): number =>
+      announced === 0 && directPortOf(own, values) !== 0 ? own : 0;
     return {
       ip: values.clusterAnnounceIp ?? correctedAddress(ip, values.bind),
       port: values.clusterAnnouncePort || port,
       tlsPort: values.clusterAnnounceTlsPort || tlsPort,
       busPort: values.clusterAnnounceBusPort || this.#busPort,
+      forwardingPort: forwarding(values.port, values.clusterAnnouncePort),
+      forwardingTlsPort: forwarding(
+        values.tlsPort,
+        values.clusterAnnounceTlsPort,
+      ),
+      sentinelPort: values.clusterSentinelPort,
       hostname: values.clusterAnnounceHostname ?? "",
       nodename: values.clusterAnnounceHumanNodename ?? "",
       zone: values.availabilityZone,

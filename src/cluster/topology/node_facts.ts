@@ -9,6 +9,11 @@ export interface NodeFacts {
   /** Port for connections over TLS; 0 if there is none. */
   readonly tlsPort: number;
   readonly busPort: number;
+  /** The ports for ordinary clients, where the two above are direct ports; else 0. */
+  readonly forwardingPort: number;
+  readonly forwardingTlsPort: number;
+  /** 0 if there is none. */
+  readonly sentinelPort: number;
   /** Empty if none is announced, as the next two. */
   readonly hostname: string;
   /** Name for people, in logs. */
@@ -34,6 +39,9 @@ export const UNKNOWN_FACTS: NodeFacts = {
   port: 0,
   tlsPort: 0,
   busPort: 0,
+  forwardingPort: 0,
+  forwardingTlsPort: 0,
+  sentinelPort: 0,
   hostname: "",
   nodename: "",
   zone: "",

@@ -2,6 +2,7 @@
 
 import { REFUSED_MAX } from "../../base/limits.ts";
 import type { Stream } from "../../base/interfaces.ts";
+import { writeAll } from "../../base/write_all.ts";
 
 const encoder = new TextEncoder();
 
@@ -20,6 +21,6 @@ export class LastWords {
       this.#count--;
       stream.close();
     };
-    stream.write(encoder.encode(text)).then(end, end);
+    writeAll(stream, encoder.encode(text)).then(end, end);
   }
 }

@@ -56,6 +56,8 @@ export class Registry implements ClientRegistry {
   readonly #refusals = new LastWords();
   /** Connections of clients that stand for others, of another node. */
   #standInCount = 0;
+  /** Connections of other ports, which count towards `maxclients`. */
+  #guestCount = 0;
   /** Connections that `admit` has not decided on yet. */
   #undecided = 0;
   #nextId = 1;
@@ -151,7 +153,8 @@ export class Registry implements ClientRegistry {
 
   /** Whether `maxclients` is reached. Clients of other nodes do not count. */
   get #isFull(): boolean {
-    return this.count - this.#standInCount >= this.maxClients;
+    return this.count + this.#guestCount - this.#standInCount >=
+      this.maxClients;
   }
 
   /** Runs the turns that wait for the end of a round of reads, and sends their replies. */
@@ -207,19 +210,7 @@ export class Registry implements ClientRegistry {
     const { access, config: { values }, log, stats } = this.#services;
     stats.connectionsReceived++;
     this.#services.turns.tick();
-    if (!isOwner && this.#isFull) {
-      stats.connectionsRejected++;
-      this.#refusals.send(stream, "-ERR max number of clients reached\r\n");
-      return undefined;
-    }
-    if (
-      values.protectedMode && access.users.default.isPasswordFree &&
-      !stream.isLoopback
-    ) {
-      stats.connectionsRejected++;
-      this.#refusals.send(stream, PROTECTED_MODE_ERROR);
-      return undefined;
-    }
+    if (this.#refuses(stream, isOwner, false)) return undefined;
     const connection = new Connection(
       this.#shared,
       this,
@@ -248,6 +239,34 @@ export class Registry implements ClientRegistry {
       log.clients.verbose(`Accepted ${stream.remoteAddress}`);
     }
     return connection.client;
+  }
+
+  /**
+   * Admits a connection that a subsystem serves itself. Returns what to call when that has
+   * closed, or undefined if it is refused.
+   */
+  admitGuest(
+    stream: Stream,
+    hasOwnPassword: boolean,
+  ): (() => void) | undefined {
+    if (this.#refuses(stream, false, hasOwnPassword)) return undefined;
+    this.#guestCount++;
+    return () => this.#guestCount--;
+  }
+
+  /** Closes a connection that `maxclients` or protected mode keeps out, and says why. */
+  #refuses(stream: Stream, isOwner: boolean, hasOwnPassword: boolean): boolean {
+    const { access, config: { values }, stats } = this.#services;
+    const isFull = !isOwner && this.#isFull;
+    const isProtected = values.protectedMode && !hasOwnPassword &&
+      access.users.default.isPasswordFree && !stream.isLoopback;
+    if (!isFull && !isProtected) return false;
+    stats.connectionsRejected++;
+    this.#refusals.send(
+      stream,
+      isFull ? "-ERR max number of clients reached\r\n" : PROTECTED_MODE_ERROR,
+    );
+    return true;
   }
 
   /**

@@ -8,28 +8,10 @@ import { ConnectError } from "../../../base/connect_error.ts";
 import type { ConnectTarget, Stream } from "../../../base/interfaces.ts";
 import type { Identity, Secrets } from "../greeting.ts";
 import { Links } from "../links.ts";
-import {
-  hostsOf,
-  tlsMaterial,
-} from "../../../server/clients/listen_targets.ts";
-import {
-  type InternetTarget,
-  SocketSet,
-} from "../../../server/clients/socket_set.ts";
-import {
-  TLS_RELOAD_OPTIONS,
-  TlsFileError,
-  tlsTarget,
-} from "../../../server/clients/tls_files.ts";
+import { ServicePort } from "../../../server/clients/service_port.ts";
+import { TlsFileError, tlsTarget } from "../../../server/clients/tls_files.ts";
 import type { Services } from "../../../framework/services.ts";
 import { optionsOf } from "../../options.ts";
-
-/** Options that say where and how it listens. */
-const FOLLOWED_OPTIONS = [
-  "bind",
-  "tls-cluster",
-  ...TLS_RELOAD_OPTIONS,
-] as const;
 
 /** Address of a node's cluster port. */
 export interface NodeAddress {
@@ -56,7 +38,7 @@ export class ClusterPort {
   /** Number of the port, which stays if the one for clients is changed. */
   readonly port: number;
   readonly #server: Services;
-  readonly #sockets: SocketSet;
+  readonly #listener: ServicePort;
   /** Refused certificates of other nodes that the log has named. */
   readonly #reported = new Set<string>();
 
@@ -76,17 +58,12 @@ export class ClusterPort {
         );
       },
     });
-    this.#sockets = new SocketSet(server, {
+    this.#listener = new ServicePort(server, {
+      name: "cluster bus",
+      port: () => this.port,
+      log: server.log.cluster,
+      isTls: () => server.config.values.tlsCluster,
       onStream: (stream) => this.links.admit(stream),
-      keepAlive: () => true,
-      onFailure: (error) =>
-        server.log.cluster.warning(
-          `Stopped listening on the cluster bus port: ${error.message}`,
-        ),
-      onRefused: (reason, address) =>
-        server.log.cluster.warning(
-          `Rejected a cluster bus connection from ${address}: ${reason}`,
-        ),
     });
   }
 
@@ -124,47 +101,17 @@ export class ClusterPort {
 
   /** Listens; false if that cannot be, and the log says why. */
   async open(): Promise<boolean> {
-    if (!this.#reopen()) {
-      this.#server.log.cluster.warning(
-        `Failed listening on port ${this.port} (cluster), aborting.`,
-      );
-      await this.close();
-      return false;
-    }
-    this.#server.config.onChange(
-      FOLLOWED_OPTIONS,
-      () =>
-        this.#reopen()
-          ? null
-          : "Unable to listen on the cluster bus port. Check server logs.",
+    if (await this.#listener.open(["tls-cluster"])) return true;
+    this.#server.log.cluster.warning(
+      `Failed listening on port ${this.port} (cluster), aborting.`,
     );
-    await this.#sockets.whenListening();
-    return true;
-  }
-
-  #reopen(): boolean {
-    const targets = this.#targets();
-    if (targets === undefined || !this.#sockets.reopen(targets)) return false;
-    this.#server.config.settle(this.#sockets.whenListening());
-    return true;
-  }
-
-  /** Undefined if the files for TLS are not there, and the log says which. */
-  #targets(): InternetTarget[] | undefined {
-    const { values } = this.#server.config;
-    const common = { port: this.port, backlog: values.tcpBacklog };
-    const hosts = hostsOf(values.bind);
-    if (!values.tlsCluster) {
-      return hosts.map((host) => ({ kind: "tcp", host, ...common }));
-    }
-    const material = tlsMaterial(this.#server);
-    return material &&
-      hosts.map((host) => ({ kind: "tls", host, ...common, ...material }));
+    await this.close();
+    return false;
   }
 
   /** Resolves when nobody can connect to it any more. */
   async close(): Promise<void> {
     this.links.close();
-    await this.#sockets.close();
+    await this.#listener.close();
   }
 }

@@ -1,0 +1,106 @@
+/** A shard in Sentinel's terms, and the events that lead from one state of it to the next. */
+
+import type { ClusterView, NodeView, ShardView } from "../topology/view.ts";
+
+/** A server or a sentinel. */
+export interface Instance {
+  /** The ID of its node. */
+  readonly id: string;
+  readonly runId: string;
+  readonly host: string;
+  readonly port: number;
+  readonly isDown: boolean;
+}
+
+export interface MonitoredReplica extends Instance {
+  readonly isInSync: boolean;
+  readonly mayLead: boolean;
+}
+
+/** Everything that the Sentinel port reports. */
+export interface Monitored {
+  readonly name: string;
+  readonly epoch: number;
+  readonly master: Instance;
+  readonly replicas: readonly MonitoredReplica[];
+  /** The other nodes that have a Sentinel port. */
+  readonly sentinels: readonly Instance[];
+}
+
+/** The options and facts with which a node reads its view. */
+export interface Viewpoint {
+  readonly name: string;
+  readonly namesHosts: boolean;
+  readonly namesTlsPorts: boolean;
+  /** The address at which the client has reached this node, for nodes that have published none. */
+  readonly localHost: string;
+  /** Whether this node has current evidence that the shard's master serves. */
+  isLed(shard: ShardView): boolean;
+}
+
+export function monitoredOf(view: ClusterView, from: Viewpoint): Monitored {
+  const instanceOf = ({ id, facts, health }: NodeView): Instance => ({
+    id,
+    runId: facts.run,
+    host: from.namesHosts && facts.hostname || facts.ip || from.localHost,
+    port: from.namesTlsPorts || facts.port === 0
+      ? facts.forwardingTlsPort || facts.tlsPort
+      : facts.forwardingPort || facts.port,
+    isDown: health !== "online",
+  });
+  // All nodes name the same shard, and its master forwards to the others.
+  const shard = view.ownerOf(0) ?? view.myShard;
+  const isLed = shard === view.ownerOf(0) && from.isLed(shard);
+  return {
+    name: from.name,
+    epoch: shard.epoch,
+    master: { ...instanceOf(shard.master), isDown: !isLed },
+    replicas: shard.replicas.map((node) => ({
+      ...instanceOf(node),
+      isInSync: shard.inSync.includes(node.id),
+      mayLead: !node.facts.staysReplica,
+    })),
+    sentinels: [...view.nodes.values()]
+      .filter(({ id, facts }) => id !== view.me && facts.sentinelPort !== 0)
+      .map((node) => ({ ...instanceOf(node), port: node.facts.sentinelPort })),
+  };
+}
+
+/** The name by which Sentinel knows a replica. */
+export function addressOf({ host, port }: Instance): string {
+  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+/** The channels and messages that tell subscribers of a change. */
+export function* eventsBetween(
+  before: Monitored,
+  after: Monitored,
+): Iterable<readonly [channel: string, message: string]> {
+  const place = ({ host, port }: Instance): string => `${host} ${port}`;
+  const sdown = ({ isDown }: Instance): string => isDown ? "+sdown" : "-sdown";
+  const { name, master } = after;
+  if (place(master) !== place(before.master)) {
+    yield [
+      "+switch-master",
+      `${name} ${place(before.master)} ${place(master)}`,
+    ];
+  }
+  if (master.isDown !== before.master.isDown) {
+    yield [sdown(master), `master ${name} ${place(master)}`];
+  }
+  const groups = [
+    ["slave", before.replicas, after.replicas],
+    ["sentinel", before.sentinels, after.sentinels],
+  ] as const;
+  for (const [kind, earlier, present] of groups) {
+    for (const one of present) {
+      const known = earlier.find((other) => place(other) === place(one));
+      const label = kind === "slave" ? addressOf(one) : one.id;
+      const message = `${kind} ${label} ${place(one)} @ ${name} ${
+        place(master)
+      }`;
+      if (known === undefined) yield [`+${kind}`, message];
+      if (one.isDown !== (known?.isDown ?? false)) yield [sdown(one), message];
+    }
+  }
+}
