@@ -1,6 +1,7 @@
 /**
  * Requests to the members of an etcd, by its JSON gateway (`/v3/…`, since etcd 3.4).
- * All go to one member until that fails or is slow, then to another.
+ * All go to one member until that fails or is slow, then to the one that has left the
+ * fewest requests unanswered, so that a dead member comes last.
  */
 
 import { ConnectError } from "../../../base/connect_error.ts";
@@ -38,6 +39,8 @@ export class EtcdClient {
   readonly #settings: EtcdSettings;
   readonly #answerMsMax: number;
   #endpointIndex = 0;
+  /** By member, the requests since its last answer. */
+  readonly #misses: number[];
   /** Aborted when requests go to another member or HTTP client, so that streams do, too. */
   #stay = new AbortController();
   readonly #end = new AbortController();
@@ -46,6 +49,7 @@ export class EtcdClient {
   constructor(http: HttpClient, settings: EtcdSettings) {
     this.#http = http;
     this.#settings = settings;
+    this.#misses = settings.endpoints.map(() => 0);
     this.#answerMsMax = settings.answerMsMax ?? ANSWER_MS_MAX;
   }
 
@@ -53,10 +57,17 @@ export class EtcdClient {
     return this.#settings.endpoints[this.#endpointIndex];
   }
 
+  /** The indexes of the other members, in the order in which to ask them. */
+  #others(): number[] {
+    const misses = this.#misses;
+    return misses.slice(1)
+      .map((_, step) => (this.#endpointIndex + 1 + step) % misses.length)
+      .sort((one, other) => misses[one] - misses[other]);
+  }
+
   #goTo(index: number): void {
-    const { length } = this.#settings.endpoints;
-    if (index % length === this.#endpointIndex) return;
-    this.#endpointIndex = index % length;
+    if (index === this.#endpointIndex) return;
+    this.#endpointIndex = index;
     this.#endStreams();
   }
 
@@ -79,7 +90,9 @@ export class EtcdClient {
 
   /** Asks the next member from now on, unless that has happened already. */
   #leave(endpoint: string): void {
-    if (endpoint === this.#endpoint) this.#goTo(this.#endpointIndex + 1);
+    if (endpoint !== this.#endpoint) return;
+    this.#misses[this.#endpointIndex]++;
+    this.#goTo(this.#others()[0] ?? this.#endpointIndex);
   }
 
   /**
@@ -88,17 +101,19 @@ export class EtcdClient {
    */
   ask(path: string, message: EtcdMessage): Promise<EtcdMessage> {
     const { endpoints } = this.#settings;
-    const first = this.#endpointIndex;
+    const order = [this.#endpointIndex, ...this.#others()];
     return firstAnswer(
       endpoints.length,
       async (count, signal) => {
-        const index = (first + count) % endpoints.length;
+        const index = order[count];
+        this.#misses[index]++;
         const answer = await this.#askMember(
           endpoints[index],
           path,
           message,
           signal,
         );
+        this.#misses[index] = 0;
         this.#goTo(index);
         return answer;
       },
