@@ -114,6 +114,8 @@ export interface Platform {
    * `hasBell` says that I/O threads will wake this one.
    */
   readonly openReactor?: (hasBell: boolean) => Promise<EventLoop | undefined>;
+  /** What it needs, in words; present with `openReactor`. */
+  readonly reactorNeeds?: () => string;
   /** How many I/O threads can have a reactor, too. */
   readonly reactorThreads?: number;
   /** Files that the process may open; infinite if nobody knows. */

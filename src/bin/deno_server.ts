@@ -15,7 +15,7 @@ import { SystemClock } from "../platform/clock.ts";
 import { DenoFiles } from "../platform/deno/files.ts";
 import { denoPlatform } from "../platform/deno/mod.ts";
 import { DenoProcess } from "../platform/deno/process.ts";
-import { openReactor } from "../platform/deno/sockets.ts";
+import { openReactor, reactorNeeds } from "../platform/deno/sockets.ts";
 import { lineTo } from "../platform/deno/worker_line.ts";
 import { serve } from "./serve.ts";
 
@@ -28,6 +28,7 @@ export async function main(): Promise<void> {
     files: new DenoFiles(cachedRead),
     releasePages,
     openReactor: (hasBell) => openReactor(socketCalls, hasBell),
+    reactorNeeds,
     reactorThreads: earlyThreads.length,
     startIoThread: denoPlatform.startIoThread && ((beginning) => {
       const early = earlyThreads.pop();

@@ -187,7 +187,9 @@ async function openReactor(
   const reactor = await platform.openReactor(config.values.ioThreads > 1);
   if (reactor !== undefined) return reactor;
   log.clients.notice(
-    "Sockets use the runtime's streams. The faster reactor needs Linux with glibc, the FFI permission, and the network permission for 127.0.0.1 without a port.",
+    `Sockets use the runtime's streams. The faster reactor needs ${
+      platform.reactorNeeds!()
+    }.`,
   );
   return undefined;
 }

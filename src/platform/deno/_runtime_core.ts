@@ -28,32 +28,13 @@ export interface LoopCore extends RuntimeCore {
   cancelTimer(timer: RuntimeTimer): void;
 }
 
-/** The runtime's inner calls, if they include members of these names and types. */
-function findCore<Core>(types: Record<keyof Core, string>): Core | undefined {
-  const deno = Deno as unknown as
-    & Record<symbol, { core?: Record<string, unknown> } | undefined>
-    & { internal?: symbol };
-  const core = deno.internal && deno[deno.internal]?.core;
-  const hasAll = Object.entries(types).every(([name, type]) => {
-    const found: string = typeof core?.[name];
-    return found === type;
-  });
-  return hasAll ? core as Core : undefined;
-}
-
-const STREAM_MEMBERS = {
+const STREAM_MEMBERS: Record<keyof RuntimeCore, string> = {
   read: "function",
   write: "function",
   internalRidSymbol: "symbol",
-} as const;
+};
 
-/** Undefined in a runtime without these calls. */
-export const runtimeCore: RuntimeCore | undefined = findCore<RuntimeCore>(
-  STREAM_MEMBERS,
-);
-
-/** Undefined in a runtime without these calls. */
-export const loopCore: LoopCore | undefined = findCore<LoopCore>({
+const LOOP_MEMBERS: Record<keyof LoopCore, string> = {
   ...STREAM_MEMBERS,
   internalFdSymbol: "symbol",
   setUpAsyncStub: "function",
@@ -64,7 +45,42 @@ export const loopCore: LoopCore | undefined = findCore<LoopCore>({
   __processTimers: "function",
   createTimer: "function",
   cancelTimer: "function",
-});
+};
+
+type Core = Record<string, unknown>;
+
+function findCore(): Core | undefined {
+  const deno = Deno as unknown as
+    & Record<symbol, { core?: Core } | undefined>
+    & { internal?: symbol };
+  return deno.internal && deno[deno.internal]?.core;
+}
+
+/** The members that a runtime's inner calls lack, or have with another type. */
+export function missingMembers(
+  core: Core | undefined = findCore(),
+  types: Record<string, string> = LOOP_MEMBERS,
+): string[] {
+  return Object.keys(types).filter((name) => {
+    const found: string = typeof core?.[name];
+    return found !== types[name];
+  });
+}
+
+function coreWith<Calls>(
+  types: Record<keyof Calls, string>,
+): Calls | undefined {
+  const core = findCore();
+  return missingMembers(core, types).length === 0 ? core as Calls : undefined;
+}
+
+/** Undefined in a runtime without these calls. */
+export const runtimeCore: RuntimeCore | undefined = coreWith<RuntimeCore>(
+  STREAM_MEMBERS,
+);
+
+/** Undefined in a runtime without these calls. */
+export const loopCore: LoopCore | undefined = coreWith<LoopCore>(LOOP_MEMBERS);
 
 /** The number that the runtime keeps in one of its objects under `key`, if there is one. */
 export function hiddenNumber(owner: object, key: symbol): number | undefined {
