@@ -71,7 +71,13 @@ const SIDES = {
     }),
   "writes node:sqlite": () =>
     durably(async (path, isSynced) => {
-      const db = new (await import("node:sqlite")).DatabaseSync(path);
+      const { DatabaseSync } = await import("node:sqlite").catch(() => {
+        console.error(
+          `Node.js ${process.version} has none; use 22.13 or later`,
+        );
+        process.exit(1);
+      });
+      const db = new DatabaseSync(path);
       db.exec(`PRAGMA journal_mode = WAL;
         PRAGMA synchronous = ${isSynced ? "FULL" : "NORMAL"};
         CREATE TABLE pairs (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID`);
