@@ -31,10 +31,11 @@ LABEL org.opencontainers.image.title="AiKv" \
 
 # The user has the numbers that the server's has in the images of Redis and Valkey:
 # their volumes fit. Probes and scripts ask for redis-cli, or for valkey-cli.
+# `aikv-cluster serve` runs etcd.
 RUN groupadd --system --gid 999 aikv \
   && useradd --system --uid 999 --gid aikv --home-dir /data --no-create-home aikv \
   && apt-get update \
-  && apt-get install --yes --no-install-recommends redis-tools \
+  && apt-get install --yes --no-install-recommends redis-tools etcd-server \
   && rm -rf /var/lib/apt/lists/* \
   && ln -s redis-cli /usr/bin/valkey-cli \
   && mkdir /data \

@@ -14,6 +14,7 @@
 # password: --requirepass, and --masterauth for the replica. The six nodes take theirs
 # from AIKV_PASSWORD, and need an AIKV_CLUSTER_SECRET of your own.
 #
+# deploy/docker/high-availability.yml has a master with two replicas instead.
 # docs/operating/containers.md says more.
 name: aikv
 

@@ -44,6 +44,7 @@ put_programs() {
   for program in "$root"/bin/*; do
     ln -s "../lib/aikv/bin/${program##*/}" "$tree/usr/bin/"
   done
+  put 644 "$root/deploy/systemd/aikv-cluster.service" usr/lib/systemd/system/aikv-cluster.service
   cp -R "$root/dist/npm" "$tree/usr/share/nodejs/aikv"
   chmod -R u=rwX,go=rX "$tree/usr"
 }
@@ -80,7 +81,7 @@ Section: database
 Priority: optional
 Installed-Size: $(du -sk "$tree" | cut -f 1)
 Depends: libc6 (>= 2.31), libgcc-s1, init-system-helpers, systemd | systemd-standalone-sysusers
-Suggests: redis-tools, nodejs (>= 20.16)
+Suggests: etcd-server, redis-tools, nodejs (>= 20.16)
 Description: Redis-compatible key-value server
  Redis data types, scripts, JSON documents, persistence, replication and clusters,
  over the Redis protocol. redis-cli and Redis client libraries work with it.

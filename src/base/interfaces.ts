@@ -484,6 +484,10 @@ export interface ProgramSettings {
   readonly directory: string;
   /** Whether its standard output goes where this program's does, or nowhere. */
   readonly hasOutput: boolean;
+  /** It is not one of AiKv's programs, and may be given by a name on `PATH`. */
+  readonly isForeign?: boolean;
+  /** Environment variables besides those that it inherits. */
+  readonly variables?: Readonly<Record<string, string>>;
 }
 
 /** Other programs. They go on when this one ends. */

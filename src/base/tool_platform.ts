@@ -11,6 +11,7 @@ export interface ToolPlatform extends
     | "files"
     | "random"
     | "network"
+    | "openHttpClient"
     | "environment"
     | "readProgramFile"
     | "writeStandardOutput"

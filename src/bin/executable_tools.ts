@@ -19,15 +19,18 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   follow: runFollow,
 };
 
-/** Every program is this executable, and a tool is a subcommand of it. */
+/** Every program of AiKv is this executable, and a tool is a subcommand of it. */
 const programs: Programs = {
   start: (name, settings) =>
-    denoToolPlatform.programs.start(
-      environment("AIKV_EXECUTABLE") ?? Deno.execPath(),
-      name === "aikv-server"
-        ? settings
-        : { ...settings, args: [name.replace("aikv-", ""), ...settings.args] },
-    ),
+    settings.isForeign
+      ? denoToolPlatform.programs.start(name, settings)
+      : denoToolPlatform.programs.start(
+        environment("AIKV_EXECUTABLE") ?? Deno.execPath(),
+        name === "aikv-server" ? settings : {
+          ...settings,
+          args: [name.replace("aikv-", ""), ...settings.args],
+        },
+      ),
 };
 
 export async function runTool(

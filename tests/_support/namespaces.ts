@@ -5,17 +5,18 @@
 
 const decoder = new TextDecoder();
 
-/** Runs `ip`; throws what it says if it fails. */
-function ip(...args: readonly string[]): void {
-  const { success, stderr } = new Deno.Command("ip", {
+/** Runs `ip` and returns its output; throws what it says if it fails. */
+function ip(...args: readonly string[]): string {
+  const { success, stdout, stderr } = new Deno.Command("ip", {
     args: [...args],
     stdin: "null",
-    stdout: "null",
+    stdout: "piped",
     stderr: "piped",
   }).outputSync();
   if (!success) {
     throw new Error(`ip ${args.join(" ")}: ${decoder.decode(stderr)}`);
   }
+  return decoder.decode(stdout);
 }
 
 /** The last part of an address, read as a decimal number. */
@@ -90,6 +91,12 @@ export class Namespaces implements Disposable {
   /** Nothing goes to a machine or comes from there, and nobody is told. */
   cut(index: number): void {
     ip("-n", this.#hub, "link", "set", `port${index}`, "down");
+  }
+
+  /** The processes on a machine, all of which the test has started. */
+  processesOf(index: number): number[] {
+    const text = ip("netns", "pids", `aikv-${Deno.pid}-${index}`);
+    return text.match(/\d+/g)?.map(Number) ?? [];
   }
 
   heal(index: number): void {

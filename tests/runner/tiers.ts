@@ -148,6 +148,8 @@ export const SOAK: Readonly<Record<string, string>> = {
     "restarts a whole cluster pod by pod; chart_one_shard runs the chart in CI",
   "e2e/deploy/compose":
     "upgrades and grows a cluster of nine containers; compose_by_hand forms it in CI",
+  "e2e/high_availability/maintenance":
+    "restarts three machines a dozen times; failures and last_machine run them in CI",
   "e2e/full_heap": "fills real heaps of 4 GiB",
   "e2e/json_memory": "fills V8's heap with documents of a million elements",
   "e2e/npm_conformance":
@@ -174,6 +176,8 @@ export const SOAK: Readonly<Record<string, string>> = {
 /** The longest jobs, in the order in which they start before all others. */
 export const LONGEST: readonly string[] = [
   "e2e/library",
+  "e2e/high_availability/last_machine",
+  "e2e/high_availability/failures",
   "unit/types/suite/",
   "e2e/manual/examples",
   "regress/restore_deletes_before_it_fails",

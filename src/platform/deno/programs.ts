@@ -17,12 +17,12 @@ const ERROR_LENGTH_MAX = 64 * 1024;
 export class DenoPrograms implements Programs {
   start(
     path: string,
-    { args, directory, hasOutput }: ProgramSettings,
+    { args, directory, hasOutput, variables }: ProgramSettings,
   ): RunningProgram {
     const command = new Deno.Command(path, {
       args: [...args],
       cwd: directory,
-      env: emptyLoaderVariables(),
+      env: { ...emptyLoaderVariables(), ...variables },
       // In a group of its own: Ctrl-C is for the program that the user sees.
       detached: true,
       stdin: "null",

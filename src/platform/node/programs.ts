@@ -12,15 +12,17 @@ import type {
 /** Characters of standard error that are kept. */
 const ERROR_LENGTH_MAX = 64 * 1024;
 
-/** Starts JavaScript files with the Node.js binary that runs this process. */
+/** Starts AiKv's programs, which are JavaScript files, with the Node.js binary that runs this process. */
 export class NodePrograms implements Programs {
   start(
     path: string,
-    { args, directory, hasOutput }: ProgramSettings,
+    { args, directory, hasOutput, isForeign, variables }: ProgramSettings,
   ): RunningProgram {
     const { spawn } = process.getBuiltinModule("node:child_process");
-    const child = spawn(process.execPath, [path, ...args], {
+    const [program, ...first] = isForeign ? [path] : [process.execPath, path];
+    const child = spawn(program, [...first, ...args], {
       cwd: directory,
+      env: { ...process.env, ...variables },
       // In its own process group: Ctrl-C is for the program that the user sees.
       detached: true,
       stdio: ["ignore", hasOutput ? "inherit" : "ignore", "pipe"],

@@ -8,15 +8,12 @@
  *     3       new
  */
 
-import { FileError, fileErrorText } from "../../base/file_error.ts";
-import { UsageError } from "../../base/tool_options.ts";
 import { GENERATED_SECRET, SECRET_BYTES_MIN } from "../../cluster/options.ts";
+import { readSecrets, STORE_PREFIX } from "../common/secret_file.ts";
 import { recordOf, type Server, ServerError } from "../common/server.ts";
 import { settledCensus } from "./discovery.ts";
 import type { Options } from "./options.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
-import { toText } from "../../base/byte_string.ts";
 
 /** A node, and its `cluster-secret` at the start. */
 interface Holder {
@@ -25,8 +22,8 @@ interface Holder {
 }
 
 const SECRET = "cluster-secret";
+const STORE = "cluster-store";
 const ALTERNATE = "cluster-secret-alternate";
-const SECRET_BYTES_MAX = 1024;
 /** Handshakes that began with the old secret get this long to end. */
 const HANDSHAKE_MS = 1000;
 
@@ -35,8 +32,9 @@ export async function rotateSecret(
   parts: AdminParts,
   options: Options,
 ): Promise<void> {
-  const { screen, sleep } = parts;
-  const next = readSecret(parts, options.required("secret-file"));
+  const { files, screen, sleep } = parts;
+  const path = options.required("secret-file");
+  const [next] = readSecrets(files, path, SECRET_BYTES_MIN, 1);
   const persists = options.isYes("persist", "yes");
   const nodes = await findHolders(parts);
   const others = new Set(nodes.map(({ secret }) => secret));
@@ -85,24 +83,6 @@ export async function rotateSecret(
   );
 }
 
-function readSecret({ files }: AdminParts, path: string): string {
-  let bytes: Uint8Array;
-  try {
-    bytes = files.readFile(path);
-  } catch (error) {
-    if (!(error instanceof FileError)) throw error;
-    throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
-  }
-  const secret = toText(decodeTextFile(bytes)).replace(/\n$/, "");
-  const { length } = secret;
-  const isValid = length >= SECRET_BYTES_MIN && length <= SECRET_BYTES_MAX &&
-    !/[\p{Cc}\ufffd]/u.test(secret);
-  if (isValid) return secret;
-  throw new UsageError(
-    `${path} must hold one line of ${SECRET_BYTES_MIN} to ${SECRET_BYTES_MAX} characters`,
-  );
-}
-
 async function findHolders(parts: AdminParts): Promise<Holder[]> {
   const census = await settledCensus(parts);
   const holders: Holder[] = [];
@@ -116,8 +96,13 @@ async function findHolders(parts: AdminParts): Promise<Holder[]> {
     }
     const server = parts.connections.at(report.address);
     const values = recordOf(
-      await server.call("CONFIG", "GET", SECRET, ALTERNATE),
+      await server.call("CONFIG", "GET", SECRET, ALTERNATE, STORE),
     );
+    if (values[STORE]?.includes(`/${STORE_PREFIX}?`)) {
+      throw new AdminError(
+        `aikv-cluster serve runs ${name}, and etcd depends on its secret too. Restart the machines in turn three times: with the new secret as line 2 of --secret-file, with the lines swapped, and with the new one alone.`,
+      );
+    }
     if (values[ALTERNATE] === undefined) {
       throw new AdminError(
         `${name} runs a release that cannot change its secret while it runs. Upgrade it first.`,

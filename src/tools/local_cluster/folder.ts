@@ -32,7 +32,7 @@ import {
   makeDurablePath,
   replaceFile,
 } from "../../base/replace_file.ts";
-import { loginOf } from "./login.ts";
+import { loginOf, MACHINES_FILE } from "./login.ts";
 import { passwordDirectives } from "./overrides.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
 
@@ -61,7 +61,7 @@ const FORMAT = 1;
 const FORMAT_WITH_REMOVED = 2;
 const NEW_LINE = 10;
 /** Only the user may read it: it may hold passwords. */
-const PRIVATE = 0o600;
+export const PRIVATE = 0o600;
 /** Of a new folder. One that is in use keeps the ports that its clients know. */
 export const DIRECT_PORT_OFFSET = 5000;
 /** The shared port of a new folder is so far above the first node's, clear of the bus ports. */
@@ -83,10 +83,17 @@ cluster-direct-port-offset ${DIRECT_PORT_OFFSET}
 export class ClusterFolder {
   readonly path: string;
   readonly #files: Files;
+  readonly #firstConfiguration: string;
   #log: OpenFile | undefined = undefined;
 
-  constructor(files: Files, path: string) {
+  /** @param firstConfiguration that of a new folder, before any option */
+  constructor(
+    files: Files,
+    path: string,
+    firstConfiguration: string = FIRST_CONFIGURATION,
+  ) {
     this.#files = files;
+    this.#firstConfiguration = firstConfiguration;
     this.path = path;
   }
 
@@ -97,6 +104,11 @@ export class ClusterFolder {
   /** Whether there is a cluster in it. */
   get isUsed(): boolean {
     return this.#files.stat(this.#factsPath) !== null;
+  }
+
+  /** Whether its node is one of a cluster on several machines. */
+  get isOfMachine(): boolean {
+    return this.#files.stat(`${this.path}/${MACHINES_FILE}`) !== null;
   }
 
   /** Facts as they are now: another process may change them. Throws {@linkcode FolderError}. */
@@ -152,9 +164,12 @@ export class ClusterFolder {
     const read = (of: number) =>
       decodeTextFile(this.#files.readFile(this.#configurationPathOf(of)));
     if (this.#hasConfiguration(index)) return read(index);
-    if (!this.isUsed && index === 0) return FIRST_CONFIGURATION;
+    if (!this.isUsed && index === 0) return this.#firstConfiguration;
     const model = (this.isUsed ? indexesOf(this.facts) : [0])
       .find((other) => this.#hasConfiguration(other));
+    if (model === undefined && this.isOfMachine) {
+      return this.#firstConfiguration;
+    }
     if (model === undefined) {
       throw new FolderError(
         `No node in ${this.path} has a redis.conf. Put one back, or use a different --dir.`,
@@ -346,7 +361,7 @@ export class ClusterFolder {
 }
 
 // deno-lint-ignore no-explicit-any
-function parseObject(text: string): any {
+export function parseObject(text: string): any {
   try {
     return Object(JSON.parse(text));
   } catch (error) {

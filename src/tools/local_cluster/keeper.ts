@@ -1,33 +1,41 @@
-/** Process of a node: it is started, and started again when it has failed. */
+/** Processes that are started, and started again when they have failed. */
 
-import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
+import { EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { ProgramEnd, RunningProgram } from "../../base/interfaces.ts";
 import type { LocalNode } from "./folder.ts";
 import type { Host } from "./host.ts";
 
-/** Pause before a node is started again; it doubles each time. */
+/** Pause before a process is started again; it doubles each time. */
 const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 30_000;
-/** A node that ran for so long begins anew with the shortest pause. */
+/** A process that ran for so long begins anew with the shortest pause. */
 const STEADY_MS = 60_000;
 /** The end of a log, in which the last warning stands. */
 const LOG_BYTES = 4096;
 
-/** Supervises the process of one node. */
-export class NodeKeeper {
-  readonly node: LocalNode;
+/** Supervises one process. */
+export abstract class Keeper {
   readonly #host: Host;
+  readonly #name: string;
   #program: RunningProgram | undefined = undefined;
   #isEnding = false;
   readonly #whenEnding: Promise<void>;
   #endPause = () => {};
 
-  constructor(host: Host, node: LocalNode) {
+  constructor(host: Host, name: string) {
     this.#host = host;
-    this.node = node;
+    this.#name = name;
     this.#whenEnding = new Promise((resolve) => this.#endPause = resolve);
   }
+
+  protected abstract start(): RunningProgram;
+
+  /** Why a process has ended; undefined if it was shut down on purpose. */
+  protected abstract reasonOf(
+    processId: number,
+    end: ProgramEnd,
+  ): string | undefined;
 
   /** Whether there is a process. */
   get isRunning(): boolean {
@@ -35,31 +43,27 @@ export class NodeKeeper {
   }
 
   /**
-   * Runs the node until it ends because somebody wants it to.
-   * @param isHopeless asked when the configuration or something else outside keeps the
-   * node from starting, with the reason: whether to give it up
+   * Runs the process until it ends because somebody wants it to.
+   * @param isHopeless asked after each failure: whether to give it up
    */
-  async run(isHopeless: (reason: string) => boolean): Promise<void> {
-    const { clock, log, programs, serverPath, sleep } = this.#host;
-    const { name, directory, configurationPath } = this.node;
+  async run(
+    isHopeless: (reason: string, end: ProgramEnd) => boolean,
+  ): Promise<void> {
+    const { clock, log, sleep } = this.#host;
+    const name = this.#name;
     let pauseMs = PAUSE_MS_MIN;
     while (!this.#isEnding) {
       const startedMs = clock.monotonicMs();
-      const program = programs.start(serverPath, {
-        args: [configurationPath],
-        directory,
-        hasOutput: true,
-      });
-      this.#program = program;
+      const program = this.#program = this.start();
       const end = await program.end;
       this.#program = undefined;
       if (this.#isEnding) return;
-      if (end.signal === undefined && end.code === EXIT_OK) {
+      const reason = this.reasonOf(program.id, end);
+      if (reason === undefined) {
         log(`${name} was shut down and will not be restarted.`);
         return;
       }
-      const reason = this.#reasonOf(program.id, end);
-      if (end.code === EXIT_ENVIRONMENT && isHopeless(reason)) return;
+      if (isHopeless(reason, end)) return;
       const ranMs = clock.monotonicMs() - startedMs;
       if (ranMs > STEADY_MS) pauseMs = PAUSE_MS_MIN;
       log(
@@ -70,18 +74,41 @@ export class NodeKeeper {
     }
   }
 
-  /** Ends the node in an orderly way; the second time, without saving its data. */
+  /** Ends it in an orderly way; the second time, a node does not save its data. */
   end(): void {
     this.#program?.signal(this.#isEnding ? "SIGINT" : "SIGTERM");
     this.#isEnding = true;
     this.#endPause();
   }
+}
 
-  #reasonOf(
+/** Supervises the process of one node. */
+export class NodeKeeper extends Keeper {
+  readonly node: LocalNode;
+  readonly #host: Host;
+
+  constructor(host: Host, node: LocalNode) {
+    super(host, node.name);
+    this.#host = host;
+    this.node = node;
+  }
+
+  protected override start(): RunningProgram {
+    const { programs, serverPath } = this.#host;
+    const { directory, configurationPath } = this.node;
+    return programs.start(serverPath, {
+      args: [configurationPath],
+      directory,
+      hasOutput: true,
+    });
+  }
+
+  protected override reasonOf(
     processId: number,
     { code, signal, errorText }: ProgramEnd,
-  ): string {
+  ): string | undefined {
     if (signal !== undefined) return `killed by ${signal}`;
+    if (code === EXIT_OK) return undefined;
     return errorText.trim() || this.#lastWarning(processId) ||
       `exit code ${code}`;
   }

@@ -10,6 +10,9 @@ import {
 } from "../../cluster/catalog/node/copy_file.ts";
 import type { NodeSettings } from "./configuration.ts";
 
+/** Only the directory of `aikv-cluster serve` has it. */
+export const MACHINES_FILE = "machines.json";
+
 /**
  * Those of the nodes among themselves, as byte strings. Once a node has entries of the
  * catalog, its configuration may no longer have the password.
@@ -25,7 +28,8 @@ export function loginOf(
   );
   const hasCatalog = copy === undefined ||
     copy?.items.some(({ entry }) => entry !== undefined);
-  const secret = hasCatalog &&
+  const isOfMachine = files.stat(`${directory}/../${MACHINES_FILE}`) !== null;
+  const secret = (hasCatalog || isOfMachine) &&
     (clusterSecret
       ? toBytes(clusterSecret)
       : readSecret(files, clusterStore.slice("file:".length)));

@@ -1,5 +1,5 @@
 /**
- * `aikv-cluster start|stop`: runs a cluster of several nodes on this machine.
+ * The commands of `aikv-cluster` that start and stop the processes of this machine.
  *
  * @module
  */
@@ -10,8 +10,12 @@ import { sleep } from "../../base/sleep.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { checkPath } from "../../base/typed_path.ts";
+import { AdminError } from "../cluster_admin/parts.ts";
 import { writerTo } from "../common/screen.ts";
+import { parseServe, parseTakeOver } from "../machine/options.ts";
+import type { CommandParts } from "../machine/parts.ts";
 import { ConfigurationError, FolderError } from "./errors.ts";
+import { ClusterFolder } from "./folder.ts";
 import { connectLocally } from "./host.ts";
 import { run } from "./mod.ts";
 import { NodeError } from "./node_client.ts";
@@ -40,6 +44,9 @@ export async function runLocalCluster(
     programs,
     serverPath: platform.programPath("aikv-server"),
     ownPath: platform.programPath("aikv-cluster"),
+    etcdPath: platform.environment("AIKV_ETCD") || "etcd",
+    network: platform.network,
+    openHttpClient: platform.openHttpClient,
     cores: platform.coreCount(),
     print,
     printError,
@@ -60,15 +67,11 @@ export async function runLocalCluster(
     },
   };
   try {
-    const request = parseOptions(args, files.currentDirectory(), (path) => {
-      const problem = checkPath(files, "--dir", path);
-      if (problem?.isRefused) throw new UsageError(problem.text);
-      if (problem !== undefined) printError(problem.text);
-    });
-    platform.exit(await run(parts, request));
+    platform.exit(await dispatch(parts, args));
   } catch (error) {
     const expected = [
-      ...[ConfigurationError, FileError, FolderError, NodeError, UsageError],
+      ...[AdminError, ConfigurationError, FileError, FolderError],
+      ...[NodeError, UsageError],
     ];
     if (!expected.some((kind) => error instanceof kind)) throw error;
     const { message } = error as Error;
@@ -80,4 +83,35 @@ export async function runLocalCluster(
     }
     platform.exit(EXIT_ENVIRONMENT);
   }
+}
+
+/** Resolves to the exit code. */
+async function dispatch(
+  parts: CommandParts,
+  args: readonly string[],
+): Promise<number> {
+  const { files, printError } = parts;
+  const here = files.currentDirectory();
+  const checkDirectory = (path: string): void => {
+    const problem = checkPath(files, "--dir", path);
+    if (problem?.isRefused) throw new UsageError(problem.text);
+    if (problem !== undefined) printError(problem.text);
+  };
+  const [command, ...rest] = args;
+  if (command === "serve") {
+    const { serve } = await import("../machine/serve.ts");
+    return await serve(parts, parseServe(rest, here, checkDirectory));
+  }
+  if (command === "take-over") {
+    const { takeOver } = await import("../machine/take_over.ts");
+    return await takeOver(parts, parseTakeOver(rest, here));
+  }
+  const request = parseOptions(args, here, checkDirectory);
+  const code = await run(parts, request);
+  const { directory } = request;
+  if (command === "stop" && new ClusterFolder(files, directory).isOfMachine) {
+    const { stopEtcd } = await import("../machine/serve.ts");
+    await stopEtcd(parts, directory);
+  }
+  return code;
 }

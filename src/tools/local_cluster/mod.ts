@@ -51,7 +51,11 @@ async function start(
   folder: ClusterFolder,
   options: StartOptions,
 ): Promise<number> {
-  const { clock, cores, onInterrupt, print, printError } = parts;
+  const { cores, onInterrupt, printError } = parts;
+  if (folder.isOfMachine) {
+    printError(`${folder.path} belongs to aikv-cluster serve.`);
+    return EXIT_ENVIRONMENT;
+  }
   if (folder.isUsed && folder.isLocked()) {
     return await extend(parts, folder, options);
   }
@@ -67,10 +71,7 @@ async function start(
     );
     return EXIT_ENVIRONMENT;
   }
-  const log = (text: string) => {
-    print(text);
-    folder.log(new Date(clock.nowMs()).toISOString(), text);
-  };
+  const log = logOf(parts, folder);
   const service = new Service({ ...parts, log }, folder);
   onInterrupt(() => service.end());
   const failure = await service.run();
@@ -80,6 +81,17 @@ async function start(
   }
   log("All nodes have stopped.");
   return EXIT_OK;
+}
+
+/** Returns a function that prints a line, and adds it to the log of a locked folder. */
+export function logOf(
+  { clock, print }: LocalClusterParts,
+  folder: ClusterFolder,
+): (text: string) => void {
+  return (text) => {
+    print(text);
+    folder.log(new Date(clock.nowMs()).toISOString(), text);
+  };
 }
 
 /** Has more nodes in a cluster that runs; the process that looks after it does the rest. */
@@ -114,7 +126,7 @@ async function extend(
 }
 
 /** Ends nodes that have outlived the process that looked after them. */
-async function endOrphans(
+export async function endOrphans(
   parts: LocalClusterParts,
   folder: ClusterFolder,
 ): Promise<void> {

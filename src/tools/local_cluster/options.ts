@@ -35,6 +35,9 @@ export type Request =
 
 export const USAGE =
   `Usage: aikv-cluster start [CONFIG-FILE] [--OPTION VALUE]...
+       aikv-cluster serve [CONFIG-FILE] --machines LIST --secret-file FILE
+                          [--OPTION VALUE]...
+       aikv-cluster take-over [--dir DIRECTORY] [--accept-data-loss yes]
        aikv-cluster stop [--dir DIRECTORY]
        aikv-cluster status [--dir DIRECTORY | --node HOST:PORT]
        aikv-cluster COMMAND [--dir DIRECTORY | --node HOST:PORT] [OPTION]...
@@ -56,6 +59,16 @@ can. Nodes that crash are restarted.
 
 Any other server option, such as --maxmemory 3gb, applies to every node. Options
 are saved in the directory, so start without options restarts the same cluster.
+
+serve runs one of several machines that hold a master and its replicas. Run the
+same command on each. It supervises a node and an etcd member, and takes --port,
+--dir and server options as start does.
+
+  --machines LIST     the addresses of all machines: HOST[:PORT],HOST[:PORT]...
+  --secret-file FILE  their shared secret, a line of at least 32 characters
+  --replace HOST      on a new machine, the one whose place it takes
+
+take-over has the last machine go on alone, after saying what may be lost.
 
 These commands administer a running cluster: a local one by --dir, or any by
 --node, the address of one of its nodes. NODES is HOST:PORT,HOST:PORT...
@@ -84,10 +97,11 @@ These commands administer a running cluster: a local one by --dir, or any by
   --tls yes                  use TLS, with --cacert, --cert and --key FILE`;
 
 const COMMANDS = [
-  ...["start", "stop", "status", "apply", "add-shard", "remove-shard"],
+  ...["start", "serve", "take-over", "stop", "status", "apply"],
+  ...["add-shard", "remove-shard"],
   ...["rebalance", "replace", "restore-masters", "rotate-secret", "compare"],
 ];
-const OWN_OPTIONS = ["nodes", "replicas", "dir", "daemonize"];
+const OWN_OPTIONS = ["nodes", "replicas", "daemonize"];
 /** The default of `--dir`. */
 export const DIRECTORY = "aikv-cluster";
 /** As many as Redis Cluster is made for. */
@@ -109,8 +123,6 @@ export function parseOptions(
   currentDirectory: string,
   checkDirectory?: (path: string) => void,
 ): Request {
-  const absolute = (path: string) =>
-    absolutePath(path, fromText(currentDirectory));
   const [command, ...rest] = args;
   if (command !== "start" && command !== "stop") {
     throw new UsageError(
@@ -119,19 +131,12 @@ export function parseOptions(
         : `Unknown command ${command}${didYouMean(command, COMMANDS, ". ")}`,
     );
   }
-  const own = new Map<string, string>();
-  const directives: Directive[] = [];
-  for (const directive of directivesOf(rest, absolute)) {
-    const [name, ...values] = directive;
-    if (OWN_OPTIONS.includes(name)) {
-      if (values.length !== 1) {
-        throw new UsageError(`--${name} requires a value`);
-      }
-      own.set(name, toText(values[0]));
-    } else directives.push(directive);
-  }
-  if (own.has("dir")) checkDirectory?.(own.get("dir")!.trim());
-  const directory = toText(absolute(fromText(own.get("dir") ?? DIRECTORY)));
+  const { own, directives, directory } = splitOptions(
+    rest,
+    OWN_OPTIONS,
+    currentDirectory,
+    checkDirectory,
+  );
   if (command === "start") {
     const options = {
       nodes: count("--nodes", own.get("nodes"), 1),
@@ -141,15 +146,53 @@ export function parseOptions(
     };
     return { command, directory, options };
   }
+  refuseOthers(`${command} accepts only --dir`, [...own, ...directives]);
+  return { command, directory };
+}
+
+/** Throws {@linkcode UsageError} if there is any of these options. */
+export function refuseOthers(
+  rule: string,
+  [other]: readonly Directive[],
+): void {
+  if (other !== undefined) throw new UsageError(`${rule}, not ${other[0]}`);
+}
+
+/** Separates `--dir` and a command's own options from the configuration of its nodes. */
+export function splitOptions(
+  args: readonly string[],
+  ownNames: readonly string[],
+  currentDirectory: string,
+  checkDirectory?: (path: string) => void,
+): {
+  own: ReadonlyMap<string, string>;
+  directives: readonly Directive[];
+  directory: string;
+} {
+  const absolute = (path: string): string =>
+    absolutePath(path, fromText(currentDirectory));
+  const names = [...ownNames, "dir"];
+  const own = new Map<string, string>();
+  const directives: Directive[] = [];
+  for (const directive of directivesOf(args, names, absolute)) {
+    const [name, ...values] = directive;
+    if (names.includes(name)) {
+      if (values.length !== 1) {
+        throw new UsageError(`--${name} requires a value`);
+      }
+      own.set(name, toText(values[0]));
+    } else directives.push(directive);
+  }
+  if (own.has("dir")) checkDirectory?.(own.get("dir")!.trim());
+  const directory = toText(absolute(fromText(own.get("dir") ?? DIRECTORY)));
   own.delete("dir");
-  const [unknown] = [...own.keys(), ...directives.map(([name]) => name)];
-  if (unknown === undefined) return { command, directory };
-  throw new UsageError(`${command} accepts only --dir, not ${unknown}`);
+  return { own, directives, directory };
 }
 
 /** Lines of configuration that the words stand for. */
 function directivesOf(
   args: readonly string[],
+  ownNames: readonly string[],
   absolute: (path: string) => string,
 ): Directive[] {
   const line = parseCommandLine(args);
@@ -163,13 +206,18 @@ function directivesOf(
   }
   const options = line.options.split("\n").flatMap((text) => {
     const words = splitArguments(text);
-    return words === null || words.length === 0 ? [] : [readDirective(words)];
+    return words === null || words.length === 0
+      ? []
+      : [readDirective(words, ownNames)];
   });
   if (line.file === null) return options;
   return [["include", absolute(line.file)], ...options];
 }
 
-function readDirective([word, ...values]: readonly string[]): Directive {
+function readDirective(
+  [word, ...values]: readonly string[],
+  ownNames: readonly string[],
+): Directive {
   const name = lowerCase(word);
   const reason = OWN_SETTINGS[name];
   if (reason !== undefined) {
@@ -179,7 +227,7 @@ function readDirective([word, ...values]: readonly string[]): Directive {
   const hint = OPTION_TABLE.find(name) === undefined
     ? didYouMean(
       `--${name}`,
-      [...OWN_OPTIONS, "forward"].map((own) => `--${own}`),
+      [...ownNames, "forward"].map((own) => `--${own}`),
       ". ",
     )
     : "";

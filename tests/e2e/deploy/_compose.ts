@@ -33,12 +33,13 @@ export const NODES = ["node1", "node2", "node3", "node4", "node5", "node6"];
 /** The `stop_grace_period` of the servers. */
 const GRACE_MS = 120_000;
 
-/** Renders `docker-compose.yml` and further files. */
+/** Renders `docker-compose.yml`, or another first file, and further files. */
 export async function renderProject(
   files: readonly string[] = [],
   env: Variables = {},
+  first = "docker-compose.yml",
 ): Promise<Project> {
-  const options = ["docker-compose.yml", ...files].flatMap((f) => ["-f", f]);
+  const options = [first, ...files].flatMap((f) => ["-f", f]);
   const { success, stdout, text } = await run(
     ["docker-compose", ...options, "config", "--format", "json"],
     { cwd: repositoryRoot, env },

@@ -27,7 +27,6 @@ const IN_PROJECT = 'cp -a "$PROJECT" ~/project && cd ~/project';
 const NO_DELAY = "--repl-diskless-sync-delay 0";
 const START_ETCD =
   "start etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379";
-const EITHER_REPLICA = /700[23]/g;
 
 /** The text of a page's code block that contains some words. */
 const block = (page, words) =>
@@ -148,7 +147,6 @@ export const NOTES = {
     { at: "6379.conf", exempt: MACHINES },
     { at: "6380.conf", exempt: MACHINES },
     { at: "apply", exempt: MACHINES },
-    { at: "apply", exempt: MACHINES },
     { at: "aikv-cluster stop", exempt: "one_machine_to_many_test.ts runs it" },
     { at: "aikv-cluster start", exempt: "one_machine_to_many_test.ts runs it" },
     {
@@ -176,6 +174,10 @@ export const NOTES = {
     at: "redis-cli -p 7001",
     exempt: "needs the cluster in Docker",
   }],
+  "docs/operating/high-availability.md": [
+    ...["serve", "serve", "aikv-follow", "26379 SHUTDOWN", "--switch"],
+    ...["--replace", "take-over"],
+  ].map((at) => ({ at, exempt: "tests/e2e/high_availability runs it" })),
   "docs/operating/install.md": [
     { at: "ln -s", before: "mkdir -p ~/.local/bin" },
     { at: "npx aikv", before: IN_PROJECT },
@@ -218,27 +220,6 @@ export const NOTES = {
       cp *.crt *.key /etc/aikv && serve aikv-server tls.conf`,
   }],
   "docs/operating/sentinel.md": [
-    { at: "^slave", eventually: true, varies: /=\d+/g },
-    { at: "ckquorum", eventually: true },
-    {
-      at: "kill -9",
-      before:
-        "for p in 7002 7003; do await hello redis-cli -p $p get greeting; done",
-      prints: /^$|Killed/,
-    },
-    { at: "get-master", eventually: true, varies: EITHER_REPLICA },
-    { at: "^(role", eventually: true, varies: EITHER_REPLICA },
-    { at: "^replicaof", varies: EITHER_REPLICA },
-    {
-      at: "odown",
-      eventually: true,
-      prints: /odown[^]*elected[^]*promoted[^]*switch-master/,
-    },
-    {
-      at: "sentinel failover",
-      eventually: true,
-      after: "interrupt $(jobs -p)",
-    },
     {
       at: "redis-sentinel /var",
       after:
@@ -282,5 +263,4 @@ export const NOTES = {
   }],
   "docs/operating/embedding.md": [{ at: "hello.mjs", before: IN_PROJECT }],
   "docs/reference/rest.md": [{ at: "curl", prints: /{"result":"OK"}/ }],
-  "docs/reference/cli.md": [{ at: "--maxmemroy", exitCode: 1 }],
 };

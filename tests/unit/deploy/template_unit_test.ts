@@ -68,22 +68,28 @@ Deno.test("the template has every setting of the plain unit, except for its path
   assert.deepEqual(settings(TEMPLATE), settings(unitText("aikv")));
 });
 
+Deno.test("the unit of a machine has the same sandbox", () => {
+  const sandbox = (text: string) => text.slice(text.indexOf("# No more"));
+  assert.match(sandbox(TEMPLATE), /^ProtectSystem=strict$/m);
+  assert.equal(sandbox(unitText("aikv-cluster")), sandbox(TEMPLATE));
+});
+
 programTest(
   ["systemd-analyze"],
-  "systemd understands the template",
+  "systemd understands the template and the unit of a machine",
   async () => {
     const directory = await Deno.makeTempDir();
     try {
-      // The program need not be installed.
-      await Deno.writeTextFile(
-        `${directory}/aikv@.service`,
-        TEMPLATE.replace(
-          "ExecStart=/usr/bin/aikv-server",
-          "ExecStart=/bin/true",
-        ),
-      );
+      for (const name of ["aikv@", "aikv-cluster"]) {
+        // The program need not be installed.
+        await Deno.writeTextFile(
+          `${directory}/${name}.service`,
+          unitText(name).replace(/^ExecStart=\S+/m, "ExecStart=/bin/true"),
+        );
+      }
       const { code, stderr } = await new Deno.Command("systemd-analyze", {
-        args: ["verify", `${directory}/aikv@6379.service`],
+        args: ["verify", "./aikv@6379.service", "./aikv-cluster.service"],
+        cwd: directory,
       }).output();
       assert.deepEqual([code, new TextDecoder().decode(stderr)], [0, ""]);
     } finally {

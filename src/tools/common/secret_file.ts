@@ -1,0 +1,37 @@
+/** The file of `--secret-file`. */
+
+import { toText } from "../../base/byte_string.ts";
+import { FileError, fileErrorText } from "../../base/file_error.ts";
+import type { Files } from "../../base/interfaces.ts";
+import { decodeTextFile } from "../../base/text_file.ts";
+import { UsageError } from "../../base/tool_options.ts";
+
+/** The prefix in an etcd whose certificates come from that file. */
+export const STORE_PREFIX = "aikv-machines";
+
+const LENGTH_MAX = 1024;
+
+/** Its lines, of which there may be one or two. Throws {@linkcode UsageError}. */
+export function readSecrets(
+  files: Files,
+  path: string,
+  lengthMin: number,
+  linesMax: 1 | 2,
+): string[] {
+  let bytes: Uint8Array;
+  try {
+    bytes = files.readFile(path);
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
+  }
+  const lines = toText(decodeTextFile(bytes)).replace(/\n$/, "").split("\n");
+  const isValid = (line: string): boolean =>
+    line.length >= lengthMin && line.length <= LENGTH_MAX &&
+    !/[\p{Cc}\ufffd]/u.test(line);
+  if (lines.length <= linesMax && lines.every(isValid)) return lines;
+  const count = linesMax === 1 ? "one line" : "one or two lines";
+  throw new UsageError(
+    `${path} must hold ${count} of ${lengthMin} to ${LENGTH_MAX} characters`,
+  );
+}

@@ -1,0 +1,81 @@
+import assert from "node:assert/strict";
+import { CLI, manual, siteTest } from "./_site.ts";
+
+siteTest([], "the secret changes in three rounds of restarts", async (site) => {
+  const { first } = site;
+  for (const machine of first) machine.serve();
+  const master = await site.settled(first);
+  const refusal = await master.run(
+    "openssl rand -hex 32 >../new && cp secret ../old && bin/aikv-cluster rotate-secret --secret-file ../new",
+  );
+  assert.match(refusal.text, /Restart the machines in turn three times/);
+  let count = 0;
+  for (const files of ["../old ../new", "../new ../old", "../new"]) {
+    for (const machine of first) {
+      await machine.stop();
+      await machine.run(`cat ${files} >secret`);
+      machine.serve();
+      await site.settled(first);
+      await machine.until(`${CLI} INCR count`, new RegExp(`^${++count}$`));
+    }
+  }
+});
+
+siteTest(["etcdctl"], "a full etcd recovers by itself", async (site) => {
+  const command = manual("serve --machines");
+  for (const each of site.first) {
+    each.serve(`env ETCD_QUOTA_BACKEND_BYTES=2000000 ${command}`);
+  }
+  const machine = await site.settled(site.first);
+  const tls = "aikv-cluster/tls";
+  const put =
+    `etcdctl --endpoints https://${machine.address}:22379 --cacert ${tls}/authorities.crt --cert ${tls}/own.crt --key ${tls}/own.key put filler`;
+  await machine.until(`openssl rand -hex 200000 | ${put}`, /space exceeded/);
+  await machine.supervisor.says(/Defragmented etcd/);
+  await machine.until(`${put} small`, /^OK$/);
+});
+
+siteTest(
+  [],
+  "a master that still runs is replaced only after a copy",
+  async (site) => {
+    const { first, spare } = site;
+    for (const machine of first) machine.serve();
+    const master = await site.settled(first);
+    await master.until(`${CLI} SET kept 41`, /^OK$/);
+    const staying = [...first.filter((machine) => machine !== master), spare];
+    const list = staying.map(({ address }) => address).join();
+    const command = manual("--replace").replace(
+      /--machines \S+ --replace \S+/,
+      `--machines ${list} --replace ${master.address}`,
+    );
+    spare.serve(`${command} --cluster-announce-ip ${staying[0].address}`);
+    assert.equal(await spare.supervisor.ended, 1);
+    assert.match(spare.supervisor.text, /is not this machine/);
+    spare.wipe();
+    await spare.serve(command).says(
+      /a replica of[^]*Removing[^]*former member/,
+    );
+    await site.settled(staying);
+    assert.equal(await master.supervisor.ended, 1);
+    await spare.until(`${CLI} INCR kept`, /^42$/);
+  },
+);
+
+siteTest([], "a take-over gives up when the others return", async (site) => {
+  const { first } = site;
+  const [last, ...others] = first;
+  for (const machine of first) machine.serve();
+  await site.settled(first);
+  await Promise.all(others.map((machine) => machine.lose()));
+  await last.until("bin/aikv-cluster take-over", /Nothing was changed/);
+  const request = last.start(manual("take-over"));
+  await last.supervisor.says(/Stopping etcd/);
+  await last.lose();
+  await request.ended;
+  for (const machine of first) machine.reconnect();
+  for (const machine of others) machine.serve();
+  for (const machine of others) await machine.until(`${CLI} PING`, /PONG/);
+  await last.serve().says(/take-over is canceled/);
+  await site.settled(first);
+});

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { CLI, manual, PASSWORD, siteTest } from "./_site.ts";
+import { Writers } from "./_writers.ts";
+
+siteTest(
+  ["redis-server", "redis-sentinel"],
+  "applications move from a running Sentinel set without a change, and lose no write",
+  async (site) => {
+    const { first } = site;
+    const [master] = first;
+    for (const machine of first) {
+      const role = machine === master
+        ? ""
+        : `--replicaof ${master.address} 6379`;
+      machine.start(
+        `exec redis-server --requirepass ${PASSWORD} --masterauth ${PASSWORD} --repl-diskless-sync-delay 0 ${role}`,
+      );
+      await Deno.writeTextFile(
+        `${machine.directory}/sentinel.conf`,
+        `sentinel monitor mymaster ${master.address} 6379 2\nsentinel auth-pass mymaster ${PASSWORD}\n`,
+      );
+      machine.start("exec redis-sentinel sentinel.conf");
+    }
+    await master.until("redis-cli -p 26379 SENTINEL CKQUORUM mymaster", /OK 3/);
+    const writers = new Writers(site, ["ioredis", "redis-py"]);
+    await writers.goOn();
+
+    for (const machine of first) machine.serve(manual("--port 7379"));
+    await site.settled(first, 7379);
+    const copying = manual("AIKV_FROM_PASSWORD");
+    master.start(copying);
+    await master.until(`${CLI} -p 7379 DBSIZE`, /^2$/);
+    const [variables] = copying.split("\n");
+    const { code, text } = await master.run(
+      `${variables}\n${manual("--switch")}`,
+    );
+    assert.equal(code, 0, text);
+    await writers.goOn();
+    await writers.verify(master, 7379);
+
+    await master.stop();
+    master.serve();
+    await site.settled(first, 7379);
+    await master.until(
+      "redis-cli -p 26379 SENTINEL GET-MASTER-ADDR-BY-NAME mymaster",
+      /\n7379$/,
+    );
+    await writers.goOn();
+    await writers.verify(master, 7379);
+  },
+);

@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
+import { ListenError } from "../../../../src/base/listen_error.ts";
+import { DenoFiles } from "../../../../src/platform/deno/files.ts";
+import { readSecrets } from "../../../../src/tools/common/secret_file.ts";
+import {
+  clientPassword,
+  credentialsOf,
+} from "../../../../src/tools/machine/credentials.ts";
+import { MachineFolder } from "../../../../src/tools/machine/folder.ts";
+import { parseServe } from "../../../../src/tools/machine/options.ts";
+import {
+  configure,
+  plannedFacts,
+} from "../../../../src/tools/machine/setup.ts";
+
+const SECRET = "s".repeat(32);
+const MACHINES = "--machines 10.0.0.1,10.0.0.2,10.0.0.3";
+const files = new DenoFiles();
+
+/** A machine with the address 10.0.0.2, on which `serve` only writes its files. */
+function newMachine() {
+  const path = Deno.makeTempDirSync();
+  const folder = new MachineFolder(files, `${path}/a b`);
+  const warnings = [];
+  const network = {
+    probe({ host }) {
+      if (host !== "10.0.0.2") throw new ListenError("not here", true);
+    },
+  };
+  const parts = { files, network, folder, warn: (text) => warnings.push(text) };
+  const serve = (line, secrets = [SECRET]) => {
+    const options = parseServe(`${line} --secret-file s`.split(" "), path);
+    configure(parts, options, plannedFacts(parts, options), secrets);
+    return folder.cluster.nodes[0].settings;
+  };
+  const remove = () => Deno.removeSync(path, { recursive: true });
+  return { path, folder, warnings, serve, [Symbol.dispose]: remove };
+}
+
+Deno.test("a machine finds itself, and asks its own etcd first", () => {
+  using machine = newMachine();
+  const settings = machine.serve(`${MACHINES} --port 7000`);
+  assert.equal(settings.clusterAnnounceIp, "10.0.0.2");
+  assert.equal(settings.clusterSentinelPort, 27000);
+  assert.match(
+    settings.clusterStore,
+    /^etcds:\/\/10.0.0.2:23000,10.0.0.1:23000,10.0.0.3:23000\/.*a%20b/,
+  );
+});
+
+Deno.test("the derived password yields to the operator's choice, and outlasts the secret", () => {
+  using machine = newMachine();
+  const passwords = (...args) => {
+    const { requirepass, masterauth } = machine.serve(...args);
+    return [requirepass, masterauth];
+  };
+  const derived = clientPassword(SECRET);
+  assert.deepEqual(passwords(MACHINES), [derived, derived]);
+  Deno.writeTextFileSync(`${machine.path}/open.conf`, "protected-mode no\n");
+  assert.deepEqual(passwords(`open.conf ${MACHINES}`), [null, null]);
+  machine.serve(MACHINES);
+  machine.folder.change({ hasJoined: true });
+  assert.deepEqual(passwords(MACHINES, ["t".repeat(32)]), [derived, derived]);
+  Deno.writeTextFileSync(`${machine.path}/own.conf`, "requirepass own\n");
+  assert.deepEqual(passwords(`own.conf ${MACHINES}`), ["own", "own"]);
+  assert.deepEqual(passwords(MACHINES), ["own", "own"]);
+});
+
+Deno.test("a machine that has joined keeps its address and its list", () => {
+  using machine = newMachine();
+  machine.serve("--machines 10.0.0.2,10.0.0.9");
+  machine.serve(MACHINES);
+  machine.folder.change({ hasJoined: true });
+  const { clusterStore } = machine.serve("--machines 10.0.0.2,10.0.0.9");
+  assert.match(clusterStore, /10.0.0.3/);
+  assert.match(machine.warnings.join(), /count only on a new machine/);
+  assert.throws(() => machine.serve("--port 7000"), /belongs to 10.0.0.2:6379/);
+  assert.throws(
+    () => machine.serve("--cluster-store etcd://x"),
+    /runs its own etcd/,
+  );
+});
+
+Deno.test("a wrong command line is refused before anything is written", () => {
+  using machine = newMachine();
+  const refusals = {
+    "--port 7000": /requires --machines/,
+    "--machines 10.0.0.1,10.0.0.3": /None of .* is this machine/,
+    "--machines 10.0.0.2,10.0.0.2:6379": /listed twice/,
+    "--machines 10.0.0.2,": /expects HOST:PORT/,
+    "--machines 10.0.0.2,1.2.3.4.5": /not a valid host/,
+    "--machines 10.0.0.2,a,b,c,d,e,f,g": /at most 7/,
+    [`${MACHINES} --port 50000`]: /at most 45535/,
+    [`${MACHINES} --replace 10.0.0.3`]: /cannot be in both/,
+    [`${MACHINES} --cluster-store file:/x`]: /need etcd/,
+    [`${MACHINES} --cluster-secret ${SECRET}`]: /from --secret-file/,
+    [`${MACHINES} --daemonize yes`]: /stays in the foreground/,
+    "--machines 10.0.0.2": /must list the other machines/,
+    [`${MACHINES} --tls-cluster yes`]: /cannot use tls-cluster/,
+    "--machine 10.0.0.2": /--machines/,
+  };
+  for (const [line, message] of Object.entries(refusals)) {
+    assert.throws(() => machine.serve(line), message, line);
+  }
+  assert.deepEqual([...Deno.readDirSync(machine.path)], []);
+});
+
+Deno.test("a secret is the same however an editor has saved it", () => {
+  using machine = newMachine();
+  const read = (text) => {
+    Deno.writeTextFileSync(`${machine.path}/secret`, text);
+    return readSecrets(files, `${machine.path}/secret`, 32, 2);
+  };
+  for (const text of [SECRET, `${SECRET}\n`, `\ufeff${SECRET}\r\n`]) {
+    assert.deepEqual(read(text), [SECRET]);
+  }
+  for (const text of ["", "short\n", `${SECRET}\n`.repeat(3)]) {
+    assert.throws(() => read(text), /one or two lines of 32 to 1024/);
+  }
+});
+
+Deno.test("machines trust each other's certificates only if they share a secret", async () => {
+  const { own } = await credentialsOf([SECRET], "fd77::1");
+  const certificate = new X509Certificate(own.certificate);
+  const trusts = async (...secrets) =>
+    (await credentialsOf(secrets, "other")).authorities.some((text) =>
+      certificate.verify(new X509Certificate(text).publicKey)
+    );
+  assert.equal(await trusts(SECRET), true);
+  assert.equal(await trusts("t".repeat(32)), false);
+  assert.equal(await trusts("t".repeat(32), SECRET), true);
+  assert.match(certificate.subjectAltName, /fd77:(0:){6}1$|fd77::1$/i);
+});
