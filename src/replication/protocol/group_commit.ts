@@ -31,7 +31,8 @@ export class GroupCommit {
   /** The offset that replicas have acknowledged; -1 while no reply waits for them. */
   #committedOffset = -1;
   #hasUnsent = false;
-  #hasTimer = false;
+  /** `#sentOffset` when the timer was set; -1 while there is none. */
+  #timedOffset = -1;
 
   constructor(parts: GroupCommitParts) {
     this.#parts = parts;
@@ -49,15 +50,19 @@ export class GroupCommit {
       this.#sentOffset = offset;
       this.#sentMs = nowMs;
       this.#parts.send();
-    } else if (!this.#hasTimer) {
-      this.#hasTimer = true;
+    } else if (this.#timedOffset < 0) {
+      this.#timedOffset = this.#sentOffset;
       setTimer(this.#onTimer, GATHERING_MS);
     }
   }
 
   readonly #onTimer = (): void => {
-    this.#hasTimer = false;
-    if (this.#hasUnsent) this.noteGrown();
+    const isDue = this.#timedOffset === this.#sentOffset;
+    this.#timedOffset = -1;
+    if (!this.#hasUnsent) return;
+    // The timer may be a little ahead of the clock.
+    if (isDue) this.hurry();
+    this.noteGrown();
   };
 
   /** Replies wait for replicas, which have the stream up to an offset; undefined if none waits. */

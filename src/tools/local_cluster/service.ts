@@ -1,6 +1,5 @@
 /** A cluster at work: its nodes are started, made one, looked after, and ended. */
 
-import { EXIT_ENVIRONMENT } from "../../base/exit_code.ts";
 import { lostLine, notReadyLine, readyLines } from "./announcements.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
 import { form, masterCount } from "./forming.ts";
@@ -79,8 +78,8 @@ export class Service {
   }
 
   async #keep(keeper: NodeKeeper): Promise<void> {
-    await keeper.run((reason, { code }) => {
-      if (this.#isProven || code !== EXIT_ENVIRONMENT) return false;
+    await keeper.run((reason) => {
+      if (this.#isProven) return false;
       this.#fail(`${keeper.node.name} cannot start: ${reason}`);
       return true;
     });
