@@ -1,6 +1,6 @@
 /** Processes that are started, and started again when they have failed. */
 
-import { EXIT_OK } from "../../base/exit_code.ts";
+import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { ProgramEnd, RunningProgram } from "../../base/interfaces.ts";
 import type { LocalNode } from "./folder.ts";
@@ -37,6 +37,9 @@ export abstract class Keeper {
     end: ProgramEnd,
   ): string | undefined;
 
+  /** Whether the cause of a failure may be outside the process, such as its configuration. */
+  protected abstract mayRecur(end: ProgramEnd): boolean;
+
   /** Whether there is a process. */
   get isRunning(): boolean {
     return this.#program !== undefined;
@@ -44,11 +47,9 @@ export abstract class Keeper {
 
   /**
    * Runs the process until it ends because somebody wants it to.
-   * @param isHopeless asked after each failure: whether to give it up
+   * @param isHopeless asked with the reason of a failure that may recur: whether to give up
    */
-  async run(
-    isHopeless: (reason: string, end: ProgramEnd) => boolean,
-  ): Promise<void> {
+  async run(isHopeless: (reason: string) => boolean): Promise<void> {
     const { clock, log, sleep } = this.#host;
     const name = this.#name;
     let pauseMs = PAUSE_MS_MIN;
@@ -63,7 +64,7 @@ export abstract class Keeper {
         log(`${name} was shut down and will not be restarted.`);
         return;
       }
-      if (isHopeless(reason, end)) return;
+      if (this.mayRecur(end) && isHopeless(reason)) return;
       const ranMs = clock.monotonicMs() - startedMs;
       if (ranMs > STEADY_MS) pauseMs = PAUSE_MS_MIN;
       log(
@@ -101,6 +102,10 @@ export class NodeKeeper extends Keeper {
       directory,
       hasOutput: true,
     });
+  }
+
+  protected override mayRecur({ code }: ProgramEnd): boolean {
+    return code === EXIT_ENVIRONMENT;
   }
 
   protected override reasonOf(

@@ -126,6 +126,11 @@ export class EtcdKeeper extends Keeper {
     };
   }
 
+  /** Its exit codes say nothing. */
+  protected override mayRecur(): boolean {
+    return true;
+  }
+
   protected override reasonOf(
     _processId: number,
     { code, signal, errorText }: ProgramEnd,

@@ -1,7 +1,6 @@
 /** A machine at work: its node and its etcd member are started, joined to the others, kept, and ended. */
 
 import type { HttpClient } from "../../base/interfaces.ts";
-import { EXIT_ENVIRONMENT } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import { EtcdError } from "../../cluster/metadata_store/etcd/error.ts";
 import type { Connections } from "../cluster_admin/connections.ts";
@@ -93,8 +92,8 @@ export class Machine {
     let running = Promise.resolve();
     try {
       await this.#etcd?.resume();
-      running = this.#keeper.run((reason, { code }) => {
-        if (this.#hasAnswered || code !== EXIT_ENVIRONMENT) return false;
+      running = this.#keeper.run((reason) => {
+        if (this.#hasAnswered) return false;
         this.#fail(`The node cannot start: ${reason}`);
         return true;
       });
