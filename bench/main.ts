@@ -144,6 +144,7 @@ async function main(args: readonly string[]): Promise<void> {
   for (const path of options.merge ?? []) {
     const saved = await readRows(path);
     if (saved === undefined) throw new Error(`${path} does not exist`);
+    if (saved.length === 0) throw new Error(`${path} has no results`);
     rows.push(...saved);
   }
   await publishRows(rows);

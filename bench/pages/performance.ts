@@ -58,7 +58,7 @@ const BLOCKS: readonly Block[] = [
     suite: "persistence",
     workloads: ["always", "snapshot"],
     atBothDepths: ["always"],
-    figures: ["perSecond", "cpuUs", "p99Ms", "stallMs", "memory growth, %"],
+    figures: ["perSecond", "duration, s", "stallMs", "memory growth, %"],
   },
   {
     suite: "memory",
@@ -68,7 +68,7 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "startup",
     workloads: ["idle"],
-    figures: ["startMs", "residentMib"],
+    figures: ["startMs", "CPU to start, ms", "residentMib"],
   },
   { suite: "footprint", workloads: ["memory-256", "lsm-256", "lsm-1024"] },
   {
@@ -116,8 +116,8 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "search-servers",
     workloads: ["fashion-mnist", "gcide", "updates"],
-    labels: /: ef [12]0$|top 10$|^updates/,
-    figures: ["cpuUs", "recall"],
+    labels: /: ef [12]0$|top 10$|^updates|mnist: indexing/,
+    figures: ["recall", "CPU per vector, µs"],
     needs: ["python", "postgres"],
   },
   {
@@ -134,8 +134,8 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "search-text",
     workloads: ["gcide"],
-    labels: /top 10$|term, count$/,
-    figures: ["cpuUs"],
+    labels: /top 10$|term, count$|indexing/,
+    figures: ["CPU per document, µs", "index, MiB"],
     needs: ["lucene"],
   },
   {

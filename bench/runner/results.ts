@@ -116,7 +116,10 @@ export function merge(older: readonly Row[], newer: readonly Row[]): Row[] {
 export async function readRows(path: string): Promise<Row[] | undefined> {
   try {
     const rows: Row[] = JSON.parse(await Deno.readTextFile(path));
-    if (Array.isArray(rows) && rows.every((row) => row.suite)) return rows;
+    const isRow = (row: Row | null): boolean =>
+      typeof row?.suite === "string" &&
+      [row.sides, row.deviations].every(Array.isArray);
+    if (Array.isArray(rows) && rows.every(isRow)) return rows;
     throw new Error("it has no results of deno task bench");
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return undefined;
