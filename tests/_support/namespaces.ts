@@ -99,11 +99,25 @@ export class Namespaces implements Disposable {
     return text.match(/\d+/g)?.map(Number) ?? [];
   }
 
+  /** Kills them, including those that have left their parent's process group. */
+  killProcesses(index: number): void {
+    for (const id of this.processesOf(index)) {
+      try {
+        Deno.kill(id, "SIGKILL");
+      } catch (error) {
+        if (!(error instanceof Deno.errors.NotFound)) throw error;
+      }
+    }
+  }
+
   heal(index: number): void {
     ip("-n", this.#hub, "link", "set", `port${index}`, "up");
   }
 
   [Symbol.dispose](): void {
+    for (let index = 0; index < this.#machineCount; index++) {
+      this.killProcesses(index);
+    }
     for (const name of this.#names) ip("netns", "delete", name);
   }
 }

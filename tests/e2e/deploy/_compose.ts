@@ -157,5 +157,6 @@ export class Compose {
     const containers = names.map((name) => this.container(name));
     for (const name of names) this.#remove(name);
     await Promise.all(containers.map((container) => container.kill()));
+    for (const { spec } of containers) this.#engine.killProcesses(spec.network);
   }
 }

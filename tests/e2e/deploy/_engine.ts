@@ -185,6 +185,11 @@ export class Engine implements AsyncDisposable {
     });
   }
 
+  /** Docker ends a container's other processes with its first. */
+  killProcesses({ index }: NetworkMachine): void {
+    this.#namespaces.killProcesses(index);
+  }
+
   #define(
     name: string,
     dockerfile: string,

@@ -98,15 +98,8 @@ class Machine {
   async lose() {
     this.site.network.cut(this.index);
     await until("its processes have ended", () => {
-      const { processes } = this;
-      for (const id of processes) {
-        try {
-          Deno.kill(id, "SIGKILL");
-        } catch (error) {
-          if (!(error instanceof Deno.errors.NotFound)) throw error;
-        }
-      }
-      return processes.length === 0;
+      this.site.network.killProcesses(this.index);
+      return this.processes.length === 0;
     });
   }
 

@@ -8,15 +8,21 @@ import { until } from "../../_support/contents.ts";
 import { repositoryRoot } from "../../_support/mod.ts";
 import { CLI, PASSWORD, WAIT_MS } from "./_site.ts";
 
-const HERE = import.meta.dirname;
 const DENO =
   `${Deno.execPath()} run -A --no-check --config ${repositoryRoot}deno.json`;
 
 /** The names of each program's writers. */
 const PROGRAMS = {
-  [`${DENO} ${HERE}/_writer.ts`]: ["ioredis", "node-redis", "haproxy"],
-  [`/usr/bin/python3 -u ${HERE}/_writer.py`]: ["redis-py"],
-  [`sidekiq -c 2 -r ${HERE}/_writer.rb`]: ["sidekiq"],
+  [`${DENO} ${repositoryRoot}tests/e2e/high_availability/_writer.ts`]: [
+    "ioredis",
+    "node-redis",
+    "haproxy",
+  ],
+  [`/usr/bin/python3 -u ${repositoryRoot}tests/e2e/high_availability/_writer.py`]:
+    ["redis-py"],
+  [`sidekiq -c 2 -r ${repositoryRoot}tests/e2e/high_availability/_writer.rb`]: [
+    "sidekiq",
+  ],
 };
 
 export class Writers {

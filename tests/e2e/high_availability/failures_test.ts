@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { scaled } from "../../_support/mod.ts";
+import { sampled } from "../../_support/scale.ts";
 import { CLI, manual, siteTest } from "./_site.ts";
 import { Writers } from "./_writers.ts";
 
@@ -22,7 +22,7 @@ siteTest(
 
     // The master goes first whenever it has not had its turn.
     const left = new Set(first);
-    for (let count = Math.min(scaled(3), 3); count > 0; count--) {
+    for (let count = sampled(3, 1); count > 0; count--) {
       const master = await site.settled(first);
       const victim = left.has(master) ? master : [...left][0];
       left.delete(victim);
