@@ -21,8 +21,9 @@ export interface Statement {
   readonly signingKey: CryptoKey;
   readonly validFromMs: number;
   readonly validUntilMs: number;
-  /** The host names, IP addresses and URIs of its holder. An authority has none. */
+  /** The host names and IP addresses of its holder. An authority has none. */
   readonly names: readonly string[];
+  readonly uris?: readonly string[];
   /** X.509 v1, which has no extensions. */
   readonly isVersion1?: boolean;
 }
@@ -88,15 +89,19 @@ function alternativeName(name: string): Bytes {
   if (/^\d+(?:\.\d+){3}$/.test(name)) {
     return der(0x87, name.split(".").map(Number));
   }
-  if (/^[\da-f]*:[\da-f:.]+$/i.test(name)) return der(0x87, ipv6Bytes(name));
-  return der(name.includes(":") ? 0x86 : 0x82, text(name));
+  return name.includes(":")
+    ? der(0x87, ipv6Bytes(name))
+    : der(0x82, text(name));
 }
 
-function extensions(names: readonly string[]): Bytes {
+function extensions({ names, uris = [] }: Statement): Bytes {
   const extension = (id: Bytes, isCritical: boolean, value: Bytes): Bytes =>
     sequence(objectId(id), isCritical ? YES : [], der(4, value));
   const isAuthority = names.length === 0;
-  const alternatives = sequence(...names.map(alternativeName));
+  const alternatives = sequence(
+    ...names.map(alternativeName),
+    ...uris.map((uri) => der(0x86, text(uri))),
+  );
   return der(
     0xa3,
     sequence(
@@ -127,7 +132,7 @@ export async function sign(statement: Statement): Promise<string> {
     sequence(time(statement.validFromMs), time(statement.validUntilMs)),
     nameOf(subject),
     [...new Uint8Array(await crypto.subtle.exportKey("spki", publicKey))],
-    isVersion1 ? [] : extensions(statement.names),
+    isVersion1 ? [] : extensions(statement),
   );
   const signature = new Uint8Array(
     await crypto.subtle.sign(SIGNING, signingKey, new Uint8Array(body)),

@@ -63,7 +63,8 @@ export class CertificateAuthority {
       issuer: this.#name,
       subject: name,
       signingKey: this.#keys.privateKey,
-      names: host === undefined ? [...THIS_MACHINE, ...uris] : [host],
+      names: host === undefined ? THIS_MACHINE : [host],
+      uris,
       isVersion1,
       ...validity(),
     });
