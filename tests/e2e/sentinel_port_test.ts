@@ -3,18 +3,14 @@
 import assert from "node:assert/strict";
 import { Redis } from "ioredis";
 import { createSentinel } from "redis";
+import { until as waitUntil } from "../_support/contents.ts";
 import { findFreePorts, RespClient, sleep } from "../_support/mod.ts";
 import { PASSWORD, withCluster } from "./_local_cluster.ts";
 
 const NAME = "mymaster";
 const WAIT_MS = 60_000;
 
-async function until(what: string, condition): Promise<void> {
-  for (const endMs = performance.now() + WAIT_MS; !await condition();) {
-    assert(performance.now() < endMs, `waited in vain until ${what}`);
-    await sleep(50);
-  }
-}
+const until = (what, condition) => waitUntil(what, condition, WAIT_MS);
 
 /** Each connects a library, and returns a way to add to a set and one to close. */
 const LIBRARIES = {
