@@ -5,6 +5,11 @@ import { Writers } from "./_writers.ts";
 
 const LIBRARIES = ["ioredis", "node-redis", "redis-py", "sidekiq", "haproxy"];
 
+function startProxy(machine, recipe) {
+  Deno.writeTextFileSync(`${machine.directory}/haproxy.cfg`, `${recipe}\n`);
+  return machine.start("exec haproxy -db -f haproxy.cfg");
+}
+
 siteTest(
   ["sidekiq", "haproxy"],
   "clients work through the loss of each machine, a partition and a replacement",
@@ -12,11 +17,8 @@ siteTest(
     const { applications, first, network, spare } = site;
     for (const machine of first) machine.serve();
     await site.settled(first);
-    await Deno.writeTextFile(
-      `${applications.directory}/haproxy.cfg`,
-      `${manual("tcp-check")}\n`,
-    );
-    applications.start("exec haproxy -db -f haproxy.cfg");
+    const recipe = manual("tcp-check");
+    const proxy = startProxy(applications, recipe);
     const writers = new Writers(site, LIBRARIES);
     await writers.goOn();
 
@@ -42,6 +44,9 @@ siteTest(
     await old.lose();
     spare.serve(manual("--replace"));
     await site.settled([one, two, spare]);
+    Deno.kill(proxy.pid, "SIGTERM");
+    await proxy.ended;
+    startProxy(applications, recipe.replace(old.address, spare.address));
     await writers.goOn();
 
     old.reconnect();
