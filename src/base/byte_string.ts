@@ -6,15 +6,19 @@
  * strings keeps every byte, and still allows string operations.
  */
 
+/** The arguments of a call are limited. */
+const ARGUMENTS_MAX = 8192;
+
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** Bytes as a byte string. */
 export function fromBytes(bytes: Uint8Array): string {
+  if (bytes.length === 1) return String.fromCharCode(bytes[0]);
+  if (bytes.length <= ARGUMENTS_MAX) return textOf(bytes);
   let result = "";
-  // In pieces, because arguments of a call are limited.
-  for (let start = 0; start < bytes.length; start += 8192) {
-    result += textOf(bytes.subarray(start, start + 8192));
+  for (let start = 0; start < bytes.length; start += ARGUMENTS_MAX) {
+    result += textOf(bytes.subarray(start, start + ARGUMENTS_MAX));
   }
   return result;
 }

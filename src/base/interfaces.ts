@@ -197,6 +197,11 @@ export interface Stream {
   /** Sends at least one byte; resolves to how many. `bytes` must stay as they are. */
   write(bytes: Uint8Array): Promise<number>;
   /**
+   * Sends as many of the first `count` bytes as the system takes at once, and returns how
+   * many. A failure is 0, and shows at the next `write`.
+   */
+  tryWrite?(bytes: Uint8Array, count: number): number;
+  /**
    * `read` and `write` without promises and views, where the stream knows itself when
    * bytes come and go. They call back, once and never before they have returned; instead
    * of errors there is the end of the stream. Streams have both or neither. `source` must stay

@@ -74,8 +74,6 @@ export interface Sockets {
 
 /** Sockets with an event loop of their own. */
 export interface EventLoop extends Sockets {
-  /** Calls back when the sockets that are ready together have all been read. */
-  readonly afterRound: Yield;
   readonly setTimer: SetTimer;
 }
 

@@ -382,7 +382,6 @@ export async function serve(
         haveThreadsReactors(runtime, config, log),
       afterWaitingEvents: reactor?.afterWaitingEvents ??
         await platform.makeYield(),
-      afterRound: reactor?.afterRound,
       setTimer: reactor?.setTimer ?? platform.setTimer,
       compileModule: (path) => compileModule(platform, path),
     },

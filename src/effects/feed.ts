@@ -69,6 +69,18 @@ export class Feed {
     return ptr !== 0 && x.feedWrite(this.#feed, ptr, text.length) !== 0;
   }
 
+  /** Adds a value as `encode` writes it, which returns its end; false when out of memory. */
+  writeEncoded<Value>(
+    value: Value,
+    encode: (bytes: Uint8Array, start: number, value: Value) => number,
+    bytesMax: number,
+  ): boolean {
+    const ptr = this.#core.scratch(bytesMax);
+    if (ptr === 0) return false;
+    const start = ptr >>> 0;
+    return this.writeFrom(ptr, encode(this.#core.u8, start, value) - start);
+  }
+
   /** Drops the first bytes. */
   drop(bytes: number): void {
     this.#core.x.feedDrop(this.#feed, bytes);

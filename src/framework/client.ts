@@ -117,6 +117,8 @@ export interface DirectPort {
    * They must stay as they are until then.
    */
   send(bytes: Uint8Array<ArrayBuffer>): Promise<number>;
+  /** The same without waiting; returns how many, which may be none. */
+  trySend(bytes: Uint8Array<ArrayBuffer>): number;
   /** Resolves when some of the replies that wait have been sent, or never will be. */
   whenSent(): Promise<void>;
 }

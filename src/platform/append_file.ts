@@ -80,7 +80,8 @@ export class AppendFile implements OpenFile {
     this.#mend();
     try {
       for (let written = 0; written < bytes.length;) {
-        written += this.#descriptor.write(bytes.subarray(written));
+        const rest = written === 0 ? bytes : bytes.subarray(written);
+        written += this.#descriptor.write(rest);
       }
     } catch (error) {
       this.#tear();

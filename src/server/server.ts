@@ -1,6 +1,6 @@
 /** The server without its subsystems: data, clients, and the command lifecycle between them. */
 
-import type { SetTimer, Yield } from "../base/platform.ts";
+import type { SetTimer } from "../base/platform.ts";
 import { setTimer } from "../base/sleep.ts";
 import { strict as assert } from "node:assert";
 import { EventEmitter } from "node:events";
@@ -124,7 +124,6 @@ export class Server implements Services, ServerFigures {
   readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
   readonly isEmbedded: boolean;
-  readonly afterRound: Yield | undefined;
   readonly setTimer: SetTimer;
   readonly compileModule: (path: string) => WebAssembly.Module;
 
@@ -232,7 +231,6 @@ export class Server implements Services, ServerFigures {
     this.hasReactor = environment.hasReactor;
     this.afterWaitingEvents = environment.afterWaitingEvents;
     this.isEmbedded = environment.isEmbedded ?? false;
-    this.afterRound = environment.afterRound;
     this.setTimer = environment.setTimer ?? setTimer;
     this.compileModule = environment.compileModule;
     this.subsystems = subsystems;

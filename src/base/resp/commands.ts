@@ -227,7 +227,7 @@ export abstract class CommandReader<Command> {
       this.#start = 0;
       this.#end = unread.length;
     }
-    return this.#buffer.subarray(this.#end);
+    return this.#end === 0 ? this.#buffer : this.#buffer.subarray(this.#end);
   }
 
   /** So many bytes have been put into `room`. */

@@ -49,14 +49,23 @@ export function writeHeader(
   value: number,
 ): number {
   buffer[start] = kind;
+  return writeLineEnd(buffer, writeDecimal(buffer, start + 1, value));
+}
+
+/** Writes a whole number that is not negative; returns the place behind it. */
+export function writeDecimal(
+  buffer: Uint8Array,
+  start: number,
+  value: number,
+): number {
   let digits = 1;
   for (let rest = value; rest >= 10; rest = Math.floor(rest / 10)) digits++;
   let rest = value;
-  for (let at = start + digits; at > start; at--) {
+  for (let at = start + digits - 1; at >= start; at--) {
     buffer[at] = ZERO + rest % 10;
     rest = Math.floor(rest / 10);
   }
-  return writeLineEnd(buffer, start + digits + 1);
+  return start + digits;
 }
 
 export function writeLineEnd(buffer: Uint8Array, at: number): number {

@@ -3,7 +3,7 @@
  * the turn is over; what comes while a write is under way follows behind it.
  */
 
-import { inMicrotask } from "../../base/microtask.ts";
+import { defer } from "../../base/defer.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
   frameBytesMax,
@@ -62,13 +62,13 @@ export class FrameOutput {
   }
 
   /** Adds a message. */
-  add(...parts: readonly Part[]): void {
+  add(parts: readonly Part[]): void {
     if (this.#isClosed) return;
     this.#reserve(frameBytesMax(parts));
     this.#length = writeFrame(this.#buffer, this.#length, parts);
     if (this.#isSending) return;
     this.#isSending = true;
-    inMicrotask(this.#send);
+    defer(this.#send);
   }
 
   #reserve(bytes: number): void {
@@ -85,25 +85,29 @@ export class FrameOutput {
       return;
     }
     const buffer = this.#buffer;
-    this.#sendingBytes = this.#length;
+    const sent = this.#stream.tryWrite?.(buffer, this.#length) ?? 0;
+    this.#sendingBytes = this.#length - sent;
     this.#length = 0;
+    if (this.#sendingBytes === 0 && buffer.length <= KEPT_BYTES_MAX) {
+      this.#isSending = false;
+      return this.#events.onSent();
+    }
     this.#buffer = this.#spare ?? new Uint8Array(BUFFER_BYTES);
     this.#spare = undefined;
-    this.#write(buffer, 0);
+    this.#write(buffer, sent);
   };
 
   #write(buffer: Uint8Array<ArrayBuffer>, start: number): void {
-    const end = start + this.#sendingBytes;
-    this.#stream.write(buffer.subarray(start, end)).then((count) => {
-      this.#sendingBytes -= count;
-      if (this.#sendingBytes > 0 && !this.#isClosed) {
-        this.#write(buffer, start + count);
-        return;
-      }
+    if (this.#sendingBytes === 0 || this.#isClosed) {
       this.#sendingBytes = 0;
       if (buffer.length <= KEPT_BYTES_MAX) this.#spare = buffer;
       if (!this.#isClosed) this.#events.onSent();
-      this.#send();
+      return this.#send();
+    }
+    const end = start + this.#sendingBytes;
+    this.#stream.write(buffer.subarray(start, end)).then((count) => {
+      this.#sendingBytes -= count;
+      this.#write(buffer, start + count);
     }, (error) => {
       if (!this.#isClosed) this.#events.onLost(error);
     });

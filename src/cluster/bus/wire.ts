@@ -1,7 +1,7 @@
 /** A connection that carries messages in both directions. */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import type { Stream } from "../../base/interfaces.ts";
+import type { ByteReader, Stream } from "../../base/interfaces.ts";
 import { GREETING_BYTES_MAX } from "../../base/limits.ts";
 import { FrameOutput } from "./frame_output.ts";
 import { type Frame, FrameError, FrameReader } from "./frame_reader.ts";
@@ -23,6 +23,8 @@ export class Wire {
   readonly #reader = new FrameReader(GREETING_BYTES_MAX);
   readonly #output: FrameOutput;
   #events: WireEvents | undefined = undefined;
+  /** The part of the reader's buffer that the stream was last offered. */
+  #room: Uint8Array | undefined = undefined;
   isClosed = false;
 
   constructor(stream: Stream) {
@@ -39,7 +41,7 @@ export class Wire {
   }
 
   send(...parts: readonly Part[]): void {
-    this.#output.add(...parts);
+    this.#output.add(parts);
   }
 
   /** Gives back what is only needed while much is sent. */
@@ -95,7 +97,18 @@ export class Wire {
       this.#lose(error);
       return;
     }
-    this.stream.read(this.#reader.room).then(this.#onRead, this.#onReadError);
+    const { stream } = this;
+    if (stream.receive !== undefined) return stream.receive(this.#receiver);
+    stream.read(this.#reader.room).then(this.#onRead, this.#onReadError);
+  };
+
+  readonly #receiver: ByteReader = {
+    target: () => this.#room = this.#reader.room,
+    take: (source, start, count) => {
+      if (source === this.#room || count === 0) return this.#onRead(count);
+      this.#reader.feed(source.subarray(start, start + count));
+      this.#take(0);
+    },
   };
 
   readonly #onRead = (count: number): void => {

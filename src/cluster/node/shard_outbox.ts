@@ -83,15 +83,23 @@ export class ShardOutbox {
     const isNewPromise = ack.sentMs !== this.#progress?.latest.sentMs;
     const progress = this.#progress ??= { latest: ack, loggedOffset: 0 };
     progress.latest = ack;
-    const report = (offset: number): void => {
-      if (this.#progress !== progress) return;
-      progress.loggedOffset = offset;
-      this.#acknowledge(to, { ...progress.latest, offset });
-    };
-    if (this.#gate.isOpen) return report(ack.offset);
-    if (isNewPromise) report(progress.loggedOffset);
+    if (this.#gate.isOpen) return this.#report(to, progress, ack.offset);
+    if (isNewPromise) this.#report(to, progress, progress.loggedOffset);
     // If the log is given up, the next heartbeat's answer takes this one's place.
-    this.#gate.whenCommitted(() => report(ack.offset), () => {});
+    this.#gate.whenCommitted(
+      () => this.#report(to, progress, ack.offset),
+      () => {},
+    );
+  }
+
+  #report(to: string, progress: Progress, offset: number): void {
+    if (this.#progress !== progress) return;
+    progress.loggedOffset = offset;
+    const { latest } = progress;
+    this.#acknowledge(
+      to,
+      offset === latest.offset ? latest : { ...latest, offset },
+    );
   }
 
   #acknowledge(to: string, ack: Acknowledgement): void {

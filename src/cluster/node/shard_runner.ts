@@ -10,7 +10,7 @@ import { toHex } from "../../base/newer_builtins.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { SetTimer } from "../../base/platform.ts";
 import { toBytes } from "../../base/byte_string.ts";
-import { inMicrotask } from "../../base/microtask.ts";
+import { defer } from "../../base/defer.ts";
 import { sha1 } from "../../base/sha1.ts";
 import type {
   Executable,
@@ -224,7 +224,7 @@ export class ShardRunner {
   #schedule(): void {
     if (this.#isScheduled || this.#isClosed) return;
     this.#isScheduled = true;
-    inMicrotask(this.#run);
+    defer(this.#run);
   }
 
   readonly #run = (): void => {

@@ -1,6 +1,6 @@
 /** The surroundings of a server, which a simulation replaces. */
 
-import type { SetTimer, Yield } from "../../base/platform.ts";
+import type { SetTimer } from "../../base/platform.ts";
 import type {
   AdjustableClock,
   Files,
@@ -35,8 +35,6 @@ export interface Environment<Call> {
   readonly hasReactor: boolean;
   /** Calls back after the events that are waiting now have had their turn. */
   readonly afterWaitingEvents: (callback: () => void) => void;
-  /** Calls back when the sockets that are ready together have been read, if the platform can tell. */
-  readonly afterRound?: Yield | undefined;
   /** The platform's timers, if it has its own. */
   readonly setTimer?: SetTimer | undefined;
   /** Compiles a further module of the program, such as `wasm/aikv_search.wasm`. */

@@ -20,13 +20,17 @@
  */
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
+import { writeLatin1 } from "../../base/latin1.ts";
 import type { Pieces } from "../../base/pieces.ts";
+import { writeDecimal, writeLineEnd } from "../../base/resp/encoder.ts";
 import { SIGNATURE } from "../../base/semantics.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 import { piecesOf } from "../snapshots/observer_state.ts";
 
 /** Longest annotation, as Redis has it. */
 export const ANNOTATION_BYTES_MAX = 1024;
+/** Room for a checksum line or a position line. */
+export const LINE_BYTES_MAX = 96;
 
 /** Contents of a checksum line. */
 export interface Checksum {
@@ -35,10 +39,32 @@ export interface Checksum {
   readonly bytes: number;
 }
 
+const HEX_DIGITS = "0123456789abcdef";
+const COLON = 0x3a;
+
+function writeText(line: Uint8Array, start: number, text: string): number {
+  writeLatin1(text, line, start);
+  return start + text.length;
+}
+
+/** Writes the line, with its end. Each write of the log has one, so this makes no strings. */
+export function writeChecksumLine(
+  line: Uint8Array,
+  start: number,
+  { crc, bytes }: Checksum,
+): number {
+  let at = writeText(line, start, "#CRC32C:");
+  for (let shift = 28; shift >= 0; shift -= 4) {
+    line[at++] = HEX_DIGITS.charCodeAt(crc >>> shift & 15);
+  }
+  line[at++] = COLON;
+  return writeLineEnd(line, writeDecimal(line, at, bytes));
+}
+
 /** The line, with its end. */
-export function checksumLine({ crc, bytes }: Checksum): string {
-  const digits = (crc >>> 0).toString(16).padStart(8, "0");
-  return `#CRC32C:${digits}:${bytes}\r\n`;
+export function checksumLine(checksum: Checksum): string {
+  const line = new Uint8Array(LINE_BYTES_MAX);
+  return fromBytes(line.subarray(0, writeChecksumLine(line, 0, checksum)));
 }
 
 /** The line, with its end. */
@@ -53,12 +79,16 @@ export function parseChecksumLine(line: string): Checksum | undefined {
   return { crc: Number.parseInt(match[1], 16), bytes: Number(match[2]) };
 }
 
-/** The line, with its end; without the history if that is the one named last. */
-export function positionLine(
+/** Writes the line, with its end. The ID is empty if the history is the one named last. */
+export function writePositionLine(
+  line: Uint8Array,
+  start: number,
   { id, offset, db }: ReplicationPosition,
-  lastId: string,
-): string {
-  return `#AT:${offset}:${db}${id === lastId ? "" : `:${id}`}\r\n`;
+): number {
+  let at = writeDecimal(line, writeText(line, start, "#AT:"), offset);
+  line[at++] = COLON;
+  at = writeDecimal(line, at, db);
+  return writeLineEnd(line, id === "" ? at : writeText(line, at, `:${id}`));
 }
 
 /** Reads a position line; undefined for any other annotation, or if no history is known. */

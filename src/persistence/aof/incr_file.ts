@@ -8,7 +8,12 @@ import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Feed } from "../../effects/mod.ts";
-import { type Checksum, checksumLine } from "./annotation.ts";
+import {
+  type Checksum,
+  checksumLine,
+  LINE_BYTES_MAX,
+  writeChecksumLine,
+} from "./annotation.ts";
 
 /** Bytes at the end of a file that no checksum guards, and theirs. */
 export interface Unchecked {
@@ -113,7 +118,11 @@ export class IncrFile {
     const unchecked = this.#uncheckedBytes + bytes - from;
     // Without memory for the line it is written later.
     const hasLine = unchecked > 0 &&
-      feed.write(checksumLine({ crc, bytes: unchecked }));
+      feed.writeEncoded(
+        { crc, bytes: unchecked },
+        writeChecksumLine,
+        LINE_BYTES_MAX,
+      );
     try {
       this.#append(feed, from, feed.length);
     } catch (error) {

@@ -6,7 +6,7 @@
  * one (group commit).
  */
 
-import { inMicrotask } from "../../base/microtask.ts";
+import { defer } from "../../base/defer.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
@@ -18,7 +18,12 @@ import {
   type Sink,
 } from "../../effects/mod.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
-import { positionLine, SIGNATURE_LINE, timestampLine } from "./annotation.ts";
+import {
+  LINE_BYTES_MAX,
+  SIGNATURE_LINE,
+  timestampLine,
+  writePositionLine,
+} from "./annotation.ts";
 import { Backlog } from "./backlog.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
@@ -193,7 +198,7 @@ export class AofWriter implements Sink, Medium {
   scheduleCommit(): void {
     if (this.#isCommitScheduled) return;
     this.#isCommitScheduled = true;
-    inMicrotask(this.#commit);
+    defer(this.#commit);
   }
 
   // ------------------------------------------------------------------- commit
@@ -384,8 +389,11 @@ export class AofWriter implements Sink, Medium {
     const predecessors = this.#parts.predecessors?.() ?? "";
     const isKnown = this.#position !== undefined &&
       predecessors === this.#predecessors;
-    const line = positionLine(position, this.#position?.id ?? "");
-    if (!this.#feed.write(isKnown ? line : predecessors + line)) return;
+    const feed = this.#feed;
+    if (!isKnown && predecessors !== "" && !feed.write(predecessors)) return;
+    const { id, offset, db } = position;
+    const line = { id: id === this.#position?.id ? "" : id, offset, db };
+    if (!feed.writeEncoded(line, writePositionLine, LINE_BYTES_MAX)) return;
     this.#position = position;
     this.#predecessors = predecessors;
   }

@@ -15,7 +15,6 @@ export async function openReactor(
   return reactor && {
     network: new DenoNetwork(reactor),
     afterWaitingEvents: reactor.afterWaitingEvents,
-    afterRound: reactor.afterRound,
     setTimer: reactor.setTimer,
   };
 }

@@ -116,6 +116,10 @@ export class Follower implements Copy {
 
   // ----------------------------------------------------------------- figures
 
+  get isReplica(): boolean {
+    return this.#link !== undefined;
+  }
+
   /** Undefined for a master. */
   get master(): MasterFigures | undefined {
     const link = this.#link;

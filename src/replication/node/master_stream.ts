@@ -275,12 +275,17 @@ export class MasterStream {
   #passOn(ptr: number, taken: number): void {
     const apply = this.#apply;
     const before = this.#openBytes;
+    if (before + taken === 0) return;
     const open = apply.isWaiting
       ? before + taken
       : apply.client.inMulti
       ? apply.openBytes
       : 0;
     const bytes = this.#server.core.view(ptr, taken);
+    if (before + open === 0) {
+      this.#stream.passOn(bytes);
+      return this.#stream.times.mark(this.#stream.offset);
+    }
     let rest = bytes;
     if (open < before + taken) {
       assert(open <= taken, "a transaction is older than the one before it");

@@ -12,6 +12,7 @@ export function portOf(client: Client): ReplicaPort {
       return client.lastInteractionMs;
     },
     send: (bytes) => port.direct.send(bytes),
+    trySend: (bytes) => port.direct.trySend(bytes),
     close: () => port.close(),
   };
 }

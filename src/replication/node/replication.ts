@@ -248,11 +248,12 @@ export class Replication implements Replicator {
     this.output.askNow();
     const position = this.follower.settledPosition;
     // A replica keeps the position that it has loaded, even before it has a backlog.
+    const { isReplica } = this.follower;
     const isCounted = this.output.backlog !== undefined ||
-      this.master !== undefined && this.output.offset > 0;
+      isReplica && this.output.offset > 0;
     if (!isCounted || position === undefined) return undefined;
-    const { db } = this.master === undefined ? this.output : this.follower;
-    return { ...position, db };
+    const { db } = isReplica ? this.follower : this.output;
+    return { id: position.id, offset: position.offset, db };
   }
 
   /** Nobody knows what streams have that are on disk only. */
@@ -418,12 +419,16 @@ export class Replication implements Replicator {
 
   #noteProgress(): void {
     this.#acknowledged.update();
-    this.#server.updateAdmission();
+    this.#countGoodReplicas();
     this.#awaitedCopies.check();
     // Not within the turn of the replica, whose connection may be closed then.
     if (this.failover !== "no-failover") {
       queueMicrotask(() => this.#failover.check());
     }
+  }
+
+  #countGoodReplicas(): void {
+    if (this.#options.minReplicasToWrite > 0) this.#server.updateAdmission();
   }
 
   propagate(call: Call): void {
@@ -533,13 +538,10 @@ export class Replication implements Replicator {
     const isHeldByShard = pause.mode !== undefined && !pause.holdsStream;
     this.follower.cron();
     this.#replicas.cron(
-      this.follower.master === undefined,
+      !this.follower.isReplica,
       this.failover !== "no-failover" || isHeldByShard,
     );
     // Replicas that are silent for too long do not count any more.
-    const isAlone = this.#replicas.links.length === 0 &&
-      this.follower.master === undefined &&
-      this.#options.minReplicasToWrite === 0;
-    if (!isAlone) this.#server.updateAdmission();
+    this.#countGoodReplicas();
   }
 }

@@ -25,7 +25,7 @@ export function addRules(server: Server, replication: Replication): void {
   const { values } = config;
   // Before it is known who leads a shard, commands wait instead.
   const isReplica = (): boolean =>
-    replication.master !== undefined && pause.mode !== "data";
+    replication.follower.isReplica && pause.mode !== "data";
   const writes = (client: Client, entry: CommandEntry): boolean =>
     (admission.flagsOf(client, entry) & WRITE) !== 0;
   admission.add(
@@ -43,7 +43,7 @@ export function addRules(server: Server, replication: Replication): void {
       phase: "role",
       isInForce: () =>
         values.minReplicasToWrite > 0 && values.minReplicasMaxLag > 0 &&
-        replication.master === undefined &&
+        !replication.follower.isReplica &&
         replication.goodReplicas < values.minReplicasToWrite,
       concerns: mayHave(WRITE),
       closesLane: "scripts",

@@ -110,7 +110,9 @@ export class ReplicationBacklog {
     for (let taken = 0; taken < bytes.length;) {
       const block = this.#tail();
       const room = block.bytes.length - block.length;
-      const piece = bytes.subarray(taken, taken + room);
+      const piece = taken === 0 && bytes.length <= room
+        ? bytes
+        : bytes.subarray(taken, taken + room);
       block.bytes.set(piece, block.length);
       block.length += piece.length;
       taken += piece.length;

@@ -1,7 +1,7 @@
 /** Bytes that come from a master: lines first, then a snapshot, then its stream. */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import type { Stream } from "../../base/interfaces.ts";
+import type { ByteReader, Stream } from "../../base/interfaces.ts";
 import { LinkLost } from "./link_lost.ts";
 
 /** Room for what has been read and not been taken. */
@@ -25,7 +25,14 @@ export interface LinkEvents {
 export interface StreamSource {
   /** Rejects when there are no more. */
   next(): Promise<Uint8Array<ArrayBuffer>>;
+  /** `next` and `consume` again and again, up to the first promise of that, which it awaits. */
+  pipe?(consume: Consumer): Promise<void>;
 }
+
+/** Takes a piece, which is valid during the call. A promise says when it takes more. */
+export type Consumer = (
+  bytes: Uint8Array<ArrayBuffer>,
+) => Promise<void> | undefined;
 
 /** See the top of the file. */
 export class LinkInput implements StreamSource {
@@ -86,6 +93,32 @@ export class LinkInput implements StreamSource {
     const { bytes } = this;
     this.take(bytes.length);
     return bytes;
+  }
+
+  /** It makes no promise for a piece, where the stream can call back. */
+  async pipe(consume: Consumer): Promise<void> {
+    const stream = this.#stream;
+    if (stream.receive === undefined || this.#start !== this.#end) {
+      return consume(await this.next());
+    }
+    await new Promise<void>((resolve, reject) => {
+      const reader: ByteReader = {
+        take: (source, start, count) => {
+          try {
+            if (count === 0) this.#lose("connection lost");
+            this.#events.onHeard(count);
+            const bytes = source.subarray(start, start + count);
+            const room = consume(bytes as Uint8Array<ArrayBuffer>);
+            if (room === undefined) stream.receive!(reader);
+            else resolve(room);
+          } catch (error) {
+            reject(error);
+          }
+        },
+        target: () => this.#buffer,
+      };
+      stream.receive!(reader);
+    });
   }
 
   /** The next line, without its end. */

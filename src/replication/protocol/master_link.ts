@@ -20,7 +20,7 @@ import {
   type Direction,
 } from "./direction.ts";
 import type { HeldStream } from "./held_stream.ts";
-import type { StreamSource } from "./link_input.ts";
+import type { Consumer, StreamSource } from "./link_input.ts";
 import { LinkLost } from "./link_lost.ts";
 import {
   type Introduction,
@@ -460,9 +460,12 @@ export class MasterLink {
   }
 
   async #follow(source: StreamSource, attempt: number): Promise<void> {
+    const consume: Consumer = (bytes) =>
+      this.#isCurrent(attempt)
+        ? this.#parts.copy.take(bytes)
+        : Promise.resolve();
     while (this.#isCurrent(attempt)) {
-      const bytes = await source.next();
-      if (this.#isCurrent(attempt)) await this.#parts.copy.take(bytes);
+      await (source.pipe?.(consume) ?? consume(await source.next()));
     }
   }
 

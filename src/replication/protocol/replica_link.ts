@@ -18,6 +18,8 @@ export interface ReplicaPort {
   readonly heardMs: number;
   /** Sends at least one byte, behind all replies; resolves to how many. */
   send(bytes: Uint8Array<ArrayBuffer>): Promise<number>;
+  /** The same without waiting; returns how many, which may be none. */
+  trySend?(bytes: Uint8Array<ArrayBuffer>): number;
   close(): void;
 }
 
@@ -127,6 +129,10 @@ export class ReplicaLink implements ReplicaFigures, BacklogReader {
       !this.#isStreaming || this.#isSending || this.isClosed ||
       backlog === undefined || this.neededOffset === backlog.end
     ) return;
+    const sent = this.port.trySend?.(backlog.read(this.neededOffset)) ?? 0;
+    this.neededOffset += sent;
+    if (sent > 0) backlog.trim();
+    if (this.neededOffset === backlog.end) return;
     this.#isSending = true;
     this.port.send(backlog.read(this.neededOffset)).then(
       this.#onSent,

@@ -8,7 +8,7 @@
  */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import { inMicrotask } from "../../base/microtask.ts";
+import { defer } from "../../base/defer.ts";
 import { strict as assert } from "node:assert";
 import type { Core } from "../../core/mod.ts";
 import {
@@ -285,7 +285,7 @@ export class ReplicationStream implements Sink {
   #scheduleFlush(): void {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    inMicrotask(this.#flushLater);
+    defer(this.#flushLater);
   }
 
   readonly #flushLater = (): void => {

@@ -4,7 +4,6 @@
  * that the core can prefetch their keys together (asm/commands/lane_ahead.ts).
  */
 
-import type { Yield } from "../../base/platform.ts";
 import { type Core, NOTED_KEYS_MAX } from "../../core/mod.ts";
 import { Batch } from "./batch.ts";
 import type { Turns } from "../execution/turns.ts";
@@ -21,8 +20,8 @@ export class Arrivals {
   readonly #turns: Turns;
   readonly #waiting: Batch<Arrival>;
 
-  constructor(core: Core, turns: Turns, afterRound: Yield) {
-    this.#waiting = new Batch(NOTED_KEYS_MAX, () => this.run(), afterRound);
+  constructor(core: Core, turns: Turns) {
+    this.#waiting = new Batch(NOTED_KEYS_MAX, () => this.run());
     this.#turns = turns;
     this.#core = core;
   }

@@ -5,7 +5,7 @@
  * parsed there. An idle client gives that buffer back.
  */
 
-import { inMicrotask } from "../../base/microtask.ts";
+import { defer } from "../../base/defer.ts";
 import * as errors from "../../framework/errors.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
@@ -383,7 +383,7 @@ export class CommandLoop implements InputTaker {
   resumeSoon(): void {
     const isIdle = this.#query.length === 0 && this.#postponed === undefined &&
       this.#input.isReading;
-    if (!isIdle) inMicrotask(() => this.resume());
+    if (!isIdle) defer(() => this.resume());
   }
 
   postpone(command: QueuedCommand): void {

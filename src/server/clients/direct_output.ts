@@ -29,7 +29,16 @@ export class DirectOutput {
   /** Sends at least one byte; resolves to how many. */
   async send(bytes: Uint8Array<ArrayBuffer>): Promise<number> {
     while (this.#isSendingReplies()) await this.whenSent();
-    const sent = await this.#stream.write(bytes);
+    return this.#count(await this.#stream.write(bytes));
+  }
+
+  /** Sends what can be sent at once; returns how many bytes. */
+  trySend(bytes: Uint8Array<ArrayBuffer>): number {
+    if (this.#isSendingReplies()) return 0;
+    return this.#count(this.#stream.tryWrite?.(bytes, bytes.length) ?? 0);
+  }
+
+  #count(sent: number): number {
     this.#stats.replicationOutputBytes += sent;
     this.#client.netOutputBytes += sent;
     return sent;

@@ -14,7 +14,7 @@ import {
 import { ReplyScanner } from "../../base/resp/replies.ts";
 import type { Client } from "../../framework/client.ts";
 import type { Server } from "../server.ts";
-import { inMicrotask } from "../../base/microtask.ts";
+import { defer } from "../../base/defer.ts";
 
 export type Commands = readonly (readonly Part[])[];
 
@@ -165,7 +165,7 @@ export class LocalClient {
     if (room !== undefined) return void room.then(() => done(count));
     this.#done = done;
     this.#sentBytes = count;
-    if (!this.#isPosting) inMicrotask(this.#acknowledge);
+    if (!this.#isPosting) defer(this.#acknowledge);
   }
 
   #answer(reply: Uint8Array): Promise<void> | undefined {

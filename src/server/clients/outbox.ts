@@ -4,6 +4,7 @@
  * publish meanwhile leaves with the sends that are still to come.
  */
 
+import { defer } from "../../base/defer.ts";
 import type { Yield } from "../../base/platform.ts";
 import { Queue } from "../../base/queue.ts";
 
@@ -21,12 +22,10 @@ export interface Receiver {
 /** Flushes its receivers in the order in which they came. */
 export class Outbox {
   readonly #waiting = new Queue<Receiver>();
-  readonly #afterRound: Yield;
   readonly #afterWaitingEvents: Yield;
   #isScheduled = false;
 
-  constructor(afterRound: Yield, afterWaitingEvents: Yield) {
-    this.#afterRound = afterRound;
+  constructor(afterWaitingEvents: Yield) {
     this.#afterWaitingEvents = afterWaitingEvents;
   }
 
@@ -35,7 +34,7 @@ export class Outbox {
     this.#waiting.push(receiver);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#afterRound(this.#flush);
+    defer(this.#flush);
   }
 
   flushAll(): void {

@@ -11,7 +11,6 @@ import type { ConnectionParts, OwnedConnection } from "./connection_parts.ts";
 import { LastWords } from "./last_words.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Backlog } from "./backlog.ts";
-import { inMicrotask } from "../../base/microtask.ts";
 import { ClientCensus } from "./client_census.ts";
 import { LoginQueries } from "./login_queries.ts";
 import { Outbox } from "./outbox.ts";
@@ -73,12 +72,11 @@ export class Registry implements ClientRegistry {
     const unflushed = new UnflushedReplies(services, turns, this.#connections);
     this.replyGate = new ReplyGate(effects, clock, unflushed);
     this.#services = services;
-    const afterRound = services.afterRound ?? inMicrotask;
     this.#shared = {
       core,
       config,
       stats: services.stats,
-      arrivals: new Arrivals(core, turns, afterRound),
+      arrivals: new Arrivals(core, turns),
       backlog: new Backlog({
         usedBytes: () => core.x.memoryUsed(),
         maxBytes: () => capacity.effectiveLimit(config.values.maxmemory),
@@ -86,8 +84,8 @@ export class Registry implements ClientRegistry {
       census: this.census,
       clientEviction,
       loginQueries: new LoginQueries(),
-      outbox: new Outbox(afterRound, services.afterWaitingEvents),
-      replies: new Replies(afterRound),
+      outbox: new Outbox(services.afterWaitingEvents),
+      replies: new Replies(),
       scheduler: services.scheduler,
       sendBuffers: new SendBuffers(),
       executor,

@@ -6,7 +6,6 @@
  * all that is to be written.
  */
 
-import type { Yield } from "../../base/platform.ts";
 import { Batch } from "./batch.ts";
 
 /** So many at most: the first does not wait long for the last. */
@@ -21,8 +20,8 @@ export interface Replying {
 export class Replies {
   readonly #waiting: Batch<Replying>;
 
-  constructor(afterRound: Yield) {
-    this.#waiting = new Batch(WAITING_MAX, () => this.send(), afterRound);
+  constructor() {
+    this.#waiting = new Batch(WAITING_MAX, () => this.send());
   }
 
   /** The replies are sent soon, at the latest when what has been read is executed. */

@@ -7,6 +7,7 @@ export const silentPort = (core: Core): ClientPort => ({
   hasUnsentReplies: false,
   direct: {
     send: (bytes) => Promise.resolve(bytes.length),
+    trySend: (bytes) => bytes.length,
     whenSent: () => Promise.resolve(),
   },
   close: () => {},

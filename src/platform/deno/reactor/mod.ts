@@ -10,7 +10,7 @@
  * @module
  */
 
-import { inMicrotask } from "../../../base/microtask.ts";
+import { defer, deferTo } from "../../../base/defer.ts";
 import { setImmediate } from "node:timers";
 import type { Stream } from "../../../base/interfaces.ts";
 import type { SetTimer } from "../../../base/platform.ts";
@@ -63,7 +63,7 @@ export class Reactor implements StreamHost, AcceptorHost {
   readonly set: number;
   readonly input: Uint8Array = new Uint8Array(READ_BYTES_MAX);
   readonly outgoing: Outgoing = new Outgoing(() => {
-    if (!this.#isInSlice) inMicrotask(this.outgoing.finish);
+    if (!this.#isInSlice) defer(this.outgoing.finish);
   });
   readonly #runtime: RuntimeLoop;
   readonly #descriptors: Descriptors;
@@ -74,7 +74,7 @@ export class Reactor implements StreamHost, AcceptorHost {
   readonly #timers = new Timers();
   /** The runtime's timer for the first of those, while the reactor sleeps. */
   #alarm: ReturnType<typeof setTimeout> | undefined = undefined;
-  /** Callbacks of `afterRound`. */
+  /** Callbacks of `defer` during a slice. */
   readonly #deferred = new Queue<() => void>();
   /** By descriptor. */
   readonly #streams: (ReactorStream | undefined)[] = [];
@@ -192,12 +192,6 @@ export class Reactor implements StreamHost, AcceptorHost {
     this.#wake();
   };
 
-  /** Calls back when the sockets of this round have been read, before any is written. */
-  readonly afterRound = (callback: () => void): void => {
-    if (this.#isInSlice) this.#deferred.push(callback);
-    else inMicrotask(callback);
-  };
-
   readonly setTimer: SetTimer = (callback, delayMs) => {
     const dueMs = this.calls.monotonicMs() + Math.max(delayMs, TIMER_MS_MIN);
     const cancel = this.#timers.add(dueMs, callback);
@@ -233,6 +227,7 @@ export class Reactor implements StreamHost, AcceptorHost {
     const runtime = this.#runtime;
     runtime.beginSlice();
     this.#isInSlice = this.#isSaturated = true;
+    deferTo(this.#deferred);
     let nowMs = this.calls.monotonicMs();
     const beginMs = nowMs;
     let mustReturn = this.#hasRuntimeWork(nowMs);
@@ -260,6 +255,8 @@ export class Reactor implements StreamHost, AcceptorHost {
     } while (!mustReturn && nowMs < endMs && this.#isBusy(nowMs));
     if (mustReturn) this.#runtimeWorkMs = nowMs;
     if (this.#timers.nextMs <= nowMs) this.#fire(nowMs);
+    if (!this.#isSettled) this.settle();
+    deferTo(undefined);
     this.#isInSlice = false;
     if (!this.#isBusy(nowMs)) return this.#sleep();
     this.#passed = this.#passed.concat(this.#yielded.splice(0));
@@ -388,13 +385,15 @@ export class Reactor implements StreamHost, AcceptorHost {
   settle(): void {
     const { outgoing } = this;
     const deferred = this.#deferred;
-    for (;;) {
+    do {
       while (!deferred.isEmpty) deferred.shift()();
-      this.#runtime.runMicrotasks();
-      if (!deferred.isEmpty) continue;
-      if (outgoing.isEmpty) return;
       outgoing.finish();
-    }
+      if (deferred.isEmpty) this.#runtime.runMicrotasks();
+    } while (!this.#isSettled);
+  }
+
+  get #isSettled(): boolean {
+    return this.#deferred.isEmpty && this.outgoing.isEmpty;
   }
 
   /** The runtime's set is in the reactor's, except during a background wait. */

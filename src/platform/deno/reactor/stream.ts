@@ -205,6 +205,11 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     } else this.#whenWritable(() => this.#host.outgoing.later(done, 0));
   }
 
+  tryWrite(bytes: Uint8Array, count: number): number {
+    this.sendNow();
+    return Math.max(0, this.#trySend(bytes, 0, count));
+  }
+
   async write(bytes: Uint8Array): Promise<number> {
     this.sendNow();
     for (let rest = bytes;;) {

@@ -13,7 +13,7 @@ import { setImmediate } from "node:timers";
 import type { TLSSocket } from "node:tls";
 import type { CertificateNames } from "../../../base/certificate_names.ts";
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
-import { inMicrotask } from "../../../base/microtask.ts";
+import { defer } from "../../../base/defer.ts";
 import { Queue } from "../../../base/queue.ts";
 import { runtimeIo } from "../../_runtime_io.ts";
 import { namesOf } from "../../_socket_stream.ts";
@@ -133,7 +133,7 @@ export class TlsStream implements Stream {
     const write = (records: Uint8Array, done: () => void): void => {
       const isWanted = !this.transport.destroyed || records[0] === ALERT;
       if (isWanted && !this.#isClosed) this.#sendRecords(records);
-      inMicrotask(done);
+      defer(done);
     };
     Object.assign(this.transport, { write });
     Object.defineProperties(this.transport, this.ends);
@@ -149,7 +149,7 @@ export class TlsStream implements Stream {
     decryptInto(socket, (buffer, length) => {
       this.#received.push(buffer.slice(0, length));
       // Requests that came with the end of the handshake.
-      if (!this.#isDecrypting) inMicrotask(this.#deliver);
+      if (!this.#isDecrypting) defer(this.#deliver);
     });
     const end = (): void => this.#end();
     socket.on("end", end).on("close", end).on("error", end).resume();
@@ -160,7 +160,7 @@ export class TlsStream implements Stream {
 
   receive(reader: ByteReader): void {
     this.#reader = reader;
-    if (this.#received.length > 0 || this.#isAtEnd) inMicrotask(this.#deliver);
+    if (this.#received.length > 0 || this.#isAtEnd) defer(this.#deliver);
     else this.#receiveRecords();
   }
 
@@ -221,21 +221,21 @@ export class TlsStream implements Stream {
   #end(): void {
     this.#isAtEnd = true;
     if (this.#secured === undefined) this.close();
-    else inMicrotask(this.#deliver);
+    else defer(this.#deliver);
   }
 
   // --------------------------------------------------------------- writing
 
   send(source: Uint8Array, start: number, count: number, done: Done): void {
     // A view of WASM memory is detached if that has grown, and the caller sends again.
-    if (source.length === 0 || count === 0) return inMicrotask(() => done(0));
+    if (source.length === 0 || count === 0) return defer(() => done(0));
     const end = start + Math.min(count, SENT_BYTES_MAX);
     for (let at = start; at < end; at += ENCRYPTED_BYTES_MAX) {
       const pieceEnd = Math.min(at + ENCRYPTED_BYTES_MAX, end);
       const records = this.#encrypt(source.subarray(at, pieceEnd));
       if (records === undefined) {
         this.close();
-        return inMicrotask(() => done(count));
+        return defer(() => done(count));
       }
       this.#sendRecords(records);
     }
@@ -299,6 +299,6 @@ export class TlsStream implements Stream {
     this.#raw.closeAfter(this.#unsent);
     secured?.socket.destroy();
     this.transport.destroy();
-    inMicrotask(this.#deliver);
+    defer(this.#deliver);
   }
 }
