@@ -15,6 +15,7 @@ scope.onmessage = ({ data }) => {
     clock: new SystemClock(),
     random: new SystemRandom(),
     network: new DenoNetwork(),
+    mayBlock: true,
     line: {
       listen: (hear) => scope.onmessage = (event) => hear(event.data),
     },

@@ -51,6 +51,8 @@ export interface HeartbeatSenderParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Pick<Network, "connect">;
+  /** Whether the thread may block between checks, which costs a fraction of a timer. */
+  readonly mayBlock?: boolean;
   /** New plans from the executing thread. */
   readonly line: {
     listen(hear: (message: unknown) => void): void;
@@ -59,6 +61,10 @@ export interface HeartbeatSenderParts {
 
 /** The executing thread has links to the same nodes, and logs their problems. */
 const NO_LOG = { verbose: () => {}, warning: () => {} };
+
+/** The thread blocks for at most so long, and this share of the links' timeout. */
+const BLOCKING_MS_MAX = 1000;
+const BLOCKING_SHARE = 1 / 8;
 
 /** Sends heartbeats in the place of a stalled executing thread. */
 export class HeartbeatSender {
@@ -106,26 +112,45 @@ export class HeartbeatSender {
     // A plan also comes when a node has restarted.
     for (const node of plan.targets.keys()) this.#links.hurry(node);
     clearTimeout(this.#timer);
-    this.#check();
+    this.#check(false);
   }
 
-  readonly #check = (): void => {
+  /** @param mayBlock nothing waits for the thread's event loop */
+  #check(mayBlock: boolean): void {
     const { clock } = this.#parts;
-    const { targets, beatMs, intervalMs } = this.#plan;
+    const { targets, intervalMs, linkTimeoutMs } = this.#plan;
     if (targets.size === 0) return;
-    const nowMs = clock.monotonicMs();
     // A link that was lost is made again before it is needed.
     this.#links.keep(targets.keys());
-    const { count } = this.#pulse;
-    if (count === this.#beatCount) {
-      this.#timer = setTimeout(this.#check, intervalMs);
-      return this.#report(Math.round(nowMs - this.#dueMs));
+    const isLinked = [...targets.keys()].every((to) =>
+      this.#links.isLinked(to)
+    );
+    let blockingMs = mayBlock && isLinked
+      ? Math.min(BLOCKING_MS_MAX, linkTimeoutMs * BLOCKING_SHARE)
+      : 0;
+    let pauseMs = this.#feelPulse();
+    while (pauseMs !== undefined && pauseMs < blockingMs) {
+      blockingMs = this.#pulse.sleep(pauseMs) ? blockingMs - pauseMs : 0;
+      pauseMs = this.#feelPulse();
     }
+    this.#timer = setTimeout(this.#onTimer, pauseMs ?? intervalMs);
+    if (pauseMs !== undefined) return;
+    this.#report(Math.round(clock.monotonicMs() - this.#dueMs));
+  }
+
+  readonly #onTimer = (): void => this.#check(this.#parts.mayBlock === true);
+
+  /** The time until the next beat is overdue; undefined if there was none since the last look. */
+  #feelPulse(): number | undefined {
+    const { count } = this.#pulse;
+    if (count === this.#beatCount) return undefined;
+    const { clock } = this.#parts;
+    const { beatMs, intervalMs } = this.#plan;
     const leftMs = beatMs - this.#pulse.ageMs(clock.nowMs(), beatMs);
     this.#beatCount = count;
-    this.#dueMs = nowMs + leftMs;
-    this.#timer = setTimeout(this.#check, leftMs + intervalMs / 2);
-  };
+    this.#dueMs = clock.monotonicMs() + leftMs;
+    return leftMs + intervalMs / 2;
+  }
 
   #report(stalledMs: number): void {
     const { self: { node }, targets, limitMs } = this.#plan;

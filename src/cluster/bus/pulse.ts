@@ -7,7 +7,9 @@ const COUNT = 0;
 /** The low 32 bits of the wall clock, which is the only one that all threads share. */
 const TIME = 1;
 const MUTED_COUNT = 2;
-const WORDS = 3;
+/** 1 from an interruption until the heartbeat thread has noticed it. */
+const INTERRUPTED = 3;
+const WORDS = 4;
 
 /** One thread's view of the pulse. */
 export class Pulse {
@@ -33,6 +35,18 @@ export class Pulse {
   ageMs(nowMs: number, ageMsMax: number): number {
     const ageMs = nowMs - Atomics.load(this.#words, TIME) | 0;
     return Math.max(0, Math.min(ageMs, ageMsMax));
+  }
+
+  /** Blocks the heartbeat thread for a time; false if it was interrupted. */
+  sleep(durationMs: number): boolean {
+    Atomics.wait(this.#words, INTERRUPTED, 0, durationMs);
+    return Atomics.exchange(this.#words, INTERRUPTED, 0) === 0;
+  }
+
+  /** Ends the present or next `sleep`. */
+  interrupt(): void {
+    Atomics.store(this.#words, INTERRUPTED, 1);
+    Atomics.notify(this.#words, INTERRUPTED);
   }
 
   /** Nobody is to wait for a stall that begins before the next beat. */

@@ -17,7 +17,7 @@ export class CopyOffsets {
   readonly #offsets = new Map<string, number>();
   /** Last told to a node. */
   readonly #told = new Map<string, number>();
-  readonly #timer: ReturnType<typeof setInterval>;
+  #cancelTimer: () => void;
 
   constructor(node: LocalNode) {
     this.#node = node;
@@ -26,7 +26,7 @@ export class CopyOffsets {
       if (!Number.isSafeInteger(offset)) throw new FrameError("invalid offset");
       this.#offsets.set(node, offset);
     });
-    this.#timer = setInterval(() => this.#tell(), INTERVAL_MS);
+    this.#cancelTimer = node.server.setTimer(this.#tell, INTERVAL_MS);
   }
 
   /** During a full sync it is 0, as in Redis, so that clients are not sent here to read. */
@@ -45,17 +45,18 @@ export class CopyOffsets {
     this.#told.delete(node);
   }
 
-  #tell(): void {
+  readonly #tell = (): void => {
     const offset = this.own;
-    const { links, view } = this.#node;
+    const { links, server, view } = this.#node;
+    this.#cancelTimer = server.setTimer(this.#tell, INTERVAL_MS);
     for (const node of view.nodes.keys()) {
       if (node === view.me || this.#told.get(node) === offset) continue;
       const isSent = links.send(node, CHANNEL, String(offset));
       if (isSent) this.#told.set(node, offset);
     }
-  }
+  };
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#cancelTimer();
   }
 }

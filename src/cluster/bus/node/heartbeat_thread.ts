@@ -114,8 +114,10 @@ export class HeartbeatThread {
     if (plan === undefined) return;
     this.#cancelBeat?.();
     if (plan.targets.size > 0) this.#beat(plan.beatMs);
-    if (this.#line !== undefined) this.#line.send(plan);
-    else if (plan.targets.size > 0) {
+    if (this.#line !== undefined) {
+      this.#line.send(plan);
+      this.#pulse!.interrupt();
+    } else if (plan.targets.size > 0) {
       this.#isPending = true;
       start(plan).then(
         (line) => this.#attach(line),
