@@ -11,6 +11,7 @@ import type {
   HttpServers,
   HttpTrust,
   MachineNetwork,
+  Network,
   Random,
   ReleasePages,
 } from "./interfaces.ts";
@@ -91,7 +92,8 @@ export interface Platform {
   };
   /** Undefined where the system call is not available. */
   readonly releasePages?: ReleasePages;
-  openHttpClient(trust: HttpTrust): HttpClient;
+  /** It connects through the platform's own network, unless another is given. */
+  openHttpClient(trust: HttpTrust, network?: Network): HttpClient;
   /**
    * A sender of datagrams to a Unix socket: `/path`, or `@name` for an abstract one.
    * Throws where there is none.

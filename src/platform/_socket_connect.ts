@@ -95,7 +95,7 @@ function open(target: ConnectTarget, checkChain?: ChainCheck): Socket {
 }
 
 /** The options of `node:tls` for a client that trusts and shows these certificates. */
-export function trustOptions(
+function trustOptions(
   { authorities, own, hostNameCheck }: TlsTrust,
   checkChain?: ChainCheck,
 ): ConnectionOptions {

@@ -39,7 +39,7 @@ export function joinConfiguredCluster(
     files: platform.files,
     random: platform.random,
     homePath: platform.process.homePath,
-    openHttp: (trust) => platform.openHttpClient(trust),
+    openHttp: (trust) => platform.openHttpClient(trust, platform.network),
   };
   return joinCluster(
     server,

@@ -1,12 +1,10 @@
 /** Deno as the platform of a server. */
 
 import type { Platform } from "../../base/platform.ts";
-import { NodeHttpClient } from "../_http_client.ts";
+import { PooledHttpClient } from "../_http_client.ts";
 import { SystemClock } from "../clock.ts";
 import { SystemRandom } from "../random.ts";
-import { chainProblem } from "./_certificate_checks.ts";
 import { DenoFiles } from "./files.ts";
-import { DenoHttpClient } from "./http_client.ts";
 import { DenoHttpServers } from "./http_server.ts";
 import { DenoNetwork } from "./network.ts";
 import { openNotifySocket } from "./notify_socket.ts";
@@ -35,11 +33,8 @@ export const denoPlatform: Platform = {
   network: new DenoNetwork(),
   http: new DenoHttpServers(),
   process: new DenoProcess(),
-  // `fetch` always trusts the public roots.
-  openHttpClient: (trust) =>
-    trust.authorities.length > 0
-      ? new NodeHttpClient(trust, chainProblem)
-      : new DenoHttpClient(trust),
+  openHttpClient: (trust, network = denoPlatform.network) =>
+    new PooledHttpClient(network, trust),
   openNotifySocket,
   startTablesThread: (beginning) =>
     startWorker(workerModule("lsm_worker"), beginning),

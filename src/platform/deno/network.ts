@@ -178,11 +178,13 @@ function toListenError(error: unknown): ListenError {
 
 async function connect(
   target: Exclude<ConnectTarget, { kind: "tls" }>,
+  signal: AbortSignal,
 ): Promise<Deno.Conn> {
   if (target.kind === "unix") {
     return await Deno.connect({ transport: "unix", path: target.path });
   }
-  const conn = await Deno.connect({ hostname: target.host, port: target.port });
+  const { host: hostname, port } = target;
+  const conn = await Deno.connect({ hostname, port, signal });
   conn.setNoDelay(true);
   return conn;
 }
@@ -239,12 +241,14 @@ export class DenoNetwork implements MachineNetwork {
         streamOf: tlsStreamOf,
       });
     }
-    const connecting = connect(target);
+    const attempt = new AbortController();
+    const connecting = connect(target, attempt.signal);
     try {
       const conn = await within(connecting, timeoutMs, undefined);
       if (conn === undefined) {
         // A connection that comes too late is nobody's.
         connecting.then((conn) => conn.close(), () => {});
+        attempt.abort();
         throw new ConnectError("Connection timed out");
       }
       // An outgoing Unix connection has no address to be found by.

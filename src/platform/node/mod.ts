@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import type { Platform, WorkerLine } from "../../base/platform.ts";
-import { NodeHttpClient } from "../_http_client.ts";
+import { PooledHttpClient } from "../_http_client.ts";
 import { NodeProcess } from "../_process.ts";
 import { SystemClock } from "../clock.ts";
 import { SystemRandom } from "../random.ts";
@@ -31,14 +31,16 @@ export interface Packing {
 
 /** See {@linkcode Platform}. */
 export function nodePlatform(packing: Packing): Platform {
+  const network = new NodeNetwork();
   return {
     clock: new SystemClock(),
     files: new NodeFiles(),
     random: new SystemRandom(),
-    network: new NodeNetwork(),
+    network,
     http: new NodeHttpServers(),
     process: new NodeProcess(),
-    openHttpClient: (trust) => new NodeHttpClient(trust),
+    openHttpClient: (trust, through = network) =>
+      new PooledHttpClient(through, trust),
     openNotifySocket: () => {
       throw new Error("Node.js does not support Unix datagram sockets");
     },

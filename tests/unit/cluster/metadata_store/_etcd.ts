@@ -5,7 +5,7 @@ import { cpSync, renameSync, rmSync } from "node:fs";
 import { EtcdStore } from "../../../../src/cluster/metadata_store/etcd/etcd_store.ts";
 import type { EtcdSettings } from "../../../../src/cluster/metadata_store/etcd/client.ts";
 import type { HttpTrust } from "../../../../src/base/interfaces.ts";
-import { DenoHttpClient } from "../../../../src/platform/deno/http_client.ts";
+import { denoPlatform } from "../../../../src/platform/deno/mod.ts";
 import { findFreePort, redisTest } from "../../../_support/mod.ts";
 import { until } from "./store_suite.ts";
 
@@ -197,7 +197,7 @@ export class TestEtcd {
 
   open(settings: Partial<EtcdSettings> = {}, prefix = "test"): EtcdStore {
     const store = new EtcdStore(
-      new DenoHttpClient(this.#options.trust),
+      denoPlatform.openHttpClient(this.#options.trust ?? { authorities: [] }),
       { endpoints: this.endpoints, ...settings },
       prefix,
     );

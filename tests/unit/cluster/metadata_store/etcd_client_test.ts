@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { EtcdClient } from "../../../../src/cluster/metadata_store/etcd/client.ts";
 import { EtcdStore } from "../../../../src/cluster/metadata_store/etcd/etcd_store.ts";
-import { DenoHttpClient } from "../../../../src/platform/deno/http_client.ts";
+import { denoPlatform } from "../../../../src/platform/deno/mod.ts";
 import { DenoProcess } from "../../../../src/platform/deno/process.ts";
 import { recorder, until } from "./store_suite.ts";
 
@@ -22,10 +22,13 @@ async function withSilentMember(
         }),
       ),
   );
-  const client = new EtcdClient(new DenoHttpClient(), {
-    endpoints: [`http://127.0.0.1:${server.addr.port}`],
-    answerMsMax: ANSWER_MS_MAX,
-  });
+  const client = new EtcdClient(
+    denoPlatform.openHttpClient({ authorities: [] }),
+    {
+      endpoints: [`http://127.0.0.1:${server.addr.port}`],
+      answerMsMax: ANSWER_MS_MAX,
+    },
+  );
   try {
     await test(client);
   } finally {
@@ -61,7 +64,11 @@ Deno.test("a watch whose missed changes do not fit one message is told to read a
     () => new Response(ReadableStream.from(new Array(65).fill(megabyte))),
   );
   const endpoints = [`http://127.0.0.1:${server.addr.port}`];
-  const store = new EtcdStore(new DenoHttpClient(), { endpoints }, "test");
+  const store = new EtcdStore(
+    denoPlatform.openHttpClient({ authorities: [] }),
+    { endpoints },
+    "test",
+  );
   const watcher = recorder();
   try {
     store.watch("", 1, watcher);

@@ -3,7 +3,7 @@ import type { Store } from "../../../../src/cluster/metadata_store/store.ts";
 import { EtcdClient } from "../../../../src/cluster/metadata_store/etcd/client.ts";
 import { EtcdStore } from "../../../../src/cluster/metadata_store/etcd/etcd_store.ts";
 import { encode } from "../../../../src/cluster/metadata_store/etcd/keys.ts";
-import { DenoHttpClient } from "../../../../src/platform/deno/http_client.ts";
+import { denoPlatform } from "../../../../src/platform/deno/mod.ts";
 import { CertificateAuthority } from "../../../_support/certificates.ts";
 import { redisTest } from "../../../_support/mod.ts";
 import { etcdTest, Proxy, TestEtcd } from "./_etcd.ts";
@@ -363,7 +363,7 @@ redisTest(
       await until(() => watcher.commits.length === 1, "the change");
 
       const user = { name: "root", password: "secret" };
-      const operator = new EtcdClient(new DenoHttpClient(trust), etcd);
+      const operator = new EtcdClient(denoPlatform.openHttpClient(trust), etcd);
       await operator.ask("/v3/auth/user/add", user);
       await operator.ask("/v3/auth/user/grant", { user: "root", role: "root" });
       await operator.ask("/v3/auth/enable", {});
@@ -375,7 +375,7 @@ redisTest(
       const nameless = { ...trust, own: await authority.issue("") };
       const settings = { endpoints: etcd.endpoints, user };
       const other = new EtcdStore(
-        new DenoHttpClient(nameless),
+        denoPlatform.openHttpClient(nameless),
         settings,
         "test",
       );

@@ -6,7 +6,7 @@ import {
 } from "../../../../src/cluster/metadata_store/open_store.ts";
 import { DenoFiles } from "../../../../src/platform/deno/files.ts";
 import { SystemRandom } from "../../../../src/platform/random.ts";
-import { DenoHttpClient } from "../../../../src/platform/deno/http_client.ts";
+import { denoPlatform } from "../../../../src/platform/deno/mod.ts";
 import { put, valuesOf } from "./store_suite.ts";
 
 const HOME = await Deno.makeTempDir();
@@ -15,7 +15,7 @@ const WORLD: StoreWorld = {
   files: new DenoFiles(),
   random: new SystemRandom(),
   homePath: HOME,
-  openHttp: (trust) => new DenoHttpClient(trust),
+  openHttp: (trust) => denoPlatform.openHttpClient(trust),
 };
 
 Deno.test("file: is a folder that all processes of a user find, and nobody else may enter", async () => {
