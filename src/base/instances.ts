@@ -1,6 +1,6 @@
 /** Objects that are found by their class, which lets a module keep state in a layer below it. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "./assert.ts";
 
 /** A class, as the key of its instance. A base class finds nothing. */
 export type ClassOf<Instance> = new (...args: never) => Instance;

@@ -1,6 +1,6 @@
 /** Atomic, durable replacement of a file: write a temporary one, sync it, and rename it. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "./assert.ts";
 import type { Files, OpenFile, OpenOptions } from "./interfaces.ts";
 import { directoryOf } from "./path.ts";
 

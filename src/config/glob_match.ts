@@ -19,7 +19,7 @@ const enum Code {
  * @example
  * ```ts
  * import { globMatches } from "./glob_match.ts";
- * import assert from "node:assert/strict";
+ * import { assert } from "../base/assert.ts";
  *
  * assert(globMatches("max*", "maxmemory"));
  * assert(globMatches("MAX*", "maxmemory", { ignoreCase: true }));

@@ -1,5 +1,5 @@
 /** The options of the server, and the table that joins them to those of data types and subsystems. */
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 import { lowerCase } from "../base/byte_string.ts";
 import type {
   CamelCase,

@@ -4,7 +4,7 @@
  * commands take these types from here.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 import { lowerCase } from "../base/byte_string.ts";
 import type { RdbForm } from "../base/rdb_form.ts";
 import { legacyKeyRange } from "./key_positions.ts";

@@ -3,7 +3,7 @@
  * unparks it with the same value. A parked client executes nothing.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 import { TIMER_MS_MAX } from "../base/limits.ts";
 import type { SetTimer } from "../base/platform.ts";
 

@@ -10,7 +10,7 @@
  * Callers settle with the core (`JsonDocuments.settle`) before anything here evicts.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
 import { JsonDocument } from "./document.ts";

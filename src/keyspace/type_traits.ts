@@ -3,7 +3,7 @@
  * are handed a list of these; `DataType` (src/types/data_type.ts) adds the rest.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 import type { RdbForm } from "../base/rdb_form.ts";
 import type { Exports } from "../core/mod.ts";
 

@@ -3,7 +3,7 @@
  * Whoever promises durability, or destroys another copy of the data, waits for it.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 
 /**
  * What the data so far must survive.

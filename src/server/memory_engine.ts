@@ -1,6 +1,6 @@
 /** The engine of a server whose keys are all in memory. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 import type { Engine } from "../framework/services.ts";
 
 export const MEMORY_ENGINE: Engine = {

@@ -2,7 +2,7 @@
 
 import type { SetTimer } from "../base/platform.ts";
 import { setTimer } from "../base/sleep.ts";
-import { strict as assert } from "node:assert";
+import { assert } from "../base/assert.ts";
 import { EventEmitter } from "node:events";
 import type {
   AdjustableClock,

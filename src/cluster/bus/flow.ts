@@ -10,7 +10,7 @@
  *     e <flow> <word>…   ends it; nothing follows, in either direction
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import {
   FLOW_PIECE_BYTES,

@@ -10,7 +10,7 @@
  * written, and a node may have nothing else by which to place them.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 
 /** Effects behind the offset are of the epoch. */
 export interface EpochStart {

@@ -7,7 +7,7 @@
  *   snapshot   └ others may go on from anywhere here ────────┘
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { type EpochStart, EpochStarts, type Position } from "./epochs.ts";
 
 /** Facts about a copy that are kept beside its log. */

@@ -182,7 +182,12 @@ export class LeaderRole {
       service.committedOffset === committedOffset
     ) return;
     this.#service = service;
-    this.#state.act({ kind: "serve", ...service });
+    this.#state.act({
+      kind: "serve",
+      executes: service.executes,
+      committedOffset: service.committedOffset,
+      untilMs: service.untilMs,
+    });
   }
 
   #heartbeat(link: string): Heartbeat {

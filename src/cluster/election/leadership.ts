@@ -3,7 +3,7 @@
  * when it may answer, who has to be heard.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type { Service } from "./events.ts";
 import type { Acknowledgement, Follow, Verdict } from "./messages.ts";
 import {

@@ -11,7 +11,7 @@
  * is kept. docs/internals/decisions/0036-failover.md says why it is pure.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type {
   Obstacle,
   ShardAction,

@@ -5,7 +5,7 @@
  * is given the newer one back (R25).
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import {
   compareRecords,
   isListed,

@@ -1,6 +1,6 @@
 /** One reply made of those of several shards. They are complete, and RESP. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { elementsOf, isError, ReplyError } from "../../base/resp/replies.ts";
 import type { Joining } from "../../framework/forwarding_policy.ts";

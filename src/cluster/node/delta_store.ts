@@ -11,7 +11,7 @@
  *    written whole again. So a store at rest holds format 1 only.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type {
   Change,

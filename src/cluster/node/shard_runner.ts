@@ -134,7 +134,7 @@ export class ShardRunner {
   readonly #texts = new WeakMap<ShardRecord, string>();
   #knowsRecord: boolean;
   #hasRunningCommand = false;
-  #events: ShardEvent[] = [];
+  readonly #events: ShardEvent[] = [];
   #isScheduled = false;
   #hasGrown = false;
   /** Data are being replaced: offsets mean nothing meanwhile. */
@@ -230,7 +230,9 @@ export class ShardRunner {
   readonly #run = (): void => {
     this.#isScheduled = false;
     while (!this.#isClosed) {
-      const event = this.#ownNews() ?? this.#events.shift() ?? this.#growth();
+      const event = this.#events.length === 0
+        ? this.#growth()
+        : this.#ownNews(this.#events[0]) ?? this.#events.shift();
       if (event === undefined) break;
       this.#handle(event);
     }
@@ -241,9 +243,7 @@ export class ShardRunner {
    * Whatever may change the role is decided on the log as it is, with the knowledge of
    * a command that is going to add to it (R23). Acknowledgements change no role.
    */
-  #ownNews(): ShardEvent | undefined {
-    const [next] = this.#events;
-    if (next === undefined) return undefined;
+  #ownNews(next: ShardEvent): ShardEvent | undefined {
     if (next.kind === "message" && next.message.kind === "ack") {
       return undefined;
     }

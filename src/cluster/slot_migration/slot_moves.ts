@@ -6,7 +6,7 @@
  * kept.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type {
   MoveAction,
   MoveEvent,

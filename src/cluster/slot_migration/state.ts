@@ -1,6 +1,6 @@
 /** State that all slot moves of a leader see. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { Decisions } from "../decisions.ts";
 import type {
   MoveAction,

@@ -4,7 +4,7 @@
  * An ordinary command holds no lock: it runs in one step when its turn comes.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { LockMode, LockSet } from "./messages.ts";
 

@@ -4,7 +4,7 @@
  * after which `abort` must follow.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { NOBODY, UNSERVED } from "../forwarding/plan.ts";

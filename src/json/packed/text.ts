@@ -3,7 +3,7 @@
  * Each edit makes a new text, so the stored one is unchanged until the command commits.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { type Core, JSON_NAME_BYTES_MAX } from "../../core/mod.ts";
 import {
   PACKED_BYTES_MAX,

@@ -4,7 +4,7 @@
  * manifest is switched, and what was before is history.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";

@@ -1,6 +1,6 @@
 /** The directory of an append-only file: manifest and files, on the disk. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { Manifest, ManifestError } from "./manifest.ts";

@@ -4,7 +4,7 @@
  * each offset of the stream. It is in every whole snapshot, and FLUSHALL leaves it alone.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { concatenated } from "../../base/byte_string.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Effects } from "../../effects/mod.ts";

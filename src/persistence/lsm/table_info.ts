@@ -1,4 +1,4 @@
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import {
   LSM_FILTER_LINE_BYTES,
   LSM_FILTER_PARTITION_STORED_BYTES,
@@ -62,7 +62,7 @@ export function writeTableInfo(out: ByteWriter, table: TableInfo): void {
   out.u32(table.filterOffset);
   out.u32(table.filterStored);
   if (table.format === 1) return;
-  assert.ok(isValidFormat(table), "the SSTable's format and filter are valid");
+  assert(isValidFormat(table), "the SSTable's format and filter are valid");
   out.u8(table.format);
   out.u8(table.filterProbes);
 }

@@ -1,6 +1,6 @@
 /** Tables on their way to the disk: from the module's writer into files. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { LSM_FORMAT_VERSION, type LsmCore, present } from "../../core/mod.ts";
 import { removeIfThere } from "./manifest.ts";
@@ -55,7 +55,7 @@ export class TableOutput {
   get writer(): number {
     if (this.#writer === 0) {
       const number = this.#numbers[this.#next];
-      assert.ok(number !== undefined, "a number is left for the table");
+      assert(number !== undefined, "a number is left for the table");
       this.#next++;
       this.#writer = present(this.#core.x.tableWriterNew(
         number,

@@ -3,7 +3,7 @@
  * refusal of writes after a save has failed.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Saver } from "../../server/lifecycle.ts";
 import type { Server } from "../../server/server.ts";

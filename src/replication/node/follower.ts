@@ -3,7 +3,7 @@
  * changes with the role.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { VALKEY_VERSION } from "../../base/version.ts";

@@ -4,7 +4,7 @@
  * the same all along a chain, and stand between transactions.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { fromBytes } from "../../base/byte_string.ts";
 import {
   HELD_STREAM_BYTES_MAX,

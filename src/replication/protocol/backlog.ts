@@ -12,7 +12,7 @@
  * a socket may still send from one that is gone.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 
 /** The smallest block, as in Redis (PROTO_REPLY_CHUNK_BYTES). */
 const BLOCK_BYTES_MIN = 16 * 1024;

@@ -10,7 +10,7 @@
  * has agreed, this server can take its part back.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Log } from "./parts.ts";
 import type { ReplicaFigures } from "./replica.ts";

@@ -9,7 +9,7 @@
  * (`shared` rule: same history and offset mean the same data).
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 
 /** Earlier histories that are remembered. */
 const PAST_MAX = 64;

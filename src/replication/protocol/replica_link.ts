@@ -3,7 +3,7 @@
  * an offset on, as fast as the replica takes it.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { OutputLimitCheck } from "../../base/output_limit.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
 import type { BacklogReader, ReplicationBacklog } from "./backlog.ts";

@@ -9,7 +9,7 @@
 
 import { fromBytes } from "../../base/byte_string.ts";
 import { defer } from "../../base/defer.ts";
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type { Core } from "../../core/mod.ts";
 import {
   type EffectBatch,

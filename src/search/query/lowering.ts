@@ -1,6 +1,6 @@
 /** Translates a syntax tree to the engine's query, applying the command's options. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type { QueryNode, TermPattern } from "../model/query.ts";
 import { omits, type TextField } from "../model/schema.ts";
 import { AFFIX_BYTES_MIN } from "./limits.ts";

@@ -1,6 +1,6 @@
 /** Reduces words to the terms of their stems. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { fromText, toText } from "../../base/byte_string.ts";
 import { STEM_MARK } from "../model/document.ts";
 import { ALGORITHMS } from "./snowball.ts";

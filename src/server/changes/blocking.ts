@@ -5,7 +5,7 @@
  * they began to wait for a key, keys in the order in which they changed.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";

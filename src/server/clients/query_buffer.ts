@@ -5,7 +5,7 @@
  * rules of Redis's clientsCronResizeQueryBuffer.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import {
   LOGIN_QUERY_BYTES_MIN,
   QUERY_BYTES_MIN,

@@ -9,7 +9,7 @@
  * while. Replies to what was executed later wait until it is.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Confirmer, TimedConfirmations } from "../../effects/mod.ts";
 import type { CommitWaits, HeldConnection } from "./connection_parts.ts";

@@ -1,6 +1,6 @@
 /** The fieldsets of HIMPORT: lists of field names that a connection has prepared. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 import { FIELDSETS_BYTES_MAX, RETAINED_NAME_BYTES } from "../../base/limits.ts";
 
 /** Memory of a field besides the two copies of its name, about. */

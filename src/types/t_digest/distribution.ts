@@ -4,7 +4,7 @@
  * centroid of weight 1 is an exact observation, and is not spread.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../base/assert.ts";
 
 /** The distribution that a digest describes. Every estimate but `trimmedMean` takes O(log n). */
 export class Distribution {

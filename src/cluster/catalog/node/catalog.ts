@@ -4,7 +4,7 @@
  * wherever two entries meet. C1 to C6 are the rules of cluster-protocol.md and model/.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../../base/assert.ts";
 import { sleep, within } from "../../../base/sleep.ts";
 import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";

@@ -4,7 +4,7 @@
  * 0040 says how, and what remains with the node of the client.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../../base/assert.ts";
 import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,

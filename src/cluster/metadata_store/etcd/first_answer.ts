@@ -2,6 +2,8 @@
 
 /** Silence after which the next one is asked, too. */
 const PATIENCE_MS = 300;
+/** One reason for all, since each new one would record a stack. */
+const SETTLED = new Error("the question is settled");
 
 /**
  * Asks the first of `count`, and each other when the one before it has failed or keeps
@@ -23,7 +25,7 @@ export function firstAnswer<T>(
       if (over.signal.aborted) return;
       clearTimeout(timer);
       settle();
-      over.abort();
+      over.abort(SETTLED);
     };
     const askNext = () => {
       clearTimeout(timer);

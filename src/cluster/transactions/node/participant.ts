@@ -3,7 +3,7 @@
  * votes, decides and commits (T1, T4 to T8 and T11 to T13). `Resolver` finishes what coordinators leave.
  */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../../base/assert.ts";
 import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import {

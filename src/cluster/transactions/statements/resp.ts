@@ -1,6 +1,6 @@
 /** Complete replies of participants, as byte strings. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../../base/assert.ts";
 import { pooledLatin1 } from "../../../base/latin1.ts";
 import { CommandParser, LENIENT } from "../../../base/resp/commands.ts";
 

@@ -1,6 +1,6 @@
 /** MAXCOUNT and MAXSIZE of an XREAD or XREADGROUP whose streams are read one by one. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../../base/assert.ts";
 import { toBytes } from "../../../base/byte_string.ts";
 import { elementsOf } from "../../../base/resp/replies.ts";
 import { bodyOf, isNull } from "./resp.ts";

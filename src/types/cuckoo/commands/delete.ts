@@ -1,6 +1,6 @@
 /** `CF.DEL` and `CF.COMPACT`: deleting an item, and freeing the sub-filters that are no longer needed. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../../base/assert.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import type { Call } from "../../../framework/call.ts";
 import {

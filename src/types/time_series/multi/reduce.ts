@@ -1,6 +1,6 @@
 /** `REDUCE`: combines the samples that several series have at the same timestamp. */
 
-import { strict as assert } from "node:assert";
+import { assert } from "../../../base/assert.ts";
 import { PriorityQueue } from "../../../base/priority_queue.ts";
 import { STEP_ITEMS, type Work } from "../../../base/work.ts";
 import type { Samples } from "../samples.ts";
