@@ -18,6 +18,13 @@ export const REMOVED = "it was removed from its cluster";
 
 const POLL_MS = 100;
 const ORPHAN_ATTEMPTS = 30;
+/** etcd gives its clients 7 s to leave, and then transfers its leadership. */
+const SHUTDOWN_MS_MAX = 10_000;
+
+/** A process as the platforms return it: they pass on any signal. */
+interface KillableProgram {
+  signal(name: "SIGTERM" | "SIGINT" | "SIGKILL"): void;
+}
 
 /** How a member begins. etcd ignores `members` and `state` once it has data. */
 export interface EtcdStart {
@@ -57,6 +64,7 @@ export class EtcdKeeper extends Keeper {
   readonly #folder: MachineFolder;
   readonly #own: Address;
   #start: EtcdStart;
+  #program: KillableProgram | undefined = undefined;
 
   constructor(host: EtcdHost, folder: MachineFolder, start: EtcdStart) {
     super(host, "etcd");
@@ -75,12 +83,23 @@ export class EtcdKeeper extends Keeper {
     const { programs, etcdPath } = this.#host;
     const variables = Object.entries(this.#settings())
       .map(([name, value]) => [`ETCD_${name}`, value]);
-    return programs.start(etcdPath, {
+    return this.#program = programs.start(etcdPath, {
       args: [],
       directory: this.#folder.path,
       hasOutput: false,
       isForeign: true,
       variables: Object.fromEntries(variables),
+    });
+  }
+
+  /** etcd's shutdown can deadlock, and it ignores further signals. Its data survive a kill. */
+  override end(): void {
+    super.end();
+    const { log, sleep } = this.#host;
+    sleep(SHUTDOWN_MS_MAX).then(() => {
+      if (!this.isRunning) return;
+      log(`etcd has not stopped in ${SHUTDOWN_MS_MAX / 1000} s. Killing it.`);
+      this.#program!.signal("SIGKILL");
     });
   }
 
