@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { CLI, manual, siteTest } from "./_site.ts";
 
+/** The manual's command for a new machine. */
+function replacement(staying, leaving) {
+  const list = staying.map(({ address }) => address).join();
+  return manual("--replace").replace(
+    /--machines \S+ --replace \S+/,
+    `--machines ${list} --replace ${leaving.address}`,
+  );
+}
+
 siteTest([], "the secret changes in three rounds of restarts", async (site) => {
   const { first } = site;
   for (const machine of first) machine.serve();
@@ -44,11 +53,7 @@ siteTest(
     const master = await site.settled(first);
     await master.until(`${CLI} SET kept 41`, /^OK$/);
     const staying = [...first.filter((machine) => machine !== master), spare];
-    const list = staying.map(({ address }) => address).join();
-    const command = manual("--replace").replace(
-      /--machines \S+ --replace \S+/,
-      `--machines ${list} --replace ${master.address}`,
-    );
+    const command = replacement(staying, master);
     spare.serve(`${command} --cluster-announce-ip ${staying[0].address}`);
     assert.equal(await spare.supervisor.ended, 1);
     assert.match(spare.supervisor.text, /is not this machine/);
@@ -79,3 +84,35 @@ siteTest([], "a take-over gives up when the others return", async (site) => {
   await last.serve().says(/take-over is canceled/);
   await site.settled(first);
 });
+
+siteTest(
+  [],
+  "with an external etcd, machines fail over, are replaced and restart",
+  async (site) => {
+    const { first, spare, applications } = site;
+    const url = `http://${applications.address}:2379`;
+    applications.start(
+      `exec etcd --listen-client-urls ${url} --advertise-client-urls ${url}`,
+    );
+    const store = `--cluster-store etcd://${applications.address}/shop`;
+    const serve = (machine, command) =>
+      machine.serve(`env AIKV_ETCD=missing ${command} ${store}`);
+    for (const machine of first) serve(machine, manual("serve --machines"));
+    const master = await site.settled(first);
+    await master.until(`${CLI} SET kept 41`, /^OK$/);
+    assert.match((await master.run(manual("take-over"))).text, /external etcd/);
+
+    await master.lose();
+    const staying = [...first.filter((machine) => machine !== master), spare];
+    serve(spare, replacement(staying, master));
+    await site.settled(staying);
+    await spare.until(`${CLI} INCR kept`, /^42$/);
+
+    await Promise.all(staying.map((machine) => machine.stop()));
+    for (const machine of staying) {
+      machine.serve("bin/aikv-cluster serve --secret-file secret");
+    }
+    await site.settled(staying);
+    await spare.until(`${CLI} INCR kept`, /^43$/);
+  },
+);
