@@ -7,6 +7,7 @@ import type { HttpClient } from "../../base/interfaces.ts";
 import { EtcdError } from "../../cluster/metadata_store/etcd/error.ts";
 import type { Connections } from "../cluster_admin/connections.ts";
 import { AdminError } from "../cluster_admin/parts.ts";
+import { isReport } from "../cluster_admin/survey.ts";
 import { type Address, addressText } from "../common/address.ts";
 import { FolderError } from "../local_cluster/errors.ts";
 import { isAmong, isSame, listText } from "./addresses.ts";
@@ -22,7 +23,9 @@ import { type MachineFolder, othersOf } from "./folder.ts";
 import {
   askOthers,
   findDead,
-  findServing,
+  findRival,
+  hasOtherSecret,
+  problemOf,
   requireNew,
 } from "./shard_member.ts";
 
@@ -106,10 +109,15 @@ export class EtcdMember {
     const { host, folder } = this.#parts;
     const { own, machines } = folder.facts;
     const admin = this.#admin([own, ...othersOf(folder.facts)]);
-    const members = await admin.members().catch((error) => {
+    const members = await admin.members().catch(async (error) => {
       if (!(error instanceof EtcdError)) throw error;
+      const stranger = (await askOthers(this.#parts, folder.facts))
+        .flatMap((answer) => isReport(answer) ? [] : [answer])
+        .find(hasOtherSecret);
       throw new AdminError(
-        `no majority of ${listText(machines)} answers in etcd`,
+        stranger === undefined
+          ? `no majority of ${listText(machines)} answers in etcd`
+          : problemOf(stranger),
       );
     });
     const mine = members.find(({ machine }) => isSame(machine, own));
@@ -201,7 +209,7 @@ export class EtcdMember {
     await host.sleep(outageMs);
     const [members, rival] = await Promise.all([
       this.#membersOf(othersOf(folder.facts)),
-      findServing(this.#parts, folder.facts),
+      findRival(this.#parts, folder.facts),
     ]);
     if (members !== undefined || rival !== undefined) {
       host.log(CANCELED);

@@ -31,12 +31,28 @@ export function askOthers(
   return Promise.all(othersOf(facts).map((one) => ask(connections, one)));
 }
 
-/** The node of another machine that is in the shard, if one answers. */
-export async function findServing(
+/** The node of another machine that is in the shard, or may be: it answers only with an error. */
+export async function findRival(
   parts: Pick<AdminParts, "connections">,
   facts: MachineFacts,
-): Promise<Report | undefined> {
-  return (await askOthers(parts, facts)).filter(isReport).find(isServing);
+): Promise<Report | Silence | undefined> {
+  return (await askOthers(parts, facts)).find((answer) =>
+    isReport(answer)
+      ? isServing(answer)
+      : hasOtherSecret(answer) || /with: (?:LOADING|BUSY)/.test(answer.problem)
+  );
+}
+
+export function hasOtherSecret({ problem }: Silence): boolean {
+  return /WRONGPASS|invalid username/.test(problem);
+}
+
+/** Why a node has given no report, in the terms of `serve`. */
+export function problemOf(answer: Silence): string {
+  const { address, problem } = answer;
+  return hasOtherSecret(answer)
+    ? `${addressText(address)} has another secret`
+    : problem;
 }
 
 /**
@@ -76,13 +92,7 @@ export async function askOwn(
  */
 export function requireNew(others: readonly (Report | Silence)[]): void {
   for (const answer of others) {
-    if (!isReport(answer)) {
-      throw new AdminError(
-        /WRONGPASS|invalid username/.test(answer.problem)
-          ? `${addressText(answer.address)} has another secret`
-          : answer.problem,
-      );
-    }
+    if (!isReport(answer)) throw new AdminError(problemOf(answer));
     if (answer.lines.some(({ slots }) => slots.length > 0)) {
       throw new AdminError(
         `${answer.name} is in a cluster that this machine cannot join yet. If most machines are lost for good, run aikv-cluster take-over there`,

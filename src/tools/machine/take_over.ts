@@ -3,7 +3,7 @@
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { EtcdError } from "../../cluster/metadata_store/etcd/error.ts";
 import { AdminError } from "../cluster_admin/parts.ts";
-import { type Report, shardsOf } from "../cluster_admin/survey.ts";
+import { isReport, type Report, shardsOf } from "../cluster_admin/survey.ts";
 import { pemReader } from "../common/connecting.ts";
 import { listText } from "./addresses.ts";
 import { EtcdAdmin } from "./etcd_admin.ts";
@@ -11,7 +11,7 @@ import { CANCELED } from "./etcd_member.ts";
 import { type MachineFacts, MachineFolder, othersOf } from "./folder.ts";
 import type { TakeOverOptions } from "./options.ts";
 import { type CommandParts, connectionsOf } from "./parts.ts";
-import { askOwn, findServing, isServing } from "./shard_member.ts";
+import { askOwn, findRival, isServing, problemOf } from "./shard_member.ts";
 
 const POLL_MS = 100;
 
@@ -81,7 +81,7 @@ async function checkLast(
   });
   const [own, rival, hasMajority] = await Promise.all([
     askOwn({ connections }, facts),
-    findServing({ connections }, facts),
+    findRival({ connections }, facts),
     new EtcdAdmin(http, facts.machines).members().then(() => true, (error) => {
       if (error instanceof EtcdError) return false;
       throw error;
@@ -96,6 +96,13 @@ async function checkLast(
     throw new AdminError("This machine has no copy of the cluster's data.");
   }
   if (rival === undefined) return own;
+  if (!isReport(rival)) {
+    throw new AdminError(
+      `${
+        problemOf(rival)
+      }. That node is running, so this machine is not the last.`,
+    );
+  }
   throw new AdminError(
     `${rival.name} still runs, with ${rival.info.keys} keys; this machine has ${own.info.keys}. Stop one of the two, and run this on the other.`,
   );

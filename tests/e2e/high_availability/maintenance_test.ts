@@ -116,3 +116,26 @@ siteTest(
     await spare.until(`${CLI} INCR kept`, /^43$/);
   },
 );
+
+siteTest(
+  [],
+  "a machine with the wrong secret says so, and cannot take over",
+  async (site) => {
+    const { first } = site;
+    const [odd] = first;
+    for (const machine of first) machine.serve();
+    await site.settled(first);
+    await odd.stop();
+    await odd.run("mv secret right && openssl rand -hex 32 >secret");
+    odd.serve();
+    await odd.until(`${CLI} PING`, /PONG/);
+    const refusal = await odd.run(manual("take-over"));
+    assert.match(refusal.text, /has another secret/);
+    assert.equal(refusal.code, 1);
+    await odd.supervisor.says(/has another secret/);
+    await odd.stop();
+    await odd.run("mv right secret");
+    odd.serve();
+    await site.settled(first);
+  },
+);
