@@ -23,6 +23,7 @@ import {
   replaceFile,
 } from "../../base/replace_file.ts";
 import type { Address } from "../common/address.ts";
+import { removeTree } from "../common/remove_tree.ts";
 import { withDirectives } from "../local_cluster/configuration.ts";
 import { FolderError } from "../local_cluster/errors.ts";
 import {
@@ -136,6 +137,10 @@ export class MachineFolder {
 
   get hasEtcdData(): boolean {
     return this.#files.stat(`${this.etcdPath}/member/wal`) !== null;
+  }
+
+  removeEtcdData(): void {
+    removeTree(this.#files, `${this.etcdPath}/member`);
   }
 
   get hasDefaults(): boolean {

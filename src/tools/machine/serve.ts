@@ -20,7 +20,7 @@ import { MachineFolder } from "./folder.ts";
 import { Machine } from "./machine.ts";
 import type { ServeOptions } from "./options.ts";
 import { type CommandParts, connectionsOf } from "./parts.ts";
-import { configure, plannedFacts } from "./setup.ts";
+import { configure, hasWrongEtcd, plannedFacts } from "./setup.ts";
 
 /** Runs this machine until it is told to end; resolves to the exit code. */
 export async function serve(
@@ -40,6 +40,7 @@ export async function serve(
   if (cluster.isUsed) {
     if (cluster.isLocked()) throw isRunning;
     await endOrphans(parts, cluster);
+    if (hasWrongEtcd(folder, facts)) await stopEtcd(parts, folder.path);
   }
   configure(setup, options, facts, secrets);
   if (!cluster.lock()) throw isRunning;

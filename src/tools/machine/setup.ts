@@ -135,6 +135,20 @@ function joinedFacts(
   return saved;
 }
 
+/**
+ * Whether a machine that has never joined was last started with another list. etcd derives its
+ * cluster's ID from the first list that it gets, and then talks to no member with another.
+ */
+export function hasWrongEtcd(
+  folder: MachineFolder,
+  { hasJoined, machines }: MachineFacts,
+): boolean {
+  if (hasJoined || !folder.cluster.isOfMachine) return false;
+  const before = folder.facts.machines;
+  return before.length !== machines.length ||
+    before.some((one) => !isAmong(machines, one));
+}
+
 /** Writes the facts and the node's configuration. Throws `FolderError` or `ConfigurationError`. */
 export function configure(
   parts: SetupParts,
@@ -144,6 +158,7 @@ export function configure(
 ): void {
   const { files, folder, warn } = parts;
   const { cluster } = folder;
+  if (hasWrongEtcd(folder, facts)) folder.removeEtcdData();
   folder.facts = facts;
   const given = settingsOf(parts, options);
   if (!facts.hasJoined || !folder.hasDefaults) {

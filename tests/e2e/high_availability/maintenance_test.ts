@@ -139,3 +139,18 @@ siteTest(
     await site.settled(first);
   },
 );
+
+siteTest([], "a machine joins once its list is corrected", async (site) => {
+  const { first } = site;
+  const [one, two, odd] = first;
+  const command = manual("serve --machines");
+  two.serve();
+  await odd.serve(command.replace(`${one.address},`, ""))
+    .says(/Starting a new etcd/);
+  await odd.until("ls aikv-cluster/etcd/member", /^wal$/m);
+  one.serve();
+  await site.settled([one, two]);
+  await odd.stop();
+  odd.serve(command);
+  await site.settled(first);
+});

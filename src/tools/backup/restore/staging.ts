@@ -4,10 +4,10 @@
  */
 
 import { FileError } from "../../../base/file_error.ts";
-import type { Files } from "../../../base/interfaces.ts";
 import { SLOTS } from "../../../base/key_slot.ts";
 import { randomId } from "../../../base/random_id.ts";
 import { LEDGER_FILE } from "../../../persistence/mod.ts";
+import { removeTree } from "../../common/remove_tree.ts";
 import type { Archive } from "../archive/archive.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
 import { OWNED, SECONDARY, type Source } from "../archive/plan.ts";
@@ -35,16 +35,6 @@ export interface Part extends Staged {
   readonly path: string;
   /** By slot, whether its keys are taken: `SKIP`, `OWNED` or `SECONDARY`. */
   readonly roles: Uint8Array;
-}
-
-function removeTree(files: Files, path: string): void {
-  if (files.stat(path) === null) return;
-  for (const name of files.readDirectory(path)) {
-    const child = `${path}/${name}`;
-    if (files.stat(child)?.isDirectory) removeTree(files, child);
-    else files.remove(child);
-  }
-  files.remove(path);
 }
 
 /** The working directory of a restore. Methods reject with `FileError` too. */

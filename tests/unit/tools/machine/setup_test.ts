@@ -82,6 +82,21 @@ Deno.test("a machine that has joined keeps its address and its list", () => {
   );
 });
 
+Deno.test("a new list discards etcd's data only if the machine has never joined", () => {
+  using machine = newMachine();
+  const { folder, serve } = machine;
+  const keepsData = (line) => {
+    Deno.mkdirSync(`${folder.etcdPath}/member/wal`, { recursive: true });
+    serve(line);
+    return folder.hasEtcdData;
+  };
+  serve("--machines 10.0.0.2,10.0.0.3");
+  assert.equal(keepsData("--machines 10.0.0.3,10.0.0.2"), true);
+  assert.equal(keepsData(MACHINES), false);
+  folder.change({ hasJoined: true });
+  assert.equal(keepsData("--machines 10.0.0.2,10.0.0.9"), true);
+});
+
 Deno.test("a wrong command line is refused before anything is written", () => {
   using machine = newMachine();
   const refusals = {
