@@ -44,17 +44,20 @@ export async function requireEtcd(
   etcdPath: string,
 ): Promise<void> {
   const { code, errorText } = await programs.start(etcdPath, {
-    args: ["--version"],
+    // Its output cannot be read, but releases before 3.4 refuse this flag.
+    args: ["--log-level=warn", "--version"],
     directory: ".",
     hasOutput: false,
     isForeign: true,
   }).end;
   if (code === 0) return;
-  const isMissing = /ENOENT|not found|No such file|run access/i.test(errorText);
+  const problem = errorText.includes("not defined: -log-level")
+    ? "is too old"
+    : /ENOENT|not found|No such file|run access/i.test(errorText)
+    ? "was not found"
+    : `failed: ${errorText.trim() || `exit code ${code}`}`;
   throw new FolderError(
-    `${
-      isMissing ? `${etcdPath} was not found` : errorText.trim()
-    }. Install etcd 3.4 or later: "apt install etcd-server" on Debian and Ubuntu, or "conda install -c conda-forge etcd". AIKV_ETCD may give its path. To use an etcd that runs elsewhere, set --cluster-store.`,
+    `${etcdPath} ${problem}. Install etcd 3.4 or later: "apt install etcd-server" on Debian and Ubuntu, or "conda install -c conda-forge etcd". AIKV_ETCD may give its path. To use an etcd that runs elsewhere, set --cluster-store.`,
   );
 }
 

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { EtcdKeeper } from "../../../../src/tools/machine/etcd_keeper.ts";
+import {
+  EtcdKeeper,
+  requireEtcd,
+} from "../../../../src/tools/machine/etcd_keeper.ts";
 import { MachineFolder } from "../../../../src/tools/machine/folder.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "../local_cluster/_support.ts";
@@ -29,4 +32,19 @@ async function signalsUntil(last) {
 Deno.test("an etcd is killed only if it hangs in its shutdown", async () => {
   assert.deepEqual(await signalsUntil("SIGTERM"), ["SIGTERM"]);
   assert.deepEqual(await signalsUntil("SIGKILL"), ["SIGTERM", "SIGKILL"]);
+});
+
+Deno.test("an etcd that is missing, too old or broken is refused with the reason", async () => {
+  const problems = {
+    "No such file or directory": /etcd was not found. Install/,
+    "flag provided but not defined: -log-level\nusage":
+      /etcd is too old. Install/,
+    "": /etcd failed: exit code 2. Install/,
+  };
+  for (const [errorText, message] of Object.entries(problems)) {
+    const programs = new FakePrograms((one) =>
+      one.finish({ code: 2, errorText })
+    );
+    await assert.rejects(requireEtcd(programs, "etcd"), message);
+  }
 });
