@@ -92,6 +92,7 @@ export class Machine {
     let running = Promise.resolve();
     try {
       await this.#etcd?.resume();
+      this.#progressMs = this.#parts.host.clock.monotonicMs();
       running = this.#keeper.run((reason) => {
         if (this.#hasAnswered) return false;
         this.#fail(`The node cannot start: ${reason}`);
