@@ -32,7 +32,7 @@ import {
   makeDurablePath,
   replaceFile,
 } from "../../base/replace_file.ts";
-import { loginOf, MACHINES_FILE } from "./login.ts";
+import { loginOf } from "./login.ts";
 import { passwordDirectives } from "./overrides.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
 
@@ -49,6 +49,7 @@ interface ClusterFacts {
 
 /** A node and its settings. */
 export interface LocalNode {
+  readonly kind: ClusterFolder["kind"];
   /** `node1`, `node2`, … */
   readonly name: string;
   readonly directory: string;
@@ -60,6 +61,7 @@ const FORMAT = 1;
 /** Has `removed`. A reader of format 1 would start those nodes, and wait for them to serve. */
 const FORMAT_WITH_REMOVED = 2;
 const NEW_LINE = 10;
+export const MACHINES_FILE = "machines.json";
 /** Only the user may read it: it may hold passwords. */
 export const PRIVATE = 0o600;
 /** Of a new folder. One that is in use keeps the ports that its clients know. */
@@ -106,9 +108,18 @@ export class ClusterFolder {
     return this.#files.stat(this.#factsPath) !== null;
   }
 
-  /** Whether its node is one of a cluster on several machines. */
-  get isOfMachine(): boolean {
-    return this.#files.stat(`${this.path}/${MACHINES_FILE}`) !== null;
+  /** The command of `aikv-cluster` whose folder it is, if any. */
+  get kind(): "start" | "serve" | undefined {
+    if (this.#files.stat(`${this.path}/${MACHINES_FILE}`)) return "serve";
+    return this.isUsed ? "start" : undefined;
+  }
+
+  /** Throws {@linkcode FolderError} if it is the other command's. */
+  requireKind(wanted: "start" | "serve"): void {
+    if ((this.kind ?? wanted) === wanted) return;
+    throw new FolderError(
+      `${this.path} belongs to aikv-cluster ${this.kind}. Use a different --dir.`,
+    );
   }
 
   /** Facts as they are now: another process may change them. Throws {@linkcode FolderError}. */
@@ -135,6 +146,7 @@ export class ClusterFolder {
     return indexesOf(this.facts).map((index) => {
       const directory = this.#directoryOf(index);
       return {
+        kind: this.kind,
         name: `node${index + 1}`,
         directory,
         configurationPath: this.#configurationPathOf(index),
@@ -164,13 +176,10 @@ export class ClusterFolder {
     const read = (of: number) =>
       decodeTextFile(this.#files.readFile(this.#configurationPathOf(of)));
     if (this.#hasConfiguration(index)) return read(index);
-    if (!this.isUsed && index === 0) return this.#firstConfiguration;
     const model = (this.isUsed ? indexesOf(this.facts) : [0])
       .find((other) => this.#hasConfiguration(other));
-    if (model === undefined && this.isOfMachine) {
-      return this.#firstConfiguration;
-    }
     if (model === undefined) {
+      if (this.kind !== "start") return this.#firstConfiguration;
       throw new FolderError(
         `No node in ${this.path} has a redis.conf. Put one back, or use a different --dir.`,
       );

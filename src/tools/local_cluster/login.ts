@@ -10,17 +10,15 @@ import {
 } from "../../cluster/catalog/node/copy_file.ts";
 import type { NodeSettings } from "./configuration.ts";
 
-/** Only the directory of `aikv-cluster serve` has it. */
-export const MACHINES_FILE = "machines.json";
-
 /**
  * Those of the nodes among themselves, as byte strings. Once a node has entries of the
  * catalog, its configuration may no longer have the password.
  */
 export function loginOf(
   files: Files,
-  { directory, settings }: { directory: string; settings: NodeSettings },
+  node: { kind?: string; directory: string; settings: NodeSettings },
 ): { readonly user: string | null; readonly password: string | null } {
+  const { kind, directory, settings } = node;
   const { clusterConfigFile, clusterSecret, clusterStore } = settings;
   const copy = readCopy(
     files,
@@ -28,8 +26,7 @@ export function loginOf(
   );
   const hasCatalog = copy === undefined ||
     copy?.items.some(({ entry }) => entry !== undefined);
-  const isOfMachine = files.stat(`${directory}/../${MACHINES_FILE}`) !== null;
-  const secret = (hasCatalog || isOfMachine) &&
+  const secret = (hasCatalog || kind === "serve") &&
     (clusterSecret
       ? toBytes(clusterSecret)
       : readSecret(files, clusterStore.slice("file:".length)));

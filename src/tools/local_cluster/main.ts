@@ -108,10 +108,10 @@ async function dispatch(
   }
   const request = parseOptions(args, here, checkDirectory);
   const code = await run(parts, request);
-  const { directory } = request;
-  if (command === "stop" && new ClusterFolder(files, directory).isOfMachine) {
+  const { kind } = new ClusterFolder(files, request.directory);
+  if (command === "stop" && kind === "serve") {
     const { stopEtcd } = await import("../machine/serve.ts");
-    await stopEtcd(parts, directory);
+    await stopEtcd(parts, request.directory);
   }
   return code;
 }

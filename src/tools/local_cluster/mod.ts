@@ -52,10 +52,7 @@ async function start(
   options: StartOptions,
 ): Promise<number> {
   const { cores, onInterrupt, printError } = parts;
-  if (folder.isOfMachine) {
-    printError(`${folder.path} belongs to aikv-cluster serve.`);
-    return EXIT_ENVIRONMENT;
-  }
+  folder.requireKind("start");
   if (folder.isUsed && folder.isLocked()) {
     return await extend(parts, folder, options);
   }

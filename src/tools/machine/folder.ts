@@ -28,10 +28,10 @@ import { withDirectives } from "../local_cluster/configuration.ts";
 import { FolderError } from "../local_cluster/errors.ts";
 import {
   ClusterFolder,
+  MACHINES_FILE,
   parseObject,
   PRIVATE,
 } from "../local_cluster/folder.ts";
-import { MACHINES_FILE } from "../local_cluster/login.ts";
 import { isAmong, isSame } from "./addresses.ts";
 import type { Credentials } from "./credentials.ts";
 
@@ -92,7 +92,7 @@ export class MachineFolder {
 
   /** As they are now: `take-over` changes them from another process. Throws {@linkcode FolderError}. */
   get facts(): MachineFacts {
-    if (!this.cluster.isOfMachine) {
+    if (this.cluster.kind !== "serve") {
       throw new FolderError(
         `aikv-cluster serve has not run in ${this.path}. Use --dir to specify its directory.`,
       );

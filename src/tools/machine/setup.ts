@@ -50,12 +50,8 @@ export function plannedFacts(
   options: ServeOptions,
 ): MachineFacts {
   const { cluster } = parts.folder;
-  if (cluster.isUsed && !cluster.isOfMachine) {
-    throw new FolderError(
-      `${cluster.path} belongs to aikv-cluster start. Use a different --dir.`,
-    );
-  }
-  const saved = cluster.isOfMachine ? parts.folder.facts : undefined;
+  cluster.requireKind("serve");
+  const saved = cluster.kind === "serve" ? parts.folder.facts : undefined;
   const given = settingsOf(
     parts,
     options,
@@ -143,7 +139,7 @@ export function hasWrongEtcd(
   folder: MachineFolder,
   { hasJoined, machines }: MachineFacts,
 ): boolean {
-  if (hasJoined || !folder.cluster.isOfMachine) return false;
+  if (hasJoined || folder.cluster.kind !== "serve") return false;
   const before = folder.facts.machines;
   return before.length !== machines.length ||
     before.some((one) => !isAmong(machines, one));

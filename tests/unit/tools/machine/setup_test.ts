@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { ListenError } from "../../../../src/base/listen_error.ts";
 import { DenoFiles } from "../../../../src/platform/deno/files.ts";
 import { readSecrets } from "../../../../src/tools/common/secret_file.ts";
+import { ClusterFolder } from "../../../../src/tools/local_cluster/folder.ts";
 import {
   clientPassword,
   credentialsOf,
@@ -95,6 +96,21 @@ Deno.test("a new list discards etcd's data only if the machine has never joined"
   assert.equal(keepsData(MACHINES), false);
   folder.change({ hasJoined: true });
   assert.equal(keepsData("--machines 10.0.0.2,10.0.0.9"), true);
+});
+
+Deno.test("start and serve refuse each other's directories", () => {
+  using served = newMachine();
+  served.serve(MACHINES);
+  assert.throws(
+    () => served.folder.cluster.requireKind("start"),
+    /belongs to aikv-cluster serve/,
+  );
+  using started = newMachine();
+  new ClusterFolder(files, started.folder.path).configure(
+    { directives: [] },
+    1,
+  );
+  assert.throws(() => started.serve(MACHINES), /belongs to aikv-cluster start/);
 });
 
 Deno.test("a wrong command line is refused before anything is written", () => {
