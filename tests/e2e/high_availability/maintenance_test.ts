@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { writeTlsFiles } from "../../_support/certificates.ts";
 import { CLI, manual, siteTest } from "./_site.ts";
 
 /** The manual's command for a new machine. */
@@ -153,4 +154,26 @@ siteTest([], "a machine joins once its list is corrected", async (site) => {
   await odd.stop();
   odd.serve(command);
   await site.settled(first);
+});
+
+siteTest([], "a Sentinel port with TLS names the TLS port", async (site) => {
+  const { first, applications, directory } = site;
+  const files = (await writeTlsFiles(directory)).join(" ");
+  const options = `${files} --tls-port 6380 --cluster-sentinel-tls yes`;
+  for (const each of first) {
+    each.serve(`${manual("serve --machines")} ${options}`);
+  }
+  const master = await site.settled(first);
+  const tls =
+    `--tls --insecure --cert ${directory}/tls-cert-file --key ${directory}/tls-key-file`;
+  for (const { address } of first) {
+    const { text } = await applications.run(
+      `redis-cli ${tls} -h ${address} -p 26379 SENTINEL GET-MASTER-ADDR-BY-NAME mymaster`,
+    );
+    assert.equal(text, `${master.address}\n6380`);
+  }
+  await applications.until(
+    `${CLI} ${tls} -h ${master.address} -p 6380 SET a b`,
+    /^OK$/,
+  );
 });

@@ -109,7 +109,9 @@ export class SentinelPort {
     return monitoredOf(this.#node.view, {
       name: values.clusterSentinelName,
       namesHosts: values.clusterPreferredEndpointType === "hostname",
-      namesTlsPorts: values.tlsReplication,
+      // A client that asks over TLS connects to the master in the same way.
+      namesTlsPorts: values.tlsReplication ||
+        values.clusterSentinelTls && values.tlsPort !== 0,
       localHost,
       isLed: this.#isLed,
     });
