@@ -11,7 +11,6 @@ import type {
 import { HTTP_IDLE_MS_MAX } from "../base/limits.ts";
 import { addressText, isLoopbackHost } from "./_address.ts";
 import { requestTargetOf } from "./_http_target.ts";
-import { runtimeIo } from "./_runtime_io.ts";
 
 /** `waiting` has the connections that are not clients. */
 export function connectionOf(
@@ -36,7 +35,6 @@ export function connectionOf(
       socket.setKeepAlive(true, HTTP_IDLE_MS_MAX);
     },
     close(): void {
-      runtimeIo.isUsed = true;
       if (socket.writableLength > 0) socket.destroy();
       else socket.destroySoon();
     },
@@ -72,7 +70,6 @@ export class Exchange implements HttpExchange {
 
   body(bytesMax: number): Promise<Uint8Array | undefined> {
     const message = this.#message;
-    runtimeIo.isUsed = true;
     if (Number(this.header("content-length")) > bytesMax) {
       return Promise.resolve(undefined);
     }
@@ -99,7 +96,6 @@ export class Exchange implements HttpExchange {
     body: string | Uint8Array,
   ): void {
     const length = Buffer.byteLength(body);
-    runtimeIo.isUsed = true;
     this.#response.writeHead(status, { ...headers, "content-length": length });
     this.#response.end(body);
     // A body that nobody has asked for must not hold up the peer.
@@ -116,10 +112,8 @@ export class Exchange implements HttpExchange {
         wake();
       });
     }
-    runtimeIo.isUsed = true;
     response.writeHead(200, headers);
     return (text) => {
-      runtimeIo.isUsed = true;
       if (response.destroyed || response.write(text)) return undefined;
       return drained ??= new Promise((resolve) => wake = resolve);
     };

@@ -27,7 +27,6 @@ import { connectionOf, Exchange } from "./_http_exchange.ts";
 import { requestTargetOf } from "./_http_target.ts";
 import { keepAccepting } from "./_keep_accepting.ts";
 import { RequestQueue } from "./_request_queue.ts";
-import { runtimeIo } from "./_runtime_io.ts";
 import { SocketStream } from "./_socket_stream.ts";
 import { createTlsServer, type TlsServerParts } from "./_tls_server.ts";
 import { acceptanceOf, WebSocketStream } from "./_websocket_stream.ts";
@@ -74,6 +73,11 @@ export abstract class SharedHttpServers implements HttpServers {
   /** The checks of a client's certificate that the runtime leaves out. */
   protected readonly checkClient: TlsServerParts["checkClient"];
 
+  /** Most servers have no such port, and need not wait for it to load. */
+  protected load(): Promise<typeof import("node:http")> {
+    return import("node:http");
+  }
+
   listen(place: HttpPlace, handler: Handler): Promise<HttpServer> {
     const answer: Answer = async (message, response) =>
       await send(response, await answerOf(handler, message));
@@ -110,9 +114,7 @@ export abstract class SharedHttpServers implements HttpServers {
     waitingMax: () => number,
     upgradeHandler?: Handler,
   ): Promise<HttpServer> {
-    // Most servers have no such port, and need not wait for it to load.
-    runtimeIo.isUsed = true;
-    const http = await import("node:http");
+    const http = await this.load();
     const { requestMs, idleMs } = this.#patience;
     const server = http.createServer({
       maxHeaderSize: HTTP_HEAD_BYTES_MAX,
@@ -147,7 +149,6 @@ export abstract class SharedHttpServers implements HttpServers {
     return {
       address: addressText(address, port),
       close: () => {
-        runtimeIo.isUsed = true;
         // Its end would wait for that of all WebSockets; the address is free before.
         for (const one of new Set([listener, server])) one.close();
         server.closeAllConnections();
@@ -294,7 +295,6 @@ function requestOf(message: IncomingMessage): Request | undefined {
 
 async function send(response: ServerResponse, answer: Response): Promise<void> {
   const body = new Uint8Array(await answer.arrayBuffer());
-  runtimeIo.isUsed = true;
   response.writeHead(answer.status, {
     ...Object.fromEntries(answer.headers),
     ...body.length > 0 && { "content-length": body.length },

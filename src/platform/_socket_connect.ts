@@ -5,7 +5,6 @@ import process from "node:process";
 import type { ConnectionOptions, DetailedPeerCertificate } from "node:tls";
 import { ConnectError } from "../base/connect_error.ts";
 import type { ConnectTarget, Stream, TlsTrust } from "../base/interfaces.ts";
-import { runtimeIo } from "./_runtime_io.ts";
 import { SocketStream } from "./_socket_stream.ts";
 
 /** Loaded on first use: few servers need them, and every start would wait for them. */
@@ -45,7 +44,6 @@ export function connectSocket(
 ): Promise<Stream> {
   return new Promise((resolve, reject) => {
     let socket: Socket;
-    runtimeIo.isUsed = true;
     try {
       socket = open(target, checkChain);
     } catch (error) {

@@ -9,7 +9,6 @@ import {
 } from "../base/certificate_names.ts";
 import type { Stream } from "../base/interfaces.ts";
 import { addressText, isLoopbackHost, nextDescriptor } from "./_address.ts";
-import { runtimeIo } from "./_runtime_io.ts";
 
 /** Most bytes given to a socket at once: they are copied. */
 const WRITE_BYTES_MAX = 256 * 1024;
@@ -98,7 +97,6 @@ export class SocketStream implements Stream {
   }
 
   read(bytes: Uint8Array): Promise<number> {
-    runtimeIo.isUsed = true;
     return new Promise((resolve, reject) => {
       this.#pending = { bytes, resolve, reject };
       this.#deliver();
@@ -132,7 +130,7 @@ export class SocketStream implements Stream {
   write(bytes: Uint8Array): Promise<number> {
     const length = Math.min(bytes.length, WRITE_BYTES_MAX);
     const piece = length < bytes.length ? bytes.subarray(0, length) : bytes;
-    this.#isWriting = runtimeIo.isUsed = true;
+    this.#isWriting = true;
     return new Promise((resolve, reject) => {
       this.transmit(piece, (error) => {
         this.#isWriting = false;
@@ -151,7 +149,6 @@ export class SocketStream implements Stream {
   }
 
   close(): void {
-    runtimeIo.isUsed = true;
     const socket = this.#socket;
     if (this.#isWriting || socket.destroyed) return void socket.destroy();
     // The bytes written have been taken: let them go out, and say good-bye.

@@ -15,7 +15,7 @@ import { ListenError } from "../../base/listen_error.ts";
 import type { Handshakes } from "../_handshakes.ts";
 import { keepAccepting } from "../_keep_accepting.ts";
 import { assertKeyPair } from "../_key_pair.ts";
-import { runtimeIo } from "../_runtime_io.ts";
+import { noteRuntimeIo, useNodeSockets } from "./_runtime_io.ts";
 import { createTlsServer, materialOf, type TlsTarget } from "../_tls_server.ts";
 import { clientProblem } from "./_certificate_checks.ts";
 import { addressOf } from "./_listen_address.ts";
@@ -44,6 +44,7 @@ export class TlsListener implements Listener {
   ) {
     this.#target = target;
     assertUsable(target);
+    useNodeSockets();
     this.#server = createTlsServer(target, {
       hooks,
       handshakes,
@@ -54,7 +55,6 @@ export class TlsListener implements Listener {
       material: () => this.#target,
       checkClient: clientProblem,
     });
-    runtimeIo.isUsed = true;
     this.ended = new Promise((resolve) => this.#onEnd = resolve);
     this.#stopAccepting = reactor && this.#acceptIn(reactor, hooks);
     this.whenListening = this.#stopAccepting === undefined
@@ -127,7 +127,8 @@ export class TlsListener implements Listener {
 
   close(): Promise<void> {
     if (this.isClosed) return this.ended;
-    this.isClosed = runtimeIo.isUsed = true;
+    this.isClosed = true;
+    noteRuntimeIo();
     if (this.#stopAccepting === undefined) this.#server.close();
     else this.#stopAccepting();
     // Its end would wait for the last client; the socket is gone before.

@@ -7,6 +7,7 @@
 import type { Socket } from "node:net";
 import { READ_BYTES_MAX } from "../../base/limits.ts";
 import { SocketStream } from "../_socket_stream.ts";
+import { noteRuntimeIo } from "./_runtime_io.ts";
 
 /** A write as the handle takes it. */
 interface WriteRequest {
@@ -60,6 +61,7 @@ class HandleStream extends SocketStream {
     done: (error?: Error) => void,
   ): void {
     this.#onWritten = done;
+    noteRuntimeIo();
     const request = this.#request;
     const status = this.#socket.destroyed
       ? -1

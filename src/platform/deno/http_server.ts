@@ -3,10 +3,16 @@
 import type { HttpPlace } from "../../base/interfaces.ts";
 import { SharedHttpServers } from "../_http_servers.ts";
 import { clientProblem } from "./_certificate_checks.ts";
+import { useNodeSockets } from "./_runtime_io.ts";
 
 /** See {@linkcode SharedHttpServers}. */
 export class DenoHttpServers extends SharedHttpServers {
   protected override readonly checkClient = clientProblem;
+
+  protected override load(): Promise<typeof import("node:http")> {
+    useNodeSockets();
+    return super.load();
+  }
 
   problemOf({ hostname, port }: HttpPlace): string | undefined {
     try {

@@ -13,7 +13,7 @@ import type {
 import { ListenError } from "../../base/listen_error.ts";
 import { sleep, within } from "../../base/sleep.ts";
 import { Handshakes } from "../_handshakes.ts";
-import { runtimeIo } from "../_runtime_io.ts";
+import { noteRuntimeIo, useNodeSockets } from "./_runtime_io.ts";
 import { connectSocket } from "../_socket_connect.ts";
 import { ACCEPT_RETRY_MS, ACCEPT_RETRY_MS_MAX } from "./_accept_retry.ts";
 import { chainProblem } from "./_certificate_checks.ts";
@@ -90,7 +90,8 @@ class DenoListener implements ClosableListener {
 
   close(): Promise<void> {
     if (this.isClosed) return this.ended;
-    this.isClosed = runtimeIo.isUsed = true;
+    this.isClosed = true;
+    noteRuntimeIo();
     this.#stopAccepting?.();
     this.#listener.close();
     this.#onClosed();
@@ -235,6 +236,7 @@ export class DenoNetwork implements MachineNetwork {
 
   async connect(target: ConnectTarget, timeoutMs: number): Promise<Stream> {
     if (target.kind === "tls") {
+      useNodeSockets();
       // `Deno.connectTls` always trusts the public roots, and cannot abort a handshake.
       return await connectSocket(target, timeoutMs, {
         checkChain: chainProblem,

@@ -8,7 +8,11 @@ import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import tls from "node:tls";
 import { READ_BYTES_MAX } from "../../../src/base/limits.ts";
-import { runtimeIo } from "../../../src/platform/_runtime_io.ts";
+import {
+  noteRuntimeIo,
+  takeRuntimeIo,
+  useNodeSockets,
+} from "../../../src/platform/deno/_runtime_io.ts";
 import { connectSocket } from "../../../src/platform/_socket_connect.ts";
 import { denoPlatform } from "../../../src/platform/deno/mod.ts";
 import { ReactorStream } from "../../../src/platform/deno/reactor/stream.ts";
@@ -126,9 +130,9 @@ test("a request over TLS does not make the reactor poll", () =>
   withTls(async ({ client, served, read }) => {
     client.write("request");
     const reading = read(9);
-    runtimeIo.isUsed = false;
+    takeRuntimeIo();
     const writing = served.write(new Uint8Array(100_000));
-    assert.ok(!runtimeIo.isUsed);
+    assert.ok(!takeRuntimeIo());
     assert.deepEqual([await reading, await writing], ["request", 100_000]);
   }));
 
@@ -305,7 +309,7 @@ test("the reactor's timers fire in order, not early, and not when cancelled", as
 });
 
 test("the reactor's timers fire while it sleeps in the runtime's loop, and while a task yields without end", async () => {
-  runtimeIo.isUsed = true;
+  noteRuntimeIo();
   await yielded();
   await new Promise<void>((resolve) => loop.setTimer(resolve, 20));
   let isOver = false;
@@ -315,6 +319,7 @@ test("the reactor's timers fire while it sleeps in the runtime's loop, and while
 
 test("the reactor does not block on a write to a socket of the runtime", () =>
   withSite(network, "127.0.0.1", async ({ address, accept }) => {
+    useNodeSockets();
     const client = await connectSocket(address, 60_000);
     const served = await accept();
     await withPair(inQuietRound);
@@ -328,6 +333,25 @@ test("the reactor does not block on a write to a socket of the runtime", () =>
     );
     for (const one of [client, served]) one.close();
   }));
+
+test("a response of node:http tells the reactor to poll", async () => {
+  useNodeSockets();
+  const http = await import("node:http");
+  const server = http.createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const answer = fetch(`http://127.0.0.1:${server.address().port}`);
+  const [, response] = await once(server, "request");
+  for (const send of [() => response.write("a"), () => response.end("b")]) {
+    await new Promise((resolve) => loop.setTimer(resolve, 5));
+    takeRuntimeIo();
+    send();
+    // A write waits for the next tick, which the reactor sees.
+    await new Promise((resolve) => process.nextTick(resolve));
+    assert.ok(takeRuntimeIo());
+  }
+  assert.equal(await (await answer).text(), "ab");
+  server.close();
+});
 
 test("the reactor accepts more waiting clients than one round takes", () =>
   withSite(network, "127.0.0.1", async ({ address, accept }) => {

@@ -15,9 +15,9 @@ import { setImmediate } from "node:timers";
 import type { Stream } from "../../../base/interfaces.ts";
 import type { SetTimer } from "../../../base/platform.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
-import { runtimeIo } from "../../_runtime_io.ts";
 import type { Ends } from "../_conn_stream.ts";
 import { loopCore } from "../_runtime_core.ts";
+import { takeRuntimeIo, watchRuntimeIo } from "../_runtime_io.ts";
 import {
   EPOLLET,
   EPOLLIN,
@@ -120,6 +120,7 @@ export class Reactor implements StreamHost, AcceptorHost {
       return undefined;
     }
     const pollUntilMs = hasBell ? Infinity : calls.monotonicMs() + STARTUP_MS;
+    watchRuntimeIo();
     return new Reactor(calls, runtime!, set, timer, pollUntilMs);
   }
 
@@ -274,8 +275,7 @@ export class Reactor implements StreamHost, AcceptorHost {
   }
 
   #hasRuntimeWork(nowMs: number): boolean {
-    if (!runtimeIo.isUsed) return this.#runtime.hasWork;
-    runtimeIo.isUsed = false;
+    if (!takeRuntimeIo()) return this.#runtime.hasWork;
     this.#pollUntilMs = Math.max(this.#pollUntilMs, nowMs + POLLING_MS);
     return true;
   }

@@ -15,7 +15,7 @@ import type { CertificateNames } from "../../../base/certificate_names.ts";
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { defer } from "../../../base/defer.ts";
 import { Queue } from "../../../base/queue.ts";
-import { runtimeIo } from "../../_runtime_io.ts";
+import { noteRuntimeIo } from "../_runtime_io.ts";
 import { namesOf } from "../../_socket_stream.ts";
 import type { Ends } from "../_conn_stream.ts";
 import { decryptInto, symbolOf } from "../_tls_stream.ts";
@@ -138,7 +138,7 @@ export class TlsStream implements Stream {
     Object.assign(this.transport, { write });
     Object.defineProperties(this.transport, this.ends);
     streams.set(this.transport, this);
-    runtimeIo.isUsed = true;
+    noteRuntimeIo();
   }
 
   /** Takes over from the socket, whose handshake has just finished. */
@@ -195,7 +195,7 @@ export class TlsStream implements Stream {
       const records = source.subarray(start, start + count);
       const secured = this.#secured;
       if (secured === undefined || this.transport.readableLength > 0) {
-        runtimeIo.isUsed = true;
+        noteRuntimeIo();
         this.transport.push(Buffer.from(records));
       } else {
         this.#isDecrypting = true;
@@ -289,7 +289,8 @@ export class TlsStream implements Stream {
 
   close(): void {
     if (this.#isClosed) return;
-    this.#isClosed = this.#isAtEnd = runtimeIo.isUsed = true;
+    this.#isClosed = this.#isAtEnd = true;
+    noteRuntimeIo();
     this.#received.length = 0;
     const secured = this.#secured;
     if (secured?.socket.destroyed === false) {
