@@ -479,7 +479,7 @@ export interface RunningProgram {
   /** Resolves when it has ended. */
   readonly end: Promise<ProgramEnd>;
   /** Nothing happens if it has ended. */
-  signal(name: "SIGTERM" | "SIGINT"): void;
+  signal(name: "SIGTERM" | "SIGINT" | "SIGKILL"): void;
 }
 
 /** Circumstances of a program. */

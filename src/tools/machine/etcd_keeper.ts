@@ -21,11 +21,6 @@ const ORPHAN_ATTEMPTS = 30;
 /** etcd gives its clients 7 s to leave, and then transfers its leadership. */
 const SHUTDOWN_MS_MAX = 10_000;
 
-/** A process as the platforms return it: they pass on any signal. */
-interface KillableProgram {
-  signal(name: "SIGTERM" | "SIGINT" | "SIGKILL"): void;
-}
-
 /** How a member begins. etcd ignores `members` and `state` once it has data. */
 export interface EtcdStart {
   readonly members: readonly Address[];
@@ -67,7 +62,7 @@ export class EtcdKeeper extends Keeper {
   readonly #folder: MachineFolder;
   readonly #own: Address;
   #start: EtcdStart;
-  #program: KillableProgram | undefined = undefined;
+  #program: RunningProgram | undefined = undefined;
 
   constructor(host: EtcdHost, folder: MachineFolder, start: EtcdStart) {
     super(host, "etcd");
