@@ -158,7 +158,7 @@ export class ClusterNode implements LocalNode, Sharding {
       server,
       keeper,
       store,
-      () => this.shard.problem !== undefined,
+      () => this.shard,
       () => this.#noteFormatProblem(),
     );
     const routing = this.routing = new Routing(server, view);

@@ -27,6 +27,16 @@ const REMOVAL_TIMEOUTS = 5;
 /** A node counts as busy for so long after the latest heartbeat that says so. */
 const BUSY_MS = 1000;
 
+/** A doubt of the record (R26, R27) is logged when so many probes in a row have found the store available. */
+const DOUBT_PROBES = 5;
+
+/** What {@linkcode NodeHealth} asks of this node's shard. */
+interface ShardHealth {
+  /** Something lasting keeps the shard from electing a master. */
+  readonly problem: string | undefined;
+  readonly doubtsRecord: boolean;
+}
+
 const CONSEQUENCE =
   "Until it recovers, failover and slot migration are unavailable, and a shard that loses a node goes down";
 
@@ -40,7 +50,7 @@ export class NodeHealth {
   readonly #server: Server;
   readonly #keeper: ViewKeeper;
   readonly #store: Store;
-  readonly #isObstructed: () => boolean;
+  readonly #shard: () => ShardHealth;
   readonly #onFormatProblem: () => void;
   /** Newer formats of the store's entries, and of the store as a whole. */
   #entryProblem: string | undefined = undefined;
@@ -48,25 +58,23 @@ export class NodeHealth {
   #isOutageLogged = false;
   #isWriteInDoubt = false;
   #probeCount = 0;
+  #doubtCount = 0;
   #busyUntilMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #isClosed = false;
 
-  /**
-   * @param isObstructed whether something lasting keeps the shard from electing a master
-   * @param onFormatProblem is called when `formatProblem` has changed
-   */
+  /** @param onFormatProblem is called when `formatProblem` has changed */
   constructor(
     server: Server,
     keeper: ViewKeeper,
     store: Store,
-    isObstructed: () => boolean,
+    shard: () => ShardHealth,
     onFormatProblem: () => void,
   ) {
     this.#server = server;
     this.#keeper = keeper;
     this.#store = store;
-    this.#isObstructed = isObstructed;
+    this.#shard = shard;
     this.#onFormatProblem = onFormatProblem;
     this.#probeLater();
   }
@@ -75,7 +83,8 @@ export class NodeHealth {
   get isShardDown(): boolean {
     if (this.isOutage) return true;
     const { master } = this.#server.get(Replication);
-    if (this.storeState === "available" && !this.#isObstructed()) return false;
+    const isObstructed = this.#shard().problem !== undefined;
+    if (this.storeState === "available" && !isObstructed) return false;
     // Nobody can be elected, and the view may still show the master as online.
     return !this.#keeper.view.isMaster && master?.state !== "connected";
   }
@@ -147,6 +156,7 @@ export class NodeHealth {
       const [state, reason] = await this.#probe();
       if (this.#isClosed) return;
       this.#noteStore(state, reason);
+      this.#noteDoubt();
       this.#updateFormatProblem();
       this.#probeLater();
     }, PROBE_MS);
@@ -180,6 +190,18 @@ export class NodeHealth {
     const text = `The cluster store is ${state}`;
     if (state === "available") log.notice(`${text} again`);
     else log.warning(`${text}: ${reason}. ${CONSEQUENCE}`);
+  }
+
+  /** A replica with the wrong store replicates as usual, so nothing else would show it. */
+  #noteDoubt(): void {
+    const { doubtsRecord, problem } = this.#shard();
+    const isHidden = doubtsRecord && problem === undefined &&
+      this.storeState === "available";
+    this.#doubtCount = isHidden ? this.#doubtCount + 1 : 0;
+    if (this.#doubtCount !== DOUBT_PROBES) return;
+    this.#server.log.cluster.warning(
+      "This node cannot be elected, because other nodes of its shard have not confirmed the record in its cluster store. Check that they run, and that all have the same cluster-store",
+    );
   }
 
   close(): void {

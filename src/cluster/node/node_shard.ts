@@ -323,6 +323,11 @@ export class NodeShard {
       (!this.isLeading || place.runner.isInDoubt);
   }
 
+  /** Whether it waits for other nodes to confirm the record (R26, R27). */
+  get doubtsRecord(): boolean {
+    return this.#place?.runner.isInDoubt === true;
+  }
+
   /** Why this node neither serves nor replicates, and the way out, once the log has said so. */
   get problem(): string | undefined {
     return this.#place?.runner.problem;
