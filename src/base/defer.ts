@@ -9,7 +9,7 @@ let loopQueue: Queue<() => void> | undefined;
 
 /**
  * Calls back when the caller has returned and the sockets that are ready together have been
- * read, and before the thread waits again. Callbacks keep their order.
+ * read, and no later than a microtask would.
  */
 export function defer(callback: () => void): void {
   // A promise starts a microtask without `queueMicrotask`'s call into the runtime.

@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import tls from "node:tls";
+import { defer } from "../../../src/base/defer.ts";
 import { READ_BYTES_MAX } from "../../../src/base/limits.ts";
 import {
   noteRuntimeIo,
@@ -333,6 +334,25 @@ test("the reactor does not block on a write to a socket of the runtime", () =>
     );
     for (const one of [client, served]) one.close();
   }));
+
+test("deferred work comes no later than a microtask would", async () => {
+  const order = [];
+  const work = (name) => {
+    defer(() => order.push(`deferred by ${name}`));
+    queueMicrotask(() => order.push(`after ${name}`));
+  };
+  await new Promise<void>((resolve) =>
+    loop.afterWaitingEvents(() => {
+      work("an event");
+      queueMicrotask(() => work("a microtask"));
+      loop.afterWaitingEvents(resolve);
+    })
+  );
+  assert.deepEqual(order, [
+    ...["deferred by an event", "after an event"],
+    ...["deferred by a microtask", "after a microtask"],
+  ]);
+});
 
 test("a response of node:http tells the reactor to poll", async () => {
   useNodeSockets();

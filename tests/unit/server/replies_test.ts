@@ -8,7 +8,7 @@ function waiting(log: number[], count: number) {
 }
 
 Deno.test("replies are sent in order when what was read at the same time is executed", async () => {
-  const replies = new Replies(queueMicrotask);
+  const replies = new Replies();
   const log: number[] = [];
   for (const one of waiting(log, 3)) replies.add(one);
   assert.deepEqual(log, []);
@@ -17,7 +17,7 @@ Deno.test("replies are sent in order when what was read at the same time is exec
 });
 
 Deno.test("no more than 32 wait for each other", async () => {
-  const replies = new Replies(queueMicrotask);
+  const replies = new Replies();
   const log: number[] = [];
   for (const one of waiting(log, 33)) replies.add(one);
   assert.equal(log.length, 32);
@@ -26,7 +26,7 @@ Deno.test("no more than 32 wait for each other", async () => {
 });
 
 Deno.test("who asks for replies to be sent while they are is served, too", async () => {
-  const replies = new Replies(queueMicrotask);
+  const replies = new Replies();
   const log: string[] = [];
   const second = { sendReplies: () => void log.push("second") };
   replies.add({

@@ -388,8 +388,15 @@ export class Reactor implements StreamHost, AcceptorHost {
     do {
       while (!deferred.isEmpty) deferred.shift()();
       outgoing.finish();
-      if (deferred.isEmpty) this.#runtime.runMicrotasks();
+      if (deferred.isEmpty) this.#runMicrotasks();
     } while (!this.#isSettled);
+  }
+
+  /** What a microtask defers keeps its place among the microtasks. */
+  #runMicrotasks(): void {
+    deferTo(undefined);
+    this.#runtime.runMicrotasks();
+    deferTo(this.#deferred);
   }
 
   get #isSettled(): boolean {

@@ -5,7 +5,7 @@ import { Outbox } from "../../../../src/server/clients/outbox.ts";
 async function filled(count, isShort = true) {
   const later = [];
   const flushed = [];
-  const outbox = new Outbox(queueMicrotask, (callback) => later.push(callback));
+  const outbox = new Outbox((callback) => later.push(callback));
   const add = (number) =>
     outbox.add({ flushPushes: () => (flushed.push(number), isShort) });
   for (let number = 0; number < count; number++) add(number);
