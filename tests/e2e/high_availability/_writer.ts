@@ -25,7 +25,8 @@ const CLIENTS = {
       sentinelRootNodes: sentinels,
       nodeClientOptions: { password, socket: timeouts },
       sentinelClientOptions: { socket: timeouts, pingInterval: 1000 },
-      scanInterval: 1000,
+      // A scan during a scan repeats it, so one must outlast the wait for a lost sentinel.
+      scanInterval: 5000,
     }).on("error", ignore).connect(),
   haproxy: () => new Redis({ password }).on("error", ignore),
 };
