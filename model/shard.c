@@ -1,4 +1,4 @@
-// One shard: replication, the in-sync set, failover. R1 to R24 and R37 are rules of docs/internals/cluster-protocol.md.
+// One shard: replication, the in-sync set, failover. R1 to R24, R37 and R38 are rules of docs/internals/cluster-protocol.md.
 //
 // Read next(): it lists everything that can happen, each with the conditions under which it may.
 //
@@ -28,6 +28,7 @@ typedef struct {
   u8 length, disk;           // effects in memory, and how many of them are on disk too
   u8 log[EFFECTS_MAX];       // each effect: its epoch, and a number that tells effects apart which share epoch and offset (by mistake)
   u8 running;                // with --long: a command has begun, and its effect is still to come
+  u8 unapplied;              // with --early: so many effects at the end of the log are acknowledged, but not applied
   // The rest is what a leader knows.
   u8 inSync, lost;           // the set, as far as it is confirmed
   u8 acked[NODES_MAX];       // offset that each node has acknowledged, or SILENT
@@ -51,12 +52,13 @@ typedef struct {
 enum { FOLLOWER, CANDIDATE, LEADER };
 enum { NONE, SENT, OVER };
 enum { SILENT = 255 };
-enum { WRITE, FINISH, FLUSH, RECEIVE, FOLLOW, DROP, STAND, REMOVE, ADD, HANDOVER, EXECUTE, LEARN, RESTART, FORCE, GIVE_UP };
+enum { WRITE, FINISH, FLUSH, RECEIVE, FOLLOW, DROP, STAND, REMOVE, ADD, HANDOVER, EXECUTE, LEARN, RESTART, FORCE, GIVE_UP, APPLY, FAIL };
 
 static int nodes = 3, effects = 2, minInSync = 1, restartsMax = 0;
 static bool durable = false;     // nodes keep their logs on disk, but may still lose them
 static bool slow = false;        // a request to etcd takes its time: see ask()
 static bool longCommands = false;  // a command may outlive the lease and the epoch in which it began
+static bool early = false;       // a replica acknowledges an effect before it applies it
 #define NOBODY nodes
 #define EACH(n) for (int n = 0; n < nodes; n++)
 #define BIT(n) (1 << (n))
@@ -98,7 +100,9 @@ static bool longCommands = false;  // a command may outlive the lease and the ep
   M(R22, "the operator chooses although a process with a listed copy still runs") \
   M(R23, "a replaced leader follows its successor while a command of its own still runs") \
   M(R24, "the thread that answers heartbeats goes on when its node stands for election") \
-  M(R37, "a leader waits for a busy member although two other copies keep up")
+  M(R37, "a leader waits for a busy member although two other copies keep up") \
+  M(R38a, "a replica that stops following discards effects that it has acknowledged but not applied") \
+  M(R38b, "a replica that cannot apply an acknowledged effect keeps its copy number")
 #include "options.h"
 static bool exact = false;       // tell more states apart than needed, to check that those taken for the same are the same
 
@@ -153,7 +157,14 @@ static bool connected(const State *s, int n, int l) {
 }
 
 // ---------------------------------------------------------------- what changes together
+static void discardUnapplied(Node *x) {
+  for (; x->unapplied; x->unapplied--) x->log[--x->length] = 0;
+  if (x->disk > x->length) x->disk = x->length;
+}
+// R38a: before it does anything but receive. Applying can fail, which is the step FAIL just before.
+static void applyAcknowledged(Node *x) { if (KEPT(R38a)) x->unapplied = 0; else discardUnapplied(x); }
 static void becomeFollower(Node *x) {
+  applyAcknowledged(x);
   x->role = FOLLOWER;
   x->inSync = x->lost = x->present = x->promised = x->committed = x->open = x->accepted = 0;
   memset(x->acked, 0, sizeof x->acked); memset(&x->ask, 0, sizeof x->ask);
@@ -171,9 +182,15 @@ static void becomeLeader(State *s, int n) {
   memset(x->acked, SILENT, nodes);
 }
 static void loseIn(Record *r, int n) { if (HAS(r->inSync, n)) r->inSync &= ~BIT(n), r->lost |= BIT(n); }
+// The process or the copy that the record and requests name as the leader is gone.
+static void neverLeads(State *s, int n) {
+  if (s->record.leader == n) s->record.leader = NOBODY;
+  if (s->orphan.to.leader == n) s->orphan.to.leader = NOBODY;
+  EACH(m) if (m != n && s->node[m].ask.state && s->node[m].ask.to.leader == n) s->node[m].ask.to.leader = NOBODY;
+}
 static void loseCopy(State *s, int n) {          // R2
   Node *x = &s->node[n];
-  x->length = x->disk = x->epoch = 0; memset(x->log, 0, sizeof x->log);
+  x->length = x->disk = x->epoch = x->unapplied = 0; memset(x->log, 0, sizeof x->log);
   if (!KEPT(R2)) return;
   x->empty = 1;
   loseIn(&s->record, n); loseIn(&s->orphan.to, n);
@@ -238,6 +255,16 @@ static void next(const State *s) {
       step(t, (Step){ FLUSH, n }, "%c has its log on disk", NAME(n));
     }
 
+    if (x->unapplied) {
+      *t = *s; y->unapplied = 0;
+      step(t, (Step){ APPLY, n }, "%c applies what it has acknowledged", NAME(n));
+    }
+    if (x->unapplied && (!restartsMax || s->restarts < restartsMax)) {                    // as bad as a restart
+      *t = *s; if (restartsMax) t->restarts++;
+      if (KEPT(R38b)) loseCopy(t, n), neverLeads(t, n); else discardUnapplied(y);
+      step(t, (Step){ FAIL, n }, "%c cannot apply what it has acknowledged", NAME(n));
+    }
+
     // n hears from leader l.
     bool drains = x->running && KEPT(R23);                                                // its log is not final
     EACH(l) if (l != n && s->node[l].role == LEADER && !drains) {
@@ -246,6 +273,7 @@ static void next(const State *s) {
         if (x->length >= L->length || x->running) continue;
         *t = *s; y->log[y->length++] = L->log[x->length]; t->node[l].acked[n] = y->length;
         if (KEPT(R7b)) y->disk = y->length;
+        y->unapplied += early;                   // a restart that keeps its log is then a clean stop
         step(t, (Step){ RECEIVE, n, l }, "%c receives offset %d from %c and acknowledges it", NAME(n), s->dropped + x->length, NAME(l));
         continue;
       }
@@ -271,7 +299,7 @@ static void next(const State *s) {
 
     // n stands for election: R16. Its promises have ended.
     if (x->role == FOLLOWER && HAS(s->record.inSync, n) && s->record.leader != n && !drains) {
-      *t = *s; y->role = CANDIDATE; y->epoch = s->record.epoch;
+      *t = *s; applyAcknowledged(y); y->role = CANDIDATE; y->epoch = s->record.epoch;
       if (KEPT(R11) && KEPT(R24)) EACH(l) if (!HAS(x->forgotten, l)) t->node[l].promised &= ~BIT(n);
       ask(t, n, (Record){ 1, n, KEPT(R18) ? s->record.inSync : BIT(n), KEPT(R18) ? s->record.lost : 0 });
       step(t, (Step){ STAND, n }, "%c has no promise left and asks etcd to lead", NAME(n));
@@ -304,9 +332,7 @@ static void next(const State *s) {
       if (!KEPT(R1) && kept && leads) {
         memset(y->acked, SILENT, nodes); y->promised = y->present = 0; memset(&y->ask, 0, sizeof y->ask);
       } else {                                                                            // R1
-        if (t->record.leader == n) t->record.leader = NOBODY;
-        if (t->orphan.to.leader == n) t->orphan.to.leader = NOBODY;
-        EACH(m) if (m != n && t->node[m].ask.state && t->node[m].ask.to.leader == n) t->node[m].ask.to.leader = NOBODY;
+        neverLeads(t, n);
         becomeFollower(y);
       }
       if (!kept) loseCopy(t, n);
@@ -383,7 +409,7 @@ static void answer(State *t) {
 // What every copy has and clients have seen is left out, so that runs may have any number of writes.
 static void shorten(State *t) {
   while (t->seenLength && t->failedAt == SILENT && !restartsMax) {
-    EACH(n) if (!t->node[n].empty && (!t->node[n].length || t->node[n].log[0] != t->seen[0] || (durable && !t->node[n].disk))) return;
+    EACH(n) if (!t->node[n].empty && (t->node[n].length == t->node[n].unapplied || t->node[n].log[0] != t->seen[0] || (durable && !t->node[n].disk))) return;
     EACH(n) {
       Node *x = &t->node[n];
       if (!x->empty) { memmove(x->log, x->log + 1, EFFECTS_MAX - 1); x->log[EFFECTS_MAX - 1] = 0; x->length--; if (x->disk) x->disk--; }
@@ -467,7 +493,7 @@ static bool wanted(const State *s, Step what, int fault) {
   if (what.kind == FINISH) return true;
   if (is(NO_ETCD, n, fault) && what.kind != FLUSH && what.kind != RECEIVE && what.kind != FOLLOW && what.kind != DROP) return false;
   switch (what.kind) {
-    case FLUSH: case LEARN: return true;
+    case FLUSH: case APPLY: case LEARN: return true;
     case RECEIVE: case FOLLOW: case DROP: return other == leader && reach(n, other, fault);
     case ADD: return HAS(reached(s, n, fault), other);
     case REMOVE:
@@ -507,7 +533,7 @@ static u64 fingerprint(const State *s) {
     const Node *x = &s->node[n];
     u8 b[8] = { x->role | x->empty << 2 | x->open << 3 | HAS(s->record.inSync, n) << 4 | HAS(s->record.lost, n) << 5 | (s->record.leader == n) << 6 | x->running << 7,
       PLACE(x->epoch), x->length | x->disk << 4, x->committed | (x->role == LEADER ? epochStart(x) : 0) << 4,
-      x->ask.state | x->ask.to.epoch << 2 | size(x->inSync) << 4 | size(x->lost) << 6, size(x->promised) | size(x->present) << 4, n == faultNow % nodes && faultNow >= 0 ? 1 + faultNow / nodes : 0 };
+      x->ask.state | x->ask.to.epoch << 2 | size(x->inSync) << 4 | size(x->lost) << 6, size(x->promised) | size(x->present) << 4, n == faultNow % nodes && faultNow >= 0 ? 1 + faultNow / nodes : 0, x->unapplied };
     memcpy(&own[n], b, 8);
   }
   static const u8 orders[6][3] = { { 0, 1, 2 }, { 1, 0, 2 }, { 0, 2, 1 }, { 1, 2, 0 }, { 2, 0, 1 }, { 2, 1, 0 } };
@@ -555,6 +581,7 @@ static void show(const State *s) {
     printf(" %c: %s %d ", NAME(n), (const char *[]){ "follower", "candidate", "leader" }[x->role], x->epoch);
     if (x->empty) printf("empty"); else showLog(s, x->log, x->length);
     if (durable && x->disk < x->length) printf(" (%d on disk)", x->disk);
+    if (x->unapplied) printf(" (%d not applied)", x->unapplied);
     printf(n < nodes - 1 ? "," : "\n");
   }
   const char *faults[FAULTS] = { "is silent", "reaches etcd but no other node", "reaches the others, but they do not reach each other", "does not reach etcd", "is busy" };
@@ -571,6 +598,7 @@ int main(int count, char **words) {
     else if (!strcmp(w, "--durable")) durable = true;
     else if (!strcmp(w, "--slow")) slow = true;
     else if (!strcmp(w, "--long")) longCommands = true;
+    else if (!strcmp(w, "--early")) early = true;
     else if (!strcmp(w, "--new")) together = false;
     else if (!strcmp(w, "--exact")) exact = true;
     else i += sharedOption(w, v);
@@ -583,8 +611,8 @@ int main(int count, char **words) {
   EACH(n) if (n && !together) s.node[n].empty = 1;
   becomeLeader(&s, 0);
   if (mistake) printf("%s: %s. ", mistakes[mistake].id, mistakes[mistake].text);
-  printf("%d nodes, %d effects, min-in-sync %d, %s%s%s%s%s%s", nodes, effects, minInSync, durable ? "on disk" : "memory only",
-    slow ? ", slow etcd" : "", longCommands ? ", long commands" : "", together ? "" : ", new shard", exact && !mistake ? ", exact" : "", heal ? ", always heals" : "");
+  printf("%d nodes, %d effects, min-in-sync %d, %s%s%s%s%s%s%s", nodes, effects, minInSync, durable ? "on disk" : "memory only",
+    slow ? ", slow etcd" : "", longCommands ? ", long commands" : "", early ? ", early acknowledgements" : "", together ? "" : ", new shard", exact && !mistake ? ", exact" : "", heal ? ", always heals" : "");
   printf(mistake ? "\n" : ": "); fflush(stdout);
   return !search(&s, heal ? (minInSync < nodes ? FAULTS * nodes : 0) : -1);
 }
