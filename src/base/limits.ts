@@ -172,6 +172,8 @@ export const REFUSED_MAX = 8;
 export const HELD_STREAM_BYTES_MAX = 64 * 1024 * 1024;
 /** Bytes of a stream that are executed between two looks at the clock. */
 export const STREAM_STEP_BYTES = 64 * 1024;
+/** A replica that has acknowledged so many bytes without applying them applies them. */
+export const UNAPPLIED_BYTES_MAX = 32 * 1024;
 /** Milliseconds that executing a stream may take before clients come. */
 export const STREAM_SLICE_MS = 2;
 

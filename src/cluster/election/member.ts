@@ -7,7 +7,7 @@
  *      ▲       └── the record names this process (R21) ─────────────┘       │
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
  *
- * The rules R1 to R37 are those of docs/internals/cluster-protocol.md; each is named where it
+ * The rules R1 to R38 are those of docs/internals/cluster-protocol.md; each is named where it
  * is kept. docs/internals/decisions/0036-failover.md says why it is pure.
  */
 

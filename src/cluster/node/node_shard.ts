@@ -383,8 +383,9 @@ export class NodeShard {
     this.#hold.close();
     this.#place?.runner.close();
     if (this.#place === undefined) return;
-    // Nothing is executed any more.
-    this.#write(this.#replication.directed.offset);
+    // Nothing is executed any more. Without an end, the next process takes a new copy number.
+    const { offset } = this.#replication.directed;
+    this.#write(this.#place.runner.hasAcknowledged ? offset : undefined);
   }
 
   // -------------------------------------------------------------------- places

@@ -1,7 +1,8 @@
 /**
  * The messages of a shard's member on their way out. Two of them let another copy of the
  * data be destroyed, and so wait for this node's durability watermark (R30).
- * An acknowledgement's offset also waits for the log, as a reply does (R36).
+ * An acknowledgement's offset also waits for the log, as a reply does (R36), unless it is
+ * given on receipt (R38).
  */
 
 import type { DiskDemand, Watermark } from "../../persistence/mod.ts";
@@ -23,9 +24,12 @@ interface Joining {
 
 /** The acknowledgements of one attempt to follow. */
 interface Progress {
+  readonly to: string;
   /** The member's latest, whose offset may be ahead of the log. */
   latest: Acknowledgement;
-  loggedOffset: number;
+  reportedOffset: number;
+  /** The end of what was acknowledged on receipt; -1 before that. */
+  receivedOffset: number;
 }
 
 /** Marks acknowledgements until the copy may be listed, and delays dismissals. */
@@ -78,24 +82,46 @@ export class ShardOutbox {
     else this.#send(to, message);
   }
 
+  /** R38. Repeats the latest acknowledgement of a copy with a later offset, if it may. */
+  acknowledgeReceipt(copy: string, offset: number): boolean {
+    const progress = this.#progress;
+    if (progress?.latest.copy !== copy || this.#joining !== undefined) {
+      return false;
+    }
+    // A log that is behind holds up its acknowledgements.
+    if (!this.#gate.isOpen) return false;
+    progress.receivedOffset = offset;
+    this.#report(progress, offset);
+    return true;
+  }
+
   /** R36. A new promise leaves at once, with the offset that the log has so far. */
   #awaitLog(to: string, ack: Acknowledgement): void {
     const isNewPromise = ack.sentMs !== this.#progress?.latest.sentMs;
-    const progress = this.#progress ??= { latest: ack, loggedOffset: 0 };
+    const progress = this.#progress ??= {
+      to,
+      latest: ack,
+      reportedOffset: 0,
+      receivedOffset: -1,
+    };
     progress.latest = ack;
-    if (this.#gate.isOpen) return this.#report(to, progress, ack.offset);
-    if (isNewPromise) this.#report(to, progress, progress.loggedOffset);
+    const isReported = ack.offset <= progress.receivedOffset;
+    if (!isReported && this.#gate.isOpen) {
+      return this.#report(progress, ack.offset);
+    }
+    if (isNewPromise) this.#report(progress, progress.reportedOffset);
+    if (isReported) return;
     // If the log is given up, the next heartbeat's answer takes this one's place.
     this.#gate.whenCommitted(
-      () => this.#report(to, progress, ack.offset),
+      () => this.#report(progress, ack.offset),
       () => {},
     );
   }
 
-  #report(to: string, progress: Progress, offset: number): void {
+  #report(progress: Progress, offset: number): void {
     if (this.#progress !== progress) return;
-    progress.loggedOffset = offset;
-    const { latest } = progress;
+    progress.reportedOffset = offset;
+    const { to, latest } = progress;
     this.#acknowledge(
       to,
       offset === latest.offset ? latest : { ...latest, offset },

@@ -108,6 +108,8 @@ export interface ShardReplication {
   trim(): void;
   rest(address: MasterAddress): void;
   follow(address: MasterAddress, direction: Direction): void;
+  /** Applies what was acknowledged on receipt; false while a command of that still runs. */
+  applyAcknowledged(): boolean;
   restart(offset: number): void;
   lead(historyId: string): void;
   release(committedOffset: number, untilMs: number): void;
@@ -137,6 +139,8 @@ export class ShardRunner {
   readonly #events: ShardEvent[] = [];
   #isScheduled = false;
   #hasGrown = false;
+  /** The end of what was acknowledged on receipt, until the member is told of it; else 0. */
+  #receivedOffset = 0;
   /** Data are being replaced: offsets mean nothing meanwhile. */
   #isLoading = false;
   /** The member has given up data that the replication has yet to replace. */
@@ -206,6 +210,11 @@ export class ShardRunner {
     return this.#story.takenOverMs;
   }
 
+  /** Whether the data have all that this copy has acknowledged. */
+  get hasAcknowledged(): boolean {
+    return this.#parts.replication.offset >= this.#receivedOffset;
+  }
+
   /** Has the core look at an event, soon. */
   tell(event: ShardEvent): void {
     this.#events.push(event);
@@ -228,7 +237,10 @@ export class ShardRunner {
   }
 
   readonly #run = (): void => {
+    const isApplied = this.#isClosed || this.#applyAcknowledged();
     this.#isScheduled = false;
+    // The stream's growth, or its end, leads here again.
+    if (!isApplied) return;
     while (!this.#isClosed) {
       const event = this.#events.length === 0
         ? this.#growth()
@@ -238,6 +250,24 @@ export class ShardRunner {
     }
     this.#awaitTick();
   };
+
+  /** R38. The member decides nothing while the data lack what was acknowledged. */
+  #applyAcknowledged(): boolean {
+    if (this.#receivedOffset === 0) return true;
+    if (!this.#parts.replication.applyAcknowledged()) return false;
+    if (!this.hasAcknowledged) {
+      this.#hasGrown = false;
+      this.#disown();
+    }
+    this.#receivedOffset = 0;
+    return true;
+  }
+
+  #acknowledgeReceipt(offset: number): boolean {
+    if (!this.#outbox.acknowledgeReceipt(this.copy, offset)) return false;
+    this.#receivedOffset = offset;
+    return true;
+  }
 
   /**
    * Whatever may change the role is decided on the log as it is, with the knowledge of
@@ -386,6 +416,7 @@ export class ShardRunner {
         this.#parts.onAuthoritative?.();
       },
       onConnected: () => this.#outbox.noteConnected(),
+      onReceived: (offset) => this.#acknowledgeReceipt(offset),
       onEnd: () => this.tell({ kind: "disconnected", link }),
     });
   }

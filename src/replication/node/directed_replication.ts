@@ -105,6 +105,11 @@ export class DirectedReplication {
     this.#follower.followDirected(address, direction);
   }
 
+  /** Applies what was acknowledged on receipt; false while a command of that still runs. */
+  applyAcknowledged(): boolean {
+    return this.#follower.applyAcknowledged();
+  }
+
   /** Begins a history, in which it writes. Replies wait until they are released. */
   lead(historyId: string): void {
     this.#follower.promote(historyId);

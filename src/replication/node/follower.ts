@@ -100,7 +100,7 @@ export class Follower implements Copy {
     this.#replicas = replicas;
     this.#guard = new RollbackGuard(server, stream);
     this.#intake = new SnapshotIntake(server, log);
-    this.#masterStream = new MasterStream(server, stream);
+    this.#masterStream = new MasterStream(server, stream, replicas);
     this.#masterStream.onBroken = (reason) => {
       log.warning(
         `Cannot apply the replication stream from the master: ${reason}`,
@@ -355,6 +355,11 @@ export class Follower implements Copy {
     this.#masterStream.goOn();
   }
 
+  /** Applies what was acknowledged on receipt; false while a command of that still runs. */
+  applyAcknowledged(): boolean {
+    return this.#masterStream.applyAcknowledged();
+  }
+
   /** REPLCONF GETACK: tells the master how far this server is when it has executed that. */
   acknowledge(): void {
     queueMicrotask(() => this.#acknowledgeNow());
@@ -441,7 +446,7 @@ export class Follower implements Copy {
     this.#isWhole = true;
   }
 
-  begin(socket: Stream, id: string | undefined): void {
+  begin(socket: Stream, id: string | undefined, direction?: Direction): void {
     const { core, clients, turns } = this.#server;
     const stream = this.#stream;
     if (id !== undefined && id !== stream.history.id) {
@@ -467,7 +472,7 @@ export class Follower implements Copy {
     this.#client = clients.adopt((id) =>
       new Client(id, remoteAddress, localAddress, isUnix, turns.nowMs, port)
     );
-    masterStream.begin(this.#client, this.#db);
+    masterStream.begin(this.#client, this.#db, direction);
   }
 
   take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined {
@@ -478,6 +483,7 @@ export class Follower implements Copy {
 
   end(): void {
     this.#intake.giveUp();
+    this.applyAcknowledged();
     const client = this.#client;
     if (client === undefined) return;
     this.#client = undefined;

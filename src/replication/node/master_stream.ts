@@ -2,14 +2,19 @@
  * The stream of a master on this side: executed between the turns of clients, and
  * passed on byte for byte to this server's own stream once it is. So offsets are
  * the same all along a chain, and stand between transactions.
+ *
+ * A shard may acknowledge small pieces on receipt. Those are applied in bulk, which is
+ * much cheaper, but before anybody could notice that they are missing (R38).
  */
 
 import { assert } from "../../base/assert.ts";
 import { fromBytes } from "../../base/byte_string.ts";
+import { defer } from "../../base/defer.ts";
 import {
   HELD_STREAM_BYTES_MAX,
   STREAM_SLICE_MS,
   STREAM_STEP_BYTES,
+  UNAPPLIED_BYTES_MAX,
 } from "../../base/limits.ts";
 import { quoteArgument } from "../../config/mod.ts";
 import type { Client } from "../../framework/client.ts";
@@ -19,7 +24,12 @@ import { Storage } from "../../persistence/node/storage.ts";
 import { QueryBuffer } from "../../server/clients/query_buffer.ts";
 import type { Server } from "../../server/server.ts";
 import { REPLICATION_OPTIONS } from "../options.ts";
-import type { ReplicationStream } from "../protocol/mod.ts";
+import {
+  type Direction,
+  isWholeEffects,
+  type Replicas,
+  type ReplicationStream,
+} from "../protocol/mod.ts";
 
 /** Bytes before a failed command that the log shows. */
 const LATEST_BYTES = 256;
@@ -32,10 +42,14 @@ export class MasterStream {
   readonly #server: Server;
   readonly #storage: Storage;
   readonly #stream: ReplicationStream;
+  readonly #replicas: Replicas;
   readonly #apply: Apply;
   /** Present while there is a master. */
   #client: Client | undefined = undefined;
+  #direction: Direction | undefined = undefined;
   readonly #query: QueryBuffer;
+  /** The end of what was acknowledged on receipt. */
+  #acknowledgedOffset = 0;
   /** Executed as a part of a transaction that has not ended. */
   #open: Uint8Array<ArrayBuffer>[] = [];
   #openBytes = 0;
@@ -49,10 +63,11 @@ export class MasterStream {
   /** Called when there is room for more. */
   #onRoom: (() => void) | undefined = undefined;
 
-  constructor(server: Server, stream: ReplicationStream) {
+  constructor(server: Server, stream: ReplicationStream, replicas: Replicas) {
     this.#server = server;
     this.#storage = server.get(Storage);
     this.#stream = stream;
+    this.#replicas = replicas;
     this.#apply = new Apply(server, MASTER);
     this.#apply.onProblem = () => this.#logLatest();
     this.#apply.onIgnored = () =>
@@ -87,10 +102,11 @@ export class MasterStream {
   }
 
   /** The stream of another connection begins, for a database that it has selected. */
-  begin(client: Client, db: number): void {
+  begin(client: Client, db: number, direction: Direction | undefined): void {
     assert(this.#client === undefined, "two masters at a time");
     client.db = db;
     this.#client = client;
+    this.#direction = direction;
     this.#apply.begin(client);
   }
 
@@ -102,7 +118,7 @@ export class MasterStream {
     this.#client = undefined;
     this.#query.free();
     this.#open = [];
-    this.#openBytes = 0;
+    this.#openBytes = this.#acknowledgedOffset = 0;
     this.#makeRoom();
     return isWhole;
   }
@@ -114,11 +130,74 @@ export class MasterStream {
       this.onBroken("out of memory");
       return undefined;
     }
+    if (this.#acknowledgeOnReceipt(bytes)) return undefined;
     // Fewer than that were all there were: clients have had their turn.
     if (bytes.length < STREAM_STEP_BYTES) this.#beginSlice();
     this.goOn();
     if (!this.#isBehind && !this.#isFull) return undefined;
     return new Promise((resolve) => this.#onRoom = resolve);
+  }
+
+  /** Whether the piece that has just arrived is acknowledged, and left for later. */
+  #acknowledgeOnReceipt(bytes: Uint8Array): boolean {
+    const stream = this.#stream;
+    const offset = this.readOffset;
+    const isNext = offset - bytes.length ===
+      Math.max(stream.offset, this.#acknowledgedOffset);
+    const isAcknowledged = this.#direction !== undefined && isNext &&
+      bytes.length < UNAPPLIED_BYTES_MAX && this.#mayApplyLater &&
+      isWholeEffects(bytes) && this.#direction.onReceived?.(offset);
+    if (!isAcknowledged) return false;
+    this.#acknowledgedOffset = offset;
+    // A restore to any later time has to include these writes.
+    stream.times.mark(offset);
+    this.#server.turns.catchUp = this.applyAcknowledged;
+    if (this.#query.length >= UNAPPLIED_BYTES_MAX) {
+      defer(this.applyAcknowledged);
+    }
+    return true;
+  }
+
+  /** Whether nothing is known to keep writes from being applied, and nobody waits for them. */
+  get #mayApplyLater(): boolean {
+    const { blocking, engine, memoryCheck, monitors, pubsub, tracking } =
+      this.#server;
+    const { options, diskText } = this.#storage;
+    return !this.#isHeldUp && !engine.readsDisk && diskText === undefined &&
+      !memoryCheck.isOutOfMemory && options.appendfsync !== "always" &&
+      pubsub.clientCount === 0 && blocking.keyCount === 0 &&
+      !tracking.isActive && !monitors.isActive && this.#replicas.count === 0;
+  }
+
+  /** Bytes that are acknowledged and not executed. */
+  get #unappliedBytes(): number {
+    return this.#acknowledgedOffset - this.#stream.offset - this.#openBytes;
+  }
+
+  /**
+   * Applies what was acknowledged on receipt, even during a pause or a shutdown. Returns
+   * false while a command of that still runs. If it fails, the stream ends short of it.
+   */
+  readonly applyAcknowledged = (): boolean => {
+    if (this.#acknowledgedOffset > this.#stream.offset && this.isSettled) {
+      this.#executeAcknowledged();
+    }
+    if (this.#acknowledgedOffset > this.#stream.offset) return false;
+    this.#server.turns.catchUp = undefined;
+    return true;
+  };
+
+  #executeAcknowledged(): void {
+    const { memoryCheck, scheduler } = this.#server;
+    memoryCheck.isExceeded();
+    this.#isExecuting = true;
+    this.#passOn(0, 0);
+    while (this.#unappliedBytes > 0) {
+      if (this.#step(this.#unappliedBytes) === "stopped") break;
+      assert(this.#apply.taken > 0, "acknowledged a part of a command");
+    }
+    this.#isExecuting = false;
+    scheduler.assist();
   }
 
   /** One command may need more than is held otherwise. */
@@ -195,45 +274,15 @@ export class MasterStream {
 
   /** False if the time was up. */
   #execute(): boolean {
-    const { clock, core: { x } } = this.#server;
-    const apply = this.#apply;
+    const { clock } = this.#server;
     const query = this.#query;
-    const dirty = x.dirtyCount();
     let stepBytes = STREAM_STEP_BYTES;
     this.#passOn(0, 0);
     while (query.isReady) {
-      const { ptr } = query;
       const length = Math.min(query.length, Math.max(query.needed, stepBytes));
-      const stop = apply.run(ptr, length);
-      if (x.dirtyCount() !== dirty) this.#checkDisk();
-      // Somebody has closed the link.
-      if (this.#client === undefined) return true;
-      if (stop === "failed") {
-        // Nothing of this step is passed on or acknowledged.
-        const { command, problem } = apply.failure!;
-        this.onBroken(
-          `the command '${command}' cannot be applied ('${problem}'), so this replica needs a full resynchronization`,
-        );
-        return true;
-      }
-      const { taken } = apply;
-      this.#passOn(ptr, taken);
-      const left = query.length - taken;
-      // The room of a long command is given back: the master's data may need it.
-      if (left === 0 && length > STREAM_STEP_BYTES) query.free();
-      else if (left === 0) query.clear();
-      else query.keep(ptr + taken, left, apply.needed);
-      if (stop === "waiting") return true;
-      if (stop === "grown") return false;
-      if (stop !== "more") {
-        this.onBroken(
-          stop === "outOfMemory"
-            ? "out of memory"
-            : "protocol error: expected a command",
-        );
-        return true;
-      }
-      if (taken > 0) stepBytes = STREAM_STEP_BYTES;
+      const outcome = this.#step(length);
+      if (outcome !== "more") return outcome === "stopped";
+      if (this.#apply.taken > 0) stepBytes = STREAM_STEP_BYTES;
       else if (length === query.length) return true;
       else stepBytes *= 2;
       if (clock.monotonicMs() - this.#sliceStartMs > STREAM_SLICE_MS) {
@@ -241,6 +290,40 @@ export class MasterStream {
       }
     }
     return true;
+  }
+
+  /** Executes the commands in the next bytes, or fewer if the memory in use has grown much. */
+  #step(length: number): "more" | "grown" | "stopped" {
+    const { x } = this.#server.core;
+    const apply = this.#apply;
+    const query = this.#query;
+    const { ptr } = query;
+    const dirty = x.dirtyCount();
+    const stop = apply.run(ptr, length);
+    if (x.dirtyCount() !== dirty) this.#checkDisk();
+    // Somebody has closed the link.
+    if (this.#client === undefined) return "stopped";
+    if (stop === "failed") {
+      // Nothing of this step is passed on.
+      const { command, problem } = apply.failure!;
+      this.onBroken(
+        `the command '${command}' cannot be applied ('${problem}'), so this replica needs a full resynchronization`,
+      );
+      return "stopped";
+    }
+    const { taken } = apply;
+    this.#passOn(ptr, taken);
+    const left = query.length - taken;
+    // The room of a long command is given back: the master's data may need it.
+    if (left === 0 && length > STREAM_STEP_BYTES) query.free();
+    else if (left === 0) query.clear();
+    else query.keep(ptr + taken, left, apply.needed);
+    if (stop === "more" || stop === "grown") return stop;
+    if (stop === "outOfMemory") this.onBroken("out of memory");
+    else if (stop !== "waiting") {
+      this.onBroken("protocol error: expected a command");
+    }
+    return "stopped";
   }
 
   /** A master's writes are not refused, but they may not be lost unnoticed either. */

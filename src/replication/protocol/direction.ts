@@ -20,6 +20,11 @@ export interface Direction {
   onLoaded(offset: number): void;
   /** The master has begun to send its stream. */
   onConnected?(): void;
+  /**
+   * The stream has arrived up to an offset. Returns whether the shard has acknowledged
+   * that, so that it may be applied later (R38).
+   */
+  onReceived?(offset: number): boolean;
   /** The link has ended by itself. */
   onEnd(): void;
 }

@@ -78,7 +78,7 @@ export interface Copy {
     directed: DirectedCopy | undefined,
   ): Promise<void>;
   /** The stream follows, under another name of the history if one is given. */
-  begin(stream: Stream, id: string | undefined): void;
+  begin(stream: Stream, id: string | undefined, direction?: Direction): void;
   /** Takes what comes next; a promise says when there is room for more. */
   take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined;
   /** Nothing more comes: what is not executed, or not loaded, is forgotten. */
@@ -348,7 +348,7 @@ export class MasterLink {
     const { source, id } = await this.#catchUp(session, answer, attempt);
     if (!this.#isCurrent(attempt)) return;
     course.upMs = this.#parts.clock.monotonicMs();
-    copy.begin(stream, id);
+    copy.begin(stream, id, direction);
     this.#failedChannels = 0;
     this.#enter("connected");
     direction?.onConnected?.();

@@ -40,3 +40,4 @@ export {
   typeCapabilities,
 } from "./announced_types.ts";
 export { SETBACK_MS_MAX } from "./stream_times.ts";
+export { isWholeEffects } from "./whole_effects.ts";

@@ -245,9 +245,13 @@ export class CommandLoop implements InputTaker {
 
   /** Executes what is complete of the query, and keeps the rest. */
   #execute(isAlone: boolean): void {
+    const parts = this.#parts;
+    if (parts.turns.catchUp !== undefined) {
+      parts.turns.catchUp();
+      if (this.#isHeldUp()) return;
+    }
     const query = this.#query;
     const { length } = query;
-    const parts = this.#parts;
     const client = this.#client;
     // Everything that it was told of was let go; the next reply may tell of nothing.
     if (client.knowsData && !this.#sender.hasUnsentReplies) {

@@ -25,6 +25,8 @@ export class Turns {
   /** Unix time in milliseconds of the current turn. */
   // Without a number to begin with, V8 would allocate each value of such a field.
   nowMs: number = Infinity;
+  /** Work that was put off, and that the next client's turn has to find done. */
+  catchUp: (() => void) | undefined = undefined;
   readonly #services: Services;
   readonly #lane: Lane;
   readonly #hotKeys: HotKeys;
