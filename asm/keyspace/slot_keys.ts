@@ -32,6 +32,7 @@ import {
   dictAdd,
   dictCount,
   dictFreeTables,
+  dictIsSparse,
   dictMove,
   dictRemoveFound,
   dictResizing,
@@ -195,9 +196,11 @@ export function slotKeysAdd(keys: u32, entry: u32, hash: u64): bool {
 export function slotKeysRemoveFound(keys: u32, hash: u64): void {
   const slot = slotOfHash(hash);
   const group = groupOf(keys, slot);
-  dictRemoveFound(dictIn(group, slot));
+  const dict = dictIn(group, slot);
+  dictRemoveFound(dict);
   count(keys, group, -1);
-  store<u32>(keys, 0, 12);
+  // Resizing then looks at all slots, so only where it will find something to give back.
+  if (dictIsSparse(dict) || load<u32>(group, 4) == 0) store<u32>(keys, 0, 12);
 }
 
 // ------------------------------------------------------------- walking, drawing

@@ -420,16 +420,21 @@ export function dictMove(dict: u32, steps: u32): bool {
 
 /** Starts shrinking a table that has become mostly empty. */
 export function dictShrinkIfSparse(dict: u32): bool {
+  if (table(dict) == 0 || target(dict) != 0 || !dictIsSparse(dict)) return false;
   const have = bits(dict);
-  if (table(dict) == 0 || target(dict) != 0 || have == 0) return false;
   const count = dictCount(dict);
-  if (<u64>count << 4 >= <u64>SHRINK_BELOW_SIXTEENTHS << have) return false;
   let want: u32 = 0;
   while ((GROW_AT - 2) << want < count) want++;
   if (want >= have) return false;
   // At most to an eighth at once: a step reads that many buckets.
   if (want + 3 < have) want = have - 3;
   return resizeTo(dict, want);
+}
+
+/** Whether the table has several buckets, and few elements for them. */
+export function dictIsSparse(dict: u32): bool {
+  const have = bits(dict);
+  return have != 0 && <u64>dictCount(dict) << 4 < <u64>SHRINK_BELOW_SIXTEENTHS << have;
 }
 
 // --------------------------------------------------- elements of collections

@@ -54,6 +54,16 @@ Deno.test("slots that have lost their keys give everything back", () => {
   space.check();
 });
 
+Deno.test("a deletion that leaves nothing to give back starts no look at all slots", () => {
+  const space = cluster();
+  for (const name of ["{a}1", "{a}2"]) space.set(0, name, "v");
+  space.settle();
+  space.delete(0, "{a}1");
+  assert.equal(space.call.databaseResizeStep(0, 1000), 0);
+  space.delete(0, "{a}2");
+  assert.equal(space.call.databaseResizeStep(0, 1000), 1);
+});
+
 Deno.test("what an open undo log has kept from being given back goes later", () => {
   const space = cluster();
   const { call } = space;
