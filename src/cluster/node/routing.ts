@@ -243,15 +243,10 @@ export class Routing {
     const places = this.#places[entry.id];
     if (places === NO_KEYS) return undefined;
     if (this.formatError !== undefined) return this.formatError;
-    const slot = places === QUEUED ? client.queueSlot : this.#rowSlotOf(entry);
-    if (slot >= 0 && this.#served[slot] === 1) {
+    const slot = this.#servedSlot(client, entry);
+    if (slot !== NO_SLOT) {
       if (this.isDown) return DOWN;
       this.#pass(client, slot);
-      return undefined;
-    }
-    if (this.#isRowServed(client, entry)) {
-      if (this.isDown) return DOWN;
-      this.#pass(client, SEVERAL);
       return undefined;
     }
     const keys: SlottedKey[] = [];
@@ -316,20 +311,24 @@ export class Routing {
     return slot;
   }
 
-  /** Whether all keys of a command are in slots that are served, with nothing else to look at. */
-  #isRowServed(client: Client, entry: CommandEntry): boolean {
-    const { id, firstKey, lastKey, keyStep } = entry;
-    if (this.#places[id] !== ONE_ROW || !this.crossesSlots(client)) {
-      return false;
+  /**
+   * The slot of a command's keys, or SEVERAL, if all are served with nothing else to look
+   * at; otherwise NO_SLOT.
+   */
+  #servedSlot(client: Client, entry: CommandEntry): number {
+    const isQueued = this.#places[entry.id] === QUEUED;
+    let slot = isQueued ? client.queueSlot : this.#rowSlotOf(entry);
+    if (slot >= 0) return this.#served[slot] === 1 ? slot : NO_SLOT;
+    if (isQueued) return NO_SLOT;
+    const { core } = this.#server;
+    const { x } = core;
+    slot = NO_SLOT;
+    for (const index of this.#indexesOf(entry, new FrameArguments(core, 0))) {
+      const own = x.keySlot(x.argPtr(index), x.argLength(index));
+      if (this.#served[own] === 0) return NO_SLOT;
+      slot = slot === NO_SLOT || slot === own ? own : SEVERAL;
     }
-    const { x } = this.#server.core;
-    const count = x.frameCount();
-    const last = lastKey < 0 ? count + lastKey : lastKey;
-    for (let i = firstKey; i <= last && i < count; i += keyStep) {
-      const slot = x.keySlot(x.argPtr(i), x.argLength(i));
-      if (this.#served[slot] === 0) return false;
-    }
-    return last >= firstKey && last < count;
+    return slot === SEVERAL && !this.crossesSlots(client) ? NO_SLOT : slot;
   }
 
   /** Adds the keys of the command in the current frame. */
