@@ -121,6 +121,12 @@ export class EtcdMember {
       );
     });
     const mine = members.find(({ machine }) => isSame(machine, own));
+    if (mine === undefined && !folder.facts.hasJoined) {
+      // The others have founded an etcd from another list, so this member has never voted.
+      await this.#stop();
+      folder.removeEtcdData();
+      throw new AdminError("the other machines have not listed this one");
+    }
     if (mine?.isLearner) {
       await admin.promote(mine);
       host.log("This machine now votes in etcd.");

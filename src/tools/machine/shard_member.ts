@@ -95,7 +95,7 @@ export function requireNew(others: readonly (Report | Silence)[]): void {
     if (!isReport(answer)) throw new AdminError(problemOf(answer));
     if (answer.lines.some(({ slots }) => slots.length > 0)) {
       throw new AdminError(
-        `${answer.name} is in a cluster that this machine cannot join yet. If most machines are lost for good, run aikv-cluster take-over there`,
+        `${answer.name} is in a cluster that this machine cannot join yet. If that has an external etcd, give this machine its --cluster-store. If most machines are lost for good, run aikv-cluster take-over there`,
       );
     }
   }

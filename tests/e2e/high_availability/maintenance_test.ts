@@ -156,6 +156,28 @@ siteTest([], "a machine joins once its list is corrected", async (site) => {
   await site.settled(first);
 });
 
+siteTest(
+  [],
+  "a machine that the others have not listed joins",
+  async (site) => {
+    const { first, directory } = site;
+    const [one, two, odd] = first;
+    const command = manual("serve --machines");
+    const slow = `${directory}/slow-etcd`;
+    await Deno.writeTextFile(
+      slow,
+      `#!/bin/sh\nuntil [ "$2" = --version ] || [ -e ${directory}/go ]; do sleep 0.1; done\nexec etcd "$@"\n`,
+      { mode: 0o755 },
+    );
+    const short = command.replace(`,${odd.address}`, "");
+    for (const each of [one, two]) each.serve(`env AIKV_ETCD=${slow} ${short}`);
+    await odd.serve().says(/Starting a new etcd/);
+    await odd.until("ls aikv-cluster/etcd/member", /^wal$/m);
+    await odd.run(`touch ${directory}/go`);
+    await site.settled(first);
+  },
+);
+
 siteTest([], "a Sentinel port with TLS names the TLS port", async (site) => {
   const { first, applications, directory } = site;
   const files = (await writeTlsFiles(directory)).join(" ");
