@@ -17,16 +17,11 @@ import {
   Feed,
   type Sink,
 } from "../../effects/mod.ts";
-import type { ReplicationPosition } from "../rdb/bytes.ts";
-import {
-  LINE_BYTES_MAX,
-  SIGNATURE_LINE,
-  timestampLine,
-  writePositionLine,
-} from "./annotation.ts";
+import { SIGNATURE_LINE, timestampLine } from "./annotation.ts";
 import { Backlog } from "./backlog.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
+import { PositionNotes, type PositionSources } from "./position_notes.ts";
 import type { DiskDemand, Medium, Watermark } from "../watermark.ts";
 
 /** At most one line of the log so often about writes that fail. */
@@ -55,7 +50,7 @@ export interface WriterSettings {
 }
 
 /** Dependencies of a writer. */
-export interface WriterParts {
+export interface WriterParts extends PositionSources {
   /** Hears which positions are safe. */
   readonly confirmations: Confirmations;
   readonly watermark: Watermark;
@@ -64,10 +59,6 @@ export interface WriterParts {
   readonly clock: Clock;
   readonly log: AofLog;
   readonly settings: WriterSettings;
-  /** Where replication stands between turns; undefined where that is of no use later. */
-  position(): ReplicationPosition | undefined;
-  /** The annotation about the files before the current one; empty if there is none. */
-  predecessors?(): string;
   /** Whether data are being written in the background. */
   isBackgroundBusy(): boolean;
   afterWaitingEvents(callback: () => void): void;
@@ -98,6 +89,7 @@ export class AofWriter implements Sink, Medium {
   readonly #parts: WriterParts;
   readonly #feed: Feed;
   readonly #backlog = new Backlog();
+  readonly #positions: PositionNotes;
   #file: IncrFile | undefined = undefined;
   #isPieceScheduled = false;
   #isCommitScheduled = false;
@@ -124,14 +116,11 @@ export class AofWriter implements Sink, Medium {
   /** While writes are held back for the next file: what ends that at once. */
   #endHold: (() => void) | undefined = undefined;
   #stampedSeconds = 0;
-  /** Where replication stood when that was last written to the file. */
-  #position: ReplicationPosition | undefined = undefined;
-  /** The annotation about earlier files that was written last. */
-  #predecessors = "";
 
   constructor(parts: WriterParts) {
     this.#parts = parts;
     this.#feed = new Feed(parts.core);
+    this.#positions = new PositionNotes(parts);
     this.#lastSyncMs = parts.clock.nowMs();
   }
 
@@ -378,24 +367,8 @@ export class AofWriter implements Sink, Medium {
     return true;
   }
 
-  /**
-   * Says where replication stands behind the effects that are buffered: that must
-   * be right also if the process is killed after this write.
-   */
   #notePosition(): void {
-    const position = this.#parts.position();
-    if (position === undefined || this.#error !== undefined) return;
-    // The position holds only as long as the earlier files are whole.
-    const predecessors = this.#parts.predecessors?.() ?? "";
-    const isKnown = this.#position !== undefined &&
-      predecessors === this.#predecessors;
-    const feed = this.#feed;
-    if (!isKnown && predecessors !== "" && !feed.write(predecessors)) return;
-    const { id, offset, db } = position;
-    const line = { id: id === this.#position?.id ? "" : id, offset, db };
-    if (!feed.writeEncoded(line, writePositionLine, LINE_BYTES_MAX)) return;
-    this.#position = position;
-    this.#predecessors = predecessors;
+    if (this.#error === undefined) this.#positions.addTo(this.#feed);
   }
 
   /**
@@ -406,7 +379,7 @@ export class AofWriter implements Sink, Medium {
     const file = this.#file;
     // Bytes that wait are followed by the position when they are written.
     if (file === undefined || this.#feed.length > 0 || file.isSyncing) return;
-    if (!this.#hasMoved || this.#endHold !== undefined) return;
+    if (!this.#positions.hasMoved || this.#endHold !== undefined) return;
     this.#notePosition();
     if (this.#feed.length > 0) this.#writeAll(file, false);
   }
@@ -416,15 +389,7 @@ export class AofWriter implements Sink, Medium {
     this.flush(true);
     this.notePosition();
     this.endFile();
-    return this.isSynced && !this.#hasMoved;
-  }
-
-  /** Whether the file does not say where replication stands. */
-  get #hasMoved(): boolean {
-    const position = this.#parts.position();
-    const last = this.#position;
-    return position !== undefined &&
-      (position.offset !== last?.offset || position.id !== last.id);
+    return this.isSynced && !this.#positions.hasMoved;
   }
 
   #noteWrite(ms: number, isSyncing: boolean): void {
@@ -516,7 +481,7 @@ export class AofWriter implements Sink, Medium {
     const { watermark } = this.#parts;
     if (!watermark.isAwaited) return;
     // A node that restarts knows new data for its shard's only by their position.
-    if (this.#position === undefined) this.notePosition();
+    if (this.#positions.isEmpty) this.notePosition();
     watermark.advance();
     const file = this.#file;
     if (
@@ -618,7 +583,7 @@ export class AofWriter implements Sink, Medium {
   hold(end: () => void): void {
     if (this.#feed.length > 0) throw new Error("effects are still buffered");
     this.#feed.unselect();
-    this.#position = undefined;
+    this.#positions.clear();
     this.#endHold = end;
   }
 
@@ -641,7 +606,7 @@ export class AofWriter implements Sink, Medium {
       this.#syncedOffset = -1;
     }
     this.#feed.unselect();
-    this.#position = undefined;
+    this.#positions.clear();
     this.#lastSyncMs = this.#parts.clock.nowMs();
     if (old === undefined) return;
     if (this.#parts.settings.appendfsync !== "always") {
@@ -672,7 +637,9 @@ export class AofWriter implements Sink, Medium {
   close(): boolean {
     if (this.#file === undefined) return true;
     // `notePosition` leaves to the cron what it meets during a sync or a hold.
-    if (this.#feed.length === 0 && this.#hasMoved) this.#notePosition();
+    if (this.#feed.length === 0 && this.#positions.hasMoved) {
+      this.#notePosition();
+    }
     if (!this.flush(true)) return false;
     try {
       // If this fails the server may have to go on with the file.
