@@ -248,7 +248,8 @@ export class AppendOnly implements CheckpointLog {
   }
 
   async #reload(): Promise<void> {
-    const { effects, keyspace, watches } = this.#server;
+    const { effects, keyspace, turns, watches } = this.#server;
+    turns.catchUp?.();
     effects.close();
     this.#aof.writer.flush(true);
     effects.suspend(true);

@@ -218,7 +218,7 @@ export class MasterStream {
   /** Whether nothing may be executed now. */
   get #isHeldUp(): boolean {
     const { isSettled, pause, state } = this.#server;
-    return pause.holdsStream || !isSettled || state.isEnding;
+    return pause.holdsStream || !isSettled || state.isEnding || state.isLoading;
   }
 
   /** Executes what is there, as far as that may be now. */
@@ -249,13 +249,13 @@ export class MasterStream {
     });
   }
 
-  /** The part that holds up the stream says when it goes on. Receiving continues meanwhile. */
+  /** A pause or a script says when it goes on, and otherwise the cron. Receiving continues meanwhile. */
   #waitForOthers(client: Client): void {
-    const { pause, state, whenSettled } = this.#server;
+    const { isSettled, pause, state, whenSettled } = this.#server;
     this.#isBehind = false;
     if (!this.#isFull) this.#makeRoom();
     if (pause.holdsStream) pause.add(client);
-    else if (!state.isEnding) this.#schedule(whenSettled);
+    else if (!isSettled && !state.isEnding) this.#schedule(whenSettled);
   }
 
   /**
