@@ -90,6 +90,11 @@ export class ShardMember {
     return this.#state.held.offset;
   }
 
+  /** R38. A write that replicas fail to apply has one copy, which min-in-sync 2 forbids. */
+  get mayAcknowledgeReceipt(): boolean {
+    return this.#state.settings.minInSync <= 1;
+  }
+
   /** Whether it waits for other nodes to confirm the record (R26, R27). */
   get isInDoubt(): boolean {
     return this.#check.isInDoubt;

@@ -264,6 +264,7 @@ export class ShardRunner {
   }
 
   #acknowledgeReceipt(offset: number): boolean {
+    if (!this.#member.mayAcknowledgeReceipt) return false;
     if (!this.#outbox.acknowledgeReceipt(this.copy, offset)) return false;
     this.#receivedOffset = offset;
     return true;

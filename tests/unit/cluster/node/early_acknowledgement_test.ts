@@ -126,6 +126,7 @@ Deno.test("WAIT does not wait for a heartbeat", () =>
 
 const REASONS_TO_APPLY = {
   "syncs each write": ["CONFIG", "SET", "appendfsync", "always"],
+  "must be a second copy": ["CONFIG", "SET", "cluster-min-in-sync", 2],
   "has a subscriber": ["SUBSCRIBE", "channel"],
   "has a monitor": ["MONITOR"],
   "has a blocked reader": ["XREAD", "BLOCK", 0, "STREAMS", "stream", "$"],
@@ -146,6 +147,23 @@ for (const [what, command] of Object.entries(REASONS_TO_APPLY)) {
       }
     }));
 }
+
+Deno.test("a replica that reloads its log meanwhile misses no write", () =>
+  withShard("", async (world, master, replica) => {
+    const writer = await master.connect();
+    for (let index = 0; index < 30_000; index++) writer.post("INCR", "count");
+    await writer.takeReplies(30_000);
+    const admin = await replica.connect();
+    for (let round = 0; round < 4; round++) {
+      admin.post("DEBUG", "LOADAOF");
+      for (let index = 0; index < 20; index++) {
+        await master.call("INCR", "count");
+      }
+      assert.equal(await admin.reply(), "OK");
+    }
+    await world.run(2000);
+    assert.equal(await replica.call("GET", "count"), "30080");
+  }));
 
 Deno.test("a paused replica acknowledges nothing", () =>
   withShard("", async (world, master, replica) => {
