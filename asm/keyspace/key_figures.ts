@@ -8,7 +8,7 @@ import {
   dictOverhead,
 } from "../structures/dict/dict_figures";
 import { hasSlots } from "./key_hash";
-import { slotKeysOwnBytes, slotKeysSum } from "./slot_keys";
+import { slotKeysAreSettled, slotKeysOwnBytes, slotKeysSum } from "./slot_keys";
 
 /** A figure of all dicts that a database has. */
 function sum(db: u32, figure: (dict: u32) => f64): f64 {
@@ -24,6 +24,7 @@ export function databaseOverhead(db: u32): f64 {
 
 /** Bytes that resizing will give up; 0 while not resizing. */
 export function databaseLeavingBytes(db: u32): f64 {
+  if (hasSlots && slotKeysAreSettled(databaseDict(db))) return 0;
   return sum(db, dictLeavingBytes);
 }
 

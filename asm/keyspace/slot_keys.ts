@@ -127,6 +127,11 @@ export function slotKeysAreBare(keys: u32): bool {
   return load<u32>(keys, 4) == 0;
 }
 
+/** Whether resizing has found nothing to do in any slot, and no dict has begun to resize since. */
+export function slotKeysAreSettled(keys: u32): bool {
+  return load<u32>(keys, 12) >= SLOT_COUNT;
+}
+
 /** The sum of a figure over all dicts. */
 export function slotKeysSum(keys: u32, figure: (dict: u32) => f64): f64 {
   let total: f64 = 0;
