@@ -1,5 +1,7 @@
 /** Addresses as Redis writes them. */
 
+const MAPPED = "::ffff:";
+
 /** `ip:port` or `[ip6]:port`. */
 export function addressText(host: string, port: number): string {
   const plain = withoutMapping(host);
@@ -14,7 +16,8 @@ export function isLoopbackHost(host: string): boolean {
 
 /** An IPv4 peer of a socket that serves both families comes as an IPv6 address. */
 function withoutMapping(host: string): string {
-  return host.replace(/^::ffff:(?=[\d.]+$)/, "");
+  const isMapped = host.startsWith(MAPPED) && host.includes(".");
+  return isMapped ? host.slice(MAPPED.length) : host;
 }
 
 let lastDescriptor = 7;

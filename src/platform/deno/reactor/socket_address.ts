@@ -15,14 +15,19 @@ function dotted(bytes: Uint8Array, at: number): string {
   return `${bytes[at]}.${bytes[at + 1]}.${bytes[at + 2]}.${bytes[at + 3]}`;
 }
 
+/** Whether an IPv6 address stands for an IPv4 one, as most do on a socket for both. */
+function isMapped(bytes: Uint8Array): boolean {
+  for (let at = 8; at < 18; at++) if (bytes[at] !== 0) return false;
+  return bytes[18] === 0xff && bytes[19] === 0xff;
+}
+
 function ipv6Of(bytes: Uint8Array): string {
+  if (isMapped(bytes)) return `::ffff:${dotted(bytes, 20)}`;
   const groups = Array.from(
     { length: 8 },
     (_, i) => (bytes[8 + 2 * i] << 8 | bytes[9 + 2 * i]).toString(16),
-  ).join(":");
-  return groups.startsWith("0:0:0:0:0:ffff:")
-    ? `::ffff:${dotted(bytes, 20)}`
-    : canonical(groups);
+  );
+  return canonical(groups.join(":"));
 }
 
 /** Decodes an address that is followed by zeros; undefined if it has another family. */
