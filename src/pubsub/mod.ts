@@ -433,6 +433,7 @@ export class PubSub {
 
   /** Delivers a message that another node has sent, or as much as there is memory for. */
   readonly receive: TakeMessage = (audience, channel, message) => {
+    if (this.#clients === 0) return;
     const filter = audience === "shard" ? this.#isUncovered : undefined;
     this.#deliverNow(audience, fromBytes(channel), fromBytes(message), filter);
   };

@@ -62,10 +62,15 @@ export class Broadcasts {
       // The same bytes for all.
       bytes ??= frameOf([audience, channel, message]);
       const queue = this.#queueOf(node);
-      if (!queue.hasRoom(bytes.length, this.#limitBytes())) this.#drop(queue);
+      const limitBytes = this.#limitBytes();
+      const earlierBytes = queue.waitingBytes + queue.linkBytes;
+      if (!queue.hasRoom(bytes.length, limitBytes)) this.#drop(queue);
       this.#queueOf(node).add(bytes);
+      // A single message within the limit needs no timer.
+      if (earlierBytes > 0 || limitBytes > 0 && bytes.length > limitBytes) {
+        this.#checkLater();
+      }
     }
-    if (bytes !== undefined) this.#checkLater();
   }
 
   /** Bytes of messages that wait for a node, besides those that its link has taken. */
