@@ -9,6 +9,7 @@
 import { defer } from "../../base/defer.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Clock, Files } from "../../base/interfaces.ts";
+import { FILE_CHECK_MS } from "../../base/limits.ts";
 import type { Core } from "../../core/mod.ts";
 import {
   type Confirmations,
@@ -104,6 +105,7 @@ export class AofWriter implements Sink, Medium {
   #syncedOffset = 0;
   /** The same when the file last had its name. */
   #linkedOffset = 0;
+  #linkedMs = -Infinity;
   /** Duration of the last sync under `always`, or on demand. */
   #syncMs = Infinity;
   #isSyncBrief = false;
@@ -443,10 +445,12 @@ export class AofWriter implements Sink, Medium {
 
   /** To be called ten times a second or more: writes and syncs what is due. */
   cron(): void {
-    if (this.#linkedOffset !== this.#offset) this.#checkLink();
+    const { settings, clock } = this.#parts;
+    const isUnchecked = this.#linkedOffset !== this.#offset &&
+      clock.monotonicMs() - this.#linkedMs >= FILE_CHECK_MS;
+    if (isUnchecked) this.#checkLink();
     const file = this.#file;
     if (file === undefined) return;
-    const { settings, clock } = this.#parts;
     this.notePosition();
     // Bytes from before `always` was set, or from during a rewrite, wait for a sync
     // that no write may ever ask for.
@@ -521,6 +525,7 @@ export class AofWriter implements Sink, Medium {
   /** Writes and syncs of a deleted file succeed. The replies that wait for them are dropped. */
   #checkLink(): void {
     this.#linkedOffset = this.#offset;
+    this.#linkedMs = this.#parts.clock.monotonicMs();
     if (!this.#file?.isUnlinked(this.#parts.files)) return;
     this.#confirmer?.abandon();
     this.#confirmer = undefined;

@@ -1,5 +1,6 @@
 /** Turns the log on and off, and moves the watermark through its states accordingly. */
 
+import { FILE_CHECK_MS } from "../../base/limits.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import {
@@ -37,6 +38,7 @@ export class LogControl {
   readonly #parts: LogControlParts;
   #startedMs = -Infinity;
   #checkedHead = 0;
+  #checkedMs = -Infinity;
   #isExitDelayed = false;
 
   constructor(parts: LogControlParts) {
@@ -204,6 +206,9 @@ export class LogControl {
   #checkFiles(): void {
     const { aof: { directory, isOn, isRewriting, writer } } = this.#parts;
     if (!isOn || isRewriting || writer.head === this.#checkedHead) return;
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs - this.#checkedMs < FILE_CHECK_MS) return;
+    this.#checkedMs = nowMs;
     this.#checkedHead = writer.head;
     if (directory.lacksFiles) this.noteUnlinked();
   }
