@@ -285,6 +285,7 @@ export class ClusterNode implements LocalNode, Sharding {
   }
 
   cron(): void {
+    this.shard.checkCondition();
     this.catalog.resume();
     this.code.cron();
     this.sentinel.cron();

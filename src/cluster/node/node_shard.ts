@@ -66,9 +66,6 @@ const SETTLE_MS_MAX = 10_000;
 /** CLUSTER FAILOVER is given up after that, as in Redis. */
 const FAILOVER_MS_MAX = 5000;
 
-/** Pause between two looks at whether the disk takes writes. */
-const DISK_CHECK_MS = 250;
-
 /** Pauses between attempts to prove that a process has ended. */
 const PROOF_MS = [2, 5, 10, 20, 50, 100, 200];
 
@@ -100,10 +97,9 @@ export class NodeShard {
   #saved: SavedCopy | undefined = undefined;
   #memory: RecordMemory | undefined = undefined;
   #hasDiskError = false;
-  /** The facts of `checkCondition` as the election was last told them. */
-  #condition = "";
+  /** The facts of `checkCondition` as the election was last told them, one per bit. */
+  #condition = -1;
   #isInconsistent = false;
-  #cancelDiskCheck: (() => void) | undefined = undefined;
   #executes: Executable | undefined = undefined;
   #placeCount = 0;
   #hasStarted = false;
@@ -157,23 +153,16 @@ export class NodeShard {
     const memory = record && { record, hasAsked, askedFor: notes?.askedFor };
     this.#isInconsistent = notes?.isInconsistent === true;
     this.#enter(this.#foundAtStart(notes), memory);
-    this.#checkDiskLater();
-  }
-
-  #checkDiskLater(): void {
-    this.#cancelDiskCheck = this.#server.setTimer(() => {
-      this.#checkDiskLater();
-      this.checkCondition();
-    }, DISK_CHECK_MS);
   }
 
   /** Tells the election if the state of the disk or of the process has changed. */
   checkCondition(): void {
+    if (!this.#hasStarted || this.#isClosed) return;
     const { log, lifecycle: { isStopping } } = this.#server;
     const { isRepaired } = this.#replication.directed;
     const hasDiskError = this.#server.get(Storage).diskText !== undefined;
-    const condition = [hasDiskError, isRepaired, isStopping, this.#isPersistent]
-      .join();
+    const condition = +hasDiskError | +isRepaired << 1 | +isStopping << 2 |
+      +this.#isPersistent << 3;
     if (condition === this.#condition) return;
     const hasFailed = hasDiskError && !this.#hasDiskError;
     this.#condition = condition;
@@ -379,7 +368,6 @@ export class NodeShard {
 
   close(): void {
     this.#isClosed = true;
-    this.#cancelDiskCheck?.();
     this.#hold.close();
     this.#place?.runner.close();
     if (this.#place === undefined) return;

@@ -120,6 +120,9 @@ export function historyOf(shard: string, epoch: number): string {
   return toHex(sha1(toBytes(`${shard}:${epoch}`)));
 }
 
+/** A tick leaves the next heartbeat so much time to make it needless. */
+const HEARTBEAT_MARGIN_MS = 3;
+
 const NOBODY: MasterAddress = { host: "", port: 0 };
 
 /** See the top of the file. */
@@ -241,14 +244,17 @@ export class ShardRunner {
     this.#isScheduled = false;
     // The stream's growth, or its end, leads here again.
     if (!isApplied) return;
+    let hasHeartbeat = false;
     while (!this.#isClosed) {
       const event = this.#events.length === 0
         ? this.#growth()
         : this.#ownNews(this.#events[0]) ?? this.#events.shift();
       if (event === undefined) break;
       this.#handle(event);
+      hasHeartbeat ||= event.kind === "message" &&
+        event.message.kind === "heartbeat";
     }
-    this.#awaitTick();
+    this.#awaitTick(hasHeartbeat);
   };
 
   /** R38. The member decides nothing while the data lack what was acknowledged. */
@@ -317,13 +323,15 @@ export class ShardRunner {
     for (const action of this.#member.handle(event, nowMs)) this.#act(action);
   }
 
-  #awaitTick(): void {
+  #awaitTick(hasHeartbeat: boolean): void {
     const { dueMs } = this.#member;
-    // One that comes too early does no harm, and costs less than another timer.
-    if (this.#isClosed || dueMs === Infinity || this.#timerMs <= dueMs) return;
+    if (this.#isClosed || dueMs === Infinity) return;
+    // One that comes too early does no harm, and costs less than a timer per write.
+    if (this.#timerMs <= dueMs && !hasHeartbeat) return;
     this.#cancelTick?.();
     this.#timerMs = dueMs;
-    const delayMs = dueMs - this.#parts.clock.monotonicMs();
+    const delayMs = dueMs - this.#parts.clock.monotonicMs() +
+      (hasHeartbeat ? HEARTBEAT_MARGIN_MS : 0);
     this.#cancelTick = this.#parts.setTimer(() => {
       this.#timerMs = Infinity;
       this.tell({ kind: "tick" });

@@ -55,6 +55,8 @@ const STARTUP_MS = 1000;
 const SLEEP_MS = 1000;
 /** Keeps a wait from rounding to 0, which would stop its timer. */
 const TIMER_MARGIN_MS = 0.001;
+/** A timer that is so much too early is set again, which costs less than its wake-up. */
+const STALE_TIMER_MS = 2;
 const FOREVER = -1;
 
 /** See the top of the file. */
@@ -342,7 +344,9 @@ export class Reactor implements StreamHost, AcceptorHost {
       this.#wokenMs = nowMs;
       return count;
     }
-    if (untilMs < this.#timerMs || this.#timerMs <= nowMs) {
+    const isStale = this.#timerMs <= nowMs ||
+      this.#timerMs < untilMs - STALE_TIMER_MS;
+    if (untilMs < this.#timerMs || isStale) {
       calls.setTimer(this.#timer, untilMs - nowMs + TIMER_MARGIN_MS);
       this.#timerMs = untilMs;
     }
