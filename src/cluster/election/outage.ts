@@ -17,7 +17,9 @@ export class Outage {
   readonly #store: StoreDialogue;
   /** The present obstacle as text; empty if there is none. */
   #obstacle = "";
-  #dueMs = Infinity;
+  /** When it began or was last reported, and how long after that the next report is due. */
+  #sinceMs = 0;
+  #delayMs = Infinity;
 
   constructor(state: MemberState, store: StoreDialogue) {
     this.#state = state;
@@ -30,12 +32,17 @@ export class Outage {
     const text = obstacle === undefined ? "" : JSON.stringify(obstacle);
     if (text !== this.#obstacle) {
       this.#obstacle = text;
-      this.#dueMs = state.nowMs + PATIENCE * this.#store.failoverMs;
+      this.#sinceMs = state.nowMs;
+      this.#delayMs = PATIENCE * this.#store.failoverMs;
     }
     if (obstacle === undefined) this.reported = undefined;
-    if (obstacle === undefined || state.nowMs < this.#dueMs) return;
+    if (obstacle === undefined) return;
+    // What ends it may be waiting in a socket after a pause of this process.
+    const pausedMs = state.pauses.pausedMs(this.#sinceMs);
+    if (state.nowMs < this.#sinceMs + this.#delayMs + pausedMs) return;
     this.reported = obstacle;
-    this.#dueMs = state.nowMs + REPEAT_MS;
+    this.#sinceMs = state.nowMs;
+    this.#delayMs = REPEAT_MS;
     state.act({ kind: "note", note: { kind: "outage", obstacle } });
   }
 }
