@@ -60,6 +60,8 @@ etcdTest(
     const second = await put(store, { a: "2" });
     await until(() => watcher.commits.length === 1, "the first change");
     await etcd.killMember(0);
+    // The end of the process may be heard before that of an idle connection.
+    await assert.rejects(store.read(""), { name: "StoreError" });
     await assert.rejects(store.read(""), {
       name: "StoreError",
       message: /^cannot use etcd: .*refused/i,

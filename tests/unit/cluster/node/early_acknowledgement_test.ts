@@ -92,10 +92,17 @@ Deno.test("a halt applies those writes at once", () =>
 
 Deno.test("a replica that cannot apply an acknowledged write gives up its copy number", () =>
   withShard("", async (world, master, replica) => {
-    const copy = copyOf(replica);
     await master.call("SET", "text", "a");
-    await master.call("DEBUG", "REPLICATE", "INCR", "text");
-    const count = await countAhead(master, replica);
+    let copy, count;
+    // A command that arrives in two pieces fails before it is acknowledged.
+    do {
+      await untilInSync(world, master, 2);
+      await world.run(1000);
+      replica.log.length = 0;
+      copy = copyOf(replica);
+      await master.call("DEBUG", "REPLICATE", "INCR", "text");
+      count = String(await master.call("INCR", "count"));
+    } while (replica.log.some((line) => /cannot be applied/.test(line)));
     master.stop();
     await untilLogged(world, replica, /cannot be applied/);
     assert.notEqual(copyOf(replica), copy);
