@@ -84,7 +84,8 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "replicas",
     workloads: ["idle", "get-set-1000", "bullmq", "one-client", "saturated"]
-      .flatMap((name) => [`${name}-file`, `${name}-etcd`]),
+      .flatMap((name) => [`${name}-file`, `${name}-etcd`])
+      .concat("sidekiq-file", "php-file"),
     atBothDepths: ["saturated-file", "saturated-etcd"],
     figures: ["corePercent", "cpuUs", "p50Ms"],
   },
