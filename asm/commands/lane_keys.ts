@@ -111,6 +111,13 @@ export function timeAhead(index: u32, unitMs: i64): i64 {
   return units <= 0 || units > UNITS_MAX ? 0 : nowMs + units * unitMs;
 }
 
+/** The same for an argument that is such a time itself. */
+export function unixTimeAhead(index: u32): i64 {
+  if (!parseI64(argPtr(index), argLength(index))) return 0;
+  const whenMs = parsedI64();
+  return whenMs <= nowMs || whenMs > nowMs + UNITS_MAX ? 0 : whenMs;
+}
+
 const PEXPIREAT: u32 = <u32>memory.data<u8>(
   [0x50, 0x45, 0x58, 0x50, 0x49, 0x52, 0x45, 0x41, 0x54],
 );

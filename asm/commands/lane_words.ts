@@ -12,6 +12,7 @@ export const WORD_LT: u64 = 0x746c;
 export const WORD_MAXLEN: u64 = 0x6e656c78616d;
 export const WORD_NX: u64 = 0x786e;
 export const WORD_PX: u64 = 0x7870;
+export const WORD_PXAT: u64 = 0x74617870;
 export const WORD_RIGHT: u64 = 0x7468676972;
 export const WORD_XX: u64 = 0x7878;
 

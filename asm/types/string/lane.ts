@@ -61,8 +61,8 @@ import {
   touchFound,
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
-import { areLive, areLiveToWrite, recordExpiry, timeAhead } from "../../commands/lane_keys";
-import { argWord, WORD_EX, WORD_KEEPTTL, WORD_NX, WORD_PX, WORD_XX } from "../../commands/lane_words";
+import { areLive, areLiveToWrite, recordExpiry, timeAhead, unixTimeAhead } from "../../commands/lane_keys";
+import { argWord, WORD_EX, WORD_KEEPTTL, WORD_NX, WORD_PX, WORD_PXAT, WORD_XX } from "../../commands/lane_words";
 import { stringRangeReply, stringReply } from "./commands/strings";
 import { TYPE_STRING } from "./tag";
 import { peekedStore, peekedTouch, tierPeek } from "../../tier/in_place";
@@ -133,7 +133,7 @@ let setWhenMs: i64 = 0;
 let setCondition: u64 = 0;
 let setKeepsExpiry: bool = false;
 
-/** Reads NX, XX, KEEPTTL, EX and PX from argument 3 on; false if there is anything else, or a conflict. */
+/** Reads NX, XX, KEEPTTL, EX, PX and PXAT from argument 3 on; false if there is anything else, or a conflict. */
 function readSetOptions(): bool {
   setWhenMs = 0;
   setCondition = 0;
@@ -148,9 +148,9 @@ function readSetOptions(): bool {
       setKeepsExpiry = true;
       continue;
     }
-    if (word != WORD_EX && word != WORD_PX) return false;
+    if (word != WORD_EX && word != WORD_PX && word != WORD_PXAT) return false;
     if (setWhenMs != 0 || ++i == frameArgc || isExpiryHeard) return false;
-    setWhenMs = timeAhead(i, word == WORD_EX ? 1000 : 1);
+    setWhenMs = word == WORD_PXAT ? unixTimeAhead(i) : timeAhead(i, word == WORD_EX ? 1000 : 1);
     if (setWhenMs == 0) return false;
   }
   return !setKeepsExpiry || setWhenMs == 0;
