@@ -1,6 +1,6 @@
 /** Figures of the table that holds the keys of a database: O(1), in a cluster O(slots). */
 import { databaseDict } from "./database";
-import { dictResizing } from "../structures/dict/dict";
+import { DICT_BYTES, dictResizing } from "../structures/dict/dict";
 import {
   dictBuckets,
   dictChains,
@@ -18,8 +18,9 @@ function sum(db: u32, figure: (dict: u32) => f64): f64 {
 
 /** Bytes of the table, without the entries. */
 export function databaseOverhead(db: u32): f64 {
-  const bytes = sum(db, dictOverhead);
-  return hasSlots ? bytes + slotKeysOwnBytes(databaseDict(db)) : bytes;
+  const keys = databaseDict(db);
+  if (!hasSlots) return dictOverhead(keys);
+  return slotKeysOwnBytes(keys) + slotKeysSum(keys, (dict) => dictOverhead(dict) - <f64>DICT_BYTES);
 }
 
 /** Bytes that resizing will give up; 0 while not resizing. */

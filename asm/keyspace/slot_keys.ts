@@ -116,10 +116,14 @@ export function slotBucket(keys: u32, hash: u64): u32 {
   return (word & WORD_ADDRESS) + ((<u32>hash & mask) << 6);
 }
 
-/** Bytes of what is beside the dicts, whose own bytes are counted with them. */
+/** Bytes of all but the tables of the dicts. */
 export function slotKeysOwnBytes(keys: u32): f64 {
   if (load<u32>(keys, 4) == 0) return <f64>KEYS_BYTES;
-  return <f64>(KEYS_BYTES + WORDS_BYTES + GROUPS_BYTES);
+  let bytes = KEYS_BYTES + WORDS_BYTES + GROUPS_BYTES;
+  for (let slot: u32 = 0; slot < SLOT_COUNT; slot += GROUP_SLOTS) {
+    if (load<u32>(groupOf(keys, slot)) != 0) bytes += GROUP_BYTES;
+  }
+  return <f64>bytes;
 }
 
 /** Whether there is no memory for any slot. */
@@ -132,13 +136,16 @@ export function slotKeysAreSettled(keys: u32): bool {
   return load<u32>(keys, 12) >= SLOT_COUNT;
 }
 
-/** The sum of a figure over all dicts. */
+/** The sum of a figure over the dicts that have a table. The words tell which, two at a time. */
 export function slotKeysSum(keys: u32, figure: (dict: u32) => f64): f64 {
+  if (slotKeysAreBare(keys)) return 0;
+  const words = load<u32>(keys);
   let total: f64 = 0;
-  for (let slot: u32 = 0; slot < SLOT_COUNT; slot++) {
-    const dict = slotDict(keys, slot);
-    if (dict == 0) slot |= GROUP_SLOTS - 1;
-    else total += figure(dict);
+  for (let slot: u32 = 0; slot < SLOT_COUNT; slot += 2) {
+    const pair = load<u64>(words + (slot << 2));
+    if (pair == 0) continue;
+    if (<u32>pair != 0) total += figure(slotDict(keys, slot));
+    if (pair >> 32 != 0) total += figure(slotDict(keys, slot + 1));
   }
   return total;
 }
