@@ -179,13 +179,15 @@ export interface ByteReader {
   /**
    * Takes `count` bytes, all of them, from `start` on; 0 is the end.
    * @param isAlone no other stream is read in this round, so waiting for those gains nothing
+   * @returns true if the call was _quiet_: it made no promise, timer or operation of the
+   *   runtime, so that an event loop need not look for any
    */
   take(
     source: Uint8Array,
     start: number,
     count: number,
     isAlone?: boolean,
-  ): void;
+  ): boolean | void;
   /** Memory that the stream may read into right now and pass to `take`, to save a copy. */
   target?(): Uint8Array | undefined;
 }

@@ -26,29 +26,39 @@ function textOf(address: Deno.Addr, unixPath: string): string {
 export type Ends = Pick<Deno.Conn, "localAddr" | "remoteAddr">;
 
 /** What every stream says about its ends. */
-export class StreamEnds {
-  readonly descriptor: number;
+export type EndNames = Pick<
+  Stream,
+  "remoteAddress" | "localAddress" | "isUnix" | "isLoopback"
+>;
+
+export function namesOf(
+  { localAddr, remoteAddr }: Ends,
+  unixPath: string,
+): EndNames {
+  return {
+    remoteAddress: textOf(remoteAddr, unixPath),
+    localAddress: textOf(localAddr, unixPath),
+    isUnix: localAddr.transport === "unix",
+    isLoopback: remoteAddr.transport !== "tcp" ||
+      isLoopbackHost(remoteAddr.hostname),
+  };
+}
+
+/** A connection that is read and written through `Deno.Conn`. */
+class ConnStream implements Stream {
+  readonly descriptor: number = nextDescriptor();
   readonly remoteAddress: string;
   readonly localAddress: string;
   readonly isUnix: boolean;
   readonly isLoopback: boolean;
-
-  constructor({ localAddr, remoteAddr }: Ends, unixPath: string) {
-    this.isUnix = localAddr.transport === "unix";
-    this.descriptor = nextDescriptor();
-    this.remoteAddress = textOf(remoteAddr, unixPath);
-    this.localAddress = textOf(localAddr, unixPath);
-    this.isLoopback = remoteAddr.transport !== "tcp" ||
-      isLoopbackHost(remoteAddr.hostname);
-  }
-}
-
-/** A connection that is read and written through `Deno.Conn`. */
-class ConnStream extends StreamEnds implements Stream {
   protected readonly conn: Deno.Conn;
 
   constructor(conn: Deno.Conn, unixPath: string) {
-    super(conn, unixPath);
+    const names = namesOf(conn, unixPath);
+    this.remoteAddress = names.remoteAddress;
+    this.localAddress = names.localAddress;
+    this.isUnix = names.isUnix;
+    this.isLoopback = names.isLoopback;
     this.conn = conn;
   }
 

@@ -28,6 +28,9 @@ const EAGAIN = 11;
 const EPIPE = 32;
 /** Copying so few bytes is quicker than making a view of them. */
 const SHORT_BYTES = 96;
+/** `READ_BYTES_MAX`, which this module may not import: it runs with the FFI permission. */
+const INPUT_BYTES = 64 * 1024;
+const TRANSFER_BYTES_MAX = 2 ** 30 - 1;
 /** The size of `struct sockaddr_storage`. */
 const ADDRESS_BYTES = 128;
 
@@ -43,15 +46,20 @@ const TRANSFER = {
   parameters: ["i32", "buffer", "usize", "i32"],
   result: "i32",
 } as const;
+/** The same for a buffer of this module. The runtime passes a pointer without a call into V8. */
+const OWN_TRANSFER = {
+  parameters: ["i32", "pointer", "usize", "i32"],
+  result: "i32",
+} as const;
 const NAME = {
-  parameters: ["i32", "buffer", "buffer"],
+  parameters: ["i32", "pointer", "pointer"],
   result: "i32",
 } as const;
 
 export const SOCKET_SYMBOLS = {
   epoll_create1: { parameters: ["i32"], result: "i32" },
   epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
-  epoll_wait: { parameters: ["i32", "buffer", "i32", "i32"], result: "i32" },
+  epoll_wait: { parameters: ["i32", "pointer", "i32", "i32"], result: "i32" },
   poll: {
     parameters: ["buffer", "usize", "i32"],
     result: "i32",
@@ -59,13 +67,15 @@ export const SOCKET_SYMBOLS = {
   },
   timerfd_create: { parameters: ["i32", "i32"], result: "i32" },
   timerfd_settime: {
-    parameters: ["i32", "i32", "buffer", "buffer"],
+    parameters: ["i32", "i32", "pointer", "pointer"],
     result: "i32",
   },
-  accept4: { parameters: ["i32", "buffer", "buffer", "i32"], result: "i32" },
+  accept4: { parameters: ["i32", "pointer", "pointer", "i32"], result: "i32" },
   close: { parameters: ["i32"], result: "i32" },
   recv: TRANSFER,
   send: TRANSFER,
+  recvOwn: { ...OWN_TRANSFER, name: "recv" },
+  sendOwn: { ...OWN_TRANSFER, name: "send" },
   shutdown: { parameters: ["i32", "i32"], result: "i32" },
   setsockopt: {
     parameters: ["i32", "i32", "i32", "buffer", "u32"],
@@ -82,24 +92,44 @@ export const SOCKET_SYMBOLS = {
 
 type Symbols = Deno.DynamicLibrary<typeof SOCKET_SYMBOLS>["symbols"];
 
+/** A `size_t` that is at most `count`. V8 converts only a 32-bit number without a call. */
+function sizeOf(count: number): bigint {
+  return BigInt(Math.min(count, TRANSFER_BYTES_MAX) | 0);
+}
+
+/** Needs the FFI permission. The view must outlive the pointer. */
+export function pointerTo(view: ArrayBufferView): Deno.PointerValue {
+  return Deno.UnsafePointer.of(view as Uint8Array<ArrayBuffer>);
+}
+
 /** One thread's socket calls. Failures are -1 or false. */
 export class SocketCalls {
   /** The clock of `setTimer`. */
   readonly monotonicMs: () => number;
+  /** The buffer for reads whose reader offers no other. */
+  readonly input: Uint8Array = new Uint8Array(INPUT_BYTES);
+  /** A `struct sockaddr` and a zero each, from the last `accept` or `read…Address`. */
+  readonly localAddress: Uint8Array = new Uint8Array(ADDRESS_BYTES + 1);
+  readonly peerAddress: Uint8Array = new Uint8Array(ADDRESS_BYTES + 1);
   readonly #libc: Symbols;
   readonly #events = new Int32Array(EVENTS_MAX * EVENT_WORDS);
   readonly #event = new Int32Array(EVENT_WORDS);
   /** The little-endian `struct pollfd` of a background wait. */
   readonly #polled = Int32Array.of(-1, POLLIN);
-  readonly #address = new Uint8Array(ADDRESS_BYTES);
   readonly #addressLength = new Uint32Array(1);
   readonly #short = new Uint8Array(SHORT_BYTES);
-  /** Two little-endian `struct itimerspec`: the new setting, and the former one. */
+  /** A little-endian `struct itimerspec`. */
   readonly #time = new Uint32Array(8);
-  readonly #formerTime = new Uint32Array(8);
+  readonly #inputAt = pointerTo(this.input);
+  readonly #localAt = pointerTo(this.localAddress);
+  readonly #peerAt = pointerTo(this.peerAddress);
+  readonly #eventsAt = pointerTo(this.#events);
+  readonly #addressLengthAt = pointerTo(this.#addressLength);
+  readonly #shortAt = pointerTo(this.#short);
+  readonly #timeAt = pointerTo(this.#time);
   readonly #errno: Int32Array;
 
-  /** Needs the FFI permission, to take a view of this thread's `errno`. */
+  /** Needs the FFI permission, for its pointers and a view of this thread's `errno`. */
   constructor(libc: Symbols, monotonicMs: () => number) {
     this.monotonicMs = monotonicMs;
     this.#libc = libc;
@@ -122,17 +152,18 @@ export class SocketCalls {
   /** Takes a connection from a listener's queue, without waiting; returns its descriptor. */
   accept(listener: number): number {
     this.#addressLength[0] = ADDRESS_BYTES;
-    return this.#libc.accept4(
+    const socket = this.#libc.accept4(
       listener,
-      this.#address.fill(0),
-      this.#addressLength,
+      this.#peerAt,
+      this.#addressLengthAt,
       O_CLOEXEC | O_NONBLOCK,
     );
+    this.#endAddress(this.peerAddress);
+    return socket;
   }
 
-  /** The peer of the connection that has just been accepted, as from `addressOf`. */
-  get acceptedAddress(): Uint8Array {
-    return this.#address;
+  #endAddress(address: Uint8Array): void {
+    address[this.#addressLength[0]] = 0;
   }
 
   /** Whether the `accept` that has just failed found an empty queue. */
@@ -167,7 +198,7 @@ export class SocketCalls {
   /** Sets a timer to expire once, in less than a second; 0 stops it. */
   setTimer(timer: number, afterMs: number): void {
     this.#time[6] = afterMs * 1e6;
-    this.#libc.timerfd_settime(timer, 0, this.#time, this.#formerTime);
+    this.#libc.timerfd_settime(timer, 0, this.#timeAt, null);
   }
 
   /**
@@ -194,7 +225,7 @@ export class SocketCalls {
 
   /** Waits for events; returns how many there are for `descriptorAt` and `eventsAt`. */
   wait(set: number, timeoutMs: number): number {
-    return this.#libc.epoll_wait(set, this.#events, EVENTS_MAX, timeoutMs);
+    return this.#libc.epoll_wait(set, this.#eventsAt, EVENTS_MAX, timeoutMs);
   }
 
   descriptorAt(index: number): number {
@@ -214,7 +245,10 @@ export class SocketCalls {
   /** Fills at most `bytes` without waiting; returns how many, 0 at the end. */
   receive(descriptor: number, bytes: Uint8Array): number {
     const view = bytes as Uint8Array<ArrayBuffer>;
-    return this.#libc.recv(descriptor, view, BigInt(view.length), MSG_DONTWAIT);
+    const count = sizeOf(view.length);
+    return bytes === this.input
+      ? this.#libc.recvOwn(descriptor, this.#inputAt, count, MSG_DONTWAIT)
+      : this.#libc.recv(descriptor, view, count, MSG_DONTWAIT);
   }
 
   /** Sends at most `count` bytes from `start` on, without waiting; returns how many. */
@@ -224,17 +258,19 @@ export class SocketCalls {
     start: number,
     count: number,
   ): number {
-    let view = this.#short;
-    if (start === 0 && count >= 0 && count <= source.length) {
-      view = source as Uint8Array<ArrayBuffer>;
-    } else if (count >= 0 && count <= SHORT_BYTES) {
-      for (let i = 0; i < count; i++) view[i] = source[start + i];
-    } else {
-      view = source.subarray(start, start + count) as Uint8Array<ArrayBuffer>;
+    const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
+    if (count >= 0 && count <= SHORT_BYTES) {
+      const short = this.#short;
+      for (let i = 0; i < count; i++) short[i] = source[start + i];
+      const at = this.#shortAt;
+      return this.#libc.sendOwn(descriptor, at, sizeOf(count), flags);
+    }
+    let view = source as Uint8Array<ArrayBuffer>;
+    if (start !== 0 || !(count >= 0 && count <= source.length)) {
+      view = view.subarray(start, start + count);
       count = view.length;
     }
-    const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
-    return this.#libc.send(descriptor, view, BigInt(count), flags);
+    return this.#libc.send(descriptor, view, sizeOf(count), flags);
   }
 
   /** Whether the `send` that has just failed did so because the peer reads no more. */
@@ -247,12 +283,21 @@ export class SocketCalls {
     this.#libc.shutdown(descriptor, SHUT_WR);
   }
 
-  /** The `struct sockaddr` of one end of a socket, padded with zeros and valid until the next call. */
-  addressOf(descriptor: number, end: "local" | "peer"): Uint8Array | undefined {
-    const { getsockname, getpeername } = this.#libc;
-    const call = end === "local" ? getsockname : getpeername;
+  /** Sets `localAddress` to that of a socket. */
+  readLocalAddress(socket: number): boolean {
     this.#addressLength[0] = ADDRESS_BYTES;
-    const status = call(descriptor, this.#address.fill(0), this.#addressLength);
-    return status === 0 ? this.#address : undefined;
+    const length = this.#addressLengthAt;
+    const status = this.#libc.getsockname(socket, this.#localAt, length);
+    this.#endAddress(this.localAddress);
+    return status === 0;
+  }
+
+  /** Sets `peerAddress` to that of a socket. */
+  readPeerAddress(socket: number): boolean {
+    this.#addressLength[0] = ADDRESS_BYTES;
+    const length = this.#addressLengthAt;
+    const status = this.#libc.getpeername(socket, this.#peerAt, length);
+    this.#endAddress(this.peerAddress);
+    return status === 0;
   }
 }

@@ -9,7 +9,7 @@
 
 import type { CachedRead, ReleasePages } from "../../base/interfaces.ts";
 import type { CpuSeconds } from "../../base/platform.ts";
-import { SOCKET_SYMBOLS, SocketCalls } from "./_socket_calls.ts";
+import { pointerTo, SOCKET_SYMBOLS, SocketCalls } from "./_socket_calls.ts";
 
 /** The library that the runtime has already loaded. A permission scoped to it would make this a relative path. */
 const LIBRARY = "libc.so.6";
@@ -45,7 +45,7 @@ const SYMBOLS = {
   posix_fadvise: { parameters: ["i32", "i64", "i64", "i32"], result: "i32" },
   madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
   malloc_trim: { parameters: ["usize"], result: "i32", optional: true },
-  clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
+  clock_gettime: { parameters: ["i32", "pointer"], result: "i32" },
   getrusage: { parameters: ["i32", "buffer"], result: "i32" },
 } as const;
 
@@ -132,8 +132,9 @@ function bindReleasePages({ madvise }: Symbols): ReleasePages {
 function bindMonotonicMs({ clock_gettime }: Symbols): () => number {
   // A little-endian `struct timespec`: i64 seconds, i64 nanoseconds.
   const time = new Uint32Array(4);
+  const timeAt = pointerTo(time);
   const sinceBootMs = (): number => {
-    clock_gettime(CLOCK_MONOTONIC, time);
+    clock_gettime(CLOCK_MONOTONIC, timeAt);
     return time[0] * 1e3 + time[2] / 1e6;
   };
   const originMs = sinceBootMs() - performance.now();
@@ -143,8 +144,9 @@ function bindMonotonicMs({ clock_gettime }: Symbols): () => number {
 /** `Date.now`, which is a call into V8's runtime and costs microseconds when the caches are cold. */
 function bindUnixMs({ clock_gettime }: Symbols): () => number {
   const time = new Uint32Array(4);
+  const timeAt = pointerTo(time);
   return () => {
-    clock_gettime(CLOCK_REALTIME, time);
+    clock_gettime(CLOCK_REALTIME, timeAt);
     return time[0] * 1e3 + Math.floor(time[2] / 1e6);
   };
 }

@@ -475,7 +475,7 @@ export class Follower implements Copy {
     masterStream.begin(this.#client, this.#db, direction);
   }
 
-  take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined {
+  take(bytes: Uint8Array<ArrayBuffer>): ReturnType<MasterStream["take"]> {
     if (this.#client !== undefined) this.#client.netInputBytes += bytes.length;
     this.#server.stats.replicationInputBytes += bytes.length;
     return this.#masterStream.take(bytes);

@@ -50,6 +50,8 @@ export class MasterStream {
   readonly #query: QueryBuffer;
   /** The end of what was acknowledged on receipt. */
   #acknowledgedOffset = 0;
+  /** That is the end of the last piece, and nothing has been executed since. */
+  #isDeferring = false;
   /** Executed as a part of a transaction that has not ended. */
   #open: Uint8Array<ArrayBuffer>[] = [];
   #openBytes = 0;
@@ -119,18 +121,19 @@ export class MasterStream {
     this.#query.free();
     this.#open = [];
     this.#openBytes = this.#acknowledgedOffset = 0;
+    this.#isDeferring = false;
     this.#makeRoom();
     return isWhole;
   }
 
-  /** Takes what has arrived; a promise says when there is room for more. */
-  take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined {
+  /** Takes what has arrived; the result is that of a `Consumer`. */
+  take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | "quiet" | undefined {
     const query = this.#query;
     if (!query.append(bytes, 0, bytes.length)) {
       this.onBroken("out of memory");
       return undefined;
     }
-    if (this.#acknowledgeOnReceipt(bytes)) return undefined;
+    if (this.#acknowledgeOnReceipt(bytes)) return "quiet";
     // Fewer than that were all there were: clients have had their turn.
     if (bytes.length < STREAM_STEP_BYTES) this.#beginSlice();
     this.goOn();
@@ -141,13 +144,17 @@ export class MasterStream {
   /** Whether the piece that has just arrived is acknowledged, and left for later. */
   #acknowledgeOnReceipt(bytes: Uint8Array): boolean {
     const stream = this.#stream;
-    const offset = this.readOffset;
-    const isNext = offset - bytes.length ===
-      Math.max(stream.offset, this.#acknowledgedOffset);
-    const isAcknowledged = this.#direction !== undefined && isNext &&
-      bytes.length < UNAPPLIED_BYTES_MAX && this.#mayApplyLater &&
-      isWholeEffects(bytes) && this.#direction.onReceived?.(offset);
-    if (!isAcknowledged) return false;
+    // Whatever could change the conditions has the earlier pieces applied first.
+    const offset = this.#isDeferring
+      ? this.#acknowledgedOffset + bytes.length
+      : this.readOffset;
+    const mayDefer = this.#isDeferring ||
+      this.#direction !== undefined && this.#mayApplyLater &&
+        offset - bytes.length ===
+          Math.max(stream.offset, this.#acknowledgedOffset);
+    this.#isDeferring = mayDefer && bytes.length < UNAPPLIED_BYTES_MAX &&
+      isWholeEffects(bytes) && this.#direction!.onReceived?.(offset) === true;
+    if (!this.#isDeferring) return false;
     this.#acknowledgedOffset = offset;
     // A restore to any later time has to include these writes.
     stream.times.mark(offset);
@@ -179,6 +186,7 @@ export class MasterStream {
    * false while a command of that still runs. If it fails, the stream ends short of it.
    */
   readonly applyAcknowledged = (): boolean => {
+    this.#isDeferring = false;
     if (this.#acknowledgedOffset > this.#stream.offset && this.isSettled) {
       this.#executeAcknowledged();
     }
@@ -223,6 +231,7 @@ export class MasterStream {
 
   /** Executes what is there, as far as that may be now. */
   readonly goOn = (): void => {
+    this.#isDeferring = false;
     if (this.#client === undefined || this.#isExecuting || this.#isScheduled) {
       return;
     }

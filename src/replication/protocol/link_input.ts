@@ -11,6 +11,7 @@ const BUFFER_BYTES_MIN = 64 * 1024;
  * fifth less of the processor.
  */
 const BUFFER_BYTES_MAX = 1024 * 1024;
+const SMALL_PIECE_BYTES = 4096;
 const NEW_LINE = 10;
 
 /** Events of a connection, told at once. */
@@ -29,10 +30,13 @@ export interface StreamSource {
   pipe?(consume: Consumer): Promise<void>;
 }
 
-/** Takes a piece, which is valid during the call. A promise says when it takes more. */
+/**
+ * Takes a piece, which is valid during the call. A promise says when it takes more, and
+ * `quiet` that it has only put the piece aside (`ByteReader.take`).
+ */
 export type Consumer = (
   bytes: Uint8Array<ArrayBuffer>,
-) => Promise<void> | undefined;
+) => Promise<void> | "quiet" | undefined;
 
 /** See the top of the file. */
 export class LinkInput implements StreamSource {
@@ -99,23 +103,26 @@ export class LinkInput implements StreamSource {
   async pipe(consume: Consumer): Promise<void> {
     const stream = this.#stream;
     if (stream.receive === undefined || this.#start !== this.#end) {
-      return consume(await this.next());
+      return void await consume(await this.next());
     }
     await new Promise<void>((resolve, reject) => {
+      let lastCount = 0;
       const reader: ByteReader = {
         take: (source, start, count) => {
           try {
             if (count === 0) this.#lose("connection lost");
-            this.#events.onHeard(count);
+            this.#events.onHeard(lastCount = count);
             const bytes = source.subarray(start, start + count);
             const room = consume(bytes as Uint8Array<ArrayBuffer>);
-            if (room === undefined) stream.receive!(reader);
-            else resolve(room);
+            if (typeof room === "object") return resolve(room);
+            stream.receive!(reader);
+            return room === "quiet";
           } catch (error) {
             reject(error);
           }
         },
-        target: () => this.#buffer,
+        // The stream's own buffer is quicker for small pieces.
+        target: () => lastCount < SMALL_PIECE_BYTES ? undefined : this.#buffer,
       };
       stream.receive!(reader);
     });

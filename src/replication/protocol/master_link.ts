@@ -79,8 +79,8 @@ export interface Copy {
   ): Promise<void>;
   /** The stream follows, under another name of the history if one is given. */
   begin(stream: Stream, id: string | undefined, direction?: Direction): void;
-  /** Takes what comes next; a promise says when there is room for more. */
-  take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined;
+  /** Takes what comes next. */
+  take: Consumer;
   /** Nothing more comes: what is not executed, or not loaded, is forgotten. */
   end(): void;
 }

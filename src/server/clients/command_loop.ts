@@ -83,7 +83,9 @@ export class CommandLoop implements InputTaker {
     this.#query = new QueryBuffer(core, connection.client.id);
     this.#parser = core.x.alloc(PARSER_STATE_BYTES);
     const start = this.#parser >>> 0;
-    if (start !== 0) core.u8.fill(0, start, start + PARSER_STATE_BYTES);
+    if (start === 0) return;
+    // `fill` is a call into V8's runtime.
+    for (let i = 0; i < PARSER_STATE_BYTES; i++) core.u8[start + i] = 0;
   }
 
   /** Starts reading; false if there was no memory for the parser. */

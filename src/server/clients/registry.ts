@@ -59,6 +59,8 @@ export class Registry implements ClientRegistry {
   #guestCount = 0;
   /** Connections that `admit` has not decided on yet. */
   #undecided = 0;
+  /** The local end of the last connection, which most share. */
+  #lastLocal = { address: "", port: 0 };
   #nextId = 1;
 
   constructor(
@@ -221,7 +223,7 @@ export class Registry implements ClientRegistry {
       values,
     );
     connection.client.isDirect = directPort !== 0 &&
-      stream.localAddress.endsWith(`:${directPort}`);
+      this.#localPortOf(stream) === directPort;
     connection.client.ioThread = stream.ioThread ?? 0;
     access.logOut(connection.client);
     if (stream.certificate !== undefined) {
@@ -237,6 +239,14 @@ export class Registry implements ClientRegistry {
       log.clients.verbose(`Accepted ${stream.remoteAddress}`);
     }
     return connection.client;
+  }
+
+  #localPortOf({ localAddress: address }: Stream): number {
+    if (address !== this.#lastLocal.address) {
+      const port = Number(address.slice(address.lastIndexOf(":") + 1));
+      this.#lastLocal = { address, port };
+    }
+    return this.#lastLocal.port;
   }
 
   /**

@@ -387,6 +387,40 @@ test("the reactor accepts more waiting clients than one round takes", () =>
     for (const one of [...clients, ...served]) one.close();
   }));
 
+test("quiet reads do not delay what they defer, their own timers or the runtime's", () =>
+  withPair(async (near, far) => {
+    await inQuietRound(near, far);
+    const byte = new Uint8Array(1);
+    // Each read causes the next, so that there is never a wait without bytes.
+    let onRead = () => {};
+    let isOver = false;
+    const reader = {
+      take() {
+        if (isOver) return;
+        far.receive(reader);
+        near.tryWrite(byte, 1);
+        onRead();
+        return true;
+      },
+    };
+    far.receive(reader);
+    near.tryWrite(byte, 1);
+    for (const later of [defer, (call) => loop.setTimer(call, 1)]) {
+      const readsMeanwhile = await new Promise((resolve) => {
+        let reads = 0;
+        onRead = () => {
+          if (++reads === 100) later(() => resolve(reads - 100));
+        };
+      });
+      if (later === defer) assert.equal(readsMeanwhile, 0);
+    }
+    await sleep(20);
+    isOver = true;
+  }));
+
+test("the reactor's buffer holds the longest read", () =>
+  assert.equal(calls.input.length, READ_BYTES_MAX));
+
 test("an idle reactor makes few waits, even with bytes and an end that nobody reads", () =>
   withPair(async (near, far) => {
     waits = 0;

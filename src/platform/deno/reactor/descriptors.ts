@@ -59,13 +59,13 @@ export class Descriptors {
     const calls = this.#calls;
     for (let descriptor = start; descriptor < end; descriptor++) {
       if (this.#taken[descriptor] !== undefined) continue;
-      if (!isSameAddress(calls.addressOf(descriptor, "local"), local)) continue;
+      if (!calls.readLocalAddress(descriptor)) continue;
+      if (!isSameAddress(calls.localAddress, local)) continue;
       if (peer === undefined) {
         if (!calls.isListening(descriptor)) continue;
       } else {
-        const found = calls.addressOf(descriptor, "peer");
-        if (found === undefined) return RESET;
-        if (!isSameAddress(found, peer)) continue;
+        if (!calls.readPeerAddress(descriptor)) return RESET;
+        if (!isSameAddress(calls.peerAddress, peer)) continue;
       }
       if (calls.unwatch(this.#runtimeSet, descriptor)) return descriptor;
     }

@@ -14,8 +14,7 @@ import { defer, deferTo } from "../../../base/defer.ts";
 import { setImmediate } from "node:timers";
 import type { Stream } from "../../../base/interfaces.ts";
 import type { SetTimer } from "../../../base/platform.ts";
-import { READ_BYTES_MAX } from "../../../base/limits.ts";
-import type { Ends } from "../_conn_stream.ts";
+import { type EndNames, namesOf } from "../_conn_stream.ts";
 import { loopCore } from "../_runtime_core.ts";
 import { takeRuntimeIo, watchRuntimeIo } from "../_runtime_io.ts";
 import {
@@ -37,9 +36,9 @@ const POLLING_SLICE_MS = 1;
 /** Its length while clients alone keep the thread busy: timers then wait as they do. */
 const SATURATED_SLICE_MS = 4;
 /** The longest slice, which bounds the delay of V8's own tasks. */
-const SLICE_MS_MAX = 500;
+const SLICE_MS_MAX = 750;
 /** From this length on, a slice ends with one of the reactor's timers, which saves a wake-up. */
-const LONG_SLICE_MS = 250;
+const LONG_SLICE_MS = 500;
 /** Rounds of this length make much garbage, so a slice ends after so much of them for V8 to collect it. */
 const HEAVY_ROUND_MS = 0.5;
 const HEAVY_MS_MAX = 8;
@@ -63,7 +62,6 @@ const FOREVER = -1;
 export class Reactor implements StreamHost, AcceptorHost {
   readonly calls: SocketCalls;
   readonly set: number;
-  readonly input: Uint8Array = new Uint8Array(READ_BYTES_MAX);
   readonly outgoing: Outgoing = new Outgoing(() => {
     if (!this.#isInSlice) defer(this.outgoing.finish);
   });
@@ -147,7 +145,7 @@ export class Reactor implements StreamHost, AcceptorHost {
     const socket = this.#descriptors.take(conn.localAddr, conn.remoteAddr);
     if (socket === undefined) return undefined;
     this.calls.shareLocalPort(socket);
-    return this.serve(socket, conn, "", conn);
+    return this.serve(socket, namesOf(conn, ""), conn);
   }
 
   /**
@@ -170,15 +168,10 @@ export class Reactor implements StreamHost, AcceptorHost {
     };
   }
 
-  serve(
-    socket: number,
-    ends: Ends,
-    path: string,
-    conn?: Deno.Conn,
-  ): ReactorStream {
+  serve(socket: number, names: EndNames, conn?: Deno.Conn): ReactorStream {
     const streams = this.#streams;
     while (streams.length < socket) streams.push(undefined);
-    return streams[socket] = new ReactorStream(this, socket, ends, path, conn);
+    return streams[socket] = new ReactorStream(this, socket, names, conn);
   }
 
   release(socket: number, conn: Deno.Conn | undefined): void {
@@ -318,12 +311,16 @@ export class Reactor implements StreamHost, AcceptorHost {
 
   /** Waits at most until a time, and handles the events; true if a socket had any. */
   #round(nowMs: number, untilMs: number): boolean {
-    const count = this.#wait(nowMs, untilMs);
+    const isTimed = !this.#isSaturated && untilMs > nowMs;
+    let count = this.#wait(nowMs, untilMs);
     this.#isRuntimeReady = this.#hasOtherEvents = false;
-    const lone = count === 1 && this.#streams[this.calls.descriptorAt(0)];
-    if (lone) {
+    for (; count === 1; count = this.#block()) {
+      const lone = this.#streams[this.calls.descriptorAt(0)];
+      if (lone === undefined) break;
       if (lone.isLink) this.#isSaturated = false;
-      lone.onEvents(this.calls.eventsAt(0), true);
+      const isQuiet = lone.onEvents(this.calls.eventsAt(0), true);
+      // Then the end of the wait still holds, and there is nothing to look for.
+      if (isQuiet && isTimed && this.#isIdleUntil(untilMs)) continue;
       this.settle();
       return true;
     }
@@ -350,16 +347,25 @@ export class Reactor implements StreamHost, AcceptorHost {
       calls.setTimer(this.#timer, untilMs - nowMs + TIMER_MARGIN_MS);
       this.#timerMs = untilMs;
     }
-    const count = calls.wait(set, FOREVER);
-    this.#wokenMs = calls.monotonicMs();
+    return this.#block();
+  }
+
+  #block(): number {
+    const count = this.calls.wait(this.set, FOREVER);
+    this.#wokenMs = this.calls.monotonicMs();
     return count;
+  }
+
+  #isIdleUntil(untilMs: number): boolean {
+    return this.#isSettled && this.#yielded.length === 0 &&
+      this.#timers.nextMs >= untilMs;
   }
 
   #accept(count: number): boolean {
     let hadEvents = false;
     for (let i = 0; i < count; i++) {
       const acceptor = this.#acceptors.get(this.calls.descriptorAt(i));
-      acceptor?.onReady();
+      acceptor?.onReady(count === 1);
       hadEvents ||= acceptor !== undefined;
     }
     return hadEvents;

@@ -30,11 +30,38 @@ function ipv6Of(bytes: Uint8Array): string {
   return canonical(groups.join(":"));
 }
 
-/** Decodes an address that is followed by zeros; undefined if it has another family. */
+function portOf(bytes: Uint8Array): number {
+  return bytes[2] << 8 | bytes[3];
+}
+
+/** Where the four bytes of an IPv4 address begin, mapped or not; undefined for another kind. */
+export function ipv4At(bytes: Uint8Array): number | undefined {
+  if (bytes[0] === AF_INET) return 4;
+  return bytes[0] === AF_INET6 && isMapped(bytes) ? 20 : undefined;
+}
+
+/** `ip:port`. */
+export function ipv4Text(bytes: Uint8Array, at: number): string {
+  return `${dotted(bytes, at)}:${portOf(bytes)}`;
+}
+
+/** Whether it is 127.0.0.1, the only IPv4 address that Redis calls local. */
+export function isIpv4Loopback(bytes: Uint8Array, at: number): boolean {
+  return bytes[at] === 127 && bytes[at + 1] === 0 && bytes[at + 2] === 0 &&
+    bytes[at + 3] === 1;
+}
+
+export function hasPrefix(bytes: Uint8Array, prefix: Uint8Array): boolean {
+  for (let at = 0; at < prefix.length; at++) {
+    if (bytes[at] !== prefix[at]) return false;
+  }
+  return true;
+}
+
+/** Decodes an address that is followed by a zero; undefined if it has another family. */
 export function decodeAddress(
-  bytes: Uint8Array | undefined,
+  bytes: Uint8Array,
 ): Deno.Addr | undefined {
-  if (bytes === undefined) return undefined;
   const family = bytes[0] | bytes[1] << 8;
   if (family === AF_UNIX) {
     const path = decoder.decode(bytes.subarray(2, bytes.indexOf(0, 2)));
@@ -42,11 +69,11 @@ export function decodeAddress(
   }
   if (family !== AF_INET && family !== AF_INET6) return undefined;
   const hostname = family === AF_INET ? dotted(bytes, 4) : ipv6Of(bytes);
-  return { transport: "tcp", hostname, port: bytes[2] << 8 | bytes[3] };
+  return { transport: "tcp", hostname, port: portOf(bytes) };
 }
 
 export function isSameAddress(
-  bytes: Uint8Array | undefined,
+  bytes: Uint8Array,
   other: Deno.Addr,
 ): boolean {
   const one = decodeAddress(bytes);

@@ -7,7 +7,8 @@
 
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
-import { type Ends, StreamEnds } from "../_conn_stream.ts";
+import { nextDescriptor } from "../../_address.ts";
+import type { EndNames } from "../_conn_stream.ts";
 import {
   EPOLL_ENDED,
   EPOLLET,
@@ -23,8 +24,6 @@ export interface StreamHost {
   readonly calls: SocketCalls;
   /** The epoll set of all streams. */
   readonly set: number;
-  /** `receive` reads into this buffer, unless its reader offers another. */
-  readonly input: Uint8Array;
   readonly outgoing: Outgoing;
   /** Closes a stream's socket, through the runtime if that has made the connection. */
   release(socket: number, conn: Deno.Conn | undefined): void;
@@ -45,7 +44,12 @@ const READABLE = EPOLLIN | EPOLLRDHUP;
 const NO_BYTES = new Uint8Array();
 
 /** See the top of the file. At most one read and one write are pending. */
-export class ReactorStream extends StreamEnds implements Stream, Sender {
+export class ReactorStream implements Stream, Sender {
+  readonly descriptor: number = nextDescriptor();
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+  readonly isUnix: boolean;
+  readonly isLoopback: boolean;
   /** Whether it is read through promises, as the links between servers are. */
   isLink = false;
   readonly #host: StreamHost;
@@ -78,11 +82,13 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
   constructor(
     host: StreamHost,
     socket: number,
-    ends: Ends,
-    unixPath: string,
+    names: EndNames,
     conn?: Deno.Conn,
   ) {
-    super(ends, unixPath);
+    this.remoteAddress = names.remoteAddress;
+    this.localAddress = names.localAddress;
+    this.isUnix = names.isUnix;
+    this.isLoopback = names.isLoopback;
     this.#conn = conn;
     this.#host = host;
     this.#calls = host.calls;
@@ -93,8 +99,8 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     return this.#isClosed;
   }
 
-  /** Handles the events of one wait. */
-  onEvents(events: number, isAlone: boolean): void {
+  /** Handles the events of one wait. Returns true if they were bytes that the reader took quietly. */
+  onEvents(events: number, isAlone: boolean): boolean | void {
     if (events !== EPOLLIN) {
       if ((events & EPOLL_ENDED) !== 0) this.#hasEnded = true;
       if ((events & EPOLLRDHUP) !== 0) this.#isPeerDone = true;
@@ -104,13 +110,14 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
     }
     const reader = this.#reader;
     if (reader === undefined) return this.#finishRead();
-    const input = reader.target?.() ?? this.#host.input;
+    const input = reader.target?.() ?? this.#calls.input;
     const count = this.#calls.receive(this.#socket, input);
     if (count < 0 && !this.#hasEnded) return;
     this.#mayHaveMore = count === input.length;
     this.#isDrained = count === 0 && this.#conn === undefined;
     this.#reader = undefined;
-    reader.take(input, 0, count < 0 ? 0 : count, isAlone);
+    const isQuiet = reader.take(input, 0, count < 0 ? 0 : count, isAlone);
+    return isQuiet && events === EPOLLIN;
   }
 
   #watch(events: number): void {
@@ -144,7 +151,7 @@ export class ReactorStream extends StreamEnds implements Stream, Sender {
   }
 
   #tellEnd(reader: ByteReader): void {
-    this.#host.outgoing.later(() => reader.take(this.#host.input, 0, 0), 0);
+    this.#host.outgoing.later(() => reader.take(this.#calls.input, 0, 0), 0);
   }
 
   read(bytes: Uint8Array): Promise<number> {
