@@ -171,7 +171,7 @@ export const REFUSED_MAX = 8;
  */
 export const HELD_STREAM_BYTES_MAX = 64 * 1024 * 1024;
 /** Under writes, the cron looks so often whether the log's files still exist. */
-export const FILE_CHECK_MS = 500;
+export const FILE_CHECK_MS = 1000;
 /** Bytes of a stream that are executed between two looks at the clock. */
 export const STREAM_STEP_BYTES = 64 * 1024;
 /** A replica that has acknowledged so many bytes without applying them applies them. */

@@ -1,5 +1,7 @@
 /** The owner's side of leases that end unless they are renewed in time. */
 
+import type { SetTimer } from "../../base/platform.ts";
+import { setTimer as setRuntimeTimer } from "../../base/sleep.ts";
 import type { Lease } from "./store.ts";
 
 /** Renewals in the time that a lease lasts, so that some may be lost. */
@@ -10,6 +12,8 @@ export interface LeaseOffice {
   /** Resolves to whether there was anything left to renew; rejects if the store gives no answer. */
   renew(id: string): Promise<boolean>;
   release(id: string): Promise<void>;
+  /** The runtime's timers by default. */
+  readonly setTimer?: SetTimer;
 }
 
 /** The leases of one owner. */
@@ -42,7 +46,7 @@ class KeptLease implements Lease {
   readonly #ttlMs: number;
   readonly #office: LeaseOffice;
   readonly #onOver: (isEnded: boolean) => void;
-  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #cancelRenewal: (() => void) | undefined = undefined;
   #isKept = true;
 
   /** @param onOver it is renewed no more; has it ended by itself? */
@@ -60,7 +64,8 @@ class KeptLease implements Lease {
   }
 
   #renewLater(): void {
-    this.#timer = setTimeout(() => this.#renew(), this.#ttlMs / RENEWALS);
+    const { setTimer = setRuntimeTimer } = this.#office;
+    this.#cancelRenewal = setTimer(() => this.#renew(), this.#ttlMs / RENEWALS);
   }
 
   async #renew(): Promise<void> {
@@ -73,7 +78,7 @@ class KeptLease implements Lease {
 
   #end(isEnded: boolean): void {
     this.#isKept = false;
-    clearTimeout(this.#timer);
+    this.#cancelRenewal?.();
     this.#onOver(isEnded);
   }
 

@@ -13,12 +13,14 @@ import { EtcdStore } from "./etcd/etcd_store.ts";
 import { FileStore } from "./files/file_store.ts";
 import { makeFolder, passOver } from "./files/log_folder.ts";
 import { type Store, StoreError } from "./store.ts";
+import type { SetTimer } from "../../base/platform.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
 
 /** Parts of the world that stores need. */
 export interface StoreWorld {
   readonly files: Files;
   readonly random: Random;
+  readonly setTimer?: SetTimer;
   /** The user's home directory. */
   readonly homePath: string;
   /** Throws where a certificate or a key is none. */
@@ -38,7 +40,7 @@ export interface OpenStore {
 /** Throws {@linkcode StoreError}. Whether it can be reached, the first reading shows. */
 export function openStore(address: StoreAddress, world: StoreWorld): OpenStore {
   if (address.kind === "etcd") return openEtcd(address, world);
-  const { files, random } = world;
+  const { files, random, setTimer } = world;
   const path = address.path ?? ownFolder(world);
   const isOwn = address.path === undefined;
   try {
@@ -49,7 +51,7 @@ export function openStore(address: StoreAddress, world: StoreWorld): OpenStore {
     passOver(error);
   }
   return {
-    store: new FileStore(path, { files, random, isOwn }),
+    store: new FileStore(path, { files, random, isOwn, setTimer }),
     name: `file:${path}`,
     folder: path,
   };

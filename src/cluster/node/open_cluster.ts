@@ -38,6 +38,7 @@ export function joinConfiguredCluster(
   const world: StoreWorld = {
     files: platform.files,
     random: platform.random,
+    setTimer: server.setTimer,
     homePath: platform.process.homePath,
     openHttp: (trust) => platform.openHttpClient(trust, platform.network),
   };

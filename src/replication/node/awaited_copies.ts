@@ -32,6 +32,7 @@ export class AwaitedCopies {
 
   /** To be called when replicas or the disk may have got further. */
   check(): void {
+    if (this.#waits.size === 0) return;
     for (const [client, { blocked, isDone }] of [...this.#waits]) {
       if (client.wait === blocked && !isDone()) continue;
       this.#waits.delete(client);

@@ -332,6 +332,7 @@ export class Catalog {
       if (this.#hasReadStore) this.document?.offer();
     }
     this.#shareEdits();
+    if (this.#pending.size === 0) return;
     if (this.#applicable().length > 0) this.#workSoon();
   }
 

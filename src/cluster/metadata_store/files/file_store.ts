@@ -8,6 +8,8 @@ import type {
   Files,
   Random,
 } from "../../../base/interfaces.ts";
+import type { SetTimer } from "../../../base/platform.ts";
+import { setTimer } from "../../../base/sleep.ts";
 import { randomId } from "../../../base/random_id.ts";
 import { KeptLeases } from "../kept_lease.ts";
 import {
@@ -34,6 +36,8 @@ const POLL_MS = 10;
 export interface FileStoreParts extends FolderParts {
   /** Length up to which a log is never replaced by a shorter one. */
   readonly logBytesMin?: number;
+  /** For periodic work; the runtime's timers by default. */
+  readonly setTimer?: SetTimer;
 }
 
 /** See the top of the file. */
@@ -43,7 +47,9 @@ export class FileStore implements Store {
   readonly #random: Random;
   readonly #log: SharedLog;
   readonly #heartbeats: Heartbeats;
+  readonly #setTimer: SetTimer;
   readonly #leases = new KeptLeases({
+    setTimer: (callback, delayMs) => this.#setTimer(callback, delayMs),
     renew: (id) => this.#renew(id),
     release: async (id) => {
       await this.#log.ask({ end: id });
@@ -56,12 +62,13 @@ export class FileStore implements Store {
   #news: DirectoryWatch | undefined = undefined;
   /** Number of the log's file when that began. */
   #newsSince = 0;
-  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #cancelLook: (() => void) | undefined = undefined;
   #isClosed = false;
 
   constructor(path: string, parts: FileStoreParts) {
     const { files, random, logBytesMin } = parts;
     this.#path = path;
+    this.#setTimer = parts.setTimer ?? setTimer;
     this.#files = files;
     this.#random = random;
     this.#log = new SharedLog(new LogFolder(path, parts), random, logBytesMin);
@@ -140,7 +147,7 @@ export class FileStore implements Store {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#cancelLook?.();
     this.#news?.close();
     for (const watch of [...this.#watches]) watch.close();
     this.#leases.abandon();
@@ -164,7 +171,7 @@ export class FileStore implements Store {
       passOver(error);
     }
     if (this.#isClosed) return;
-    this.#timer = setTimeout(() => this.#look(), LOOK_MS);
+    this.#cancelLook = this.#setTimer(() => this.#look(), LOOK_MS);
   }
 
   /** Begins anew with each file: the folder may be another one by the same name. */
