@@ -167,7 +167,7 @@ export function commandsOf(bytes: Uint8Array): Uint8Array[][] | undefined {
 }
 
 /** The size of a reader's buffer while commands are short. */
-const BUFFER_BYTES = 64 * 1024;
+export const READER_BUFFER_BYTES = 64 * 1024;
 const EMPTY = new Uint8Array(0);
 
 /**
@@ -207,7 +207,7 @@ export abstract class CommandReader<Command> {
 
   /** The place for the next bytes, which is not empty. Earlier commands become invalid. */
   get room(): Uint8Array {
-    const usualBytes = Math.min(this.bytesMax, BUFFER_BYTES);
+    const usualBytes = Math.min(this.bytesMax, READER_BUFFER_BYTES);
     if (this.#start === this.#end) {
       this.#start = this.#end = 0;
       // A long command does not keep its memory.

@@ -66,6 +66,22 @@ export class FrameOutput {
     if (this.#isClosed) return;
     this.#reserve(frameBytesMax(parts));
     this.#length = writeFrame(this.#buffer, this.#length, parts);
+    this.#sendSoon();
+  }
+
+  /** Sends a frame at once, unless the output is closed or other messages wait; false then. */
+  sendEncoded(frame: Uint8Array): boolean {
+    if (this.#isClosed || this.#isSending) return false;
+    const sent = this.#stream.tryWrite?.(frame, frame.length) ?? 0;
+    if (sent === frame.length) return true;
+    this.#reserve(frame.length);
+    this.#length = frame.length - sent;
+    this.#buffer.set(frame.subarray(sent));
+    this.#sendSoon();
+    return true;
+  }
+
+  #sendSoon(): void {
     if (this.#isSending) return;
     this.#isSending = true;
     defer(this.#send);

@@ -23,7 +23,7 @@ export const BUSY_QUESTION = "busy";
 /** A sign of life of a node whose executing thread is stalled. */
 export interface BusyHeartbeat {
   readonly node: string;
-  /** Duration of the stall so far. */
+  /** Estimated duration of the stall so far. */
   readonly stalledMs: number;
   /** The sender's `cluster-busy-timeout`. */
   readonly limitMs: number;
@@ -35,7 +35,7 @@ export interface HeartbeatPlan {
   readonly secret: Uint8Array;
   /** Cluster ports of the shard's other nodes, by their names. */
   readonly targets: ReadonlyMap<string, ConnectTarget>;
-  /** The memory of the {@linkcode Pulse}, and the time between its beats. */
+  /** The memory of the {@linkcode Pulse}, and the longest time between its beats. */
   readonly pulse: SharedArrayBuffer;
   readonly beatMs: number;
   /** Time between two heartbeats. The first is sent when a beat is half of that late. */
@@ -63,7 +63,7 @@ export interface HeartbeatSenderParts {
 const NO_LOG = { verbose: () => {}, warning: () => {} };
 
 /** The thread blocks for at most so long, and this share of the links' timeout. */
-const BLOCKING_MS_MAX = 1000;
+const BLOCKING_MS_MAX = 2000;
 const BLOCKING_SHARE = 1 / 8;
 
 /** Sends heartbeats in the place of a stalled executing thread. */
@@ -152,9 +152,11 @@ export class HeartbeatSender {
     return leftMs + intervalMs / 2;
   }
 
-  #report(stalledMs: number): void {
-    const { self: { node }, targets, limitMs } = this.#plan;
-    if (stalledMs <= 0 || stalledMs > limitMs || this.#pulse.isMuted) return;
+  #report(lateMs: number): void {
+    const { self: { node }, targets, beatMs, limitMs } = this.#plan;
+    if (lateMs <= 0 || lateMs > limitMs || this.#pulse.isMuted) return;
+    // The stall began between the last beat and the one that is late.
+    const stalledMs = Math.round(lateMs + beatMs / 2);
     const heartbeat: BusyHeartbeat = { node, stalledMs, limitMs };
     for (const to of targets.keys()) {
       // The next heartbeat makes up for one that is lost.

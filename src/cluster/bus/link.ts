@@ -97,6 +97,11 @@ export class Link implements WireEvents {
     this.#wire.send(...parts);
   }
 
+  /** Sends a frame at once, unless the link is closed or others wait; false then. */
+  sendEncoded(frame: Uint8Array): boolean {
+    return this.#wire.sendEncoded(frame);
+  }
+
   close(): void {
     this.#wire.close();
   }

@@ -25,6 +25,9 @@ import {
   type Purpose,
 } from "./greeting.ts";
 import { CHECK_MS_MAX, Link, type LinkEvents } from "./link.ts";
+import type { SetTimer } from "../../base/platform.ts";
+import { frameOf } from "../../base/resp/encoder.ts";
+import { setTimer as setRuntimeTimer } from "../../base/sleep.ts";
 import { memoryStreams } from "../../base/memory_stream.ts";
 import type { Outgoing } from "./outgoing.ts";
 import { type FlowUse, Peer } from "./peer.ts";
@@ -42,6 +45,8 @@ const EARLY_SHARE = 1 / 20;
 /** Dependencies of {@linkcode Links}. */
 export interface LinksParts extends GreetingParts {
   readonly clock: Clock;
+  /** For periodic checks; the runtime's timers by default. */
+  readonly setTimer?: SetTimer;
   readonly log: {
     verbose(message: string): void;
     warning(message: string): void;
@@ -81,7 +86,7 @@ export class Links {
   readonly #answerers = new Map<string, Answerer>();
   readonly #acceptors = new Map<string, FlowAcceptor>();
   #linkCount = 0;
-  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #cancelCheck: (() => void) | undefined = undefined;
   #checkedMs: number;
 
   constructor(parts: LinksParts) {
@@ -102,6 +107,11 @@ export class Links {
    */
   send(node: string, channel: string, payload: string | Uint8Array): boolean {
     return this.#peer(node).messages.send("m", channel, payload);
+  }
+
+  /** The present link for messages to a node. Those that it takes arrive in order, until it is lost. */
+  linkTo(node: string): Link | undefined {
+    return this.#peers.get(node)?.messages.link;
   }
 
   /** Takes all messages of a channel. */
@@ -236,12 +246,12 @@ export class Links {
 
   /** Whether there is a link for messages to a node. */
   isLinked(node: string): boolean {
-    return this.#peers.get(node)?.messages.link !== undefined;
+    return this.linkTo(node) !== undefined;
   }
 
   /** When a node was last heard, in Unix time; 0 if there is no link for messages to it. */
   heardMs(node: string): number {
-    return this.#peers.get(node)?.messages.link?.lastHeardMs ?? 0;
+    return this.linkTo(node)?.lastHeardMs ?? 0;
   }
 
   /** Whether another node was met at the address of this one, which nobody has met since. */
@@ -272,7 +282,7 @@ export class Links {
   }
 
   close(): void {
-    clearTimeout(this.#timer);
+    this.#cancelCheck?.();
     this.#closeHeld();
     this.keep([]);
     for (const link of [...this.#incoming.values()]) link.lose("shutting down");
@@ -463,7 +473,8 @@ export class Links {
     const untilNextMs = intervalMs - this.#parts.clock.nowMs() % intervalMs;
     // A timer that was early is not followed by another at once.
     const isEarly = untilNextMs < intervalMs * EARLY_SHARE;
-    this.#timer = setTimeout(() => {
+    const { setTimer = setRuntimeTimer } = this.#parts;
+    this.#cancelCheck = setTimer(() => {
       this.#schedule();
       this.#check(intervalMs);
     }, untilNextMs + (isEarly ? intervalMs : 0));
@@ -490,3 +501,11 @@ export class Links {
 
 /** `m`: a message of a channel. */
 const MESSAGE = 0x6d;
+
+/** A message of a channel, for `Link.sendEncoded`. */
+export function encodeMessage(
+  channel: string,
+  payload: Uint8Array,
+): Uint8Array {
+  return frameOf(["m", channel, payload]);
+}

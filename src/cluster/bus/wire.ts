@@ -44,6 +44,10 @@ export class Wire {
     this.#output.add(parts);
   }
 
+  sendEncoded(frame: Uint8Array): boolean {
+    return this.#output.sendEncoded(frame);
+  }
+
   /** Gives back what is only needed while much is sent. */
   trim(): void {
     this.#output.trim();

@@ -1,6 +1,6 @@
 /** Deeds of a leader: it serves clients, beats, takes replicas in and lets them go. */
 
-import type { Obstacle, Service } from "./events.ts";
+import type { Obstacle, Service, ShardEvent } from "./events.ts";
 import { Leadership } from "./leadership.ts";
 import type {
   Acknowledgement,
@@ -20,6 +20,9 @@ const NO_SERVICE: Service = {
   committedOffset: 0,
   untilMs: -Infinity,
 };
+
+/** A heartbeat leaves with a write from this share of its interval on, so that one wake-up serves both. */
+const EARLY_BEAT_SHARE = 0.8;
 
 /** See the top of the file. It lasts as long as its epoch. */
 export class LeaderRole {
@@ -154,15 +157,32 @@ export class LeaderRole {
 
   // -------------------------------------------------------------- at each event
 
-  /** @param isRoutine the event was one of thousands */
-  proceed(isRoutine: boolean): void {
+  /** Whether `advance` is all that an event calls for, if no tick is due. */
+  onlyAdvances(event: ShardEvent, nowMs: number): boolean {
+    const isOfMember = event.kind === "log" ||
+      event.kind === "message" && event.message.kind === "ack" &&
+        this.#leadership.isMember(event.message.copy);
+    return isOfMember && nowMs < this.#service.untilMs &&
+      this.#changes.isAtRest && !this.#check.isInDoubt &&
+      !this.#beatsEarly(event, nowMs);
+  }
+
+  #beatsEarly({ kind }: ShardEvent, nowMs: number): boolean {
+    return kind === "log" &&
+      nowMs >= this.#beatMs + EARLY_BEAT_SHARE * this.#store.pauseMs;
+  }
+
+  /** Compares the offsets and promises of the members. */
+  advance(): void {
     this.#leadership.commit();
     this.#serve();
+  }
+
+  proceed(event: ShardEvent): void {
+    this.advance();
     // While its lease holds nobody else can have been elected, in whatever store.
     if (this.#state.nowMs < this.#service.untilMs) this.#check.confirm();
-    const next = this.#changes.isDue(isRoutine) && !this.#check.isInDoubt // R26
-      ? this.#changes.next()
-      : undefined;
+    const next = this.#check.isInDoubt ? undefined : this.#changes.next(); // R26
     if (next !== undefined) {
       this.#store.ask(next);
       // A request counts from the moment that it is sent (R8, R21).
@@ -170,8 +190,9 @@ export class LeaderRole {
     }
     // Whether it reaches the store decides on what to do if that lasts (R13b).
     if (this.#state.nowMs >= this.#service.untilMs) this.#store.read();
-    if (!this.#state.isPast(this.#beatMs + this.#store.pauseMs)) return;
-    if (!this.#leadership.isMute) this.#beat();
+    const isBeatDue = this.#beatsEarly(event, this.#state.nowMs) ||
+      this.#state.isPast(this.#beatMs + this.#store.pauseMs);
+    if (isBeatDue && !this.#leadership.isMute) this.#beat();
   }
 
   #serve(): void {

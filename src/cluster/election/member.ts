@@ -127,6 +127,13 @@ export class ShardMember {
     const state = this.#state;
     assert(nowMs >= state.nowMs, "the clock went back");
     const lateMs = nowMs - this.dueMs;
+    if (lateMs < 0 && this.#leader?.onlyAdvances(event, nowMs)) {
+      // The deadlines that the last decisions have set still hold.
+      state.nowMs = nowMs;
+      this.#take(event);
+      this.#leader.advance();
+      return state.takeActions();
+    }
     state.pauses.noteEvent(state.nowMs, this.dueMs, nowMs, this.#store.pauseMs);
     state.begin(nowMs);
     if (lateMs > this.#store.pauseMs) {
@@ -141,7 +148,7 @@ export class ShardMember {
     // The last node of a shard leaves nobody behind who could need its copy.
     if (isLeaving && others.length === 0) this.#leave();
     else if (this.#leader === undefined) this.#replica.proceed();
-    else this.#leader.proceed(isRoutine(event));
+    else this.#leader.proceed(event);
     if (!isRoutine(event)) {
       this.#outage.note((this.#leader ?? this.#replica).obstacle);
     }

@@ -150,6 +150,21 @@ export type ShardMessage =
   | Offer
   | HandOver;
 
+/** The same message with another offset and time. A spread would take several times as long. */
+export function withProgress<Message extends Heartbeat | Acknowledgement>(
+  message: Message,
+  offset: number,
+  sentMs: number,
+): Message {
+  const { kind, link, epoch } = message;
+  if (kind === "heartbeat") {
+    return { kind, link, epoch, sentMs, committedOffset: offset } as Message;
+  }
+  const { copy, run, overloadMs, isDetached } = message as Acknowledgement;
+  const ack = { kind, link, epoch, copy, run, offset, sentMs, overloadMs };
+  return (isDetached ? { ...ack, isDetached } : ack) as Message;
+}
+
 /** Reads what another node has sent as JSON; undefined if it is no message. */
 export function parseMessage(text: string): ShardMessage | undefined {
   try {

@@ -55,8 +55,6 @@ export class RecordChanges {
   #joiningMs = -Infinity;
   /** The last member, which fell silent during a shutdown. It stays even if its connection times out. */
   #spared: string | undefined = undefined;
-  /** When it last looked for a change. */
-  #lookedMs = -Infinity;
 
   constructor(
     state: MemberState,
@@ -141,19 +139,14 @@ export class RecordChanges {
       this.#store.heardMs >= this.#handover.sinceMs;
   }
 
-  /**
-   * Whether to look for a change now. Under load, events that hardly ever lead to one
-   * come by the thousand.
-   */
-  isDue(isRoutine: boolean): boolean {
-    return !isRoutine || this.#handover !== undefined ||
-      this.#leadership.hasOutsiders ||
-      this.#state.nowMs - this.#lookedMs >= this.#store.pauseMs / 10;
+  /** Whether no change is under way, and none waits for the progress of a copy. */
+  get isAtRest(): boolean {
+    return this.#handover === undefined && this.#store.request === undefined &&
+      !this.#leadership.hasOutsiders;
   }
 
   /** The next change to ask for, if there is one. */
   next(): ShardState | undefined {
-    this.#lookedMs = this.#state.nowMs;
     this.#checkHandover();
     if (this.#store.request !== undefined) return undefined; // R13a
     const { epoch, leader, inSync, failoverMs, restored } =

@@ -223,6 +223,7 @@ export class ClusterNode implements LocalNode, Sharding {
       store,
       processes,
       {
+        onHeartbeat: () => this.neighbours.heartbeats.beat(),
         onLead: () => {
           transactions.lead(this.shard.leadingEpoch);
           catalog.applyAgain("functions");

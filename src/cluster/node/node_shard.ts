@@ -46,6 +46,8 @@ export interface ShardEvents {
   onLead(): void;
   /** More of its log is committed. */
   onCommitted(): void;
+  /** It has sent or answered a heartbeat. */
+  onHeartbeat(): void;
 }
 
 /** The shard that a node leads. */
@@ -426,6 +428,7 @@ export class NodeShard {
         this.#tellSettings();
       },
       onCommitted: this.#events.onCommitted,
+      onHeartbeat: this.#events.onHeartbeat,
       hasRunningCommand: () => server.effects.isInTransaction,
       onDeposedCommand: () => server.get(Scripting).depose(),
       onRecord: (entry) => this.#keeper.mirror.note(entry),

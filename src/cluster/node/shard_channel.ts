@@ -1,69 +1,75 @@
 /**
- * The messages of a shard on the cluster bus. They are JSON, except for the one that each
- * write causes: an acknowledgement that differs from the last one only in its offset travels
- * as two numbers (delta encoding), if the leader has said that it reads those.
+ * The messages of a shard on the cluster bus. They are JSON, except for the two that come all
+ * the time. A heartbeat or an acknowledgement that differs from the last one on its connection
+ * only in its offset and time travels as those two numbers (delta encoding), if the receiving
+ * process has said that it reads them.
  */
 
 import { fromBytes } from "../../base/byte_string.ts";
+import { LINE_END_BYTES } from "../../base/resp/encoder.ts";
 import { FrameError } from "../bus/frame_reader.ts";
 import type { Identity } from "../bus/greeting.ts";
-import type { Links } from "../bus/links.ts";
+import type { Link } from "../bus/link.ts";
+import { encodeMessage, type Links } from "../bus/links.ts";
 import {
   type Acknowledgement,
+  type Heartbeat,
   parseMessage,
   type ShardMessage,
+  withProgress,
 } from "../election/messages.ts";
 
 const MESSAGES = "shard";
-/** A payload is the base's serial number, a blank, and the new offset. */
-const DELTAS = "a";
-const BLANK = 0x20;
-const ZERO = 0x30;
-/** Any number of so many digits is a safe integer. */
-const DIGITS_MAX = 15;
+/** A payload is the offset and the time, as little-endian doubles. */
+const DELTAS = "d";
+const DELTA_BYTES = 16;
+const TIME_AT = 8;
 
-/** The fields that this channel adds to a message. Earlier releases ignore them. */
+/** The field that this channel adds to a base. Earlier releases ignore it. */
 interface Envelope {
-  /** Of a heartbeat: its sender reads deltas. */
-  readonly readsDeltas?: true;
-  /** Of an acknowledgement: its number among those of its process. */
-  readonly serial?: number;
+  readonly takesDeltas?: true;
 }
 
-/** The acknowledgement that deltas refer to. */
-type Base = Acknowledgement & Envelope;
+/** A message that deltas can refer to. */
+type Base = Heartbeat | Acknowledgement;
 
-function differsOnlyInOffset(one: Acknowledgement, other: Base): boolean {
-  return one.sentMs === other.sentMs && one.link === other.link &&
-    one.epoch === other.epoch && one.copy === other.copy &&
-    one.isDetached === other.isDetached && one.overloadMs === other.overloadMs;
+/** What this node knows of another's end of the channel. */
+interface Receiver {
+  /** The process that has said that it reads deltas. */
+  deltaRun: string | undefined;
+  base: Base | undefined;
+  /** The connection that has carried the base. */
+  link: Link | undefined;
 }
 
-function numberIn(bytes: Uint8Array, start: number, end: number): number {
-  let isValid = start < end && end - start <= DIGITS_MAX;
-  let number = 0;
-  for (let at = start; isValid && at < end; at++) {
-    const digit = bytes[at] - ZERO;
-    isValid = digit >= 0 && digit <= 9;
-    number = 10 * number + digit;
+function isBase(message: ShardMessage): message is Base {
+  return message.kind === "heartbeat" || message.kind === "ack";
+}
+
+function differsOnlyInProgress(one: Base, other: Base): boolean {
+  if (one.link !== other.link || one.epoch !== other.epoch) return false;
+  if (one.kind !== "ack" || other.kind !== "ack") {
+    return one.kind === other.kind;
   }
-  if (!isValid) throw new FrameError("invalid acknowledgement");
-  return number;
+  return one.copy === other.copy && one.isDetached === other.isDetached &&
+    one.overloadMs === other.overloadMs;
 }
 
 /** Encodes and decodes the messages between this node and the others of its shard. */
 export class ShardChannel {
-  readonly #links: Pick<Links, "send" | "receive">;
+  readonly #links: Pick<Links, "send" | "receive" | "linkTo">;
   readonly #deliver: (from: string, message: ShardMessage) => void;
-  /** The attempt to follow whose leader reads deltas. */
-  #deltaLink: string | undefined = undefined;
-  #sentBase: Base | undefined = undefined;
-  #serial = 0;
+  /** By node. */
+  readonly #receivers = new Map<string, Receiver>();
   /** By the connection's peer, so that a new connection or process begins without a base. */
   readonly #bases = new WeakMap<Identity, Base>();
+  readonly #frame = encodeMessage(DELTAS, new Uint8Array(DELTA_BYTES));
+  /** The place of the payload in that frame, where deltas are also decoded. */
+  readonly #payloadAt = this.#frame.length - LINE_END_BYTES - DELTA_BYTES;
+  readonly #numbers = new DataView(this.#frame.buffer, this.#payloadAt);
 
   constructor(
-    links: Pick<Links, "send" | "receive">,
+    links: Pick<Links, "send" | "receive" | "linkTo">,
     deliver: (from: string, message: ShardMessage) => void,
   ) {
     this.#links = links;
@@ -73,25 +79,36 @@ export class ShardChannel {
   }
 
   send(node: string, message: ShardMessage): void {
-    if (message.kind === "ack") return this.#acknowledge(node, message);
-    const envelope: Envelope = { readsDeltas: true };
-    const whole = message.kind === "heartbeat"
-      ? { ...message, ...envelope }
-      : message;
-    this.#links.send(node, MESSAGES, JSON.stringify(whole));
-  }
-
-  #acknowledge(node: string, ack: Acknowledgement): void {
-    const base = this.#sentBase;
-    if (
-      base !== undefined && ack.link === this.#deltaLink &&
-      differsOnlyInOffset(ack, base)
-    ) {
-      this.#links.send(node, DELTAS, `${base.serial} ${ack.offset}`);
+    if (!isBase(message)) {
+      this.#links.send(node, MESSAGES, JSON.stringify(message));
       return;
     }
-    this.#sentBase = { ...ack, serial: ++this.#serial };
-    this.#links.send(node, MESSAGES, JSON.stringify(this.#sentBase));
+    const receiver = this.#receiverOf(node);
+    if (this.#sendDelta(receiver, message)) return;
+    const envelope: Envelope = { takesDeltas: true };
+    const text = JSON.stringify({ ...message, ...envelope });
+    const isSent = this.#links.send(node, MESSAGES, text);
+    receiver.base = message;
+    receiver.link = isSent ? this.#links.linkTo(node) : undefined;
+  }
+
+  #receiverOf(node: string): Receiver {
+    let receiver = this.#receivers.get(node);
+    if (receiver === undefined) {
+      receiver = { deltaRun: undefined, base: undefined, link: undefined };
+      this.#receivers.set(node, receiver);
+    }
+    return receiver;
+  }
+
+  #sendDelta({ deltaRun, base, link }: Receiver, message: Base): boolean {
+    if (link === undefined || link.peer.run !== deltaRun) return false;
+    if (!differsOnlyInProgress(message, base!)) return false;
+    const isAck = message.kind === "ack";
+    const offset = isAck ? message.offset : message.committedOffset;
+    this.#numbers.setFloat64(0, offset, true);
+    this.#numbers.setFloat64(TIME_AT, message.sentMs, true);
+    return link.sendEncoded(this.#frame);
   }
 
   #receive(payload: Uint8Array, from: Identity): void {
@@ -99,19 +116,26 @@ export class ShardChannel {
       fromBytes(payload),
     );
     if (message === undefined) throw new FrameError("invalid shard message");
-    if (message.kind === "ack") this.#bases.set(from, message);
-    if (message.kind === "heartbeat" && message.readsDeltas) {
-      this.#deltaLink = message.link;
+    if (message.takesDeltas && isBase(message)) {
+      this.#bases.set(from, message);
+      this.#receiverOf(from.node).deltaRun = from.run;
     }
     this.#deliver(from.node, message);
   }
 
-  /** A delta whose base was lost is lost too. The answer to the next heartbeat makes up for both. */
   #receiveDelta(payload: Uint8Array, from: Identity): void {
-    const blank = payload.indexOf(BLANK);
-    const serial = numberIn(payload, 0, blank);
-    const offset = numberIn(payload, blank + 1, payload.length);
     const base = this.#bases.get(from);
-    if (base?.serial === serial) this.#deliver(from.node, { ...base, offset });
+    if (base === undefined || payload.length !== DELTA_BYTES) {
+      throw new FrameError("invalid delta");
+    }
+    for (let at = 0; at < DELTA_BYTES; at++) {
+      this.#frame[this.#payloadAt + at] = payload[at];
+    }
+    const offset = this.#numbers.getFloat64(0, true);
+    const sentMs = this.#numbers.getFloat64(TIME_AT, true);
+    if (!Number.isSafeInteger(offset) || offset < 0 || !isFinite(sentMs)) {
+      throw new FrameError("invalid delta");
+    }
+    this.#deliver(from.node, withProgress(base, offset, sentMs));
   }
 }

@@ -7,10 +7,11 @@
 
 import type { DiskDemand, Watermark } from "../../persistence/mod.ts";
 import type { ReplyGate } from "../../server/clients/reply_gate.ts";
-import type {
-  Acknowledgement,
-  Decline,
-  ShardMessage,
+import {
+  type Acknowledgement,
+  type Decline,
+  type ShardMessage,
+  withProgress,
 } from "../election/messages.ts";
 
 /** A replica's way into the in-sync set. */
@@ -122,10 +123,7 @@ export class ShardOutbox {
     if (this.#progress !== progress) return;
     progress.reportedOffset = offset;
     const { to, latest } = progress;
-    this.#acknowledge(
-      to,
-      offset === latest.offset ? latest : { ...latest, offset },
-    );
+    this.#acknowledge(to, withProgress(latest, offset, latest.sentMs));
   }
 
   #acknowledge(to: string, ack: Acknowledgement): void {

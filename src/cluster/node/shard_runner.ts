@@ -66,6 +66,8 @@ export interface ShardRunnerParts {
   /** Address of a node for replicas. */
   addressOf(node: string): MasterAddress;
   send(node: string, message: ShardMessage): void;
+  /** It has sent or answered a heartbeat. */
+  onHeartbeat?(): void;
   /** Whether replies wait until the replicas in sync have what they tell of. */
   awaitsReplicas(): boolean;
   /** Keeps facts about the copy; returns when they are on disk, if the copy is. */
@@ -152,6 +154,8 @@ export class ShardRunner {
   #leaseEndMs = -Infinity;
   #cancelTick: (() => void) | undefined = undefined;
   #timerMs = Infinity;
+  /** Whether the present events have led to a heartbeat. */
+  #hasSentHeartbeat = false;
   #isClosed = false;
   /** While it leads: everything up to here is in every copy in sync. */
   committedOffset = 0;
@@ -244,18 +248,28 @@ export class ShardRunner {
     this.#isScheduled = false;
     // The stream's growth, or its end, leads here again.
     if (!isApplied) return;
-    let hasHeartbeat = false;
+    let hasHeartbeat = this.#hasSentHeartbeat = false;
     while (!this.#isClosed) {
       const event = this.#events.length === 0
         ? this.#growth()
-        : this.#ownNews(this.#events[0]) ?? this.#events.shift();
+        : this.#ownNews(this.#events[0]) ?? this.#takeEvent();
       if (event === undefined) break;
       this.#handle(event);
       hasHeartbeat ||= event.kind === "message" &&
         event.message.kind === "heartbeat";
     }
-    this.#awaitTick(hasHeartbeat);
+    if (hasHeartbeat || this.#hasSentHeartbeat) {
+      this.#parts.onHeartbeat?.();
+      this.#timerMs = Infinity;
+    }
+    this.#awaitTick(hasHeartbeat ? HEARTBEAT_MARGIN_MS : 0);
   };
+
+  /** `shift` is a call into V8's runtime. */
+  #takeEvent(): ShardEvent | undefined {
+    const events = this.#events;
+    return events.length === 1 ? events.pop() : events.shift();
+  }
 
   /** R38. The member decides nothing while the data lack what was acknowledged. */
   #applyAcknowledged(): boolean {
@@ -323,15 +337,14 @@ export class ShardRunner {
     for (const action of this.#member.handle(event, nowMs)) this.#act(action);
   }
 
-  #awaitTick(hasHeartbeat: boolean): void {
+  #awaitTick(marginMs: number): void {
     const { dueMs } = this.#member;
     if (this.#isClosed || dueMs === Infinity) return;
     // One that comes too early does no harm, and costs less than a timer per write.
-    if (this.#timerMs <= dueMs && !hasHeartbeat) return;
+    if (this.#timerMs <= dueMs) return;
     this.#cancelTick?.();
     this.#timerMs = dueMs;
-    const delayMs = dueMs - this.#parts.clock.monotonicMs() +
-      (hasHeartbeat ? HEARTBEAT_MARGIN_MS : 0);
+    const delayMs = dueMs - this.#parts.clock.monotonicMs() + marginMs;
     this.#cancelTick = this.#parts.setTimer(() => {
       this.#timerMs = Infinity;
       this.tell({ kind: "tick" });
@@ -344,6 +357,7 @@ export class ShardRunner {
     const { replication, save, onLeft } = this.#parts;
     switch (action.kind) {
       case "send":
+        this.#hasSentHeartbeat ||= action.message.kind === "heartbeat";
         return this.#outbox.send(action.to, action.message);
       case "read":
         return this.#read();

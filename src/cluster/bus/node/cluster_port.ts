@@ -49,6 +49,7 @@ export class ClusterPort {
       ...settings,
       random: server.random,
       clock: server.clock,
+      setTimer: server.setTimer,
       log: server.log.cluster,
       connect: (node, timeoutMs) => {
         const address = settings.addressOf(node);

@@ -36,12 +36,12 @@ const FOLLOWED_OPTIONS = [
 ] as const;
 
 /**
- * Intervals in the time T. A stall is reported after two at most, and a replica is
- * removed 0.3 T after it stalls at the earliest.
+ * Intervals in the time T. A stall is reported less than three after the last heartbeat
+ * that was answered, and a replica is removed five after it at the earliest.
  */
 const INTERVALS = 10;
-/** Intervals between two beats of the pulse. */
-const BEAT_INTERVALS = 1.5;
+/** The most intervals between two beats of the pulse. The shard's heartbeats come every two. */
+const BEAT_INTERVALS = 2.2;
 /** T is the master's option, which may be shorter than this node's. */
 const INTERVAL_MS_MAX = 50;
 /** Pause before a thread that has failed is started again. */
@@ -58,6 +58,8 @@ export class HeartbeatThread {
   #line: WorkerLine | undefined = undefined;
   /** Made when it is first needed, since some runtimes have no shared memory. */
   #pulse: Pulse | undefined = undefined;
+  /** The longest time between two beats; undefined while nobody watches them. */
+  #beatMs: number | undefined = undefined;
   #cancelBeat: (() => void) | undefined = undefined;
   /** The thread is starting, or waits to be started again. */
   #isPending = false;
@@ -95,6 +97,14 @@ export class HeartbeatThread {
     if (this.#peers.has(node)) this.#update();
   }
 
+  /** Beats the pulse. While that is done with each heartbeat of the shard, its timer never fires. */
+  readonly beat = (): void => {
+    this.#cancelBeat?.();
+    if (this.#beatMs === undefined) return;
+    this.#pulse!.beat(this.#server.clock.nowMs());
+    this.#cancelBeat = this.#server.setTimer(this.beat, this.#beatMs);
+  };
+
   /** No heartbeats are sent for a stall that begins in this turn. */
   mute(): void {
     this.#pulse?.mute();
@@ -103,6 +113,7 @@ export class HeartbeatThread {
   close(): void {
     this.#start = undefined;
     clearTimeout(this.#timer);
+    this.#beatMs = undefined;
     this.#cancelBeat?.();
     this.#line?.close();
   }
@@ -112,8 +123,8 @@ export class HeartbeatThread {
     if (start === undefined || this.#isPending) return;
     const plan = this.#plan();
     if (plan === undefined) return;
-    this.#cancelBeat?.();
-    if (plan.targets.size > 0) this.#beat(plan.beatMs);
+    this.#beatMs = plan.targets.size > 0 ? plan.beatMs : undefined;
+    this.beat();
     if (this.#line !== undefined) {
       this.#line.send(plan);
       this.#pulse!.interrupt();
@@ -124,12 +135,6 @@ export class HeartbeatThread {
         (error) => this.#fail(error.message),
       );
     }
-  }
-
-  #beat(beatMs: number): void {
-    const server = this.#server;
-    this.#pulse!.beat(server.clock.nowMs());
-    this.#cancelBeat = server.setTimer(() => this.#beat(beatMs), beatMs);
   }
 
   #attach(line: WorkerLine): void {

@@ -4,6 +4,7 @@ import {
   FrameError,
   FrameReader,
 } from "../../../../src/cluster/bus/frame_reader.ts";
+import { FrameOutput } from "../../../../src/cluster/bus/frame_output.ts";
 import { frameOf } from "../../../../src/base/resp/encoder.ts";
 import fc from "../../../_support/fast_check.ts";
 import { scaled } from "../../../_support/scale.ts";
@@ -118,4 +119,33 @@ Deno.test("whatever comes, it is read or refused, within the room for a message"
     }),
     { numRuns: scaled(3000) },
   );
+});
+
+Deno.test("messages of the same shape, or of nearly the same, are told apart", () => {
+  const reader = new FrameReader(1024);
+  const frames = [["ab", "c"], ["de", "f"], ["g", "hi"], ["j"], ["k", "", "l"]];
+  for (const frame of [...frames, ...frames.toReversed()]) {
+    assert.deepEqual(read(reader, frameOf(frame), [100]), [frame]);
+  }
+});
+
+Deno.test("an encoded frame keeps its place, however little of it the system takes", async () => {
+  const [first, second] = [["first", "frame"], ["second"]];
+  for (let room = 0; room <= frameOf(first).length; room++) {
+    const written = [];
+    const take = (bytes) => (written.push(bytes.slice()), bytes.length);
+    const output = new FrameOutput({
+      tryWrite: (bytes, count) =>
+        take(bytes.subarray(0, Math.min(count, room))),
+      write: (bytes) => Promise.resolve(take(bytes)),
+    }, { onSent: () => {}, onLost: assert.fail });
+    const frame = frameOf(first);
+    assert.ok(output.sendEncoded(frame));
+    frame.fill(0);
+    output.add(second);
+    assert.ok(!output.sendEncoded(frameOf(first)), "it overtook a message");
+    while (output.waitingBytes > 0) await Promise.resolve();
+    const frames = read(new FrameReader(1024), joined(written), [100]);
+    assert.deepEqual(frames, [first, second]);
+  }
 });

@@ -231,6 +231,36 @@ Deno.test("a leader lets a copy join, which counts from then on", () => {
   assert.equal(probe.take("serve").at(-1)?.committedOffset, 20);
 });
 
+Deno.test("a heartbeat that is nearly due leaves with a write, and the next one later", () => {
+  const probe = newLeader();
+  probe.acknowledge("copy-b", 0);
+  probe.learn(probe.take("swap")[0].next);
+  probe.wait(FAILOVER_MS / 5);
+  const { sentMs } = probe.takeMessage("heartbeat", "b");
+  probe.acknowledge("copy-b", 0);
+  probe.nowMs = sentMs + 70;
+  probe.write(10);
+  assert.deepEqual(probe.take("send"), []);
+  assert.equal(probe.member.dueMs, sentMs + 100);
+  probe.nowMs = sentMs + 85;
+  probe.write(10);
+  assert.equal(probe.takeMessage("heartbeat", "b").sentMs, sentMs + 85);
+  assert.equal(probe.member.dueMs, sentMs + 185);
+});
+
+Deno.test("a member's acknowledgements do not hide that another is silent", () => {
+  const probe = newLeader({ others: ["b", "c"] });
+  probe.acknowledge("copy-b", 0);
+  const { inSync } = probe.take("swap")[0].next;
+  probe.learn({ inSync: [...inSync, { node: "c", copy: "copy-c" }] });
+  const startMs = probe.nowMs;
+  while (probe.nowMs < startMs + FAILOVER_MS / 2) {
+    probe.nowMs++;
+    probe.acknowledge("copy-b", 0);
+  }
+  assert.deepEqual(probe.take("swap")[0].next.inSync, inSync);
+});
+
 Deno.test("a copy that a node has given up does not take the place of its new one", () => {
   const probe = newLeader();
   for (const copy of ["copy-b", "copy-b2"]) {

@@ -1,7 +1,8 @@
-/** Acknowledgements arrive as they were sent, whether whole or as deltas. */
+/** Heartbeats and acknowledgements arrive as they were sent, whether whole or as deltas. */
 
 import { strict as assert } from "node:assert";
-import { toBytes } from "../../../../src/base/byte_string.ts";
+import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
+import { commandsOf } from "../../../../src/base/resp/commands.ts";
 import { FrameError } from "../../../../src/cluster/bus/frame_reader.ts";
 import { ShardChannel } from "../../../../src/cluster/node/shard_channel.ts";
 
@@ -9,72 +10,118 @@ const ACK = {
   ...{ kind: "ack", link: "run/1", epoch: 1, copy: "copy", run: "run" },
   ...{ offset: 10, sentMs: 1.5 },
 };
-const HEARTBEAT = { kind: "heartbeat", link: ACK.link, epoch: 1, sentMs: 1.5 };
+const HEARTBEAT = {
+  ...{ kind: "heartbeat", link: ACK.link, epoch: 1 },
+  ...{ sentMs: 1.5, committedOffset: 0 },
+};
 
 /** A node whose messages wait in `outbox`, and which collects what it is given. */
 function node() {
   const receivers = new Map();
-  const [outbox, delivered] = [[], []];
-  const channel = new ShardChannel({
-    send: (_, name, payload) => outbox.push([name, payload]) > 0,
-    receive: (name, receiver) => receivers.set(name, receiver),
-  }, (_, { serial: _serial, ...message }) => delivered.push(message));
   const peer = { node: "other", run: "run" };
-  const take = (messages, from = peer) => {
+  const self = { outbox: [], delivered: [], isFull: false };
+  self.connect = (run) => {
+    if (self.link) self.link.isClosed = true;
+    const link = self.link = { peer: { ...peer, run }, isClosed: false };
+    link.sendEncoded = (frame) => {
+      const [[, name, payload]] = commandsOf(frame);
+      return !link.isClosed &&
+        self.outbox.push([fromBytes(name), fromBytes(payload)]) > 0;
+    };
+  };
+  self.connect(peer.run);
+  const channel = new ShardChannel({
+    send: (_, name, payload) =>
+      !self.isFull && self.outbox.push([name, payload]) > 0,
+    receive: (name, receiver) => receivers.set(name, receiver),
+    linkTo: () => self.link,
+  }, (_, message) => {
+    const text = JSON.stringify({ ...message, takesDeltas: undefined });
+    self.delivered.push(JSON.parse(text));
+  });
+  /** Returns whether the message has left as a delta. */
+  self.send = (message) => {
+    channel.send(peer.node, message);
+    return self.outbox.at(-1)?.[0] === "d";
+  };
+  self.take = (messages, from = peer) => {
     for (const [name, payload] of messages.splice(0)) {
       receivers.get(name)(toBytes(payload), from);
     }
   };
-  return { channel, outbox, delivered, take };
+  return self;
 }
 
+/** A leader and a replica that have exchanged a heartbeat and its answer. */
 function pair() {
   const [leader, replica] = [node(), node()];
-  leader.channel.send("replica", HEARTBEAT);
+  leader.send(HEARTBEAT);
   replica.take(leader.outbox);
+  replica.send(ACK);
+  leader.take(replica.outbox);
+  leader.delivered.length = replica.delivered.length = 0;
   return [leader, replica];
 }
 
-Deno.test("only an acknowledgement that differs in nothing but its offset is a delta", () => {
+/** Sends messages that each differ from the one before. The first `count` have to be deltas. */
+function checkDeltas(sender, receiver, message, changes, count) {
+  const sent = changes.map((change) => message = { ...message, ...change });
+  assert.deepEqual(sent.map(sender.send), sent.map((_, at) => at < count));
+  receiver.take(sender.outbox);
+  assert.deepEqual(receiver.delivered.splice(0), sent);
+  return message;
+}
+
+Deno.test("only an acknowledgement that differs in nothing but its offset and time is a delta", () => {
   const [leader, replica] = pair();
-  const acks = [ACK, { ...ACK, offset: 2 ** 49 }];
-  const changes = [
-    ...[{ sentMs: 2 }, { copy: "new" }, { isDetached: true }],
+  const progress = [{ offset: 2 ** 53 - 1 }, { sentMs: 0.1 + 0.2 }];
+  const last = checkDeltas(replica, leader, ACK, [
+    ...progress,
+    ...[{ copy: "new" }, { isDetached: true }],
     ...[{ overloadMs: 5 }, { epoch: 2 }, { link: "run/2" }],
-  ];
-  for (const change of changes) acks.push({ ...acks.at(-1), ...change });
-  for (const ack of acks) replica.channel.send("leader", ack);
-  assert.deepEqual(
-    replica.outbox.map(([name]) => name === "a"),
-    acks.map((_, index) => index === 1),
-  );
-  leader.take(replica.outbox);
-  assert.deepEqual(leader.delivered, acks);
+  ], 2);
+  checkDeltas(replica, leader, last, [{ offset: 0 }], 1);
 });
 
-Deno.test("a leader of an earlier release gets no deltas", () => {
+Deno.test("the same holds for a heartbeat, and a change of roles begins anew", () => {
+  const [leader, replica] = pair();
+  checkDeltas(leader, replica, HEARTBEAT, [
+    ...[{ committedOffset: 7 }, { sentMs: 2 }],
+    ...[{ epoch: 2 }, { link: "run/2" }],
+  ], 2);
+  checkDeltas(replica, leader, HEARTBEAT, [{}], 0);
+});
+
+Deno.test("a process of an earlier release gets no deltas", () => {
   const replica = node();
   replica.take([["shard", JSON.stringify(HEARTBEAT)]]);
-  for (const offset of [1, 2]) {
-    replica.channel.send("leader", { ...ACK, offset });
-  }
-  assert.deepEqual(replica.outbox.map(([name]) => name), ["shard", "shard"]);
+  assert.deepEqual([ACK, ACK].map(replica.send), [false, false]);
+  const [leader] = pair();
+  leader.connect("downgraded");
+  assert.deepEqual([HEARTBEAT, HEARTBEAT].map(leader.send), [false, false]);
 });
 
-Deno.test("a delta does not count for another copy or connection if its base was lost", () => {
-  const [leader, replica] = pair();
-  replica.channel.send("leader", ACK);
-  replica.channel.send("leader", { ...ACK, offset: 20 });
-  leader.take(replica.outbox.splice(0, 1));
-  leader.take(replica.outbox, { node: "other", run: "restarted" });
-  replica.channel.send("leader", { ...ACK, copy: "new" });
-  replica.channel.send("leader", { ...ACK, copy: "new", offset: 30 });
-  leader.take(replica.outbox.slice(1));
-  assert.deepEqual(leader.delivered, [ACK]);
+Deno.test("a delta follows only a base that its own connection has carried", () => {
+  const [, replica] = pair();
+  replica.connect("run");
+  assert.deepEqual([ACK, ACK].map(replica.send), [false, true]);
+  const renumbered = { ...ACK, copy: "new" };
+  replica.isFull = true;
+  replica.send(renumbered);
+  replica.isFull = false;
+  assert.deepEqual([renumbered, renumbered].map(replica.send), [false, true]);
 });
 
-Deno.test("an invalid delta ends its connection", () => {
-  for (const text of ["", "1", "1 ", " 1", "1 -1", "1 2 3", `1 ${2 ** 53}`]) {
-    assert.throws(() => node().take([["a", text]]), FrameError, text);
+Deno.test("an invalid delta, or one without a base, ends its connection", () => {
+  const delta = (...numbers) =>
+    fromBytes(new Uint8Array(Float64Array.from(numbers).buffer));
+  const [leader] = pair();
+  const invalid = [[], [1], [1, 2, 3], [-1, 1], [0.5, 1], [2 ** 53, 1]];
+  for (const numbers of [...invalid, [NaN, 1], [1, NaN], [1, Infinity]]) {
+    const take = () => leader.take([["d", delta(...numbers)]]);
+    assert.throws(take, FrameError, `${numbers}`);
   }
+  const stranger = { node: "other", run: "restarted" };
+  assert.throws(() => leader.take([["d", delta(1, 1)]], stranger), FrameError);
+  assert.deepEqual(leader.delivered, []);
 });
