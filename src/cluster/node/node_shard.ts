@@ -411,6 +411,7 @@ export class NodeShard {
       gate: server.replyGate,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
       send: (node, message) => this.#channel.send(node, message),
+      repeat: this.#channel.repeat,
       awaitsReplicas: () =>
         server.config.values.clusterAcknowledge === "replicas",
       save: (saved) => {

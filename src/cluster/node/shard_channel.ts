@@ -64,9 +64,15 @@ export class ShardChannel {
   /** By the connection's peer, so that a new connection or process begins without a base. */
   readonly #bases = new WeakMap<Identity, Base>();
   readonly #frame = encodeMessage(DELTAS, new Uint8Array(DELTA_BYTES));
-  /** The place of the payload in that frame, where deltas are also decoded. */
-  readonly #payloadAt = this.#frame.length - LINE_END_BYTES - DELTA_BYTES;
-  readonly #numbers = new DataView(this.#frame.buffer, this.#payloadAt);
+  /** The payload of that frame. */
+  readonly #numbers = new DataView(
+    this.#frame.buffer,
+    this.#frame.length - LINE_END_BYTES - DELTA_BYTES,
+  );
+  /** The connection that has taken that frame, if it is the last heartbeat or acknowledgement. */
+  #frameLink: Link | undefined = undefined;
+  /** A received payload is copied here, since a view of it would cost more. */
+  readonly #received = new DataView(new ArrayBuffer(DELTA_BYTES));
 
   constructor(
     links: Pick<Links, "send" | "receive" | "linkTo">,
@@ -84,13 +90,21 @@ export class ShardChannel {
       return;
     }
     const receiver = this.#receiverOf(node);
-    if (this.#sendDelta(receiver, message)) return;
+    const isDelta = this.#sendDelta(receiver, message);
+    this.#frameLink = isDelta ? receiver.link : undefined;
+    if (isDelta) return;
     const envelope: Envelope = { takesDeltas: true };
     const text = JSON.stringify({ ...message, ...envelope });
     const isSent = this.#links.send(node, MESSAGES, text);
     receiver.base = message;
     receiver.link = isSent ? this.#links.linkTo(node) : undefined;
   }
+
+  /** Sends the last heartbeat or acknowledgement again with another offset; false if that was no delta. */
+  readonly repeat = (offset: number): boolean => {
+    this.#numbers.setFloat64(0, offset, true);
+    return this.#frameLink?.sendEncoded(this.#frame) === true;
+  };
 
   #receiverOf(node: string): Receiver {
     let receiver = this.#receivers.get(node);
@@ -129,10 +143,10 @@ export class ShardChannel {
       throw new FrameError("invalid delta");
     }
     for (let at = 0; at < DELTA_BYTES; at++) {
-      this.#frame[this.#payloadAt + at] = payload[at];
+      this.#received.setUint8(at, payload[at]);
     }
-    const offset = this.#numbers.getFloat64(0, true);
-    const sentMs = this.#numbers.getFloat64(TIME_AT, true);
+    const offset = this.#received.getFloat64(0, true);
+    const sentMs = this.#received.getFloat64(TIME_AT, true);
     if (!Number.isSafeInteger(offset) || offset < 0 || !isFinite(sentMs)) {
       throw new FrameError("invalid delta");
     }

@@ -28,6 +28,8 @@ interface Progress {
   readonly to: string;
   /** The member's latest, whose offset may be ahead of the log. */
   latest: Acknowledgement;
+  /** The one that the last report was made from. */
+  reported: Acknowledgement | undefined;
   reportedOffset: number;
   /** The end of what was acknowledged on receipt; -1 before that. */
   receivedOffset: number;
@@ -38,6 +40,7 @@ export class ShardOutbox {
   readonly #watermark: Pick<Watermark, "whenDurable">;
   readonly #gate: ReplyGate;
   readonly #send: (to: string, message: ShardMessage) => void;
+  readonly #repeat: ((offset: number) => boolean) | undefined;
   #joining: Joining | undefined = undefined;
   #progress: Progress | undefined = undefined;
   /** By node: the latest dismissal, and whether the disk has allowed it. */
@@ -50,7 +53,9 @@ export class ShardOutbox {
     watermark: Pick<Watermark, "whenDurable">,
     gate: ReplyGate,
     send: (to: string, message: ShardMessage) => void,
+    repeat?: (offset: number) => boolean,
   ) {
+    this.#repeat = repeat;
     this.#watermark = watermark;
     this.#gate = gate;
     this.#send = send;
@@ -78,7 +83,11 @@ export class ShardOutbox {
 
   send(to: string, message: ShardMessage): void {
     if (message.kind === "dismissed") return this.#dismiss(to, message);
-    if (message.kind === "heartbeat") this.#dismissals.delete(to);
+    if (message.kind === "heartbeat") {
+      this.#dismissals.delete(to);
+      // It leads now, and has nothing to acknowledge.
+      this.#progress = undefined;
+    }
     if (message.kind === "ack") this.#awaitLog(to, message);
     else this.#send(to, message);
   }
@@ -92,7 +101,9 @@ export class ShardOutbox {
     // A log that is behind holds up its acknowledgements.
     if (!this.#gate.isOpen) return false;
     progress.receivedOffset = offset;
-    this.#report(progress, offset);
+    if (progress.reported === progress.latest && this.#repeat?.(offset)) {
+      progress.reportedOffset = offset;
+    } else this.#report(progress, offset);
     return true;
   }
 
@@ -102,6 +113,7 @@ export class ShardOutbox {
     const progress = this.#progress ??= {
       to,
       latest: ack,
+      reported: undefined,
       reportedOffset: 0,
       receivedOffset: -1,
     };
@@ -121,6 +133,7 @@ export class ShardOutbox {
 
   #report(progress: Progress, offset: number): void {
     if (this.#progress !== progress) return;
+    progress.reported = progress.latest;
     progress.reportedOffset = offset;
     const { to, latest } = progress;
     this.#acknowledge(to, withProgress(latest, offset, latest.sentMs));

@@ -66,6 +66,8 @@ export interface ShardRunnerParts {
   /** Address of a node for replicas. */
   addressOf(node: string): MasterAddress;
   send(node: string, message: ShardMessage): void;
+  /** Sends the last acknowledgement again with another offset; false if `send` has to. */
+  readonly repeat?: (offset: number) => boolean;
   /** It has sent or answered a heartbeat. */
   onHeartbeat?(): void;
   /** Whether replies wait until the replicas in sync have what they tell of. */
@@ -165,7 +167,12 @@ export class ShardRunner {
     this.#knowsRecord = memory !== undefined;
     this.#parts = parts;
     this.#recordKey = shardKey(parts.shard);
-    this.#outbox = new ShardOutbox(parts.watermark, parts.gate, parts.send);
+    this.#outbox = new ShardOutbox(
+      parts.watermark,
+      parts.gate,
+      parts.send,
+      parts.repeat,
+    );
     this.#story = new FailoverStory(parts.clock, parts.log, parts.onFailover);
     this.#member = new ShardMember(
       { settings, run, newCopy: () => parts.newId(), found, memory, pauses },

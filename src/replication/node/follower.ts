@@ -475,10 +475,10 @@ export class Follower implements Copy {
     masterStream.begin(this.#client, this.#db, direction);
   }
 
-  take(bytes: Uint8Array<ArrayBuffer>): ReturnType<MasterStream["take"]> {
-    if (this.#client !== undefined) this.#client.netInputBytes += bytes.length;
-    this.#server.stats.replicationInputBytes += bytes.length;
-    return this.#masterStream.take(bytes);
+  take(bytes: Uint8Array, count: number): ReturnType<MasterStream["take"]> {
+    if (this.#client !== undefined) this.#client.netInputBytes += count;
+    this.#server.stats.replicationInputBytes += count;
+    return this.#masterStream.take(bytes, count);
   }
 
   end(): void {

@@ -33,6 +33,8 @@ import {
 
 /** Bytes before a failed command that the log shows. */
 const LATEST_BYTES = 256;
+/** Small pieces mean a light load and cold caches, with which a loop copies faster than a view. */
+const COLD_LOOP_BYTES_MAX = 1024;
 const DISK_LOG_MS = 10_000;
 
 /** Buffers the master's stream, executes it in time slices, and passes it on. */
@@ -127,33 +129,34 @@ export class MasterStream {
   }
 
   /** Takes what has arrived; the result is that of a `Consumer`. */
-  take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | "quiet" | undefined {
+  take(bytes: Uint8Array, count: number): Promise<void> | "quiet" | undefined {
     const query = this.#query;
-    if (!query.append(bytes, 0, bytes.length)) {
+    if (!query.append(bytes, 0, count, COLD_LOOP_BYTES_MAX)) {
       this.onBroken("out of memory");
       return undefined;
     }
-    if (this.#acknowledgeOnReceipt(bytes)) return "quiet";
+    if (this.#acknowledgeOnReceipt(bytes, count)) return "quiet";
     // Fewer than that were all there were: clients have had their turn.
-    if (bytes.length < STREAM_STEP_BYTES) this.#beginSlice();
+    if (count < STREAM_STEP_BYTES) this.#beginSlice();
     this.goOn();
     if (!this.#isBehind && !this.#isFull) return undefined;
     return new Promise((resolve) => this.#onRoom = resolve);
   }
 
   /** Whether the piece that has just arrived is acknowledged, and left for later. */
-  #acknowledgeOnReceipt(bytes: Uint8Array): boolean {
+  #acknowledgeOnReceipt(bytes: Uint8Array, count: number): boolean {
     const stream = this.#stream;
     // Whatever could change the conditions has the earlier pieces applied first.
     const offset = this.#isDeferring
-      ? this.#acknowledgedOffset + bytes.length
+      ? this.#acknowledgedOffset + count
       : this.readOffset;
     const mayDefer = this.#isDeferring ||
       this.#direction !== undefined && this.#mayApplyLater &&
-        offset - bytes.length ===
+        offset - count ===
           Math.max(stream.offset, this.#acknowledgedOffset);
-    this.#isDeferring = mayDefer && bytes.length < UNAPPLIED_BYTES_MAX &&
-      isWholeEffects(bytes) && this.#direction!.onReceived?.(offset) === true;
+    this.#isDeferring = mayDefer && count < UNAPPLIED_BYTES_MAX &&
+      isWholeEffects(bytes, count) &&
+      this.#direction!.onReceived?.(offset) === true;
     if (!this.#isDeferring) return false;
     this.#acknowledgedOffset = offset;
     // A restore to any later time has to include these writes.

@@ -31,11 +31,12 @@ export interface StreamSource {
 }
 
 /**
- * Takes a piece, which is valid during the call. A promise says when it takes more, and
+ * Takes a piece: the first `count` bytes, which are valid during the call. A promise says when it takes more, and
  * `quiet` that it has only put the piece aside (`ByteReader.take`).
  */
 export type Consumer = (
-  bytes: Uint8Array<ArrayBuffer>,
+  bytes: Uint8Array,
+  count: number,
 ) => Promise<void> | "quiet" | undefined;
 
 /** See the top of the file. */
@@ -103,7 +104,8 @@ export class LinkInput implements StreamSource {
   async pipe(consume: Consumer): Promise<void> {
     const stream = this.#stream;
     if (stream.receive === undefined || this.#start !== this.#end) {
-      return void await consume(await this.next());
+      const bytes = await this.next();
+      return void await consume(bytes, bytes.length);
     }
     await new Promise<void>((resolve, reject) => {
       let lastCount = 0;
@@ -112,8 +114,8 @@ export class LinkInput implements StreamSource {
           try {
             if (count === 0) this.#lose("connection lost");
             this.#events.onHeard(lastCount = count);
-            const bytes = source.subarray(start, start + count);
-            const room = consume(bytes as Uint8Array<ArrayBuffer>);
+            const bytes = start === 0 ? source : source.subarray(start);
+            const room = consume(bytes, count);
             if (typeof room === "object") return resolve(room);
             stream.receive!(reader);
             return room === "quiet";

@@ -460,12 +460,13 @@ export class MasterLink {
   }
 
   async #follow(source: StreamSource, attempt: number): Promise<void> {
-    const consume: Consumer = (bytes) =>
+    const consume: Consumer = (bytes, count) =>
       this.#isCurrent(attempt)
-        ? this.#parts.copy.take(bytes)
+        ? this.#parts.copy.take(bytes, count)
         : Promise.resolve();
     while (this.#isCurrent(attempt)) {
-      await (source.pipe?.(consume) ?? consume(await source.next()));
+      await (source.pipe?.(consume) ??
+        source.next().then((bytes) => consume(bytes, bytes.length)));
     }
   }
 

@@ -6,13 +6,16 @@ import { isWordAt } from "../../framework/argument_bytes.ts";
 const parser = new CommandParser(CANONICAL);
 
 /**
- * Whether the bytes are complete commands and transactions. `REPLCONF` does not count,
+ * Whether the first `count` bytes are complete commands and transactions. `REPLCONF` does not count,
  * because it may ask for an answer or wrap another command.
  */
-export function isWholeEffects(bytes: Uint8Array): boolean {
+export function isWholeEffects(
+  bytes: Uint8Array,
+  count: number = bytes.length,
+): boolean {
   let isInTransaction = false;
-  for (let start = 0; start < bytes.length; start = parser.end) {
-    if (!parser.parse(bytes, start, bytes.length)) return false;
+  for (let start = 0; start < count; start = parser.end) {
+    if (!parser.parse(bytes, start, count)) return false;
     const at = parser.spans[0];
     const length = parser.spans[1];
     if (isWordAt(bytes, at, length, "replconf")) return false;

@@ -93,7 +93,12 @@ export class QueryBuffer {
   }
 
   /** Adds `count` of `bytes` from `from` on; false when there is no memory for them. */
-  append(bytes: Uint8Array, from: number, count: number): boolean {
+  append(
+    bytes: Uint8Array,
+    from: number,
+    count: number,
+    loopBytesMax: number = LOOP_BYTES_MAX,
+  ): boolean {
     const length = this.length + count;
     if (this.#start + length > this.room && !this.#makeRoom(length)) {
       return false;
@@ -104,7 +109,7 @@ export class QueryBuffer {
       if (this.#offeredStart + from !== start) {
         assert.fail("the query buffer has moved");
       }
-    } else if (count <= LOOP_BYTES_MAX) {
+    } else if (count <= loopBytesMax) {
       for (let i = 0; i < count; i++) u8[start + i] = bytes[from + i];
     } else {
       const isAll = count === bytes.length;

@@ -27,6 +27,7 @@ export class LogFile {
   readonly #path: string;
   readonly #reader: PositionedFile;
   readonly #writer: OpenFile;
+  #inodes: readonly number[] | undefined = undefined;
   /** Lines up to here have been taken. */
   #takenBytes = 0;
   /** Length when it was read last. There may be an unfinished line behind the others. */
@@ -76,8 +77,8 @@ export class LogFile {
   /** Whether others would find it: it has not been removed or replaced. */
   get isNamed(): boolean {
     const named = this.#files.stat(this.#path);
-    return named !== null && named.inode === this.#reader.stat().inode &&
-      named.inode === this.#writer.stat().inode;
+    this.#inodes ??= [this.#reader.stat().inode, this.#writer.stat().inode];
+    return this.#inodes.every((inode) => inode === named?.inode);
   }
 
   /** Rejects with `FileError` if nobody will ever take this line. One at a time. */

@@ -44,6 +44,7 @@ function node() {
     channel.send(peer.node, message);
     return self.outbox.at(-1)?.[0] === "d";
   };
+  self.repeat = channel.repeat;
   self.take = (messages, from = peer) => {
     for (const [name, payload] of messages.splice(0)) {
       receivers.get(name)(toBytes(payload), from);
@@ -110,6 +111,19 @@ Deno.test("a delta follows only a base that its own connection has carried", () 
   replica.send(renumbered);
   replica.isFull = false;
   assert.deepEqual([renumbered, renumbered].map(replica.send), [false, true]);
+});
+
+Deno.test("only the last acknowledgement is repeated, and only if it was a delta", () => {
+  const [leader, replica] = pair();
+  assert.equal(replica.repeat(11), false);
+  replica.send({ ...ACK, sentMs: 2 });
+  leader.send({ ...HEARTBEAT, sentMs: 3 });
+  replica.take(leader.outbox);
+  assert.equal(replica.repeat(12), true);
+  leader.take(replica.outbox);
+  assert.deepEqual(leader.delivered.at(-1), { ...ACK, sentMs: 2, offset: 12 });
+  replica.send({ ...ACK, copy: "new" });
+  assert.equal(replica.repeat(13), false);
 });
 
 Deno.test("an invalid delta, or one without a base, ends its connection", () => {
