@@ -20,6 +20,8 @@ const UPDATE_MS = 1000;
 const RESPONSE_MS_MAX = 3000;
 /** A counter that grew within this time counts as growing. */
 const RECENT_MS = 5000;
+/** Advice is asked of all nodes, and changes slowly. */
+const ADVICE_MS = 5000;
 const NODE_ID_LENGTH = 8;
 
 /** The keys that SCAN, DBSIZE and FLUSHDB cover. "unknown" is a cluster node whose options the user may not read. */
@@ -40,6 +42,8 @@ export class ServerStatus {
   readonly #evictions = new GrowingCounter();
   #options: Options = new Map();
   #nodeId = "";
+  #advice: readonly WriteWarning[] = [];
+  #advisedMs = -Infinity;
   /** Denied commands are not repeated: each attempt would add to the ACL log. */
   readonly #denied = new Set<string>();
   #isAsking = false;
@@ -113,6 +117,7 @@ export class ServerStatus {
     if (info.get("cluster_enabled") === "1" && (isRestarted || !this.#nodeId)) {
       this.#nodeId = String(await this.#ask("CLUSTER", "MYID") ?? "");
     }
+    await this.#askForAdvice(info, nowMs);
     this.#isAsking = false;
     this.info = info;
     const oomErrors = partOf(info.get("errorstat_OOM") ?? "", "count");
@@ -121,17 +126,28 @@ export class ServerStatus {
       options: this.#options,
       hasRecentOom: this.#oomErrors.note(oomErrors, nowMs),
       isEvicting: this.#evictions.note(numberOf(info, "evicted_keys"), nowMs),
-    });
+    }).concat(this.#advice);
+  }
+
+  async #askForAdvice(info: Info, nowMs: number): Promise<void> {
+    if (nowMs - this.#advisedMs < ADVICE_MS) return;
+    this.#advisedMs = nowMs;
+    const maySpan = this.#options.get("cluster-forward") === "yes" &&
+      numberOf(info, "cluster_size") > 1;
+    const reply = maySpan && await this.#ask("CLUSTER", "HOTPREFIXES", "ADVICE");
+    this.#advice = (Array.isArray(reply) ? reply : [])
+      .map((text) => ({ effect: "Scripts are slow", cause: `${text}.` }));
   }
 
   /** The reply, or null if there is none. */
   async #ask(name: string, ...args: string[]): Promise<Reply> {
-    if (this.#denied.has(name)) return null;
+    const command = `${name} ${args[0]}`;
+    if (this.#denied.has(command)) return null;
     try {
       return await this.#session.call(name, ...args);
     } catch (error) {
       if (isDenied(error)) {
-        this.#denied.add(name);
+        this.#denied.add(command);
       }
       return null;
     }

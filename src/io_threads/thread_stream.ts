@@ -141,7 +141,7 @@ export class ThreadStream implements Stream {
     const { isEmpty } = this.#unread;
     if (isEmpty && !this.#isAtEnd) return;
     this.#reader = undefined;
-    if (isEmpty) return reader.take(NOTHING, 0, 0);
+    if (isEmpty) return void reader.take(NOTHING, 0, 0);
     const piece = this.#unread.take();
     this.#consumed(piece.length);
     reader.take(piece, 0, piece.length);

@@ -3,6 +3,8 @@
 /** Asks a node for its counts. */
 export const PREFIXES_QUESTION = "key-prefixes";
 
+export type PrefixCounts = readonly (readonly [prefix: string, count: number])[];
+
 const COUNTERS = 128;
 const PREFIX_BYTES_MAX = 64;
 const COLON = 0x3a;
@@ -43,7 +45,7 @@ export class KeyPrefixes {
     this.#counters.set([...prefix].join(""), { count: count + 1 });
   }
 
-  counts(): [prefix: string, count: number][] {
+  counts(): PrefixCounts {
     return [...this.#counters].map(([prefix, { count }]) => [prefix, count]);
   }
 

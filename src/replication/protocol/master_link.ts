@@ -465,8 +465,10 @@ export class MasterLink {
         ? this.#parts.copy.take(bytes, count)
         : Promise.resolve();
     while (this.#isCurrent(attempt)) {
-      await (source.pipe?.(consume) ??
-        source.next().then((bytes) => consume(bytes, bytes.length)));
+      if (source.pipe === undefined) {
+        const bytes = await source.next();
+        await consume(bytes, bytes.length);
+      } else await source.pipe(consume);
     }
   }
 

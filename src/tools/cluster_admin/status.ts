@@ -3,9 +3,12 @@
 import { rangesText } from "../../base/slot_ranges.ts";
 import type { NodeAccess } from "../local_cluster/host.ts";
 import { statusText, tableOf } from "../local_cluster/status.ts";
+import type { Connections } from "./connections.ts";
 import { type Census, takeCensus } from "./discovery.ts";
-import { diagnose, type Finding, releaseOf } from "./findings.ts";
+import { ignoreServerError, textsOf } from "../common/server.ts";
+import { diagnose, type Finding, releaseOf, warning } from "./findings.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
+import type { Report } from "./survey.ts";
 import { compareUsers } from "./users.ts";
 
 const HEADINGS = ["node", "role", "slots", "keys", "memory", "release"];
@@ -52,7 +55,23 @@ async function findingsOf(
   census: Census,
 ): Promise<Finding[]> {
   const reports = census.reportsOf(census.lines);
-  return [...diagnose(census), ...await compareUsers(connections, reports)];
+  return [...diagnose(census), ...await compareUsers(connections, reports), ...await slowScripts(connections, reports)];
+}
+
+/** One node answers for all. An earlier release, or a user without the command, gives no advice. */
+async function slowScripts(
+  connections: Connections,
+  reports: readonly Report[],
+): Promise<Finding[]> {
+  if (reports.length === 0) return [];
+  try {
+    const server = connections.at(reports[0].address);
+    const advice = await server.call("CLUSTER", "HOTPREFIXES", "ADVICE");
+    return textsOf(advice).map((text) => warning(text, ""));
+  } catch (error) {
+    ignoreServerError(error);
+    return [];
+  }
 }
 
 /** Prints findings, and returns whether none is a problem. */

@@ -117,6 +117,22 @@ Deno.test("the status names the server, and does not repeat a denied command", a
   assert.deepEqual(calls, ["CONFIG", "CLUSTER"]);
 });
 
+Deno.test("a cluster's advice is shown, and asked for every few seconds", async () => {
+  let advice = ["40 scripts per second run across shards"];
+  const { observe, calls } = statusWith((name) =>
+    Promise.resolve(
+      name === "CONFIG" ? new Map([["cluster-forward", "yes"]]) : advice,
+    )
+  );
+  const info = "cluster_enabled:1 cluster_size:3";
+  assert.match(await observe(info, 0), /^Scripts are slow: 40 .* shards\.$/);
+  advice = [];
+  calls.length = 0;
+  assert.match(await observe(info, 1000), /^Scripts are slow/);
+  assert.deepEqual(calls, ["CONFIG"]);
+  assert.equal(await observe(info, 6000), "");
+});
+
 Deno.test("full memory is no warning with the LSM engine", () => {
   const info = "maxmemory:100 used_memory:95 maxmemory_policy:noeviction";
   assert.equal(warningsOf(fields(info)).length, 1);

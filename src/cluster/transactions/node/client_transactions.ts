@@ -31,6 +31,7 @@ import {
   type Unit,
 } from "./batches.ts";
 import { KeyPrefixes } from "../key_prefixes.ts";
+import { adviceFor, ScriptRates } from "../script_rates.ts";
 import { coalesce } from "../statements/coalesce.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
@@ -76,6 +77,7 @@ const UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 /** Coordinates the cross-shard transactions of this node's clients, and builds their replies. */
 export class ClientTransactions {
   readonly prefixes: KeyPrefixes = new KeyPrefixes();
+  readonly scripts: ScriptRates;
   readonly #batches: Batches;
   readonly #server: Server;
   readonly #detached: DetachedExecutor;
@@ -96,6 +98,13 @@ export class ClientTransactions {
     this.#detached = detached;
     this.#coordinator = coordinator;
     this.#waiters = waiters;
+    this.scripts = new ScriptRates(
+      () => server.clock.monotonicMs(),
+      (prefix, rate) => {
+        const isHidden = server.config.values.hideUserDataFromLog;
+        server.log.cluster.warning(adviceFor(isHidden ? undefined : prefix, rate));
+      },
+    );
     this.#batches = new Batches(server, coordinator, this.#runUnits);
     this.#facts = {
       databases: server.keyspace.databases,
@@ -194,7 +203,9 @@ export class ClientTransactions {
       if (typeof one === "string") continue;
       const at = this.#detached.entryOf(one.name)!.firstKey ||
         this.#facts.keysOf(one)[0]?.index;
-      if (at < one.args.length) return this.prefixes.note(one.args[at]);
+      if (!(at < one.args.length)) continue;
+      if (this.#isScript(one)) this.scripts.note(one.args[at]);
+      return this.prefixes.note(one.args[at]);
     }
   }
 

@@ -33,6 +33,7 @@ import { Storage } from "../../../persistence/node/storage.ts";
 import type { OpenTrial } from "./open_trial.ts";
 import type { PipelineHold } from "./pipeline_holds.ts";
 import { PREFIXES_QUESTION } from "../key_prefixes.ts";
+import { SCRIPT_RATES_QUESTION } from "../script_rates.ts";
 
 const SWEEP_MS = 50;
 /** A change of the cluster waits so long for the locks of its slots. */
@@ -118,6 +119,10 @@ export class Transactions {
     links.answer(
       PREFIXES_QUESTION,
       () => JSON.stringify(this.clients.prefixes.counts()),
+    );
+    links.answer(
+      SCRIPT_RATES_QUESTION,
+      () => JSON.stringify(this.clients.scripts.rates()),
     );
     links.accept(TRANSACTION_FLOWS, (flow, _words, peer) => {
       const session = this.#newSession(peer.node);

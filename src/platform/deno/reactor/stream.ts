@@ -117,7 +117,7 @@ export class ReactorStream implements Stream, Sender {
     this.#isDrained = count === 0 && this.#conn === undefined;
     this.#reader = undefined;
     const isQuiet = reader.take(input, 0, count < 0 ? 0 : count, isAlone);
-    return isQuiet && events === EPOLLIN;
+    return isQuiet === true && events === EPOLLIN;
   }
 
   #watch(events: number): void {

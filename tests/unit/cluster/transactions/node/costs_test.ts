@@ -104,6 +104,56 @@ spanning(
   },
 );
 
+/** Runs scripts across shards at a rate on each of some nodes, for two windows. */
+async function runScripts(world, nodes, prefix, perSecond) {
+  const keys = [..."abcdefgh"].map((end) => `${prefix}${end}`);
+  const script = "for _, key in ipairs(KEYS) do redis.call('INCR', key) end";
+  for (let second = 0; second < 21; second++) {
+    const endMs = world.time.nowMs + 1000;
+    for (const node of nodes) {
+      for (let count = 0; count < perSecond; count++) {
+        await node.call("EVAL", script, keys.length, ...keys);
+      }
+    }
+    await world.run(Math.max(0, endMs - world.time.nowMs));
+  }
+}
+
+const adviceIn = ({ log }) => log.filter((line) => /same hash tag/.test(line));
+
+spanning(
+  "frequent scripts across shards get advice from every node, and one warning in the log",
+  async ({ world, servers }) => {
+    const advice = () => servers[2].call("CLUSTER", "HOTPREFIXES", "ADVICE");
+    assert.deepEqual(await advice(), []);
+    await runScripts(world, [servers[0]], 'bull:"ma\nil":', 25);
+    const [text, ...others] = await advice();
+    assert.match(text, /^2\d scripts per second .* "bull:\\"ma\\nil\\":" /);
+    assert.match(text, /prefix: "\{bull\}"$/);
+    assert.deepEqual(others, []);
+    assert.deepEqual(servers.map((node) => adviceIn(node).length), [1, 0, 0]);
+    await world.run(30_000);
+    assert.deepEqual(await advice(), []);
+  },
+);
+
+spanning(
+  "advice adds up the nodes, leaves out other commands, and keeps hidden keys out of the log",
+  async ({ world, servers }) => {
+    const advice = () => servers[2].call("CLUSTER", "HOTPREFIXES", "ADVICE");
+    for (let count = 0; count < 500; count++) {
+      await servers[0].call("MGET", ...[..."abcdefgh"].map((end) => `u:${end}`));
+    }
+    await runScripts(world, servers.slice(0, 2), "jobs:", 12);
+    assert.match((await advice()).join("|"), /^2\d [^|]*"jobs:"[^|]*$/);
+    assert.deepEqual(servers.flatMap(adviceIn), []);
+    await servers[0].call("CONFIG", "SET", "hide-user-data-from-log", "yes");
+    await runScripts(world, [servers[0]], "secret:", 25);
+    assert.equal(adviceIn(servers[0]).length, 1);
+    assert.doesNotMatch(adviceIn(servers[0])[0], /secret/);
+  },
+);
+
 spanning(
   "a user without UNWATCH can watch keys of other shards",
   async ({ world, servers, keys, client }) => {

@@ -1,0 +1,77 @@
+/**
+ * The key prefixes whose scripts often run across shards, as those of a job queue without
+ * hash tags do, and the advice for them.
+ */
+
+import { quoteArgument } from "../../config/mod.ts";
+import { KeyPrefixes, type PrefixCounts } from "./key_prefixes.ts";
+
+/** Asks a node for its rates. */
+export const SCRIPT_RATES_QUESTION = "script-rates";
+
+/** Rates are those of the last whole window. */
+const WINDOW_MS = 10_000;
+/** From so many scripts per second on, a prefix costs a noticeable share of a core. */
+const HOT_PER_SECOND = 20;
+const PREFIXES_MAX = 3;
+/** The pause between two warnings. */
+const QUIET_MS = 3_600_000;
+
+/** The highest of the rates that deserve advice. */
+export function hotOf(rates: PrefixCounts): PrefixCounts {
+  return rates.filter(([, rate]) => rate >= HOT_PER_SECOND)
+    .sort((one, other) => other[1] - one[1]).slice(0, PREFIXES_MAX);
+}
+
+/** Sentences of ASCII, without a final period. Without a prefix, they tell nothing about the keys. */
+export function adviceFor(prefix: string | undefined, rate: number): string {
+  const keys = prefix ? ` on keys that begin with ${quoteArgument(prefix)}` : "";
+  return `${Math.round(rate)} scripts per second${keys} run across shards, ` +
+    "which is many times slower than in one. Give the keys of a script the same hash tag. " +
+    'For a BullMQ queue, let it drain and then set prefix: "{bull}"';
+}
+
+/** Counts one node's cross-shard scripts in tumbling windows. */
+export class ScriptRates {
+  readonly #monotonicMs: () => number;
+  readonly #warn: (prefix: string, rate: number) => void;
+  readonly #prefixes = new KeyPrefixes();
+  #startMs = -Infinity;
+  #rates: PrefixCounts = [];
+  #warnedMs = -Infinity;
+
+  constructor(
+    monotonicMs: () => number,
+    warn: (prefix: string, rate: number) => void,
+  ) {
+    this.#monotonicMs = monotonicMs;
+    this.#warn = warn;
+  }
+
+  /** Counts a script by its first key. */
+  note(key: string): void {
+    this.#advance();
+    this.#prefixes.note(key);
+  }
+
+  /** Scripts per second. */
+  rates(): PrefixCounts {
+    this.#advance();
+    return this.#rates;
+  }
+
+  #advance(): void {
+    const nowMs = this.#monotonicMs();
+    const ageMs = nowMs - this.#startMs;
+    if (ageMs < WINDOW_MS) return;
+    const isRecent = ageMs < 2 * WINDOW_MS;
+    this.#rates = (isRecent ? this.#prefixes.counts() : [])
+      .map(([prefix, count]) => [prefix, count * 1000 / WINDOW_MS]);
+    this.#startMs = isRecent ? this.#startMs + WINDOW_MS : nowMs;
+    this.#prefixes.clear();
+    const hot = hotOf(this.#rates);
+    if (hot.length === 0 || nowMs < this.#warnedMs + QUIET_MS) return;
+    this.#warnedMs = nowMs;
+    for (const [prefix, rate] of hot) this.#warn(prefix, rate);
+  }
+}
