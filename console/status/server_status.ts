@@ -134,7 +134,8 @@ export class ServerStatus {
     this.#advisedMs = nowMs;
     const maySpan = this.#options.get("cluster-forward") === "yes" &&
       numberOf(info, "cluster_size") > 1;
-    const reply = maySpan && await this.#ask("CLUSTER", "HOTPREFIXES", "ADVICE");
+    const reply = maySpan &&
+      await this.#ask("CLUSTER", "HOTPREFIXES", "ADVICE");
     this.#advice = (Array.isArray(reply) ? reply : [])
       .map((text) => ({ effect: "Scripts are slow", cause: `${text}.` }));
   }

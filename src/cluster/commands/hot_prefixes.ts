@@ -1,13 +1,25 @@
 /** The key prefixes that cause most cross-shard transactions. */
 
 import type { Call } from "../../framework/call.ts";
-import { type CommandSpec, integer, oneOf, token } from "../../framework/spec.ts";
+import {
+  type CommandSpec,
+  integer,
+  oneOf,
+  token,
+} from "../../framework/spec.ts";
 import * as errors from "../../framework/errors.ts";
 import { within } from "../../base/sleep.ts";
 import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
-import { type PrefixCounts, PREFIXES_QUESTION } from "../transactions/key_prefixes.ts";
-import { adviceFor, hotOf, SCRIPT_RATES_QUESTION } from "../transactions/script_rates.ts";
+import {
+  type PrefixCounts,
+  PREFIXES_QUESTION,
+} from "../transactions/key_prefixes.ts";
+import {
+  adviceFor,
+  hotOf,
+  SCRIPT_RATES_QUESTION,
+} from "../transactions/script_rates.ts";
 import { inCluster } from "./_in_cluster.ts";
 
 /** `CLUSTER HOTPREFIXES` */
@@ -20,7 +32,11 @@ export const clusterHotprefixes: CommandSpec = {
   arity: -2,
   flags: ["admin", "noscript", "stale"],
   tips: ["nondeterministic_output"],
-  arguments: [oneOf("output", [integer("count"), token("ADVICE")], { optional: true })],
+  arguments: [
+    oneOf("output", [integer("count"), token("advice", "ADVICE")], {
+      optional: true,
+    }),
+  ],
   traits: { scope: "cluster" },
   handler: inCluster(hotprefixesHandler),
 };
@@ -71,7 +87,11 @@ function sumOverNodes(
   });
 }
 
-function replyCounts({ reply }: Call, counts: PrefixCounts, most: number): void {
+function replyCounts(
+  { reply }: Call,
+  counts: PrefixCounts,
+  most: number,
+): void {
   const top = [...counts].sort((a, b) => b[1] - a[1]).slice(0, most);
   reply.map(top.length);
   for (const [prefix, count] of top) {

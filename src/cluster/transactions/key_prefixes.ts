@@ -3,7 +3,8 @@
 /** Asks a node for its counts. */
 export const PREFIXES_QUESTION = "key-prefixes";
 
-export type PrefixCounts = readonly (readonly [prefix: string, count: number])[];
+export type PrefixCounts =
+  readonly (readonly [prefix: string, count: number])[];
 
 const COUNTERS = 128;
 const PREFIX_BYTES_MAX = 64;

@@ -25,7 +25,9 @@ export function hotOf(rates: PrefixCounts): PrefixCounts {
 
 /** Sentences of ASCII, without a final period. Without a prefix, they tell nothing about the keys. */
 export function adviceFor(prefix: string | undefined, rate: number): string {
-  const keys = prefix ? ` on keys that begin with ${quoteArgument(prefix)}` : "";
+  const keys = prefix
+    ? ` on keys that begin with ${quoteArgument(prefix)}`
+    : "";
   return `${Math.round(rate)} scripts per second${keys} run across shards, ` +
     "which is many times slower than in one. Give the keys of a script the same hash tag. " +
     'For a BullMQ queue, let it drain and then set prefix: "{bull}"';

@@ -55,7 +55,11 @@ async function findingsOf(
   census: Census,
 ): Promise<Finding[]> {
   const reports = census.reportsOf(census.lines);
-  return [...diagnose(census), ...await compareUsers(connections, reports), ...await slowScripts(connections, reports)];
+  return [
+    ...diagnose(census),
+    ...await compareUsers(connections, reports),
+    ...await slowScripts(connections, reports),
+  ];
 }
 
 /** One node answers for all. An earlier release, or a user without the command, gives no advice. */

@@ -102,7 +102,9 @@ export class ClientTransactions {
       () => server.clock.monotonicMs(),
       (prefix, rate) => {
         const isHidden = server.config.values.hideUserDataFromLog;
-        server.log.cluster.warning(adviceFor(isHidden ? undefined : prefix, rate));
+        server.log.cluster.warning(
+          adviceFor(isHidden ? undefined : prefix, rate),
+        );
       },
     );
     this.#batches = new Batches(server, coordinator, this.#runUnits);

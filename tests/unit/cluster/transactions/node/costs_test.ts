@@ -142,7 +142,10 @@ spanning(
   async ({ world, servers }) => {
     const advice = () => servers[2].call("CLUSTER", "HOTPREFIXES", "ADVICE");
     for (let count = 0; count < 500; count++) {
-      await servers[0].call("MGET", ...[..."abcdefgh"].map((end) => `u:${end}`));
+      await servers[0].call(
+        "MGET",
+        ...[..."abcdefgh"].map((end) => `u:${end}`),
+      );
     }
     await runScripts(world, servers.slice(0, 2), "jobs:", 12);
     assert.match((await advice()).join("|"), /^2\d [^|]*"jobs:"[^|]*$/);
