@@ -222,6 +222,8 @@ export class LeaderRole {
       this.#state;
     const { failoverMs } = this.#store;
     this.#beatMs = nowMs;
+    // Events that only advance must not put off the next one.
+    this.#state.isPast(nowMs + this.#store.pauseMs);
     this.#changes.noteBeat();
     if (
       (isLeaving || hasDiskError || damage) &&

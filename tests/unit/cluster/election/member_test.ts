@@ -245,6 +245,8 @@ Deno.test("a heartbeat that is nearly due leaves with a write, and the next one 
   probe.nowMs = sentMs + 85;
   probe.write(10);
   assert.equal(probe.takeMessage("heartbeat", "b").sentMs, sentMs + 85);
+  probe.nowMs += 10;
+  probe.acknowledge("copy-b", 20);
   assert.equal(probe.member.dueMs, sentMs + 185);
 });
 
