@@ -14,8 +14,9 @@ const WINDOW_MS = 10_000;
 /** From so many scripts per second on, a prefix costs a noticeable share of a core. */
 const HOT_PER_SECOND = 20;
 const PREFIXES_MAX = 3;
-/** The pause between two warnings. */
-const QUIET_MS = 3_600_000;
+/** In such a period, the log names a prefix once, and at most so many. */
+const PERIOD_MS = 3_600_000;
+const WARNINGS_MAX = 16;
 
 /** The highest of the rates that deserve advice. */
 export function hotOf(rates: PrefixCounts): PrefixCounts {
@@ -28,9 +29,13 @@ export function adviceFor(prefix: string | undefined, rate: number): string {
   const keys = prefix
     ? ` on keys that begin with ${quoteArgument(prefix)}`
     : "";
+  const first = /^([\w.-]+):/.exec(prefix ?? "")?.[1];
+  const change = first === undefined
+    ? "put its prefix option in braces"
+    : `set prefix: "{${first}}"`;
   return `${Math.round(rate)} scripts per second${keys} run across shards, ` +
     "which is many times slower than in one. Give the keys of a script the same hash tag. " +
-    'For a BullMQ queue, let it drain and then set prefix: "{bull}"';
+    `For a BullMQ queue, let it drain and then ${change}`;
 }
 
 /** Counts one node's cross-shard scripts in tumbling windows. */
@@ -40,7 +45,8 @@ export class ScriptRates {
   readonly #prefixes = new KeyPrefixes();
   #startMs = -Infinity;
   #rates: PrefixCounts = [];
-  #warnedMs = -Infinity;
+  readonly #warned = new Set<string>();
+  #periodEndMs = -Infinity;
 
   constructor(
     monotonicMs: () => number,
@@ -71,9 +77,16 @@ export class ScriptRates {
       .map(([prefix, count]) => [prefix, count * 1000 / WINDOW_MS]);
     this.#startMs = isRecent ? this.#startMs + WINDOW_MS : nowMs;
     this.#prefixes.clear();
-    const hot = hotOf(this.#rates);
-    if (hot.length === 0 || nowMs < this.#warnedMs + QUIET_MS) return;
-    this.#warnedMs = nowMs;
-    for (const [prefix, rate] of hot) this.#warn(prefix, rate);
+    if (nowMs >= this.#periodEndMs) {
+      this.#periodEndMs = nowMs + PERIOD_MS;
+      this.#warned.clear();
+    }
+    for (const [prefix, rate] of hotOf(this.#rates)) {
+      if (this.#warned.has(prefix) || this.#warned.size === WARNINGS_MAX) {
+        continue;
+      }
+      this.#warned.add(prefix);
+      this.#warn(prefix, rate);
+    }
   }
 }

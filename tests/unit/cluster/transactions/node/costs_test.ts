@@ -132,6 +132,9 @@ spanning(
     assert.match(text, /prefix: "\{bull\}"$/);
     assert.deepEqual(others, []);
     assert.deepEqual(servers.map((node) => adviceIn(node).length), [1, 0, 0]);
+    await runScripts(world, [servers[0]], "shop:mail:", 25);
+    assert.equal(adviceIn(servers[0]).length, 2);
+    assert.match(adviceIn(servers[0])[1], /prefix: "\{shop\}"/);
     await world.run(30_000);
     assert.deepEqual(await advice(), []);
   },
