@@ -611,6 +611,8 @@ export class Scripting implements ScriptRunner {
   /** The client's command waits for the script, which waits for its next turn. */
   #suspend(run: Run): void {
     const { client } = run;
+    // As in Redis, TIME moves on whenever a script gives way.
+    run.nowMicroseconds = undefined;
     const isFirst = run.command.length === 0;
     if (isFirst) {
       run.command = this.#server.shownArguments.texts(
