@@ -229,3 +229,32 @@ Deno.test("a master deposed during a slot import writes nothing more of it", asy
     assert.equal(await master.call("GET", keys[0]), value);
   });
 });
+
+const ENDLESS = "redis.call('SET', KEYS[1], 'half') while true do end";
+
+for (const mode of ["FORCE", "TAKEOVER"]) {
+  Deno.test(`CLUSTER FAILOVER ${mode} replaces a master whose script never ends`, async () => {
+    await simulate(async (world) => {
+      const { master, replica } = await startShard(world);
+      await master.call("SET", "b", "1");
+      const client = await master.connect();
+      client.post("EVAL", ENDLESS, 1, "a");
+      assert(await untilBusy(world, master));
+      await replica.call("CLUSTER", "FAILOVER", mode);
+      await untilLeads(world, replica);
+      await assert.rejects(client.reply());
+      assert.equal(await replica.call("GET", "a"), null);
+      await assertRejoins(world, master, replica);
+    });
+  });
+}
+
+Deno.test("a script that waits for TIME ends once it has given way", async () => {
+  await simulate(async (world) => {
+    const { master } = await startShard(world);
+    const script =
+      `local function now() return table.concat(redis.call('TIME'), ' ') end
+      local start = now() while now() == start do end return 1`;
+    assert.equal(await master.call("EVAL", script, 0), 1);
+  });
+});

@@ -180,6 +180,8 @@ export type ShardAction =
   }
   /** Closes the connections whose answers wait (R12), and the streams to replicas. */
   | { readonly kind: "step-down" }
+  /** The command that is under way is to be rolled back, so that a handover can follow (R23). */
+  | { readonly kind: "end-command" }
   | ({ readonly kind: "serve" } & Service)
   /** Takes the leader's stream of that epoch from where the log ends, and nothing else. */
   | (

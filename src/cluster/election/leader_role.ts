@@ -102,6 +102,9 @@ export class LeaderRole {
   /** A member wants to lead. */
   handOver(to: string, message: HandOver): void {
     this.#changes.handOver(to, message);
+    const isInTheWay = message.isForced && this.#state.hasRunningCommand &&
+      this.#leadership.hasMember(to);
+    if (isInTheWay) this.#state.act({ kind: "end-command" });
   }
 
   /** Asks for this journal until the record has it (R29). */

@@ -137,6 +137,8 @@ export interface HandOver {
   readonly timeoutMs: number;
   /** Its release reads the record's `recovery`. */
   readonly readsRecovery?: true;
+  /** It will not wait for a command that is under way. Earlier releases do not say. */
+  readonly isForced?: true;
 }
 
 export type ShardMessage =

@@ -327,6 +327,7 @@ export class ReplicaRole {
       kind: "hand-over",
       timeoutMs,
       readsRecovery: true,
+      ...wish.mode !== "hand-over" && { isForced: true },
     });
   }
 }

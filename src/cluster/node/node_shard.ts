@@ -356,7 +356,10 @@ export class NodeShard {
 
   /** Offers the other nodes of the shard to lead; nothing happens if this one does not. */
   handOver(): void {
-    if (this.isLeading) this.failOver(undefined);
+    if (!this.isLeading) return;
+    // Sentinel does not wait for a script either.
+    if (this.#place!.others.size > 0) this.#server.get(Scripting).depose();
+    this.failOver(undefined);
   }
 
   /** CLUSTER FAILOVER */

@@ -78,7 +78,7 @@ export interface ShardRunnerParts {
   onService(executes: Executable | undefined): void;
   /** Whether a command is under way whose effects are not in the stream yet. */
   hasRunningCommand?(): boolean;
-  /** It has stepped down while a command was under way (R23). */
+  /** It has stepped down, or is forced to, while a command was under way (R23). */
   onDeposedCommand?(): void;
   /** The data are the shard's from here on: a snapshot was loaded, or this node leads. */
   onAuthoritative?(): void;
@@ -392,6 +392,8 @@ export class ShardRunner {
         if (this.#hasRunningCommand) this.#parts.onDeposedCommand?.();
         replication.rest(NOBODY);
         return this.#serve(undefined);
+      case "end-command":
+        return this.#parts.onDeposedCommand?.();
       case "serve":
         if (this.#parts.awaitsReplicas()) {
           replication.release(action.committedOffset, action.untilMs);

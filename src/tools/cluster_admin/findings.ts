@@ -79,7 +79,9 @@ function* ofNodes(census: Census): Iterable<Finding> {
         silence.problem.startsWith(`${name} `)
           ? silence.problem
           : `${name} does not answer: ${silence.problem}`,
-        "Check that it runs, and that this is its address",
+        /\bBUSY .* KILL/.test(silence.problem)
+          ? "Wait for its script, or end it with SCRIPT KILL or FUNCTION KILL"
+          : "Check that it runs, and that this is its address",
       );
     }
   }
