@@ -292,7 +292,7 @@ export class SocketCalls {
     return status === 0;
   }
 
-  /** Sets `peerAddress` to that of a socket. */
+  /** The same for `peerAddress`. A call site that both shared would take V8's slow path. */
   readPeerAddress(socket: number): boolean {
     this.#addressLength[0] = ADDRESS_BYTES;
     const length = this.#addressLengthAt;
