@@ -20,3 +20,19 @@ export function pooledBytes(length: number): Uint8Array<ArrayBuffer> {
   usedBytes += length;
   return new Uint8Array(slab, usedBytes - length, length);
 }
+
+/** Copying fewer bytes one by one is quicker than making a view of them. */
+const LOOP_BYTES_MAX = 96;
+
+/** Copies the bytes from `start` to `end`, and returns the place in `target` behind them. */
+export function copyBytes(
+  source: Uint8Array,
+  start: number,
+  end: number,
+  target: Uint8Array,
+  at: number,
+): number {
+  if (end - start > LOOP_BYTES_MAX) target.set(source.subarray(start, end), at);
+  else for (let i = start; i < end; i++) target[at + i - start] = source[i];
+  return at + end - start;
+}

@@ -52,14 +52,24 @@ export function writeHeader(
   return writeLineEnd(buffer, writeDecimal(buffer, start + 1, value));
 }
 
+/** The length of that line. */
+export function headerBytes(value: number): number {
+  return 1 + digitsOf(value) + LINE_END_BYTES;
+}
+
+function digitsOf(value: number): number {
+  let digits = 1;
+  for (let limit = 10; value >= limit; limit *= 10) digits++;
+  return digits;
+}
+
 /** Writes a whole number that is not negative; returns the place behind it. */
 export function writeDecimal(
   buffer: Uint8Array,
   start: number,
   value: number,
 ): number {
-  let digits = 1;
-  for (let rest = value; rest >= 10; rest = Math.floor(rest / 10)) digits++;
+  const digits = digitsOf(value);
   let rest = value;
   for (let at = start + digits - 1; at >= start; at--) {
     buffer[at] = ZERO + rest % 10;

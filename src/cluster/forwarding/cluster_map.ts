@@ -45,6 +45,8 @@ export class ClusterMap implements Division, NodeMap, Places {
   readonly spansShards: boolean;
   /** Every node reads version 2 of the format `transactions`. */
   readonly isCurrent: boolean;
+  /** Every node reads version 3. */
+  readonly joinsShares: boolean;
   readonly hasOpenSlots: boolean;
   readonly #targets: ReadonlyMap<number, number> | undefined;
   readonly #shards: readonly MappedShard[];
@@ -79,6 +81,7 @@ export class ClusterMap implements Division, NodeMap, Places {
     this.hasTransactions = transactions >= 1 && this.shardCount > 0;
     this.spansShards = this.hasTransactions && !this.isAlone;
     this.isCurrent = transactions >= 2;
+    this.joinsShares = transactions >= 3;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }
 

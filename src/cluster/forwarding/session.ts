@@ -1,18 +1,24 @@
 /**
  * A client's stand-in at another node: a flow that carries commands there and their
- * replies back, byte for byte. One client uses it at a time, for as long as something
- * of it is under way, and it becomes that client by a note:
+ * replies back, byte for byte. One client or share uses it at a time, for as long as
+ * something of it is under way, and it becomes that client by a note:
  *
  *     n <flow> as <word>…      it speaks for this client from now on
  *     n <flow> under <word>…   its next commands run under the locks of a pipeline
  *     n <flow> unblock <how>   its command that waits is to wait no longer
+ *     n <flow> joined yes|no   each piece from now on is a share that may be cut
+ *     n <flow> stop            it runs nothing more, and ends behind the replies so far
+ *
+ * The other node answers with these:
+ *
+ *     n <flow> cut <count>     it has dropped the last so many bytes, and is no longer joined
  *     e <flow> refused <text>  the next command was not run, nor any behind it
  *
- * If the command has waited for keys, two more words say how it goes on (`WaitRest`).
+ * If a refused command has waited for keys, two more words say how it goes on (`WaitRest`).
  */
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
-import { LINK_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
+import { FLOW_PIECE_BYTES, LINK_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
 import type { Flow, FlowEvents } from "../bus/flow.ts";
 
 /** Flows of this kind carry commands. */
@@ -60,6 +66,8 @@ export interface SessionUser {
    * @param rest of a command that has waited for keys
    */
   onRefused(text: string, rest: WaitRest | undefined): void;
+  /** Only after `sendShare`: its last so many bytes, which are whole commands, were dropped. */
+  onCut?(droppedBytes: number): void;
   /** The session is over, and nobody knows what was run. */
   onLost(): void;
 }
@@ -75,7 +83,8 @@ export class Session implements FlowEvents {
   #unsent: Uint8Array[] = [];
   #sentBytes = 0;
   #isDue = false;
-  #isUnblocked = false;
+  #isSpent = false;
+  #isJoined = false;
 
   constructor(node: string) {
     this.node = node;
@@ -90,9 +99,9 @@ export class Session implements FlowEvents {
     return this.#flow.isEnded;
   }
 
-  /** A command was to wait no longer. That may arrive late, and would end another's wait. */
-  get isUnblocked(): boolean {
-    return this.#isUnblocked;
+  /** It was told to stop, or that a command was to wait no longer. That would hit its next user. */
+  get isSpent(): boolean {
+    return this.#isSpent;
   }
 
   /** Speaks for a client from the next command on. */
@@ -115,16 +124,32 @@ export class Session implements FlowEvents {
 
   /** Sends a command, together with others of this turn. The bytes must stay as they are. */
   send(command: Uint8Array): void {
+    this.#join(false);
     this.#unsent.push(command);
     if (this.#isDue) return;
     this.#isDue = true;
     queueMicrotask(this.#sendAll);
   }
 
-  /** Sends commands that no others of this turn follow. */
-  sendNow(commands: Uint8Array): void {
+  /**
+   * Sends commands that no others of this turn follow. The bytes must stay as they are.
+   * @param isJoined they are of several clients, and at most one piece of a flow
+   */
+  sendShare(commands: Uint8Array, isJoined: boolean): void {
+    // A cut does no harm to the share of one client, so that needs no note.
+    this.#join(
+      isJoined || this.#isJoined && commands.length <= FLOW_PIECE_BYTES,
+    );
+    const sent = this.#flow.offer(commands);
+    if (sent === commands.length) return;
     this.#unsent.push(commands);
-    this.#sendAll();
+    this.#sentBytes = sent;
+  }
+
+  #join(isJoined: boolean): void {
+    if (isJoined === this.#isJoined) return;
+    this.#isJoined = isJoined;
+    this.#flow.note("joined", isJoined ? "yes" : "no");
   }
 
   readonly #sendAll = (): void => {
@@ -152,8 +177,14 @@ export class Session implements FlowEvents {
 
   /** Ends the wait of the command that waits for keys there. */
   unblock(how: "timeout" | "error"): void {
-    this.#isUnblocked = true;
+    this.#isSpent = true;
     this.#flow.note("unblock", how);
+  }
+
+  /** Has the other node run nothing more, but send the replies that it has. */
+  stop(): void {
+    this.#isSpent = true;
+    this.#flow.note("stop");
   }
 
   end(): void {
@@ -175,7 +206,11 @@ export class Session implements FlowEvents {
     else this.user.onReplies(bytes);
   }
 
-  onNote(): void {}
+  onNote([kind, count]: readonly string[]): void {
+    if (kind !== "cut" || !this.#isJoined) return;
+    this.#isJoined = false;
+    this.user?.onCut?.(Number(count));
+  }
 
   onRoom(): void {
     this.#sendAll();

@@ -32,6 +32,13 @@ export class Sessions {
     return this.#takeIdle(shelf) ?? this.#open(node, shelf);
   }
 
+  /** Whether `take` would have a session. */
+  reaches(node: string): boolean {
+    const session = this.take(node);
+    if (session !== undefined) this.give(session);
+    return session !== undefined;
+  }
+
   #shelfOf(node: string): Shelf {
     let shelf = this.#shelves.get(node);
     if (shelf === undefined) {
@@ -68,7 +75,7 @@ export class Sessions {
   /** Takes a session back on which nothing is under way. */
   give(session: Session): void {
     session.user = undefined;
-    if (session.isUnblocked) session.end();
+    if (session.isSpent) session.end();
     if (!session.isOver) this.#shelfOf(session.node).idle.push(session);
   }
 

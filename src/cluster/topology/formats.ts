@@ -29,9 +29,10 @@ export const FORMATS = {
   store: 1,
   /**
    * The messages and records of cross-shard transactions. Version 2 adds reads without
-   * locks, the locks of pipelines (T12, T13), and the command that scans by slot.
+   * locks, the locks of pipelines (T12, T13), and the command that scans by slot. Version 3
+   * adds shares of several clients.
    */
-  transactions: 2,
+  transactions: 3,
 } as const;
 
 /** One of the formats that this release knows. */

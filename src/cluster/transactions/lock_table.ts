@@ -55,10 +55,44 @@ class LockCounts {
   }
 }
 
+/** Distinct slots. Most transactions have one round, and so never look one up. */
+class SlotSet {
+  #slots: number[] = [];
+  #index: Set<number> | undefined = undefined;
+
+  get slots(): readonly number[] {
+    return this.#slots;
+  }
+
+  get size(): number {
+    return this.#slots.length;
+  }
+
+  has(slot: number): boolean {
+    return this.size > 0 && (this.#index ??= new Set(this.#slots)).has(slot);
+  }
+
+  /** Adds distinct slots, and returns those that are new. */
+  add(slots: readonly number[]): readonly number[] {
+    if (this.size === 0) return this.#slots = slots.slice();
+    const added = slots.filter((slot) => !this.has(slot));
+    for (const slot of added) {
+      this.#index!.add(slot);
+      this.#slots.push(slot);
+    }
+    return added;
+  }
+
+  clear(): void {
+    this.#slots = [];
+    this.#index = undefined;
+  }
+}
+
 /** The locks of one transaction. A slot that was upgraded is in both sets. */
 export class HeldLocks {
-  readonly shared: Set<number> = new Set();
-  readonly exclusive: Set<number> = new Set();
+  readonly shared: SlotSet = new SlotSet();
+  readonly exclusive: SlotSet = new SlotSet();
   whole: LockMode | undefined = undefined;
 
   /** @param pins its keys must neither expire nor be evicted, as a redo log depends on them */
@@ -66,7 +100,7 @@ export class HeldLocks {
 
   get set(): LockSet {
     const { shared, exclusive, whole } = this;
-    return { shared: [...shared], exclusive: [...exclusive], whole };
+    return { shared: shared.slots, exclusive: exclusive.slots, whole };
   }
 }
 
@@ -163,8 +197,8 @@ export class LockTable {
   /** Grants locks without a check, as those of a prepared record are (T5b). */
   grant(owner: HeldLocks, { shared, exclusive, whole }: LockSet): void {
     const added: LockSet = {
-      shared: shared.filter((slot) => addNew(owner.shared, slot)),
-      exclusive: exclusive.filter((slot) => addNew(owner.exclusive, slot)),
+      shared: owner.shared.add(shared),
+      exclusive: owner.exclusive.add(exclusive),
       whole: owner.whole === "exclusive" ? undefined : whole,
     };
     if (added.whole !== undefined) {
@@ -236,8 +270,4 @@ export class LockTable {
     for (const waiter of ready) waiter.proceed();
     this.#listener.onReleased();
   };
-}
-
-function addNew(slots: Set<number>, slot: number): boolean {
-  return slots.size !== slots.add(slot).size;
 }

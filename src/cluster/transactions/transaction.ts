@@ -6,6 +6,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
 import { UNREACHABLE, UNSETTLED } from "../forwarding/unavailable.ts";
@@ -90,6 +91,10 @@ const SEQUENTIAL_SHARDS_MAX = 2;
 /** The bytes that are counted for each argument besides its own. */
 const ARGUMENT_BYTES = 8;
 
+/** A slot has the mark of the last call of `lockOnly` that has seen it. */
+const slotMarks = new Float64Array(SLOT_COUNT);
+let lastMark = 0;
+
 /** See the top of the file. */
 export class Transaction {
   readonly id: string;
@@ -133,6 +138,29 @@ export class Transaction {
     if (slots.get(slot) !== "exclusive") slots.set(slot, mode);
     const target = this.map.targetOf(slot);
     if (target !== NOBODY) lockIn(this.#branch(target), slot, mode);
+  }
+
+  /**
+   * `lock` for all slots of a transaction that takes no other locks, and the same in each attempt.
+   * It keeps no record of them, which would cost a large batch more than its commands do.
+   */
+  lockOnly(shared: readonly number[], exclusive: readonly number[]): void {
+    const mark = ++lastMark;
+    this.#lockUnmarked(exclusive, "exclusive", mark);
+    this.#lockUnmarked(shared, "shared", mark);
+  }
+
+  #lockUnmarked(slots: readonly number[], mode: LockMode, mark: number): void {
+    const { map } = this;
+    for (const slot of slots) {
+      if (slotMarks[slot] === mark) continue;
+      slotMarks[slot] = mark;
+      const owner = map.ownerOf(slot);
+      if (owner === NOBODY || map.targetOf(slot) !== NOBODY) {
+        this.lock(slot, mode);
+      } else if (mode === "shared") this.#branch(owner).shared.push(slot);
+      else this.#branch(owner).exclusive.push(slot);
+    }
   }
 
   /** Locks all slots of all shards. */

@@ -398,6 +398,15 @@ export class CommandLoop implements InputTaker {
     this.#client.argumentBytes = bytes;
   }
 
+  /** Between turns: forgets the commands that have not begun, and returns their bytes. */
+  dropQuery(): number {
+    const { length } = this.#query;
+    if (length === 0) return 0;
+    this.#query.clear();
+    this.#core.x.parserReset(this.#parser);
+    return length;
+  }
+
   /** Called by the cron: closes a client that has sent its last byte, at the latest after a timeout. */
   checkEnded(idleMs: number): void {
     if (!this.#input.isAtEnd) return;

@@ -150,6 +150,10 @@ export class Connection implements ClientPort, SendingConnection {
     this.#loop.resumeSoon();
   }
 
+  dropQuery(): number {
+    return this.#loop.dropQuery();
+  }
+
   queryBytes(): number {
     return this.#loop.queryBytes();
   }

@@ -1,5 +1,6 @@
 /** Commands of one client that other nodes run, and the way of their replies to it. */
 
+import { copyBytes } from "../../../base/byte_pool.ts";
 import { pooledLatin1 } from "../../../base/latin1.ts";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
 import type { ErrandParts, Errands } from "../errands.ts";
@@ -29,7 +30,7 @@ export class ClientCommands implements ForwardedCommands {
   transaction: TransactionPlan | undefined = undefined;
   /** Parts of a command that is under way. */
   errands: Errands | undefined = undefined;
-  /** Pipelined commands that several nodes are running. */
+  /** Commands with one key each that are under way. */
   scatter: Scatter | undefined = undefined;
   /** A cross-shard transaction that is under way; of pipelined ones, the last. */
   running: Running | undefined = undefined;
@@ -104,7 +105,8 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   readonly #scatterOwner: ScatterOwner = {
-    write: (bytes, isComplete) => this.write(bytes, isComplete),
+    write: (bytes, isComplete, start, end) =>
+ this.write(bytes, isComplete, start, end),
     countError: (text) => this.#server.stats.countError(text),
     whenRoom: () => this.#whenRoom(),
     onDone: () => {
@@ -221,18 +223,18 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   /** Adds a part of a reply to the client's output. */
-  write(bytes: Uint8Array, isComplete: boolean): void {
+  write(bytes: Uint8Array, isComplete: boolean, start: number = 0, end: number = bytes.length): void {
     const { client, client: { port } } = this;
     const { core, core: { x } } = this.#server;
     if (client.isClosed) return;
     // Messages wait for the end of the reply.
     if (!this.#isReplying) port.beginReply();
     port.selectOutput();
-    for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
-      const piece = bytes.length <= PIECE_BYTES
-        ? bytes
-        : bytes.subarray(start, start + PIECE_BYTES);
-      x.outputAppend(core.putBytes(piece), piece.length);
+    for (let at = start; at < end; at += PIECE_BYTES) {
+      const count = Math.min(end - at, PIECE_BYTES);
+      const piece = core.scratch(count);
+      copyBytes(bytes, at, at + count, core.u8, piece >>> 0);
+      x.outputAppend(piece, count);
     }
     this.#isReplying = !isComplete;
     if (isComplete) port.endReply();

@@ -1,5 +1,6 @@
 /** A flow from another node as the socket of a client that stands for one of its clients. */
 
+import { defer } from "../../../base/defer.ts";
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { FLOW_PIECE_BYTES, READ_BYTES_MAX } from "../../../base/limits.ts";
 import { restWords, type WaitRest } from "../session.ts";
@@ -79,7 +80,7 @@ export class FlowStream implements Stream, FlowEvents {
       ? count
       : flow.offer(source.subarray(start, start + count));
     this.onProgress?.(0);
-    if (sent > 0) queueMicrotask(() => done(sent));
+    if (sent > 0) defer(() => done(sent));
     else this.#onRoom = done;
   }
 

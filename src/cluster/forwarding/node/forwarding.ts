@@ -46,7 +46,7 @@ import {
   SavedRequest,
 } from "./frame_request.ts";
 import { Personas, PersonaWriter } from "./personas.ts";
-import { hasOneKey, ReadAhead } from "./read_ahead.ts";
+import { hasOneKey, isRepeatable, readAhead } from "./read_ahead.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
 import { type AfterFlush, Spanning } from "./spanning.ts";
@@ -60,10 +60,9 @@ import {
 } from "./transactions.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
-import { optionsOf } from "../../options.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
-import { OrderedScatters } from "./ordered_scatters.ts";
+import { Dispatcher } from "./dispatcher.ts";
 
 const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
   FLAG_BITS;
@@ -83,9 +82,8 @@ export class Forwarding implements Hold {
   readonly #sessions: Sessions;
   readonly #transactions: Transactions;
   readonly #spanning: Spanning;
-  readonly #readAhead: ReadAhead;
   readonly #catalog: CodeCatalog;
-  readonly #scatters: OrderedScatters;
+  readonly #dispatcher: Dispatcher;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
   /** The verdict on a command that other nodes run. */
@@ -109,12 +107,11 @@ export class Forwarding implements Hold {
   ) {
     this.#catalog = catalog;
     this.#transactions = transactions;
-    this.#readAhead = new ReadAhead(server);
-    this.#scatters = new OrderedScatters(server, transactions.coordinator);
     this.#spanning = new Spanning(server, transactions.clients, afterFlush);
     this.#server = server;
     this.#routing = routing;
     this.#sessions = new Sessions(links);
+    this.#dispatcher = new Dispatcher(server, transactions.coordinator, this.#sessions);
   }
 
   /** Begins to forward, or goes on with another map. */
@@ -147,7 +144,7 @@ export class Forwarding implements Hold {
   }
 
   close(): void {
-    this.#scatters.close();
+    this.#dispatcher.close();
     this.#sessions.close();
   }
 
@@ -365,7 +362,9 @@ export class Forwarding implements Hold {
     }
     const { pipeline } = state;
     if (this.#plan.kind === "whole") {
-      if (this.#mayScatter(client, entry, this.#plan.slot)) {
+      // A lone command can follow others to their node without waiting for them.
+      const mayFollow = pipeline.isBusy && this.#server.lane.left === 0;
+      if (!mayFollow && this.#mayScatter(client, entry, this.#plan.slot)) {
         if (state.isBusy) return false;
         this.#scatter(state, entry, this.#plan.slot);
         return true;
@@ -384,32 +383,34 @@ export class Forwarding implements Hold {
     return true;
   }
 
-  /** Whether the command in the current frame begins a pipeline that can be scattered. */
+  /** Whether the command in the current frame can begin a scatter. */
   #mayScatter(client: Client, entry: CommandEntry, slot: number): boolean {
-    const { core, lane } = this.#server;
-    return lane.left > 0 &&
-      client.replyMode === "on" && client.tracking === undefined &&
+    const { core } = this.#server;
+    return      client.replyMode === "on" && client.tracking === undefined &&
       !client.isReadOnly && client.waitsUntilMs === undefined &&
       hasOneKey(entry, core.x.frameCount()) &&
       this.#map!.leaderOf(slot) !== undefined;
   }
 
   #scatter(state: ClientCommands, entry: CommandEntry, slot: number): void {
-    const { core, executor } = this.#server;
+    const { core, executor, lane } = this.#server;
     const { client } = state;
     const bytes = frameBytes(core);
     if (bytes === undefined) {
       return executor.rejections.reject(client, entry, OUT_OF_MEMORY);
     }
     executor.noteForwarded(client, entry);
-    const isRepeatable = (entry.flagBits & READONLY) !== 0;
+    const map = this.#map!;
     const scatter = state.newScatter();
-    const command = { bytes, start: 0, end: bytes.length, slot, isRepeatable };
-    scatter.add(this.#map!.leaderOf(slot)!, command);
-    this.#readAhead.fill(scatter, client, this.#map!);
-    scatter.take(core.u8);
-    if (optionsOf(this.#server).clusterForwardParallel) scatter.start();
-    else this.#scatters.start(scatter);
+    scatter.add(map.leaderOf(slot)!, {
+      bytes,
+      start: 0,
+      end: bytes.length,
+      slot,
+      isRepeatable: isRepeatable(entry),
+    });
+    if (lane.left > 0) readAhead(this.#server, client, scatter, map);
+    this.#dispatcher.start(scatter);
   }
 
   #exec(state: ClientCommands, entry: CommandEntry): boolean {
@@ -486,7 +487,7 @@ export class Forwarding implements Hold {
       },
       others,
       replyCount: 1,
-      isRepeatable: (entry.flagBits & READONLY) !== 0 && !mayWait,
+      isRepeatable: isRepeatable(entry) && !mayWait,
       taker: state.taker(isHeard, onReply),
       whenApart: this.#whenApart(state, entry),
       ...entry.traits.watch === "begins" && { watch: "begins" },
@@ -529,9 +530,11 @@ export class Forwarding implements Hold {
 
   /** Users may have changed while their commands wait at other nodes. */
   renewPersonas(): void {
-    for (const { client, pipeline } of this.#clients) {
+    for (const { client, pipeline, scatter } of this.#clients) {
       // The client of a deleted user has the default user until it is closed.
-      if (client.isAuthenticated) pipeline.renewPersona();
+      if (!client.isAuthenticated) continue;
+      pipeline.renewPersona();
+      scatter?.renewPersona();
     }
   }
 
@@ -597,8 +600,7 @@ export class Forwarding implements Hold {
     command: DividedCommand,
   ): Promise<Uint8Array> {
     const { random } = this.#server;
-    const isRepeatable = (entry.flagBits & READONLY) !== 0;
-    const errands = new Errands(this.#errandParts(state.client), isRepeatable);
+    const errands = this.errandsOf(state.client, isRepeatable(entry));
     state.errands = errands;
     const reply = await runDivided(
       command,

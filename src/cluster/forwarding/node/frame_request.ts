@@ -1,12 +1,14 @@
 /** The command in the current frame, for plans and for other nodes. */
 
-import { pooledBytes } from "../../../base/byte_pool.ts";
+import { copyBytes, pooledBytes } from "../../../base/byte_pool.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Request } from "../plan.ts";
 import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import {
   ARRAY,
   BULK,
+  headerBytes,
+  LINE_END_BYTES,
   writeHeader,
   writeLineEnd,
 } from "../../../base/resp/encoder.ts";
@@ -119,31 +121,27 @@ export function frameTexts(core: Core): string[] {
   return texts;
 }
 
-/** Longest header of an argument: `$`, its length, two ends of lines. */
-const HEADER_BYTES_MAX = 15;
-/** Copying fewer bytes one by one is quicker than making a view of them. */
-const LOOP_BYTES_MAX = 96;
-
 /** The command in the current frame as RESP; undefined if the machine has no room for it. */
-export function frameBytes({ x, u8 }: Core): Uint8Array | undefined {
-  const count = x.frameCount();
-  let bytesMax = HEADER_BYTES_MAX;
+export function frameBytes(core: Core): Uint8Array | undefined {
+  const count = core.x.frameCount();
+  let byteCount = headerBytes(count);
   for (let i = 0; i < count; i++) {
-    bytesMax += HEADER_BYTES_MAX + (x.argLength(i) >>> 0);
+    const length = core.argLength(i) >>> 0;
+    byteCount += headerBytes(length) + length + LINE_END_BYTES;
   }
-  const bytes = orUndefined(() => pooledBytes(bytesMax));
+  const bytes = orUndefined(() => pooledBytes(byteCount));
   if (bytes === undefined) return undefined;
   let at = writeHeader(bytes, 0, ARRAY, count);
   for (let i = 0; i < count; i++) {
-    const length = x.argLength(i) >>> 0;
-    const start = x.argPtr(i) >>> 0;
+    const length = core.argLength(i) >>> 0;
+    const start = core.argPtr(i) >>> 0;
     at = writeHeader(bytes, at, BULK, length);
-    if (length > LOOP_BYTES_MAX) {
-      bytes.set(u8.subarray(start, start + length), at);
-    } else for (let j = 0; j < length; j++) bytes[at + j] = u8[start + j];
-    at = writeLineEnd(bytes, at + length);
+    at = writeLineEnd(
+      bytes,
+      copyBytes(core.u8, start, start + length, bytes, at),
+    );
   }
-  return bytes.subarray(0, at);
+  return bytes;
 }
 
 /** The result, unless the machine has no room for it. */

@@ -14,10 +14,8 @@ import { frameBytes } from "./frame_request.ts";
 import { authorIdOf, PersonaReader } from "./personas.ts";
 import { forwardedFrom } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
-import type {
-  PipelineHold,
-  Share,
-} from "../../transactions/node/pipeline_holds.ts";
+import type { PipelineHold } from "../../transactions/node/pipeline_holds.ts";
+import { ShareRunner } from "./share_runner.ts";
 
 /** A client of whom nothing has been said yet: it may do nothing. */
 const NOBODY: Persona = ["nobody", "0", "2", "", "", "-@all"];
@@ -63,7 +61,9 @@ function accept(
   const stream = new FlowStream(flow, address);
   // In case that it does not come into being.
   stream.refusal = "CLUSTERDOWN Out of memory for a forwarded client";
-  const isTaken = server.clients.takeStandIn(stream, (client) => {
+  const isTaken = server.clients.takeStandIn(stream, (connection) => {
+    const { client } = connection;
+    const shares = new ShareRunner(connection, flow);
     reader.apply(client, NOBODY);
     client.context = forwardedFrom({
       refuse: (reason) => {
@@ -74,12 +74,14 @@ function accept(
     });
     // Its remaining commands could overwrite those of the client's next connection.
     stream.onAbandoned = () => client.port.close();
+    stream.onProgress = (byteCount) => shares.onProgress(byteCount);
     stream.onNote = ([kind, ...words]) => {
       if (kind === "unblock") unblock(server, client, words[0]);
+      else if (kind === "joined") shares.isJoined = words[0] === "yes";
+      else if (kind === "stop") client.port.closeAfterReply();
       else if (kind === "under") {
-        const [id, count, missingBytes] = words;
-        const share = { client, missingBytes: Number(missingBytes) };
-        runUnder(stream, holdOf(id), share, Number(count));
+        const [id, count, byteCount] = words;
+        shares.runUnder(holdOf(id), Number(count), Number(byteCount));
       } else if (kind !== "as" || !reader.apply(client, words)) {
         stream.refusal =
           "ERR The node that serves the keys does not recognize the forwarded client";
@@ -92,28 +94,6 @@ function accept(
   });
   if (isTaken) stream.refusal = undefined;
   return stream;
-}
-
-/** Lets a share of a pipeline pass the locks that were taken for it, unless they are lost. */
-function runUnder(
-  stream: FlowStream,
-  hold: PipelineHold | undefined,
-  share: Share,
-  count: number,
-): void {
-  if (hold === undefined) return;
-  const { client } = share;
-  hold.enter(share, count);
-  stream.onProgress = (byteCount) => {
-    if (byteCount === 0) queueMicrotask(() => hold.check());
-    else {
-      share.missingBytes -= byteCount;
-      // The request for the next locks may be right behind, in the same read.
-      client.port.resume();
-      hold.check();
-    }
-    if (client.origin!.locks === undefined) stream.onProgress = undefined;
-  };
 }
 
 /** How the command in the current frame goes on elsewhere, if it has waited for keys. */

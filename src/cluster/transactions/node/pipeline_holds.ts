@@ -6,14 +6,14 @@
 import type { Client } from "../../../framework/client.ts";
 import type { HeldLocks } from "../lock_table.ts";
 
-/** A proxy client's share of a pipeline. */
-export interface Share {
+/** A proxy client's share of the pipelines. */
+export interface HeldShare {
   readonly client: Client;
   /** Bytes of its commands that have not reached the client. */
   missingBytes: number;
 }
 
-function isDone({ client, missingBytes }: Share): boolean {
+function isDone({ client, missingBytes }: HeldShare): boolean {
   const { port } = client;
   return client.isClosed || missingBytes <= 0 && client.wait === undefined &&
       port.queryBytes() + port.argumentBytes() === 0;
@@ -23,7 +23,7 @@ function isDone({ client, missingBytes }: Share): boolean {
 export class PipelineHold {
   readonly #locks: HeldLocks;
   readonly #release: () => void;
-  #running: Share[] = [];
+  #running: HeldShare[] = [];
   #enteredCount = 0;
   #expectedCount = Infinity;
 
@@ -32,17 +32,21 @@ export class PipelineHold {
     this.#release = release;
   }
 
-  /** @param count how many shares there are in all */
-  enter(share: Share, count: number): void {
+  /**
+   * The rest of a share that was cut takes its place.
+   * @param count how many shares there are in all
+   */
+  enter(share: HeldShare, count: number): void {
     this.#expectedCount = count;
     this.#enteredCount++;
+    this.#running = this.#running.filter((one) => one.client !== share.client);
     this.#running.push(share);
     share.client.origin!.locks = this.#locks;
   }
 
   /** To be called between turns, when a share may have been executed. */
   check(): void {
-    const running: Share[] = [];
+    const running: HeldShare[] = [];
     for (const share of this.#running) {
       if (isDone(share)) this.#leave(share);
       else running.push(share);
@@ -59,7 +63,7 @@ export class PipelineHold {
     for (const share of this.#running.splice(0)) this.#leave(share);
   }
 
-  #leave({ client: { origin } }: Share): void {
+  #leave({ client: { origin } }: HeldShare): void {
     if (origin!.locks === this.#locks) origin!.locks = undefined;
   }
 }
