@@ -103,6 +103,10 @@ export class IncrFile {
     return this.#syncedSize === this.#size;
   }
 
+  get unsyncedBytes(): number {
+    return this.#size - this.#syncedSize;
+  }
+
   get isSyncing(): boolean {
     return this.#syncsInFlight > 0;
   }

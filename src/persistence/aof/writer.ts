@@ -23,6 +23,7 @@ import { Backlog } from "./backlog.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
 import { PositionNotes, type PositionSources } from "./position_notes.ts";
+import { SyncTimes } from "./sync_times.ts";
 import type { DiskDemand, Medium, Watermark } from "../watermark.ts";
 
 /** At most one line of the log so often about writes that fail. */
@@ -31,14 +32,6 @@ const ERROR_LOG_MS = 30_000;
 const POSTPONE_MS_MAX = 2_000;
 /** Below a second, as the cron that looks at it comes every 100 ms. */
 const SYNC_INTERVAL_MS = 900;
-
-/**
- * Under `always`: a disk that was this fast is waited for at once. Having another
- * thread wait, while commands go on, costs more than that.
- */
-const SYNC_AT_ONCE_MS_MAX = 1;
-/** Writes do not wait for a sync on demand if the last was this quick: a kill would lose them. */
-const BRIEF_SYNC_MS_MAX = 10;
 
 /** The errors of a write that more free space would mend. */
 const FULL = ["ENOSPC", "EDQUOT", "EFBIG"];
@@ -106,8 +99,7 @@ export class AofWriter implements Sink, Medium {
   /** The same when the file last had its name. */
   #linkedOffset = 0;
   #linkedMs = -Infinity;
-  /** Duration of the last sync under `always`, or on demand. */
-  #syncMs = Infinity;
+  readonly #syncTimes = new SyncTimes();
   #isSyncBrief = false;
   /** Errors of the last write, and of the last sync. */
   #error: FileError | undefined = undefined;
@@ -230,7 +222,7 @@ export class AofWriter implements Sink, Medium {
     if (this.#mayNotSync() || file.isSynced) return this.#confirm();
     const startMs = this.#parts.clock.monotonicMs();
     this.#lastSyncMs = this.#parts.clock.nowMs();
-    if (this.#syncMs < SYNC_AT_ONCE_MS_MAX) {
+    if (this.#syncTimes.allowsAtOnce) {
       try {
         file.sync();
       } catch (error) {
@@ -251,8 +243,9 @@ export class AofWriter implements Sink, Medium {
 
   #noteSync(startMs: number): void {
     const { clock, noteLatency } = this.#parts;
-    this.#syncMs = clock.monotonicMs() - startMs;
-    noteLatency("aof-fsync-always", this.#syncMs);
+    const tookMs = clock.monotonicMs() - startMs;
+    this.#syncTimes.note(tookMs);
+    noteLatency("aof-fsync-always", tookMs);
   }
 
   /** The disk has everything up to a position. */
@@ -495,26 +488,46 @@ export class AofWriter implements Sink, Medium {
     const { clock } = this.#parts;
     const startMs = clock.monotonicMs();
     this.#lastSyncMs = clock.nowMs();
-    this.#isSyncBrief = this.#syncMs < BRIEF_SYNC_MS_MAX;
-    this.#syncInBackground(file).then(() => {
+    const noteTime = (): void => {
       this.#isSyncBrief = false;
-      this.#syncMs = clock.monotonicMs() - startMs;
-    });
+      this.#syncTimes.note(clock.monotonicMs() - startMs);
+    };
+    if (this.#syncTimes.allowsDemandedAtOnce(file.unsyncedBytes)) {
+      this.#syncAtOnce(file);
+      return noteTime();
+    }
+    this.#isSyncBrief = this.#syncTimes.isBrief;
+    this.#syncInBackground(file).then(noteTime);
+  }
+
+  #syncAtOnce(file: IncrFile): void {
+    try {
+      file.sync();
+    } catch (error) {
+      return this.#failSync(error as FileError);
+    }
+    this.#onSynced(this.#writtenOffset);
   }
 
   #syncInBackground(file: IncrFile): Promise<void> {
-    const { log } = this.#parts;
     const offset = this.#writtenOffset;
-    return file.syncInBackground().then(() => {
-      this.#checkLink();
-      this.#noteOnDisk(offset);
-      if (this.#syncError !== undefined) {
-        this.#setErrors(this.#error, undefined);
-        log.warning("AOF fsync error looks solved, Redis can write again.");
-      }
-      // A write may have waited for this.
-      if (this.#feed.length > 0) this.scheduleCommit();
-    }, (error: FileError) => this.#failSync(error));
+    return file.syncInBackground().then(
+      () => this.#onSynced(offset),
+      (error: FileError) => this.#failSync(error),
+    );
+  }
+
+  #onSynced(offset: number): void {
+    this.#checkLink();
+    this.#noteOnDisk(offset);
+    if (this.#syncError !== undefined) {
+      this.#setErrors(this.#error, undefined);
+      this.#parts.log.warning(
+        "AOF fsync error looks solved, Redis can write again.",
+      );
+    }
+    // A write may have waited for this.
+    if (this.#feed.length > 0) this.scheduleCommit();
   }
 
   /** Whether the disk has all that was appended. */
