@@ -66,7 +66,7 @@ export { memoryCensus, memoryClasses } from "./base/census";
 export { setHashSeed, siphash } from "./base/siphash";
 export { crc16, keySlot } from "./base/crc16";
 export { crc32c } from "./base/crc32c";
-export { laneLookForNoted, laneNoteKey } from "./commands/lane_ahead";
+export { laneLookForNoted, laneNoteKey, lookForKeysIn } from "./commands/lane_ahead";
 export { crc64 } from "./base/crc64";
 export { xxh3 } from "./base/xxh3";
 export { digestClear, digestMix, digestMixNumber } from "./base/sha1";
@@ -103,6 +103,7 @@ export {
   frameTrim,
 } from "./resp/frame";
 export { messageAppend, messageEncode } from "./resp/message";
+export { framePack, frameUnpack } from "./resp/packed_frame";
 export { frameLoad, frameRepeats, frameSave, frameSavedBytes } from "./resp/saved_frame";
 export {
   parse,

@@ -216,6 +216,14 @@ export function lookForKeys(first: u32, step: u32): void {
   }
 }
 
+/** `lookForKeys` for a handler, whose command may be in any database. */
+export function lookForKeysIn(db: u32, first: u32, step: u32): void {
+  const before = laneDb;
+  laneDbSet(db);
+  lookForKeys(first, step);
+  laneDbSet(before);
+}
+
 /** The most keys that `laneNoteKey` takes before `laneLookForNoted`. */
 export const NOTED_KEYS_MAX: u32 = 32;
 /** The hashes of the keys, all of one database, and a slot to parse into. */

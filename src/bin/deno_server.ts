@@ -4,6 +4,7 @@
 import { earlyThreads } from "../platform/deno/early_threads.ts";
 import {
   cachedRead,
+  favorThroughput,
   monotonicMs,
   releasePages,
   socketCalls,
@@ -24,7 +25,7 @@ export async function main(): Promise<void> {
   await serve({
     ...denoPlatform,
     clock: new SystemClock(monotonicMs, unixMs),
-    process: new DenoProcess(threadCpuSeconds, trimMalloc),
+    process: new DenoProcess(threadCpuSeconds, trimMalloc, favorThroughput),
     files: new DenoFiles(cachedRead),
     releasePages,
     openReactor: (hasBell) => openReactor(socketCalls, hasBell),

@@ -55,11 +55,14 @@ export class ReplyScanner {
   #isNegative = false;
 
   /**
-   * Goes on at `start`. Returns the place behind the reply that is under way, after
+   * Goes on at `start`, up to `length`. Returns the place behind the reply that is under way, after
    * which the next one begins; -1 if more of it is to come.
    */
-  scan(bytes: Uint8Array, start: number): number {
-    const { length } = bytes;
+  scan(
+    bytes: Uint8Array,
+    start: number,
+    length: number = bytes.length,
+  ): number {
     let at = start;
     while (at < length) {
       if (this.#bulkLeft > 0) {
@@ -69,7 +72,7 @@ export class ReplyScanner {
         if (this.#bulkLeft > 0) return -1;
       } else {
         if (this.#kind === Kind.None) this.#begin(bytes[at++]);
-        at = this.#line(bytes, at);
+        at = this.#line(bytes, at, length);
         if (this.#kind !== Kind.None || this.#bulkLeft > 0) continue;
       }
       if (this.#valuesLeft > 0) continue;
@@ -87,14 +90,14 @@ export class ReplyScanner {
   }
 
   /** Reads on to the end of the line, if that has come. */
-  #line(bytes: Uint8Array, start: number): number {
-    const { length } = bytes;
+  #line(bytes: Uint8Array, start: number, length: number): number {
     let at = start;
     if (this.#kind === Kind.Line) {
-      const end = bytes.indexOf(LF, at);
-      if (end < 0) return length;
+      // Such lines are short, and `indexOf` is a call into V8's runtime.
+      while (at < length && bytes[at] !== LF) at++;
+      if (at === length) return length;
       this.#endLine();
-      return end + 1;
+      return at + 1;
     }
     for (; at < length; at++) {
       const byte = bytes[at];

@@ -96,7 +96,7 @@ export class ClusterMap implements Division, NodeMap, Places {
 
   /** The shard to which a slot is moving key by key, or NOBODY. */
   targetOf(slot: number): number {
-    return this.#targets?.get(slot) ?? NOBODY;
+    return this.hasOpenSlots ? this.#targets!.get(slot) ?? NOBODY : NOBODY;
   }
 
   idOf(shard: number): string {

@@ -1,18 +1,9 @@
 /** The commands of one client's scatter for one node, and their replies until they are merged. */
 
-import { Queue } from "../../base/queue.ts";
 import type { Pipeline } from "./pipeline.ts";
 import type { Persona } from "./session.ts";
 
-/** One command of a scatter. */
-export interface ScatteredCommand {
-  /** Its RESP is from `start` to `end` of these bytes. */
-  bytes: Uint8Array;
-  readonly start: number;
-  readonly end: number;
-  readonly slot: number;
-  readonly isRepeatable: boolean;
-}
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /** Bytes that have arrived together. They are copied only if segments outlast their arrival. */
 export interface Chunk {
@@ -20,12 +11,12 @@ export interface Chunk {
   segmentCount: number;
 }
 
-/** A reply, or as much of it as one chunk has. */
+/** What a chunk has of one part's replies, and is not merged yet. */
 export interface Segment {
   readonly chunk: Chunk;
-  readonly start: number;
+  start: number;
   readonly end: number;
-  readonly endsReply: boolean;
+  next: Segment | undefined;
 }
 
 /** The scatter of a part. */
@@ -47,28 +38,43 @@ export interface Carrier {
 
 /** See the top of the file. */
 export class Part {
-  commands: ScatteredCommand[] = [];
+  /** Its commands as RESP. */
+  bytes: Uint8Array = NO_BYTES;
   byteCount = 0;
+  commandCount = 0;
   /** Replies that have arrived whole. */
   replyCount = 0;
-  readonly segments = new Queue<Segment>();
+  /** The ends of the list of its segments. */
+  first: Segment | undefined = undefined;
+  #last: Segment | undefined = undefined;
   /** Present while replies are to come from it. */
   carrier: Carrier | undefined = undefined;
   /** Why the remaining commands have no carrier, and will get none. */
   end: "refused" | "lost" | undefined = undefined;
-  /** The way that they take then. */
-  fallback: Pipeline | undefined = undefined;
+  /** The way that they take then, and what lets that go on once the segments are merged. */
+  fallback:
+    | { readonly pipeline: Pipeline; readonly onDrained: (() => void)[] }
+    | undefined = undefined;
 
   constructor(readonly owner: PartOwner, readonly node: string) {}
 
-  get isAnswered(): boolean {
-    return this.replyCount === this.commands.length;
-  }
-
-  receive(chunk: Chunk, start: number, end: number, endsReply: boolean): void {
-    if (endsReply) this.replyCount++;
+  receive(chunk: Chunk, start: number, end: number): void {
     if (this.owner.isClosed) return;
     chunk.segmentCount++;
-    this.segments.push({ chunk, start, end, endsReply });
+    const segment = { chunk, start, end, next: undefined };
+    if (this.first === undefined) this.first = segment;
+    else this.#last!.next = segment;
+    this.#last = segment;
+  }
+
+  /** The first segment has been merged. */
+  drop(): void {
+    const { chunk, next } = this.first!;
+    chunk.segmentCount--;
+    this.first = next;
+    if (next !== undefined) return;
+    this.carrier?.onDrained();
+    if (this.fallback === undefined) return;
+    for (const resolve of this.fallback.onDrained.splice(0)) resolve();
   }
 }

@@ -69,8 +69,8 @@ export type Plan =
   }
   | Everywhere
   | { readonly kind: "scan" | "random" }
-  /** As a cross-shard transaction. */
-  | { readonly kind: "spanning" }
+  /** As a cross-shard transaction. The slots of its keys may be known. */
+  | { readonly kind: "spanning"; readonly slots?: readonly number[] }
   /** By nobody. */
   | { readonly kind: "refused"; readonly text: string };
 

@@ -7,15 +7,17 @@
  * A node's commands that it refuses, or whose session is lost, go through a `Pipeline`.
  */
 
+import { copyBytes, pooledBytes } from "../../base/byte_pool.ts";
+import { ReplyScanner } from "../../base/resp/replies.ts";
 import type { ErrandParts } from "./errands.ts";
 import { errorReply } from "./joined_replies.ts";
-import { Part, type PartOwner, type ScatteredCommand } from "./part.ts";
+import { Part, type PartOwner } from "./part.ts";
 import { type NodeMap, Pipeline } from "./pipeline.ts";
 import type { Persona } from "./session.ts";
 
 /** The client of a {@linkcode Scatter}. */
 export interface ScatterOwner {
-  /** Takes a reply, or a piece of one; valid during the call. */
+  /** Takes so many bytes of replies, which are valid during the call. */
   write(
     bytes: Uint8Array,
     isComplete: boolean,
@@ -31,91 +33,150 @@ export interface ScatterOwner {
   onLost(): void;
 }
 
+/** A command is two numbers: its length, and its slot with these. An object would cost more than its run. */
+const SLOT_MASK = (1 << 14) - 1;
+const REPEATABLE = 1 << 14;
+const PART_SHIFT = 15;
+
+/** Replies of several parts are joined here, so that the client's output is written once. */
+const merged = new Uint8Array(64 * 1024);
+
 /** See the top of the file. */
 export class Scatter implements PartOwner {
-  readonly commands: ScatteredCommand[] = [];
-  parts: Part[] = [];
+  readonly parts: Part[];
   /** The runs of consecutive commands for one node. */
-  runCount = 0;
+  runCount = 1;
   isClosed = false;
   readonly #way: ErrandParts;
   readonly #owner: ScatterOwner;
-  /** The part of each command. */
-  readonly #order: Part[] = [];
+  readonly #commands: number[];
+  /** Takes the place of all parts after `startInSequence`. */
+  #sequence: Part | undefined = undefined;
+  /** The command whose reply is next. */
   #next = 0;
+  readonly #scanner = new ReplyScanner();
   #isInReply = false;
   #isWaitingForRoom = false;
-  /** Lets the fallbacks receive more, once their segments are merged. */
-  #onDrained: Map<Part, (() => void)[]> | undefined = undefined;
+  #hasFallback = false;
 
-  constructor(way: ErrandParts, owner: ScatterOwner) {
+  /** @param first the RESP of its first command */
+  constructor(
+    way: ErrandParts,
+    owner: ScatterOwner,
+    first: Uint8Array,
+    slot: number,
+    isRepeatable: boolean,
+  ) {
+    const part = new Part(this, way.map.leaderOf(slot)!);
+    part.bytes = first;
+    part.byteCount = first.length;
+    part.commandCount = 1;
     this.#way = way;
     this.#owner = owner;
+    this.parts = [part];
+    this.#commands = [first.length, isRepeatable ? slot | REPEATABLE : slot];
   }
 
   /** Some command has to find another way, which may take long. */
   get isDelayed(): boolean {
-    return this.#onDrained !== undefined &&
-      this.parts.some(({ fallback }) => fallback?.isDelayed);
+    return this.#hasFallback &&
+      this.#carried.some(({ fallback }) => fallback?.pipeline.isDelayed);
   }
 
-  /** Its share of a batch of scatters. */
+  /** The number of its commands, which is its share of a batch. */
   get weight(): number {
-    return this.commands.length;
+    return this.#commands.length >> 1;
   }
 
   persona(): Persona {
     return this.#way.persona();
   }
 
-  add(node: string, command: ScatteredCommand): void {
-    const order = this.#order;
-    const part = this.#partOf(node);
-    part.commands.push(command);
-    part.byteCount += command.end - command.start;
-    if (order.length === 0 || part !== order[order.length - 1]) this.runCount++;
-    order.push(part);
-    this.commands.push(command);
+  /** Adds the next command of the client's query. `take` has to follow. */
+  add(node: string, length: number, slot: number, isRepeatable: boolean): void {
+    const commands = this.#commands;
+    const { parts } = this;
+    let index = 0;
+    while (index < parts.length && parts[index].node !== node) index++;
+    if (index === parts.length) parts.push(new Part(this, node));
+    parts[index].byteCount += length;
+    parts[index].commandCount++;
+    if (index !== commands[commands.length - 1] >> PART_SHIFT) this.runCount++;
+    commands.push(
+      length,
+      index << PART_SHIFT | (isRepeatable ? REPEATABLE : 0) | slot,
+    );
   }
 
-  #partOf(node: string): Part {
-    for (const part of this.parts) if (part.node === node) return part;
-    const part = new Part(this, node);
-    this.parts.push(part);
-    return part;
+  /** Copies the commands that were added, which begin at `start`, into their parts. */
+  take(query: Uint8Array, start: number): void {
+    const commands = this.#commands;
+    const { parts } = this;
+    if (commands.length === 2) return;
+    const first = parts[0].bytes;
+    const ends = parts.map((part) => {
+      part.bytes = pooledBytes(part.byteCount);
+      return 0;
+    });
+    ends[0] = copyBytes(first, 0, first.length, parts[0].bytes, 0);
+    for (let at = 2; at < commands.length; at += 2) {
+      const index = commands[at + 1] >> PART_SHIFT;
+      const end = start + commands[at];
+      ends[index] = copyBytes(
+        query,
+        start,
+        end,
+        parts[index].bytes,
+        ends[index],
+      );
+      start = end;
+    }
+  }
+
+  /** Adds the slots that it only reads to one list, and the others to another. */
+  listSlots(read: number[], written: number[]): void {
+    const commands = this.#commands;
+    for (let at = 1; at < commands.length; at += 2) {
+      if (commands[at] & REPEATABLE) read.push(commands[at] & SLOT_MASK);
+      else written.push(commands[at] & SLOT_MASK);
+    }
   }
 
   /** Whether each part's node has all its slots. */
   fits(map: Pick<NodeMap, "leaderOf">): boolean {
-    return this.commands.every(({ slot }, at) =>
-      map.leaderOf(slot) === this.#order[at].node
-    );
+    const commands = this.#commands;
+    for (let at = 1; at < commands.length; at += 2) {
+      const { node } = this.parts[commands[at] >> PART_SHIFT];
+      if (map.leaderOf(commands[at] & SLOT_MASK) !== node) return false;
+    }
+    return true;
   }
 
   /** In place of shares: each command waits for the replies of those for other nodes before it. */
   startInSequence(): void {
-    const part = new Part(this, "");
-    part.commands = this.commands;
-    part.end = "refused";
-    this.parts = [part];
-    this.#order.fill(part);
+    this.#sequence = new Part(this, "");
+    this.#sequence.end = "refused";
     queueMicrotask(() => this.merge());
+  }
+
+  get #carried(): readonly Part[] {
+    return this.#sequence === undefined ? this.parts : [this.#sequence];
   }
 
   /** Has the commands that wait at other nodes checked against the client's present permissions. */
   renewPersona(): void {
-    for (const { carrier, fallback } of this.parts) {
+    for (const { carrier, fallback } of this.#carried) {
       carrier?.renewPersona(this.persona());
-      fallback?.renewPersona();
+      fallback?.pipeline.renewPersona();
     }
   }
 
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    for (const { carrier, fallback } of this.parts) {
+    for (const { carrier, fallback } of this.#carried) {
       carrier?.onClosed();
-      fallback?.close();
+      fallback?.pipeline.close();
     }
   }
 
@@ -125,20 +186,24 @@ export class Scatter implements PartOwner {
     this.#owner.onLost();
   }
 
+  /** The part that has the next reply; undefined behind the last. */
+  get #nextPart(): Part | undefined {
+    const at = 2 * this.#next + 1;
+    if (at > this.#commands.length) return undefined;
+    return this.#sequence ?? this.parts[this.#commands[at] >> PART_SHIFT];
+  }
+
   /** Passes on the replies that are next, as far as they have come. */
   merge(): void {
     if (this.isClosed || this.#isWaitingForRoom) return;
-    const order = this.#order;
-    while (this.#next < order.length && !order[this.#next].segments.isEmpty) {
-      this.#passOn(order[this.#next]);
-    }
+    this.#passOn();
     if (this.isClosed) return;
-    if (this.#next === order.length) {
+    const part = this.#nextPart;
+    if (part === undefined) {
       this.isClosed = true;
       return this.#owner.onDone();
     }
-    const part = order[this.#next];
-    if (part.end !== undefined) part.fallback ??= this.#fallBack(part);
+    if (part.end !== undefined && !part.fallback) this.#fallBack(part);
     const room = this.isClosed ? undefined : this.#owner.whenRoom();
     if (room === undefined) return;
     this.#isWaitingForRoom = true;
@@ -148,53 +213,77 @@ export class Scatter implements PartOwner {
     });
   }
 
-  #passOn(part: Part): void {
-    const { chunk, start, end, endsReply } = part.segments.shift();
-    chunk.segmentCount--;
-    this.#owner.write(chunk.bytes, endsReply, start, end);
-    this.#isInReply = !endsReply;
-    if (endsReply) this.#next++;
-    if (!part.segments.isEmpty) return;
-    part.carrier?.onDrained();
-    if (part.fallback === undefined) return;
-    for (const resolve of this.#onDrained!.get(part)!.splice(0)) resolve();
+  #passOn(): void {
+    let length = 0;
+    for (;;) {
+      const part = this.#nextPart;
+      if (part?.first === undefined) break;
+      const segment = part.first;
+      const { chunk: { bytes }, start } = segment;
+      // The carrier has found these bytes to be replies.
+      const found = this.#scanner.scan(bytes, start, segment.end);
+      const end = segment.start = found < 0 ? segment.end : found;
+      const isAlone = this.#commands.length === 2;
+      if (isAlone || length + end - start > merged.length) {
+        if (length > 0) this.#owner.write(merged, !this.#isInReply, 0, length);
+        length = 0;
+        this.#owner.write(bytes, found >= 0, start, end);
+      } else length = copyBytes(bytes, start, end, merged, length);
+      this.#isInReply = found < 0;
+      if (found >= 0) this.#next++;
+      if (end === segment.end) part.drop();
+    }
+    if (length > 0) this.#owner.write(merged, !this.#isInReply, 0, length);
   }
 
   /** Sends a part's unanswered commands one by one, unless that could repeat a write. */
-  #fallBack(part: Part): Pipeline | undefined {
-    const rest = part.commands.slice(part.replyCount);
+  #fallBack(part: Part): void {
+    const rest = this.#commandsOf(part).slice(part.replyCount);
     const isHarmless = part.end === "refused" ||
       rest.every(({ isRepeatable }) => isRepeatable);
-    if (!isHarmless || this.#isInReply) return void this.#fail();
+    if (!isHarmless || this.#isInReply) return this.#fail();
     const onDrained: (() => void)[] = [];
-    (this.#onDrained ??= new Map()).set(part, onDrained);
     const pipeline = new Pipeline({
       ...this.#way,
       whenRoom: () =>
-        part.segments.isEmpty
+        part.first === undefined
           ? undefined
           : new Promise((resolve) => onDrained.push(resolve)),
       onIdle: () => {},
       onLost: () => this.#fail(),
     });
-    const take = (bytes: Uint8Array, isComplete: boolean): void => {
-      const chunk = { bytes: bytes.slice(), segmentCount: 0 };
-      part.receive(chunk, 0, bytes.length, isComplete);
+    part.fallback = { pipeline, onDrained };
+    this.#hasFallback = true;
+    const take = (bytes: Uint8Array): void => {
+      part.receive({ bytes: bytes.slice(), segmentCount: 0 }, 0, bytes.length);
       queueMicrotask(() => this.merge());
     };
     const refuse = (text: string): void => {
       this.#owner.countError(text);
-      take(errorReply(text), true);
+      take(errorReply(text));
     };
-    for (const { bytes, start, end, slot, isRepeatable } of rest) {
-      pipeline.add({
-        bytes: bytes.subarray(start, end),
-        target: slot,
-        replyCount: 1,
-        isRepeatable,
-        taker: { take, refuse },
+    for (const command of rest) {
+      pipeline.add({ ...command, replyCount: 1, taker: { take, refuse } });
+    }
+  }
+
+  #commandsOf(
+    wanted: Part,
+  ): { bytes: Uint8Array; target: number; isRepeatable: boolean }[] {
+    const commands = this.#commands;
+    const ends = this.parts.map(() => 0);
+    const found = [];
+    for (let at = 0; at < commands.length; at += 2) {
+      const word = commands[at + 1];
+      const index = word >> PART_SHIFT;
+      const part = this.parts[index];
+      if (wanted !== part && wanted !== this.#sequence) continue;
+      found.push({
+        bytes: part.bytes.subarray(ends[index], ends[index] += commands[at]),
+        target: word & SLOT_MASK,
+        isRepeatable: (word & REPEATABLE) !== 0,
       });
     }
-    return pipeline;
+    return found;
   }
 }

@@ -7,9 +7,9 @@
  * each later one is sent again by itself. So only the last part can ever hold the session up.
  */
 
-import { copyBytes, pooledBytes } from "../../base/byte_pool.ts";
+import { pooledBytes } from "../../base/byte_pool.ts";
 import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
-import type { Carrier, Chunk, Part } from "./part.ts";
+import { type Carrier, type Chunk, NO_BYTES, type Part } from "./part.ts";
 import type { Persona, Session, SessionUser } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
 
@@ -23,9 +23,9 @@ export interface ShareLocks {
 /** See the top of the file. */
 export class Share implements SessionUser, Carrier {
   readonly persona: Persona;
-  byteCount = 0;
+  byteCount: number;
   readonly #sessions: Pick<Sessions, "take" | "give">;
-  readonly #parts: Part[] = [];
+  readonly #parts: Part[];
   #locks: ShareLocks | undefined = undefined;
   #session: Session | undefined = undefined;
   /** The part whose replies come next. */
@@ -38,7 +38,8 @@ export class Share implements SessionUser, Carrier {
   constructor(sessions: Pick<Sessions, "take" | "give">, first: Part) {
     this.#sessions = sessions;
     this.persona = first.owner.persona();
-    this.add(first);
+    this.#parts = [first];
+    this.byteCount = first.byteCount;
   }
 
   add(part: Part): void {
@@ -46,23 +47,22 @@ export class Share implements SessionUser, Carrier {
     this.byteCount += part.byteCount;
   }
 
-  /** Takes a session; false if the node is out of reach, and the parts are left to their fallbacks. */
-  connect(locks: ShareLocks | undefined): boolean {
+  /** Takes a session. If the node is out of reach, the parts are left to their fallbacks. */
+  connect(locks: ShareLocks | undefined): void {
     const session = this.#session = this.#sessions.take(this.#parts[0].node);
     if (session === undefined) {
-      queueMicrotask(() => this.#end("refused"));
-      return false;
+      return queueMicrotask(() => this.#end("refused"));
     }
     session.user = this;
     for (const part of this.#parts) part.carrier = this;
     this.#locks = locks;
     if (locks !== undefined) locks.count++;
-    return true;
   }
 
   /** To be called when all shares under the same locks are connected. */
   send(): void {
-    this.#session!.become(this.persona);
+    if (this.#session === undefined) return;
+    this.#session.become(this.persona);
     this.#send(bytesOf(this.#parts, this.byteCount), this.#parts.length > 1);
   }
 
@@ -100,15 +100,20 @@ export class Share implements SessionUser, Carrier {
     const parts = this.#parts;
     let takenBytes = 0;
     for (let at = 0; at < length;) {
-      if (this.#next === parts.length) throw new ReplyError("unsolicited reply");
+      if (this.#next === parts.length) {
+        throw new ReplyError("unsolicited reply");
+      }
       const part = parts[this.#next];
-      const found = this.#scanner.scan(bytes, at);
-      const end = found < 0 ? length : found;
-      part.receive(chunk, at, end, found >= 0);
-      if (this.#next === parts.length - 1) this.#owedBytes += end - at;
-      else takenBytes += end - at;
-      at = end;
-      if (!part.isAnswered) continue;
+      const start = at;
+      while (at < length && part.replyCount < part.commandCount) {
+        const end = this.#scanner.scan(bytes, at);
+        at = end < 0 ? length : end;
+        if (end >= 0) part.replyCount++;
+      }
+      part.receive(chunk, start, at);
+      if (this.#next === parts.length - 1) this.#owedBytes += at - start;
+      else takenBytes += at - start;
+      if (part.replyCount < part.commandCount) break;
       part.carrier = undefined;
       this.#next++;
     }
@@ -130,13 +135,11 @@ export class Share implements SessionUser, Carrier {
     const last = parts.at(-1)!;
     if (last.owner.isClosed) restBytes = 0;
     this.#isCut = true;
-    const connected = alone.reverse().filter((one) => one.connect(this.#locks));
+    for (const share of alone.reverse()) share.connect(this.#locks);
     // The rest counts as a share even if it is empty, since the node keeps the locks for it.
     if (this.#locks !== undefined) this.#locks.count++;
-    for (const share of connected) share.send();
-    const rest = restBytes === 0
-      ? NOTHING
-      : bytesOf([last], last.byteCount).subarray(-restBytes);
+    for (const share of alone) share.send();
+    const rest = restBytes === 0 ? NO_BYTES : last.bytes.subarray(-restBytes);
     this.#send(rest, false);
     this.#settle();
   }
@@ -199,19 +202,14 @@ export class Share implements SessionUser, Carrier {
   }
 }
 
-const NOTHING = new Uint8Array(0);
-
 /** The commands of parts in one piece. */
 function bytesOf(parts: readonly Part[], byteCount: number): Uint8Array {
-  const { bytes: first } = parts[0].commands[0];
-  const isLone = parts.length === 1 && parts[0].commands.length === 1;
-  if (isLone && first.length === byteCount) return first;
+  if (parts.length === 1) return parts[0].bytes;
   const all = pooledBytes(byteCount);
   let at = 0;
-  for (const { commands } of parts) {
-    for (const { bytes, start, end } of commands) {
-      at = copyBytes(bytes, start, end, all, at);
-    }
+  for (const { bytes } of parts) {
+    all.set(bytes, at);
+    at += bytes.length;
   }
   return all;
 }

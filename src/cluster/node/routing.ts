@@ -73,6 +73,8 @@ export class Routing {
   /** By slot: 1 where the fast lane is closed for a transaction's sake. */
   readonly #closed = new Uint8Array(SLOT_COUNT);
   #areLanesSuspended = false;
+  /** The address of the fast lane's table of slots. */
+  readonly #lanes: number;
   readonly #places: Uint8Array;
   /** The locks of transactions; set before any command runs. */
   guard!: SlotGuard;
@@ -83,6 +85,7 @@ export class Routing {
     this.#server = server;
     this.#view = view;
     this.#served = view.served;
+    this.#lanes = server.core.x.laneSlots() >>> 0;
     this.#places = Uint8Array.from(server.table.entries, placesOf);
   }
 
@@ -106,7 +109,7 @@ export class Routing {
 
   #writeLanes(): void {
     const { core } = this.#server;
-    const lanes = core.view(core.x.laneSlots(), SLOT_COUNT);
+    const lanes = core.view(this.#lanes, SLOT_COUNT);
     if (this.#areLanesSuspended) return void lanes.fill(0);
     lanes.set(this.#served);
     const closed = this.#closed;
@@ -121,10 +124,9 @@ export class Routing {
 
   /** Sends a slot's commands to their handlers, or lets the fast lane have them again. */
   closeLane(slot: number, isClosed: boolean): void {
-    const { core } = this.#server;
     this.#closed[slot] = isClosed ? 1 : 0;
     if (this.#areLanesSuspended) return;
-    core.u8[(core.x.laneSlots() >>> 0) + slot] = isClosed
+    this.#server.core.u8[this.#lanes + slot] = isClosed
       ? 0
       : this.#served[slot];
   }
@@ -276,6 +278,26 @@ export class Routing {
     if (this.formatError !== undefined) return SEVERAL;
     const slot = client.asking === undefined ? this.#rowSlotOf(entry) : SEVERAL;
     return slot >= 0 && this.#far[slot] === 1 ? slot : SEVERAL;
+  }
+
+  /** The slots of keys in a row, if this or another shard serves each with nothing else to look at. */
+  settledSlots(
+    client: Client,
+    { id, firstKey, lastKey, keyStep }: CommandEntry,
+  ): number[] | undefined {
+    const isPlain = this.#places[id] === ONE_ROW &&
+      this.formatError === undefined && client.asking === undefined;
+    if (!isPlain) return undefined;
+    const { core, core: { x } } = this.#server;
+    const count = x.frameCount();
+    const last = lastKey < 0 ? count + lastKey : Math.min(lastKey, count - 1);
+    const slots: number[] = [];
+    for (let i = firstKey; i <= last; i += keyStep) {
+      const slot = x.keySlot(core.argPtr(i), core.argLength(i));
+      if ((this.#far[slot] | this.#served[slot]) === 0) return undefined;
+      slots.push(slot);
+    }
+    return slots;
   }
 
   #pass(client: Client, slot: number): void {

@@ -3,9 +3,12 @@
  * and what arrives meanwhile forms the next, so batches grow with the load.
  */
 
+import { defer } from "../../base/defer.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import { Contention } from "./contention.ts";
 import { Job } from "./coordinator.ts";
 import { Refusal } from "./errors.ts";
+import type { Gathering } from "./gathering.ts";
 import type { RunKind } from "./messages.ts";
 
 /** The weight of a batch, unless its first member has more. */
@@ -17,6 +20,7 @@ const PAUSE_MS = 1000;
 export interface BatcherParts<Member> {
   readonly kind: RunKind;
   readonly monotonicMs: () => number;
+  readonly gathering: Gathering;
   /** How long a batch may hold up the next. */
   readonly patienceMs: () => number;
   /** Calls back when the batch after one that has ended may begin. */
@@ -32,26 +36,34 @@ export interface BatcherParts<Member> {
 
 /** See the top of the file. */
 export class Batcher<Member extends { readonly weight: number }> {
+  /** Whoever adds a client's member tells it of the arrival, and the client's pace of the answer. */
+  readonly gathering: Gathering;
   readonly #parts: BatcherParts<Member>;
   #queue: Member[] = [];
   #job: Job | undefined = undefined;
   #isDue = false;
+  /** The last batch has left members to the next, which then waits for no more. */
+  #hasRest = false;
+  readonly #contention = new Contention();
   #startMs = 0;
   #pausedUntilMs: number | undefined = undefined;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(parts: BatcherParts<Member>) {
     this.#parts = parts;
+    this.gathering = parts.gathering;
+    this.gathering.onDue = () => this.#schedule(defer);
   }
 
   /** The member does not run within this call. */
   add(member: Member): void {
     this.#queue.push(member);
-    this.#schedule(queueMicrotask);
+    this.#schedule(defer);
   }
 
   close(): void {
     clearTimeout(this.#timer);
+    this.gathering.close();
   }
 
   #schedule(later: (callback: () => void) => void): void {
@@ -64,7 +76,9 @@ export class Batcher<Member extends { readonly weight: number }> {
     const parts = this.#parts;
     this.#isDue = false;
     if (this.#queue.length === 0) return;
+    if (this.gathering.holds(this.#hasRest)) return;
     this.#startMs = parts.monotonicMs();
+    this.#hasRest = false;
     if (this.#startMs < (this.#pausedUntilMs ?? 0)) {
       for (const member of this.#queue.splice(0)) parts.alone(member);
       return;
@@ -74,12 +88,15 @@ export class Batcher<Member extends { readonly weight: number }> {
       (weight += member.weight) > BATCH_WEIGHT_MAX && at > 0
     );
     const members = this.#queue.splice(0, end < 0 ? Infinity : end);
+    this.#hasRest = end >= 0;
     const job = this.#job = new Job(parts.kind);
+    job.contention = this.#contention;
     job.isHasty = true;
     // One timer serves many batches.
     this.#timer ??= setTimeout(this.#check, parts.patienceMs());
     parts.together(members, job).then((rest) => {
       if (rest.length > 0) this.#queue = [...rest, ...this.#queue];
+      this.#hasRest ||= rest.length > 0;
       this.#end(job);
     }, (error) => {
       const isKnown = error instanceof Refusal || error instanceof OutOfMemory;

@@ -3,6 +3,8 @@
  * `<length>:<bytes>`, a number `<digits>;`, and a list its length and its items.
  */
 
+import { joinIntegers } from "../../base/integer_list.ts";
+
 /** The bytes are not a value of the codec. */
 export class CodecError extends Error {
   override readonly name = "CodecError";
@@ -21,21 +23,20 @@ export interface Codec<Value> {
 }
 
 const ZERO = 0x30;
-const MINUS = 0x2d;
 const COLON = 0x3a;
 const SEMICOLON = 0x3b;
 const DIGITS_MAX = 16;
+const OUT_OF_RANGE = "a number is out of range";
 
 function readInteger(cursor: Cursor, terminator: number): number {
   const { text } = cursor;
-  const sign = text.charCodeAt(cursor.at) === MINUS ? -1 : 1;
-  const start = sign < 0 ? cursor.at + 1 : cursor.at;
+  const start = cursor.at;
   let value = 0;
   for (let at = start; at <= start + DIGITS_MAX; at++) {
     const code = text.charCodeAt(at);
     if (code === terminator && at > start) {
       cursor.at = at + 1;
-      return sign * value;
+      return value;
     }
     if (!(code >= ZERO && code <= ZERO + 9)) break;
     value = value * 10 + (code - ZERO);
@@ -46,7 +47,7 @@ function readInteger(cursor: Cursor, terminator: number): number {
 /** A length that the rest of the text has room for. */
 function readLength(cursor: Cursor, terminator: number): number {
   const length = readInteger(cursor, terminator);
-  if (length >= 0 && length <= cursor.text.length - cursor.at) return length;
+  if (length <= cursor.text.length - cursor.at) return length;
   throw new CodecError("invalid length");
 }
 
@@ -59,6 +60,19 @@ export const text: Codec<string> = {
   },
 };
 
+/** Passes over so many byte strings. */
+export function skipTexts(cursor: Cursor, count: number): void {
+  for (let left = count; left > 0; left--) {
+    const length = readLength(cursor, COLON);
+    cursor.at += length;
+  }
+}
+
+/** The number of items with which a list begins. */
+export function readCount(cursor: Cursor): number {
+  return readLength(cursor, SEMICOLON);
+}
+
 /** An integer from `min` to `max`. */
 export function integer(
   min = 0,
@@ -69,7 +83,7 @@ export function integer(
     read: (cursor) => {
       const value = readInteger(cursor, SEMICOLON);
       if (value >= min && value <= max) return value;
-      throw new CodecError("a number is out of range");
+      throw new CodecError(OUT_OF_RANGE);
     },
   };
 }
@@ -104,10 +118,29 @@ export function list<Item>(codec: Codec<Item>): Codec<readonly Item[]> {
     },
     read: (cursor) => {
       const items: Item[] = [];
-      for (let left = readLength(cursor, SEMICOLON); left > 0; left--) {
+      for (let left = readCount(cursor); left > 0; left--) {
         items.push(codec.read(cursor));
       }
       return items;
+    },
+  };
+}
+
+/** `list(integer(0, max))` for long lists. */
+export function integers(max: number): Codec<readonly number[]> {
+  return {
+    write: (values) =>
+      values.length === 0
+        ? "0;"
+        : `${values.length};${joinIntegers(values, ";")};`,
+    read: (cursor) => {
+      const values: number[] = [];
+      for (let left = readCount(cursor); left > 0; left--) {
+        const value = readInteger(cursor, SEMICOLON);
+        if (value > max) throw new CodecError(OUT_OF_RANGE);
+        values.push(value | 0);
+      }
+      return values;
     },
   };
 }

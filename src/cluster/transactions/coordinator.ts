@@ -6,7 +6,9 @@ import { sleep } from "../../base/sleep.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { PATIENCE_MS } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
+import type { Contention } from "./contention.ts";
 import { OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
+import type { Gatherings } from "./gatherings.ts";
 import type { Author, RunKind } from "./messages.ts";
 import {
   NeededLocks,
@@ -28,6 +30,7 @@ const BATCH_COMMITS = 8;
 export interface CoordinatorParts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly channels: Pick<Channels, "to" | "marks">;
+  readonly gatherings: Gatherings;
   /** Unique among the processes of a cluster. */
   readonly idPrefix: string;
   self(): string;
@@ -44,6 +47,8 @@ export class Job {
   isCancelled = false;
   /** Only a conflict is followed by another attempt. Its owner has another way to try. */
   isHasty = false;
+  /** That of its kind, if it is a batch. */
+  contention: Contention | undefined = undefined;
 
   constructor(kind: RunKind = "run", waiter?: TransactionWaiter) {
     this.kind = kind;
@@ -89,6 +94,10 @@ export class Coordinator {
     return this.#parts.self();
   }
 
+  get gatherings(): Gatherings {
+    return this.#parts.gatherings;
+  }
+
   get map(): ClusterMap {
     return this.#parts.map();
   }
@@ -113,6 +122,7 @@ export class Coordinator {
   ): Promise<Value> {
     const { clock, channels } = this.#parts;
     const needed = new NeededLocks();
+    needed.isContended = job.contention?.expectsConflict() === true;
     job.untilMs = clock.monotonicMs() + TRANSACTION_MS_MAX;
     this.#jobs.add(job);
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
@@ -138,6 +148,7 @@ export class Coordinator {
           const tookMs = clock.monotonicMs() - startMs;
           this.#commitMs = Math.max(tookMs, this.#commitMs * COMMIT_DECAY);
         } else if (job.kind === "run") await attempt.commit();
+        if (!needed.isContended) job.contention?.note(needed.conflicts > 0);
         this.#end(job);
         return value;
       } catch (error) {
@@ -181,6 +192,7 @@ export class Coordinator {
 
   close(): void {
     clearTimeout(this.#timer);
+    this.gatherings.close();
     for (const job of this.#jobs) job.cancel();
   }
 }

@@ -8,19 +8,49 @@ import { assert } from "../../base/assert.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { LockMode, LockSet } from "./messages.ts";
 
+const COUNTS = 3;
+const SHARED = 0;
+const EXCLUSIVE = 1;
+/** The locks of either mode that do not pin their slot. */
+const UNPINNING = 2;
+
 /** Counts locks by slot and mode. */
 class LockCounts {
-  readonly shared = new Int32Array(SLOT_COUNT);
-  readonly exclusive = new Int32Array(SLOT_COUNT);
+  /** By slot: SHARED, EXCLUSIVE and UNPINNING side by side, which is one cache miss and not three. */
+  readonly #counts = new Int32Array(SLOT_COUNT * COUNTS);
   /** Locks of any slot, and locks of all slots. */
   anyShared = 0;
   anyExclusive = 0;
   wholeShared = 0;
   wholeExclusive = 0;
 
-  add({ shared, exclusive, whole }: LockSet, by: 1 | -1): void {
-    for (const slot of shared) this.shared[slot] += by;
-    for (const slot of exclusive) this.exclusive[slot] += by;
+  shared(slot: number): number {
+    return this.#counts[slot * COUNTS + SHARED];
+  }
+
+  exclusive(slot: number): number {
+    return this.#counts[slot * COUNTS + EXCLUSIVE];
+  }
+
+  unpinning(slot: number): number {
+    return this.#counts[slot * COUNTS + UNPINNING];
+  }
+
+  #addTo(slots: readonly number[], count: number, by: 1 | -1): void {
+    for (const slot of slots) this.#counts[slot * COUNTS + count] += by;
+  }
+
+  add(
+    { shared, exclusive, whole }: LockSet,
+    by: 1 | -1,
+    pins: boolean = true,
+  ): void {
+    this.#addTo(shared, SHARED, by);
+    this.#addTo(exclusive, EXCLUSIVE, by);
+    if (!pins) {
+      this.#addTo(shared, UNPINNING, by);
+      this.#addTo(exclusive, UNPINNING, by);
+    }
     this.anyShared += by * shared.length;
     this.anyExclusive += by * exclusive.length;
     if (whole === "shared") this.wholeShared += by;
@@ -47,10 +77,10 @@ class LockCounts {
     }
     if (whole === "exclusive" && this.anyShared > own.shared.size) return true;
     const isWritten = (slot: number): boolean =>
-      this.exclusive[slot] > (own.exclusive.has(slot) ? 1 : 0);
+      this.exclusive(slot) > (own.exclusive.has(slot) ? 1 : 0);
     return shared.some(isWritten) ||
       exclusive.some((slot) =>
-        isWritten(slot) || this.shared[slot] > (own.shared.has(slot) ? 1 : 0)
+        isWritten(slot) || this.shared(slot) > (own.shared.has(slot) ? 1 : 0)
       );
   }
 }
@@ -117,8 +147,8 @@ export interface LockWaiter {
 
 /** Hears which slots are locked. */
 export interface LockListener {
-  /** The slot may have got its first lock, or lost its last one; the same for pins if `pins`. */
-  onSlot(slot: number, pins: boolean): void;
+  /** The slots may have got their first locks, or lost their last ones; the same for pins if `pins`. */
+  onSlots(slots: readonly number[], pins: boolean): void;
   /** The same for all slots. */
   onAllSlots(): void;
   /** Locks have been released, and the queue has moved up. */
@@ -130,8 +160,6 @@ export class LockTable {
   readonly #held = new LockCounts();
   /** The locks that the queue asks for. */
   readonly #wanted = new LockCounts();
-  /** By slot, the locks that do not pin it. */
-  readonly #unpinning = new Int32Array(SLOT_COUNT);
   readonly #queue = new Set<LockWaiter>();
   readonly #listener: LockListener;
   #isPassDue = false;
@@ -155,17 +183,17 @@ export class LockTable {
   }
 
   isLocked(slot: number): boolean {
-    const { shared, exclusive } = this.#held;
-    return shared[slot] + exclusive[slot] > 0 || this.isWhole;
+    const held = this.#held;
+    return held.shared(slot) + held.exclusive(slot) > 0 || this.isWhole;
   }
 
   isWritten(slot: number): boolean {
-    return this.#held.exclusive[slot] + this.#held.wholeExclusive > 0;
+    return this.#held.exclusive(slot) + this.#held.wholeExclusive > 0;
   }
 
   isPinned(slot: number): boolean {
-    const { shared, exclusive } = this.#held;
-    return shared[slot] + exclusive[slot] > this.#unpinning[slot] ||
+    const held = this.#held;
+    return held.shared(slot) + held.exclusive(slot) > held.unpinning(slot) ||
       this.isWhole;
   }
 
@@ -183,7 +211,7 @@ export class LockTable {
     const wanted = this.#wanted;
     const delaysWriter = locks.whole === "shared"
       ? wanted.anyExclusive > 0
-      : locks.shared.some((slot) => wanted.exclusive[slot] > 0);
+      : locks.shared.some((slot) => wanted.exclusive(slot) > 0);
     if (delaysWriter && owner.whole === undefined) return false;
     this.grant(owner, locks);
     return true;
@@ -205,8 +233,8 @@ export class LockTable {
       this.#held.add({ shared: [], exclusive: [], whole: owner.whole }, -1);
       owner.whole = added.whole;
     }
-    this.#held.add(added, 1);
-    this.#tell(owner, added, 1);
+    this.#held.add(added, 1, owner.pins);
+    this.#tell(owner, added);
   }
 
   release(owner: HeldLocks): void {
@@ -214,9 +242,9 @@ export class LockTable {
     owner.shared.clear();
     owner.exclusive.clear();
     owner.whole = undefined;
-    this.#held.add(locks, -1);
+    this.#held.add(locks, -1, owner.pins);
     assert(this.#held.anyExclusive >= 0, "a lock was released twice");
-    this.#tell(owner, locks, -1);
+    this.#tell(owner, locks);
     this.#schedulePass();
   }
 
@@ -232,14 +260,10 @@ export class LockTable {
     this.#schedulePass();
   }
 
-  #tell({ pins }: HeldLocks, locks: LockSet, by: 1 | -1): void {
-    for (const slots of [locks.shared, locks.exclusive]) {
-      for (const slot of slots) {
-        if (!pins) this.#unpinning[slot] += by;
-        if (locks.whole === undefined) this.#listener.onSlot(slot, pins);
-      }
-    }
-    if (locks.whole !== undefined) this.#listener.onAllSlots();
+  #tell({ pins }: HeldLocks, { shared, exclusive, whole }: LockSet): void {
+    if (whole !== undefined) return this.#listener.onAllSlots();
+    this.#listener.onSlots(shared, pins);
+    this.#listener.onSlots(exclusive, pins);
   }
 
   #schedulePass(): void {

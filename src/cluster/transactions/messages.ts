@@ -7,37 +7,19 @@
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import {
   type Codec,
+  type Cursor,
   flag,
   integer,
+  integers,
   list,
   oneOf,
   optional,
+  readCount,
+  skipTexts,
   text,
 } from "./codec.ts";
-
-/** A command's effects are not kept: it is only evaluated. */
-export const DISCARD = 1;
-/** It causes no keyspace notifications. */
-export const QUIET = 2;
-/** If it would block, the transaction's waiter is registered for its keys. */
-export const MAY_BLOCK = 4;
-/** A script has called it. */
-export const SCRIPTED = 8;
-/** It may run although memory is over `maxmemory`. */
-export const ALLOWS_OOM = 16;
-/** It does not change the keys' access times (`CLIENT NO-TOUCH`). */
-export const NO_TOUCH = 32;
-
-/** A command, with everything that its result depends on besides the data. */
-export interface Statement {
-  /** The full name, which `rename-command` does not change. */
-  readonly name: string;
-  readonly args: readonly string[];
-  readonly db: number;
-  readonly protocol: 2 | 3;
-  /** {@linkcode DISCARD} and the flags after it. */
-  readonly flags: number;
-}
+import { countOf, packedOf, PackedStatement } from "./packed_statement.ts";
+import type { Statement } from "./statement.ts";
 
 /** A statement for one shard. */
 export interface Command {
@@ -197,25 +179,42 @@ const count = integer();
 const maybeCount = optional(count);
 const slot = integer(0, SLOT_COUNT - 1);
 const maybeSlot = optional(slot);
-const slots = list(slot);
-const texts = list(text);
+const slots = integers(SLOT_COUNT - 1);
 const protocol = oneOf(2, 3);
 const whole = oneOf(undefined, "shared", "exclusive");
 const kind = oneOf("run", ...CONTROLS, "read", "hold");
 const status = oneOf(...STATUSES);
 
+/** Fewer arguments are decoded at once. */
+const PACKED_COUNT_MIN = 8;
+
+function readStatement(cursor: Cursor): Statement {
+  const name = text.read(cursor);
+  const length = readCount(cursor);
+  const start = cursor.at;
+  const args: string[] = [];
+  if (length >= PACKED_COUNT_MIN) skipTexts(cursor, length);
+  else while (args.length < length) args.push(text.read(cursor));
+  const end = cursor.at;
+  const statement = {
+    name,
+    args,
+    db: count.read(cursor),
+    protocol: protocol.read(cursor),
+    flags: count.read(cursor),
+  };
+  return length < PACKED_COUNT_MIN
+    ? statement
+    : new PackedStatement(statement, length, cursor.text.slice(start, end));
+}
+
 const commands = list<Command>({
   write: ({ statement: one, slots: own }) =>
-    text.write(one.name) + texts.write(one.args) + count.write(one.db) +
-    protocol.write(one.protocol) + count.write(one.flags) + slots.write(own),
+    text.write(one.name) + count.write(countOf(one)) + packedOf(one) +
+    count.write(one.db) + protocol.write(one.protocol) +
+    count.write(one.flags) + slots.write(own),
   read: (cursor) => ({
-    statement: {
-      name: text.read(cursor),
-      args: texts.read(cursor),
-      db: count.read(cursor),
-      protocol: protocol.read(cursor),
-      flags: count.read(cursor),
-    },
+    statement: readStatement(cursor),
     slots: slots.read(cursor),
   }),
 });

@@ -28,12 +28,15 @@ import type {
   RunKind,
   RunRequest,
 } from "./messages.ts";
+import { bytesOf } from "./packed_statement.ts";
 
 /** The locks that earlier attempts have needed, which the next takes first (T2). */
 export class NeededLocks {
   readonly slots: Map<number, LockMode> = new Map();
   whole: LockMode | undefined = undefined;
   conflicts = 0;
+  /** A conflict is likely, so the first attempt takes its locks in order too. */
+  isContended = false;
 }
 
 /** A command, and the shard that runs it. */
@@ -88,12 +91,15 @@ class Branch {
 
 /** With more shards than this, a first attempt tries their locks all at once. */
 const SEQUENTIAL_SHARDS_MAX = 2;
-/** The bytes that are counted for each argument besides its own. */
-const ARGUMENT_BYTES = 8;
 
 /** A slot has the mark of the last call of `lockOnly` that has seen it. */
-const slotMarks = new Float64Array(SLOT_COUNT);
+const slotMarks = new Uint8Array(SLOT_COUNT);
 let lastMark = 0;
+
+function newMark(): number {
+  if (lastMark === 255) slotMarks.fill(lastMark = 0);
+  return ++lastMark;
+}
 
 /** See the top of the file. */
 export class Transaction {
@@ -145,7 +151,11 @@ export class Transaction {
    * It keeps no record of them, which would cost a large batch more than its commands do.
    */
   lockOnly(shared: readonly number[], exclusive: readonly number[]): void {
-    const mark = ++lastMark;
+    if (this.#marks !== undefined) {
+      for (const slot of shared) this.lock(slot, "shared");
+      return;
+    }
+    const mark = newMark();
     this.#lockUnmarked(exclusive, "exclusive", mark);
     this.#lockUnmarked(shared, "shared", mark);
   }
@@ -178,6 +188,11 @@ export class Transaction {
     if (owned !== this.map.slotCount) throw new Retry(UNSETTLED);
   }
 
+  /** Whether it has neither taken a lock, nor asked for one. */
+  get isUnused(): boolean {
+    return this.#branches.length === 0;
+  }
+
   /** Whether some shard has effects to commit. */
   get hasWrites(): boolean {
     return this.#decider !== undefined;
@@ -203,9 +218,7 @@ export class Transaction {
   async run(pieces: readonly Piece[], isLast = false): Promise<Result[]> {
     this.#round++;
     const places = pieces.map(({ shard, command }) => {
-      for (const { length } of command.statement.args) {
-        this.#sentBytes += length + ARGUMENT_BYTES;
-      }
+      this.#sentBytes += bytesOf(command.statement);
       const branch = this.#branch(shard);
       return { branch, index: branch.commands.push(command) - 1 };
     });
@@ -225,8 +238,9 @@ export class Transaction {
   #mayWait(working: readonly Branch[]): readonly Branch[] {
     const highest = this.#branches.findLast(({ channel }) => channel)?.id ?? "";
     const higher = working.filter(({ id }) => id > highest);
+    const { conflicts, isContended } = this.#parts.needed;
     const isHopeful = higher.length > SEQUENTIAL_SHARDS_MAX &&
-      this.#parts.needed.conflicts === 0;
+      conflicts === 0 && !isContended;
     return isHopeful ? [] : higher;
   }
 

@@ -12,6 +12,7 @@
  * because a summary begins with its kind and a redo log with `*`.
  */
 
+import { joinIntegers } from "../../base/integer_list.ts";
 import { fromBytes } from "../../base/byte_string.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
 import {
@@ -91,7 +92,7 @@ export function isRedoLog(redo: Uint8Array): boolean {
 }
 
 function listText(slots: readonly number[] | "all"): string {
-  return slots === "all" ? slots : slots.join(",") || NO_SLOTS;
+  return slots === "all" ? slots : joinIntegers(slots, ",") || NO_SLOTS;
 }
 
 function summaryOf(entry: LedgerEntry): string {

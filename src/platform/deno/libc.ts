@@ -8,7 +8,7 @@
  */
 
 import type { CachedRead, ReleasePages } from "../../base/interfaces.ts";
-import type { CpuSeconds } from "../../base/platform.ts";
+import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
 import { pointerTo, SOCKET_SYMBOLS, SocketCalls } from "./_socket_calls.ts";
 
 /** The library that the runtime has already loaded. A permission scoped to it would make this a relative path. */
@@ -36,6 +36,11 @@ const RUSAGE_THREAD = 1;
 /** The size of `struct rusage` in 32-bit words. */
 const RUSAGE_WORDS = 36;
 
+/** Linux's ordinary scheduling policy, and the same without preemption at a wake-up. */
+const SCHED_OTHER = 0;
+const SCHED_BATCH = 3;
+const THIS_THREAD = 0;
+
 const SYMBOLS = {
   ...SOCKET_SYMBOLS,
   preadv2: {
@@ -47,6 +52,8 @@ const SYMBOLS = {
   malloc_trim: { parameters: ["usize"], result: "i32", optional: true },
   clock_gettime: { parameters: ["i32", "pointer"], result: "i32" },
   getrusage: { parameters: ["i32", "buffer"], result: "i32" },
+  sched_getscheduler: { parameters: ["i32"], result: "i32" },
+  sched_setscheduler: { parameters: ["i32", "i32", "buffer"], result: "i32" },
 } as const;
 
 type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
@@ -59,6 +66,7 @@ interface SystemCalls {
   readonly threadCpuSeconds?: () => CpuSeconds;
   readonly releasePages?: ReleasePages;
   readonly trimMalloc?: () => void;
+  readonly favorThroughput?: FavorThroughput;
   readonly socketCalls?: SocketCalls;
 }
 
@@ -164,6 +172,19 @@ function bindThreadCpuSeconds({ getrusage }: Symbols): () => CpuSeconds {
   };
 }
 
+/** A policy that the operator has chosen stays as it is. */
+function bindFavorThroughput(symbols: Symbols): FavorThroughput {
+  const priority = new Int32Array(1);
+  const change = (from: number, to: number): boolean =>
+    symbols.sched_getscheduler(THIS_THREAD) === from &&
+    symbols.sched_setscheduler(THIS_THREAD, to, priority) === 0;
+  let isChanged = false;
+  return (isOn) => {
+    if (isOn) isChanged ||= change(SCHED_OTHER, SCHED_BATCH);
+    else if (isChanged) isChanged = !change(SCHED_BATCH, SCHED_OTHER);
+  };
+}
+
 function bindAndRevoke(): SystemCalls {
   try {
     if (Deno.build.os !== "linux") return {};
@@ -176,6 +197,7 @@ function bindAndRevoke(): SystemCalls {
       threadCpuSeconds: bindThreadCpuSeconds(symbols),
       releasePages: bindReleasePages(symbols),
       trimMalloc: () => void symbols.malloc_trim?.(0n),
+      favorThroughput: bindFavorThroughput(symbols),
       socketCalls: new SocketCalls(symbols, monotonicMs),
     };
   } catch {
@@ -201,5 +223,8 @@ export const threadCpuSeconds: (() => CpuSeconds) | undefined =
 export const releasePages: ReleasePages | undefined = calls.releasePages;
 /** Undefined where libc is not bound. */
 export const trimMalloc: (() => void) | undefined = calls.trimMalloc;
+/** Undefined where libc is not bound. */
+export const favorThroughput: FavorThroughput | undefined =
+  calls.favorThroughput;
 /** Undefined where `epoll` is not available. */
 export const socketCalls: SocketCalls | undefined = calls.socketCalls;

@@ -1,7 +1,7 @@
 /** Figures of the process and the machine. */
 
 import { fileURLToPath } from "node:url";
-import type { CpuSeconds } from "../../base/platform.ts";
+import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
 import { NodeProcess } from "../_process.ts";
 
 /** The metrics for which Deno has better calls of its own. */
@@ -13,6 +13,7 @@ export class DenoProcess extends NodeProcess {
   constructor(
     threadCpuSeconds?: () => CpuSeconds,
     readonly trimMalloc?: () => void,
+    readonly favorThroughput?: FavorThroughput,
   ) {
     super();
     this.#threadCpuSeconds = threadCpuSeconds;

@@ -3,6 +3,12 @@
  * their replies instead of sending them. Cross-shard transactions use it.
  */
 
+import { assert } from "../../base/assert.ts";
+import {
+  NEXT_OUT_OF_MEMORY,
+  PARSER_STATE_BYTES,
+  PARSER_TRUSTED,
+} from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
@@ -18,6 +24,7 @@ export class DetachedExecutor {
   /** By full name, whatever `rename-command` says. */
   readonly #entries: ReadonlyMap<string, CommandEntry>;
   readonly #output: number;
+  readonly #parser: number;
 
   constructor(server: Server) {
     this.#server = server;
@@ -26,7 +33,10 @@ export class DetachedExecutor {
       server.table.entries.map((entry) => [entry.fullName, entry]),
     );
     this.#output = server.core.x.outputNew();
-    if (this.#output === 0) throw new OutOfMemory();
+    this.#parser = server.core.x.alloc(PARSER_STATE_BYTES);
+    if (this.#output === 0 || this.#parser === 0) throw new OutOfMemory();
+    server.core.view(this.#parser, PARSER_STATE_BYTES).fill(0);
+    server.core.x.parserSetFlags(this.#parser, PARSER_TRUSTED);
   }
 
   entryOf(fullName: string): CommandEntry | undefined {
@@ -60,6 +70,31 @@ export class DetachedExecutor {
       throw error instanceof HeapFull ? new OutOfMemory() : error;
     }
     this.#server.core.x.frameSetCount(args.length);
+  }
+
+  /** The same for arguments in one string, each as `<length>:<bytes>`. */
+  loadPacked(packed: string): void {
+    const { core } = this.#server;
+    this.load([packed]);
+    if (!core.x.frameUnpack(core.argPtr(0), packed.length)) {
+      throw new OutOfMemory();
+    }
+    this.#writer.begin(core.x.frameRoom(0));
+  }
+
+  /** Makes each command of valid RESP the frame in turn. `run` must not load anything. */
+  forEachCommand(resp: string, run: () => void): void {
+    const { core, core: { x } } = this.#server;
+    this.load([resp]);
+    const start = core.argPtr(0) >>> 0;
+    for (let at = 0; at < resp.length;) {
+      const count = x.parse(this.#parser, start + at, resp.length - at);
+      if (count === NEXT_OUT_OF_MEMORY) throw new OutOfMemory();
+      if (count <= 0) assert.fail("commands are not RESP");
+      at += x.parseConsumed() >>> 0;
+      run();
+    }
+    this.#writer.begin(x.frameRoom(0));
   }
 
   /**

@@ -281,7 +281,10 @@ export class Registry implements ClientRegistry {
    * Takes a client that stands for one of another node, where it has been let in.
    * `introduce` says who it is. Returns false if there is no memory for it.
    */
-  takeStandIn(stream: Stream, introduce: (connection: Connection) => void): boolean {
+  takeStandIn(
+    stream: Stream,
+    introduce: (connection: Connection) => void,
+  ): boolean {
     const id = this.#nextId++;
     const connection = new Connection(this.#shared, this, stream, id);
     introduce(connection);

@@ -8,6 +8,7 @@ import { Pipeline, type Taker } from "../pipeline.ts";
 import type { TransactionPlan } from "../plan.ts";
 import { Scatter, type ScatterOwner } from "../scatter.ts";
 import type { RemoteWatches } from "../watches.ts";
+import { Pace } from "../../transactions/gathering.ts";
 import type { Running } from "../../transactions/node/client_transactions.ts";
 import type { Client, ForwardedCommands } from "../../../framework/client.ts";
 import type { Blocked, Wait } from "../../../framework/wait.ts";
@@ -26,6 +27,7 @@ const WORKING: Wait = { state: "working", reason: "forwarding" };
 export class ClientCommands implements ForwardedCommands {
   readonly client: Client;
   readonly pipeline: Pipeline;
+  readonly pace: Pace = new Pace();
   /** Where the keys are that are watched or queued, while any are. */
   transaction: TransactionPlan | undefined = undefined;
   /** Parts of a command that is under way. */
@@ -93,24 +95,34 @@ export class ClientCommands implements ForwardedCommands {
         const next = replies.shift()!.text!;
         if (!this.client.isClosed && next !== "") this.writeText(next);
       }
-      if (replies.isEmpty) this.running = undefined;
+      if (replies.isEmpty) {
+        this.running = undefined;
+        this.pace.answer();
+      }
       if (!this.client.isClosed) this.client.port.flush();
       this.goOn();
     };
   }
 
-  /** Begins a scatter, which the caller fills and starts. */
-  newScatter(): Scatter {
-    return this.scatter = new Scatter(this.#way, this.#scatterOwner);
+  /** Begins a scatter with its first command. The caller adds the others, and starts it. */
+  newScatter(first: Uint8Array, slot: number, isRepeatable: boolean): Scatter {
+    return this.scatter = new Scatter(
+      this.#way,
+      this.#scatterOwner,
+      first,
+      slot,
+      isRepeatable,
+    );
   }
 
   readonly #scatterOwner: ScatterOwner = {
     write: (bytes, isComplete, start, end) =>
- this.write(bytes, isComplete, start, end),
+      this.write(bytes, isComplete, start, end),
     countError: (text) => this.#server.stats.countError(text),
     whenRoom: () => this.#whenRoom(),
     onDone: () => {
       this.scatter = undefined;
+      this.pace.answer();
       this.#whenRoom();
       this.goOn();
     },
@@ -179,6 +191,7 @@ export class ClientCommands implements ForwardedCommands {
 
   /** The client is gone. */
   close(): void {
+    this.pace.gathering = undefined;
     this.pipeline.close();
     this.errands?.close();
     this.scatter?.close();
@@ -223,7 +236,12 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   /** Adds a part of a reply to the client's output. */
-  write(bytes: Uint8Array, isComplete: boolean, start: number = 0, end: number = bytes.length): void {
+  write(
+    bytes: Uint8Array,
+    isComplete: boolean,
+    start: number = 0,
+    end: number = bytes.length,
+  ): void {
     const { client, client: { port } } = this;
     const { core, core: { x } } = this.#server;
     if (client.isClosed) return;

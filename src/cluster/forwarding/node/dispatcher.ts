@@ -13,6 +13,7 @@ import type { Server } from "../../../server/server.ts";
 import { optionsOf } from "../../options.ts";
 import { Batcher } from "../../transactions/batcher.ts";
 import type { Coordinator, Job } from "../../transactions/coordinator.ts";
+import type { Gathering, Pace } from "../../transactions/gathering.ts";
 import type { Part } from "../part.ts";
 import type { Scatter } from "../scatter.ts";
 import type { Sessions } from "../sessions.ts";
@@ -31,14 +32,19 @@ export class Dispatcher {
   readonly #batcher: Batcher<Scatter>;
   /** The scatters of this round that need no locks. */
   #due: Scatter[] = [];
+  #isDue = false;
+  readonly #gathering: Gathering;
 
   constructor(server: Server, coordinator: Coordinator, sessions: Sessions) {
     this.#server = server;
     this.#coordinator = coordinator;
     this.#sessions = sessions;
+    this.#gathering = coordinator.gatherings.create("one round trip");
+    this.#gathering.onDue = this.#sendDue;
     this.#batcher = new Batcher({
       kind: "hold",
       monotonicMs: () => server.clock.monotonicMs(),
+      gathering: coordinator.gatherings.create("locks"),
       patienceMs: () => coordinator.patienceMs,
       // This node's own shares run in microtasks, and their locks would be in the way.
       later: (callback) => server.afterWaitingEvents(callback),
@@ -48,23 +54,32 @@ export class Dispatcher {
   }
 
   /** The scatter's owner hears nothing within this call. */
-  start(scatter: Scatter): void {
+  start(scatter: Scatter, pace: Pace): void {
     const { runCount } = scatter;
     if (runCount === 1 || optionsOf(this.#server).clusterForwardParallel) {
-      if (this.#due.push(scatter) === 1) defer(this.#sendDue);
+      this.#due.push(scatter);
+      this.#gathering.arrive(pace);
+      if (!this.#isDue) defer(this.#sendDue);
+      this.#isDue = true;
       return;
     }
     const { hasOpenSlots, isCurrent } = this.#coordinator.map;
     if (runCount <= SEQUENTIAL_RUNS_MAX || hasOpenSlots || !isCurrent) {
       scatter.startInSequence();
-    } else this.#batcher.add(scatter);
+      return;
+    }
+    this.#batcher.add(scatter);
+    this.#batcher.gathering.arrive(pace);
   }
 
   close(): void {
+    this.#gathering.close();
     this.#batcher.close();
   }
 
   readonly #sendDue = (): void => {
+    this.#isDue = false;
+    if (this.#gathering.holds()) return;
     const scatters = this.#due;
     this.#due = [];
     for (const shares of this.#sharesOf(scatters).values()) {
@@ -76,11 +91,7 @@ export class Dispatcher {
     const locked = await this.#coordinator.run(job, async (transaction) => {
       const read: number[] = [];
       const written: number[] = [];
-      for (const { commands } of scatters) {
-        for (const { slot, isRepeatable } of commands) {
-          (isRepeatable ? read : written).push(slot);
-        }
-      }
+      for (const scatter of scatters) scatter.listSlots(read, written);
       transaction.lockOnly(read, written);
       await transaction.run([]);
       return transaction;
@@ -139,5 +150,6 @@ function join(shares: readonly Share[], part: Part): boolean {
 }
 
 function send(shares: readonly Share[], locks: ShareLocks | undefined): void {
-  for (const share of shares.filter((one) => one.connect(locks))) share.send();
+  for (const share of shares) share.connect(locks);
+  for (const share of shares) share.send();
 }

@@ -111,7 +111,11 @@ export class Forwarding implements Hold {
     this.#server = server;
     this.#routing = routing;
     this.#sessions = new Sessions(links);
-    this.#dispatcher = new Dispatcher(server, transactions.coordinator, this.#sessions);
+    this.#dispatcher = new Dispatcher(
+      server,
+      transactions.coordinator,
+      this.#sessions,
+    );
   }
 
   /** Begins to forward, or goes on with another map. */
@@ -259,16 +263,25 @@ export class Forwarding implements Hold {
     return this.#plan.kind === "parts" ? this.#elsewhere : refusal;
   }
 
-  /** The commonest case, decided quickly: keys of one slot, which another shard has. */
+  /** The commonest cases, decided quickly: keys of one slot of another shard, and an MGET or its like over several. */
   #isPlainlyElsewhere(client: Client, entry: CommandEntry): boolean {
+    const { forwarding: policy, watch } = entry.traits;
     const isPlain = !client.inMulti && !client.isDirect &&
-      !isLeft(client) && entry.traits.watch === undefined &&
-      entry.traits.forwarding?.kind !== "here";
+      !isLeft(client) && watch === undefined && policy?.kind !== "here";
     if (!isPlain) return false;
     const slot = this.#routing.farSlot(client, entry);
-    if (slot < 0) return false;
-    this.#plan = { kind: "whole", slot, key: entry.firstKey, others: NONE };
-    return true;
+    if (slot >= 0) {
+      this.#plan = { kind: "whole", slot, key: entry.firstKey, others: NONE };
+      return true;
+    }
+    const map = this.#map!;
+    if (policy?.kind !== "groups" || !map.spansShards) return false;
+    const slots = this.#routing.settledSlots(client, entry);
+    const isApart = slots?.some((one) =>
+      map.ownerOf(one) !== map.ownerOf(slots[0])
+    );
+    if (isApart) this.#plan = { kind: "spanning", slots };
+    return isApart === true;
   }
 
   /** Whether this node has all there is. Code and cursors must outlast that, but a paused scan waits here. */
@@ -346,11 +359,12 @@ export class Forwarding implements Hold {
   #take(client: Client, entry: CommandEntry): boolean {
     const state = this.#stateOf(client);
     if (this.#isDraining || state.scatter !== undefined) return false;
+    const slots = this.#plan.kind === "spanning" ? this.#plan.slots : undefined;
     if (state.hasPipelined) {
       const follows = this.#plan.kind === "spanning" &&
         entry.traits.watch === undefined &&
         this.#spanning.mayFollow(state, entry);
-      if (follows) this.#spanning.command(state, entry, true);
+      if (follows) this.#spanning.command(state, entry, true, slots);
       return follows;
     }
     if (client.inMulti) {
@@ -378,7 +392,7 @@ export class Forwarding implements Hold {
     if (state.isBusy) return false;
     if (this.#plan.kind !== "spanning") this.#runDivided(state, entry);
     else if (entry.traits.watch !== "begins") {
-      this.#spanning.command(state, entry, true);
+      this.#spanning.command(state, entry, true, slots);
     } else this.#spanning.watch(state, entry, this.#errandParts(client));
     return true;
   }
@@ -386,7 +400,7 @@ export class Forwarding implements Hold {
   /** Whether the command in the current frame can begin a scatter. */
   #mayScatter(client: Client, entry: CommandEntry, slot: number): boolean {
     const { core } = this.#server;
-    return      client.replyMode === "on" && client.tracking === undefined &&
+    return client.replyMode === "on" && client.tracking === undefined &&
       !client.isReadOnly && client.waitsUntilMs === undefined &&
       hasOneKey(entry, core.x.frameCount()) &&
       this.#map!.leaderOf(slot) !== undefined;
@@ -400,17 +414,9 @@ export class Forwarding implements Hold {
       return executor.rejections.reject(client, entry, OUT_OF_MEMORY);
     }
     executor.noteForwarded(client, entry);
-    const map = this.#map!;
-    const scatter = state.newScatter();
-    scatter.add(map.leaderOf(slot)!, {
-      bytes,
-      start: 0,
-      end: bytes.length,
-      slot,
-      isRepeatable: isRepeatable(entry),
-    });
-    if (lane.left > 0) readAhead(this.#server, client, scatter, map);
-    this.#dispatcher.start(scatter);
+    const scatter = state.newScatter(bytes, slot, isRepeatable(entry));
+    if (lane.left > 0) readAhead(this.#server, client, scatter, this.#map!);
+    this.#dispatcher.start(scatter, state.pace);
   }
 
   #exec(state: ClientCommands, entry: CommandEntry): boolean {

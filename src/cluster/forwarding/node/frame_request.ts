@@ -15,7 +15,7 @@ import {
 import type { CommandEntry } from "../../../framework/entries.ts";
 import { FrameArguments } from "../../../framework/frame_arguments.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
-import type { Core } from "../../../core/mod.ts";
+import { type Core, PACKED_HEADER_BYTES } from "../../../core/mod.ts";
 import type { Traits } from "../../../framework/traits.ts";
 
 /** See the top of the file. Valid as long as the frame is. */
@@ -119,6 +119,19 @@ export function frameTexts(core: Core): string[] {
     );
   }
   return texts;
+}
+
+/** Up to here the core's scratch area needs no more memory. */
+const PACKED_BYTES_MAX = 64 * 1024;
+
+/** The same in one string, each as `<length>:<bytes>`; undefined if they are long. */
+export function framePacked(core: Core): string | undefined {
+  const count = core.x.frameCount();
+  let bytesMax = count * PACKED_HEADER_BYTES;
+  for (let at = 0; at < count; at++) bytesMax += core.argLength(at) >>> 0;
+  if (bytesMax > PACKED_BYTES_MAX) return undefined;
+  const start = core.scratch(bytesMax);
+  return core.text(start, core.x.framePack(start));
 }
 
 /** The command in the current frame as RESP; undefined if the machine has no room for it. */

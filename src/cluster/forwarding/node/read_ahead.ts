@@ -4,7 +4,6 @@
  * else, also anything malformed or incomplete, is left to the client's turn.
  */
 
-import { pooledBytes } from "../../../base/byte_pool.ts";
 import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
@@ -18,7 +17,6 @@ import type { Scatter } from "../scatter.ts";
 import type { Server } from "../../../server/server.ts";
 
 const SPECIAL = FLAG_BITS.blocking | FLAG_BITS.movablekeys;
-const UNCOPIED = new Uint8Array(0);
 
 /** Whether a command with so many arguments has one key, its first argument, and never waits. */
 export function hasOneKey(entry: CommandEntry, count: number): boolean {
@@ -41,16 +39,14 @@ export function readAhead(
   map: ClusterMap,
 ): void {
   const { core, core: { x }, lane, table: { entries } } = server;
-  const { commands } = scatter;
   const { left } = lane;
   const parser = x.laneState();
   const query = lane.position >>> 0;
   const limit = Math.min(left, FORWARDED_BYTES_MAX);
-  const first = commands.length;
   let start = 0;
   // The parser would change an inline command in place.
   while (
-    start < limit && commands.length < FORWARDED_COMMANDS_MAX &&
+    start < limit && scatter.weight < FORWARDED_COMMANDS_MAX &&
     core.u8[query + start] === ARRAY
   ) {
     const count = x.parse(parser, query + start, limit - start);
@@ -59,23 +55,15 @@ export function readAhead(
     const slot = x.keySlot(core.argPtr(1), core.argLength(1));
     const node = map.leaderOf(slot);
     if (node === undefined) break;
-    const end = start + x.parseConsumed();
+    const length = x.parseConsumed();
     client.lastCommand = entries[id];
-    scatter.add(node, {
-      bytes: UNCOPIED,
-      start,
-      end,
-      slot,
-      isRepeatable: isRepeatable(entries[id]),
-    });
-    start = end;
+    scatter.add(node, length, slot, isRepeatable(entries[id]));
+    start += length;
   }
   if (start < left) x.parserReset(parser);
   x.laneInput(parser, query + start, left - start);
-  const bytes = pooledBytes(start);
-  bytes.set(core.view(query, start));
-  for (let at = first; at < commands.length; at++) commands[at].bytes = bytes;
-  client.commandsProcessed += commands.length - first;
+  scatter.take(core.u8, query);
+  client.commandsProcessed += scatter.weight - 1;
 }
 
 function isPlain(

@@ -15,8 +15,9 @@ export class ShareRunner {
   readonly #connection: Connection;
   readonly #flow: Flow;
   /** Present while the share runs under the locks of pipelines. */
-  #held: { readonly hold: PipelineHold; readonly share: HeldShare } | undefined =
-    undefined;
+  #held:
+    | { readonly hold: PipelineHold; readonly share: HeldShare }
+    | undefined = undefined;
 
   constructor(connection: Connection, flow: Flow) {
     this.#connection = connection;

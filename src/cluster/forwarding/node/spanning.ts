@@ -6,12 +6,13 @@ import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import { OutcomeUnknown, TOO_LARGE } from "../../transactions/errors.ts";
-import { NO_TOUCH, type Statement } from "../../transactions/messages.ts";
+import { NO_TOUCH, type Statement } from "../../transactions/statement.ts";
 import type {
   ClientTransactions,
   Running,
   Watched,
 } from "../../transactions/node/client_transactions.ts";
+import { PackedStatement } from "../../transactions/packed_statement.ts";
 import { QueuedFieldsets } from "../../transactions/node/statement_fieldsets.ts";
 import {
   errorReply,
@@ -20,7 +21,7 @@ import {
 import { ErrandLost, type ErrandParts } from "../errands.ts";
 import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
-import { frameTexts } from "./frame_request.ts";
+import { framePacked, frameTexts } from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Queued } from "../../transactions/node/batches.ts";
@@ -56,13 +57,16 @@ export class Spanning {
   /**
    * Runs the command in the current frame.
    * @param isPipelined the client need not wait, if its next commands can share the batch
+   * @param slots those of its keys, if they are known
    */
   command(
     state: ClientCommands,
     entry: CommandEntry,
     isPipelined: boolean,
+    slots?: readonly number[],
   ): void {
-    const running = this.#start(state, entry);
+    const running = this.#start(state, entry, slots);
+    if (!state.hasPipelined) running.member?.gathering.arrive(state.pace);
     if (isPipelined && (running.member !== undefined || state.hasPipelined)) {
       const { client } = state;
       const isHeard = this.#server.executor.noteForwarded(client, entry);
@@ -74,12 +78,23 @@ export class Spanning {
     } else this.#reply(state, entry, running);
   }
 
-  #start({ client, running }: ClientCommands, entry: CommandEntry): Running {
+  #start(
+    { client, running }: ClientCommands,
+    entry: CommandEntry,
+    slots: readonly number[] | undefined,
+  ): Running {
     const { clock, core } = this.#server;
     const { waitsUntilMs } = client;
     const problem = this.#sizeProblem();
     if (problem !== undefined) return failed(problem, running);
-    const statement = statementOf(client, entry, frameTexts(core), client.db);
+    const packed = slots && framePacked(core);
+    const statement = packed === undefined
+      ? statementOf(client, entry, frameTexts(core), client.db)
+      : new PackedStatement(
+        settingsOf(client, entry, slots),
+        core.x.frameCount(),
+        packed,
+      );
     const refusal = this.#transactions.refusal(client, statement, entry);
     if (refusal !== undefined) return failed(refusal, running);
     const untilMs = waitsUntilMs === undefined
@@ -111,6 +126,7 @@ export class Spanning {
     if (typeof queue !== "string") {
       const watched = this.#watchedBy(state);
       const running = this.#transactions.exec(client, queue, watched, end);
+      running.member?.gathering.arrive(state.pace);
       return this.#reply(state, entry, running);
     }
     this.#reply(state, entry, failed(execAbort(queue)));
@@ -256,6 +272,7 @@ export class Spanning {
     state.beginWait((entry.flagBits & FLAG_BITS.blocking) !== 0);
     running.reply.then((reply) => {
       state.running = undefined;
+      state.pace.answer();
       if (client.isClosed) return;
       if (isHeard) state.writeText(reply);
       afterReply?.();
@@ -270,13 +287,22 @@ export class Spanning {
 }
 
 function statementOf(
-  { protocol, isNoTouch }: Client,
-  { fullName }: CommandEntry,
+  client: Client,
+  entry: CommandEntry,
   args: readonly string[],
   db: number,
 ): Statement {
+  const { name, protocol, flags } = settingsOf(client, entry);
+  return { name, args, db, protocol, flags };
+}
+
+function settingsOf(
+  { db, protocol, isNoTouch }: Client,
+  { fullName: name }: CommandEntry,
+  slots?: readonly number[],
+): Omit<Statement, "args"> {
   const flags = isNoTouch ? NO_TOUCH : 0;
-  return { name: fullName, args, db, protocol: protocol === 3 ? 3 : 2, flags };
+  return { name, db, protocol: protocol === 3 ? 3 : 2, flags, slots };
 }
 
 /** @param before the transaction that it follows, which the client must still be able to cancel */

@@ -126,7 +126,8 @@ export class SlotHolds implements Hold {
 
   /** Whether writes to a slot have to wait. */
   keepsWrites(slot: number): boolean {
-    return this.#access[slot] >= ACCESS_READS || this.#uncertain.has(slot);
+    return this.#keepsWrites && this.#access[slot] >= ACCESS_READS ||
+      this.#uncertain.size > 0 && this.#uncertain.has(slot);
   }
 
   /** Whether a transaction has to wait that removes all keys, or else reads them all. */

@@ -6,7 +6,9 @@ import type { Server } from "../../../server/server.ts";
 import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
 import { CANCELLED, type Coordinator, Job } from "../coordinator.ts";
 import { OutcomeUnknown, Refusal } from "../errors.ts";
-import type { Statement } from "../messages.ts";
+import type { Gathering } from "../gathering.ts";
+import type { Statement } from "../statement.ts";
+import { bytesOf } from "../packed_statement.ts";
 
 /** A command of an EXEC; a string is the error that it gets instead of being run. */
 export type Queued = Statement | string;
@@ -48,7 +50,7 @@ export class Member {
   job: Job | undefined = undefined;
   isCancelled = false;
 
-  constructor(readonly kind: "read" | "run") {}
+  constructor(readonly kind: "read" | "run", readonly gathering: Gathering) {}
 
   /** Whether the client's next command, of this kind, may follow without waiting. */
   takes(kind: Member["kind"] | undefined): boolean {
@@ -60,8 +62,7 @@ export class Member {
   add({ client, queue }: Unit, isScript: boolean): Promise<Replies> {
     let bytes = 0;
     for (const one of queue) {
-      if (typeof one === "string") continue;
-      for (const { length } of one.args) bytes += length + UNIT_WEIGHT;
+      if (typeof one !== "string") bytes += bytesOf(one);
     }
     const weight = (isScript ? SCRIPT_WEIGHT : UNIT_WEIGHT) +
       Math.floor(bytes / BYTES_PER_WEIGHT);
@@ -95,7 +96,11 @@ export class Batches {
   readonly #reads: Batcher<Member>;
   readonly #writes: Batcher<Member>;
 
-  constructor({ clock }: Server, coordinator: Coordinator, run: UnitRunner) {
+  constructor(
+    { clock }: Server,
+    coordinator: Coordinator,
+    run: UnitRunner,
+  ) {
     const parts = {
       monotonicMs: () => clock.monotonicMs(),
       patienceMs: () => coordinator.patienceMs,
@@ -106,19 +111,22 @@ export class Batches {
     this.#reads = new Batcher({
       ...parts,
       kind: "read",
+      gathering: coordinator.gatherings.create("one round trip"),
       alone: (member) => this.#writes.add(member),
     });
     this.#writes = new Batcher({
       ...parts,
       kind: "run",
+      gathering: coordinator.gatherings.create("locks"),
       alone: (member) => this.#alone(member),
     });
   }
 
   /** A new member, to which the caller adds a unit at once. */
   join(kind: Member["kind"]): Member {
-    const member = new Member(kind);
-    (kind === "read" ? this.#reads : this.#writes).add(member);
+    const batcher = kind === "read" ? this.#reads : this.#writes;
+    const member = new Member(kind, batcher.gathering);
+    batcher.add(member);
     return member;
   }
 

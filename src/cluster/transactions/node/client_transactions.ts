@@ -9,7 +9,7 @@ import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
-import { MAY_BLOCK, type Statement } from "../messages.ts";
+import { MAY_BLOCK, type Statement } from "../statement.ts";
 import {
   type CommandFacts,
   Context,
@@ -31,8 +31,8 @@ import {
   type Unit,
 } from "./batches.ts";
 import { KeyPrefixes } from "../key_prefixes.ts";
+import { argumentOf, countOf } from "../packed_statement.ts";
 import { adviceFor, ScriptRates } from "../script_rates.ts";
-import { coalesce } from "../statements/coalesce.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -130,6 +130,7 @@ export class ClientTransactions {
     statement: Statement,
     entry: CommandEntry,
   ): string | undefined {
+    if (!entry.traits.followsPatterns) return undefined;
     const option = sortLookupsOf(entry.traits, statement.args).at(0)?.[0];
     if (option === undefined) return undefined;
     if (this.#server.access.mayReadAllKeys(client, entry)) return undefined;
@@ -205,9 +206,10 @@ export class ClientTransactions {
       if (typeof one === "string") continue;
       const at = this.#detached.entryOf(one.name)!.firstKey ||
         this.#facts.keysOf(one)[0]?.index;
-      if (!(at < one.args.length)) continue;
-      if (this.#isScript(one)) this.scripts.note(one.args[at]);
-      return this.prefixes.note(one.args[at]);
+      if (!(at < countOf(one))) continue;
+      const key = argumentOf(one, at);
+      if (this.#isScript(one)) this.scripts.note(key);
+      return this.prefixes.note(key);
     }
   }
 
@@ -222,9 +224,10 @@ export class ClientTransactions {
       const stale = new Set(staleSlots);
       const isStale = (one: Queued): boolean =>
         typeof one !== "string" &&
-        this.#facts.keysOf(one).some(({ index }) =>
-          stale.has(this.#facts.slotOf(one.args[index]))
-        );
+        (one.slots ??
+          this.#facts.keysOf(one).map(({ index }) =>
+            this.#facts.slotOf(one.args[index])
+          )).some((slot) => stale.has(slot));
       return all.map((one, at) =>
         units[at].queue.some(isStale) ? "stale" : one
       );
@@ -241,7 +244,7 @@ export class ClientTransactions {
     onEnd: () => void,
   ): Running {
     const unit = { client, queue };
-    const { replies, cancel } = watched === undefined
+    const { replies, cancel, member } = watched === undefined
       ? this.#submit(unit, this.#memberFor(unit))
       : this.#runWatched(unit, watched);
     const reply = replies.finally(onEnd).then(async (replies) => {
@@ -251,7 +254,7 @@ export class ClientTransactions {
       }
       return whole;
     }, (error) => this.#failure(error, client.protocol));
-    return { reply, unblock: ignore, cancel };
+    return { reply, unblock: ignore, cancel, member };
   }
 
   #memberFor({ client, queue }: Unit): Member | undefined {
@@ -268,7 +271,7 @@ export class ClientTransactions {
   #runWatched(
     unit: Unit,
     watched: Watched,
-  ): Pick<Running, "cancel"> & { replies: Promise<Replies> } {
+  ): Pick<Running, "cancel" | "member"> & { replies: Promise<Replies> } {
     const job = this.#jobOf(unit.client);
     let isChecked = false;
     this.#notePrefix(unit.queue);
@@ -340,6 +343,7 @@ export class ClientTransactions {
 
   /** Whether the shards run a statement that is no script. */
   readonly #isRelayed = (statement: Statement): boolean =>
+    statement.slots !== undefined ||
     this.#facts.traitsOf(statement).usesAllKeys ||
     this.#facts.keysOf(statement).length > 0;
 
@@ -358,11 +362,12 @@ export class ClientTransactions {
     const statements: Statement[] = [];
     const places: [Replies, number][] = [];
     const flush = async (isEnd: boolean): Promise<void> => {
-      const { statements: some, outcomesOf } = coalesce(
-        this.#facts,
+      const outcomes = await execute(
+        context,
         statements.splice(0),
+        random,
+        isEnd,
       );
-      const outcomes = outcomesOf(await execute(context, some, random, isEnd));
       places.splice(0).forEach(([replies, at], index) =>
         replies[at] = outcomes[index].reply
       );

@@ -379,7 +379,9 @@ export class Participant {
     }
     if (decider === undefined) throw new Retry(LOCKS_LOST);
     const { id, anchor, locks: { shared, exclusive, whole } } = branch;
-    const slots = whole ? "all" : exclusive.slots.concat(shared.slots.filter((one) => !exclusive.has(one)));
+    const slots = whole ? "all" : exclusive.slots.concat(
+      shared.slots.filter((one) => !exclusive.has(one)),
+    );
     const redo = pooledLatin1(branch.redo.effects || NO_EFFECTS);
     this.#ledger.prepare({ id, anchor, decider, slots, redo });
     effects.close();

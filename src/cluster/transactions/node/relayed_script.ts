@@ -26,7 +26,12 @@ import type { FoundScript } from "../../../scripting/node/script_run.ts";
 import { Fieldsets } from "../../../types/hash/fieldsets.ts";
 import { withFieldset } from "./statement_fieldsets.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
-import { ALLOWS_OOM, NO_TOUCH, SCRIPTED, type Statement } from "../messages.ts";
+import {
+  ALLOWS_OOM,
+  NO_TOUCH,
+  SCRIPTED,
+  type Statement,
+} from "../statement.ts";
 import { errorReply, isError, lineOf } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
 import { SCRIPT } from "../../../framework/context.ts";

@@ -78,25 +78,31 @@ export class SlotChecks {
     const { holds } = this.#routing;
     const view = this.#routing.view;
     if (!view.isOk) throw new Retry("CLUSTERDOWN The cluster is down");
-    const slots = shared.concat(exclusive);
-    const { myShard } = view;
-    for (const slot of slots) {
-      const isOpen = open.includes(slot);
-      const isExpected = view.ownerOf(slot) === myShard
-        ? isOpen === myShard.migrating.has(slot)
-        : isOpen && myShard.importing.has(slot);
-      if (!isExpected) throw new Retry(UNSETTLED);
-      if (holds.keepsWrites(slot) || this.#isDrained(slot)) {
-        throw new Retry(MOVING);
-      }
-    }
+    for (const slot of shared) this.#checkSlot(slot, open);
+    for (const slot of exclusive) this.#checkSlot(slot, open);
     const isWholeMoving = whole !== undefined &&
       (holds.keepsWhole(whole === "exclusive") || this.#isDrained());
     if (isWholeMoving) throw new Retry(MOVING);
     const { core } = this.#server;
     const isInTransit = this.#server.get(Migrations).inTransit
-      .hasAny((key) => whole !== undefined || slots.includes(core.slotOf(key)));
+      .hasAny((key) => {
+        const slot = core.slotOf(key);
+        return whole !== undefined || shared.includes(slot) ||
+          exclusive.includes(slot);
+      });
     if (isInTransit) throw new Retry(MOVING);
+  }
+
+  #checkSlot(slot: number, open: readonly number[]): void {
+    const { holds, view, view: { myShard } } = this.#routing;
+    const isOpen = open.length > 0 && open.includes(slot);
+    const isExpected = view.ownerOf(slot) === myShard
+      ? isOpen === (myShard.migrating.size > 0 && myShard.migrating.has(slot))
+      : isOpen && myShard.importing.has(slot);
+    if (!isExpected) throw new Retry(UNSETTLED);
+    if (holds.keepsWrites(slot) || this.#isDrained(slot)) {
+      throw new Retry(MOVING);
+    }
   }
 
   /** A slot by which the transaction can find this shard. Throws `Retry` if there is none. */

@@ -52,9 +52,11 @@ export class SlotGuard implements Hold {
     this.#isInDoubt = isInDoubt;
     const slots = server.keyspace.slots!;
     const locks: LockTable = this.locks = new LockTable({
-      onSlot: (slot, pins) => {
-        if (pins) slots.pin(slot, locks.isPinned(slot));
-        this.#updateAdmission(slot);
+      onSlots: (changed, pins) => {
+        for (const slot of changed) {
+          if (pins) slots.pin(slot, locks.isPinned(slot));
+          this.#updateAdmission(slot);
+        }
       },
       onAllSlots: () => {
         slots.pinAll((slot) => locks.isPinned(slot));
@@ -70,7 +72,8 @@ export class SlotGuard implements Hold {
   }
 
   #isClosed(slot: number): boolean {
-    return this.locks.isLocked(slot) || this.#reserved.has(slot);
+    return this.locks.isLocked(slot) ||
+      this.#reserved.size > 0 && this.#reserved.has(slot);
   }
 
   #updateAdmission(slot: number): void {

@@ -2,7 +2,7 @@
 
 import type { Client } from "../../../framework/client.ts";
 import { FIELDSET_ARGUMENT, Fieldsets } from "../../../types/hash/fieldsets.ts";
-import type { Statement } from "../messages.ts";
+import type { Statement } from "../statement.ts";
 import type { Traits } from "../../../framework/traits.ts";
 
 /** A statement with the encoded fieldset, or nothing, in the place of its name. */

@@ -11,6 +11,7 @@ import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { Channels, type Port } from "../channels.ts";
 import { Coordinator } from "../coordinator.ts";
+import { Gatherings } from "../gatherings.ts";
 import {
   type Numbered,
   REPLY,
@@ -84,6 +85,11 @@ export class Transactions {
     this.coordinator = new Coordinator({
       clock: server.clock,
       channels,
+      gatherings: new Gatherings(
+        () => server.clock.monotonicMs(),
+        server.setTimer,
+        server.process.favorThroughput,
+      ),
       idPrefix,
       map,
       self: () => routing.view.me,

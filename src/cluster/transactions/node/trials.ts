@@ -11,27 +11,25 @@ import { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
-import { FOR_REPLICAS } from "../../../core/mod.ts";
+import { type Core, FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { almighty } from "../../../persistence/node/apply.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { ScriptUndo } from "../../../scripting/node/script_undo.ts";
 import { Refusal, Retry, TOO_LARGE } from "../errors.ts";
+import type { Author, Command, Result, Wait } from "../messages.ts";
 import {
   ALLOWS_OOM,
-  type Author,
-  type Command,
   DISCARD,
   MAY_BLOCK,
   NO_TOUCH,
   QUIET,
-  type Result,
   SCRIPTED,
   type Statement,
-  type Wait,
-} from "../messages.ts";
+} from "../statement.ts";
+import { PackedStatement } from "../packed_statement.ts";
 import type { HeldMessage, RedoLog } from "../redo_log.ts";
-import { isError, lineOf, readCommands } from "../statements/resp.ts";
+import { isError, lineOf } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
 import { type Context, context } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
@@ -248,7 +246,7 @@ export class Trials {
   /** Loads a statement into the frame, unless the server's state refuses it. */
   #admit(statement: Statement): CommandEntry {
     const { config, memoryCheck, admission } = this.#server;
-    const { name, args, db, protocol, flags } = statement;
+    const { name, db, protocol, flags } = statement;
     const entry = this.#detached.entryOf(name);
     if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
     if (db >= config.values.databases) {
@@ -263,7 +261,9 @@ export class Trials {
     client.context = CONTEXTS[flags & (SCRIPTED | MAY_BLOCK)];
     client.isNoTouch = (flags & NO_TOUCH) !== 0;
     client.trial!.isInternal = (flags & QUIET) !== 0;
-    this.#detached.load(args);
+    if (statement instanceof PackedStatement) {
+      this.#detached.loadPacked(statement.packed);
+    } else this.#detached.load(statement.args);
     const refusal = admission.forScript(client, entry, {
       isReplay: false,
       isReadOnly: false,
@@ -359,7 +359,7 @@ export class Trials {
   /** As a replica applies them: nothing refuses a command, and nothing expires. */
   #replay(call: Call, effects: string, isQuiet: boolean): void {
     if (effects === "") return;
-    const { executor, keyspace, table } = this.#server;
+    const { core, executor, keyspace, table } = this.#server;
     const { x } = call;
     const client = this.#replayer;
     const { resourceFailures } = executor.invoker;
@@ -367,30 +367,36 @@ export class Trials {
     x.holdExpiry(1);
     x.outputSelect(0);
     try {
-      for (const args of readCommands(effects)) {
-        if (args[0] === "SELECT") {
-          client.db = Number(args[1]);
-          continue;
+      this.#detached.forEachCommand(effects, () => {
+        if (core.argLength(0) === 6 && textAt(core, 0) === "SELECT") {
+          client.db = Number(textAt(core, 1));
+          return;
         }
-        this.#detached.load(args);
-        const entry = table.entries[x.nameFind()] ?? this.#renamed(args);
+        const entry = table.entries[x.nameFind()] ?? this.#renamed();
         executor.replay(client, entry);
         if (executor.invoker.resourceFailures !== resourceFailures) {
           throw new OutOfMemory();
         }
-      }
+      });
     } finally {
       x.holdExpiry(0);
     }
   }
 
   /** Effects use a command's own name even if `rename-command` has given it another. */
-  #renamed([name, subcommand = ""]: readonly string[]): CommandEntry {
+  #renamed(): CommandEntry {
+    const { core } = this.#server;
+    const name = textAt(core, 0);
+    const subcommand = core.x.frameCount() > 1 ? textAt(core, 1) : "";
     const entry = this.#detached.entryOf(lowerCase(`${name}|${subcommand}`)) ??
       this.#detached.entryOf(lowerCase(name));
     if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
     return entry;
   }
+}
+
+function textAt(core: Core, index: number): string {
+  return core.text(core.argPtr(index), core.argLength(index));
 }
 
 function isDiscarded({ statement }: Command): boolean {

@@ -1,73 +1,172 @@
 /**
- * Joins consecutive MGETs or MSETs of a batch into one statement, so that each shard plans,
- * tries and logs one command instead of one for each client.
+ * The short way for MGET, MSET, DEL and their like, which make up most batches. They are split
+ * in one pass over their keys. Consecutive MGETs or MSETs become one command in each shard, which
+ * then plans, tries and logs one instead of one for each client.
  */
 
-import type { Statement } from "../messages.ts";
-import type { CommandFacts, Outcome } from "./context.ts";
-import { elementsOf } from "./resp.ts";
+import type { Policy } from "../../../framework/forwarding_policy.ts";
+import type { Statement } from "../statement.ts";
+import { skipTexts, text } from "../codec.ts";
+import {
+  argumentOf,
+  countOf,
+  packedOf,
+  PackedStatement,
+} from "../packed_statement.ts";
+import type { Piece } from "../transaction.ts";
+import type { Context } from "./context.ts";
+import { elementEnd, integerReply, isError, lineOf } from "./resp.ts";
+import type { Split } from "./split.ts";
 
-/** Statements with the same meaning, and the way back to the outcomes of the original ones. */
-export interface Coalesced {
-  readonly statements: readonly Statement[];
-  outcomesOf(outcomes: readonly Outcome[]): Outcome[];
+type Groups = Extract<Policy, { readonly kind: "groups" }>;
+
+/** One shard's groups, and its reply with the place of the next element. */
+interface Share {
+  readonly shard: number;
+  packed: string;
+  readonly slots: number[];
+  reply: string;
+  at: number;
 }
 
-/** See the top of the file. */
-export function coalesce(
-  facts: CommandFacts,
-  statements: readonly Statement[],
-): Coalesced {
-  const runs: Statement[][] = [];
-  let isOpen = false;
-  for (const one of statements) {
-    const isJoinable = mayJoin(facts, one);
-    const run = runs.at(-1)!;
-    if (isJoinable && isOpen && isAlike(run[0], one)) run.push(one);
-    else runs.push([one]);
-    isOpen = isJoinable;
+/** Statements that run as one, with the slots of all their keys. */
+export class Coalesced {
+  readonly statements: Statement[] = [];
+  readonly #policy: Groups;
+  readonly #slots: number[] = [];
+
+  private constructor(policy: Groups) {
+    this.#policy = policy;
   }
-  return {
-    statements: runs.map(joined),
-    outcomesOf: (outcomes) =>
-      runs.flatMap((run, at) => shares(run, outcomes[at])),
-  };
+
+  /** Begins with a statement whose arguments are whole groups; undefined for any other. */
+  static of(context: Context, statement: Statement): Coalesced | undefined {
+    const { forwarding: policy, spanning } = context.facts.traitsOf(statement);
+    const isPlain = policy?.kind === "groups" && policy.trailing === 0 &&
+      spanning !== "all or none" && hasWholeGroups(statement, policy) &&
+      !context.transaction.map.hasOpenSlots;
+    if (!isPlain) return undefined;
+    const coalesced = new Coalesced(policy);
+    coalesced.#add(context, statement);
+    return coalesced;
+  }
+
+  /** Adds the next statement, if its reply has an element for each argument or is always the same. */
+  takes(context: Context, statement: Statement): boolean {
+    const { joining, size } = this.#policy;
+    const mayJoin =
+      (joining === "first" || joining === "places" && size === 1) &&
+      isAlike(this.statements[0], statement) &&
+      hasWholeGroups(statement, this.#policy);
+    if (mayJoin) this.#add(context, statement);
+    return mayJoin;
+  }
+
+  #add({ facts }: Context, statement: Statement): void {
+    this.statements.push(statement);
+    if (statement.slots !== undefined) {
+      for (const slot of statement.slots) this.#slots.push(slot);
+      return;
+    }
+    const { args } = statement;
+    for (let at = 1; at < args.length; at += this.#policy.size) {
+      this.#slots.push(facts.slotOf(args[at]));
+    }
+  }
+
+  /**
+   * Has the next round lock the keys.
+   * @param isOnly the transaction has no other statements
+   */
+  lock(context: Context, isOnly: boolean): void {
+    const mode = context.modeOf(this.statements[0]);
+    const { transaction } = context;
+    if (!isOnly) {
+      for (const slot of this.#slots) {
+        transaction.lock(slot, mode);
+      }
+    } else if (mode === "shared") transaction.lockOnly(this.#slots, []);
+    else transaction.lockOnly([], this.#slots);
+  }
+
+  /** To be called after `lock`. */
+  split({ transaction: { map } }: Context): Split {
+    const { size } = this.#policy;
+    const [{ name, db, protocol, flags }] = this.statements;
+    const word = text.write(argumentOf(this.statements[0], 0));
+    const shares: Share[] = [];
+    const byShard: Share[] = [];
+    /** By key. */
+    const owners: Share[] = [];
+    for (const statement of this.statements) {
+      const cursor = { text: packedOf(statement), at: 0 };
+      skipTexts(cursor, 1);
+      while (cursor.at < cursor.text.length) {
+        const start = cursor.at;
+        const slot = this.#slots[owners.length];
+        const shard = map.ownerOf(slot);
+        if (byShard[shard] === undefined) {
+          byShard[shard] = { shard, packed: word, slots: [], reply: "", at: 0 };
+          shares.push(byShard[shard]);
+        }
+        const share = byShard[shard];
+        skipTexts(cursor, size);
+        share.packed += cursor.text.slice(start, cursor.at);
+        share.slots.push(slot);
+        owners.push(share);
+      }
+    }
+    const pieces = shares.map(({ shard, packed, slots }): Piece => {
+      const count = 1 + size * slots.length;
+      const statement = new PackedStatement(
+        { name, db, protocol, flags },
+        count,
+        packed,
+      );
+      return { shard, command: { statement, slots } };
+    });
+    return { pieces, join: (replies) => this.#join(replies, shares, owners) };
+  }
+
+  #join(
+    replies: readonly string[],
+    shares: readonly Share[],
+    owners: readonly Share[],
+  ): string[] {
+    const { joining, size } = this.#policy;
+    const error = replies.find(isError);
+    if (error !== undefined || joining === "first") {
+      return this.statements.map(() => error ?? replies[0]);
+    }
+    if (joining !== "places") {
+      const sum = replies.reduce((sum, one) => sum + Number(lineOf(one)), 0);
+      return [integerReply(sum)];
+    }
+    shares.forEach((share, place) => {
+      share.reply = replies[place];
+      share.at = share.reply.indexOf("\n") + 1;
+    });
+    let key = 0;
+    return this.statements.map((statement) => {
+      const count = (countOf(statement) - 1) / size;
+      let reply = `*${count}\r\n`;
+      for (const end = key + count; key < end; key++) {
+        const share = owners[key];
+        const start = share.at;
+        share.at = elementEnd(share.reply, start);
+        reply += share.reply.slice(start, share.at);
+      }
+      return reply;
+    });
+  }
 }
 
-/** Its arguments are whole groups, and its reply has an element for each argument or is always the same. */
-function mayJoin(facts: CommandFacts, statement: Statement): boolean {
-  const { forwarding: policy, spanning } = facts.traitsOf(statement);
-  return policy?.kind === "groups" && policy.trailing === 0 &&
-    (policy.joining === "first" ||
-      policy.joining === "places" && policy.size === 1) &&
-    spanning !== "all or none" &&
-    (statement.args.length - 1) % policy.size === 0;
+function hasWholeGroups(statement: Statement, { size }: Groups): boolean {
+  const count = countOf(statement);
+  return count > 1 && (count - 1) % size === 0;
 }
 
 function isAlike(one: Statement, other: Statement): boolean {
   return one.name === other.name && one.db === other.db &&
     one.protocol === other.protocol && one.flags === other.flags;
-}
-
-function joined(run: readonly Statement[]): Statement {
-  if (run.length === 1) return run[0];
-  const all = [run[0].args[0]];
-  for (const { args } of run) {
-    for (let at = 1; at < args.length; at++) all.push(args[at]);
-  }
-  return { ...run[0], args: all };
-}
-
-function shares(run: readonly Statement[], outcome: Outcome): Outcome[] {
-  if (run.length === 1 || outcome.reply[0] !== "*") {
-    return run.map(() => outcome);
-  }
-  const elements = elementsOf(outcome.reply);
-  let at = 0;
-  return run.map(({ args }) => {
-    const count = args.length - 1;
-    return {
-      reply: `*${count}\r\n${elements.slice(at, at += count).join("")}`,
-    };
-  });
 }

@@ -2,14 +2,13 @@
 
 import { NOBODY } from "../../forwarding/plan.ts";
 import { Retry } from "../errors.ts";
+import type { LockMode, Result } from "../messages.ts";
 import {
   ALLOWS_OOM,
-  type LockMode,
   NO_TOUCH,
-  type Result,
   SCRIPTED,
   type Statement,
-} from "../messages.ts";
+} from "../statement.ts";
 import type { Piece, Transaction } from "../transaction.ts";
 import type { Traits } from "../../../framework/traits.ts";
 

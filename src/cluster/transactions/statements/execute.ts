@@ -4,8 +4,11 @@ import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Random } from "../../../base/interfaces.ts";
 import { type DividedCommand, runDivided } from "../../forwarding/divided.ts";
 import type { Errands } from "../../forwarding/errands.ts";
-import type { Result, Statement } from "../messages.ts";
+import type { Result } from "../messages.ts";
+import type { Statement } from "../statement.ts";
+import { plain } from "../packed_statement.ts";
 import type { Piece } from "../transaction.ts";
+import { Coalesced } from "./coalesce.ts";
 import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
 import {
   gather,
@@ -42,7 +45,8 @@ const STRATEGIES: Readonly<Record<SpanningStrategy, Strategy>> = {
 /** Statements that share a round, since none needs another's reply. */
 class Batch {
   readonly #pieces: Piece[] = [];
-  readonly #takers: ((results: readonly Result[]) => Outcome)[] = [];
+  readonly #takers:
+    ((results: readonly Result[], outcomes: Outcome[]) => void)[] = [];
 
   get isEmpty(): boolean {
     return this.#takers.length === 0;
@@ -50,15 +54,18 @@ class Batch {
 
   addWhole(statement: Statement, piece: Piece): void {
     const at = this.#pieces.push(piece) - 1;
-    this.#takers.push((results) => outcomeOf(statement, results[at]));
+    this.#takers.push((results, outcomes) =>
+      outcomes.push(outcomeOf(statement, results[at]))
+    );
   }
 
   addSplit({ pieces, join }: Split): void {
     const start = this.#pieces.length;
     for (const piece of pieces) this.#pieces.push(piece);
-    this.#takers.push((results) => ({
-      reply: join(results.slice(start, start + pieces.length)),
-    }));
+    this.#takers.push((results, outcomes) => {
+      const replies = pieces.map((_, at) => results[start + at].reply);
+      for (const reply of join(replies)) outcomes.push({ reply });
+    });
   }
 
   /** Runs the statements, adds their outcomes, and is empty again. */
@@ -68,7 +75,7 @@ class Batch {
     isLast = false,
   ): Promise<void> {
     const results = await transaction.run(this.#pieces.splice(0), isLast);
-    for (const take of this.#takers.splice(0)) outcomes.push(take(results));
+    for (const take of this.#takers.splice(0)) take(results, outcomes);
   }
 }
 
@@ -84,9 +91,12 @@ export async function execute(
 ): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
   const batch = new Batch();
-  const keysOfEach = statements.map((statement) => context.lockKeys(statement));
-  for (const [at, statement] of statements.entries()) {
-    const keys = keysOfEach[at];
+  for (const step of lockedSteps(context, statements, isLast)) {
+    if (step instanceof Coalesced) {
+      batch.addSplit(step.split(context));
+      continue;
+    }
+    const { statement, keys } = step;
     if (!context.isLocated(keys)) await context.locate(keys);
     const traits = context.facts.traitsOf(statement);
     const hasPatterns = sortPatternsOf(traits, statement.args).length > 0;
@@ -107,6 +117,32 @@ export async function execute(
   }
   if (!batch.isEmpty) await batch.run(context, outcomes, isLast);
   return outcomes;
+}
+
+/** A statement with its keys, or several that run as one. */
+type Step = Coalesced | { readonly statement: Statement; readonly keys: Key[] };
+
+/** The steps of statements, whose keys the next round locks. */
+function lockedSteps(
+  context: Context,
+  statements: readonly Statement[],
+  isLast: boolean,
+): Step[] {
+  const steps: Step[] = [];
+  let open: Coalesced | undefined = undefined;
+  for (const statement of statements) {
+    if (open?.takes(context, statement)) continue;
+    open = Coalesced.of(context, statement);
+    steps.push(
+      open ??
+        { statement: plain(statement), keys: context.lockKeys(statement) },
+    );
+  }
+  const isOnly = isLast && steps.length === 1 && context.transaction.isUnused;
+  for (const step of steps) {
+    if (step instanceof Coalesced) step.lock(context, isOnly);
+  }
+  return steps;
 }
 
 /**

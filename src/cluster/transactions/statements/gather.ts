@@ -6,7 +6,8 @@
 
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import { Refusal, TOO_LARGE } from "../errors.ts";
-import { DISCARD, QUIET, type Result, type Statement } from "../messages.ts";
+import type { Result } from "../messages.ts";
+import { DISCARD, QUIET, type Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
 import { type Context, derived, type Key, type Outcome } from "./context.ts";
 import { bulkOf, errorReply, isError, lineOf, stringsOf } from "./resp.ts";

@@ -4,7 +4,7 @@
  * what is to be removed from the source and added to the real destination.
  */
 
-import { DISCARD, QUIET, type Statement } from "../messages.ts";
+import { DISCARD, QUIET, type Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
 import {
   type Context,

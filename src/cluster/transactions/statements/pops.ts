@@ -1,6 +1,6 @@
 /** Commands that read from the first of several keys that has something, or from all streams. */
 
-import { MAY_BLOCK, type Statement } from "../messages.ts";
+import { MAY_BLOCK, type Statement } from "../statement.ts";
 import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
 import { bodyOf, isError, isNull } from "./resp.ts";
 import { piecesOf } from "./split.ts";

@@ -2,6 +2,7 @@
 
 import { assert } from "../../../base/assert.ts";
 import { pooledLatin1 } from "../../../base/latin1.ts";
+import { BULK, CR, LINE_END_BYTES, ZERO } from "../../../base/resp/encoder.ts";
 import { CommandParser, LENIENT } from "../../../base/resp/commands.ts";
 
 export const OK = "+OK\r\n";
@@ -42,15 +43,25 @@ export function elementsOf(reply: string): string[] {
   assert(reply[0] === "*", "expected an array reply");
   const elements: string[] = [];
   for (let at = reply.indexOf("\n") + 1; at < reply.length;) {
-    let end = reply.indexOf("\n", at) + 1;
-    if (reply[at] === "$" && reply[at + 1] !== "-") {
-      end += Number(reply.slice(at + 1, end - 2)) + 2;
-    }
-    if (!(end > at)) assert.fail("an element of a reply has no end");
+    const end = elementEnd(reply, at);
     elements.push(reply.slice(at, end));
     at = end;
   }
   return elements;
+}
+
+/** The place behind the element at `start`, which is no aggregate. */
+export function elementEnd(reply: string, start: number): number {
+  const isBulk = reply.charCodeAt(start) === BULK;
+  let length = 0;
+  let at = start + 1;
+  for (let code; (code = reply.charCodeAt(at)) !== CR; at++) {
+    if (at >= reply.length) assert.fail("an element of a reply has no end");
+    if (isBulk) length = 10 * length + code - ZERO;
+  }
+  // The minus of a null is below the digits.
+  const hasBytes = isBulk && length >= 0;
+  return at + LINE_END_BYTES + (hasBytes ? length + LINE_END_BYTES : 0);
 }
 
 /** The strings of an array without nulls. */

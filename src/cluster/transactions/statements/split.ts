@@ -1,15 +1,15 @@
 /** Commands whose keys have nothing to do with each other: each shard runs them for its own. */
 
-import type { Result, Statement } from "../messages.ts";
+import type { Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
 import type { Context, Key, Outcome } from "./context.ts";
 import { gather } from "./gather.ts";
 import { elementsOf, integerReply, isError, lineOf } from "./resp.ts";
 
-/** The pieces of a statement, and the way from their results to its reply. */
+/** The pieces of one or more statements, and the way from the pieces' replies to theirs. */
 export interface Split {
   readonly pieces: readonly Piece[];
-  join(results: readonly Result[]): string;
+  join(replies: readonly string[]): string[];
 }
 
 /** A command that no key's value can make fail as a whole; undefined for any other. */
@@ -26,18 +26,17 @@ export function splitPlainly(
   const groups = context.byShard(keys);
   return {
     pieces: piecesOf(context, statement, groups, policy.size),
-    join: (results) => {
-      const replies = results.map(({ reply }) => reply);
+    join: (replies) => {
       const error = replies.find(isError);
       if (error !== undefined || policy.joining === "first") {
-        return error ?? replies[0];
+        return [error ?? replies[0]];
       }
       if (policy.joining === "places") {
-        return interleave(groups, replies, policy.size);
+        return [interleave(groups, replies, policy.size)];
       }
-      return integerReply(
+      return [integerReply(
         replies.reduce((sum, reply) => sum + Number(lineOf(reply)), 0),
-      );
+      )];
     },
   };
 }

@@ -66,6 +66,7 @@ export const msetnx: CommandSpec = {
 
 function mgetHandler(call: Call): void {
   const { x } = call;
+  x.lookForKeysIn(call.db, 1, 1);
   call.reply.array(call.argc - 1);
   for (let index = 1; index < call.argc; index++) {
     const entry = call.lookupRead(index);
@@ -77,6 +78,7 @@ function mgetHandler(call: Call): void {
 function msetHandler(call: Call): void {
   if (!hasPairs(call)) return;
   const { x, db, keyspace } = call;
+  x.lookForKeysIn(db, 1, 2);
   // Keys past their time go first: what an undo log holds is only what MSET did.
   for (let index = 1; index < call.argc; index += 2) {
     keyspace.expireToWrite(db, x.argPtr(index), x.argLength(index));

@@ -1,0 +1,182 @@
+/**
+ * Anticipatory batching, as in a disk scheduler or a journal's group commit. Clients in a tight
+ * loop drift apart, and then each batch has two or three of them and pays all its messages for
+ * those. If they wait for each other they stay in step, and all of them are served sooner.
+ *
+ * A client is _eager_ while it mostly sends its next command within a few service times of its
+ * reply. Only eager clients ever wait, and only for eager ones: any other starts the batch at once.
+ * The service time grows when processors are scarce, and so do the waits and the batches.
+ */
+
+import type { SetTimer } from "../../base/platform.ts";
+
+/** A client is eager from this score on. A prompt command adds 1, and a late one takes 2. */
+const EAGER_SCORE = 16;
+const SCORE_MAX = 32;
+/** In service times: how soon a command is prompt, and how long a batch may wait. */
+const PROMPT_FACTOR = 3;
+const WAIT_FACTOR = 3;
+/** The weight of a new value in a moving average. */
+const WEIGHT = 1 / 16;
+/** Fewer clients are served sooner one by one. */
+const CLIENTS_MIN = 6;
+/** So many share the fixed costs well enough. */
+const BATCH_CLIENTS = 32;
+/** A batch begins when it has this multiple of the clients that are still expected. */
+const QUORUM_FACTOR = 4;
+/** A wait ends when nothing has happened for a step, and after a few steps in any case. */
+const STEP_MS = 1;
+const STEPS_MAX = 4;
+/** A command that has waited longer says nothing about the next. */
+const SERVICE_MS_MAX = STEP_MS * STEPS_MAX;
+/** Each batch earns a credit, and a wait in vain costs many. When they run out, there is a long rest. */
+const MISS_CREDITS = 32;
+const CREDITS_MAX = 8 * MISS_CREDITS;
+
+/** Dependencies of a {@linkcode Gathering}. */
+export interface GatheringParts {
+  monotonicMs(): number;
+  readonly setTimer: SetTimer;
+  /** A batch has begun to wait. */
+  onWait(): void;
+}
+
+/** One client's rhythm. */
+export class Pace {
+  gathering: Gathering | undefined = undefined;
+  state: "waiting" | "sent" | "answered" = "answered";
+  score = 0;
+  // Without a number to begin with, V8 would allocate each value of these fields.
+  sentMs: number = Infinity;
+  /** Its next command is prompt until then. */
+  dueMs: number = Infinity;
+
+  /** The client has the reply of its command. */
+  answer(): void {
+    if (this.state !== "answered") this.gathering?.noteAnswer(this);
+  }
+}
+
+/** Decides when the next batch of one kind begins. */
+export class Gathering {
+  readonly #parts: GatheringParts;
+  readonly #gapMsMax: number;
+  /** Called when a batch that `holds` has kept back may begin without a further arrival. */
+  onDue: () => void = () => {};
+  /** The eager clients of the next batch, and those of earlier ones. */
+  #waiting: Pace[] = [];
+  readonly #expected: Pace[] = [];
+  /** Moving averages of the time from a batch's start to an answer, and between arrivals. */
+  #serviceMs = 0.5;
+  #gapMs: number;
+  #arrivedMs: number = -Infinity;
+  /** When the first of the waiting clients has arrived. */
+  #sinceMs: number = Infinity;
+  #isUrgent = false;
+  #hasProgressed = false;
+  #credits = MISS_CREDITS;
+  #steps = 0;
+  #cancelTimer: (() => void) | undefined = undefined;
+
+  /** @param gapMsMax nothing waits while arrivals are further apart */
+  constructor(parts: GatheringParts, gapMsMax: number) {
+    this.#parts = parts;
+    this.#gapMsMax = gapMsMax;
+    this.#gapMs = 2 * gapMsMax;
+  }
+
+  /** A client's command has joined the next batch. `holds` has to follow. */
+  arrive(pace: Pace): void {
+    const nowMs = this.#parts.monotonicMs();
+    const isPrompt = pace.gathering === this && nowMs <= pace.dueMs;
+    pace.score = isPrompt
+      ? Math.min(pace.score + 1, SCORE_MAX)
+      : Math.max(pace.score - 2, 0);
+    pace.gathering = this;
+    pace.state = "waiting";
+    const gapMs = Math.min(nowMs - this.#arrivedMs, 4 * this.#gapMsMax);
+    this.#gapMs += WEIGHT * (gapMs - this.#gapMs);
+    this.#arrivedMs = nowMs;
+    if (this.#waiting.length === 0) this.#sinceMs = nowMs;
+    this.#hasProgressed = true;
+    pace.sentMs = nowMs;
+    if (pace.score >= EAGER_SCORE) this.#waiting.push(pace);
+    else this.#isUrgent = true;
+  }
+
+  noteAnswer(pace: Pace): void {
+    const nowMs = this.#parts.monotonicMs();
+    const serviceMs = Math.min(nowMs - pace.sentMs, SERVICE_MS_MAX);
+    this.#serviceMs += WEIGHT * (serviceMs - this.#serviceMs);
+    pace.state = "answered";
+    pace.dueMs = nowMs + PROMPT_FACTOR * this.#serviceMs;
+    this.#hasProgressed = true;
+  }
+
+  /**
+   * Whether the next batch waits for more clients. If not, it has to begin now.
+   * @param isUrgent it has members that are late already
+   */
+  holds(isUrgent: boolean = false): boolean {
+    const waiting = this.#waiting;
+    const { length } = waiting;
+    const mayWait = !isUrgent && !this.#isUrgent && this.#credits > 0;
+    this.#isUrgent = false;
+    if (length === 0) return false;
+    const nowMs = this.#parts.monotonicMs();
+    const expected = this.#countExpected(nowMs);
+    const isWorthIt = this.#gapMs <= this.#gapMsMax &&
+      length + expected >= CLIENTS_MIN &&
+      length < Math.min(BATCH_CLIENTS, QUORUM_FACTOR * expected);
+    const hasTime = nowMs - this.#sinceMs <= WAIT_FACTOR * this.#serviceMs;
+    if (mayWait && isWorthIt && hasTime) {
+      if (this.#cancelTimer === undefined) this.#wait();
+      return true;
+    }
+    this.close();
+    this.#steps = 0;
+    this.#credits = Math.min(this.#credits + 1, CREDITS_MAX);
+    this.#waiting = [];
+    for (const pace of waiting) {
+      if (pace.state !== "waiting") continue;
+      pace.state = "sent";
+      pace.sentMs = nowMs;
+      if (this.#expected.length < 4 * BATCH_CLIENTS) this.#expected.push(pace);
+    }
+    return false;
+  }
+
+  close(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+
+  /** Forgets the clients that have come back, or should have. */
+  #countExpected(nowMs: number): number {
+    const expected = this.#expected;
+    let count = 0;
+    for (const pace of expected) {
+      const isComing = pace.gathering === this &&
+        (pace.state === "sent" ||
+          pace.state === "answered" && nowMs <= pace.dueMs);
+      if (isComing) expected[count++] = pace;
+    }
+    while (expected.length > count) expected.pop();
+    return count;
+  }
+
+  #wait(): void {
+    this.#hasProgressed = false;
+    this.#parts.onWait();
+    this.#cancelTimer = this.#parts.setTimer(this.#onStep, STEP_MS);
+  }
+
+  readonly #onStep = (): void => {
+    if (this.#hasProgressed && ++this.#steps < STEPS_MAX) return this.#wait();
+    this.#cancelTimer = undefined;
+    this.#credits -= MISS_CREDITS;
+    if (this.#credits <= 0) this.#credits = -2 * CREDITS_MAX;
+    this.#expected.length = 0;
+    this.onDue();
+  };
+}

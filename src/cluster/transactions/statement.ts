@@ -1,0 +1,27 @@
+/** A command of a cross-shard transaction. */
+
+/** A command's effects are not kept: it is only evaluated. */
+export const DISCARD = 1;
+/** It causes no keyspace notifications. */
+export const QUIET = 2;
+/** If it would block, the transaction's waiter is registered for its keys. */
+export const MAY_BLOCK = 4;
+/** A script has called it. */
+export const SCRIPTED = 8;
+/** It may run although memory is over `maxmemory`. */
+export const ALLOWS_OOM = 16;
+/** It does not change the keys' access times (`CLIENT NO-TOUCH`). */
+export const NO_TOUCH = 32;
+
+/** A command, with everything that its result depends on besides the data. */
+export interface Statement {
+  /** The full name, which `rename-command` does not change. */
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly db: number;
+  readonly protocol: 2 | 3;
+  /** {@linkcode DISCARD} and the flags after it. */
+  readonly flags: number;
+  /** Only at the coordinator: the slots of its keys, if routing has found them. */
+  readonly slots?: readonly number[] | undefined;
+}
