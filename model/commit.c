@@ -32,7 +32,7 @@ typedef struct {
 
 enum { NOTHING, WRITE, PREPARED, COMMITTED, ABORTED, DECIDED, FORGOTTEN, MOVED };   // entries of a log
 enum { EXECUTE = 1, PREPARE, DECIDE, COMMIT, ABORT };                                // requests
-enum { EXECUTED = 1, YES, NO };                                                      // replies
+enum { EXECUTED = 1, YES, NO, ASKED };                                               // replies, and a vote that is awaited
 enum { LOCKING, PREPARING, DECIDING, GONE };
 enum { SUCCESS = 1, FAILURE };
 enum { LOST = 9, D = 0 };
@@ -46,7 +46,8 @@ static enum { NEVER, KILL, POWER } crashes = NEVER;
 
 #define MISTAKES(M) \
   M(T1, "other commands do not wait for a lock") \
-  M(T3, "a shard prepares before the others are locked") \
+  M(T3a, "a shard prepares before the decider is locked") \
+  M(T3b, "a shard that was only read votes before the others are locked") \
   M(T4, "a shard that was only read does not vote") \
   M(T5a, "a shard votes before its record is committed") \
   M(T5b, "a new leader does not lock the slots of prepared transactions") \
@@ -103,7 +104,7 @@ static void coordinate(const State *s) {
   State copy, *t = &copy;
   int executed = 0, agreed = 0, refused = 0;
   EACH(n) {
-    executed += s->shard[n].vote == EXECUTED;
+    executed += s->shard[n].vote && s->shard[n].vote != NO;
     agreed += n != D && s->shard[n].vote == YES;
     refused += s->shard[n].vote == NO;
   }
@@ -115,11 +116,18 @@ static void coordinate(const State *s) {
     EACH(n) if (n != D && !t->shard[n].request) t->shard[n].request = ABORT;
     step(t, (Step){ FAULT }, "the coordinator gives up, and reports an error");
   }
-  if (s->phase == LOCKING && (executed == shards || (!KEPT(T3) && s->shard[1].vote == EXECUTED))) {
+  // A request that locks, executes and votes at once is this step right behind the execution.
+  if (s->phase == LOCKING) EACH(n) {
+    bool mayVote = IS_READER(n) ? !KEPT(T3b) : s->shard[D].vote == EXECUTED || !KEPT(T3a);
+    if (n == D || s->shard[n].vote != EXECUTED || !mayVote) continue;
+    *t = *s; t->shard[n].request = PREPARE; t->shard[n].vote = ASKED;
+    step(t, (Step){ FAULT, n }, "the coordinator asks %c for its vote early", NAME(n));
+  }
+  if (s->phase == LOCKING && executed == shards) {
     *t = *s; t->phase = PREPARING;
     EACH(n) {
       Shard *y = &t->shard[n];
-      if (y->vote == EXECUTED && y->seen != countIn(y, y->length, WRITE)) t->isStale = true;
+      if (y->seen != countIn(y, y->length, WRITE)) t->isStale = true;
       if (n == D || y->vote != EXECUTED) continue;
       if (IS_READER(n) && !KEPT(T4)) y->vote = YES; else y->request = PREPARE;
     }
