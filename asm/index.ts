@@ -48,6 +48,7 @@ export {
   memoryReserved,
   memoryNoteFailure,
   memoryTakeFailure,
+  memoryNearLimit,
   memoryUsed,
   resizeBuffer as resize,
   usableSize,
@@ -73,7 +74,7 @@ export { digestClear, digestMix, digestMixNumber } from "./base/sha1";
 export { digestWord, digestXor, digestXorDigest } from "./base/sha1";
 export { isPlainNumber, plainSum, plainSumPtr } from "./base/plain_sum";
 export { globMatch } from "./base/glob";
-export { bytesCompare, bytesEqual, bytesIndexOf } from "./base/bytes";
+export { bytesCompare, bytesCopy, bytesEqual, bytesIndexOf } from "./base/bytes";
 export {
   parsedI64,
   parsedU64,

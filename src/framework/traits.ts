@@ -130,6 +130,8 @@ export interface Traits {
   readonly awaitsTransfers: boolean;
   /** It does to each key what it would do to it alone, with so many arguments; else 0. */
   readonly argumentsPerKey: number;
+  /** With whole groups of those arguments it replies OK whatever its keys hold, and is its own effect. */
+  readonly isBlindWrite: boolean;
   /** It counts as an access even after CLIENT NO-TOUCH. */
   readonly ignoresNoTouch: boolean;
   /** It stores a serialized value, which may be of any type, under its first key. */
@@ -205,6 +207,7 @@ export const DEFAULT_TRAITS: Traits = {
   transfersKeys: false,
   awaitsTransfers: false,
   argumentsPerKey: 0,
+  isBlindWrite: false,
   ignoresNoTouch: false,
   writesAnyType: false,
   duration: undefined,

@@ -66,6 +66,7 @@ export class SlotKeys {
   /** As `setStates` gave them, and a byte a slot that `pin` has set. */
   #states: Uint8Array = new Uint8Array(SLOT_COUNT);
   readonly #pins = new Uint8Array(SLOT_COUNT);
+  #pinCount = 0;
   /** Whether the core knows that some slot is not open. */
   #isAnyStill = false;
 
@@ -108,14 +109,16 @@ export class SlotKeys {
 
   /** A pinned slot is still, whatever else it is. Transactions pin what they have locked. */
   pin(slot: number, isPinned: boolean): void {
+    this.#pinCount += (isPinned ? 1 : 0) - this.#pins[slot];
     this.#pins[slot] = isPinned ? 1 : 0;
     if (isPinned && !this.#isAnyStill) this.#writeStates();
     else this.#writeState(slot, isPinned);
   }
 
   pinAll(isPinned: (slot: number) => boolean): void {
+    this.#pinCount = 0;
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
-      this.#pins[slot] = isPinned(slot) ? 1 : 0;
+      this.#pinCount += this.#pins[slot] = isPinned(slot) ? 1 : 0;
     }
     this.#writeStates();
   }
@@ -123,11 +126,13 @@ export class SlotKeys {
   /** Lifts the pins of slots until `resumePins`. */
   suspendPins(slots: readonly number[] | "all"): void {
     const { core } = this.#keyspace;
+    if (this.#pinCount === 0) return;
     if (slots === "all") core.u8.set(this.#states, core.x.slotStates() >>> 0);
     else for (const slot of slots) this.#writeState(slot, false);
   }
 
   resumePins(slots: readonly number[] | "all"): void {
+    if (this.#pinCount === 0) return;
     if (slots === "all") this.#writeStates();
     else {for (const slot of slots) {
         this.#writeState(slot, this.#pins[slot] === 1);

@@ -45,8 +45,9 @@ export class ClusterMap implements Division, NodeMap, Places {
   readonly spansShards: boolean;
   /** Every node reads version 2 of the format `transactions`. */
   readonly isCurrent: boolean;
-  /** Every node reads version 3. */
+  /** Every node reads version 3, which has these two. */
   readonly joinsShares: boolean;
+  readonly votesEarly: boolean;
   readonly hasOpenSlots: boolean;
   readonly #targets: ReadonlyMap<number, number> | undefined;
   readonly #shards: readonly MappedShard[];
@@ -81,7 +82,7 @@ export class ClusterMap implements Division, NodeMap, Places {
     this.hasTransactions = transactions >= 1 && this.shardCount > 0;
     this.spansShards = this.hasTransactions && !this.isAlone;
     this.isCurrent = transactions >= 2;
-    this.joinsShares = transactions >= 3;
+    this.joinsShares = this.votesEarly = transactions >= 3;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }
 

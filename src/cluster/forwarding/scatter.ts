@@ -9,6 +9,7 @@
 
 import { copyBytes, pooledBytes } from "../../base/byte_pool.ts";
 import { ReplyScanner } from "../../base/resp/replies.ts";
+import type { Core } from "../../core/mod.ts";
 import type { ErrandParts } from "./errands.ts";
 import { errorReply } from "./joined_replies.ts";
 import { Part, type PartOwner } from "./part.ts";
@@ -108,29 +109,31 @@ export class Scatter implements PartOwner {
     );
   }
 
-  /** Copies the commands that were added, which begin at `start`, into their parts. */
-  take(query: Uint8Array, start: number): void {
+  /**
+   * Sorts the commands that were added, which begin at `start` in the core, into their parts.
+   * @param scratch room in the core for all commands
+   */
+  take(core: Core, start: number, scratch: number): void {
     const commands = this.#commands;
     const { parts } = this;
     if (commands.length === 2) return;
-    const first = parts[0].bytes;
-    const ends = parts.map((part) => {
-      part.bytes = pooledBytes(part.byteCount);
-      return 0;
-    });
-    ends[0] = copyBytes(first, 0, first.length, parts[0].bytes, 0);
+    let end = scratch;
+    const ends = parts.map(({ byteCount }) => (end += byteCount) - byteCount);
+    core.u8.set(parts[0].bytes, scratch);
+    ends[0] += commands[0];
     for (let at = 2; at < commands.length; at += 2) {
       const index = commands[at + 1] >> PART_SHIFT;
-      const end = start + commands[at];
-      ends[index] = copyBytes(
-        query,
-        start,
-        end,
-        parts[index].bytes,
-        ends[index],
-      );
-      start = end;
+      const length = commands[at];
+      core.x.bytesCopy(ends[index], start, length);
+      ends[index] += length;
+      start += length;
     }
+    const all = pooledBytes(end - scratch);
+    all.set(core.view(scratch, all.length));
+    parts.forEach((part, index) => {
+      const end = ends[index] - scratch;
+      part.bytes = all.subarray(end - part.byteCount, end);
+    });
   }
 
   /** Adds the slots that it only reads to one list, and the others to another. */

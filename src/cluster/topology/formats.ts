@@ -30,7 +30,7 @@ export const FORMATS = {
   /**
    * The messages and records of cross-shard transactions. Version 2 adds reads without
    * locks, the locks of pipelines (T12, T13), and the command that scans by slot. Version 3
-   * adds shares of several clients.
+   * adds shares of several clients, and early votes (T3).
    */
   transactions: 3,
 } as const;

@@ -70,8 +70,8 @@ export interface RunRequest {
   /** The ID of the client's waiter, for {@linkcode MAY_BLOCK}. */
   readonly waiter: string;
   readonly author: Author | undefined;
-  /** The participant votes afterwards, as if it had been sent a `vote`. */
-  readonly votes: boolean;
+  /** The participant votes afterwards, as if it had been sent a `vote`; or only one that has written does (T3). */
+  readonly votes: boolean | "if written";
   /** The decider's anchor. Without one, a participant that has written does not vote. */
   readonly decider: number | undefined;
   /** For `read`: a mark that the participant had given before the read began. */
@@ -183,6 +183,7 @@ const slots = integers(SLOT_COUNT - 1);
 const protocol = oneOf(2, 3);
 const whole = oneOf(undefined, "shared", "exclusive");
 const kind = oneOf("run", ...CONTROLS, "read", "hold");
+const votes = oneOf<RunRequest["votes"]>(false, true, "if written");
 const status = oneOf(...STATUSES);
 
 /** Fewer arguments are decoded at once. */
@@ -230,7 +231,7 @@ function writeRun(run: RunRequest): string {
     slots.write(locks.shared) + slots.write(locks.exclusive) +
     whole.write(locks.whole) + slots.write(run.open) + count.write(run.round) +
     maybeCount.write(run.rollBackTo) + commands.write(run.commands) +
-    text.write(run.waiter) + author.write(run.author) + flag.write(run.votes) +
+    text.write(run.waiter) + author.write(run.author) + votes.write(run.votes) +
     maybeSlot.write(run.decider) +
     (run.kind === "read" ? count.write(run.mark ?? 0) : "");
 }
@@ -261,7 +262,7 @@ const request: Codec<Request> = {
       commands: commands.read(cursor),
       waiter: text.read(cursor),
       author: author.read(cursor),
-      votes: flag.read(cursor),
+      votes: votes.read(cursor),
       decider: maybeSlot.read(cursor),
     };
     return found === "read" ? { ...run, mark: count.read(cursor) } : run;

@@ -11,6 +11,7 @@ import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
 import { UNREACHABLE, UNSETTLED } from "../forwarding/unavailable.ts";
 import type { Channel, Channels } from "./channels.ts";
+import { Completion } from "./completion.ts";
 import {
   OutcomeUnknown,
   Refusal,
@@ -91,6 +92,8 @@ class Branch {
 
 /** With more shards than this, a first attempt tries their locks all at once. */
 const SEQUENTIAL_SHARDS_MAX = 2;
+/** So many shards that are locked one after another may each vote at once. */
+const VOTING_SHARDS_MAX = 3;
 
 /** A slot has the mark of the last call of `lockOnly` that has seen it. */
 const slotMarks = new Uint8Array(SLOT_COUNT);
@@ -213,7 +216,7 @@ export class Transaction {
 
   /**
    * Takes the locks that were asked for, and runs commands in order in each shard.
-   * @param isLast only `commit` follows, so the last shard can vote at once
+   * @param isLast only `commit` follows, so shards can vote at once
    */
   async run(pieces: readonly Piece[], isLast = false): Promise<Result[]> {
     this.#round++;
@@ -225,13 +228,33 @@ export class Transaction {
     if (this.#sentBytes > TRANSACTION_BYTES_MAX) throw new Refusal(TOO_LARGE);
     const working = this.#branches.filter(({ hasWork }) => hasWork);
     const inOrder = this.#marks === undefined ? this.#mayWait(working) : [];
-    if (inOrder.length < working.length) {
-      await this.#runIn(working.slice(0, working.length - inOrder.length));
+    let together = working.slice(0, working.length - inOrder.length);
+    // With many shards in order, their syncs would follow each other.
+    const votes = isLast && this.#round === 1 && this.map.votesEarly &&
+      inOrder.length <= VOTING_SHARDS_MAX && "if written";
+    const decider = votes && this.#deciderAmong(together);
+    if (decider) {
+      await this.#runIn([decider], true);
+      together = together.filter((branch) => branch !== decider);
+    }
+    if (together.length > 0) {
+      await this.#runIn(together, false, decider ? votes : false);
     }
     for (const branch of inOrder) {
-      await this.#runIn([branch], true, isLast && branch === inOrder.at(-1));
+      await this.#runIn(
+        [branch],
+        true,
+        isLast && branch === inOrder.at(-1) || votes,
+      );
     }
     return places.map(({ branch, index }) => branch.results[index]);
+  }
+
+  /** The branch that goes first, so that the others can vote with their locks (T3). This node's needs no message. */
+  #deciderAmong(branches: readonly Branch[]): Branch | undefined {
+    const writing = branches.filter(({ exclusive }) => exclusive.length > 0);
+    if (writing.length < 2 || this.#parts.kind !== "run") return undefined;
+    return writing.find(({ shard }) => shard === this.map.own) ?? writing[0];
   }
 
   /** Those of the branches that are locked one after another, and may wait (T2). */
@@ -256,7 +279,7 @@ export class Transaction {
   #runIn(
     branches: readonly Branch[],
     mayWait = false,
-    votes = false,
+    votes: RunRequest["votes"] = false,
   ): Promise<void> {
     const requests = branches.map((one) => this.#request(one, mayWait, votes));
     return this.#ask(branches, requests, (branch, reply) => {
@@ -272,7 +295,11 @@ export class Transaction {
   }
 
   /** Takes a branch's work into a request, and connects the branch. */
-  #request(branch: Branch, mayWait: boolean, votes: boolean): RunRequest {
+  #request(
+    branch: Branch,
+    mayWait: boolean,
+    votes: RunRequest["votes"],
+  ): RunRequest {
     const { id, kind, map, waiter, author } = this.#parts;
     const { shared, exclusive, whole, commands, rollBackTo } = branch;
     const isFirst = branch.channel === undefined;
@@ -423,23 +450,14 @@ export class Transaction {
    */
   #complete(decider: Branch, prepared: readonly Branch[]): Promise<unknown> {
     const { id, map } = this.#parts;
-    return new Promise((resolve) => {
-      this.#interrupt = resolve;
-      let unconfirmed = prepared.length;
-      let unapplied = prepared.length;
-      for (const { channel, anchor } of prepared) {
-        channel!.ask({ kind: "commit", id, anchors: [anchor] }, (reply) => {
-          if (reply?.status !== "committed") return resolve(undefined);
-          if (--unconfirmed > 0) return;
-          decider.channel!.tell("forget", id);
-          resolve(undefined);
-        });
-        if (!map.isCurrent) continue;
-        channel!.ask({ kind: "applied", id, anchors: [] }, () => {
-          if (--unapplied === 0) resolve(undefined);
-        });
-      }
-    });
+    const completion = new Completion(id, decider.channel!, prepared.length);
+    for (const { channel, anchor } of prepared) {
+      completion.ask(channel!, anchor, map.isCurrent);
+    }
+    return new Promise((resolve) =>
+      this.#interrupt = completion.onApplied = resolve
+    )
+      .finally(() => completion.onApplied = undefined);
   }
 
   /** Releases the locks of a `hold` at the leaders that will run no share under them. */

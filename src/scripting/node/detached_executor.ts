@@ -12,6 +12,7 @@ import {
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
+import type { Handler } from "../../framework/spec.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { ArgumentWriter, HeapFull } from "../mod.ts";
 import type { Server } from "../../server/server.ts";
@@ -124,12 +125,13 @@ export class DetachedExecutor {
     entry: CommandEntry,
     bytesMax: number,
     context: Context = client.context,
+    handler?: Handler,
   ): string | undefined {
     const { executor } = this.#server;
     executor.accounting.begin();
     return this.capture(
       client.protocol,
-      () => executor.execute(client, entry, context),
+      () => executor.execute(client, entry, context, handler),
       bytesMax,
     );
   }

@@ -42,7 +42,10 @@ export function readAhead(
   const { left } = lane;
   const parser = x.laneState();
   const query = lane.position >>> 0;
-  const limit = Math.min(left, FORWARDED_BYTES_MAX);
+  const firstBytes = scatter.parts[0].byteCount;
+  const limit = Math.min(left, FORWARDED_BYTES_MAX - firstBytes);
+  const scratch = limit > 0 ? x.alloc(firstBytes + limit) >>> 0 : 0;
+  if (scratch === 0) return;
   let start = 0;
   // The parser would change an inline command in place.
   while (
@@ -62,7 +65,8 @@ export function readAhead(
   }
   if (start < left) x.parserReset(parser);
   x.laneInput(parser, query + start, left - start);
-  scatter.take(core.u8, query);
+  scatter.take(core, query, scratch);
+  x.free(scratch);
   client.commandsProcessed += scatter.weight - 1;
 }
 

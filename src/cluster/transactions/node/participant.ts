@@ -305,7 +305,9 @@ export class Participant {
       commands,
       (...key) => session.register(waiter, ...key),
     );
-    const isVoting = votes && (decider !== undefined || !branch.hasWrites);
+    const isVoting = branch.hasWrites
+      ? votes !== false && decider !== undefined
+      : votes === true;
     const reply: Reply = {
       status: isVoting
         ? this.#vote(branch, decider)

@@ -10,6 +10,7 @@ import type { Call } from "../../../framework/call.ts";
 import { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
+import type { Handler } from "../../../framework/spec.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
 import { type Core, FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
@@ -27,7 +28,7 @@ import {
   SCRIPTED,
   type Statement,
 } from "../statement.ts";
-import { PackedStatement } from "../packed_statement.ts";
+import { bytesOf, PackedStatement } from "../packed_statement.ts";
 import type { HeldMessage, RedoLog } from "../redo_log.ts";
 import { isError, lineOf } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
@@ -62,6 +63,9 @@ export interface Workspace {
 
 /** Replaying less is cheaper than keeping a trial open. */
 const OPEN_BYTES_MIN = 256;
+
+/** The heap of a server that is not near its limit has room for many writes of this size. */
+const UNTRIED_BYTES_MAX = 256 * 1024;
 
 /** A blocking command reads an element, pops it, or moves it to another key. */
 export type KeyUse = "read" | "pop" | "move";
@@ -161,7 +165,13 @@ export class Trials {
         const discards = staysOpen && commands.some(isDiscarded);
         const [{ length }, dirty] = [redo.effects, call.x.dirtyCount()];
         if (discards) this.#savepoint.set();
-        const results = this.#executeAll(call, workspace, round, commands);
+        const results = this.#executeAll(
+          call,
+          workspace,
+          round,
+          commands,
+          staysOpen,
+        );
         if (discards) this.#savepoint.rollBack(dirty);
         // Otherwise the rollback has undone effects that the redo log has.
         isSound = !discards || redo.effects.length === length;
@@ -182,13 +192,18 @@ export class Trials {
     workspace: Workspace,
     round: number,
     commands: readonly Command[],
+    staysOpen: boolean,
   ): Result[] {
     let bytesLeft = TRANSACTION_BYTES_MAX;
-    return commands.map((command) => {
+    return commands.map((command, at) => {
       const { statement } = command;
       const entry = this.#admit(statement);
       const first = x.effectsCount();
-      const reply = this.#execute(entry, statement, bytesLeft);
+      const isUnseen = !staysOpen && at === commands.length - 1;
+      const handler = isUnseen && this.#needsNoTrial(entry, statement)
+        ? recordOnly
+        : undefined;
+      const reply = this.#execute(entry, statement, bytesLeft, handler);
       bytesLeft -= reply.length;
       const hasEffects = x.effectsCount() > first;
       this.#keep(workspace, round, command, entry, first);
@@ -280,17 +295,33 @@ export class Trials {
     return entry;
   }
 
+  /** Whether the command in the frame cannot fail, and has no outcome but itself as its effect. */
+  #needsNoTrial({ traits }: CommandEntry, statement: Statement): boolean {
+    const { core: { x }, engine, keyspace, memoryCheck } = this.#server;
+    return traits.isBlindWrite &&
+      (x.frameCount() - 1) % traits.argumentsPerKey === 0 &&
+      bytesOf(statement) <= UNTRIED_BYTES_MAX && !keyspace.hasListeners &&
+      !engine.readsDisk && memoryCheck.isAmple && !x.memoryNearLimit();
+  }
+
   #execute(
     entry: CommandEntry,
     { flags }: Statement,
     bytesMax: number,
+    handler: Handler | undefined,
   ): string {
     const { executor: { invoker }, heapRoom, keyspace } = this.#server;
     const { resourceFailures } = invoker;
     this.#wait = undefined;
     this.#messages = [];
     keyspace.isQuiet = (flags & QUIET) !== 0;
-    const reply = this.#detached.run(this.#client, entry, bytesMax);
+    const reply = this.#detached.run(
+      this.#client,
+      entry,
+      bytesMax,
+      undefined,
+      handler,
+    );
     if (reply === undefined) throw new Refusal(TOO_LARGE);
     if (!heapRoom.take(reply.length)) throw new OutOfMemory();
     if (invoker.resourceFailures === resourceFailures) return reply;
@@ -393,6 +424,12 @@ export class Trials {
     if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
     return entry;
   }
+}
+
+/** Takes the place of a blind write's handler. */
+function recordOnly({ reply, x }: Call): void {
+  x.dirtyAdd(1);
+  reply.ok();
 }
 
 function textAt(core: Core, index: number): string {

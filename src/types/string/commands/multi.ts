@@ -44,7 +44,7 @@ export const mset: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:all_succeeded"],
   keys: [keyRange(1, -1, 2, "OW", "update")],
   arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
-  traits: perKey(2, "first"),
+  traits: { ...perKey(2, "first"), isBlindWrite: true },
   handler: msetHandler,
 };
 

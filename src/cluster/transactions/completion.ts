@@ -1,0 +1,37 @@
+/**
+ * The end of a committed transaction at its coordinator (T8). The confirmations wait for the
+ * participants' disks, so this outlives the transaction, and must keep nothing of it alive.
+ */
+
+import type { Channel } from "./channels.ts";
+
+/** Tells the prepared participants to commit, and the decider when all have. */
+export class Completion {
+  /** Called when every participant has applied its part, or one has failed. */
+  onApplied: ((value: undefined) => void) | undefined = undefined;
+  readonly #id: string;
+  readonly #decider: Channel;
+  #unconfirmed: number;
+  #unapplied: number;
+
+  constructor(id: string, decider: Channel, participantCount: number) {
+    this.#id = id;
+    this.#decider = decider;
+    this.#unconfirmed = this.#unapplied = participantCount;
+  }
+
+  /** @param tellsApplied the participant can answer before its disk has the commit */
+  ask(channel: Channel, anchor: number, tellsApplied: boolean): void {
+    const id = this.#id;
+    channel.ask({ kind: "commit", id, anchors: [anchor] }, (reply) => {
+      const isCommitted = reply?.status === "committed";
+      if (isCommitted && --this.#unconfirmed > 0) return;
+      if (isCommitted) this.#decider.tell("forget", id);
+      this.onApplied?.(undefined);
+    });
+    if (!tellsApplied) return;
+    channel.ask({ kind: "applied", id, anchors: [] }, () => {
+      if (--this.#unapplied === 0) this.onApplied?.(undefined);
+    });
+  }
+}
