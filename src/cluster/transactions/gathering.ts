@@ -23,15 +23,15 @@ const CLIENTS_MIN = 6;
 /** So many share the fixed costs well enough. */
 const BATCH_CLIENTS = 32;
 /** A batch begins when it has this multiple of the clients that are still expected. */
-const QUORUM_FACTOR = 4;
+const QUORUM_FACTOR = 8;
 /** A wait ends when nothing has happened for a step, and after a few steps in any case. */
-const STEP_MS = 1;
-const STEPS_MAX = 4;
+const STEP_MS = 2;
+const STEPS_MAX = 3;
 /** A command that has waited longer says nothing about the next. */
 const SERVICE_MS_MAX = STEP_MS * STEPS_MAX;
-/** Each batch earns a credit, and a wait in vain costs many. When they run out, there is a long rest. */
-const MISS_CREDITS = 32;
-const CREDITS_MAX = 8 * MISS_CREDITS;
+/** A wait in vain is a debt of this time, and nothing waits while too much is unpaid. */
+const MISS_MS = 32 * STEP_MS;
+const DEBT_MS_MAX = 3 * MISS_MS;
 
 /** Dependencies of a {@linkcode Gathering}. */
 export interface GatheringParts {
@@ -74,7 +74,8 @@ export class Gathering {
   #sinceMs: number = Infinity;
   #isUrgent = false;
   #hasProgressed = false;
-  #credits = MISS_CREDITS;
+  /** When the debt for waits in vain will be paid. */
+  #paidMs: number = -Infinity;
   #steps = 0;
   #cancelTimer: (() => void) | undefined = undefined;
 
@@ -120,7 +121,7 @@ export class Gathering {
   holds(isUrgent: boolean = false): boolean {
     const waiting = this.#waiting;
     const { length } = waiting;
-    const mayWait = !isUrgent && !this.#isUrgent && this.#credits > 0;
+    const mayWait = !isUrgent && !this.#isUrgent;
     this.#isUrgent = false;
     if (length === 0) return false;
     const nowMs = this.#parts.monotonicMs();
@@ -128,14 +129,14 @@ export class Gathering {
     const isWorthIt = this.#gapMs <= this.#gapMsMax &&
       length + expected >= CLIENTS_MIN &&
       length < Math.min(BATCH_CLIENTS, QUORUM_FACTOR * expected);
-    const hasTime = nowMs - this.#sinceMs <= WAIT_FACTOR * this.#serviceMs;
+    const hasTime = nowMs - this.#sinceMs <= WAIT_FACTOR * this.#serviceMs &&
+      this.#paidMs - nowMs <= DEBT_MS_MAX;
     if (mayWait && isWorthIt && hasTime) {
       if (this.#cancelTimer === undefined) this.#wait();
       return true;
     }
     this.close();
     this.#steps = 0;
-    this.#credits = Math.min(this.#credits + 1, CREDITS_MAX);
     this.#waiting = [];
     for (const pace of waiting) {
       if (pace.state !== "waiting") continue;
@@ -174,8 +175,7 @@ export class Gathering {
   readonly #onStep = (): void => {
     if (this.#hasProgressed && ++this.#steps < STEPS_MAX) return this.#wait();
     this.#cancelTimer = undefined;
-    this.#credits -= MISS_CREDITS;
-    if (this.#credits <= 0) this.#credits = -2 * CREDITS_MAX;
+    this.#paidMs = Math.max(this.#paidMs, this.#parts.monotonicMs()) + MISS_MS;
     this.#expected.length = 0;
     this.onDue();
   };

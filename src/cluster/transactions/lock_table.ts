@@ -5,6 +5,7 @@
  */
 
 import { assert } from "../../base/assert.ts";
+import { defer } from "../../base/defer.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { LockMode, LockSet } from "./messages.ts";
 
@@ -269,7 +270,7 @@ export class LockTable {
   #schedulePass(): void {
     if (this.#isPassDue) return;
     this.#isPassDue = true;
-    queueMicrotask(this.#pass);
+    defer(this.#pass);
   }
 
   /** Lets each waiter proceed that conflicts with no holder and no earlier waiter. */

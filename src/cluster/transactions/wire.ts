@@ -1,6 +1,11 @@
 /** Messages over a flow, each as `<length>:<bytes>`. Those of one turn leave together. */
 
-import { latin1FromBytes, pooledLatin1 } from "../../base/latin1.ts";
+import { defer } from "../../base/defer.ts";
+import {
+  latin1FromBytes,
+  pooledLatin1,
+  writeLatin1,
+} from "../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import type { Flow, FlowEvents } from "../bus/flow.ts";
 import { type Codec, CodecError, decode } from "./codec.ts";
@@ -13,6 +18,9 @@ const MESSAGE_BYTES_MAX = 1.5 * TRANSACTION_BYTES_MAX;
 const HEADER_BYTES_MAX = 10;
 /** Longer messages are not joined, and ask for room before they are received. */
 const SHORT_BYTES_MAX = 64 * 1024;
+
+/** Short messages become bytes here, since a flow copies what it takes. */
+const staging = new Uint8Array(SHORT_BYTES_MAX);
 
 /** The user of a {@linkcode Wire}. */
 export interface WireEvents<Message> {
@@ -52,7 +60,7 @@ export class Wire<Sent, Received> implements FlowEvents {
 
   send(message: Sent): void {
     const text = this.#sent.write(message);
-    if (this.#gathered === "") queueMicrotask(this.#flush);
+    if (this.#gathered === "") defer(this.#flush);
     this.#gathered += `${text.length}:${text}`;
     if (this.#gathered.length > SHORT_BYTES_MAX) this.#seal();
   }
@@ -68,8 +76,13 @@ export class Wire<Sent, Received> implements FlowEvents {
   }
 
   readonly #flush = (): void => {
-    this.#seal();
     const unsent = this.#unsent;
+    if (unsent.length === 0) {
+      writeLatin1(this.#gathered, staging, 0);
+      const bytes = staging.subarray(0, this.#gathered.length);
+      this.#gathered = this.#gathered.slice(this.#flow.offer(bytes));
+    }
+    this.#seal();
     while (unsent.length > 0) {
       const sent = this.#flow.offer(unsent[0]);
       if (sent < unsent[0].length) {

@@ -86,6 +86,8 @@ export interface AofParts {
   onRewriteEnd(hasBegun: boolean): void;
   afterWaitingEvents(callback: () => void): void;
   noteLatency(event: string, ms: number): void;
+  /** The commands that the server has executed. */
+  commandCount(): number;
   /** See {@linkcode WriterParts.outlivesFullDisk}. */
   readonly outlivesFullDisk?: boolean;
   /** Ends the process. */

@@ -1,13 +1,15 @@
 /** How quick the disk has been, which decides who waits for the next sync. */
 
 /**
- * Under `always`: a disk that was this fast is waited for at once. Having another
- * thread wait, while commands go on, costs more than that.
+ * A disk that was this fast is waited for at once. Having another thread wait, while
+ * commands go on, costs more than that.
  */
 const AT_ONCE_MS_MAX = 1;
-/** The same for a short sync on demand, which holds up clients that do not need it. */
-const DEMANDED_AT_ONCE_MS_MAX = 0.5;
-const DEMANDED_AT_ONCE_BYTES_MAX = 64 * 1024;
+/** A sync on demand holds up clients that do not need it, so it must be short, and they few. */
+const DEMANDED_BYTES_MAX = 64 * 1024;
+const DEMANDED_COMMANDS_MAX = 16;
+/** The least time is forgotten by this factor with each sync. */
+const GROWTH = 1.25;
 /** Writes do not wait for a sync on demand if the last was this quick: a kill would lose them. */
 const BRIEF_MS_MAX = 10;
 
@@ -16,12 +18,14 @@ export class SyncTimes {
   #lastMs = Infinity;
   /** About the least of the last few, since a busy machine makes single ones look slow. */
   #leastMs = Infinity;
+  /** As of the last sync on demand. */
+  #commandCount = 0;
 
   note(tookMs: number): void {
     this.#lastMs = tookMs;
     // A disk that has stalled is not trusted again until it has been quick in the background.
     this.#leastMs = tookMs < BRIEF_MS_MAX
-      ? Math.min(tookMs, 2 * this.#leastMs || tookMs)
+      ? Math.min(tookMs, GROWTH * this.#leastMs || tookMs)
       : tookMs;
   }
 
@@ -34,9 +38,14 @@ export class SyncTimes {
     return this.#lastMs < AT_ONCE_MS_MAX;
   }
 
-  /** The same for a sync on demand of so many bytes. */
-  allowsDemandedAtOnce(bytes: number): boolean {
-    return this.#leastMs < DEMANDED_AT_ONCE_MS_MAX &&
-      bytes <= DEMANDED_AT_ONCE_BYTES_MAX;
+  /**
+   * The same for a sync on demand of so many bytes.
+   * @param commandCount the commands that the server has executed since it started
+   */
+  allowsDemandedAtOnce(bytes: number, commandCount: number): boolean {
+    const isQuiet = commandCount - this.#commandCount <= DEMANDED_COMMANDS_MAX;
+    this.#commandCount = commandCount;
+    return isQuiet && this.#leastMs < AT_ONCE_MS_MAX &&
+      bytes <= DEMANDED_BYTES_MAX;
   }
 }

@@ -58,6 +58,8 @@ export interface WriterParts extends PositionSources {
   afterWaitingEvents(callback: () => void): void;
   /** How long something took. */
   noteLatency(event: string, ms: number): void;
+  /** The commands that the server has executed. */
+  commandCount(): number;
   /** Under `always`, a full disk refuses writes instead of being fatal. */
   readonly outlivesFullDisk?: boolean;
   /** Ends the process: what was promised cannot be kept. */
@@ -485,14 +487,16 @@ export class AofWriter implements Sink, Medium {
       file === undefined || file.isSyncing || this.#feed.length > 0 ||
       this.error !== undefined || !watermark.isDemanded(isCron)
     ) return;
-    const { clock } = this.#parts;
+    const { clock, commandCount } = this.#parts;
     const startMs = clock.monotonicMs();
     this.#lastSyncMs = clock.nowMs();
     const noteTime = (): void => {
       this.#isSyncBrief = false;
       this.#syncTimes.note(clock.monotonicMs() - startMs);
     };
-    if (this.#syncTimes.allowsDemandedAtOnce(file.unsyncedBytes)) {
+    if (
+      this.#syncTimes.allowsDemandedAtOnce(file.unsyncedBytes, commandCount())
+    ) {
       this.#syncAtOnce(file);
       return noteTime();
     }

@@ -111,6 +111,7 @@ export class AppendOnly implements CheckpointLog {
         storage.engine?.resumeStalled();
       },
       afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
+      commandCount: () => server.stats.commandsProcessed,
       noteLatency: (event, ms) =>
         server.latency.note(event, ms, server.clock.nowMs()),
       // Nothing restarts an application's database, and it has no replica to take over.

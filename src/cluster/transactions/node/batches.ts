@@ -1,5 +1,6 @@
 /** Gathers clients' cross-shard commands and EXECs into transactions that run many at once. */
 
+import { defer } from "../../../base/defer.ts";
 import type { Client } from "../../../framework/client.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { Server } from "../../../server/server.ts";
@@ -104,7 +105,7 @@ export class Batches {
     const parts = {
       monotonicMs: () => clock.monotonicMs(),
       patienceMs: () => coordinator.patienceMs,
-      later: (callback: () => void) => queueMicrotask(callback),
+      later: defer,
       together: (members: Member[], job: Job) => this.#together(members, job),
     };
     this.#run = run;

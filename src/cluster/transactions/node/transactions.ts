@@ -3,6 +3,7 @@
  * the participant for its shard.
  */
 
+import { defer } from "../../../base/defer.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { randomId } from "../../../base/random_id.ts";
 import { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
@@ -156,16 +157,16 @@ export class Transactions {
     return session;
   }
 
-  /** Messages are delivered in microtasks, and so outside any turn. */
+  /** Messages are deferred, and so delivered outside any turn. */
   #connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request> {
     const session = this.#newSession(this.#routing.view.me);
     session.port = {
-      send: (reply) => queueMicrotask(() => events.onMessage(reply)),
-      close: () => queueMicrotask(() => events.onEnd()),
+      send: (reply) => defer(() => events.onMessage(reply)),
+      close: () => defer(() => events.onEnd()),
     };
     return {
       send: (request) =>
-        queueMicrotask(() => {
+        defer(() => {
           if (!session.isEnded) this.#participant.receive(session, request);
         }),
       close: () => session.end(),
