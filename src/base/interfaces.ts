@@ -60,7 +60,12 @@ export interface OpenOptions {
    * failed write has left there stays, since what is behind it may be theirs.
    */
   readonly isShared?: boolean;
+  /** It gets many short writes, for which a platform may spend a second descriptor. */
+  readonly isBusy?: boolean;
 }
+
+/** Writes some of the bytes to a file descriptor, and returns how many; less than 1 if that fails. */
+export type DirectWrite = (descriptor: number, bytes: Uint8Array) => number;
 
 /**
  * A file that grows at its end, and nowhere else. A write that fails leaves

@@ -4,6 +4,7 @@
 import { earlyThreads } from "../platform/deno/early_threads.ts";
 import {
   cachedRead,
+  directWrite,
   favorThroughput,
   monotonicMs,
   releasePages,
@@ -26,7 +27,7 @@ export async function main(): Promise<void> {
     ...denoPlatform,
     clock: new SystemClock(monotonicMs, unixMs),
     process: new DenoProcess(threadCpuSeconds, trimMalloc, favorThroughput),
-    files: new DenoFiles(cachedRead),
+    files: new DenoFiles(cachedRead, directWrite),
     releasePages,
     openReactor: (hasBell) => openReactor(socketCalls, hasBell),
     reactorNeeds,

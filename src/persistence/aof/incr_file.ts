@@ -15,6 +15,8 @@ import {
   writeChecksumLine,
 } from "./annotation.ts";
 
+const OPTIONS = { permissions: 0o644, isBusy: true } as const;
+
 /** Bytes at the end of a file that no checksum guards, and theirs. */
 export interface Unchecked {
   readonly bytes: number;
@@ -51,7 +53,7 @@ export class IncrFile {
   /** Makes a file, or empties it. */
   static create(core: Core, files: Files, path: string): IncrFile {
     const mode = "truncate";
-    const file = files.open(path, { mode, permissions: 0o644 });
+    const file = files.open(path, { ...OPTIONS, mode });
     return new IncrFile(core, path, file);
   }
 
@@ -67,7 +69,7 @@ export class IncrFile {
     unchecked: Unchecked | undefined,
   ): IncrFile {
     const mode = "append";
-    const file = files.open(path, { mode, permissions: 0o644 });
+    const file = files.open(path, { ...OPTIONS, mode });
     const result = new IncrFile(core, path, file);
     // A process that was killed may have left bytes that the disk does not have.
     if (result.#size > 0) result.sync();

@@ -93,7 +93,7 @@ export const SOCKET_SYMBOLS = {
 type Symbols = Deno.DynamicLibrary<typeof SOCKET_SYMBOLS>["symbols"];
 
 /** A `size_t` that is at most `count`. V8 converts only a 32-bit number without a call. */
-function sizeOf(count: number): bigint {
+export function sizeOf(count: number): bigint {
   return BigInt(Math.min(count, TRANSFER_BYTES_MAX) | 0);
 }
 

@@ -1,9 +1,11 @@
 /** Deno's files behind the interfaces of base. */
 
+import fs from "node:fs";
 import { FileError } from "../../base/file_error.ts";
 import type {
   CachedRead,
   DirectoryWatch,
+  DirectWrite,
   Files,
   FileStat,
   OpenFile,
@@ -109,12 +111,56 @@ class DenoFile implements Descriptor, ReadableFile {
   }
 }
 
+/** A file whose writes avoid the runtime, which takes longer than the kernel and hides its descriptor. */
+class BusyFile extends DenoFile {
+  readonly #write: DirectWrite;
+  /** Undefined if the file could not be opened again. */
+  #descriptor: number | undefined = undefined;
+
+  constructor(file: Deno.FsFile, path: string, write: DirectWrite) {
+    super(file, path);
+    this.#write = write;
+    const { O_APPEND, O_NONBLOCK, O_WRONLY } = fs.constants;
+    try {
+      this.#descriptor = fs.openSync(path, O_WRONLY | O_APPEND | O_NONBLOCK);
+      const [again, own] = [fs.fstatSync(this.#descriptor), file.statSync()];
+      if (again.ino !== own.ino || again.dev !== own.dev) this.#closeSecond();
+    } catch {
+      this.#closeSecond();
+    }
+  }
+
+  /** After a failure, the runtime tries again and reports the error. */
+  override write(bytes: Uint8Array): number {
+    const descriptor = this.#descriptor;
+    const count = descriptor === undefined ? 0 : this.#write(descriptor, bytes);
+    return count > 0 ? count : super.write(bytes);
+  }
+
+  override close(): void {
+    this.#closeSecond();
+    super.close();
+  }
+
+  #closeSecond(): void {
+    const descriptor = this.#descriptor;
+    this.#descriptor = undefined;
+    try {
+      if (descriptor !== undefined) fs.closeSync(descriptor);
+    } catch {
+      // Syncs of the first descriptor report the file's errors.
+    }
+  }
+}
+
 /** The real file system. */
 export class DenoFiles implements Files {
   readonly missesStartReads: boolean;
   readonly #cachedRead: CachedRead | undefined;
+  readonly #directWrite: DirectWrite | undefined;
 
-  constructor(cachedRead?: CachedRead) {
+  constructor(cachedRead?: CachedRead, directWrite?: DirectWrite) {
+    this.#directWrite = directWrite;
     this.#cachedRead = cachedRead;
     this.missesStartReads = cachedRead !== undefined;
   }
@@ -142,7 +188,9 @@ export class DenoFiles implements Files {
     return standardFile(target, streams) ??
       AppendFile.open(options, (flags) => {
         const file = attempt(path, () => Deno.openSync(path, { ...flags }));
-        return new DenoFile(file, path);
+        return options.isBusy && this.#directWrite
+          ? new BusyFile(file, path, this.#directWrite)
+          : new DenoFile(file, path);
       });
   }
 

@@ -7,9 +7,18 @@
  * imports it, and before any other module.
  */
 
-import type { CachedRead, ReleasePages } from "../../base/interfaces.ts";
+import type {
+  CachedRead,
+  DirectWrite,
+  ReleasePages,
+} from "../../base/interfaces.ts";
 import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
-import { pointerTo, SOCKET_SYMBOLS, SocketCalls } from "./_socket_calls.ts";
+import {
+  pointerTo,
+  sizeOf,
+  SOCKET_SYMBOLS,
+  SocketCalls,
+} from "./_socket_calls.ts";
 
 /** The library that the runtime has already loaded. A permission scoped to it would make this a relative path. */
 const LIBRARY = "libc.so.6";
@@ -47,6 +56,7 @@ const SYMBOLS = {
     parameters: ["i32", "buffer", "i32", "i64", "i32"],
     result: "i32",
   },
+  write: { parameters: ["i32", "pointer", "usize"], result: "i32" },
   posix_fadvise: { parameters: ["i32", "i64", "i64", "i32"], result: "i32" },
   madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
   malloc_trim: { parameters: ["usize"], result: "i32", optional: true },
@@ -61,6 +71,7 @@ type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
 /** The bound calls; absent where they are not available. */
 interface SystemCalls {
   readonly cachedRead?: CachedRead;
+  readonly directWrite?: DirectWrite;
   readonly monotonicMs?: () => number;
   readonly unixMs?: () => number;
   readonly threadCpuSeconds?: () => CpuSeconds;
@@ -117,6 +128,18 @@ function bindCachedRead({ posix_fadvise, preadv2 }: Symbols): CachedRead {
       }
       return false;
     };
+  };
+}
+
+/** The kernel reads only a private buffer. Longer writes are left to the runtime. */
+function bindDirectWrite({ write }: Symbols): DirectWrite {
+  const buffer = new Uint8Array(BUFFER_BYTES);
+  const bufferAt = pointerTo(buffer);
+  return (descriptor, bytes) => {
+    const { length } = bytes;
+    if (!(length >= 1 && length <= BUFFER_BYTES)) return 0;
+    buffer.set(bytes);
+    return write(descriptor, bufferAt, sizeOf(length));
   };
 }
 
@@ -192,6 +215,7 @@ function bindAndRevoke(): SystemCalls {
     const monotonicMs = bindMonotonicMs(symbols);
     return {
       cachedRead: bindCachedRead(symbols),
+      directWrite: bindDirectWrite(symbols),
       monotonicMs,
       unixMs: bindUnixMs(symbols),
       threadCpuSeconds: bindThreadCpuSeconds(symbols),
@@ -212,6 +236,8 @@ const calls: SystemCalls = bindAndRevoke();
 
 /** Undefined where `preadv2` is not available. */
 export const cachedRead: CachedRead | undefined = calls.cachedRead;
+/** Undefined where libc is not bound. */
+export const directWrite: DirectWrite | undefined = calls.directWrite;
 /** Undefined where libc is not bound. */
 export const monotonicMs: (() => number) | undefined = calls.monotonicMs;
 /** Undefined where libc is not bound. */
