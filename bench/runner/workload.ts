@@ -44,6 +44,8 @@ export interface Workload
   readonly lineup?: Lineup;
   readonly data: Data;
   readonly profile?: Profile;
+  /** For code that runs once per batch, which V8 optimizes later than the rest. */
+  readonly warmUpSeconds?: number;
   /** A counter of `INFO` that must rise in every round. */
   readonly raises?: string;
   /** Is sent after each round, so that nothing grows or continues into the next. */
@@ -156,7 +158,9 @@ export async function measureRow(
   const { label, turnSeconds = Infinity, beforeTurnSeconds = 0 } = workload;
   const trialsOf = (isMeasured: boolean) => (side: Deployment): Trial =>
     new Trial(side, workload, clientsOf(side), isMeasured);
-  const warmUp = options["warm-up"] ?? Math.min(WARM_UP_SECONDS, 4 * seconds);
+  const { warmUpSeconds = WARM_UP_SECONDS } = workload;
+  const warmUp = options["warm-up"] ??
+    warmUpSeconds * Math.min(1, seconds / 1.5);
   for (const side of sides) {
     // Two runs, because V8 drops some optimized code when connections first close.
     const length = warmUp / 2 * (side.isNative ? NATIVE_WARM_UP_SHARE : 1);

@@ -75,6 +75,7 @@ function workloadsOf({ scaled }: Run): Workload[] {
     variables: { ...keys(count), ...tenKeys(count) },
     connections: 48,
     pipelines: [16, 1],
+    warmUpSeconds: 8,
   };
   const mget = { pipelines: [1], operations: [{ send: MGET, expect: "*10" }] };
   const mset = { pipelines: [1], operations: [{ send: MSET, expect: "+OK" }] };
@@ -94,8 +95,8 @@ function workloadsOf({ scaled }: Run): Workload[] {
       profile: { user: "~key:* +@all -flushall" },
       operations: [GET, SET],
     },
-    { ...mget, name: "mget", label: "`MGET` of 10 keys" },
-    { ...mset, name: "mset", label: "`MSET` of 10 keys" },
+    { ...mget, name: "mget", label: "`MGET` of 10 keys", warmUpSeconds: 12 },
+    { ...mset, name: "mset", label: "`MSET` of 10 keys", warmUpSeconds: 30 },
     {
       ...mset,
       name: "one-client",

@@ -8,7 +8,7 @@ import { PATIENCE_MS } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
 import type { Contention } from "./contention.ts";
 import { OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
-import type { Gatherings } from "./gatherings.ts";
+import type { GatheringParts } from "./gathering.ts";
 import type { Author, RunKind } from "./messages.ts";
 import {
   NeededLocks,
@@ -30,7 +30,7 @@ const BATCH_COMMITS = 8;
 export interface CoordinatorParts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly channels: Pick<Channels, "to" | "marks">;
-  readonly gatherings: Gatherings;
+  readonly gathering: GatheringParts;
   /** Unique among the processes of a cluster. */
   readonly idPrefix: string;
   self(): string;
@@ -94,8 +94,8 @@ export class Coordinator {
     return this.#parts.self();
   }
 
-  get gatherings(): Gatherings {
-    return this.#parts.gatherings;
+  get gatheringParts(): GatheringParts {
+    return this.#parts.gathering;
   }
 
   get map(): ClusterMap {
@@ -192,7 +192,6 @@ export class Coordinator {
 
   close(): void {
     clearTimeout(this.#timer);
-    this.gatherings.close();
     for (const job of this.#jobs) job.cancel();
   }
 }

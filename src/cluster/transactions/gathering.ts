@@ -29,6 +29,8 @@ const STEP_MS = 2;
 const STEPS_MAX = 3;
 /** A command that has waited longer says nothing about the next. */
 const SERVICE_MS_MAX = STEP_MS * STEPS_MAX;
+/** With more time between arrivals, batches of this cost are too cheap to be worth a wait. */
+const GAP_MS_MAX = { "one round trip": 0.25, "locks": 2 } as const;
 /** A wait in vain is a debt of this time, and nothing waits while too much is unpaid. */
 const MISS_MS = 32 * STEP_MS;
 const DEBT_MS_MAX = 3 * MISS_MS;
@@ -79,11 +81,10 @@ export class Gathering {
   #steps = 0;
   #cancelTimer: (() => void) | undefined = undefined;
 
-  /** @param gapMsMax nothing waits while arrivals are further apart */
-  constructor(parts: GatheringParts, gapMsMax: number) {
+  constructor(parts: GatheringParts, cost: keyof typeof GAP_MS_MAX) {
     this.#parts = parts;
-    this.#gapMsMax = gapMsMax;
-    this.#gapMs = 2 * gapMsMax;
+    this.#gapMsMax = GAP_MS_MAX[cost];
+    this.#gapMs = 2 * this.#gapMsMax;
   }
 
   /** A client's command has joined the next batch. `holds` has to follow. */

@@ -13,7 +13,7 @@ import type { Server } from "../../../server/server.ts";
 import { optionsOf } from "../../options.ts";
 import { Batcher } from "../../transactions/batcher.ts";
 import type { Coordinator, Job } from "../../transactions/coordinator.ts";
-import type { Gathering, Pace } from "../../transactions/gathering.ts";
+import { Gathering, type Pace } from "../../transactions/gathering.ts";
 import type { Part } from "../part.ts";
 import type { Scatter } from "../scatter.ts";
 import type { Sessions } from "../sessions.ts";
@@ -39,12 +39,15 @@ export class Dispatcher {
     this.#server = server;
     this.#coordinator = coordinator;
     this.#sessions = sessions;
-    this.#gathering = coordinator.gatherings.create("one round trip");
+    this.#gathering = new Gathering(
+      coordinator.gatheringParts,
+      "one round trip",
+    );
     this.#gathering.onDue = this.#sendDue;
     this.#batcher = new Batcher({
       kind: "hold",
       monotonicMs: () => server.clock.monotonicMs(),
-      gathering: coordinator.gatherings.create("locks"),
+      gathering: new Gathering(coordinator.gatheringParts, "locks"),
       patienceMs: () => coordinator.patienceMs,
       // This node's own shares run in microtasks, and their locks would be in the way.
       later: (callback) => server.afterWaitingEvents(callback),

@@ -7,7 +7,7 @@ import type { Server } from "../../../server/server.ts";
 import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
 import { CANCELLED, type Coordinator, Job } from "../coordinator.ts";
 import { OutcomeUnknown, Refusal } from "../errors.ts";
-import type { Gathering } from "../gathering.ts";
+import { Gathering } from "../gathering.ts";
 import type { Statement } from "../statement.ts";
 import { bytesOf } from "../packed_statement.ts";
 
@@ -112,13 +112,13 @@ export class Batches {
     this.#reads = new Batcher({
       ...parts,
       kind: "read",
-      gathering: coordinator.gatherings.create("one round trip"),
+      gathering: new Gathering(coordinator.gatheringParts, "one round trip"),
       alone: (member) => this.#writes.add(member),
     });
     this.#writes = new Batcher({
       ...parts,
       kind: "run",
-      gathering: coordinator.gatherings.create("locks"),
+      gathering: new Gathering(coordinator.gatheringParts, "locks"),
       alone: (member) => this.#alone(member),
     });
   }

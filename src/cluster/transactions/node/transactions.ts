@@ -12,7 +12,7 @@ import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { Channels, type Port } from "../channels.ts";
 import { Coordinator } from "../coordinator.ts";
-import { Gatherings } from "../gatherings.ts";
+import { BatchMode } from "../batch_mode.ts";
 import {
   type Numbered,
   REPLY,
@@ -52,6 +52,7 @@ export class Transactions {
   readonly #server: Server;
   readonly #routing: Routing;
   readonly #onDrained: () => void;
+  readonly #batchMode: BatchMode;
   readonly #checks: SlotChecks;
   readonly #participant: Participant;
   readonly #resolver: Resolver;
@@ -71,6 +72,7 @@ export class Transactions {
     this.#server = server;
     this.#routing = routing;
     this.#onDrained = onDrained;
+    this.#batchMode = new BatchMode(server.process.favorThroughput);
     const detached = new DetachedExecutor(server);
     const waiters = new Waiters();
     const channels = this.channels = new Channels({
@@ -86,11 +88,11 @@ export class Transactions {
     this.coordinator = new Coordinator({
       clock: server.clock,
       channels,
-      gatherings: new Gatherings(
-        () => server.clock.monotonicMs(),
-        server.setTimer,
-        server.process.favorThroughput,
-      ),
+      gathering: {
+        monotonicMs: () => server.clock.monotonicMs(),
+        setTimer: server.setTimer,
+        onWait: () => this.#batchMode.want(),
+      },
       idPrefix,
       map,
       self: () => routing.view.me,
@@ -281,7 +283,13 @@ export class Transactions {
     ];
   }
 
+  cron(): void {
+    const { clock, stats } = this.#server;
+    this.#batchMode.cron(clock.monotonicMs(), stats.readsProcessed);
+  }
+
   close(): void {
+    this.#batchMode.close();
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.openTrial.close();
