@@ -13,6 +13,8 @@ const APPLICATIONS = [
   ...["streams", "chat"],
 ];
 
+const SINGLE_KEYS = ["string", "hash", "list", "set", "zset", "acl"];
+
 /** Each has the name of its suite. */
 const BLOCKS: readonly Block[] = [
   {
@@ -100,8 +102,8 @@ const BLOCKS: readonly Block[] = [
   },
   {
     suite: "shards",
-    workloads: ["string", "mget", "mset", "one-client"],
-    atBothDepths: ["string"],
+    workloads: [...SINGLE_KEYS, "mget", "mset", "one-client"],
+    atBothDepths: SINGLE_KEYS,
     figures: [],
   },
   {

@@ -11,6 +11,8 @@ export interface ClientOrigin {
    * it may know better where to send them.
    */
   refuse(reason: string): void;
+  /** The client is closed for its output limit, so its commands are not to be repeated. */
+  isBeyondLimit?: boolean;
   /** The client there, if it must not be told of its own writes (NOLOOP). */
   author?: { readonly node: string; readonly id: number } | undefined;
   /** Present while the slots of the client's commands are locked for it. */

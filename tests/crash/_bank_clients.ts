@@ -28,7 +28,7 @@ export function connectionOf(client: RespClient): Connection {
 /** Transfers and reads over new connections until the signal is aborted. */
 export async function work(
   connect: (random: SeededRandom) => Promise<RespClient>,
-  bank: Bank,
+  bank: Pick<Bank, "act">,
   random: SeededRandom,
   signal: AbortSignal,
 ): Promise<void> {

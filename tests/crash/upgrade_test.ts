@@ -24,6 +24,24 @@ async function logsIn(node) {
   );
 }
 
+/** Takes a bank's place: pipelines and MSETs whose replies show whose they are. */
+function echoes(name) {
+  const keys = [..."abcdefgh"].map((end) => `${name}:${end}`);
+  let count = 0;
+  return {
+    async act(run, random) {
+      const values = keys.map((key) => `${key}=${count++}`);
+      const pairs = keys.map((key, at) => [key, values[at]]);
+      const writes = random.chance(0.5)
+        ? pairs.map((pair) => ["SET", ...pair])
+        : [["MSET", ...pairs.flat()]];
+      const reads = [...keys.map((key) => ["GET", key]), ["MGET", ...keys]];
+      const replies = await run([...writes, ...reads]);
+      assert.deepEqual(replies, [...writes.map(() => "OK"), ...values, values]);
+    },
+  };
+}
+
 Deno.test("a rolling upgrade under load keeps transactions, users and functions", async () => {
   const random = new SeededRandom(testSeed());
   await using cluster = await TestCluster.create(sampled(3, 2), {
@@ -59,6 +77,10 @@ Deno.test("a rolling upgrade under load keeps transactions, users and functions"
     ...Array.from(
       { length: CLIENTS },
       () => work(connect, bank, random.fork(), end.signal),
+    ),
+    ...Array.from(
+      { length: CLIENTS },
+      (_, at) => work(connect, echoes(`echo${at}`), random.fork(), end.signal),
     ),
   ].map((task) => task.finally(() => end.abort()));
   await Promise.allSettled(tasks);

@@ -461,9 +461,9 @@ export class Pipeline implements SessionUser {
     this.#scanner = new ReplyScanner();
   }
 
-  onLost(): void {
+  onLost(isFinal: boolean = false): void {
     const inFlight = this.#orders.slice(0, this.#sentCount);
-    const isHarmless = !this.#hasBegun &&
+    const isHarmless = !isFinal && !this.#hasBegun &&
       inFlight.every(({ isRepeatable }) => isRepeatable);
     this.#forgetSession();
     if (!isHarmless) this.#fail();

@@ -13,6 +13,7 @@
  *
  *     n <flow> cut <count>     it has dropped the last so many bytes, and is no longer joined
  *     e <flow> refused <text>  the next command was not run, nor any behind it
+ *     e <flow> exceeded        the replies have exceeded the output limit
  *
  * If a refused command has waited for keys, two more words say how it goes on (`WaitRest`).
  */
@@ -68,8 +69,11 @@ export interface SessionUser {
   onRefused(text: string, rest: WaitRest | undefined): void;
   /** Only after `sendShare`: its last so many bytes, which are whole commands, were dropped. */
   onCut?(droppedBytes: number): void;
-  /** The session is over, and nobody knows what was run. */
-  onLost(): void;
+  /**
+   * The session is over, and nobody knows what was run.
+   * @param isFinal the same commands would end the next one too
+   */
+  onLost(isFinal?: boolean): void;
 }
 
 /** See the top of the file. */
@@ -221,7 +225,7 @@ export class Session implements FlowEvents {
     this.user = undefined;
     const [kind, text = "", ...rest] = words ?? [];
     if (kind === "refused") user?.onRefused(text, readRest(rest));
-    else user?.onLost();
+    else user?.onLost(kind === "exceeded");
   }
 }
 

@@ -319,6 +319,8 @@ export class Registry implements ClientRegistry {
   }
 
   closeBeyondLimit(connection: OwnedConnection): void {
+    const { origin } = connection.client;
+    if (origin !== undefined) origin.isBeyondLimit = true;
     this.#services.stats.outputLimitDisconnections++;
     this.close(
       connection,

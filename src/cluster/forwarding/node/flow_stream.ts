@@ -21,6 +21,8 @@ export class FlowStream implements Stream, FlowEvents {
   onProgress: ((byteCount: number) => void) | undefined = undefined;
   /** Called when the other node has ended the flow, or the link is lost. */
   onAbandoned: () => void = () => {};
+  /** Whether the client is closed for its output limit. */
+  isBeyondLimit: () => boolean = () => false;
   /** Why the last command was not run, if it was not. */
   refusal: string | undefined = undefined;
   /** How that command goes on, if it has waited for keys. */
@@ -108,7 +110,8 @@ export class FlowStream implements Stream, FlowEvents {
 
   close(): void {
     const { refusal, rest } = this;
-    if (refusal === undefined) this.#flow.end("closed");
+    if (this.isBeyondLimit()) this.#flow.end("exceeded");
+    else if (refusal === undefined) this.#flow.end("closed");
     else this.#flow.end("refused", refusal, ...rest ? restWords(rest) : []);
     this.#release();
   }

@@ -74,6 +74,7 @@ function accept(
     });
     // Its remaining commands could overwrite those of the client's next connection.
     stream.onAbandoned = () => client.port.close();
+    stream.isBeyondLimit = () => client.origin?.isBeyondLimit === true;
     stream.onProgress = (byteCount) => shares.onProgress(byteCount);
     stream.onNote = ([kind, ...words]) => {
       if (kind === "unblock") unblock(server, client, words[0]);

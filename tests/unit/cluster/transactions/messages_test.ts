@@ -65,11 +65,31 @@ Deno.test("a message is read as it was written", () => {
   }
 });
 
+/** A request whose statement has so many arguments that they stay packed. */
+const PACKED = {
+  ...MESSAGES[1][1],
+  votes: "if written",
+  commands: [{
+    statement: { ...statement, args: Array(4).fill(statement.args).flat() },
+    slots: Array.from({ length: 20 }, (_, at) => 800 * at),
+  }],
+};
+
+Deno.test("packed arguments are those that were written", () => {
+  const text = REQUEST.write({ number: 1, message: PACKED });
+  const found = decode(REQUEST, text);
+  const [{ statement: { args, packed }, slots }] = found.message.commands;
+  assert.equal(typeof packed, "string");
+  assert.deepEqual(args, PACKED.commands[0].statement.args);
+  assert.deepEqual(slots, PACKED.commands[0].slots);
+  assert.equal(REQUEST.write(found), text);
+});
+
 Deno.test("a damaged message is refused, or is another valid one", () => {
   const random = new SeededRandom(1);
   let refused = 0;
   for (let round = 0; round < 30_000; round++) {
-    const [codec, message] = random.pick(MESSAGES);
+    const [codec, message] = random.pick([...MESSAGES, [REQUEST, PACKED]]);
     const text = codec.write({ number: 1, message });
     const at = random.integer(0, text.length - 1);
     const put = random.pick([

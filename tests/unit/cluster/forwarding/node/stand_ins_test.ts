@@ -15,6 +15,11 @@ const NOTES = [
   ["unblock", "timeout"],
   ["unblock"],
   ["refused", "no"],
+  ["joined", "yes"],
+  ["joined"],
+  ["stop"],
+  ["cut", "-1"],
+  ["under", "nosuch", "x", "-5"],
   [],
 ];
 

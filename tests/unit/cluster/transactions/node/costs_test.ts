@@ -38,6 +38,17 @@ spanning("MGET over three shards takes one round trip", async (test) => {
 });
 
 spanning(
+  "MSET over three shards takes two round trips",
+  async (test) => {
+    const pairs = test.keys.flatMap((key) => [key, 1]);
+    assert.equal(
+      await tripsOf(test, () => test.client.call("MSET", ...pairs)),
+      2,
+    );
+  },
+);
+
+spanning(
   "the transactions of many clients share their round trips",
   async (test) => {
     const { servers, keys } = test;
