@@ -17,6 +17,8 @@ import { ServerProcess } from "../servers/process.ts";
 import { measureJobs } from "./bullmq.ts";
 import type { Variable, Variables } from "../load/traffic.ts";
 
+/** Rounds are short, because the sides cannot take turns within one. */
+export const ROUND_SECONDS = 2;
 const NODES = 3;
 const TAGS_PER_NODE = 1000;
 const SET = `SET ${KEY} <text:32>`;
@@ -149,6 +151,7 @@ const COMMANDS: Suite = workloadSuite(
 
 export const FORWARDING: Suite = {
   ...COMMANDS,
+  seconds: ROUND_SECONDS,
   cases: async (run) => [
     ...await COMMANDS.cases(run),
     { name: "bullmq", measure: () => measureJobs(run, FORWARDED, 3) },

@@ -14,7 +14,7 @@ import {
   LOGGED,
   startServers,
 } from "../servers/topologies.ts";
-import { MGET, MSET, tenKeys } from "./cluster.ts";
+import { MGET, MSET, ROUND_SECONDS, tenKeys } from "./cluster.ts";
 import { GET, SET } from "./rates.ts";
 
 const BESIDE_TWEMPROXY: Lineup = async ({ options, programs }, stack) => {
@@ -106,9 +106,12 @@ function workloadsOf({ scaled }: Run): Workload[] {
   ].map((workload) => ({ ...common, ...workload }));
 }
 
-export const SHARDS: Suite = workloadSuite(
-  "shards",
-  "three shards beside three Redis servers behind twemproxy",
-  ["twemproxy", "shards"],
-  workloadsOf,
-);
+export const SHARDS: Suite = {
+  ...workloadSuite(
+    "shards",
+    "three shards beside three Redis servers behind twemproxy",
+    ["twemproxy", "shards"],
+    workloadsOf,
+  ),
+  seconds: ROUND_SECONDS,
+};
