@@ -161,7 +161,8 @@ export class LockTable {
   readonly #held = new LockCounts();
   /** The locks that the queue asks for. */
   readonly #wanted = new LockCounts();
-  readonly #queue = new Set<LockWaiter>();
+  /** Replaced by each pass: `clear` would keep its waiters alive (see `TransientMap`). */
+  #queue = new Set<LockWaiter>();
   readonly #listener: LockListener;
   #isPassDue = false;
 
@@ -278,7 +279,7 @@ export class LockTable {
     this.#isPassDue = false;
     if (this.#queue.size === 0) return this.#listener.onReleased();
     const waiters = [...this.#queue];
-    this.#queue.clear();
+    this.#queue = new Set();
     for (const { locks } of waiters) this.#wanted.add(locks, -1);
     const ready: LockWaiter[] = [];
     for (const waiter of waiters) {
