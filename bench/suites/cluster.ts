@@ -111,6 +111,7 @@ function forwardingWorkloads({ scaled }: Run): Workload[] {
     lineup: FORWARDED,
     data: [strings(count)],
     variables: { ...keys(count), ...tenKeys(count) },
+    warmUpSeconds: 10,
   };
   const reordered = {
     ...forwarded,

@@ -84,6 +84,8 @@ function workloadsOf({ scaled }: Run): Workload[] {
       [name, operations],
     ) => ({
       name,
+      // The first workload meets cold servers.
+      ...name === "string" && { warmUpSeconds: 16 },
       label: operations.map(({ send }) => `\`${send.split(" ")[0]}\``).join(
         " and ",
       ),

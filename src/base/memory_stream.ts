@@ -39,6 +39,18 @@ class MemoryStream implements Stream {
     );
   }
 
+  /** Copies straight into a read that waits. */
+  tryWrite(source: Uint8Array, count: number): number {
+    const { other } = this;
+    const reading = other.#reading;
+    if (reading === undefined || count === 0) return 0;
+    const part = source.subarray(0, Math.min(count, reading.bytes.length));
+    other.#reading = undefined;
+    reading.bytes.set(part);
+    reading.resolve(part.length);
+    return part.length;
+  }
+
   #take(write: Pending): void {
     if (this.#isClosed || this.other.#isClosed) {
       write.reject(new Error("Broken pipe"));

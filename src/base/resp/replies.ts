@@ -43,6 +43,24 @@ export class ReplyError extends Error {
   override readonly name = "ReplyError";
 }
 
+/** The end of a line or a bulk string that is there whole, as most replies are; else -1. */
+function endOfScalar(bytes: Uint8Array, start: number, length: number): number {
+  if (start >= length) return -1;
+  const kind = KINDS[bytes[start]];
+  let at = start + 1;
+  if (kind === Kind.Line) {
+    while (at < length && bytes[at] !== LF) at++;
+    return at < length ? at + 1 : -1;
+  }
+  if (kind !== Kind.Bulk) return -1;
+  let count = 0;
+  for (; at < length && bytes[at] >= ZERO && bytes[at] <= ZERO + 9; at++) {
+    count = 10 * count + bytes[at] - ZERO;
+  }
+  const end = at + count + 2 * LINE_END_BYTES;
+  return end <= length && bytes[at] === CR && bytes[at + 1] === LF ? end : -1;
+}
+
 /** Finds the ends of successive replies without copying or allocating. */
 export class ReplyScanner {
   /** Values that are still to come before the reply is complete. */
@@ -63,6 +81,11 @@ export class ReplyScanner {
     start: number,
     length: number = bytes.length,
   ): number {
+    const isBetween = this.#kind === Kind.None && this.#bulkLeft === 0;
+    if (isBetween && this.#valuesLeft === 1) {
+      const end = endOfScalar(bytes, start, length);
+      if (end >= 0) return end;
+    }
     let at = start;
     while (at < length) {
       if (this.#bulkLeft > 0) {

@@ -37,8 +37,18 @@ class LockCounts {
     return this.#counts[slot * COUNTS + UNPINNING];
   }
 
-  #addTo(slots: readonly number[], count: number, by: 1 | -1): void {
-    for (const slot of slots) this.#counts[slot * COUNTS + count] += by;
+  #addTo(
+    slots: readonly number[],
+    mode: number,
+    by: 1 | -1,
+    pins: boolean,
+  ): void {
+    const counts = this.#counts;
+    for (let at = 0; at < slots.length; at++) {
+      const first = slots[at] * COUNTS;
+      counts[first + mode] += by;
+      if (!pins) counts[first + UNPINNING] += by;
+    }
   }
 
   add(
@@ -46,12 +56,8 @@ class LockCounts {
     by: 1 | -1,
     pins: boolean = true,
   ): void {
-    this.#addTo(shared, SHARED, by);
-    this.#addTo(exclusive, EXCLUSIVE, by);
-    if (!pins) {
-      this.#addTo(shared, UNPINNING, by);
-      this.#addTo(exclusive, UNPINNING, by);
-    }
+    this.#addTo(shared, SHARED, by, pins);
+    this.#addTo(exclusive, EXCLUSIVE, by, pins);
     this.anyShared += by * shared.length;
     this.anyExclusive += by * exclusive.length;
     if (whole === "shared") this.wholeShared += by;
@@ -224,7 +230,7 @@ export class LockTable {
     return !this.blocks(locks) && !this.#wanted.conflicts(locks, NOTHING_HELD);
   }
 
-  /** Grants locks without a check, as those of a prepared record are (T5b). */
+  /** Grants locks without a check: they are free, or those of a prepared record (T5b). */
   grant(owner: HeldLocks, { shared, exclusive, whole }: LockSet): void {
     const added: LockSet = {
       shared: owner.shared.add(shared),

@@ -112,8 +112,10 @@ export class AppendOnly implements CheckpointLog {
       },
       afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
       commandCount: () => server.stats.commandsProcessed,
-      noteLatency: (event, ms) =>
-        server.latency.note(event, ms, server.clock.nowMs()),
+      noteLatency: (event, ms) => {
+        // No threshold is lower, and reading the clock would cost each write.
+        if (ms >= 1) server.latency.note(event, ms, server.clock.nowMs());
+      },
       // Nothing restarts an application's database, and it has no replica to take over.
       outlivesFullDisk: server.isEmbedded,
       fatal: (reason) => server.lifecycle.fatal(reason),

@@ -3,6 +3,8 @@
  * the stream of effects, replicas count bytes of the replication stream.
  */
 
+import { Queue } from "../../base/queue.ts";
+
 interface Mark {
   readonly position: number;
   readonly offset: number;
@@ -10,10 +12,10 @@ interface Mark {
 
 /** Ends of batches that are not confirmed, in order. */
 export class OffsetMarks {
-  #marks: Mark[] = [];
+  #marks = new Queue<Mark>();
 
   get isEmpty(): boolean {
-    return this.#marks.length === 0;
+    return this.#marks.isEmpty;
   }
 
   add(position: number, offset: number): void {
@@ -23,15 +25,14 @@ export class OffsetMarks {
   /** Forgets the marks up to an offset; returns the position of the last one. */
   pass(offset: number): number | undefined {
     const marks = this.#marks;
-    let count = 0;
-    while (count < marks.length && marks[count].offset <= offset) count++;
-    if (count === 0) return undefined;
-    const { position } = marks[count - 1];
-    marks.splice(0, count);
+    let position: number | undefined = undefined;
+    while (!marks.isEmpty && marks.first!.offset <= offset) {
+      ({ position } = marks.shift());
+    }
     return position;
   }
 
   clear(): void {
-    this.#marks = [];
+    this.#marks = new Queue();
   }
 }

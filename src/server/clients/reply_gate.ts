@@ -11,6 +11,7 @@
 
 import { assert } from "../../base/assert.ts";
 import type { Clock } from "../../base/interfaces.ts";
+import { Queue } from "../../base/queue.ts";
 import type { Confirmer, TimedConfirmations } from "../../effects/mod.ts";
 import type { CommitWaits, HeldConnection } from "./connection_parts.ts";
 import type { UnflushedReplies } from "./unflushed_replies.ts";
@@ -31,7 +32,7 @@ export class ReplyGate implements TimedConfirmations, CommitWaits {
   /** Connections in the order in which they came, and so of their positions. */
   #held: HeldConnection[] = [];
   /** Connections that may go, while others before them are on their way. */
-  readonly #due: HeldConnection[][] = [];
+  readonly #due = new Queue<HeldConnection[]>();
   #isReleasing = false;
 
   /** @param stream the stream of effects */
@@ -175,8 +176,8 @@ export class ReplyGate implements TimedConfirmations, CommitWaits {
     // A released connection may execute more, and so get here again.
     if (this.#isReleasing) return;
     this.#isReleasing = true;
-    for (let due = this.#due.shift(); due; due = this.#due.shift()) {
-      for (const connection of due) connection.release();
+    while (!this.#due.isEmpty) {
+      for (const connection of this.#due.shift()) connection.release();
     }
     this.#isReleasing = false;
   }

@@ -255,10 +255,11 @@ export class Participant {
     }
     const branch = this.#running(session, id);
     branch.author = request.author;
-    const mustQueue = isFirst && !this.#locks.isFree(wanted);
-    if (!mustQueue && this.#locks.tryLock(branch.locks, wanted)) {
+    const isFree = isFirst && this.#locks.isFree(wanted);
+    if (isFree) this.#locks.grant(branch.locks, wanted);
+    if (isFirst ? isFree : this.#locks.tryLock(branch.locks, wanted)) {
       this.#try(session, number, branch, request);
-    } else if (mustQueue && request.mayWait) {
+    } else if (isFirst && request.mayWait) {
       const proceed = (): void => this.#proceed(branch, number, request);
       const place = { locks: wanted, owner: branch.locks, proceed };
       branch.waiting = { place, number };

@@ -78,8 +78,8 @@ export class SlotChecks {
     const { holds } = this.#routing;
     const view = this.#routing.view;
     if (!view.isOk) throw new Retry("CLUSTERDOWN The cluster is down");
-    for (const slot of shared) this.#checkSlot(slot, open);
-    for (const slot of exclusive) this.#checkSlot(slot, open);
+    this.#checkSlots(shared, open);
+    this.#checkSlots(exclusive, open);
     const isWholeMoving = whole !== undefined &&
       (holds.keepsWhole(whole === "exclusive") || this.#isDrained());
     if (isWholeMoving) throw new Retry(MOVING);
@@ -93,15 +93,19 @@ export class SlotChecks {
     if (isInTransit) throw new Retry(MOVING);
   }
 
-  #checkSlot(slot: number, open: readonly number[]): void {
+  #checkSlots(slots: readonly number[], open: readonly number[]): void {
     const { holds, view, view: { myShard } } = this.#routing;
-    const isOpen = open.length > 0 && open.includes(slot);
-    const isExpected = view.ownerOf(slot) === myShard
-      ? isOpen === (myShard.migrating.size > 0 && myShard.migrating.has(slot))
-      : isOpen && myShard.importing.has(slot);
-    if (!isExpected) throw new Retry(UNSETTLED);
-    if (holds.keepsWrites(slot) || this.#isDrained(slot)) {
-      throw new Retry(MOVING);
+    const hasMigrating = myShard.migrating.size > 0;
+    const { isDraining } = this;
+    for (const slot of slots) {
+      const isOpen = open.length > 0 && open.includes(slot);
+      const isExpected = view.ownerOf(slot) === myShard
+        ? isOpen === (hasMigrating && myShard.migrating.has(slot))
+        : isOpen && myShard.importing.has(slot);
+      if (!isExpected) throw new Retry(UNSETTLED);
+      if (holds.keepsWrites(slot) || isDraining && this.#isDrained(slot)) {
+        throw new Retry(MOVING);
+      }
     }
   }
 
