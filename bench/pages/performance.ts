@@ -13,8 +13,6 @@ const APPLICATIONS = [
   ...["streams", "chat"],
 ];
 
-const SINGLE_KEYS = ["string", "hash", "list", "set", "zset", "acl"];
-
 /** Each has the name of its suite. */
 const BLOCKS: readonly Block[] = [
   {
@@ -102,8 +100,8 @@ const BLOCKS: readonly Block[] = [
   },
   {
     suite: "shards",
-    workloads: [...SINGLE_KEYS, "mget", "mset", "one-client"],
-    atBothDepths: SINGLE_KEYS,
+    workloads: ["string", "list", "mget", "mset", "one-client"],
+    atBothDepths: ["string", "list"],
     figures: [],
   },
   {
