@@ -108,6 +108,20 @@ export class HeapPressure {
   }
 
   /**
+   * Defragments for a replayed write, for which the heap may have been defragmented when it
+   * first ran. True if that has freed a slab.
+   */
+  compact(): boolean {
+    const { x } = this.#services.core;
+    const activeBytes = x.memoryActive();
+    const failedBytes = x.memoryTakeFailure();
+    if (failedBytes > 0) this.#defragment(Infinity);
+    if (x.memoryActive() < activeBytes) return true;
+    x.memoryNoteFailure(failedBytes);
+    return false;
+  }
+
+  /**
    * Bytes to evict before the command that has just failed runs again; 0 if
    * eviction is not allowed or cannot help.
    */

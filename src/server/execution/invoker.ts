@@ -261,7 +261,10 @@ export class Invoker {
       return true;
     }
     if (heapPressure.demote(() => again(hasFreed))) return true;
-    if (heapPressure.moveDocuments(call.isReplay)) {
+    const { isReplay } = call;
+    if (
+      heapPressure.moveDocuments(isReplay) || isReplay && heapPressure.compact()
+    ) {
       again(hasFreed);
       return true;
     }
