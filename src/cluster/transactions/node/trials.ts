@@ -12,7 +12,7 @@ import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import type { Handler } from "../../../framework/spec.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
-import { type Core, FOR_REPLICAS } from "../../../core/mod.ts";
+import { FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { almighty } from "../../../persistence/node/apply.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
@@ -399,11 +399,11 @@ export class Trials {
     x.outputSelect(0);
     try {
       this.#detached.forEachCommand(effects, () => {
-        if (core.argLength(0) === 6 && textAt(core, 0) === "SELECT") {
-          client.db = Number(textAt(core, 1));
+        if (core.argLength(0) === 6 && call.argText(0) === "SELECT") {
+          client.db = Number(call.argText(1));
           return;
         }
-        const entry = table.entries[x.nameFind()] ?? this.#renamed();
+        const entry = table.entries[x.nameFind()] ?? this.#renamed(call);
         executor.replay(client, entry);
         if (executor.invoker.resourceFailures !== resourceFailures) {
           throw new OutOfMemory();
@@ -415,10 +415,9 @@ export class Trials {
   }
 
   /** Effects use a command's own name even if `rename-command` has given it another. */
-  #renamed(): CommandEntry {
-    const { core } = this.#server;
-    const name = textAt(core, 0);
-    const subcommand = core.x.frameCount() > 1 ? textAt(core, 1) : "";
+  #renamed(call: Call): CommandEntry {
+    const name = call.argText(0);
+    const subcommand = call.x.frameCount() > 1 ? call.argText(1) : "";
     const entry = this.#detached.entryOf(lowerCase(`${name}|${subcommand}`)) ??
       this.#detached.entryOf(lowerCase(name));
     if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
@@ -430,10 +429,6 @@ export class Trials {
 function recordOnly({ reply, x }: Call): void {
   x.dirtyAdd(1);
   reply.ok();
-}
-
-function textAt(core: Core, index: number): string {
-  return core.text(core.argPtr(index), core.argLength(index));
 }
 
 function isDiscarded({ statement }: Command): boolean {
