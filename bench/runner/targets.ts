@@ -186,7 +186,7 @@ function shards(rows: readonly Row[]): Verdict[] {
 
 /** CPU time as a multiple of one server's or, for direct clients, of Redis Cluster's. */
 function forwarding(rows: readonly Row[]): Verdict[] {
-  const bounds = { mget: 5, mset: 8, bullmq: 4, direct: 1.05 };
+  const bounds = { mget: 5, mset: 8, bullmq: 4, direct: 1 };
   return Object.entries(bounds).flatMap(([name, bound]) =>
     rows.filter(({ workload }) => workload.startsWith(name)).flatMap((row) =>
       relativeCost(row, bound)
