@@ -1,7 +1,7 @@
 /**
  * Looking ahead in a pipeline. What a command costs in a large key space is
  * mostly waiting for memory: first for the bucket its key belongs to, then for
- * the entry. So the next commands are parsed together, and their keys looked for
+ * the entry and its value. So the next commands are parsed together, and their keys looked for
  * together, each step for all of them: a processor waits for many places at once
  * as long as for one. When a command runs, all of it is near.
  *
@@ -24,7 +24,8 @@ import { siphash } from "../base/siphash";
 import { databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
 import { bucketOf, bucketPeek, dictCount } from "../structures/dict/dict";
-import { entryEncoding, valuePtr } from "../keyspace/entry";
+import { lpBytes } from "../structures/listpack";
+import { ENCODING_LISTPACK, entryBody, entryBodyBytes, entryEncoding, valuePtr } from "../keyspace/entry";
 import { hasSlots, keyHash } from "../keyspace/key_hash";
 import { slotBucket } from "../keyspace/slot_keys";
 import { argLength, argPtr, frameArgc, frameBase, frameSetCount } from "../resp/frame";
@@ -186,9 +187,37 @@ function lookFor(members: u32, first: u32, behind: u32, step: u32): void {
   }
   for (let at = first; at != behind; at += step) {
     const found = load<u64>(at);
-    sum += bucketPeek(<u32>found, found);
+    const element = bucketPeek(<u32>found, found, NO_ENTRY);
+    store<u32>(at, element);
+    sum += load<u32>(element);
   }
-  store<u32>(unwanted, sum);
+  store<u32>(unwanted, members == 0 ? sum + readValues(first, behind, step) : sum);
+}
+
+/** Stands for a key that is absent, and for a value that is no listpack. All its bytes are 0. */
+const NO_ENTRY: u32 = <u32>memory.data(16, 8);
+
+/** Reads the last byte of each entry, and both ends of its listpack if it has one. */
+// @ts-ignore: decorator
+@inline
+function readValues(first: u32, behind: u32, step: u32): u32 {
+  let sum: u32 = 0;
+  let packedEnd = first;
+  for (let at = first; at != behind; at += step) {
+    const entry = load<u32>(at);
+    const body = entryBody(entry);
+    sum += load<u8>(body + entryBodyBytes(entry) - 1);
+    // The listpacks are gathered at the start, without a branch.
+    const isPacked = entryEncoding(entry) == ENCODING_LISTPACK;
+    const packed = load<u32>(select<u32>(body, NO_ENTRY, isPacked));
+    store<u32>(packedEnd, packed);
+    packedEnd += select<u32>(step, 0, packed != 0);
+  }
+  for (let at = first; at != packedEnd; at += step) {
+    const packed = load<u32>(at);
+    sum += load<u8>(packed + lpBytes(packed) - 1);
+  }
+  return sum;
 }
 
 /** Reads a bucket, and puts it with the tag where the hash was. */

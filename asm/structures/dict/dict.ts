@@ -203,18 +203,18 @@ export function chainFind(
 }
 
 /**
- * Reads the element that a key with this hash, which belongs to `bucket`, most
- * likely is: there, the first one with the same tag.
+ * The element that a key with this hash, which belongs to `bucket`, most likely
+ * is: there, the first one with the same tag. `absent` if there is none.
  */
 // @ts-ignore: decorator
 @inline
-export function bucketPeek(bucket: u32, hash: u64): u32 {
+export function bucketPeek(bucket: u32, hash: u64, absent: u32): u32 {
   const tags = i8x16.splat(<i8>(hash >> 56));
   const match = <u32>i8x16.bitmask(i8x16.eq(v128.load(bucket), tags)) >> 4 &
     usedMask(bucket);
   const element = load<u32>(slotAddress(bucket, ctz(match | 1 << LAST_SLOT)));
   // No branch, which would have to be guessed.
-  return load<u32>(select<u32>(element, bucket, match != 0));
+  return select<u32>(element, absent, match != 0);
 }
 
 /** Finds the slot that holds this very element; false if none does. */
