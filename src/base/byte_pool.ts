@@ -1,6 +1,6 @@
 /**
- * A bump allocator for short-lived byte arrays. An array with a buffer of its own costs a
- * `malloc` and work for the garbage collector, which is more than a small command does.
+ * Short-lived byte arrays, from a bump allocator or from free lists. An array with a buffer of its
+ * own costs a `malloc` and work for the garbage collector, which is more than a small command does.
  */
 
 /** An array that lives long keeps its whole slab alive, so slabs are small. */
@@ -19,6 +19,45 @@ export function pooledBytes(length: number): Uint8Array<ArrayBuffer> {
   }
   usedBytes += length;
   return new Uint8Array(slab, usedBytes - length, length);
+}
+
+/** Borrowed arrays have a power of two of bytes, between these. Longer ones are not kept. */
+const BORROWED_BITS_MIN = 7;
+const BORROWED_BITS_MAX = 15;
+const RETURNED_BYTES_MAX = 512 * 1024;
+
+/** The arrays that were given back, by the logarithm of their length. */
+const returned: Uint8Array[][] = Array.from(
+  { length: BORROWED_BITS_MAX + 1 },
+  () => [],
+);
+let returnedBytes = 0;
+
+function bitsFor(length: number): number {
+  return Math.max(BORROWED_BITS_MIN, 32 - Math.clz32(length - 1));
+}
+
+/**
+ * An array of at least `length` bytes, which are not zeroed. Megabytes of new arrays per second
+ * would make V8 collect its whole heap again and again.
+ */
+export function borrowBytes(length: number): Uint8Array {
+  if (length > 1 << BORROWED_BITS_MAX) return new Uint8Array(length);
+  const bits = bitsFor(Math.max(length, 1));
+  const bytes = returned[bits].pop();
+  if (bytes === undefined) return new Uint8Array(1 << bits);
+  returnedBytes -= bytes.length;
+  return bytes;
+}
+
+/** Takes back a borrowed array that nothing refers to any more. This need not be called. */
+export function returnBytes(bytes: Uint8Array): void {
+  const { length } = bytes;
+  const isKept = length <= 1 << BORROWED_BITS_MAX &&
+    returnedBytes + length <= RETURNED_BYTES_MAX;
+  if (!isKept) return;
+  returned[bitsFor(length)].push(bytes);
+  returnedBytes += length;
 }
 
 /** Copying fewer bytes one by one is quicker than making a view of them. */

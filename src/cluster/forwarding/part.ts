@@ -3,8 +3,6 @@
 import type { Pipeline } from "./pipeline.ts";
 import type { Persona } from "./session.ts";
 
-export const NO_BYTES: Uint8Array = new Uint8Array(0);
-
 /** Bytes that have arrived together. They are copied only if segments outlast their arrival. */
 export interface Chunk {
   bytes: Uint8Array;
@@ -22,6 +20,8 @@ export interface Segment {
 /** The scatter of a part. */
 export interface PartOwner {
   readonly isClosed: boolean;
+  /** The commands of all parts as RESP, until it is closed. */
+  readonly bytes: Uint8Array;
   persona(): Persona;
   /** A part has new segments, or has lost its carrier. */
   merge(): void;
@@ -38,8 +38,8 @@ export interface Carrier {
 
 /** See the top of the file. */
 export class Part {
-  /** Its commands as RESP. */
-  bytes: Uint8Array = NO_BYTES;
+  /** Where its commands are in the owner's bytes. */
+  start = 0;
   byteCount = 0;
   commandCount = 0;
   /** Replies that have arrived whole. */
@@ -57,6 +57,12 @@ export class Part {
     | undefined = undefined;
 
   constructor(readonly owner: PartOwner, readonly node: string) {}
+
+  /** A view of its commands from an offset on. */
+  bytesFrom(offset: number): Uint8Array {
+    const { start } = this;
+    return this.owner.bytes.subarray(start + offset, start + this.byteCount);
+  }
 
   receive(chunk: Chunk, start: number, end: number): void {
     if (this.owner.isClosed) return;

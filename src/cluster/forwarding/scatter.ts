@@ -7,7 +7,7 @@
  * A node's commands that it refuses, or whose session is lost, go through a `Pipeline`.
  */
 
-import { copyBytes, pooledBytes } from "../../base/byte_pool.ts";
+import { borrowBytes, copyBytes, returnBytes } from "../../base/byte_pool.ts";
 import { ReplyScanner } from "../../base/resp/replies.ts";
 import type { Core } from "../../core/mod.ts";
 import type { ErrandParts } from "./errands.ts";
@@ -45,6 +45,7 @@ const merged = new Uint8Array(64 * 1024);
 /** See the top of the file. */
 export class Scatter implements PartOwner {
   readonly parts: Part[];
+  bytes: Uint8Array;
   /** The runs of consecutive commands for one node. */
   runCount = 1;
   isClosed = false;
@@ -60,22 +61,23 @@ export class Scatter implements PartOwner {
   #isWaitingForRoom = false;
   #hasFallback = false;
 
-  /** @param first the RESP of its first command */
+  /** @param bytes borrowed, with the `length` bytes of its first command */
   constructor(
     way: ErrandParts,
     owner: ScatterOwner,
-    first: Uint8Array,
+    bytes: Uint8Array,
+    length: number,
     slot: number,
     isRepeatable: boolean,
   ) {
     const part = new Part(this, way.map.leaderOf(slot)!);
-    part.bytes = first;
-    part.byteCount = first.length;
+    this.bytes = bytes;
+    part.byteCount = length;
     part.commandCount = 1;
     this.#way = way;
     this.#owner = owner;
     this.parts = [part];
-    this.#commands = [first.length, isRepeatable ? slot | REPEATABLE : slot];
+    this.#commands = [length, isRepeatable ? slot | REPEATABLE : slot];
   }
 
   /** Some command has to find another way, which may take long. */
@@ -117,10 +119,13 @@ export class Scatter implements PartOwner {
     const commands = this.#commands;
     const { parts } = this;
     if (commands.length === 2) return;
-    let end = scratch;
-    const ends = parts.map(({ byteCount }) => (end += byteCount) - byteCount);
-    core.u8.set(parts[0].bytes, scratch);
-    ends[0] += commands[0];
+    let total = 0;
+    const ends = parts.map((part) => {
+      part.start = total;
+      total += part.byteCount;
+      return scratch + part.start;
+    });
+    ends[0] = copyBytes(this.bytes, 0, commands[0], core.u8, scratch);
     for (let at = 2; at < commands.length; at += 2) {
       const index = commands[at + 1] >> PART_SHIFT;
       const length = commands[at];
@@ -128,12 +133,9 @@ export class Scatter implements PartOwner {
       ends[index] += length;
       start += length;
     }
-    const all = pooledBytes(end - scratch);
-    all.set(core.view(scratch, all.length));
-    parts.forEach((part, index) => {
-      const end = ends[index] - scratch;
-      part.bytes = all.subarray(end - part.byteCount, end);
-    });
+    returnBytes(this.bytes);
+    this.bytes = borrowBytes(total);
+    copyBytes(core.u8, scratch, scratch + total, this.bytes, 0);
   }
 
   /** Adds the slots that it only reads to one list, and the others to another. */
@@ -204,6 +206,8 @@ export class Scatter implements PartOwner {
     const part = this.#nextPart;
     if (part === undefined) {
       this.isClosed = true;
+      // All commands have been answered, so no session has any of them left to send.
+      returnBytes(this.bytes);
       return this.#owner.onDone();
     }
     if (part.end !== undefined && !part.fallback) this.#fallBack(part);
@@ -274,7 +278,7 @@ export class Scatter implements PartOwner {
     wanted: Part,
   ): { bytes: Uint8Array; target: number; isRepeatable: boolean }[] {
     const commands = this.#commands;
-    const ends = this.parts.map(() => 0);
+    const ends = this.parts.map(({ start }) => start);
     const found = [];
     for (let at = 0; at < commands.length; at += 2) {
       const word = commands[at + 1];
@@ -282,7 +286,7 @@ export class Scatter implements PartOwner {
       const part = this.parts[index];
       if (wanted !== part && wanted !== this.#sequence) continue;
       found.push({
-        bytes: part.bytes.subarray(ends[index], ends[index] += commands[at]),
+        bytes: this.bytes.subarray(ends[index], ends[index] += commands[at]),
         target: word & SLOT_MASK,
         isRepeatable: (word & REPEATABLE) !== 0,
       });

@@ -136,18 +136,20 @@ export class Session implements FlowEvents {
   }
 
   /**
-   * Sends commands that no others of this turn follow. The bytes must stay as they are.
+   * Sends commands that no others of this turn follow. Returns false if some bytes have to wait,
+   * and must stay as they are.
    * @param isJoined they are of several clients, and at most one piece of a flow
    */
-  sendShare(commands: Uint8Array, isJoined: boolean): void {
+  sendShare(commands: Uint8Array, isJoined: boolean): boolean {
     // A cut does no harm to the share of one client, so that needs no note.
     this.#join(
       isJoined || this.#isJoined && commands.length <= FLOW_PIECE_BYTES,
     );
     const sent = this.#flow.offer(commands);
-    if (sent === commands.length) return;
+    if (sent === commands.length) return true;
     this.#unsent.push(commands);
     this.#sentBytes = sent;
+    return false;
   }
 
   #join(isJoined: boolean): void {

@@ -7,9 +7,14 @@
  * each later one is sent again by itself. So only the last part can ever hold the session up.
  */
 
-import { pooledBytes } from "../../base/byte_pool.ts";
+import {
+  borrowBytes,
+  copyBytes,
+  pooledBytes,
+  returnBytes,
+} from "../../base/byte_pool.ts";
 import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
-import { type Carrier, type Chunk, NO_BYTES, type Part } from "./part.ts";
+import type { Carrier, Chunk, Part } from "./part.ts";
 import type { Persona, Session, SessionUser } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
 
@@ -63,14 +68,24 @@ export class Share implements SessionUser, Carrier {
   send(): void {
     if (this.#session === undefined) return;
     this.#session.become(this.persona);
-    this.#send(bytesOf(this.#parts, this.byteCount), this.#parts.length > 1);
+    const parts = this.#parts;
+    if (parts.length === 1) {
+      return void this.#send(parts[0].bytesFrom(0), false);
+    }
+    const joined = borrowBytes(this.byteCount);
+    let at = 0;
+    for (const { owner, start, byteCount } of parts) {
+      at = copyBytes(owner.bytes, start, start + byteCount, joined, at);
+    }
+    if (this.#send(joined.subarray(0, at), true)) returnBytes(joined);
   }
 
-  #send(bytes: Uint8Array, isJoined: boolean): void {
+  /** Whether the bytes have left. */
+  #send(bytes: Uint8Array, isJoined: boolean): boolean {
     const session = this.#session!;
     const locks = this.#locks;
     if (locks) session.runUnder(locks.id, locks.count, bytes.length);
-    if (bytes.length > 0) session.sendShare(bytes, isJoined);
+    return bytes.length === 0 || session.sendShare(bytes, isJoined);
   }
 
   // --------------------------------------------------------------- SessionUser
@@ -139,8 +154,7 @@ export class Share implements SessionUser, Carrier {
     // The rest counts as a share even if it is empty, since the node keeps the locks for it.
     if (this.#locks !== undefined) this.#locks.count++;
     for (const share of alone) share.send();
-    const rest = restBytes === 0 ? NO_BYTES : last.bytes.subarray(-restBytes);
-    this.#send(rest, false);
+    this.#send(last.bytesFrom(last.byteCount - restBytes), false);
     this.#settle();
   }
 
@@ -200,16 +214,4 @@ export class Share implements SessionUser, Carrier {
   renewPersona(persona: Persona): void {
     this.#session!.become(persona);
   }
-}
-
-/** The commands of parts in one piece. */
-function bytesOf(parts: readonly Part[], byteCount: number): Uint8Array {
-  if (parts.length === 1) return parts[0].bytes;
-  const all = pooledBytes(byteCount);
-  let at = 0;
-  for (const { bytes } of parts) {
-    all.set(bytes, at);
-    at += bytes.length;
-  }
-  return all;
 }

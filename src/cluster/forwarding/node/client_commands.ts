@@ -105,11 +105,17 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   /** Begins a scatter with its first command. The caller adds the others, and starts it. */
-  newScatter(first: Uint8Array, slot: number, isRepeatable: boolean): Scatter {
+  newScatter(
+    bytes: Uint8Array,
+    length: number,
+    slot: number,
+    isRepeatable: boolean,
+  ): Scatter {
     return this.scatter = new Scatter(
       this.#way,
       this.#scatterOwner,
-      first,
+      bytes,
+      length,
       slot,
       isRepeatable,
     );

@@ -99,9 +99,13 @@ export class Dispatcher {
       await transaction.run([]);
       return transaction;
     });
+    const reached: string[] = [];
+    const isReached = ({ node }: Part): boolean =>
+      reached.includes(node) ||
+      this.#sessions.reaches(node) && reached.push(node) > 0;
     const ready = scatters.filter((scatter) => {
       const isReady = scatter.fits(locked.map) &&
-        scatter.parts.every(({ node }) => this.#sessions.reaches(node));
+        scatter.parts.every(isReached);
       if (!isReady) scatter.startInSequence();
       return isReady;
     });

@@ -40,7 +40,9 @@ import { ClientCommands } from "./client_commands.ts";
 import { isClusterTool, observeOpening } from "./cluster_tools.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import {
+  borrowFrame,
   frameArguments,
+  frameByteCount,
   frameBytes,
   FrameRequest,
   SavedRequest,
@@ -409,12 +411,13 @@ export class Forwarding implements Hold {
   #scatter(state: ClientCommands, entry: CommandEntry, slot: number): void {
     const { core, executor, lane } = this.#server;
     const { client } = state;
-    const bytes = frameBytes(core);
+    const length = frameByteCount(core);
+    const bytes = borrowFrame(core, length);
     if (bytes === undefined) {
       return executor.rejections.reject(client, entry, OUT_OF_MEMORY);
     }
     executor.noteForwarded(client, entry);
-    const scatter = state.newScatter(bytes, slot, isRepeatable(entry));
+    const scatter = state.newScatter(bytes, length, slot, isRepeatable(entry));
     if (lane.left > 0) readAhead(this.#server, client, scatter, this.#map!);
     this.#dispatcher.start(scatter, state.pace);
   }

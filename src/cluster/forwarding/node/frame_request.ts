@@ -1,6 +1,10 @@
 /** The command in the current frame, for plans and for other nodes. */
 
-import { copyBytes, pooledBytes } from "../../../base/byte_pool.ts";
+import {
+  borrowBytes,
+  copyBytes,
+  pooledBytes,
+} from "../../../base/byte_pool.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Request } from "../plan.ts";
 import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
@@ -136,14 +140,34 @@ export function framePacked(core: Core): string | undefined {
 
 /** The command in the current frame as RESP; undefined if the machine has no room for it. */
 export function frameBytes(core: Core): Uint8Array | undefined {
+  const bytes = orUndefined(() => pooledBytes(frameByteCount(core)));
+  if (bytes !== undefined) writeFrame(core, bytes);
+  return bytes;
+}
+
+/** The length of the command in the current frame as RESP. */
+export function frameByteCount(core: Core): number {
   const count = core.x.frameCount();
   let byteCount = headerBytes(count);
   for (let i = 0; i < count; i++) {
     const length = core.argLength(i) >>> 0;
     byteCount += headerBytes(length) + length + LINE_END_BYTES;
   }
-  const bytes = orUndefined(() => pooledBytes(byteCount));
-  if (bytes === undefined) return undefined;
+  return byteCount;
+}
+
+/** The same command at the start of a borrowed array of at least `length` bytes. */
+export function borrowFrame(
+  core: Core,
+  length: number,
+): Uint8Array | undefined {
+  const bytes = orUndefined(() => borrowBytes(length));
+  if (bytes !== undefined) writeFrame(core, bytes);
+  return bytes;
+}
+
+function writeFrame(core: Core, bytes: Uint8Array): void {
+  const count = core.x.frameCount();
   let at = writeHeader(bytes, 0, ARRAY, count);
   for (let i = 0; i < count; i++) {
     const length = core.argLength(i) >>> 0;
@@ -154,7 +178,6 @@ export function frameBytes(core: Core): Uint8Array | undefined {
       copyBytes(core.u8, start, start + length, bytes, at),
     );
   }
-  return bytes;
 }
 
 /** The result, unless the machine has no room for it. */
