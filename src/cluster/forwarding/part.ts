@@ -1,5 +1,6 @@
 /** The commands of one client's scatter for one node, and their replies until they are merged. */
 
+import { returnBytes } from "../../base/byte_pool.ts";
 import type { Pipeline } from "./pipeline.ts";
 import type { Persona } from "./session.ts";
 
@@ -7,6 +8,8 @@ import type { Persona } from "./session.ts";
 export interface Chunk {
   bytes: Uint8Array;
   segmentCount: number;
+  /** They are a copy, which the last segment gives back. */
+  isBorrowed: boolean;
 }
 
 /** What a chunk has of one part's replies, and is not merged yet. */
@@ -76,7 +79,9 @@ export class Part {
   /** The first segment has been merged. */
   drop(): void {
     const { chunk, next } = this.first!;
-    chunk.segmentCount--;
+    if (--chunk.segmentCount === 0 && chunk.isBorrowed) {
+      returnBytes(chunk.bytes);
+    }
     this.first = next;
     if (next !== undefined) return;
     this.carrier?.onDrained();

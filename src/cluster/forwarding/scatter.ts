@@ -262,7 +262,12 @@ export class Scatter implements PartOwner {
     part.fallback = { pipeline, onDrained };
     this.#hasFallback = true;
     const take = (bytes: Uint8Array): void => {
-      part.receive({ bytes: bytes.slice(), segmentCount: 0 }, 0, bytes.length);
+      const chunk = {
+        bytes: bytes.slice(),
+        segmentCount: 0,
+        isBorrowed: false,
+      };
+      part.receive(chunk, 0, bytes.length);
       queueMicrotask(() => this.merge());
     };
     const refuse = (text: string): void => {

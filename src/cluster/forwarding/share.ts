@@ -7,12 +7,7 @@
  * each later one is sent again by itself. So only the last part can ever hold the session up.
  */
 
-import {
-  borrowBytes,
-  copyBytes,
-  pooledBytes,
-  returnBytes,
-} from "../../base/byte_pool.ts";
+import { borrowBytes, copyBytes, returnBytes } from "../../base/byte_pool.ts";
 import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
 import type { Carrier, Chunk, Part } from "./part.ts";
 import type { Persona, Session, SessionUser } from "./session.ts";
@@ -91,7 +86,7 @@ export class Share implements SessionUser, Carrier {
   // --------------------------------------------------------------- SessionUser
 
   onReplies(bytes: Uint8Array): void {
-    const chunk: Chunk = { bytes, segmentCount: 0 };
+    const chunk: Chunk = { bytes, segmentCount: 0, isBorrowed: false };
     const first = this.#next;
     let isValid = true;
     try {
@@ -106,7 +101,8 @@ export class Share implements SessionUser, Carrier {
     else this.#session!.lose();
     for (let at = first; at < end; at++) parts[at].owner.merge();
     if (chunk.segmentCount === 0) return;
-    chunk.bytes = pooledBytes(bytes.length);
+    chunk.bytes = borrowBytes(bytes.length);
+    chunk.isBorrowed = true;
     chunk.bytes.set(bytes);
   }
 
