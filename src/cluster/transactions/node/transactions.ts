@@ -91,7 +91,10 @@ export class Transactions {
       gathering: {
         monotonicMs: () => server.clock.monotonicMs(),
         setTimer: server.setTimer,
-        onWait: () => this.#batchMode.want(),
+        onWait: () => {
+          server.process.keepCompiledCode?.();
+          this.#batchMode.want();
+        },
       },
       idPrefix,
       map,
