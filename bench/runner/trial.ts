@@ -85,6 +85,12 @@ export class Trial {
     this.#generatorUs += cpuUsOf(Deno.pid) - startUs;
   }
 
+  /** Stops all processes of the side, or continues them. */
+  suspend(isSuspended: boolean): void {
+    const { servers, helpers = [] } = this.side;
+    for (const one of [...servers, ...helpers]) one.suspend(isSuspended);
+  }
+
   /** The longest round trip so far. */
   get maxMs(): number {
     return this.#result?.maxMs ?? 0;

@@ -50,7 +50,7 @@ export interface Workload
   readonly raises?: string;
   /** Is sent after each round, so that nothing grows or continues into the next. */
   readonly reset?: Data;
-  /** The length of a side's turns within a round, if each side is one server of its own. */
+  /** The length of a side's turns within a round, if no two sides share a process. */
   readonly turnSeconds?: number;
   /** A side's running time between calls of its `beforeTurn`; by default, every turn has one. */
   readonly beforeTurnSeconds?: number;
@@ -125,8 +125,8 @@ async function* inTurns(
       const trial = stack.use(newTrial(side));
       await trial.begin();
       trials.push(trial);
-      stack.defer(() => trial.server.suspend(false));
-      trial.server.suspend(true);
+      stack.defer(() => trial.suspend(false));
+      trial.suspend(true);
     });
   }
   for (let turn = 0; turn < turns; turn++) {
@@ -135,14 +135,14 @@ async function* inTurns(
     for (const trial of trials) {
       await naming(trial.side, () => {
         if (turn % beforeTurnPeriod === 0) trial.side.beforeTurn?.();
-        trial.server.suspend(false);
+        trial.suspend(false);
         trial.send(limits);
-        trial.server.suspend(true);
+        trial.suspend(true);
       });
     }
   }
   for (const trial of trials) {
-    trial.server.suspend(false);
+    trial.suspend(false);
     yield [trial.side, await naming(trial.side, () => trial.finish())];
   }
 }

@@ -5,7 +5,11 @@ import type { Operation } from "../load/traffic.ts";
 import type { Deployment, Lineup } from "../runner/lineup.ts";
 import type { Run, Suite } from "../runner/suite.ts";
 import { tuned } from "../runner/tuning.ts";
-import { type Workload, workloadSuite } from "../runner/workload.ts";
+import {
+  TURN_SECONDS,
+  type Workload,
+  workloadSuite,
+} from "../runner/workload.ts";
 import { startTwemproxy } from "../servers/helpers.ts";
 import { findFreePort } from "../servers/process.ts";
 import {
@@ -28,9 +32,9 @@ const BESIDE_TWEMPROXY: Lineup = async ({ options, programs }, stack) => {
       const servers = await formCluster(stack, program, shards, args);
       sides.push({ title, isPeer, servers, targets: [{ port }] });
     } else if (kind === "redis") {
-      const servers = await startServers(stack, program, shards, LOGGED);
       const plain = { title: `${title} behind twemproxy`, path };
       for (const variant of [plain, tuned(plain, "mbuf-size 512")]) {
+        const servers = await startServers(stack, program, shards, LOGGED);
         const proxy = stack.use(await startTwemproxy(variant, servers));
         sides.push({
           title: variant.title,
@@ -76,6 +80,7 @@ function workloadsOf({ scaled }: Run): Workload[] {
     connections: 48,
     pipelines: [16, 1],
     warmUpSeconds: 8,
+    turnSeconds: TURN_SECONDS,
   };
   const mget = { pipelines: [1], operations: [{ send: MGET, expect: "*10" }] };
   const mset = { pipelines: [1], operations: [{ send: MSET, expect: "+OK" }] };
