@@ -12,6 +12,8 @@ const BUSY_READS_PER_MS = 5;
 const TRIAL_PERIODS = 2;
 const KEPT_SHARE_MIN = 0.7;
 const REST_PERIODS_MAX = 128;
+/** A period that is so many times as long as the one before has had a pause of the process. */
+const PAUSE_FACTOR = 2;
 
 /** See the top of the file. */
 export class BatchMode {
@@ -20,6 +22,7 @@ export class BatchMode {
   #age: number | undefined = undefined;
   #isWanted = false;
   #lastMs = -Infinity;
+  #periodMs = Infinity;
   #readCount = 0;
   /** Reads per millisecond in the last period without the mode. */
   #rateWithout = 0;
@@ -41,10 +44,14 @@ export class BatchMode {
    * @param readCount the reads from clients since the start
    */
   cron(nowMs: number, readCount: number): void {
-    const rate = (readCount - this.#readCount) / (nowMs - this.#lastMs);
+    const periodMs = nowMs - this.#lastMs;
+    const rate = (readCount - this.#readCount) / periodMs;
+    const wasPaused = periodMs > PAUSE_FACTOR * this.#periodMs;
+    this.#periodMs = periodMs;
     const isWanted = this.#isWanted || rate >= BUSY_READS_PER_MS;
     this.#lastMs = nowMs;
     this.#readCount = readCount;
+    if (wasPaused) return;
     this.#isWanted = false;
     if (this.#age === undefined) {
       this.#rateWithout = rate;
