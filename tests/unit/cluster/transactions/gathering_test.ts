@@ -101,6 +101,19 @@ Deno.test("the batch mode is on while a node is busy, unless it does harm", () =
   assert.ok(periodsOn((isOn) => isOn ? 600 : 2000) < 15);
 });
 
+Deno.test("a pause of the process does not count against the batch mode", () => {
+  const changes = [];
+  const mode = new BatchMode((isOn) => changes.push(isOn));
+  let [nowMs, reads] = [0, 0];
+  for (let period = 0; period < 100; period++) {
+    mode.cron(
+      nowMs += period % 2 === 1 && period > 2 ? 400 : 100,
+      reads += 2000,
+    );
+  }
+  assert.deepEqual(changes, [true]);
+});
+
 Deno.test("batches lock in order while they conflict, and notice when they no longer do", () => {
   const contention = new Contention();
   const inOrder = (hasConflicts) =>
