@@ -8,6 +8,7 @@ import {
   type ToolRun,
 } from "../_support/simulation/backup_tool.ts";
 import type { World } from "../_support/simulation/mod.ts";
+import { Absences } from "./absences.ts";
 import { discardIgnoredEdits } from "./actions/settings.ts";
 import { startOrRepair } from "./directory.ts";
 import { Model } from "./model/mod.ts";
@@ -22,9 +23,14 @@ const REPLY_MS = 5;
 const FIRST_PASSWORD = "v0";
 
 /** Returns the period whose acknowledged writes may have been on lying disks only, if there is one. */
-function periodAtRisk(shard: readonly Node[]): Period | undefined {
-  const fromMs = Math.max(...shard.map(({ keptMs }) => keptMs));
+function periodAtRisk(
+  shard: readonly Node[],
+  absences: Absences,
+): Period | undefined {
   const toMs = Math.max(...shard.map(({ liedMs }) => liedMs ?? 0));
+  const fromMs = Math.max(
+    ...shard.map((node) => Math.min(node.keptMs, absences.sinceMs(node, toMs))),
+  );
   return fromMs < toMs ? { fromMs, toMs: toMs + REPLY_MS } : undefined;
 }
 
@@ -47,6 +53,7 @@ export class Site {
   onFileChange: (node: Node) => void = () => {};
   /** The layout when the deployment was last healthy. */
   #healthyShards: Node[][] = [];
+  readonly #absences: Absences;
   #nodeCount = 0;
 
   constructor(
@@ -57,6 +64,7 @@ export class Site {
     const { users, options } = swarm;
     this.model = new Model(world.time, this.isCluster, users, options);
     this.tools = new BackupMachine(world);
+    this.#absences = new Absences(world, () => this.nodes);
     this.configuration = { ...swarm.configuration };
   }
 
@@ -232,7 +240,7 @@ export class Site {
               .map(({ cluster }) => cluster?.shard.offset ?? 0),
           );
         assert(
-          periodAtRisk(shard) || endOf(true) > endOf(false),
+          periodAtRisk(shard, this.#absences) || endOf(true) > endOf(false),
           `the shard waits, although an honest node has everything\n${problem}`,
         );
         // A repaired copy has holes, so an honest one is better even if it promises nothing.
@@ -252,7 +260,9 @@ export class Site {
     const [, address] = /are open on (\S+) for/.exec(problem) ?? [];
     const node = this.nodes.find((one) => one.address === address);
     const shard = this.#healthyShards.find((one) => one.includes(node));
-    if (shard === undefined || periodAtRisk(shard)?.fromMs !== 0) return;
+    if (
+      shard === undefined || periodAtRisk(shard, this.#absences)?.fromMs !== 0
+    ) return;
     this.note(`${node.name}'s keys of other shards are deleted`);
     for (const slot of [...node.cluster?.view.myShard.importing.keys() ?? []]) {
       const keys = await node.send(["CLUSTER", "GETKEYSINSLOT", slot, 1000]);
@@ -321,7 +331,11 @@ export class Site {
         }
       }
     }
-    for (const period of this.#healthyShards.map(periodAtRisk)) {
+    for (
+      const period of this.#healthyShards.map((shard) =>
+        periodAtRisk(shard, this.#absences)
+      )
+    ) {
       if (period === undefined) continue;
       this.note(
         `no honest node has the writes since ${period.fromMs.toFixed()} ms`,
@@ -333,5 +347,6 @@ export class Site {
       node.outages.length = 0;
       node.liedMs = undefined;
     }
+    this.#absences.clear();
   }
 }

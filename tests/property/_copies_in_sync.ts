@@ -29,7 +29,8 @@ export class CopiesInSync {
   constructor(world: World) {
     this.#world = world;
     // A shard may be given slots just after its last copy was killed.
-    world.store.database.table.watch(CLUSTER_PREFIX, 0, {
+    const { table } = world.store.database;
+    table.watch(CLUSTER_PREFIX, table.revision, {
       onCommit: () => this.#countLosses(),
       onForgotten: () => {},
     });
