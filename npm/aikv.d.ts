@@ -14,7 +14,7 @@ import type { CommandMethods, TransactionMethods } from "./commands.d.ts";
  * - `AIKV_INVALID_ARGUMENT`: a `TypeError` or a `RangeError`. Nothing has run.
  * - `AIKV_OUTCOME_UNKNOWN`: the call may or may not have taken effect, and is not repeated.
  * - `AIKV_CLOSED`: the database or the connection is closed. Calls under way may have run.
- * - `AIKV_LOCKED`: another program has the directory, and does not share it.
+ * - `AIKV_LOCKED`: another program has the directory, and does not share it or does not answer.
  * - `AIKV_NOT_STARTED`, `AIKV_NOT_SAVED`, `AIKV_FATAL`: the message ends with the log.
  * - `AIKV_UNSUPPORTED`: this runtime cannot do it.
  * - `AIKV_FAILED`: any other failure.
@@ -151,6 +151,13 @@ export interface Subscription {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+export interface LiveOptions {
+  /** Keys that begin so count as read, for commands that name no keys, such as `SCAN` and `FT.SEARCH`. */
+  readonly prefixes?: readonly string[];
+  /** Gets the errors of later runs, after which the query goes on. Default: a warning. */
+  readonly onError?: (error: Error) => void;
+}
+
 /** Any database of this process can restore it, any number of times. */
 export interface Snapshot {
   readonly byteLength: number;
@@ -163,6 +170,13 @@ export interface OpenOptions {
   readonly onLog?: (line: string) => void;
   /** Neither shares the directory with a later `open`, nor joins an earlier one. */
   readonly exclusive?: boolean;
+  /**
+   * The milliseconds for which `open` and calls wait for an owner that is silent, or for a lock.
+   * Default: 30,000, or 2,000 for a lock whose holder does not share it.
+   */
+  readonly timeout?: number;
+  /** The milliseconds for which an owner that closes waits for the calls under way. Default: 5,000. */
+  readonly closeTimeout?: number;
 }
 
 /** An open database. Its calls have all rights. One that blocks on a key holds up no other. */
@@ -180,6 +194,20 @@ export interface Database
     listener: (reply: Result) => void,
     options?: ReplyOptions,
   ): Promise<Subscription>;
+  /**
+   * Calls back with the result of a read, and again whenever anybody changes a key that it has
+   * read. Changes in quick succession may cause one call. Resolves after the first result.
+   */
+  live<Result>(
+    query: (reader: Commands & CommandMethods) => Result | Promise<Result>,
+    listener: (result: Result) => void,
+    options?: LiveOptions,
+  ): Promise<Subscription>;
+  live<Result = Reply>(
+    query: Command,
+    listener: (result: Result) => void,
+    options?: LiveOptions,
+  ): Promise<Subscription>;
 
   /** Options for `new Redis()` of ioredis, or for `connection` of BullMQ. */
   // deno-lint-ignore no-explicit-any -- The class is ioredis's, which need not be installed.
@@ -192,6 +220,11 @@ export interface Database
    */
   listen(config?: Config): Promise<Address>;
 
+  /** All keys, functions and indexes, as the bytes of an RDB file. */
+  export(): Promise<Uint8Array>;
+  /** Replaces all data by those of an RDB file. If that is invalid, the data stay. */
+  import(data: ArrayBufferView | ArrayBuffer): Promise<void>;
+
   /** Copies all keys, functions and indexes into memory. */
   snapshot(): Promise<Snapshot>;
   /** Replaces all data by a snapshot, and takes back any `advance` since it was made. */
@@ -202,8 +235,8 @@ export interface Database
   /** Resolves when the database has been closed, and rejects after a fatal error. */
   readonly closed: Promise<void>;
   /**
-   * Gives the calls made so far five seconds, rejects those that block on a key, and releases
-   * the directory. Rejects, and stays open, if the data cannot be saved.
+   * Waits for the calls made so far, rejects those that block on a key, and hands the database
+   * to another `open` of it, if there is one. Rejects, and stays open, if the data cannot be saved.
    */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -219,3 +252,12 @@ export function open(
   options?: OpenOptions,
 ): Promise<Database>;
 export function open(options: OpenOptions): Promise<Database>;
+
+/**
+ * Deletes the database in a directory, and the directory if it has no other files. Rejects with
+ * `AIKV_LOCKED` while it is open. `config` is needed if it gave the files other names.
+ */
+export function destroy(
+  directory: string | URL,
+  options?: Pick<OpenOptions, "config">,
+): Promise<void>;

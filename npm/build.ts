@@ -182,7 +182,7 @@ async function bundleLibrary(): Promise<string> {
   const names = commandNames().map((name) => `"${name}",\n`).join("");
   // The last line never runs: Node.js looks for the names of exports that can be imported.
   return `${REAL_TIMERS}const COMMAND_NAMES=[${names}];
-${source}0 && (module.exports = { open, start });\n`;
+${source}0 && (module.exports = { destroy, open, start });\n`;
 }
 
 async function writeBrowserFiles(): Promise<void> {

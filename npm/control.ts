@@ -6,7 +6,7 @@
 import { isError, lineOf } from "../src/base/resp/replies.ts";
 import type { Server } from "../src/server/server.ts";
 import { type MessageEnd, type Order, STOP } from "./messages.ts";
-import { connectOwner, stopServer } from "./owner/access.ts";
+import { connectOwner, stopServer } from "../src/sharing/node/access.ts";
 
 /** Has a server run the commands that come by a line, one after the other. */
 export function obey(server: Server, line: MessageEnd): void {

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import process from "node:process";
-import { failure } from "./errors.ts";
+import { failure } from "../src/sharing/errors.ts";
 import { lines } from "./lines.ts";
 import {
   CONTROLLED,

@@ -1,7 +1,7 @@
 /** The lines of a log that arrives in pieces. */
 
 import type { ErrorCode } from "./aikv.d.ts";
-import { type Failure, failure } from "./errors.ts";
+import { type Failure, failure } from "../src/sharing/errors.ts";
 
 const LOG_LINES_KEPT = 20;
 

@@ -1,4 +1,4 @@
 /** The library's entry point. It is small: only the owner of a database loads the server. */
 
-export { open } from "./node/database.ts";
+export { destroy, open } from "./node/database.ts";
 export { start } from "./start.ts";

@@ -4,13 +4,17 @@ import process from "node:process";
 import { inspect } from "node:util";
 import { didYouMean } from "../src/base/suggestion.ts";
 import type { Config, OpenOptions, StartOptions } from "./aikv.d.ts";
-import { invalid } from "./errors.ts";
+import { invalid } from "../src/sharing/errors.ts";
 
 /** What an option must be, in words and as a test. */
 type Rule = readonly [expected: string, holds: (value: unknown) => boolean];
 
 type Options = StartOptions & OpenOptions;
 
+const DURATION: Rule = [
+  "a positive number of milliseconds",
+  (value) => typeof value === "number" && value > 0,
+];
 const RULES: Readonly<Record<keyof Options, Rule>> = {
   port: ["an integer from 0 to 65535", isPort],
   runAs: [
@@ -20,6 +24,8 @@ const RULES: Readonly<Record<keyof Options, Rule>> = {
   config: ["an object", isRecord],
   onLog: ["a function", (value) => typeof value === "function"],
   exclusive: ["a boolean", (value) => typeof value === "boolean"],
+  timeout: DURATION,
+  closeTimeout: DURATION,
 };
 const SETTING: Rule = [
   "a string, a number, a boolean, or a list of strings and numbers",
@@ -74,7 +80,9 @@ export function checkOptions(
       continue;
     }
     // `Number(process.env.PORT)` and `isCi && "process"` select the default this way.
-    if (value) check(name, value, RULES[name as keyof Options]);
+    if (value || value === 0 && RULES[name as keyof Options] === DURATION) {
+      check(name, value, RULES[name as keyof Options]);
+    }
   }
   checkConfig(options.config || {});
 }
@@ -101,7 +109,13 @@ export function readOpenArguments(
     "a path or a file URL",
     (value) => typeof value === "string" && value !== "",
   ]);
-  checkOptions(options, ["config", "onLog", "exclusive"]);
+  checkOptions(options, [
+    "config",
+    "onLog",
+    "exclusive",
+    "timeout",
+    "closeTimeout",
+  ]);
   if (directory === ":memory:") {
     warn(
       "AIKV_MEMORY_DIRECTORY",
@@ -116,4 +130,14 @@ export function readOpenArguments(
     throw invalid("a node of a cluster needs start() or a server");
   }
   return [directory as string | undefined, options];
+}
+
+/** The same for `destroy`. */
+export function readDestroyArguments(
+  args: readonly unknown[],
+  pathOf: (url: string) => string,
+): [directory: string, config: Config] {
+  const [directory, { config }] = readOpenArguments(args, pathOf);
+  if (directory === undefined) throw invalid("destroy() takes a directory");
+  return [directory, config || {}];
 }

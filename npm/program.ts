@@ -61,5 +61,5 @@ function loadServer(): Own {
   return (request) => server.own(request, files);
 }
 
-/** Starts the server of a database in this thread; undefined if another has its directory. */
+/** Starts the server of a database in this thread. */
 export const own: Own = (request) => (loaded ??= loadServer())(request);

@@ -25,7 +25,7 @@ import { NodePrograms } from "../src/platform/node/programs.ts";
 import { startWorker } from "../src/platform/node/worker_line.ts";
 import { serve } from "../src/bin/serve.ts";
 import { obey } from "./control.ts";
-import type { Session } from "./database/session.ts";
+import type { OwnerPort } from "./database/link.ts";
 import {
   CONTROLLED,
   type MessageEnd,
@@ -76,11 +76,11 @@ function platform(packed?: Packed, isEmbedded: boolean = false): Platform {
   });
 }
 
-/** Starts the server of a database in this thread; undefined if another has its directory. */
+/** Starts the server of a database in this thread. */
 export async function own(
   request: OwnRequest,
   packed?: Packed,
-): Promise<Session | undefined> {
+): Promise<OwnerPort> {
   const { ownDatabase } = await import("./node/own.ts");
   return await ownDatabase(platform(packed, true), request);
 }

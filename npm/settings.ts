@@ -49,3 +49,23 @@ export function addressOf(
   const name = host.includes(":") ? `[${host}]` : host;
   return { host, port, url: `redis://${login}${name}:${port}` };
 }
+
+/** The options of an owner, as it tells them to the others. */
+export function optionsText(config: Config): string {
+  return JSON.stringify(
+    config,
+    (_, value) => typeof value === "bigint" ? String(value) : value,
+  );
+}
+
+/** The options by which a program asks for durability, with the values that it would have alone. */
+export function demandsOf(config: Config): Record<string, string> {
+  const defaults = { ...DURABLE, "no-appendfsync-on-rewrite": false, save: "" };
+  return Object.fromEntries(
+    [...settingsOf(defaults), ...settingsOf(config)]
+      .map(([name, words]) =>
+        [name, words.join(" ")].map((one) => one.toLowerCase())
+      )
+      .filter(([name]) => name in defaults),
+  );
+}

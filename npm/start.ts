@@ -2,7 +2,7 @@
 
 import type { AiKv, StartOptions } from "./aikv.d.ts";
 import { type Host, hostInProcess, hostInThread } from "./host.ts";
-import { ReplyError } from "./errors.ts";
+import { ReplyError } from "../src/sharing/errors.ts";
 import { freePort } from "./free_port.ts";
 import { LogTail } from "./lines.ts";
 import { type Answer, READY, STOP } from "./messages.ts";

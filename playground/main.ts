@@ -25,7 +25,7 @@ class ClientSocket extends EventTarget implements Socket {
   }
 
   async #read(link: Link): Promise<void> {
-    const { stream } = await (await link.session()).openClient();
+    const { stream } = await link.openClient();
     const bytes = new Uint8Array(READ_BYTES);
     this.#stream = stream;
     this.readyState = WebSocket.OPEN;

@@ -5,7 +5,6 @@
 
 import type { Stream } from "../../src/base/interfaces.ts";
 import { Queue } from "../../src/base/queue.ts";
-import { WIRE_VERSION } from "../sharing/wire.ts";
 
 /** The last messages of an end may arrive after the news of its lock. */
 const STRAGGLER_MS = 20;
@@ -84,9 +83,8 @@ export function tryLock(name: string): Promise<(() => void) | undefined> {
   });
 }
 
-/** A stream on a channel, which ends when the other end's lock is free. */
-function streamUntil(channel: string, lock: string): PortStream {
-  const stream = new PortStream(new BroadcastChannel(channel));
+/** Has a stream end when the other end's lock is free. */
+function endingWith(stream: PortStream, lock: string): PortStream {
   navigator.locks.request(
     lock,
     { mode: "shared", signal: stream.ended },
@@ -95,19 +93,41 @@ function streamUntil(channel: string, lock: string): PortStream {
   return stream;
 }
 
-const prefixOf = (name: string): string =>
-  `aikv-owner ${WIRE_VERSION} ${name} `;
+/** Release 0.5 finds owners by this prefix too. Its own addresses lack the suffix. */
+const prefixOf = (name: string): string => `aikv-owner 1 ${name} `;
+const SUFFIX = " 2";
+const memberLockOf = (name: string): string => `aikv-member ${name}`;
+
+/** Whoever has it may use the files of a directory. */
+export const dataLockOf = (name: string): string => `aikv ${name}`;
+
+export function isOfFirstProtocol(address: string): boolean {
+  return !address.endsWith(SUFFIX);
+}
+
+/** Counts as a member of a directory's database until the signal aborts. */
+export function holdMembership(name: string, signal: AbortSignal): void {
+  const untilAborted = (): Promise<unknown> | undefined =>
+    signal.aborted
+      ? undefined
+      : new Promise((release) => signal.addEventListener("abort", release));
+  navigator.locks
+    .request(memberLockOf(name), { mode: "shared", signal }, untilAborted)
+    .catch(() => {});
+}
 
 /** Takes the streams of others who open a directory. Resolves to the function that ends that. */
 export async function listen(
   name: string,
   take: (stream: Stream) => void,
 ): Promise<() => void> {
-  const address = prefixOf(name) + crypto.randomUUID();
+  const address = prefixOf(name) + crypto.randomUUID() + SUFFIX;
   const channel = new BroadcastChannel(address);
   channel.onmessage = ({ data: theirs }) => {
-    const stream = streamUntil(theirs, theirs);
-    // Nothing that was sent before now would have arrived.
+    const stream = endingWith(
+      new PortStream(new BroadcastChannel(theirs)),
+      theirs,
+    );
     stream.write(Uint8Array.of(0));
     take(stream);
   };
@@ -118,23 +138,57 @@ export async function listen(
   };
 }
 
-/** The address of a directory's owner, if there is one that listens. */
-export async function findOwner(name: string): Promise<string | undefined> {
+/** Who has a directory. `address` is that of an owner that listens. */
+export async function survey(name: string): Promise<{
+  address: string | undefined;
+  isLocked: boolean;
+  hasMembers: boolean;
+}> {
   const { held = [] } = await navigator.locks.query();
-  return held.find((lock) =>
-    lock.mode === "exclusive" && lock.name!.startsWith(prefixOf(name))
-  )?.name;
+  const has = (wanted: string): boolean =>
+    held.some((one) => one.name === wanted);
+  return {
+    address: held.find((lock) =>
+      lock.mode === "exclusive" && lock.name!.startsWith(prefixOf(name))
+    )?.name,
+    isLocked: has(dataLockOf(name)),
+    hasMembers: has(memberLockOf(name)),
+  };
 }
 
-/** Undefined if the owner has ended. */
-export async function connect(address: string): Promise<Stream | undefined> {
+/** Nothing that is sent before the owner's first byte would arrive, so writes wait for that. */
+class CallingStream extends PortStream {
+  readonly #answered = super.read(new Uint8Array(1));
+
+  override async read(bytes: Uint8Array): Promise<number> {
+    await this.#answered;
+    return await super.read(bytes);
+  }
+
+  override async write(bytes: Uint8Array): Promise<number> {
+    await this.#answered;
+    return await super.write(bytes);
+  }
+}
+
+/** A stream to an owner, which ends when the signal aborts. */
+export async function connect(
+  address: string,
+  signal: AbortSignal,
+): Promise<Stream> {
   const own = `aikv-stream ${crypto.randomUUID()}`;
   const release = await tryLock(own);
-  const stream = streamUntil(own, address);
-  stream.ended.addEventListener("abort", release!);
+  const stream = endingWith(
+    new CallingStream(new BroadcastChannel(own)),
+    address,
+  );
   const channel = new BroadcastChannel(address);
   channel.postMessage(own);
-  const count = await stream.read(new Uint8Array(1));
   channel.close();
-  return count === 0 ? undefined : stream;
+  stream.ended.addEventListener("abort", release!);
+  signal.addEventListener("abort", () => stream.close(), {
+    signal: stream.ended,
+  });
+  if (signal.aborted) stream.close();
+  return stream;
 }

@@ -1,20 +1,19 @@
 /** The messages between an `open()` in a browser and the worker that it has started. */
 
-import type { Config } from "../aikv.d.ts";
-import type { ConnectionState } from "../database/session.ts";
+import type { Settings } from "../../src/sharing/settings.ts";
+import type { OwnerOptions } from "../owner/open.ts";
 
 /** The first message to the worker. */
 export interface Beginning {
   /** Of the directory; undefined for data in memory. */
   readonly name: string | undefined;
-  readonly config: Config;
-  readonly isExclusive: boolean;
+  readonly options: OwnerOptions;
   /** The URLs of the program's files, by their paths. */
   readonly files: Readonly<Record<string, string>>;
-  readonly state: ConnectionState;
+  readonly inherited: Settings | undefined;
 }
 
-/** Each later message brings the port of a stream. The first is that of the worker's own session. */
+/** The second brings the port of the page's own session. */
 export interface Arrival {
   readonly port: MessagePort;
 }

@@ -2,9 +2,9 @@
 
 import type { Database, OpenOptions } from "../aikv.d.ts";
 import { OpenDatabase } from "../database/database.ts";
-import { type Failure, failure } from "../errors.ts";
-import { readOpenArguments } from "../options.ts";
-import { linkTo } from "./place.ts";
+import { type Failure, failure } from "../../src/sharing/errors.ts";
+import { readDestroyArguments, readOpenArguments } from "../options.ts";
+import { destroyDirectory, linkTo } from "./place.ts";
 
 /** Options that need sockets or threads, with the values that do not. */
 const NEEDS_MORE: Readonly<Record<string, readonly unknown[]>> = {
@@ -24,6 +24,10 @@ function unsupported(what: string): Failure {
     "AIKV_UNSUPPORTED",
     `AiKv: ${what} is not available in a browser`,
   );
+}
+
+function refuseUrl(): never {
+  throw unsupported("a URL as the directory");
 }
 
 function checkSupport(
@@ -59,14 +63,19 @@ class BrowserDatabase extends OpenDatabase {
 
 /** See aikv.d.ts. */
 export async function open(...args: unknown[]): Promise<Database> {
-  const [directory, options] = readOpenArguments(args, () => {
-    throw unsupported("a URL as the directory");
-  });
+  const [directory, options] = readOpenArguments(args, refuseUrl);
   checkSupport(directory, options);
   // Its prototype has the methods of the commands.
   return new BrowserDatabase(
     await linkTo(directory, options),
   ) as unknown as Database;
+}
+
+/** See aikv.d.ts. */
+export async function destroy(...args: unknown[]): Promise<void> {
+  const [directory] = readDestroyArguments(args, refuseUrl);
+  checkSupport(directory, {});
+  await destroyDirectory(directory);
 }
 
 export function start(): Promise<never> {

@@ -1,25 +1,31 @@
 /** Where the data of a browser's database are: in a worker of this page, or of another. */
 
-import type { Stream } from "../../src/base/interfaces.ts";
+import { within } from "../../src/base/sleep.ts";
+import { failure, failureOf } from "../../src/sharing/errors.ts";
+import type { Settings } from "../../src/sharing/settings.ts";
+import { FirstProtocolPort } from "../../src/sharing/transport/first_protocol.ts";
+import { portOn } from "../../src/sharing/transport/port.ts";
 import type { OpenOptions } from "../aikv.d.ts";
-import { Link } from "../database/link.ts";
-import type { ConnectionState, Session } from "../database/session.ts";
-import { failure, failureOf } from "../errors.ts";
-import { joinAt } from "../sharing/join.ts";
-import { RemoteSession } from "../sharing/remote_session.ts";
-import { connect, findOwner, PortStream } from "./channels.ts";
+import {
+  Link,
+  type OwnerPort,
+  type Place,
+  type Sighting,
+} from "../database/link.ts";
+import {
+  connect,
+  dataLockOf,
+  holdMembership,
+  isOfFirstProtocol,
+  PortStream,
+  survey,
+  tryLock,
+} from "./channels.ts";
 import { type Beginning, NO_SECRETS, type Report } from "./messages.ts";
+import { startWorker } from "./program.ts";
 
-/** The build lists the program's files with `new URL(…, import.meta.url)`, which bundlers follow. */
-declare const FILES: Readonly<Record<string, URL>>;
-
-/** A worker's own script must be of the page's origin, but one that it imports need not. */
-function newWorker(url: URL): Worker {
-  if (url.origin === location.origin) return new Worker(url);
-  const source = `importScripts(${JSON.stringify(url.href)})`;
-  const blob = new Blob([source], { type: "text/javascript" });
-  return new Worker(URL.createObjectURL(blob));
-}
+/** So long a newcomer leaves the lock to the members, whose timers are slow in a hidden tab. */
+const YIELD_MS = 2000;
 
 /** Resolves to whether the worker has become the owner. */
 function begin(
@@ -37,45 +43,138 @@ function begin(
     worker.onerror = () =>
       reject(failure(
         "AIKV_NOT_STARTED",
-        `AiKv: cannot start the worker ${FILES["worker.js"]}`,
+        `AiKv: cannot start the worker ${beginning.files["worker.js"]}`,
       ));
     worker.postMessage(beginning);
   });
 }
 
-async function own(
-  name: string | undefined,
-  options: OpenOptions,
-  state: ConnectionState,
-): Promise<Session | undefined> {
-  const { config = {}, exclusive: isExclusive = false } = options;
-  const files = Object.fromEntries(
-    Object.entries(FILES).map(([path, url]) => [path, url.href]),
+/** `data`, `./data` and `/data/` are one directory. */
+function nameOf(directory: string): string {
+  const parts = directory.split("/").filter((part) =>
+    !["", "."].includes(part)
   );
-  const worker = newWorker(FILES["worker.js"]);
-  const connectToWorker = (): Promise<Stream> => {
-    const { port1, port2: port } = new MessageChannel();
-    worker.postMessage({ port }, [port]);
-    return Promise.resolve(new PortStream(port1));
-  };
-  let session: RemoteSession | undefined;
-  try {
-    const beginning = { name, config, isExclusive, files, state };
-    if (!await begin(worker, beginning, options)) return undefined;
-    const route = { ...NO_SECRETS, connect: connectToWorker };
-    session = await RemoteSession.open(route, state);
-  } finally {
-    if (session === undefined) worker.terminate();
+  return encodeURIComponent(parts.join("/"));
+}
+
+class BrowserPlace implements Place {
+  readonly directory: string | undefined;
+  readonly processId = 0;
+  readonly #name: string | undefined;
+  readonly #options: OpenOptions;
+  /** Aborts when the page is about to be frozen. */
+  #awake = new AbortController();
+  #isMember = false;
+
+  constructor(directory: string | undefined, options: OpenOptions) {
+    this.directory = directory;
+    this.#name = directory && nameOf(directory);
+    this.#options = options;
   }
-  return session && {
-    request: (call) => session.request(call),
-    openClient: () => session.openClient(),
-    start: (onEnd) =>
-      session.start((end) => {
-        worker.terminate();
-        onEnd(end);
-      }),
+
+  async seek(): Promise<Sighting | undefined> {
+    if (this.#name === undefined) return undefined;
+    const { signal } = this.#awake;
+    const { address, hasMembers } = await survey(this.#name);
+    if (address === undefined && !hasMembers) return undefined;
+    return {
+      address: address ?? "members",
+      yieldMs: hasMembers ? YIELD_MS : 0,
+      async connect(): Promise<OwnerPort | undefined> {
+        const stream = address ? await connect(address, signal) : undefined;
+        if (stream === undefined) return undefined;
+        return isOfFirstProtocol(address!)
+          ? new FirstProtocolPort(stream, NO_SECRETS)
+          : portOn(stream, NO_SECRETS);
+      },
+    };
+  }
+
+  async own(inherited: Settings | undefined): Promise<OwnerPort | undefined> {
+    const { onLog: _, ...options } = this.#options;
+    const [name, { signal }] = [this.#name, this.#awake];
+    if (name !== undefined && (await survey(name)).isLocked) return undefined;
+    const { worker, files } = await startWorker();
+    const terminate = (): void => {
+      worker.terminate();
+      signal.removeEventListener("abort", terminate);
+    };
+    signal.addEventListener("abort", terminate);
+    let isOwner: boolean | undefined = false;
+    try {
+      if (signal.aborted) return undefined;
+      const beginning = { name, options: cloneable(options), inherited, files };
+      const begun = begin(worker, beginning, this.#options);
+      const { timeout = Infinity } = options;
+      isOwner = await (timeout && timeout < 2 ** 31
+        ? within(begun, timeout, undefined)
+        : begun);
+    } finally {
+      if (!isOwner) terminate();
+    }
+    if (isOwner === undefined) {
+      throw failure("AIKV_NOT_STARTED", "AiKv did not open within the timeout");
+    }
+    if (!isOwner) return undefined;
+    const { port1, port2 } = new MessageChannel();
+    worker.postMessage({ port: port2 }, [port2]);
+    return { ...portOn(new PortStream(port1), NO_SECRETS), close: terminate };
+  }
+
+  /** Lets go of all locks at once. */
+  suspend(): void {
+    this.#awake.abort();
+  }
+
+  resume(): void {
+    this.#awake = new AbortController();
+    if (this.#isMember) this.announce();
+  }
+
+  /** Tells newcomers that this page would take over. */
+  announce(): void {
+    if (this.#options.exclusive) return;
+    this.#isMember = true;
+    holdMembership(this.#name!, this.#awake.signal);
+  }
+}
+
+/** An unknown option may be anything. */
+function cloneable(options: OpenOptions): Beginning["options"] {
+  const { config, exclusive, timeout, closeTimeout } = options;
+  return { config: config || {}, exclusive, timeout, closeTimeout };
+}
+
+/**
+ * A page in the back/forward cache, or a frozen one, keeps its locks and cannot answer. It gets no
+ * time to hand over, so it ends its worker as if it were closed, and joins again when it is back.
+ * Returns what ends that.
+ */
+function followLifecycle(link: Link, place: BrowserPlace): () => void {
+  const { document } = globalThis as { document?: EventTarget };
+  const listening = new AbortController();
+  let isSuspended = false;
+  const follow = (isFrozen: boolean) => (event: Event): void => {
+    // A page that is not kept loses its locks anyway, and may still send its last calls.
+    const isKept = (event as { persisted?: boolean }).persisted !== false;
+    if (isFrozen === isSuspended || !isKept) return;
+    isSuspended = isFrozen;
+    for (const one of [place, link.member]) {
+      one[isFrozen ? "suspend" : "resume"]();
+    }
   };
+  const stop = (): void => {
+    listening.abort();
+    place.suspend();
+  };
+  link.closed.then(stop, stop);
+  if (document === undefined) return stop;
+  const { signal } = listening;
+  globalThis.addEventListener("pagehide", follow(true), { signal });
+  globalThis.addEventListener("pageshow", follow(false), { signal });
+  document.addEventListener("freeze", follow(true), { signal });
+  document.addEventListener("resume", follow(false), { signal });
+  return stop;
 }
 
 /** Resolves when it has joined the database of a directory, or started one in memory. */
@@ -83,19 +182,42 @@ export async function linkTo(
   directory: string | undefined,
   options: OpenOptions,
 ): Promise<Link> {
-  // `data`, `./data` and `/data/` are one directory.
-  const name = directory && encodeURIComponent(
-    directory.split("/").filter((part) => !["", "."].includes(part)).join("/"),
-  );
-  const link = new Link(joinAt({
-    name: String(directory),
-    async seek() {
-      const address = name === undefined ? undefined : await findOwner(name);
-      if (address === undefined) return undefined;
-      return { ...NO_SECRETS, connect: () => connect(address) };
-    },
-    own: (shared, state) => own(name, shared, state),
-  }, options));
-  await link.join();
+  const place = new BrowserPlace(directory, options);
+  const link = new Link(place, options);
+  const stop = directory === undefined
+    ? () => {}
+    : followLifecycle(link, place);
+  await link.open().catch((error) => {
+    stop();
+    throw error;
+  });
+  if (directory !== undefined) place.announce();
   return link;
+}
+
+/** Deletes the files of a database. */
+export async function destroyDirectory(directory: string): Promise<void> {
+  const name = nameOf(directory);
+  const unlock = await tryLock(dataLockOf(name));
+  if (unlock === undefined) {
+    throw failure(
+      "AIKV_LOCKED",
+      `AiKv: ${directory} is open, and was not deleted`,
+    );
+  }
+  try {
+    const root = await navigator.storage.getDirectory();
+    await (await root.getDirectoryHandle("aikv")).removeEntry(name, {
+      recursive: true,
+    });
+  } catch (error) {
+    const { name: kind, message } = error as Error;
+    if (kind === "NotFoundError") return;
+    throw failure(
+      "AIKV_FAILED",
+      `AiKv: cannot delete ${directory}: ${message}`,
+    );
+  } finally {
+    unlock();
+  }
 }

@@ -2,7 +2,7 @@
 
 import { type Chunk, Linker } from "../../bundle/runtime/linker.ts";
 import { Queue } from "../../src/base/queue.ts";
-import { wordsOf } from "../errors.ts";
+import { wordsOf } from "../../src/sharing/errors.ts";
 import { builtIn } from "./builtins/worker.ts";
 import type { Arrival, Beginning, Report } from "./messages.ts";
 

@@ -2,11 +2,11 @@
 
 import type { Part } from "../../src/base/resp/encoder.ts";
 import { type Strings, valueOf } from "../../src/base/resp/values.ts";
+import type { Commands, Verb } from "../../src/sharing/calls.ts";
 import type { Argument, Command, Reply } from "../aikv.d.ts";
-import { invalid, rejection, renewed } from "../errors.ts";
+import { invalid, rejection, renewed } from "../../src/sharing/errors.ts";
 import type { Link } from "./link.ts";
 import { methodOf } from "./method_names.ts";
-import type { Commands, Verb } from "./session.ts";
 import { AS_BYTES, AS_TEXT, partsOf } from "./values.ts";
 
 /** The build takes these from the command table. */

@@ -2,12 +2,19 @@
 
 import { ADVANCE_MS_MAX } from "../../src/base/limits.ts";
 import type { Strings } from "../../src/base/resp/values.ts";
-import type { Command, Connection, Snapshot, Subscription } from "../aikv.d.ts";
-import { closed, invalid } from "../errors.ts";
+import { type Commands, SHARED, type Verb } from "../../src/sharing/calls.ts";
+import type {
+  Command,
+  Connection,
+  LiveOptions,
+  Snapshot,
+  Subscription,
+} from "../aikv.d.ts";
+import { closed, invalid } from "../../src/sharing/errors.ts";
 import { Caller } from "./caller.ts";
 import { disconnect, follow } from "./feed.ts";
 import type { Link } from "./link.ts";
-import { type Commands, SHARED, type Verb } from "./session.ts";
+import { live, type Query } from "./live.ts";
 import { AS_BYTES, AS_TEXT, partsOf } from "./values.ts";
 
 /** The bytes, and the advance of the clock. Nobody can damage them, whose loading may delete the old data first. */
@@ -26,7 +33,7 @@ class OwnConnection extends Caller {
   #closing: Promise<void> | undefined = undefined;
 
   constructor(link: Link) {
-    const number = link.newConnection();
+    const number = link.member.newConnection();
     super(link, number);
     this.#link = link;
     this.#number = number;
@@ -76,8 +83,22 @@ export class OpenDatabase extends Caller {
     if (typeof listener !== "function") {
       throw invalid("the listener must be a function");
     }
-    const take = listener as (reply: unknown) => void;
-    return await follow(this.#link, parts, buffers ? AS_BYTES : AS_TEXT, take);
+    return await follow(this.#link, {
+      verb: "feed",
+      connection: this.#link.member.newConnection(),
+      command: parts,
+      strings: buffers ? AS_BYTES : AS_TEXT,
+      take: listener as (reply: unknown) => void,
+    });
+  }
+
+  async live(
+    query: Query,
+    listener: (result: unknown) => void,
+    options: LiveOptions = {},
+  ): Promise<Subscription> {
+    this.checkOpen();
+    return await live(this.#link, query, listener, options);
   }
 
   subscribe(
@@ -89,6 +110,22 @@ export class OpenDatabase extends Caller {
     };
     const command = ["SUBSCRIBE", ...[channels].flat()];
     return this.feed(command, typeof listener === "function" ? take : listener);
+  }
+
+  async export(): Promise<Uint8Array> {
+    this.checkOpen();
+    const [bytes] = await this.send("snapshot", [], AS_VIEWS) as Uint8Array[];
+    return new Uint8Array(bytes);
+  }
+
+  async import(data: ArrayBufferView | ArrayBuffer): Promise<void> {
+    const isBuffer =
+      Object.prototype.toString.call(data) === "[object ArrayBuffer]";
+    const view = isBuffer ? new Uint8Array(data as ArrayBuffer) : data;
+    if (!ArrayBuffer.isView(view)) {
+      throw invalid("import() takes the bytes of export(), or of an RDB file");
+    }
+    await this.#order("import", [partsOf([view])]);
   }
 
   // --------------------------------------------------------------- for tests
@@ -148,7 +185,7 @@ export class OpenDatabase extends Caller {
     const link = this.#link;
     link.isClosing = true;
     try {
-      if (link.isJoined) await this.send("end", []);
+      await this.send("end", []);
     } catch (error) {
       if ((error as { code?: string }).code === "AIKV_NOT_SAVED") {
         link.isClosing = false;
@@ -156,7 +193,6 @@ export class OpenDatabase extends Caller {
         throw error;
       }
     }
-    if (!link.isJoined) link.end();
     await this.closed.catch(() => {});
   }
 

@@ -1,116 +1,174 @@
-/** The way from an `open()` to its database, through one owner after another. */
+/** The way from an `open()` to its database: it gives a member (src/sharing/member.ts) its I/O. */
 
+import type { Stream } from "../../src/base/interfaces.ts";
+import { memoryStreams } from "../../src/base/memory_stream.ts";
 import { withResolvers } from "../../src/base/newer_builtins.ts";
-import { closed, type Failure, failureOf, wordsOf } from "../errors.ts";
-import { Pacer } from "./pacer.ts";
+import type { Call } from "../../src/sharing/calls.ts";
 import {
-  type Call,
-  type ConnectionState,
-  FIRST_STATE,
-  type Session,
-  type SessionEnd,
-  SHARED,
-} from "./session.ts";
+  closed,
+  type Failure,
+  failureOf,
+  wordsOf,
+} from "../../src/sharing/errors.ts";
+import { type Finding, Member, type Port } from "../../src/sharing/member.ts";
+import { Relay } from "../../src/sharing/relay.ts";
+import type { Settings } from "../../src/sharing/settings.ts";
+import type { Config, OpenOptions } from "../aikv.d.ts";
+import { warn } from "../options.ts";
+import { demandsOf, DURABLE, settingsOf } from "../settings.ts";
+import { setQuietTimer } from "../timer.ts";
+import { Pacer } from "./pacer.ts";
 
-/** Connects to the owner of the database, or becomes it. */
-export type Join = (state: ConnectionState) => Promise<Session>;
+const TIMEOUT_MS = 30_000;
+/** An owner has the lock a little before and after it has an address. */
+const UNSHARED_MS = 2000;
 
-/** When a session is lost, the next call joins again. Calls wait for that, in order. */
+/** The connection of an ordinary client, such as ioredis. */
+export interface ClientStream {
+  readonly stream: Stream;
+  /** After its end: why unanswered commands must not be sent again, if so. */
+  doubt(): string | undefined;
+}
+
+/** An owner in this thread needs no relay for a client, and one of protocol 1 takes none. */
+export interface OwnerPort extends Port {
+  accept?(stream: Stream): void;
+  openClient?(): Promise<ClientStream>;
+}
+
+/** What is known of the owner of a database, who may have ended. */
+export interface Sighting {
+  readonly address: string;
+  /** So long a newcomer leaves the lock to the former members, who have the settings. */
+  readonly yieldMs: number;
+  /** Undefined if nobody is there. */
+  connect(): Promise<OwnerPort | undefined>;
+}
+
+/** Where the data of a database are. */
+export interface Place {
+  /** Undefined for data in memory. */
+  readonly directory: string | undefined;
+  readonly processId: number;
+  seek(): Promise<Sighting | undefined>;
+  /** Takes the lock and starts an owner; undefined if another has the lock. */
+  own(inherited: Settings | undefined): Promise<OwnerPort | undefined>;
+}
+
+function warnOfOptions(config: Config, settings: Settings): void {
+  const { options, changedOptions } = settings;
+  const owners = { ...DURABLE, ...JSON.parse(options) };
+  const theirs = new Map(settingsOf(owners));
+  const names = settingsOf({ ...DURABLE, ...config }).filter(([name, words]) =>
+    String(theirs.get(name)) !== String(words) &&
+    changedOptions[name] !== words.join(" ")
+  ).map(([name]) => name);
+  if (names.length === 0) return;
+  warn(
+    "AIKV_OTHER_OPTIONS",
+    `the database is open already, and keeps its own values of these options: ${
+      names.join(", ")
+    }`,
+  );
+}
+
 export class Link {
   readonly pacer: Pacer = new Pacer();
   /** Resolves when the database has been closed, and rejects after a fatal error. */
   readonly closed: Promise<void>;
+  readonly member: Member;
   /** New calls are refused. */
   isClosing = false;
-  readonly #join: Join;
-  readonly #onClosed: (error?: Failure) => void;
-  #session: Session | undefined = undefined;
-  #joining: Promise<void> | undefined = undefined;
-  #waiting: Call[] = [];
-  #state: ConnectionState = FIRST_STATE;
-  #ending: Failure | undefined = undefined;
-  #lastConnection = SHARED;
-  /** Connections up to this number belonged to a lost session. */
-  #lostConnection = SHARED;
+  readonly #place: Place;
+  readonly #options: OpenOptions;
+  #onJoined: ((result: Settings | Failure) => void)[] = [];
 
-  constructor(join: Join) {
+  constructor(place: Place, options: OpenOptions) {
     const { promise, resolve, reject } = withResolvers<void>();
-    this.#join = join;
+    const { config = {}, exclusive, timeout } = options;
+    this.#place = place;
+    this.#options = options;
     this.closed = promise;
-    this.#onClosed = (error) => error === undefined ? resolve() : reject(error);
     // Nobody has to listen: the calls are rejected too.
     promise.catch(() => {});
+    this.member = new Member({
+      name: String(place.directory),
+      demands: place.directory === undefined ? {} : demandsOf(config || {}),
+      processId: place.processId,
+      timeoutMs: timeout || TIMEOUT_MS,
+      unsharedMs: timeout || (exclusive ? 0 : UNSHARED_MS),
+      setTimer: setQuietTimer,
+      monotonicMs: () => performance.now(),
+      search: (inherited, waitedMs, done) =>
+        this.#search(inherited, waitedMs).then(
+          done,
+          (error) => done({ kind: "failed", error: failureOf(wordsOf(error)) }),
+        ),
+      onJoined: (result) => {
+        for (const take of this.#onJoined.splice(0)) take(result);
+      },
+      onClosed: (error) => error === undefined ? resolve() : reject(error),
+    });
   }
 
-  /** Whether there is a session, or will be one. */
-  get isJoined(): boolean {
-    return this.#session !== undefined || this.#joining !== undefined;
+  async #search(
+    inherited: Settings | undefined,
+    waitedMs: number,
+  ): Promise<Finding> {
+    const place = this.#place;
+    const sighting = this.#options.exclusive ? undefined : await place.seek();
+    const mayOwn = inherited !== undefined ||
+      waitedMs >= (sighting?.yieldMs ?? 0);
+    const port = await sighting?.connect() ??
+      (mayOwn ? await place.own(inherited) : undefined);
+    return port === undefined
+      ? { kind: "nobody", address: sighting?.address }
+      : { kind: "port", port };
+  }
+
+  #join(): Promise<Settings> {
+    return this.pacer.during(
+      new Promise((resolve, reject) => {
+        this.#onJoined.push((result) =>
+          result instanceof Error ? reject(result) : resolve(result)
+        );
+        this.member.join();
+      }),
+    );
+  }
+
+  /** Resolves when it has its first owner. */
+  async open(): Promise<void> {
+    const settings = await this.#join().catch((error) => {
+      throw failureOf(wordsOf(error));
+    });
+    warnOfOptions(this.#options.config || {}, settings);
   }
 
   /** Throws why calls are refused, if they are. */
   checkOpen(): void {
-    if (this.#ending !== undefined) throw this.#ending;
+    if (this.member.ending !== undefined) throw this.member.ending;
     if (this.isClosing) throw closed("database");
   }
 
-  newConnection(): number {
-    return ++this.#lastConnection;
-  }
-
-  wasLost(connection: number): boolean {
-    return connection !== SHARED && connection <= this.#lostConnection;
-  }
-
   request(call: Call): void {
-    const delay = this.pacer.pace();
-    if (this.#ending !== undefined) call.onFailure(this.#ending);
-    else if (this.wasLost(call.connection)) {
-      call.onFailure(closed("connection"));
-    } else if (this.#session !== undefined) this.#session.request(call, delay);
-    else {
-      this.#waiting.push(call);
-      // The calls get the error.
-      this.join().catch(() => {});
-    }
+    this.member.request(call, this.pacer.pace());
   }
 
-  /** The session of the moment, for clients of their own. */
-  async session(): Promise<Session> {
+  /** The way to the owner of the moment. */
+  async port(): Promise<OwnerPort> {
     for (;;) {
       this.checkOpen();
-      if (this.#session !== undefined) return this.#session;
-      await this.join();
+      if (this.member.port !== undefined) return this.member.port;
+      await this.#join();
     }
   }
 
-  join(): Promise<void> {
-    return this.#joining ??= this.pacer.during(this.#join(this.#state)).then(
-      (session) => {
-        this.#joining = undefined;
-        this.#session = session;
-        for (const call of this.#waiting.splice(0)) this.request(call);
-        session.start((end) => this.#noteEnd(end));
-      },
-      (error) => {
-        const failure = failureOf(wordsOf(error));
-        this.#joining = undefined;
-        for (const call of this.#waiting.splice(0)) call.onFailure(failure);
-        throw failure;
-      },
-    );
-  }
-
-  #noteEnd(end: SessionEnd): void {
-    this.#session = undefined;
-    if (end.kind === "closed") return this.end(end.error);
-    this.#state = end.state;
-    this.#lostConnection = this.#lastConnection;
-    for (const call of end.unsent) this.request(call);
-  }
-
-  /** Refuses all further calls. */
-  end(error?: Failure): void {
-    this.#ending ??= error ?? closed("database");
-    this.#onClosed(error);
+  async openClient(): Promise<ClientStream> {
+    const port = await this.port();
+    if (port.openClient !== undefined) return await port.openClient();
+    const [stream, other] = memoryStreams();
+    new Relay(this.member, other);
+    return { stream, doubt: () => undefined };
   }
 }

@@ -5,7 +5,7 @@ import { inspect } from "node:util";
 import { asBuffer } from "../../src/base/newer_builtins.ts";
 import type { Part } from "../../src/base/resp/encoder.ts";
 import { type Strings, utf8At } from "../../src/base/resp/values.ts";
-import { invalid, ReplyError } from "../errors.ts";
+import { invalid, ReplyError } from "../../src/sharing/errors.ts";
 
 const error = (bytes: Uint8Array, start: number, end: number): ReplyError =>
   new ReplyError(utf8At(bytes, start, end));

@@ -3,9 +3,8 @@
 import { Buffer } from "node:buffer";
 import { Duplex } from "node:stream";
 import { writeAll } from "../../src/base/write_all.ts";
-import type { Link } from "../database/link.ts";
+import type { ClientStream, Link } from "../database/link.ts";
 import type { Pacer } from "../database/pacer.ts";
-import type { ClientStream } from "../database/session.ts";
 import { Unanswered } from "./unanswered.ts";
 
 const READ_BYTES = 16 * 1024;
@@ -79,8 +78,6 @@ class MemorySocket extends Duplex {
 
 /** The class for ioredis's option `Connector`. Its clients are ordinary ones, as on a port. */
 export function connectorOf(link: Link): new () => object {
-  const connect = async (): Promise<ClientStream> =>
-    await (await link.session()).openClient();
   return class {
     #socket: MemorySocket | undefined = undefined;
     #attempt = 0;
@@ -92,7 +89,7 @@ export function connectorOf(link: Link): new () => object {
     /** Once the database is closed this rejects, and ioredis stops trying. */
     async connect(): Promise<MemorySocket> {
       const attempt = ++this.#attempt;
-      const client = await link.pacer.during(connect());
+      const client = await link.pacer.during(link.openClient());
       if (attempt !== this.#attempt) client.stream.close();
       return this.#socket = new MemorySocket(client, link.pacer);
     }

@@ -9,6 +9,9 @@ import { SocketStream } from "../../src/platform/_socket_stream.ts";
 
 export const HAS_PIPES: boolean = process.platform === "win32";
 
+/** So often a listener looks whether a cleaner of the temporary directory has removed its socket. */
+export const SWEEP_CHECK_MS = 1000;
+
 /** A socket's path has at most 103 bytes on some systems. This leaves room for its name. */
 const FOLDER_BYTES_MAX = 70;
 
@@ -50,5 +53,9 @@ export function connectLocally(path: string): Promise<Stream | undefined> {
       resolve(new SocketStream(socket.unref(), path));
     });
     socket.on("error", () => resolve(undefined));
+    // A write to an owner that has ended would destroy the socket, with its unread last words.
+    const write = socket._write.bind(socket);
+    socket._write = (bytes, encoding, done) =>
+      write(bytes, encoding, () => done());
   });
 }

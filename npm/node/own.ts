@@ -1,129 +1,118 @@
-/** Becomes the owner of a directory, or of data in memory. */
+/** Becomes the owner of a directory that this process has locked, or of data in memory. */
 
-import { lstatSync, rmSync } from "node:fs";
 import process from "node:process";
-import { FileError, fileErrorText } from "../../src/base/file_error.ts";
-import type { Files } from "../../src/base/interfaces.ts";
+import type { Stream } from "../../src/base/interfaces.ts";
+import { memoryStreams } from "../../src/base/memory_stream.ts";
 import type { Platform } from "../../src/base/platform.ts";
-import { makeDurableDirectory } from "../../src/base/replace_file.ts";
-import { LIBRARY_LOCK } from "../../src/persistence/library_directory.ts";
 import { SystemClock } from "../../src/platform/clock.ts";
 import { NodeFiles } from "../../src/platform/node/files.ts";
+import type { Session } from "../../src/sharing/backend.ts";
+import type { OwnerMessage } from "../../src/sharing/messages.ts";
+import type { Database } from "../../src/sharing/node/database.ts";
+import type { Owner, Peer } from "../../src/sharing/owner.ts";
+import type { Settings } from "../../src/sharing/settings.ts";
 import type { Config, OpenOptions } from "../aikv.d.ts";
-import type { ConnectionState, Session } from "../database/session.ts";
-import { failure } from "../errors.ts";
+import type { OwnerPort } from "../database/link.ts";
 import { Guest } from "../owner/guest.ts";
-import { startOwner } from "../owner/open.ts";
+import { Ownership } from "../owner/open.ts";
 import { DURABLE } from "../settings.ts";
-import { Door } from "../sharing/door.ts";
-import { optionsText } from "../sharing/join.ts";
-import { listenLocally, newLocalPath, randomHex } from "./local_socket.ts";
-import { readOwner, removeOwner, writeOwner } from "./owner_file.ts";
+import { setQuietTimer } from "../timer.ts";
+import type { Claim } from "./claim.ts";
 import { ScratchFiles } from "./scratch_files.ts";
 
-const SECRET_BYTES = 32;
 /** A process that was about to exit, and is still there after so long, admits others again. */
 const EXIT_MS = 50;
 
 export interface OwnRequest {
-  /** An absolute path; undefined for data in memory. */
-  readonly directory: string | undefined;
+  /** Undefined for data in memory. */
+  readonly claim: Claim | undefined;
   readonly options: OpenOptions;
-  readonly state: ConnectionState;
+  readonly inherited: Settings | undefined;
   /** The application's `Date.now`, which a test may replace. */
   readonly unixMs: () => number;
 }
 
-/** Makes and locks a directory. Returns the options that its data need; undefined if it is locked. */
-function lock(files: Files, path: string, config: Config): Config | undefined {
-  try {
-    makeDurableDirectory(files, path);
-    files.changeDirectory(path);
-    if (!files.open(LIBRARY_LOCK, { mode: "append" }).tryLock()) return;
-  } catch (error) {
-    if (!(error instanceof FileError)) throw error;
-    const text = `AiKv: cannot open ${path}: ${error.message}`;
-    throw failure("AIKV_NOT_STARTED", text);
-  }
-  const isLsm = files.stat(`${config["lsm-dir"] ?? "lsm"}/CURRENT`) !== null;
-  return isLsm ? { ...DURABLE, "storage-engine": "lsm" } : DURABLE;
+/** The way to an owner in this thread. Its messages are calls. */
+function localPort(owner: Owner, database: Database): OwnerPort {
+  let onMessage: (message: OwnerMessage) => void = () => {};
+  let session: Session | undefined;
+  let isEnded = false;
+  const peer: Peer = {
+    kind: "local",
+    send: (message) => onMessage(message),
+    whenRoom: () => undefined,
+    close: () => void (isEnded = true),
+  };
+  const accept = (stream: Stream): void => database.accept(stream);
+  return {
+    listen: (listener) => void (onMessage = listener),
+    send: (message) => owner.receive(peer, message),
+    run: (call, delay) =>
+      (session ??= owner.sessionOf(peer)!).request(call, delay),
+    accept,
+    openClient() {
+      const [stream, servers] = memoryStreams();
+      accept(servers);
+      return Promise.resolve({ stream, doubt: () => database.diskProblem });
+    },
+    close(): void {
+      onMessage = () => {};
+      // The owner has refused its own member.
+      if (!isEnded && database.isOpen) database.close(() => {});
+    },
+  };
 }
 
-/** Removes the socket and the file that an owner has left. */
-function removeTraces(directory: string): void {
-  const path = readOwner(directory)?.path ?? "";
-  const isOurs = /\/aikv-[\da-f]{16}\.sock$/.test(path);
-  try {
-    if (isOurs && lstatSync(path).isSocket()) rmSync(path);
-  } catch {
-    // It is gone, or another user's.
-  }
-  removeOwner(directory);
-}
-
-/** Lets others reach a door for as long as it is not closed. */
-async function share(door: Door, directory: string): Promise<void> {
-  const address = {
-    path: `${newLocalPath()}.sock`,
-    secret: randomHex(SECRET_BYTES),
-    proof: randomHex(SECRET_BYTES),
-  };
-  // In the turn that has taken the lock, since the next may be seconds away.
-  writeOwner(directory, address);
-  const listener = await listenLocally(
-    address.path,
-    true,
-    (stream) => door.admit(stream, address),
-  ).catch((error) => {
-    removeOwner(directory);
-    throw error;
-  });
-  door.onClose = () => {
-    listener.close();
-    try {
-      // The directory may be a new one by now.
-      if (readOwner(directory)?.path === address.path) removeOwner(directory);
-    } catch {
-      // The next owner replaces it.
-    }
-  };
+/** Rejects if the server does not start. The claim is released with the server. */
+export async function ownDatabase(
+  host: Platform,
+  { claim, options, inherited, unixMs }: OwnRequest,
+): Promise<OwnerPort> {
+  const scratch = claim === undefined ? new ScratchFiles() : undefined;
   // A process that ends by itself leaves no call of the others in doubt.
   const handOver = async (): Promise<void> => {
-    const house = await door.dismiss();
-    const timer = setTimeout(() => house && door.open(house), EXIT_MS);
-    (timer as unknown as { unref(): void }).unref();
+    if (!ownership.owner.hasOthers) return;
+    await database.handOver().catch(() => ownership.owner.dismiss());
+    setQuietTimer(() => database.reopen(), EXIT_MS);
   };
-  door.onVisited = (isVisited) =>
-    void process[isVisited ? "on" : "off"]("beforeExit", handOver);
-}
-
-/** Undefined if another has the directory. */
-export function ownDatabase(
-  host: Platform,
-  { directory, options, state, unixMs }: OwnRequest,
-): Promise<Session | undefined> {
-  const { config = {}, exclusive } = options;
-  const scratch = directory === undefined ? new ScratchFiles() : undefined;
+  const ownership: Ownership = new Ownership(
+    host.random,
+    {
+      isLasting: claim !== undefined,
+      onMembers(processIds): void {
+        process.off("beforeExit", handOver);
+        if (processIds.length > 0) process.on("beforeExit", handOver);
+        claim?.announce(processIds);
+      },
+      onExit(): void {
+        process.off("beforeExit", handOver);
+        claim?.stopListening();
+      },
+      unlock(): void {
+        scratch?.discard();
+        claim?.release();
+      },
+    },
+    options,
+    inherited,
+  );
+  const { acceptor, config, owner } = ownership;
   const guest = new Guest(
     { ...host, clock: new SystemClock(undefined, unixMs) },
     scratch ?? new NodeFiles(),
-    options,
+    { ...options, config },
   );
-  guest.released.then(() => scratch?.discard());
-  const door = new Door(optionsText(config));
-  const claim = async (): Promise<Config | undefined> => {
-    if (directory === undefined) return {};
-    const needed = lock(guest.platform.files, directory, config);
-    if (needed === undefined) return undefined;
-    try {
-      removeTraces(directory);
-      if (!exclusive) await share(door, directory);
-    } catch (error) {
-      guest.note(
-        `No other open() can share this database: ${fileErrorText(error)}`,
-      );
-    }
-    return needed;
+  claim?.serve(
+    (stream, secrets) => acceptor.admit(stream, secrets),
+    guest.note,
+  );
+  const needed = (): Config => {
+    if (claim === undefined) return {};
+    const { files } = guest.platform;
+    files.changeDirectory(claim.directory);
+    const isLsm = files.stat(`${config["lsm-dir"] ?? "lsm"}/CURRENT`) !== null;
+    return isLsm ? { ...DURABLE, "storage-engine": "lsm" } : DURABLE;
   };
-  return startOwner(guest, door, claim, config, state);
+  const database = await ownership.start(guest, needed);
+  return localPort(owner, database);
 }

@@ -5,27 +5,41 @@
 
 import fs from "node:fs";
 import { join } from "node:path";
-import { type Secrets, WIRE_VERSION } from "../sharing/wire.ts";
+import type { Secrets } from "../../src/sharing/transport/wire.ts";
 
 const NAME = "aikv.owner";
+const VERSION = 1;
+const PROTOCOL = 2;
 
 export interface OwnerAddress extends Secrets {
   /** A Unix socket, or a named pipe. */
   readonly path: string;
 }
 
-/** It tells a directory from a copy of it, which has the same file. */
-function identityOf(directory: string): string {
-  const { dev, ino } = fs.statSync(directory, { bigint: true });
-  return `${dev}:${ino}`;
+/** Release 0.5 writes neither of these fields, and ignores them. */
+export interface OwnerFile extends OwnerAddress {
+  /** The newest protocol that the owner speaks. */
+  readonly protocol?: number;
+  /** The processes that share the database with it. */
+  readonly members?: readonly number[];
+}
+
+/** It tells a directory from a copy of it, which has the same file. Empty if it is gone. */
+export function identityOf(directory: string): string {
+  try {
+    const { dev, ino } = fs.statSync(directory, { bigint: true });
+    return `${dev}:${ino}`;
+  } catch {
+    return "";
+  }
 }
 
 /** Undefined if there is none, or one that this user or this version cannot use. */
-export function readOwner(directory: string): OwnerAddress | undefined {
+export function readOwner(directory: string): OwnerFile | undefined {
   try {
     const text = fs.readFileSync(join(directory, NAME), "utf8");
     const { version, identity, ...address } = JSON.parse(text);
-    const isValid = version === WIRE_VERSION &&
+    const isValid = version === VERSION &&
       identity === identityOf(directory);
     return isValid ? address : undefined;
   } catch {
@@ -34,13 +48,23 @@ export function readOwner(directory: string): OwnerAddress | undefined {
 }
 
 /** Those who may write the data files may read it, as the umask decides. */
-export function writeOwner(directory: string, address: OwnerAddress): void {
+export function writeOwner(
+  directory: string,
+  address: OwnerAddress,
+  members: readonly number[],
+): void {
   const path = join(directory, NAME);
   const identity = identityOf(directory);
   fs.rmSync(`${path}.new`, { force: true });
   fs.writeFileSync(
     `${path}.new`,
-    JSON.stringify({ version: WIRE_VERSION, identity, ...address }),
+    JSON.stringify({
+      version: VERSION,
+      protocol: PROTOCOL,
+      identity,
+      members,
+      ...address,
+    }),
     { mode: 0o660, flag: "wx" },
   );
   fs.renameSync(`${path}.new`, path);

@@ -3,7 +3,8 @@
 import { Buffer } from "node:buffer";
 import { latin1FromBytes } from "../../src/base/latin1.ts";
 import { ReplyScanner } from "../../src/base/resp/replies.ts";
-import { outcomeUnknown } from "../errors.ts";
+import { outcomeUnknown } from "../../src/sharing/errors.ts";
+import { errorReplyOf } from "../../src/sharing/relay.ts";
 
 const PUSH = 0x3e;
 /** A command's name is within so many bytes. */
@@ -56,8 +57,7 @@ export class Unanswered {
 
   /** An error reply for each command that has none. */
   errors(reason: string): Uint8Array {
-    const { code, message } = outcomeUnknown(reason);
-    const reply = `-${code} ${message.replaceAll(/\s+/g, " ")}\r\n`;
-    return Buffer.from(reply.repeat(this.#hasWork ? this.#count : 0));
+    const reply = errorReplyOf(outcomeUnknown(reason));
+    return Buffer.concat(Array(this.#hasWork ? this.#count : 0).fill(reply));
   }
 }

@@ -5,8 +5,9 @@ import type { Files } from "../../src/base/interfaces.ts";
 import { withResolvers } from "../../src/base/newer_builtins.ts";
 import type { Platform, SetTimer } from "../../src/base/platform.ts";
 import type { OpenOptions } from "../aikv.d.ts";
-import { closed, type Failure } from "../errors.ts";
+import { closed, type Failure } from "../../src/sharing/errors.ts";
 import { lines, LogTail } from "../lines.ts";
+import { setQuietTimer } from "../timer.ts";
 import { Revocable } from "./revocable.ts";
 
 /**
@@ -90,19 +91,22 @@ export class Guest {
   };
 
   readonly #setTimer: SetTimer = (callback, delayMs) => {
-    const timer = setTimeout(() => {
+    const clear = setQuietTimer(() => {
       this.#timers.delete(cancel);
       this.#run(callback);
     }, delayMs);
-    // In a browser it is a number.
-    (timer as unknown as { unref?(): void }).unref?.();
     const cancel = (): void => {
       this.#timers.delete(cancel);
-      clearTimeout(timer);
+      clear();
     };
     this.#timers.add(cancel);
     return cancel;
   };
+
+  /** The ports that are open now do not keep the process alive. */
+  unrefPorts(): void {
+    this.#peers.unrefAll();
+  }
 
   exit(code: number): void {
     if (this.ending !== undefined) return;

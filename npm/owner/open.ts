@@ -1,18 +1,49 @@
-/** Starts the server of a database in this thread. */
+/** Starts the server of a database in this thread, and its owner. */
 
+import { defer } from "../../src/base/defer.ts";
 import { EXIT_ENVIRONMENT } from "../../src/base/exit_code.ts";
+import { forgetLatin1Buffer } from "../../src/base/latin1.ts";
+import { randomId } from "../../src/base/random_id.ts";
 import { serve } from "../../src/bin/serve.ts";
-import { neededOption } from "../../src/persistence/library_directory.ts";
+import { neededOption } from "../../src/persistence/mod.ts";
+import { Storage } from "../../src/persistence/node/storage.ts";
 import type { Server } from "../../src/server/server.ts";
-import type { Config } from "../aikv.d.ts";
-import type { ConnectionState } from "../database/session.ts";
+import { wordsOf } from "../../src/sharing/errors.ts";
+import { Database } from "../../src/sharing/node/database.ts";
+import { Inheritance } from "../../src/sharing/node/inheritance.ts";
+import {
+  discardBequest,
+  loadBequest,
+} from "../../src/sharing/node/snapshots.ts";
+import { Owner } from "../../src/sharing/owner.ts";
+import { firstSettings, type Settings } from "../../src/sharing/settings.ts";
+import { Acceptor } from "../../src/sharing/transport/acceptor.ts";
+import type { Config, OpenOptions } from "../aikv.d.ts";
 import { warn } from "../options.ts";
-import { argumentsOf, HOST } from "../settings.ts";
-import type { Door } from "../sharing/door.ts";
+import { argumentsOf, HOST, optionsText } from "../settings.ts";
+import { setQuietTimer } from "../timer.ts";
 import type { Guest } from "./guest.ts";
-import { Owner } from "./owner.ts";
 
 const DEFAULTS: Config = { port: 0, bind: HOST, save: "", loglevel: "warning" };
+const CLOSE_TIMEOUT_MS = 5000;
+/** The longest that a successor waits for a subscriber of the last owner. */
+const GRACE_MS = 3000;
+/** Each write of the log names its owner. */
+const ID_DIGITS = 12;
+
+/** The part of `OpenOptions` that can be sent to a worker. */
+export type OwnerOptions = Omit<OpenOptions, "onLog">;
+
+/** The data of an owner, which it has locked. */
+export interface Holding {
+  /** Other owners may have them before and after this one. */
+  readonly isLasting: boolean;
+  onMembers(processIds: readonly number[]): void;
+  /** The server has ended, and nobody is to connect any more. */
+  onExit(): void;
+  /** Nothing can write any more. */
+  unlock(): Promise<void> | void;
+}
 
 /** Earlier releases opened such a directory, so it is not refused as by a server. */
 function warnOfUnreadFiles({ files, config }: Server): void {
@@ -25,36 +56,97 @@ function warnOfUnreadFiles({ files, config }: Server): void {
   );
 }
 
-/**
- * Undefined if another has the data. Then, and after a failure, all is released.
- *
- * @param claim locks the data, and resolves to the options that they need
- */
-export async function startOwner(
-  guest: Guest,
-  door: Door,
-  claim: () => Promise<Config | undefined>,
-  config: Config,
-  state: ConnectionState,
-): Promise<Owner | undefined> {
-  const { platform } = guest;
-  let owner: Owner | undefined;
-  guest.onExit = () => door.close();
-  try {
-    const needed = await claim();
-    if (needed === undefined) return undefined;
-    const started = serve(platform, argumentsOf(DEFAULTS, needed, config));
-    const server = await guest.unlessEnded(started);
-    if (guest.ending !== undefined) throw guest.ending;
-    warnOfUnreadFiles(server);
-    return owner = new Owner(server, guest, door, state);
-  } catch (error) {
-    if (guest.ending === undefined) throw error;
-    throw guest.log.failure("AIKV_NOT_STARTED", "did not open");
-  } finally {
-    if (owner === undefined) {
+/** An owner from its lock on. Members that arrive before `start` has ended wait. */
+export class Ownership {
+  readonly owner: Owner;
+  readonly acceptor: Acceptor;
+  /** The options of the first owner, on which the files and the access depend. */
+  readonly config: Config;
+  readonly #options: OwnerOptions;
+  readonly #holding: Holding;
+  readonly #isSuccessor: boolean;
+
+  constructor(
+    random: Parameters<typeof randomId>[0],
+    holding: Holding,
+    options: OwnerOptions,
+    inherited: Settings | undefined,
+  ) {
+    const id = randomId(random).slice(0, ID_DIGITS);
+    const own = options.config || {};
+    const settings = inherited ?? firstSettings(id, optionsText(own));
+    this.config = inherited ? JSON.parse(inherited.options) : own;
+    this.#options = options;
+    this.#holding = holding;
+    this.#isSuccessor = inherited !== undefined;
+    this.owner = new Owner({
+      id,
+      settings: { ...settings, lineage: settings.lineage || id },
+      graceMs: Math.min(GRACE_MS, options.timeout || Infinity),
+      setTimer: setQuietTimer,
+      defer,
+      onMembers: (processIds) => holding.onMembers(processIds),
+    });
+    this.acceptor = new Acceptor(this.owner);
+  }
+
+  /** After a failure, all is released. */
+  async start(guest: Guest, needed: () => Config): Promise<Database> {
+    const { owner, acceptor } = this;
+    let database: Database | undefined;
+    guest.onExit = () => {
+      owner.end();
+      this.#holding.onExit();
+      database?.end();
+    };
+    const released = guest.released.then(async () => {
+      forgetLatin1Buffer();
+      await Promise.all([this.#holding.unlock(), acceptor.close()]);
+      owner.release(guest.hasFailed ? wordsOf(guest.ending) : undefined);
+    });
+    try {
+      const server = await guest.unlessEnded(this.#serve(guest, needed()));
+      if (guest.ending !== undefined) throw guest.ending;
+      const started = database = new Database(server, guest, owner, {
+        closeTimeoutMs: this.#options.closeTimeout || CLOSE_TIMEOUT_MS,
+        isSuccessor: this.#isSuccessor,
+      });
+      acceptor.acceptClient = (stream) => started.accept(stream);
+      owner.open(started);
+      return started;
+    } catch (error) {
+      const hasExited = guest.ending !== undefined;
       guest.exit(EXIT_ENVIRONMENT);
-      await guest.released;
+      await released;
+      if (!hasExited) throw error;
+      throw guest.log.failure("AIKV_NOT_STARTED", "did not open");
     }
+  }
+
+  async #serve(guest: Guest, needed: Config): Promise<Server> {
+    const { owner } = this;
+    const args = argumentsOf(DEFAULTS, needed, this.config);
+    if (!this.#holding.isLasting) return await serve(guest.platform, args);
+    const inheritance = new Inheritance(owner.settings, this.#isSuccessor);
+    const server = await serve(guest.platform, args, {
+      configure: (config) => inheritance.configure(config),
+      prepare(server): void {
+        inheritance.prepare(server);
+        server.get(Storage).appendOnly.annotator = {
+          read: (line) => owner.journal.read(line),
+          distrust: () => owner.distrustJournal(),
+          hasLines: () => owner.hasAnnotations,
+          takeLines: (isFirst) => owner.takeAnnotations(isFirst),
+        };
+      },
+    });
+    if (this.#isSuccessor) await loadBequest(server);
+    else warnOfUnreadFiles(server);
+    discardBequest(server);
+    await inheritance.complete(server);
+    // A program does not live longer for having inherited a port.
+    if (this.#isSuccessor) guest.unrefPorts();
+    inheritance.follow(server, (change) => owner.publish(change));
+    return server;
   }
 }

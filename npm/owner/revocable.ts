@@ -4,6 +4,7 @@ import { FileError } from "../../src/base/file_error.ts";
 
 interface Closable {
   close(): unknown;
+  unref?(): void;
 }
 
 /** The methods that are asynchronous, or have no result. */
@@ -68,6 +69,10 @@ export class Revocable {
     if (!isClosable(result)) return result;
     this.#open.add(result);
     return this.wrap(result);
+  }
+
+  unrefAll(): void {
+    for (const one of this.#open) one.unref?.();
   }
 
   revoke(): void {

@@ -65,6 +65,29 @@ export function program(text, env, suffix = "mjs") {
 export async function until(holds) {
   for (const end = Date.now() + 20_000; !await holds();) {
     if (Date.now() > end) throw new Error(`never came true: ${holds}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await sleep(5);
   }
+}
+
+export function sleep(milliseconds) {
+  return new Promise((resolve) => setTimeout(resolve, milliseconds));
+}
+
+/** Starts a process that owns the directory until `rest` ends. */
+export async function ownerOf(
+  directory,
+  rest = 'await db.blpop("never", 0)',
+  options = {},
+) {
+  const owner = program(`import process from "node:process";
+    import { open } from "aikv";
+    const db = await open(...${JSON.stringify([directory, options])});
+    console.log("open");
+    ${rest}`);
+  await owner.printed(/^open/);
+  return owner;
+}
+
+export async function pidOf(db) {
+  return Number(/process_id:(\d+)/.exec(await db.info("server"))[1]);
 }

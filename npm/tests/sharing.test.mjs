@@ -11,6 +11,8 @@ import { createClient } from "redis";
 import {
   ENGINES,
   IS_WINDOWS,
+  ownerOf,
+  pidOf,
   program,
   run,
   temporary,
@@ -20,19 +22,6 @@ import {
 const KILLS = Number(process.env.AIKV_TEST_ROUNDS ?? 50);
 const LIMIT = { timeout: 900_000 };
 const IS_NODE = !("Deno" in globalThis || "Bun" in globalThis);
-
-/** Starts a process that owns the directory until `rest` ends. */
-async function ownerOf(directory, rest = 'await db.blpop("never", 0)') {
-  const owner = program(`import { open } from "aikv";
-    const db = await open(${JSON.stringify(directory)});
-    console.log("open");
-    ${rest}`);
-  await owner.printed(/^open/);
-  return owner;
-}
-
-const pidOf = async (db) =>
-  Number(/process_id:(\d+)/.exec(await db.info("server"))[1]);
 
 test(
   "a second open() in a process has the whole API, and takes over",
@@ -90,17 +79,15 @@ test(
     const own = db.connect();
     await own.watch("k");
     await db.set("k", "v");
-    const inDoubt = [
-      assert.rejects(db.blpop("l", 0), { code: "AIKV_OUTCOME_UNKNOWN" }),
-      assert.rejects(ioredis.blpop("l", 0), /AIKV_OUTCOME_UNKNOWN/),
-    ];
+    const popped = [db.blpop("l", 0), ioredis.blpop("l", 0)];
     await until(async () => /blocked_clients:3/.test(await db.info("clients")));
     await owner.kill();
-    await Promise.all(inDoubt);
     assert.equal(await db.get("k"), "v");
     assert.equal(await pidOf(db), process.pid);
     assert.match(await db.client("INFO"), / db=3 .* resp=3/);
-    await assert.rejects(own.ping(), { code: "AIKV_CLOSED" });
+    assert.equal(await own.transaction([["PING"]]), null);
+    await Promise.all([db.rpush("l", "a"), own.rpush("l", "b")]);
+    assert.deepEqual(await Promise.all(popped), [["l", "a"], ["l", "b"]]);
     await until(async () => await db.publish("news", "again") === 1);
     assert.equal(await ioredis.incr("n"), 3);
     await until(() => nodeRedis.isReady);
@@ -194,7 +181,7 @@ test("options that the owner lacks cause a warning", LIMIT, async () => {
     const path = ${JSON.stringify(temporary())};
     await open(path, { config: { hz: 20, maxmemory: "1gb", appendfsync: "no" } });
     await open(path, { config: { hz: 20, maxmemory: "2gb" } });`).ended;
-  assert.match(output, /these options: appendfsync, maxmemory\r?\n/);
+  assert.match(output, /these options: maxmemory\r?\n/);
 });
 
 test(

@@ -310,6 +310,8 @@ export interface Listener {
    * socket; false, and nothing happens, if that takes a new listener.
    */
   adopt?(target: ListenTarget): boolean;
+  /** It does not keep the process alive. */
+  unref?(): void;
   /** Resolves when nobody can connect to it any more. */
   close(): Promise<void>;
 }
@@ -382,6 +384,8 @@ export interface HttpClient {
 export interface HttpServer {
   /** `ip:port` or `[ip6]:port`. */
   readonly address: string;
+  /** It does not keep the process alive. */
+  unref?(): void;
   /** Ends all requests but those that were upgraded; resolves when its address is free. */
   close(): Promise<void>;
 }

@@ -48,6 +48,14 @@ import { TYPE_TABLE } from "../types/derived.ts";
 
 const encoder = new TextEncoder();
 
+/** The part that an application takes in the start of its server. */
+export interface StartHooks {
+  /** The arguments are read, and nothing depends on the options yet. */
+  configure?(config: Config): void;
+  /** The server has its users, and has opened neither files nor ports. */
+  prepare?(server: Server): void;
+}
+
 /** The first that there is of a server: its configuration, and a log. */
 interface Beginning {
   readonly config: Config;
@@ -336,8 +344,10 @@ async function startCore(platform: Platform, config: Config): Promise<Core> {
 export async function serve(
   runtime: Platform,
   args: readonly string[],
+  hooks: StartHooks = {},
 ): Promise<Server> {
   const { config, log, directives, noteServer } = configure(runtime, args);
+  hooks.configure?.(config);
   lockDirectory(runtime, config, log);
   const reactor = await openReactor(runtime, config, log);
   const platform = { ...runtime, network: (reactor ?? runtime).network };
@@ -394,6 +404,7 @@ export async function serve(
     for (const problem of problems) log.warning(problem);
     abort(platform);
   }
+  hooks.prepare?.(server);
   if (!await openSubsystems(server, platform)) abort(platform);
   const network = await networkForClients(platform, server);
   hearSignals(platform, lifecycle, log);

@@ -267,6 +267,12 @@ export class Config<Own extends Option = never> {
     return null;
   }
 
+  /** `assign` with a value as `CONFIG SET` takes it. An unknown name is ignored. */
+  assignText(name: string, text: string): void {
+    const option = this.table.find(name)?.option;
+    if (option !== undefined) this.assign(option, splitValue(option, text));
+  }
+
   /** The value of an option as `CONFIG GET` shows it. */
   text(option: Option): string {
     return formatRawValue(option, this.#raw.get(option));

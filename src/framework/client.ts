@@ -259,6 +259,8 @@ export class Client extends Parkable implements Subscriber {
   isReplica = false;
   /** Replies that are to be sent tell of data, or of what became of them: they may have to wait. */
   knowsData = false;
+  /** They wait at the reply gate. If not, whoever takes them waits there before passing them on. */
+  isGated = true;
   /** Position in the stream of effects behind what it changed last. */
   writtenPosition = 0;
   /** The same in the stream that replicas read. */

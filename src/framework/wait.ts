@@ -46,6 +46,9 @@ export interface Postponed extends AnyWait {
 /** The command waits for other clients or servers, as BLPOP and WAIT do. */
 export interface Blocked extends AnyWait {
   readonly state: "blocked";
+  /** The saved arguments of the command and its deadline in Unix time, if it waits on this server. */
+  readonly frame?: number;
+  readonly untilMs?: number;
   /**
    * Ends the wait as its timeout would, or with an UNBLOCKED error.
    * @param text an error in place of the usual one

@@ -3,11 +3,9 @@
 import { FileError } from "../base/file_error.ts";
 import type { Files, OpenFile } from "../base/interfaces.ts";
 import type { Config } from "../config/mod.ts";
+import { LIBRARY_LOCK } from "./library_lock.ts";
 import { CURRENT } from "./lsm/names.ts";
 import { PERSISTENCE_OPTIONS } from "./options.ts";
-
-/** Marks the directory. Unlike the engines' locks, it keeps out an opener with any options. */
-export const LIBRARY_LOCK = "aikv.lock";
 
 /** The option without which the files in the current directory stay unread, if there is one. */
 export function neededOption(

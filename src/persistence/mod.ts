@@ -112,4 +112,4 @@ export {
   type Medium,
   Watermark,
 } from "./watermark.ts";
-export { adoptLibraryDirectory } from "./library_directory.ts";
+export { adoptLibraryDirectory, neededOption } from "./library_directory.ts";

@@ -148,6 +148,7 @@ export abstract class SharedHttpServers implements HttpServers {
     const { address, port } = listener.address() as AddressInfo;
     return {
       address: addressText(address, port),
+      unref: () => void listener.unref(),
       close: () => {
         // Its end would wait for that of all WebSockets; the address is free before.
         for (const one of new Set([listener, server])) one.close();

@@ -1,11 +1,14 @@
 /** `open()` and `start()` of the installed package, on each runtime. */
 
 import assert from "node:assert/strict";
+import { earlierRelease } from "../_support/earlier_release.ts";
 import { findNode } from "../_support/node.ts";
 import { sampled, testScale, wholeNumberIn } from "../_support/scale.ts";
 import {
   installPackage,
   LIBRARY_CLIENTS,
+  npmInstall,
+  outputOf,
   runLibraryTests,
 } from "./_installed.ts";
 
@@ -38,8 +41,10 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
         AIKV_TEST_ENGINES: isNode ? "" : sampled("", "lsm"),
       };
       // Minutes of starts. Deno and Bun are left to the soak tier.
-      const long = isNode || testScale() > 1 ? ["sharing", "endurance"] : [];
-      for (const file of ["database", ...long]) {
+      const long = isNode || testScale() > 1
+        ? ["sharing", "handover", "endurance"]
+        : [];
+      for (const file of ["database", "whole", ...long]) {
         await t.step(
           file,
           () => runLibraryTests(installed, runtime, file, env),
@@ -60,3 +65,23 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
     },
   });
 }
+
+const release = earlierRelease();
+const reason = node.reason ||
+  (release === undefined
+    ? " (skipped: AIKV_TEST_EARLIER_RELEASE is not set)"
+    : "");
+
+Deno.test({
+  name: `the library shares a directory with that of the last release${reason}`,
+  ignore: reason !== "",
+  async fn() {
+    const installed = await (project ??= installPackage(...LIBRARY_CLIENTS));
+    await outputOf([Deno.execPath(), "task", "build-npm"], { cwd: release });
+    await npmInstall(installed, `aikv-earlier@file:${release}/dist/npm`);
+    assert.match(
+      await runLibraryTests(installed, node.path, "upgrade"),
+      /pass 2/,
+    );
+  },
+});

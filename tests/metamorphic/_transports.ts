@@ -1,11 +1,10 @@
 /** The ways to reach a server without a RESP socket: the REST API, and the library's calls. */
 
 import { Buffer } from "node:buffer";
-import { FIRST_STATE } from "../../npm/database/session.ts";
-import { OwnConnection } from "../../npm/owner/connection.ts";
-import { OwnerSession } from "../../npm/owner/owner_session.ts";
 import { fromBytes, fromText, toBytes } from "../../src/base/byte_string.ts";
 import { RestApi } from "../../src/rest/api.ts";
+import { OwnConnection } from "../../src/sharing/node/connection.ts";
+import { ServerSession } from "../../src/sharing/node/session.ts";
 import type { SimulatedServer } from "../_support/simulation/mod.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import type { Reply } from "./_replies.ts";
@@ -83,11 +82,11 @@ function library(replaces: Transport["replaces"]): Transport {
     arriving: (commands) => commands,
     async send(node, user, commands) {
       const server = node.server!;
-      const session = new OwnerSession({
+      const host = {
         server: () => server,
-        connect: (model) =>
-          new OwnConnection(server, () => new Error("lost"), model),
-      }, FIRST_STATE);
+        connect: () => new OwnConnection(server, () => new Error("lost"), true),
+      };
+      const session = new ServerSession(host, true, { onClosed() {} });
       using _ = { [Symbol.dispose]: () => session.close() };
       const link = {
         pacer: { busyCount: 0 },

@@ -28,6 +28,8 @@ export const LAYERS: readonly string[] = [
   "search",
   "backup",
   "rest",
+  // The library's databases.
+  "sharing",
   // The composition root, and programs.
   "composition",
   "tools",

@@ -24,7 +24,7 @@ Deno.test("only entry points import the platform", () => {
 
 Deno.test("the protocols and formats of a subsystem know nothing of the server", () => {
   const subsystem =
-    /^src\/(?:scripting|persistence|replication|cluster|search)\//;
+    /^src\/(?:scripting|persistence|replication|cluster|search|sharing)\//;
   const connecting = /^src\/server\/|\/(?:node|commands)\/|\/subsystem\.ts$/;
   const problems = srcFiles
     .filter(({ path }) => subsystem.test(path) && !connecting.test(path))

@@ -105,6 +105,7 @@ const PAUSE_REASONS = {
   failover: "failover_in_progress",
   shutdown: "shutdown_in_progress",
   shard: "failover_in_progress",
+  handover: "shutdown_in_progress",
 } as const;
 
 /** Which commands have to wait, and why; without an end in sight, the time is 0. */

@@ -51,6 +51,11 @@ export interface ServerEvents<Call> {
   halted: [isHalted: boolean];
   /** The server listens on other ports. */
   portsChanged: [];
+  /** A user has been added, changed or removed. */
+  usersChanged: [];
+  /** The cache of scripts has a new one, whose text is a byte string; or has been emptied. */
+  scriptCached: [text: string];
+  scriptsFlushed: [];
   /** CONFIG RESETSTAT */
   statisticsReset: [];
   /** CLIENT KILL is about to close the connection of a replica. */

@@ -48,7 +48,12 @@ export interface PauseControl {
 }
 
 /** Those who may want a pause. */
-export type PausePurpose = "client" | "failover" | "shutdown" | "shard";
+export type PausePurpose =
+  | "client"
+  | "failover"
+  | "shutdown"
+  | "shard"
+  | "handover";
 
 /** A pause as it is now. */
 export interface CommandPause {

@@ -14,6 +14,7 @@
  *   #AIKV:VERSION:SEMANTICS AiKv's: the release that wrote what follows
  *   #STATE:BASE64           AiKv's: a piece of the state of key observers, at the
  *                           end of a base
+ *   #REPLIES:TEXT           AiKv's: a piece of a record of src/sharing/journal.ts
  *
  * A checksum follows what it guards, so that an append-only file cut off
  * anywhere, or written on by a Redis, stays right.

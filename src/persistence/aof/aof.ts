@@ -21,6 +21,7 @@ import {
 } from "./directory.ts";
 import { IncrFile, type Unchecked } from "./incr_file.ts";
 import type { Manifest } from "./manifest.ts";
+import type { PositionSources } from "./position_notes.ts";
 import { RewriteLimit } from "./rewrite_limit.ts";
 import { Rotation } from "./rotation.ts";
 import { AofWriter, type WriterSettings } from "./writer.ts";
@@ -53,7 +54,7 @@ export interface BaseFile {
 }
 
 /** The parts of the server that the append-only file uses. */
-export interface AofParts {
+export interface AofParts extends Pick<PositionSources, "annotator"> {
   readonly core: Core;
   readonly files: Files;
   readonly clock: Clock;

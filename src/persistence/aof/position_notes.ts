@@ -4,12 +4,25 @@ import type { Feed } from "../../effects/mod.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 import { LINE_BYTES_MAX, writePositionLine } from "./annotation.ts";
 
+/** Has annotations of its own in the log, at the end of each write that they are about. */
+export interface Annotator {
+  /** Takes each annotation of a log that is loaded. */
+  read(line: string): void;
+  /** What was read is void, since the log is loaded again or ends in a torn write. */
+  distrust(): void;
+  /** Whether it has lines although there may be no effects. */
+  hasLines(): boolean;
+  /** @param isFirst they are the first in their file */
+  takeLines(isFirst: boolean): string;
+}
+
 /** The facts that {@linkcode PositionNotes} records. */
 export interface PositionSources {
   /** Where replication stands between turns; undefined where that is of no use later. */
   position(): ReplicationPosition | undefined;
   /** The annotation about the files before the current one; empty if there is none. */
   predecessors?(): string;
+  annotator?(): Annotator | undefined;
 }
 
 /** Writes the position, and leaves out what the current file has said already. */
@@ -17,6 +30,7 @@ export class PositionNotes {
   readonly #sources: PositionSources;
   #position: ReplicationPosition | undefined = undefined;
   #predecessors = "";
+  #isAnnotated = false;
 
   constructor(sources: PositionSources) {
     this.#sources = sources;
@@ -50,8 +64,23 @@ export class PositionNotes {
     this.#predecessors = predecessors;
   }
 
+  /** Whether `annotate` would add lines although there are no effects. */
+  get hasAnnotations(): boolean {
+    const annotator = this.#sources.annotator?.();
+    return annotator !== undefined &&
+      (!this.#isAnnotated || annotator.hasLines());
+  }
+
+  /** Adds the annotator's lines behind the buffered effects; false if there is no memory. */
+  annotate(feed: Feed): boolean {
+    const lines = this.#sources.annotator?.()?.takeLines(!this.#isAnnotated);
+    this.#isAnnotated = true;
+    return !lines || feed.write(lines);
+  }
+
   /** Another file begins. */
   clear(): void {
+    this.#isAnnotated = false;
     this.#position = undefined;
   }
 }

@@ -365,6 +365,7 @@ export class AofWriter implements Sink, Medium {
   }
 
   #notePosition(): void {
+    if (!this.#positions.annotate(this.#feed)) this.missed();
     if (this.#error === undefined) this.#positions.addTo(this.#feed);
   }
 
@@ -376,7 +377,8 @@ export class AofWriter implements Sink, Medium {
     const file = this.#file;
     // Bytes that wait are followed by the position when they are written.
     if (file === undefined || this.#feed.length > 0 || file.isSyncing) return;
-    if (!this.#positions.hasMoved || this.#endHold !== undefined) return;
+    const { hasMoved, hasAnnotations } = this.#positions;
+    if (!hasMoved && !hasAnnotations || this.#endHold !== undefined) return;
     this.#notePosition();
     if (this.#feed.length > 0) this.#writeAll(file, false);
   }

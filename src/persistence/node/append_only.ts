@@ -6,6 +6,7 @@
 import type { Client } from "../../framework/client.ts";
 import { LOG } from "../../framework/context.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
+import type { Annotator } from "../aof/position_notes.ts";
 import type { Server } from "../../server/server.ts";
 import {
   Aof,
@@ -45,6 +46,8 @@ function settingsBesideStore(values: PersistenceValues): AofSettings {
 /** Writes and loads the append-only file, or the write-ahead log of the LSM store. */
 export class AppendOnly implements CheckpointLog {
   readonly control: LogControl;
+  /** To be set before the log is loaded. */
+  annotator: Annotator | undefined = undefined;
   /** Where replication stood behind what was loaded at the start, if the files tell. */
   loadedPosition: ReplicationPosition | undefined = undefined;
   /** The start found a log that was older than the snapshot. */
@@ -102,6 +105,7 @@ export class AppendOnly implements CheckpointLog {
           : snapshots.isSavingInBackground,
       isInTransaction: () => server.effects.isInTransaction,
       position: () => storage.position(),
+      annotator: () => this.annotator,
       onProblem: () => server.updateAdmission(),
       onBase: () => this.control.noteBase(),
       onUnlinked: () => this.control.noteUnlinked(),
@@ -222,6 +226,11 @@ export class AppendOnly implements CheckpointLog {
     return this.#aof.writer.head;
   }
 
+  /** Writes the annotator's lines now, unless they are to follow effects. */
+  annotate(): void {
+    this.#aof.writer.notePosition();
+  }
+
   /** Waits before each write (DEBUG AOF-FLUSH-SLEEP). */
   pauseBeforeWrite(microseconds: number): void {
     this.#aof.writer.pauseBeforeWrite = microseconds <= 0 ? undefined : () => {
@@ -292,6 +301,9 @@ export class AppendOnly implements CheckpointLog {
         }
       }
       const result = await this.#loadInSlices(this.#aof.directory);
+      const isWhole = result.truncatedBytes === 0 && !result.loss &&
+        !result.unchecked?.bytes;
+      if (!isWhole) this.annotator?.distrust();
       this.#aof.open(result.unchecked, result.loss !== undefined);
       this.control.noteLoaded();
       this.loadedPosition = result.position === "unchanged"
@@ -550,6 +562,7 @@ export class AppendOnly implements CheckpointLog {
       },
       flushAll: () => {
         provenance.restart();
+        this.annotator?.distrust();
         followProvenance();
         this.#flushAll();
         // The log is replayed again, over what the store has from before it.
@@ -559,6 +572,7 @@ export class AppendOnly implements CheckpointLog {
       isSigned: () => provenance.isSigned,
       onAnnotation: (line) => {
         provenance.readAnnotation(line);
+        this.annotator?.read(line);
         followProvenance();
         const state = stateLines.read(line);
         if (state !== undefined) this.#server.observers.restore(state, 0);

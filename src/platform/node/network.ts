@@ -80,6 +80,10 @@ class NodeListener implements Listener {
     this.#hooks.onStream(new SocketStream(socket, unixPath));
   }
 
+  unref(): void {
+    this.#server.unref();
+  }
+
   close(): Promise<void> {
     // Its own end would wait for the last client; the socket is gone at once.
     this.#server.close();

@@ -158,7 +158,11 @@ export class Scripting implements ScriptRunner {
    */
   load(ptr: number, length: number, isLasting: boolean): CachedScript | string {
     const scripts = this.#evalScripts;
+    const { count } = scripts;
     const script = scripts.load(ptr, length, isLasting);
+    if (scripts.count > count && typeof script !== "string") {
+      this.#server.events.emit("scriptCached", script.text);
+    }
     this.#server.stats.evictedScripts += scripts.makeRoom();
     return script;
   }
@@ -168,6 +172,7 @@ export class Scripting implements ScriptRunner {
     this.#scripts?.release();
     this.#machine = undefined;
     this.#scripts = undefined;
+    this.#server.events.emit("scriptsFlushed");
   }
 
   flagsOf(entry: CommandEntry): number {

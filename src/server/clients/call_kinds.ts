@@ -33,7 +33,7 @@ function nameOf(part: Part = ""): string {
   return typeof part === "string" ? part : latin1FromBytes(part);
 }
 
-function kindOfEntry(entry: CommandEntry): CallKind {
+export function kindOfEntry(entry: CommandEntry): CallKind {
   const { traits, flagBits, aclBits, spec } = entry;
   if (traits.replies === "endless") return "feed";
   if (traits.replies === "irregular") return "unpaired";
@@ -46,15 +46,22 @@ function kindOfEntry(entry: CommandEntry): CallKind {
   return isStateful ? "stateful" : "plain";
 }
 
+/** The entry of a command or of its subcommand, if it is known. */
+export function entryOf(
+  table: CommandTable,
+  command: readonly Part[],
+): CommandEntry | undefined {
+  const name = nameOf(command[0]);
+  const entry = table.names.get(name.toLowerCase());
+  if (!entry?.subcommands.length) return entry;
+  return table.find(`${name}|${nameOf(command[1])}`) ?? entry;
+}
+
 /** An unknown command is plain: the server answers it with an error. */
 export function callKindOf(
   table: CommandTable,
   command: readonly Part[],
 ): CallKind {
-  const name = nameOf(command[0]);
-  let entry = table.names.get(name.toLowerCase());
-  if (entry?.subcommands.length) {
-    entry = table.find(`${name}|${nameOf(command[1])}`) ?? entry;
-  }
+  const entry = entryOf(table, command);
   return entry === undefined ? "plain" : kindOfEntry(entry);
 }

@@ -47,6 +47,9 @@ export class LocalClient {
   isClosed = false;
   /** Called after `onLost` of all requests. */
   onClose: () => void = () => {};
+  /** Takes all output in place of the requests, as `Request.onReply` takes a reply. */
+  onOutput: ((bytes: Uint8Array) => Promise<void> | undefined) | undefined =
+    undefined;
   readonly #server: Server;
   readonly #requests = new Queue<Request>();
   readonly #scanner = new ReplyScanner();
@@ -74,10 +77,13 @@ export class LocalClient {
       },
       send: (source, start, count, done) =>
         this.#take(source.subarray(start, start + count), done),
-      // Only a refusal uses these two.
+      // Only a refusal and the data for a replica use these two.
       read: () => Promise.resolve(0),
-      write: (bytes) =>
-        Promise.resolve((this.lastWords = bytes.slice()).length),
+      write: async (bytes) => {
+        if (this.onOutput === undefined) this.lastWords = bytes.slice();
+        else await this.onOutput(bytes);
+        return bytes.length;
+      },
       close: () => this.#end(),
     };
     this.client = server.clients.accept(stream, isOwner);
@@ -85,6 +91,11 @@ export class LocalClient {
 
   get isIdle(): boolean {
     return this.#requests.isEmpty;
+  }
+
+  /** Whether the server has yet to take some commands. */
+  get hasInput(): boolean {
+    return !this.#input.isEmpty;
   }
 
   /** Runs commands now if the server can, or after `delay` and those before them. */
@@ -101,10 +112,16 @@ export class LocalClient {
     for (const parts of commands) end = writeFrame(bytes, end, parts);
     this.#requests.push(request);
     if (isShort) return this.#handOver(bytes, end);
-    for (let at = 0; at < end; at += PIECE_BYTES) {
-      this.#input.push(bytes.subarray(at, Math.min(end, at + PIECE_BYTES)));
+    this.send(bytes.subarray(0, end));
+  }
+
+  /** Passes on RESP, which must stay as it is. Its replies need a request, or `onOutput`. */
+  send(bytes: Uint8Array): void {
+    const isFirst = this.#input.isEmpty;
+    for (let at = 0; at < bytes.length && !this.isClosed; at += PIECE_BYTES) {
+      this.#input.push(bytes.subarray(at, at + PIECE_BYTES));
     }
-    if (isNow) this.#feed();
+    if (isFirst) this.#feed();
   }
 
   #waitFor(delay: Promise<void>): void {
@@ -144,8 +161,9 @@ export class LocalClient {
   }
 
   #take(bytes: Uint8Array, done: (count: number) => void): void {
-    let room: Promise<void> | undefined;
-    for (let start = 0; start < bytes.length && !this.isClosed;) {
+    let room = this.onOutput?.(bytes);
+    let start = this.onOutput === undefined ? 0 : bytes.length;
+    while (start < bytes.length && !this.isClosed) {
       const end = this.#scanner.scan(bytes, start);
       if (end < 0) {
         this.#pieces.push(bytes.slice(start));

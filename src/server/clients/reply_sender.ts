@@ -168,7 +168,7 @@ export class ReplySender implements HeldConnection, PushTarget {
       return;
     }
     const { replyGate } = this.#parts;
-    if (!replyGate.isOpen && this.client.knowsData) {
+    if (!replyGate.isOpen && this.client.knowsData && this.client.isGated) {
       this.#isHeld = true;
       replyGate.add(this);
       return;

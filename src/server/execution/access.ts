@@ -126,6 +126,7 @@ export class Access implements AccessControl {
     this.users.onChange = () => {
       this.version++;
       this.#restrictParsers();
+      services.events.emit("usersChanged");
     };
     this.log = new AclLog(() => config.values.acllogMaxLen);
     config.userLines = () => this.users.lines();

@@ -1,8 +1,8 @@
-/** The library's errors. Each has a `code`: see `ErrorCode` in aikv.d.ts. */
-
-import type { ErrorCode } from "./aikv.d.ts";
+/** The library's errors. Each has a `code`: see `ErrorCode` in npm/aikv.d.ts. */
 
 export type Failure = Error & { readonly code: string };
+type ErrorCode = `AIKV_${string}`;
+export type ErrorWords = readonly [code: string, message: string, name: string];
 
 /** An error reply, with Redis's text. ioredis has the same name for it. */
 export class ReplyError extends Error {
@@ -43,7 +43,7 @@ export function outcomeUnknown(reason: string): Failure {
 }
 
 /** The parts from which {@linkcode failureOf} makes the same error in another realm. */
-export function wordsOf(error: unknown): [string, string, string] {
+export function wordsOf(error: unknown): ErrorWords {
   const { code, message, name } = error as Partial<Failure>;
   const isOurs = String(code).startsWith("AIKV_");
   return [isOurs ? code! : "AIKV_FAILED", String(message), String(name)];

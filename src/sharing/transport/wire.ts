@@ -1,30 +1,15 @@
-/**
- * The messages between the owner of a database and another `open()` of it. Each is a
- * value of RESP, and both ends are of the same {@linkcode WIRE_VERSION}.
- *
- *   to the owner     [secret, "client"], after which the stream is an ordinary client's
- *                    [secret, "session", db, protocol, user]
- *                    [verb, id, connection, count], and that many commands
- *   from the owner   [proof], at once
- *                    ["welcome", options] or ["refused", ...error], when it is ready
- *                    :id, and a reply to that call
- *                    ["failure", id, ...error]
- *                    ["state", db, protocol, user], before the reply that has changed it
- *                    ["bye", id]: no later call has run
- *                    ["closed", ...error]: to the `open()` for which the owner runs
- */
+/** Values of RESP on a stream. The first from each end has its secret. */
 
-import { Buffer } from "node:buffer";
-import { concatenated } from "../../src/base/byte_string.ts";
-import type { Stream } from "../../src/base/interfaces.ts";
-import { Queue } from "../../src/base/queue.ts";
-import { frameOf } from "../../src/base/resp/encoder.ts";
-import { ReplyScanner } from "../../src/base/resp/replies.ts";
-import { valueOf } from "../../src/base/resp/values.ts";
-import { writeAll } from "../../src/base/write_all.ts";
-import { AS_TEXT } from "../database/values.ts";
+import { concatenated, fromText } from "../../base/byte_string.ts";
+import type { Stream } from "../../base/interfaces.ts";
+import { Queue } from "../../base/queue.ts";
+import { frameOf } from "../../base/resp/encoder.ts";
+import { ReplyScanner } from "../../base/resp/replies.ts";
+import { utf8At, valueOf } from "../../base/resp/values.ts";
+import { writeAll } from "../../base/write_all.ts";
 
-export const WIRE_VERSION = 1;
+/** A stranger can make the other end keep no more. */
+export const HELLO_BYTES_MAX = 64 * 1024;
 
 const READ_BYTES = 64 * 1024;
 /** With more unsent bytes, the sender is asked to wait. */
@@ -37,7 +22,7 @@ export interface Secrets {
 }
 
 export function wordsIn(message: Uint8Array): string[] {
-  return valueOf(message, AS_TEXT) as string[];
+  return valueOf(message, { text: utf8At, error: utf8At }) as string[];
 }
 
 /** Splits a stream into complete values, which stay valid. */
@@ -97,16 +82,20 @@ export class Wire {
     return this.#received.shift();
   }
 
-  /** `bytes` must stay as they are. The result is a promise while the other end is far behind. */
-  send(bytes: Uint8Array): Promise<void> | undefined {
+  /** `bytes` must stay as they are. */
+  send(bytes: Uint8Array): void {
     this.#unsent.push(bytes);
     this.#unsentBytes += bytes.length;
     this.#sending ??= Promise.resolve().then(() => this.#flush());
+  }
+
+  /** A promise while the other end is far behind. */
+  whenRoom(): Promise<void> | undefined {
     return this.#unsentBytes > UNSENT_BYTES_MAX ? this.#sending : undefined;
   }
 
   say(...words: readonly (string | number)[]): void {
-    this.send(frameOf(words.map((word) => Buffer.from(String(word)))));
+    this.send(frameOf(words.map((word) => fromText(String(word)))));
   }
 
   async #flush(): Promise<void> {

@@ -1,0 +1,216 @@
+/**
+ * The lock of a directory, and the socket of its owner. Both come before the server is loaded:
+ * of many programs that open a directory at once, only one pays for that.
+ */
+
+import { existsSync, lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import type { Server } from "node:net";
+import { join, resolve } from "node:path";
+import { FileError, fileErrorText } from "../../src/base/file_error.ts";
+import type { OpenFile, Stream } from "../../src/base/interfaces.ts";
+import { makeDurableDirectory } from "../../src/base/replace_file.ts";
+import { LIBRARY_LOCK } from "../../src/persistence/library_lock.ts";
+import { NodeFiles } from "../../src/platform/node/files.ts";
+import { failure } from "../../src/sharing/errors.ts";
+import type { Secrets } from "../../src/sharing/transport/wire.ts";
+import type { Config } from "../aikv.d.ts";
+import { setQuietTimer } from "../timer.ts";
+import {
+  HAS_PIPES,
+  listenLocally,
+  newLocalPath,
+  randomHex,
+  SWEEP_CHECK_MS,
+} from "./local_socket.ts";
+import {
+  identityOf,
+  type OwnerAddress,
+  readOwner,
+  removeOwner,
+  writeOwner,
+} from "./owner_file.ts";
+
+const SECRET_BYTES = 32;
+
+/** Removes the socket that an owner has left. */
+function removeSocket(directory: string): void {
+  const path = readOwner(directory)?.path ?? "";
+  const isOurs = /\/aikv-[\da-f]{16}\.sock$/.test(path);
+  try {
+    if (isOurs && lstatSync(path).isSocket()) rmSync(path);
+  } catch {
+    // It is gone, or another user's.
+  }
+}
+
+export class Claim {
+  readonly directory: string;
+  readonly #lock: OpenFile;
+  readonly #identity: string;
+  #address: OwnerAddress | undefined = undefined;
+  #members: readonly number[] = [];
+  #listening: Promise<Server | undefined> | undefined = undefined;
+  #cancelCheck: () => void = () => {};
+  #take: (stream: Stream, secrets: Secrets) => void = (stream) =>
+    stream.close();
+  #note: (line: string) => void = () => {};
+  #isReleased = false;
+
+  private constructor(directory: string, lock: OpenFile) {
+    this.directory = directory;
+    this.#lock = lock;
+    this.#identity = identityOf(directory);
+  }
+
+  /** Makes and locks a directory; undefined if another has it. */
+  static take(directory: string): Claim | undefined {
+    const files = new NodeFiles();
+    const path = join(directory, LIBRARY_LOCK);
+    let lock: OpenFile | undefined;
+    let claim: Claim | undefined;
+    try {
+      makeDurableDirectory(files, directory);
+      lock = files.open(path, { mode: "append" });
+      // `destroy` may have removed the file since it was opened.
+      if (!lock.tryLock() || files.stat(path)?.inode !== lock.stat().inode) {
+        return;
+      }
+      removeSocket(directory);
+      return claim = new Claim(directory, lock);
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      const text = `AiKv: cannot open ${directory}: ${error.message}`;
+      throw failure("AIKV_NOT_STARTED", text);
+    } finally {
+      if (claim === undefined) lock?.close();
+    }
+  }
+
+  /** Whether the directory is still the one that was locked. */
+  get #isInPlace(): boolean {
+    return identityOf(this.directory) === this.#identity &&
+      existsSync(join(this.directory, LIBRARY_LOCK));
+  }
+
+  /** Takes the streams of members, and the lines for the log. To be called before the next event. */
+  serve(
+    take: (stream: Stream, secrets: Secrets) => void,
+    note: (line: string) => void,
+  ): void {
+    [this.#take, this.#note] = [take, note];
+  }
+
+  /** Publishes an address in the turn that has taken the lock, since the next may be seconds away. */
+  listen(): void {
+    const address = this.#address = {
+      path: `${newLocalPath()}.sock`,
+      secret: randomHex(SECRET_BYTES),
+      proof: randomHex(SECRET_BYTES),
+    };
+    const giveUp = (error: unknown): undefined => {
+      const text = `No other open() can share this database: ${
+        fileErrorText(error)
+      }`;
+      setImmediate(() => this.#note(text));
+      this.stopListening();
+      this.#address = undefined;
+      this.withdraw();
+    };
+    const check = (): void => {
+      const isSwept = !HAS_PIPES && !existsSync(address.path);
+      if (isSwept && this.#isInPlace) {
+        this.stopListening();
+        return this.listen();
+      }
+      if (readOwner(this.directory)?.path !== address.path) this.announce();
+      this.#cancelCheck = setQuietTimer(check, SWEEP_CHECK_MS);
+    };
+    this.#cancelCheck = setQuietTimer(check, SWEEP_CHECK_MS);
+    this.#listening = listenLocally(
+      address.path,
+      true,
+      (stream) => this.#take(stream, address),
+    )
+      .catch(giveUp);
+    try {
+      writeOwner(this.directory, address, this.#members);
+    } catch (error) {
+      giveUp(error);
+    }
+  }
+
+  /** Tells a newcomer which processes would take over. */
+  announce(members: readonly number[] = this.#members): void {
+    this.#members = [...new Set(members)];
+    try {
+      if (this.#address === undefined || !this.#isInPlace) return;
+      writeOwner(this.directory, this.#address, this.#members);
+    } catch {
+      // The disk is full, and the file has the address already.
+    }
+  }
+
+  /** Removes the file with an address, whoever has left it. */
+  withdraw(): void {
+    try {
+      if (this.#isInPlace) removeOwner(this.directory);
+    } catch {
+      // The next owner replaces it.
+    }
+  }
+
+  stopListening(): void {
+    this.#cancelCheck();
+    this.#listening?.then((listener) => listener?.close());
+    this.#listening = undefined;
+  }
+
+  release(): void {
+    if (this.#isReleased) return;
+    this.#isReleased = true;
+    this.stopListening();
+    // It keeps newcomers from taking over before the members.
+    if (this.#members.length === 0) this.withdraw();
+    this.#lock.close();
+  }
+}
+
+/** Deletes the files of a database, and then its directory if that has no others. */
+export function destroyDirectory(directory: string, config: Config): void {
+  if (!existsSync(join(directory, LIBRARY_LOCK))) return;
+  const claim = Claim.take(directory);
+  if (claim === undefined) {
+    throw failure(
+      "AIKV_LOCKED",
+      `AiKv: ${directory} is open, and was not deleted`,
+    );
+  }
+  const names = [
+    config["lsm-dir"] ?? "lsm",
+    config.appenddirname ?? "appendonlydir",
+    config.dbfilename ?? "dump.rdb",
+  ].map(String);
+  const isOwn = (name: string): boolean =>
+    name !== LIBRARY_LOCK &&
+    /^aikv\.(owner|handover)\b|^temp-.*\.rdb$/.test(name);
+  try {
+    for (const name of [...names, ...readdirSync(directory).filter(isOwn)]) {
+      const path = resolve(directory, name);
+      const isAbove = `${directory}/`.startsWith(path.replace(/[\\/]?$/, "/"));
+      if (!isAbove) rmSync(path, { recursive: true, force: true });
+    }
+    rmSync(join(directory, LIBRARY_LOCK));
+  } catch (error) {
+    const text = `AiKv: cannot delete ${directory}: ${
+      (error as Error).message
+    }`;
+    throw failure("AIKV_FAILED", text);
+  } finally {
+    claim.release();
+  }
+  try {
+    rmdirSync(directory);
+  } catch {
+    // It has other files.
+  }
+}

@@ -1,0 +1,115 @@
+/** The socket of `db.socket()`. It and its clients stay when the database gets another owner. */
+
+import { existsSync, lstatSync, mkdirSync, rmSync } from "node:fs";
+import type { Server } from "node:net";
+import { join } from "node:path";
+import type { Stream } from "../../src/base/interfaces.ts";
+import { writeAll } from "../../src/base/write_all.ts";
+import { failure } from "../../src/sharing/errors.ts";
+import { Relay } from "../../src/sharing/relay.ts";
+import type { Link } from "../database/link.ts";
+import { setQuietTimer } from "../timer.ts";
+import {
+  HAS_PIPES,
+  listenLocally,
+  newLocalPath,
+  SWEEP_CHECK_MS,
+} from "./local_socket.ts";
+
+const COPY_BYTES = 64 * 1024;
+const PRIVATE = 0o700;
+
+/** Copies until either stream ends, and then closes both. */
+async function copy(from: Stream, to: Stream): Promise<void> {
+  const bytes = new Uint8Array(COPY_BYTES);
+  try {
+    for (let count; (count = await from.read(bytes)) > 0;) {
+      await writeAll(to, bytes.subarray(0, count));
+    }
+  } catch {
+    // The client sees the end of its connection.
+  }
+  from.close();
+  to.close();
+}
+
+export class PrivateSocket {
+  readonly #link: Link;
+  /** Its path, and the user that it belongs to. */
+  #folder: { readonly path: string; readonly uid: number } | undefined =
+    undefined;
+  #listening: Promise<Server> | undefined = undefined;
+  #cancelCheck: () => void = () => {};
+  #path = "";
+
+  constructor(link: Link) {
+    this.#link = link;
+  }
+
+  async open(): Promise<string> {
+    try {
+      await (this.#listening ??= this.#begin());
+    } catch (error) {
+      const { message } = error as Error;
+      const text = `AiKv: cannot listen on ${this.#path}: ${message}`;
+      throw failure("AIKV_FAILED", text);
+    }
+    return this.#path;
+  }
+
+  #begin(): Promise<Server> {
+    const path = this.#path = newLocalPath();
+    if (!HAS_PIPES) {
+      mkdirSync(path, { mode: PRIVATE });
+      this.#folder = { path, uid: lstatSync(path).uid };
+      this.#path = join(path, "socket");
+      this.#cancelCheck = setQuietTimer(this.#check, SWEEP_CHECK_MS);
+    }
+    return this.#listen();
+  }
+
+  #listen(): Promise<Server> {
+    return listenLocally(
+      this.#path,
+      false,
+      (stream) => this.#take(stream).catch(() => stream.close()),
+    );
+  }
+
+  /** Listens again if the socket was swept from the temporary directory. */
+  readonly #check = (): void => {
+    const { path, uid } = this.#folder!;
+    this.#cancelCheck = setQuietTimer(this.#check, SWEEP_CHECK_MS);
+    if (existsSync(this.#path)) return;
+    this.#listening = this.#listening!.then(
+      (former) => void former.close(),
+      () => {},
+    )
+      .then(() => {
+        if (!existsSync(path)) mkdirSync(path, { mode: PRIVATE });
+        const found = lstatSync(path);
+        const isPrivate = found.isDirectory() && found.uid === uid &&
+          (found.mode & 0o777) === PRIVATE;
+        if (!isPrivate) throw new Error("its directory is another user's");
+        return this.#listen();
+      });
+    this.#listening.catch(() => {});
+  };
+
+  async #take(stream: Stream): Promise<void> {
+    const port = await this.#link.port();
+    if (port.accept !== undefined) return port.accept(stream);
+    if (port.openClient === undefined) {
+      return void new Relay(this.#link.member, stream);
+    }
+    const { stream: owners } = await port.openClient();
+    await Promise.all([copy(stream, owners), copy(owners, stream)]);
+  }
+
+  async close(): Promise<void> {
+    this.#cancelCheck();
+    (await this.#listening?.catch(() => undefined))?.close();
+    if (this.#folder === undefined) return;
+    rmSync(this.#folder.path, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,114 @@
+/** The events of one session on their way to its member. They leave when the log has their writes. */
+
+import { Queue } from "../base/queue.ts";
+import { encode } from "./codec.ts";
+import type { ErrorWords } from "./errors.ts";
+import type { JournalRecord } from "./journal.ts";
+import type { Event, Progress } from "./messages.ts";
+
+/** Longer replies are not logged, so a kill leaves their calls in doubt. */
+const RECORD_BYTES_MAX = 64 * 1024;
+
+/** The reply gate of the server. */
+export interface Gate {
+  /** Calls back when all writes so far are safe, or are not going to be. */
+  whenCommitted(release: () => void, discard: () => void): void;
+  /** Why they are not. */
+  discardError(): ErrorWords;
+}
+
+interface Sealed {
+  progress: Progress;
+  readonly bytes: number;
+  isReleased: boolean;
+}
+
+export class Outbox {
+  readonly #gate: Gate;
+  readonly #send: (progress: Progress) => void;
+  #events: Event[] = [];
+  #bytes = 0;
+  #mayHaveWritten = false;
+  readonly #unsent = new Queue<Sealed>();
+  #sequence = 0;
+  /** The log lacks a record for some write, or has none of this session. */
+  #isRecordDue = true;
+  #wasComplete = true;
+
+  constructor(gate: Gate, send: (progress: Progress) => void) {
+    this.#gate = gate;
+    this.#send = send;
+  }
+
+  get isEmpty(): boolean {
+    return this.#events.length === 0 && this.#unsent.isEmpty;
+  }
+
+  /** The next write of the log is to have a record, even if it has no effects. */
+  get hasNews(): boolean {
+    return this.#isRecordDue || !this.#wasComplete;
+  }
+
+  add(event: Event, mayHaveWritten: boolean = false): void {
+    this.#events.push(event);
+    if ("bytes" in event) this.#bytes += event.bytes.length;
+    this.#mayHaveWritten ||= mayHaveWritten;
+  }
+
+  /** Makes a message of the events so far. */
+  seal(): void {
+    if (this.#events.length === 0) return;
+    const [sequence, events] = [++this.#sequence, this.#events];
+    const progress: Progress = { kind: "progress", sequence, events };
+    const sealed = { progress, bytes: this.#bytes, isReleased: false };
+    this.#isRecordDue ||= this.#mayHaveWritten;
+    [this.#events, this.#bytes, this.#mayHaveWritten] = [[], 0, false];
+    this.#unsent.push(sealed);
+    this.#gate.whenCommitted(
+      () => this.#release(sealed),
+      () => this.#discard(sealed),
+    );
+  }
+
+  #release(sealed: Sealed): void {
+    const unsent = this.#unsent;
+    sealed.isReleased = true;
+    while (unsent.first?.isReleased) this.#send(unsent.shift().progress);
+  }
+
+  #discard(sealed: Sealed): void {
+    const error = this.#gate.discardError();
+    const events = sealed.progress.events.map((event): Event =>
+      event.kind === "reply" ? { kind: "failure", of: event.of, error } : event
+    );
+    sealed.progress = { ...sealed.progress, events };
+    this.#release(sealed);
+  }
+
+  /**
+   * The record for a write of the log, if it needs one. To be called right after `seal`.
+   * @param isAnswered every write of the session has its reply among the events
+   * @param isFirst the file has no record of this session
+   */
+  record(
+    session: string,
+    isAnswered: boolean,
+    isFirst: boolean,
+  ): JournalRecord | undefined {
+    const isSealed = isAnswered && !this.#mayHaveWritten;
+    if (isSealed ? !isFirst && !this.hasNews : !isFirst && !this.#wasComplete) {
+      return undefined;
+    }
+    const unsent = [...this.#unsent];
+    const bytes = unsent.reduce((sum, one) => sum + one.bytes, 0);
+    const logged = bytes <= RECORD_BYTES_MAX ? unsent : [];
+    this.#isRecordDue = false;
+    this.#wasComplete = isSealed;
+    return {
+      session,
+      first: this.#sequence + 1 - logged.length,
+      messages: logged.map(({ progress }) => encode(progress)),
+      isComplete: isSealed,
+    };
+  }
+}
