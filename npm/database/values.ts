@@ -28,17 +28,32 @@ function isShortAscii(text: string): boolean {
   return true;
 }
 
-function partOf(arg: unknown): Part {
+/** A value as an error message shows it. */
+export function shown(value: unknown): string {
+  return inspect(value, { depth: 0, maxArrayLength: 3, maxStringLength: 40 });
+}
+
+/** A call may wait before it is sent, or be sent again, while the application refills its array. */
+function copyOf(view: ArrayBufferView): Uint8Array {
+  let bytes: Uint8Array;
+  try {
+    bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+  } catch {
+    throw invalid("the buffer of a typed array is detached");
+  }
+  return Buffer.from(bytes);
+}
+
+/** The bytes that an argument has now. Throws a `TypeError` if it is none. */
+export function partOf(arg: unknown): Part {
   if (typeof arg === "string") {
     return isShortAscii(arg) ? arg : Buffer.from(arg);
   }
   if (typeof arg === "number" || typeof arg === "bigint") return String(arg);
-  if (ArrayBuffer.isView(arg)) {
-    return new Uint8Array(arg.buffer, arg.byteOffset, arg.byteLength);
-  }
+  if (ArrayBuffer.isView(arg)) return copyOf(arg);
   throw invalid(
     `an argument must be a string, a number or a typed array, not ${
-      inspect(arg, { depth: 0, maxArrayLength: 3, maxStringLength: 40 })
+      shown(arg)
     }`,
   );
 }
