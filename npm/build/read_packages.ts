@@ -1,3 +1,4 @@
 /** `deno cache` fetches these packages for the build, which reads their files and runs none. */
 
 import "ioredis";
+import "redis";

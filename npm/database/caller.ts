@@ -7,6 +7,8 @@ import type { Argument, Command, Reply } from "../aikv.d.ts";
 import { invalid, rejection, renewed } from "../../src/sharing/errors.ts";
 import type { Link } from "./link.ts";
 import { methodOf } from "./method_names.ts";
+import { flattened, isObjectArgument } from "./object_arguments.ts";
+import { ObjectCaller } from "./object_caller.ts";
 import { AS_BYTES, AS_TEXT, partsOf } from "./values.ts";
 
 /** The build takes these from the command table. */
@@ -18,6 +20,7 @@ type Form = "single" | "pipeline" | "transaction";
 export class Caller {
   readonly #link: Link;
   readonly #connection: number;
+  #objects: ObjectCaller | undefined = undefined;
 
   constructor(link: Link, connection: number) {
     this.#link = link;
@@ -91,6 +94,22 @@ export class Caller {
     }
   }
 
+  /** An object may have more fields than a function can take arguments. */
+  #callWithObject(name: string, args: readonly Argument[]): Promise<unknown> {
+    try {
+      return this.#run([[name, ...flattened(name, args)]], AS_TEXT, "single");
+    } catch (error) {
+      return rejection(error as Error);
+    }
+  }
+
+  /** See `ObjectCommands` in objects.d.ts. */
+  get objects(): ObjectCaller {
+    return this.#objects ??= new ObjectCaller((command, buffers) =>
+      this.#run([command], buffers ? AS_BYTES : AS_TEXT, "single")
+    );
+  }
+
   call<Result = Reply>(...command: Argument[]): Promise<Result> {
     return this.#run([command], AS_TEXT, "single") as Promise<Result>;
   }
@@ -120,14 +139,18 @@ export class Caller {
     if (refusal !== undefined) throw renewed(refusal);
     return (replies as Result[]).at(-1)!;
   }
-}
 
-for (const name of COMMAND_NAMES) {
-  Object.defineProperty(Caller.prototype, methodOf(name), {
-    configurable: true,
-    writable: true,
-    value(this: Caller, ...args: Argument[]): Promise<Reply> {
-      return this.call(name, ...args);
-    },
-  });
+  static {
+    for (const name of COMMAND_NAMES) {
+      Object.defineProperty(this.prototype, methodOf(name), {
+        configurable: true,
+        writable: true,
+        value(this: Caller, ...args: Argument[]): Promise<unknown> {
+          return isObjectArgument(args.at(-1))
+            ? this.#callWithObject(name, args)
+            : this.call(name, ...args);
+        },
+      });
+    }
+  }
 }
