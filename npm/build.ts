@@ -11,7 +11,11 @@ import * as esbuild from "esbuild";
 import { fengariSource } from "../bundle/fengari.ts";
 import { changedMs } from "../bundle/file_times.ts";
 import { pageModule, workerFiles } from "./build/browser.ts";
-import { commandNames, commandTypes } from "./build/command_types.ts";
+import {
+  commandNames,
+  commandOptions,
+  commandTypes,
+} from "./build/command_types.ts";
 import { packedModule } from "./build/packed.ts";
 import manifest from "../package.json" with { type: "json" };
 
@@ -182,6 +186,7 @@ async function bundleLibrary(): Promise<string> {
   const names = commandNames().map((name) => `"${name}",\n`).join("");
   // The last line never runs: Node.js looks for the names of exports that can be imported.
   return `${REAL_TIMERS}const COMMAND_NAMES=[${names}];
+const COMMAND_OPTIONS=${JSON.stringify(commandOptions())};
 ${source}0 && (module.exports = { destroy, open, start });\n`;
 }
 

@@ -3,7 +3,7 @@
 import { fileURLToPath } from "node:url";
 import * as esbuild from "esbuild";
 import { compileChunksOf } from "../../bundle/compile.ts";
-import { commandNames } from "./command_types.ts";
+import { commandNames, commandOptions } from "./command_types.ts";
 
 /** Options or a platform check keep a browser from needing these. */
 const LEFT_OUT = ["cluster", "io_threads", "lsm", "telemetry"];
@@ -85,7 +85,10 @@ export async function pageModule(
     write: false,
     entryPoints: [entry],
     format: "esm",
-    define: { COMMAND_NAMES: JSON.stringify(commandNames()) },
+    define: {
+      COMMAND_NAMES: JSON.stringify(commandNames()),
+      COMMAND_OPTIONS: JSON.stringify(commandOptions()),
+    },
     banner: {
       js: `const FILES = {\n${
         urls.join("")
