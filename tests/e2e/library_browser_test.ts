@@ -86,6 +86,34 @@ tabsTest(
   },
 );
 
+tabsTest("a page passes objects in and out", async (newTab) => {
+  const tab = await newTab();
+  const results = await tab.evaluate(async () => {
+    const db = await aikv.open();
+    const bytes = Uint8Array.of(0, 255);
+    await db.ftCreate("i", "ON", "JSON", "SCHEMA", "$.t", "TEXT");
+    const written = db.hset("h", { é: bytes });
+    bytes.fill(1);
+    await written;
+    await db.set("k", "v", { ex: 100 });
+    await db.objects.jsonSet("j", "$", { t: "dog", id: 2n ** 60n });
+    return [
+      [...(await db.objects.hgetall("h", { buffers: true })).é],
+      await db.ttl("k") > 0,
+      await db.connect().objects.ftSearch("i", "dog"),
+      await Array.fromAsync(db.objects.scan({ type: "hash" })),
+      await db.hset("h", { a: null }).catch((error) => error.code),
+    ];
+  });
+  assert.deepEqual(results, [
+    [0, 255],
+    true,
+    { total: 1, hits: [{ key: "j", value: { t: "dog", id: 2n ** 60n } }] },
+    ["h"],
+    "AIKV_INVALID_ARGUMENT",
+  ]);
+});
+
 tabsTest(
   "what a browser cannot do is refused by name, and ends no database",
   async (newTab) => {

@@ -44,7 +44,7 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
       const long = isNode || testScale() > 1
         ? ["sharing", "handover", "endurance"]
         : [];
-      for (const file of ["database", "whole", ...long]) {
+      for (const file of ["database", "objects", "whole", ...long]) {
         await t.step(
           file,
           () => runLibraryTests(installed, runtime, file, env),
