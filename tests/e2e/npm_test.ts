@@ -14,6 +14,7 @@ import {
   npmInstall,
   outputOf,
   pinned,
+  runLibraryTests,
 } from "./_installed.ts";
 
 /** The server takes a little over half of this. The rest are its copies for bundlers and for browsers. */
@@ -59,11 +60,14 @@ const redis: AiKv = await start({ config: { save: ["3600 1"], databases: 4 } });
 await redis.stop();
 `,
   );
+  // It also copies signatures.mts.
+  await runLibraryTests(directory, node.path!, "reply_types");
   const options = ["--strict", "--noEmit", "--target", "es2022", "--types", ""];
   for (const module of ["nodenext", "preserve"]) {
     await mustRun(
       directory,
-      ...["npx", "tsc", ...options, "--module", module, "types.mts"] as const,
+      ...["npx", "tsc", ...options, "--module", module],
+      ...["types.mts", "signatures.mts"],
     );
   }
 }
