@@ -21,6 +21,7 @@ const INSTALL_HINT =
 const OTHER_PACKAGES: Readonly<Record<string, string>> = {
   "chromium": "chromium",
   "etcd": "etcd-server",
+  "firefox-esr": "firefox-esr",
   "openssl": "openssl",
   "prometheus-redis-exporter": "prometheus-redis-exporter",
   "promtool": "prometheus",

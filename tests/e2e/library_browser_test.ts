@@ -1,45 +1,12 @@
-/** `open()` of the npm package in Chromium: in pages and workers, in memory and on the disk. */
+/** `open()` of the npm package in browsers: in pages and workers, in memory and on the disk. */
 
 import { strict as assert } from "node:assert";
 import { commandNames } from "../../npm/build/command_types.ts";
-import { browserTest, newPage } from "../_support/browser.ts";
-import { repositoryRoot } from "../_support/mod.ts";
 import { testScale, wholeNumberIn } from "../_support/scale.ts";
-import { buildPackage } from "./_installed.ts";
-import { servePages } from "./_pages.ts";
+import { tabsTest } from "./_tabs.ts";
 
 const CLOSINGS = wholeNumberIn("AIKV_TEST_ROUNDS", 1) ??
   (testScale() > 1 ? 20 : 4);
-const PAGES = {
-  "/index.html": `<script type="module">
-    globalThis.aikv = await import("./browser/aikv.mjs");
-    document.body.append("ready");
-  </script><body>`,
-  "/worker.mjs": `import { open } from "./browser/aikv.mjs";
-    postMessage(await (await open("./data")).incr("n"));`,
-};
-
-/** `run` gets a function that opens another tab, in which `aikv` is the module. */
-function tabsTest(name, run, headers = {}) {
-  browserTest(name, async (browser) => {
-    await buildPackage();
-    await using site = servePages(`${repositoryRoot}dist/npm`, PAGES, headers);
-    const { page, problems } = await newPage(browser);
-    const newTab = async () => {
-      const tab = await page.context().newPage();
-      tab.on("pageerror", (error) => problems.push(String(error)));
-      await tab.goto(site.origin);
-      await tab.getByText("ready").waitFor();
-      return tab;
-    };
-    try {
-      await run(newTab, site);
-    } finally {
-      await page.context().close();
-    }
-    assert.deepEqual(problems, []);
-  });
-}
 
 tabsTest(
   "a page has a database in memory, and loads Lua and search on demand",
@@ -215,9 +182,12 @@ tabsTest(
 
 tabsTest(
   "a chunk that cannot be loaded ends the database, and loses nothing",
-  async (newTab) => {
+  async (newTab, site) => {
     const tab = await newTab();
-    await tab.context().route("**/lua.js", (route) => route.abort());
+    site.overrides.set(
+      "/browser/lua.js",
+      () => new Response(null, { status: 503 }),
+    );
     const outcome = await tab.evaluate(async () => {
       const db = await aikv.open("data");
       await db.set("k", "v");
@@ -242,8 +212,10 @@ tabsTest("scripts run under a policy that forbids eval", async (newTab) => {
   );
   assert.deepEqual(counts, [1, 2, 3, 4]);
 }, {
-  "content-security-policy":
-    "script-src 'self' 'unsafe-inline' 'wasm-unsafe-eval'",
+  headers: {
+    "content-security-policy":
+      "script-src 'self' 'unsafe-inline' 'wasm-unsafe-eval'",
+  },
 });
 
 tabsTest(
