@@ -129,7 +129,9 @@ export function readOpenArguments(
   if (cluster !== false && cluster !== "no") {
     throw invalid("a node of a cluster needs start() or a server");
   }
-  return [directory as string | undefined, options];
+  // They are read again whenever this `open()` takes over.
+  const copy = { ...options, config: { ...options.config } };
+  return [directory as string | undefined, copy];
 }
 
 /** The same for `destroy`. */

@@ -38,8 +38,9 @@ class NodeDatabase extends OpenDatabase {
     return (await this.call<string[]>("CONFIG", "GET", name))[1];
   }
 
-  async listen(config: Config = {}): Promise<Address> {
-    checkConfig(config);
+  async listen(given: Config = {}): Promise<Address> {
+    checkConfig(given);
+    const config = { ...given };
     const port = Number(config.port ?? await this.#option("port")) ||
       await freePort();
     const settings = settingsOf({ ...config, port })

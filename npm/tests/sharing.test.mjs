@@ -284,7 +284,10 @@ for (const [engine, config] of Object.entries(ENGINES)) {
       const items = await db.lrange("items", 0, -1);
       const stored = new Set(items);
       assert.equal(stored.size, items.length, "an item was doubled");
-      for (const line of outputs.join("").trim().split("\n")) {
+      const lines = outputs.join("").trim().split("\n");
+      // A kill within a write of the log, which is rare, leaves one call of each way in doubt.
+      assert.ok(lines.filter((line) => /^unknown/.test(line)).length <= 6);
+      for (const line of lines) {
         const [outcome, item] = line.split(" ");
         assert.ok(
           outcome === "unknown" || outcome === "done" && stored.has(item),
