@@ -5,11 +5,23 @@ import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Address } from "./connection.ts";
 import { LoginForm } from "./login.tsx";
+import { type ScreenEntry, SCREENS } from "./screens/mod.ts";
 import { LiveSession, type Login, ReplyError } from "./session.ts";
 import { applyTheme, readTheme } from "./settings.ts";
 import { Shell } from "./shell.tsx";
 
-function App({ address }: { address: Address }) {
+/** How a page differs from the console of a server. */
+export interface ConsoleOptions {
+  /** The page opens on the first. */
+  readonly screens?: readonly ScreenEntry[];
+  readonly canLogOut?: boolean;
+}
+
+function App(
+  { address, screens = SCREENS, canLogOut = true }: ConsoleOptions & {
+    address: Address;
+  },
+) {
   const [session, setSession] = useState<LiveSession>();
   const [isConnected, setIsConnected] = useState(true);
   /** `undefined` until the server has said that it wants a login. */
@@ -38,7 +50,12 @@ function App({ address }: { address: Address }) {
       setProblem("");
     };
     return (
-      <Shell session={session} isConnected={isConnected} onLogout={logOut} />
+      <Shell
+        session={session}
+        screens={screens}
+        isConnected={isConnected}
+        onLogout={canLogOut ? logOut : undefined}
+      />
     );
   }
   return problem === undefined
@@ -46,7 +63,10 @@ function App({ address }: { address: Address }) {
     : <LoginForm problem={problem} onLogin={logIn} />;
 }
 
-export function showConsole(address: Address): void {
+export function showConsole(
+  address: Address,
+  options: ConsoleOptions = {},
+): void {
   applyTheme(readTheme());
-  render(<App address={address} />, document.body);
+  render(<App address={address} {...options} />, document.body);
 }

@@ -3,7 +3,7 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { historyOf } from "./overview/history.ts";
-import { type ScreenEntry, SCREENS } from "./screens/mod.ts";
+import type { ScreenEntry } from "./screens/mod.ts";
 import type { LiveSession } from "./session.ts";
 import {
   applyTheme,
@@ -17,25 +17,27 @@ import { statusOf } from "./status/server_status.ts";
 import { useStatus } from "./status/use_status.ts";
 
 /** The screen that the address names: `#/keys/…` is that with the path `keys`. */
-function currentScreen(): ScreenEntry {
+function currentScreen(screens: readonly ScreenEntry[]): ScreenEntry {
   const path = location.hash.replace(/^#\//, "").split("/", 1)[0];
-  return SCREENS.find((screen) => screen.path === path) ?? SCREENS[0];
+  return screens.find((screen) => screen.path === path) ?? screens[0];
 }
 
-export function Shell({ session, isConnected, onLogout }: {
+export function Shell({ session, screens, isConnected, onLogout }: {
   session: LiveSession;
+  screens: readonly ScreenEntry[];
   isConnected: boolean;
-  onLogout: () => void;
+  /** Undefined if the page has no login. */
+  onLogout: (() => void) | undefined;
 }) {
-  const [screen, setScreen] = useState(currentScreen);
+  const [screen, setScreen] = useState(() => currentScreen(screens));
   const [isReadOnly, setIsReadOnly] = useState(readReadOnly);
   const main = useRef<HTMLElement>(null);
   session.isReadOnly = isReadOnly;
   useEffect(() => {
-    const show = () => setScreen(currentScreen());
+    const show = () => setScreen(currentScreen(screens));
     addEventListener("hashchange", show);
     return () => removeEventListener("hashchange", show);
-  }, []);
+  }, [screens]);
   useEffect(() => historyOf(session).start(), [session]);
   useEffect(() => statusOf(session).start(), [session]);
   useEffect(() => {
@@ -48,7 +50,7 @@ export function Shell({ session, isConnected, onLogout }: {
   };
   return (
     <div class="shell">
-      <Navigation session={session} screen={screen} />
+      <Navigation session={session} screens={screens} screen={screen} />
       <footer>
         <label>
           <input
@@ -59,10 +61,16 @@ export function Shell({ session, isConnected, onLogout }: {
           Read-only
         </label>
         <ThemeChoice />
-        <span class="user" title={`Logged in as ${session.user}`}>
-          {session.user}
-        </span>
-        <button type="button" class="plain" onClick={onLogout}>Log out</button>
+        {onLogout && (
+          <>
+            <span class="user" title={`Logged in as ${session.user}`}>
+              {session.user}
+            </span>
+            <button type="button" class="plain" onClick={onLogout}>
+              Log out
+            </button>
+          </>
+        )}
       </footer>
       <div class="content">
         <Banners session={session} isConnected={isConnected} />
@@ -92,8 +100,9 @@ function Banners({ session, isConnected }: {
   );
 }
 
-function Navigation({ session, screen }: {
+function Navigation({ session, screens, screen }: {
   session: LiveSession;
+  screens: readonly ScreenEntry[];
   screen: ScreenEntry;
 }) {
   const status = useStatus(session);
@@ -115,7 +124,7 @@ function Navigation({ session, screen }: {
         <span class="soft">{status.role}</span>
       </div>
       <ul ref={list}>
-        {SCREENS.map(({ path, title }) => (
+        {screens.map(({ path, title }) => (
           <li key={path}>
             <a
               href={`#/${path}`}

@@ -16,11 +16,16 @@ const page = await pageModule("playground/main.ts", files.keys(), ".", {
 });
 await esbuild.stop();
 files.set("main.js", page);
+files.set(
+  "style.css",
+  ["console/dist/style.css", "playground/guide.css"]
+    .map((path) => Deno.readTextFileSync(path)).join(""),
+);
 files.set("options.json", JSON.stringify(describeOptions(OPTION_TABLE)));
 for (const [name, text] of files) {
   Deno.writeTextFileSync(`${OUT}/${name}`, text);
 }
-for (const name of ["index.html", "icon.svg", "style.css"]) {
+for (const name of ["index.html", "icon.svg"]) {
   Deno.copyFileSync(`console/dist/${name}`, `${OUT}/${name}`);
 }
 for (const path of WASM) Deno.copyFileSync(path, `${OUT}/${path}`);

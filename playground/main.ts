@@ -3,10 +3,12 @@
 
 import { showConsole } from "../console/app.tsx";
 import type { Socket } from "../console/connection.ts";
+import { SCREENS } from "../console/screens/mod.ts";
 import { linkTo } from "../npm/browser/place.ts";
 import { OpenDatabase } from "../npm/database/database.ts";
 import type { Link } from "../npm/database/link.ts";
 import type { Stream } from "../src/base/interfaces.ts";
+import { GUIDE } from "./guide.tsx";
 import { SAMPLES } from "./samples.ts";
 
 const READ_BYTES = 64 * 1024;
@@ -50,7 +52,10 @@ class ClientSocket extends EventTarget implements Socket {
 try {
   const link = await linkTo(undefined, {});
   await new OpenDatabase(link).pipeline(SAMPLES);
-  showConsole(() => new ClientSocket(link));
+  showConsole(() => new ClientSocket(link), {
+    screens: [GUIDE, ...SCREENS],
+    canLogOut: false,
+  });
 } catch (error) {
   document.body.textContent = (error as Error).message;
 }

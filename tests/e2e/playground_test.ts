@@ -5,16 +5,64 @@ import { Buffer } from "node:buffer";
 import { browserTest, newPage } from "../_support/browser.ts";
 import { repositoryRoot } from "../_support/mod.ts";
 import { outputOf } from "./_installed.ts";
-import { servePages } from "./_pages.ts";
+import { servePages, type Site } from "./_pages.ts";
+
+let built: Promise<string> | undefined;
+
+async function servePlayground(): Promise<Site> {
+  await (built ??= outputOf([Deno.execPath(), "task", "playground"], {
+    cwd: repositoryRoot,
+  }));
+  // It need not be at the root of a site.
+  return servePages(`${repositoryRoot}dist`);
+}
+
+/** Of the guide's commands, in their order. */
+const REPLIES = [
+  /^OK$/,
+  /^"Hello, world"$/,
+  /^\(integer\) 1$/,
+  /"name" => "Steel kettle"/,
+  /3\) "order:3"$/,
+  /^1\) "Steel ruler"/,
+  /count\W+2/,
+  /\b3\b/,
+  /Steel spade/,
+  /garden/,
+  /^\(integer\) 84$/,
+];
+
+browserTest(
+  "the playground opens on a guide whose commands run, and has no logout",
+  async (browser) => {
+    await using site = await servePlayground();
+    const { page, problems } = await newPage(browser);
+    await page.goto(`${site.origin}/playground/`);
+    await page.getByRole("heading", { name: "Try AiKv" }).waitFor();
+    assert.equal(await page.getByText("Log out").count(), 0);
+    const examples = await page.getByRole("main").getByRole("listitem").all();
+    assert.equal(examples.length, REPLIES.length);
+    for (const [index, example] of examples.entries()) {
+      await example.getByRole("button").click();
+      assert.match(await example.locator("pre").innerText(), REPLIES[index]);
+    }
+    const counter = examples[2];
+    await counter.getByRole("button").click();
+    await counter.getByText("(integer) 2").waitFor();
+    await page.getByLabel("Read-only").check();
+    await counter.getByRole("button").click();
+    await counter.getByText("READONLY").waitFor();
+    await page.getByRole("link", { name: "browse the data" }).click();
+    await page.getByText("36 keys", { exact: true }).first().waitFor();
+    await page.context().close();
+    assert.deepEqual(problems, []);
+  },
+);
 
 browserTest(
   "the playground has sample data, which can be exported and imported",
   async (browser) => {
-    await outputOf([Deno.execPath(), "task", "playground"], {
-      cwd: repositoryRoot,
-    });
-    // It need not be at the root of a site.
-    await using site = servePages(`${repositoryRoot}dist`);
+    await using site = await servePlayground();
     const { page, problems } = await newPage(browser);
     const click = (name) =>
       page.getByRole("button", { name, exact: true }).click();
