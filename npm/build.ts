@@ -10,7 +10,7 @@ import { existsSync } from "node:fs";
 import * as esbuild from "esbuild";
 import { fengariSource } from "../bundle/fengari.ts";
 import { changedMs } from "../bundle/file_times.ts";
-import { pageModule, workerFiles } from "./build/browser.ts";
+import { inliningModules, pageModule, workerFiles } from "./build/browser.ts";
 import {
   commandNames,
   commandOptions,
@@ -193,7 +193,8 @@ ${source}0 && (module.exports = { destroy, open, start });\n`;
 async function writeBrowserFiles(): Promise<void> {
   const files = await workerFiles();
   const entry = await pageModule("npm/browser/mod.ts", files.keys(), "..");
-  for (const [name, text] of files.set("aikv.mjs", entry)) {
+  const inlining = inliningModules(files.keys(), "..");
+  for (const [name, text] of [...files.set("aikv.mjs", entry), ...inlining]) {
     Deno.writeTextFileSync(`${OUT}/browser/${name}`, text);
   }
 }

@@ -22,7 +22,7 @@ import {
   tryLock,
 } from "./channels.ts";
 import { type Beginning, NO_SECRETS, type Report } from "./messages.ts";
-import { startWorker } from "./program.ts";
+import { startWorker, workerFailure } from "./program.ts";
 
 /** So long a newcomer leaves the lock to the members, whose timers are slow in a hidden tab. */
 const YIELD_MS = 2000;
@@ -40,11 +40,7 @@ function begin(
       else if (report.kind === "failed") reject(failureOf(report.words));
       else resolve(report.kind === "ready");
     };
-    worker.onerror = () =>
-      reject(failure(
-        "AIKV_NOT_STARTED",
-        `AiKv: cannot start the worker ${beginning.files["worker.js"]}`,
-      ));
+    worker.onerror = () => reject(workerFailure(beginning.files));
     worker.postMessage(beginning);
   });
 }

@@ -1,65 +1,67 @@
 /**
  * Starts the worker of a database. Its files are beside this module, or where a bundler has
- * put them. A bundler that does not follow `new URL(…, import.meta.url)`, such as esbuild,
- * leaves them behind, and takes the compressed copies in `packed.mjs` along instead.
+ * put them. esbuild does not follow `new URL(…, import.meta.url)`, so it gets them as bytes
+ * from `#inlined-files`. For bundlers that set the condition `production` or `development`,
+ * as Vite and webpack do, package.json maps that name to a module without files.
  */
+
+import { type Failure, failure } from "../../src/sharing/errors.ts";
 
 /** The URLs of the program's files, by their paths. */
 export type FileUrls = Readonly<Record<string, string>>;
 
-interface Packed {
-  readonly sizes: Readonly<Record<string, number>>;
-  /** The files, one after the other, in gzip and Base64. */
-  readonly data: string;
-}
+type InlinedFiles = Readonly<Record<string, Uint8Array<ArrayBuffer>>>;
 
 /** The build lists the files with `new URL(…, import.meta.url)`. It throws in a bundle that is no module. */
 declare function listFiles(): Readonly<Record<string, URL>>;
-/** The build makes this an `import()` of `packed.mjs`, which Vite and webpack are told to skip. */
-declare function importPacked(): Promise<{ readonly default: Packed }>;
+/** The build makes this `import("#inlined-files")`. It rejects where there is no bundler. */
+declare function importInlined(): Promise<{ readonly default?: InlinedFiles }>;
 
 const WORKER = "worker.js";
 const CORE = "wasm/aikv.wasm";
 
-let unpacked: Promise<FileUrls> | undefined;
+/** Object URLs last as long as the page, so they are made once. */
+let inlinedUrls: FileUrls | undefined;
 
-/** Undefined if a bundler has left the files behind. */
-function servedFiles(): FileUrls | undefined {
-  let urls: Readonly<Record<string, URL>>;
+function listedUrls(): FileUrls | undefined {
   try {
-    urls = listFiles();
+    return Object.fromEntries(
+      Object.entries(listFiles()).map(([path, url]) => [path, url.href]),
+    );
   } catch {
     return undefined;
   }
-  // A request cannot tell: a site may answer any path, or have a worker.js of its own.
-  const hasTakenCopies = !String(importPacked).includes("packed.mjs");
-  const hasKeptUrls =
-    new URL(`../${CORE}`, urls[WORKER]).href === urls[CORE].href;
-  if (hasTakenCopies && hasKeptUrls) return undefined;
-  return Object.fromEntries(
-    Object.entries(urls).map(([path, url]) => [path, url.href]),
-  );
 }
 
 function scriptUrl(source: BlobPart): string {
   return URL.createObjectURL(new Blob([source], { type: "text/javascript" }));
 }
 
-async function unpack(): Promise<FileUrls> {
-  const { sizes, data } = (await importPacked()).default;
-  const text = atob(data);
-  const compressed = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) compressed[i] = text.charCodeAt(i);
-  const bytes = await new Response(
-    new Blob([compressed]).stream().pipeThrough(
-      new DecompressionStream("gzip"),
-    ),
-  ).arrayBuffer();
-  let at = 0;
-  return Object.fromEntries(
-    Object.entries(sizes)
-      .map(([path, size]) => [path, scriptUrl(bytes.slice(at, at += size))]),
+/** The error for a worker whose script has not run. */
+export function workerFailure(files?: FileUrls): Failure {
+  return failure(
+    "AIKV_NOT_STARTED",
+    `AiKv: cannot start the worker ${
+      files?.[WORKER] ?? WORKER
+    }. Check that it is served, and that the content security policy allows it. ` +
+      "If your bundler does not follow new URL(…, import.meta.url), serve the package's folders browser and wasm, and import browser/aikv.mjs from there.",
   );
+}
+
+/** A request could not tell where they are: a site may answer any path, or have its own worker.js. */
+async function findFiles(): Promise<FileUrls> {
+  const listed = listedUrls();
+  const areMoved = listed !== undefined &&
+    new URL(`../${CORE}`, listed[WORKER]).href !== listed[CORE];
+  if (areMoved) return listed;
+  const inlined = (await importInlined().catch(() => undefined))?.default;
+  if (inlined !== undefined) {
+    return inlinedUrls ??= Object.fromEntries(
+      Object.entries(inlined).map(([path, bytes]) => [path, scriptUrl(bytes)]),
+    );
+  }
+  if (listed === undefined) throw workerFailure();
+  return listed;
 }
 
 /** A worker's own script must be of the page's origin, but one that it imports need not. */
@@ -72,6 +74,6 @@ function newWorker(url: string): Worker {
 export async function startWorker(): Promise<
   { worker: Worker; files: FileUrls }
 > {
-  const files = servedFiles() ?? await (unpacked ??= unpack());
+  const files = await findFiles();
   return { worker: newWorker(files[WORKER]), files };
 }

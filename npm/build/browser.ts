@@ -68,6 +68,32 @@ export async function workerFiles(): Promise<Map<string, string>> {
   ]);
 }
 
+function relativeUrls(names: Iterable<string>, wasmFolder: string): string[][] {
+  return [
+    ...[...names].map((name) => [name, `./${name}`]),
+    ...WASM.map((path) => [path, `${wasmFolder}/${path}`]),
+  ];
+}
+
+/** The two modules behind `#inlined-files` (npm/browser/program.ts), by their names. */
+export function inliningModules(
+  names: Iterable<string>,
+  wasmFolder: string,
+): Map<string, string> {
+  const urls = relativeUrls(names, wasmFolder);
+  const imports = urls.map(([, url], index) =>
+    `import file${index} from "${url}" with { type: "bytes" };\n`
+  );
+  const entries = urls.map(([name], index) => `  "${name}": file${index},\n`);
+  return new Map([
+    [
+      "inlined.mjs",
+      `${imports.join("")}export default {\n${entries.join("")}};\n`,
+    ],
+    ["not_inlined.mjs", "export default undefined;\n"],
+  ]);
+}
+
 /** A module for pages, beside the files of {@linkcode workerFiles}. The WASM is in `wasmFolder`. */
 export async function pageModule(
   entry: string,
@@ -75,10 +101,9 @@ export async function pageModule(
   wasmFolder: string,
   options: esbuild.BuildOptions = {},
 ): Promise<string> {
-  const urls = [
-    ...[...names].map((name) => [name, `./${name}`]),
-    ...WASM.map((path) => [path, `${wasmFolder}/${path}`]),
-  ].map(([name, url]) => `  "${name}": new URL("${url}", import.meta.url),\n`);
+  const urls = relativeUrls(names, wasmFolder).map(([name, url]) =>
+    `  "${name}": new URL("${url}", import.meta.url),\n`
+  );
   const { outputFiles } = await esbuild.build({
     ...OPTIONS,
     ...options,
@@ -90,9 +115,9 @@ export async function pageModule(
       COMMAND_OPTIONS: JSON.stringify(commandOptions()),
     },
     banner: {
-      js: `const FILES = {\n${
-        urls.join("")
-      }};\nconst setImmediate = (callback) => setTimeout(callback);`,
+      js: `const listFiles = () => ({\n${urls.join("")}});
+const importInlined = () => import("#inlined-files");
+const setImmediate = (callback) => setTimeout(callback);`,
     },
     plugins: [BROWSER_MODULES],
   });
