@@ -116,3 +116,13 @@ export function argumentTables(
     throw error;
   }
 }
+
+/** The script that runs, or has been suspended because it takes long. */
+export interface RunningScript {
+  /** The script's SHA-1, or the function's name. */
+  readonly name: string;
+  readonly isEval: boolean;
+  /** The command that runs it. Byte strings. */
+  command(): readonly string[];
+  durationMs(): number;
+}

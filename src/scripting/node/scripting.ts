@@ -48,6 +48,7 @@ import {
   KILLED,
   newRun,
   type Run,
+  type RunningScript,
 } from "./script_run.ts";
 import { scriptEnvironment } from "./script_environment.ts";
 import { flagsOfScript } from "./script_flags.ts";
@@ -63,16 +64,6 @@ const DIGEST_DIGITS = 40;
 const NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 const UNKILLABLE =
   "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command.";
-
-/** The script that runs, or has been suspended because it takes long. */
-export interface RunningScript {
-  /** The script's SHA-1, or the function's name. */
-  readonly name: string;
-  readonly isEval: boolean;
-  /** The command that runs it. Byte strings. */
-  command(): readonly string[];
-  durationMs(): number;
-}
 
 /** For INFO and MEMORY STATS. Bytes are about. */
 export interface ScriptFigures {

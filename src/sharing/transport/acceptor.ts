@@ -73,13 +73,13 @@ export class Acceptor {
     let isClosed = false;
     const read = async (): Promise<void> => {
       try {
-        for (let frame;;) {
+        let frame: Uint8Array | undefined;
+        do {
           for (const message of isClosed ? [] : receive(frame)) {
             this.#owner.receive(peer, message);
           }
           frame = wire.poll() ?? await wire.receive();
-          if (frame === undefined) return;
-        }
+        } while (frame !== undefined);
       } catch {
         // It has broken the protocol, or the database has ended.
       }
