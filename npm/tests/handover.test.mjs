@@ -1,6 +1,6 @@
 // What the other open()s of a directory notice when its owner changes: nothing.
 import assert from "node:assert/strict";
-import { readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
 import process from "node:process";
 import { test } from "node:test";
 import { open } from "aikv";
@@ -276,6 +276,35 @@ for (const end of ["close", "kill"]) {
     },
   );
 }
+
+test("the replies in the log have no passwords", LIMIT, async () => {
+  const directory = temporary();
+  const [first, db] = [await open(directory), await open(directory)];
+  const [redis, own] = [new Redis(db.ioredis), db.connect()];
+  await db.config("SET", "masterauth", "sesame");
+  const [write, read] = [["SET", "k", "v"], ["CONFIG", "GET", "masterauth"]];
+  await db.pipeline([write, ["ECHO", "harmless"]]);
+  await db.pipeline([write, read]);
+  for (const client of [redis, own]) {
+    for (const secret of [read, ["AUTH", "sesame"]]) {
+      for (const command of [["MULTI"], secret, write, ["EXEC"]]) {
+        await Promise.all([client.call(...command), db.incr("n")]);
+      }
+    }
+  }
+  redis.disconnect();
+  await Promise.all([first.close(), db.close()]);
+  const folder = `${directory}/appendonlydir`;
+  const log = readdirSync(folder).map((name) =>
+    readFileSync(`${folder}/${name}`)
+  ).join("");
+  const records = [
+    ...log.replaceAll("\r\n#REPLIES:", "").matchAll(/-\d+:([\w+/=]+)\./g),
+  ];
+  const replies = records.map(([, text]) => atob(text)).join("");
+  assert.match(replies, /harmless/);
+  assert.doesNotMatch(replies, /sesame/);
+});
 
 test(
   "no command of a client on db.socket() is repeated when the owner exits",

@@ -62,8 +62,9 @@ export interface Call {
   readonly commands: Commands;
   readonly doubt?: Doubt;
   readonly resumption?: Resumption | undefined;
-  /** The session sets it before the first reply. */
+  /** The session sets these before the first reply. Secret replies are not logged. */
   mayWrite?: boolean;
+  isSecret?: boolean;
   /**
    * Takes a reply in RESP, which is valid during the call. No more come until a result resolves.
    * @param count the commands of a `client` that these bytes answer

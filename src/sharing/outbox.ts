@@ -1,6 +1,7 @@
 /** The events of one session on their way to its member. They leave when the log has their writes. */
 
 import { Queue } from "../base/queue.ts";
+import type { Call } from "./calls.ts";
 import { encode } from "./codec.ts";
 import type { ErrorWords } from "./errors.ts";
 import type { JournalRecord } from "./journal.ts";
@@ -19,6 +20,7 @@ export interface Gate {
 
 interface Sealed {
   progress: Progress;
+  /** Infinite if it must not be logged. */
   readonly bytes: number;
   isReleased: boolean;
 }
@@ -49,10 +51,11 @@ export class Outbox {
     return this.#isRecordDue || !this.#wasComplete;
   }
 
-  add(event: Event, mayHaveWritten: boolean = false): void {
+  add(event: Event, call?: Pick<Call, "mayWrite" | "isSecret">): void {
     this.#events.push(event);
     if ("bytes" in event) this.#bytes += event.bytes.length;
-    this.#mayHaveWritten ||= mayHaveWritten;
+    if (call?.isSecret) this.#bytes = Infinity;
+    if (call?.mayWrite) this.#mayHaveWritten = true;
   }
 
   /** Makes a message of the events so far. */

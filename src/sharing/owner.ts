@@ -273,6 +273,7 @@ export class Owner {
       doubt,
       resumption,
       mayWrite: false,
+      isSecret: false,
       onReply: (reply, count = 1) => {
         const bytes = reply.slice();
         this.#note(attachment, { kind: "reply", of, bytes, count }, call);
@@ -289,7 +290,7 @@ export class Owner {
   }
 
   #note(attachment: Attachment, event: Event, call?: Call): void {
-    attachment.outbox.add(event, call?.mayWrite);
+    attachment.outbox.add(event, call);
     this.#sealSoon(attachment);
   }
 

@@ -17,6 +17,7 @@ import type { ConnectionState, StateChange } from "../connection_state.ts";
 import type { Failure } from "../errors.ts";
 import { connectOwner, logIn, userNameOf } from "./access.ts";
 import { StateCapture } from "./capture.ts";
+import { SECRETS } from "./repeating.ts";
 
 /** @param mayHaveRun the server has dropped a command that it had got */
 export type LossError = (mayHaveRun: boolean) => Failure;
@@ -46,6 +47,7 @@ export class OwnConnection {
   readonly #calls = new Queue<Call>();
   #onClose: () => void = () => {};
   #isClosing = false;
+  #isLastSecret = false;
 
   constructor(server: Server, lossError: LossError, isGated: boolean) {
     this.#server = server;
@@ -74,6 +76,13 @@ export class OwnConnection {
     return this.#local.isIdle;
   }
 
+  /** Those of the commands that MULTI has queued. Calls that have not run may add secrets. */
+  get queuedFlags(): number | undefined {
+    const { inMulti, queueFlags } = this.client;
+    if (this.isIdle) return inMulti ? queueFlags : undefined;
+    return this.#isLastSecret ? SECRETS : queueFlags;
+  }
+
   /** Whether it waits for another client to write a key. */
   get isBlocked(): boolean {
     const { wait } = this.client;
@@ -93,6 +102,7 @@ export class OwnConnection {
     }
     this.#capture.isStale ||= changesState || client.inMulti;
     calls.push(call);
+    this.#isLastSecret = call.isSecret === true;
     const request = {
       repliesLeft: replyCountOf(call),
       onReply: (reply: Uint8Array) => {

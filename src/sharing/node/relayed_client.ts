@@ -20,7 +20,7 @@ import { closed } from "../errors.ts";
 import { errorReplyOf } from "../relay.ts";
 import { StateCapture } from "./capture.ts";
 import { hasReplied } from "./connection.ts";
-import { mayRepeat, notRepeated, WRITES } from "./repeating.ts";
+import { mayRepeat, noteCommand, notRepeated } from "./repeating.ts";
 
 /** Bounds the output that is gathered. Commands that MULTI queues do not count. */
 const GROUP_COMMANDS_MAX = 128;
@@ -66,6 +66,8 @@ export class RelayedClient {
   #group: Group | undefined = undefined;
   #output: Uint8Array[] = [];
   #isStopped = false;
+  /** The current call is within MULTI, or may have begun one. */
+  #mayQueue = false;
 
   constructor(
     server: Server,
@@ -115,6 +117,7 @@ export class RelayedClient {
     if (this.#client === undefined) return call.onFailure(closed("connection"));
     this.#call = call;
     this.#answeredCount = 0;
+    this.#mayQueue = false;
     this.#advance();
   }
 
@@ -147,8 +150,10 @@ export class RelayedClient {
 
   #note(call: Call, entry: CommandEntry | undefined): void {
     if (entry === undefined) return;
-    call.mayWrite ||= (entry.flagBits & WRITES) !== 0 || entry.traits.runsQueue;
+    const { inMulti, queueFlags } = this.#client!;
     const kind = kindOfEntry(entry);
+    this.#mayQueue = this.#mayQueue || inMulti || kind === "transaction";
+    noteCommand(call, entry, this.#mayQueue ? queueFlags : undefined);
     this.#capture.isStale ||= kind !== "plain" && kind !== "blocking";
   }
 

@@ -2,13 +2,33 @@
 
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { kindOfEntry } from "../../server/clients/call_kinds.ts";
-import type { Doubt } from "../calls.ts";
+import type { Call, Doubt } from "../calls.ts";
 import { type Failure, outcomeUnknown } from "../errors.ts";
 
 /** The flags of the commands that may change data. */
 export const WRITES: number = FLAG_BITS.write | FLAG_BITS.may_replicate;
 /** Those of PUBLISH, which leaves no trace in the log. */
 const PUBLISHES = FLAG_BITS.pubsub | FLAG_BITS.may_replicate;
+
+/** Those of the commands whose arguments or replies may have passwords. */
+export const SECRETS: number = FLAG_BITS.admin | FLAG_BITS.no_auth;
+
+/**
+ * Notes what a command of a call means for the log.
+ * @param queuedFlags those of the commands that MULTI has queued; undefined outside MULTI
+ */
+export function noteCommand(
+  call: Call,
+  { flagBits, fullName, traits }: CommandEntry,
+  queuedFlags: number | undefined,
+): void {
+  call.mayWrite ||= (flagBits & WRITES) !== 0 || traits.runsQueue;
+  // The arguments of AUTH are in a state only while it is queued.
+  const secrets = queuedFlags === undefined
+    ? flagBits & FLAG_BITS.admin
+    : (flagBits | queuedFlags) & SECRETS;
+  call.isSecret ||= secrets !== 0 || fullName === "acl|genpass";
+}
 
 /** @param queuedFlags those of the commands that EXEC would run */
 export function mayRepeat(

@@ -23,7 +23,7 @@ import {
 } from "../errors.ts";
 import type { OwnConnection } from "./connection.ts";
 import { RelayedClient } from "./relayed_client.ts";
-import { mayRepeat, notRepeated, WRITES } from "./repeating.ts";
+import { mayRepeat, noteCommand, notRepeated, WRITES } from "./repeating.ts";
 
 /** The database, as its sessions see it. */
 export interface Host {
@@ -49,7 +49,11 @@ const BLOCKS = 1;
 const CHANGES_STATE = 2;
 
 /** Throws unless the commands suit the call, and may run. Returns what they may do. */
-function check({ table }: Server, call: Call): number {
+function check(
+  { table }: Server,
+  call: Call,
+  queuedFlags: number | undefined,
+): number {
   const { verb, connection, commands, doubt = "none" } = call;
   if (verb === "feed" && callKindOf(table, commands[0]) !== "feed") {
     throw invalid("a feed is SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE or MONITOR");
@@ -73,7 +77,8 @@ function check({ table }: Server, call: Call): number {
       throw invalid(`${text} ${advice}`);
     }
     if (!mayRepeat(entry, doubt, WRITES)) throw notRepeated();
-    call.mayWrite ||= (entry.flagBits & WRITES) !== 0 || entry.traits.runsQueue;
+    if (kind === "transaction") queuedFlags ??= 0;
+    noteCommand(call, entry, queuedFlags);
     if (kind === "blocking") traits |= isAtomic ? 0 : BLOCKS;
     else if (kind !== "plain") traits |= CHANGES_STATE;
   }
@@ -122,7 +127,8 @@ export class ServerSession implements Session {
     const { verb, connection } = call;
     let traits: number;
     try {
-      traits = check(this.#host.server(), call);
+      const own = this.#connections.get(connection);
+      traits = check(this.#host.server(), call, own?.queuedFlags);
     } catch (error) {
       call.onFailure(error as Failure);
       // Its later calls may depend on this one, as EXEC does on MULTI.
