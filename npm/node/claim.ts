@@ -4,7 +4,6 @@
  */
 
 import { existsSync, lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
-import type { Server } from "node:net";
 import { join, resolve } from "node:path";
 import { FileError, fileErrorText } from "../../src/base/file_error.ts";
 import type { OpenFile, Stream } from "../../src/base/interfaces.ts";
@@ -18,6 +17,7 @@ import { setQuietTimer } from "../timer.ts";
 import {
   HAS_PIPES,
   listenLocally,
+  type LocalListener,
   newLocalPath,
   randomHex,
   SWEEP_CHECK_MS,
@@ -49,7 +49,7 @@ export class Claim {
   readonly #identity: string;
   #address: OwnerAddress | undefined = undefined;
   #members: readonly number[] = [];
-  #listening: Promise<Server | undefined> | undefined = undefined;
+  #listening: Promise<LocalListener | undefined> | undefined = undefined;
   #cancelCheck: () => void = () => {};
   #take: (stream: Stream, secrets: Secrets) => void = (stream) =>
     stream.close();

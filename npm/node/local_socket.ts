@@ -1,11 +1,19 @@
 /** Unix sockets, and the named pipes that Windows has in their place. */
 
-import net, { type Server, type Socket } from "node:net";
+import net, { type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import type { Stream } from "../../src/base/interfaces.ts";
 import { SocketStream } from "../../src/platform/_socket_stream.ts";
+import {
+  listenOnDeno,
+  NEEDS_DENO_LISTENER,
+} from "../../src/platform/node/deno_listener.ts";
+
+export interface LocalListener {
+  close(): void;
+}
 
 export const HAS_PIPES: boolean = process.platform === "win32";
 
@@ -33,7 +41,10 @@ export function listenLocally(
   path: string,
   isQuiet: boolean,
   take: (stream: Stream) => void,
-): Promise<Server> {
+): Promise<LocalListener> {
+  if (NEEDS_DENO_LISTENER) {
+    return new Promise((resolve) => resolve(listenOnDeno(path, isQuiet, take)));
+  }
   const server = net.createServer({ allowHalfOpen: true }, (socket) => {
     if (isQuiet) socket.unref();
     take(new SocketStream(socket, path));

@@ -1,7 +1,6 @@
 /** The socket of `db.socket()`. It and its clients stay when the database gets another owner. */
 
 import { existsSync, lstatSync, mkdirSync, rmSync } from "node:fs";
-import type { Server } from "node:net";
 import { join } from "node:path";
 import type { Stream } from "../../src/base/interfaces.ts";
 import { writeAll } from "../../src/base/write_all.ts";
@@ -12,6 +11,7 @@ import { setQuietTimer } from "../timer.ts";
 import {
   HAS_PIPES,
   listenLocally,
+  type LocalListener,
   newLocalPath,
   SWEEP_CHECK_MS,
 } from "./local_socket.ts";
@@ -38,7 +38,7 @@ export class PrivateSocket {
   /** Its path, and the user that it belongs to. */
   #folder: { readonly path: string; readonly uid: number } | undefined =
     undefined;
-  #listening: Promise<Server> | undefined = undefined;
+  #listening: Promise<LocalListener> | undefined = undefined;
   #cancelCheck: () => void = () => {};
   #path = "";
 
@@ -57,7 +57,7 @@ export class PrivateSocket {
     return this.#path;
   }
 
-  #begin(): Promise<Server> {
+  #begin(): Promise<LocalListener> {
     const path = this.#path = newLocalPath();
     if (!HAS_PIPES) {
       mkdirSync(path, { mode: PRIVATE });
@@ -68,7 +68,7 @@ export class PrivateSocket {
     return this.#listen();
   }
 
-  #listen(): Promise<Server> {
+  #listen(): Promise<LocalListener> {
     return listenLocally(
       this.#path,
       false,

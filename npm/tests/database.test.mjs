@@ -5,6 +5,7 @@ import { get } from "node:http";
 import { Buffer } from "node:buffer";
 import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import process from "node:process";
 import { json } from "node:stream/consumers";
 import { test } from "node:test";
 import { open, start } from "aikv";
@@ -12,7 +13,14 @@ import { createKeyv } from "@keyv/redis";
 import { Redis as Upstash } from "@upstash/redis";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
-import { ENGINES, IS_WINDOWS, program, temporary, until } from "./_support.mjs";
+import {
+  ENGINES,
+  IS_WINDOWS,
+  ownerOf,
+  program,
+  temporary,
+  until,
+} from "./_support.mjs";
 
 function withDatabase(name, body, config = {}) {
   test(name, { timeout: 120_000 }, async () => {
@@ -500,4 +508,24 @@ test("restore() serves a blocked call once the data are saved, and says if they 
 
 withDatabase("an address has the password as a URL needs it", async (db) => {
   assert.match((await db.listen({ requirepass: "pä" })).url, /:p%C3%A4@/);
+});
+
+test("a child process keeps neither the lock nor the socket of its parent", {
+  timeout: 120_000,
+  skip: IS_WINDOWS,
+}, async () => {
+  const directory = temporary();
+  const owner = await ownerOf(
+    directory,
+    `const { spawn } = await import("node:child_process");
+    console.log("child", spawn("sleep", ["100"], { stdio: "ignore" }).pid);
+    await db.blpop("never", 0);`,
+  );
+  await owner.printed(/child \d+\s/);
+  try {
+    await owner.kill();
+    await (await open(directory)).close();
+  } finally {
+    process.kill(Number(/child (\d+)/.exec(owner.output())[1]));
+  }
 });

@@ -11,12 +11,12 @@ import {
   openSync,
   readFileSync,
 } from "node:fs";
-import type { Server } from "node:net";
 import { tmpdir } from "node:os";
 import process from "node:process";
 import { FileError } from "../../base/file_error.ts";
 import type { FileStat } from "../../base/interfaces.ts";
 import { type Bind, LockSocket } from "../_lock_socket.ts";
+import { listenOnDeno, NEEDS_DENO_LISTENER } from "./deno_listener.ts";
 
 /** Descriptor that the program finds the file at. */
 const GIVEN = 3;
@@ -49,7 +49,14 @@ function flock(descriptor: number): boolean | undefined {
   return undefined;
 }
 
-function listen(path: string): Server | undefined {
+function listen(path: string): { close(): void } | undefined {
+  if (NEEDS_DENO_LISTENER) {
+    try {
+      return listenOnDeno(path, true);
+    } catch {
+      return undefined;
+    }
+  }
   const server = process.getBuiltinModule("node:net")
     .createServer((socket) => socket.destroy());
   server.on("error", () => {}).listen({ path, exclusive: true }).unref();
