@@ -27,8 +27,11 @@ import {
   type Descriptor,
   type DescriptorFlags,
 } from "../append_file.ts";
+import { driveCacheFlusher } from "./drive_cache.ts";
 import { FileLock } from "./file_lock.ts";
 import * as streams from "./standard_streams.ts";
+
+const flushDriveCache = driveCacheFlusher();
 
 /** An open file by its descriptor, for each way to use one. */
 class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
@@ -94,17 +97,19 @@ class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
   }
 
   sync(): void {
-    attempt(this.path, () => fs.fsyncSync(this.descriptor));
+    attempt(this.path, () => {
+      fs.fsyncSync(this.descriptor);
+      flushDriveCache(this.descriptor);
+    });
   }
 
   syncInBackground(): Promise<void> {
-    return attemptLater(
-      this.path,
-      () =>
-        promised((tell) =>
-          fs.fdatasync(this.descriptor, (e) => tell(e, undefined))
-        ),
-    );
+    return attemptLater(this.path, async () => {
+      await promised((tell) =>
+        fs.fdatasync(this.descriptor, (e) => tell(e, undefined))
+      );
+      flushDriveCache(this.descriptor);
+    });
   }
 }
 
