@@ -14,9 +14,16 @@ const TICKS_PER_SECOND = 100;
 /** The implementation of {@linkcode Platform.process}. */
 export class NodeProcess {
   #collect: (() => void) | undefined = undefined;
+  /** The last reading. */
+  #residentBytes: number | undefined = undefined;
 
   residentBytes(): number {
-    return process.memoryUsage.rss();
+    try {
+      return this.#residentBytes = process.memoryUsage.rss();
+    } catch {
+      // On Linux this opens a file, for which there may be no descriptor.
+      return this.#residentBytes ?? process.resourceUsage().maxRSS * 1024;
+    }
   }
 
   heapLimitBytes(): number {
