@@ -12,13 +12,14 @@ import {
   type JSONPathQuery,
 } from "json-p3";
 import { toText } from "../../base/byte_string.ts";
+import { isStackOverflow } from "../../base/engine_limits.ts";
 import { LinkedMap } from "../../base/linked_map.ts";
 import {
   CACHED_PATH_LENGTH_MAX,
   CACHED_PATHS_MAX,
   STEPS_PER_PATH_CHARACTER,
 } from "../limits.ts";
-import { JsonPathError } from "../problems.ts";
+import { JsonLimitError, JsonPathError } from "../problems.ts";
 import type { JsonValue } from "../value.ts";
 import { JsonWork } from "../work.ts";
 import { findNodes, findValues, staticKeysOf } from "./evaluate.ts";
@@ -88,7 +89,9 @@ export class JsonPath {
    */
   find(root: JsonValue, work = new JsonWork()): JsonNode[] {
     const { staticKeys } = this;
-    if (staticKeys === undefined) return findNodes(this.#segments, root, work);
+    if (staticKeys === undefined) {
+      return withinStack(() => findNodes(this.#segments, root, work));
+    }
     const node = nodeAt(staticKeys, staticKeys.length, root);
     return node === undefined ? [] : [node];
   }
@@ -96,7 +99,9 @@ export class JsonPath {
   /** The values at those places. @throws JsonLimitError */
   values(root: JsonValue, work: JsonWork): JsonValue[] {
     const { staticKeys } = this;
-    if (staticKeys === undefined) return findValues(this.#segments, root, work);
+    if (staticKeys === undefined) {
+      return withinStack(() => findValues(this.#segments, root, work));
+    }
     const value = valueAlong(staticKeys, root);
     return value === undefined ? [] : [value];
   }
@@ -104,6 +109,16 @@ export class JsonPath {
   /** The place that the static keys but the last name, if there is one. */
   findParent(root: JsonValue): JsonNode | undefined {
     return nodeAt(this.staticKeys!, this.staticKeys!.length - 1, root);
+  }
+}
+
+/** The limits of paths suit V8's stack, and a browser's may be smaller. A search changes nothing. */
+function withinStack<Result>(search: () => Result): Result {
+  try {
+    return search();
+  } catch (error) {
+    if (!isStackOverflow(error)) throw error;
+    throw new JsonLimitError("ERR path nested too deeply");
   }
 }
 

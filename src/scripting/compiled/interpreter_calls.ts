@@ -1,5 +1,6 @@
 /** Functions of the interpreter's library, called from compiled code. */
 
+import { isEngineLimit } from "../../base/engine_limits.ts";
 import {
   callFunction,
   HeapFull,
@@ -54,7 +55,7 @@ export class InterpreterCalls {
   isOfScript(thrown: unknown): boolean {
     return thrown === ERROR || thrown instanceof HeapFull ||
       // Too many calls within each other, or too long a string.
-      thrown instanceof RangeError;
+      isEngineLimit(thrown);
   }
 
   /** Where functions of the library run that compiled code calls. */

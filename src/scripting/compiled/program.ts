@@ -1,5 +1,6 @@
 /** A script compiled to a function of JavaScript. */
 
+import { isEngineLimit } from "../../base/engine_limits.ts";
 import {
   meter,
   modulo,
@@ -61,9 +62,9 @@ export function compileProgram(
     const run = newFactory<Program["run"]>(text)({ ...names, pause });
     return { run, codeLength: text.length };
   } catch (error) {
-    // Trees may be too deep for V8's stack: here, or where it reads the text.
+    // Trees may be too deep for the engine's stack: here, or where it reads the text.
     const isLeft = error instanceof Unsupported ||
-      error instanceof SyntaxProblem || error instanceof RangeError;
+      error instanceof SyntaxProblem || isEngineLimit(error);
     if (isLeft) return undefined;
     throw error;
   }

@@ -1,6 +1,7 @@
 /** States, and running what is in them. */
 
 import "./finish.ts";
+import { isEngineLimit, isStackOverflow } from "../../base/engine_limits.ts";
 import { killScript, pushText } from "./errors.ts";
 import {
   type Control,
@@ -50,8 +51,8 @@ export function emptyState(): LuaState {
 function onNativeError(state: LuaState): number {
   const error = state.stack[state.top - 1].value;
   if (error instanceof HeapFull) return killScript(state, error.message);
-  if (error instanceof RangeError) {
-    const isDeep = /call stack/.test(error.message);
+  if (isEngineLimit(error)) {
+    const isDeep = isStackOverflow(error);
     pushText(state, isDeep ? "stack overflow" : "not enough memory");
     return 1;
   }
@@ -129,7 +130,7 @@ export function loadText(
     if (error instanceof SyntaxProblem || error instanceof HeapFull) {
       return { error: error.message };
     }
-    if (error instanceof RangeError) {
+    if (isEngineLimit(error)) {
       return { error: "chunk has too many syntax levels" };
     }
     throw error;
