@@ -1,6 +1,7 @@
 /** Compiles the sources to the chunks of the bundle, with esbuild. */
 
 import { strict as assert } from "node:assert";
+import { createHash } from "node:crypto";
 import * as esbuild from "esbuild";
 import { chunkOf, SERVER, SERVER_ENTRY, WORKERS } from "./chunks.ts";
 import { fengariSource } from "./fengari.ts";
@@ -8,6 +9,9 @@ import { lineTable } from "./line_table.ts";
 import { CHUNK_END, CHUNK_START } from "./runtime/loader.ts";
 
 type Sections = [name: string, contents: string | Uint8Array][];
+
+/** Stands for the fingerprint of all chunks, which has the same length, so source maps hold. */
+const BUILD_MARK = "@build-of-aikv@@";
 
 const OPTIONS = {
   bundle: true,
@@ -120,6 +124,7 @@ class Graph {
         return isOurs ? `import "./${path}";` : "";
       });
     if (chunk === SERVER) lines.push(entryExport(main));
+    lines.push(`export const build = "${BUILD_MARK}";`);
     return lines.join("\n");
   }
 }
@@ -180,6 +185,19 @@ function boundary(graph: Graph, chunk: string): esbuild.Plugin {
   };
 }
 
+/** Gives each chunk the export `build`, by which a loader can tell chunks that belong together. */
+function withFingerprint(
+  chunks: readonly [string, Compiled][],
+): Map<string, Compiled> {
+  const hash = createHash("sha256");
+  for (const [, { text }] of chunks) hash.update(text);
+  const fingerprint = hash.digest("hex").slice(0, BUILD_MARK.length);
+  return new Map(chunks.map(([name, { text, map }]) => {
+    assert(text.includes(BUILD_MARK), `${name} lacks its fingerprint`);
+    return [name, { text: text.replace(BUILD_MARK, fingerprint), map }];
+  }));
+}
+
 /** The chunks of the server that `main` starts, by their names. */
 export async function compileChunksOf(
   main: string,
@@ -195,7 +213,7 @@ export async function compileChunksOf(
   });
   const graph = new Graph(metafile);
   const required = graph.required();
-  return new Map(
+  return withFingerprint(
     await Promise.all(
       [...graph.chunks].map((name) =>
         compileChunk(name, graph.entryOf(name, required, main), {

@@ -1,6 +1,7 @@
 /** The program of a database's worker. It loads each chunk of the server when that is first used. */
 
 import { type Chunk, Linker } from "../../bundle/runtime/linker.ts";
+import { CodeUnavailable } from "../../src/base/lazy_code.ts";
 import { Queue } from "../../src/base/queue.ts";
 import { wordsOf } from "../../src/sharing/errors.ts";
 import { builtIn } from "./builtins/worker.ts";
@@ -19,7 +20,7 @@ interface Scope {
   postMessage(report: Report): void;
   onmessage: (event: MessageEvent) => void;
   /** Each chunk's script sets it. */
-  aikvChunk: Chunk;
+  aikvChunk: Chunk | undefined;
   setImmediate(callback: (argument: unknown) => void, argument: unknown): void;
 }
 
@@ -42,8 +43,29 @@ function download(url: string): Uint8Array<ArrayBuffer> {
   request.open("GET", url, false);
   request.responseType = "arraybuffer";
   request.send();
-  if (request.status >= 400) throw new Error(`cannot load ${url}`);
+  if (request.status >= 400) throw new Error(`HTTP status ${request.status}`);
   return new Uint8Array(request.response);
+}
+
+/** The fingerprint of the first chunk, which all others must have. */
+let build: unknown;
+
+/** After a deployment, a chunk's URL may lead to a page, or to the chunk of another release. */
+function fetchChunk(file: string, urlOf: (path: string) => string): Chunk {
+  return (module, require, bundleUrl) => {
+    try {
+      scope.aikvChunk = undefined;
+      scope.importScripts(urlOf(file));
+      const chunk = scope.aikvChunk as Chunk | undefined;
+      if (chunk === undefined) throw new Error("it is not a file of AiKv");
+      chunk(module, require, bundleUrl);
+      if (module.exports.build !== (build ??= module.exports.build)) {
+        throw new Error("it belongs to another release; reload the page");
+      }
+    } catch (error) {
+      throw new CodeUnavailable(file, error);
+    }
+  };
 }
 
 async function begin(beginning: Beginning): Promise<void> {
@@ -54,10 +76,7 @@ async function begin(beginning: Beginning): Promise<void> {
   const linker = new Linker({
     url: "",
     builtIn,
-    chunk(name): Chunk {
-      scope.importScripts(urlOf(`${name}.js`));
-      return scope.aikvChunk;
-    },
+    chunk: (name) => fetchChunk(`${name}.js`, urlOf),
   });
   const { own } = linker.load("server").entry as typeof import("./own.ts");
   const readFile = (path: string): Uint8Array<ArrayBuffer> =>

@@ -4,6 +4,7 @@
  */
 
 import { RE2JS, RE2JSException } from "re2js";
+import { loadChunksOf } from "./lazy_code.ts";
 
 /** Most instructions times characters of one match. */
 const WORK_MAX = 2 ** 23;
@@ -35,6 +36,11 @@ export function parsingSteps(source: string): number {
   return STEPS.parse + source.length * STEPS.parsedCharacter +
     count(UNICODE_CLASS) * STEPS.unicodeClass +
     (IGNORES_CASE.test(source) ? count(WIDE_RANGE) * STEPS.foldedRange : 0);
+}
+
+/** Throws `CodeUnavailable`. */
+export function loadRegexCode(): void {
+  loadChunksOf(RE2JS);
 }
 
 /** An expression in RE2's syntax, compiled. */

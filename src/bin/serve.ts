@@ -11,6 +11,7 @@ import { fromText, lowerCase } from "../base/byte_string.ts";
 import { EXIT_ENVIRONMENT } from "../base/exit_code.ts";
 import { fileErrorText } from "../base/file_error.ts";
 import type { Network, OpenFile } from "../base/interfaces.ts";
+import { CodeUnavailable } from "../base/lazy_code.ts";
 import type { EventLoop, Platform } from "../base/platform.ts";
 import { AIKV_VERSION } from "../base/version.ts";
 import {
@@ -318,9 +319,12 @@ async function sendTelemetry(server: Server): Promise<void> {
 const modules = new Map<string, WebAssembly.Module>();
 
 function compileModule(platform: Platform, path: string): WebAssembly.Module {
-  if (!modules.has(path)) {
+  if (modules.has(path)) return modules.get(path)!;
+  try {
     // This takes less CPU time than compiling in the background.
     modules.set(path, new WebAssembly.Module(platform.readProgramFile(path)));
+  } catch (error) {
+    throw new CodeUnavailable(path, error);
   }
   return modules.get(path)!;
 }

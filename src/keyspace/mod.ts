@@ -4,6 +4,7 @@
  * them, who hears of it.
  */
 
+import { isCodeUnavailable } from "../base/lazy_code.ts";
 import { FREE_BATCH } from "../base/limits.ts";
 import {
   type Core,
@@ -647,7 +648,7 @@ function heardBy(
 /** Whether an error is one that a fetch throws, after which the server continues. */
 export function isFetchFailure(error: unknown): error is Error {
   return error instanceof StoreUnreadable || error instanceof OutOfMemory ||
-    error instanceof FetchWouldBlock;
+    error instanceof FetchWouldBlock || isCodeUnavailable(error);
 }
 
 /** The error of a PAGE_* code. Only the LSM store has corrupt pages. */

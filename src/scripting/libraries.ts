@@ -2,9 +2,8 @@
 
 import { lowerCase } from "../base/byte_string.ts";
 import type { ScriptFlag } from "./flags.ts";
-import { latin1FromBytes } from "./lua/mod.ts";
 import type { Runnable } from "./runnable.ts";
-import { isTextAt } from "../base/latin1.ts";
+import { isTextAt, latin1FromBytes } from "../base/latin1.ts";
 
 /** Bytes that a library or function counts for besides its text. */
 const OBJECT_BYTES = 128;

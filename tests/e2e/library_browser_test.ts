@@ -180,30 +180,6 @@ tabsTest(
   },
 );
 
-tabsTest(
-  "a chunk that cannot be loaded ends the database, and loses nothing",
-  async (newTab, site) => {
-    const tab = await newTab();
-    site.overrides.set(
-      "/browser/lua.js",
-      () => new Response(null, { status: 503 }),
-    );
-    const outcome = await tab.evaluate(async () => {
-      const db = await aikv.open("data");
-      await db.set("k", "v");
-      const code = await db.eval("return 1", 0).catch((error) => error.code);
-      await db.closed.catch(() => {});
-      const again = await aikv.open("data");
-      return [
-        code,
-        await again.get("k"),
-        /effective_human:(\S+)/.exec(await again.info("memory"))[1],
-      ];
-    });
-    assert.deepEqual(outcome, ["AIKV_FATAL", "v", "1.70G"]);
-  },
-);
-
 tabsTest("scripts run under a policy that forbids eval", async (newTab) => {
   const counts = await (await newTab()).evaluate(async () =>
     await (await aikv.open()).pipeline(

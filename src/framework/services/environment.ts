@@ -37,6 +37,6 @@ export interface Environment<Call> {
   readonly afterWaitingEvents: (callback: () => void) => void;
   /** The platform's timers, if it has its own. */
   readonly setTimer?: SetTimer | undefined;
-  /** Compiles a further module of the program, such as `wasm/aikv_search.wasm`. */
+  /** Compiles a further module of the program, such as `wasm/aikv_search.wasm`. Throws `CodeUnavailable`. */
   readonly compileModule: (path: string) => WebAssembly.Module;
 }

@@ -148,6 +148,8 @@ export class DataReplacement {
       log.storage.notice("MASTER <-> REPLICA sync: Loading DB in memory");
       await this.#loading.run(load, () => this.#pause(load));
       const { position, rest } = load;
+      // The swap cannot be undone.
+      if (this.#isAside) this.#storage.catalog.loadCode(load.catalog);
       while (!this.#server.isSettled) await this.#settle();
       this.#checkAborted();
       if (this.#options.oldData !== "replace") this.#options.onReplace?.();

@@ -37,6 +37,7 @@ const NO_CATALOG: CatalogKeeper = {
   save: () => new Uint8Array(0),
   clear: () => {},
   omissionsOf: (data) => [moduleDataText(data)],
+  loadCode: () => {},
   load: () => {},
 };
 

@@ -17,6 +17,8 @@ export interface CatalogKeeper {
   clear(): void;
   /** Names the parts of a module's auxiliary data that `load` would leave out. */
   omissionsOf(data: ModuleData): readonly string[];
+  /** Loads the code that `load` will need. Throws `CodeUnavailable`. */
+  loadCode(saved: SavedCatalog): void;
   /** Replaces it, unless the file has none. The state of observers is restored afterwards. */
   load(saved: SavedCatalog): void;
 }

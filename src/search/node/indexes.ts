@@ -11,6 +11,7 @@ import {
   type IndexDefinition,
 } from "../catalog/catalog.ts";
 import { Pool } from "../engine/mod.ts";
+import { loadEngineCode, loadIndexCode } from "./index_code.ts";
 import { SegmentedLabelIndex } from "./label_index.ts";
 import {
   type FieldCounts,
@@ -53,7 +54,7 @@ export class Indexes implements IndexHost {
     const seed = new Uint8Array(16);
     const { server } = this;
     server.random.fill(seed);
-    const module = server.compileModule("wasm/aikv_search.wasm");
+    const module = loadEngineCode(server);
     return this.#pool = new Pool(new SearchCore(module, seed), () => ({
       files: server.engine.pageFiles,
       bytesMax: server.engine.indexBytesMax ??
@@ -112,7 +113,7 @@ export class Indexes implements IndexHost {
 
   /**
    * Puts a catalog in place, until the running script is rolled back. Throws
-   * `OutOfMemory`, and has changed nothing then.
+   * `OutOfMemory` or `CodeUnavailable`, and has changed nothing then.
    */
   change(catalog: Catalog, rescansSynonyms: boolean): void {
     const { observers, outcomes } = this.server;
@@ -165,6 +166,7 @@ export class Indexes implements IndexHost {
   }
 
   #create(definition: IndexDefinition): LiveIndex {
+    loadIndexCode(this.server, definition);
     const { name, fields } = definition.schema;
     // An altered index exists beside its predecessor for a moment.
     let label = `the index ${JSON.stringify(name)} (${fields.length} fields)`;

@@ -21,7 +21,7 @@ import {
   EMPTY_CATALOG,
   isEmpty,
 } from "../catalog/catalog.ts";
-import { checkSize } from "../catalog/changes.ts";
+import { catalogOf, checkSize } from "../catalog/changes.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
 import { importModuleData } from "../catalog/redisearch_rdb.ts";
@@ -31,6 +31,7 @@ import type { Work } from "../../base/work.ts";
 import { Activity } from "./activity.ts";
 import { type CatalogChange, ClusterCatalog } from "./cluster_catalog.ts";
 import { deleteKeys, deleteKeysInSlices, hasManyKeys } from "./delete_keys.ts";
+import { loadEngineCode, loadIndexCode } from "./index_code.ts";
 import { Indexes } from "./indexes.ts";
 import {
   type FieldCounts,
@@ -71,8 +72,9 @@ export class Search implements CatalogKeeper {
     );
     const indexes = this.#indexes = new Indexes(server);
     this.#temporary = new TemporaryIndexes(indexes);
-    server.get(LabelIndexes).newIndex = (subscription) =>
-      indexes.newLabelIndex(subscription);
+    const labels = server.get(LabelIndexes);
+    labels.loadCode = () => void loadEngineCode(server);
+    labels.newIndex = (subscription) => indexes.newLabelIndex(subscription);
   }
 
   /** From now on the catalog is the cluster's. */
@@ -327,6 +329,16 @@ export class Search implements CatalogKeeper {
 
   omissionsOf(data: ModuleData): readonly string[] {
     return importModuleData(data).omissions;
+  }
+
+  loadCode({ commands, moduleData }: SavedCatalog): void {
+    const all = [
+      ...(commandsOf(commands) ?? []).map((words) => words.map(fromBytes)),
+      ...moduleData.flatMap((data) => importModuleData(data).commands),
+    ];
+    for (const definition of catalogOf(all, () => {}).indexes.values()) {
+      loadIndexCode(this.#server, definition);
+    }
   }
 
   load({ commands, moduleData }: SavedCatalog): void {

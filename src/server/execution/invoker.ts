@@ -3,6 +3,7 @@
  * effects recorded, and again if memory ran out and some could be freed.
  */
 
+import { isStackOverflow } from "../../base/engine_limits.ts";
 import type { Call } from "../../framework/call.ts";
 import { propagate } from "../../framework/propagation.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
@@ -63,7 +64,7 @@ function isRepeatable(entry: CommandEntry): boolean {
 
 /** The execute stage of the command lifecycle. */
 export class Invoker {
-  /** Counts the commands that failed for lack of memory or an unreadable store. */
+  /** Counts the commands that failed for lack of memory or code, or an unreadable store. */
   resourceFailures = 0;
   /** Counts those that failed for lack of memory. */
   #memoryFailures = 0;
@@ -108,7 +109,10 @@ export class Invoker {
     const backing = this.#backing();
     // A reply begun before memory ran out, or a key could not be read, is taken back.
     const mayFail = backing !== HEAP || mayWrite(entry);
-    const output = mayFail ? x.outputSelected() : 0;
+    // In a library, any command may need code that cannot be loaded.
+    const output = mayFail || this.#services.isEmbedded
+      ? x.outputSelected()
+      : 0;
     const mark = output !== 0 ? x.outputWritten() : 0;
     const failure = backing !== HEAP || mayFail && call.client.isScript
       ? this.#runRecoverably(call, entry, handler, backing)
@@ -139,7 +143,7 @@ export class Invoker {
       (core.x.tierIsOn() === 0 ? HEAP : TIER);
   }
 
-  /** Returns the error if memory ran out or a key could not be fetched. */
+  /** Returns the error if memory ran out, or a key or code could not be fetched. */
   #run(call: Call, entry: CommandEntry, handler: Handler): Error | undefined {
     const { x, client: { isNoTouch } } = call;
     const isWrite = (entry.flagBits & WRITE) !== 0;
@@ -151,6 +155,12 @@ export class Invoker {
       return undefined;
     } catch (error) {
       if (isFetchFailure(error)) return error;
+      // A library does not choose the size of its stack.
+      if (
+        isStackOverflow(error) && this.#services.isEmbedded &&
+        !mayWrite(entry) &&
+        (entry.flagBits & FLAG_BITS.readonly) !== 0
+      ) return new Error("ERR stack overflow");
       this.#crash(call, error);
       return undefined;
     } finally {

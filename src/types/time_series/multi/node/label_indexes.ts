@@ -49,7 +49,8 @@ interface ObservedIndex {
 export class LabelIndexes {
   /** The cluster sets it when the server joins one. */
   shards: SeriesShards | undefined = undefined;
-  /** Search sets it, because it has the engine. */
+  /** Search sets these two, because it has the engine. The first throws `CodeUnavailable`. */
+  loadCode!: () => void;
   newIndex!: (subscription: KeySubscription) => LabelIndex;
   readonly #server: Server;
   readonly #byDatabase = new Map<number, ObservedIndex>();
@@ -95,10 +96,11 @@ export class LabelIndexes {
     return yield* filtered(found, ({ key }) => isServed(key));
   }
 
-  /** Throws `OutOfMemory`. */
+  /** Throws `OutOfMemory` and `CodeUnavailable`. */
   #indexOf(db: number): ObservedIndex {
     const known = this.#byDatabase.get(db);
     if (known !== undefined) return known;
+    this.loadCode();
     const { core, observers } = this.#server;
     // No key is reported before the next drain, and by then the index exists.
     const subscription = observers.subscribe(
