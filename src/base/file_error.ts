@@ -41,6 +41,16 @@ export class FileError extends Error {
   }
 }
 
+/** Whether the disk or a quota is full. */
+export function isOutOfSpace({ code }: FileError): boolean {
+  return code === "ENOSPC" || code === "EDQUOT";
+}
+
+/** The same, or the file has reached its greatest size. */
+export function isFull(error: FileError): boolean {
+  return isOutOfSpace(error) || error.code === "EFBIG";
+}
+
 /** The `strerror` text for whatever a {@linkcode FileError}'s operation threw. */
 export function fileErrorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);

@@ -104,6 +104,13 @@ export interface ReadableFile {
   close(): void;
 }
 
+/** Disk space that nothing else can take until this is closed. Methods throw `FileError`. */
+export interface SpaceClaim {
+  /** Makes it at least so large. */
+  extend(bytes: number): void;
+  close(): void;
+}
+
 /** Tells of changes until it is closed. */
 export interface DirectoryWatch {
   close(): void;
@@ -113,6 +120,8 @@ export interface DirectoryWatch {
 export interface Files {
   /** Whether a `readCachedAt` that fails has begun to bring its bytes into the page cache. */
   readonly missesStartReads?: boolean;
+  /** `stat` is sure to report a deletion from outside only after a `syncInBackground`. */
+  readonly findsDeletionsLater?: boolean;
   readFile(path: string): Uint8Array;
   /** Names in a directory, unsorted, without `.` and `..`. */
   readDirectory(path: string): string[];
@@ -131,6 +140,10 @@ export interface Files {
   removeInBackground(path: string): Promise<void>;
   /** The bytes that this user can still write to the file system of a path, if that is known. */
   freeBytes?(path: string): number | undefined;
+  /** Present where space can be claimed without writing to it, as under a browser's quota. */
+  claimSpace?(): SpaceClaim;
+  /** Present where removed files and closed claims keep their space until this has resolved. */
+  reclaimSpace?(): Promise<void>;
   /** Cuts a file off at a length. */
   truncate(path: string, bytes: number): void;
   /** Makes a directory, unless it is there. */

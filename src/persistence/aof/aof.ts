@@ -6,94 +6,16 @@
 
 import { assert } from "../../base/assert.ts";
 import { fileErrorText } from "../../base/file_error.ts";
-import type { Clock, Files } from "../../base/interfaces.ts";
-import type { Core } from "../../core/mod.ts";
-import type { Confirmations, Effects } from "../../effects/mod.ts";
-import type { ReplicationPosition } from "../rdb/bytes.ts";
-import type { Watermark } from "../watermark.ts";
 import { SnapshotAborted } from "../snapshots/snapshot.ts";
 import { predecessorsLine } from "./annotation.ts";
-import {
-  AofDirectory,
-  AofError,
-  type AofLog,
-  type DirectorySettings,
-} from "./directory.ts";
+import type { AofParts, BaseFile, BaseOptions } from "./aof_parts.ts";
+import { writeCompacted } from "./compaction.ts";
+import { AofDirectory, AofError } from "./directory.ts";
 import { IncrFile, type Unchecked } from "./incr_file.ts";
 import type { Manifest } from "./manifest.ts";
-import type { PositionSources } from "./position_notes.ts";
 import { RewriteLimit } from "./rewrite_limit.ts";
 import { Rotation } from "./rotation.ts";
-import { AofWriter, type WriterSettings } from "./writer.ts";
-
-/** The options it obeys; read whenever they matter. */
-export interface AofSettings extends DirectorySettings, WriterSettings {
-  readonly aofUseRdbPreamble: boolean;
-  readonly autoAofRewritePercentage: number;
-  readonly autoAofRewriteMinSize: number;
-}
-
-/** How a base is written. */
-export interface BaseOptions {
-  readonly path: string;
-  /** Name of the base until it is whole; the number tells one from the next. */
-  temporaryPath(number: string): string;
-  /** RDB, or commands. */
-  readonly isRdb: boolean;
-}
-
-/** A base being written in the background. */
-export interface BaseFile {
-  /** Resolves when all of it is on the disk and in its place; rejects with `SnapshotAborted`, too. */
-  readonly done: Promise<void>;
-  /** Keys of the data, and those that are written; only where they are counted. */
-  readonly keysTotal?: number;
-  readonly keysDone?: number;
-  /** Gives it up. */
-  abort(): void;
-}
-
-/** The parts of the server that the append-only file uses. */
-export interface AofParts extends Pick<PositionSources, "annotator"> {
-  readonly core: Core;
-  readonly files: Files;
-  readonly clock: Clock;
-  readonly log: AofLog;
-  readonly settings: AofSettings;
-  readonly effects: Effects;
-  readonly confirmations: Confirmations;
-  readonly watermark: Watermark;
-  /** Whether it has a base of its own; else a store has what is before the log. */
-  readonly hasBase: boolean;
-  /** Begins to write all data to a file, in the background. Throws `FileError`, `OutOfMemory`. */
-  startBase(options: BaseOptions): BaseFile;
-  /** Writes all data to a file, now. Throws `FileError`, `OutOfMemory`. */
-  writeBase(options: BaseOptions): void;
-  /** Whether another snapshot is being written. */
-  isSnapshotBusy(): boolean;
-  /** Whether a transaction or a script is being executed. */
-  isInTransaction(): boolean;
-  /** Where replication stands between turns; undefined where that is of no use later. */
-  position(): ReplicationPosition | undefined;
-  /** Called when `problem` tells something else. */
-  onProblem(): void;
-  /** A base is on the disk, and the log has everything since. */
-  onBase(): void;
-  /** The log lacks some effects. */
-  onGap(): void;
-  /** The file that effects go to was deleted or replaced. */
-  onUnlinked(): void;
-  /** A rewrite has ended, well or not, or has failed before its base was begun. */
-  onRewriteEnd(hasBegun: boolean): void;
-  afterWaitingEvents(callback: () => void): void;
-  noteLatency(event: string, ms: number): void;
-  /** The commands that the server has executed. */
-  commandCount(): number;
-  /** See {@linkcode WriterParts.outlivesFullDisk}. */
-  readonly outlivesFullDisk?: boolean;
-  /** Ends the process. */
-  fatal(message: string): void;
-}
+import { AofWriter } from "./writer.ts";
 
 /** Result of asking for a rewrite. */
 export type RewriteStart = "started" | "scheduled" | "running" | "failed";
@@ -219,7 +141,7 @@ export class Aof {
       rewrites: this.#rewrites,
       consecutiveFailures: this.#limit.failures,
       isLastWriteOk: writer.error === undefined,
-      currentBytes: this.#currentBytes,
+      currentBytes: this.currentBytes,
       baseBytes: this.#baseBytes,
       bufferedBytes: writer.bufferedBytes,
       pendingSyncs: writer.pendingSyncs,
@@ -227,7 +149,7 @@ export class Aof {
     };
   }
 
-  get #currentBytes(): number {
+  get currentBytes(): number {
     return this.#earlierBytes + (this.writer.file?.size ?? 0);
   }
 
@@ -428,6 +350,34 @@ export class Aof {
     return this.#startRewrite() ? "started" : "failed";
   }
 
+  /** Replaces the log, and the effects that it has yet to write, by a base. It blocks meanwhile. */
+  compact(): void {
+    const { directory, writer } = this;
+    const { isInTransaction, isSnapshotBusy } = this.#parts;
+    if (this.#target !== "listed" || isSnapshotBusy() || isInTransaction()) {
+      return;
+    }
+    this.postponeRewrite();
+    this.#parts.effects.close();
+    const optionsOf = (name: string): BaseOptions => this.#baseOptions(name);
+    const file = writeCompacted(
+      this.#parts,
+      directory,
+      this.#suffix,
+      optionsOf,
+    );
+    if (file === undefined) return;
+    writer.discard();
+    writer.switchTo(file);
+    writer.forgetErrors();
+    this.#baseBytes = this.#earlierBytes = this.#sizeOf(directory.manifest);
+    this.#isScheduled = false;
+    this.#isLastRewriteOk = true;
+    this.#limit.failures = 0;
+    this.#rewrites++;
+    directory.removeHistory();
+  }
+
   scheduleRewrite(): void {
     if (!this.isRewriting) this.#isScheduled = true;
   }
@@ -435,6 +385,8 @@ export class Aof {
   /** To be called ten times a second or more. */
   cron(): void {
     this.writer.cron();
+    // A rewrite in the background needs the space of the old log and a new one.
+    if (this.writer.space?.isLacking) return;
     if (this.isRewriting || this.#parts.isSnapshotBusy()) return;
     // A script that has been suspended is half done, and may be taken back.
     if (this.#parts.isInTransaction()) return;
@@ -446,7 +398,7 @@ export class Aof {
   #isGrown(): boolean {
     const { settings, log } = this.#parts;
     const { autoAofRewritePercentage, autoAofRewriteMinSize } = settings;
-    const bytes = this.#currentBytes;
+    const bytes = this.currentBytes;
     if (
       this.#target !== "listed" || autoAofRewritePercentage === 0 ||
       bytes <= autoAofRewriteMinSize
@@ -544,7 +496,7 @@ export class Aof {
       return this.#failOpen(name, error);
     }
     const onReady = (): void => {
-      if (!isTemporary) this.#earlierBytes = this.#currentBytes;
+      if (!isTemporary) this.#earlierBytes = this.currentBytes;
       log.notice(`Creating AOF incr file ${name} on background rewrite`);
       writer.switchTo(file);
     };
@@ -638,7 +590,7 @@ export class Aof {
       this.#earlierBytes = base === undefined
         ? 0
         : Math.max(0, directory.sizeOf(base.name));
-      this.#baseBytes = base === undefined ? 0 : this.#currentBytes;
+      this.#baseBytes = base === undefined ? 0 : this.currentBytes;
     }
     await settled;
     await directory.removeHistoryInBackground(() => this.#rewrite !== rewrite);

@@ -3,14 +3,13 @@
 export { Aof } from "./aof.ts";
 export { AofChecker } from "./check.ts";
 export type { CheckOptions, Repair } from "./check.ts";
+export type { AofFigures, RewriteStart } from "./aof.ts";
 export type {
-  AofFigures,
   AofParts,
   AofSettings,
   BaseFile,
   BaseOptions,
-  RewriteStart,
-} from "./aof.ts";
+} from "./aof_parts.ts";
 export { CommandFile } from "./command_file.ts";
 export { AofDirectory, AofError } from "./directory.ts";
 export { loadAof, sizeToLoad } from "./load.ts";

@@ -7,7 +7,7 @@
  */
 
 import { defer } from "../../base/defer.ts";
-import { FileError, fileErrorText } from "../../base/file_error.ts";
+import { FileError, fileErrorText, isFull } from "../../base/file_error.ts";
 import type { Clock, Files } from "../../base/interfaces.ts";
 import { FILE_CHECK_MS } from "../../base/limits.ts";
 import type { Core } from "../../core/mod.ts";
@@ -23,6 +23,7 @@ import { Backlog } from "./backlog.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
 import { PositionNotes, type PositionSources } from "./position_notes.ts";
+import type { SpaceKeeper } from "./space_reserve.ts";
 import { SyncTimes } from "./sync_times.ts";
 import type { DiskDemand, Medium, Watermark } from "../watermark.ts";
 
@@ -32,9 +33,6 @@ const ERROR_LOG_MS = 30_000;
 const POSTPONE_MS_MAX = 2_000;
 /** Below a second, as the cron that looks at it comes every 100 ms. */
 const SYNC_INTERVAL_MS = 900;
-
-/** The errors of a write that more free space would mend. */
-const FULL = ["ENOSPC", "EDQUOT", "EFBIG"];
 
 /** The options it obeys; read whenever they matter. */
 export interface WriterSettings {
@@ -82,6 +80,7 @@ export class AofWriter implements Sink, Medium {
   pauseBeforeWrite: (() => void) | undefined = undefined;
   /** The log so far may be another release's: the next effects follow a signature. */
   mustSign = false;
+  space: SpaceKeeper | undefined = undefined;
   readonly #parts: WriterParts;
   readonly #feed: Feed;
   readonly #backlog = new Backlog();
@@ -190,7 +189,7 @@ export class AofWriter implements Sink, Medium {
 
   readonly #commit = (): void => {
     this.#isCommitScheduled = false;
-    if (this.#file === undefined) return;
+    if (this.#file === undefined || this.space?.mayCommit() === false) return;
     if (this.#parts.settings.appendfsync !== "always") {
       // If this fails, writes are refused from now on; those before are answered.
       this.flush(false);
@@ -215,6 +214,7 @@ export class AofWriter implements Sink, Medium {
   };
 
   #confirm(offset = this.#offset): void {
+    if (this.space?.isReclaiming) return;
     // A confirmer that has joined since a sync began is further.
     this.#confirmer?.confirm(Math.max(offset, this.#confirmer.offset));
   }
@@ -224,7 +224,9 @@ export class AofWriter implements Sink, Medium {
     if (this.#mayNotSync() || file.isSynced) return this.#confirm();
     const startMs = this.#parts.clock.monotonicMs();
     this.#lastSyncMs = this.#parts.clock.nowMs();
-    if (this.#syncTimes.allowsAtOnce) {
+    if (
+      this.#syncTimes.allowsAtOnce && !this.#parts.files.findsDeletionsLater
+    ) {
       try {
         file.sync();
       } catch (error) {
@@ -350,6 +352,7 @@ export class AofWriter implements Sink, Medium {
     try {
       write();
     } catch (error) {
+      if (this.space?.handles(error as FileError)) return false;
       this.#failWrite(error as FileError);
       return false;
     } finally {
@@ -410,7 +413,7 @@ export class AofWriter implements Sink, Medium {
       log.warning(`Error writing to the AOF file: ${error.message}`);
     }
     const isAlways = settings.appendfsync === "always";
-    const mayGoOn = this.#parts.outlivesFullDisk && FULL.includes(error.code);
+    const mayGoOn = this.#parts.outlivesFullDisk && isFull(error);
     if (isAlways && !mayGoOn) {
       fatal(
         "A write to the AOF failed, which is fatal with appendfsync always. Exiting...",

@@ -29,6 +29,7 @@ import {
 import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
 import { Retirement } from "../aof/retirement.ts";
 import { Apply } from "./apply.ts";
+import { DiskSpace } from "./disk_space.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
 import type { ServerPersistence } from "./persistence.ts";
 import type { RdbLoading } from "./rdb_loading.ts";
@@ -48,6 +49,8 @@ export class AppendOnly implements CheckpointLog {
   readonly control: LogControl;
   /** To be set before the log is loaded. */
   annotator: Annotator | undefined = undefined;
+  /** Present in a library with the memory engine. */
+  readonly space: DiskSpace | undefined;
   /** Where replication stood behind what was loaded at the start, if the files tell. */
   loadedPosition: ReplicationPosition | undefined = undefined;
   /** The start found a log that was older than the snapshot. */
@@ -134,6 +137,9 @@ export class AppendOnly implements CheckpointLog {
       log: this.#log,
       onChange: () => storage.reviewWrites(),
     });
+    this.#aof.writer.space = this.space = server.isEmbedded && !this.#hasStore
+      ? new DiskSpace(server, this.#aof, storage)
+      : undefined;
     snapshots.saving.onSave = () => this.control.retirement.beginSnapshot();
     writer.makeRoom = () => this.#aof.postponeRewrite();
     server.events.on("statisticsReset", () => this.#aof.resetStatistics());

@@ -26,11 +26,18 @@ const {
   no_async_loading: NO_ASYNC_LOADING,
 } = FLAG_BITS;
 
+const NO_SPACE =
+  "MISCONF The disk or the storage quota is full. Delete keys, or free other space.";
+
 /** Rules that refuse writes while the disk is full or fails. */
 export function diskRules(
   { admission }: Server,
   storage: Storage,
 ): AdmissionRule[] {
+  const { space } = storage.appendOnly;
+  const isRefused = (flags: number): boolean =>
+    (flags & WRITE) !== 0 &&
+    ((flags & DENYOOM) !== 0 || space?.needsDeletions !== true);
   return [
     {
       name: "disk limit",
@@ -56,13 +63,28 @@ export function diskRules(
         mayHave(WRITE)(entry) || entry.traits.reportsDiskErrors,
       closesLane: "scripts",
       ...both((client, entry) =>
-        (admission.flagsOf(client, entry) & WRITE) !== 0 ||
+        isRefused(admission.flagsOf(client, entry)) ||
           entry.traits.reportsDiskErrors
           ? storage.diskText
           : undefined
       ),
       script: (_client, { flagBits }, { hasWritten }) =>
-        (flagBits & WRITE) !== 0 && !hasWritten ? storage.diskText : undefined,
+        isRefused(flagBits) && !hasWritten ? storage.diskText : undefined,
+    },
+    {
+      name: "disk space",
+      phase: "disk",
+      isInForce: () => space?.isLacking === true,
+      concerns: mayHave(DENYOOM),
+      closesLane: "scripts",
+      client(client, entry): Verdict {
+        const addsData = (admission.flagsOf(client, entry) & DENYOOM) !== 0;
+        if (!addsData && entry.traits.script === undefined) return undefined;
+        if (space!.seek()) return storage.heldWriters;
+        return addsData ? NO_SPACE : undefined;
+      },
+      script: (_client, { flagBits }, { hasWritten }) =>
+        (flagBits & DENYOOM) !== 0 && !hasWritten ? NO_SPACE : undefined,
     },
   ];
 }

@@ -74,6 +74,8 @@ export class Storage extends StorageState<LsmEngine> {
 
   /** Waits for a base that is under way. Resolves to whether the files are current then. */
   async awaitBase(): Promise<boolean> {
+    const { space } = this.appendOnly;
+    while (space?.isReclaiming) await space.settled;
     while (this.appendOnly.control.expectsBase) {
       await new Promise<void>((resolve) => this.#onReviewed.push(resolve));
     }

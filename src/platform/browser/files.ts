@@ -6,17 +6,31 @@ import type {
   FileStat,
   OpenFile,
   OpenOptions,
+  SpaceClaim,
 } from "../../base/interfaces.ts";
 import { directoryOf } from "../../base/path.ts";
 import { AppendFile, type DescriptorFlags } from "../append_file.ts";
 import { DIRECTORY, NameTable } from "./name_table.ts";
-import { attempt, type Inode, later, PoolFile, statOf } from "./pool_file.ts";
+import {
+  attempt,
+  type Inode,
+  later,
+  PoolFile,
+  type PoolFileOwner,
+  statOf,
+} from "./pool_file.ts";
 import type { OpenSlot, Slot } from "./slots.ts";
 
 /** A start or a rewrite of the log creates five files before more slots can be opened. */
 const SPARE_SLOTS = 8;
 
+/** Chromium takes 1 MiB of the quota for any `truncate`. */
+function empty(slot: Slot): void {
+  if (slot.getSize() > 0) slot.truncate(0);
+}
+
 export class PoolFiles implements Files {
+  readonly findsDeletionsLater: boolean = true;
   readonly #openSlot: OpenSlot;
   readonly #tableSlots: readonly [Slot, Slot];
   readonly #table: NameTable;
@@ -25,6 +39,10 @@ export class PoolFiles implements Files {
   #lastInode = 0;
   #growing: Promise<void> | undefined = undefined;
   #directory = "/";
+  /** The browser has deleted the site's data. */
+  #isDeleted = false;
+  /** Since the browser was last asked about that. */
+  #hasWritten = false;
 
   private constructor(openSlot: OpenSlot, tableSlots: readonly [Slot, Slot]) {
     this.#openSlot = openSlot;
@@ -45,9 +63,16 @@ export class PoolFiles implements Files {
 
   /** Lets go of all slots. */
   async release(): Promise<void> {
-    await this.#growing;
+    if (!await this.#mayClose()) return;
     for (const slot of this.#tableSlots) slot.close();
     for (const { slot } of this.#inodes) slot.close();
+  }
+
+  /** In Chromium, closing a deleted slot never returns. The end of the worker lets go of it. */
+  async #mayClose(): Promise<boolean> {
+    await this.#growing;
+    await this.#checkDeletion();
+    return !this.#isDeleted;
   }
 
   async #grow(count: number): Promise<void> {
@@ -73,12 +98,12 @@ export class PoolFiles implements Files {
   readonly #emptyUnused = (): void => {
     for (const index of this.#unused()) {
       const { slot } = this.#inodes[index];
-      attempt("", () => slot.getSize() > 0 && slot.truncate(0));
+      attempt("", () => empty(slot));
     }
   };
 
-  #create(path: string): void {
-    this.#checkParent(path);
+  /** The number of a slot that is free. */
+  #take(path: string): number {
     const [index, ...spare] = this.#unused();
     if (spare.length < SPARE_SLOTS) {
       // After a failure, the next new file tries again.
@@ -88,17 +113,35 @@ export class PoolFiles implements Files {
         .catch(() => {}).then(() => this.#growing = undefined);
     }
     if (index === undefined) throw new FileError("EMFILE", path);
+    return index;
+  }
+
+  #create(path: string): void {
+    this.#checkParent(path);
+    const index = this.#take(path);
     const inode = this.#inodes[index];
     inode.number = ++this.#lastInode;
     // After a power cut, the bytes of a removed file must not come back under this name.
-    attempt(path, () => (inode.slot.truncate(0), inode.slot.flush()));
+    attempt(path, () => (empty(inode.slot), inode.slot.flush()));
     this.#change(path, (names) => names.set(path, index));
   }
 
   #change(path: string, edit: (names: Map<string, number>) => void): void {
+    if (this.#isDeleted) throw new FileError("ENOENT", path);
     attempt(path, () => this.#table.change(edit));
     this.#emptyUnused();
   }
+
+  async #checkDeletion(): Promise<void> {
+    this.#hasWritten = false;
+    if (await this.#openSlot.isDeleted?.()) this.#isDeleted = true;
+  }
+
+  readonly #owner: PoolFileOwner = {
+    onWrite: () => this.#hasWritten = true,
+    checkDeletion: () => this.#checkDeletion(),
+    onClose: this.#emptyUnused,
+  };
 
   #at(path: string): string {
     const parts: string[] = [];
@@ -154,7 +197,9 @@ export class PoolFiles implements Files {
 
   stat(path: string): FileStat | null {
     const slot = this.#find(path);
-    if (slot === undefined) return null;
+    // The answer is for the next call. Without syncs, nothing else would ask.
+    if (this.#hasWritten) this.#checkDeletion();
+    if (slot === undefined || this.#isDeleted) return null;
     return attempt(path, () => statOf(this.#inodes[slot]));
   }
 
@@ -179,7 +224,7 @@ export class PoolFiles implements Files {
   }
 
   openToRead(path: string): PoolFile {
-    return new PoolFile(path, this.#inodes[this.#get(path)], this.#emptyUnused);
+    return new PoolFile(path, this.#inodes[this.#get(path)], this.#owner);
   }
 
   openPositioned(path: string): PoolFile {
@@ -226,6 +271,38 @@ export class PoolFiles implements Files {
 
   removeInBackground(path: string): Promise<void> {
     return later(() => this.remove(path));
+  }
+
+  /** A slot without a name. A quota counts its size, whether or not it was written. */
+  claimSpace(): SpaceClaim {
+    const inode = this.#inodes[this.#take("")];
+    const file = new PoolFile("", inode, this.#owner);
+    return {
+      extend(bytes): void {
+        try {
+          if (file.stat().sizeBytes < bytes) file.truncate(bytes);
+        } catch {
+          // In a private window, Chromium has another error for its quota.
+        }
+        if (file.stat().sizeBytes < bytes) throw new FileError("ENOSPC", "");
+      },
+      close: () => file.close(),
+    };
+  }
+
+  /** Chromium counts the greatest size of a slot, rounded up, until the slot is closed. */
+  async reclaimSpace(): Promise<void> {
+    if (!await this.#mayClose()) return;
+    // A slot that cannot be opened again stays out of use.
+    await Promise.allSettled(
+      this.#unused().map(async (index) => {
+        const inode = this.#inodes[index];
+        inode.openCount++;
+        inode.slot.close();
+        inode.slot = await this.#openSlot(`${index}`);
+        inode.openCount--;
+      }),
+    );
   }
 
   truncate(path: string, bytes: number): void {

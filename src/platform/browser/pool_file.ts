@@ -11,11 +11,19 @@ import type { Slot } from "./slots.ts";
 
 /** A slot, and those who have it open. */
 export interface Inode {
-  readonly slot: Slot;
+  slot: Slot;
   /** Another one each time the slot becomes a new file. */
   number: number;
   openCount: number;
   lockHolder: PoolFile | undefined;
+}
+
+/** The pool, as its open files report to it. */
+export interface PoolFileOwner {
+  onWrite(): void;
+  /** Resolves when the pool knows whether the browser has deleted it. */
+  checkDeletion(): Promise<void>;
+  onClose(): void;
 }
 
 /** Runs an operation on a slot, and turns what it throws into a `FileError`. */
@@ -50,15 +58,15 @@ export function statOf(inode: Inode | undefined): FileStat {
 export class PoolFile implements Descriptor, PositionedFile, ReadableFile {
   readonly #path: string;
   readonly #inode: Inode | undefined;
-  readonly #onClose: () => void;
+  readonly #owner: PoolFileOwner;
   #offset = 0;
   #isClosed = false;
 
   /** @param inode undefined for a directory */
-  constructor(path: string, inode: Inode | undefined, onClose: () => void) {
+  constructor(path: string, inode: Inode | undefined, owner: PoolFileOwner) {
     this.#path = path;
     this.#inode = inode;
-    this.#onClose = onClose;
+    this.#owner = owner;
     if (inode !== undefined) inode.openCount++;
   }
 
@@ -87,6 +95,7 @@ export class PoolFile implements Descriptor, PositionedFile, ReadableFile {
   }
 
   write(bytes: Uint8Array): number {
+    this.#owner.onWrite();
     const count = this.#with((slot) =>
       slot.write(bytes, { at: slot.getSize() })
     );
@@ -112,9 +121,12 @@ export class PoolFile implements Descriptor, PositionedFile, ReadableFile {
     this.#with((slot) => slot.flush());
   }
 
-  syncInBackground(): Promise<void> {
+  async syncInBackground(): Promise<void> {
+    // The browser answers while the disk works.
+    const checked = this.#owner.checkDeletion();
     // The file may be closed before the result is looked at.
-    return new Promise((resolve) => resolve(this.sync()));
+    this.sync();
+    await checked;
   }
 
   stat(): FileStat {
@@ -127,6 +139,6 @@ export class PoolFile implements Descriptor, PositionedFile, ReadableFile {
     this.#isClosed = true;
     if (inode.lockHolder === this) inode.lockHolder = undefined;
     inode.openCount--;
-    this.#onClose();
+    this.#owner.onClose();
   }
 }

@@ -16,11 +16,17 @@ export interface Slot {
 }
 
 /** Opens the slot of a name, and makes it if it is missing. */
-export type OpenSlot = (name: string) => Promise<Slot>;
+export interface OpenSlot {
+  (name: string): Promise<Slot>;
+  /** Whether the browser has deleted the slots. Those that are open may still take writes. */
+  readonly isDeleted?: () => Promise<boolean>;
+}
 
 /** The worker of a tab that was closed lets go of its files a little after its lock. */
 const BUSY_TRIES = 250;
 const BUSY_MS = 20;
+/** The standard's name, and WebKit's. */
+const BUSY_ERRORS = ["NoModificationAllowedError", "InvalidStateError"];
 
 /** The slots in the folder `aikv/NAME`. Only a dedicated worker can open them. */
 export async function storedSlots(name: string): Promise<OpenSlot> {
@@ -28,22 +34,25 @@ export async function storedSlots(name: string): Promise<OpenSlot> {
   for (const part of ["aikv", name]) {
     folder = await folder.getDirectoryHandle(part, { create: true });
   }
-  return async (slot) => {
-    const file = await folder.getFileHandle(slot, {
-      create: true,
-    }) as unknown as {
-      createSyncAccessHandle(): Promise<Slot>;
-    };
-    for (let tries = 1;; tries++) {
-      try {
-        return await file.createSyncAccessHandle();
-      } catch (error) {
-        const isBusy = (error as Error).name === "NoModificationAllowedError";
-        if (!isBusy || tries === BUSY_TRIES) throw error;
-        await sleep(BUSY_MS);
-      }
+  const open = async (slot: string): Promise<Slot> =>
+    await openWhenFree(await folder.getFileHandle(slot, { create: true }));
+  const isDeleted = (): Promise<boolean> =>
+    folder.getFileHandle("a")
+      .then(() => false, ({ name }: Error) => name === "NotFoundError");
+  return Object.assign(open, { isDeleted });
+}
+
+async function openWhenFree(handle: unknown): Promise<Slot> {
+  const file = handle as { createSyncAccessHandle(): Promise<Slot> };
+  for (let tries = 1;; tries++) {
+    try {
+      return await file.createSyncAccessHandle();
+    } catch (error) {
+      const isBusy = BUSY_ERRORS.includes((error as Error).name);
+      if (!isBusy || tries === BUSY_TRIES) throw error;
+      await sleep(BUSY_MS);
     }
-  };
+  }
 }
 
 /** A slot of a database that has no directory. */
