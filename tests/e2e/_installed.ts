@@ -69,6 +69,8 @@ export async function installPackage(...others: string[]): Promise<string> {
   return project;
 }
 
+export const VITEST = "vitest@5.1.2";
+
 /** The packages that the tests in npm/tests import. */
 export const LIBRARY_CLIENTS = [
   ...["ioredis", "redis", "bullmq", "keyv", "@keyv/redis", "@upstash/redis"],

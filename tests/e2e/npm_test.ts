@@ -15,13 +15,13 @@ import {
   outputOf,
   pinned,
   runLibraryTests,
+  VITEST,
 } from "./_installed.ts";
 
 /** The server takes a little over half of this. The rest are its copies for bundlers and for browsers. */
 const INSTALLED_BYTES_MAX = 12_000_000;
-/** Clients of the examples, with the versions of deno.json, and their test runner. */
+/** Clients of the examples, with the versions of deno.json. */
 const CLIENTS = ["ioredis", "redis", "bullmq"];
-const VITEST = "vitest@5.1.2";
 const TYPESCRIPT = "typescript@7.1.2";
 const EXAMPLES = `${repositoryRoot}/npm/examples`;
 
