@@ -51,9 +51,10 @@ export async function workerFiles(): Promise<Map<string, string>> {
     lineLimit: OPTIONS.lineLimit,
     minifyIdentifiers: true,
     banner: {
-      js: 'aikvChunk=function(module,require,bundleUrl){"use strict";',
+      // The parentheses make V8 compile it at once, instead of parsing it twice.
+      js: 'aikvChunk=(function(module,require,bundleUrl){"use strict";',
     },
-    footer: { js: "}" },
+    footer: { js: "})" },
   });
   const { outputFiles } = await esbuild.build({
     ...OPTIONS,
