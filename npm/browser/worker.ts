@@ -68,6 +68,16 @@ function fetchChunk(file: string, urlOf: (path: string) => string): Chunk {
   };
 }
 
+/** The page downloads the core while this worker loads its scripts (program.ts). */
+const core = new Promise<ArrayBuffer>((resolve) =>
+  addEventListener("message", (event) => {
+    const { data } = event as MessageEvent;
+    if (!(data instanceof ArrayBuffer)) return;
+    event.stopImmediatePropagation();
+    resolve(data);
+  })
+);
+
 async function begin(beginning: Beginning): Promise<void> {
   const urlOf = (path: string): string => {
     if (path in beginning.files) return beginning.files[path];
@@ -79,8 +89,11 @@ async function begin(beginning: Beginning): Promise<void> {
     chunk: (name) => fetchChunk(`${name}.js`, urlOf),
   });
   const { own } = linker.load("server").entry as typeof import("./own.ts");
+  const coreBytes = new Uint8Array(await core);
   const readFile = (path: string): Uint8Array<ArrayBuffer> =>
-    download(urlOf(path));
+    path === "wasm/aikv.wasm" && coreBytes.length > 0
+      ? coreBytes
+      : download(urlOf(path));
   const take = await own(beginning, { readFile, report });
   scope.onmessage = ({ data }) => take?.((data as Arrival).port);
 }
