@@ -70,10 +70,23 @@ function newWorker(url: string): Worker {
   return new Worker(scriptUrl(`importScripts(${JSON.stringify(url)})`));
 }
 
+/** Empty after a failure, which the worker reports when it tries again. */
+async function download(url: string): Promise<ArrayBuffer> {
+  try {
+    const response = await fetch(url);
+    return response.ok ? await response.arrayBuffer() : new ArrayBuffer(0);
+  } catch {
+    return new ArrayBuffer(0);
+  }
+}
+
 /** A new worker, which waits for its first message, and the files that it is to load. */
 export async function startWorker(): Promise<
   { worker: Worker; files: FileUrls }
 > {
   const files = await findFiles();
-  return { worker: newWorker(files[WORKER]), files };
+  const worker = newWorker(files[WORKER]);
+  // The worker is busy with its scripts meanwhile, and would not serve a request of its own.
+  download(files[CORE]).then((bytes) => worker.postMessage(bytes, [bytes]));
+  return { worker, files };
 }

@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { commandNames } from "../../npm/build/command_types.ts";
+import { repositoryRoot } from "../_support/mod.ts";
 import { testScale, wholeNumberIn } from "../_support/scale.ts";
 import { tabsTest } from "./_tabs.ts";
 
@@ -243,5 +244,66 @@ tabsTest(
     const stored = new Set(items);
     assert.equal(stored.size, items.length, "an item was doubled");
     assert.deepEqual(acknowledged.filter((item) => !stored.has(item)), []);
+  },
+);
+
+tabsTest(
+  "the core is downloaded once, beside the server's script",
+  async (newTab, site) => {
+    const tab = await newTab();
+    const { promise: coreRequest, resolve } = Promise.withResolvers();
+    const answer = async (path, type) =>
+      new Response(await Deno.readFile(`${repositoryRoot}dist/npm${path}`), {
+        headers: { "content-type": type },
+      });
+    site.overrides.set("/wasm/aikv.wasm", () => {
+      resolve();
+      return answer("/wasm/aikv.wasm", "application/wasm");
+    });
+    site.overrides.set("/browser/server.js", async () => {
+      await coreRequest;
+      return answer("/browser/server.js", "text/javascript");
+    });
+    assert.equal(
+      await tab.evaluate(async () => await (await aikv.open()).ping()),
+      "PONG",
+    );
+    assert.equal(
+      site.requested.filter((path) => path.endsWith(".wasm")).length,
+      1,
+    );
+  },
+  { browsers: ["Chromium"] },
+);
+
+tabsTest(
+  "a missing worker or core fails open(), and a later one works",
+  async (newTab, site) => {
+    const tab = await newTab();
+    const open = () =>
+      tab.evaluate(() =>
+        aikv.open().then(
+          (db) => db.ping(),
+          ({ code, message }) => `${code} ${message}`,
+        )
+      );
+    for (
+      const [path, pattern] of [
+        ["/browser/worker.js", /^AIKV_NOT_STARTED .*worker\.js.*bundler/],
+        ["/wasm/aikv.wasm", /^AIKV_NOT_STARTED /],
+      ]
+    ) {
+      site.overrides.set(
+        path,
+        () =>
+          new Response(null, {
+            status: 404,
+            headers: { "content-type": "text/javascript" },
+          }),
+      );
+      assert.match(await open(), pattern);
+      site.overrides.delete(path);
+    }
+    assert.equal(await open(), "PONG");
   },
 );
