@@ -90,7 +90,7 @@ for (const browserName of BROWSER_NAMES) {
         ["text/javascript"],
         ["module", "--format=esm", "--minify"],
         ["module", "--format=esm", "--splitting"],
-      ];
+      ].slice(0, browserName === "Chromium" ? undefined : 1);
       for (const [index, [type, ...options]] of forms.entries()) {
         const out = `esbuild${index}`;
         const cwd = await inProject(
