@@ -170,6 +170,8 @@ export interface OpenOptions {
   readonly onLog?: (line: string) => void;
   /** Neither shares the directory with a later `open`, nor joins an earlier one. */
   readonly exclusive?: boolean;
+  /** Loads Lua, JSONPath and search now, so that no later command needs the network or a file of the package. */
+  readonly preload?: boolean;
   /**
    * The milliseconds for which `open` and calls wait for an owner that is silent, or for a lock.
    * Default: 30,000, or 2,000 for a lock whose holder does not share it.

@@ -24,6 +24,7 @@ const RULES: Readonly<Record<keyof Options, Rule>> = {
   config: ["an object", isRecord],
   onLog: ["a function", (value) => typeof value === "function"],
   exclusive: ["a boolean", (value) => typeof value === "boolean"],
+  preload: ["a boolean", (value) => typeof value === "boolean"],
   timeout: DURATION,
   closeTimeout: DURATION,
 };
@@ -113,6 +114,7 @@ export function readOpenArguments(
     "config",
     "onLog",
     "exclusive",
+    "preload",
     "timeout",
     "closeTimeout",
   ]);

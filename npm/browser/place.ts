@@ -22,7 +22,13 @@ import {
   tryLock,
 } from "./channels.ts";
 import { type Beginning, NO_SECRETS, type Report } from "./messages.ts";
-import { startWorker, workerFailure } from "./program.ts";
+import {
+  copyFiles,
+  type FileUrls,
+  findFiles,
+  startWorker,
+  workerFailure,
+} from "./program.ts";
 
 /** So long a newcomer leaves the lock to the members, whose timers are slow in a hidden tab. */
 const YIELD_MS = 2000;
@@ -87,10 +93,29 @@ class BrowserPlace implements Place {
   }
 
   async own(inherited: Settings | undefined): Promise<OwnerPort | undefined> {
-    const { onLog: _, ...options } = this.#options;
     const [name, { signal }] = [this.#name, this.#awake];
     if (name !== undefined && (await survey(name)).isLocked) return undefined;
-    const { worker, files } = await startWorker();
+    const start = async (
+      files: Promise<FileUrls>,
+    ): Promise<OwnerPort | undefined> =>
+      await this.#start(await files, inherited, signal);
+    if (!this.hasCopies) return await start(findFiles());
+    // A content security policy may forbid the copies.
+    return await start(copyFiles()).catch(() => start(findFiles()));
+  }
+
+  /** Whether it keeps the program's files, to take over without the network. */
+  get hasCopies(): boolean {
+    return this.#options.preload === true && this.#name !== undefined;
+  }
+
+  async #start(
+    files: FileUrls,
+    inherited: Settings | undefined,
+    signal: AbortSignal,
+  ): Promise<OwnerPort | undefined> {
+    const [name, options] = [this.#name, this.#options];
+    const worker = startWorker(files);
     const terminate = (): void => {
       worker.terminate();
       signal.removeEventListener("abort", terminate);
@@ -179,6 +204,7 @@ export async function linkTo(
   options: OpenOptions,
 ): Promise<Link> {
   const place = new BrowserPlace(directory, options);
+  if (place.hasCopies) await copyFiles();
   const link = new Link(place, options);
   const stop = directory === undefined
     ? () => {}

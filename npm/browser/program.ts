@@ -22,6 +22,7 @@ const CORE = "wasm/aikv.wasm";
 
 /** Object URLs last as long as the page, so they are made once. */
 let inlinedUrls: FileUrls | undefined;
+let copies: Promise<FileUrls> | undefined;
 
 function listedUrls(): FileUrls | undefined {
   try {
@@ -49,7 +50,7 @@ export function workerFailure(files?: FileUrls): Failure {
 }
 
 /** A request could not tell where they are: a site may answer any path, or have its own worker.js. */
-async function findFiles(): Promise<FileUrls> {
+export async function findFiles(): Promise<FileUrls> {
   const listed = listedUrls();
   const areMoved = listed !== undefined &&
     new URL(`../${CORE}`, listed[WORKER]).href !== listed[CORE];
@@ -80,13 +81,28 @@ async function download(url: string): Promise<ArrayBuffer> {
   }
 }
 
-/** A new worker, which waits for its first message, and the files that it is to load. */
-export async function startWorker(): Promise<
-  { worker: Worker; files: FileUrls }
-> {
-  const files = await findFiles();
+/** Copies of the files in the page's memory. Rejects if one cannot be had. */
+export function copyFiles(): Promise<FileUrls> {
+  const copy = async ([path, url]: [string, string]): Promise<string[]> => {
+    if (url.startsWith("blob:")) return [path, url];
+    const bytes = await download(url);
+    if (bytes.byteLength > 0) return [path, scriptUrl(bytes)];
+    throw failure("AIKV_NOT_STARTED", `AiKv did not open: cannot load ${url}`);
+  };
+  const copyAll = async (): Promise<FileUrls> =>
+    Object.fromEntries(
+      await Promise.all(Object.entries(await findFiles()).map(copy)),
+    );
+  return copies ??= copyAll().catch((error) => {
+    copies = undefined;
+    throw error;
+  });
+}
+
+/** A new worker, which waits for its first message. */
+export function startWorker(files: FileUrls): Worker {
   const worker = newWorker(files[WORKER]);
   // The worker is busy with its scripts meanwhile, and would not serve a request of its own.
   download(files[CORE]).then((bytes) => worker.postMessage(bytes, [bytes]));
-  return { worker, files };
+  return worker;
 }

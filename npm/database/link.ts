@@ -3,10 +3,11 @@
 import type { Stream } from "../../src/base/interfaces.ts";
 import { memoryStreams } from "../../src/base/memory_stream.ts";
 import { withResolvers } from "../../src/base/newer_builtins.ts";
-import type { Call } from "../../src/sharing/calls.ts";
+import { type Call, SHARED, type Verb } from "../../src/sharing/calls.ts";
 import {
   closed,
   type Failure,
+  failure,
   failureOf,
   wordsOf,
 } from "../../src/sharing/errors.ts";
@@ -81,6 +82,7 @@ export class Link {
   isClosing = false;
   readonly #place: Place;
   readonly #options: OpenOptions;
+  #preloading: Promise<Failure | undefined> | undefined = undefined;
   #onJoined: ((result: Settings | Failure) => void)[] = [];
 
   constructor(place: Place, options: OpenOptions) {
@@ -106,6 +108,9 @@ export class Link {
         ),
       onJoined: (result) => {
         for (const take of this.#onJoined.splice(0)) take(result);
+        if (!options.preload || result instanceof Error) return;
+        // If a later owner fails at this, its commands try again.
+        this.#preloading = this.#order("preload");
       },
       onClosed: (error) => error === undefined ? resolve() : reject(error),
     });
@@ -143,6 +148,23 @@ export class Link {
       throw failureOf(wordsOf(error));
     });
     warnOfOptions(this.#options.config || {}, settings);
+    const error = await this.pacer.during(Promise.resolve(this.#preloading));
+    if (error === undefined) return;
+    await this.pacer.during(this.#order("end"));
+    throw failure("AIKV_NOT_STARTED", `AiKv did not open: ${error.message}`);
+  }
+
+  /** Resolves when the call has ended: to its error, if any. */
+  #order(verb: Verb): Promise<Failure | undefined> {
+    return new Promise((resolve) =>
+      this.member.request({
+        verb,
+        connection: SHARED,
+        commands: [],
+        onReply: () => resolve(undefined),
+        onFailure: resolve,
+      })
+    );
   }
 
   /** Throws why calls are refused, if they are. */

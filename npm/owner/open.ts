@@ -3,12 +3,14 @@
 import { defer } from "../../src/base/defer.ts";
 import { EXIT_ENVIRONMENT } from "../../src/base/exit_code.ts";
 import { forgetLatin1Buffer } from "../../src/base/latin1.ts";
+import { isCodeUnavailable } from "../../src/base/lazy_code.ts";
 import { randomId } from "../../src/base/random_id.ts";
 import { serve } from "../../src/bin/serve.ts";
+import { preload } from "../../src/composition/preload.ts";
 import { neededOption } from "../../src/persistence/mod.ts";
 import { Storage } from "../../src/persistence/node/storage.ts";
 import type { Server } from "../../src/server/server.ts";
-import { wordsOf } from "../../src/sharing/errors.ts";
+import { failure, wordsOf } from "../../src/sharing/errors.ts";
 import { Database } from "../../src/sharing/node/database.ts";
 import { Inheritance } from "../../src/sharing/node/inheritance.ts";
 import {
@@ -110,6 +112,7 @@ export class Ownership {
       const started = database = new Database(server, guest, owner, {
         closeTimeoutMs: this.#options.closeTimeout || CLOSE_TIMEOUT_MS,
         isSuccessor: this.#isSuccessor,
+        preload,
       });
       acceptor.acceptClient = (stream) => started.accept(stream);
       owner.open(started);
@@ -118,6 +121,12 @@ export class Ownership {
       const hasExited = guest.ending !== undefined;
       guest.exit(EXIT_ENVIRONMENT);
       await released;
+      if (isCodeUnavailable(error)) {
+        throw failure(
+          "AIKV_NOT_STARTED",
+          `AiKv did not open: ${error.message}`,
+        );
+      }
       if (!hasExited) throw error;
       throw guest.log.failure("AIKV_NOT_STARTED", "did not open");
     }

@@ -13,6 +13,7 @@ export type Commands = readonly (readonly Part[])[];
  * - `track`: has a reply whenever what its connection has read changes. Its parts are prefixes.
  * - `disconnect`: closes the connection.
  * - `log`: the last lines of the log.
+ * - `preload`: loads the code that commands would load when they first need it.
  * - `end`: ends the session, when its calls are answered.
  * - The others are methods of `Database`.
  */
@@ -24,6 +25,7 @@ export type Verb =
   | "track"
   | "disconnect"
   | "log"
+  | "preload"
   | "end"
   | "advance"
   | "snapshot"

@@ -104,3 +104,20 @@ tabsTest("a database is exported, deleted and imported", async (newTab) => {
   });
   assert.deepEqual(results, ["AIKV_LOCKED", 0, "v"]);
 });
+
+tabsTest(
+  "a tab that has preloaded takes over without the network",
+  async (newTab, site) => {
+    const [first, second] = [await newTab(), await newTab()];
+    await join(first);
+    await second.evaluate(async () => {
+      globalThis.db = await aikv.open("data", { preload: true });
+    });
+    site.fault = () => new Response(null, { status: 404 });
+    const evaluate = (n) =>
+      second.evaluate((n) => db.eval(`return ${n}`, 0), n);
+    assert.equal(await evaluate(1), 1);
+    await first.close();
+    assert.equal(await evaluate(2), 2);
+  },
+);

@@ -7,7 +7,7 @@ import type { ReplicationPosition } from "../rdb/bytes.ts";
 import type { Watermark } from "../watermark.ts";
 import type { AofLog, DirectorySettings } from "./directory.ts";
 import type { PositionSources } from "./position_notes.ts";
-import type { WriterSettings } from "./writer.ts";
+import type { WriterSettings } from "./writer_parts.ts";
 
 /** The options it obeys; read whenever they matter. */
 export interface AofSettings extends DirectorySettings, WriterSettings {

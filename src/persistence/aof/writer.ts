@@ -8,11 +8,8 @@
 
 import { defer } from "../../base/defer.ts";
 import { FileError, fileErrorText, isFull } from "../../base/file_error.ts";
-import type { Clock, Files } from "../../base/interfaces.ts";
 import { FILE_CHECK_MS } from "../../base/limits.ts";
-import type { Core } from "../../core/mod.ts";
 import {
-  type Confirmations,
   type Confirmer,
   type EffectBatch,
   Feed,
@@ -20,12 +17,12 @@ import {
 } from "../../effects/mod.ts";
 import { SIGNATURE_LINE, timestampLine } from "./annotation.ts";
 import { Backlog } from "./backlog.ts";
-import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
-import { PositionNotes, type PositionSources } from "./position_notes.ts";
+import { PositionNotes } from "./position_notes.ts";
 import type { SpaceKeeper } from "./space_reserve.ts";
 import { SyncTimes } from "./sync_times.ts";
-import type { DiskDemand, Medium, Watermark } from "../watermark.ts";
+import type { WriterParts } from "./writer_parts.ts";
+import type { DiskDemand, Medium } from "../watermark.ts";
 
 /** At most one line of the log so often about writes that fail. */
 const ERROR_LOG_MS = 30_000;
@@ -33,42 +30,6 @@ const ERROR_LOG_MS = 30_000;
 const POSTPONE_MS_MAX = 2_000;
 /** Below a second, as the cron that looks at it comes every 100 ms. */
 const SYNC_INTERVAL_MS = 900;
-
-/** The options it obeys; read whenever they matter. */
-export interface WriterSettings {
-  readonly appendfsync: "always" | "everysec" | "no";
-  readonly noAppendfsyncOnRewrite: boolean;
-  readonly aofTimestampEnabled: boolean;
-}
-
-/** Dependencies of a writer. */
-export interface WriterParts extends PositionSources {
-  /** Hears which positions are safe. */
-  readonly confirmations: Confirmations;
-  readonly watermark: Watermark;
-  readonly core: Core;
-  readonly files: Files;
-  readonly clock: Clock;
-  readonly log: AofLog;
-  readonly settings: WriterSettings;
-  /** Whether data are being written in the background. */
-  isBackgroundBusy(): boolean;
-  afterWaitingEvents(callback: () => void): void;
-  /** How long something took. */
-  noteLatency(event: string, ms: number): void;
-  /** The commands that the server has executed. */
-  commandCount(): number;
-  /** Under `always`, a full disk refuses writes instead of being fatal. */
-  readonly outlivesFullDisk?: boolean;
-  /** Ends the process: what was promised cannot be kept. */
-  fatal(message: string): void;
-  /** The file misses effects: only a rewrite helps. */
-  onMissed(): void;
-  /** The file was deleted or replaced. */
-  onUnlinked(): void;
-  /** `error` has changed. */
-  onProblem(): void;
-}
 
 /** Appends effects to the log, and knows how far they are written and synced. */
 export class AofWriter implements Sink, Medium {

@@ -47,6 +47,7 @@ export interface Embedding {
 export interface DatabaseOptions {
   readonly closeTimeoutMs: number;
   readonly isSuccessor: boolean;
+  readonly preload: (server: Server) => void;
 }
 
 const numberOf = (part: Part): number =>
@@ -56,6 +57,7 @@ export class Database implements Backend, Host {
   readonly closeTimeoutMs: number;
   readonly #embedding: Embedding;
   readonly #owner: Owner;
+  readonly #preload: DatabaseOptions["preload"];
   readonly #ownClients = new WeakSet<Client>();
   /** Both are dropped at the end, so whoever keeps a closed database keeps no data. */
   #server: Server | undefined;
@@ -67,11 +69,12 @@ export class Database implements Backend, Host {
     server: Server,
     embedding: Embedding,
     owner: Owner,
-    { closeTimeoutMs, isSuccessor }: DatabaseOptions,
+    { closeTimeoutMs, isSuccessor, preload }: DatabaseOptions,
   ) {
     this.#server = server;
     this.#embedding = embedding;
     this.#owner = owner;
+    this.#preload = preload;
     this.closeTimeoutMs = closeTimeoutMs;
     this.#durability = new Durability(server, isSuccessor);
   }
@@ -150,7 +153,8 @@ export class Database implements Backend, Host {
       server.clock.advance(numberOf(ahead) - aheadMs);
       server.turns.tick();
       await restoreSnapshot(server, bytes as Uint8Array);
-    } else if (verb === "advance") {
+    } else if (verb === "preload") this.#preload(server);
+    else if (verb === "advance") {
       const milliseconds = numberOf(commands[0][0]);
       this.#owner.publish({ aheadMs: aheadMs + milliseconds });
       server.debug.advanceTime(milliseconds);

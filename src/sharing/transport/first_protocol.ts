@@ -215,7 +215,7 @@ export class FirstProtocolPort implements Port {
     if (verb === "client" || this.#lost.has(connection)) {
       return closed("connection");
     }
-    if (verb !== "track" && verb !== "import") return undefined;
+    if (!["track", "import", "preload"].includes(verb)) return undefined;
     return failure(
       "AIKV_UNSUPPORTED",
       "AiKv: the owner of the database is of a release that cannot do this",
