@@ -154,7 +154,7 @@ export interface Subscription {
 export interface LiveOptions {
   /** Keys that begin so count as read, for commands that name no keys, such as `SCAN` and `FT.SEARCH`. */
   readonly prefixes?: readonly string[];
-  /** Gets the errors of later runs, after which the query goes on. Default: a warning. */
+  /** Gets the errors of later runs, after which the query goes on, and `AIKV_CLOSED` if its connection is killed. Default: a warning. */
   readonly onError?: (error: Error) => void;
 }
 

@@ -31,7 +31,7 @@ import {
 } from "./program.ts";
 
 /** So long a newcomer leaves the lock to the members, whose timers are slow in a hidden tab. */
-const YIELD_MS = 2000;
+const YIELD_MS = 5000;
 
 /** Resolves to whether the worker has become the owner. */
 function begin(
@@ -61,7 +61,7 @@ function nameOf(directory: string): string {
 
 class BrowserPlace implements Place {
   readonly directory: string | undefined;
-  readonly processId = 0;
+  readonly presence = "";
   readonly #name: string | undefined;
   readonly #options: OpenOptions;
   /** Aborts when the page is about to be frozen. */
@@ -81,7 +81,7 @@ class BrowserPlace implements Place {
     if (address === undefined && !hasMembers) return undefined;
     return {
       address: address ?? "members",
-      yieldMs: hasMembers ? YIELD_MS : 0,
+      yieldMs: () => Promise.resolve(hasMembers ? YIELD_MS : 0),
       async connect(): Promise<OwnerPort | undefined> {
         const stream = address ? await connect(address, signal) : undefined;
         if (stream === undefined) return undefined;

@@ -14,7 +14,7 @@ type InlinedFiles = Readonly<Record<string, Uint8Array<ArrayBuffer>>>;
 
 /** The build lists the files with `new URL(…, import.meta.url)`. It throws in a bundle that is no module. */
 declare function listFiles(): Readonly<Record<string, URL>>;
-/** The build makes this `import("#inlined-files")`. It rejects where there is no bundler. */
+/** The build makes this import through `#inlined-files`. It rejects where there is no bundler. */
 declare function importInlined(): Promise<{ readonly default?: InlinedFiles }>;
 
 const WORKER = "worker.js";

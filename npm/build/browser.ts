@@ -76,7 +76,7 @@ function relativeUrls(names: Iterable<string>, wasmFolder: string): string[][] {
   ];
 }
 
-/** The two modules behind `#inlined-files` (npm/browser/program.ts), by their names. */
+/** The modules behind `#inlined-files` (npm/browser/program.ts), by their names. */
 export function inliningModules(
   names: Iterable<string>,
   wasmFolder: string,
@@ -91,7 +91,12 @@ export function inliningModules(
       "inlined.mjs",
       `${imports.join("")}export default {\n${entries.join("")}};\n`,
     ],
-    ["not_inlined.mjs", "export default undefined;\n"],
+    // Only esbuild follows a computed name. Rollup could not read what that leads to.
+    [
+      "inlining.mjs",
+      "export default (name) => import(/* webpackIgnore: true */ /* @vite-ignore */ `./inlined${name}.mjs`);\n",
+    ],
+    ["not_inlined.mjs", "export default () => ({});\n"],
   ]);
 }
 
@@ -117,7 +122,7 @@ export async function pageModule(
     },
     banner: {
       js: `const listFiles = () => ({\n${urls.join("")}});
-const importInlined = () => import("#inlined-files");
+const importInlined = () => import("#inlined-files").then((one) => one.default(""));
 const setImmediate = (callback) => setTimeout(callback);`,
     },
     plugins: [BROWSER_MODULES],

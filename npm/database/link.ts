@@ -41,7 +41,7 @@ export interface OwnerPort extends Port {
 export interface Sighting {
   readonly address: string;
   /** So long a newcomer leaves the lock to the former members, who have the settings. */
-  readonly yieldMs: number;
+  yieldMs(): Promise<number>;
   /** Undefined if nobody is there. */
   connect(): Promise<OwnerPort | undefined>;
 }
@@ -50,7 +50,7 @@ export interface Sighting {
 export interface Place {
   /** Undefined for data in memory. */
   readonly directory: string | undefined;
-  readonly processId: number;
+  readonly presence: string;
   seek(): Promise<Sighting | undefined>;
   /** Takes the lock and starts an owner; undefined if another has the lock. */
   own(inherited: Settings | undefined): Promise<OwnerPort | undefined>;
@@ -96,7 +96,7 @@ export class Link {
     this.member = new Member({
       name: String(place.directory),
       demands: place.directory === undefined ? {} : demandsOf(config || {}),
-      processId: place.processId,
+      presence: place.presence,
       timeoutMs: timeout || TIMEOUT_MS,
       unsharedMs: timeout || (exclusive ? 0 : UNSHARED_MS),
       setTimer: setQuietTimer,
@@ -122,10 +122,13 @@ export class Link {
   ): Promise<Finding> {
     const place = this.#place;
     const sighting = this.#options.exclusive ? undefined : await place.seek();
-    const mayOwn = inherited !== undefined ||
-      waitedMs >= (sighting?.yieldMs ?? 0);
-    const port = await sighting?.connect() ??
-      (mayOwn ? await place.own(inherited) : undefined);
+    let port = await sighting?.connect();
+    if (
+      port === undefined &&
+      (inherited !== undefined || waitedMs >= (await sighting?.yieldMs() ?? 0))
+    ) {
+      port = await place.own(inherited);
+    }
     return port === undefined
       ? { kind: "nobody", address: sighting?.address }
       : { kind: "port", port };
@@ -145,6 +148,8 @@ export class Link {
   /** Resolves when it has its first owner. */
   async open(): Promise<void> {
     const settings = await this.#join().catch((error) => {
+      this.#order("end");
+
       throw failureOf(wordsOf(error));
     });
     warnOfOptions(this.#options.config || {}, settings);

@@ -1,7 +1,7 @@
 /** A live query: a read that runs again whenever the server's tracking reports one of its keys. */
 
 import { withResolvers } from "../../src/base/newer_builtins.ts";
-import { invalid } from "../../src/sharing/errors.ts";
+import { closed, invalid } from "../../src/sharing/errors.ts";
 import type { Command, LiveOptions, Subscription } from "../aikv.d.ts";
 import { warn } from "../options.ts";
 import { Caller } from "./caller.ts";
@@ -74,7 +74,11 @@ export async function live(
     isEnded = true;
     return subscription.close();
   };
-  subscription.closed.then(() => isEnded = true);
+  subscription.closed.then(() => {
+    const isLost = !isEnded && !link.isClosing;
+    isEnded = true;
+    if (isLost) onError(link.member.ending ?? closed("connection"));
+  });
   await first.promise.catch((error) =>
     close().then(() => Promise.reject(error))
   );

@@ -3,7 +3,7 @@
  * of many programs that open a directory at once, only one pays for that.
  */
 
-import { existsSync, lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FileError, fileErrorText } from "../../src/base/file_error.ts";
 import type { OpenFile, Stream } from "../../src/base/interfaces.ts";
@@ -20,6 +20,7 @@ import {
   type LocalListener,
   newLocalPath,
   randomHex,
+  removeSocket,
   SWEEP_CHECK_MS,
 } from "./local_socket.ts";
 import {
@@ -29,26 +30,16 @@ import {
   removeOwner,
   writeOwner,
 } from "./owner_file.ts";
+import { isPresent } from "./presence.ts";
 
 const SECRET_BYTES = 32;
-
-/** Removes the socket that an owner has left. */
-function removeSocket(directory: string): void {
-  const path = readOwner(directory)?.path ?? "";
-  const isOurs = /\/aikv-[\da-f]{16}\.sock$/.test(path);
-  try {
-    if (isOurs && lstatSync(path).isSocket()) rmSync(path);
-  } catch {
-    // It is gone, or another user's.
-  }
-}
 
 export class Claim {
   readonly directory: string;
   readonly #lock: OpenFile;
   readonly #identity: string;
   #address: OwnerAddress | undefined = undefined;
-  #members: readonly number[] = [];
+  #members: readonly string[] = [];
   #listening: Promise<LocalListener | undefined> | undefined = undefined;
   #cancelCheck: () => void = () => {};
   #take: (stream: Stream, secrets: Secrets) => void = (stream) =>
@@ -75,7 +66,7 @@ export class Claim {
       if (!lock.tryLock() || files.stat(path)?.inode !== lock.stat().inode) {
         return;
       }
-      removeSocket(directory);
+      removeSocket(readOwner(directory)?.path ?? "");
       return claim = new Claim(directory, lock);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
@@ -139,9 +130,12 @@ export class Claim {
     }
   }
 
-  /** Tells a newcomer which processes would take over. */
-  announce(members: readonly number[] = this.#members): void {
-    this.#members = [...new Set(members)];
+  /** Tells a newcomer which members would take over. */
+  announce(members: readonly string[] = this.#members): void {
+    for (const path of this.#members) {
+      if (path !== "" && !members.includes(path)) isPresent(path);
+    }
+    this.#members = members;
     try {
       if (this.#address === undefined || !this.#isInPlace) return;
       writeOwner(this.directory, this.#address, this.#members);

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { failure } from "../../src/sharing/errors.ts";
 import type { Address, Config, Database } from "../aikv.d.ts";
 import { OpenDatabase } from "../database/database.ts";
-import { Link } from "../database/link.ts";
+import type { Link } from "../database/link.ts";
 import { freePort } from "../free_port.ts";
 import {
   checkConfig,
@@ -15,7 +15,7 @@ import {
 import { addressOf, settingsOf } from "../settings.ts";
 import { destroyDirectory } from "./claim.ts";
 import { connectorOf } from "./connector.ts";
-import { placeOf } from "./place.ts";
+import { linkTo } from "./place.ts";
 import { PrivateSocket } from "./private_socket.ts";
 
 class NodeDatabase extends OpenDatabase {
@@ -64,7 +64,7 @@ class NodeDatabase extends OpenDatabase {
 /** See aikv.d.ts. */
 export async function open(...args: unknown[]): Promise<Database> {
   const [path, options] = readOpenArguments(args, fileURLToPath);
-  const link = new Link(placeOf(path && resolve(path), options), options);
+  const link = linkTo(path && resolve(path), options);
   await link.open();
   // Its prototype has the methods of the commands.
   return new NodeDatabase(link) as unknown as Database;

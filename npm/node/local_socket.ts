@@ -1,5 +1,6 @@
 /** Unix sockets, and the named pipes that Windows has in their place. */
 
+import { lstatSync, rmSync } from "node:fs";
 import net, { type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -58,15 +59,31 @@ export function listenLocally(
 }
 
 /** Undefined if nobody listens. The stream does not keep the process alive. */
-export function connectLocally(path: string): Promise<Stream | undefined> {
+export function connectLocally(
+  path: string,
+  onError?: (code: string | undefined) => void,
+): Promise<Stream | undefined> {
   return new Promise((resolve) => {
     const socket: Socket = net.connect({ path, allowHalfOpen: true }, () => {
       resolve(new SocketStream(socket.unref(), path));
     });
-    socket.on("error", () => resolve(undefined));
+    socket.on("error", ({ code }: { code?: string }) => {
+      onError?.(code);
+      resolve(undefined);
+    });
     // A write to an owner that has ended would destroy the socket, with its unread last words.
     const write = socket._write.bind(socket);
     socket._write = (bytes, encoding, done) =>
       write(bytes, encoding, () => done());
   });
+}
+
+/** Removes a socket that another `open()` has left. */
+export function removeSocket(path: string): void {
+  const isOurs = /\/aikv-[\da-f]{16}\.sock$/.test(path);
+  try {
+    if (isOurs && lstatSync(path).isSocket()) rmSync(path);
+  } catch {
+    // It is gone, or another user's.
+  }
 }

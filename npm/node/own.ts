@@ -79,10 +79,10 @@ export async function ownDatabase(
     host.random,
     {
       isLasting: claim !== undefined,
-      onMembers(processIds): void {
+      onMembers(presences): void {
         process.off("beforeExit", handOver);
-        if (processIds.length > 0) process.on("beforeExit", handOver);
-        claim?.announce(processIds);
+        if (presences.length > 0) process.on("beforeExit", handOver);
+        claim?.announce(presences);
       },
       onExit(): void {
         process.off("beforeExit", handOver);

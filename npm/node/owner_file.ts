@@ -20,8 +20,8 @@ export interface OwnerAddress extends Secrets {
 export interface OwnerFile extends OwnerAddress {
   /** The newest protocol that the owner speaks. */
   readonly protocol?: number;
-  /** The processes that share the database with it. */
-  readonly members?: readonly number[];
+  /** The sockets of its members (presence.ts). */
+  readonly members?: readonly string[];
 }
 
 /** It tells a directory from a copy of it, which has the same file. Empty if it is gone. */
@@ -51,7 +51,7 @@ export function readOwner(directory: string): OwnerFile | undefined {
 export function writeOwner(
   directory: string,
   address: OwnerAddress,
-  members: readonly number[],
+  members: readonly string[],
 ): void {
   const path = join(directory, NAME);
   const identity = identityOf(directory);

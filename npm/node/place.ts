@@ -1,6 +1,5 @@
 /** Where the data of a database are on Node.js, Deno and Bun: in a directory, or in memory. */
 
-import process from "node:process";
 import { memoryStreams } from "../../src/base/memory_stream.ts";
 import {
   enterAsClient,
@@ -9,29 +8,17 @@ import {
 } from "../../src/sharing/transport/first_protocol.ts";
 import { portOn } from "../../src/sharing/transport/port.ts";
 import type { OpenOptions } from "../aikv.d.ts";
-import type { ClientStream, OwnerPort, Place } from "../database/link.ts";
+import {
+  type ClientStream,
+  Link,
+  type OwnerPort,
+  type Place,
+} from "../database/link.ts";
 import { own } from "../program.ts";
 import { Claim } from "./claim.ts";
 import { connectLocally } from "./local_socket.ts";
 import { type OwnerFile, readOwner } from "./owner_file.ts";
-
-/** A member in this process takes over at once. Another process may be busy. */
-const YIELD_MS = { here: 300, elsewhere: 3000 } as const;
-
-function isAlive(processId: number): boolean {
-  try {
-    return processId > 0 && process.kill(processId, 0);
-  } catch (error) {
-    return (error as { code?: string }).code === "EPERM";
-  }
-}
-
-function yieldMsOf({ members = [] }: OwnerFile): number {
-  if (members.some((id) => id !== process.pid && isAlive(id))) {
-    return YIELD_MS.elsewhere;
-  }
-  return members.length > 0 ? YIELD_MS.here : 0;
-}
+import { Presence, presenceChecker } from "./presence.ts";
 
 /** If the owner has just ended, the stream is closed, and its client tries again. */
 async function openFirstClient(file: OwnerFile): Promise<ClientStream> {
@@ -50,20 +37,31 @@ async function connect(file: OwnerFile): Promise<OwnerPort | undefined> {
 }
 
 /** @param directory an absolute path */
-export function placeOf(
+export function linkTo(
   directory: string | undefined,
   options: OpenOptions,
-): Place {
-  return {
+): Link {
+  const [presence, isAnyPresent] = [new Presence(), presenceChecker()];
+  const place: Place = {
     directory,
-    processId: process.pid,
+    presence: presence.path,
     seek() {
       const file = directory === undefined ? undefined : readOwner(directory);
       return Promise.resolve(
         file && {
           address: file.path,
-          yieldMs: yieldMsOf(file),
-          connect: () => connect(file),
+          yieldMs: async () =>
+            await isAnyPresent(file.members?.filter(Boolean) ?? [])
+              ? Infinity
+              : 0,
+          async connect(): Promise<OwnerPort | undefined> {
+            const port = await connect(file);
+            // After a timeout, it looks for no owner until it is asked.
+            if (port !== undefined) {
+              await presence.show(() => link.member.join());
+            }
+            return port;
+          },
         },
       );
     },
@@ -85,4 +83,7 @@ export function placeOf(
       }
     },
   };
+  const link = new Link(place, options);
+  link.closed.catch(() => {}).then(() => presence.close());
+  return link;
 }

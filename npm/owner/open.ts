@@ -40,7 +40,7 @@ export type OwnerOptions = Omit<OpenOptions, "onLog">;
 export interface Holding {
   /** Other owners may have them before and after this one. */
   readonly isLasting: boolean;
-  onMembers(processIds: readonly number[]): void;
+  onMembers(presences: readonly string[]): void;
   /** The server has ended, and nobody is to connect any more. */
   onExit(): void;
   /** Nothing can write any more. */
@@ -87,7 +87,7 @@ export class Ownership {
       graceMs: Math.min(GRACE_MS, options.timeout || Infinity),
       setTimer: setQuietTimer,
       defer,
-      onMembers: (processIds) => holding.onMembers(processIds),
+      onMembers: (presences) => holding.onMembers(presences),
     });
     this.acceptor = new Acceptor(this.owner);
   }

@@ -361,3 +361,70 @@ test("an owner whose socket is swept away makes another", {
   await db.close();
   await owner.kill();
 });
+
+for (const end of ["close", "kill"]) {
+  test(`after a ${end}, a newcomer waits for a member that is stopped`, {
+    ...LIMIT,
+    skip: IS_WINDOWS,
+  }, async () => {
+    const directory = temporary();
+    const options = { config: { appendonly: end === "kill" } };
+    const owner = await ownerOf(
+      directory,
+      'process.on("SIGTERM", () => db.close()); await db.blpop("never", 0).catch(() => {})',
+      options,
+    );
+    const member = await ownerOf(
+      directory,
+      'await db.set("k", "v"); await db.acl("SETUSER", "default", "-set"); console.log("set"); await db.blpop("never", 0)',
+      options,
+    );
+    await member.printed(/set/);
+    process.kill(member.pid, "SIGSTOP");
+    process.kill(owner.pid, end === "close" ? "SIGTERM" : "SIGKILL");
+    await owner.ended;
+    try {
+      await assert.rejects(open(directory, { ...options, timeout: 4000 }), {
+        code: "AIKV_LOCKED",
+      });
+      process.kill(member.pid, "SIGCONT");
+      const db = await open(directory, options);
+      assert.equal(await db.get("k"), "v");
+      assert.match(
+        await db.acl("DRYRUN", "default", "SET", "k", "v"),
+        /no permissions/,
+      );
+      await db.close();
+    } finally {
+      await member.kill();
+    }
+    await (await open(directory, options)).close();
+  });
+}
+
+test(
+  "queued commands stay queued although MULTI has been forbidden",
+  LIMIT,
+  async () => {
+    const directory = temporary();
+    const [first, db] = [await open(directory), await open(directory)];
+    await db.acl("SETUSER", "u", "on", ">pw", "~*", "+@all");
+    const clients = [new Redis(db.ioredis), db.connect()];
+    for (const client of clients) {
+      for (
+        const command of [["AUTH", "u", "pw"], ["MULTI"], ["INCR", "n"]]
+      ) await client.call(...command);
+    }
+    await db.acl("SETUSER", "u", "-multi");
+    await first.close();
+    for (const client of clients) {
+      assert.equal(
+        await client.call("DISCARD"),
+        "OK",
+      );
+    }
+    assert.equal(await db.get("n"), null);
+    clients[0].disconnect();
+    await db.close();
+  },
+);

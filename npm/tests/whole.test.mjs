@@ -53,7 +53,11 @@ test("a live query reports its errors, and goes on", LIMIT, async () => {
   await until(() => seen.length === 2);
   await db.set("k", "v");
   await until(() => seen.length === 3);
-  assert.deepEqual(seen, [null, "WRONGTYPE", "v"]);
+  await db.swapdb(0, 1);
+  await until(() => seen.length === 4);
+  await db.client("KILL", "TYPE", "normal");
+  await until(() => seen.length === 5);
+  assert.deepEqual(seen, [null, "WRONGTYPE", "v", null, "AIKV_CLOSED"]);
   await db.close();
 });
 

@@ -48,7 +48,7 @@ export interface MemberParts {
   /** Of the database, for messages. */
   readonly name: string;
   readonly demands: OptionTexts;
-  readonly processId: number;
+  readonly presence: string;
   /** How long an owner may be missing or silent. */
   readonly timeoutMs: number;
   /** How long the first search waits for a lock that somebody holds who does not share. */
@@ -224,7 +224,7 @@ export class Member {
   // ----------------------------------------------------------------- attached
 
   #greet(port: Port): void {
-    const { demands, processId } = this.#parts;
+    const { demands, presence } = this.#parts;
     this.#phase = "greeting";
     this.#port = port;
     this.#silentMs = 0;
@@ -237,7 +237,7 @@ export class Member {
       demands,
       lineage: this.#settings?.lineage ?? "",
       shared: this.#outstanding.sharedState,
-      processId,
+      presence,
     });
   }
 

@@ -26,7 +26,8 @@ export interface Hello {
   readonly lineage: string;
   /** An owner of protocol 1 needs it at once. */
   readonly shared: ConnectionState;
-  readonly processId: number;
+  /** By this a newcomer can tell whether the member is alive. Empty if there is no way. */
+  readonly presence: string;
 }
 
 export interface CallMessage {

@@ -14,6 +14,8 @@ const RECORD_BYTES_MAX = 64 * 1024;
 export interface Gate {
   /** Calls back when all writes so far are safe, or are not going to be. */
   whenCommitted(release: () => void, discard: () => void): void;
+  /** Grows whenever some are not. */
+  readonly discardCount: number;
   /** Why they are not. */
   discardError(): ErrorWords;
 }
@@ -31,6 +33,8 @@ export class Outbox {
   #events: Event[] = [];
   #bytes = 0;
   #mayHaveWritten = false;
+  /** That of the gate, at the first of the events. */
+  #discardCount = 0;
   readonly #unsent = new Queue<Sealed>();
   #sequence = 0;
   /** The log lacks a record for some write, or has none of this session. */
@@ -52,7 +56,9 @@ export class Outbox {
   }
 
   add(event: Event, call?: Pick<Call, "mayWrite" | "isSecret">): void {
-    this.#events.push(event);
+    if (this.#events.push(event) === 1) {
+      this.#discardCount = this.#gate.discardCount;
+    }
     if ("bytes" in event) this.#bytes += event.bytes.length;
     if (call?.isSecret) this.#bytes = Infinity;
     if (call?.mayWrite) this.#mayHaveWritten = true;
@@ -67,6 +73,9 @@ export class Outbox {
     this.#isRecordDue ||= this.#mayHaveWritten;
     [this.#events, this.#bytes, this.#mayHaveWritten] = [[], 0, false];
     this.#unsent.push(sealed);
+    if (this.#discardCount !== this.#gate.discardCount) {
+      return this.#discard(sealed);
+    }
     this.#gate.whenCommitted(
       () => this.#release(sealed),
       () => this.#discard(sealed),

@@ -47,14 +47,14 @@ export interface OwnerParts {
   /** Calls back after the current turn. */
   defer(callback: () => void): void;
   /** Other members have come or gone. */
-  onMembers(processIds: readonly number[]): void;
+  onMembers(presences: readonly string[]): void;
 }
 
 /** A member that has been welcomed. */
 interface Attachment {
   readonly id: string;
   readonly peer: Peer;
-  readonly processId: number;
+  readonly presence: string;
   readonly session: Session;
   readonly outbox: Outbox;
   /** The session of the last owner that it continues. */
@@ -173,7 +173,7 @@ export class Owner {
     });
   }
 
-  #welcome(peer: Peer, { lastSession, received, processId }: Hello): void {
+  #welcome(peer: Peer, { lastSession, received, presence }: Hello): void {
     const backend = this.#backend!;
     // A member that has given up a slow owner may find the same one again.
     for (const former of [...this.#attachments.values()]) {
@@ -183,7 +183,7 @@ export class Owner {
     const attachment: Attachment = {
       id: `${this.#parts.id}-${++this.#sessionCount}`,
       peer,
-      processId,
+      presence,
       lastSession,
       session: backend.openSession(peer.kind === "local", {
         onPush: (of, bytes) => {
@@ -197,7 +197,10 @@ export class Owner {
         onClosed: (of) => note({ kind: "closed", of }),
         onBlocked: () => this.#sealSoon(attachment),
       }),
-      outbox: new Outbox(backend, (progress) => peer.send(progress)),
+      // After a fatal error, the server may still confirm what it has failed to write.
+      outbox: new Outbox(backend, (progress) => {
+        if (this.#phase !== "ended") peer.send(progress);
+      }),
       isSubscriber: false,
       isSealDue: false,
       lastRunId: 0,
@@ -215,7 +218,7 @@ export class Owner {
   }
 
   #tellMembers(): void {
-    this.#parts.onMembers(this.#others.map(({ processId }) => processId));
+    this.#parts.onMembers(this.#others.map(({ presence }) => presence));
   }
 
   #noteSubscriber(attachment: Attachment): void {

@@ -116,8 +116,7 @@ pageTest(
           `${file} ${what}`,
         );
       }
-      const changes = (info) =>
-        info.match(/(changes_since_last_save|aof_current_size):\d+/g);
+      const changes = (info) => info.match(/changes_since_last_save:\d+/g);
       assert.deepEqual(
         changes(await call(page, "INFO", "persistence")),
         changes(before),

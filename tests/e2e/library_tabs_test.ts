@@ -1,6 +1,7 @@
 /** Tabs that share a database, while the owner's page is left, frozen or closed. */
 
 import { strict as assert } from "node:assert";
+import { repositoryRoot } from "../_support/mod.ts";
 import { followLink, freeze, goBack, tabsTest } from "./_tabs.ts";
 
 /** Opens the database, with a live query of `n` whose last result is `seen`. */
@@ -113,7 +114,18 @@ tabsTest(
     await second.evaluate(async () => {
       globalThis.db = await aikv.open("data", { preload: true });
     });
-    site.fault = () => new Response(null, { status: 404 });
+    for (const folder of ["browser", "wasm"]) {
+      for (
+        const { name } of Deno.readDirSync(
+          `${repositoryRoot}dist/npm/${folder}`,
+        )
+      ) {
+        site.overrides.set(
+          `/${folder}/${name}`,
+          () => new Response(null, { status: 404 }),
+        );
+      }
+    }
     const evaluate = (n) =>
       second.evaluate((n) => db.eval(`return ${n}`, 0), n);
     assert.equal(await evaluate(1), 1);

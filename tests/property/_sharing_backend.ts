@@ -7,6 +7,7 @@ const textOf = (part) => typeof part === "string" ? part : fromBytes(part);
 
 export class ListBackend {
   closeTimeoutMs = 5000;
+  discardCount = 0;
   /** The items that are in the log, or on their way there. */
   items;
   #unlogged = [];

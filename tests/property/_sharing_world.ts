@@ -45,7 +45,7 @@ export class SharingProcess {
     this.member = new Member({
       name: "data",
       demands: {},
-      processId: 1,
+      presence: "",
       timeoutMs: 30_000,
       unsharedMs: 2000,
       setTimer: this.setTimer,

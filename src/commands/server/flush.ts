@@ -205,6 +205,7 @@ function swapdbHandler(call: Call): void {
     services.watches.touchDatabase(a, b);
     services.watches.touchDatabase(b, a);
     keyspace.need(x.databaseSwap(a, b));
+    services.events.emit("swapped");
   }
   call.addDirty(1);
   call.reply.ok();

@@ -45,6 +45,8 @@ export interface ServerEvents<Call> {
   flushed: [call: Call, firstDb: number];
   /** FLUSHALL has ended, and every listener of `flushed` has run. */
   flushedAll: [];
+  /** SWAPDB has exchanged two databases. As in Redis, tracking does not report that. */
+  swapped: [];
   /** No pause is in force any more. */
   unpaused: [];
   /** Commands stop before the final save, or continue because that has failed. */

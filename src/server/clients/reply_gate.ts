@@ -21,6 +21,8 @@ const HURRY_MIN = 256;
 
 /** Holds connections until their replies may leave. */
 export class ReplyGate implements TimedConfirmations, CommitWaits {
+  /** For those who collect replies before they come here. */
+  discardCount = 0;
   /** Position up to which replies may go. */
   #confirmed = Infinity;
   /** Time on the monotonic clock, milliseconds, before which they are executed. */
@@ -111,6 +113,7 @@ export class ReplyGate implements TimedConfirmations, CommitWaits {
    * and their replies with them: what these tell of is not going to be safe.
    */
   discard(safeOffset: number): void {
+    this.discardCount++;
     this.#registerUnflushed();
     const isSafe = ({ awaited }: HeldConnection) =>
       awaited.offset <= safeOffset && this.#isInTime(awaited.ms);

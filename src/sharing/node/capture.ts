@@ -122,7 +122,7 @@ export class StateCapture {
   }
 
   /**
-   * Sets what needs no permission. Returns the commands that set up the rest, as RESP, whose
+   * Sets what needs no permission. Returns the commands that set up modes and subscriptions, as RESP, whose
    * replies are for nobody; undefined if this server lacks the database or the user.
    */
   restore(client: Client, state: ConnectionState): Uint8Array[] | undefined {
@@ -143,15 +143,24 @@ export class StateCapture {
       ...subscribe("SUBSCRIBE", state.channels),
       ...subscribe("PSUBSCRIBE", state.patterns),
       ...subscribe("SSUBSCRIBE", state.shardChannels),
-    ].concat(state.queue.map(toBytes));
+    ];
+  }
+
+  /**
+   * Begins the transaction of the restored state, if any, and returns its commands. They would run
+   * at once if MULTI were sent as a command, and refused.
+   */
+  restoreQueue(client: Client): Uint8Array[] {
+    const { queue } = this.#last;
+    client.inMulti = queue.length > 0;
+    return queue.slice(1).map(toBytes);
   }
 
   /** Whether the commands of `restore` have done their work, which a permission may prevent. */
   isRestored(client: Client): boolean {
-    const { channels, patterns, shardChannels, modes, queue } = this.#last;
+    const { channels, patterns, shardChannels, modes } = this.#last;
     const count = channels.length + patterns.length + shardChannels.length;
     return (client.subscriptions?.size ?? 0) === count &&
-      client.inMulti === queue.length > 0 &&
       (!this.#isClient || modesOf(client).length === modes.length);
   }
 }

@@ -207,8 +207,9 @@ export class OwnConnection {
 
   /** False if this server lacks its database. */
   restore(state: ConnectionState): boolean {
-    const commands = this.#capture.restore(this.client, state);
-    if (commands === undefined || commands.length === 0) return !!commands;
+    if (this.#capture.restore(this.client, state) === undefined) return false;
+    const commands = this.#capture.restoreQueue(this.client);
+    if (commands.length === 0) return true;
     const ignore = (): void => {};
     const call = { verb: "commands", connection: 0 } as const;
     this.post({

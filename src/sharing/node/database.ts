@@ -77,6 +77,11 @@ export class Database implements Backend, Host {
     this.#preload = preload;
     this.closeTimeoutMs = closeTimeoutMs;
     this.#durability = new Durability(server, isSuccessor);
+    server.events.on("swapped", () => {
+      for (const client of server.clients.accepted()) {
+        if (this.#ownClients.has(client)) server.tracking.invalidateAll(client);
+      }
+    });
   }
 
   server(): Server {
@@ -113,6 +118,10 @@ export class Database implements Backend, Host {
 
   whenCommitted(release: () => void, discard: () => void): void {
     this.#server?.replyGate.whenCommitted(release, discard);
+  }
+
+  get discardCount(): number {
+    return this.#server?.replyGate.discardCount ?? -1;
   }
 
   discardError(): ErrorWords {

@@ -48,6 +48,8 @@ function headOf(bytes: Uint8Array): Part[] | undefined {
 interface Group {
   /** 0 for those that restore a state. */
   readonly count: number;
+  /** They restore the queue of a transaction, which comes last. */
+  readonly isQueue?: boolean;
   /** Takes the place of their output. */
   readonly reply?: Uint8Array;
   /** The last one is invalid. */
@@ -66,6 +68,7 @@ export class RelayedClient {
   #group: Group | undefined = undefined;
   #output: Uint8Array[] = [];
   #isStopped = false;
+  #isRestoring = false;
   /** The current call is within MULTI, or may have begun one. */
   #mayQueue = false;
 
@@ -123,7 +126,9 @@ export class RelayedClient {
 
   readonly #advance = (): void => {
     const [call, client] = [this.#call, this.#client];
-    if (!call || !client || this.#group || this.#isStopped) return;
+    if (
+      !call || !client || this.#group || this.#isStopped || this.#isRestoring
+    ) return;
     const { commands, doubt = "none", resumption } = call;
     const start = this.#answeredCount;
     const bytes: Uint8Array[] = [];
@@ -132,7 +137,10 @@ export class RelayedClient {
       const command = commands[at][0] as Uint8Array;
       const head = headOf(command);
       const entry = head && entryOf(this.#server.table, head);
-      const isAlone = doubt !== "none" || head === undefined ||
+      // Whether a command in doubt may run can depend on those before it.
+      const isInDoubt = doubt !== "none" && entry !== undefined &&
+        (kindOfEntry(entry) !== "plain" || !mayRepeat(entry, doubt, 0));
+      const isAlone = isInDoubt || head === undefined ||
         ((entry?.flagBits ?? 0) & FLAG_BITS.blocking) !== 0;
       if (isAlone && at > start) break;
       this.#note(call, entry);
@@ -199,7 +207,7 @@ export class RelayedClient {
     }
     const output = concatenated(this.#output.splice(0));
     this.#group = client.waitsUntilMs = undefined;
-    if (group.count === 0) return this.#endRestoring(client);
+    if (group.count === 0) return this.#endRestoring(client, group);
     defer(this.#advance);
     const call = this.#call!;
     this.#answeredCount += group.count;
@@ -207,12 +215,21 @@ export class RelayedClient {
     call.onReply(group.reply ?? output, group.count);
   };
 
-  #endRestoring(client: Client): void {
+  #endRestoring(client: Client, { isQueue }: Group): void {
+    // Its state is not reported, and no call begins, until all of it is back.
+    this.#isRestoring = !isQueue;
     const isRestored = this.#capture.isRestored(client);
     if (!isRestored) this.stop();
     defer(() => {
       if (this.#client === undefined) return;
       if (!isRestored) return this.close();
+      if (!isQueue) {
+        this.#isRestoring = false;
+        return this.#begin(
+          { count: 0, isQueue: true },
+          this.#capture.restoreQueue(client),
+        );
+      }
       // This server does not know what the client has cached.
       this.#server.tracking.invalidateAll(client);
       this.#advance();
@@ -227,7 +244,7 @@ export class RelayedClient {
 
   checkpoint(hasStates: boolean): void {
     const [client, capture] = [this.#client, this.#capture];
-    if (client === undefined || this.#group?.count === 0) return;
+    if (!client || this.#isRestoring || this.#group?.count === 0) return;
     if (hasStates && capture.isStale) {
       this.#events.onState(this.#number, capture.take(client, true));
     }

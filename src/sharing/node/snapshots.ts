@@ -56,7 +56,7 @@ export async function restoreSnapshot(
   });
   const isSaved = await storage.awaitBase();
   if (result.kind === "failed") {
-    throw new Error(`AiKv: cannot load the data: ${result.reason}`);
+    throw new Error(`AiKv: cannot restore the snapshot: ${result.reason}`);
   }
   if (!isSaved) {
     throw new Error("AiKv: the snapshot is restored, but cannot be saved");

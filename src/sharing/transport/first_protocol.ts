@@ -83,7 +83,7 @@ export function serveFirstProtocol(wire: Wire, hello: readonly string[]): {
           lastSession: "",
           received: 0,
           lineage: "",
-          processId: 0,
+          presence: "",
         };
         return [{ kind: "hello", ...none, demands: {}, shared }];
       }
