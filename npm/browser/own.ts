@@ -1,5 +1,6 @@
 /** The worker's part of a database in a browser: it runs the server. */
 
+import { EXIT_ENVIRONMENT } from "../../src/base/exit_code.ts";
 import { PoolFiles } from "../../src/platform/browser/files.ts";
 import { browserPlatform } from "../../src/platform/browser/mod.ts";
 import { MemorySlot, storedSlots } from "../../src/platform/browser/slots.ts";
@@ -10,6 +11,8 @@ import { Ownership } from "../owner/open.ts";
 import { DURABLE } from "../settings.ts";
 import { dataLockOf, listen, PortStream, tryLock } from "./channels.ts";
 import { type Beginning, NO_SECRETS, type Report } from "./messages.ts";
+
+const REVOCATION_LOOK_MS = 1000;
 
 /** What the worker's entry point provides. */
 export interface Scope {
@@ -61,6 +64,14 @@ export async function own(
     onLog,
   });
   await ownership.start(guest, () => isLasting ? DURABLE : {});
+  // The request that clears the site's data waits until this worker has ended.
+  const look = (): void => {
+    if (guest.ending !== undefined) return;
+    if (!files.isRevoked) return void setTimeout(look, REVOCATION_LOOK_MS);
+    guest.note("The browser has closed the files of the database.");
+    guest.exit(EXIT_ENVIRONMENT);
+  };
+  if (isLasting) look();
   report({ kind: "ready" });
   return (port) => acceptor.admit(new PortStream(port), NO_SECRETS, "own");
 }

@@ -61,6 +61,16 @@ export class PoolFiles implements Files {
     return files;
   }
 
+  /** Whether the browser has closed the slots, as Firefox does to clear a site's data. */
+  get isRevoked(): boolean {
+    try {
+      this.#tableSlots[0].getSize();
+      return false;
+    } catch {
+      return true;
+    }
+  }
+
   /** Lets go of all slots. */
   async release(): Promise<void> {
     if (!await this.#mayClose()) return;
