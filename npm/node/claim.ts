@@ -39,7 +39,9 @@ export class Claim {
   readonly #lock: OpenFile;
   readonly #identity: string;
   #address: OwnerAddress | undefined = undefined;
-  #members: readonly string[] = [];
+  #attached: readonly string[] = [];
+  /** The members of earlier owners that are alive, and have not come yet. */
+  readonly #awaited = new Set<string>();
   #listening: Promise<LocalListener | undefined> | undefined = undefined;
   #cancelCheck: () => void = () => {};
   #take: (stream: Stream, secrets: Secrets) => void = (stream) =>
@@ -83,6 +85,28 @@ export class Claim {
       existsSync(join(this.directory, LIBRARY_LOCK));
   }
 
+  get #members(): string[] {
+    return [...this.#attached, ...this.#awaited];
+  }
+
+  /** Whether another `open()` would take over. */
+  get hasHeirs(): boolean {
+    return this.#members.length > 0;
+  }
+
+  /** Keeps the other members of the last owner on the list, for as long as they live. */
+  inherit(own: string): void {
+    for (const path of readOwner(this.directory)?.members ?? []) {
+      if (path !== own && path !== "") this.#awaited.add(path);
+    }
+  }
+
+  async #forgetEnded(): Promise<void> {
+    for (const path of [...this.#awaited]) {
+      if (!await isPresent(path) && this.#awaited.delete(path)) this.announce();
+    }
+  }
+
   /** Takes the streams of members, and the lines for the log. To be called before the next event. */
   serve(
     take: (stream: Stream, secrets: Secrets) => void,
@@ -114,6 +138,7 @@ export class Claim {
         return this.listen();
       }
       if (readOwner(this.directory)?.path !== address.path) this.announce();
+      this.#forgetEnded();
       this.#cancelCheck = setQuietTimer(check, SWEEP_CHECK_MS);
     };
     this.#cancelCheck = setQuietTimer(check, SWEEP_CHECK_MS);
@@ -131,13 +156,14 @@ export class Claim {
   }
 
   /** Tells a newcomer which members would take over. */
-  announce(members: readonly string[] = this.#members): void {
-    for (const path of this.#members) {
+  announce(members: readonly string[] = this.#attached): void {
+    for (const path of members) this.#awaited.delete(path);
+    for (const path of this.#attached) {
       if (path !== "" && !members.includes(path)) isPresent(path);
     }
-    this.#members = members;
+    this.#attached = members;
     try {
-      if (this.#address === undefined || !this.#isInPlace) return;
+      if (!this.#address || this.#isReleased || !this.#isInPlace) return;
       writeOwner(this.directory, this.#address, this.#members);
     } catch {
       // The disk is full, and the file has the address already.
@@ -164,7 +190,7 @@ export class Claim {
     this.#isReleased = true;
     this.stopListening();
     // It keeps newcomers from taking over before the members.
-    if (this.#members.length === 0) this.withdraw();
+    if (!this.hasHeirs) this.withdraw();
     this.#lock.close();
   }
 }

@@ -71,18 +71,22 @@ export async function ownDatabase(
   const scratch = claim === undefined ? new ScratchFiles() : undefined;
   // A process that ends by itself leaves no call of the others in doubt.
   const handOver = async (): Promise<void> => {
-    if (!ownership.owner.hasOthers) return;
+    if (!claim?.hasHeirs) return;
     await database.handOver().catch(() => ownership.owner.dismiss());
     setQuietTimer(() => database.reopen(), EXIT_MS);
+  };
+  const watchExit = (): void => {
+    process.off("beforeExit", handOver);
+    if (claim?.hasHeirs) process.on("beforeExit", handOver);
   };
   const ownership: Ownership = new Ownership(
     host.random,
     {
       isLasting: claim !== undefined,
+      hasHeirs: () => claim?.hasHeirs === true,
       onMembers(presences): void {
-        process.off("beforeExit", handOver);
-        if (presences.length > 0) process.on("beforeExit", handOver);
         claim?.announce(presences);
+        watchExit();
       },
       onExit(): void {
         process.off("beforeExit", handOver);
@@ -114,5 +118,6 @@ export async function ownDatabase(
     return isLsm ? { ...DURABLE, "storage-engine": "lsm" } : DURABLE;
   };
   const database = await ownership.start(guest, needed);
+  watchExit();
   return localPort(owner, database);
 }

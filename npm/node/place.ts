@@ -69,6 +69,7 @@ export function linkTo(
       const claim = directory === undefined ? undefined : Claim.take(directory);
       if (directory !== undefined && claim === undefined) return undefined;
       try {
+        if (inherited !== undefined) claim?.inherit(presence.path);
         if (options.exclusive) claim?.withdraw();
         else claim?.listen();
         return await own({

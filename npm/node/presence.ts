@@ -3,6 +3,7 @@
  * the takeover to it, since only members have the database's settings. A process ID could be reused.
  */
 
+import process from "node:process";
 import {
   connectLocally,
   listenLocally,
@@ -14,12 +15,18 @@ import {
 /** So long an answer holds: each look uses up a place in the backlog of a member that is busy. */
 const LOOK_MS = 500;
 
+/** The paths of this thread's members, which `process.exit` would leave behind. */
+const shown = new Set<string>();
+const removeShown = (): void => shown.forEach(removeSocket);
+
 export class Presence {
   readonly path: string = `${newLocalPath()}.sock`;
   #listening: Promise<LocalListener | undefined> | undefined = undefined;
 
   /** @param onAsked a newcomer waits for an owner */
   async show(onAsked: () => void): Promise<void> {
+    if (shown.size === 0) process.on("exit", removeShown);
+    shown.add(this.path);
     await (this.#listening ??= listenLocally(this.path, true, (stream) => {
       stream.close();
       onAsked();
@@ -27,6 +34,8 @@ export class Presence {
   }
 
   close(): void {
+    shown.delete(this.path);
+    if (shown.size === 0) process.off("exit", removeShown);
     this.#listening?.then((listener) => listener?.close());
   }
 }

@@ -40,6 +40,8 @@ export type OwnerOptions = Omit<OpenOptions, "onLog">;
 export interface Holding {
   /** Other owners may have them before and after this one. */
   readonly isLasting: boolean;
+  /** Whether some would take over, even if they have not joined this owner yet. */
+  hasHeirs?(): boolean;
   onMembers(presences: readonly string[]): void;
   /** The server has ended, and nobody is to connect any more. */
   onExit(): void;
@@ -112,6 +114,7 @@ export class Ownership {
       const started = database = new Database(server, guest, owner, {
         closeTimeoutMs: this.#options.closeTimeout || CLOSE_TIMEOUT_MS,
         isSuccessor: this.#isSuccessor,
+        hasHeirs: () => this.#holding.hasHeirs?.() ?? owner.hasOthers,
         preload,
       });
       acceptor.acceptClient = (stream) => started.accept(stream);

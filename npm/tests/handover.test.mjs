@@ -380,9 +380,13 @@ for (const end of ["close", "kill"]) {
       options,
     );
     await member.printed(/set/);
+    const successor = await open(directory, options);
     process.kill(member.pid, "SIGSTOP");
     process.kill(owner.pid, end === "close" ? "SIGTERM" : "SIGKILL");
     await owner.ended;
+    // It owns the database for a while, and never meets the member.
+    await successor.ping();
+    await successor.close();
     try {
       await assert.rejects(open(directory, { ...options, timeout: 4000 }), {
         code: "AIKV_LOCKED",

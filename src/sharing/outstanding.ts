@@ -19,8 +19,8 @@ import {
 import { closed, type Failure, failureOf, outcomeUnknown } from "./errors.ts";
 import type { Event, MemberMessage, Progress } from "./messages.ts";
 
-/** A call that so many owners have not survived may be what ends them. */
-const KILLS_MAX = 3;
+/** A call that so many owners have not survived may be what ends them. Short scripts end a few by chance. */
+const KILLS_MAX = 16;
 const OK = toBytes("+OK\r\n");
 
 /** What happens to the connection of an ordinary client, besides replies. */

@@ -107,7 +107,9 @@ for (const browserName of BROWSER_NAMES) {
           "/worker.js": "// The site's own.",
         });
         assert.deepEqual(
-          requested.filter((path) => !/^\/(page|inlined-|chunk-)/.test(path)),
+          requested.filter((path) =>
+            !/^\/(page|inlin(ed|ing)-|chunk-)/.test(path)
+          ),
           ["/index.html"],
         );
       }

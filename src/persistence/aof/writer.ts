@@ -347,6 +347,14 @@ export class AofWriter implements Sink, Medium {
     if (this.#feed.length > 0) this.#writeAll(file, false);
   }
 
+  /** Writes the annotator's lines now, even beside a sync. */
+  annotate(): void {
+    if (this.space?.isReclaiming || !this.flush(true)) return;
+    if (this.#file === undefined || !this.#positions.hasAnnotations) return;
+    this.#notePosition();
+    if (this.#feed.length > 0) this.#writeAll(this.#file, this.#file.isSyncing);
+  }
+
   /** Writes and syncs everything. Returns whether the disk has the present position. */
   syncPosition(): boolean {
     this.flush(true);

@@ -232,9 +232,9 @@ export class AppendOnly implements CheckpointLog {
     return this.#aof.writer.head;
   }
 
-  /** Writes the annotator's lines now, unless they are to follow effects. */
+  /** Writes the annotator's lines now. */
   annotate(): void {
-    this.#aof.writer.notePosition();
+    this.#aof.writer.annotate();
   }
 
   /** Waits before each write (DEBUG AOF-FLUSH-SLEEP). */

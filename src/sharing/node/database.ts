@@ -47,7 +47,8 @@ export interface Embedding {
 export interface DatabaseOptions {
   readonly closeTimeoutMs: number;
   readonly isSuccessor: boolean;
-  readonly preload: (server: Server) => void;
+  hasHeirs(): boolean;
+  preload(server: Server): void;
 }
 
 const numberOf = (part: Part): number =>
@@ -57,7 +58,7 @@ export class Database implements Backend, Host {
   readonly closeTimeoutMs: number;
   readonly #embedding: Embedding;
   readonly #owner: Owner;
-  readonly #preload: DatabaseOptions["preload"];
+  readonly #options: DatabaseOptions;
   readonly #ownClients = new WeakSet<Client>();
   /** Both are dropped at the end, so whoever keeps a closed database keeps no data. */
   #server: Server | undefined;
@@ -69,14 +70,14 @@ export class Database implements Backend, Host {
     server: Server,
     embedding: Embedding,
     owner: Owner,
-    { closeTimeoutMs, isSuccessor, preload }: DatabaseOptions,
+    options: DatabaseOptions,
   ) {
     this.#server = server;
     this.#embedding = embedding;
     this.#owner = owner;
-    this.#preload = preload;
-    this.closeTimeoutMs = closeTimeoutMs;
-    this.#durability = new Durability(server, isSuccessor);
+    this.#options = options;
+    this.closeTimeoutMs = options.closeTimeoutMs;
+    this.#durability = new Durability(server, options.isSuccessor);
     server.events.on("swapped", () => {
       for (const client of server.clients.accepted()) {
         if (this.#ownClients.has(client)) server.tracking.invalidateAll(client);
@@ -162,7 +163,7 @@ export class Database implements Backend, Host {
       server.clock.advance(numberOf(ahead) - aheadMs);
       server.turns.tick();
       await restoreSnapshot(server, bytes as Uint8Array);
-    } else if (verb === "preload") this.#preload(server);
+    } else if (verb === "preload") this.#options.preload(server);
     else if (verb === "advance") {
       const milliseconds = numberOf(commands[0][0]);
       this.#owner.publish({ aheadMs: aheadMs + milliseconds });
@@ -198,7 +199,7 @@ export class Database implements Backend, Host {
     await this.#until(() => owner.isSettled, this.closeTimeoutMs);
     if (this.#server === undefined) return;
     server.pause.set("all", "handover");
-    if (owner.hasOthers) {
+    if (this.#options.hasHeirs()) {
       await this.#embedding.unlessEnded(writeBequest(server));
     }
     const isSent = (client: Client): boolean =>
