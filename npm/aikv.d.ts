@@ -174,7 +174,7 @@ export interface OpenOptions {
   readonly preload?: boolean;
   /**
    * The milliseconds for which `open` and calls wait for an owner that is silent, or for a lock.
-   * Default: 30,000, or 2,000 for a lock whose holder does not share it.
+   * Default: 30,000, more on an overloaded machine, or 2,000 for a lock whose holder does not share it.
    */
   readonly timeout?: number;
   /** The milliseconds for which an owner that closes waits for the calls under way. Default: 5,000. */

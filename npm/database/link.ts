@@ -51,6 +51,8 @@ export interface Place {
   /** Undefined for data in memory. */
   readonly directory: string | undefined;
   readonly presence: string;
+  /** By this factor an overloaded machine lengthens the default timeout. */
+  slowdown?(): number;
   seek(): Promise<Sighting | undefined>;
   /** Takes the lock and starts an owner; undefined if another has the lock. */
   own(inherited: Settings | undefined): Promise<OwnerPort | undefined>;
@@ -98,6 +100,7 @@ export class Link {
       demands: place.directory === undefined ? {} : demandsOf(config || {}),
       presence: place.presence,
       timeoutMs: timeout || TIMEOUT_MS,
+      slowdown: () => timeout ? 1 : place.slowdown?.() ?? 1,
       unsharedMs: timeout || (exclusive ? 0 : UNSHARED_MS),
       setTimer: setQuietTimer,
       monotonicMs: () => performance.now(),

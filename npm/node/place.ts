@@ -1,5 +1,6 @@
 /** Where the data of a database are on Node.js, Deno and Bun: in a directory, or in memory. */
 
+import { availableParallelism, loadavg } from "node:os";
 import { memoryStreams } from "../../src/base/memory_stream.ts";
 import {
   enterAsClient,
@@ -19,6 +20,18 @@ import { Claim } from "./claim.ts";
 import { connectLocally } from "./local_socket.ts";
 import { type OwnerFile, readOwner } from "./owner_file.ts";
 import { Presence, presenceChecker } from "./presence.ts";
+
+const SLOWDOWN_MAX = 20;
+
+/** Among hundreds of programs that start at once, the owner gets its turn only now and then. */
+function slowdown(): number {
+  try {
+    return Math.min(loadavg()[0] / availableParallelism(), SLOWDOWN_MAX);
+  } catch {
+    // Deno lacks the permission.
+    return 1;
+  }
+}
 
 /** If the owner has just ended, the stream is closed, and its client tries again. */
 async function openFirstClient(file: OwnerFile): Promise<ClientStream> {
@@ -45,6 +58,7 @@ export function linkTo(
   const place: Place = {
     directory,
     presence: presence.path,
+    slowdown,
     seek() {
       const file = directory === undefined ? undefined : readOwner(directory);
       return Promise.resolve(

@@ -51,6 +51,8 @@ export interface MemberParts {
   readonly presence: string;
   /** How long an owner may be missing or silent. */
   readonly timeoutMs: number;
+  /** By this factor that time is longer, while the machine is overloaded. */
+  slowdown(): number;
   /** How long the first search waits for a lock that somebody holds who does not share. */
   readonly unsharedMs: number;
   readonly setTimer: SetTimer;
@@ -145,6 +147,11 @@ export class Member {
     }, delayMs);
   }
 
+  #isOverdue(waitedMs: number): boolean {
+    const { timeoutMs, slowdown } = this.#parts;
+    return waitedMs > timeoutMs && waitedMs > timeoutMs * slowdown();
+  }
+
   /** Leaves the current owner or search. */
   #become(phase: Phase): void {
     this.#phase = phase;
@@ -181,7 +188,7 @@ export class Member {
   }
 
   #retry(address: string | undefined, tookMs: number): void {
-    const { monotonicMs, timeoutMs, unsharedMs, name } = this.#parts;
+    const { monotonicMs, unsharedMs, name } = this.#parts;
     if (this.#outstanding.isOnlyEnding) return this.#close();
     if (address !== undefined && address !== this.#address) {
       this.#address = address;
@@ -190,7 +197,8 @@ export class Member {
     const isShared = this.#address !== undefined ||
       this.#settings !== undefined;
     if (
-      this.#waitedMs >= timeoutMs || !isShared && this.#quietMs >= unsharedMs
+      this.#isOverdue(this.#waitedMs) ||
+      !isShared && this.#quietMs >= unsharedMs
     ) {
       const how = this.#address !== undefined
         ? ", and the socket of its owner cannot be reached"
@@ -282,7 +290,7 @@ export class Member {
       const isAwaited = this.#phase === "greeting" ||
         this.#outstanding.isWaiting;
       this.#silentMs = isAwaited ? this.#silentMs + periodMs : 0;
-      if (this.#silentMs > timeoutMs) return this.#timeOut();
+      if (this.#isOverdue(this.#silentMs)) return this.#timeOut();
       if (isAwaited) this.#send({ kind: "ping" });
       this.#watch();
     }, periodMs);

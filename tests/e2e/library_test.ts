@@ -37,6 +37,8 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
       const isNode = name === "Node.js";
       const env = {
         AIKV_TEST_ROUNDS: `${ROUNDS}`,
+        // The soak tier's number would starve the other tests.
+        AIKV_TEST_SCRIPTS: testScale() > 1 ? "200" : "24",
         // The LSM engine also has a log, and adds threads.
         AIKV_TEST_ENGINES: isNode ? "" : sampled("", "lsm"),
       };

@@ -47,6 +47,7 @@ export class SharingProcess {
       demands: {},
       presence: "",
       timeoutMs: 30_000,
+      slowdown: () => 1,
       unsharedMs: 2000,
       setTimer: this.setTimer,
       monotonicMs: () => time.nowMs,
