@@ -1,5 +1,7 @@
 /** Static pages for a browser. */
 
+import { repositoryRoot } from "../_support/mod.ts";
+
 const TYPES: Readonly<Record<string, string>> = {
   css: "text/css",
   html: "text/html",
@@ -48,4 +50,26 @@ export function servePages(
     overrides,
     [Symbol.asyncDispose]: () => server.shutdown(),
   };
+}
+
+/** Lets `answer` replace each file of the package's program by a response or by another body. */
+export function overrideProgram(
+  site: Site,
+  answer: (name: string, bytes: Uint8Array) => Response | string | undefined,
+): void {
+  for (const folder of ["/browser", "/wasm"]) {
+    const directory = `${repositoryRoot}dist/npm${folder}`;
+    for (const { name } of Deno.readDirSync(directory)) {
+      site.overrides.set(`${folder}/${name}`, async () => {
+        const bytes = await Deno.readFile(`${directory}/${name}`);
+        const given = answer(name, bytes) ?? bytes;
+        const headers = { "content-type": TYPES[name.split(".").at(-1)!] };
+        const response = given instanceof Response
+          ? given
+          : new Response(given, { headers });
+        response.headers.set("cache-control", "no-store");
+        return response;
+      });
+    }
+  }
 }

@@ -9,9 +9,9 @@ import { findNode } from "../_support/node.ts";
 import { redisTest } from "../_support/redis_tools.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { buildPackage, outputOf } from "./_installed.ts";
+import { overrideProgram, servePages } from "./_pages.ts";
 
 const PACKAGE = `${repositoryRoot}dist/npm`;
-const TYPES = { js: "text/javascript", mjs: "text/javascript" };
 const PAGE = `<script type="module">
   globalThis.aikv = await import("./browser/aikv.mjs");
   globalThis.outcome = (call) => call.catch((error) => error.message);
@@ -25,34 +25,14 @@ const notFound = () => new Response(null, { status: 404 });
 
 /** Serves the package. `fault` may answer in its place, given a file's name and bytes. */
 function serveSite() {
-  const site = {
-    fault: (_name, _bytes) => undefined,
-    origin: "",
-    [Symbol.asyncDispose]: () => server.shutdown(),
-  };
-  const server = Deno.serve(
-    { hostname: "127.0.0.1", port: 0, onListen() {} },
-    async (request) => {
-      const path = new URL(request.url).pathname;
-      if (path === "/") return html(PAGE);
-      if (path === "/logout") {
-        return html("", { "clear-site-data": '"storage"' });
-      }
-      const bytes = await Deno.readFile(PACKAGE + path).catch(() => undefined);
-      if (bytes === undefined) return new Response(null, { status: 204 });
-      const fault = site.fault(path.split("/").at(-1), bytes);
-      const response = fault instanceof Response
-        ? fault
-        : new Response(fault ?? bytes, {
-          headers: {
-            "content-type": TYPES[path.split(".").at(-1)] ?? "application/wasm",
-          },
-        });
-      response.headers.set("cache-control", "no-store");
-      return response;
-    },
+  const headers = { "cache-control": "no-store" };
+  const site = servePages(PACKAGE, { "/index.html": PAGE }, headers);
+  site.fault = (_name, _bytes) => undefined;
+  site.overrides.set(
+    "/logout",
+    () => html("", { "clear-site-data": '"storage"' }),
   );
-  site.origin = `http://127.0.0.1:${server.addr.port}`;
+  overrideProgram(site, (name, bytes) => site.fault(name, bytes));
   return site;
 }
 

@@ -1,7 +1,7 @@
 /** Tabs that share a database, while the owner's page is left, frozen or closed. */
 
 import { strict as assert } from "node:assert";
-import { repositoryRoot } from "../_support/mod.ts";
+import { overrideProgram } from "./_pages.ts";
 import { followLink, freeze, goBack, tabsTest } from "./_tabs.ts";
 
 /** Opens the database, with a live query of `n` whose last result is `seen`. */
@@ -114,18 +114,7 @@ tabsTest(
     await second.evaluate(async () => {
       globalThis.db = await aikv.open("data", { preload: true });
     });
-    for (const folder of ["browser", "wasm"]) {
-      for (
-        const { name } of Deno.readDirSync(
-          `${repositoryRoot}dist/npm/${folder}`,
-        )
-      ) {
-        site.overrides.set(
-          `/${folder}/${name}`,
-          () => new Response(null, { status: 404 }),
-        );
-      }
-    }
+    overrideProgram(site, () => new Response(null, { status: 404 }));
     const evaluate = (n) =>
       second.evaluate((n) => db.eval(`return ${n}`, 0), n);
     assert.equal(await evaluate(1), 1);
