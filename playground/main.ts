@@ -20,7 +20,10 @@ class ClientSocket extends EventTarget implements Socket {
 
   constructor(link: Link) {
     super();
-    this.#read(link).catch(console.error).then(() => {
+    this.#read(link).catch((error) => {
+      // Closing a stream fails the read that waits.
+      if (this.readyState !== WebSocket.CLOSING) console.error(error);
+    }).then(() => {
       this.readyState = WebSocket.CLOSED;
       this.dispatchEvent(new Event("close"));
     });
