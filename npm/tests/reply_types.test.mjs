@@ -1,6 +1,7 @@
 // Real replies against the declared types; runs where the package and TypeScript are installed.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { test } from "node:test";
 import { open } from "aikv";
 import { CALLS } from "./_reply_calls.mjs";
@@ -30,7 +31,10 @@ declare function fits<Type>(reply: Type): (real: Type) => void;
 declare function typed<Type>(reply: Type): Reply extends Type ? "no reply type" : "typed";
 `;
 
-const declarations = readFileSync("node_modules/aikv/aikv.d.ts", "utf8");
+const declarations = readFileSync(
+  createRequire(import.meta.url).resolve("aikv").replace(/cjs$/, "d.ts"),
+  "utf8",
+);
 /** Names such as `get` and `client ID`, for each method and subcommand that is declared. */
 const declared = new Set();
 for (
