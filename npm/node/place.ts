@@ -2,10 +2,10 @@
 
 import { availableParallelism, loadavg } from "node:os";
 import { memoryStreams } from "../../src/base/memory_stream.ts";
+import { OWNER_ENDED } from "../../src/sharing/errors.ts";
 import {
   enterAsClient,
   FirstProtocolPort,
-  OWNER_ENDED,
 } from "../../src/sharing/transport/first_protocol.ts";
 import { portOn } from "../../src/sharing/transport/port.ts";
 import type { OpenOptions } from "../aikv.d.ts";

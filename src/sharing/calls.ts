@@ -1,5 +1,6 @@
 /** The requests of an `open()`, and what the next owner must know to continue them. */
 
+import { toBytes } from "../base/byte_string.ts";
 import type { Part } from "../base/resp/encoder.ts";
 import type { Failure } from "./errors.ts";
 
@@ -35,6 +36,9 @@ export type Verb =
 
 /** The connection of the calls that are made on the database itself. */
 export const SHARED = 0;
+
+/** The reply to a call that has no result. */
+export const OK: Uint8Array = toBytes("+OK\r\n");
 
 /**
  * What is known of a call that a former owner has got and not answered, from best to worst.

@@ -35,6 +35,8 @@ export function closed(what: "database" | "connection"): Failure {
   return failure("AIKV_CLOSED", `AiKv: the ${what} is closed`);
 }
 
+export const OWNER_ENDED = "the owner of the database has ended";
+
 export function outcomeUnknown(reason: string): Failure {
   return failure(
     "AIKV_OUTCOME_UNKNOWN",

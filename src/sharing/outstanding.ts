@@ -1,12 +1,12 @@
 /** The calls and connections of a member, which outlast its owners. */
 
-import { toBytes } from "../base/byte_string.ts";
 import {
   type Call,
   type Doubt,
   DOUBTS,
   hasCommands,
   isEndless,
+  OK,
   replyCountOf,
   type Resumption,
   SHARED,
@@ -21,7 +21,6 @@ import type { Event, MemberMessage, Progress } from "./messages.ts";
 
 /** A call that so many owners have not survived may be what ends them. Short scripts end a few by chance. */
 const KILLS_MAX = 16;
-const OK = toBytes("+OK\r\n");
 
 /** What happens to the connection of an ordinary client, besides replies. */
 export interface ClientEvents {

@@ -8,7 +8,7 @@ import type { Client } from "../../framework/client.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import type { Server } from "../../server/server.ts";
 import type { Backend, Session, SessionEvents } from "../backend.ts";
-import type { Call } from "../calls.ts";
+import { type Call, OK } from "../calls.ts";
 import {
   closed,
   type ErrorWords,
@@ -21,7 +21,7 @@ import type { OptionTexts } from "../settings.ts";
 import { stopServer } from "./access.ts";
 import { type LossError, OwnConnection } from "./connection.ts";
 import { Durability } from "./durability.ts";
-import { type Host, OK, ServerSession } from "./session.ts";
+import { type Host, ServerSession } from "./session.ts";
 import {
   discardBequest,
   restoreSnapshot,

@@ -3,7 +3,7 @@
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { kindOfEntry } from "../../server/clients/call_kinds.ts";
 import type { Call, Doubt } from "../calls.ts";
-import { type Failure, outcomeUnknown } from "../errors.ts";
+import { type Failure, outcomeUnknown, OWNER_ENDED } from "../errors.ts";
 
 /** The flags of the commands that may change data. */
 export const WRITES: number = FLAG_BITS.write | FLAG_BITS.may_replicate;
@@ -48,5 +48,5 @@ export function mayRepeat(
 }
 
 export function notRepeated(): Failure {
-  return outcomeUnknown("the owner of the database has ended");
+  return outcomeUnknown(OWNER_ENDED);
 }

@@ -1,6 +1,6 @@
 /** The calls of one member, as the owner of the database runs them. */
 
-import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { fromBytes } from "../../base/byte_string.ts";
 import { latin1FromBytes } from "../../base/latin1.ts";
 import { Queue } from "../../base/queue.ts";
 import { within } from "../../base/sleep.ts";
@@ -12,7 +12,7 @@ import {
 } from "../../server/clients/call_kinds.ts";
 import type { Server } from "../../server/server.ts";
 import type { Session, SessionEvents } from "../backend.ts";
-import { type Call, isEndless, SHARED } from "../calls.ts";
+import { type Call, isEndless, OK, SHARED } from "../calls.ts";
 import type { ConnectionState } from "../connection_state.ts";
 import {
   closed,
@@ -34,7 +34,6 @@ export interface Host {
   obey(call: Call): Promise<Uint8Array>;
 }
 
-export const OK: Uint8Array = toBytes("+OK\r\n");
 /** Between two looks whether a command that has no reply yet has blocked. */
 const LOOK_MS = 1;
 

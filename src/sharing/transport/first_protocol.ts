@@ -31,6 +31,7 @@ import {
   type Failure,
   failure,
   outcomeUnknown,
+  OWNER_ENDED,
   wordsOf,
 } from "../errors.ts";
 import type { Port } from "../member.ts";
@@ -44,7 +45,6 @@ import { firstSettings } from "../settings.ts";
 import { type Secrets, Wire, wordsIn } from "./wire.ts";
 
 const INTEGER = 0x3a;
-export const OWNER_ENDED = "the owner of the database has ended";
 
 function stateOf([db, protocol, user]: readonly string[]): ConnectionState {
   const [own, isOwn] = [OWN_USER, user === ""];
