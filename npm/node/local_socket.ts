@@ -1,6 +1,6 @@
 /** Unix sockets, and the named pipes that Windows has in their place. */
 
-import { lstatSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, rmSync } from "node:fs";
 import net, { type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,6 +11,7 @@ import {
   listenOnDeno,
   NEEDS_DENO_LISTENER,
 } from "../../src/platform/node/deno_listener.ts";
+import { setQuietTimer } from "../timer.ts";
 
 export interface LocalListener {
   close(): void;
@@ -56,6 +57,41 @@ export function listenLocally(
       resolve(isQuiet ? server.unref() : server);
     });
   });
+}
+
+/**
+ * The same, and it listens again whenever its socket has been swept away.
+ * @param prepare precedes each such attempt, and may throw
+ */
+export async function keepListening(
+  path: string,
+  isQuiet: boolean,
+  take: (stream: Stream) => void,
+  prepare?: () => void,
+): Promise<LocalListener> {
+  // Closing a former one would remove the new socket.
+  const listeners = [await listenLocally(path, isQuiet, take)];
+  let isClosed = false;
+  const close = (): void => listeners.splice(0).forEach((one) => one.close());
+  const check = async (): Promise<void> => {
+    cancel = setQuietTimer(check, SWEEP_CHECK_MS);
+    if (existsSync(path)) return;
+    try {
+      prepare?.();
+      listeners.push(await listenLocally(path, isQuiet, take));
+    } catch {
+      // The next check tries again.
+    }
+    if (isClosed) close();
+  };
+  let cancel = HAS_PIPES ? undefined : setQuietTimer(check, SWEEP_CHECK_MS);
+  return {
+    close(): void {
+      isClosed = true;
+      cancel?.();
+      close();
+    },
+  };
 }
 
 /** Undefined if nobody listens. The stream does not keep the process alive. */

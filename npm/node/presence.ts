@@ -6,7 +6,7 @@
 import process from "node:process";
 import {
   connectLocally,
-  listenLocally,
+  keepListening,
   type LocalListener,
   newLocalPath,
   removeSocket,
@@ -14,6 +14,8 @@ import {
 
 /** So long an answer holds: each look uses up a place in the backlog of a member that is busy. */
 const LOOK_MS = 500;
+/** These say nothing of the member: its backlog is full, or this process has no descriptor. */
+const INCONCLUSIVE = ["EAGAIN", "EMFILE", "ENFILE"];
 
 /** The paths of this thread's members, which `process.exit` would leave behind. */
 const shown = new Set<string>();
@@ -27,7 +29,7 @@ export class Presence {
   async show(onAsked: () => void): Promise<void> {
     if (shown.size === 0) process.on("exit", removeShown);
     shown.add(this.path);
-    await (this.#listening ??= listenLocally(this.path, true, (stream) => {
+    await (this.#listening ??= keepListening(this.path, true, (stream) => {
       stream.close();
       onAsked();
     }).catch(() => undefined));
@@ -45,7 +47,7 @@ export async function isPresent(path: string): Promise<boolean> {
   let isRefused = false;
   const stream = await connectLocally(
     path,
-    (code) => isRefused = code !== "EAGAIN",
+    (code) => isRefused = !INCONCLUSIVE.includes(code ?? ""),
   );
   stream?.close();
   if (isRefused) removeSocket(path);

@@ -7,13 +7,11 @@ import { writeAll } from "../../src/base/write_all.ts";
 import { failure } from "../../src/sharing/errors.ts";
 import { Relay } from "../../src/sharing/relay.ts";
 import type { Link } from "../database/link.ts";
-import { setQuietTimer } from "../timer.ts";
 import {
   HAS_PIPES,
-  listenLocally,
+  keepListening,
   type LocalListener,
   newLocalPath,
-  SWEEP_CHECK_MS,
 } from "./local_socket.ts";
 
 const COPY_BYTES = 64 * 1024;
@@ -39,7 +37,6 @@ export class PrivateSocket {
   #folder: { readonly path: string; readonly uid: number } | undefined =
     undefined;
   #listening: Promise<LocalListener> | undefined = undefined;
-  #cancelCheck: () => void = () => {};
   #path = "";
 
   constructor(link: Link) {
@@ -63,38 +60,24 @@ export class PrivateSocket {
       mkdirSync(path, { mode: PRIVATE });
       this.#folder = { path, uid: lstatSync(path).uid };
       this.#path = join(path, "socket");
-      this.#cancelCheck = setQuietTimer(this.#check, SWEEP_CHECK_MS);
     }
-    return this.#listen();
-  }
-
-  #listen(): Promise<LocalListener> {
-    return listenLocally(
+    return keepListening(
       this.#path,
       false,
       (stream) => this.#take(stream).catch(() => stream.close()),
+      () => this.#restoreFolder(),
     );
   }
 
-  /** Listens again if the socket was swept from the temporary directory. */
-  readonly #check = (): void => {
+  /** It may have been swept away with the socket. */
+  #restoreFolder(): void {
     const { path, uid } = this.#folder!;
-    this.#cancelCheck = setQuietTimer(this.#check, SWEEP_CHECK_MS);
-    if (existsSync(this.#path)) return;
-    this.#listening = this.#listening!.then(
-      (former) => void former.close(),
-      () => {},
-    )
-      .then(() => {
-        if (!existsSync(path)) mkdirSync(path, { mode: PRIVATE });
-        const found = lstatSync(path);
-        const isPrivate = found.isDirectory() && found.uid === uid &&
-          (found.mode & 0o777) === PRIVATE;
-        if (!isPrivate) throw new Error("its directory is another user's");
-        return this.#listen();
-      });
-    this.#listening.catch(() => {});
-  };
+    if (!existsSync(path)) mkdirSync(path, { mode: PRIVATE });
+    const found = lstatSync(path);
+    const isPrivate = found.isDirectory() && found.uid === uid &&
+      (found.mode & 0o777) === PRIVATE;
+    if (!isPrivate) throw new Error("its directory is another user's");
+  }
 
   async #take(stream: Stream): Promise<void> {
     const port = await this.#link.port();
@@ -107,7 +90,6 @@ export class PrivateSocket {
   }
 
   async close(): Promise<void> {
-    this.#cancelCheck();
     (await this.#listening?.catch(() => undefined))?.close();
     if (this.#folder === undefined) return;
     rmSync(this.#folder.path, { recursive: true, force: true });

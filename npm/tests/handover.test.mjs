@@ -1,6 +1,7 @@
 // What the other open()s of a directory notice when its owner changes: nothing.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
 import process from "node:process";
 import { test } from "node:test";
 import { open } from "aikv";
@@ -432,3 +433,25 @@ test(
     await db.close();
   },
 );
+
+test("the sockets of a member come back when they are swept away", {
+  ...LIMIT,
+  skip: IS_WINDOWS,
+}, async () => {
+  const directory = temporary();
+  const [first, db] = [await open(directory), await open(directory)];
+  const [presence] =
+    JSON.parse(readFileSync(`${directory}/aikv.owner`)).members;
+  const socket = await db.socket();
+  for (let sweep = 0; sweep < 2; sweep++) {
+    for (const path of [presence, dirname(socket.path)]) {
+      rmSync(path, { recursive: true });
+    }
+    await until(() => existsSync(presence) && existsSync(socket.path));
+    const client = await createClient({ socket }).connect();
+    assert.equal(await client.ping(), "PONG");
+    client.destroy();
+  }
+  await Promise.all([db.close(), first.close()]);
+  await until(() => !existsSync(presence) && !existsSync(socket.path));
+});
