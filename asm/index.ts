@@ -403,7 +403,7 @@ export { elementCount, elementDigest, elementNamesScan, hasNamedElements, valueD
 export { elementNamesData, elementNamesFree, elementNamesLength } from "./types/digest";
 export { pieceBegin, pieceReset, pieceHasMore, pieceIsFull } from "./base/digest_piece";
 export { pieceLast, pieceNext, pieceNextSequence } from "./base/digest_piece";
-export { peekClose, peekIsDocumentText, peekIsResident, peekOpen } from "./keyspace/peek";
+export { peekClose, peekIsDocumentText, peekOpen } from "./keyspace/peek";
 export { kernelCount, kernelName, kernelNameLength } from "./commands/kernels";
 export { valuePtr } from "./keyspace/entry";
 export { undoReserve } from "./keyspace/undo";
@@ -460,7 +460,6 @@ export { featureWasUsed } from "./keyspace/features";
 export {
   dump,
   dumpData,
-  dumpDocument,
   dumpDone,
   dumpPagedBytes,
   dumpPagedUsage,
@@ -514,7 +513,7 @@ export { payloadIsDocument, payloadToString } from "./rdb/extract_payload";
 export { loadFromValkey } from "./rdb/dialect";
 export { loadCutSegment, loadIsWhole, loadWanted, measureSegment } from "./rdb/measure";
 export {
-  snapshotBegin, snapshotBreak, snapshotDocument, snapshotDocumentText,
+  snapshotBegin,
   snapshotDone, snapshotEnd, snapshotHasViews, snapshotKept, snapshotPrefer, snapshotStep,
   snapshotStepLarge, snapshotTotal,
 } from "./keyspace/snapshot";

@@ -43,7 +43,7 @@ export function parsedU64(): u64 {
  */
 // @ts-ignore: decorator
 @inline
-function eightDigits(word: u64): i64 {
+export function eightDigits(word: u64): i64 {
   const digits = word - 0x3030303030303030;
   const above = word + 0x4646464646464646;
   if ((above | digits) & 0x8080808080808080) return -1;

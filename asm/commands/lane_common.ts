@@ -2,7 +2,7 @@
  * State and checks that kernels of the fast lane share: which database they work in, whether
  * there is memory for what they add, and how they look at keys.
  */
-import { memoryDataFree, memoryNearLimit, usedBytes } from "../base/memory";
+import { memoryNearLimit, usedBytes } from "../base/memory";
 import { parsedI64, parseI64, writeI64 } from "../base/number";
 import { keyHash } from "../keyspace/key_hash";
 import { countLookup, findHashed } from "../keyspace/keyspace";
@@ -19,7 +19,6 @@ import {
   effectsRecording,
 } from "../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
-import { unpackedBytes } from "../types/json/json";
 import { tierVolatileKeys } from "../tier/keys";
 import { tierOn } from "../tier/state";
 
@@ -179,8 +178,7 @@ export function anyExpired(first: u32, step: u32): bool {
 // @ts-ignore: decorator
 @inline
 export function hasMemory(): bool {
-  return !memoryNearLimit() && (memoryMax == 0 || usedBytes() <= memoryMax) &&
-    (unpackedBytes == 0 || unpackedBytes <= memoryDataFree());
+  return !memoryNearLimit() && (memoryMax == 0 || usedBytes() <= memoryMax);
 }
 
 /** Whether keys fetched from the LSM store exceed the limit by 1/32: a handler has to evict. */

@@ -14,7 +14,6 @@ import { hasSlots } from "../keyspace/key_hash";
 import { undoLog, undoOpen } from "../keyspace/undo";
 import { undoCompact } from "../keyspace/undo_compact";
 import { hostRelease } from "../tier/host";
-import { jsonTotalBytes } from "../types/json/json";
 import { memoryMax } from "./lane_common";
 
 /** What a script may use beyond the limit on data. With the runtime, it fits in 250 MB. */
@@ -29,11 +28,6 @@ const STEP_BYTES_AT_LIMIT: i64 = 8 << 20;
 /** The growth after which a script gives back the pages that its logs have outgrown. */
 const RELEASE_BYTES: i64 = 8 << 20;
 
-/** The most that V8's young generation takes when objects survive in it. */
-const YOUNG_BYTES_MAX: i64 = 64 << 20;
-
-/** The size of the edited JSON trees when the script began. */
-let startTreeBytes: f64 = 0;
 /** The footprint when the script began. */
 let startBytes: i64 = 0;
 /** The lowest footprint since the last compaction. */
@@ -53,7 +47,6 @@ function footprint(): i64 {
 /** A script begins that has an undo log. */
 export function scriptMemoryBegin(): void {
   startBytes = compactedBytes = footprint();
-  startTreeBytes = jsonTotalBytes();
   stepBytes = STEP_BYTES_MIN;
   releasedAtBytes = <i64>usedBytes();
   dirtyBytes = memoryDirty();
@@ -93,10 +86,7 @@ export function scriptMakeRoom(effectsMark: u32): bool {
   return compactedBytes <= limitBytes;
 }
 
-/** Whether the script is over its limit, given the bytes that the host keeps for its rollback. */
-export function scriptIsOverLimit(hostBytes: f64): bool {
-  const grownBytes = <i64>(hostBytes + max<f64>(jsonTotalBytes() - startTreeBytes, 0));
-  // V8 collects its old generation once that has grown by half (decision 0009).
-  const collectorBytes = (grownBytes >> 1) + min<i64>(grownBytes, YOUNG_BYTES_MAX);
-  return undoOpen && footprint() + <i64>hostBytes + collectorBytes > limitBytes;
+/** Whether the script is over its limit. */
+export function scriptIsOverLimit(): bool {
+  return undoOpen && footprint() > limitBytes;
 }

@@ -1,6 +1,5 @@
 /** Admission control for writes that add data, by the room that the heap has left. */
 import {
-  CAP_DATA,
   memoryCap,
   memoryDataFree,
   memoryHeadroom,
@@ -8,7 +7,6 @@ import {
   memoryNoteFailure,
 } from "../base/memory";
 import { argLength, frameArgc } from "../resp/frame";
-import { unpackedBytes } from "../types/json/json";
 import { effectsLength } from "./effects_log";
 import { undoOpen } from "./undo";
 
@@ -30,8 +28,6 @@ export function admitWrite(cap: u32, copies: u32): bool {
     for (let i: u32 = 0; i < frameArgc; i++) bytes += <f64>argLength(i);
     bytes *= <f64>copies;
   }
-  // A replica or a restart holds edited JSON documents as texts in the heap.
-  if (cap == CAP_DATA) bytes += unpackedBytes;
   const allowed = memoryHeadroom() * (1 + OVERDRAFT_SHARE - <f64>cap / 2);
   const missing = bytes - memoryDataFree() - allowed;
   if (missing > 0 && allowed > 0) {

@@ -9,47 +9,25 @@ import { coldSpace } from "./cold";
 import { arriveFrom } from "./cold_fetch";
 import {
   coldWrite,
-  coldWriteDocument,
   KEY_HEAD_BYTES,
   RECORD_HEAD_BYTES,
 } from "./cold_value";
 import { attach, takeOut } from "./attach";
 import {
   entryEpoch,
-  entryExpires,
   entryIsPaged,
-  entryKey,
-  entryKeyLength,
-  entryLru,
   entryMarks,
   entrySetEpoch,
   entrySetMarks,
-  entryWhen,
 } from "./entry";
 import { entryFree } from "./entry_value";
 
-/** Reloads an entry; a document from its text. False when out of memory, nothing changed. */
-export function coldReload(
-  db: u32,
-  entry: u32,
-  text: u32,
-  textLength: u32,
-): bool {
+/** Reloads an entry. False when out of memory, nothing changed. */
+export function coldReload(db: u32, entry: u32): bool {
   // Pages have the same form in memory as in the store.
   if (entryIsPaged(entry)) return true;
   const start = rdbOutLength();
-  if (text == 0) coldWrite(coldSpace(db), entry);
-  else {
-    coldWriteDocument(
-      coldSpace(db),
-      entryExpires(entry) ? entryWhen(entry) : 0,
-      entryLru(entry),
-      entryKey(entry),
-      entryKeyLength(entry),
-      text,
-      textLength,
-    );
-  }
+  coldWrite(coldSpace(db), entry);
   const ok = !outFailed() && replaced(db, entry, start);
   outTruncate(start);
   return ok;

@@ -28,6 +28,8 @@ import { pagedSaveHead } from "../paged/value";
 import { encodeAs, rdbTypeOf } from "../rdb/encode";
 import { encodeActiveTimes } from "../types/stream/rdb_encode";
 import { RDB_JSON, RDB_MODULE_2, RDB_STREAM_2 } from "../rdb/layout";
+import { putText } from "../types/json/rdb_encode";
+import { entryIsDocument } from "../types/json/tag";
 import {
   outFailed,
   putLength,
@@ -157,11 +159,11 @@ function putBytes(entry: u32): void {
   } else putRaw(load<u32>(body), load<u32>(body, 4));
 }
 
-/** The value of an entry that is no document, with its head. */
+/** The value of an entry, with its head. */
 export function coldWriteValue(entry: u32): void {
   const isString = entryIsString(entry);
   const whenMs = entryExpires(entry) ? entryWhen(entry) : 0;
-  const form = rdbTypeOf(entry);
+  const form = entryIsDocument(entry) ? RDB_JSON : rdbTypeOf(entry);
   const isPaged = entryIsPaged(entry);
   const hasTimes = form == RDB_STREAM_2 && !isPaged;
   const flags = isPaged ? VALUE_PAGED : isString
@@ -171,6 +173,7 @@ export function coldWriteValue(entry: u32): void {
     : 0;
   putValueHead(form, flags, entryLru(entry), whenMs);
   if (isString && !isPaged) putBytes(entry);
+  else if (entryIsDocument(entry)) putText(valuePtr(entry));
   else {
     const compresses = rdbCompresses();
     rdbCompress(false);
@@ -182,7 +185,7 @@ export function coldWriteValue(entry: u32): void {
   }
 }
 
-/** The records of an entry that is no document. */
+/** The records of an entry. */
 export function coldWrite(space: u32, entry: u32): void {
   const name = entryKey(entry);
   const length = entryKeyLength(entry);
@@ -199,22 +202,4 @@ export function coldWrite(space: u32, entry: u32): void {
   if (whenMs != 0) putTime(space, whenMs, name, length);
   const fieldMs = fieldExpiresWhen(entry);
   if (fieldMs != 0) putTime(space, fieldMs, name, length);
-}
-
-/** The records of a document of this text. */
-export function coldWriteDocument(
-  space: u32,
-  whenMs: i64,
-  access: u32,
-  name: u32,
-  length: u32,
-  text: u32,
-  textLength: u32,
-): void {
-  const start = recordBegin();
-  putKey(space, name, length);
-  putValueHead(RDB_JSON, 0, access, whenMs);
-  putRaw(text, textLength);
-  recordEnd(start, KEY_HEAD_BYTES + length, 0);
-  if (whenMs != 0) putTime(space, whenMs, name, length);
 }

@@ -28,7 +28,7 @@ import {
 } from "../base/relocation";
 import { dictDefragAt } from "../structures/dict/dict_defrag";
 import { converting } from "../tier/state";
-import { jsonDefrag } from "../types/json/json";
+import { nodeOf } from "../types/json/piece";
 import { entryIsDocument } from "../types/json/tag";
 import { entryOperations } from "../types/table";
 import { databaseDict, databaseExpires, databaseKeys, databasesCount } from "./database";
@@ -104,10 +104,8 @@ function defragValue(entry: u32, cursor: u32): bool {
     if (isLongString(entry)) relocateAt(entryBody(entry));
     return false;
   }
-  if (entryIsDocument(entry)) {
-    jsonDefrag(entry);
-    return false;
-  }
+  // Another version of a document may share even its root.
+  if (entryIsDocument(entry) && nodeOf(load<u32>(entryBody(entry))).references != 1) return false;
   const defrag = entryOperations(entry).defrag;
   if (!defrag) return false;
   return defrag(entryEncoding(entry), relocateAt(entryBody(entry)), changetype<DefragCursor>(cursor));

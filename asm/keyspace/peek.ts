@@ -11,22 +11,15 @@ import { keyHash } from "./key_hash";
 
 /** The private entry of the open key, if that is only in the LSM store. */
 let stored: u32 = 0;
-let isResident: bool = false;
 
 /** The entry of a key, expired or not, until `peekClose`; 0 if there is none. It throws as a lookup does. */
 export function peekOpen(db: u32, key: u32, length: u32): u32 {
   const hash = keyHash(key, length);
   const entry = keysFind(databaseDict(db), key, length, hash);
-  isResident = entry != 0;
-  if (isResident) return entry;
+  if (entry != 0) return entry;
   if (!coldOn) return tierPeek(db, key, length, hash);
   stored = coldPeek(db, key, length);
   return stored;
-}
-
-/** Whether the open entry is the database's own, and not a private copy. */
-export function peekIsResident(): bool {
-  return isResident;
 }
 
 /** Whether the open entry is a string that stands for the document with that text. */

@@ -18,8 +18,7 @@
  * In a cluster a snapshot may be of some slots only (`chosen`). Entries of others are
  * marked as if it had them.
  *
- * What is serialised gathers in the buffer of rdb/out.ts. Edited documents wait for
- * the host to write their text (snapshot_documents.ts). Paged values of the memory engine
+ * What is serialised gathers in the buffer of rdb/out.ts. Paged values of the memory engine
  * come last (snapshot_views.ts).
  *
  * Any other large value is written in pieces, and commands that name it wait for the last
@@ -41,15 +40,12 @@ import { isPageable, pagedOperations } from "../paged/operations";
 import { pagesInTier } from "../paged/tier_swap";
 import { outDefer, outDropDeferred, outFailed, outResumeDeferred, outTruncate, rdbOutLength } from "../rdb/out";
 import {
-  recordAccess,
-  recordDocument,
   recordsBegin,
   recordWrite,
 } from "../rdb/record";
 import { spillAllow } from "../rdb/spill";
 import {
   commandsBegin,
-  commandsText,
   commandsWrite,
 } from "../rewrite/record";
 import {
@@ -59,7 +55,7 @@ import {
   coldSpace,
   leaves,
 } from "./cold";
-import { coldWrite, coldWriteDeletion, coldWriteDocument } from "./cold_value";
+import { coldWrite, coldWriteDeletion } from "./cold_value";
 import { databaseDict, databasesCount } from "./database";
 import { keysFind, keysScan } from "./database_keys";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
@@ -68,14 +64,11 @@ import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
 import { memberKey, memberKeyLength } from "../structures/dict/element";
 import {
   entryEpoch,
-  entryExpires,
   entryIsPaged,
   entryKey,
   entryKeyLength,
-  entryLru,
   entrySetEpoch,
   entryType,
-  entryWhen,
   newEpoch,
 } from "./entry";
 import { entryUsage } from "./entry_value";
@@ -83,22 +76,10 @@ import { epochBegin, epochEnd, epochIsWhole } from "./epochs";
 import { keysInMemory } from "./key_counts";
 import { keyHash } from "./key_hash";
 import { slotCount, slotScan, slotWithKeys } from "./slot_keys";
-import {
-  documentAccess,
-  documentAdd,
-  documentDb,
-  documentDone,
-  documentFirst,
-  documentHandle,
-  documentKey,
-  documentKeyLength,
-  documentsDrop,
-  documentsWait,
-  documentWhen,
-} from "./snapshot_documents";
 import { valueReset, valueWritePiece } from "./snapshot_pieces";
 import { viewAdd, viewsDrop, viewsWait, viewsWritePiece } from "./snapshot_views";
-import { jsonText, jsonTextLength } from "../types/json/json";
+import { jsonText } from "../types/json/json";
+import { jsonTextLength } from "../types/json/rope";
 import { entryIsDocument } from "../types/json/tag";
 import { tableOf, tierOf } from "../tier/keys";
 import { tierVisit, VISIT_CHANGED, VISIT_STOP, visitIsLost, visitIsStopped } from "../tier/scan";
@@ -266,17 +247,6 @@ function serialise(db: u32, entry: u32): void {
   }
   done++;
   if (broken || format == FORMAT_STORE && !leaves(entry)) return;
-  if (entryIsDocument(entry)) {
-    const access = format == FORMAT_STORE
-      ? entryLru(entry)
-      : recordAccess(entry);
-    const text = jsonText(entry);
-    if (text != 0) {
-      const whenMs = entryExpires(entry) ? entryWhen(entry) : 0;
-      writeDocument(db, whenMs, access, entryKey(entry), entryKeyLength(entry), text, jsonTextLength(text));
-    } else if (!documentAdd(db, entry, access)) broken = true;
-    return;
-  }
   const start = beginRecord();
   if (format == FORMAT_RDB) recordWrite(db, entry);
   else if (format == FORMAT_STORE) coldWrite(spaceAt(db), entry);
@@ -300,6 +270,7 @@ function endRecord(start: u32): void {
 function isLarge(entry: u32): bool {
   const tag = entryType(entry);
   if (format == FORMAT_STORE || entryIsPaged(entry) || !isPageable(tag)) return false;
+  if (entryIsDocument(entry)) return jsonTextLength(jsonText(entry)) >= LARGE_BYTES;
   return pagedOperations(tag).weight(entry) >= <f64>LARGE_BYTES;
 }
 
@@ -332,44 +303,7 @@ function breakIfFailed(start: u32): void {
   broken = true;
 }
 
-/** Handle of the document whose text is wanted next; 0 if there is none. */
-export function snapshotDocument(): u32 {
-  return documentsWait() && !broken ? documentHandle(documentFirst()) : 0;
-}
-
-/** The text that `snapshotDocument` asked for. */
-export function snapshotDocumentText(text: u32, length: u32): void {
-  const waiting = documentFirst();
-  writeDocument(
-    documentDb(waiting),
-    documentWhen(waiting),
-    documentAccess(waiting),
-    documentKey(waiting),
-    documentKeyLength(waiting),
-    text,
-    length,
-  );
-  documentDone();
-}
-
-function writeDocument(
-  db: u32,
-  whenMs: i64,
-  access: u32,
-  key: u32,
-  keyLength: u32,
-  text: u32,
-  length: u32,
-): void {
-  const start = beginRecord();
-  if (format == FORMAT_RDB) recordDocument(db, whenMs, access, key, keyLength, text, length);
-  else if (format == FORMAT_STORE) {
-    coldWriteDocument(spaceAt(db), whenMs, access, key, keyLength, text, length);
-  } else commandsText(db, key, keyLength, text, length, whenMs);
-  endRecord(start);
-}
-
-/** The host cannot write what the snapshot wants: it will never be whole. */
+/** A key that the snapshot wants cannot be read: it will never be whole. */
 export function snapshotBreak(): void {
   broken = true;
 }
@@ -493,8 +427,8 @@ function stepSecondTier(): bool {
 }
 
 /**
- * Walks over `positions` buckets more; 1 while there are more, or a document
- * waits for its text; 0 when the snapshot is whole, -1 if it never will be.
+ * Walks over `positions` buckets more; 1 while there are more,
+ * 0 when the snapshot is whole, -1 if it never will be.
  */
 export function snapshotStep(positions: u32): i32 {
   if (frozenIsLost) broken = true;
@@ -523,10 +457,7 @@ export function snapshotStep(positions: u32): i32 {
     for (let i: u32 = 0; i < emittedCount && large == 0 && !isFull; i++) {
       const entry = emittedAt(i);
       if (entryEpoch(entry) == newEpoch) continue;
-      const hasPieces = format == FORMAT_COMMANDS ? !entryIsDocument(entry) && !isViewed(entry) : isLarge(entry);
-      // A save that blocks has no place for deferred records, so documents come first.
-      isFull = hasPieces && format == FORMAT_RDB && documentsWait();
-      if (isFull) break;
+      const hasPieces = format == FORMAT_COMMANDS ? !isViewed(entry) : isLarge(entry);
       if (hasPieces) beginLarge(walkDb, entry);
       else serialise(walkDb, entry);
       isFull = snapshotIsFull() || rdbOutLength() - start > LARGE_BYTES;
@@ -547,9 +478,9 @@ export function snapshotStep(positions: u32): i32 {
     if (pagesAreLost) broken = true;
     if (hasMore) return broken ? STEP_BROKEN : STEP_MORE;
   }
-  if (walkDb == dictsCount && !documentsWait()) stepViews(min<u32>(positions, VIEW_PIECES_MAX));
+  if (walkDb == dictsCount) stepViews(min<u32>(positions, VIEW_PIECES_MAX));
   if (broken) return STEP_BROKEN;
-  if (walkDb < dictsCount || documentsWait() || viewsWait()) return STEP_MORE;
+  if (walkDb < dictsCount || viewsWait()) return STEP_MORE;
   if (chosen == 0) epochIsWhole();
   return STEP_DONE;
 }
@@ -602,7 +533,6 @@ export function snapshotEnd(): void {
   large = 0;
   valueReset();
   if (format == FORMAT_STORE) pagesStopWriting();
-  documentsDrop();
   viewsDrop();
   release();
 }

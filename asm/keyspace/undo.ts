@@ -54,8 +54,6 @@ export const UNDO_VALUE_DEFERRED: u8 = 22;
 
 /** The hash `a` has a field that expires at `c` again. */
 export const UNDO_FIELD_EXPIRY: u8 = 23;
-/** The host edited the JSON document `a`, which had the text `b` or none, and took `c` bytes more. */
-export const UNDO_JSON: u8 = 24;
 /** The keys named in the `b` bytes of the block `a` were in the LSM store only (undo_names.ts). */
 export const UNDO_DISCARDED: u8 = 25;
 /** The frame `a` of a page had the before-image `b` (paged/pool.ts). */

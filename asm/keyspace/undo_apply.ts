@@ -16,7 +16,6 @@ import {
 } from "../base/buffer";
 import { free, memoryUseReserve, resize } from "../base/memory";
 import { pageCommit, pageRelease, pageUndo } from "../paged/pool";
-import { jsonCommit, jsonUndo } from "../types/json/json";
 import { valueDrop, valueFree } from "../types/value";
 import { attach, detach } from "./attach";
 import { changeLogCommit, changeLogRollback } from "./change_log";
@@ -65,7 +64,6 @@ import {
   UNDO_FRESH,
   UNDO_GROWN,
   UNDO_INT,
-  UNDO_JSON,
   UNDO_LENGTH,
   UNDO_MOVED,
   UNDO_NOTHING,
@@ -121,9 +119,6 @@ export function undoCommit(): void {
         valueDrop(shape >> 8, shape & 255, load<u32>(at, 12));
         break;
       }
-      case UNDO_JSON:
-        jsonCommit(load<u32>(at, 12));
-        break;
       case UNDO_PAGE:
         pageCommit(a, load<u32>(at, 12), offset + 1);
         break;
@@ -227,10 +222,6 @@ function undoOne(at: u32): bool {
   if (load<u8>(at) == UNDO_FIELD_EXPIRY) {
     if (!fieldExpiresReserve(db)) return false;
     fieldExpiresSchedule(db, a, c);
-    return true;
-  }
-  if (load<u8>(at) == UNDO_JSON) {
-    jsonUndo(a, b, <f64>c);
     return true;
   }
   return undoMemory(load<u8>(at), a, b, c);

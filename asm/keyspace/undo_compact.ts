@@ -37,7 +37,6 @@ import {
   UNDO_FRESH,
   UNDO_GROWN,
   UNDO_INT,
-  UNDO_JSON,
   UNDO_LENGTH,
   UNDO_MOVED,
   UNDO_NOTHING,
@@ -323,10 +322,6 @@ function compactEdit(record: UndoRecord): bool {
       break;
     case UNDO_VALUE_FRESH:
       if (isDocumentTag(type) && encoding != ENCODING_PAGED) noteCreation(DOCUMENT, record.b, record);
-      break;
-    case UNDO_JSON:
-      // The host will undo this edit in the document, which therefore has to stay.
-      if (creationOf(DOCUMENT, record.a) != 0) mapPut(known, keyOf(DOCUMENT, record.a), 0);
       break;
     case UNDO_VALUE_DEFERRED:
       if (cancel(DOCUMENT, record.b, record)) valueFree(type, encoding, record.b);

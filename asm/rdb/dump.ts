@@ -18,7 +18,7 @@ import {
   rdbOutLength,
   rdbOutReset,
 } from "./out";
-import { documentType, FORM_AIKV, putDocument, typeFor } from "./record";
+import { FORM_AIKV, typeFor } from "./record";
 import { spill, spillAllow } from "./spill";
 
 /** Where the last `dump` wrote, to be forgotten with `dumpDone`. */
@@ -92,15 +92,6 @@ export function dumpAppend(entry: u32): void {
   putByte(type);
   encodeAs(entry, type);
   putFooter(start);
-}
-
-/** `dump` of a document of this text. */
-export function dumpDocument(text: u32, length: u32): u32 {
-  dumpStart = rdbOutLength();
-  putByte(documentType(FORM_AIKV));
-  putDocument(text, length);
-  putFooter(dumpStart);
-  return dumpEnd();
 }
 
 /** Writes the first field of a footer. */

@@ -8,7 +8,7 @@
 import { putInteger, putString } from "./out";
 import { entryOperations } from "../types/table";
 
-/** The type an entry's value is written as; a document's is RDB_JSON, and its value the host's. */
+/** The type an entry's value is written as. */
 export function rdbTypeOf(entry: u32): u32 {
   return entryOperations(entry).rdbType(entry);
 }

@@ -58,9 +58,11 @@ import {
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
   OPCODE_SLOT_NUMBER,
+  RDB_JSON,
   RDB_MODULE_2,
 } from "./layout";
 import {
+  expectDocument,
   partsStore,
   piecesAbandon,
   piecesAreAtTrailer,
@@ -332,6 +334,7 @@ function readKey(type: u32): u32 {
     problemNoteAbout(PROBLEM_KEY_META, requiredClass);
     return LOAD_BAD;
   }
+  if (type == RDB_JSON && !coldOn) expectDocument();
   if (coldOn || tierOn) {
     // Whatever the key holds is fetched now, as that reads, too.
     const place = inputPause();

@@ -27,6 +27,9 @@ import { atOnce } from "../paged/absorption";
 import { pagedRest, RECORDS_MAX } from "../paged/layout";
 import { pagedOperations } from "../paged/operations";
 import { pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
+import { coldOn } from "../keyspace/cold";
+import { tierExpect } from "../tier/balance";
+import { JSON_TEXT_BYTES_MAX } from "../types/json/constants";
 import { jsonPagingBytes } from "../types/json/paged";
 import { forgetConsumerTimes, takeConsumerTimes } from "../types/stream/rdb_consumer_times";
 import { readNodes, readTrailer, readTrailerStart, takeRecounted } from "../types/stream/rdb_decode";
@@ -151,6 +154,11 @@ function beginCollection(bytesMax: u64): u64 {
   return isLong && count <= <u64>RECORDS_MAX ? count + <u64>hasTrailer(rdbType) : 0;
 }
 
+/** Above the second tier, a shorter document is never paged. */
+const TIER_DOCUMENT_BYTES_MIN: u64 = 64 << 20;
+/** To load a document whole takes its record, its text, its canonical form and its pieces. */
+const DOCUMENT_COPIES: f64 = 4;
+
 function isText(): bool {
   return rdbType == RDB_STRING || piecesAreOfDocument();
 }
@@ -163,8 +171,19 @@ export function piecesAreOfDocument(): bool {
 /** Reads the lengths of a string; its bytes if it is long, else 0. */
 function beginString(bytesMax: u64): u64 {
   const length = textOpen(text);
-  const gains = piecesAreOfDocument() ? <f64>length >= jsonPagingBytes() : length >= <u64>UNEDITED_BYTES_MIN || pagingIsEager();
-  return gains && length > bytesMax && length <= STRING_BYTES_MAX ? length : 0;
+  if (length <= bytesMax) return 0;
+  if (!piecesAreOfDocument()) return (length >= <u64>UNEDITED_BYTES_MIN || pagingIsEager()) && length <= STRING_BYTES_MAX ? length : 0;
+  const gains = coldOn ? <f64>length >= jsonPagingBytes() : length >= TIER_DOCUMENT_BYTES_MIN || pagingIsEager();
+  return gains && length <= <u64>JSON_TEXT_BYTES_MAX ? length : 0;
+}
+
+/** Starts paging if the document that is next may not fit the first tier. The input stays where it is. */
+export function expectDocument(): void {
+  const place = inputPause();
+  const length = textOpen(text);
+  if (problem == 0 && length >= TIER_DOCUMENT_BYTES_MIN) tierExpect(<f64>length * DOCUMENT_COPIES);
+  problemReset();
+  inputResume(place);
 }
 
 /** Reads a module's ID; 1 if the value that follows is long and has parts, else 0. */

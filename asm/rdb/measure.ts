@@ -411,10 +411,10 @@ function elementEnd(shape: string): i32 {
   return index;
 }
 
-/** Whether a long value of an RDB type may be loaded in pieces. A string or a document is, only above the LSM store. */
+/** Whether a long value of an RDB type may be loaded in pieces. A string is, only above the LSM store. */
 export function isDivisible(type: u32): bool {
   if (!coldOn && !pagingIsStarted() || undoOpen) return false;
-  return type == RDB_STRING || type == RDB_JSON ? coldOn : type == RDB_MODULE_2 || hasElements(type);
+  return type == RDB_STRING ? coldOn : type == RDB_JSON || type == RDB_MODULE_2 || hasElements(type);
 }
 
 /** Whether an RDB type is a count and the elements of a value that can be paged. */

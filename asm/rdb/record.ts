@@ -16,7 +16,6 @@ import {
   RDB_STRING,
 } from "./layout";
 import { put64Bits, putByte, putLength, putString } from "./out";
-import { putModuleDocument } from "../types/json/rdb_encode";
 import { entryOperations, TypeOperations } from "../types/table";
 
 /** How records tell of accesses, as `maxmemory-policy` wants it. */
@@ -110,12 +109,6 @@ export function documentType(form: u32): u32 {
   return form == FORM_AIKV ? RDB_JSON : RDB_STRING;
 }
 
-/** Writes the text of a document as the value of the type that `documentType` has given. */
-export function putDocument(text: u32, length: u32): void {
-  if (exportsModuleDocuments) putModuleDocument(text, length);
-  else putString(text, length);
-}
-
 /** The type that an entry is written as: an older one if the reader does not know its own. */
 export function typeFor(entry: u32, form: u32): u32 {
   const operations = entryOperations(entry);
@@ -152,18 +145,4 @@ export function recordBegin(db: u32, entry: u32): u32 {
     entryKeyLength(entry),
   );
   return type;
-}
-
-/** `recordWrite` of a document of this text. */
-export function recordDocument(
-  db: u32,
-  whenMs: i64,
-  accessed: u32,
-  key: u32,
-  keyLength: u32,
-  text: u32,
-  length: u32,
-): void {
-  recordHead(db, whenMs, accessed, documentType(form), key, keyLength);
-  putDocument(text, length);
 }

@@ -11,6 +11,7 @@ import { entryOfStored } from "../keyspace/cold_decode";
 import { ENCODING_INT } from "../keyspace/entry";
 import { entryFree } from "../keyspace/entry_value";
 import { encodeAs } from "./encode";
+import { putDocument } from "../types/json/rdb_encode";
 import { RDB_JSON, RDB_STRING } from "./layout";
 import {
   outFail,
@@ -28,7 +29,6 @@ import {
   documentType,
   FORM_AIKV,
   keyHead,
-  putDocument,
   typeFor,
   typeInForm,
 } from "./record";
@@ -95,7 +95,7 @@ export function storedRecord(
   } else if (type == RDB_STRING) {
     putString(value + head, valueLength - head);
   } else if (type == RDB_JSON) {
-    putDocument(value + head, valueLength - head);
+    putDocument(value + head, valueLength - head, typeThere);
   } else {
     // Figures that Redis has no place for are left out.
     const more = (flags & VALUE_TIMES) == 0

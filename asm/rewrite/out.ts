@@ -38,8 +38,17 @@ export function command(argc: u32): void {
 
 /** Its next argument. */
 export function bulk(ptr: u32, length: u32): void {
-  header(0x24, length);
+  bulkBegin(length);
   putRaw(ptr, length);
+  bulkEnd();
+}
+
+/** What precedes the bytes of an argument. */
+export function bulkBegin(length: u32): void {
+  header(0x24, length);
+}
+
+export function bulkEnd(): void {
   putRaw(LINE_END, 2);
 }
 

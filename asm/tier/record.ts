@@ -5,7 +5,7 @@
  * The value part of all others is
  *
  *   u32 length of the value, as `entryLength`   u32 bytes of the payload
- *   [8 bytes]    with MARK_TIMED: i64 next expiry of a field; of a document: f64 tree bytes
+ *   [8 bytes]    with MARK_TIMED: i64 next expiry of a field
  *   the payload, or with MARK_BLOCK the u32 address of the handle of its block
  *
  * The payload is a string's bytes, a document's text, or a collection in the form of the
@@ -23,7 +23,6 @@ import {
 } from "../keyspace/entry";
 import { entryLength, isLongString } from "../keyspace/entry_value";
 import { keyHash } from "../keyspace/key_hash";
-import { entryIsDocument } from "../types/json/tag";
 import { blockFree } from "./blocks";
 import { MARK_RECORD, tierOn } from "./state";
 
@@ -75,7 +74,7 @@ export function recordBlockBytes(record: u32): u32 {
 
 /** Where the payload is, or the address of its handle. */
 export function payloadOf(record: u32): u32 {
-  return entryBody(record) + (recordIsTimed(record) || entryIsDocument(record) ? 16 : 8);
+  return entryBody(record) + (recordIsTimed(record) ? 16 : 8);
 }
 
 /** Frees the block that a record may have. */

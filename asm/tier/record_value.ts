@@ -24,7 +24,8 @@ import { entryFree, entryLength } from "../keyspace/entry_value";
 import { fieldExpiresWhen } from "../keyspace/field_expires";
 import { outFailed, outTruncate, rdbOutData, rdbOutLength, rdbOutReset } from "../rdb/out";
 import { problem, PROBLEM_MEMORY } from "../rdb/problem";
-import { jsonBytes, jsonNew, jsonText, jsonTextLength, jsonTextNew } from "../types/json/json";
+import { documentOf, jsonText } from "../types/json/json";
+import { jsonTextLength, jsonTextOf, jsonTextRead } from "../types/json/rope";
 import { entryIsDocument } from "../types/json/tag";
 import { valueFree } from "../types/value";
 import { blockRead, blockRenew, blockWrite, HANDLE_BYTES } from "./blocks";
@@ -33,8 +34,7 @@ import { KEY_BYTES_MAX, MARK_RECORD } from "./state";
 
 /** Whether an entry can become a record. */
 export function hasRecordForm(entry: u32): bool {
-  return entryKeyLength(entry) <= KEY_BYTES_MAX && !entryIsPaged(entry) &&
-    (!entryIsDocument(entry) || jsonText(entry) != 0);
+  return entryKeyLength(entry) <= KEY_BYTES_MAX && !entryIsPaged(entry);
 }
 
 /** Writes the record of an entry to `record`, and returns its length; 0 when out of memory. */
@@ -50,13 +50,10 @@ export function recordMake(record: u32, entry: u32): u32 {
   const body = record + headBytes;
   const fieldMs = fieldExpiresWhen(entry);
   entrySetMarks(record, MARK_RECORD | (fieldMs != 0 ? MARK_TIMED : 0));
-  store<u32>(body, entryIsDocument(entry) ? 0 : entryLength(entry));
+  store<u32>(body, entryLength(entry));
   store<i64>(body, fieldMs, 8);
   if (entryIsString(entry)) return putPayload(record, valuePtr(entry), load<u32>(entryBody(entry), 4));
-  if (entryIsDocument(entry)) {
-    store<f64>(body, jsonBytes(entry), 8);
-    return putPayload(record, jsonText(entry), jsonTextLength(jsonText(entry)));
-  }
+  if (entryIsDocument(entry)) return putText(record, jsonText(entry));
   // A snapshot's pending output is in the same buffer.
   if (outFailed()) return 0;
   const start = rdbOutLength();
@@ -64,6 +61,16 @@ export function recordMake(record: u32, entry: u32): u32 {
   const bytes = outFailed() ? 0 : putPayload(record, rdbOutData() + start, rdbOutLength() - start);
   if (start == 0) rdbOutReset();
   else outTruncate(start);
+  return bytes;
+}
+
+function putText(record: u32, text: u32): u32 {
+  const length = jsonTextLength(text);
+  const ptr = allocBuffer(length);
+  if (ptr == 0) return 0;
+  jsonTextRead(text, 0, length, ptr);
+  const bytes = putPayload(record, ptr, length);
+  free(ptr);
   return bytes;
 }
 
@@ -108,9 +115,13 @@ export function recordEntry(record: u32): u32 {
   entrySetMarks(entry, 0);
   if (isFlat(record)) return entry;
   const length = load<u32>(record + headBytes, 4);
-  let value = isDocument ? jsonTextNew(length) : alloc(length);
+  let value = isDocument ? allocBuffer(length) : alloc(length);
   if (value != 0) readPayload(record, value);
-  if (value != 0 && isDocument) value = jsonNew(0, value, load<f64>(record + headBytes, 8));
+  if (value != 0 && isDocument) {
+    const ptr = value;
+    value = documentOf(jsonTextOf(ptr, length));
+    free(ptr);
+  }
   if (value == 0) {
     free(entry);
     return 0;

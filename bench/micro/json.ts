@@ -2,11 +2,7 @@
 
 import { wasm } from "./_wasm.ts";
 import { Core } from "../../src/core/mod.ts";
-import {
-  compilePath,
-  JsonDocuments,
-  type JsonObject,
-} from "../../src/json/mod.ts";
+import { compilePath, JsonDocuments, JsonObject } from "../../src/json/mod.ts";
 
 const TEXT =
   '{"name":"Noise-cancelling Bluetooth headphones","price":99.98,"stock":25,"colors":["black","silver"],"connection":{"wireless":true,"type":"Bluetooth"}}';
@@ -17,17 +13,17 @@ const core = await Core.start(wasm, 1, new Uint8Array(24));
 const { x } = core;
 const json = new JsonDocuments(core, 2 ** 31);
 
-const small = json.store(0, core.putText("small"), 5, {
-  root: json.parse(bytes),
-});
+function store(key: string, text: string): number {
+  const document = json.parseDocument(core.putText(text), text.length, false);
+  const entry = json.store(0, core.putText(key), key.length, document);
+  json.end();
+  return entry;
+}
+
 const members = Array.from({ length: MEMBERS }, (_, i) => `"key:${i}":${i}`);
-const large = json.store(
-  0,
-  core.putText("large"),
-  5,
-  { root: json.parse(new TextEncoder().encode(`{${members.join(",")}}`)) },
-);
-const root = json.trees.of(large).root as JsonObject;
+const small = store("small", TEXT);
+const large = store("large", `{${members.join(",")}}`);
+const patch = new JsonObject(["key:7", "key:500000", "new"], [8, null, 1]);
 const tree = json.parse(bytes);
 const stock = compilePath("$.stock");
 
@@ -54,20 +50,8 @@ Deno.bench(
   "change, remove and add one of a million members, and undo that",
   () => {
     x.undoBegin();
-    json.edit(0, large, (edit) => {
-      edit.replaceAt(["key:7"], 8);
-      edit.removeKey(root, "key:500000");
-      edit.addKey(root, 0, "new", 1);
-    });
+    json.begin(false);
+    json.edit(0, large, (edit) => edit.merge([], patch));
     x.undoRollback(0);
-    json.settle();
   },
 );
-
-// Last, because it turns the cache off.
-Deno.bench("expand a text of 150 bytes, change a number, and pack it", () => {
-  json.trees.configure(0, 0);
-  json.begin(false);
-  json.trees.of(small);
-  json.edit(0, small, (edit) => edit.replaceAt(["stock"], 26));
-});

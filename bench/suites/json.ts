@@ -15,7 +15,7 @@ import type { Program } from "../servers/programs.ts";
 /** Records in a document, by the name of its size. */
 const SIZES = { small: 1, medium: 60, large: 30_000 };
 const TEXT_BYTES = 300e6;
-/** Cold commands visit this share of the documents, whose trees exceed the cache. */
+/** Cold commands visit this share of the documents. */
 const COLD_SHARE = 1 / 3;
 const HOT_COMMANDS = 200_000;
 

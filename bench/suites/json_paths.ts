@@ -1,5 +1,5 @@
 /**
- * Commands on far more JSON documents than the cache of trees holds, beside `GET` and `SET`
+ * Commands on far more JSON documents than the processor's caches hold, beside `GET` and `SET`
  * of the same texts on the same server, and beside SQLite's JSONB in this process.
  */
 
@@ -16,7 +16,6 @@ import type { Program } from "../servers/programs.ts";
 
 /** The lines of an order, by the name of its size. */
 const SIZES = { "1kb": 7, "8kb": 64 };
-/** Their trees would take about 30 times the default `json-cache-size`. */
 const TEXT_BYTES = 160e6;
 /** A command visits this share of the documents in each round. */
 const ROUND_SHARE = 1 / 8;
@@ -162,7 +161,7 @@ async function* measure(run: Run, lines: number): AsyncIterable<Measured> {
 
 export const JSON_PATHS: Suite = {
   name: "json-paths",
-  summary: "paths in uncached JSON documents, beside GET, SET and SQLite",
+  summary: "paths in JSON documents, beside GET, SET and SQLite",
   rounds: ROUNDS,
   takes: ["scale"],
   runs: "builds",

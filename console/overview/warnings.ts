@@ -48,11 +48,6 @@ export function warningsOf(info: Info): string[] {
       shareOf("used_memory", "maxmemory"),
       "maxmemory",
     );}
-  warnOfMemory(
-    "Expanded JSON documents are",
-    shareOf("aikv_json_memory", "aikv_json_maxmemory"),
-    "their limit",
-  );
   const clients = shareOf("connected_clients", "maxclients");
   warn(
     clients >= CLIENTS_SHARE,

@@ -103,7 +103,7 @@ export const TRACKING_EVICTED_MAX = 100;
 /** Ids of clients that are gone, that one key may hold besides. */
 export const TRACKING_STALE_IDS_MAX = 16;
 
-/** Share of V8's heap for JSON documents: half of it, as garbage takes room, too. */
+/** Share of V8's heap for the values of a JSON command: half of it, as garbage takes room, too. */
 export const JSON_HEAP_SHARE = 0.5;
 /** Replies that may wait for a client when a JSON command adds to them. */
 export const JSON_REPLY_BYTES_MAX = 1024 * 1024 * 1024;

@@ -27,42 +27,30 @@ export function isTooLarge(
  * length; `dumpDone` must follow. Throws `OutOfMemory` and `StoreUnreadable`.
  */
 export function serialize(
-  services: Pick<Services, "core" | "config" | "json" | "keyspace">,
+  services: Pick<Services, "core" | "config" | "keyspace">,
   entry: number,
   form = FORM_AIKV,
   bytesMax = PAGED_BYTES_MAX,
 ): number {
-  const { core, json, keyspace } = services;
+  const { core, keyspace } = services;
   const { x } = core;
-  if (!json.holdsWhole(entry)) {
-    if (isTooLarge(services, entry, bytesMax)) throw new OutOfMemory();
-    try {
-      return keyspace.need(x.dump(entry, form));
-    } catch (error) {
-      // A running checkpoint would take the partial payload for its own records.
-      x.dumpDone();
-      throw error;
-    }
+  if (isTooLarge(services, entry, bytesMax)) throw new OutOfMemory();
+  try {
+    return keyspace.need(x.dump(entry, form));
+  } catch (error) {
+    // A running checkpoint would take the partial payload for its own records.
+    x.dumpDone();
+    throw error;
   }
-  const text = json.text(entry);
-  const ptr = keyspace.need(core.putBytes(text));
-  return keyspace.need(x.dumpDocument(ptr, text.length));
 }
 
 /** Like `serialize`, but the payload is outside the core, whose heap need not have room for it. */
 export function serializeOutside(
-  services: Pick<Services, "core" | "config" | "json" | "keyspace">,
+  services: Pick<Services, "core" | "config" | "keyspace">,
   entry: number,
 ): Pieces {
-  const { core, json, keyspace } = services;
+  const { core, keyspace } = services;
   const { spill, x } = core;
-  if (json.holdsWhole(entry)) {
-    const length = serialize(services, entry);
-    const payload = copyOf(core, x.dumpData(), length);
-    x.dumpDone();
-    if (payload === undefined) throw new OutOfMemory();
-    return [payload];
-  }
   if (x.dumpPagedUsage(entry) > keyspace.capacity.spareBytes / 2) {
     throw new OutOfMemory();
   }

@@ -1,5 +1,12 @@
 /** Bounds of JSON documents. Names carry their unit. */
 
+export {
+  JSON_ARRAY_LENGTH_MAX as ARRAY_LENGTH_MAX,
+  JSON_OBJECT_SIZE_MAX as OBJECT_SIZE_MAX,
+  JSON_STRING_BYTES_MAX as STRING_LENGTH_MAX,
+  JSON_TEXT_BYTES_MAX as TEXT_BYTES_MAX,
+} from "../core/mod.ts";
+
 /** Levels one JSON text may have, as in RedisJSON (serde_json: 128 levels are one too many). */
 export const TEXT_DEPTH_MAX = 127;
 
@@ -9,30 +16,11 @@ export const TEXT_DEPTH_MAX = 127;
  */
 export const DOCUMENT_DEPTH_MAX = 1000;
 
-/** Elements of an array, and keys of an object: what V8's arrays and maps are sure to hold. */
-export const ARRAY_LENGTH_MAX = 2 ** 25;
-export const OBJECT_SIZE_MAX = 2 ** 23;
-
 /** Elements of arrays within each other that are being read: V8's arrays hold twice as many. */
 export const PENDING_VALUES_MAX = 2 ** 26;
 
-/** Bytes of a string, as Redis's `proto-max-bulk-len` has it; V8 holds no more. */
-export const STRING_LENGTH_MAX = 2 ** 29 - 25;
-
-/** The longest text of a document, which a snapshot holds in one block. */
-export const TEXT_BYTES_MAX = 2040 * 1024 * 1024;
-
 /** The longest value with `FORMAT BSON`, which is BSON's customary limit. */
 export const BSON_BYTES_MAX = 16 * 1024 * 1024;
-
-/** The largest document that is packed, as a tree and as text. */
-export const PACKED_BYTES_MAX = 64 * 1024 * 1024;
-/** The default of `json-cache-size`. */
-export const CACHE_BYTES = 32 * 1024 * 1024;
-/** A byte of a tree takes at most so many in its text, as `\u0001` does. */
-export const TEXT_BYTES_PER_BYTE = 6;
-/** A byte of a text takes at most so many in its tree; `{},` comes closest. */
-export const TREE_BYTES_PER_BYTE = 64;
 
 /** Compiled paths that are remembered, and the longest text of one that is. */
 export const CACHED_PATHS_MAX = 1024;
@@ -42,8 +30,8 @@ export const PATH_LENGTH_MAX = 16 * 1024;
 export const FILTER_DEPTH_MAX = 100;
 
 /**
- * Places a command may look at, besides one for each two bytes of the documents
- * it is about: less than a second's work.
+ * Places a command may look at, besides some for each byte of the documents
+ * it is about.
  */
 export const PATH_STEPS_MAX = 2 ** 24;
 /** Characters that are compared or counted in about the time of a step. */

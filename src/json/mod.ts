@@ -4,16 +4,11 @@ export { bsonToJson } from "./bson.ts";
 export {
   concatenate,
   fromWithin,
+  type JsonDocument,
   JsonEdit,
   type JsonLocation,
-  type Rooted as JsonDocument,
-} from "./document.ts";
-export {
-  JsonDocuments,
-  type NewDocument,
-  ownDocument,
-  UnparsedDocument,
-} from "./documents.ts";
+} from "./edit.ts";
+export { JsonDocuments, type NewDocument } from "./documents.ts";
 export {
   asPrinted,
   FLOAT_FORMATS,
@@ -31,7 +26,6 @@ export {
   toJsonInteger,
 } from "./number.ts";
 export {
-  CACHE_BYTES,
   CHARACTERS_A_STEP,
   PATH_LENGTH_MAX,
   TEXT_LENGTH_A_STEP,
@@ -67,5 +61,5 @@ export {
   typeOf,
   utf8Length,
 } from "./value.ts";
-export { forReadingWhole } from "./view.ts";
+export { elementsOf, forReadingWhole } from "./view.ts";
 export { JsonWork } from "./work.ts";

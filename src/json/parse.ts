@@ -11,7 +11,7 @@ import {
   STRING_LENGTH_MAX,
   TEXT_DEPTH_MAX,
 } from "./limits.ts";
-import { formatNumber, fromDouble, numberOf } from "./number.ts";
+import { fromDouble, numberOf } from "./number.ts";
 import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
 import { stringBytes } from "./size.ts";
 import {
@@ -103,21 +103,6 @@ export function parseJsonPrefix(
   return new Parser(bytes, limits).parsePrefix();
 }
 
-/**
- * `parseJson`, or `parseJsonPrefix` if `isPrefix`. It also reports whether the text is
- * known to be canonical: exactly what `JsonWriter` writes for the value.
- */
-export function parseJsonChecked(
-  bytes: Uint8Array,
-  limits: ParseLimits,
-  isPrefix: boolean,
-): { readonly root: JsonValue; readonly isCanonical: boolean } {
-  const parser = new Parser(bytes, limits);
-  parser.isCanonical = true;
-  const root = isPrefix ? parser.parsePrefix() : parser.parse();
-  return { root, isCanonical: parser.isCanonical && parser.isAtEnd };
-}
-
 /** Text whose UTF-8 the bytes are. @throws JsonSyntaxError */
 export function decodeText(bytes: Uint8Array): string {
   try {
@@ -142,8 +127,6 @@ function checkText(bytes: Uint8Array): void {
 }
 
 class Parser {
-  /** If set, it is cleared by anything that the writer might write differently. */
-  isCanonical = false;
   readonly #bytes: Uint8Array;
   #at = 0;
   #depthLeft: number;
@@ -157,10 +140,6 @@ class Parser {
     this.#bytes = bytes;
     this.#depthLeft = limits.depthMax;
     this.#bytesLeft = limits.bytesMax;
-  }
-
-  get isAtEnd(): boolean {
-    return this.#at === this.#bytes.length;
   }
 
   parsePrefix(): JsonValue {
@@ -218,7 +197,6 @@ class Parser {
         this.#at = at;
         return byte;
       }
-      this.isCanonical = false;
       at++;
     }
     this.#at = at;
@@ -334,7 +312,6 @@ class Parser {
       this.#keys.slice(keyBase, this.#keysTop),
       this.#values.slice(base, this.#top),
     );
-    if (object.size !== this.#top - base) this.isCanonical = false;
     this.#top = base;
     this.#keysTop = keyBase;
     return object;
@@ -387,7 +364,6 @@ class Parser {
     const text = this.#piece(start, this.#at, true);
     const value = numberOf(text);
     if (value === undefined) throw this.#problem("number out of range");
-    this.isCanonical &&= formatNumber(value) === text;
     return value;
   }
 
@@ -401,7 +377,6 @@ class Parser {
     }
     if (!isNegative) return value;
     if (value !== 0) return -value;
-    this.isCanonical = false;
     return fromDouble(-0);
   }
 
@@ -541,7 +516,6 @@ class Parser {
 
   #escape(): string {
     const letter = String.fromCharCode(this.#next());
-    if (letter === "u" || letter === "/") this.isCanonical = false;
     if (letter === "u") return this.#unicode();
     const character = SIMPLE_ESCAPES[letter];
     if (character === undefined) throw this.#problem("invalid escape");

@@ -1,12 +1,7 @@
 /** Divides a document into pieces that depend on its contents alone, for comparing copies of it. */
 
 import { formatNumber } from "./number.ts";
-import {
-  isContainer,
-  isNumber,
-  type JsonObject,
-  type JsonValue,
-} from "./value.ts";
+import { isContainer, isNumber, type JsonValue } from "./value.ts";
 
 /** A piece ends after so many characters. Each value counts for a few more than it has. */
 const PIECE_LENGTH = 32 * 1024;
@@ -40,15 +35,10 @@ export function pieceAt(root: JsonValue, start: readonly number[]): JsonPiece {
     const count = isArray ? value.length : value.size;
     add(`${isArray ? "[" : "{"}${count}`);
     const first = from[0] ?? 0;
-    let slot = isArray ? 0 : slotOfRank(value, first);
-    for (let rank = first; rank < count; rank++, slot++) {
+    for (let rank = first; rank < count; rank++) {
       if (left <= 0 && rank > first) return [rank];
-      if (!isArray) {
-        let key = value.keyAt(slot);
-        while (key === undefined) key = value.keyAt(++slot);
-        add(key);
-      }
-      const member = isArray ? value[rank] : value.valueAt(slot);
+      if (!isArray) add(value.keyAt(rank));
+      const member = isArray ? value[rank] : value.valueAt(rank);
       const next = visit(member, rank === first ? from.slice(1) : []);
       if (next !== undefined) return [rank, ...next];
     }
@@ -56,14 +46,4 @@ export function pieceAt(root: JsonValue, start: readonly number[]): JsonPiece {
   };
   const next = visit(root, start);
   return { text: words.join(""), next };
-}
-
-/** The first slot behind so many keys. */
-function slotOfRank(object: JsonObject, rank: number): number {
-  if (object.slots === object.size) return rank;
-  let slot = 0;
-  for (; rank > 0 && slot < object.slots; slot++) {
-    if (object.keyAt(slot) !== undefined) rank--;
-  }
-  return slot;
 }

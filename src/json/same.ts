@@ -64,10 +64,8 @@ function isSameObject(
   isSameNumber: IsSameNumber,
 ): boolean {
   if (a.size !== b.size) return false;
-  for (let slot = 0; slot < a.slots; slot++) {
-    const key = a.keyAt(slot);
-    if (key === undefined) continue;
-    const other = b.get(key);
+  for (let slot = 0; slot < a.size; slot++) {
+    const other = b.get(a.keyAt(slot));
     if (other === undefined) return false;
     if (!isSame(a.valueAt(slot), other, work, isSameNumber)) return false;
   }

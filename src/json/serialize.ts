@@ -10,7 +10,7 @@ import {
   JsonObject,
   type JsonValue,
 } from "./value.ts";
-import { membersOf } from "./view.ts";
+import { elementsOf, forReadingWhole, membersOf } from "./view.ts";
 import type { JsonWork } from "./work.ts";
 
 /** Options of JSON.GET for the text. */
@@ -27,12 +27,10 @@ const PIECE_LENGTH = 16 * 1024;
 /** Longest text that is copied character by character, which is cheaper than the encoder. */
 const SHORT_LENGTH_MAX = 96;
 const FIRST_BYTES = 64 * 1024;
+/** Stored text that is copied in about the time of a step. */
+const COPIED_BYTES_A_STEP = 64;
 
 const encoder = new TextEncoder();
-
-function isLongString(value: JsonValue): boolean {
-  return typeof value === "string" && value.length > PIECE_LENGTH;
-}
 
 /**
  * Writes JSON text into a buffer of bytes, which grows outside of V8's heap: a
@@ -60,44 +58,6 @@ export class JsonWriter {
     return this.end();
   }
 
-  /** `write` as a generator that yields after each piece. The value must not change meanwhile. */
-  *writeInSteps(value: JsonValue): Generator<void, Uint8Array> {
-    this.begin(COMPACT);
-    yield* this.#steps(value);
-    return this.end();
-  }
-
-  *#steps(value: JsonValue): Generator<void, void> {
-    if (isLongString(value)) return yield* this.#longString(value as string);
-    if (!isContainer(value)) return this.#scalar(value);
-    const isObject = value instanceof JsonObject;
-    const slots = isObject ? value.slots : value.length;
-    let separator = "";
-    this.#text += isObject ? "{" : "[";
-    for (let slot = 0; slot < slots; slot++) {
-      const key = isObject ? value.keyAt(slot) : "";
-      if (key === undefined) continue;
-      this.#text += separator;
-      separator = ",";
-      if (isObject) this.#key(key);
-      const member = isObject ? value.valueAt(slot) : value[slot];
-      // A generator for each scalar would cost more than its text.
-      if (isContainer(member) || isLongString(member)) {
-        yield* this.#steps(member);
-      } else this.#scalar(member);
-      if (this.#text.length > PIECE_LENGTH) yield this.#flush();
-    }
-    this.#text += isObject ? "}" : "]";
-  }
-
-  /** A copy of a text; valid until the writer is used again. */
-  copy(text: Uint8Array): Uint8Array {
-    this.begin(COMPACT);
-    this.#makeRoom(text.length);
-    this.#bytes.set(text);
-    return this.#bytes.subarray(0, text.length);
-  }
-
   /** A text that does not depend on the order of keys. */
   writeSorted(value: JsonValue): Uint8Array {
     this.begin(COMPACT);
@@ -113,6 +73,11 @@ export class JsonWriter {
     this.#work = work;
     this.#length = 0;
     this.#text = "";
+    this.reset();
+  }
+
+  /** Gives back the buffer of a long text. */
+  reset(): void {
     if (this.#bytes.length > FIRST_BYTES) {
       this.#bytes = new Uint8Array(FIRST_BYTES);
     }
@@ -170,29 +135,33 @@ export class JsonWriter {
   #value(value: JsonValue, level: number): void {
     if (!isContainer(value)) this.#scalar(value);
     else if (this.#copyView(value)) return;
-    else if (value instanceof JsonObject) this.#object(value, level);
-    else {
-      const { length } = value;
-      this.#work?.step(length);
-      this.#text += "[";
-      for (let i = 0; i < length; i++) {
-        if (i > 0) this.#text += ",";
-        this.#line(level + 1);
-        this.#value(value[i], level + 1);
-      }
-      if (length > 0) this.#line(level);
-      this.#text += "]";
-    }
+    else if (Array.isArray(value)) this.#array(forReadingWhole(value), level);
+    else this.#object(forReadingWhole(value), level);
     if (this.#text.length > PIECE_LENGTH) this.#flush();
+  }
+
+  #array(array: JsonArray, level: number): void {
+    const { length } = array;
+    const elementAt = elementsOf(array);
+    this.#work?.step(length);
+    this.#text += "[";
+    for (let i = 0; i < length; i++) {
+      if (i > 0) this.#text += ",";
+      this.#line(level + 1);
+      this.#value(elementAt(i), level + 1);
+    }
+    if (length > 0) this.#line(level);
+    this.#text += "]";
   }
 
   /** Appends the stored text of a container, if it has one in the wanted format. */
   #copyView(container: JsonArray | JsonObject): boolean {
     if (this.#format !== COMPACT || this.#isSorted) return false;
-    const text = membersOf(container)?.text?.();
+    const text = membersOf(container)?.text?.(this.#lengthMax);
     if (text === undefined) return false;
     this.#flush();
     if (this.#length + text.length > this.#lengthMax) throw new JsonTooLarge();
+    this.#work?.step(text.length / COPIED_BYTES_A_STEP);
     this.#makeRoom(text.length);
     this.#bytes.set(text, this.#length);
     this.#length += text.length;
@@ -207,11 +176,11 @@ export class JsonWriter {
 
   #string(text: string): void {
     if (text.length <= PIECE_LENGTH) this.#text += JSON.stringify(text);
-    else Array.from(this.#longString(text));
+    else this.#longString(text);
   }
 
   /** Piece by piece: the text of a long string may be six times as long. */
-  *#longString(text: string): Generator<void, void> {
+  #longString(text: string): void {
     this.#text += '"';
     for (let start = 0; start < text.length;) {
       let end = Math.min(start + PIECE_LENGTH, text.length);
@@ -220,7 +189,7 @@ export class JsonWriter {
         end--;
       }
       this.#text += JSON.stringify(text.slice(start, end)).slice(1, -1);
-      yield this.#flush();
+      this.#flush();
       start = end;
     }
     this.#text += '"';

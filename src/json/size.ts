@@ -1,7 +1,6 @@
 /**
- * Sizes of JSON values in `used_memory`: bytes that V8's heap takes for them
- * (64-bit, without pointer compression), as a function of the value alone. So
- * what an edit adds or takes away is known without measuring the document.
+ * The bytes that V8's heap takes for the tree of a value (64-bit, without pointer compression).
+ * Commands budget their memory by them, and `JSON.DEBUG MEMORY` reports them.
  */
 
 import {
@@ -26,8 +25,6 @@ const WHOLE_DOUBLE_BYTES = 40;
 const BIGINT_BYTES = 24;
 /** Integers up to here are kept in the slot itself. */
 const SMALL_INTEGER_MAX = 2 ** 31 - 1;
-/** Bytes of a document besides its root. */
-export const DOCUMENT_BYTES = 64;
 
 // deno-lint-ignore no-control-regex
 const WIDE = /[^\x00-\xff]/;
@@ -54,16 +51,6 @@ function entriesBytes(count: number): number {
   return count * (ENTRY_BYTES + index);
 }
 
-/** Bytes a key adds to an object that has `count` others, without its value. */
-export function keyBytes(count: number, key: string): number {
-  return entriesBytes(count + 1) - entriesBytes(count) + stringBytes(key);
-}
-
-/** Bytes of the slots of array elements. */
-export function slotsBytes(count: number): number {
-  return count * SLOT_BYTES;
-}
-
 /** Bytes of a value, its slot not counted. */
 export function valueBytes(value: JsonValue): number {
   switch (typeof value) {
@@ -81,7 +68,7 @@ export function valueBytes(value: JsonValue): number {
   if (value === null) return 0;
   if (value instanceof WholeDouble) return WHOLE_DOUBLE_BYTES;
   if (value instanceof JsonObject) return objectBytes(value);
-  let bytes = ARRAY_BYTES + slotsBytes(value.length);
+  let bytes = ARRAY_BYTES + value.length * SLOT_BYTES;
   for (const element of value) bytes += valueBytes(element);
   return bytes;
 }

@@ -1,5 +1,5 @@
 /**
- * JSON values as they are kept: what RedisJSON tells apart stays apart.
+ * JSON values as commands see them: what RedisJSON tells apart stays apart.
  *
  * - An integer is a number if it is safe (at most 2^53 - 1 either way), else a
  *   bigint, up to those that 64 bits hold, signed or unsigned.
@@ -27,20 +27,11 @@ export class WholeDouble {
 /** Objects of more keys than this have an index of them. */
 export const INDEXED_KEYS_MIN = 9;
 
-/** A place given up by a removed key. */
-const HOLE = undefined;
-
-/**
- * An object: keys in the order they came, each with its value in the slot of
- * the same number. A removed key leaves a hole, so that undoing its removal
- * puts it back where it was without moving the others; `compact` closes holes
- * once nothing can be undone any more.
- */
+/** An object: keys in the order they came, each with its value in the slot of the same number. */
 export class JsonObject {
-  readonly #keys: (string | typeof HOLE)[];
+  readonly #keys: string[];
   readonly #values: JsonValue[];
-  #index: Map<string, number> | undefined = undefined;
-  #size: number;
+  #index: Map<string, number> | undefined;
 
   constructor();
   /** Of keys that differ, each with its value; the arrays are the object's then. */
@@ -56,9 +47,7 @@ export class JsonObject {
   ) {
     this.#keys = keys;
     this.#values = values;
-    this.#size = keys.length;
-    if (index !== undefined) this.#index = index;
-    else if (keys.length >= INDEXED_KEYS_MIN) this.#makeIndex();
+    this.#index = index;
   }
 
   /** An object of keys with their values; of a key that comes again, the last value counts. */
@@ -78,18 +67,14 @@ export class JsonObject {
   }
 
   get size(): number {
-    return this.#size;
-  }
-
-  /** Whether more than half of the slots, and not just a few, are holes. */
-  get isSparse(): boolean {
-    const holes = this.#keys.length - this.#size;
-    return holes > 16 && holes > this.#size;
+    return this.#keys.length;
   }
 
   #slotOf(key: string): number {
-    if (this.#index !== undefined) return this.#index.get(key) ?? -1;
-    return this.#keys.indexOf(key);
+    const keys = this.#keys;
+    if (keys.length < INDEXED_KEYS_MIN) return keys.indexOf(key);
+    this.#index ??= new Map(keys.map((each, slot) => [each, slot]));
+    return this.#index.get(key) ?? -1;
   }
 
   get(key: string): JsonValue | undefined {
@@ -103,91 +88,38 @@ export class JsonObject {
 
   /** Replaces the value of a key, or adds the key at the end. */
   set(key: string, value: JsonValue): void {
-    const slot = this.#slotOf(key);
-    if (slot >= 0) this.#values[slot] = value;
-    else this.#put(this.#keys.length, key, value);
-  }
-
-  /** Removes a key and returns its slot for `restore`, -1 if it was not there. */
-  remove(key: string): number {
-    const slot = this.#slotOf(key);
-    if (slot < 0) return -1;
-    this.#size--;
-    this.#index?.delete(key);
-    // Adding is undone by removing the last: that leaves no hole.
-    if (slot === this.#keys.length - 1) {
-      this.#keys.pop();
-      this.#values.pop();
-    } else {
-      this.#keys[slot] = HOLE;
-      this.#values[slot] = null;
+    let slot = this.#slotOf(key);
+    if (slot < 0) {
+      slot = this.#keys.push(key) - 1;
+      this.#index?.set(key, slot);
     }
-    return slot;
-  }
-
-  /** Undoes `remove`, with the slot that it returned. */
-  restore(slot: number, key: string, value: JsonValue): void {
-    this.#put(slot, key, value);
-  }
-
-  #put(slot: number, key: string, value: JsonValue): void {
-    this.#keys[slot] = key;
     this.#values[slot] = value;
-    this.#size++;
-    if (this.#index !== undefined) this.#index.set(key, slot);
-    else if (this.#size >= INDEXED_KEYS_MIN) this.#makeIndex();
   }
 
-  #makeIndex(): void {
-    this.#index = new Map();
-    for (let slot = 0; slot < this.#keys.length; slot++) {
-      const key = this.#keys[slot];
-      if (key !== HOLE) this.#index.set(key, slot);
-    }
+  /** Removes a key that it has, in linear time. */
+  remove(key: string): void {
+    const slot = this.#keys.indexOf(key);
+    this.#keys.splice(slot, 1);
+    this.#values.splice(slot, 1);
+    this.#index = undefined;
   }
 
-  /** Closes the holes; slots that `remove` returned mean nothing afterwards. */
-  compact(): void {
-    let to = 0;
-    for (let from = 0; from < this.#keys.length; from++) {
-      const key = this.#keys[from];
-      if (key === HOLE) continue;
-      this.#keys[to] = key;
-      this.#values[to] = this.#values[from];
-      to++;
-    }
-    this.#keys.length = to;
-    this.#values.length = to;
-    if (this.#size >= INDEXED_KEYS_MIN) this.#makeIndex();
-    else this.#index = undefined;
-  }
-
-  /** Places for keys, holes included; for loops that must be quick or deep. */
-  get slots(): number {
-    return this.#keys.length;
-  }
-
-  /** The key in a slot; undefined in a hole. */
-  keyAt(slot: number): string | undefined {
+  keyAt(slot: number): string {
     return this.#keys[slot];
   }
 
-  /** The value in a slot that has a key. */
   valueAt(slot: number): JsonValue {
     return this.#values[slot];
   }
 
   *keys(): Generator<string> {
-    for (const key of this.#keys) {
-      if (key !== HOLE) yield key;
-    }
+    for (let slot = 0; slot < this.size; slot++) yield this.keyAt(slot);
   }
 
   /** Calls back for each key with its value, in order. */
   forEach(callback: (key: string, value: JsonValue) => void): void {
-    for (let slot = 0; slot < this.#keys.length; slot++) {
-      const key = this.#keys[slot];
-      if (key !== HOLE) callback(key, this.#values[slot]);
+    for (let slot = 0; slot < this.size; slot++) {
+      callback(this.keyAt(slot), this.valueAt(slot));
     }
   }
 }

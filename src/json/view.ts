@@ -1,6 +1,6 @@
 /**
  * Views: arrays and objects that read and change their members where the core stores them,
- * in a text (packed/) or in pages (paged/). Paths, filters and commands cannot tell them from
+ * in a text (text/) or in pages (paged/). Paths, filters and commands cannot tell them from
  * the nodes of a tree. A view lasts for one command.
  */
 
@@ -17,12 +17,16 @@ export interface Members {
   set(key: string | number, value: JsonValue): void;
   insert(index: number, values: readonly JsonValue[]): void;
   remove(key: string | number, count: number): void;
-  /** The container's canonical text, if that is at hand. It must be used at once. */
-  text?(): Uint8Array | undefined;
+  /** The index of the next array or object that may have a key at some depth, or else the length. */
+  nextContainer?(index: number, key: string | undefined): number;
+  /** The container's canonical text, if that is at hand and no longer. It must be used at once. */
+  text?(bytesMax: number): Uint8Array | undefined;
 }
 
 const MEMBERS: unique symbol = Symbol("members");
 const NONE: never[] = [];
+/** The longest text that becomes a tree at once. */
+const PARSED_BYTES_MAX = 64 * 1024;
 
 /** The view of an object. */
 export class ObjectView extends JsonObject {
@@ -34,10 +38,6 @@ export class ObjectView extends JsonObject {
   }
 
   override get size(): number {
-    return this[MEMBERS].length;
-  }
-
-  override get slots(): number {
     return this[MEMBERS].length;
   }
 
@@ -53,10 +53,8 @@ export class ObjectView extends JsonObject {
     this[MEMBERS].set(key, value);
   }
 
-  /** The core's undo log restores a key, so there is no slot. */
-  override remove(key: string): number {
+  override remove(key: string): void {
     this[MEMBERS].remove(key, 1);
-    return -1;
   }
 
   override keyAt(slot: number): string {
@@ -65,16 +63,6 @@ export class ObjectView extends JsonObject {
 
   override valueAt(slot: number): JsonValue {
     return this[MEMBERS].get(slot)!;
-  }
-
-  override *keys(): Generator<string> {
-    for (let slot = 0; slot < this.slots; slot++) yield this.keyAt(slot);
-  }
-
-  override forEach(callback: (key: string, value: JsonValue) => void): void {
-    for (let slot = 0; slot < this.slots; slot++) {
-      callback(this.keyAt(slot), this.valueAt(slot));
-    }
   }
 }
 
@@ -113,10 +101,20 @@ export function membersOf(
   return (container as { [MEMBERS]?: Members })[MEMBERS];
 }
 
+/** Reads the elements of an array without the cost of a view's proxy. */
+export function elementsOf(
+  array: readonly JsonValue[],
+): (index: number) => JsonValue {
+  const members = membersOf(array as JsonArray);
+  return members === undefined
+    ? (index) => array[index]
+    : (index) => members.get(index)!;
+}
+
 /** The same container in the form that is quickest to read whole. */
 export function forReadingWhole<T extends JsonArray | JsonObject>(
   container: T,
 ): T {
-  const text = membersOf(container)?.text?.();
+  const text = membersOf(container)?.text?.(PARSED_BYTES_MAX);
   return text === undefined ? container : parseStored(text) as T;
 }

@@ -9,8 +9,8 @@ import type { Ambiguity } from "../base/semantics.ts";
 import { PATH_LEVELS_MAX, PATH_STEPS_MAX, PLACES_MAX } from "./limits.ts";
 import { JsonLimitError } from "./problems.ts";
 
-/** Bytes of a document that allow one step more: a path may look at all of it several times. */
-const BYTES_A_STEP = 2;
+/** The steps that a byte of a document's text allows: a path may look at all of it several times. */
+const STEPS_PER_BYTE = 4;
 
 /** See the top of the file. */
 export class JsonWork {
@@ -23,8 +23,8 @@ export class JsonWork {
   #placesLeft = PLACES_MAX;
   #parsedBytes = 0;
   #levelsLeft = PATH_LEVELS_MAX;
-  /** Tells the documents of this command from those of others. */
-  #number = 0;
+  /** The entries of the documents that have added to the steps. */
+  #allowed: Set<number> | undefined = undefined;
 
   /** @param bytesMax of V8's heap that may be taken */
   constructor(bytesMax = Infinity) {
@@ -47,17 +47,17 @@ export class JsonWork {
     this.#placesLeft = isReplay ? Infinity : PLACES_MAX;
     this.#levelsLeft = PATH_LEVELS_MAX;
     this.#parsedBytes = 0;
-    this.#number++;
+    this.#allowed = undefined;
   }
 
   /** The command looks at a document: the larger, the longer it may take. */
-  allow(document: { lookedAtBy: number }, bytes: number): void {
-    if (document.lookedAtBy === this.#number) return;
-    document.lookedAtBy = this.#number;
-    this.#stepsLeft += bytes / BYTES_A_STEP;
+  allow(entry: number, textBytes: number): void {
+    if (this.#allowed?.has(entry)) return;
+    (this.#allowed ??= new Set()).add(entry);
+    this.#stepsLeft += textBytes * STEPS_PER_BYTE;
   }
 
-  /** A fragment of a paged document has become a tree, which stays if the next place is found in it. */
+  /** Stored text has become a value, which stays if the next place is found in it. */
   noteParsed(bytes: number): void {
     this.#parsedBytes = bytes;
   }

@@ -5,16 +5,14 @@ import { type Core, TIER_FIRST_BYTES } from "../core/mod.ts";
 
 /** Eviction keeps this share of the headroom free in addition, for fragmentation. */
 const SLACK_SHARE = 0.5;
-/** Eviction keeps JSON documents within this share of their limit. */
-const JSON_SHARE = 0.9;
 /** The share of the system's memory that data may take, and the least that is left to the rest. */
 const USUAL = { share: 0.85, reserveBytes: 160 * 2 ** 20 };
 /** The same where `maxmemory` asks for more. */
 const UTMOST = { share: 0.95, reserveBytes: 128 * 2 ** 20 };
 
-/** The sizes of the two tiers and of the share of V8's heap that holds edited JSON documents. */
+/** The sizes of the two tiers, and of the machine. */
 export class Capacity {
-  /** Bytes that the trees of JSON documents may take. */
+  /** Bytes of V8's heap that the values of one JSON command may take. */
   jsonBytesMax = Infinity;
   /** The memory of the machine, or of the container. */
   systemBytes = Infinity;
@@ -28,10 +26,6 @@ export class Capacity {
 
   constructor(core: Core) {
     this.#core = core;
-  }
-
-  get jsonBytes(): number {
-    return this.#core.x.jsonTotalBytes();
   }
 
   /** Bytes that data may take in the core's heap. */
@@ -63,19 +57,15 @@ export class Capacity {
   effectiveLimit(maxmemory: number): number {
     return Math.min(
       this.checkedLimit(maxmemory),
-      this.dataBytesMax + this.jsonBytes,
+      this.dataBytesMax,
     );
   }
 
-  /** Bytes to evict so that neither heap is about to run out; 0 or less if none. */
+  /** Bytes to evict so that the heap is not about to run out; 0 or less if none. */
   get excessBytes(): number {
     const { x } = this.#core;
-    const { jsonBytes } = this;
     const heapLimit = this.dataBytesMax - x.memoryHeadroom() * SLACK_SHARE;
-    return Math.max(
-      x.memoryUsed() - jsonBytes - heapLimit,
-      jsonBytes - this.jsonBytesMax * JSON_SHARE,
-    );
+    return x.memoryUsed() - heapLimit;
   }
 }
 

@@ -47,7 +47,6 @@ export {
   Snapshots,
 } from "./snapshots/snapshot.ts";
 export type {
-  Documents,
   RdbForm,
   SnapshotAccess,
   SnapshotFormat,
@@ -113,3 +112,4 @@ export {
   Watermark,
 } from "./watermark.ts";
 export { adoptLibraryDirectory, neededOption } from "./library_directory.ts";
+export type { Documents } from "./rdb/load.ts";

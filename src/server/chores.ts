@@ -15,11 +15,10 @@ const LAZY_FREE_BOUND_OBJECTS = 2;
 
 /** In the order in which a slice runs them. */
 export function coreChores(server: Server): Chore[] {
-  const { core: { x }, json, memoryRelease, observers } = server;
+  const { core: { x }, memoryRelease, observers } = server;
   const expiry = new Expiry(server);
   return [
     lazyFreeing(server),
-    { work: (isTimeUp, startMs) => json.cron(startMs, isTimeUp) },
     expiry.inMemory,
     storage(server),
     expiry.onDisk,

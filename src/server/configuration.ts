@@ -113,13 +113,6 @@ function logLimit(
 ): void {
   const warning = limitWarning(config.values, capacity);
   if (warning !== undefined) log.server.warning(warning);
-  else if (config.values.maxmemory > capacity.jsonBytesMax) {
-    log.server.notice(
-      `Expanded JSON documents are limited to ${
-        humanBytes(capacity.jsonBytesMax)
-      }, which is less than maxmemory.`,
-    );
-  }
 }
 
 function followCommandLogs(server: Server, follow: Follow): void {

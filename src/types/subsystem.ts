@@ -1,7 +1,6 @@
 /** The options and the state of the data types. Their commands come with the registry. */
 
 import type { Subsystem } from "../server/server.ts";
-import { JSON_OPTIONS } from "./json/options.ts";
 import { DATA_TYPES } from "./registry.ts";
 import { LabelIndexes } from "./time_series/multi/node/label_indexes.ts";
 
@@ -12,15 +11,8 @@ export const TYPES: Subsystem = {
     options: DATA_TYPES.flatMap(({ options }) => options),
   }],
   attach(server): void {
-    const { config, core, json } = server;
+    const { config, core } = server;
     for (const type of DATA_TYPES) type.followOptions?.(config, core.x);
-    const sizeJsonCache = (): null => {
-      const { jsonCacheSize, maxmemory } = config.of(JSON_OPTIONS).values;
-      json.trees.configure(jsonCacheSize, maxmemory);
-      return null;
-    };
-    config.onChange(["maxmemory", ...JSON_OPTIONS], sizeJsonCache);
-    sizeJsonCache();
     server.provide(new LabelIndexes(server));
   },
 };

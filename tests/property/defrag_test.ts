@@ -80,7 +80,7 @@ function randomCommand(random: SeededRandom): Command {
 
 /** Takes a snapshot in small steps, and calls `between` before each. */
 function snapshotOf({ server }: LocalNode, between: () => void): string {
-  const snapshot = new Snapshots(server.core, server.json, 16)
+  const snapshot = new Snapshots(server.core, 16)
     .begin("commands", "none");
   let text = "";
   for (let hasMore = true; hasMore;) {

@@ -16,9 +16,8 @@ import {
   JsonSyntaxError,
   type JsonValue,
   keysTo,
-  valueBytes,
 } from "../../src/json/mod.ts";
-import { parseJson, parseJsonChecked } from "../../src/json/parse.ts";
+import { parseJson } from "../../src/json/parse.ts";
 import { JsonWriter } from "../../src/json/serialize.ts";
 
 const writer = new JsonWriter();
@@ -28,20 +27,8 @@ function textOf(value: JsonValue): string {
   return decoder.decode(writer.write(value));
 }
 
-/** Declares a test that edits trees, and one without a cache that mostly edits texts. */
-function testSpaces(name: string, test: (space: JsonSpace) => void): void {
-  Deno.test(name, async () => {
-    const space = await JsonSpace.create();
-    space.expands = () => true;
-    test(space);
-  });
-  Deno.test(`${name}, without a cache`, async () => {
-    const space = await JsonSpace.create();
-    space.json.trees.configure(0, 0);
-    let edits = 0;
-    space.expands = () => ++edits % 5 === 0;
-    test(space);
-  });
+function testSpace(name: string, test: (space: JsonSpace) => void): void {
+  Deno.test(name, async () => test(await JsonSpace.create()));
 }
 
 /** Keys that a plain object keeps in order. */
@@ -56,6 +43,12 @@ const { plain } = fc.letrec((tie) => ({
       fc.integer({ min: -1_000, max: 1_000_000_000_000 }),
       fc.string({ maxLength: 12, unit: "grapheme" }),
       fc.constantFrom(null, true, false, "", 0.5, 1e-7),
+      // These fill pieces, which then end at any kind of byte.
+      fc.tuple(
+        fc.constantFrom("x", "\\", '"', ",[", '\u0001"a":'),
+        fc.nat(3000),
+      )
+        .map(([part, count]) => part.repeat(count)),
     ),
     fc.array(tie("plain"), { maxLength: 6 }),
     fc.dictionary(key, tie("plain"), { maxKeys: 6 }),
@@ -161,7 +154,8 @@ class Model {
         edit.addKey(real, place.length, key, value());
         object[key] = copy;
       } else {
-        assert.equal(edit.removeKey(real, key), key in object);
+        assert.equal(real.has(key), key in object);
+        edit.merge(place, new JsonObject([key], [null]));
         delete object[key];
       }
     } else if (Array.isArray(real)) {
@@ -189,14 +183,12 @@ class Model {
   check(): void {
     const { space, name } = this;
     assert.equal(space.text(name), JSON.stringify(this.root));
-    const bytes = space.json.trees.bytesOf(space.entry(name));
-    const anew = parseJson(utf8(JSON.stringify(this.root)));
-    assert.equal(bytes, 64 + valueBytes(anew), "bytes as if never edited");
+    assert.equal(space.core.x.valuesCheck(), 0);
   }
 }
 
-testSpaces(
-  "random edits do what a plain model does, and count what they should",
+testSpace(
+  "random edits do what a plain model does",
   (space) => {
     fc.assert(
       fc.property(plain, fc.array(step, { maxLength: 40 }), (root, steps) => {
@@ -206,7 +198,6 @@ testSpaces(
       }),
       { numRuns: scaled(300) },
     );
-    space.json.settle();
     assert.equal(space.json.count, 1);
   },
 );
@@ -223,12 +214,10 @@ function doAnything(space: JsonSpace, steps: readonly Step[]): void {
     if (entry === 0 || kind === 0) space.store(name, JSON.stringify(value));
     else if (kind === 1) space.delete(name);
     else if (kind === 2 && name !== other) {
-      space.json.offer(entry);
       assert.notEqual(
         x.copyEntry(entry, at % 2, space.core.putText(other), 1),
         0,
       );
-      space.json.withdraw();
     } else if (kind === 3 && name !== other) {
       assert.notEqual(
         x.moveEntry(0, entry, at % 2, space.core.putText(other), 1),
@@ -240,9 +229,8 @@ function doAnything(space: JsonSpace, steps: readonly Step[]): void {
     } else if (kind === 6 && at % 10 === 0) x.databaseFlush(0);
     else if (kind === 6) {
       space.json.begin(false);
-      space.json.replace(0, entry, {
-        root: space.value(JSON.stringify(value)),
-      });
+      space.json.replace(0, entry, space.document(JSON.stringify(value)));
+      space.json.end();
     } else {
       space.edit(name, (edit) => {
         const nodes = compilePath("$..*").find(edit.document.root);
@@ -264,7 +252,7 @@ function doAnything(space: JsonSpace, steps: readonly Step[]): void {
   }
 }
 
-testSpaces(
+testSpace(
   "whatever is done to documents in an undo log, rolling back restores it all",
   (space) => {
     const { x } = space.core;
@@ -276,16 +264,13 @@ testSpaces(
         doAnything(space, before.filter(({ kind }) => kind < 4 || kind > 5));
         const contents = space.contents();
         space.json.begin(false);
-        const total = x.jsonTotalBytes();
         const { count } = space.json;
         x.undoBegin();
         doAnything(space, within);
         assert.equal(x.undoRollback(0), 1);
-        assert.equal(x.jsonTotalBytes(), total);
         assert.deepEqual(space.contents(), contents);
-        space.json.settle();
         assert.equal(space.json.count, count);
-        // The census of blocks agrees with what is counted, trees included.
+        // The census of blocks agrees with what is counted.
         assert.equal(x.memoryCheck(), 0);
       }),
       { numRuns: scaled(300) },
@@ -293,7 +278,7 @@ testSpaces(
   },
 );
 
-testSpaces("what is committed stays, and nothing leaks", (space) => {
+testSpace("what is committed stays, and nothing leaks", (space) => {
   const { x } = space.core;
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
@@ -304,12 +289,7 @@ testSpaces("what is committed stays, and nothing leaks", (space) => {
       assert.deepEqual(space.contents(), contents);
       for (let db = 0; db < 2; db++) x.databaseFlush(db);
       while (x.retiredFree(1000) !== 0);
-      space.json.settle();
       assert.equal(space.json.count, 0);
-      assert.equal(x.jsonTotalBytes(), 0);
-      assert.equal(x.jsonTreeBytes(), 0);
-      assert.equal(x.jsonUnpackedBytes(), 0);
-      assert.equal(space.json.trees.count, 0);
     }),
     { numRuns: scaled(200) },
   );
@@ -357,15 +337,6 @@ Deno.test("the parser accepts exactly what JSON.parse does, and reads the same",
         assert.ok(native !== undefined, `accepted ${JSON.stringify(text)}`);
         assert.deepEqual(JSON.parse(textOf(value)), native.value);
         assert.equal(textOf(parseJson(utf8(textOf(value)))), textOf(value));
-        const limits = { depthMax: Infinity, bytesMax: Infinity };
-        const { isCanonical } = parseJsonChecked(bytes, limits, false);
-        if (isCanonical || !text.includes("\\u")) {
-          assert.equal(isCanonical, text === textOf(value), text);
-        }
-        const steps = writer.writeInSteps(value);
-        let step = steps.next();
-        while (!step.done) step = steps.next();
-        assert.equal(decoder.decode(step.value), textOf(value));
       } catch (error) {
         if (!(error instanceof JsonSyntaxError)) throw error;
         if (STRICTER.test(error.message)) return;

@@ -1,16 +1,16 @@
-/** The core's scanners of JSON text beside the parser, and commands on texts beside those on trees. */
+/** The core's scanners of JSON text beside the parser, and commands on texts beside those on pages. */
 
 import assert from "node:assert/strict";
-import { fromText } from "../../src/base/byte_string.ts";
-import { canonicalText } from "../../src/json/packed/canonical.ts";
-import { Rents } from "../../src/json/packed/rents.ts";
+import { fromText, toText } from "../../src/base/byte_string.ts";
 import { parseJson } from "../../src/json/parse.ts";
 import { JsonWriter } from "../../src/json/serialize.ts";
 import { SeededRandom, testSeed } from "../_support/mod.ts";
 import { scaled } from "../_support/scale.ts";
+import { simulate } from "../_support/simulation/mod.ts";
 import { JsonSpace, utf8 } from "../unit/types/json/documents/_space.ts";
 import { times } from "../unit/types/suite/_fixture.ts";
 import { LocalNode } from "../unit/types/suite/_node.ts";
+import { nodeOf } from "../unit/types/suite/_simulated.ts";
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 const writer = new JsonWriter();
@@ -54,7 +54,7 @@ function numberText(random, isPlain) {
   ]);
 }
 
-/** A plain text repeats no name, and has only numbers that the core can check. */
+/** A plain text repeats no name, and has only short numbers. */
 function valueText(random, depth, isPlain = false) {
   const space = () => random.chance(0.9) ? "" : random.pick([..." \t\r\n"]);
   const value = () => space() + valueText(random, depth - 1, isPlain) + space();
@@ -71,6 +71,20 @@ function valueText(random, depth, isPlain = false) {
   const members = (isPlain ? [...new Set(names)] : names)
     .map((name) => `${space()}${JSON.stringify(name)}${space()}:${value()}`);
   return `{${members}${space()}}`;
+}
+
+/** The core's canonical form of a text; undefined if it declines. */
+function canonicalText(core, bytes, depthMax = 127) {
+  const { x } = core;
+  const text = x.jsonParse(core.putBytes(bytes), bytes.length, depthMax);
+  if (text === 0) return undefined;
+  const length = x.jsonTextLength(text);
+  const ptr = x.alloc(length);
+  x.jsonTextRead(text, 0, length, ptr);
+  const canonical = core.bytes(ptr, length);
+  x.free(ptr);
+  x.jsonTextRelease(text);
+  return canonical;
 }
 
 function damage(random, bytes) {
@@ -92,13 +106,14 @@ function damage(random, bytes) {
 Deno.test("the core's canonical text is the parser's, and it accepts nothing that the parser refuses", async () => {
   const { core } = await JsonSpace.create();
   const random = new SeededRandom(testSeed());
+  core.scratch(1024);
   const usedBytes = core.x.memoryUsed();
   for (let i = 0; i < scaled(20_000); i++) {
     const [isPlain, isDamaged] = [i % 2 === 0, i % 4 > 1];
     const valid = utf8(valueText(random, random.integer(0, 2), isPlain));
     const bytes = isDamaged ? damage(random, valid) : valid;
     const depthMax = isDamaged ? random.integer(1, 2) : 2;
-    const text = canonicalText(core, () => bytes, depthMax);
+    const text = canonicalText(core, bytes, depthMax);
     const told = `seed ${random.seed}: ${decoder.decode(bytes)}`;
     if (text === undefined) assert(isDamaged || !isPlain, told);
     else {
@@ -110,19 +125,62 @@ Deno.test("the core's canonical text is the parser's, and it accepts nothing tha
       );
     }
   }
+  core.scratch(1024);
   assert.equal(core.x.memoryUsed(), usedBytes);
 });
 
-Deno.test("texts beyond the core's lists, or with a name escaped in two ways, are stored alike", async () => {
+Deno.test("the core writes every double as the host does, however it was written", async () => {
+  const { core } = await JsonSpace.create();
+  const random = new SeededRandom(testSeed());
+  const view = new DataView(new ArrayBuffer(8));
+  const word = () =>
+    random.pick([
+      0,
+      2 ** 32 - 1,
+      ...times(6, () => random.integer(0, 2 ** 32 - 1)),
+    ]);
+  const double = () => {
+    view.setUint32(0, word());
+    view.setUint32(4, word());
+    if (random.chance(0.7)) view.setUint16(0, random.integer(0x3ed0, 0x4350));
+    const value = view.getFloat64(0);
+    return !Number.isFinite(value)
+      ? 0.5
+      : random.chance(0.2)
+      ? Math.fround(value % 1e30)
+      : value;
+  };
+  const forms = [
+    String,
+    (value) => value.toPrecision(random.integer(15, 18)),
+    (value) => value.toExponential(random.integer(0, 20)),
+    (value) => String(value).replace(/(?<=\.\d*)\d$/, random.integer(0, 9)),
+  ];
+  for (let round = 0; round < scaled(200, "AIKV_JSON_ROUNDS"); round++) {
+    const texts = times(1000, () => random.pick(forms)(double()))
+      .concat(times(10, () => `${2 ** random.integer(-1074, 1023)}`))
+      .filter((text) => Number.isFinite(Number(text)));
+    const bytes = utf8(`[${texts}]`);
+    const expected = decoder.decode(writer.write(parseJson(bytes))).split(",");
+    decoder.decode(canonicalText(core, bytes)).split(",").forEach((text, i) =>
+      assert.equal(text, expected[i], texts[i])
+    );
+  }
+});
+
+Deno.test("the core takes wide objects and numbers that grow, and leaves repeated names to the host", async () => {
   const space = await JsonSpace.create();
   const names = (count) => times(count, (i) => `"k${i}":${i}`);
+  const counts = [8, 12, 13, 1023, 1024, 1025, 30_000];
   for (
-    const text of [
-      '{"a":1,"\\u0061":2}',
-      ...[1022, 1023, 1024, 3000].map((count) => `{${names(count)},"k7":0}`),
-      ...[127, 128, 500].map((count) => `[${"1e-7,".repeat(count)}1e2]`),
+    const [text, isTaken] of [
+      ['{"a":1,"\\u0061":2}', false],
+      ...counts.map((count) => [`{${names(count)},"k7":0}`, false]),
+      ...counts.map((count) => [`{${names(count)},"k":{"k7":0}}`, true]),
+      ...counts.map((count) => [`[${"1e15,".repeat(count)}1e2]`, true]),
     ]
   ) {
+    assert.equal(canonicalText(space.core, utf8(text)) !== undefined, isTaken);
     space.store("k", text);
     const expected = decoder.decode(writer.write(parseJson(utf8(text))));
     assert.equal(space.text("k"), expected);
@@ -179,51 +237,60 @@ function transact(node, command) {
   return [["MULTI"], command, ["EXEC"]].map((each) => node.send(each))[2][0];
 }
 
-Deno.test("handlers and kernels do the same on a text as on a tree", async () => {
+/** A text of many pieces, with a wide object, a long array and a long string. */
+function longText(random) {
+  const values = () =>
+    times(random.integer(0, 300), () => valueText(random, 1, true));
+  const members = values().map((value, i) => `"k${i}":${value}`);
+  const parts = times(
+    random.integer(0, 300),
+    () => stringText(random).slice(1, -1),
+  );
+  return `{"a":[${values()}],"b":{${members}},"0":"${parts.join("")}","ab":${
+    valueText(random, 3, true)
+  }}`;
+}
+
+Deno.test("handlers and kernels do the same on a text as on pages", async () => {
   const random = new SeededRandom(testSeed());
-  const onText = await LocalNode.start({
-    "json-cache-size": "0",
-    "fast-lane": "no",
+  const onText = await LocalNode.start({ "fast-lane": "no" });
+  const inLane = await LocalNode.start();
+  await simulate(async (world) => {
+    const onPages = nodeOf(
+      await world.start("pages", "storage-engine lsm\nlsm-paging-threshold 1"),
+    );
+    const outcome = (node, command) => {
+      const reply = transact(node, command);
+      return [
+        reply instanceof Error ? reply.message : reply,
+        node.run("JSON.GET", "k"),
+        node.server.core.x.dirtyCount(),
+      ];
+    };
+    const rounds = scaled(600);
+    for (let round = 0; round < rounds; round++) {
+      const text = round % 3 === 0
+        ? longText(random)
+        : valueText(random, 3, true);
+      for (const node of [onText, inLane, onPages]) {
+        node.run("JSON.SET", "k", "$", fromText(text));
+      }
+      for (let step = 0; step < 10; step++) {
+        const before = onPages.run("JSON.GET", "k");
+        if (before === null) break;
+        const command = commandOn(random, JSON.parse(toText(before)));
+        const expected = outcome(onPages, command);
+        const told = `seed ${random.seed}, round ${round}: ${
+          command.join(" ")
+        }`;
+        assert.deepEqual(outcome(onText, command), expected, told);
+        assert.deepEqual(outcome(inLane, command), expected, told);
+      }
+      for (const node of [onText, inLane]) node.check(`round ${round}`);
+    }
+    const { laneCommands } = inLane.server.stats;
+    assert(laneCommands > rounds / 2, `${laneCommands}`);
   });
-  const inLane = await LocalNode.start({ "json-cache-size": "0" });
-  const onTree = await LocalNode.start({ "fast-lane": "no" });
-  // Such short texts would soon be expanded, so most commands get them for nothing.
-  using stack = new DisposableStack();
-  const { pay } = Rents.prototype;
-  stack.defer(() => Rents.prototype.pay = pay);
-  const outcome = (node, command) => {
-    const reply = transact(node, command);
-    return [
-      reply instanceof Error ? reply.message : reply,
-      node.run("JSON.GET", "k"),
-      node.server.core.x.dirtyCount(),
-    ];
-  };
-  const rounds = scaled(600);
-  for (let round = 0; round < rounds; round++) {
-    Rents.prototype.pay = round % 4 === 0 ? pay : () => {};
-    const text = valueText(random, 3, true);
-    for (const node of [onText, inLane, onTree]) {
-      node.run("JSON.SET", "k", "$", fromText(text));
-    }
-    for (let step = 0; step < 10; step++) {
-      const { core, json } = onTree.server;
-      const entry = core.x.find(0, core.putText("k"), 1);
-      if (entry === 0) break;
-      json.trees.of(entry);
-      const before = decoder.decode(json.text(entry));
-      const command = commandOn(random, JSON.parse(before));
-      const expected = outcome(onTree, command);
-      const told = `seed ${random.seed}: ${command.join(" ")} on ${before}`;
-      assert.deepEqual(outcome(onText, command), expected, told);
-      inLane.server.json.trees.trim();
-      assert.deepEqual(outcome(inLane, command), expected, told);
-    }
-  }
-  const { expansions } = onText.server.json.trees;
-  assert(expansions > 0 && expansions < 3 * rounds, `${expansions}`);
-  const { laneCommands } = inLane.server.stats;
-  assert(laneCommands > rounds / 2, `${laneCommands}`);
 });
 
 Deno.test("the kernel adds numbers as the handler does", async () => {
@@ -253,9 +320,7 @@ Deno.test("the kernel adds numbers as the handler does", async () => {
 
 Deno.test("matches within each other all get the value as it was given", async () => {
   const node = await LocalNode.start();
-  const { core, json } = node.server;
   node.run("JSON.SET", "k", "$", "[[0],[0]]");
-  json.trees.of(core.x.find(0, core.putText("k"), 1));
   node.run("JSON.SET", "k", "$..*", "[1]");
   assert.equal(node.run("JSON.GET", "k"), "[[[1]],[[1]]]");
 });

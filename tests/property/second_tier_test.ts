@@ -231,13 +231,13 @@ for (const renewed of [0, 3, 40]) {
   Deno.test(`a snapshot has all keys after many aborted ones, with ${renewed} buckets renewed after each`, async () => {
     const random = new SeededRandom(testSeed());
     const [node, other] = [await LocalNode.start(), await LocalNode.start()];
-    const { core, json } = node.server;
+    const { core } = node.server;
     node.run("DEBUG", "POPULATE", "500");
     const expected = node.run("DEBUG", "DIGEST");
     const move = () => shuffleTiers(node, random, (i) => `key:${i % 500}`);
     for (let round = 0; round < scaled(4); round++) {
       for (let left = random.integer(20, 70); left > 0; left--) {
-        const snapshot = new Snapshots(core, json, 16).begin("rdb", "none");
+        const snapshot = new Snapshots(core, 16).begin("rdb", "none");
         snapshot.step(() => true, random.integer(1, 30));
         snapshot.drop();
         snapshot.close();

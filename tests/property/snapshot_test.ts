@@ -58,8 +58,8 @@ async function serialise(
   random: SeededRandom,
   during: () => Promise<void>,
 ): Promise<Uint8Array<ArrayBuffer>> {
-  const { core, json } = server.server;
-  const snapshot = new Snapshots(core, json, 16).begin("rdb", "none");
+  const { core } = server.server;
+  const snapshot = new Snapshots(core, 16).begin("rdb", "none");
   const { databaseKeys, volatileKeys } = snapshot;
   const pieces: Uint8Array<ArrayBuffer>[] = [headerBytes({
     createdSeconds: 1,
@@ -131,7 +131,6 @@ Deno.test("a snapshot is what the data were when it began, whatever happens mean
     // No document is left that nobody can reach.
     assert.equal(await reader.send("FLUSHALL ASYNC"), "+OK\r\n");
     server.server.keyspace.freeAllRetired(0);
-    server.server.json.settle();
     assert.equal(server.server.json.count, 0);
   } finally {
     await Deno.remove(path);
@@ -149,7 +148,6 @@ Deno.test("snapshots that were given up, however many, do not show in the next o
     await client.send(...writes(300));
     const snapshots = new Snapshots(
       server.server.core,
-      server.server.json,
       16,
     );
     for (let i = 0; i < 70; i++) {
@@ -218,9 +216,9 @@ Deno.test("large values that are written as commands, piece by piece, are what t
     const server = await TestServer.start(SETTINGS);
     const client = server.connect();
     await writeLarge(client);
-    const { core, json } = server.server;
+    const { core } = server.server;
     const before = await client.send(...LARGE_QUESTIONS);
-    const snapshot = new Snapshots(core, json, 16).begin("commands", "none");
+    const snapshot = new Snapshots(core, 16).begin("commands", "none");
     let text = "";
     let steps = 0;
     for (let hasMore = true; hasMore; steps++) {

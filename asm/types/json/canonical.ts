@@ -1,14 +1,22 @@
 /**
  * Validates a JSON text and makes it canonical, in place and without a tree: it removes white
- * space, needless escapes and the zeros that end a fraction.
+ * space and needless escapes, and writes doubles in their shortest form.
  *
- * It declines invalid texts, for which the host's parser has the messages, and a few valid
- * ones: those that may repeat a name, or that exceed one of the two lists below.
+ * It declines invalid texts, for which the host's parser has the messages, and those that
+ * repeat a name or exceed a limit.
  *
- *   | padding | input .................... | padding, starting with a zero byte |
- *   ^ output, which never gains on the input, so 16 bytes can be copied at once
+ *   | earlier output | gap | input .................... | padding, starting with a zero byte |
+ *                    ^ output, which stays behind the input, so 16 bytes can be copied at once
  */
-import { JSON_PADDING_BYTES } from "./constants";
+import { bytesCopy } from "../../base/bytes";
+import { parsedF64, parseF64, F64_ALLOW_RANGE } from "../../base/float_parse";
+import { isShortest } from "../../base/float_shortest";
+import { allocBuffer, free } from "../../base/memory";
+import { eightDigits, parseI64, parseU64 } from "../../base/number";
+import { JSON_ARRAY_LENGTH_MAX, JSON_OBJECT_SIZE_MAX, JSON_STRING_BYTES_MAX, JSON_TEXT_BYTES_MAX } from "./constants";
+import { nameAdd, namesDiffer, namesFree } from "./names";
+import { DOUBLE_BYTES_MAX, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeDouble } from "./number";
+import { jsonTextOf } from "./rope";
 import {
   BACKSLASH,
   CLOSE_BRACE,
@@ -17,6 +25,7 @@ import {
   COMMA,
   LETTER_A,
   LETTER_E,
+  LETTER_U,
   LOWER_CASE,
   MINUS,
   OPEN_BRACE,
@@ -37,46 +46,30 @@ const BOTH: Cursor = 0x100000001;
 
 const PLUS: u32 = 0x2b;
 const SLASH: u32 = 0x2f;
-const LETTER_U: u32 = 0x75;
-const WORD_ZEROS: u32 = 0x30303030;
 const WORD_CONTROL_ESCAPE: u32 = 0x3030755c;
 /** The letters that escape the characters 8 to 13, the first one lowest: b, t, n, none, f, r. */
 const ESCAPE_LETTERS: u64 = 0x7266006e7462;
 
-/** So many digits fit 64 bits, and so many survive the way through a double. */
+/** So many digits fit 64 bits, so many survive the way through a double, and so many identify one. */
 const INTEGER_DIGITS_MAX: u32 = 18;
-const DOUBLE_DIGITS_MAX: u32 = 15;
+const SURVIVING_DIGITS_MAX: u32 = 15;
+const DOUBLE_DIGITS_MAX: u32 = 17;
 
-/** The hashes of the names of the open objects. */
-const NAMES_MAX: u32 = 1024;
-const nameHashes: u32 = <u32>memory.data(NAMES_MAX * 4 + 16, 16);
+const PADDING_BYTES: u32 = 16;
+/** The first gap is so many bytes, and this share of the input. */
+const GAP_BYTES_MIN: u64 = 64;
+const GAP_SHARE_SHIFT: u64 = 6;
+/** No text grows more than `1e15,` does. */
+const GAP_FACTOR_MAX: u64 = 3;
 
-/** A number of the output that is canonical only if the host prints its value alike. */
-@unmanaged
-export class Unchecked {
-  ptr: u32;
-  length: u32;
-}
-
-const UNCHECKED_MAX: u32 = 128;
-const uncheckedNumbers: u32 = <u32>memory.data(UNCHECKED_MAX * 8, 8);
-let uncheckedCount: u32 = 0;
-
-function uncheckedAt(index: u32): Unchecked {
-  return changetype<Unchecked>(uncheckedNumbers + index * <u32>offsetof<Unchecked>());
-}
-
-export function jsonUncheckedCount(): u32 {
-  return uncheckedCount;
-}
-
-export function jsonUncheckedPtr(index: u32): u32 {
-  return uncheckedAt(index).ptr;
-}
-
-export function jsonUncheckedLength(index: u32): u32 {
-  return uncheckedAt(index).length;
-}
+const STATIC_BYTES: u32 = 20 * 1024;
+const staticOutput: u32 = <u32>memory.data(STATIC_BYTES, 16);
+/** The canonical bytes that have been added since `outputReset`. */
+export let output: u32 = staticOutput;
+export let outputBytes: u32 = 0;
+let capacity: u32 = STATIC_BYTES;
+/** Whether the output has caught up with the input. */
+let isGapClosed: bool = false;
 
 // @ts-ignore: decorator
 @inline
@@ -174,6 +167,7 @@ function sequenceBytes(at: Cursor): u32 {
 }
 
 function copyString(at: Cursor): Cursor {
+  const start = targetOf(at) + 1;
   at = put(at + 1, QUOTE);
   while (at != DECLINED) {
     const bytes = v128.load(<u32>at);
@@ -182,7 +176,7 @@ function copyString(at: Cursor): Cursor {
     const special = i8x16.bitmask(v128.or(isSyntax, i8x16.lt_s(bytes, i8x16.splat(<i8>SPACE))));
     at = copy(at, <u32>ctz(special | 1 << 16));
     if (special == 0) continue;
-    if (peek(at) == QUOTE) return at + BOTH;
+    if (peek(at) == QUOTE) return targetOf(at) - start <= JSON_STRING_BYTES_MAX ? at + BOTH : DECLINED;
     if (peek(at) == BACKSLASH) at = copyEscape(at);
     else {
       do {
@@ -202,60 +196,77 @@ function copyString(at: Cursor): Cursor {
 @inline
 function copyDigits(start: Cursor): Cursor {
   let at = start;
-  while (peek(at) - ZERO <= 9) at = put(at + 1, peek(at));
+  let count: u32;
+  do {
+    const others = i8x16.bitmask(i8x16.gt_u(i8x16.sub(v128.load(<u32>at), i8x16.splat(<i8>ZERO)), i8x16.splat(9)));
+    count = <u32>ctz(others | 1 << 16);
+    at = copy(at, count);
+  } while (count == 16);
   return at == start ? DECLINED : at;
 }
 
+/** Appends the digits of a range to a number. */
+// @ts-ignore: decorator
+@inline
+function withDigits(value: u64, start: u32, end: u32): u64 {
+  for (; end - start >= 8; start += 8) value = value * 100000000 + <u64>eightDigits(load<u64>(start));
+  for (; start < end; start++) value = value * 10 + <u64>(<u32>load<u8>(start) - ZERO);
+  return value;
+}
+
+/** Whether a number without sign, exponent and needless zeros is certainly canonical. */
+// @ts-ignore: decorator
+@inline
+function isCanonicalDecimal(start: u32, point: u32, end: u32): bool {
+  if (<u32>load<u8>(start) != ZERO) {
+    const count = end - start - 1;
+    if (count <= SURVIVING_DIGITS_MAX) return true;
+    return count <= DOUBLE_DIGITS_MAX && point - start <= <u32>WHOLE_DIGITS_MAX &&
+      isShortest(withDigits(withDigits(0, start, point), point + 1, end), <i32>(point + 1 - end));
+  }
+  const zeros = <u32>ctz(load<u64>(point, 1) ^ 0x3030303030303030) >> 3;
+  const count = end - point - 1 - zeros;
+  if (end - point == 2) return true;
+  if (zeros > <u32>LEADING_ZEROS_MAX || count > DOUBLE_DIGITS_MAX) return false;
+  if (count <= SURVIVING_DIGITS_MAX) return true;
+  // The byte before the last 16 digits is the first of 17, a zero, or the point.
+  const first = <u64>max<i32>(<i32>load<u8>(end - 17) - <i32>ZERO, 0);
+  return isShortest(withDigits(first, end - 16, end), <i32>(point + 1 - end));
+}
+
+/** Writes the number that was copied last again, as a double. */
+function rewriteDouble(number: u32, at: Cursor): Cursor {
+  if (at == DECLINED || !parseF64(number, targetOf(at) - number, F64_ALLOW_RANGE) || !isFinite(parsedF64())) return DECLINED;
+  isGapClosed = <u32>at - number < DOUBLE_BYTES_MAX + PADDING_BYTES;
+  return isGapClosed ? DECLINED : <u64>writeDouble(number, parsedF64()) << 32 | <u64><u32>at;
+}
+
 function copyNumber(start: Cursor): Cursor {
-  const first = peek(start) == MINUS ? copy(start, 1) : start;
+  const number = targetOf(start);
+  const first = copy(start, <u32>(peek(start) == MINUS));
   const isBelowOne = peek(first) == ZERO;
   let at = isBelowOne ? copy(first, 1) : copyDigits(first);
   if (at == DECLINED) return DECLINED;
-  // `-0` is a double.
-  let isCanonical = isBelowOne ? first == start : <u32>(at - first) <= INTEGER_DIGITS_MAX;
-  if (peek(at) == POINT) {
-    const fraction = targetOf(at) + 1;
+  const point = targetOf(at);
+  const hasPoint = peek(at) == POINT;
+  if (hasPoint) {
     at = copyDigits(copy(at, 1));
     if (at == DECLINED) return DECLINED;
-    while (targetOf(at) > fraction + 1 && <u32>load<u8>(targetOf(at) - 1) == ZERO) at -= <u64>1 << 32;
-    const mayNeedExponent = isBelowOne && targetOf(at) > fraction + 4 && load<u32>(fraction) == WORD_ZEROS;
-    isCanonical = targetOf(at) - targetOf(first) - 1 <= DOUBLE_DIGITS_MAX && !mayNeedExponent;
+    while (targetOf(at) > point + 2 && <u32>load<u8>(targetOf(at) - 1) == ZERO) at -= <u64>1 << 32;
   }
   if ((peek(at) | LOWER_CASE) == LETTER_E) {
     const sign = peek(at + 1);
-    at = copyDigits(copy(at, sign == PLUS || sign == MINUS ? 2 : 1));
-  } else if (isCanonical) return at;
-  if (at == DECLINED || uncheckedCount == UNCHECKED_MAX) return DECLINED;
-  const number = uncheckedAt(uncheckedCount++);
-  number.ptr = targetOf(start);
-  number.length = targetOf(at) - targetOf(start);
-  return at;
+    return rewriteDouble(number, copyDigits(copy(at, sign == PLUS || sign == MINUS ? 2 : 1)));
+  }
+  let isCanonical: bool;
+  if (hasPoint) isCanonical = isCanonicalDecimal(targetOf(first), point, targetOf(at));
+  // `-0` is a double, and so is an integer that 64 bits do not hold.
+  else if (isBelowOne) isCanonical = first == start;
+  else isCanonical = <u32>(at - first) <= INTEGER_DIGITS_MAX || parseU64(number, point - number) || parseI64(number, point - number);
+  return isCanonical ? at : rewriteDouble(number, at);
 }
 
 // ----------------------------------------------------------------- containers
-
-/** Multiplicative hashing. A collision only makes the host parse the text. */
-// @ts-ignore: decorator
-@inline
-function hashName(start: u32, end: u32): u32 {
-  let hash: u64 = 0;
-  for (; end - start > 8; start += 8) hash = rotl<u64>((hash ^ load<u64>(start)) * 0x9e3779b97f4a7c15, 32);
-  const last = load<u64>(start) & u64.MAX_VALUE >> <u64>(64 - (end - start << 3));
-  return <u32>((hash ^ last) * 0x9e3779b97f4a7c15 >> 32);
-}
-
-/** Puts a hash at `index` of the list; false if it stands between `first` and there too. */
-// @ts-ignore: decorator
-@inline
-function addName(hash: u32, first: u32, index: u32): bool {
-  let isNew = true;
-  for (let i = first; i < index; i += 4) {
-    const equal = i32x4.bitmask(i32x4.eq(v128.load(nameHashes + (i << 2)), i32x4.splat(hash)));
-    if (equal != 0 && i + <u32>ctz(equal) < index) isNew = false;
-  }
-  store<u32>(nameHashes + (index << 2), hash);
-  return isNew;
-}
 
 /** @param outerNames the names of the objects around the container */
 function copyContainer(at: Cursor, levelsLeft: u32, outerNames: u32): Cursor {
@@ -264,12 +275,12 @@ function copyContainer(at: Cursor, levelsLeft: u32, outerNames: u32): Cursor {
   at = skipSpace(put(at + 1, peek(at)));
   if (peek(at) == closing) return put(at + 1, closing);
   let names = outerNames;
-  while (true) {
+  for (let left = closing == CLOSE_BRACE ? JSON_OBJECT_SIZE_MAX : JSON_ARRAY_LENGTH_MAX; left != 0; left--) {
     if (closing == CLOSE_BRACE) {
-      if (peek(at) != QUOTE || names == NAMES_MAX) return DECLINED;
+      if (peek(at) != QUOTE) return DECLINED;
       const name = targetOf(at) + 1;
       at = copyString(at);
-      if (at == DECLINED || !addName(hashName(name, targetOf(at)), outerNames, names++)) return DECLINED;
+      if (at == DECLINED || !nameAdd(names++, name, targetOf(at))) return DECLINED;
       at = skipSpace(at);
       if (peek(at) != COLON) return DECLINED;
       at = skipSpace(put(at + 1, COLON));
@@ -277,9 +288,12 @@ function copyContainer(at: Cursor, levelsLeft: u32, outerNames: u32): Cursor {
     at = isContainer(at) ? copyContainer(at, levelsLeft - 1, names) : copyScalar(at);
     if (at == DECLINED) return DECLINED;
     at = skipSpace(at);
-    if (peek(at) != COMMA) return peek(at) == closing ? put(at + 1, closing) : DECLINED;
+    if (peek(at) != COMMA) {
+      return peek(at) == closing && (names - outerNames < 2 || namesDiffer(outerNames, names)) ? put(at + 1, closing) : DECLINED;
+    }
     at = skipSpace(put(at + 1, COMMA));
   }
+  return DECLINED;
 }
 
 // @ts-ignore: decorator
@@ -299,12 +313,73 @@ function copyScalar(at: Cursor): Cursor {
   return word == WORD_FALS && peek(at + 4) == LETTER_E ? copy(at, 5) : DECLINED;
 }
 
-/** Rewrites the padded text in a block to the block's start. Returns its new length, or 0 if it is declined. */
-export function jsonCanonicalize(block: u32, length: u32, levelsMax: u32): u32 {
-  const input = block + JSON_PADDING_BYTES;
+// --------------------------------------------------------------------- output
+
+/** Empties the output, and frees the block that it may have. */
+export function outputReset(): void {
+  if (output != staticOutput) free(output);
+  output = staticOutput;
+  capacity = STATIC_BYTES;
+  outputBytes = 0;
+}
+
+/** The address of space for so many bytes behind the output; 0 when out of memory. */
+export function outputReserve(bytes: u64): u32 {
+  const needed = <u64>outputBytes + bytes;
+  if (needed <= <u64>capacity) return output + outputBytes;
+  const kept = outputBytes;
+  // Twice what it has, so that many values take linear time.
+  const larger = needed + kept > <u64>u32.MAX_VALUE ? 0 : allocBuffer(<u32>needed + kept);
+  if (larger == 0) return 0;
+  memory.copy(larger, output, kept);
+  outputReset();
+  output = larger;
+  capacity = <u32>needed + kept;
+  outputBytes = kept;
+  return output + kept;
+}
+
+/** Adds bytes to the output as they are; false when out of memory. */
+export function outputAdd(ptr: u32, length: u32): bool {
+  const target = outputReserve(length);
+  if (target == 0) return false;
+  bytesCopy(target, ptr, length);
+  outputBytes += length;
+  return true;
+}
+
+function addBehindGap(ptr: u32, length: u32, levelsMax: u32, gapBytes: u64): bool {
+  isGapClosed = false;
+  const target = outputReserve(gapBytes + length + PADDING_BYTES);
+  if (target == 0) return false;
+  const input = target + <u32>gapBytes;
+  bytesCopy(input, ptr, length);
   store<u8>(input + length, 0);
-  uncheckedCount = 0;
-  const start = skipSpace(<u64>block << 32 | <u64>input);
+  const start = skipSpace(<u64>target << 32 | <u64>input);
   const at = isContainer(start) ? copyContainer(start, levelsMax, 0) : copyScalar(start);
-  return at != DECLINED && <u32>skipSpace(at) == input + length ? targetOf(at) - block : 0;
+  namesFree();
+  if (at == DECLINED || <u32>skipSpace(at) != input + length) return false;
+  outputBytes = targetOf(at) - output;
+  return true;
+}
+
+/** Adds the canonical form of a JSON text to the output; false if it is declined, or out of memory. */
+export function outputAddJson(ptr: u32, length: u32, levelsMax: u32): bool {
+  return addBehindGap(ptr, length, levelsMax, GAP_BYTES_MIN + (<u64>length >> GAP_SHARE_SHIFT)) ||
+    isGapClosed && addBehindGap(ptr, length, levelsMax, GAP_BYTES_MIN + <u64>length * GAP_FACTOR_MAX);
+}
+
+let wasDeclined: bool = false;
+
+/** The rope of a JSON text; 0 if `jsonWasDeclined`, or else when out of memory. */
+export function jsonParse(ptr: u32, length: u32, levelsMax: u32): u32 {
+  const hasRoom = outputReserve(GAP_BYTES_MIN + (<u64>length >> GAP_SHARE_SHIFT) + length + PADDING_BYTES) != 0;
+  wasDeclined = hasRoom && !outputAddJson(ptr, length, levelsMax);
+  const text = outputBytes == 0 || outputBytes > JSON_TEXT_BYTES_MAX ? 0 : jsonTextOf(output, outputBytes);
+  outputReset();
+  return text;
+}
+
+export function jsonWasDeclined(): bool {
+  return wasDeclined;
 }

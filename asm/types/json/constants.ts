@@ -7,7 +7,10 @@ export const JSON_ARRAY: u32 = 1;
 export const JSON_OBJECT: u32 = 2;
 export const JSON_MEMBER_HEAD_BYTES: u32 = 5;
 
-/** The longest name that `jsonSeek` looks for, with its quotes (scan.ts). */
-export const JSON_NAME_BYTES_MAX: u32 = 1024;
-/** The bytes that `jsonCanonicalize` needs before and behind its input (canonical.ts). */
-export const JSON_PADDING_BYTES: u32 = 16;
+/** Elements of an array, and keys of an object: what V8's arrays and maps are sure to hold. */
+export const JSON_ARRAY_LENGTH_MAX: u32 = 33554432;
+export const JSON_OBJECT_SIZE_MAX: u32 = 8388608;
+/** Bytes of a string, as Redis's `proto-max-bulk-len` has it; V8 holds no more. */
+export const JSON_STRING_BYTES_MAX: u32 = 536870887;
+/** The longest text of a document, 2,040 MiB, which a record of the second tier holds in one block. */
+export const JSON_TEXT_BYTES_MAX: u32 = 2139095040;

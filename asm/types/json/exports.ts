@@ -1,29 +1,5 @@
 /** The functions for JSON documents that the host calls. */
-export {
-  jsonBytes,
-  jsonCount,
-  jsonDropText,
-  jsonDropTree,
-  jsonExpanded,
-  jsonHandle,
-  jsonIsEdited,
-  jsonNew,
-  jsonOffer,
-  jsonPackUpTo,
-  jsonRecorded,
-  jsonRetired,
-  jsonSetText,
-  jsonText,
-  jsonTextFree,
-  jsonTextLength,
-  jsonTextNew,
-  jsonTotalBytes,
-  jsonTreeBytes,
-  jsonUndone,
-  jsonUnpackedBytes,
-  jsonWithdraw,
-} from "./json";
-export { jsonEdited, jsonEditedBytesMax, jsonPending, jsonReplace, jsonStore } from "./json_edit";
+export { jsonCount, jsonReplace, jsonStore, jsonText } from "./json";
 export { decodedIsCbor } from "./rdb_decode";
 export {
   jsonFindRank,
@@ -45,5 +21,16 @@ export {
   jsonReplaceMember,
 } from "./paged";
 export { jsonPagesText } from "./paged_text";
-export { jsonCanonicalize, jsonUncheckedCount, jsonUncheckedLength, jsonUncheckedPtr } from "./canonical";
-export { jsonSeek, jsonSeekCommas, jsonSeekName, jsonTextSplice } from "./scan";
+export { jsonParse, jsonWasDeclined } from "./canonical";
+export {
+  jsonPieceEnd,
+  jsonPieceStart,
+  jsonTextAt,
+  jsonTextLength,
+  jsonTextOf,
+  jsonTextRead,
+  jsonTextRelease,
+  jsonTextRetain,
+  jsonTextSplice,
+} from "./rope";
+export { jsonMentions, jsonSeek, jsonSeekCommas } from "./scan";

@@ -1,14 +1,14 @@
 /** Kernels of the fast lane that read one place of a document's text. */
-import { bytesCopy, bytesIndexOf } from "../../base/bytes";
 import { addReadingKernel } from "../../commands/kernels";
 import { KEY_ABSENT, KEY_OTHER, peekOf, touchFound } from "../../commands/lane_common";
 import { entryIsPaged } from "../../keyspace/entry";
 import { countLookup } from "../../keyspace/keyspace";
 import { frameArgc } from "../../resp/frame";
-import { replyArray, replyBulk, replyBulkRoom, replyInteger, replyNull } from "../../resp/reply";
-import { jsonText, jsonTextLength } from "./json";
+import { replyArray, replyBulkRoom, replyInteger, replyNull } from "../../resp/reply";
+import { jsonText } from "./json";
 import { byteAt, countMembers, hasPlainPath, locate, Match, place, SCANNED_BYTES_MAX, valueEnd } from "./place";
-import { BACKSLASH, CLOSE_BRACKET, OPEN_BRACE, OPEN_BRACKET, QUOTE } from "./syntax";
+import { jsonTextLength, jsonTextRead, textEscapeBytes } from "./rope";
+import { CLOSE_BRACKET, OPEN_BRACE, OPEN_BRACKET, QUOTE } from "./syntax";
 import { TYPE_JSON } from "./tag";
 
 /** The entry of the command's document, or KEY_ABSENT or KEY_OTHER. */
@@ -22,13 +22,14 @@ export function peekPlace(argcMin: u32, argcMax: u32): Match {
 }
 
 /** Replies with the text of the path's only match, or of none. */
-export function replyMatch(ptr: u32, length: u32): void {
-  if (place.isLegacy) return replyBulk(ptr, length);
-  const room = replyBulkRoom(length + 2);
+export function replyMatch(text: u32, start: u32, end: u32): void {
+  const bracketBytes = <u32>!place.isLegacy;
+  const room = replyBulkRoom(end - start + 2 * bracketBytes);
   if (room == 0) return;
+  jsonTextRead(text, start, end, room + bracketBytes);
+  if (place.isLegacy) return;
   store<u8>(room, OPEN_BRACKET);
-  bytesCopy(room + 1, ptr, length);
-  store<u8>(room + 1 + length, CLOSE_BRACKET);
+  store<u8>(room + 1 + end - start, CLOSE_BRACKET);
 }
 
 /** Replies with an integer about the path's only match. */
@@ -37,9 +38,9 @@ export function replyCount(count: u32): void {
   replyInteger(<i64>count);
 }
 
-/** Whether the text of a value is a string without escapes. */
-export function isPlainString(ptr: u32, length: u32): bool {
-  return <u32>load<u8>(ptr) == QUOTE && bytesIndexOf(ptr, length, BACKSLASH) == length;
+/** The length of the value, which is a string with this end. */
+export function stringLength(end: u32): u32 {
+  return end - place.start - 2 - textEscapeBytes(place.text, place.start, end);
 }
 
 function noteRead(): bool {
@@ -50,8 +51,8 @@ function noteRead(): bool {
 
 function laneGet(): bool {
   const match = peekPlace(2, 3);
-  if (match == Match.Found) replyMatch(place.text + place.start, valueEnd() - place.start);
-  else if (match == Match.Missing && !place.isLegacy) replyMatch(0, 0);
+  if (match == Match.Found) replyMatch(place.text, place.start, valueEnd());
+  else if (match == Match.Missing && !place.isLegacy) replyMatch(place.text, 0, 0);
   else if (target == KEY_ABSENT) replyNull();
   else return false;
   return noteRead();
@@ -64,10 +65,8 @@ function laneLength(bracket: u32): bool {
 }
 
 function laneStrlen(): bool {
-  if (peekPlace(2, 3) != Match.Found) return false;
-  const length = valueEnd() - place.start;
-  if (!isPlainString(place.text + place.start, length)) return false;
-  replyCount(length - 2);
+  if (peekPlace(2, 3) != Match.Found || byteAt(place.start) != QUOTE) return false;
+  replyCount(stringLength(valueEnd()));
   return noteRead();
 }
 

@@ -1,25 +1,35 @@
 /**
- * Kernels of the fast lane that change one place of a packed document. Each puts together a
- * piece of canonical text, and splices it in.
+ * Kernels of the fast lane that change one place of a document's text. Each puts together
+ * canonical bytes in the output of canonical.ts, and splices them in.
  */
-import { bytesCopy, bytesIndexOf } from "../../base/bytes";
-import { parsedF64, parseF64 } from "../../base/float_parse";
-import { F64_TEXT_BYTES_MAX, writeF64 } from "../../base/float_print";
-import { parsedI64, parseI64, writeI64 } from "../../base/number";
+import { F64_ALLOW_RANGE, parsedF64, parseF64 } from "../../base/float_parse";
+import { parsedI64, parsedU64, parseI64, parseU64, writeI64 } from "../../base/number";
 import { addKeepingKernel } from "../../commands/kernels";
 import { ELEMENTS_MAX, hasMemory, KEY_ABSENT, laneDb, propagate, touchFound } from "../../commands/lane_common";
 import { argWord, WORD_NX, WORD_XX } from "../../commands/lane_words";
 import { effectsRecording } from "../../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyBulk, replyDouble, replyInteger, replyOk, replyProtocol } from "../../resp/reply";
-import { jsonCanonicalize, jsonUncheckedCount } from "./canonical";
-import { JSON_PADDING_BYTES } from "./constants";
-import { jsonHandle, jsonNew, jsonTextLength, jsonTextNew } from "./json";
-import { jsonEditedBytesMax, jsonSplice, jsonStore } from "./json_edit";
-import { isPlainString, peekPlace, replyCount, replyMatch, target } from "./lane_read";
-import { byteAt, countMembers, enterElement, isClosing, isRootPath, Match, place, SCANNED_BYTES_MAX, valueEnd } from "./place";
-import { jsonSeekName } from "./scan";
-import { COLON, COMMA, LETTER_E, OPEN_BRACKET, POINT, WORD_FALS, WORD_TRUE, ZERO } from "./syntax";
+import { output, outputAdd, outputAddJson, outputBytes, outputReserve, outputReset } from "./canonical";
+import { jsonSplice, jsonStore, jsonText } from "./json";
+import { peekPlace, replyCount, replyMatch, stringLength, target } from "./lane_read";
+import { DOUBLE_BYTES_MAX, writeDouble } from "./number";
+import { jsonPagingBytes } from "./paged";
+import { countEscapeBytes } from "./piece";
+import {
+  byteAt,
+  countMembers,
+  enterElement,
+  isClosing,
+  isRootPath,
+  lastName,
+  Match,
+  place,
+  SCANNED_BYTES_MAX,
+  valueEnd,
+} from "./place";
+import { jsonTextLength, jsonTextOf, jsonTextRead, jsonTextRelease } from "./rope";
+import { COLON, COMMA, LETTER_E, OPEN_BRACKET, QUOTE, WORD_FALS, WORD_TRUE } from "./syntax";
 
 /** Announces that a JSON command will be propagated as it came; false if a replica needs it translated. */
 // @ts-ignore: declared by the host
@@ -29,64 +39,52 @@ declare function hostAnnounceJson(): bool;
 /** Deeper values are left to the handler, which knows the limit. */
 const LEVELS_MAX: u32 = 64;
 
-const piece: u32 = <u32>memory.data(SCANNED_BYTES_MAX + 2 * JSON_PADDING_BYTES, 16);
-let pieceBytes: u32 = 0;
-const digits: u32 = <u32>memory.data(F64_TEXT_BYTES_MAX + 2);
+/** A number, a word or a single byte on its way to the output. */
+const token: u32 = <u32>memory.data(DOUBLE_BYTES_MAX + 1);
 
-function addByte(byte: u32): void {
-  store<u8>(piece + pieceBytes++, <u8>byte);
+function addByte(byte: u32): bool {
+  store<u8>(token, <u8>byte);
+  return outputAdd(token, 1);
 }
 
-/** Adds the canonical form of a JSON text; false if the core cannot tell it. */
-function addValue(ptr: u32, length: u32): bool {
-  if (<u64>pieceBytes + <u64>length > <u64>SCANNED_BYTES_MAX) return false;
-  bytesCopy(piece + pieceBytes + JSON_PADDING_BYTES, ptr, length);
-  const bytes = jsonCanonicalize(piece + pieceBytes, length, LEVELS_MAX);
-  pieceBytes += bytes;
-  return bytes != 0 && jsonUncheckedCount() == 0;
+/** The longest text that a kernel may leave. */
+function textBytesMax(): f64 {
+  return min<f64>(SCANNED_BYTES_MAX, jsonPagingBytes() - 1);
 }
 
 function addArgument(index: u32): bool {
-  return addValue(argPtr(index), argLength(index));
+  return <f64>argLength(index) <= textBytesMax() && outputAddJson(argPtr(index), argLength(index), LEVELS_MAX);
 }
 
-/** `peekPlace` for a document without a tree. The piece becomes empty. */
-function beginEdit(argcMin: u32, argcMax: u32): Match {
-  const match = peekPlace(argcMin, argcMax);
-  pieceBytes = 0;
-  return match == Match.Declined || jsonHandle(target) != 0 ? Match.Declined : match;
+function mayStore(textBytes: f64): bool {
+  return hasMemory() && textBytes <= textBytesMax() && (!effectsRecording() || hostAnnounceJson());
 }
 
-function mayStore(textBytes: u32): bool {
-  return hasMemory() && <f64>textBytes <= jsonEditedBytesMax() && (!effectsRecording() || hostAnnounceJson());
-}
-
-/** Replaces a range of the text with the piece, or with its bytes from an offset on. */
-function commit(start: u32, end: u32, offset: u32 = 0): bool {
-  const bytes = pieceBytes - offset;
-  if (!mayStore(jsonTextLength(place.text) - (end - start) + bytes)) return false;
-  if (!jsonSplice(laneDb, target, start, end, piece + offset, bytes)) return false;
+/** Replaces a range of the text with bytes. */
+function commitBytes(start: u32, end: u32, ptr: u32, length: u32): bool {
+  if (!mayStore(<f64>(jsonTextLength(place.text) - (end - start)) + <f64>length)) return false;
+  if (!jsonSplice(laneDb, target, start, end, ptr, length)) return false;
   touchFound(target);
   propagate();
   return true;
 }
 
+/** Replaces a range of the text with the output. */
+function commit(start: u32, end: u32): bool {
+  return commitBytes(start, end, output, outputBytes);
+}
+
 function create(): bool {
-  const text = mayStore(pieceBytes) ? jsonTextNew(pieceBytes) : 0;
-  if (text == 0) return false;
-  bytesCopy(text, piece, pieceBytes);
-  const document = jsonNew(0, text, 0);
-  if (document == 0 || jsonStore(laneDb, argPtr(1), argLength(1), document) == 0) return false;
-  propagate();
-  return true;
+  const text = mayStore(outputBytes) ? jsonTextOf(output, outputBytes) : 0;
+  const isStored = text != 0 && jsonStore(laneDb, argPtr(1), argLength(1), text) != 0;
+  jsonTextRelease(text);
+  if (isStored) propagate();
+  return isStored;
 }
 
 function addMember(): bool {
-  if (place.separator != place.parent + 1) addByte(COMMA);
-  bytesCopy(piece + pieceBytes, jsonSeekName(), place.nameBytes);
-  pieceBytes += place.nameBytes;
-  addByte(COLON);
-  return addArgument(3) && commit(place.separator, place.separator);
+  return (place.separator == place.parent + 1 || addByte(COMMA)) && outputAdd(lastName, place.nameBytes) &&
+    addByte(COLON) && addArgument(3) && commit(place.separator, place.separator);
 }
 
 /** Removes the member, whose value has this end, with one of its commas. */
@@ -97,7 +95,7 @@ function removeMember(end: u32): bool {
 }
 
 function laneSet(): bool {
-  const match = beginEdit(4, 5);
+  const match = peekPlace(4, 5);
   if (frameArgc == 5 && argWord(4) != (match == Match.Found ? WORD_XX : WORD_NX)) return false;
   let isStored = false;
   if (match == Match.Found) isStored = addArgument(3) && commit(place.start, valueEnd());
@@ -108,7 +106,7 @@ function laneSet(): bool {
 }
 
 function laneDel(): bool {
-  if (beginEdit(3, 3) != Match.Found || place.start == 0) return false;
+  if (peekPlace(3, 3) != Match.Found || place.start == 0) return false;
   const end = valueEnd();
   const emptiesRoot = place.separator == 0 && isClosing(end);
   if (emptiesRoot || !removeMember(end)) return false;
@@ -116,71 +114,68 @@ function laneDel(): bool {
   return true;
 }
 
-/** Replaces the number in the piece with its sum with another; false if that is unusual. */
-function addToPiece(ptr: u32, length: u32): bool {
-  const operandBytes = pieceBytes;
-  pieceBytes = 0;
-  if (parseI64(piece, operandBytes)) {
+/** Writes the sum of the number in the output and that in `token` to `token`. Returns its length; 0 if it is unusual. */
+function addToToken(length: u32): u32 {
+  if (parseI64(output, outputBytes)) {
     const operand = parsedI64();
-    if (parseI64(ptr, length)) {
+    if (parseI64(token, length)) {
       const sum = parsedI64() + operand;
-      pieceBytes = writeI64(piece, sum);
-      return (sum < parsedI64()) == (operand < 0);
+      return (sum < parsedI64()) == (operand < 0) ? writeI64(token, sum) : 0;
     }
   }
-  if (!parseF64(piece, operandBytes, 0)) return false;
+  // The handler has the rules for unsigned integers.
+  if (parseU64(output, outputBytes) && parsedU64() > <u64>i64.MAX_VALUE) return 0;
+  if (parseU64(token, length) && parsedU64() > <u64>i64.MAX_VALUE) return 0;
+  if (!parseF64(output, outputBytes, 0)) return 0;
   const addend = parsedF64();
-  if (!parseF64(ptr, length, 0) || parsedF64() + addend == 0) return false;
-  let bytes = writeF64(digits, parsedF64() + addend);
-  if (bytesIndexOf(digits, bytes, POINT) == bytes) {
-    store<u8>(digits + bytes++, POINT);
-    store<u8>(digits + bytes++, ZERO);
-  }
-  // This accepts only digits so few that every printer of shortest digits agrees on them.
-  return addValue(digits, bytes);
+  if (!parseF64(token, length, 0) || !isFinite(parsedF64() + addend)) return 0;
+  return writeDouble(token, parsedF64() + addend) - token;
 }
 
 function laneNumincrby(): bool {
-  if (beginEdit(4, 4) != Match.Found || !addArgument(3)) return false;
+  if (peekPlace(4, 4) != Match.Found || !addArgument(3)) return false;
   const end = valueEnd();
-  if (!addToPiece(place.text + place.start, end - place.start) || !commit(place.start, end)) return false;
-  if (replyProtocol() == 2) replyMatch(piece, pieceBytes);
+  if (end - place.start > DOUBLE_BYTES_MAX) return false;
+  jsonTextRead(place.text, place.start, end, token);
+  const bytes = addToToken(end - place.start);
+  if (bytes == 0 || !commitBytes(place.start, end, token, bytes)) return false;
+  if (replyProtocol() == 2) replyMatch(jsonText(target), place.start, place.start + bytes);
   else {
     replyArray(1);
-    if (parseI64(piece, pieceBytes)) replyInteger(parsedI64());
-    else replyDouble(parseF64(piece, pieceBytes, 0) ? parsedF64() : unreachable());
+    if (parseI64(token, bytes)) replyInteger(parsedI64());
+    else replyDouble(parseF64(token, bytes, F64_ALLOW_RANGE) ? parsedF64() : unreachable());
   }
   return true;
 }
 
 function laneToggle(): bool {
-  if (beginEdit(3, 3) != Match.Found) return false;
+  if (peekPlace(3, 3) != Match.Found) return false;
   const wasTrue = byteAt(place.start) == (WORD_TRUE & 255);
   if (!wasTrue && byteAt(place.start) != (WORD_FALS & 255)) return false;
-  store<u32>(piece, wasTrue ? WORD_FALS : WORD_TRUE);
-  pieceBytes = 4;
-  if (wasTrue) addByte(LETTER_E);
-  if (!commit(place.start, valueEnd())) return false;
-  if (place.isLegacy) replyBulk(piece, pieceBytes);
+  store<u32>(token, wasTrue ? WORD_FALS : WORD_TRUE);
+  store<u8>(token, <u8>LETTER_E, 4);
+  const bytes: u32 = wasTrue ? 5 : 4;
+  if (!commitBytes(place.start, valueEnd(), token, bytes)) return false;
+  if (place.isLegacy) replyBulk(token, bytes);
   else replyCount(wasTrue ? 0 : 1);
   return true;
 }
 
 function laneStrappend(): bool {
-  if (beginEdit(4, 4) != Match.Found || !addArgument(3) || !isPlainString(piece, pieceBytes)) return false;
+  if (peekPlace(4, 4) != Match.Found || byteAt(place.start) != QUOTE) return false;
+  if (!addArgument(3) || <u32>load<u8>(output) != QUOTE) return false;
   const end = valueEnd();
-  const length = end - place.start;
-  if (!isPlainString(place.text + place.start, length) || !commit(end - 1, end, 1)) return false;
-  replyCount(length + pieceBytes - 4);
+  const length = stringLength(end) + outputBytes - 2 - countEscapeBytes(output, outputBytes);
+  if (!commitBytes(end - 1, end, output + 1, outputBytes - 1)) return false;
+  replyCount(length);
   return true;
 }
 
 function laneArrappend(): bool {
-  if (beginEdit(4, ELEMENTS_MAX) != Match.Found || byteAt(place.start) != OPEN_BRACKET) return false;
+  if (peekPlace(4, ELEMENTS_MAX) != Match.Found || byteAt(place.start) != OPEN_BRACKET) return false;
   let count = countMembers();
   for (let i: u32 = 3; i < frameArgc; i++) {
-    if (count++ != 0) addByte(COMMA);
-    if (!addArgument(i)) return false;
+    if (count++ != 0 && !addByte(COMMA) || !addArgument(i)) return false;
   }
   if (!commit(place.closing, place.closing)) return false;
   replyCount(count);
@@ -188,27 +183,35 @@ function laneArrappend(): bool {
 }
 
 function laneArrpop(): bool {
-  if (beginEdit(2, 4) != Match.Found || byteAt(place.start) != OPEN_BRACKET) return false;
+  if (peekPlace(2, 4) != Match.Found || byteAt(place.start) != OPEN_BRACKET) return false;
   if (frameArgc == 4 && !parseI64(argPtr(3), argLength(3))) return false;
   let index: i64 = frameArgc == 4 ? parsedI64() : -1;
   if (index < 0) index += <i64>countMembers();
   if (<u64>index > <u64>SCANNED_BYTES_MAX || !enterElement(<u32>index)) return false;
   const end = valueEnd();
-  // The piece stays empty, and its buffer keeps the element for the reply.
-  bytesCopy(piece, place.text + place.start, end - place.start);
+  // The output stays empty, and its space keeps the element for the reply.
+  const element = outputReserve(end - place.start);
+  if (element == 0) return false;
+  jsonTextRead(place.text, place.start, end, element);
   if (!removeMember(end)) return false;
   if (!place.isLegacy) replyArray(1);
-  replyBulk(piece, end - place.start);
+  replyBulk(element, end - place.start);
   return true;
 }
 
+/** Ends a kernel. */
+function ended(isDone: bool): bool {
+  outputReset();
+  return isDone;
+}
+
 export function addJsonWritingKernels(): void {
-  addKeepingKernel("json.set", laneSet);
+  addKeepingKernel("json.set", (): bool => ended(laneSet()));
   addKeepingKernel("json.del", laneDel);
   addKeepingKernel("json.forget", laneDel);
-  addKeepingKernel("json.numincrby", laneNumincrby);
+  addKeepingKernel("json.numincrby", (): bool => ended(laneNumincrby()));
   addKeepingKernel("json.toggle", laneToggle);
-  addKeepingKernel("json.strappend", laneStrappend);
-  addKeepingKernel("json.arrappend", laneArrappend);
-  addKeepingKernel("json.arrpop", laneArrpop);
+  addKeepingKernel("json.strappend", (): bool => ended(laneStrappend()));
+  addKeepingKernel("json.arrappend", (): bool => ended(laneArrappend()));
+  addKeepingKernel("json.arrpop", (): bool => ended(laneArrpop()));
 }

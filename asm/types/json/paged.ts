@@ -40,7 +40,7 @@ import { TYPE_JSON } from "./tag";
 const MEMBERS_LEAF_SHIFT: u32 = 12;
 const KEYS_LEAF_SHIFT: u32 = 10;
 const INNER_SHIFT: u32 = 11;
-/** A path is evaluated faster on a cached tree, so a document stays whole for longer than other values. */
+/** A text is read and written faster than pages, so a document stays whole for longer than other values. */
 const THRESHOLD_FACTOR: f64 = 16;
 /** The longest array or object that stays a fragment, and that with `lsm-churn`. */
 const FRAGMENT_BYTES: u32 = 4000;
@@ -52,7 +52,7 @@ const keys: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 const serial: u32 = <u32>memory.data(SERIAL_BYTES, 8);
 const IN_ARRAY: u32 = <u32>memory.data<u8>([1]);
 
-/** The length of text from which a document is paged. Only the LSM engine pages documents. */
+/** The length of text from which a document is paged. The memory engine pages one only to load it (rdb/load_pieces.ts). */
 export function jsonPagingBytes(): f64 {
   return coldOn ? pagingBytes * THRESHOLD_FACTOR : Infinity;
 }

@@ -10,15 +10,13 @@ import { CURSOR_BYTES, cursorNext, cursorNumber, cursorValueLength, treeSelect }
 import { hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "../../paged/host";
 import { HEAD_REST, pagedRest, pagedTree, treeLength } from "../../paged/layout";
 import { SAVING_SLOT, scratchFree, scratchTake } from "../../paged/scratch";
-import { MODULE_STRING, RDB_MODULE_2 } from "../../rdb/layout";
-import { putModuleEnd, putModuleId } from "../../rdb/module_value";
 import { putLength, putRaw, putString } from "../../rdb/out";
-import { bulk, bulkKey, bulkWord, command } from "../../rewrite/out";
+import { bulkEnd } from "../../rewrite/out";
 import { goOnAt, part, PIECE_BYTES, place } from "../../rewrite/progress";
 import { writePayload } from "../../rewrite/restore";
 import { JSON_ARRAY, JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES } from "./constants";
 import { firstRank, jsonPagesTextLength, memberContainer, memberKeyBytes, memberUnder } from "./paged";
-import { JSON_MODULE, JSON_VERSION_TEXT } from "./rdb_encode";
+import { documentBegin, documentEnd, rewriteBegin } from "./rdb_encode";
 
 /** Shorter texts are compressed, as those of whole documents are. */
 const COMPRESSED_BYTES_MAX: f64 = 256 * 1024;
@@ -140,10 +138,7 @@ function textInScratch(paged: u32): u32 {
 /** Writes the piece at a progress as RDB; true while more remain. */
 function saveFrom(paged: u32, rdbType: u32, fromVisit: u32, fromRank: u32): bool {
   const length = jsonPagesTextLength(paged);
-  if (fromVisit == 0 && rdbType == RDB_MODULE_2) {
-    putModuleId(JSON_MODULE, JSON_VERSION_TEXT);
-    putLength(MODULE_STRING);
-  }
+  if (fromVisit == 0) documentBegin(rdbType);
   if (length <= COMPRESSED_BYTES_MAX) {
     putString(textInScratch(paged), <u32>length);
     scratchFree(SAVING_SLOT);
@@ -152,11 +147,11 @@ function saveFrom(paged: u32, rdbType: u32, fromVisit: u32, fromRank: u32): bool
     target = 0;
     if (writePiece(paged, fromVisit, fromRank)) return true;
   }
-  if (rdbType == RDB_MODULE_2) putModuleEnd();
+  documentEnd(rdbType);
   return false;
 }
 
-export function savePiece(entry: u32, rdbType: u32): bool {
+export function savePagedPiece(entry: u32, rdbType: u32): bool {
   const hasMore = saveFrom(valuePtr(entry), rdbType, part, place);
   goOnAt(visitNumber, rank);
   return hasMore;
@@ -170,11 +165,9 @@ export function rewritePaged(entry: u32): bool {
   const length = jsonPagesTextLength(valuePtr(entry));
   if (length > COMMAND_BYTES_MAX) return writePayload(entry, Infinity);
   const text = textInScratch(valuePtr(entry));
-  command(4);
-  bulkWord("JSON.SET");
-  bulkKey(entry);
-  bulkWord("$");
-  bulk(text, <u32>length);
+  rewriteBegin(entry, <u32>length);
+  putRaw(text, <u32>length);
+  bulkEnd();
   scratchFree(SAVING_SLOT);
   return false;
 }

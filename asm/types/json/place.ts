@@ -4,8 +4,8 @@
  */
 import { bytesCopy } from "../../base/bytes";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
-import { jsonTextLength } from "./json";
-import { jsonSeek, jsonSeekCommas, jsonSeekName } from "./scan";
+import { jsonTextLength, textByte } from "./rope";
+import { jsonSeek, jsonSeekCommas } from "./scan";
 import {
   BACKSLASH,
   CLOSE_BRACE,
@@ -21,8 +21,8 @@ import {
   ZERO,
 } from "./syntax";
 
-/** A longer text takes longer to scan than a handler takes on its tree. */
-export const SCANNED_BYTES_MAX: u32 = 16384;
+/** A text of this length cannot exceed any limit. A longer one is left to the handlers, which check them. */
+export const SCANNED_BYTES_MAX: u32 = 60 << 20;
 /** Such a path is too short to make a document exceed its depth. */
 export const PATH_BYTES_MAX: u32 = 256;
 
@@ -48,7 +48,7 @@ export class Place {
   separator: u32;
   /** The value's first byte; 0 for the root. */
   start: u32;
-  /** The length of the path's last name, which is at `jsonSeekName` with its quotes. */
+  /** The length of the path's last name, which is at `lastName` with its quotes. */
   nameBytes: u32;
   /** The closing bracket that `countMembers` has found. */
   closing: u32;
@@ -61,11 +61,12 @@ export const place = changetype<Place>(memory.data(offsetof<Place>(), 4));
 /** A copy of the path that ends with a zero byte. */
 const path: u32 = <u32>memory.data(PATH_BYTES_MAX + 1);
 let cursor: u32 = 0;
+export const lastName: u32 = <u32>memory.data(PATH_BYTES_MAX + 2);
 
 // @ts-ignore: decorator
 @inline
 export function byteAt(offset: u32): u32 {
-  return <u32>load<u8>(place.text + offset);
+  return textByte(place.text, offset);
 }
 
 export function isClosing(offset: u32): bool {
@@ -74,32 +75,31 @@ export function isClosing(offset: u32): bool {
 
 /** The offset behind the value. */
 export function valueEnd(): u32 {
-  return place.start == 0 ? jsonTextLength(place.text) : jsonSeek(place.text, place.start - 1, 1, 0);
+  return place.start == 0 ? jsonTextLength(place.text) : jsonSeek(place.text, place.start - 1, 1, 0, 0);
 }
 
 /** The number of members of the value, which is a container. */
 export function countMembers(): u32 {
-  place.closing = jsonSeek(place.text, place.start, u32.MAX_VALUE, 0);
+  place.closing = jsonSeek(place.text, place.start, u32.MAX_VALUE, 0, 0);
   return place.closing == place.start + 1 ? 0 : jsonSeekCommas() + 1;
 }
 
 /** Goes from an array to one of its elements; false if it has too few. */
 export function enterElement(index: u32): bool {
   place.parent = place.start;
-  place.separator = jsonSeek(place.text, place.start, index, 0);
+  place.separator = jsonSeek(place.text, place.start, index, 0, 0);
   place.start = place.separator + 1;
   return !isClosing(place.separator) && !isClosing(place.start);
 }
 
 function enterMember(name: u32, length: u32): Match {
   if (length == 0 || byteAt(place.start) != OPEN_BRACE) return Match.Declined;
-  const quoted = jsonSeekName();
-  store<u8>(quoted, QUOTE);
-  bytesCopy(quoted + 1, name, length);
-  store<u8>(quoted + 1 + length, QUOTE);
+  store<u8>(lastName, QUOTE);
+  bytesCopy(lastName + 1, name, length);
+  store<u8>(lastName + 1 + length, QUOTE);
   place.nameBytes = length + 2;
   place.parent = place.start;
-  place.separator = jsonSeek(place.text, place.start, u32.MAX_VALUE, place.nameBytes);
+  place.separator = jsonSeek(place.text, place.start, u32.MAX_VALUE, lastName, place.nameBytes);
   place.start = place.separator + place.nameBytes + 2;
   return isClosing(place.separator) ? Match.Missing : Match.Found;
 }

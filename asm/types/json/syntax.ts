@@ -14,6 +14,7 @@ export const POINT: u32 = 0x2e;
 export const ZERO: u32 = 0x30;
 export const LETTER_A: u32 = 0x61;
 export const LETTER_E: u32 = 0x65;
+export const LETTER_U: u32 = 0x75;
 export const LOWER_CASE: u32 = 0x20;
 
 /** Four letters, the first one lowest. */

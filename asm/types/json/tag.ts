@@ -10,7 +10,7 @@ export function isDocumentTag(tag: u32): bool {
   return tag == TYPE_JSON;
 }
 
-/** Whether an entry holds a JSON document that is not paged, so that only the host may have its text. */
+/** Whether an entry holds a JSON document that is not paged. */
 // @ts-ignore: decorator
 @inline
 export function entryIsDocument(entry: u32): bool {

@@ -152,11 +152,12 @@ function writeKeyspace(out: InfoOutput, services: Services): void {
 }
 
 /** JSON documents in memory, which other servers may not be able to take over. */
-function writeJson(out: InfoOutput, { core, json }: Services): void {
+function writeJson(out: InfoOutput, { json }: Services): void {
   out.field("json_documents", json.count);
-  out.field("json_expanded_documents", json.trees.count);
-  out.field("json_expanded_bytes", core.x.jsonTreeBytes());
-  out.field("json_expansions", json.trees.expansions);
+  // These are obsolete.
+  out.field("json_expanded_documents", 0);
+  out.field("json_expanded_bytes", 0);
+  out.field("json_expansions", 0);
 }
 
 /** The fields of some sections, named in lower case; all values are byte strings. */

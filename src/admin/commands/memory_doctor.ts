@@ -61,7 +61,7 @@ function findingsText(services: Services): string {
 /** Limits that apply before `maxmemory` does. */
 function limitFindings(services: Services): string[] {
   const { config, core: { x }, keyspace: { capacity } } = services;
-  const { heapBytesMax, heapFreeBytes, jsonBytes, jsonBytesMax } = capacity;
+  const { heapBytesMax, heapFreeBytes } = capacity;
   const findings: string[] = [];
   const warning = limitWarning(config.values, capacity);
   if (warning !== undefined) findings.push(`Limit: ${warning}`);
@@ -85,13 +85,6 @@ function limitFindings(services: Services): string[] {
       `Heap: only ${humanBytes(heapFreeBytes)} of ${
         humanBytes(heapBytesMax)
       } is left in free pages. When they run out, writes that fit no free slot are rejected, or evict keys if maxmemory and an eviction policy are set. Use more memory, a cluster or 'storage-engine lsm' to store more, or 'activedefrag yes' to remove fragmentation.`,
-    );
-  }
-  if (jsonBytesMax - jsonBytes < jsonBytesMax * LOW_SHARE) {
-    findings.push(
-      `JSON: expanded documents use ${humanBytes(jsonBytes)} of their ${
-        humanBytes(jsonBytesMax)
-      } limit, which is independent of maxmemory. To raise it, set V8's --max-old-space-size in AIKV_V8_FLAGS, which replaces the default flags.`,
     );
   }
   return findings;

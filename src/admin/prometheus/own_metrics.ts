@@ -69,12 +69,12 @@ function addLimitMetrics(
   );
   text.gauge(
     "aikv_json_memory_bytes",
-    "Bytes used by JSON documents that are not packed.",
-    capacity.jsonBytes,
+    "Obsolete, and always 0.",
+    0,
   );
   text.gauge(
     "aikv_json_memory_limit_bytes",
-    "Maximum bytes that JSON documents can use while they are not packed.",
+    "Maximum bytes of the JavaScript heap for the values of one JSON command.",
     capacity.jsonBytesMax,
   );
 }

@@ -3,7 +3,7 @@
 import { toText } from "../../base/byte_string.ts";
 import { lastProblemText, PROBLEM_MEMORY } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { type NewDocument, ownDocument } from "../../json/mod.ts";
+import type { NewDocument } from "../../json/mod.ts";
 import { checkList } from "../../types/list/elements.ts";
 import { allOrNone, allOrNoneIfScarce } from "../../framework/all_or_none.ts";
 import { bigNowMs, needRounded } from "../../framework/integers.ts";
@@ -186,6 +186,19 @@ function restoreChunksHandler(call: Call): void {
 /** @param spent the entry of the list that is deleted on success, or 0 */
 function restoreFrom(
   call: Call,
+  request: Request,
+  payload: Payload,
+  spent: number,
+): void {
+  try {
+    decodeAndStore(call, request, payload, spent);
+  } finally {
+    call.services.json.end();
+  }
+}
+
+function decodeAndStore(
+  call: Call,
   { options, ttl, old }: Request,
   payload: Payload,
   spent: number,
@@ -298,12 +311,12 @@ function decodeOrReply(call: Call, payload: Payload): Decoded | undefined {
 
 /** The document of the text that was decoded; undefined if it is none. */
 function parse(call: Call): Decoded | undefined {
-  const { core, services, x } = call;
+  const { services, x } = call;
   try {
-    const text = core.view(x.rdbText(), x.rdbTextLength() >>> 0);
+    const length = x.rdbTextLength() >>> 0;
     const encoding = x.decodedIsCbor() === 0 ? "json" : "cbor";
-    const document = services.json.tryParseOwn(text, encoding);
-    if (document !== undefined) return ownDocument(document);
+    const document = services.json.tryParseOwn(x.rdbText(), length, encoding);
+    if (document !== undefined) return document;
     x.documentRefuse();
     return undefined;
   } finally {

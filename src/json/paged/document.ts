@@ -3,7 +3,6 @@
  * tree whenever it is read, so nothing stays in memory that the command does not keep.
  */
 
-import { TEXT_BYTES_PER_BYTE } from "../limits.ts";
 import { parseStored } from "../parse.ts";
 import { JsonWriter } from "../serialize.ts";
 import {
@@ -15,6 +14,9 @@ import {
 import { arrayView, type Members, membersOf, ObjectView } from "../view.ts";
 import type { JsonWork } from "../work.ts";
 import { type DocumentPages, type Member, TOP } from "./pages.ts";
+
+/** A tree typically takes so many times its text. */
+const TREE_BYTES_PER_BYTE = 6;
 
 const writer = new JsonWriter(Infinity);
 
@@ -156,7 +158,7 @@ export class PagedDocument {
       const members = new Container(this, member.value);
       return member.isObject ? new ObjectView(members) : arrayView(members);
     }
-    this.#work.noteParsed(member.value.length * TEXT_BYTES_PER_BYTE);
+    this.#work.noteParsed(member.value.length * TREE_BYTES_PER_BYTE);
     const value = parseStored(member.value);
     if (this.#isReadingEditable) this.#register(value, { value, parent, key });
     return value;

@@ -1,12 +1,11 @@
 /** Edits of a paged document. They reach its pages at once, and the core's undo log takes them back. */
 
-import type { JsonLocation } from "../document.ts";
+import { JsonEdit, type JsonLocation } from "../edit.ts";
 import type { JsonArray, JsonObject, JsonValue } from "../value.ts";
-import { ViewEdit } from "../view_edit.ts";
 import type { PagedDocument } from "./document.ts";
 
 /** An edit that also writes back the fragments which it changes. */
-export class PagedEdit extends ViewEdit<PagedDocument> {
+export class PagedEdit extends JsonEdit<PagedDocument> {
   override valueAt(location: JsonLocation): JsonValue | undefined {
     return this.document.editable(() => super.valueAt(location));
   }
@@ -20,6 +19,7 @@ export class PagedEdit extends ViewEdit<PagedDocument> {
   }
 
   protected override willChange(container: JsonArray | JsonObject): void {
+    super.willChange(container);
     this.document.willChange(container);
   }
 }

@@ -8,7 +8,6 @@ import {
 } from "../../core/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { DOCUMENT_DEPTH_MAX } from "../limits.ts";
 import { type MemberSink, type MemberValue, TextSplitter } from "./splitter.ts";
 
 /** The container whose only member is the root. */
@@ -27,12 +26,10 @@ export interface Member {
   readonly isObject: boolean;
 }
 
-/** Gives all of a text, which is no view of the core, to a splitter. */
-export function splitAll(splitter: TextSplitter, text: Uint8Array): void {
+function* piecesOf(text: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < text.length; at += PIECE_BYTES) {
-    splitter.push(text.subarray(at, at + PIECE_BYTES));
+    yield text.subarray(at, at + PIECE_BYTES);
   }
-  splitter.end();
 }
 
 /** Every method may throw as a page does. */
@@ -82,7 +79,14 @@ export class DocumentPages {
   /** Gives a sink the value of a canonical text, which is no view of the core. */
   write(sink: MemberSink, text: Uint8Array): void {
     if (text.length <= this.#core.x.jsonFragmentBytes()) sink(undefined, text);
-    else splitAll(this.splitter(sink), text);
+    else this.split(sink, piecesOf(text));
+  }
+
+  /** Gives a sink the value that the pieces of a canonical text make up. */
+  split(sink: MemberSink, pieces: Iterable<Uint8Array>): void {
+    const splitter = this.splitter(sink, true);
+    for (const piece of pieces) splitter.push(piece);
+    splitter.end();
   }
 
   /** A sink that adds or replaces the value of an object's key. */
@@ -104,9 +108,9 @@ export class DocumentPages {
     this.#core.x.jsonRemoveMembers(this.head, rank, count);
   }
 
-  splitter(sink: MemberSink): TextSplitter {
+  splitter(sink: MemberSink, isCanonical: boolean): TextSplitter {
     const fragmentBytes = this.#core.x.jsonFragmentBytes();
-    return new TextSplitter(sink, fragmentBytes, DOCUMENT_DEPTH_MAX);
+    return new TextSplitter(sink, fragmentBytes, isCanonical);
   }
 
   /** A sink that adds values to an array from an index on. */

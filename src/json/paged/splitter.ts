@@ -1,9 +1,11 @@
 /**
  * Cuts a JSON text, which may arrive in pieces, into the containers and fragments of a paged
- * document (asm/types/json/paged.ts). It finds only where members end: the parser checks each.
+ * document (asm/types/json/paged.ts). It finds only where members end: the parser checks each,
+ * unless the text is known to be canonical.
  */
 
-import { parseJsonChecked } from "../parse.ts";
+import { DOCUMENT_DEPTH_MAX } from "../limits.ts";
+import { parseJson } from "../parse.ts";
 import { JsonSyntaxError } from "../problems.ts";
 import { JsonWriter } from "../serialize.ts";
 import {
@@ -27,9 +29,6 @@ export type MemberSink = (
   key: Uint8Array | undefined,
   value: MemberValue,
 ) => MemberSink | undefined;
-
-/** A sink that only lets the text be checked. */
-export const DISCARD: MemberSink = () => DISCARD;
 
 /** A container whose members are being read. */
 interface Level {
@@ -57,7 +56,7 @@ function check(condition: boolean): void {
 export class TextSplitter {
   readonly #levels: Level[];
   readonly #fragmentBytes: number;
-  readonly #depthMax: number;
+  readonly #isCanonical: boolean;
   #bytes = new Uint8Array(0);
   #length = 0;
   /** Offsets of the current member: its start, its colon, its bracket or brace, and the next byte. */
@@ -69,10 +68,10 @@ export class TextSplitter {
   #isInString = false;
 
   /** @param sink gets the value, without a key */
-  constructor(sink: MemberSink, fragmentBytes: number, depthMax: number) {
+  constructor(sink: MemberSink, fragmentBytes: number, isCanonical: boolean) {
     this.#levels = [{ sink, closing: NOWHERE, members: 0, hasValue: false }];
     this.#fragmentBytes = fragmentBytes;
-    this.#depthMax = depthMax;
+    this.#isCanonical = isCanonical;
   }
 
   /** Takes the next bytes, which are copied before any sink is called. */
@@ -146,10 +145,10 @@ export class TextSplitter {
   }
 
   #canonical(text: Uint8Array): Uint8Array {
-    const depthMax = this.#depthMax - (this.#levels.length - 1);
-    const limits = { depthMax, bytesMax: Infinity };
-    const { root, isCanonical } = parseJsonChecked(text, limits, false);
-    return isCanonical ? text : writer.write(root).slice();
+    if (this.#isCanonical) return text;
+    const depthMax = DOCUMENT_DEPTH_MAX - (this.#levels.length - 1);
+    const root = parseJson(text, { depthMax, bytesMax: Infinity });
+    return writer.write(root).slice();
   }
 
   /** The key of the current member, and the text from behind that up to an offset. */
@@ -169,7 +168,7 @@ export class TextSplitter {
     const level = this.#levels.at(-1)!;
     const [key, before] = this.#split(level, this.#opening);
     check(isBlank(before) && !level.hasValue);
-    check(this.#levels.length <= this.#depthMax);
+    check(this.#levels.length <= DOCUMENT_DEPTH_MAX);
     const isObject = this.#bytes[this.#opening] === OPEN_BRACE;
     level.hasValue = true;
     this.#levels.push({

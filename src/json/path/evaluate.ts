@@ -4,8 +4,8 @@
  * in memory is what has been found, however much is looked at in between.
  */
 
-import { JsonObject, type JsonValue } from "../value.ts";
-import { membersOf } from "../view.ts";
+import { isContainer, JsonObject, type JsonValue } from "../value.ts";
+import { elementsOf, membersOf } from "../view.ts";
 import type { JsonWork } from "../work.ts";
 import {
   indexIn,
@@ -149,21 +149,18 @@ class Follower {
   /** Selects from the place and from everything below it, parents first. */
   #descend(value: JsonValue, node: JsonNode | undefined, at: number): void {
     this.#select(value, node, at);
-    if (Array.isArray(value)) {
-      // Once V8 has met a view's proxy here, it would index every array slowly.
-      const members = membersOf(value);
-      const length = members === undefined ? value.length : members.length;
-      for (let i = 0; i < length && !this.#isDone; i++) {
-        const element = members === undefined ? value[i] : members.get(i)!;
-        this.#descendInto(element, node, i, at);
-      }
-    } else if (value instanceof JsonObject) {
-      for (let slot = 0; slot < value.slots && !this.#isDone; slot++) {
-        const key = value.keyAt(slot);
-        if (key !== undefined) {
-          this.#descendInto(value.valueAt(slot), node, key, at);
-        }
-      }
+    if (!isContainer(value)) return;
+    const isArray = Array.isArray(value);
+    const members = membersOf(value);
+    const [first, second] = this.#segments[at].selectors;
+    const name = first.kind === "name" && !second ? first.name : undefined;
+    const length = members?.length ?? (isArray ? value.length : value.size);
+    for (let i = 0; i < length && !this.#isDone; i++) {
+      i = members?.nextContainer?.(i, name) ?? i;
+      if (i === length) return;
+      const key = isArray || node === undefined ? i : value.keyAt(i);
+      const member = members?.get(i) ?? (isArray ? value[i] : value.valueAt(i));
+      this.#descendInto(member, node, key, at);
     }
   }
 
@@ -213,10 +210,12 @@ class Follower {
       ? sliceOf(selector, array.length)
       : { from: 0, to: array.length, step: 1 };
     const test = selector.kind === "filter" ? selector.test : undefined;
+    const elementAt = elementsOf(array);
     for (let i = from; step > 0 ? i < to : i > to; i += step) {
       if (this.#isDone) return;
-      if (test === undefined || this.#passes(test, array[i])) {
-        this.follow(array[i], node, i, next);
+      const element = elementAt(i);
+      if (test === undefined || this.#passes(test, element)) {
+        this.follow(element, node, i, next);
       }
     }
   }
@@ -234,9 +233,8 @@ class Follower {
       return;
     }
     const test = selector.kind === "filter" ? selector.test : undefined;
-    for (let slot = 0; slot < object.slots && !this.#isDone; slot++) {
+    for (let slot = 0; slot < object.size && !this.#isDone; slot++) {
       const key = object.keyAt(slot);
-      if (key === undefined) continue;
       const value = object.valueAt(slot);
       if (test === undefined || this.#passes(test, value)) {
         this.follow(value, node, key, next);

@@ -11,7 +11,7 @@ import type { Core } from "../../core/mod.ts";
 import { fileSource, RdbError, RdbLoad } from "../rdb/load.ts";
 import { isRdb, SIGNATURE_BYTES } from "../rdb/signature.ts";
 import { logMarkPath, writeRepairMark } from "../repair_mark.ts";
-import type { Documents } from "../snapshots/snapshot.ts";
+import type { Documents } from "../rdb/load.ts";
 import { lockName } from "./directory.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
 import { leaveOut, type Omission } from "./repair.ts";

@@ -387,10 +387,15 @@ export class KeyStore implements ColdStore {
     textPtr: number,
     textLength: number,
   ): number {
-    const text = this.#core.bytes(textPtr, textLength);
     // Nothing may be thrown through the core, which would be left fetching:
     // it says itself what is wrong (`fetchFailed`).
-    return this.#parts.documents.storeFetched(db, keyPtr, keyLength, text);
+    return this.#parts.documents.storeFetched(
+      db,
+      keyPtr,
+      keyLength,
+      textPtr,
+      textLength,
+    );
   }
 
   fetchFailed(problem: number): never {

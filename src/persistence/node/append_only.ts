@@ -523,8 +523,6 @@ export class AppendOnly implements CheckpointLog {
         this.#server.turns.tick();
         step = loading.next();
       }
-      // The log may have filled the headroom, which replies and snapshots need.
-      this.#server.json.vacateHeap();
       const { loss } = step.value;
       if (loss !== undefined) this.#storage.repair.note(loss);
       return step.value;

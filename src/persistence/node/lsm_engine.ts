@@ -282,7 +282,7 @@ export class LsmEngine implements StorageEngine, Engine {
   }
 
   #budget(): Budget {
-    const { core: { x }, keyspace } = this.#server;
+    const { keyspace } = this.#server;
     return divide(
       this.#storage.options,
       this.keys.store.memoryBytes,
@@ -290,7 +290,6 @@ export class LsmEngine implements StorageEngine, Engine {
       {
         searchIndexes: keyspace.indexBytes,
         queries: keyspace.queries.usedBytes,
-        jsonTrees: x.jsonTreeBytes() - x.jsonTotalBytes(),
       },
     );
   }

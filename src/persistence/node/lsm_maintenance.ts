@@ -235,17 +235,9 @@ export class LsmMaintenance {
   }
 
   #reloadEntry(db: number, entry: number): void {
-    const { core, json } = this.#server;
-    const { x } = core;
-    let text = 0;
-    let length = 0;
-    if (json.holdsWhole(entry)) {
-      const bytes = json.text(entry);
-      text = core.putBytes(bytes);
-      length = bytes.length;
-      if (text === 0) throw new OutOfMemory();
+    if (this.#server.core.x.coldReload(db, entry) === 0) {
+      throw new OutOfMemory();
     }
-    if (x.coldReload(db, entry, text, length) === 0) throw new OutOfMemory();
   }
 
   // -------------------------------------------------------------------- figures

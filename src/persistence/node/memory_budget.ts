@@ -93,8 +93,6 @@ export interface Holders {
   /** They include the label indexes of time series. */
   readonly searchIndexes: number;
   readonly queries: number;
-  /** Trees of JSON documents that have only been read. Edited ones count as data. */
-  readonly jsonTrees: number;
 }
 
 /** The shares of `maxmemory`. */
@@ -131,7 +129,7 @@ export function divide(
   const heapBytes = heapBytesMax * ALLOCATED_SHARE;
   const least = Math.min(shared * DATA_KEPT_SHARE, DATA_SHARE_BYTES_MAX);
   const lasting = holders.searchIndexes;
-  const held = lasting + holders.queries + holders.jsonTrees;
+  const held = lasting + holders.queries;
   return {
     ...holders,
     runtime: PROCESS_BYTES,

@@ -72,7 +72,6 @@ export class SnapshotWriter {
     declareTypeForms(server.core, server.keyspace.types);
     this.snapshots = new Snapshots(
       server.core,
-      server.json,
       server.config.values.databases,
     );
   }

@@ -35,7 +35,6 @@ import {
   LedgerCorruption,
   type LedgerEntry,
 } from "../ledger/mod.ts";
-import type { Documents } from "../snapshots/snapshot.ts";
 import type { SavedCatalog } from "../snapshots/search_catalog.ts";
 import {
   CATALOG_AUX,
@@ -101,6 +100,23 @@ export function fileSource(files: Files, path: string): RdbSource {
     read: (bytes) => file.read(bytes),
     close: () => file.close(),
   };
+}
+
+/** What makes JSON documents of their texts, which are views of the core. */
+export interface Documents {
+  /**
+   * The key holds the document of a text, or of CBOR, whatever it held before. Returns
+   * its entry, or undefined if the bytes are none. Throws `OutOfMemory`.
+   */
+  storeText(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    text: Uint8Array,
+    encoding?: "json" | "cbor",
+  ): number | undefined;
+  /** Adds pieces of one text to a paged document; false if it is no JSON. */
+  pieceLoader?(): (head: number, piece: Uint8Array, isLast: boolean) => boolean;
 }
 
 /** How an RDB is loaded, and who hears of what. */
@@ -268,7 +284,6 @@ export class RdbLoad {
     this.#isWaiting = false;
     if (this.#version === 0 && !this.#readMagic()) return true;
     const { x } = this.#core;
-    this.#options.documents.vacateHeap?.();
     const usedBytesMax = x.memoryUsed() + x.memoryBufferMax();
     do {
       if (this.#isBehindRecords) return !this.#readChecksum();

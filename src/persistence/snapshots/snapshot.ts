@@ -58,27 +58,6 @@ export const FORMS: Readonly<Record<RdbForm, number>> = {
   "valkey-9.0": FORM_VALKEY_9_0,
 };
 
-/** The owner of JSON documents, of which the core knows no more than that they are there. */
-export interface Documents {
-  /** Writes those that the snapshot waits for, which is broken if that cannot be. */
-  settle(): void;
-  /** Moves documents out of the core's heap if loading has overfilled it. */
-  vacateHeap?(): void;
-  /**
-   * The key holds the document of a text, or of CBOR, whatever it held before. Returns
-   * its entry, or undefined if the bytes are none. Throws `OutOfMemory`.
-   */
-  storeText(
-    db: number,
-    keyPtr: number,
-    keyLength: number,
-    text: Uint8Array,
-    encoding?: "json" | "cbor",
-  ): number | undefined;
-  /** With the LSM engine: adds pieces of one text to a paged document; false if it is no JSON. */
-  pieceLoader?(): (head: number, piece: Uint8Array, isLast: boolean) => boolean;
-}
-
 /**
  * Keys that a database has now, and how many of them expire: of those in some slots
  * the latter is not known, but bounded.
@@ -124,7 +103,6 @@ export class Snapshot {
   /** Of these, keys that expire. */
   readonly volatileKeys: readonly number[];
   readonly #core: Core;
-  readonly #documents: Documents;
   readonly #onClose: () => void;
   #isClosed = false;
   /** Pending records of RDB that the core has had no room for; they come before its own. */
@@ -143,7 +121,6 @@ export class Snapshot {
   /** @ignore */
   constructor(
     core: Core,
-    documents: Documents,
     databases: number,
     format: SnapshotFormat,
     access: SnapshotAccess,
@@ -154,7 +131,6 @@ export class Snapshot {
     const { x } = core;
     this.format = format;
     this.#core = core;
-    this.#documents = documents;
     this.#onClose = onClose;
     const counts = Array.from(
       { length: databases },
@@ -238,7 +214,6 @@ export class Snapshot {
     if (this.#finishing !== undefined) return true;
     for (;;) {
       const result = x.snapshotStep(positions);
-      this.#documents.settle();
       if (this.#spillError !== undefined) throw this.#spillError;
       if (result < 0) throw new OutOfMemory();
       if (result === 0) return false;
@@ -260,14 +235,6 @@ export class Snapshot {
       !this.#isClosed && this.#core.x.snapshotStepLarge() !== 0;
     return this.#finishing ??= runSlices(clock, afterWaitingEvents, step)
       .finally(() => this.#finishing = undefined);
-  }
-
-  /**
-   * Has documents written that are to be: everything that was there before a change
-   * stands before whoever takes what is pending now.
-   */
-  settle(): void {
-    this.#documents.settle();
   }
 
   /** The next keys written as commands begin with their database: somebody else writes between them. */
@@ -344,15 +311,13 @@ export class Snapshot {
 /** Makes snapshots. */
 export class Snapshots {
   readonly #core: Core;
-  readonly #documents: Documents;
   readonly #databases: number;
   #current: Snapshot | undefined = undefined;
   /** Called when a snapshot has begun or ended. */
   onChange: () => void = () => {};
 
-  constructor(core: Core, documents: Documents, databases: number) {
+  constructor(core: Core, databases: number) {
     this.#core = core;
-    this.#documents = documents;
     this.#databases = databases;
   }
 
@@ -376,7 +341,6 @@ export class Snapshots {
     }
     this.#current = new Snapshot(
       this.#core,
-      this.#documents,
       this.#databases,
       format,
       access,

@@ -270,9 +270,9 @@ export class ScriptCaller implements ScriptHost {
 
   /** Whether a write must fail because the script is over its limit. Only one that can be rolled back has a limit. */
   #lacksMemoryFor({ flagBits }: CommandEntry): boolean {
-    const { config, json } = this.#server;
+    const { config } = this.#server;
     return (flagBits & WRITE) !== 0 &&
-      this.core.x.scriptIsOverLimit(json.rollbackBytes) !== 0 &&
+      this.core.x.scriptIsOverLimit() !== 0 &&
       !this.state.isReplay &&
       config.of(SCRIPTING_OPTIONS).values.luaTransactional;
   }

@@ -14,6 +14,7 @@ import {
   hashValueView,
 } from "../../types/hash/fields.ts";
 import {
+  compileJsonDigests,
   compileJsonField,
   compileJsonTexts,
   JSON_TAG,
@@ -43,6 +44,7 @@ export class DocumentReader {
   readonly #stores: ValueStores;
   readonly #valuesOf: (selector: string) => FieldReader;
   readonly #textsOf: (selector: string) => FieldReader;
+  readonly #digestsOf = cached(compileJsonDigests);
 
   constructor(stores: ValueStores, on: Schema["on"]) {
     const isHash = on === "HASH";
@@ -61,7 +63,7 @@ export class DocumentReader {
       pairs: () =>
         this.type === HASH_TAG
           ? hashPairs(stores.core, entry, DOCUMENT_BYTES_MAX)
-          : [["$", fromBytes(stores.json.text(entry, stores.json.writer))]],
+          : [["$", fromBytes(stores.json.text(entry))]],
     };
   }
 
@@ -71,7 +73,9 @@ export class DocumentReader {
 
   /** A stand-in for the values of a field that changes when they do; none if it is absent. */
   standInOf(entry: number, selector: string): FieldValue[] {
-    if (this.type !== HASH_TAG) return this.valuesOf(entry, selector);
+    if (this.type !== HASH_TAG) {
+      return this.#digestsOf(selector)(this.#stores, entry);
+    }
     const { core } = this.#stores;
     const view = hashValueView(core, entry, selector);
     if (view === undefined) return [];

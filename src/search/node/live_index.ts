@@ -316,17 +316,13 @@ export class LiveIndex implements KeyObserver {
     const { schema, synonyms } = this.definition;
     const digest = digestOf([synonyms.digest, standIns]);
     if (this.engine.hasDigest(key, digest)) return;
-    // The values of JSON are their own stand-ins, and costly to read again.
-    const reread: ValueReader = schema.on === "HASH"
-      ? read
-      : (selector) => standIns[this.#selectors.indexOf(selector)];
     const readBlob = (field: VectorField): Uint8Array[] | undefined =>
       schema.on === "HASH"
         ? this.#reader.vectorsOf(entry, field)?.map((view) => view.slice())
         : undefined;
     const document = analyze(
       schema,
-      reread,
+      read,
       synonyms,
       this.#valueGap,
       readBlob,

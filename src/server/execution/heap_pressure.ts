@@ -93,21 +93,6 @@ export class HeapPressure {
   }
 
   /**
-   * Packs edited JSON documents, for which clients' writes must leave space, or expands
-   * packed ones for a replayed write, which must not fail. True if there were any.
-   */
-  moveDocuments(isReplay: boolean): boolean {
-    const { core: { x }, json } = this.#services;
-    if (isReplay && !this.#memoryCheck.mayEvict && x.jsonCount() !== 0) {
-      const failedBytes = x.memoryTakeFailure();
-      if (failedBytes > 0 && json.vacateHeap(failedBytes)) return true;
-      x.memoryNoteFailure(failedBytes);
-      return false;
-    }
-    return json.writeBack(() => x.jsonUnpackedBytes() > x.memoryDataFree());
-  }
-
-  /**
    * Defragments for a replayed write, for which the heap may have been defragmented when it
    * first ran. True if that has freed a slab.
    */
@@ -128,12 +113,10 @@ export class HeapPressure {
   stepBytes(): number {
     const { core, keyspace: { capacity } } = this.#services;
     const failedBytes = core.x.memoryTakeFailure();
-    const isHeapFull = failedBytes > 0 && failedBytes <= capacity.heapBytesMax;
-    const isJsonFull = capacity.jsonBytes > capacity.jsonBytesMax / 2;
-    if (!isHeapFull && !isJsonFull) return 0;
+    if (failedBytes === 0 || failedBytes > capacity.heapBytesMax) return 0;
     const last = this.#lastAttempt;
     const mayEvict = this.#memoryCheck.mayEvict && last?.isLast !== true;
-    this.#log(isHeapFull, mayEvict);
+    this.#log(mayEvict);
     if (!mayEvict) return 0;
     return Math.max(
       failedBytes,
@@ -222,19 +205,15 @@ export class HeapPressure {
     this.#attempt = outer;
   }
 
-  #log(isHeapFull: boolean, mayEvict: boolean): void {
+  #log(mayEvict: boolean): void {
     const { clock, core, log, keyspace: { capacity } } = this.#services;
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#loggedMs < LOG_INTERVAL_MS) return;
     this.#loggedMs = nowMs;
-    const { jsonBytes } = capacity;
-    const [what, usedBytes, bytesMax] = isHeapFull
-      ? ["The heap", core.x.heapBytes(), capacity.heapBytesMax]
-      : ["The memory for JSON documents", jsonBytes, capacity.jsonBytesMax];
     log.server.warning(
-      `${what} has too little free space for a write (${
-        humanBytes(usedBytes)
-      } used of ${humanBytes(bytesMax)}): ${
+      `The heap has too little free space for a write (${
+        humanBytes(core.x.heapBytes())
+      } used of ${humanBytes(capacity.heapBytesMax)}): ${
         mayEvict ? "evicting keys" : "rejecting the write"
       }. See MEMORY DOCTOR for details.`,
     );

@@ -273,7 +273,7 @@ export class Invoker {
     if (heapPressure.demote(() => again(hasFreed))) return true;
     const { isReplay } = call;
     if (
-      heapPressure.moveDocuments(isReplay) || isReplay && heapPressure.compact()
+      isReplay && heapPressure.compact()
     ) {
       again(hasFreed);
       return true;

@@ -10,8 +10,6 @@ import {
 import type { Services } from "../../framework/services.ts";
 
 const LOG_INTERVAL_MS = 60_000;
-/** The share of the limit that the cache of small JSON trees may take. */
-const TREES_SHARE = 1 / 16;
 
 /** Makes room before commands, and remembers whether that has succeeded. */
 export class MemoryCheck {
@@ -51,15 +49,14 @@ export class MemoryCheck {
     const used = keyspace.core.x.memoryUsed() + keyspace.outsideBytes;
     if (used > keyspace.capacity.systemBytesMax) return false;
     return maxmemory === 0 || used <= maxmemory &&
-        this.#isEvictionIdle(keyspace.capacity.checkedLimit(maxmemory));
+        this.#isEvictionIdle;
   }
 
-  /** Whether eviction has nothing to do or to report, with `used_memory` below `limit`. */
-  #isEvictionIdle(limit: number): boolean {
+  /** Whether eviction has nothing to do or to report, with `used_memory` below its limit. */
+  get #isEvictionIdle(): boolean {
     const { config, engine, keyspace, state, stats } = this.#services;
     return !engine.evictsToDisk && !state.isEvictionBehind &&
       stats.evictionExceededSinceMs === undefined &&
-      keyspace.core.x.jsonUnpackedBytes() <= limit * TREES_SHARE &&
       (!isEvicting(keyspace, config.values) ||
         keyspace.capacity.excessBytes <= 0);
   }
@@ -75,11 +72,7 @@ export class MemoryCheck {
     this.isStalled = false;
     if (!this.isAllowed) return this.isOutOfMemory = this.#isSystemFull();
     const startMs = clock.monotonicMs();
-    this.#packSurplus();
-    let result = evict(keyspace, config.values, () => clock.monotonicMs());
-    if (result === "fail" && this.#packDocuments()) {
-      result = evict(keyspace, config.values, () => clock.monotonicMs());
-    }
+    const result = evict(keyspace, config.values, () => clock.monotonicMs());
     this.noteEviction(result, startMs);
     // No part of the command's transaction.
     services.effects.close();
@@ -106,8 +99,6 @@ export class MemoryCheck {
       bytesOver(keyspace, systemBytesMax) === 0 ||
       config.values.maxmemory !== 0 || state.followsMaster
     ) return false;
-    this.#packSurplus();
-    this.#packDocuments();
     const settings = {
       maxmemory: systemBytesMax,
       maxmemoryPolicy: "noeviction",
@@ -135,21 +126,5 @@ export class MemoryCheck {
         humanBytes(capacity.systemBytes)
       } that this machine or container has. Rejecting writes; set maxmemory and an eviction policy to evict keys instead.`,
     );
-  }
-
-  /** A script can edit far more documents than the cache of trees holds. No key may be evicted for those. */
-  #packSurplus(): void {
-    const { config, keyspace: { capacity, core } } = this.#services;
-    const bytesMax = capacity.checkedLimit(config.values.maxmemory) *
-      TREES_SHARE;
-    while (core.x.jsonUnpackedBytes() > bytesMax && this.#packDocuments());
-  }
-
-  /** Edited JSON documents count several times their text until they are packed. */
-  #packDocuments(): boolean {
-    const { config, json, keyspace } = this.#services;
-    const maxmemory = this.#services.engine.memoryMax ??
-      keyspace.capacity.checkedLimit(config.values.maxmemory);
-    return json.writeBack(() => bytesOver(keyspace, maxmemory) > 0);
   }
 }

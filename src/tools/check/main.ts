@@ -37,11 +37,13 @@ interface Parts extends ToolPlatform {
 function documentsOf(core: Core): Documents {
   const documents = new JsonDocuments(core, Infinity);
   return {
-    settle: () => documents.settle(),
-    storeText: (db, keyPtr, keyLength, text, encoding) =>
-      documents.tryParseOwn(text, encoding) === undefined
-        ? undefined
-        : documents.store(db, keyPtr, keyLength, { root: null }),
+    storeText: (db, keyPtr, keyLength, { byteOffset, length }, encoding) => {
+      const isValid = documents.tryParseOwn(byteOffset, length, encoding);
+      const entry = isValid &&
+        documents.store(db, keyPtr, keyLength, documents.documentOf(null));
+      documents.end();
+      return entry;
+    },
   };
 }
 

@@ -5,6 +5,6 @@ import { lengthSavedBytes } from "../_saved_bytes.ts";
 
 /** A module's value: the module's id, an opcode, the text and an end mark. */
 export function jsonSavedBytes(call: Call, entry: number): number {
-  const { length } = call.services.json.text(entry);
+  const length = call.services.json.textLength(entry);
   return 9 + 1 + lengthSavedBytes(length) + length + 1;
 }

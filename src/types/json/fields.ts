@@ -3,13 +3,17 @@
 import { fromBytes, fromText } from "../../base/byte_string.ts";
 import { TYPE_JSON } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { FieldError, type FieldReader, type FieldValue } from "../fields.ts";
+import {
+  FieldError,
+  type FieldReader,
+  type FieldValue,
+  type ValueStores,
+} from "../fields.ts";
 import {
   compilePath,
   forReadingWhole,
   isLegacyPath,
   isNumber,
-  type JsonDocuments,
   JsonLimitError,
   JsonObject,
   JsonPathError,
@@ -32,12 +36,23 @@ export function compileJsonField(selector: string): FieldReader {
 
 /** The reader that gives strings as they are, and other values as their text. */
 export function compileJsonTexts(selector: string): FieldReader {
-  return compileReader(selector, (json, value, work) => {
+  return compileReader(selector, ({ json }, value, work) => {
     const text = typeof value === "string"
       ? fromText(value)
       : fromBytes(json.writer.write(value));
     work.hold(VALUE_BYTES + text.length);
     return text;
+  });
+}
+
+/** The reader of numbers that change when the values at a path do. It parses no array or object. */
+export function compileJsonDigests(selector: string): FieldReader {
+  return compileReader(selector, ({ core, json }, value, work) => {
+    const text = json.writer.write(value, undefined, work);
+    const ptr = core.putBytes(text);
+    if (ptr === 0) throw new OutOfMemory();
+    work.hold(VALUE_BYTES);
+    return Number(BigInt.asUintN(53, core.x.xxh3(ptr, text.length)));
   });
 }
 
@@ -52,17 +67,18 @@ function compileReader(
 ): FieldReader {
   const text = omitsFirstPoint(selector) ? `$.${selector.slice(1)}` : selector;
   const path = withFieldErrors(() => compilePath(text));
-  return ({ json }, entry) =>
+  return (stores, entry) =>
     withFieldErrors(() => {
-      const work = json.newWork(entry);
-      return path.values(json.of(entry).root, work)
-        .map((value) => convert(json, value, work));
+      const { json } = stores;
+      const work = json.newWork();
+      return path.values(json.of(entry, work).root, work)
+        .map((value) => convert(stores, value, work));
     });
 }
 
 /** The copy counts against the budget, because a path can match one large value many times. */
 function fieldValueOf(
-  json: JsonDocuments,
+  stores: ValueStores,
   value: JsonValue,
   work: JsonWork,
 ): FieldValue {
@@ -70,11 +86,11 @@ function fieldValueOf(
   work.hold(VALUE_BYTES);
   if (Array.isArray(value)) {
     return forReadingWhole(value).map((element) =>
-      fieldValueOf(json, element, work)
+      fieldValueOf(stores, element, work)
     );
   }
   if (value instanceof JsonObject) {
-    const text = json.writer.write(value);
+    const text = stores.json.writer.write(value);
     work.hold(text.length);
     return { json: fromBytes(text) };
   }

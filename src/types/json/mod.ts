@@ -1,4 +1,4 @@
-/** JSON documents, which are texts in the core and trees in JavaScript while in use. */
+/** JSON documents, which the core keeps as texts. */
 
 import { TYPE_JSON } from "../../core/mod.ts";
 import type { DataType } from "../data_type.ts";
@@ -28,12 +28,6 @@ export const JSON_DOCUMENT: DataType = {
   aclCategories: ["json"],
   options: JSON_OPTIONS,
   followOptions: followJsonOptions,
-  copy: ({ services: { json } }, source, copyInCore) => {
-    json.offer(source);
-    const copy = copyInCore();
-    json.withdraw();
-    return copy;
-  },
   savedBytes: jsonSavedBytes,
   // Keys of objects have no order. RedisJSON adds nothing but the type.
   digestBytes: ({ services: { json } }, entry) => json.digestText(entry),

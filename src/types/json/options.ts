@@ -2,7 +2,6 @@
 
 import { type Config, option } from "../../config/mod.ts";
 import type { Exports } from "../../core/mod.ts";
-import { CACHE_BYTES } from "../../json/mod.ts";
 
 export const EXPORT_FORMAT = option.oneOf(
   "json-export-format",
@@ -14,9 +13,9 @@ export const EXPORT_FORMAT = option.oneOf(
 
 const CACHE_SIZE = option.number(
   "json-cache-size",
-  BigInt(CACHE_BYTES),
+  32n * 1024n * 1024n,
   [0n, BigInt(Number.MAX_SAFE_INTEGER)],
-  "Memory for small JSON documents that stay expanded because paths use them heavily, up to a sixteenth of `maxmemory`. Large documents have a separate budget. With 0, no document stays expanded after its command.",
+  "Obsolete, and has no effect: documents are read and edited as they are stored, without a cache.",
   { form: "memory", since: "aikv", scope: "machine" },
 );
 

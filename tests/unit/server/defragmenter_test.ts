@@ -96,8 +96,8 @@ Deno.test("a pass starts only above both thresholds, with an effort between the 
     await assertIdle(world, server);
 
     // A snapshot that does not advance keeps the pass from ending.
-    const { core, json } = server.server!;
-    const snapshot = new Snapshots(core, json, 16).begin("rdb", "none");
+    const { core } = server.server!;
+    const snapshot = new Snapshots(core, 16).begin("rdb", "none");
     const percent = (await figure(server, "allocator_frag_ratio") - 1) * 100;
     await set("cycle-min", 10);
     await set("cycle-max", 50);
@@ -121,8 +121,8 @@ Deno.test("a pass starts only above both thresholds, with an effort between the 
 Deno.test("a further pass removes what arose during the first, even below active-defrag-ignore-bytes", () =>
   simulate(async (world) => {
     const server = await fragmented(world);
-    const { core, json } = server.server!;
-    const snapshot = new Snapshots(core, json, 16).begin("rdb", "none");
+    const { core } = server.server!;
+    const snapshot = new Snapshots(core, 16).begin("rdb", "none");
     await server.call("CONFIG", "SET", "activedefrag", "yes");
     await untilRunning(world, server, true);
     await server.call("CONFIG", "SET", "active-defrag-ignore-bytes", "100mb");

@@ -248,7 +248,7 @@ Deno.test("a value that can never fit evicts nothing", async () => {
   });
 });
 
-Deno.test("JSON documents are evicted at their own limit, below maxmemory", async () => {
+Deno.test("JSON documents may exceed V8's heap, and none is evicted for that", async () => {
   await simulate(async (world) => {
     const node = await world.start("node", EVICTING);
     node.v8HeapBytes = 8 * MIB;
@@ -262,7 +262,7 @@ Deno.test("JSON documents are evicted at their own limit, below maxmemory", asyn
         "OK",
       );
     }
-    assert(Number(await node.info("evicted_keys")) > 50);
+    assert.equal(await node.info("evicted_keys"), "0");
     assert.equal(await node.info("aikv_json_maxmemory"), `${4 * MIB}`);
   });
 });

@@ -8,8 +8,6 @@ import type { CountProbe, Digest, KeyProbe, Probe } from "../messages.ts";
 /** The core's digest that is used (asm/base/sha1.ts). */
 const DIGEST = 0;
 const NAMES_PER_SCAN = 32;
-/** A longer document in memory is read as a command reads it, instead of being parsed for each piece. */
-const PARSED_BYTES_MAX = 32 * 1024;
 const encoder = new TextEncoder();
 
 /** What is left of a value behind a probe. */
@@ -170,25 +168,18 @@ export class Digests {
   #addDocument(probe: KeyProbe, entry: number): Rest {
     const { core, keyspace } = this.#services;
     const start = probe.at?.map(Number) ?? [];
-    const { text, next } = pieceAt(this.#rootOf(probe, entry), start);
+    const { text, next } = pieceAt(this.#rootOf(entry), start);
     const bytes = encoder.encode(text);
     core.x.digestMix(DIGEST, keyspace.need(core.putBytes(bytes)), bytes.length);
     return { next: next && { ...probe, at: next.map(String) } };
   }
 
-  #rootOf({ db, key }: KeyProbe, entry: number): JsonValue {
+  #rootOf(entry: number): JsonValue {
     const { core, core: { x }, json } = this.#services;
     if (x.peekIsDocumentText()) {
       return parseStored(core.view(x.stringView(entry), x.stringViewLength()));
     }
     json.begin(true);
-    if (!json.holdsWhole(entry)) return json.of(entry).root;
-    const text = x.jsonText(entry);
-    const isShort = text !== 0 && x.jsonTextLength(text) <= PARSED_BYTES_MAX;
-    if (isShort || !x.peekIsResident()) return json.trees.parse(entry);
-    // The document may change its form, so a snapshot must see a lookup first.
-    const found = x.find(db, this.#put(key), key.length);
-    json.settle();
-    return json.of(found).root;
+    return json.of(entry).root;
   }
 }

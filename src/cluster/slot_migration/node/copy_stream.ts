@@ -203,7 +203,6 @@ export class CopyStream
   #takePending(): void {
     const snapshot = this.#snapshot;
     if (snapshot === undefined || this.#isClosed) return;
-    snapshot.settle();
     if (snapshot.pendingBytes === 0) return;
     this.#burstBytes = Math.max(this.#burstBytes, snapshot.pendingBytes);
     const { x } = this.#core;

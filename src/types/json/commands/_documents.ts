@@ -1,7 +1,6 @@
 /** Documents and values that the arguments of a command name. */
 
 import {
-  cloneValue,
   compilePath,
   type JsonDocument,
   type JsonEdit,
@@ -92,19 +91,17 @@ export function valueAt(
 ): JsonValue {
   const { json } = call.services;
   const bytes = call.core.view(call.argPtr(index), call.argLength(index));
-  return call.isReplay
-    ? json.parseReplayed(bytes, otherBytes)
-    : json.parse(bytes, otherBytes);
+  return json.parse(bytes, call.isReplay, otherBytes);
 }
 
-/** `valueAt` of a whole document, which must be stored before the core allocates anything. */
-export function documentAt(
-  call: Call,
-  index: number,
-  otherBytes = 0,
-): NewDocument {
-  const bytes = call.core.view(call.argPtr(index), call.argLength(index));
-  return call.services.json.parseDocument(bytes, call.isReplay, otherBytes);
+/** `valueAt` of a whole document. */
+export function documentAt(call: Call, index: number): NewDocument {
+  const { isReplay, services: { json } } = call;
+  return json.parseDocument(
+    call.argPtr(index),
+    call.argLength(index),
+    isReplay,
+  );
 }
 
 /** The JSON values from an argument on. */
@@ -119,28 +116,6 @@ export function valuesFrom(call: Call, index: number): JsonValue[] {
   return values;
 }
 
-/** Gives values to one place, or copies to several, since a later place may lie within an earlier one. */
-export class ValueSource {
-  #givesCopies = false;
-
-  constructor(readonly values: readonly JsonValue[]) {}
-
-  /** Before they are given to so many places of a document. @throws JsonTooLarge */
-  reserve(edit: JsonEdit, places: number): void {
-    if (places < 2) return;
-    this.#givesCopies = true;
-    let bytes = 0;
-    for (const value of this.values) bytes += valueBytes(value);
-    edit.reserve(places, bytes);
-  }
-
-  next(): readonly JsonValue[] {
-    if (this.#givesCopies) return this.values.map(cloneValue);
-    this.#givesCopies = true;
-    return this.values;
-  }
-}
-
 /** Heap that a place to be changed takes, with its result. */
 const CHANGE_BYTES = 96;
 
@@ -149,7 +124,7 @@ export interface ChangeOptions {
   /** Of the places; else that in which they were found. */
   readonly order?: (left: JsonLocation, right: JsonLocation) => number;
   /** Values that each of the places is given. */
-  readonly source?: ValueSource;
+  readonly values?: readonly JsonValue[];
 }
 
 /**
@@ -164,7 +139,7 @@ export function changeEach<V extends JsonValue, R>(
   path: JsonPath,
   accepts: (value: JsonValue) => value is V,
   change: (value: V, location: JsonLocation) => R,
-  { order, source }: ChangeOptions = {},
+  { order, values = [] }: ChangeOptions = {},
 ): (R | null)[] {
   const nodes = path.find(edit.document.root, edit.work);
   const results: (R | null)[] = new Array(nodes.length).fill(null);
@@ -174,7 +149,7 @@ export function changeEach<V extends JsonValue, R>(
     edit.work.hold(CHANGE_BYTES);
     places.push({ index, location: keysTo(nodes[index], edit.work) });
   }
-  source?.reserve(edit, places.length);
+  edit.reserve(places.length, values);
   if (order !== undefined) {
     places.sort((left, right) => order(left.location, right.location));
   }

@@ -60,6 +60,8 @@ export function replying(handler: Handler): Handler {
       if (isWrite && error instanceof OutOfMemory) throw error;
       const message = messageOf(error);
       replyMessage(call, message);
+    } finally {
+      json.end();
     }
   };
 }

@@ -3,6 +3,7 @@
 import {
   CLOSE_BRACKET,
   COMPACT,
+  forReadingWhole,
   type JsonFormat,
   type JsonNumber,
   JsonObject,
@@ -39,35 +40,23 @@ export function replyJson(
   replyBytes(call, writer.write(value, format, work));
 }
 
-/**
- * Replies with the text that the core has of an entry's document, as the value at a path
- * to the root; false if it has none.
- *
- * @throws JsonTooLarge
- */
-export function replyPacked(
+/** Replies with the stored text of an entry's document, as the value at a path to the root. @throws JsonTooLarge */
+export function replyWhole(
   call: Call,
   entry: number,
   { isLegacy }: JsonPath,
-): boolean {
-  const { core, x } = call;
-  const pages = x.jsonPages(entry);
-  const text = pages === 0 ? x.jsonText(entry) >>> 0 : 0;
-  if (pages === 0 && text === 0) return false;
-  const length = pages === 0
-    ? x.jsonTextLength(text)
-    : x.jsonPagesTextLength(pages);
+): void {
+  const { core, services: { json }, x } = call;
+  const length = json.textLength(entry);
   const bracketBytes = isLegacy ? 0 : 1;
   checkReply(call, length + 2 * bracketBytes);
   const ptr = x.replyBulkRoom(length + 2 * bracketBytes) >>> 0;
-  if (ptr === 0) return true;
-  if (pages !== 0) x.jsonPagesText(pages, ptr + bracketBytes);
-  else core.u8.copyWithin(ptr + bracketBytes, text, text + length);
+  if (ptr === 0) return;
+  json.readText(entry, ptr + bracketBytes);
   if (!isLegacy) {
     core.u8[ptr] = OPEN_BRACKET;
     core.u8[ptr + 1 + length] = CLOSE_BRACKET;
   }
-  return true;
 }
 
 /** A bulk string. @throws JsonTooLarge */
@@ -129,10 +118,7 @@ export function replyEach<T>(
 /** The keys of an object. */
 export function replyKeys(call: Call, object: JsonObject): void {
   replyArray(call, object.size);
-  for (let slot = 0, { slots } = object; slot < slots; slot++) {
-    const key = object.keyAt(slot);
-    if (key !== undefined) replyString(call, key);
-  }
+  for (const key of object.keys()) replyString(call, key);
 }
 
 /** JSON.RESP: arrays and objects as arrays that begin with their bracket. */
@@ -141,11 +127,11 @@ export function replyResp(call: Call, value: JsonValue): void {
   if (Array.isArray(value)) {
     replyArray(call, value.length + 1);
     reply.simple("[");
-    for (const element of value) replyResp(call, element);
+    for (const element of forReadingWhole(value)) replyResp(call, element);
   } else if (value instanceof JsonObject) {
     replyArray(call, 2 * value.size + 1);
     reply.simple("{");
-    value.forEach((key, member) => {
+    forReadingWhole(value).forEach((key, member) => {
       replyString(call, key);
       replyResp(call, member);
     });
@@ -177,13 +163,15 @@ export function replyExpanded(
   else if (typeof value === "string") replyString(call, value);
   else if (Array.isArray(value)) {
     replyArray(call, value.length);
-    for (const element of value) replyExpanded(call, element, format);
+    for (const element of forReadingWhole(value)) {
+      replyExpanded(call, element, format);
+    }
   } else {
     const object = value as JsonObject;
     checkReply(call, 0);
     call.services.json.work.step(object.size);
     reply.map(object.size);
-    object.forEach((key, member) => {
+    forReadingWhole(object).forEach((key, member) => {
       replyString(call, key);
       replyExpanded(call, member, format);
     });

@@ -26,7 +26,6 @@ import {
   pathAt,
   shortText,
   valuesFrom,
-  ValueSource,
 } from "./_documents.ts";
 import {
   JsonError,
@@ -45,8 +44,7 @@ import {
 } from "./_replies.ts";
 
 const WRITE_KEY = keyAt(1, "RW", "access", "update");
-const ON_ARRAY =
-  "O(N) per match, for N elements, plus the path search and scanning an uncached document";
+const ON_ARRAY = "O(N) per match, for N elements, plus the path search";
 
 /** `JSON.ARRAPPEND` */
 export const jsonArrappend: CommandSpec = {
@@ -54,8 +52,7 @@ export const jsonArrappend: CommandSpec = {
   summary: "Pushes values onto the end of each matched array.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) per match, for N bytes added, plus the path search and scanning an uncached document",
+  complexity: "O(N) per match, for N bytes added, plus the path search",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [WRITE_KEY],
@@ -88,8 +85,7 @@ export const jsonArrpop: CommandSpec = {
   summary: "Takes one element, by default the last, out of each matched array.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) per match, for N elements shifted, plus the path search and scanning an uncached document",
+  complexity: "O(N) per match, for N elements shifted, plus the path search",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "delete")],
@@ -159,26 +155,26 @@ function changeArrays(
 }
 
 function arrappendHandler(call: Call): void {
-  const source = new ValueSource(valuesFrom(call, 3));
+  const values = valuesFrom(call, 3);
   changeArrays(
     call,
     (edit, array, depth) => {
-      edit.insert(array, depth, array.length, source.next());
+      edit.insert(array, depth, array.length, values);
     },
-    { source },
+    { values },
   );
 }
 
 function arrinsertHandler(call: Call): void {
   const given = integerAt(call, 3);
-  const source = new ValueSource(valuesFrom(call, 4));
+  const values = valuesFrom(call, 4);
   changeArrays(call, (edit, array, depth) => {
     const index = given < 0 ? array.length + given : given;
     if (index < 0 || index > array.length) {
       throw new JsonError("ERR index out of bounds");
     }
-    edit.insert(array, depth, index, source.next());
-  }, { order: fromWithin, source });
+    edit.insert(array, depth, index, values);
+  }, { order: fromWithin, values });
 }
 
 function arrtrimHandler(call: Call): void {

@@ -25,8 +25,7 @@ export const jsonResp: CommandSpec = {
   summary: "Reads the matched values as nested RESP replies.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) for N bytes of reply, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N bytes of reply, plus the path search",
   arity: -2,
   flags: ["readonly"],
   docFlags: ["deprecated"],
@@ -42,8 +41,7 @@ export const jsonDebug: CommandSpec = {
   summary: "Measures the memory that JSON values take.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) for N values measured, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N values measured, plus the path search",
   arity: -2,
   flags: ["readonly"],
   keys: [keyAt(2, "RO", "access")],

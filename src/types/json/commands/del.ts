@@ -31,8 +31,7 @@ const DEL = {
   summary: "Removes the matched values, or the key for the root path.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) for N values removed or shifted, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N values removed or shifted, plus the path search",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "delete")],
@@ -58,8 +57,7 @@ export const jsonClear: CommandSpec = {
     "Empties the matched arrays and objects, and zeroes the matched numbers.",
   since: "2.0.0",
   group: "json",
-  complexity:
-    "O(N) for N values removed, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N values removed, plus the path search",
   arity: -2,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "update")],

@@ -84,7 +84,7 @@ export function takeDocument(call: Call, value: number): void {
   if (entry === 0 || !isString(x, entry)) return;
   const whenMs = x.expiryOf(entry);
   x.stringView(entry);
-  const text = core.bytes(x.stringViewPtr(), x.stringViewLength());
+  const text = core.view(x.stringViewPtr(), x.stringViewLength());
   const stored = json.storeText(db, keyPtr, keyLength, text);
   if (stored !== undefined && whenMs >= 0n) {
     keyspace.need(x.setExpiry(db, stored, whenMs));

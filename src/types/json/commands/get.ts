@@ -41,7 +41,7 @@ import {
   replyExpanded,
   type ReplyFormat,
   replyJson,
-  replyPacked,
+  replyWhole,
 } from "./_replies.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
 import { inGroups } from "../../../framework/forwarding_policy.ts";
@@ -52,8 +52,7 @@ export const jsonGet: CommandSpec = {
   summary: "Reads a document, or the matches of paths, as JSON text.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) for N bytes of reply, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N bytes of reply, plus the path search",
   arity: -2,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],
@@ -73,8 +72,7 @@ export const jsonMget: CommandSpec = {
   summary: "Reads the same path from several documents.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) for N bytes of reply, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N bytes of reply, plus the path search",
   arity: -3,
   flags: ["readonly"],
   keys: [keyRange(1, -2, 1, "RO", "access")],
@@ -149,7 +147,7 @@ function getHandler(call: Call): void {
   const compiled = paths.map((path) => compilePath(path, work));
   const isWhole = compiled.length === 1 && compiled[0].isRoot &&
     replyFormat === "STRING" && format === COMPACT;
-  if (isWhole && replyPacked(call, entry, compiled[0])) return;
+  if (isWhole) return replyWhole(call, entry, compiled[0]);
   const document = json.of(entry);
   if (replyFormat !== "STRING") {
     replyValues(call, document, compiled, replyFormat);
@@ -218,7 +216,10 @@ function mgetHandler(call: Call): void {
     const entry = call.lookupRead(i);
     const isDocument = path !== undefined && entry !== 0 &&
       x.entryType(entry) === TYPE_JSON;
-    if (isDocument && path.isRoot && replyPacked(call, entry, path)) continue;
+    if (isDocument && path.isRoot) {
+      replyWhole(call, entry, path);
+      continue;
+    }
     const value = isDocument
       ? valueIfAny(json.of(entry), path, json.work)
       : undefined;

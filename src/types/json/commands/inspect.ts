@@ -1,6 +1,7 @@
 /** Lengths, keys and places: what containers hold. */
 
 import {
+  elementsOf,
   isLegacyPath,
   isSame,
   JsonObject,
@@ -31,8 +32,7 @@ import {
 import { replyEach, replyKeys } from "./_replies.ts";
 
 const READ_KEY = keyAt(1, "RO", "access");
-const O1 =
-  "O(1) per match, plus the path search and scanning an uncached document";
+const O1 = "O(1) per match, plus the path search";
 
 /** `JSON.ARRLEN` */
 export const jsonArrlen: CommandSpec = {
@@ -40,8 +40,7 @@ export const jsonArrlen: CommandSpec = {
   summary: "Counts the elements of each matched array.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(1) per match, plus the path search and scanning an uncached document",
+  complexity: "O(1) per match, plus the path search",
   arity: -2,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -55,8 +54,7 @@ export const jsonArrindex: CommandSpec = {
   summary: "Finds where a value first occurs in each matched array.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) per match, for N elements, plus the path search and scanning an uncached document",
+  complexity: "O(N) per match, for N elements, plus the path search",
   arity: -4,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -75,8 +73,7 @@ export const jsonObjkeys: CommandSpec = {
   summary: "Lists the member names of each matched object.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) for N names, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N names, plus the path search",
   arity: -2,
   flags: ["readonly"],
   keys: [READ_KEY],
@@ -143,8 +140,9 @@ function indexIn(
     : stop < 0
     ? Math.max(0, length + stop)
     : Math.min(stop, length);
+  const elementAt = elementsOf(array);
   for (let i = Math.max(0, from); i < to; i++) {
-    if (isSame(array[i], value, work)) return i;
+    if (isSame(elementAt(i), value, work)) return i;
   }
   return -1;
 }

@@ -44,8 +44,7 @@ import { isResp3, replyEach, replyJson, replyNumber } from "./_replies.ts";
 const NUMBER = {
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(1) per match, plus the path search and scanning an uncached document",
+  complexity: "O(1) per match, plus the path search",
   arity: 4,
   flags: ["write"],
   keys: [keyAt(1, "RW", "access", "update")],

@@ -36,8 +36,7 @@ import {
 } from "./_errors.ts";
 import { isResp3, replyEach } from "./_replies.ts";
 
-const O1 =
-  "O(1) per match, or a string's length, plus the path search and scanning an uncached document";
+const O1 = "O(1) per match, or a string's length, plus the path search";
 
 /** `JSON.TYPE` */
 export const jsonType: CommandSpec = {

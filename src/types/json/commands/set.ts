@@ -13,9 +13,7 @@ import {
   type JsonWork,
   keysTo,
   type NewDocument,
-  ownDocument,
   roundArrays,
-  UnparsedDocument,
   valueBytes,
   withRoot,
 } from "../../../json/mod.ts";
@@ -39,7 +37,6 @@ import {
   pathText,
   shortText,
   valueAt,
-  ValueSource,
 } from "./_documents.ts";
 import { JsonError, NEW_AT_ROOT, replying } from "./_errors.ts";
 import { perKey } from "../../../framework/forwarding_policy.ts";
@@ -50,8 +47,7 @@ export const jsonSet: CommandSpec = {
   summary: "Writes a document, or a value at a path.",
   since: "1.0.0",
   group: "json",
-  complexity:
-    "O(N) for N bytes written, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N bytes written, plus the path search",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],
@@ -75,8 +71,7 @@ export const jsonMset: CommandSpec = {
   summary: "Writes values to several documents or paths, either all or none.",
   since: "2.6.0",
   group: "json",
-  complexity:
-    "O(N) for N bytes written, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N bytes written, plus the path search",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyRange(1, -1, 3, "RW", "access", "update")],
@@ -93,8 +88,7 @@ export const jsonMerge: CommandSpec = {
   summary: "Applies a JSON merge patch to each match.",
   since: "2.6.0",
   group: "json",
-  complexity:
-    "O(N) for N bytes of patch and target, plus the path search and scanning an uncached document",
+  complexity: "O(N) for N bytes of patch and target, plus the path search",
   arity: -4,
   flags: ["write", "denyoom"],
   keys: [keyAt(1, "RW", "access", "update")],
@@ -194,19 +188,19 @@ function findAdditions(path: JsonPath, root: JsonValue): Update[] {
 function applyUpdates(
   edit: JsonEdit,
   updates: readonly Update[],
-  source: ValueSource,
+  value: JsonValue,
   replace: (location: JsonLocation, value: JsonValue) => boolean,
 ): boolean {
   let isChanged = false;
-  source.reserve(edit, updates.length);
+  edit.reserve(updates.length, [value]);
   for (const { location, newKey } of updates) {
     if (newKey === undefined) {
-      isChanged = replace(location, source.next()[0]) || isChanged;
+      isChanged = replace(location, value) || isChanged;
       continue;
     }
     const object = edit.valueAt(location);
     if (!(object instanceof JsonObject) || object.has(newKey)) continue;
-    edit.addKey(object, location.length, newKey, source.next()[0]);
+    edit.addKey(object, location.length, newKey, value);
     isChanged = true;
   }
   return isChanged;
@@ -268,18 +262,21 @@ function setHandler(call: Call): void {
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
-  const document = isRoot && isPlain(options)
-    ? documentAt(call, 3)
-    : { root: givenValue(call, options) };
+  if (isRoot) {
+    const document = isPlain(options)
+      ? documentAt(call, 3)
+      : json.documentOf(givenValue(call, options));
+    if (condition === (entry === 0 ? "xx" : "nx")) {
+      return replyStored(call, false);
+    }
+    if (entry === 0) storeNew(call, 1, document);
+    else json.replace(db, entry, document);
+    return replyStored(call, true, entry === 0);
+  }
+  const value = givenValue(call, options);
   if (entry === 0) {
     if (condition === "xx") return replyStored(call, false);
-    if (!isRoot) throw new JsonError(NEW_AT_ROOT);
-    storeNew(call, 1, document);
-    return replyStored(call, true, true);
-  }
-  if (isRoot) {
-    if (condition !== "nx") json.replace(db, entry, document);
-    return replyStored(call, condition !== "nx");
+    throw new JsonError(NEW_AT_ROOT);
   }
   const isStored = json.edit(db, entry, (edit) => {
     const { root } = edit.document;
@@ -292,19 +289,21 @@ function setHandler(call: Call): void {
     return applyUpdates(
       edit,
       updates,
-      new ValueSource([document.root]),
+      value,
       (location, each) => edit.replaceAt(location, each),
     );
   });
   replyStored(call, isStored);
 }
 
-/** One key of JSON.MSET; no updates where the document is replaced whole. */
-interface Action {
-  readonly index: number;
-  readonly value: NewDocument;
-  readonly updates: readonly Update[] | undefined;
-}
+/** One key of JSON.MSET: a whole document, or a value for some places. */
+type Action =
+  | { readonly index: number; readonly document: NewDocument }
+  | {
+    readonly index: number;
+    readonly value: JsonValue;
+    readonly updates: readonly Update[];
+  };
 
 /** Action for the key at an argument, found out before anything is done. */
 function actionAt(call: Call, index: number, otherBytes: number): Action {
@@ -312,8 +311,7 @@ function actionAt(call: Call, index: number, otherBytes: number): Action {
   const entry = documentEntry(call, index);
   const text = pathText(call, index + 1);
   if (withRoot(text) === "$") {
-    const value = ownDocument(documentAt(call, index + 2, otherBytes));
-    return { index, value, updates: undefined };
+    return { index, document: documentAt(call, index + 2) };
   }
   if (entry === 0) throw new JsonError(NEW_AT_ROOT);
   const { root } = json.of(entry);
@@ -323,28 +321,32 @@ function actionAt(call: Call, index: number, otherBytes: number): Action {
     undefined,
     json.work,
   );
-  const value = { root: valueAt(call, index + 2, otherBytes) };
-  return { index, value, updates };
+  return { index, value: valueAt(call, index + 2, otherBytes), updates };
 }
 
 /** Outcome of an action. */
 type Outcome = "new" | "changed" | "unchanged";
 
-function act(call: Call, { index, value, updates }: Action): Outcome {
+function act(call: Call, action: Action): Outcome {
   const { services: { json }, db } = call;
-  const entry = documentEntry(call, index);
+  const entry = documentEntry(call, action.index);
   if (entry === 0) {
-    storeNew(call, index, value);
+    const isWhole = "document" in action;
+    storeNew(
+      call,
+      action.index,
+      isWhole ? action.document : json.documentOf(action.value),
+    );
     return "new";
   }
-  if (updates === undefined) {
-    json.replace(db, entry, value);
+  if ("document" in action) {
+    json.replace(db, entry, action.document);
     return "changed";
   }
   const isStored = json.edit(db, entry, (edit) => {
     const replace = (location: JsonLocation, each: JsonValue) =>
       edit.replaceAt(location, each);
-    return applyUpdates(edit, updates, new ValueSource([value.root]), replace);
+    return applyUpdates(edit, action.updates, action.value, replace);
   });
   return isStored ? "changed" : "unchanged";
 }
@@ -378,8 +380,8 @@ function msetHandler(call: Call): void {
   for (let i = 1; i < call.argc; i += 3) {
     const action = actionAt(call, i, bytes);
     actions.push(action);
-    if (i + 3 < call.argc && !(action.value instanceof UnparsedDocument)) {
-      bytes += valueBytes(action.value.root);
+    if (i + 3 < call.argc && "value" in action) {
+      bytes += valueBytes(action.value);
     }
   }
   const outcomes = actAll(call, actions);
@@ -401,7 +403,7 @@ function mergeHandler(call: Call): void {
   const value = givenValue(call, options);
   if (entry === 0) {
     if (!isRoot) throw new JsonError(NEW_AT_ROOT);
-    storeNew(call, 1, { root: value });
+    storeNew(call, 1, json.documentOf(value));
     return replyStored(call, true, true);
   }
   const isMerged = json.edit(db, entry, (edit) => {
@@ -416,7 +418,7 @@ function mergeHandler(call: Call): void {
     return applyUpdates(
       edit,
       updates,
-      new ValueSource([value]),
+      value,
       (location, patch) => edit.merge(location, patch),
     );
   });

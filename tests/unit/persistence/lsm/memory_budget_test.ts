@@ -9,7 +9,7 @@ import {
 } from "../../../../src/persistence/node/memory_budget.ts";
 
 const MIB = 1024 * 1024;
-const NOTHING = { searchIndexes: 0, queries: 0, jsonTrees: 0 };
+const NOTHING = { searchIndexes: 0, queries: 0 };
 
 Deno.test("the block cache follows maxmemory unless its size is set", () => {
   const sizesMib = [1, 384, 768, 2048, 8192, 100_000].map((mib) =>

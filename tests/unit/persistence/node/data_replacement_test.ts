@@ -368,7 +368,6 @@ Deno.test("a swap leaves the memory that the new data take", async () => {
       assert.equal((await replace(one, source, { oldData })).kind, "loaded");
     }
     keyspace.freeAllRetired(0);
-    one.test.server.json.settle();
     usedBytes.push(core.x.memoryUsed());
   }
   assert(Math.abs(usedBytes[0] - usedBytes[1]) < 5000, usedBytes.join(" "));

@@ -471,7 +471,7 @@ Deno.test("corrupt values of the newer types are refused", async () => {
 
 Deno.test("with any byte changed, such a file loads or is refused, and nothing leaks", async () => {
   const { test } = await start();
-  const { core: { x }, json } = test.server;
+  const { core: { x } } = test.server;
   const tryLoad = (bytes: Uint8Array) => {
     try {
       load(test, bytes);
@@ -480,7 +480,6 @@ Deno.test("with any byte changed, such a file loads or is refused, and nothing l
     }
     for (let db = 0; db < 16; db++) x.databaseFlush(db);
     while (x.retiredCount() > 0) x.retiredFree(1000);
-    json.settle();
   };
   const run = () => {
     for (const value of Object.values(READ)) {

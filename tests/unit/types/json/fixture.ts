@@ -119,8 +119,6 @@ export const fixture: Fixture = {
     `JSON.STRLEN ${key} $.b`,
     `JSON.DEBUG MEMORY ${key}`,
   ],
-
-  lowThresholds: { "json-cache-size": "0" },
   acceptsOtherTypes: ["json.mget"],
   wrongTypeError: /^Existing key has wrong Redis type$/,
   show: (run, key) => run("JSON.GET", key),

@@ -6,18 +6,15 @@
 import assert from "node:assert/strict";
 import type { PlainValue } from "../../../_support/mod.ts";
 import { TypeServer } from "../_type_server.ts";
-import { CACHE_SETTINGS } from "./_cache_sizes.ts";
 
 /** A command line and what it replies. */
 type Fact = readonly [line: string, reply: PlainValue];
 
 async function check(facts: readonly Fact[], protocol = 2): Promise<void> {
-  for (const cache of CACHE_SETTINGS) {
-    const server = await TypeServer.start(cache);
-    if (protocol === 3) await server.ask("HELLO 3");
-    for (const [line, reply] of facts) {
-      assert.deepEqual(await server.ask(line), reply, line);
-    }
+  const server = await TypeServer.start();
+  if (protocol === 3) await server.ask("HELLO 3");
+  for (const [line, reply] of facts) {
+    assert.deepEqual(await server.ask(line), reply, line);
   }
 }
 

@@ -3,7 +3,6 @@
 import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
-import { testEachCache } from "./_cache_sizes.ts";
 import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const SETTINGS = { "enable-debug-command": "yes", save: "" };
@@ -62,8 +61,8 @@ async function grow(client: TestClient): Promise<void> {
   }
 }
 
-testEachCache("what DUMP gives of a document, RESTORE takes", async (cache) => {
-  const { server, client } = await started({ ...SETTINGS, ...cache });
+Deno.test("what DUMP gives of a document, RESTORE takes", async () => {
+  const { server, client } = await started(SETTINGS);
   await client.send(`JSON.SET k $ ${TEXT}`);
   await grow(client);
   for (const key of ["k", "deep"]) {
@@ -80,146 +79,128 @@ testEachCache("what DUMP gives of a document, RESTORE takes", async (cache) => {
     );
   }
   // The documents of k, deep and copy, and nothing of those that copy held.
-  server.server.json.settle();
   assert.equal(server.server.json.count, 3);
 });
 
-testEachCache(
-  "RESTORE of a document honours REPLACE, ABSTTL, IDLETIME and FREQ",
-  async (cache) => {
-    const { server, client } = await started({ ...SETTINGS, ...cache });
-    await client.send(`JSON.SET k $ ${TEXT}`);
-    const payload = bulk(await client.send("DUMP k"));
-    assert.match(await restore(client, "k", payload), /^-BUSYKEY/);
-    await client.send("SET s v");
-    assert.equal(await restore(client, "s", payload, "REPLACE"), "+OK\r\n");
-    assert.equal(await client.send("TYPE s"), "+ReJSON-RL\r\n");
-    assert.equal(await usedBy(server, "s"), await usedBy(server, "k"));
-    await restore(client, "idle", payload, "IDLETIME", "1000");
-    assert.equal(await client.send("OBJECT IDLETIME idle"), ":1000\r\n");
-    const when = server.nowMs + 5000;
-    await sendWords(
-      client,
-      ...["RESTORE", "ttl", String(when), payload, "ABSTTL"],
-    );
-    assert.equal(await client.send("PEXPIRETIME ttl"), `:${when}\r\n`);
-    const past = ["RESTORE", "s", "1", payload, "REPLACE", "ABSTTL"];
-    assert.equal(await sendWords(client, ...past), "+OK\r\n");
-    assert.equal(await client.send("EXISTS s"), ":0\r\n");
-    server.server.json.settle();
-    assert.equal(server.server.json.count, 3);
-  },
-);
+Deno.test("RESTORE of a document honours REPLACE, ABSTTL, IDLETIME and FREQ", async () => {
+  const { server, client } = await started(SETTINGS);
+  await client.send(`JSON.SET k $ ${TEXT}`);
+  const payload = bulk(await client.send("DUMP k"));
+  assert.match(await restore(client, "k", payload), /^-BUSYKEY/);
+  await client.send("SET s v");
+  assert.equal(await restore(client, "s", payload, "REPLACE"), "+OK\r\n");
+  assert.equal(await client.send("TYPE s"), "+ReJSON-RL\r\n");
+  assert.equal(await usedBy(server, "s"), await usedBy(server, "k"));
+  await restore(client, "idle", payload, "IDLETIME", "1000");
+  assert.equal(await client.send("OBJECT IDLETIME idle"), ":1000\r\n");
+  const when = server.nowMs + 5000;
+  await sendWords(
+    client,
+    ...["RESTORE", "ttl", String(when), payload, "ABSTTL"],
+  );
+  assert.equal(await client.send("PEXPIRETIME ttl"), `:${when}\r\n`);
+  const past = ["RESTORE", "s", "1", payload, "REPLACE", "ABSTTL"];
+  assert.equal(await sendWords(client, ...past), "+OK\r\n");
+  assert.equal(await client.send("EXISTS s"), ":0\r\n");
+  assert.equal(server.server.json.count, 3);
+});
 
-testEachCache(
-  "a payload that is no JSON is refused, and changes nothing",
-  async (cache) => {
-    const { server, client } = await started({ ...SETTINGS, ...cache });
-    await client.send(
-      `JSON.SET k $ ${TEXT}`,
-      "DEBUG SET-SKIP-CHECKSUM-VALIDATION 1",
-    );
-    const { core, json } = server.server;
-    const bytes = core.x.memoryUsed();
-    const payload = (text: string) =>
-      `\x80${String.fromCharCode(text.length)}${text}\x0a\x00${"\0".repeat(8)}`;
-    assert.equal(await restore(client, "o", payload('{"a":1}')), "+OK\r\n");
-    await client.send("DEL o");
-    for (const text of ["", "{", "nul", '{"a":1}x', '"\xff"', "[1,]"]) {
-      assert.equal(
-        await restore(client, "k", payload(text), "REPLACE"),
-        "-ERR Bad data format\r\n",
-        text,
-      );
-    }
-    assert.equal(bulk(await client.send("JSON.GET k $.z")), "[1.0]");
-    json.settle();
-    assert.equal(json.count, 1);
-    assert.equal(core.x.memoryUsed(), bytes);
-  },
-);
-
-testEachCache(
-  "documents survive SAVE, a new server and DEBUG RELOAD",
-  async (cache) => {
-    const { server, client, files } = await started({ ...SETTINGS, ...cache });
-    await client.send(
-      `JSON.SET k $ ${TEXT}`,
-      "JSON.SET other $ [1,2.0]",
-      "PEXPIRE other 90000",
-      "SELECT 3",
-      'JSON.SET far $ "text"',
-      "SET s v",
-    );
-    await grow(client);
-    const digest = await client.send("DEBUG DIGEST");
-    const usage = (of: TestClient): Promise<string> =>
-      of.send("SELECT 3", "MEMORY USAGE far", "MEMORY USAGE deep");
-    assert.equal(await client.send("SAVE"), "+OK\r\n");
-    const next = await TestServer.start(SETTINGS, files);
+Deno.test("a payload that is no JSON is refused, and changes nothing", async () => {
+  const { server, client } = await started(SETTINGS);
+  await client.send(
+    `JSON.SET k $ ${TEXT}`,
+    "DEBUG SET-SKIP-CHECKSUM-VALIDATION 1",
+  );
+  const { core, json } = server.server;
+  const bytes = core.x.memoryUsed();
+  const payload = (text: string) =>
+    `\x80${String.fromCharCode(text.length)}${text}\x0a\x00${"\0".repeat(8)}`;
+  assert.equal(await restore(client, "o", payload('{"a":1}')), "+OK\r\n");
+  await client.send("DEL o");
+  for (const text of ["", "{", "nul", '{"a":1}x', '"\xff"', "[1,]"]) {
     assert.equal(
-      await next.server.get(Storage).snapshots.loading.loadAtStart(),
-      true,
+      await restore(client, "k", payload(text), "REPLACE"),
+      "-ERR Bad data format\r\n",
+      text,
     );
-    const reader = next.connect();
-    assert.equal(await reader.send("DEBUG DIGEST"), digest);
-    assert.equal(await reader.send("PTTL other"), ":90000\r\n");
-    server.server.json.writeBack(() => true);
-    const used = await usage(client);
-    assert.equal(await usage(reader), used);
-    for (const options of ["", " NOSAVE", " MERGE NOFLUSH"]) {
-      assert.equal(await client.send(`DEBUG RELOAD${options}`), "+OK\r\n");
-      assert.equal(await client.send("DEBUG DIGEST"), digest);
-      server.server.json.settle();
-      assert.equal(server.server.json.count, 4);
-      assert.equal(await usage(client), used);
-    }
-    assert.match(
-      await client.send("DEBUG RELOAD NOFLUSH"),
-      /^-ERR Error trying/,
-    );
-  },
-);
+  }
+  assert.equal(bulk(await client.send("JSON.GET k $.z")), "[1.0]");
+  assert.equal(json.count, 1);
+  assert.equal(core.x.memoryUsed(), bytes);
+});
 
-testEachCache(
-  "BGSAVE has documents as they were, whatever becomes of them",
-  async (cache) => {
-    const { server, client, files } = await started({ ...SETTINGS, ...cache });
-    const keys = Array.from({ length: 400 }, (_, i) => `k:${i}`);
-    await client.send(
-      ...keys.map((key, i) => `JSON.SET ${key} $ {"n":${i},"a":[${i}]}`),
-    );
-    const digest = await client.send("DEBUG DIGEST");
-    await client.send(
-      "BGSAVE",
-      ...keys.flatMap((key, i) =>
-        [
-          [`JSON.NUMINCRBY ${key} $.n 1`],
-          [`DEL ${key}`],
-          [`JSON.SET ${key} $ 7`, `JSON.DEL ${key}`],
-          [`SET ${key} v`],
-          ["MULTI", `JSON.DEL ${key} $.a`, `JSON.ARRPOP ${key} $.a`, "EXEC"],
-          [`RENAME ${key} ${key}`, `JSON.DEL ${key} $.n`],
-          [`EVAL redis.call('JSON.DEL',KEYS[1]);error('x') 1 ${key}`],
-        ][i % 7]
-      ),
-      "FLUSHDB ASYNC",
-    );
-    for (let i = 0; i < 1000; i++) {
-      if (!server.server.get(Storage).snapshots.isSavingInBackground) break;
-      await client.send("PING");
-    }
-    const next = await TestServer.start(SETTINGS, files);
-    assert.equal(
-      await next.server.get(Storage).snapshots.loading.loadAtStart(),
-      true,
-    );
-    assert.equal(await next.connect().send("DEBUG DIGEST"), digest);
-    server.server.keyspace.freeAllRetired(0);
-    server.server.json.settle();
-    assert.equal(server.server.json.count, 0);
-  },
-);
+Deno.test("documents survive SAVE, a new server and DEBUG RELOAD", async () => {
+  const { server, client, files } = await started(SETTINGS);
+  await client.send(
+    `JSON.SET k $ ${TEXT}`,
+    "JSON.SET other $ [1,2.0]",
+    "PEXPIRE other 90000",
+    "SELECT 3",
+    'JSON.SET far $ "text"',
+    "SET s v",
+  );
+  await grow(client);
+  const digest = await client.send("DEBUG DIGEST");
+  const usage = (of: TestClient): Promise<string> =>
+    of.send("SELECT 3", "MEMORY USAGE far", "MEMORY USAGE deep");
+  assert.equal(await client.send("SAVE"), "+OK\r\n");
+  const next = await TestServer.start(SETTINGS, files);
+  assert.equal(
+    await next.server.get(Storage).snapshots.loading.loadAtStart(),
+    true,
+  );
+  const reader = next.connect();
+  assert.equal(await reader.send("DEBUG DIGEST"), digest);
+  assert.equal(await reader.send("PTTL other"), ":90000\r\n");
+  const used = await usage(client);
+  assert.equal(await usage(reader), used);
+  for (const options of ["", " NOSAVE", " MERGE NOFLUSH"]) {
+    assert.equal(await client.send(`DEBUG RELOAD${options}`), "+OK\r\n");
+    assert.equal(await client.send("DEBUG DIGEST"), digest);
+    assert.equal(server.server.json.count, 4);
+    assert.equal(await usage(client), used);
+  }
+  assert.match(
+    await client.send("DEBUG RELOAD NOFLUSH"),
+    /^-ERR Error trying/,
+  );
+});
+
+Deno.test("BGSAVE has documents as they were, whatever becomes of them", async () => {
+  const { server, client, files } = await started(SETTINGS);
+  const keys = Array.from({ length: 400 }, (_, i) => `k:${i}`);
+  await client.send(
+    ...keys.map((key, i) => `JSON.SET ${key} $ {"n":${i},"a":[${i}]}`),
+  );
+  const digest = await client.send("DEBUG DIGEST");
+  await client.send(
+    "BGSAVE",
+    ...keys.flatMap((key, i) =>
+      [
+        [`JSON.NUMINCRBY ${key} $.n 1`],
+        [`DEL ${key}`],
+        [`JSON.SET ${key} $ 7`, `JSON.DEL ${key}`],
+        [`SET ${key} v`],
+        ["MULTI", `JSON.DEL ${key} $.a`, `JSON.ARRPOP ${key} $.a`, "EXEC"],
+        [`RENAME ${key} ${key}`, `JSON.DEL ${key} $.n`],
+        [`EVAL redis.call('JSON.DEL',KEYS[1]);error('x') 1 ${key}`],
+      ][i % 7]
+    ),
+    "FLUSHDB ASYNC",
+  );
+  for (let i = 0; i < 1000; i++) {
+    if (!server.server.get(Storage).snapshots.isSavingInBackground) break;
+    await client.send("PING");
+  }
+  const next = await TestServer.start(SETTINGS, files);
+  assert.equal(
+    await next.server.get(Storage).snapshots.loading.loadAtStart(),
+    true,
+  );
+  assert.equal(await next.connect().send("DEBUG DIGEST"), digest);
+  server.server.keyspace.freeAllRetired(0);
+  assert.equal(server.server.json.count, 0);
+});
 
 Deno.test("a file whose document is no JSON is not loaded", async () => {
   const { client, files } = await started({ ...SETTINGS, rdbchecksum: "no" });

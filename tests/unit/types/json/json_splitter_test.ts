@@ -7,7 +7,6 @@ import { JsonSyntaxError } from "../../../../src/json/problems.ts";
 import { JsonWriter } from "../../../../src/json/serialize.ts";
 import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
 
-const DEPTH_MAX = 5;
 const SCALARS = ["0", "-12", "1.50", "1e2", "true", "null", '""', '"é,:"']
   .concat(['"\\"]}"', '"\\\\"', '"\\u0041[{"']);
 const encoder = new TextEncoder();
@@ -33,8 +32,7 @@ function damaged(random, text) {
 }
 
 function canonical(text) {
-  const limits = { depthMax: DEPTH_MAX, bytesMax: Infinity };
-  const root = parseJson(encoder.encode(text), limits);
+  const root = parseJson(encoder.encode(text));
   return decoder.decode(new JsonWriter(Infinity).write(root));
 }
 
@@ -53,7 +51,7 @@ function rejoined(random, text) {
   };
   const top = [];
   const fragmentBytes = random.pick([1, 4, 20, 100]);
-  const splitter = new TextSplitter(sinkOf(top), fragmentBytes, DEPTH_MAX);
+  const splitter = new TextSplitter(sinkOf(top), fragmentBytes, false);
   const bytes = encoder.encode(text);
   for (let at = 0; at < bytes.length;) {
     splitter.push(bytes.subarray(at, at += random.pick([1, 2, 7, 1000])));
@@ -86,4 +84,11 @@ Deno.test("the splitter accepts the texts that the parser does, with the same re
     else assert(expected !== "refused" && canonical(actual) === expected, text);
   }
   assert(refused > rounds / 10 && refused < rounds * 0.9);
+});
+
+Deno.test("the splitter refuses a text that is deeper than a document may be", () => {
+  const random = new SeededRandom(testSeed());
+  const nested = (levels) => "[".repeat(levels) + "]".repeat(levels);
+  assert.equal(rejoined(random, nested(1000)), nested(1000));
+  assert.throws(() => rejoined(random, nested(1001)), JsonSyntaxError);
 });

@@ -118,10 +118,9 @@ export class Node {
 
   /** Memory in use, once everything that was deleted has been freed. */
   usedBytes(): number {
-    const { core, effects, json, keyspace } = this.server;
+    const { core, effects, keyspace } = this.server;
     effects.close();
     keyspace.freeAllRetired(0);
-    json.settle();
     return core.x.memoryUsed();
   }
 }

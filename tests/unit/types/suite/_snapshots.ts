@@ -19,7 +19,7 @@ export function save(
   format: Format,
   between: () => void,
 ): string {
-  const snapshot = new Snapshots(server.core, server.json, 16).begin(
+  const snapshot = new Snapshots(server.core, 16).begin(
     format,
     "none",
   );

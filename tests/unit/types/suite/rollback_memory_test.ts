@@ -344,50 +344,36 @@ Deno.test("scripts without a shebang wait for the LSM engine's checkpoints", () 
     assert(peak < 16 * MIB, `${peak} bytes for 32 MB of values`);
   }));
 
-Deno.test("a script that overwrites a JSON value keeps few of them, and rolls back exactly", async () => {
-  const node = await LocalNode.start({
-    "first-tier-size": "0",
-    "fast-lane": "no",
+for (const lane of ["yes", "no"]) {
+  Deno.test(`a script that edits a large document keeps little of it, and rolls back exactly (fast-lane ${lane})`, async () => {
+    const node = await LocalNode.start({
+      "first-tier-size": "0",
+      "fast-lane": lane,
+    });
+    const rest = `[${"12345,".repeat(400_000)}0]`;
+    node.run("JSON.SET", "k", "$", `{"a":"x","n":0,"gone":[1,2],"r":${rest}}`);
+    const before = node.state();
+    const body = `c('JSON.SET', 'k', '$.a', cjson.encode(pad:rep(1000) .. i))
+      c('JSON.NUMINCRBY', 'k', '$.n', 1)
+      c('JSON.DEL', 'k', '$.gone')
+      redis.pcall('JSON.MSET', 'k', '$.n', -1, 'absent', '$.a', 1)`;
+    const [reply, peak] = measure(node, loop(300, body, FAIL));
+    assert.match(reply, /on purpose/);
+    assert.ok(peak > 0 && peak < MIB, `${peak} bytes were kept`);
+    assert.deepEqual(node.state(), before);
+    node.run(...loop(300, body));
+    node.check("after the script");
+    assert.equal(node.run("JSON.GET", "k", "n"), "300");
+    assert.match(node.run("JSON.GET", "k", "a"), /p300"$/);
   });
-  const { json } = node.server;
-  node.run("JSON.SET", "k", "$", '{"a":"x","n":0,"gone":[1,2]}');
-  const before = node.state();
-  const body = `c('JSON.SET', 'k', '$.a', cjson.encode(pad:rep(1000) .. i))
-    c('JSON.NUMINCRBY', 'k', '$.n', 1)
-    c('JSON.DEL', 'k', '$.gone')
-    redis.pcall('JSON.MSET', 'k', '$.n', -1, 'absent', '$.a', 1)`;
-  let peak = 0;
-  afterEachCall(node, () => peak = Math.max(peak, json.rollbackBytes));
-  assert.match(String(node.send(loop(300, body, FAIL))), /on purpose/);
-  assert.deepEqual(node.state(), before);
-  node.run(...loop(300, body));
-  node.check("after the script");
-  assert.equal(node.run("JSON.GET", "k", "n"), "300");
-  assert.match(node.run("JSON.GET", "k", "a"), /p300"$/);
-  assert.ok(peak > 0 && peak < MIB, `${peak} bytes were kept`);
-});
+}
 
-Deno.test("what a script keeps on V8's heap does not grow with its edits of one tree", async () => {
-  const node = await LocalNode.start({ "first-tier-size": "0" });
-  const { json } = node.server;
-  node.run("JSON.SET", "k", "$", '{"n":0}');
-  const before = node.state();
-  const kept = [];
-  afterEachCall(node, () => kept.push(json.rollbackBytes));
-  node.send(loop(2000, "c('JSON.NUMINCRBY', 'k', '$..n', 1)", FAIL));
-  assert(kept[1000] > 0);
-  assert.equal(kept[1999], kept[1000]);
-  assert.deepEqual(node.state(), before);
-});
-
-Deno.test("a script's new JSON trees count with the collector's share", async () => {
+Deno.test("a script that makes a document grow ends at its limit", async () => {
   const node = await LocalNode.start({ maxmemory: "8mb" });
-  const { x } = node.server.core;
   node.run("JSON.SET", "k", "$", "[]");
-  let peak = 0;
-  afterEachCall(node, () => peak = Math.max(peak, x.jsonTotalBytes()));
   const body = `c('JSON.ARRAPPEND', 'k', '$', '"' .. pad:rep(2000) .. '"')`;
-  assert.match(String(node.send(loop(5000, body))), /OOM/);
-  assert(peak > 30 * MIB && peak < 40 * MIB, `${peak}`);
+  const [reply, peak] = measure(node, loop(10_000, body));
+  assert.match(reply, /OOM/);
+  assert(peak > 30 * MIB && peak < 120 * MIB, `${peak}`);
   assert.equal(node.run("JSON.GET", "k"), "[]");
 });

@@ -6,6 +6,7 @@ import {
   JsonDocuments,
   type JsonEdit,
   type JsonValue,
+  type NewDocument,
 } from "../../../../../src/json/mod.ts";
 
 const encoder = new TextEncoder();
@@ -27,8 +28,6 @@ export class JsonSpace {
   readonly core: Core;
   readonly json: JsonDocuments;
   readonly databases = 2;
-  /** Whether the next edit is made in a tree. */
-  expands = (): boolean => false;
 
   private constructor(core: Core, bytesMax: number) {
     this.core = core;
@@ -51,13 +50,28 @@ export class JsonSpace {
 
   store(key: string, text: string, db = 0): number {
     this.json.begin(false);
-    const document = this.json.parseDocument(utf8(text), false);
-    return this.json.store(db, this.core.putText(key), key.length, document);
+    const document = this.document(text);
+    const entry = this.json.store(
+      db,
+      this.core.putText(key),
+      key.length,
+      document,
+    );
+    this.json.end();
+    return entry;
+  }
+
+  document(text: string): NewDocument {
+    const bytes = utf8(text);
+    return this.json.parseDocument(
+      this.core.putBytes(bytes),
+      bytes.length,
+      false,
+    );
   }
 
   edit<T>(key: string, change: (edit: JsonEdit) => T): T {
     this.json.begin(false);
-    if (this.expands()) this.json.trees.of(this.entry(key));
     return this.json.edit(0, this.entry(key), change);
   }
 
@@ -70,7 +84,7 @@ export class JsonSpace {
     return entry === 0 ? undefined : decoder.decode(this.json.text(entry));
   }
 
-  /** Everything that is kept: keys with texts and bytes. */
+  /** Everything that is kept: keys with their texts. */
   contents(): string[] {
     const { x } = this.core;
     const found: string[] = [];
@@ -85,9 +99,7 @@ export class JsonSpace {
             this.core.bytes(x.entryKey(entry), x.entryKeyLength(entry)),
           );
           found.push(
-            `${db} ${key} ${this.json.trees.bytesOf(entry)} ${
-              decoder.decode(this.json.text(entry))
-            }`,
+            `${db} ${key} ${decoder.decode(this.json.text(entry))}`,
           );
         }
       } while (cursor !== 0);

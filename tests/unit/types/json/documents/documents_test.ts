@@ -1,30 +1,24 @@
 import assert from "node:assert/strict";
 import { OutOfMemory } from "../../../../../src/keyspace/mod.ts";
-import {
-  JsonObject,
-  JsonSyntaxError,
-  valueBytes,
-} from "../../../../../src/json/mod.ts";
+import { JsonObject, JsonSyntaxError } from "../../../../../src/json/mod.ts";
 import { JsonSpace } from "./_space.ts";
 
-function testForms(name, test) {
-  for (const form of ["text", "tree"]) {
-    Deno.test(`${name}, in a ${form}`, async () => {
-      const space = await JsonSpace.create();
-      if (form === "text") space.json.trees.configure(0, 0);
-      test(space);
-    });
-  }
+function testSpace(name, test) {
+  Deno.test(name, async () => test(await JsonSpace.create()));
 }
 
-testForms("an edit that throws leaves the document as it was", (space) => {
+function removeKey(edit, key) {
+  edit.merge([], new JsonObject([key], [null]));
+}
+
+testSpace("an edit that throws leaves the document as it was", (space) => {
   space.store("k", '{"a":[1,2,3],"b":{"c":1}}');
   const before = space.contents();
   assert.throws(
     () =>
       space.edit("k", (edit) => {
         const root = edit.document.root as JsonObject;
-        edit.removeKey(root, "a");
+        removeKey(edit, "a");
         edit.addKey(root, 0, "z", 1);
         edit.merge(["b"], space.value('{"c":null,"d":[{}]}'));
         throw new Error("on purpose");
@@ -34,14 +28,14 @@ testForms("an edit that throws leaves the document as it was", (space) => {
   assert.deepEqual(space.contents(), before);
 });
 
-testForms("undoing puts a removed key back where it was", (space) => {
+testSpace("undoing puts a removed key back where it was", (space) => {
   const { x } = space.core;
   space.store("k", '{"a":1,"b":2,"c":3}');
   x.undoBegin();
   for (const key of ["b", "a", "c"]) {
     space.edit(
       "k",
-      (edit) => edit.removeKey(edit.document.root as JsonObject, key),
+      (edit) => removeKey(edit, key),
     );
   }
   space.edit(
@@ -53,7 +47,7 @@ testForms("undoing puts a removed key back where it was", (space) => {
   assert.equal(space.text("k"), '{"a":1,"b":2,"c":3}');
 });
 
-testForms(
+testSpace(
   "edits, whole documents and marks are undone in whatever order they were done",
   (space) => {
     const { x } = space.core;
@@ -72,12 +66,11 @@ testForms(
     assert.equal(space.text("k"), '{"new":4}');
     assert.equal(x.undoRollback(0), 1);
     assert.deepEqual(space.contents(), before);
-    space.json.settle();
     assert.equal(space.json.count, 1);
   },
 );
 
-testForms("what is committed can no longer be undone", (space) => {
+testSpace("what is committed can no longer be undone", (space) => {
   const { x } = space.core;
   space.store("k", "[1]");
   x.undoBegin();
@@ -89,51 +82,27 @@ testForms("what is committed can no longer be undone", (space) => {
   assert.equal(space.text("k"), "[2]");
 });
 
-Deno.test("undoing a small edit does not read a large document", async () => {
-  const space = await JsonSpace.create();
-  const { x } = space.core;
-  const members = Array.from({ length: 100_000 }, (_, i) => `"k${i}":${i}`);
-  space.store("k", `{${members.join(",")}}`);
-  const root = space.json.trees.of(space.entry("k")).root as JsonObject;
-  let reads = 0;
-  const { forEach } = root;
-  root.forEach = (callback) => {
-    reads++;
-    forEach.call(root, callback);
-  };
-  const startMs = performance.now();
-  for (let i = 0; i < 1000; i++) {
+testSpace(
+  "small edits of a large document copy only their pieces for a rollback",
+  (space) => {
+    const { x } = space.core;
+    const text = `{${
+      Array.from({ length: 100_000 }, (_, i) => `"k${i}":${i}`)
+    }}`;
+    space.store("k", text);
+    space.entry("k");
+    const usedBytes = x.memoryUsed();
     x.undoBegin();
     space.edit("k", (edit) => {
-      edit.removeKey(root, "k5");
-      edit.addKey(root, 0, "new", i);
-      edit.replaceAt(["k7"], i);
+      removeKey(edit, "k5");
+      edit.addKey(edit.document.root, 0, "new", 1);
+      edit.replaceAt(["k70000"], 1);
     });
+    assert(x.memoryUsed() - usedBytes < text.length / 20);
     x.undoRollback(0);
-    space.json.settle();
-  }
-  const elapsedMs = performance.now() - startMs;
-  assert.equal(reads, 0);
-  assert.ok(elapsedMs < 1000, `1000 rounds took ${elapsedMs} ms`);
-  assert.equal(root.size, 100_000);
-});
-
-Deno.test("holes that removed keys leave are closed, but not while they can be undone", async () => {
-  const space = await JsonSpace.create();
-  const { x } = space.core;
-  const members = Array.from({ length: 100 }, (_, i) => `"k${i}":${i}`);
-  space.store("k", `{${members.join(",")}}`);
-  const root = space.json.trees.of(space.entry("k")).root as JsonObject;
-  x.undoBegin();
-  for (let i = 0; i < 90; i++) {
-    space.edit("k", (edit) => edit.removeKey(root, `k${i}`));
-  }
-  assert.equal(root.isSparse, true);
-  x.undoCommit();
-  space.json.settle();
-  assert.equal(root.isSparse, false);
-  assert.equal(space.text("k"), `{${members.slice(90).join(",")}}`);
-});
+    assert(space.text("k") === text);
+  },
+);
 
 Deno.test("values that would nest too deep are refused, wherever they are put", async () => {
   const space = await JsonSpace.create();
@@ -161,54 +130,24 @@ Deno.test("values that would nest too deep are refused, wherever they are put", 
   const after = space.text("k")!;
   assert.equal(after, before);
   // What this server wrote, it can read, whatever the limit on clients' texts.
-  assert.equal(
-    JSON.stringify(
-      space.json.tryParseOwn(new TextEncoder().encode(after))?.root,
-    ),
-    after,
+  const stored = space.json.tryParseOwn(
+    space.core.putText(after),
+    after.length,
   );
+  space.json.store(0, space.core.putText("l"), 1, stored);
+  assert.equal(space.text("l"), after);
 });
 
-Deno.test("documents have a bound, beyond which memory has run out", async () => {
+Deno.test("a command's values have a bound, and documents do not count toward it", async () => {
   const space = await JsonSpace.create(10_000);
-  const before = space.contents();
+  const long = `"${"x".repeat(20_000)}"`;
   assert.throws(() => space.value(`[${"1,".repeat(5000)}1]`), OutOfMemory);
-  assert.throws(() => space.value(`"${"x".repeat(20_000)}"`), OutOfMemory);
-  space.store("k", `"${"x".repeat(5000)}"`);
-  assert.throws(() => space.store("l", `"${"y".repeat(4990)}"`), OutOfMemory);
-  assert.throws(
-    () => space.edit("k", (edit) => edit.replaceAt([], "z".repeat(20_000))),
-    OutOfMemory,
-  );
-  assert.throws(() => {
-    space.json.offer(space.entry("k"));
-  }, OutOfMemory);
-  space.delete("k");
-  space.json.settle();
-  assert.deepEqual(space.contents(), before);
-  assert.equal(space.json.count, 0);
+  assert.throws(() => space.value(long), OutOfMemory);
+  space.store("k", long);
+  assert.equal(space.text("k"), long);
 });
 
-Deno.test("values that may have to be put back take room as long as that may be", async () => {
-  const space = await JsonSpace.create(400_000);
-  const { x } = space.core;
-  const text = `[${"[],".repeat(500)}1]`;
-  space.store("k", text);
-  const replace = () =>
-    space.edit("k", (edit) => edit.replaceAt([], space.value(text)));
-  for (let i = 0; i < 20; i++) replace();
-  x.undoBegin();
-  let replaced = 0;
-  assert.throws(() => {
-    for (; replaced < 20; replaced++) replace();
-  }, OutOfMemory);
-  assert.ok(replaced > 0);
-  assert.equal(x.undoRollback(0), 1);
-  assert.equal(space.text("k"), text);
-  replace();
-});
-
-testForms(
+testSpace(
   "when there is no memory for the undo record, the edit is taken back",
   (space) => {
     const { x } = space.core;
@@ -227,24 +166,3 @@ testForms(
     assert.equal(space.text("k"), "[1]");
   },
 );
-
-Deno.test("what a document counts is the sum of what its values count", async () => {
-  const space = await JsonSpace.create();
-  const entry = space.store(
-    "k",
-    '{"a":[1,2.5,"x",{"b":null}],"ä":12345678901}',
-  );
-  const { root } = space.json.trees.of(entry);
-  assert.equal(space.core.x.jsonBytes(entry), 64 + valueBytes(root));
-  assert.equal(space.core.x.jsonTreeBytes(), 64 + valueBytes(root));
-});
-
-Deno.test("each place that an edit changes counts toward the memory of a rollback", async () => {
-  const space = await JsonSpace.create();
-  space.store("k", `[${"0,".repeat(999)}0]`);
-  space.core.x.undoBegin();
-  space.edit("k", (edit) => {
-    for (let i = 0; i < 1000; i++) edit.replaceAt([i], 1);
-  });
-  assert(space.json.rollbackBytes > 100 * 1000);
-});

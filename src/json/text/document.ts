@@ -1,0 +1,202 @@
+/**
+ * A document's text, for one command. The core keeps it in pieces, and finds its members
+ * (asm/types/json/rope.ts, scan.ts). Edits make a version of their own, which shares the other
+ * pieces, so the stored one is unchanged until the command commits.
+ */
+
+import type { Core } from "../../core/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { JsonDocument } from "../edit.ts";
+import { CHARACTERS_A_STEP, TEXT_BYTES_MAX } from "../limits.ts";
+import { parseStored } from "../parse.ts";
+import { JsonTooLarge } from "../problems.ts";
+import { JsonWriter } from "../serialize.ts";
+import { BACKSLASH, QUOTE } from "../syntax.ts";
+import type { JsonValue } from "../value.ts";
+import type { JsonWork } from "../work.ts";
+import { type Container, type Text, viewAt } from "./members.ts";
+
+/** A character of a string takes at most two bytes of V8's heap. */
+const HEAP_BYTES_PER_BYTE = 2;
+/** Most digits of an integer that is surely a safe one. */
+const SAFE_DIGITS = 15;
+const ZERO = 0x30;
+
+const NOTHING = new Uint8Array(0);
+const writer = new JsonWriter(TEXT_BYTES_MAX);
+
+/** Offsets count from the start of the text. */
+export class TextDocument implements JsonDocument, Text {
+  /** The number of edits. After the first, this object has a reference to its text. */
+  version = 0;
+  readonly work: JsonWork;
+  wideObjects: Map<number, Container> | undefined = undefined;
+  readonly #core: Core;
+  #text: number;
+  #root: JsonValue | undefined = undefined;
+  /** The piece that was read last, and the address that offset 0 would have in it. */
+  #pieceStart = 0;
+  #pieceEnd = 0;
+  #pieceBase = 0;
+
+  constructor(core: Core, work: JsonWork, text: number) {
+    this.#core = core;
+    this.work = work;
+    this.#text = text;
+  }
+
+  get root(): JsonValue {
+    return this.#root ??= viewAt(this, 0) ?? this.parse(0, this.length);
+  }
+
+  set root(value: JsonValue) {
+    this.splice(0, this.length, this.write(value));
+    this.#root = undefined;
+  }
+
+  /** The core's text, with the edits so far. */
+  get text(): number {
+    return this.#text;
+  }
+
+  get length(): number {
+    return this.#core.x.jsonTextLength(this.#text) >>> 0;
+  }
+
+  get commasSeen(): number {
+    return this.#core.x.jsonSeekCommas();
+  }
+
+  #addressOf(offset: number): number {
+    if (offset < this.#pieceStart || offset >= this.#pieceEnd) {
+      const { x } = this.#core;
+      this.#pieceBase = (x.jsonTextAt(this.#text, offset) >>> 0) - offset;
+      this.#pieceStart = x.jsonPieceStart() >>> 0;
+      this.#pieceEnd = x.jsonPieceEnd() >>> 0;
+    }
+    return this.#pieceBase + offset;
+  }
+
+  byteAt(offset: number): number {
+    return this.#core.u8[this.#addressOf(offset)];
+  }
+
+  stringEnd(start: number): number {
+    let at = start + 1;
+    for (let byte; (byte = this.byteAt(at++)) !== QUOTE;) {
+      if (byte === BACKSLASH) at++;
+    }
+    return at;
+  }
+
+  seek(separator: number, count: number, key?: string): number {
+    const { x } = this.#core;
+    if (key === undefined) {
+      return x.jsonSeek(this.#text, separator, count, 0, 0) >>> 0;
+    }
+    const nameBytes = this.#putName(key);
+    const name = this.#core.scratch(nameBytes);
+    return x.jsonSeek(this.#text, separator, count, name, nameBytes) >>> 0;
+  }
+
+  mentions(start: number, end: number, key: string): boolean {
+    const nameBytes = this.#putName(key);
+    const name = this.#core.scratch(nameBytes);
+    return this.#core.x.jsonMentions(
+      this.#text,
+      start,
+      end,
+      name,
+      nameBytes,
+    ) !== 0;
+  }
+
+  /** Puts the text of a key into the core's scratch area, and returns its length. */
+  #putName(key: string): number {
+    const core = this.#core;
+    const name = core.scratch(key.length + 2) >>> 0;
+    if (name === 0) throw new OutOfMemory();
+    const { u8 } = core;
+    for (let i = 0; i < key.length; i++) {
+      const code = u8[name + 1 + i] = key.charCodeAt(i);
+      if (code > QUOTE && code < 0x80 && code !== BACKSLASH) continue;
+      const bytes = writer.write(key);
+      if (core.putBytes(bytes) === 0) throw new OutOfMemory();
+      return bytes.length;
+    }
+    u8[name] = u8[name + 1 + key.length] = QUOTE;
+    return key.length + 2;
+  }
+
+  /** Views of the core that make up a range. Each must be used at once. */
+  *pieces(start: number, end: number): Generator<Uint8Array> {
+    while (start < end) {
+      const address = this.#addressOf(start);
+      const length = Math.min(end, this.#pieceEnd) - start;
+      start += length;
+      yield this.#core.view(address, length);
+    }
+  }
+
+  read(start: number, end: number): Uint8Array {
+    const address = this.#addressOf(start);
+    return end <= this.#pieceEnd
+      ? this.#core.view(address, end - start)
+      : this.copy(start, end);
+  }
+
+  /** A range in bytes of its own. */
+  copy(start: number, end: number): Uint8Array {
+    const bytes = new Uint8Array(end - start);
+    let at = 0;
+    for (const piece of this.pieces(start, end)) {
+      bytes.set(piece, at);
+      at += piece.length;
+    }
+    return bytes;
+  }
+
+  parse(start: number, end: number): JsonValue {
+    const length = end - start;
+    if (length <= SAFE_DIGITS) {
+      let value = 0;
+      let at = start;
+      for (; at < end; at++) {
+        const digit = this.byteAt(at) - ZERO;
+        if (digit < 0 || digit > 9) break;
+        value = value * 10 + digit;
+      }
+      if (at === end) return value;
+    } else this.work.step(length / CHARACTERS_A_STEP);
+    this.work.noteParsed(length * HEAP_BYTES_PER_BYTE);
+    return parseStored(this.read(start, end));
+  }
+
+  write(value: JsonValue): Uint8Array {
+    return writer.write(value);
+  }
+
+  splice(start: number, end: number, bytes: Uint8Array = NOTHING): void {
+    const { x } = this.#core;
+    const growth = bytes.length - (end - start);
+    if (growth > 0 && !this.work.isReplay) {
+      if (this.length + growth > TEXT_BYTES_MAX) throw new JsonTooLarge();
+    }
+    const ptr = this.#core.putBytes(bytes);
+    if (ptr === 0) throw new OutOfMemory();
+    if (this.version++ === 0) x.jsonTextRetain(this.#text);
+    const text = x.jsonTextSplice(this.#text, start, end, ptr, bytes.length);
+    if (text === 0) throw new OutOfMemory();
+    this.#text = text;
+    this.#pieceEnd = 0;
+    this.wideObjects = undefined;
+  }
+
+  /** Gives up the edited version, if there is one, and the buffers of a long value. */
+  close(): void {
+    if (this.version === 0) return;
+    this.#core.x.jsonTextRelease(this.#text);
+    this.#core.scratch(0);
+    writer.reset();
+  }
+}
