@@ -28,13 +28,18 @@ export function wordsOf(command: Command): string[] {
   return typeof command === "string" ? command.split(" ") : command.map(String);
 }
 
-/** Commands in RESP. */
-export function encode(...commands: readonly Command[]): Bytes {
+/** Commands in RESP, with one character per byte. */
+export function textOf(...commands: readonly Command[]): string {
   const texts = commands.map(wordsOf).map((words) =>
     `*${words.length}\r\n` +
     words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")
   );
-  return bytesOf(texts.join(""));
+  return texts.join("");
+}
+
+/** Commands in RESP. */
+export function encode(...commands: readonly Command[]): Bytes {
+  return bytesOf(textOf(...commands));
 }
 
 /** The place of one reply in a buffer. One object is reused for all replies. */

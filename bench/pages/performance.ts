@@ -3,7 +3,8 @@
  * again. Each block includes the worst row of its suite, and a row stays when it loses.
  */
 
-import { groupTableOf } from "../runner/tables.ts";
+import { medianOf, type Row } from "../runner/results.ts";
+import { groupTableOf, tablesOf } from "../runner/tables.ts";
 import { applicationsChartOf, recallChartOf } from "./charts.ts";
 import { rateChartOf } from "./paced_summary.ts";
 import type { Block, Page } from "./page.ts";
@@ -12,6 +13,20 @@ const APPLICATIONS = [
   ...["sessions", "cache", "rate-limiter", "leaderboard", "job-queue"],
   ...["streams", "chat"],
 ];
+
+/** For each engine, the workloads of the sweep with the highest steps. */
+function steepestOf(rows: readonly Row[], machine?: string): string {
+  const figures = ["cpuStep", "memoryStep"];
+  const engines = Map.groupBy(rows, ({ label }) => label.includes("-lsm-"));
+  const steepest = [...engines.values()].flatMap((some) =>
+    figures.map((figure) =>
+      some.reduce((a, b) =>
+        medianOf(b.sides[0], figure) > medianOf(a.sides[0], figure) ? b : a
+      )
+    )
+  );
+  return tablesOf([...new Set(steepest)], machine, figures);
+}
 
 /** Each has the name of its suite. */
 const BLOCKS: readonly Block[] = [
@@ -71,6 +86,7 @@ const BLOCKS: readonly Block[] = [
     figures: ["startMs", "CPU to start, ms", "residentMib"],
   },
   { suite: "footprint", workloads: ["memory-256", "lsm-256", "lsm-1024"] },
+  { suite: "sweep", text: steepestOf },
   {
     suite: "lsm-device",
     workloads: [

@@ -48,6 +48,8 @@ const OPTIONS = {
   "fill-keys": ["N", "latency: keys that are inserted (2000000)"],
   "expire-keys": ["N", "latency: keys that expire at once (500000)"],
   "save-keys": ["N", "persistence: keys in the snapshot (1000000)"],
+  "hot-mb": ["N", "sweep: MB of all hot values (12; strings and JSON 50)"],
+  "points": ["", "sweep: print the costs at every point"],
   "kvrocks": ["PATH", "lsm: Kvrocks (kvrocks, if it is installed)"],
   "twemproxy": ["PATH", "shards: twemproxy (/usr/sbin/nutcracker)"],
   "shards": ["N", "shards: their number (3)"],

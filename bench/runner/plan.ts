@@ -22,7 +22,7 @@ const NEUTRAL: readonly OptionName[] = [
   ...["only", "workloads", "tests", "pipelines", "rounds", "seconds"] as const,
   ...["server", "reference", "valkey", "kvrocks", "modules", "python"] as const,
   ...["lucene", "postgres", "twemproxy"] as const,
-  ...["keep", "prepared", "save", "write", "no-write"] as const,
+  ...["keep", "prepared", "points", "save", "write", "no-write"] as const,
 ];
 const PUBLISHED_PEERS = /^Redis 8\.8\.\d+,Valkey 9\.1\.\d+$/;
 

@@ -31,6 +31,9 @@ const HEADINGS: Readonly<Record<string, string>> = {
   bytesPerKey: "RSS per key, bytes",
   idleMib: "empty process, MiB",
   diskMib: "disk, MiB",
+  cpuStep: "highest step of CPU time",
+  memoryStep: "of memory",
+  steepSteps: "steps above 2",
 };
 
 /** Every table has these figures if they were measured, since a rate alone hides its price. */

@@ -1,5 +1,6 @@
 /** The project's performance targets, held against whatever has been measured. */
 
+import { STEP_AIM } from "../suites/sweep/steps.ts";
 import { markdownTable, rounded } from "./format.ts";
 import {
   fasterPeer,
@@ -235,6 +236,18 @@ function aging(rows: readonly Row[]): Verdict[] {
   );
 }
 
+/** The highest step of all workloads. */
+function sweep(rows: readonly Row[]): Verdict[] {
+  const steps = rows.flatMap(({ sides: [side] }) =>
+    ["cpuStep", "memoryStep"].map((figure) => medianOf(side, figure))
+  );
+  const name = `${rows.length} sweeps, highest step`;
+  return [
+    ...verdict("required", name, Math.max(...steps), "≤", 4),
+    ...verdict("aim", name, Math.max(...steps), "≤", STEP_AIM),
+  ];
+}
+
 /** The targets that the project was founded with. */
 function ycsb(rows: readonly Row[]): Verdict[] {
   return rows.flatMap(({ workload, label, sides: [side] }) => {
@@ -292,6 +305,7 @@ export function verdictsOf(rows: readonly Row[]): Verdict[] {
     startup,
     memory,
     aging,
+    sweep,
     ycsb,
   };
   return Object.entries(checks)

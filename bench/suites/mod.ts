@@ -32,6 +32,7 @@ import {
 import { SETTINGS } from "./settings.ts";
 import { SHARDS } from "./shards.ts";
 import { FOOTPRINT, STARTUP } from "./startup.ts";
+import { SWEEP } from "./sweep/mod.ts";
 import { THROUGHPUT } from "./throughput.ts";
 import { TIME_SERIES } from "./time_series.ts";
 
@@ -56,6 +57,6 @@ export const SUITES: readonly Suite[] = [
     FORWARDING,
     SHARDS,
   ],
-  ...[JSON_SUITE, JSON_PATHS, FILTERS, TIME_SERIES],
+  ...[JSON_SUITE, JSON_PATHS, FILTERS, TIME_SERIES, SWEEP],
   ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_SERVERS, SEARCH_WRITES],
 ];

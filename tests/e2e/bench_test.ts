@@ -11,6 +11,7 @@ import { plansOf } from "../../bench/runner/plan.ts";
 import { APPLICATIONS } from "../../bench/suites/applications.ts";
 import { RATES } from "../../bench/suites/rates.ts";
 import { SETTINGS } from "../../bench/suites/settings.ts";
+import { SWEEP } from "../../bench/suites/sweep/mod.ts";
 import { startServer } from "../_support/server.ts";
 import { findPrograms } from "../../bench/runner/lineup.ts";
 
@@ -199,5 +200,21 @@ Deno.test({
         }
       },
     );
+  },
+});
+
+Deno.test({
+  name: "the sweep measures steps for every type" +
+    (UNSUPPORTED === undefined ? "" : ` (ignored: ${UNSUPPORTED})`),
+  ignore: UNSUPPORTED !== undefined,
+  async fn() {
+    const { options } = parseOptions(["--scale", "0.0002"]);
+    const programs = findPrograms({ peers: ["none"] });
+    const [{ cases }] = await plansOf([SWEEP], options, programs);
+    for (const { name, measure } of cases) {
+      if (!name.endsWith("-memory-empty")) continue;
+      const [{ sides: [{ figures }] }] = await Array.fromAsync(measure());
+      assert.ok(figures.cpuStep[0] > 0 && figures.memoryStep[0] > 0, name);
+    }
   },
 });

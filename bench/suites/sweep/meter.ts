@@ -1,0 +1,175 @@
+/** Measures the points of the sweep on one server. */
+
+import { nowMs } from "../../load/libc.ts";
+import { type Bytes, bytesOf, Reply, textOf } from "../../load/resp.ts";
+import { Sockets } from "../../load/sockets.ts";
+import { median } from "../../runner/statistics.ts";
+import { MIB, schedulerTimes, type Server } from "../../servers/server.ts";
+import { MEMORY, type Point } from "./steps.ts";
+import { KEY, type Operation, type Value } from "./values.ts";
+
+/** A batch of operations grows until it takes this long, or has so many. */
+const BATCH_US_MIN = 300;
+const BATCH_OPERATIONS = 250;
+const BATCH_GROWTH = 4;
+/** A cost is the median of so many batches, or of fewer if they take longer than this together. */
+const BATCHES = 3;
+const BATCHES_US_MAX = 20_000;
+/** Less memory counts as this much, because the runtime's own varies by several megabytes. */
+const MEMORY_MIB_MIN = 16;
+const FILLER_BYTES = 8000;
+const FILLERS_PER_BATCH = 250;
+const SETTLE_MS_MAX = 4;
+const INPUT_BYTES = 256 * MIB;
+/** Ends each pipeline, so that large replies need to be scanned only once. */
+const LAST_COMMAND = textOf("ECHO ~end~");
+const LAST_REPLY = bytesOf("$5\r\n~end~\r\n");
+
+let input: Bytes | undefined;
+
+function keyOf(index: number): string {
+  return `${index}`.padStart(KEY.length, "k");
+}
+
+/** A connection to a server that nobody else uses. `using` closes it. */
+export class Meter {
+  readonly #server: Server;
+  readonly #sockets = new Sockets(false);
+  /** The number of values that the server holds, besides the filler. */
+  #hot = 0;
+  #operations = 0;
+  #fillers = 0;
+  #baseMib = 0;
+
+  constructor(server: Server) {
+    this.#server = server;
+    this.#sockets.connect(server.port);
+  }
+
+  /** Deletes the hot values. */
+  clear(): void {
+    const keys = Array.from({ length: this.#hot }, (_, at) => keyOf(at));
+    if (keys.length > 0) this.#send(textOf(["DEL", ...keys]));
+    this.#hot = 0;
+  }
+
+  /** Writes strings with a TTL until the server evicts keys, or moves them to disk. */
+  async fillCache(): Promise<void> {
+    const evictions = async (): Promise<number> => {
+      const info = await this.#server.info("stats", "lsm");
+      return info.evicted_keys + (info.lsm_evicted_keys ?? 0);
+    };
+    const before = await evictions();
+    for (let batches = 1; await evictions() === before; batches++) {
+      // The steps grow, since the first fill takes hundreds of megabytes.
+      const length = FILLERS_PER_BATCH * Math.min(batches, 8);
+      const commands = Array.from({ length }, () => {
+        const key = `filler:${this.#fillers++}`;
+        return textOf(
+          `SETRANGE ${key} ${FILLER_BYTES} v`,
+          `EXPIRE ${key} 9999`,
+        );
+      });
+      this.#send(commands.join(""));
+    }
+  }
+
+  /** From now on, the peak memory is what exceeds the present resident memory. */
+  setBase(): void {
+    this.#baseMib = this.#server.residentBytes() / MIB;
+  }
+
+  /** Replaces the hot values, and measures each operation on all of them in turn. */
+  measure(value: Value, hot: number): Point {
+    this.#server.takePeakMib();
+    const writes = Array.from(
+      { length: hot },
+      (_, at) => value.write.replaceAll(KEY, keyOf(at)),
+    ).join("");
+    const writesUs: number[] = [];
+    const firstEditsUs: number[] = [];
+    for (let us = 0; us < BATCHES_US_MAX && writesUs.length < BATCHES;) {
+      this.clear();
+      this.#hot = hot;
+      writesUs.push(this.#send(writes));
+      firstEditsUs.push(this.#repeat(value.edit, hot));
+      us += writesUs.at(-1)! + firstEditsUs.at(-1)!;
+    }
+    const costs: Record<string, number> = {
+      "whole write": median(writesUs) / hot,
+      "first edit": median(firstEditsUs) / hot,
+      "edit": this.#costUs(value.edit),
+    };
+    for (const [name, operation] of Object.entries(value.others)) {
+      costs[name] = this.#costUs(operation);
+    }
+    const mib = this.#server.takePeakMib() - this.#baseMib;
+    costs[MEMORY] = Math.max(MEMORY_MIB_MIN, mib);
+    return { bytes: value.bytes, hot, costs };
+  }
+
+  [Symbol.dispose](): void {
+    this.#sockets[Symbol.dispose]();
+  }
+
+  #costUs(operation: Operation): number {
+    let times = this.#hot;
+    let us = this.#repeat(operation, times);
+    while (us < BATCH_US_MIN && times < BATCH_OPERATIONS) {
+      times *= BATCH_GROWTH;
+      us = this.#repeat(operation, times);
+    }
+    const batchesUs = [us];
+    while (us < BATCHES_US_MAX && batchesUs.length < BATCHES) {
+      batchesUs.push(this.#repeat(operation, times));
+      us += batchesUs.at(-1)!;
+    }
+    return median(batchesUs) / times;
+  }
+
+  #repeat(operation: Operation, times: number): number {
+    const commands = Array.from(
+      { length: times },
+      (_, at) =>
+        operation(this.#operations++).replaceAll(KEY, keyOf(at % this.#hot)),
+    );
+    return this.#send(commands.join(""));
+  }
+
+  /**
+   * Sends a pipeline, and returns the microseconds of CPU time that it took.
+   * @throws {Error} for an error reply, or a null instead of a value
+   */
+  #send(commands: string): number {
+    const request = bytesOf(commands + LAST_COMMAND);
+    const bytes = input ??= new Uint8Array(INPUT_BYTES);
+    const startUs = this.#cpuUs();
+    let length = 0;
+    this.#sockets.send(0, request);
+    do length += this.#sockets.receive(0, bytes.subarray(length)); while (
+      !LAST_REPLY.every((byte, at) =>
+        bytes[length - LAST_REPLY.length + at] === byte
+      )
+    );
+    const us = this.#cpuUs() - startUs;
+    const reply = new Reply();
+    while (reply.end < length && reply.scan(bytes, reply.end, length)) {
+      // `TOPK.ADD` has nulls within its reply.
+      const isNull = reply.hasNull && reply.contentStart === reply.end;
+      if (reply.hasError || isNull) {
+        throw reply.unexpected(JSON.stringify(commands.slice(0, 60)));
+      }
+    }
+    return us;
+  }
+
+  /** The main thread's CPU time. Linux updates it when the thread sleeps, or else at a tick. */
+  #cpuUs(): number {
+    const { pid } = this.#server;
+    const isRunning = (): boolean =>
+      Deno.readTextFileSync(`/proc/${pid}/task/${pid}/stat`).includes(") R ");
+    const endMs = nowMs() + SETTLE_MS_MAX;
+    while (isRunning() && nowMs() < endMs);
+    return schedulerTimes(pid).runMs * 1000;
+  }
+}
