@@ -4,7 +4,14 @@ import { nowMs } from "../../load/libc.ts";
 import { type Bytes, bytesOf, Reply, textOf } from "../../load/resp.ts";
 import { Sockets } from "../../load/sockets.ts";
 import { median } from "../../runner/statistics.ts";
-import { MIB, schedulerTimes, type Server } from "../../servers/server.ts";
+import { until } from "../../servers/client.ts";
+import { untilZero } from "../../servers/disk.ts";
+import {
+  type Info,
+  MIB,
+  schedulerTimes,
+  type Server,
+} from "../../servers/server.ts";
 import { MEMORY, type Point } from "./steps.ts";
 import { KEY, type Operation, type Value } from "./values.ts";
 
@@ -80,7 +87,7 @@ export class Meter {
   }
 
   /** Replaces the hot values, and measures each operation on all of them in turn. */
-  measure(value: Value, hot: number): Point {
+  async measure(value: Value, hot: number): Promise<Point> {
     this.#server.takePeakMib();
     const writes = Array.from(
       { length: hot },
@@ -91,7 +98,7 @@ export class Meter {
     for (let us = 0; us < BATCHES_US_MAX && writesUs.length < BATCHES;) {
       this.clear();
       this.#hot = hot;
-      writesUs.push(this.#send(writes));
+      writesUs.push(this.#send(writes) + await this.#settle());
       firstEditsUs.push(this.#repeat(value.edit, hot));
       us += writesUs.at(-1)! + firstEditsUs.at(-1)!;
     }
@@ -110,6 +117,23 @@ export class Meter {
 
   [Symbol.dispose](): void {
     this.#sockets[Symbol.dispose]();
+  }
+
+  /**
+   * Waits for the work that a write has left, which would otherwise be charged to the next
+   * operations in slices. Returns the CPU time of evictions, but not that of a checkpoint.
+   */
+  async #settle(): Promise<number> {
+    const info = (): Promise<Info> => this.#server.info("memory", "lsm");
+    const isOver = (now: Info): boolean => now.used_memory > now.maxmemory;
+    const startUs = this.#cpuUs();
+    const first = await info();
+    if (first.lsm_checkpoint_in_progress) {
+      await untilZero(this.#server, "lsm_checkpoint_in_progress");
+    }
+    if (!isOver(first)) return 0;
+    await until(async () => !isOver(await info()), "eviction does not end");
+    return this.#cpuUs() - startUs;
   }
 
   #costUs(operation: Operation): number {

@@ -93,18 +93,18 @@ async function sweep(
     if (cache === "full") await meter.fillCache();
   };
   for (const [size, hot] of WARM_UP) {
-    if (size < values.length) meter.measure(values[size], hot);
+    if (size < values.length) await meter.measure(values[size], hot);
   }
   await prepare();
   meter.setBase();
   const points: Point[] = [];
   for (const [value, hot] of gridOf(run, type)) {
     await prepare();
-    let point = meter.measure(value, hot);
+    let point = await meter.measure(value, hot);
     for (let repeat = 0; repeat < REPEATS_MAX; repeat++) {
       if (!stepsTo(point, points).some(isSteep)) break;
       await prepare();
-      point = lowest(point, meter.measure(value, hot));
+      point = lowest(point, await meter.measure(value, hot));
     }
     points.push(point);
   }

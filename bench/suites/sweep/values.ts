@@ -1,7 +1,7 @@
 /** For each data type, a value of a given size and the typical operations on it. */
 
 import { Buffer } from "node:buffer";
-import { type Command, textOf } from "../../load/resp.ts";
+import { type Command, textOf, wordsOf } from "../../load/resp.ts";
 import { noise } from "../../load/template.ts";
 import { documentOf, JAVASCRIPT, PYTHON, type Writer } from "./documents.ts";
 
@@ -61,14 +61,14 @@ function element(n: number): string {
 function batches(
   count: number,
   start: (first: number) => Words,
-  wordsOf: (n: number) => Words,
+  elementOf: (n: number) => Words,
   batchElements: number = BATCH_ELEMENTS,
 ): string {
   const commands: string[] = [];
   for (let first = 0; first < count; first += batchElements) {
     const words = [...start(first)];
     const end = Math.min(count, first + batchElements);
-    for (let n = first; n < end; n++) words.push(...wordsOf(n));
+    for (let n = first; n < end; n++) words.push(...elementOf(n));
     commands.push(textOf(words));
   }
   return commands.join("");
@@ -122,24 +122,27 @@ function json(write: Writer): (bytes: number) => Value {
   };
 }
 
-/** A filter or a sketch, which has its size from the start. */
+/** A filter or a sketch, which has its size from the start. `ITEM` in a command stands for one. */
 function sketch(
   create: (bytes: number) => string,
-  add: string,
-  read: string,
-  { amount = [], edit }: { amount?: Words; edit?: Operation } = {},
+  commands: Readonly<Record<"addAll" | "add" | "read", string>>,
 ): (bytes: number) => Value {
-  return (bytes) => ({
-    bytes,
-    write: textOf(create(bytes)) + batches(
-      Math.ceil(bytes / BYTES_PER_ITEM),
-      () => add.split(" "),
-      (n) => [`item:${n}`, ...amount],
-    ),
-    edit: edit ??
-      ((n) => textOf([...add.split(" "), `item:${n % bytes >> 3}`, ...amount])),
-    others: { read: (n) => textOf(`${read} ${KEY} item:${n % bytes >> 3}`) },
-  });
+  const [start, each] = commands.addAll.split(/ (?=ITEM\b)/);
+  return (bytes) => {
+    const items = Math.ceil(bytes / BYTES_PER_ITEM);
+    // Operations use so few items that a filter does not grow.
+    const withItem = (text: string, n: number): string =>
+      text.replaceAll(/\bITEM\b/g, `item:${n % (bytes >> 1)}`);
+    const operation = (text: string): Operation => (n) =>
+      textOf(...withItem(text, n).split("; "));
+    return {
+      bytes,
+      write: textOf(create(bytes)) +
+        batches(items, () => wordsOf(start), (n) => wordsOf(withItem(each, n))),
+      edit: operation(commands.add),
+      others: { read: operation(commands.read) },
+    };
+  };
 }
 
 function digest(bytes: number): Value {
@@ -248,25 +251,32 @@ export const VALUES: Readonly<Record<string, (bytes: number) => Value>> = {
   }), DIMENSIONS * Float32Array.BYTES_PER_ELEMENT),
   "bloom": sketch(
     (bytes) => `BF.RESERVE ${KEY} 0.01 ${Math.ceil(bytes / 1.38)}`,
-    `BF.MADD ${KEY}`,
-    "BF.EXISTS",
+    {
+      addAll: `BF.MADD ${KEY} ITEM`,
+      add: `BF.ADD ${KEY} ITEM`,
+      read: `BF.EXISTS ${KEY} ITEM`,
+    },
   ),
-  "cuckoo": sketch(
-    (bytes) => `CF.RESERVE ${KEY} ${bytes}`,
-    `CF.INSERT ${KEY} ITEMS`,
-    "CF.EXISTS",
-    { edit: (n) => textOf(`CF.ADD ${KEY} ${n}`, `CF.DEL ${KEY} ${n}`) },
-  ),
+  "cuckoo": sketch((bytes) => `CF.RESERVE ${KEY} ${bytes}`, {
+    addAll: `CF.INSERT ${KEY} ITEMS ITEM`,
+    add: `CF.ADD ${KEY} ITEM; CF.DEL ${KEY} ITEM`,
+    read: `CF.EXISTS ${KEY} ITEM`,
+  }),
   "count-min": sketch(
     (bytes) => `CMS.INITBYDIM ${KEY} ${Math.ceil(bytes / 16)} 4`,
-    `CMS.INCRBY ${KEY}`,
-    "CMS.QUERY",
-    { amount: [1] },
+    {
+      addAll: `CMS.INCRBY ${KEY} ITEM 1`,
+      add: `CMS.INCRBY ${KEY} ITEM 1`,
+      read: `CMS.QUERY ${KEY} ITEM`,
+    },
   ),
   "top-k": sketch(
     (bytes) => `TOPK.RESERVE ${KEY} 10 ${Math.ceil(bytes / 32)} 4 0.9`,
-    `TOPK.ADD ${KEY}`,
-    "TOPK.COUNT",
+    {
+      addAll: `TOPK.ADD ${KEY} ITEM`,
+      add: `TOPK.ADD ${KEY} ITEM`,
+      read: `TOPK.COUNT ${KEY} ITEM`,
+    },
   ),
   "t-digest": digest,
 };
