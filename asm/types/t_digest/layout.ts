@@ -14,7 +14,7 @@
  * No estimate and no later compression depends on the order of the centroids, or on
  * `mergedCount` and `mergedWeight` (decision 0002).
  *
- * Complexity: adding takes amortized O(log compression).
+ * Complexity: adding takes amortized O(1), or O(log compression) without memory to sort in.
  * Invariants: means are finite and never -0; weights are whole numbers from 1 on, and
  * `weight` is their sum, at most WEIGHT_MAX.
  */

@@ -290,3 +290,29 @@ Deno.test("corrupt payloads are refused", async () => {
     "0.5",
   ]]);
 });
+
+Deno.test("many centroids are sorted, however their means are distributed", async () => {
+  const random = new SeededRandom(testSeed());
+  const node = await LocalNode.start();
+  const streams = {
+    ...STREAMS,
+    "equal": () => 5,
+    "of any magnitude": () =>
+      random.pick([-1, 0, 1]) * 2 ** (uniform(random) * 2090 - 1070) + 0,
+    "in narrow clusters": () =>
+      random.pick([-1e300, 1, 1.7e12]) *
+      (1 + random.integer(0, 3) * 2 ** -25 + random.integer(0, 300) * 2 ** -52),
+  };
+  for (const [name, next] of Object.entries(streams)) {
+    for (const count of [127, 128, 5000]) {
+      const values = times(count, (i) => next(random, i) + 0);
+      const sorted = doubles(...values.toSorted((a, b) => a - b));
+      node.assertNoLeak(name, () => {
+        node.run("TDIGEST.CREATE", "k", "COMPRESSION", "1000");
+        node.run("TDIGEST.ADD", "k", ...values.map(String));
+        assert(dumpHex(node, "k").includes(sorted), `${count} ${name}`);
+        node.run("DEL", "k");
+      });
+    }
+  }
+});
