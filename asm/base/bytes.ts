@@ -166,3 +166,12 @@ export function bytesIndexOfOrNul(
   }
   return length;
 }
+
+const loaded: u32 = <u32>memory.data(4, 4);
+
+/** WASM has no prefetch instruction. Loads serve as one if their bits are passed here, so that no compiler drops them. */
+// @ts-ignore: decorator
+@inline
+export function keepLoads(bits: u32): void {
+  store<u32>(loaded, bits);
+}

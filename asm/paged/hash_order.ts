@@ -5,6 +5,7 @@
  *
  *   item, 8 bytes: u32 element, u32 hash of its name
  */
+import { keepLoads } from "../base/bytes";
 import { allocBuffer } from "../base/memory";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
 import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
@@ -59,8 +60,6 @@ export class Batch {
 
 /** The bounds for each of the lower digits. */
 const bounds: u32 = <u32>memory.data(TOP_DIGIT * BOUNDS_BYTES, 8);
-/** Keeps the prefetching loads alive. */
-const loaded: u32 = <u32>memory.data(4, 4);
 
 function insertionSort(start: u32, end: u32): void {
   for (let next = start + ITEM_BYTES; next < end; next += ITEM_BYTES) {
@@ -124,7 +123,7 @@ function radixSort(start: u32, end: u32, digit: u32): void {
 function prefetch(start: u32, end: u32): void {
   let bytes: u32 = 0;
   for (let at = start; at < end; at += ITEM_BYTES) bytes |= <u32>load<u8>(load<u32>(at));
-  store<u32>(loaded, bytes);
+  keepLoads(bytes);
 }
 
 type ElementHash = (element: u32, owner: u32) => u64;

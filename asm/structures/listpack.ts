@@ -22,7 +22,7 @@
  * before it is kept, so that the caller's `put32` of the address is all there is
  * to undo; `undoReserve(2)` must have succeeded.
  */
-import { bytesCopy, bytesEqual } from "../base/bytes";
+import { bytesCopy, bytesEqual, keepLoads } from "../base/bytes";
 import { usableSize } from "../base/memory";
 import { parsedI64, parseI64, writeI64 } from "../base/number";
 import { undoAlloc, undoFree, undoIsFresh, undoOpen, undoResize } from "../keyspace/undo";
@@ -61,8 +61,6 @@ export function lpBytes(lp: u32): u32 {
   return load<u32>(lp);
 }
 
-/** Keeps the loads of `lpPrefetch` alive. */
-const prefetched: u32 = <u32>memory.data(4, 4);
 const CACHE_LINE_BYTES: u32 = 64;
 const PREFETCH_BYTES_MAX: u32 = 2048;
 
@@ -71,7 +69,7 @@ export function lpPrefetch(lp: u32): void {
   const bytes = min(lpBytes(lp), PREFETCH_BYTES_MAX);
   let bits: u32 = 0;
   for (let at = CACHE_LINE_BYTES; at < bytes; at += CACHE_LINE_BYTES) bits |= <u32>load<u8>(lp + at);
-  store<u32>(prefetched, bits);
+  keepLoads(bits);
 }
 
 /** Elements; O(elements) from 65535 on. */

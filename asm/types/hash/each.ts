@@ -3,9 +3,9 @@
  * time, and the hash must not be changed meanwhile.
  */
 import { expiryMs } from "../../keyspace/clock";
-import { childOf, hasChild, slotAddress, usedMask } from "../../structures/dict/dict";
+import { childOf, hasChild, slotAddress } from "../../structures/dict/dict";
 import { emittedAt, emittedCount } from "../../structures/dict/dict_scan";
-import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
+import { walkBucket, walkEnd, walkSlots } from "../../structures/dict/dict_walk";
 import {
   ENCODING_LISTPACK,
   ENCODING_PAGED,
@@ -24,7 +24,7 @@ import {
 import { tableDict, tableWhen } from "../../structures/field_table/table";
 import { isTable } from "./limits";
 import { cursorName, cursorNameLength } from "../../paged/cursor";
-import { pagedWhen } from "./paged";
+import { pagedIsExpired, pagedWhen } from "./paged";
 import { pagedWalkBegin, pagedWalkNext, pagedWalkScanned, walkCursor } from "./paged_walk";
 
 let encoding: u32 = 0;
@@ -73,7 +73,7 @@ function nextBucket(): bool {
     if (position >= walkEnd(dict)) return false;
     bucket = walkBucket(dict, position++);
   }
-  slots = bucket == 0 ? 0 : usedMask(bucket);
+  slots = bucket == 0 ? 0 : walkSlots(bucket);
   return true;
 }
 
@@ -115,6 +115,7 @@ export function hashEachWhen(): i64 {
 @inline
 export function eachIsExpired(): bool {
   if (encoding == ENCODING_LISTPACK) return false;
+  if (encoding == ENCODING_PAGED) return pagedIsExpired(eachAt);
   const whenMs = hashEachWhen();
   return whenMs != 0 && whenMs < expiryMs;
 }

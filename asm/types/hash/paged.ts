@@ -12,6 +12,7 @@
  *
  * A change that adds no expiry reads all of its pages first, so it needs no undo log.
  */
+import { expiryMs } from "../../keyspace/clock";
 import { put32, put64, undoReserve } from "../../keyspace/undo";
 import {
   CURSOR_BYTES,
@@ -19,6 +20,7 @@ import {
   cursorNameLength,
   cursorNext,
   cursorNumber,
+  cursorTree,
   cursorValue,
   cursorValueLength,
   treeEdge,
@@ -28,7 +30,7 @@ import {
 } from "../../paged/cursor";
 import { hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "../../paged/host";
 import { treeInsert, treeUpdate } from "../../paged/insert";
-import { pagedOwn, pagedTree, TREE_COUNTED, TREE_KEY_32, TREE_KEY_64, treeLength } from "../../paged/layout";
+import { pagedOwn, pagedTree, TREE_COUNTED, TREE_KEY_32, TREE_KEY_64, treeLength, treeValue } from "../../paged/layout";
 import { treeRemove } from "../../paged/remove";
 import { nameHash, pagedNew, treeInit } from "../../paged/value";
 
@@ -102,6 +104,14 @@ export function pagedValueLength(cursor: u32): u32 {
 export function pagedWhen(cursor: u32): i64 {
   const length = pagedValueLength(cursor);
   return cursorValueLength(cursor) - length == EXPIRY_BYTES ? load<i64>(cursorValue(cursor) + length) : 0;
+}
+
+/** Whether the field under a cursor has expired. While none of its hash has, the record is not read. */
+export function pagedIsExpired(cursor: u32): bool {
+  const nextMs = pagedNextExpiry(treeValue(cursorTree(cursor)));
+  if (nextMs == 0 || nextMs >= expiryMs) return false;
+  const whenMs = pagedWhen(cursor);
+  return whenMs != 0 && whenMs < expiryMs;
 }
 
 function storedLength(length: u32, whenMs: i64): u32 {

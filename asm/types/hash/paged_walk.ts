@@ -37,7 +37,7 @@ export function pagedWalkScanned(paged: u32): void {
 export function pagedWalkNext(): bool {
   const hasField = isWalkStarted ? cursorNext(walkCursor) : cursorSettle(walkCursor);
   isWalkStarted = true;
-  if (hasField && cursorNumber(walkCursor) < walkEnd) return true;
+  if (hasField && (walkEnd == HASH_END || cursorNumber(walkCursor) < walkEnd)) return true;
   isWalkStarted = false;
   return false;
 }

@@ -3,13 +3,8 @@
  * such walk at a time; the set must not change before it ends. Each member is
  * met once, but for those past their time.
  */
-import {
-  childOf,
-  hasChild,
-  slotAddress,
-  usedMask,
-} from "../../structures/dict/dict";
-import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
+import { childOf, hasChild, slotAddress } from "../../structures/dict/dict";
+import { walkBucket, walkEnd, walkSlots } from "../../structures/dict/dict_walk";
 import {
   ENCODING_LISTPACK,
   ENCODING_PAGED,
@@ -23,7 +18,6 @@ import { lpFirst, lpNext } from "../../structures/listpack";
 import { intsetAt, intsetLength } from "./intset";
 import {
   isPast,
-  isPastUnder,
   memberCount,
   viewAsText,
   viewCursor,
@@ -35,6 +29,7 @@ import {
   viewPtr,
 } from "./member";
 import { ENCODING_INTSET } from "./tag";
+import { pagedIsExpired } from "../hash/paged";
 import { pagedWalkBegin, pagedWalkNext, walkCursor } from "../hash/paged_walk";
 
 let encoding: u32 = 0;
@@ -82,7 +77,7 @@ export function eachNext(): bool {
 /** `eachNext` of the walk over a paged set. */
 export function nextPaged(): bool {
   while (pagedWalkNext()) {
-    if (isPastUnder(walkCursor)) continue;
+    if (pagedIsExpired(walkCursor)) continue;
     viewCursor(walkCursor);
     return true;
   }
@@ -94,7 +89,7 @@ function nextElement(): bool {
     while (slots == 0) {
       at = at != 0 && hasChild(at) ? childOf(at) : nextBucket();
       if (at == 0) return false;
-      slots = usedMask(at);
+      slots = walkSlots(at);
     }
     const element = load<u32>(slotAddress(at, ctz(slots)));
     slots &= slots - 1;

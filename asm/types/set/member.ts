@@ -82,7 +82,7 @@ import {
 import { ENCODING_INTSET, TYPE_SET } from "./tag";
 import { cursorName, cursorNameLength } from "../../paged/cursor";
 import { pagedFreeSome } from "../../paged/value";
-import { foundCursor, pagedAdd, pagedCount, pagedFind, pagedRemove, pagedWhen } from "../hash/paged";
+import { foundCursor, pagedAdd, pagedCount, pagedFind, pagedIsExpired, pagedRemove } from "../hash/paged";
 
 /** Longest text of an integer. */
 export const INTEGER_BYTES_MAX: u32 = 20;
@@ -215,12 +215,6 @@ export function isPast(table: u32, element: u32): bool {
   return whenMs != 0 && whenMs < expiryMs;
 }
 
-/** Whether the member under a cursor of a paged set is past its time. */
-export function isPastUnder(cursor: u32): bool {
-  const whenMs = pagedWhen(cursor);
-  return whenMs != 0 && whenMs < expiryMs;
-}
-
 /** Whether the set has the member, and it is not past its time. */
 export function memberFind(
   encoding: u32,
@@ -237,7 +231,7 @@ export function memberFind(
     const element = tableFind(ptr, member, length);
     return element != 0 && !isPast(ptr, element);
   }
-  if (encoding == ENCODING_PAGED) return pagedFind(ptr, member, length) && !isPastUnder(foundCursor);
+  if (encoding == ENCODING_PAGED) return pagedFind(ptr, member, length) && !pagedIsExpired(foundCursor);
   return dictFind(ptr, member, length, siphash(member, length)) != 0;
 }
 
@@ -348,9 +342,9 @@ function takeBack(value: i64): i32 {
 
 /**
  * Adds a member: 1, NOTHING if it is there, OUT_OF_MEMORY (nothing changed but,
- * perhaps, the encoding). `undoReserve(16)` must have succeeded.
+ * perhaps, the encoding). `undoReserve(16)` must have succeeded. `isNew` spares a listpack's search.
  */
-export function memberAdd(member: u32, length: u32): i32 {
+export function memberAdd(member: u32, length: u32, isNew: bool = false): i32 {
   if (workEncoding == ENCODING_INTSET) {
     if (length <= INTEGER_BYTES_MAX && parseI64(member, length)) {
       return memberAddInteger(parsedI64());
@@ -364,12 +358,12 @@ export function memberAdd(member: u32, length: u32): i32 {
       : ENCODING_HASHTABLE;
     if (!convert(encoding)) return OUT_OF_MEMORY;
   }
-  return addText(member, length);
+  return addText(member, length, isNew);
 }
 
-function addText(member: u32, length: u32): i32 {
+function addText(member: u32, length: u32, isNew: bool = false): i32 {
   if (workEncoding == ENCODING_LISTPACK) {
-    if (inListpack(workPtr, member, length)) return NOTHING;
+    if (!isNew && inListpack(workPtr, member, length)) return NOTHING;
     if (
       fitsListpack(lpCount(workPtr) + 1, length) &&
       lpBytes(workPtr) + length < LISTPACK_BYTES_MAX

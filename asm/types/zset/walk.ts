@@ -1,4 +1,5 @@
 /** Walking over the elements of a sorted set in order, whatever its encoding. */
+import { keepLoads } from "../../base/bytes";
 import { ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
 import {
   CURSOR_BYTES,
@@ -33,6 +34,9 @@ import {
   nodeCount,
   treeSelect,
 } from "../../structures/btree";
+
+/** The elements of a leaf whose cache misses overlap. It is a power of two. */
+const PREFETCHED: u32 = 16;
 
 /** The element the walk is at. The member of a paged set is valid until the walk moves. */
 export let walkPtr: u32 = 0;
@@ -135,6 +139,15 @@ function nextSmall(readsScore: bool): bool {
   return true;
 }
 
+/** Loads the group of elements that the walk enters. */
+function prefetchGroup(): void {
+  const first = nextIndex & ~(PREFETCHED - 1);
+  const end = min(first + PREFETCHED, nodeCount(next));
+  let bytes: u32 = 0;
+  for (let index = first; index < end; index++) bytes |= <u32>load<u8>(leafElement(next, index));
+  keepLoads(bytes);
+}
+
 /** Goes to the next element; false at the end. */
 export function walkNext(): bool {
   if (isSmall) return nextSmall(true);
@@ -154,6 +167,7 @@ export function walkNext(): bool {
     next = leafAfter(next);
     nextIndex = 0;
   }
+  if (next != 0 && (nextIndex + <u32>backwards & PREFETCHED - 1) == 0) prefetchGroup();
   return true;
 }
 
