@@ -47,6 +47,8 @@ const holders: u32 = <u32>memory.data(HOLDERS_MAX * 4, 4);
 let holderCount: u32 = 0;
 let evictions: u32 = 0;
 let operation: u32 = 0;
+/** The operations to come that still count as the present one. */
+let joinedOperations: u32 = 0;
 /** Memory in use from which a command evicts pages, and the bytes of pages that it leaves. */
 let commandBytesMax: u64 = u64.MAX_VALUE;
 let keptBytes: u64 = 0;
@@ -71,7 +73,14 @@ export function pagesBytes(): f64 {
 // @ts-ignore: decorator
 @inline
 export function operationBegin(): void {
+  if (joinedOperations == 0) operation++;
+  else joinedOperations--;
+}
+
+/** The next `count` operations count as one, so the pages of the first stay until the last. */
+export function operationsJoin(count: u32): void {
   operation++;
+  joinedOperations = count;
 }
 
 /** Registers a word of static memory. The frame that it names stays in memory. */

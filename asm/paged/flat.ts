@@ -9,13 +9,19 @@ import { pieceClip } from "../base/digest_piece";
 import { digestFeed, digestMixInput, digestOpen } from "../base/sha1";
 import { put32, put64, put8, putBytes, undoReserve } from "../keyspace/undo";
 import { pagedBytesNew, pagedCopyOut, pagedFeed, pagedOverwrite, pagedRead } from "./bytes";
+import { operationsJoin } from "./evict";
 import { pagingBytes } from "./value";
+
 export const FIRST_PLACE: u64 = 1;
 /** The most bytes that `flatPeek` shows. */
 export const PEEK_BYTES_MAX: u32 = 2048;
 /** The longest array in pages, as for a string of RDB; and in the heap, which must have space to load it. */
 export const FLAT_BYTES_MAX: u32 = 0xffe00000;
 const WHOLE_BYTES_MAX: u32 = 3 << 29;
+
+/** The most places of `flatKeep`, and the operations on each: two reads, a seek and a change. */
+const KEPT_PLACES_MAX: u32 = 32;
+const OPERATIONS_PER_PLACE: u32 = 4;
 
 const peeked: u32 = <u32>memory.data(PEEK_BYTES_MAX, 16);
 
@@ -27,6 +33,16 @@ export function flatBytesMax(): f64 {
 /** A head for a new value of a type whose arrays have so many bytes; 0 if that is to be whole. */
 export function flatPagesFor(tag: u32, bytes: f64): u32 {
   return bytes >= pagingBytes ? pagedBytesNew(tag) : 0;
+}
+
+/**
+ * Prepares a change of several places without an undo log; false if they are too many. The caller
+ * reads them all, which can throw. Their pages then stay while it reads each again and changes it.
+ */
+export function flatKeep(places: u32): bool {
+  if (places > KEPT_PLACES_MAX) return false;
+  operationsJoin(places * OPERATIONS_PER_PLACE);
+  return true;
 }
 
 /** Copies bytes to an address. */

@@ -39,8 +39,8 @@ function addModulo(a: u64, b: u64, modulus: u64): u64 {
   return select<u64>(sum - modulus, sum, sum >= modulus);
 }
 
-/** Whether all bits of an item are set. */
-export function hasBits(filter: Filter, sub: SubFilter, first: u64, second: u64): bool {
+/** Whether all bits of an item are set. It stops at the first that is clear, unless it `readsAll`. */
+export function hasBits(filter: Filter, sub: SubFilter, first: u64, second: u64, readsAll: bool = false): bool {
   const pages = filter.pages;
   const bits = bitsOf(filter, sub);
   const modulus = sub.modulus;
@@ -48,13 +48,17 @@ export function hasBits(filter: Filter, sub: SubFilter, first: u64, second: u64)
   const overflowStep = addModulo(step, modulus - sub.overflow, modulus);
   let position = first % modulus;
   let sum = first;
+  let hasAll = true;
   for (let left = sub.hashCount; left != 0; left--) {
     const byte = <u32>flatLoad<u8>(pages, bits + (position >> 3));
-    if ((byte >> (<u32>position & 7) & 1) == 0) return false;
+    if ((byte >> (<u32>position & 7) & 1) == 0) {
+      if (!readsAll) return false;
+      hasAll = false;
+    }
     sum += second;
     position = addModulo(position, select<u64>(overflowStep, step, sum < second), modulus);
   }
-  return true;
+  return hasAll;
 }
 
 /** Sets all bits of an item; true if any was clear. Each such bit takes a reserved undo record. */

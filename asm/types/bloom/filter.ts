@@ -1,7 +1,7 @@
 /** Building a filter, adding items to it and looking them up. */
 import { alloc, free } from "../../base/memory";
 import { put32, put64, undoAlloc, undoReserve } from "../../keyspace/undo";
-import { FIRST_PLACE } from "../../paged/flat";
+import { FIRST_PLACE, flatKeep } from "../../paged/flat";
 import { firstHash, hasBits, secondHash, setBits } from "./bits";
 import {
   BLOOM_DONE,
@@ -115,8 +115,11 @@ export function filterHas(filter: Filter, item: u32, length: u32): bool {
   return hasBits(filter, newestOf(filter), first, second) || olderHave(filter, first, second);
 }
 
-/** Adds an item; a full filter grows, to at most `sizeMax` bytes. Returns BLOOM_*. */
-export function filterAdd(filter: Filter, item: u32, length: u32, sizeMax: f64): i32 {
+/**
+ * Adds an item; a full filter grows, to at most `sizeMax` bytes. Returns BLOOM_*. If it
+ * `readsFirst`, pages throw before the first bit is set, and too many give BLOOM_NO_MEMORY.
+ */
+export function filterAdd(filter: Filter, item: u32, length: u32, sizeMax: f64, readsFirst: bool = false): i32 {
   const first = firstHash(filter.flags, item, length);
   const second = secondHash(filter.flags, item, length, first);
   if (olderHave(filter, first, second)) return BLOOM_PRESENT;
@@ -131,6 +134,10 @@ export function filterAdd(filter: Filter, item: u32, length: u32, sizeMax: f64):
     sub = newestOf(filter);
   }
   if (!undoReserve(sub.hashCount + 1)) return BLOOM_NO_MEMORY;
+  if (readsFirst) {
+    if (!flatKeep(sub.hashCount)) return BLOOM_NO_MEMORY;
+    if (hasBits(filter, sub, first, second, true)) return BLOOM_PRESENT;
+  }
   if (!setBits(filter, sub, first, second)) return BLOOM_PRESENT;
   put64(changetype<u32>(sub) + <u32>offsetof<SubFilter>("count"), sub.count + 1);
   return BLOOM_DONE;

@@ -22,12 +22,12 @@ import { TYPE_BLOOM } from "./tag";
 /** A size limit that lets no filter grow. */
 const NO_GROWTH: f64 = 0;
 
-/** BF.ADD to a whole filter that exists and does not have to grow. */
+/** BF.ADD to a filter that exists and does not have to grow. */
 export function laneBfAdd(): bool {
   if (frameArgc != 3 || argLength(2) > VALUE_BYTES_MAX || !hasMemory()) return false;
   const entry = peekOf(TYPE_BLOOM);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
-  const result = filterAdd(filterOf(entry), argPtr(2), argLength(2), NO_GROWTH);
+  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  const result = filterAdd(filterOf(entry), argPtr(2), argLength(2), NO_GROWTH, entryIsPaged(entry));
   if (result < 0) return false;
   touchFound(entry);
   touched(laneDb, entry, 1);

@@ -10,11 +10,10 @@ import {
   touchFound,
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
-import { entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyBoolean } from "../../resp/reply";
-import { findItem, hashOf } from "./buckets";
+import { EMPTY, findItem, findSlot, fingerprintOf, hashOf } from "./buckets";
 import { CUCKOO_DONE } from "./constants";
 import { filterAdd } from "./insertion";
 import { filterOf } from "./layout";
@@ -30,14 +29,17 @@ export function cuckooSetExpansionsMax(count: u32): void {
   expansionsMax = count;
 }
 
-/** CF.ADD to a whole filter that exists and does not have to grow. */
+/** CF.ADD to a filter that exists and does not have to grow. */
 export function laneCfAdd(): bool {
   if (frameArgc != 3 || argLength(2) > VALUE_BYTES_MAX || !hasMemory()) return false;
   const entry = peekOf(TYPE_CUCKOO);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
+  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
   const filter = filterOf(entry);
   if (filter.subFilterCount >= expansionsMax) return false;
-  if (filterAdd(filter, hashOf(argPtr(2), argLength(2)), NO_GROWTH) != CUCKOO_DONE) return false;
+  const hash = hashOf(argPtr(2), argLength(2));
+  // A chain of displacements can meet an unreadable page, so it needs the handler's undo log.
+  if (filter.pages != 0 && findSlot(filter, <u32>hash, fingerprintOf(hash), EMPTY) == 0) return false;
+  if (filterAdd(filter, hash, NO_GROWTH) != CUCKOO_DONE) return false;
   touchFound(entry);
   touched(laneDb, entry, 1);
   propagate();

@@ -56,7 +56,9 @@ export function tDigestAdd(db: u32, entry: u32): i32 {
 export function laneTDigestAdd(): bool {
   if (frameArgc <= FIRST_VALUE || frameArgc > ELEMENTS_MAX || !areShort() || !hasMemory()) return false;
   const entry = peekOf(TYPE_T_DIGEST);
-  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
+  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  // A change of more than one page can fail halfway, so it needs the handler's undo log.
+  if (entryIsPaged(entry) && (frameArgc != FIRST_VALUE + 1 || !hasSpaceFor(tDigestOf(entry), 1))) return false;
   if (tDigestAdd(laneDb, entry) != T_DIGEST_DONE) return false;
   touchFound(entry);
   propagate();

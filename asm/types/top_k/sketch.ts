@@ -104,16 +104,18 @@ function countInRows(sketch: TopK, fingerprint: u32, data: u32, length: u32, inc
 
 /**
  * Counts `increment` occurrences of an item. Returns TOP_K_*, or the block of the item that
- * has left the heap, which the caller passes to `undoFree`.
+ * has left the heap, which the caller passes to `undoFree`. `isKept` says that the item's
+ * pages have been read after `flatKeep`.
  */
-export function sketchAdd(sketch: TopK, data: u32, length: u32, increment: u32): u32 {
+export function sketchAdd(sketch: TopK, data: u32, length: u32, increment: u32, isKept: bool = false): u32 {
   if (!undoReserve(sketch.depth + SIFT_RECORDS + OTHER_RECORDS)) return TOP_K_NO_MEMORY;
   const fingerprint = murmurHash2(data, length, FINGERPRINT_SEED);
-  // Pages may throw, and are rolled back. A whole sketch cannot fail after its first change.
-  let count = sketch.pages != 0 ? countInRows(sketch, fingerprint, data, length, increment) : 0;
+  // Pages may throw, and are rolled back. Otherwise nothing can fail after the first change.
+  const mayThrow = sketch.pages != 0 && !isKept;
+  let count = mayThrow ? countInRows(sketch, fingerprint, data, length, increment) : 0;
   const item = alloc(itemBytesFor(length));
   if (item == 0) return TOP_K_NO_MEMORY;
-  if (sketch.pages == 0) count = countInRows(sketch, fingerprint, data, length, increment);
+  if (!mayThrow) count = countInRows(sketch, fingerprint, data, length, increment);
   if (count >= slotAt(sketch, 0).count) {
     const index = findSlot(sketch, fingerprint, data, length);
     if (index == NOT_IN_HEAP) {

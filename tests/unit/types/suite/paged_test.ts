@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { StoreUnreadable } from "../../../../src/keyspace/mod.ts";
-import type {
-  SimulatedServer,
-  World,
+import {
+  simulate,
+  type SimulatedServer,
+  type World,
 } from "../../../_support/simulation/mod.ts";
 import { restart } from "../../../_support/simulation/small_heap.ts";
 import { sampled } from "../../../_support/scale.ts";
@@ -16,9 +17,15 @@ import {
   readsOf,
   sampleKey,
 } from "./_commands.ts";
-import type { Command, Fixture } from "./_fixture.ts";
+import { type Command, type Fixture, times } from "./_fixture.ts";
 import { script } from "./_script.ts";
-import { nodeOf, pipeline, populate, simulateEachType } from "./_simulated.ts";
+import {
+  ENGINES,
+  nodeOf,
+  pipeline,
+  populate,
+  simulateEachType,
+} from "./_simulated.ts";
 import { Storage } from "../../../../src/persistence/node/storage.ts";
 
 const FAILURE = "ERR the page is unreadable";
@@ -146,3 +153,43 @@ simulateEachType(
     assert.deepEqual(nodeOf(server).state(), expected, "after a restart");
   },
 );
+
+/** The commands that make a paged value, and a write of one item, in several pages if the type has that. */
+const SKETCHES: readonly (readonly [readonly string[], string])[] = [
+  [["BF.RESERVE k 0.00001 5000"], "BF.ADD k"],
+  [["CF.RESERVE k 20000"], "CF.ADD k"],
+  [["CMS.INITBYDIM k 300 12"], "CMS.INCRBY k 7"],
+  [["TOPK.RESERVE k 5 200 12 0.9"], "TOPK.ADD k"],
+  [["TDIGEST.CREATE k", `TDIGEST.ADD k${" 1".repeat(300)}`], "TDIGEST.ADD k"],
+];
+
+for (const [creation, write] of SKETCHES) {
+  Deno.test(`the kernel of ${write.split(" ")[0]} changes all of its pages or none`, () =>
+    simulate(async (world) => {
+      world.build = "aikv_invariants";
+      const paged = await world.start("paged", CHURN);
+      const whole = await world.start("whole", ENGINES.memory);
+      for (const server of [paged, whole]) {
+        await pipeline(server, creation.map((line) => line.split(" ")));
+      }
+      assert.ok(isPaged(paged, "k"));
+      const { executor } = paged.server!;
+      const process = executor.process.bind(executor);
+      let handled = 0;
+      executor.process = (...args) => (handled++, process(...args));
+      let refusals = 0;
+      for (let item = 1; item < 50; item++) {
+        const command = [...write.split(" "), `${item}`];
+        await evictAll(world, paged);
+        const { isRefused } = await sendWithFailure(paged, command, 49 - item);
+        if (isRefused) refusals++;
+        else await pipeline(whole, [command]);
+        assert.equal(await paged.digest(), await whole.digest(), `${command}`);
+      }
+      assert(refusals > 0 && refusals < 49, `${refusals} were refused`);
+      await pipeline(paged, [["PING"]]);
+      handled = 0;
+      await pipeline(paged, times(20, (i) => [...write.split(" "), `10${i}`]));
+      assert(handled < 5, `${handled} handlers ran`);
+    }));
+}
