@@ -100,9 +100,10 @@ export let foundWhen: i64 = 0;
 export let valueText: u32 = 0;
 export let valueLength: u32 = 0;
 
+/** The elements of a listpack per field. */
 // @ts-ignore: decorator
 @inline
-function stepOf(encoding: u32): u32 {
+export function stepOf(encoding: u32): u32 {
   return encoding == ENCODING_LISTPACK ? PLAIN_STEP : EXPIRY_STEP;
 }
 
@@ -218,7 +219,7 @@ function isTooLong(lp: u32, nameLength: u32, length: u32): bool {
   return <u64>lpBytes(lp) + <u64>nameLength + <u64>length > PACK_BYTES_MAX;
 }
 
-/** `hashSet` of a hash that is there, not counted as a change; PUT_*. */
+/** `hashSet` of a hash that is there, not counted as a change; PUT_*. `isNew` spares a listpack's search. */
 export function hashPut(
   db: u32,
   entry: u32,
@@ -227,13 +228,14 @@ export function hashPut(
   value: u32,
   length: u32,
   keepExpiry: bool,
+  isNew: bool = false,
 ): i32 {
   if (!undoReserve(RECORDS)) return PUT_OUT_OF_MEMORY;
   if (entryEncoding(entry) == ENCODING_PAGED) {
     return putPaged(db, entry, name, nameLength, value, length, keepExpiry);
   }
   const mark = markHere(entry);
-  const result = put(db, entry, name, nameLength, value, length, keepExpiry);
+  const result = put(db, entry, name, nameLength, value, length, keepExpiry, isNew);
   if (result == PUT_OUT_OF_MEMORY) takeBack(mark);
   return result;
 }
@@ -257,9 +259,10 @@ function put(
   value: u32,
   length: u32,
   keepExpiry: bool,
+  isNew: bool,
 ): i32 {
   if (
-    undoOpen && !keepExpiry && entryEncoding(entry) != ENCODING_LISTPACK &&
+    undoOpen && !keepExpiry && !isNew && entryEncoding(entry) != ENCODING_LISTPACK &&
     hashFind(entry, name, nameLength) != FIELD_ABSENT
   ) noteExpiry(db, entry, foundWhen);
   if (
@@ -272,7 +275,7 @@ function put(
     return tablePut(ptr, name, nameLength, value, length, keepExpiry);
   }
   const step = stepOf(encoding);
-  const lp = packPut(ptr, name, nameLength, value, length, step, keepExpiry);
+  const lp = packPut(ptr, name, nameLength, value, length, step, keepExpiry, isNew);
   if (lp == 0) return PUT_OUT_OF_MEMORY;
   setValue(entry, lp);
   const result = packCreated ? PUT_CREATED : PUT_UPDATED;
@@ -320,6 +323,7 @@ export function hashPutOrAbandon(
   value: u32,
   length: u32,
   keepExpiry: bool,
+  isNew: bool = false,
 ): i32 {
   const result = hashPut(
     db,
@@ -329,6 +333,7 @@ export function hashPutOrAbandon(
     value,
     length,
     keepExpiry,
+    isNew,
   );
   if (result == PUT_OUT_OF_MEMORY) abandon(db, entry, old);
   return result;

@@ -105,7 +105,7 @@ function append(
 
 /**
  * The field holds the value. Its expiry, if it has one, goes unless it is kept.
- * Neither name nor value may lie in the listpack.
+ * Neither name nor value may lie in the listpack. A field that `isNew` is not searched for.
  */
 export function packPut(
   lp: u32,
@@ -115,8 +115,9 @@ export function packPut(
   valueLength: u32,
   step: u32,
   keepExpiry: bool,
+  isNew: bool = false,
 ): u32 {
-  const p = packFind(lp, name, nameLength, step);
+  const p = isNew ? 0 : packFind(lp, name, nameLength, step);
   packCreated = p == 0;
   if (p == 0) return append(lp, name, nameLength, value, valueLength, step);
   lp = lpReplace(lp, lpNext(lp, p), value, valueLength);

@@ -5,7 +5,7 @@
 import { alloc, free } from "../../base/memory";
 import { collectionNew } from "../../keyspace/collection";
 import { setEncoding, setValue } from "../../keyspace/entry_value";
-import { entryEncoding, valuePtr } from "../../keyspace/entry";
+import { ENCODING_LISTPACK, entryEncoding, valuePtr } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import {
   undoOpen,
@@ -28,6 +28,7 @@ import {
   workOn,
   workPtr,
 } from "./member";
+import { areNewNames } from "../new_names";
 import { timedAdd } from "./timed";
 import { entryIsTimedSet, TYPE_SET } from "./tag";
 
@@ -57,13 +58,13 @@ export function setAdd(db: u32, entry: u32, member: u32, length: u32): i32 {
   return added;
 }
 
-function addOne(db: u32, entry: u32, member: u32, length: u32): i32 {
+function addOne(db: u32, entry: u32, member: u32, length: u32, isNew: bool = false): i32 {
   if (entryIsTimedSet(entry)) {
     return timedAdd(db, entry, member, length);
   }
   if (!undoReserve(RECORDS)) return OUT_OF_MEMORY;
   workOn(entryEncoding(entry), valuePtr(entry));
-  const added = memberAdd(member, length);
+  const added = memberAdd(member, length, isNew);
   writeBack(entry);
   return added;
 }
@@ -126,6 +127,11 @@ export function setAddSome(
   return added;
 }
 
+/** Whether a set is a listpack to which the arguments from `first` on, before `end`, are proven to be new. */
+function areNewMembers(encoding: u32, ptr: u32, first: u32, end: u32): bool {
+  return encoding == ENCODING_LISTPACK && areNewNames(ptr, 1, first, 1, end - first);
+}
+
 /** Adds arguments, and notes which were new where `notes` has a byte for each. */
 function addEach(
   db: u32,
@@ -134,9 +140,10 @@ function addEach(
   end: u32,
   notes: u32,
 ): i32 {
+  const areNew = !entryIsTimedSet(entry) && areNewMembers(entryEncoding(entry), valuePtr(entry), first, end);
   let total: i32 = 0;
   for (let i = first; i < end; i++) {
-    const added = addOne(db, entry, argPtr(i), argLength(i));
+    const added = addOne(db, entry, argPtr(i), argLength(i), areNew);
     if (added == OUT_OF_MEMORY) return OUT_OF_MEMORY;
     if (notes != 0) store<u8>(notes + i - first, <u8>added);
     total += added;
@@ -169,8 +176,9 @@ function addToNew(
   const wasOpen = undoSuspend();
   const count = end - first;
   let added: i32 = workNewFor(argPtr(first), argLength(first), count) ? 0 : -1;
+  const areNew = added == 0 && areNewMembers(workEncoding, workPtr, first, end);
   for (let i = first; added >= 0 && i < end; i++) {
-    const one = memberAdd(argPtr(i), argLength(i));
+    const one = memberAdd(argPtr(i), argLength(i), areNew);
     added = one == OUT_OF_MEMORY ? -1 : added + one;
   }
   undoResume(wasOpen);

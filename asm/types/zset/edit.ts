@@ -53,6 +53,8 @@ export const ADD_XX: u32 = 2;
 export const ADD_GT: u32 = 4;
 export const ADD_LT: u32 = 8;
 export const ADD_INCR: u32 = 16;
+/** The member is known to be absent, so a listpack is not searched. Callers use 32 for CH. */
+export const ADD_NEW: u32 = 64;
 
 /** Results of `zsetAdd`. */
 export const ADD_OUT_OF_MEMORY: i32 = 0;
@@ -235,7 +237,7 @@ export function zsetAdd(
   options: u32,
 ): i32 {
   addedEntry = entry;
-  if (entry == 0 || !zsetFind(entry, ptr, length)) {
+  if (entry == 0 || (options & ADD_NEW) != 0 && isSmall(entry) || !zsetFind(entry, ptr, length)) {
     if (options & ADD_XX) return ADD_NOTHING;
     if (entry == 0) return addFirst(db, key, keyLength, ptr, length, score);
     addedScore = score;

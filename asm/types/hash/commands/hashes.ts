@@ -36,10 +36,12 @@ import {
   hashPutOrAbandon,
   hashSum,
   hashTake,
+  stepOf,
   valueLength,
   valueText,
   viewValue,
 } from "../hash";
+import { areNewNames } from "../../new_names";
 import { hashNextExpiry } from "../mod";
 import { lpBytes, lpSeek } from "../../../structures/listpack";
 import { EXPIRY_STEP, PLAIN_STEP } from "../pack";
@@ -94,6 +96,8 @@ export function hashSetPairs(
     count,
   );
   if (entry == 0) return -1;
+  const encoding = entryEncoding(entry);
+  const areNew = !isLargeEncoding(encoding) && areNewNames(valuePtr(entry), stepOf(encoding), first, 2, count);
   let created: i32 = 0;
   const end = first + (count << 1);
   for (let i = first; i < end; i += 2) {
@@ -106,6 +110,7 @@ export function hashSetPairs(
       argPtr(i + 1),
       argLength(i + 1),
       keepExpiry,
+      areNew,
     );
     if (result < 0) return -1;
     created += result;

@@ -35,6 +35,7 @@ import { combineLength } from "../combine";
 import {
   ADD_ADDED,
   ADD_NAN,
+  ADD_NEW,
   ADD_NOTHING,
   ADD_OUT_OF_MEMORY,
   ADD_UPDATED,
@@ -55,6 +56,8 @@ import {
   elementMemberLength,
   largeDict,
 } from "../large";
+import { zsetEntriesMax } from "../limits";
+import { areNewNames } from "../../new_names";
 import { zsetRank } from "../range";
 import { elementScore } from "../../../structures/btree";
 import {
@@ -156,7 +159,10 @@ export function zaddRun(
   updated = 0;
   isProcessed = false;
   const end = frameCount();
-  if (!zsetExpect(entry, (end - first) / step)) return RUN_OUT_OF_MEMORY;
+  const count = (end - first) / step;
+  if (!zsetExpect(entry, count)) return RUN_OUT_OF_MEMORY;
+  const isPacked = entry == 0 ? count <= zsetEntriesMax : isSmall(entry);
+  if (isPacked && areNewNames(entry == 0 ? 0 : valuePtr(entry), 2, first + step - 1, step, count)) options |= ADD_NEW;
   let at: u32 = 0;
   for (let i = first + step - 1; i < end; i += step) {
     const score = zaddScoreAt(at++);
