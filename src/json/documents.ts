@@ -17,7 +17,7 @@ import { PagedDocuments, type PieceLoader } from "./paged/documents.ts";
 import { parseJson, parseJsonPrefix, type ParseLimits } from "./parse.ts";
 import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
 import { JsonWriter } from "./serialize.ts";
-import { TextDocument } from "./text/document.ts";
+import { TextDocument, textOf } from "./text/document.ts";
 import type { JsonValue } from "./value.ts";
 import { JsonWork } from "./work.ts";
 
@@ -62,6 +62,7 @@ export class JsonDocuments {
   end(): void {
     const texts = this.#newTexts;
     while (texts.length > 0) this.#core.x.jsonTextRelease(texts.pop()!);
+    this.#paged.slot.clear();
     this.writer.reset();
     this.#documentWriter.reset();
   }
@@ -117,21 +118,7 @@ export class JsonDocuments {
   /** @throws OutOfMemory */
   documentOf(value: JsonValue): NewDocument {
     const bytes = orOutOfMemory(() => this.#documentWriter.write(value));
-    return this.#keep(this.#inCore(bytes, this.#core.x.jsonTextOf));
-  }
-
-  /** Calls back with a copy of bytes in the core. */
-  #inCore(
-    bytes: Uint8Array,
-    use: (ptr: number, length: number) => number,
-  ): number {
-    const core = this.#core;
-    const ptr = core.x.alloc(bytes.length);
-    if (ptr === 0) throw new OutOfMemory();
-    core.u8.set(bytes, ptr >>> 0);
-    const result = use(ptr, bytes.length);
-    core.x.free(ptr);
-    return result;
+    return this.#keep(textOf(this.#core, bytes));
   }
 
   #keep(text: number): NewDocument {
@@ -165,9 +152,19 @@ export class JsonDocuments {
     return this.#core.x.entryType(entry) === TYPE_JSON;
   }
 
-  /** A budget apart from that of the running command. */
-  newWork(): JsonWork {
-    return new JsonWork(this.#workBytes);
+  /** Reads an entry's document outside a JSON command, with a budget of its own. */
+  read<T>(
+    entry: number,
+    isUnlimited: boolean,
+    use: (root: JsonValue, work: JsonWork) => T,
+  ): T {
+    const work = new JsonWork();
+    work.begin(isUnlimited, this.#workBytes);
+    try {
+      return use(this.of(entry, work).root, work);
+    } finally {
+      this.#paged.slot.clear();
+    }
   }
 
   /** The document of an entry of type TYPE_JSON; valid until a key is looked up or changed. */
@@ -190,8 +187,7 @@ export class JsonDocuments {
   /** The head of a paged copy of a text, if that is to be paged; else 0. */
   #page(text: number): number {
     const length = this.#core.x.jsonTextLength(text) >>> 0;
-    if (length < this.#paged.textBytesMin) return 0;
-    return this.#paged.build(this.#view(text).pieces(0, length));
+    return length < this.#paged.textBytesMin ? 0 : this.#paged.build(text);
   }
 
   /** The key holds a new document, whatever it held before. Returns its entry. */
@@ -365,11 +361,9 @@ export class JsonDocuments {
    * @throws OutOfMemory
    */
   digestText(entry: number): Uint8Array {
-    const work = this.newWork();
-    work.begin(true, this.#workBytes);
-    const { root } = this.of(entry, work);
+    const writer = new JsonWriter(TEXT_BYTES_MAX);
     return orOutOfMemory(() =>
-      new JsonWriter(TEXT_BYTES_MAX).writeSorted(root)
+      this.read(entry, true, (root) => writer.writeSorted(root))
     );
   }
 }

@@ -38,16 +38,13 @@ const REMOVALS_BYTES = 240;
 
 /**
  * Changes go straight to the document's views (view.ts), whose storage rolls them back if the
- * command fails. A container that is no view is a fragment of a paged document, and gets
- * copies of values, which may go to several places.
+ * command fails.
  */
-export class JsonEdit<Document extends JsonDocument = JsonDocument> {
-  readonly document: Document;
+export class JsonEdit {
+  readonly document: JsonDocument;
   readonly work: JsonWork;
-  /** Whether nothing has changed. */
-  isEmpty = true;
 
-  constructor(document: Document, work: JsonWork) {
+  constructor(document: JsonDocument, work: JsonWork) {
     this.document = document;
     this.work = work;
   }
@@ -65,11 +62,6 @@ export class JsonEdit<Document extends JsonDocument = JsonDocument> {
       0,
     );
     if (places * bytes > this.work.bytesLeft) throw new JsonTooLarge();
-  }
-
-  /** Hears of each array or object before it changes. */
-  protected willChange(_container: JsonArray | JsonObject): void {
-    this.isEmpty = false;
   }
 
   // ------------------------------------------------------------- locations
@@ -91,29 +83,17 @@ export class JsonEdit<Document extends JsonDocument = JsonDocument> {
   replaceAt(location: JsonLocation, value: JsonValue): boolean {
     checkDepth(location.length, value);
     if (location.length === 0) {
-      this.isEmpty = false;
       this.document.root = value;
       return true;
     }
     const container = this.valueAt(location.slice(0, -1));
     const key = location[location.length - 1];
     if (container === undefined || !isContainer(container)) return false;
-    const isThere = Array.isArray(container)
-      ? typeof key === "number" && key in container
-      : typeof key === "string" && container.has(key);
-    if (isThere) this.#replaceChild(container, key, value);
-    return isThere;
-  }
-
-  #replaceChild(
-    container: JsonArray | JsonObject,
-    key: string | number,
-    value: JsonValue,
-  ): void {
-    this.willChange(container);
-    if (membersOf(container) === undefined) value = cloneValue(value);
-    if (Array.isArray(container)) container[key as number] = value;
-    else container.set(key as string, value);
+    const members = membersOf(container)!;
+    const isIndex = typeof key === "number";
+    if (isIndex !== Array.isArray(container) || !members.has(key)) return false;
+    members.set(key, value);
+    return true;
   }
 
   // --------------------------------------------------------------- objects
@@ -127,13 +107,11 @@ export class JsonEdit<Document extends JsonDocument = JsonDocument> {
   ): void {
     checkDepth(depth + 1, value);
     if (object.size >= OBJECT_SIZE_MAX) throw new JsonTooLarge();
-    this.#replaceChild(object, key, value);
+    object.set(key, value);
   }
 
   #removeKey(object: JsonObject, key: string): void {
-    if (!object.has(key)) return;
-    this.willChange(object);
-    object.remove(key);
+    if (object.has(key)) membersOf(object)!.remove(key, 1);
   }
 
   // ---------------------------------------------------------------- arrays
@@ -149,19 +127,11 @@ export class JsonEdit<Document extends JsonDocument = JsonDocument> {
       throw new JsonTooLarge();
     }
     for (const value of values) checkDepth(depth + 1, value);
-    this.willChange(array);
-    const members = membersOf(array);
-    if (members !== undefined) return members.insert(index, values);
-    const tail = array.splice(index);
-    for (const value of values.map(cloneValue).concat(tail)) array.push(value);
+    membersOf(array)!.insert(index, values);
   }
 
   remove(array: JsonArray, index: number, count: number): void {
-    if (count <= 0) return;
-    this.willChange(array);
-    const members = membersOf(array);
-    if (members === undefined) array.splice(index, count);
-    else members.remove(index, count);
+    if (count > 0) membersOf(array)!.remove(index, count);
   }
 
   /** Removes an element and returns a copy, since a view would be gone by the time that it is replied. */
@@ -254,7 +224,7 @@ export class JsonEdit<Document extends JsonDocument = JsonDocument> {
       } else {
         const replacement = merged(value);
         checkDepth(depth + 1, replacement);
-        this.#replaceChild(object, key, replacement);
+        object.set(key, replacement);
       }
     });
   }

@@ -31,7 +31,7 @@ export {
   TEXT_LENGTH_A_STEP,
 } from "./limits.ts";
 export { decodeText, parseStored } from "./parse.ts";
-export { pieceAt } from "./piece.ts";
+export { type JsonPiece, pieceAt } from "./piece.ts";
 export {
   compilePath,
   isLegacyPath,

@@ -96,14 +96,6 @@ export class JsonObject {
     this.#values[slot] = value;
   }
 
-  /** Removes a key that it has, in linear time. */
-  remove(key: string): void {
-    const slot = this.#keys.indexOf(key);
-    this.#keys.splice(slot, 1);
-    this.#values.splice(slot, 1);
-    this.#index = undefined;
-  }
-
   keyAt(slot: number): string {
     return this.#keys[slot];
   }

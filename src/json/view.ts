@@ -53,10 +53,6 @@ export class ObjectView extends JsonObject {
     this[MEMBERS].set(key, value);
   }
 
-  override remove(key: string): void {
-    this[MEMBERS].remove(key, 1);
-  }
-
   override keyAt(slot: number): string {
     return this[MEMBERS].keyAt(slot);
   }
@@ -82,10 +78,6 @@ const ARRAY_TRAPS: ProxyHandler<[Members]> = {
   has: (target, name) => {
     const index = indexOf(name);
     return Number.isNaN(index) ? name in target : target[0].has(index);
-  },
-  set: (target, name, value) => {
-    target[0].set(indexOf(name), value);
-    return true;
   },
 };
 

@@ -256,9 +256,10 @@ Deno.test("handlers and kernels do the same on a text as on pages", async () => 
   const onText = await LocalNode.start({ "fast-lane": "no" });
   const inLane = await LocalNode.start();
   await simulate(async (world) => {
-    const onPages = nodeOf(
-      await world.start("pages", "storage-engine lsm\nlsm-paging-threshold 1"),
-    );
+    const paged = async (name, settings) =>
+      nodeOf(await world.start(name, `storage-engine lsm\n${settings}`));
+    const onPages = await paged("a", "lsm-paging-threshold 1\nfast-lane no");
+    const others = [onText, inLane, await paged("b", "lsm-paging-threshold 1")];
     const outcome = (node, command) => {
       const reply = transact(node, command);
       return [
@@ -272,7 +273,7 @@ Deno.test("handlers and kernels do the same on a text as on pages", async () => 
       const text = round % 3 === 0
         ? longText(random)
         : valueText(random, 3, true);
-      for (const node of [onText, inLane, onPages]) {
+      for (const node of [onPages, ...others]) {
         node.run("JSON.SET", "k", "$", fromText(text));
       }
       for (let step = 0; step < 10; step++) {
@@ -283,10 +284,11 @@ Deno.test("handlers and kernels do the same on a text as on pages", async () => 
         const told = `seed ${random.seed}, round ${round}: ${
           command.join(" ")
         }`;
-        assert.deepEqual(outcome(onText, command), expected, told);
-        assert.deepEqual(outcome(inLane, command), expected, told);
+        for (const node of others) {
+          assert.deepEqual(outcome(node, command), expected, told);
+        }
       }
-      for (const node of [onText, inLane]) node.check(`round ${round}`);
+      for (const node of others) node.check(`round ${round}`);
     }
     const { laneCommands } = inLane.server.stats;
     assert(laneCommands > rounds / 2, `${laneCommands}`);

@@ -373,6 +373,7 @@ let wasDeclined: bool = false;
 
 /** The rope of a JSON text; 0 if `jsonWasDeclined`, or else when out of memory. */
 export function jsonParse(ptr: u32, length: u32, levelsMax: u32): u32 {
+  outputReset();
   const hasRoom = outputReserve(GAP_BYTES_MIN + (<u64>length >> GAP_SHARE_SHIFT) + length + PADDING_BYTES) != 0;
   wasDeclined = hasRoom && !outputAddJson(ptr, length, levelsMax);
   const text = outputBytes == 0 || outputBytes > JSON_TEXT_BYTES_MAX ? 0 : jsonTextOf(output, outputBytes);

@@ -20,6 +20,7 @@ export {
   jsonRemoveMembers,
   jsonReplaceMember,
 } from "./paged";
+export { jsonPagesFill } from "./paged_fill";
 export { jsonPagesText } from "./paged_text";
 export { jsonParse, jsonWasDeclined } from "./canonical";
 export {

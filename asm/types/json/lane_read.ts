@@ -1,13 +1,11 @@
 /** Kernels of the fast lane that read one place of a document's text. */
 import { addReadingKernel } from "../../commands/kernels";
 import { KEY_ABSENT, KEY_OTHER, peekOf, touchFound } from "../../commands/lane_common";
-import { entryIsPaged } from "../../keyspace/entry";
 import { countLookup } from "../../keyspace/keyspace";
 import { frameArgc } from "../../resp/frame";
 import { replyArray, replyBulkRoom, replyInteger, replyNull } from "../../resp/reply";
-import { jsonText } from "./json";
-import { byteAt, countMembers, hasPlainPath, locate, Match, place, SCANNED_BYTES_MAX, valueEnd } from "./place";
-import { jsonTextLength, jsonTextRead, textEscapeBytes } from "./rope";
+import { byteAt, countMembers, hasPlainPath, locate, Match, place, valueEnd } from "./place";
+import { jsonTextRead, textEscapeBytes } from "./rope";
 import { CLOSE_BRACKET, OPEN_BRACE, OPEN_BRACKET, QUOTE } from "./syntax";
 import { TYPE_JSON } from "./tag";
 
@@ -17,8 +15,7 @@ export let target: u32 = KEY_OTHER;
 /** Sets `target` and `place` by the key and the path of a command with so many arguments. */
 export function peekPlace(argcMin: u32, argcMax: u32): Match {
   target = frameArgc >= argcMin && frameArgc <= argcMax && hasPlainPath() ? peekOf(TYPE_JSON) : KEY_OTHER;
-  const text = target <= KEY_OTHER || entryIsPaged(target) ? 0 : jsonText(target);
-  return text == 0 || jsonTextLength(text) > SCANNED_BYTES_MAX ? Match.Declined : locate(text);
+  return target <= KEY_OTHER ? Match.Declined : locate(target);
 }
 
 /** Replies with the text of the path's only match, or of none. */

@@ -11,10 +11,11 @@ import { effectsRecording } from "../../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyBulk, replyDouble, replyInteger, replyOk, replyProtocol } from "../../resp/reply";
 import { output, outputAdd, outputAddJson, outputBytes, outputReserve, outputReset } from "./canonical";
-import { jsonSplice, jsonStore, jsonText } from "./json";
+import { JSON_TEXT_BYTES_MAX } from "./constants";
+import { jsonSplice, jsonStore } from "./json";
 import { peekPlace, replyCount, replyMatch, stringLength, target } from "./lane_read";
 import { DOUBLE_BYTES_MAX, writeDouble } from "./number";
-import { jsonPagingBytes } from "./paged";
+import { fragmentSplice, jsonFragmentBytes, jsonPagesTextLength, jsonPagesTouch, jsonPagingBytes } from "./paged";
 import { countEscapeBytes } from "./piece";
 import {
   byteAt,
@@ -28,7 +29,7 @@ import {
   SCANNED_BYTES_MAX,
   valueEnd,
 } from "./place";
-import { jsonTextLength, jsonTextOf, jsonTextRead, jsonTextRelease } from "./rope";
+import { jsonTextLength, jsonTextOf, jsonTextRead, jsonTextRelease, textBorrow } from "./rope";
 import { COLON, COMMA, LETTER_E, OPEN_BRACKET, QUOTE, WORD_FALS, WORD_TRUE } from "./syntax";
 
 /** Announces that a JSON command will be propagated as it came; false if a replica needs it translated. */
@@ -47,9 +48,10 @@ function addByte(byte: u32): bool {
   return outputAdd(token, 1);
 }
 
-/** The longest text that a kernel may leave. */
+/** The longest text, or fragment, that a kernel may leave. */
 function textBytesMax(): f64 {
-  return min<f64>(SCANNED_BYTES_MAX, jsonPagingBytes() - 1);
+  if (target == KEY_ABSENT || place.pages == 0) return min<f64>(SCANNED_BYTES_MAX, jsonPagingBytes() - 1);
+  return min<f64>(jsonFragmentBytes(), <f64>JSON_TEXT_BYTES_MAX - jsonPagesTextLength(place.pages));
 }
 
 function addArgument(index: u32): bool {
@@ -63,7 +65,10 @@ function mayStore(textBytes: f64): bool {
 /** Replaces a range of the text with bytes. */
 function commitBytes(start: u32, end: u32, ptr: u32, length: u32): bool {
   if (!mayStore(<f64>(jsonTextLength(place.text) - (end - start)) + <f64>length)) return false;
-  if (!jsonSplice(laneDb, target, start, end, ptr, length)) return false;
+  if (place.pages != 0) {
+    fragmentSplice(place.pages, place.text, start, end, ptr, length);
+    jsonPagesTouch(laneDb, target);
+  } else if (!jsonSplice(laneDb, target, start, end, ptr, length)) return false;
   touchFound(target);
   propagate();
   return true;
@@ -139,7 +144,7 @@ function laneNumincrby(): bool {
   jsonTextRead(place.text, place.start, end, token);
   const bytes = addToToken(end - place.start);
   if (bytes == 0 || !commitBytes(place.start, end, token, bytes)) return false;
-  if (replyProtocol() == 2) replyMatch(jsonText(target), place.start, place.start + bytes);
+  if (replyProtocol() == 2) replyMatch(textBorrow(token, bytes), 0, bytes);
   else {
     replyArray(1);
     if (parseI64(token, bytes)) replyInteger(parsedI64());
@@ -199,19 +204,21 @@ function laneArrpop(): bool {
   return true;
 }
 
-/** Ends a kernel. */
-function ended(isDone: bool): bool {
+/** Runs a kernel with an empty output. A page that has thrown may have left one. */
+function run(kernel: () => bool): bool {
+  outputReset();
+  const isDone = kernel();
   outputReset();
   return isDone;
 }
 
 export function addJsonWritingKernels(): void {
-  addKeepingKernel("json.set", (): bool => ended(laneSet()));
-  addKeepingKernel("json.del", laneDel);
-  addKeepingKernel("json.forget", laneDel);
-  addKeepingKernel("json.numincrby", (): bool => ended(laneNumincrby()));
-  addKeepingKernel("json.toggle", laneToggle);
-  addKeepingKernel("json.strappend", (): bool => ended(laneStrappend()));
-  addKeepingKernel("json.arrappend", (): bool => ended(laneArrappend()));
-  addKeepingKernel("json.arrpop", (): bool => ended(laneArrpop()));
+  addKeepingKernel("json.set", (): bool => run(laneSet));
+  addKeepingKernel("json.del", (): bool => run(laneDel));
+  addKeepingKernel("json.forget", (): bool => run(laneDel));
+  addKeepingKernel("json.numincrby", (): bool => run(laneNumincrby));
+  addKeepingKernel("json.toggle", (): bool => run(laneToggle));
+  addKeepingKernel("json.strappend", (): bool => run(laneStrappend));
+  addKeepingKernel("json.arrappend", (): bool => run(laneArrappend));
+  addKeepingKernel("json.arrpop", (): bool => run(laneArrpop));
 }

@@ -35,6 +35,7 @@ import { treeRemove, treeRemoveRange } from "../../paged/remove";
 import { pagedNew, pagingBytes, pagingIsEager, treeInit } from "../../paged/value";
 import { valueDrop } from "../value";
 import { JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES, JSON_OBJECT } from "./constants";
+import { jsonTextLength, jsonTextRead } from "./rope";
 import { TYPE_JSON } from "./tag";
 
 const MEMBERS_LEAF_SHIFT: u32 = 12;
@@ -160,13 +161,18 @@ function admit(paged: u32, member: u32, length: u32): f64 {
   return container;
 }
 
-/** Adds a member to an array at an index. Returns its number if it is a container, which is empty. */
-export function jsonInsertElement(paged: u32, container: f64, index: u32, member: u32, length: u32): f64 {
+/**
+ * Adds a member to an array at an index. Returns its number if it is a container, which is empty.
+ * If it `isNext`, the last change has added the member before it, which spares the search.
+ */
+export function jsonInsertElement(paged: u32, container: f64, index: u32, member: u32, length: u32, isNext: bool): f64 {
   const id = <u64>container;
-  if (index == 0 && isEmpty(paged, id)) addTo(pagedOwn(paged), -1);
-  const rank = firstRank(members, paged, id) + index;
+  if (!isNext) {
+    if (index == 0 && isEmpty(paged, id)) addTo(pagedOwn(paged), -1);
+    const rank = firstRank(members, paged, id) + index;
+    if (index != 0) treeSelect(members, pagedTree(paged, 0), rank - 1);
+  }
   if (index != 0) {
-    treeSelect(members, pagedTree(paged, 0), rank - 1);
     if (cursorNumber(members) != id) unreachable();
     cursorToGapAfter(members);
   }
@@ -175,17 +181,18 @@ export function jsonInsertElement(paged: u32, container: f64, index: u32, member
   return added;
 }
 
-/** Replaces the value of the member with the same key in an object, or adds the member last. Returns as `jsonInsertElement`. */
-export function jsonPutMember(paged: u32, container: f64, member: u32, length: u32): f64 {
+/** Replaces the value of the member with the same key in an object, or adds the member last. Otherwise as `jsonInsertElement`. */
+export function jsonPutMember(paged: u32, container: f64, member: u32, length: u32, isNext: bool): f64 {
   const id = <u64>container;
   const key = member + JSON_MEMBER_HEAD_BYTES;
   const rank = jsonFindRank(paged, container, key, memberKeyBytes(member));
   if (rank >= 0) return jsonReplaceMember(paged, <u32>rank, member, length);
   store<u64>(serial, bswap<u64>(addTo(pagedOwn(paged) + 8, 1)));
   memory.copy(treeInsert(keys, id, key, memberKeyBytes(member), SERIAL_BYTES), serial, SERIAL_BYTES);
-  if (isEmpty(paged, id)) addTo(pagedOwn(paged), -1);
+  if (!isNext && isEmpty(paged, id)) addTo(pagedOwn(paged), -1);
   const added = admit(paged, member, length);
-  treeSeek(members, pagedTree(paged, 0), id, serial, SERIAL_BYTES);
+  if (isNext) cursorToGapAfter(members);
+  else treeSeek(members, pagedTree(paged, 0), id, serial, SERIAL_BYTES);
   memory.copy(treeInsert(members, id, serial, SERIAL_BYTES, length), member, length);
   return added;
 }
@@ -197,6 +204,20 @@ export function jsonReplaceMember(paged: u32, rank: u32, member: u32, length: u3
   jsonMemberAt(paged, rank);
   memory.copy(treeUpdate(members, length), member, length);
   return added;
+}
+
+/**
+ * Replaces a range of the fragment that `jsonMemberAt` has found last, of which `text` is a copy.
+ * Its pages have been read, so it needs no undo log.
+ */
+export function fragmentSplice(paged: u32, text: u32, start: u32, end: u32, ptr: u32, length: u32): void {
+  const headBytes = JSON_MEMBER_HEAD_BYTES + memberKeyBytes(cursorValue(members));
+  const change = <i32>(length - (end - start));
+  const fragment = treeUpdate(members, jsonMemberLength() + change) + headBytes;
+  memory.copy(fragment + start, ptr, length);
+  if (change == 0) return;
+  jsonTextRead(text, end, jsonTextLength(text), fragment + start + length);
+  addTo(pagedOwn(paged), change);
 }
 
 /** Stops counting the member at a rank, and removes its own members. They follow it, as a container is newer than its parent. */

@@ -1,10 +1,15 @@
 /**
- * The place that a singular path (RFC 9535) names in a canonical text, for the kernels. It
+ * The place that a singular path (RFC 9535) names in a document, for the kernels. It
  * understands `.name`, `["name"]` and `[index]` in plain ASCII, and leaves all else to the host.
+ * In a paged document, the path must lead into a fragment, which then stands for the text.
  */
 import { bytesCopy } from "../../base/bytes";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
-import { jsonTextLength, textByte } from "./rope";
+import { JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES, JSON_OBJECT } from "./constants";
+import { jsonText } from "./json";
+import { jsonFindRank, jsonFirstRank, jsonMemberAt, jsonMemberLength, jsonPages, memberContainer, memberKeyBytes } from "./paged";
+import { PIECE_BYTES_MAX } from "./piece";
+import { jsonTextLength, textBorrow, textByte } from "./rope";
 import { jsonSeek, jsonSeekCommas } from "./scan";
 import {
   BACKSLASH,
@@ -42,6 +47,11 @@ export const enum Match {
 /** Offsets count from the start of the text. */
 @unmanaged
 export class Place {
+  /** The paged container that the path has reached while there is no `text`. */
+  container: f64;
+  isObject: bool;
+  /** The head of a paged document, or 0. */
+  pages: u32;
   text: u32;
   /** The opening bracket of the value's container, and the value's separator (scan.ts). */
   parent: u32;
@@ -56,7 +66,7 @@ export class Place {
   isLegacy: bool;
 }
 
-export const place = changetype<Place>(memory.data(offsetof<Place>(), 4));
+export const place = changetype<Place>(memory.data(offsetof<Place>(), 8));
 
 /** A copy of the path that ends with a zero byte. */
 const path: u32 = <u32>memory.data(PATH_BYTES_MAX + 1);
@@ -92,12 +102,36 @@ export function enterElement(index: u32): bool {
   return !isClosing(place.separator) && !isClosing(place.start);
 }
 
+/** Goes to the record at a rank of a paged document. */
+function enterRecord(rank: u32): Match {
+  const member = jsonMemberAt(place.pages, rank);
+  const kind = <u32>load<u8>(member);
+  const headBytes = JSON_MEMBER_HEAD_BYTES + memberKeyBytes(member);
+  if (kind != JSON_FRAGMENT) {
+    place.container = <f64>memberContainer(member);
+    place.isObject = kind == JSON_OBJECT;
+  } else if (jsonMemberLength() - headBytes > PIECE_BYTES_MAX) return Match.Declined;
+  else place.text = textBorrow(member + headBytes, jsonMemberLength() - headBytes);
+  return Match.Found;
+}
+
+function enterPagedElement(index: u32, isFromEnd: bool): Match {
+  const first = jsonFirstRank(place.pages, place.container);
+  const count = jsonFirstRank(place.pages, place.container + 1) - first;
+  if (isFromEnd) index = count - index;
+  return place.isObject || index >= count ? Match.Declined : enterRecord(first + index);
+}
+
 function enterMember(name: u32, length: u32): Match {
-  if (length == 0 || byteAt(place.start) != OPEN_BRACE) return Match.Declined;
+  if (length == 0 || (place.text == 0 ? !place.isObject : byteAt(place.start) != OPEN_BRACE)) return Match.Declined;
   store<u8>(lastName, QUOTE);
   bytesCopy(lastName + 1, name, length);
   store<u8>(lastName + 1 + length, QUOTE);
   place.nameBytes = length + 2;
+  if (place.text == 0) {
+    const rank = jsonFindRank(place.pages, place.container, lastName, place.nameBytes);
+    return rank < 0 ? Match.Declined : enterRecord(<u32>rank);
+  }
   place.parent = place.start;
   place.separator = jsonSeek(place.text, place.start, u32.MAX_VALUE, lastName, place.nameBytes);
   place.start = place.separator + place.nameBytes + 2;
@@ -136,7 +170,9 @@ function followIndex(): Match {
     if (next() - ZERO - 1 > 8) return Match.Declined;
     for (; next() - ZERO <= 9 && index < SCANNED_BYTES_MAX; cursor++) index = index * 10 + next() - ZERO;
   }
-  if (!eat(CLOSE_BRACKET) || byteAt(place.start) != OPEN_BRACKET) return Match.Declined;
+  if (!eat(CLOSE_BRACKET)) return Match.Declined;
+  if (place.text == 0) return enterPagedElement(index, isFromEnd);
+  if (byteAt(place.start) != OPEN_BRACKET) return Match.Declined;
   // An index before the first element wraps round to one behind the last.
   return enterElement(isFromEnd ? countMembers() - index : index) ? Match.Found : Match.Declined;
 }
@@ -160,16 +196,17 @@ export function isRootPath(): bool {
   return frameArgc == 2 || argLength(2) == 1;
 }
 
-/** Sets `place` by such a path. */
-export function locate(text: u32): Match {
-  place.text = text;
+/** Sets `place` by such a path in an entry's document. A page may throw. */
+export function locate(entry: u32): Match {
+  place.pages = jsonPages(entry);
+  place.text = place.pages == 0 ? jsonText(entry) : 0;
   place.start = 0;
-  if (isRootPath()) return Match.Found;
+  if (isRootPath()) return place.pages == 0 && jsonTextLength(place.text) <= SCANNED_BYTES_MAX ? Match.Found : Match.Declined;
   const end = path + argLength(2);
   bytesCopy(path, argPtr(2), argLength(2));
   store<u8>(end, 0);
   cursor = place.isLegacy ? path : path + 1;
-  let match = Match.Found;
+  let match = place.pages != 0 ? enterRecord(0) : jsonTextLength(place.text) <= SCANNED_BYTES_MAX ? Match.Found : Match.Declined;
   while (match == Match.Found && cursor != end) match = followSegment();
-  return cursor == end ? match : Match.Declined;
+  return cursor == end && place.text != 0 ? match : Match.Declined;
 }

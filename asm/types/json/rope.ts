@@ -292,6 +292,17 @@ export function jsonTextOf(ptr: u32, length: u32): u32 {
   return text;
 }
 
+const borrowed: u32 = <u32>memory.data(LEAF_HEAD_BYTES + PIECE_BYTES_MAX, 16);
+
+/** A text of one piece that can only be read, and only until the next call. It needs no memory. */
+export function textBorrow(ptr: u32, length: u32): u32 {
+  if (length > PIECE_BYTES_MAX) unreachable();
+  nodeOf(borrowed).bytes = length;
+  nodeOf(borrowed).isStale = true;
+  bytesCopy(borrowed + LEAF_HEAD_BYTES, ptr, length);
+  return borrowed;
+}
+
 /** A copy that shares nothing; 0 when out of memory. */
 export function textCopy(text: u32): u32 {
   isOutOfMemory = false;

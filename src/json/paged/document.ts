@@ -1,34 +1,82 @@
 /**
- * A paged document as views (../view.ts), for one command. A fragment becomes an ordinary small
- * tree whenever it is read, so nothing stays in memory that the command does not keep.
+ * A paged document as views (../view.ts), for one command. A fragment is read and edited as the
+ * text of a whole document is. Only one at a time is in the core, apart from its page.
  */
 
+import type { Core } from "../../core/mod.ts";
+import type { JsonDocument } from "../edit.ts";
+import { CHARACTERS_A_STEP } from "../limits.ts";
 import { parseStored } from "../parse.ts";
 import { JsonWriter } from "../serialize.ts";
-import {
-  isContainer,
-  type JsonArray,
-  type JsonObject,
-  type JsonValue,
-} from "../value.ts";
-import { arrayView, type Members, membersOf, ObjectView } from "../view.ts";
+import { OPEN_BRACE, OPEN_BRACKET } from "../syntax.ts";
+import { TextDocument, textOf } from "../text/document.ts";
+import type { JsonValue } from "../value.ts";
+import { arrayView, type Members, ObjectView } from "../view.ts";
 import type { JsonWork } from "../work.ts";
-import { type DocumentPages, type Member, TOP } from "./pages.ts";
+import { type DocumentPages, TOP } from "./pages.ts";
+import type { MemberSink } from "./splitter.ts";
 
-/** A tree typically takes so many times its text. */
-const TREE_BYTES_PER_BYTE = 6;
+/** The heap that a fragment takes, besides its bytes. */
+const FRAGMENT_BYTES = 500;
 
 const writer = new JsonWriter(Infinity);
 
-function textOf(value: JsonValue): Uint8Array {
-  return writer.write(value).slice();
+function bytesOf(value: JsonValue): Uint8Array {
+  const bytes = writer.write(value).slice();
+  writer.reset();
+  return bytes;
 }
 
-/** A parsed fragment that can be edited, and its place. */
-interface Fragment {
-  readonly value: JsonValue;
-  readonly parent: Container;
-  readonly key: string | number;
+/** The place of the one fragment whose text the core has. */
+export class FragmentSlot {
+  fragment: Fragment | undefined = undefined;
+
+  constructor(readonly core: Core) {}
+
+  /** Frees that text, with any edits that are not written back. */
+  clear(): void {
+    this.fragment?.close();
+    this.fragment = undefined;
+  }
+
+  writeBack(): void {
+    this.fragment?.writeBack();
+  }
+}
+
+/** An array or object that is one record. */
+class Fragment extends TextDocument {
+  readonly #slot: FragmentSlot;
+  readonly #store: (bytes: Uint8Array) => void;
+  #bytes: Uint8Array;
+  #storedVersion = 0;
+
+  constructor(
+    slot: FragmentSlot,
+    work: JsonWork,
+    bytes: Uint8Array,
+    store: (bytes: Uint8Array) => void,
+  ) {
+    super(slot.core, work, 0);
+    this.#slot = slot;
+    this.#bytes = bytes;
+    this.#store = store;
+  }
+
+  protected override load(): number {
+    const slot = this.#slot;
+    slot.writeBack();
+    slot.clear();
+    const text = textOf(slot.core, this.#bytes);
+    slot.fragment = this;
+    return text;
+  }
+
+  writeBack(): void {
+    if (this.#storedVersion === this.version) return;
+    this.#storedVersion = this.version;
+    this.#store(this.#bytes = this.copy(0, this.length));
+  }
 }
 
 /** The members of a paged array or object. */
@@ -55,63 +103,77 @@ class Container implements Members {
   }
 
   /** The rank of a key or an index, or -1. */
-  rankOf(key: string | number): number {
+  #rankOf(key: string | number): number {
     return typeof key === "string"
-      ? this.#document.pages.findRank(this.#number, textOf(key))
+      ? this.#document.pages.findRank(this.#number, writer.write(key))
       : key >= 0 && key < this.length
       ? this.#first + key
       : -1;
   }
 
   keyAt(index: number): string {
-    const { key } = this.#document.pages.memberAt(this.rankOf(index));
+    const { key } = this.#document.pages.memberAt(this.#rankOf(index));
     return parseStored(key) as string;
   }
 
   has(key: string | number): boolean {
-    return this.rankOf(key) >= 0;
+    return this.#rankOf(key) >= 0;
   }
 
   get(key: string | number): JsonValue | undefined {
-    const rank = this.rankOf(key);
+    const { pages, slot, work } = this.#document;
+    const rank = this.#rankOf(key);
     if (rank < 0) return undefined;
-    const document = this.#document;
-    return document.valueOf(document.pages.memberAt(rank), this, key);
+    const { value, isObject } = pages.memberAt(rank);
+    if (typeof value === "number") {
+      const members = new Container(this.#document, value);
+      return isObject ? new ObjectView(members) : arrayView(members);
+    }
+    const { length } = value;
+    const store = (bytes: Uint8Array): void =>
+      pages.write(this.#sinkOf(key), bytes);
+    const isFragment = value[0] === OPEN_BRACE || value[0] === OPEN_BRACKET;
+    if (!isFragment) work.step(length / CHARACTERS_A_STEP);
+    const found = isFragment
+      ? new Fragment(slot, work, value.slice(), store).root
+      : parseStored(value);
+    work.noteParsed(FRAGMENT_BYTES + 2 * length);
+    return found;
+  }
+
+  #sinkOf(key: string | number): MemberSink {
+    const { pages } = this.#document;
+    return typeof key === "string"
+      ? pages.putting(this.#number, bytesOf(key))
+      : pages.replacing(this.#rankOf(key));
   }
 
   set(key: string | number, value: JsonValue): void {
-    const { pages } = this.#document;
-    const sink = typeof key === "string"
-      ? pages.putting(this.#number, textOf(key))
-      : pages.replacing(this.rankOf(key));
-    pages.write(sink, textOf(value));
+    this.#document.pages.write(this.#sinkOf(key), bytesOf(value));
   }
 
   insert(index: number, values: readonly JsonValue[]): void {
     const { pages } = this.#document;
     const sink = pages.inserting(this.#number, index);
-    for (const value of values) pages.write(sink, textOf(value));
+    for (const value of values) pages.write(sink, bytesOf(value));
   }
 
   remove(key: string | number, count: number): void {
-    this.#document.pages.remove(this.rankOf(key), count);
+    this.#document.pages.remove(this.#rankOf(key), count);
   }
 }
 
-/** See the top of the file. */
-export class PagedDocument {
+/** Edits of containers reach the pages at once, and those of a fragment before a page is used again. */
+export class PagedDocument implements JsonDocument {
   readonly #pages: DocumentPages;
-  readonly #work: JsonWork;
   readonly #top: Container = new Container(this, TOP);
-  /** The fragment of each array and object that `editable` has read. */
-  #fragments: WeakMap<object, Fragment> | undefined = undefined;
-  #isReadingEditable = false;
-  /** The fragment that is being edited. It is written back before any page is used. */
-  #edited: Fragment | undefined = undefined;
 
-  constructor(pages: DocumentPages, work: JsonWork) {
+  constructor(
+    pages: DocumentPages,
+    readonly slot: FragmentSlot,
+    readonly work: JsonWork,
+  ) {
     this.#pages = pages;
-    this.#work = work;
   }
 
   get root(): JsonValue {
@@ -123,52 +185,7 @@ export class PagedDocument {
   }
 
   get pages(): DocumentPages {
-    this.writeBack();
+    this.slot.writeBack();
     return this.#pages;
-  }
-
-  writeBack(): void {
-    const fragment = this.#edited;
-    this.#edited = undefined;
-    fragment?.parent.set(fragment.key, fragment.value);
-  }
-
-  /** Runs work whose arrays and objects may be passed to `willChange`. It finds an object's members by key. */
-  editable<T>(work: () => T): T {
-    const before = this.#isReadingEditable;
-    this.#isReadingEditable = true;
-    try {
-      return work();
-    } finally {
-      this.#isReadingEditable = before;
-    }
-  }
-
-  /** Must precede each change of an array or object. */
-  willChange(container: JsonArray | JsonObject): void {
-    if (membersOf(container) !== undefined) return;
-    const fragment = this.#fragments?.get(container);
-    if (fragment === undefined) throw new Error("the value is not editable");
-    if (fragment !== this.#edited) this.writeBack();
-    this.#edited = fragment;
-  }
-
-  valueOf(member: Member, parent: Container, key: string | number): JsonValue {
-    if (typeof member.value === "number") {
-      const members = new Container(this, member.value);
-      return member.isObject ? new ObjectView(members) : arrayView(members);
-    }
-    this.#work.noteParsed(member.value.length * TREE_BYTES_PER_BYTE);
-    const value = parseStored(member.value);
-    if (this.#isReadingEditable) this.#register(value, { value, parent, key });
-    return value;
-  }
-
-  #register(value: JsonValue, fragment: Fragment): void {
-    if (!isContainer(value)) return;
-    (this.#fragments ??= new WeakMap()).set(value, fragment);
-    if (Array.isArray(value)) {
-      for (const each of value) this.#register(each, fragment);
-    } else value.forEach((_, each) => this.#register(each, fragment));
   }
 }

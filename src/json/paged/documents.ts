@@ -2,13 +2,13 @@
 
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { JsonEdit } from "../edit.ts";
+import { JsonEdit } from "../edit.ts";
 import { TEXT_BYTES_MAX } from "../limits.ts";
 import { JsonSyntaxError, JsonTooLarge } from "../problems.ts";
 import type { JsonWork } from "../work.ts";
-import { PagedDocument } from "./document.ts";
-import { PagedEdit } from "./edit.ts";
+import { FragmentSlot, PagedDocument } from "./document.ts";
 import { DocumentPages, TOP } from "./pages.ts";
+import { TextSplitter } from "./splitter.ts";
 
 /** Adds a piece of text to the document of a head; false if the text is no JSON. */
 export type PieceLoader = (
@@ -29,10 +29,13 @@ function isJson(work: () => void): boolean {
 
 /** See the top of the file. */
 export class PagedDocuments {
+  /** Whoever has used a document clears it. */
+  readonly slot: FragmentSlot;
   readonly #core: Core;
 
   constructor(core: Core) {
     this.#core = core;
+    this.slot = new FragmentSlot(core);
   }
 
   /** The length of text from which a document is paged; infinite with the memory engine. */
@@ -47,17 +50,17 @@ export class PagedDocuments {
   of(entry: number, work: JsonWork): PagedDocument {
     const pages = new DocumentPages(this.#core, this.#core.x.jsonPages(entry));
     work.allow(entry, pages.textLength);
-    return new PagedDocument(pages, work);
+    return new PagedDocument(pages, this.slot, work);
   }
 
-  /** The head of a new document with the pieces of a canonical text. */
-  build(pieces: Iterable<Uint8Array>): number {
+  /** The head of a new document with a text of the core. */
+  build(text: number): number {
     const { x } = this.#core;
     const head = x.jsonPagesNew();
     const wasOpen = x.undoSuspend();
     try {
       const pages = new DocumentPages(this.#core, head);
-      pages.split(pages.inserting(TOP, 0), pieces);
+      pages.writeText(pages.inserting(TOP, 0), text);
       return head;
     } catch (error) {
       x.jsonPagesDrop(head);
@@ -70,7 +73,10 @@ export class PagedDocuments {
   /** A loader for one document of a file. Its head may leave memory between two pieces. */
   loader(): PieceLoader {
     const pages = new DocumentPages(this.#core, 0);
-    const splitter = pages.splitter(pages.inserting(TOP, 0), false);
+    const splitter = new TextSplitter(
+      pages.inserting(TOP, 0),
+      this.#core.x.jsonFragmentBytes(),
+    );
     return (head, piece, isLast) =>
       isJson(() => {
         pages.head = head;
@@ -88,23 +94,23 @@ export class PagedDocuments {
   ): T {
     const { x } = this.#core;
     const document = this.of(entry, work);
-    const { textLength } = document.pages;
-    const edit = new PagedEdit(document, work);
+    const { pages, pages: { textLength } } = document;
     const isNested = x.undoIsOpen() !== 0;
     const mark = isNested ? x.undoMark() : 0;
     if (!isNested) x.undoBegin();
     let result: T;
     try {
-      result = change(edit);
+      result = change(new JsonEdit(document, work));
       const limit = work.isReplay ? Infinity : TEXT_BYTES_MAX;
       if (document.pages.textLength > Math.max(textLength, limit)) {
         throw new JsonTooLarge();
       }
     } catch (error) {
+      this.slot.clear();
       if (!x.undoRollback(mark)) throw new Error("no memory to undo an edit");
       throw error instanceof JsonTooLarge ? new OutOfMemory() : error;
     }
-    if (!edit.isEmpty) x.jsonPagesTouch(db, entry);
+    if (pages.version > 0) x.jsonPagesTouch(db, entry);
     if (!isNested) x.undoCommit();
     return result;
   }

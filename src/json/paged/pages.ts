@@ -8,14 +8,15 @@ import {
 } from "../../core/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { type MemberSink, type MemberValue, TextSplitter } from "./splitter.ts";
+import { OPEN_BRACE, OPEN_BRACKET } from "../syntax.ts";
+import { TextDocument, textOf } from "../text/document.ts";
+import { JsonWork } from "../work.ts";
+import type { MemberSink, MemberValue } from "./splitter.ts";
 
 /** The container whose only member is the root. */
 export const TOP = 0;
 
 const NUMBER_BYTES = 8;
-/** The splitter copies its input, so a long text is given to it in pieces. */
-const PIECE_BYTES = 256 * 1024;
 
 /** A record. Its views of the core must be used at once. */
 export interface Member {
@@ -26,12 +27,6 @@ export interface Member {
   readonly isObject: boolean;
 }
 
-function* piecesOf(text: Uint8Array): Generator<Uint8Array> {
-  for (let at = 0; at < text.length; at += PIECE_BYTES) {
-    yield text.subarray(at, at + PIECE_BYTES);
-  }
-}
-
 /** Every method may throw as a page does. */
 export class DocumentPages {
   /** The address of the head, which holds for one command. */
@@ -39,6 +34,8 @@ export class DocumentPages {
   /** Counts the changes that can move ranks. */
   version = 0;
   readonly #core: Core;
+  /** The container that a sink has added last. */
+  #added = 0;
 
   constructor(core: Core, head: number) {
     this.#core = core;
@@ -77,16 +74,33 @@ export class DocumentPages {
   }
 
   /** Gives a sink the value of a canonical text, which is no view of the core. */
-  write(sink: MemberSink, text: Uint8Array): void {
-    if (text.length <= this.#core.x.jsonFragmentBytes()) sink(undefined, text);
-    else this.split(sink, piecesOf(text));
+  write(sink: MemberSink, bytes: Uint8Array): void {
+    const { x } = this.#core;
+    if (this.#kindOf(bytes[0], bytes.length) === undefined) {
+      return void sink(undefined, bytes);
+    }
+    const text = textOf(this.#core, bytes);
+    try {
+      this.writeText(sink, text);
+    } finally {
+      x.jsonTextRelease(text);
+    }
   }
 
-  /** Gives a sink the value that the pieces of a canonical text make up. */
-  split(sink: MemberSink, pieces: Iterable<Uint8Array>): void {
-    const splitter = this.splitter(sink, true);
-    for (const piece of pieces) splitter.push(piece);
-    splitter.end();
+  /** The same for a text of the core. */
+  writeText(sink: MemberSink, text: number): void {
+    const { x } = this.#core;
+    const view = new TextDocument(this.#core, new JsonWork(), text);
+    const kind = this.#kindOf(view.byteAt(0), view.length);
+    sink(undefined, kind ?? view.copy(0, view.length));
+    if (kind !== undefined) x.jsonPagesFill(this.head, this.#added, text, 0);
+  }
+
+  /** The container that a text becomes, by its first byte and its length. */
+  #kindOf(first: number, length: number): "array" | "object" | undefined {
+    if (length <= this.#core.x.jsonFragmentBytes()) return undefined;
+    if (first === OPEN_BRACKET) return "array";
+    return first === OPEN_BRACE ? "object" : undefined;
   }
 
   /** A sink that adds or replaces the value of an object's key. */
@@ -108,23 +122,18 @@ export class DocumentPages {
     this.#core.x.jsonRemoveMembers(this.head, rank, count);
   }
 
-  splitter(sink: MemberSink, isCanonical: boolean): TextSplitter {
-    const fragmentBytes = this.#core.x.jsonFragmentBytes();
-    return new TextSplitter(sink, fragmentBytes, isCanonical);
-  }
-
   /** A sink that adds values to an array from an index on. */
   inserting(container: number, index: number): MemberSink {
     const { x } = this.#core;
     return this.#sink((ptr, bytes) =>
-      x.jsonInsertElement(this.head, container, index++, ptr, bytes)
+      x.jsonInsertElement(this.head, container, index++, ptr, bytes, 0)
     );
   }
 
   #objectSink(container: number): MemberSink {
     const { x } = this.#core;
     return this.#sink((ptr, bytes) =>
-      x.jsonPutMember(this.head, container, ptr, bytes)
+      x.jsonPutMember(this.head, container, ptr, bytes, 0)
     );
   }
 
@@ -139,7 +148,7 @@ export class DocumentPages {
       this.version++;
       try {
         writeMember(core, ptr, key, value);
-        const container = write(ptr, bytes);
+        const container = this.#added = write(ptr, bytes);
         if (value === "array") return this.inserting(container, 0);
         return value === "object" ? this.#objectSink(container) : undefined;
       } finally {

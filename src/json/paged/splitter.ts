@@ -1,7 +1,6 @@
 /**
- * Cuts a JSON text, which may arrive in pieces, into the containers and fragments of a paged
- * document (asm/types/json/paged.ts). It finds only where members end: the parser checks each,
- * unless the text is known to be canonical.
+ * Cuts a JSON text, which arrives in pieces from a file, into the containers and fragments of a paged
+ * document (asm/types/json/paged.ts). It finds only where members end: the parser checks each.
  */
 
 import { DOCUMENT_DEPTH_MAX } from "../limits.ts";
@@ -56,7 +55,6 @@ function check(condition: boolean): void {
 export class TextSplitter {
   readonly #levels: Level[];
   readonly #fragmentBytes: number;
-  readonly #isCanonical: boolean;
   #bytes = new Uint8Array(0);
   #length = 0;
   /** Offsets of the current member: its start, its colon, its bracket or brace, and the next byte. */
@@ -68,10 +66,9 @@ export class TextSplitter {
   #isInString = false;
 
   /** @param sink gets the value, without a key */
-  constructor(sink: MemberSink, fragmentBytes: number, isCanonical: boolean) {
+  constructor(sink: MemberSink, fragmentBytes: number) {
     this.#levels = [{ sink, closing: NOWHERE, members: 0, hasValue: false }];
     this.#fragmentBytes = fragmentBytes;
-    this.#isCanonical = isCanonical;
   }
 
   /** Takes the next bytes, which are copied before any sink is called. */
@@ -145,7 +142,6 @@ export class TextSplitter {
   }
 
   #canonical(text: Uint8Array): Uint8Array {
-    if (this.#isCanonical) return text;
     const depthMax = DOCUMENT_DEPTH_MAX - (this.#levels.length - 1);
     const root = parseJson(text, { depthMax, bytesMax: Infinity });
     return writer.write(root).slice();

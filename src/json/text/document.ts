@@ -25,14 +25,27 @@ const ZERO = 0x30;
 const NOTHING = new Uint8Array(0);
 const writer = new JsonWriter(TEXT_BYTES_MAX);
 
+/** The core's rope of canonical bytes that are no view of it. The caller releases it. @throws OutOfMemory */
+export function textOf(core: Core, bytes: Uint8Array): number {
+  const { x } = core;
+  const ptr = core.putBytes(bytes);
+  const text = ptr === 0 ? 0 : x.jsonTextOf(ptr, bytes.length);
+  core.scratch(0);
+  if (text === 0) throw new OutOfMemory();
+  return text;
+}
+
 /** Offsets count from the start of the text. */
 export class TextDocument implements JsonDocument, Text {
-  /** The number of edits. After the first, this object has a reference to its text. */
+  /** The number of edits. */
   version = 0;
   readonly work: JsonWork;
   wideObjects: Map<number, Container> | undefined = undefined;
   readonly #core: Core;
+  /** 0 if it has to be loaded. */
   #text: number;
+  /** Whether this object has a reference to it. */
+  #isOwned = false;
   #root: JsonValue | undefined = undefined;
   /** The piece that was read last, and the address that offset 0 would have in it. */
   #pieceStart = 0;
@@ -56,11 +69,20 @@ export class TextDocument implements JsonDocument, Text {
 
   /** The core's text, with the edits so far. */
   get text(): number {
+    if (this.#text === 0) {
+      this.#text = this.load();
+      this.#isOwned = true;
+    }
     return this.#text;
   }
 
+  /** A reference to the text, if the constructor was given none. */
+  protected load(): number {
+    throw new Error("the document is closed");
+  }
+
   get length(): number {
-    return this.#core.x.jsonTextLength(this.#text) >>> 0;
+    return this.#core.x.jsonTextLength(this.text) >>> 0;
   }
 
   get commasSeen(): number {
@@ -70,7 +92,7 @@ export class TextDocument implements JsonDocument, Text {
   #addressOf(offset: number): number {
     if (offset < this.#pieceStart || offset >= this.#pieceEnd) {
       const { x } = this.#core;
-      this.#pieceBase = (x.jsonTextAt(this.#text, offset) >>> 0) - offset;
+      this.#pieceBase = (x.jsonTextAt(this.text, offset) >>> 0) - offset;
       this.#pieceStart = x.jsonPieceStart() >>> 0;
       this.#pieceEnd = x.jsonPieceEnd() >>> 0;
     }
@@ -78,7 +100,8 @@ export class TextDocument implements JsonDocument, Text {
   }
 
   byteAt(offset: number): number {
-    return this.#core.u8[this.#addressOf(offset)];
+    const address = this.#addressOf(offset);
+    return this.#core.u8[address];
   }
 
   stringEnd(start: number): number {
@@ -92,23 +115,19 @@ export class TextDocument implements JsonDocument, Text {
   seek(separator: number, count: number, key?: string): number {
     const { x } = this.#core;
     if (key === undefined) {
-      return x.jsonSeek(this.#text, separator, count, 0, 0) >>> 0;
+      return x.jsonSeek(this.text, separator, count, 0, 0) >>> 0;
     }
+    const { text } = this;
     const nameBytes = this.#putName(key);
     const name = this.#core.scratch(nameBytes);
-    return x.jsonSeek(this.#text, separator, count, name, nameBytes) >>> 0;
+    return x.jsonSeek(text, separator, count, name, nameBytes) >>> 0;
   }
 
   mentions(start: number, end: number, key: string): boolean {
+    const { text } = this;
     const nameBytes = this.#putName(key);
     const name = this.#core.scratch(nameBytes);
-    return this.#core.x.jsonMentions(
-      this.#text,
-      start,
-      end,
-      name,
-      nameBytes,
-    ) !== 0;
+    return this.#core.x.jsonMentions(text, start, end, name, nameBytes) !== 0;
   }
 
   /** Puts the text of a key into the core's scratch area, and returns its length. */
@@ -128,16 +147,6 @@ export class TextDocument implements JsonDocument, Text {
     return key.length + 2;
   }
 
-  /** Views of the core that make up a range. Each must be used at once. */
-  *pieces(start: number, end: number): Generator<Uint8Array> {
-    while (start < end) {
-      const address = this.#addressOf(start);
-      const length = Math.min(end, this.#pieceEnd) - start;
-      start += length;
-      yield this.#core.view(address, length);
-    }
-  }
-
   read(start: number, end: number): Uint8Array {
     const address = this.#addressOf(start);
     return end <= this.#pieceEnd
@@ -148,10 +157,10 @@ export class TextDocument implements JsonDocument, Text {
   /** A range in bytes of its own. */
   copy(start: number, end: number): Uint8Array {
     const bytes = new Uint8Array(end - start);
-    let at = 0;
-    for (const piece of this.pieces(start, end)) {
-      bytes.set(piece, at);
-      at += piece.length;
+    for (let at = start; at < end; at = this.#pieceEnd) {
+      const address = this.#addressOf(at);
+      const length = Math.min(end, this.#pieceEnd) - at;
+      bytes.set(this.#core.view(address, length), at - start);
     }
     return bytes;
   }
@@ -182,20 +191,25 @@ export class TextDocument implements JsonDocument, Text {
     if (growth > 0 && !this.work.isReplay) {
       if (this.length + growth > TEXT_BYTES_MAX) throw new JsonTooLarge();
     }
+    const old = this.text;
     const ptr = this.#core.putBytes(bytes);
     if (ptr === 0) throw new OutOfMemory();
-    if (this.version++ === 0) x.jsonTextRetain(this.#text);
-    const text = x.jsonTextSplice(this.#text, start, end, ptr, bytes.length);
+    if (!this.#isOwned) x.jsonTextRetain(old);
+    this.#isOwned = true;
+    const text = x.jsonTextSplice(old, start, end, ptr, bytes.length);
     if (text === 0) throw new OutOfMemory();
+    this.version++;
     this.#text = text;
     this.#pieceEnd = 0;
     this.wideObjects = undefined;
   }
 
-  /** Gives up the edited version, if there is one, and the buffers of a long value. */
+  /** Gives up its own text, if it has one, and the buffers of a long value. */
   close(): void {
-    if (this.version === 0) return;
+    if (!this.#isOwned) return;
     this.#core.x.jsonTextRelease(this.#text);
+    this.#text = this.#pieceEnd = 0;
+    this.#isOwned = false;
     this.#core.scratch(0);
     writer.reset();
   }

@@ -68,12 +68,14 @@ function compileReader(
   const text = omitsFirstPoint(selector) ? `$.${selector.slice(1)}` : selector;
   const path = withFieldErrors(() => compilePath(text));
   return (stores, entry) =>
-    withFieldErrors(() => {
-      const { json } = stores;
-      const work = json.newWork();
-      return path.values(json.of(entry, work).root, work)
-        .map((value) => convert(stores, value, work));
-    });
+    withFieldErrors(() =>
+      stores.json.read(
+        entry,
+        false,
+        (root, work) =>
+          path.values(root, work).map((value) => convert(stores, value, work)),
+      )
+    );
 }
 
 /** The copy counts against the budget, because a path can match one large value many times. */

@@ -1,6 +1,6 @@
 /** Computes the digests of probes, without counting an access or bringing keys into memory. */
 
-import { type JsonValue, parseStored, pieceAt } from "../../../json/mod.ts";
+import { type JsonPiece, parseStored, pieceAt } from "../../../json/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { Services } from "../../../framework/services.ts";
 import type { CountProbe, Digest, KeyProbe, Probe } from "../messages.ts";
@@ -168,18 +168,18 @@ export class Digests {
   #addDocument(probe: KeyProbe, entry: number): Rest {
     const { core, keyspace } = this.#services;
     const start = probe.at?.map(Number) ?? [];
-    const { text, next } = pieceAt(this.#rootOf(entry), start);
+    const { text, next } = this.#pieceOf(entry, start);
     const bytes = encoder.encode(text);
     core.x.digestMix(DIGEST, keyspace.need(core.putBytes(bytes)), bytes.length);
     return { next: next && { ...probe, at: next.map(String) } };
   }
 
-  #rootOf(entry: number): JsonValue {
+  #pieceOf(entry: number, start: readonly number[]): JsonPiece {
     const { core, core: { x }, json } = this.#services;
     if (x.peekIsDocumentText()) {
-      return parseStored(core.view(x.stringView(entry), x.stringViewLength()));
+      const text = core.view(x.stringView(entry), x.stringViewLength());
+      return pieceAt(parseStored(text), start);
     }
-    json.begin(true);
-    return json.of(entry).root;
+    return json.read(entry, true, (root) => pieceAt(root, start));
   }
 }

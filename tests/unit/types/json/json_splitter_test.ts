@@ -51,7 +51,7 @@ function rejoined(random, text) {
   };
   const top = [];
   const fragmentBytes = random.pick([1, 4, 20, 100]);
-  const splitter = new TextSplitter(sinkOf(top), fragmentBytes, false);
+  const splitter = new TextSplitter(sinkOf(top), fragmentBytes);
   const bytes = encoder.encode(text);
   for (let at = 0; at < bytes.length;) {
     splitter.push(bytes.subarray(at, at += random.pick([1, 2, 7, 1000])));
