@@ -5,6 +5,8 @@ export { TYPE_JSON } from "./tag";
 export const JSON_FRAGMENT: u32 = 0;
 export const JSON_ARRAY: u32 = 1;
 export const JSON_OBJECT: u32 = 2;
+export const JSON_STRING: u32 = 3;
+export const JSON_CHUNK: u32 = 4;
 export const JSON_MEMBER_HEAD_BYTES: u32 = 5;
 
 /** Elements of an array, and keys of an object: what V8's arrays and maps are sure to hold. */

@@ -5,6 +5,7 @@ export {
   jsonFindRank,
   jsonFirstRank,
   jsonFragmentBytes,
+  jsonHasLongStrings,
   jsonInsertElement,
   jsonMemberAt,
   jsonMemberLength,
@@ -26,6 +27,7 @@ export { jsonParse, jsonWasDeclined } from "./canonical";
 export {
   jsonPieceEnd,
   jsonPieceStart,
+  jsonStringLength,
   jsonTextAt,
   jsonTextLength,
   jsonTextOf,

@@ -4,8 +4,9 @@ import { KEY_ABSENT, KEY_OTHER, peekOf, touchFound } from "../../commands/lane_c
 import { countLookup } from "../../keyspace/keyspace";
 import { frameArgc } from "../../resp/frame";
 import { replyArray, replyBulkRoom, replyInteger, replyNull } from "../../resp/reply";
+import { jsonMemberAt, stringLengthAt } from "./paged";
 import { byteAt, countMembers, hasPlainPath, locate, Match, place, valueEnd } from "./place";
-import { jsonTextRead, textEscapeBytes } from "./rope";
+import { jsonStringLength, jsonTextRead } from "./rope";
 import { CLOSE_BRACKET, OPEN_BRACE, OPEN_BRACKET, QUOTE } from "./syntax";
 import { TYPE_JSON } from "./tag";
 
@@ -35,9 +36,10 @@ export function replyCount(count: u32): void {
   replyInteger(<i64>count);
 }
 
-/** The length of the value, which is a string with this end. */
-export function stringLength(end: u32): u32 {
-  return end - place.start - 2 - textEscapeBytes(place.text, place.start, end);
+/** The length of the value at a match; -1 if that is no string. */
+export function stringLength(match: Match): f64 {
+  if (match == Match.LongString) return load<f64>(stringLengthAt(jsonMemberAt(place.pages, place.rank)));
+  return match == Match.Found && byteAt(place.start) == QUOTE ? <f64>jsonStringLength(place.text, place.start, valueEnd()) : -1;
 }
 
 function noteRead(): bool {
@@ -62,8 +64,9 @@ function laneLength(bracket: u32): bool {
 }
 
 function laneStrlen(): bool {
-  if (peekPlace(2, 3) != Match.Found || byteAt(place.start) != QUOTE) return false;
-  replyCount(stringLength(valueEnd()));
+  const length = stringLength(peekPlace(2, 3));
+  if (length < 0) return false;
+  replyCount(<u32>length);
   return noteRead();
 }
 

@@ -11,11 +11,11 @@ import { effectsRecording } from "../../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyBulk, replyDouble, replyInteger, replyOk, replyProtocol } from "../../resp/reply";
 import { output, outputAdd, outputAddJson, outputBytes, outputReserve, outputReset } from "./canonical";
-import { JSON_TEXT_BYTES_MAX } from "./constants";
+import { JSON_STRING_BYTES_MAX, JSON_TEXT_BYTES_MAX } from "./constants";
 import { jsonSplice, jsonStore } from "./json";
 import { peekPlace, replyCount, replyMatch, stringLength, target } from "./lane_read";
 import { DOUBLE_BYTES_MAX, writeDouble } from "./number";
-import { fragmentSplice, jsonFragmentBytes, jsonPagesTextLength, jsonPagesTouch, jsonPagingBytes } from "./paged";
+import { fragmentSplice, jsonFragmentBytes, jsonPagesTextLength, jsonPagesTouch, jsonPagingBytes, stringExtend } from "./paged";
 import { countEscapeBytes } from "./piece";
 import {
   byteAt,
@@ -51,7 +51,7 @@ function addByte(byte: u32): bool {
 /** The longest text, or fragment, that a kernel may leave. */
 function textBytesMax(): f64 {
   if (target == KEY_ABSENT || place.pages == 0) return min<f64>(SCANNED_BYTES_MAX, jsonPagingBytes() - 1);
-  return min<f64>(jsonFragmentBytes(), <f64>JSON_TEXT_BYTES_MAX - jsonPagesTextLength(place.pages));
+  return min<f64>(place.text == 0 ? SCANNED_BYTES_MAX : jsonFragmentBytes(), <f64>JSON_TEXT_BYTES_MAX - jsonPagesTextLength(place.pages));
 }
 
 function addArgument(index: u32): bool {
@@ -62,6 +62,12 @@ function mayStore(textBytes: f64): bool {
   return hasMemory() && textBytes <= textBytesMax() && (!effectsRecording() || hostAnnounceJson());
 }
 
+function noteWrite(): bool {
+  touchFound(target);
+  propagate();
+  return true;
+}
+
 /** Replaces a range of the text with bytes. */
 function commitBytes(start: u32, end: u32, ptr: u32, length: u32): bool {
   if (!mayStore(<f64>(jsonTextLength(place.text) - (end - start)) + <f64>length)) return false;
@@ -69,9 +75,7 @@ function commitBytes(start: u32, end: u32, ptr: u32, length: u32): bool {
     fragmentSplice(place.pages, place.text, start, end, ptr, length);
     jsonPagesTouch(laneDb, target);
   } else if (!jsonSplice(laneDb, target, start, end, ptr, length)) return false;
-  touchFound(target);
-  propagate();
-  return true;
+  return noteWrite();
 }
 
 /** Replaces a range of the text with the output. */
@@ -166,13 +170,22 @@ function laneToggle(): bool {
   return true;
 }
 
+/** Appends the string in the output, which stands for so many bytes, to a long one of this length. */
+function appendToLong(length: f64, added: u32): bool {
+  if (added == 0 || length + <f64>added > <f64>JSON_STRING_BYTES_MAX || !mayStore(outputBytes)) return false;
+  stringExtend(place.pages, place.rank, output + 1, outputBytes - 2, added);
+  jsonPagesTouch(laneDb, target);
+  return noteWrite();
+}
+
 function laneStrappend(): bool {
-  if (peekPlace(4, 4) != Match.Found || byteAt(place.start) != QUOTE) return false;
-  if (!addArgument(3) || <u32>load<u8>(output) != QUOTE) return false;
-  const end = valueEnd();
-  const length = stringLength(end) + outputBytes - 2 - countEscapeBytes(output, outputBytes);
-  if (!commitBytes(end - 1, end, output + 1, outputBytes - 1)) return false;
-  replyCount(length);
+  const match = peekPlace(4, 4);
+  const length = stringLength(match);
+  if (length < 0 || !addArgument(3) || <u32>load<u8>(output) != QUOTE) return false;
+  const added = outputBytes - 2 - countEscapeBytes(output, outputBytes);
+  const end = match == Match.Found ? valueEnd() : 0;
+  if (end == 0 ? !appendToLong(length, added) : !commitBytes(end - 1, end, output + 1, outputBytes - 1)) return false;
+  replyCount(<u32>length + added);
   return true;
 }
 

@@ -2,9 +2,11 @@
  * Paged documents (docs/internals/decisions/0092-every-type-is-paged.md). A large array or object
  * is a numbered container, with a record for each member. A member is another container, or a
  * fragment: the canonical text of a small value. Container 0 has the root as its only member.
+ * A long string is a container too, whose members are chunks of the text between its quotes.
  *
  *   tree 0   key: u64 container, and u8 1 in an array or the big-endian u64 serial in an object
  *            value: u8 JSON_* kind | u32 length of the key | the key as JSON | text, or f64 container
+ *                   and for a string the f64 bytes of its characters
  *   tree 1   key: u64 container, the key as JSON   value: the serial
  *   own      +0 i64 length of the document's text   +8 u64 last container or serial
  *
@@ -34,7 +36,7 @@ import { pagedOwn, pagedTree, TREE_COUNTED, TREE_KEY_64, TREE_REPEATS, treeLengt
 import { treeRemove, treeRemoveRange } from "../../paged/remove";
 import { pagedNew, pagingBytes, pagingIsEager, treeInit } from "../../paged/value";
 import { valueDrop } from "../value";
-import { JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES, JSON_OBJECT } from "./constants";
+import { JSON_CHUNK, JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES, JSON_STRING } from "./constants";
 import { jsonTextLength, jsonTextRead } from "./rope";
 import { TYPE_JSON } from "./tag";
 
@@ -43,7 +45,7 @@ const KEYS_LEAF_SHIFT: u32 = 10;
 const INNER_SHIFT: u32 = 11;
 /** A text is read and written faster than pages, so a document stays whole for longer than other values. */
 const THRESHOLD_FACTOR: f64 = 16;
-/** The longest array or object that stays a fragment, and that with `lsm-churn`. */
+/** The longest array, object or string that stays a fragment, and that with `lsm-churn`. */
 const FRAGMENT_BYTES: u32 = 4000;
 const EAGER_FRAGMENT_BYTES: u32 = 24;
 const SERIAL_BYTES: u32 = 8;
@@ -60,6 +62,13 @@ export function jsonPagingBytes(): f64 {
 
 export function jsonFragmentBytes(): u32 {
   return pagingIsEager() ? EAGER_FRAGMENT_BYTES : FRAGMENT_BYTES;
+}
+
+let hasLongStrings: bool = false;
+
+/** Whether a long string has been paged since the start, which an earlier release cannot read. */
+export function jsonHasLongStrings(): bool {
+  return hasLongStrings;
 }
 
 /** A document without a root. */
@@ -99,12 +108,22 @@ export function memberContainer(member: u32): u64 {
   return <u64>load<f64>(member + JSON_MEMBER_HEAD_BYTES + memberKeyBytes(member));
 }
 
+/** Whether a member has text, and no members of its own. */
+export function memberHasText(member: u32): bool {
+  return <u32>load<u8>(member) == JSON_FRAGMENT || <u32>load<u8>(member) == JSON_CHUNK;
+}
+
+/** The address of the length of a member that is a long string. */
+export function stringLengthAt(member: u32): u32 {
+  return member + JSON_MEMBER_HEAD_BYTES + memberKeyBytes(member) + 8;
+}
+
 /** The value of the record under a cursor. */
 export function memberUnder(cursor: u32): u32 {
   const member = cursorValue(cursor);
   const rest = <i64>cursorValueLength(cursor) - JSON_MEMBER_HEAD_BYTES - memberKeyBytes(member);
   const kind = <u32>load<u8>(member);
-  if (kind == JSON_FRAGMENT ? rest < 1 : kind > JSON_OBJECT || rest != 8) hostPageFailed(PAGE_CORRUPT);
+  if (memberHasText(member) ? rest < 1 : kind > JSON_STRING || rest != (kind == JSON_STRING ? 16 : 8)) hostPageFailed(PAGE_CORRUPT);
   return member;
 }
 
@@ -148,16 +167,20 @@ function isEmpty(paged: u32, container: u64): bool {
 /** The bytes of text that a member has, with a comma, and without those of its own members. */
 function textBytesOf(member: u32, length: u32): i64 {
   const keyBytes = <i64>memberKeyBytes(member);
-  const valueBytes = <u32>load<u8>(member) == JSON_FRAGMENT ? <i64>(length - JSON_MEMBER_HEAD_BYTES) - keyBytes : 2;
+  const kind = <u32>load<u8>(member);
+  if (kind == JSON_CHUNK) return <i64>(length - JSON_MEMBER_HEAD_BYTES);
+  // A container loses a byte for the comma that its first member lacks. A string has no commas to lose.
+  const valueBytes = kind == JSON_FRAGMENT ? <i64>(length - JSON_MEMBER_HEAD_BYTES) - keyBytes : kind == JSON_STRING ? 3 : 2;
   return keyBytes + <i64>(keyBytes != 0) + valueBytes + 1;
 }
 
 /** Counts a new member. If it is a container, it gets the next number, which is returned. */
 function admit(paged: u32, member: u32, length: u32): f64 {
   addTo(pagedOwn(paged), textBytesOf(member, length));
-  if (<u32>load<u8>(member) == JSON_FRAGMENT) return 0;
+  if (memberHasText(member)) return 0;
+  if (<u32>load<u8>(member) == JSON_STRING) hasLongStrings = true;
   const container = <f64>addTo(pagedOwn(paged) + 8, 1);
-  store<f64>(member + length - 8, container);
+  store<f64>(member + JSON_MEMBER_HEAD_BYTES + memberKeyBytes(member), container);
   return container;
 }
 
@@ -220,11 +243,37 @@ export function fragmentSplice(paged: u32, text: u32, start: u32, end: u32, ptr:
   addTo(pagedOwn(paged), change);
 }
 
+/**
+ * Appends canonical bytes, which stand for so many, to the long string at a rank.
+ * It reads its pages first, so it needs no undo log.
+ */
+export function stringExtend(paged: u32, rank: u32, ptr: u32, bytes: u32, characterBytes: u32): void {
+  const container = memberContainer(jsonMemberAt(paged, rank));
+  const last = firstRank(members, paged, container + 1) - 1;
+  if (<u32>load<u8>(jsonMemberAt(paged, last)) != JSON_CHUNK || cursorNumber(members) != container) hostPageFailed(PAGE_CORRUPT);
+  jsonMemberAt(paged, rank);
+  const lengthAt = stringLengthAt(treeUpdate(members, jsonMemberLength()));
+  store<f64>(lengthAt, load<f64>(lengthAt) + <f64>characterBytes);
+  jsonMemberAt(paged, last);
+  let head = jsonMemberLength();
+  let chunk: u32;
+  if (head + bytes <= jsonFragmentBytes()) chunk = treeUpdate(members, head + bytes);
+  else {
+    head = JSON_MEMBER_HEAD_BYTES;
+    cursorToGapAfter(members);
+    chunk = treeInsert(members, container, IN_ARRAY, 1, head + bytes);
+    store<u8>(chunk, <u8>JSON_CHUNK);
+    store<u32>(chunk, 0, 1);
+  }
+  memory.copy(chunk + head, ptr, bytes);
+  addTo(pagedOwn(paged), bytes);
+}
+
 /** Stops counting the member at a rank, and removes its own members. They follow it, as a container is newer than its parent. */
 function release(paged: u32, rank: u32): void {
   const member = jsonMemberAt(paged, rank);
   addTo(pagedOwn(paged), -textBytesOf(member, jsonMemberLength()));
-  if (<u32>load<u8>(member) == JSON_FRAGMENT) return;
+  if (memberHasText(member)) return;
   const container = memberContainer(member);
   if (container <= cursorNumber(members)) hostPageFailed(PAGE_CORRUPT);
   const first = firstRank(members, paged, container);

@@ -14,9 +14,10 @@ import { putLength, putRaw, putString } from "../../rdb/out";
 import { bulkEnd } from "../../rewrite/out";
 import { goOnAt, part, PIECE_BYTES, place } from "../../rewrite/progress";
 import { writePayload } from "../../rewrite/restore";
-import { JSON_ARRAY, JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES } from "./constants";
-import { firstRank, jsonPagesTextLength, memberContainer, memberKeyBytes, memberUnder } from "./paged";
+import { JSON_ARRAY, JSON_CHUNK, JSON_MEMBER_HEAD_BYTES, JSON_STRING } from "./constants";
+import { firstRank, jsonPagesTextLength, memberContainer, memberHasText, memberKeyBytes, memberUnder } from "./paged";
 import { documentBegin, documentEnd, rewriteBegin } from "./rdb_encode";
+import { QUOTE } from "./syntax";
 
 /** Shorter texts are compressed, as those of whole documents are. */
 const COMPRESSED_BYTES_MAX: f64 = 256 * 1024;
@@ -87,19 +88,19 @@ function writeRun(paged: u32): u32 {
     const member = memberUnder(cursor);
     const head = JSON_MEMBER_HEAD_BYTES + memberKeyBytes(member);
     bytes += cursorValueLength(cursor);
-    if (rank++ != visit.first) emitCharacter(0x2c);
+    const kind = <u32>load<u8>(member);
+    if (rank++ != visit.first && kind != JSON_CHUNK) emitCharacter(0x2c);
     if (memberKeyBytes(member) != 0) {
       emit(member + JSON_MEMBER_HEAD_BYTES, memberKeyBytes(member));
       emitCharacter(0x3a);
     }
-    const kind = <u32>load<u8>(member);
-    if (kind == JSON_FRAGMENT) {
+    if (memberHasText(member)) {
       emit(member + head, cursorValueLength(cursor) - head);
       continue;
     }
     if (memberContainer(member) <= visit.container) hostPageFailed(PAGE_CORRUPT);
-    emitCharacter(kind == JSON_ARRAY ? 0x5b : 0x7b);
-    enter(paged, memberContainer(member), kind == JSON_ARRAY ? 0x5d : 0x7d);
+    emitCharacter(kind == JSON_STRING ? QUOTE : kind == JSON_ARRAY ? 0x5b : 0x7b);
+    enter(paged, memberContainer(member), kind == JSON_STRING ? QUOTE : kind == JSON_ARRAY ? 0x5d : 0x7d);
     return bytes;
   }
   if (visit.closing != 0) emitCharacter(visit.closing);

@@ -5,7 +5,7 @@
  */
 import { bytesCopy } from "../../base/bytes";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
-import { JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES, JSON_OBJECT } from "./constants";
+import { JSON_ARRAY, JSON_FRAGMENT, JSON_MEMBER_HEAD_BYTES, JSON_OBJECT, JSON_STRING } from "./constants";
 import { jsonText } from "./json";
 import { jsonFindRank, jsonFirstRank, jsonMemberAt, jsonMemberLength, jsonPages, memberContainer, memberKeyBytes } from "./paged";
 import { PIECE_BYTES_MAX } from "./piece";
@@ -42,6 +42,8 @@ export const enum Match {
   Found,
   /** The path's last name is not in its object. `separator` is the closing brace. */
   Missing,
+  /** The path leads to a long string of a paged document, which is the record at `rank`. */
+  LongString,
 }
 
 /** Offsets count from the start of the text. */
@@ -49,7 +51,8 @@ export const enum Match {
 export class Place {
   /** The paged container that the path has reached while there is no `text`. */
   container: f64;
-  isObject: bool;
+  kind: u32;
+  rank: u32;
   /** The head of a paged document, or 0. */
   pages: u32;
   text: u32;
@@ -109,7 +112,8 @@ function enterRecord(rank: u32): Match {
   const headBytes = JSON_MEMBER_HEAD_BYTES + memberKeyBytes(member);
   if (kind != JSON_FRAGMENT) {
     place.container = <f64>memberContainer(member);
-    place.isObject = kind == JSON_OBJECT;
+    place.kind = kind;
+    place.rank = rank;
   } else if (jsonMemberLength() - headBytes > PIECE_BYTES_MAX) return Match.Declined;
   else place.text = textBorrow(member + headBytes, jsonMemberLength() - headBytes);
   return Match.Found;
@@ -119,11 +123,11 @@ function enterPagedElement(index: u32, isFromEnd: bool): Match {
   const first = jsonFirstRank(place.pages, place.container);
   const count = jsonFirstRank(place.pages, place.container + 1) - first;
   if (isFromEnd) index = count - index;
-  return place.isObject || index >= count ? Match.Declined : enterRecord(first + index);
+  return place.kind != JSON_ARRAY || index >= count ? Match.Declined : enterRecord(first + index);
 }
 
 function enterMember(name: u32, length: u32): Match {
-  if (length == 0 || (place.text == 0 ? !place.isObject : byteAt(place.start) != OPEN_BRACE)) return Match.Declined;
+  if (length == 0 || (place.text == 0 ? place.kind != JSON_OBJECT : byteAt(place.start) != OPEN_BRACE)) return Match.Declined;
   store<u8>(lastName, QUOTE);
   bytesCopy(lastName + 1, name, length);
   store<u8>(lastName + 1 + length, QUOTE);
@@ -201,12 +205,16 @@ export function locate(entry: u32): Match {
   place.pages = jsonPages(entry);
   place.text = place.pages == 0 ? jsonText(entry) : 0;
   place.start = 0;
-  if (isRootPath()) return place.pages == 0 && jsonTextLength(place.text) <= SCANNED_BYTES_MAX ? Match.Found : Match.Declined;
-  const end = path + argLength(2);
-  bytesCopy(path, argPtr(2), argLength(2));
-  store<u8>(end, 0);
-  cursor = place.isLegacy ? path : path + 1;
-  let match = place.pages != 0 ? enterRecord(0) : jsonTextLength(place.text) <= SCANNED_BYTES_MAX ? Match.Found : Match.Declined;
-  while (match == Match.Found && cursor != end) match = followSegment();
-  return cursor == end && place.text != 0 ? match : Match.Declined;
+  if (place.pages == 0 && jsonTextLength(place.text) > SCANNED_BYTES_MAX) return Match.Declined;
+  let match = place.pages == 0 ? Match.Found : enterRecord(0);
+  if (!isRootPath()) {
+    const end = path + argLength(2);
+    bytesCopy(path, argPtr(2), argLength(2));
+    store<u8>(end, 0);
+    cursor = place.isLegacy ? path : path + 1;
+    while (match == Match.Found && cursor != end) match = followSegment();
+    if (cursor != end) return Match.Declined;
+  }
+  if (place.text != 0) return match;
+  return match == Match.Found && place.kind == JSON_STRING ? Match.LongString : Match.Declined;
 }

@@ -70,8 +70,13 @@ export function jsonTextRead(text: u32, start: u32, end: u32, target: u32): void
   if (end > middle) jsonTextRead(node.right, max(start, middle) - middle, end - middle, target + max(start, middle) - start);
 }
 
+/** The bytes of the characters of the string in a range. */
+export function jsonStringLength(text: u32, start: u32, end: u32): u32 {
+  return end - start - 2 - textEscapeBytes(text, start, end);
+}
+
 /** What escapes add to a range that does not begin within one. */
-export function textEscapeBytes(text: u32, start: u32, end: u32): u32 {
+function textEscapeBytes(text: u32, start: u32, end: u32): u32 {
   const node = nodeOf(text);
   if (end - start == node.bytes && !node.isStale) return node.escapeBytes;
   if (node.height == 0) return countEscapeBytes(text + LEAF_HEAD_BYTES + start, end - start);

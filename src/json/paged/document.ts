@@ -3,7 +3,7 @@
  * text of a whole document is. Only one at a time is in the core, apart from its page.
  */
 
-import type { Core } from "../../core/mod.ts";
+import { type Core, JSON_OBJECT, JSON_STRING } from "../../core/mod.ts";
 import type { JsonDocument } from "../edit.ts";
 import { CHARACTERS_A_STEP } from "../limits.ts";
 import { parseStored } from "../parse.ts";
@@ -124,14 +124,19 @@ class Container implements Members {
     const { pages, slot, work } = this.#document;
     const rank = this.#rankOf(key);
     if (rank < 0) return undefined;
-    const { value, isObject } = pages.memberAt(rank);
-    if (typeof value === "number") {
-      const members = new Container(this.#document, value);
-      return isObject ? new ObjectView(members) : arrayView(members);
+    const { value: stored, kind } = pages.memberAt(rank);
+    if (typeof stored === "number" && kind !== JSON_STRING) {
+      const members = new Container(this.#document, stored);
+      return kind === JSON_OBJECT
+        ? new ObjectView(members)
+        : arrayView(members);
     }
+    const value = typeof stored === "number"
+      ? pages.stringText(stored)
+      : stored;
     const { length } = value;
     const store = (bytes: Uint8Array): void =>
-      pages.write(this.#sinkOf(key), bytes);
+      void this.#sinkOf(key)(undefined, bytes);
     const isFragment = value[0] === OPEN_BRACE || value[0] === OPEN_BRACKET;
     if (!isFragment) work.step(length / CHARACTERS_A_STEP);
     const found = isFragment
@@ -149,13 +154,13 @@ class Container implements Members {
   }
 
   set(key: string | number, value: JsonValue): void {
-    this.#document.pages.write(this.#sinkOf(key), bytesOf(value));
+    this.#sinkOf(key)(undefined, bytesOf(value));
   }
 
   insert(index: number, values: readonly JsonValue[]): void {
     const { pages } = this.#document;
     const sink = pages.inserting(this.#number, index);
-    for (const value of values) pages.write(sink, bytesOf(value));
+    for (const value of values) sink(undefined, bytesOf(value));
   }
 
   remove(key: string | number, count: number): void {

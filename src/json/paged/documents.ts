@@ -59,8 +59,7 @@ export class PagedDocuments {
     const head = x.jsonPagesNew();
     const wasOpen = x.undoSuspend();
     try {
-      const pages = new DocumentPages(this.#core, head);
-      pages.writeText(pages.inserting(TOP, 0), text);
+      new DocumentPages(this.#core, head).fill(text);
       return head;
     } catch (error) {
       x.jsonPagesDrop(head);

@@ -1,30 +1,44 @@
 /** The records of one paged document (asm/types/json/paged.ts), as texts. */
 
+import { concatenated } from "../../base/byte_string.ts";
 import {
   JSON_ARRAY,
+  JSON_CHUNK,
   JSON_FRAGMENT,
   JSON_MEMBER_HEAD_BYTES,
   JSON_OBJECT,
+  JSON_STRING,
 } from "../../core/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { OPEN_BRACE, OPEN_BRACKET } from "../syntax.ts";
+import { OPEN_BRACE, OPEN_BRACKET, QUOTE } from "../syntax.ts";
 import { TextDocument, textOf } from "../text/document.ts";
 import { JsonWork } from "../work.ts";
-import type { MemberSink, MemberValue } from "./splitter.ts";
+import type { MemberSink } from "./splitter.ts";
 
 /** The container whose only member is the root. */
 export const TOP = 0;
 
-const NUMBER_BYTES = 8;
+/** The place of a container's number, which the core fills. */
+const NO_NUMBER = new Uint8Array(8);
+const NO_KEY = new Uint8Array(0);
+/** The container that a long text becomes, by its first byte. */
+const KINDS: ReadonlyMap<number, number> = new Map([
+  [OPEN_BRACKET, JSON_ARRAY],
+  [OPEN_BRACE, JSON_OBJECT],
+  [QUOTE, JSON_STRING],
+]);
+
+/** Stores a record, and returns the number of the container that it is. */
+type Write = (ptr: number, bytes: number) => number;
 
 /** A record. Its views of the core must be used at once. */
 export interface Member {
   /** The key as JSON; empty in an array. */
   readonly key: Uint8Array;
-  /** The text of a fragment, or the number of a container. */
+  /** The text of a fragment or chunk, or the number of a container. */
   readonly value: Uint8Array | number;
-  readonly isObject: boolean;
+  readonly kind: number;
 }
 
 /** Every method may throw as a page does. */
@@ -34,8 +48,6 @@ export class DocumentPages {
   /** Counts the changes that can move ranks. */
   version = 0;
   readonly #core: Core;
-  /** The container that a sink has added last. */
-  #added = 0;
 
   constructor(core: Core, head: number) {
     this.#core = core;
@@ -66,41 +78,29 @@ export class DocumentPages {
     const keyEnd = keyStart + dataView.getUint32(start + 1, true);
     return {
       key: u8.subarray(keyStart, keyEnd),
-      value: u8[start] === JSON_FRAGMENT
+      value: u8[start] === JSON_FRAGMENT || u8[start] === JSON_CHUNK
         ? u8.subarray(keyEnd, end)
         : dataView.getFloat64(keyEnd, true),
-      isObject: u8[start] === JSON_OBJECT,
+      kind: u8[start],
     };
   }
 
-  /** Gives a sink the value of a canonical text, which is no view of the core. */
-  write(sink: MemberSink, bytes: Uint8Array): void {
-    const { x } = this.#core;
-    if (this.#kindOf(bytes[0], bytes.length) === undefined) {
-      return void sink(undefined, bytes);
-    }
-    const text = textOf(this.#core, bytes);
-    try {
-      this.writeText(sink, text);
-    } finally {
-      x.jsonTextRelease(text);
-    }
+  /** The text of the long string that a container is. */
+  stringText(container: number): Uint8Array {
+    const [first, end] = [container, container + 1].map((n) =>
+      this.firstRank(n)
+    );
+    const quote = Uint8Array.of(QUOTE);
+    const chunks = Array.from(
+      { length: end - first },
+      (_, i) => (this.memberAt(first + i).value as Uint8Array).slice(),
+    );
+    return concatenated([quote, ...chunks, quote]);
   }
 
-  /** The same for a text of the core. */
-  writeText(sink: MemberSink, text: number): void {
-    const { x } = this.#core;
-    const view = new TextDocument(this.#core, new JsonWork(), text);
-    const kind = this.#kindOf(view.byteAt(0), view.length);
-    sink(undefined, kind ?? view.copy(0, view.length));
-    if (kind !== undefined) x.jsonPagesFill(this.head, this.#added, text, 0);
-  }
-
-  /** The container that a text becomes, by its first byte and its length. */
-  #kindOf(first: number, length: number): "array" | "object" | undefined {
-    if (length <= this.#core.x.jsonFragmentBytes()) return undefined;
-    if (first === OPEN_BRACKET) return "array";
-    return first === OPEN_BRACE ? "object" : undefined;
+  /** Makes a text of the core the root of an empty document. */
+  fill(text: number): void {
+    this.#storeText(undefined, text, this.#inserter(TOP, 0));
   }
 
   /** A sink that adds or replaces the value of an object's key. */
@@ -124,10 +124,13 @@ export class DocumentPages {
 
   /** A sink that adds values to an array from an index on. */
   inserting(container: number, index: number): MemberSink {
+    return this.#sink(this.#inserter(container, index));
+  }
+
+  #inserter(container: number, index: number): Write {
     const { x } = this.#core;
-    return this.#sink((ptr, bytes) =>
-      x.jsonInsertElement(this.head, container, index++, ptr, bytes, 0)
-    );
+    return (ptr, bytes) =>
+      x.jsonInsertElement(this.head, container, index++, ptr, bytes, 0);
   }
 
   #objectSink(container: number): MemberSink {
@@ -137,40 +140,68 @@ export class DocumentPages {
     );
   }
 
-  /** @param write stores a record, and returns the number of the container that it is */
-  #sink(write: (ptr: number, bytes: number) => number): MemberSink {
+  #sink(write: Write): MemberSink {
     return (key, value) => {
-      const core = this.#core;
-      const bytes = JSON_MEMBER_HEAD_BYTES + (key?.length ?? 0) +
-        (typeof value === "string" ? NUMBER_BYTES : value.length);
-      const ptr = core.x.alloc(bytes) >>> 0;
-      if (ptr === 0) throw new OutOfMemory();
-      this.version++;
+      const { x } = this.#core;
+      if (value === "array") {
+        return this.inserting(
+          this.#store(JSON_ARRAY, key, NO_NUMBER, write),
+          0,
+        );
+      }
+      if (value === "object") {
+        return this.#objectSink(
+          this.#store(JSON_OBJECT, key, NO_NUMBER, write),
+        );
+      }
+      if (value.length <= x.jsonFragmentBytes()) {
+        return void this.#store(JSON_FRAGMENT, key, value, write);
+      }
+      const text = textOf(this.#core, value);
       try {
-        writeMember(core, ptr, key, value);
-        const container = this.#added = write(ptr, bytes);
-        if (value === "array") return this.inserting(container, 0);
-        return value === "object" ? this.#objectSink(container) : undefined;
+        this.#storeText(key, text, write);
       } finally {
-        core.x.free(ptr);
+        x.jsonTextRelease(text);
       }
     };
   }
-}
 
-function writeMember(
-  { dataView, u8 }: Core,
-  ptr: number,
-  key: Uint8Array | undefined,
-  value: MemberValue,
-): void {
-  const keyBytes = key?.length ?? 0;
-  dataView.setUint32(ptr + 1, keyBytes, true);
-  if (key !== undefined) u8.set(key, ptr + JSON_MEMBER_HEAD_BYTES);
-  if (typeof value === "string") {
-    u8[ptr] = value === "array" ? JSON_ARRAY : JSON_OBJECT;
-  } else {
-    u8[ptr] = JSON_FRAGMENT;
-    u8.set(value, ptr + JSON_MEMBER_HEAD_BYTES + keyBytes);
+  #storeText(key: Uint8Array | undefined, text: number, write: Write): void {
+    const { x } = this.#core;
+    const view = new TextDocument(this.#core, new JsonWork(), text);
+    const { length } = view;
+    const kind = KINDS.get(view.byteAt(0));
+    if (kind === undefined || length <= x.jsonFragmentBytes()) {
+      return void this.#store(JSON_FRAGMENT, key, view.copy(0, length), write);
+    }
+    const numbers = kind === JSON_STRING
+      ? new Uint8Array(
+        Float64Array.of(0, x.jsonStringLength(text, 0, length)).buffer,
+      )
+      : NO_NUMBER;
+    const container = this.#store(kind, key, numbers, write);
+    x.jsonPagesFill(this.head, container, text, 0, length);
+  }
+
+  #store(
+    kind: number,
+    key: Uint8Array = NO_KEY,
+    value: Uint8Array,
+    write: Write,
+  ): number {
+    const core = this.#core;
+    const bytes = JSON_MEMBER_HEAD_BYTES + key.length + value.length;
+    const ptr = core.x.alloc(bytes) >>> 0;
+    if (ptr === 0) throw new OutOfMemory();
+    this.version++;
+    try {
+      core.u8[ptr] = kind;
+      core.dataView.setUint32(ptr + 1, key.length, true);
+      core.u8.set(key, ptr + JSON_MEMBER_HEAD_BYTES);
+      core.u8.set(value, ptr + JSON_MEMBER_HEAD_BYTES + key.length);
+      return write(ptr, bytes);
+    } finally {
+      core.x.free(ptr);
+    }
   }
 }

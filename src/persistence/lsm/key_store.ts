@@ -18,7 +18,12 @@ import { ExpiryIndex } from "./expiry_index.ts";
 import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
 import type { OnMiss, Visited } from "./lookups.ts";
-import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
+import {
+  decodeMark,
+  hasLongStrings,
+  type Mark,
+  type StoredDatabase,
+} from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
 import type { StoredPageFiles } from "./page_files.ts";
@@ -512,6 +517,9 @@ export class KeyStore implements ColdStore {
         })),
       nextSpace: x.coldNextSpace() >>> 0,
       ...x.pagedNextId() > 1 ? { nextPagedId: x.pagedNextId() } : {},
+      ...x.jsonHasLongStrings() || hasLongStrings(this.store.mark)
+        ? { hasLongStrings: true }
+        : {},
       abandoned: [...this.#abandoned, ...this.isReplacing ? spaces : []],
       isImporting: this.isImporting,
       isIndexExact: this.expiryIndex.isExact,

@@ -88,7 +88,8 @@ export class StateLog {
   async #commit(change: (state: State) => Edit | null): Promise<void> {
     const wanted = change(this.#state);
     if (wanted === null) return;
-    const [number] = this.#manifest.wantsNew ? this.takeNumbers(1) : [0];
+    const isNew = this.#manifest.wantsNew || this.#manifest.isTooOldFor(wanted);
+    const [number] = isNew ? this.takeNumbers(1) : [0];
     const edit = { ...wanted, nextNumber: this.#nextNumber };
     const state = applyEdit(this.#state, edit);
     try {

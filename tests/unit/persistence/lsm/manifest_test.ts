@@ -144,7 +144,7 @@ Deno.test("a descriptor with an unknown format or an impossible filter is refuse
 });
 
 Deno.test("a manifest of a later format is refused as that, not as corrupt", () => {
-  const header = new Uint8Array([...bytes("AiKvLSMM"), 6, 0, 0, 0, 0, 0, 0, 0]);
+  const header = new Uint8Array([...bytes("AiKvLSMM"), 7, 0, 0, 0, 0, 0, 0, 0]);
   new DataView(header.buffer).setUint32(
     12,
     checksum(header.subarray(0, 12)),
@@ -152,7 +152,7 @@ Deno.test("a manifest of a later format is refused as that, not as corrupt", () 
   );
   assert.throws(() => readManifest("MANIFEST-000001", header, checksum), {
     name: "LsmUnusable",
-    message: /has format version 6/,
+    message: /has format version 7/,
   });
 });
 
