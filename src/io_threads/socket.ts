@@ -110,6 +110,7 @@ export class Socket {
       const { incoming } = this.#thread.side;
       if (incoming.take(this.#connection, count)) this.#tell(ROOM);
       if (count < bytes.length) return this.#send(bytes.subarray(count));
+      this.#output.release();
       this.#isWriting = false;
       if (!this.#output.isEmpty) this.write();
       else if (this.#isClosing) this.#end();

@@ -79,6 +79,7 @@ export class ThreadStream implements Stream {
   /** The one that waits until its bytes can go, and those. */
   #writer: Done | undefined = undefined;
   #from: Uint8Array = NOTHING;
+  readonly #unsent = new Pieces();
   /** Bytes written in all, modulo 2³², and those the thread had sent at the last look. */
   #written = 0;
   #sent = 0;
@@ -142,9 +143,11 @@ export class ThreadStream implements Stream {
     if (isEmpty && !this.#isAtEnd) return;
     this.#reader = undefined;
     if (isEmpty) return void reader.take(NOTHING, 0, 0);
-    const piece = this.#unread.take();
+    const unread = this.#unread;
+    const piece = unread.take();
     this.#consumed(piece.length);
     reader.take(piece, 0, piece.length);
+    unread.release();
   };
 
   /** Takes bytes that have come, `count` from `start` on. */
@@ -189,8 +192,8 @@ export class ThreadStream implements Stream {
     const passed = this.#pass(source, start, count);
     if (passed > 0) return this.#host.later(done, passed);
     // A copy: the memory that they are in may move while they wait.
-    const waiting = Math.min(count, WINDOW_BYTES);
-    this.#from = source.slice(start, start + waiting);
+    this.#unsent.add(source, start, Math.min(count, WINDOW_BYTES));
+    this.#from = this.#unsent.take();
     this.#writer = done;
   }
 
@@ -224,6 +227,7 @@ export class ThreadStream implements Stream {
     if (count === 0) return;
     this.#writer = undefined;
     this.#from = NOTHING;
+    this.#unsent.release();
     done(count);
   }
 
