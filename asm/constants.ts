@@ -9,6 +9,7 @@
 
 // How much of the headroom allocations may take.
 export { CAP_CHANGES, CAP_DATA, CAP_NONE } from "./base/memory";
+export { LONG_BUFFER_BYTES } from "./base/temporary";
 
 // The second tier.
 export { TIER_FIRST_BYTES } from "./tier/state";

@@ -53,6 +53,9 @@ export {
   resizeBuffer as resize,
   usableSize,
 } from "./base/memory";
+export { memoryCounted, memoryTemporary, resizeTemporary, temporaryLimits } from "./base/temporary";
+export { keyWeight } from "./keyspace/key_weight";
+export { snapshotSetReading } from "./keyspace/snapshot_reading";
 export { memoryFailAfter } from "./base/memory_faults";
 export { admitWrite, writeMayFail } from "./keyspace/admission";
 export { memoryCheck } from "./base/_memory_check";
@@ -105,7 +108,7 @@ export {
 } from "./resp/frame";
 export { messageAppend, messageEncode } from "./resp/message";
 export { framePack, frameUnpack } from "./resp/packed_frame";
-export { frameLoad, frameRepeats, frameSave, frameSavedBytes } from "./resp/saved_frame";
+export { frameLoad, frameRepeats, frameSave, frameSavedBytes, frameSaveTemporary } from "./resp/saved_frame";
 export {
   parse,
   parseArgumentBytes,

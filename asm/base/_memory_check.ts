@@ -19,11 +19,13 @@ import {
   KIND_SLAB_TAIL,
   PAGE_SHIFT,
   RUN_BINS,
+  RUN_TEMPORARY,
   runBin,
   runHeads,
   slabCapacity,
   slabPages,
   heapBytes,
+  temporaryBytes,
   wilderness,
 } from "./memory";
 
@@ -72,6 +74,7 @@ function checkSlab(page: u32): i32 {
 function checkPages(): i32 {
   let page = firstPage;
   let afterFree = false;
+  let temporary: u64 = 0;
   while (page < wilderness) {
     const entry = info(page);
     const kind = <u32>load<u8>(entry);
@@ -91,6 +94,7 @@ function checkPages(): i32 {
         idlePages += pages;
       } else {
         bytesInUse += <u64>pages << PAGE_SHIFT;
+        if (load<u8>(entry, 1) == RUN_TEMPORARY) temporary += <u64>pages << PAGE_SHIFT;
         if (pages > 1 && load<u8>(info(page + pages - 1)) != KIND_INNER) return 23;
       }
     } else return 24;
@@ -102,6 +106,7 @@ function checkPages(): i32 {
     }
     page += pages;
   }
+  if (temporary != temporaryBytes) return 27;
   return page == wilderness ? 0 : 25;
 }
 

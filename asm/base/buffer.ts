@@ -1,11 +1,14 @@
 /**
  * A growable byte buffer, used as a stack or a log.
  *
- *   +0 u32 data   +4 u32 length   +8 u32 capacity
+ *   +0 u32 data   +4 u32 length   +8 u32 capacity   +12 u32 1 if it is temporary (temporary.ts)
  */
-import { alloc, free, resizeBuffer, usableSize } from "./memory";
+import { alloc, free, memoryMarkTemporary, resizeBuffer, usableSize } from "./memory";
+import { resizeTemporary } from "./temporary";
 
 export const BUFFER_BYTES: u32 = 16;
+
+const IS_TEMPORARY: u32 = 12;
 
 const FIRST_BYTES: u32 = 256;
 /** A buffer that once grew beyond this gives its memory back when emptied. */
@@ -49,6 +52,17 @@ export function bufferSpare(buffer: u32): u32 {
   return load<u32>(buffer, 8) - bufferLength(buffer);
 }
 
+/** Says whether the buffer's bytes are temporary memory, which a new buffer's are not. */
+export function bufferSetTemporary(buffer: u32, isTemporary: bool): void {
+  store<u32>(buffer, <u32>isTemporary, IS_TEMPORARY);
+  memoryMarkTemporary(bufferData(buffer), isTemporary);
+}
+
+function resizeData(buffer: u32, bytes: u32): u32 {
+  const data = bufferData(buffer);
+  return load<u32>(buffer, IS_TEMPORARY) != 0 ? resizeTemporary(data, bytes) : resizeBuffer(data, bytes);
+}
+
 /** Makes room for `more` bytes behind the end; false when out of memory. */
 export function bufferReserve(buffer: u32, more: u32): bool {
   const length = bufferLength(buffer);
@@ -57,8 +71,8 @@ export function bufferReserve(buffer: u32, more: u32): bool {
   const capacity = load<u32>(buffer, 8);
   if (need <= capacity) return true;
   const want = max<u32>(need, max<u32>(capacity << 1, FIRST_BYTES));
-  let data = resizeBuffer(bufferData(buffer), want);
-  if (data == 0) data = resizeBuffer(bufferData(buffer), need);
+  let data = resizeData(buffer, want);
+  if (data == 0) data = resizeData(buffer, need);
   if (data == 0) return false;
   store<u32>(buffer, data);
   store<u32>(buffer, usableSize(data), 8);
@@ -87,5 +101,5 @@ export function bufferReset(buffer: u32): void {
 /** Gives the bytes back, and leaves the buffer itself. */
 export function bufferFree(buffer: u32): void {
   free(bufferData(buffer));
-  memory.fill(buffer, 0, BUFFER_BYTES);
+  memory.fill(buffer, 0, IS_TEMPORARY);
 }

@@ -9,7 +9,7 @@
  *
  *   page table entry, 16 bytes, one a page, at PAGE_TABLE + page * 16
  *   +0  u8   kind      KIND_* below
- *   +1  u8   class     size class of a slab; of a run, 1 if it holds a value
+ *   +1  u8   class     size class of a slab; of a run, RUN_* below
  *   +2  u16  used      slots in use in a slab; free page: see `dirty_pages.ts`
  *   +4  u32  free      slab: first free slot (each holds the next), 0 = none
  *                      run (allocated or free): length in pages
@@ -73,6 +73,10 @@ export const KIND_SLAB: u32 = 2;
 export const KIND_SLAB_TAIL: u32 = 3;
 export const KIND_RUN: u32 = 4;
 
+/** What a run holds: a value, temporary memory (temporary.ts), or else 0. */
+const RUN_VALUE: u8 = 1;
+export const RUN_TEMPORARY: u8 = 2;
+
 export const RUN_BINS: u32 = 17;
 /** Free runs from this length on are sure to hold a slab of any class. */
 const LARGE_RUN_PAGES: u32 = 16;
@@ -111,6 +115,8 @@ let external: u64 = 0;
 /** Bytes of the blocks of the second tier. */
 let tiered: u64 = 0;
 let usedPeak: u64 = 0;
+/** Bytes of the runs that are RUN_TEMPORARY. */
+export let temporaryBytes: u64 = 0;
 
 // @ts-ignore: decorator
 @inline
@@ -158,7 +164,7 @@ function noteValueRun(pages: u32): void {
     const entry = info(page);
     if (load<u8>(entry) != KIND_RUN) continue;
     const length = load<u32>(entry, 4);
-    if (load<u8>(entry, 1) != 0) longest = max<u32>(longest, length);
+    if (load<u8>(entry, 1) == RUN_VALUE) longest = max<u32>(longest, length);
     page += length - 1;
   }
   headroomPages = headroomFor(longest);
@@ -545,7 +551,7 @@ function runAlloc(pages: u32): u32 {
   if (page == 0) return 0;
   const entry = info(page);
   store<u8>(entry, KIND_RUN);
-  store<u8>(entry, <u8>holdsValue, 1);
+  store<u8>(entry, holdsValue ? RUN_VALUE : 0, 1);
   store<u32>(entry, pages, 4);
   if (holdsValue) noteValueRun(pages);
   used += <u64>pages << PAGE_SHIFT;
@@ -569,7 +575,17 @@ export function free(ptr: u32): void {
   used -= <u64>pages << PAGE_SHIFT;
   store<u8>(entry, KIND_INNER);
   givePages(page, pages);
-  if (load<u8>(entry, 1) != 0) noteValueRun(pages);
+  if (load<u8>(entry, 1) == RUN_VALUE) noteValueRun(pages);
+  else if (load<u8>(entry, 1) == RUN_TEMPORARY) temporaryBytes -= <u64>pages << PAGE_SHIFT;
+}
+
+/** Marks a buffer as temporary, or takes the mark off. Only a run can have it. */
+export function memoryMarkTemporary(ptr: u32, isTemporary: bool): void {
+  const entry = info(ptr >> PAGE_SHIFT);
+  if (load<u8>(entry) != KIND_RUN || (load<u8>(entry, 1) == RUN_TEMPORARY) == isTemporary) return;
+  const bytes = <u64>load<u32>(entry, 4) << PAGE_SHIFT;
+  temporaryBytes = isTemporary ? temporaryBytes + bytes : temporaryBytes - bytes;
+  store<u8>(entry, isTemporary ? RUN_TEMPORARY : 0, 1);
 }
 
 /** Bytes the block at `ptr` really has. */

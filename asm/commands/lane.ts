@@ -14,6 +14,8 @@ import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
 import { hasChangedKeys, observedCount } from "../keyspace/change_log";
 import { coldOn } from "../keyspace/cold";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
+import { snapshotOn } from "../keyspace/snapshot";
+import { snapshotSetReading } from "../keyspace/snapshot_reading";
 import { parse, parseConsumed } from "../resp/parser";
 import { outputFlags, outputRecover, outputSelect, outputSelected, outputTruncate, outputWritten } from "../resp/output";
 import { replySetProtocol } from "../resp/reply";
@@ -177,6 +179,19 @@ function runReadingAboveTier(kernel: Kernel): bool {
   return false;
 }
 
+// @ts-ignore: decorator
+@inline
+function runReading(kernel: Kernel): bool {
+  return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && kernel.run();
+}
+
+function runReadingInSnapshot(kernel: Kernel): bool {
+  snapshotSetReading(true);
+  const hasRun = runReading(kernel);
+  snapshotSetReading(false);
+  return hasRun;
+}
+
 /** Runs a kernel; false when the handler must run instead. `laneHashForget` must follow. */
 export function laneRun(number: u32): bool {
   const kernel = kernelAt(number);
@@ -192,7 +207,7 @@ function runKernel(kernel: Kernel): bool {
     kernelMisses = misses;
     wasOutputWhole = outputFlags(outputSelected()) == 0;
   }
-  if (kernel.isReading) return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && kernel.run();
+  if (kernel.isReading) return snapshotOn ? runReadingInSnapshot(kernel) : runReading(kernel);
   // Kernels keep clear of the limit, but a table that doubles may not.
   memoryCap(CAP_DATA);
   const hasRun = kernel.run();
@@ -233,6 +248,7 @@ export function laneRunQueued(kernel: u32, database: u32, flags: u32): bool {
  */
 export function laneAbort(): i32 {
   memoryCap(CAP_NONE);
+  snapshotSetReading(false);
   if (wasOutputWhole) outputRecover(kernelReplyStart);
   outputTruncate(outputSelected(), kernelReplyStart);
   lookupsSet(kernelHits, kernelMisses);

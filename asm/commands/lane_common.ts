@@ -2,7 +2,8 @@
  * State and checks that kernels of the fast lane share: which database they work in, whether
  * there is memory for what they add, and how they look at keys.
  */
-import { memoryDataFree, memoryNearLimit, usedBytes } from "../base/memory";
+import { memoryDataFree, memoryNearLimit } from "../base/memory";
+import { countedBytes } from "../base/temporary";
 import { parsedI64, parseI64, writeI64 } from "../base/number";
 import { keyHash } from "../keyspace/key_hash";
 import { countLookup, findHashed } from "../keyspace/keyspace";
@@ -179,7 +180,7 @@ export function anyExpired(first: u32, step: u32): bool {
 // @ts-ignore: decorator
 @inline
 export function hasMemory(): bool {
-  return !memoryNearLimit() && (memoryMax == 0 || usedBytes() <= memoryMax) &&
+  return !memoryNearLimit() && (memoryMax == 0 || countedBytes() <= memoryMax) &&
     (unpackedBytes == 0 || unpackedBytes <= memoryDataFree());
 }
 
@@ -187,7 +188,7 @@ export function hasMemory(): bool {
 // @ts-ignore: decorator
 @inline
 export function hasFetchedTooMuch(): bool {
-  return coldOn && usedBytes() > memoryMax + (memoryMax >> 5);
+  return coldOn && countedBytes() > memoryMax + (memoryMax >> 5);
 }
 
 /** Whether no argument, nor all together, are longer than a kernel takes. */

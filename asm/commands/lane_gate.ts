@@ -1,5 +1,7 @@
 /** Decides whether a kernel may run, and keeps the reason if it may not. The host's side is src/server/execution/lane.ts. */
+import { LONG_BUFFER_BYTES, temporaryIsTight } from "../base/temporary";
 import { guards, isOfInterest } from "../keyspace/interest";
+import { residentWeight } from "../keyspace/key_weight";
 import { snapshotLacksLarge, snapshotOn } from "../keyspace/snapshot";
 import { argLength, argPtr } from "../resp/frame";
 import { conversionHolds } from "../tier/conversion";
@@ -65,13 +67,17 @@ function hasGuardedKey(keys: Keys): bool {
   return false;
 }
 
-/** Whether the command must wait for a snapshot or a conversion of a large value. */
-function hasBusyKey(keys: Keys): bool {
+/** Whether the command may have to wait for a snapshot or a conversion of a large value, or for room for its reply. */
+function hasBusyKey(kernel: Kernel): bool {
+  const keys = kernel.keys;
+  const isWeighed = temporaryIsTight() && (mode & LANE_CLIENT) != 0;
+  let weight: f64 = 0;
   for (let i: u32 = 1; i < keysEnd(keys); i += keysStep(keys)) {
-    if (snapshotLacksLarge(laneDb, argPtr(i), argLength(i)) != 0) return true;
+    if (!kernel.isReading && snapshotLacksLarge(laneDb, argPtr(i), argLength(i)) != 0) return true;
     if (conversionHolds(laneDb, argPtr(i), argLength(i))) return true;
+    if (isWeighed) weight += residentWeight(laneDb, argPtr(i), argLength(i));
   }
-  return false;
+  return weight >= <f64>LONG_BUFFER_BYTES;
 }
 
 /** Whether the kernel may run the command in the frame. `laneHashForget` must follow. */
@@ -82,6 +88,6 @@ export function isOpen(kernel: Kernel): bool {
   if ((mode & (kernel.isReading ? LANE_READS : LANE_WRITES)) == 0) return refuse(DETOUR_CLIENT);
   if (mode & LANE_RIGHTS && !rightsAllow(kernel.id, laneDb)) return refuse(DETOUR_PERMISSIONS);
   if (mode & LANE_SLOTS && !areKeysServed(kernel.keys)) return refuse(DETOUR_PLACE);
-  if ((<u32>snapshotOn | converting) != 0 && hasBusyKey(kernel.keys)) return refuse(DETOUR_PLACE);
+  if ((<u32>snapshotOn | converting | <u32>temporaryIsTight()) != 0 && hasBusyKey(kernel)) return refuse(DETOUR_PLACE);
   return guards == 0 || !hasGuardedKey(kernel.keys) || refuse(DETOUR_PLACE);
 }

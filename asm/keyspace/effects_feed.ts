@@ -15,6 +15,7 @@ import {
   bufferReserve,
   bufferReset,
   bufferSetLength,
+  bufferSetTemporary,
   bufferTake,
 } from "../base/buffer";
 import { writeI64 } from "../base/number";
@@ -53,6 +54,7 @@ export function feedNew(): u32 {
   const feed = alloc(FEED_BYTES);
   if (feed != 0) {
     memory.fill(feed, 0, FEED_BYTES);
+    bufferSetTemporary(feed, true);
     store<u32>(feed, NO_DB, SELECTED);
   }
   return feed;

@@ -17,6 +17,7 @@ import {
   bufferReserve,
   bufferReset,
   bufferSetLength,
+  bufferSetTemporary,
   bufferSpare,
   bufferTake,
 } from "../base/buffer";
@@ -47,7 +48,10 @@ let audience: u32 = FOR_ALL;
 export function effectsInit(): bool {
   log = bufferNew();
   index = bufferNew();
-  return log != 0 && index != 0;
+  if (log == 0 || index == 0) return false;
+  bufferSetTemporary(log, true);
+  bufferSetTemporary(index, true);
+  return true;
 }
 
 /** Whether anyone listens; nothing is encoded otherwise. */

@@ -71,6 +71,7 @@ import { keyHash } from "./key_hash";
 import { expiryGiven } from "./local_expiries";
 import { isStill, STILL_AT_ONCE, STILL_MS } from "./slot_states";
 import { snapshotBreak, snapshotKeep, snapshotOn } from "./snapshot";
+import { isReadingOnly } from "./snapshot_reading";
 import { touched, touchedForObservers, touchedOver } from "./touched";
 import {
   UNDO_ADDED,
@@ -150,7 +151,7 @@ export function findHashed(
     else entrySetMarks(entry, MARK_REFERENCED);
     conversionDisturb(entry);
   }
-  if (snapshotOn && entry != 0) snapshotKeep(db, entry);
+  if (snapshotOn && entry != 0 && !isReadingOnly) snapshotKeep(db, entry);
   return entry;
 }
 

@@ -8,9 +8,9 @@
  *
  * - `snapshotStep` walks over the databases as SCAN does, which meets every entry
  *   that stays, and then over their second tier. A key that changes tiers is kept;
- * - `snapshotKeep` is called with every entry that somebody looks up, or is about
- *   to remove: what it holds at that moment is what the snapshot wants. So no
- *   change can come before it.
+ * - `snapshotKeep` is called with every entry that somebody looks up, unless only to read
+ *   it (snapshot_reading.ts), or is about to remove: what it holds at that moment is what
+ *   the snapshot wants. So no change can come before it.
  *
  * Databases are known by their dicts, as swapping them is a change, too. A dict
  * that is emptied at once (FLUSHDB) is kept until the snapshot has it.
@@ -22,7 +22,7 @@
  * the host to write their text (snapshot_documents.ts). Paged values of the memory engine
  * come last (snapshot_views.ts).
  *
- * Any other large value is written in pieces, and commands that name it wait for the last
+ * Any other large value is written in pieces, and writes that name it wait for the last
  * (`snapshotPrefer`). An RDB record is contiguous, so the records of other keys are deferred
  * meanwhile (rdb/out.ts).
  */
@@ -39,7 +39,16 @@ import { pagesAreLost, pagesStopWriting, pagesWriteSome } from "../paged/checkpo
 import { frozenBytes, frozenIsLost, frozenReset } from "../paged/frozen";
 import { isPageable, pagedOperations } from "../paged/operations";
 import { pagesInTier } from "../paged/tier_swap";
-import { outDefer, outDropDeferred, outFailed, outResumeDeferred, outTruncate, rdbOutLength } from "../rdb/out";
+import {
+  outDefer,
+  outDropDeferred,
+  outFailed,
+  outResumeDeferred,
+  outSetTemporary,
+  outSpillIfLong,
+  outTruncate,
+  rdbOutLength,
+} from "../rdb/out";
 import {
   recordAccess,
   recordDocument,
@@ -227,6 +236,8 @@ export function snapshotBegin(
     total += keysWanted(db);
   }
   format = as;
+  // What a checkpoint keeps counts, so that the LSM engine evicts for it, or stalls the writers.
+  if (as == FORMAT_STORE) outSetTemporary(false);
   walkDb = 0;
   cursor = 0;
   isInSecondTier = false;
@@ -409,7 +420,9 @@ export function snapshotPrefer(db: u32, key: u32, length: u32): bool {
 
 /** Writes a piece of the value that `snapshotPrefer` has found under way; true while more remain. */
 export function snapshotStepLarge(): bool {
-  if (large != 0) writePiece();
+  if (large == 0) return false;
+  spillCommands();
+  writePiece();
   return large != 0;
 }
 
@@ -423,6 +436,7 @@ export function snapshotKeep(db: u32, entry: u32): void {
   if (number == dictsCount) return entrySetEpoch(entry, newEpoch);
   if (!isViewed(entry)) kept += entryUsage(entry);
   const cap = memoryUncap();
+  spillCommands();
   if (!pagesInTier || !entryIsPaged(entry)) keep(number, entry);
   else keepPaged(number, entry);
   memoryRecap(cap);
@@ -430,14 +444,19 @@ export function snapshotKeep(db: u32, entry: u32): void {
 
 function keep(db: u32, entry: u32): void {
   if (entry != large) serialise(db, entry);
-  else while (large != 0) writePiece();
+  else while (snapshotStepLarge()) {}
+}
+
+/** Precedes what is written ahead of the walk. RDB is spilled as it is written. */
+function spillCommands(): void {
+  if (format == FORMAT_COMMANDS) outSpillIfLong();
 }
 
 /** A page for which the heap has no room breaks the snapshot, and not the command. */
 function keepPaged(db: u32, entry: u32): void {
   const start = rdbOutLength();
   if (attempt(keep, db, entry)) return;
-  outTruncate(start);
+  outTruncate(min<u32>(start, rdbOutLength()));
   entrySetEpoch(entry, newEpoch);
   broken = true;
   large = 0;
@@ -599,6 +618,7 @@ export function snapshotEnd(): void {
   // An unreadable page may have ended a record.
   spillAllow(false);
   outDropDeferred();
+  outSetTemporary(true);
   large = 0;
   valueReset();
   if (format == FORMAT_STORE) pagesStopWriting();

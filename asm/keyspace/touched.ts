@@ -7,9 +7,10 @@ import { pagingIsOn } from "../paged/value";
 import { changeLogKey, listening, observedChange, observedRemoval, READER_KEYS, READER_OBSERVERS } from "./change_log";
 import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
-import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
+import { entryEpoch, entryKey, entryKeyLength, entryType, newEpoch, newMarks } from "./entry";
 import { pagingNote } from "./paging_queue";
 import { READER_VERSIONS, slotVersionsTouch } from "./slot_versions";
+import { isReadingOnly } from "./snapshot_reading";
 import { mayBeObserved } from "./subscriptions";
 
 /** Bits of `listening`. */
@@ -73,6 +74,8 @@ export function touchedForObservers(db: u32, entry: u32): void {
 // @ts-ignore: decorator
 @inline
 export function changed(db: u32, entry: u32): void {
+  // A read that changes a key must have kept it for the snapshot.
+  if (INVARIANTS) if (isReadingOnly && entryEpoch(entry) != newEpoch) unreachable();
   touchChanged(entry);
   if (pagingIsOn) changedAbovePool(db, entry);
 }

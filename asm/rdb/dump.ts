@@ -1,6 +1,5 @@
 /** Writing payloads of DUMP (payload.ts has their form). */
 import { crc64 } from "../base/crc64";
-import { memoryBufferMax } from "../base/memory";
 import { entryIsPaged, entryType, valuePtr } from "../keyspace/entry";
 import { pagedOperations } from "../paged/operations";
 import { pagedUsage } from "../paged/value";
@@ -127,6 +126,6 @@ export function dumpData(): u32 {
 
 /** Forgets the payload, and gives a large buffer back unless a snapshot has bytes in it. */
 export function dumpDone(): void {
-  if (dumpStart == 0 && rdbOutLength() > memoryBufferMax()) rdbOutReset();
+  if (dumpStart == 0) rdbOutReset();
   else outTruncate(dumpStart);
 }

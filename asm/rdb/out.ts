@@ -16,6 +16,7 @@ import {
   bufferReserve,
   bufferReset,
   bufferSetLength,
+  bufferSetTemporary,
   bufferTake,
 } from "../base/buffer";
 import { lzfCompress } from "../base/lzf";
@@ -39,6 +40,7 @@ const digits: u32 = <u32>memory.data(24);
 
 export function rdbInit(): bool {
   out = bufferNew();
+  if (out != 0) outSetTemporary(true);
   return out != 0;
 }
 
@@ -114,6 +116,17 @@ export function outDefer(defers: bool): void {
   deferred = buffer;
   isDeferring = defers;
   hasDeferred = true;
+}
+
+/** Says whether the output and the deferred records are temporary memory. */
+export function outSetTemporary(isTemporary: bool): void {
+  bufferSetTemporary(out, isTemporary);
+  bufferSetTemporary(deferred, isTemporary);
+}
+
+/** Hands the output to the host if it is long. For a format whose records are read back, between two of them. */
+export function outSpillIfLong(): void {
+  if (!failed && bufferLength(out) > memoryBufferMax()) spillWith(0, 0);
 }
 
 /** The unfinished record has ended: the host takes it, and all that was deferred. */

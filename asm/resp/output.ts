@@ -19,7 +19,8 @@
  * Blocks are moved by growing: bytes on their way to a socket must first be
  * taken with `outputTake`.
  */
-import { alloc, free, resizeBuffer, usableSize } from "../base/memory";
+import { alloc, free, usableSize } from "../base/memory";
+import { resizeTemporary } from "../base/temporary";
 import { bytesCopy } from "../base/bytes";
 
 /** Bytes were dropped: memory ran out. */
@@ -267,10 +268,10 @@ function grow(bytes: u32): bool {
     const step = capacity < DOUBLING_BYTES_MAX ? capacity : capacity >> 2;
     let size = max<u32>(capacity + step, CAPACITY_MIN);
     if (size < <u32> wanted) size = <u32> wanted;
-    let grown = resizeBuffer(block, size);
+    let grown = resizeTemporary(block, size);
     if (grown == 0) {
       size = <u32> wanted;
-      grown = resizeBuffer(block, size);
+      grown = resizeTemporary(block, size);
     }
     if (grown == 0) {
       reload();

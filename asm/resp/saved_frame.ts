@@ -7,6 +7,7 @@
  */
 import { bytesCopy, bytesEqual } from "../base/bytes";
 import { alloc, usableSize } from "../base/memory";
+import { resizeTemporary } from "../base/temporary";
 import {
   argLength,
   argPtr,
@@ -27,9 +28,18 @@ function bytesToSave(): u64 {
 
 /** Copies the current frame; 0 when out of memory. */
 export function frameSave(): u32 {
+  return save(false);
+}
+
+/** `frameSave` into temporary memory, for a command that waits for the server and not for its client. */
+export function frameSaveTemporary(): u32 {
+  return save(true);
+}
+
+function save(isTemporary: bool): u32 {
   const bytes = bytesToSave();
   if (bytes > 0xfff00000) return 0;
-  const saved = alloc(<u32>bytes);
+  const saved = isTemporary ? resizeTemporary(0, <u32>bytes) : alloc(<u32>bytes);
   if (saved != 0) saveTo(saved);
   return saved;
 }

@@ -104,6 +104,8 @@ export class Core {
   ) => number = () => -1;
   /** The host's part of the kernels that write JSON (asm/types/json/lane_write.ts). */
   announceJson: () => boolean = () => false;
+  /** Whether a snapshot is under way. */
+  hasSnapshot = false;
   /** Every export, raw. Unsigned results may arrive negative. */
   readonly x: Exports;
   /** All of the memory; replaced when the memory grows. */
@@ -422,12 +424,12 @@ export class Core {
   /** A scratch area of at least this size; 0 when out of memory. */
   scratch(bytes: number): number {
     if (bytes > this.#scratchBytes) {
-      const larger = this.x.resize(this.#scratch, bytes);
+      const larger = this.x.resizeTemporary(this.#scratch, bytes);
       if (larger === 0) return 0;
       this.#scratch = larger;
       this.#scratchBytes = bytes;
     } else if (this.#scratchBytes > SCRATCH_BYTES && bytes <= SCRATCH_BYTES) {
-      const smaller = this.x.resize(this.#scratch, SCRATCH_BYTES);
+      const smaller = this.x.resizeTemporary(this.#scratch, SCRATCH_BYTES);
       if (smaller !== 0) {
         this.#scratch = smaller;
         this.#scratchBytes = SCRATCH_BYTES;

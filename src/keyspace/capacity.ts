@@ -12,6 +12,10 @@ const USUAL = { share: 0.85, reserveBytes: 160 * 2 ** 20 };
 /** The same where `maxmemory` asks for more. */
 const UTMOST = { share: 0.95, reserveBytes: 128 * 2 ** 20 };
 
+/** The temporary memory that clients may take when `maxmemory` is full, and the least on a full machine. */
+export const BUFFER_ROOM_BYTES = 48 * 2 ** 20;
+const BUFFER_ROOM_BYTES_MIN = 8 * 2 ** 20;
+
 /** The sizes of the two tiers and of the share of V8's heap that holds edited JSON documents. */
 export class Capacity {
   /** Bytes that the trees of JSON documents may take. */
@@ -24,10 +28,29 @@ export class Capacity {
   wholeValueBytesMax: number = WHOLE_VALUE_BYTES_MAX;
   /** Memory of the indexes that merges will free. It counts in `used_memory`, but not for `maxmemory`. */
   uncountedIndexBytes = 0;
+  /** The temporary memory from which clients may have to wait; infinite without `maxmemory`. */
+  bufferRoomBytes = Infinity;
   readonly #core: Core;
 
   constructor(core: Core) {
     this.#core = core;
+  }
+
+  /** Gives temporary memory what the machine has beside the data and the runtime. */
+  limitTemporary(maxmemory: number): void {
+    const { systemBytes } = this;
+    const dataBytes = Math.min(
+      maxmemory || Infinity,
+      systemBytesMax(systemBytes, maxmemory),
+    );
+    const spareBytes = systemBytes === Infinity
+      ? Infinity
+      : Math.max(0, systemBytes - dataBytes - UTMOST.reserveBytes);
+    this.bufferRoomBytes = maxmemory === 0 ? Infinity : Math.min(
+      BUFFER_ROOM_BYTES,
+      Math.max(BUFFER_ROOM_BYTES_MIN, spareBytes / 2),
+    );
+    this.#core.x.temporaryLimits(spareBytes, this.bufferRoomBytes);
   }
 
   get jsonBytes(): number {

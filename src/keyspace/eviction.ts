@@ -85,13 +85,13 @@ function limitMicroseconds(tenacity: number): number {
   return Infinity;
 }
 
-/** Bytes above `maxmemory`, 0 if the data fits. */
+/** Bytes above `maxmemory`, 0 if the data fits. Temporary memory does not count. */
 export function bytesOver(
   keyspace: EvictedKeyspace,
   maxmemory: number,
 ): number {
   if (maxmemory === 0) return 0;
-  const used = keyspace.core.x.memoryUsed() + keyspace.outsideBytes;
+  const used = keyspace.core.x.memoryCounted() + keyspace.outsideBytes;
   return Math.max(0, used - maxmemory);
 }
 
@@ -148,12 +148,12 @@ export function evictBytes(
   firstTierOnly: boolean = false,
 ): { readonly result: EvictionResult; readonly leftBytes: number } {
   const { x } = keyspace.core;
-  const target = x.memoryUsed() - bytes;
+  const target = x.memoryCounted() - bytes;
   const end = monotonicMs() +
     limitMicroseconds(settings.maxmemoryEvictionTenacity) / 1000;
   const isTimeUp = (): boolean => monotonicMs() > end;
   const result = evictTo(keyspace, settings, target, isTimeUp, firstTierOnly);
-  return { result, leftBytes: x.memoryUsed() - target };
+  return { result, leftBytes: x.memoryCounted() - target };
 }
 
 /** Frees deleted values; undefined if that is not enough. */
@@ -165,7 +165,7 @@ function freeRetiredTo(
   const { x } = keyspace.core;
   while (x.retiredCount() > 0) {
     const hasMore = keyspace.freeRetired(FREE_BATCH);
-    if (x.memoryUsed() <= targetBytes) return "ok";
+    if (x.memoryCounted() <= targetBytes) return "ok";
     // A snapshot may still need the rest.
     if (!hasMore) break;
     if (isTimeUp()) return "running";
@@ -180,7 +180,7 @@ function freeGarbageTo(
   isTimeUp: () => boolean,
 ): EvictionResult | undefined {
   const { x } = keyspace.core;
-  const isEnough = (): boolean => x.memoryUsed() <= targetBytes;
+  const isEnough = (): boolean => x.memoryCounted() <= targetBytes;
   // An expired collection gives its memory back only when it is freed.
   const mustStop = (): boolean =>
     isEnough() || x.retiredCount() > retiredCount || isTimeUp();
@@ -251,7 +251,7 @@ function evictKeys(
     );
     if (entry === 0) return "fail";
     keyspace.evictEntry(x.evictDb(), entry, settings.lazyfreeLazyEviction);
-    if (x.memoryUsed() <= targetBytes) return "ok";
+    if (x.memoryCounted() <= targetBytes) return "ok";
     // A large collection gives its memory back only now.
     const result = freeRetiredTo(keyspace, targetBytes, isTimeUp);
     if (result !== undefined) return result;

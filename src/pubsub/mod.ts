@@ -501,7 +501,7 @@ export class PubSub {
     const { x } = this.#core;
     if (text.length > this.#textBytes) {
       const bytes = Math.max(256, text.length);
-      const larger = x.resize(this.#text, bytes);
+      const larger = x.resizeTemporary(this.#text, bytes);
       if (larger === 0) return 0;
       this.#text = larger;
       this.#textBytes = bytes;

@@ -128,7 +128,9 @@ export class ArgumentWriter {
     }
     if (bytes > this.#areaBytes) {
       const wanted = Math.max(AREA_BYTES_MIN, bytes, 2 * this.#areaBytes);
-      const area = wanted > 0xffe00000 ? 0 : x.resize(this.#area, wanted);
+      const area = wanted > 0xffe00000
+        ? 0
+        : x.resizeTemporary(this.#area, wanted);
       if (area === 0) return false;
       this.#area = area;
       this.#areaBytes = wanted;

@@ -50,6 +50,7 @@ import { Observers } from "./changes/observers/mod.ts";
 import { Outcomes } from "./changes/outcomes.ts";
 import { Tracking } from "./changes/tracking.ts";
 import { Watches } from "./changes/watch.ts";
+import { BufferRoom } from "./clients/buffer_room.ts";
 import { ClientEviction } from "./clients/client_eviction.ts";
 import { RetainedMemory } from "./clients/retained_memory.ts";
 import { Registry } from "./clients/registry.ts";
@@ -162,6 +163,7 @@ export class Server implements Services, ServerFigures {
   // Clients.
   readonly clients: Registry;
   readonly clientEviction: ClientEviction;
+  readonly bufferRoom: BufferRoom;
   readonly replyGate: ReplyGate;
 
   // Execution.
@@ -259,6 +261,11 @@ export class Server implements Services, ServerFigures {
     this.monitors = new Monitors(this, this.shownArguments);
 
     this.clientEviction = new ClientEviction(this);
+    this.bufferRoom = new BufferRoom(
+      this,
+      this.clientEviction,
+      ({ id }) => this.clients.connections.get(id),
+    );
     this.access = new Access(this);
     this.pause = new Pause(() => this.#followPause(), () => this.turns.nowMs);
     this.memoryCheck = new MemoryCheck(this);
@@ -307,6 +314,7 @@ export class Server implements Services, ServerFigures {
       lane,
       this.turns,
       clientEviction,
+      this.bufferRoom,
     );
     this.replyGate = this.clients.replyGate;
     registerNames(core, table);
@@ -324,6 +332,7 @@ export class Server implements Services, ServerFigures {
       ...memoryRules(admission, this.clientEviction, guards),
       ...clientRules(admission, this.pause),
       this.conversion.rule,
+      this.bufferRoom.rule,
     );
     return admission;
   }
@@ -409,7 +418,9 @@ export class Server implements Services, ServerFigures {
 
   limitLane(bytes: number): void {
     const { capacity, outsideBytes } = this.keyspace;
-    const limit = capacity.checkedLimit(this.config.values.maxmemory);
+    const { maxmemory } = this.config.values;
+    capacity.limitTemporary(maxmemory);
+    const limit = capacity.checkedLimit(maxmemory);
     const coreMax = limit === Infinity ? 0 : Math.max(1, limit - outsideBytes);
     this.core.x.laneLimits(
       bytes + OUTPUT_STALL_BYTES,

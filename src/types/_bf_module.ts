@@ -61,7 +61,9 @@ export function valueBytesMax(call: Call, sizeBytes: number): number {
   const { maxmemory, maxmemoryPolicy } = config.values;
   const { heapBytesMax } = call.keyspace.capacity;
   if (maxmemory === 0) return heapBytesMax;
-  const taken = maxmemoryPolicy === "noeviction" ? x.memoryUsed() : sizeBytes;
+  const taken = maxmemoryPolicy === "noeviction"
+    ? x.memoryCounted()
+    : sizeBytes;
   const free = Math.max(maxmemory - taken, 0) + OVERDRAFT_BYTES;
   return Math.min(heapBytesMax, sizeBytes + free);
 }

@@ -110,7 +110,8 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     stream,
     backlog,
     replicas,
-    uncounted: uncounted + uncountedIndexBytes,
+    uncounted: uncounted + uncountedIndexBytes + x.memoryUsed() -
+      x.memoryCounted(),
     databases,
     tables,
     rehashing,

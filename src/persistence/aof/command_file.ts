@@ -12,6 +12,7 @@ import { commandPieces } from "../../base/resp/encoder.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
+import { isWorthWriting, takePieces } from "../rdb/frame.ts";
 import type { SnapshotFile } from "../rdb/save.ts";
 import { CopyBuffer } from "../snapshots/copy_buffer.ts";
 import { piecesOf } from "../snapshots/observer_state.ts";
@@ -23,8 +24,8 @@ import {
   timestampLine,
 } from "./annotation.ts";
 
-/** Pending bytes that are worth a write. */
-const WRITE_BYTES_MIN = 64 * 1024;
+/** Bytes of commands for one write. */
+const COMMANDS_WRITE_BYTES = 64 * 1024;
 /** Bytes of the state of key observers for one write. */
 const STATE_WRITE_BYTES = 45_000;
 
@@ -85,7 +86,7 @@ export class CommandFile implements SnapshotFile {
       }
     }
     for (const commands of [this.#options.ledger(), this.#options.catalog()]) {
-      for (const piece of piecesOf(commands, WRITE_BYTES_MIN)) {
+      for (const piece of piecesOf(commands, COMMANDS_WRITE_BYTES)) {
         this.#write(piece);
       }
     }
@@ -100,27 +101,30 @@ export class CommandFile implements SnapshotFile {
     const core = this.#core;
     const ptr = core.putBytes(bytes);
     if (ptr === 0) throw new OutOfMemory();
-    this.#crc = core.x.crc32c(this.#crc, ptr, bytes.length);
-    this.#bytes += bytes.length;
+    this.#counted(ptr, bytes.length);
   }
 
   takePending(snapshot: Snapshot, all: boolean): void {
-    const bytes = snapshot.pendingBytes;
-    if (bytes === 0 || (!all && bytes < WRITE_BYTES_MIN)) return;
-    this.#crc = snapshot.pendingCrc32c(this.#crc);
-    this.#bytes += bytes;
-    this.#file.write(snapshot.pending());
-    snapshot.drop();
+    if (!isWorthWriting(snapshot, all)) return;
+    for (let piece; (piece = snapshot.takePiece()) !== undefined;) {
+      this.#file.write(this.#counted(piece.ptr, piece.length));
+    }
   }
 
-  async takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
-    const bytes = snapshot.pendingBytes;
-    if (bytes === 0 || (!all && bytes < WRITE_BYTES_MIN)) return;
-    this.#crc = snapshot.pendingCrc32c(this.#crc);
-    this.#bytes += bytes;
-    const copy = this.#copy.of(snapshot.pending());
-    snapshot.drop();
-    await this.#file.writeInBackground(copy);
+  takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
+    return takePieces(snapshot, all, this);
+  }
+
+  addLater(ptr: number, length: number): Promise<void> {
+    const copy = this.#copy.of(this.#counted(ptr, length));
+    return this.#file.writeInBackground(copy);
+  }
+
+  /** Adds bytes of the core to the checksum, and returns a view of them. */
+  #counted(ptr: number, length: number): Uint8Array {
+    this.#crc = this.#core.x.crc32c(this.#crc, ptr, length);
+    this.#bytes += length;
+    return this.#core.view(ptr, length);
   }
 
   writeEnd(): void {

@@ -415,7 +415,7 @@ export class LsmEngine implements StorageEngine, Engine {
     memoryMax: number = this.memoryMax,
   ): EvictionResult {
     const { x } = this.#server.core;
-    if (x.memoryUsed() <= memoryMax) return "ok";
+    if (x.memoryCounted() <= memoryMax) return "ok";
     const result = this.#evictClean(settings, isTimeUp, memoryMax);
     // Pages in the swap file take no memory, but must not pile up on disk either.
     if (result === "fail" || x.pagesChangedBytes() <= this.memoryMax) {
@@ -451,15 +451,15 @@ export class LsmEngine implements StorageEngine, Engine {
         while (x.retiredCount() > 0 && x.retiredFree(FREE_BATCH) !== 0) {
           if (isTimeUp()) return "running";
         }
-        if (x.memoryUsed() <= memoryMax - SLACK_BYTES) return "ok";
+        if (x.memoryCounted() <= memoryMax - SLACK_BYTES) return "ok";
       } else if (++dirtyPicks === DIRTY_PICKS_MAX) {
         const isRoomComing = this.#needCheckpoint();
         this.#evictAtRandom(memoryMax * (1 + OVERSHOOT_SHARE));
-        if (x.memoryUsed() <= memoryMax) return "ok";
+        if (x.memoryCounted() <= memoryMax) return "ok";
         return isRoomComing ? "stalled" : "fail";
       }
       if ((picks & 15) === 0 && isTimeUp()) {
-        return x.memoryUsed() <= memoryMax ? "ok" : "running";
+        return x.memoryCounted() <= memoryMax ? "ok" : "running";
       }
     }
   }
@@ -470,7 +470,7 @@ export class LsmEngine implements StorageEngine, Engine {
     const gravesBytes = x.coldGravesBytes() +
       (this.#storage.appendOnly.isRewriting ? this.#leavingGravesBytes : 0);
     const wouldFit = gravesBytes > 0 &&
-      x.memoryUsed() - GRAVES_OVERHEAD * gravesBytes <= memoryMax;
+      x.memoryCounted() - GRAVES_OVERHEAD * gravesBytes <= memoryMax;
     return wouldFit && this.#needCheckpoint() ? "stalled" : "fail";
   }
 
@@ -481,7 +481,7 @@ export class LsmEngine implements StorageEngine, Engine {
   #evictAtRandom(bytesMax: number): boolean {
     const { core: { x }, turns: { nowMs } } = this.#server;
     for (let misses = 0; misses < DIRTY_PICKS_MAX; misses++) {
-      if (x.memoryUsed() <= bytesMax) return true;
+      if (x.memoryCounted() <= bytesMax) return true;
       if (x.coldEvict(RANDOM, 0, 1, nowMs) !== EVICTED) continue;
       this.#evicted++;
       misses = 0;
@@ -538,18 +538,18 @@ export class LsmEngine implements StorageEngine, Engine {
     if (!isImporting && !isReplacing) {
       return void this.evict(config.values, () => false);
     }
-    if (x.memoryUsed() <= Math.max(bytesMax, this.#roomBytes)) return;
+    if (x.memoryCounted() <= Math.max(bytesMax, this.#roomBytes)) return;
     // A server that imports has no log yet.
     await (isImporting
       ? this.startCheckpoint().done
       : this.maintenance.checkpoint());
-    while (this.#evictAtRandom(x.memoryUsed() - EVICTION_STEP_BYTES)) {
+    while (this.#evictAtRandom(x.memoryCounted() - EVICTION_STEP_BYTES)) {
       await new Promise<void>((resolve) => afterWaitingEvents(resolve));
     }
     this.evictAll();
     while (x.retiredFree(FREE_BATCH) !== 0);
     // Where that did not help, it is not tried again at once.
-    this.#roomBytes = x.memoryUsed() * 1.25;
+    this.#roomBytes = x.memoryCounted() * 1.25;
   }
 
   // ------------------------------------------------------------------- stalls

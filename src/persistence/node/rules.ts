@@ -20,6 +20,7 @@ import type { Storage } from "./storage.ts";
 
 const {
   write: WRITE,
+  readonly: READONLY,
   may_replicate: MAY_REPLICATE,
   denyoom: DENYOOM,
   loading: LOADING,
@@ -149,10 +150,14 @@ export function loadingRules(
   ];
 }
 
-/** A command that names a large value waits while a snapshot writes it in slices, so that others need not. */
+/** A write that names a large value waits while a snapshot writes it in slices, so that others need not. */
 export function snapshotRule(server: Server, storage: Storage): AdmissionRule {
   const { core } = server;
   const { snapshots } = storage.snapshots.writer;
+  const mayChange: Check<boolean> = (client, entry) => {
+    const flags = server.admission.flagsOf(client, entry);
+    return (flags & (WRITE | MAY_REPLICATE)) !== 0 || (flags & READONLY) === 0;
+  };
   snapshots.onChange = () => server.admission.update();
   return {
     name: "large values in a snapshot",
@@ -161,7 +166,8 @@ export function snapshotRule(server: Server, storage: Storage): AdmissionRule {
       snapshots.current !== undefined && storage.engine === undefined,
     concerns: mayHaveKeys,
     load: (client, entry) =>
-      someKey(core, client, entry, core.x.snapshotPrefer)
+      mayChange(client, entry) &&
+        someKey(core, client, entry, core.x.snapshotPrefer)
         ? until("snapshot", snapshots.current!.finishLargeValue(server))
         : undefined,
   };

@@ -74,6 +74,14 @@ export class SnapshotWriter {
       server.core,
       server.json,
       server.config.values.databases,
+      {
+        files: server.files,
+        newPath: () => this.#temporaryName(),
+        onError: ({ message }) =>
+          server.log.storage.warning(
+            `Keys that change during the snapshot are kept in memory, because a temporary file cannot be written: ${message}`,
+          ),
+      },
     );
   }
 

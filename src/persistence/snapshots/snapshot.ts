@@ -20,10 +20,12 @@ import {
   FORMAT_STORE,
   SLOT_COUNT,
 } from "../../core/mod.ts";
+import { assert } from "../../base/assert.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { runSlices } from "../../base/work.ts";
 import type { RdbForm } from "../../base/rdb_form.ts";
+import { Spill, type SpillPlace } from "./spill.ts";
 
 /**
  * The form in which keys are written: records of RDB, the commands that make them, or,
@@ -127,11 +129,8 @@ export class Snapshot {
   readonly #documents: Documents;
   readonly #onClose: () => void;
   #isClosed = false;
-  /** Pending records of RDB that the core has had no room for; they come before its own. */
-  readonly #spilled: Uint8Array<ArrayBuffer>[] = [];
-  #spilledBytes = 0;
-  /** Records that the core has had no room for, and that come behind an unfinished one. */
-  readonly #deferred: Uint8Array<ArrayBuffer>[] = [];
+  /** Pending records that the core has had no room for; they come before its own. */
+  readonly #spilled: Spill;
   /** Clients wait for a large value, which is written before the walk goes on. */
   #finishing: Promise<void> | undefined = undefined;
   /** Bytes at the start of the core's output that `takePiece` has handed out. */
@@ -149,6 +148,7 @@ export class Snapshot {
     access: SnapshotAccess,
     form: RdbForm,
     slots: readonly number[] | undefined,
+    spillPlace: SpillPlace | undefined,
     onClose: () => void,
   ) {
     const { x } = core;
@@ -156,6 +156,8 @@ export class Snapshot {
     this.#core = core;
     this.#documents = documents;
     this.#onClose = onClose;
+    const pieceBytes = Math.min(PIECE_BYTES, x.memoryBufferMax());
+    this.#spilled = new Spill(pieceBytes, spillPlace);
     const counts = Array.from(
       { length: databases },
       (_, db) => countKeys(core, db, slots),
@@ -171,16 +173,15 @@ export class Snapshot {
     );
     if (isBegun === 0) throw new OutOfMemory();
     this.keysTotal = x.snapshotTotal();
+    core.hasSnapshot = true;
     core.spill = (ptr, length) => {
       this.#spill(x.rdbOutData() + this.#takenBytes, this.#coreBytes);
       this.#takenBytes = 0;
       this.#spill(ptr, length);
     };
     core.spillDeferred = (ptr, length, isLast) => {
-      this.#deferred.push(core.bytes(ptr, length));
-      if (isLast) {
-        for (const bytes of this.#deferred.splice(0)) this.#keep(bytes);
-      }
+      this.#spilled.defer(core.view(ptr, length));
+      if (isLast) this.#spilled.resumeDeferred();
     };
   }
 
@@ -202,15 +203,7 @@ export class Snapshot {
       }
       return;
     }
-    this.#keep(this.#core.bytes(ptr, length));
-  }
-
-  #keep(bytes: Uint8Array<ArrayBuffer>): void {
-    const pieceBytes = Math.min(PIECE_BYTES, this.#core.x.memoryBufferMax());
-    for (let at = 0; at < bytes.length; at += pieceBytes) {
-      this.#spilled.push(bytes.subarray(at, at + pieceBytes));
-    }
-    this.#spilledBytes += bytes.length;
+    this.#spilled.add(this.#core.view(ptr, length));
   }
 
   /** Keys serialised so far. */
@@ -277,7 +270,12 @@ export class Snapshot {
 
   /** Bytes serialised and not taken yet, those of keys that were about to change included. */
   get pendingBytes(): number {
-    return this.#spilledBytes + this.#coreBytes;
+    return this.#spilled.length + this.#coreBytes;
+  }
+
+  /** The memory outside the core that pending and deferred records take. */
+  get spilledMemoryBytes(): number {
+    return this.#spilled.memoryBytes;
   }
 
   get #coreBytes(): number {
@@ -286,18 +284,18 @@ export class Snapshot {
 
   /**
    * Takes the next pending bytes, which stand in the core until it changes anything;
-   * undefined if there are none. Throws `OutOfMemory`.
+   * undefined if there are none. Throws `OutOfMemory` and `FileError`.
    */
   takePiece(): { readonly ptr: number; readonly length: number } | undefined {
     // The core's output may be the next snapshot's by now.
     if (this.#isClosed) return undefined;
     const core = this.#core;
-    const spilled = this.#spilled.shift();
-    if (spilled !== undefined) {
-      this.#spilledBytes -= spilled.length;
-      const ptr = core.putBytes(spilled);
+    const spilledBytes = this.#spilled.nextLength;
+    if (spilledBytes !== 0) {
+      const ptr = core.scratch(spilledBytes);
       if (ptr === 0) throw new OutOfMemory();
-      return { ptr, length: spilled.length };
+      this.#spilled.takeInto(core.view(ptr, spilledBytes));
+      return { ptr, length: spilledBytes };
     }
     const length = Math.min(PIECE_BYTES, this.#coreBytes);
     if (length === 0) return undefined;
@@ -307,7 +305,7 @@ export class Snapshot {
   }
 
   /**
-   * The pending bytes of a format that is never spilled, which RDB may be; valid until
+   * The pending bytes if none are spilled, as those for the store never are; valid until
    * the core is called again. `drop` must follow.
    */
   pending(): Uint8Array<ArrayBuffer> {
@@ -315,18 +313,11 @@ export class Snapshot {
     return this.#core.view(x.rdbOutData(), x.rdbOutLength());
   }
 
-  /** The CRC-32C of what came before, continued over what is pending. */
-  pendingCrc32c(crc: number): number {
-    const { x } = this.#core;
-    return x.crc32c(crc, x.rdbOutData(), x.rdbOutLength());
-  }
-
-  /** Forgets what was pending. */
+  /** Forgets what was pending in the core. */
   drop(): void {
+    assert(this.#spilled.length === 0, "spilled records are dropped");
     this.#core.x.rdbOutReset();
     this.#takenBytes = 0;
-    this.#spilled.length = 0;
-    this.#spilledBytes = 0;
   }
 
   /** Ends it, whole or not: from then on changing keys costs nothing again. */
@@ -335,7 +326,8 @@ export class Snapshot {
     this.#isClosed = true;
     this.#core.x.snapshotEnd();
     this.#core.spill = this.#core.spillDeferred = undefined;
-    this.#deferred.length = 0;
+    this.#core.hasSnapshot = false;
+    this.#spilled.close();
     this.drop();
     this.#onClose();
   }
@@ -346,11 +338,18 @@ export class Snapshots {
   readonly #core: Core;
   readonly #documents: Documents;
   readonly #databases: number;
+  readonly #spillPlace: SpillPlace | undefined;
   #current: Snapshot | undefined = undefined;
   /** Called when a snapshot has begun or ended. */
   onChange: () => void = () => {};
 
-  constructor(core: Core, documents: Documents, databases: number) {
+  constructor(
+    core: Core,
+    documents: Documents,
+    databases: number,
+    spillPlace?: SpillPlace,
+  ) {
+    this.#spillPlace = spillPlace;
     this.#core = core;
     this.#documents = documents;
     this.#databases = databases;
@@ -382,6 +381,7 @@ export class Snapshots {
       access,
       form,
       slots,
+      this.#spillPlace,
       () => {
         this.#current = undefined;
         this.onChange();

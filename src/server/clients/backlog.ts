@@ -4,7 +4,7 @@
  * Redis executes what a client sends whether or not it reads the replies, so a
  * client may send commands and never read. It is executed for here too, until
  * that would need too much: more than one client may hold, more than all
- * together may, or keys that `maxmemory` would have to evict. Then it is held
+ * together may, or room that clients which do read need. Then it is held
  * up until it has read what it was sent.
  */
 
@@ -13,22 +13,15 @@ import {
   CLIENT_BACKLOG_BYTES_MAX,
 } from "../../base/limits.ts";
 
-/** Figures of the server's memory. */
-export interface MemoryFigures {
-  usedBytes(): number;
-  /** `maxmemory`, or what the heap holds if that is less. */
-  maxBytes(): number;
-}
-
 /** Decides who may go on without having read. */
 export class Backlog {
-  readonly #memory: MemoryFigures;
+  readonly #hasRoom: () => boolean;
   /** Bytes waiting for each client that went on. */
   readonly #waiting = new Map<object, number>();
   #total = 0;
 
-  constructor(memory: MemoryFigures) {
-    this.#memory = memory;
+  constructor(hasRoom: () => boolean) {
+    this.#hasRoom = hasRoom;
   }
 
   /** Whether a client for which `bytes` of replies wait may go on. */
@@ -36,16 +29,11 @@ export class Backlog {
     this.remove(owner);
     if (
       bytes > CLIENT_BACKLOG_BYTES_MAX ||
-      this.#total + bytes > BACKLOG_BYTES_MAX || this.#isMemoryFull()
+      this.#total + bytes > BACKLOG_BYTES_MAX || !this.#hasRoom()
     ) return false;
     this.#waiting.set(owner, bytes);
     this.#total += bytes;
     return true;
-  }
-
-  #isMemoryFull(): boolean {
-    const maxBytes = this.#memory.maxBytes();
-    return maxBytes !== 0 && this.#memory.usedBytes() >= maxBytes;
   }
 
   /** The client has read all, or is gone. */

@@ -24,13 +24,16 @@ export class ClientCensus<Connection extends Counted> implements Census {
   readonly #touched = new Set<Connection>();
   readonly #all: ReadonlyMap<number, Connection>;
   readonly #adopted: ReadonlyMap<number, Client>;
+  readonly #shared: { readonly bytes: number };
   #bytes = 0;
   #coreBytes = 0;
 
   constructor(
     all: ReadonlyMap<number, Connection>,
     adopted: ReadonlyMap<number, Client>,
+    shared: { readonly bytes: number },
   ) {
+    this.#shared = shared;
     this.#all = all;
     this.#adopted = adopted;
   }
@@ -88,7 +91,7 @@ export class ClientCensus<Connection extends Counted> implements Census {
   memory(): { bytes: number; coreBytes: number } {
     for (const connection of this.#touched) this.#recount(connection);
     let bytes = this.#bytes;
-    let coreBytes = this.#coreBytes;
+    let coreBytes = this.#coreBytes + this.#shared.bytes;
     for (const { port } of this.#adopted.values()) {
       bytes += port.memoryBytes();
       coreBytes += port.coreBytes();

@@ -3,6 +3,7 @@
 import type { Config } from "../../config/mod.ts";
 import type { BufferPeaks } from "../../monitoring/stats/buffer_peaks.ts";
 import type { Turns } from "../execution/turns.ts";
+import type { BufferRoom } from "./buffer_room.ts";
 import type { ClientEviction } from "./client_eviction.ts";
 import { ClientSweep } from "./client_sweep.ts";
 import type { Connection } from "./connection.ts";
@@ -10,6 +11,7 @@ import type { Registry } from "./registry.ts";
 
 interface Parts {
   readonly bufferPeaks: BufferPeaks;
+  readonly bufferRoom: BufferRoom;
   readonly clientEviction: ClientEviction;
   readonly clients: Registry;
   readonly config: Config;
@@ -36,6 +38,7 @@ export class ClientChecks {
     this.#awake.run(hz, this.#checkBuffers);
     for (const client of clients.adopted.values()) clientEviction.note(client);
     clientEviction.enforce();
+    this.#parts.bufferRoom.cron();
   }
 
   readonly #checkTimeout = (connection: Connection): void => {

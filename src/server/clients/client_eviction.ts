@@ -62,6 +62,11 @@ export class ClientEviction {
     return this.#limit > 0;
   }
 
+  /** The limit, or 0. */
+  get limitBytes(): number {
+    return this.#limit;
+  }
+
   /** Follows `maxmemory-clients` and `maxmemory`. */
   configure(): void {
     const { maxmemoryClients, maxmemory } = this.#services.config.values;

@@ -16,6 +16,7 @@ import {
 import type { Client, QueuedCommand } from "../../framework/client.ts";
 import {
   type Core,
+  LONG_BUFFER_BYTES,
   NEXT_NEED_MORE as NEED_MORE,
   NEXT_NOTED as NOTED,
   NEXT_OUT_OF_MEMORY as OUT_OF_MEMORY,
@@ -25,6 +26,7 @@ import {
   NEXT_UNKNOWN as UNKNOWN_COMMAND,
   PARSER_STATE_BYTES,
 } from "../../core/mod.ts";
+import type { RoomUser } from "./buffer_room.ts";
 import { blockBytes } from "./client_memory.ts";
 import type {
   ConnectionParts,
@@ -38,14 +40,14 @@ import type { ReplySender } from "./reply_sender.ts";
 /** Redis executes this much of a pipeline at a time. */
 const UNSPLIT_SUBSCRIPTIONS_BYTES_MAX = 16 * 1024;
 
-/** Under `maxmemory`, a larger query buffer does not wait for the cron: keys would be evicted for it. */
+/** Under `maxmemory`, a larger query buffer does not wait for the cron: other clients would wait for its room. */
 const KEPT_BYTES_MAX = 2 * 1024 * 1024;
 
 /** Owns a client's input, query buffer and parser, and runs its turns. */
 export class CommandLoop implements InputTaker {
   readonly #parts: ConnectionParts;
   readonly #owner: Owner;
-  readonly #connection: OwnedConnection;
+  readonly #connection: OwnedConnection & RoomUser;
   readonly #client: Client;
   readonly #sender: ReplySender;
   readonly #core: Core;
@@ -68,7 +70,7 @@ export class CommandLoop implements InputTaker {
   constructor(
     parts: ConnectionParts,
     owner: Owner,
-    connection: OwnedConnection & { readonly stream: Stream },
+    connection: OwnedConnection & RoomUser & { readonly stream: Stream },
     sender: ReplySender,
   ) {
     const { core } = parts;
@@ -81,6 +83,7 @@ export class CommandLoop implements InputTaker {
     this.#isInRounds = connection.stream.receive !== undefined;
     this.#input = new Input(connection.stream, this, parts.afterWaitingEvents);
     this.#query = new QueryBuffer(core, connection.client.id);
+    this.#query.admittedBytes = LONG_BUFFER_BYTES;
     this.#parser = core.x.alloc(PARSER_STATE_BYTES);
     const start = this.#parser >>> 0;
     if (start === 0) return;
@@ -112,7 +115,35 @@ export class CommandLoop implements InputTaker {
   // --------------------------------------------------------------- reading
 
   wantsBytes(): boolean {
-    return !this.#isHeldUp() || this.#listens();
+    return (!this.#isHeldUp() || this.#listens()) && this.#mayGrow();
+  }
+
+  /** Whether it is receiving a long query, or has a command that is yet to run. */
+  get hasLongQuery(): boolean {
+    return this.#query.admittedBytes > LONG_BUFFER_BYTES ||
+      this.#postponed !== undefined;
+  }
+
+  /** Whether the query may become longer. A long one asks for room whenever it has doubled. */
+  #mayGrow(): boolean {
+    const { admittedBytes, length, needed } = this.#query;
+    return length <= admittedBytes && needed <= admittedBytes ||
+      this.#askForRoom();
+  }
+
+  #askForRoom(): boolean {
+    const { bufferRoom } = this.#parts;
+    const query = this.#query;
+    const user = this.#connection;
+    if (bufferRoom.isWaiting(user)) return false;
+    const isFinishing = this.hasLongQuery && bufferRoom.isDebtor(user);
+    if (!isFinishing && !bufferRoom.admits(user)) {
+      bufferRoom.wait(user, () => this.#mayGrow() && this.#input.read());
+      return false;
+    }
+    query.admittedBytes = 2 * Math.max(query.length, query.needed);
+    query.reserve();
+    return true;
   }
 
   freeSpace(): Uint8Array | undefined {
@@ -263,7 +294,6 @@ export class CommandLoop implements InputTaker {
     this.#isInTurn = true;
     this.#turnBytes = length;
     parts.turns.begin(client, length + client.argumentBytes);
-    const x = this.#core.x;
     let next = this.#core.laneTurn(
       client.replyMode === "on" ? this.#sender.output : 0,
       client.protocol,
@@ -285,14 +315,8 @@ export class CommandLoop implements InputTaker {
     this.#isInTurn = false;
     if (client.isClosed) return;
     const { left } = parts.lane;
-    if (left === 0) {
-      const isHuge = query.room > KEPT_BYTES_MAX;
-      if (isHuge && parts.config.values.maxmemory !== 0) query.free();
-      else query.clear();
-    } else {
-      const needed = this.#isHeldUp() ? 0 : x.parseNeeded(this.#parser) >>> 0;
-      query.keep(parts.lane.position, left, needed);
-    }
+    if (left === 0 && query.room <= LONG_BUFFER_BYTES) query.clear();
+    else this.#keepRest(left);
     if (isShort && isAlone) this.#sender.flush();
     else if (isShort) parts.replies.add(this.#sender);
     else if (!client.forwarded?.gathersReplies) {
@@ -302,6 +326,27 @@ export class CommandLoop implements InputTaker {
     if (this.#sender.isStalled) this.#sender.resumeSoon();
     parts.clientEviction.afterTurn(client);
     parts.scheduler.assist();
+  }
+
+  /** After a turn: keeps the unread bytes, and gives back the room of a long query that has run. */
+  #keepRest(left: number): void {
+    const { bufferRoom, config, lane } = this.#parts;
+    const query = this.#query;
+    const hasEnded = left <= LONG_BUFFER_BYTES &&
+      query.room > LONG_BUFFER_BYTES;
+    if (hasEnded) query.admittedBytes = LONG_BUFFER_BYTES;
+    if (left === 0) query.clear();
+    else {
+      const needed = this.#core.x.parseNeeded(this.#parser) >>> 0;
+      query.keep(lane.position, left, this.#isHeldUp() ? 0 : needed);
+    }
+    if (hasEnded) {
+      const isHuge = left === 0 && query.room > KEPT_BYTES_MAX &&
+        config.values.maxmemory !== 0;
+      if (isHuge || bufferRoom.isShort) query.shrink();
+      bufferRoom.wake();
+    }
+    if (!this.#isHeldUp()) this.#mayGrow();
   }
 
   /** Runs the command that waited, before what came after it. */
@@ -352,7 +397,10 @@ export class CommandLoop implements InputTaker {
         return;
       }
       if (this.#isHeldUp()) return;
-      if (this.#sender.stallIfFull(next === OUTPUT_FULL)) return;
+      if (this.#sender.stallIfFull(next === OUTPUT_FULL)) {
+        if (next >= 0) parts.bufferRoom.noteLongReply(next);
+        return;
+      }
       if (
         (parts.turns.isOverdue || parts.scheduler.isUrgent()) &&
         parts.lane.left > 0 &&
@@ -403,6 +451,7 @@ export class CommandLoop implements InputTaker {
     const { length } = this.#query;
     if (length === 0) return 0;
     this.#query.clear();
+    this.#query.admittedBytes = LONG_BUFFER_BYTES;
     this.#core.x.parserReset(this.#parser);
     return length;
   }

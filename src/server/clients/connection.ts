@@ -12,13 +12,14 @@ import {
   type QueuedCommand,
   type ReplyBuffers,
 } from "../../framework/client.ts";
+import type { RoomUser } from "./buffer_room.ts";
 import { CONNECTION_BYTES, keptBytes, retainedBytes } from "./client_memory.ts";
 import { CommandLoop } from "./command_loop.ts";
 import type { ConnectionParts, Owner } from "./connection_parts.ts";
 import { ReplySender, type SendingConnection } from "./reply_sender.ts";
 
 /** A client's socket and buffers. */
-export class Connection implements ClientPort, SendingConnection {
+export class Connection implements ClientPort, SendingConnection, RoomUser {
   readonly client: Client;
   readonly stream: Stream;
   readonly #parts: ConnectionParts;
@@ -71,6 +72,7 @@ export class Connection implements ClientPort, SendingConnection {
     if (isExempt) return false;
     const { nowMs } = this.#parts.turns;
     const isWaiting = client.wait !== undefined || this.#sender.isDelayed ||
+      this.#parts.bufferRoom.isWaiting(this) ||
       client.forwarded?.isBusy === true && this.outputBytes() === 0;
     // The reply that ends a wait may not have been sent yet, or be turned off.
     if (this.#wasWaiting && !isWaiting) client.lastInteractionMs = nowMs;
@@ -108,6 +110,11 @@ export class Connection implements ClientPort, SendingConnection {
     this.stream.close();
     this.#loop.free();
     this.#sender.free();
+    this.#parts.bufferRoom.remove(this);
+  }
+
+  get holdsRoom(): boolean {
+    return this.#loop.hasLongQuery || this.#sender.hasLongReply;
   }
 
   memoryBytes(): number {

@@ -1,5 +1,6 @@
 /** Everything that a connection needs of the server around it. */
 
+import type { BufferPool } from "../../base/buffer_pool.ts";
 import type { SetTimer } from "../../base/platform.ts";
 import type { Background } from "../../framework/chore.ts";
 import type { Client } from "../../framework/client.ts";
@@ -8,11 +9,12 @@ import type { Core } from "../../core/mod.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Arrivals } from "./arrivals.ts";
 import type { Backlog } from "./backlog.ts";
+import type { BufferRoom } from "./buffer_room.ts";
 import type { ClientEviction } from "./client_eviction.ts";
 import type { LoginQueries } from "./login_queries.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Replies } from "./replies.ts";
-import type { SendBuffers } from "./send_buffers.ts";
+import type { SharedReplies } from "./shared_replies.ts";
 import type { PauseControl, ServerState } from "../../framework/services.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Lane } from "../execution/lane.ts";
@@ -25,13 +27,15 @@ export interface ConnectionParts {
   readonly stats: ServerStats;
   readonly arrivals: Arrivals;
   readonly backlog: Backlog;
+  readonly bufferRoom: BufferRoom;
   readonly census: { touch(client: Client): void };
   readonly clientEviction: ClientEviction;
   readonly loginQueries: LoginQueries;
   readonly outbox: Outbox;
   readonly replies: Replies;
   readonly scheduler: Background;
-  readonly sendBuffers: SendBuffers;
+  readonly sendBuffers: BufferPool;
+  readonly sharedReplies: SharedReplies;
   readonly executor: CommandLifecycle;
   readonly lane: Lane;
   readonly turns: Turns;

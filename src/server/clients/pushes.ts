@@ -10,7 +10,7 @@
 
 import { PUSH_CHECK_BYTES } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
-import type { Core } from "../../core/mod.ts";
+import { type Core, LONG_BUFFER_BYTES } from "../../core/mod.ts";
 
 /** The connection that the messages go to. */
 export interface PushTarget {
@@ -19,6 +19,8 @@ export interface PushTarget {
   readonly output: number;
   /** Whether so much waits for the client that it is to be closed. */
   isBeyondHardLimit(): boolean;
+  /** Adds a long message without a copy of its own; false if it must be copied. */
+  addShared(ptr: number, length: number): boolean;
   /** Sees to it that the messages are sent when the turn is over. */
   sendPushesSoon(): void;
 }
@@ -52,8 +54,14 @@ export class Pushes {
   add(ptr: number, length: number): void {
     const { client } = this.#target;
     if (client.isClosing || client.isClosed || this.#isFlooded) return;
-    const output = this.#isReplying ? this.#lateOutput() : this.#target.output;
-    this.#core.x.messageAppend(output, ptr, length);
+    const target = this.#target;
+    if (
+      length < LONG_BUFFER_BYTES || this.#isReplying ||
+      !target.addShared(ptr, length)
+    ) {
+      const output = this.#isReplying ? this.#lateOutput() : target.output;
+      this.#core.x.messageAppend(output, ptr, length);
+    }
     this.#uncheckedBytes += length;
     if (this.#uncheckedBytes > PUSH_CHECK_BYTES) {
       this.#uncheckedBytes = 0;

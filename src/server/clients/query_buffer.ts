@@ -44,6 +44,8 @@ export class QueryBuffer {
   needed = 0;
   /** Takes no more room than what has come needs: its client has not logged in. */
   isSparing = false;
+  /** It reserves no more than this for bytes that have not come yet. */
+  admittedBytes = Infinity;
   readonly #core: Core;
   /** Where in the block the unread bytes start. */
   #start = 0;
@@ -128,11 +130,15 @@ export class QueryBuffer {
     // The length of a long bulk is known: neither grow step by step nor beyond.
     let wanted = this.isSparing
       ? Math.max(bytes, LOGIN_QUERY_BYTES_MIN)
-      : Math.max(bytes, this.needed, QUERY_BYTES_MIN);
+      : Math.max(bytes, this.#reservedBytes, QUERY_BYTES_MIN);
     if (wanted === bytes && bytes > EXACT_BYTES_MAX) wanted += bytes >>> 1;
     wanted = Math.min(wanted, QUERY_BYTES_MAX);
     return this.#resize(wanted) || this.#resize(bytes) ||
       this.#resizeAfterDemotion(wanted);
+  }
+
+  get #reservedBytes(): number {
+    return this.needed <= this.admittedBytes ? this.needed : 0;
   }
 
   /** Moves ever more keys to the second tier until the heap has room in one piece. */
@@ -144,7 +150,13 @@ export class QueryBuffer {
     return false;
   }
 
-  #reserve(bytes: number): void {
+  /**
+   * Takes the memory that is needed at once, as Redis does, so that it shows who is going
+   * to need much. If there is none now, there may be when the bytes come.
+   */
+  reserve(): void {
+    const bytes = this.#reservedBytes;
+    if (bytes <= this.room - this.#start || this.isSparing) return;
     this.#moveToFront();
     if (bytes > this.room) this.#resize(Math.max(bytes, QUERY_BYTES_MIN));
   }
@@ -159,7 +171,7 @@ export class QueryBuffer {
 
   #resize(bytes: number): boolean {
     const { x } = this.#core;
-    const block = x.resize(this.block, bytes);
+    const block = x.resizeTemporary(this.block, bytes);
     if (block === 0) return false;
     this.block = block;
     this.room = x.usableSize(block) >>> 0;
@@ -178,11 +190,7 @@ export class QueryBuffer {
     this.#start = (position >>> 0) - (this.block >>> 0);
     this.length = length;
     this.needed = needed;
-    // At once, as in Redis, so that it shows who is going to need much memory;
-    // if there is none now, there may be when the bytes come.
-    if (needed > this.room - this.#start && !this.isSparing) {
-      this.#reserve(needed);
-    }
+    this.reserve();
   }
 
   /** Gives back what an idle client, or a past large command, does not need. */
@@ -198,6 +206,12 @@ export class QueryBuffer {
       ) this.#shrinkTo(fits);
     }
     this.#peak = used;
+  }
+
+  /** Gives back all that the unread bytes do not need. */
+  shrink(): void {
+    if (this.length === 0) this.free();
+    else this.#shrinkTo(this.length);
   }
 
   #shrinkTo(bytes: number): void {

@@ -1,7 +1,12 @@
 /** All connections: taking them, or saying why not, and closing them. */
 
+import { BufferPool } from "../../base/buffer_pool.ts";
+import {
+  SEND_BUFFERS_KEPT,
+  SEND_PIECE_BYTES,
+  UNAUTHENTICATED_OUTPUT_BYTES,
+} from "../../base/limits.ts";
 import { directPortOf } from "../../base/address.ts";
-import { UNAUTHENTICATED_OUTPUT_BYTES } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
 import type { ClientRegistry, Services } from "../../framework/services.ts";
 import type { OutputBufferLimit } from "../../config/mod.ts";
@@ -11,12 +16,13 @@ import type { ConnectionParts, OwnedConnection } from "./connection_parts.ts";
 import { LastWords } from "./last_words.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Backlog } from "./backlog.ts";
+import type { BufferRoom } from "./buffer_room.ts";
 import { ClientCensus } from "./client_census.ts";
 import { LoginQueries } from "./login_queries.ts";
 import { Outbox } from "./outbox.ts";
 import { Replies } from "./replies.ts";
 import { ReplyGate } from "./reply_gate.ts";
-import { SendBuffers } from "./send_buffers.ts";
+import { SharedReplies } from "./shared_replies.ts";
 import { UnflushedReplies } from "./unflushed_replies.ts";
 import type { ClientEviction } from "./client_eviction.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
@@ -47,10 +53,7 @@ export class Registry implements ClientRegistry {
   readonly #connections = new Map<number, Connection>();
   /** Clients without a connection of theirs: the server connected to them. */
   readonly #adopted = new Map<number, Client>();
-  readonly census: ClientCensus<Connection> = new ClientCensus(
-    this.#connections,
-    this.#adopted,
-  );
+  readonly census: ClientCensus<Connection>;
   readonly #closeHooks: ((client: Client) => void)[] = [];
   readonly #refusals = new LastWords();
   /** Connections of clients that stand for others, of another node. */
@@ -69,27 +72,35 @@ export class Registry implements ClientRegistry {
     lane: Lane,
     turns: Turns,
     clientEviction: ClientEviction,
+    bufferRoom: BufferRoom,
   ) {
     const { clock, config, core, effects, keyspace: { capacity } } = services;
     const unflushed = new UnflushedReplies(services, turns, this.#connections);
     this.replyGate = new ReplyGate(effects, clock, unflushed);
     this.#services = services;
+    const sharedReplies = new SharedReplies(core);
+    this.census = new ClientCensus(
+      this.#connections,
+      this.#adopted,
+      sharedReplies,
+    );
     this.#shared = {
       core,
       config,
       stats: services.stats,
       arrivals: new Arrivals(core, turns),
-      backlog: new Backlog({
-        usedBytes: () => core.x.memoryUsed(),
-        maxBytes: () => capacity.effectiveLimit(config.values.maxmemory),
-      }),
+      backlog: new Backlog(() =>
+        bufferRoom.isAmple && core.x.memoryUsed() < capacity.effectiveLimit(0)
+      ),
+      bufferRoom,
       census: this.census,
       clientEviction,
       loginQueries: new LoginQueries(),
       outbox: new Outbox(services.afterWaitingEvents),
       replies: new Replies(),
       scheduler: services.scheduler,
-      sendBuffers: new SendBuffers(),
+      sendBuffers: new BufferPool(SEND_PIECE_BYTES, SEND_BUFFERS_KEPT),
+      sharedReplies,
       executor,
       lane,
       turns,

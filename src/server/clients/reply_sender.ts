@@ -15,7 +15,12 @@ import {
 } from "../../base/limits.ts";
 import { OutputLimitCheck } from "../../base/output_limit.ts";
 import type { Client, ReplyBuffers } from "../../framework/client.ts";
-import { type Core, OUTPUT_OVER_LIMIT, SEND_FAILED } from "../../core/mod.ts";
+import {
+  type Core,
+  LONG_BUFFER_BYTES,
+  OUTPUT_OVER_LIMIT,
+  SEND_FAILED,
+} from "../../core/mod.ts";
 import { blockBytes } from "./client_memory.ts";
 import type {
   ConnectionParts,
@@ -27,6 +32,7 @@ import { DirectOutput } from "./direct_output.ts";
 import { OutputFences } from "./output_fences.ts";
 import { Pushes, type PushTarget } from "./pushes.ts";
 import { SentBytes } from "./send_buffers.ts";
+import type { SharedReply } from "./shared_replies.ts";
 import {
   REPLY_BUFFER_BYTES,
   replyBuffersOf,
@@ -64,6 +70,11 @@ export class ReplySender implements HeldConnection, PushTarget {
   #sending = 0;
   #sendStart = 0;
   #sendLeft = 0;
+  /** The same block if it is long. Other clients may be sent from it, too. */
+  #shared: SharedReply | undefined = undefined;
+  /** Long messages that follow that block and precede the output, and their bytes. */
+  #messages: SharedReply[] | undefined = undefined;
+  #messageBytes = 0;
   /** The core's memory from the start of the last send on. The next mostly starts there, too. */
   #view: Uint8Array = NO_BYTES;
   #viewStart = 0;
@@ -151,7 +162,7 @@ export class ReplySender implements HeldConnection, PushTarget {
   /** See `ClientPort.delayOutput`. */
   delayFrom(mark: number, until: Promise<void>): void {
     this.#fences ??= new OutputFences(() => this.#onFenceLifted());
-    this.#fences.add(this.#sendLeft + mark, until);
+    this.#fences.add(this.#sendLeft + this.#messageBytes + mark, until);
   }
 
   #onFenceLifted(): void {
@@ -201,6 +212,7 @@ export class ReplySender implements HeldConnection, PushTarget {
       this.#owner.closeForReply(this.#connection);
       return;
     }
+    if (this.#messageBytes !== 0) return this.#sendMessage();
     const block = x.outputSend(this.output);
     if (block === SEND_FAILED) {
       if (x.outputFlags(this.output) === OUTPUT_OVER_LIMIT) {
@@ -224,9 +236,30 @@ export class ReplySender implements HeldConnection, PushTarget {
       else if (this.isInputAtEnd) this.#connection.closeIfEnded();
       return;
     }
+    const start = x.outputTakenStart() >>> 0;
+    const length = x.outputTakenLength() >>> 0;
+    if (length < LONG_BUFFER_BYTES) this.#begin(block, start, length);
+    else {this.#beginShared(
+        this.#parts.sharedReplies.share(block, start, length),
+      );}
+  }
+
+  #sendMessage(): void {
+    const message = this.#messages!.shift()!;
+    this.#messageBytes -= message.length;
+    this.#beginShared(message);
+  }
+
+  #beginShared(shared: SharedReply): void {
+    this.#shared = shared;
+    if (shared.users > 1) this.#parts.bufferRoom.wake();
+    this.#begin(shared.block, shared.start, shared.length);
+  }
+
+  #begin(block: number, start: number, length: number): void {
     this.#sending = block;
-    this.#sendStart = x.outputTakenStart() >>> 0;
-    this.#sendLeft = x.outputTakenLength() >>> 0;
+    this.#sendStart = start;
+    this.#sendLeft = length;
     this.#replyPeak.note(this.#sendLeft);
     // As in Redis, what exceeds a limit is not sent, not even in part.
     if (this.#sendLeft > REPLY_BUFFER_BYTES && !this.checkOutputLimit()) {
@@ -236,13 +269,30 @@ export class ReplySender implements HeldConnection, PushTarget {
     this.#send();
   }
 
+  /** A message cannot be shared from the middle of the output. */
+  addShared(ptr: number, length: number): boolean {
+    if (this.#core.x.outputLength(this.output) !== 0) return false;
+    const message = this.#parts.sharedReplies.shareCopy(ptr, length);
+    if (message === undefined) return false;
+    (this.#messages ??= []).push(message);
+    this.#messageBytes += length;
+    return true;
+  }
+
+  /** Whether it has a long reply that closing it would free. */
+  get hasLongReply(): boolean {
+    return this.#shared?.users === 1 ||
+      this.#core.x.outputLength(this.output) >>> 0 >= LONG_BUFFER_BYTES;
+  }
+
   /** Until its last replies are out, a client is there to be seen, timed out or killed. */
   #closeWhenDrained(): void {
     if (!this.#stream.mustDrain?.(() => this.sendReplies())) this.close();
   }
 
   get hasUnsentReplies(): boolean {
-    return this.#core.x.outputLength(this.output) !== 0;
+    return this.#core.x.outputLength(this.output) !== 0 ||
+      this.#messageBytes !== 0;
   }
 
   sendReplies(): void {
@@ -310,13 +360,17 @@ export class ReplySender implements HeldConnection, PushTarget {
       this.#send();
       return;
     }
-    const waiting = this.#core.x.outputGive(this.output, this.#sending);
+    const waiting = this.#shared === undefined
+      ? this.#core.x.outputGive(this.output, this.#sending)
+      : this.#core.x.outputLength(this.output);
+    if (this.#shared !== undefined) this.#freeBlock();
     this.#sending = 0;
     this.#sent?.release();
     this.#limit = undefined;
     this.#direct?.repliesSent();
     if (
-      waiting !== 0 || this.client.isClosing || this.#isStalled ||
+      waiting !== 0 || this.#messageBytes !== 0 || this.client.isClosing ||
+      this.#isStalled ||
       this.#isAhead || this.isInputAtEnd
     ) this.flush();
     this.#parts.clientEviction.note(this.client);
@@ -329,9 +383,19 @@ export class ReplySender implements HeldConnection, PushTarget {
     }
   };
 
-  #freeSending(): void {
-    this.#core.x.free(this.#sending);
+  #freeBlock(): void {
+    const shared = this.#shared;
+    if (shared === undefined) this.#core.x.free(this.#sending);
+    else {
+      this.#parts.sharedReplies.release(shared);
+      this.#parts.bufferRoom.wake();
+    }
+    this.#shared = undefined;
     this.#sending = 0;
+  }
+
+  #freeSending(): void {
+    this.#freeBlock();
     this.#sendLeft = 0;
     this.#direct?.repliesSent();
     this.#sent?.release();
@@ -429,6 +493,7 @@ export class ReplySender implements HeldConnection, PushTarget {
 
   outputBytes(): number {
     return (this.#core.x.outputLength(this.output) >>> 0) + this.#sendLeft +
+      this.#messageBytes +
       this.pushes.lateBytes;
   }
 
@@ -436,7 +501,7 @@ export class ReplySender implements HeldConnection, PushTarget {
     const x = this.#core.x;
     return replyBuffersOf({
       capacity: x.outputCapacity(this.output) >>> 0,
-      sending: blockBytes(x, this.#sending),
+      sending: blockBytes(x, this.#sending) + this.#messageBytes,
       waiting: this.outputBytes(),
       peak: this.#replyPeak.bytes,
     });
@@ -455,13 +520,14 @@ export class ReplySender implements HeldConnection, PushTarget {
     const x = this.#core.x;
     return (this.#sent?.copyBytes ?? 0) +
       (x.outputCapacity(this.output) >>> 0) +
-      blockBytes(x, this.#sending) + this.pushes.lateBytes;
+      blockBytes(x, this.#sending) + this.#messageBytes + this.pushes.lateBytes;
   }
 
-  /** Memory that the output holds in the core. */
+  /** Memory that the output holds in the core. Long blocks are those of `SharedReplies`. */
   coreBytes(): number {
     const x = this.#core.x;
-    return blockBytes(x, this.#sending) + blockBytes(x, this.output) +
+    const own = this.#shared === undefined ? this.#sending : 0;
+    return blockBytes(x, own) + blockBytes(x, this.output) +
       (x.outputCapacity(this.output) >>> 0);
   }
 
@@ -471,9 +537,12 @@ export class ReplySender implements HeldConnection, PushTarget {
     this.#parts.backlog.remove(this);
     if (this.#isAtFence) this.#freeSending();
     else if (this.#stream.send !== undefined || this.#sent?.areCopied) {
-      x.free(this.#sending);
-      this.#sending = 0;
+      this.#freeBlock();
     }
+    for (const message of this.#messages?.splice(0) ?? []) {
+      this.#parts.sharedReplies.release(message);
+    }
+    this.#messageBytes = 0;
     x.outputFree(this.output);
     this.pushes.free();
     this.#direct?.repliesSent();

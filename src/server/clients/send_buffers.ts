@@ -8,28 +8,14 @@
  * time is copied and lent to the runtime, and closing the client frees the rest.
  */
 
-import { SEND_BUFFERS_KEPT, SEND_PIECE_BYTES } from "../../base/limits.ts";
-
-/** Buffers of `SEND_PIECE_BYTES`, used again and again. */
-export class SendBuffers {
-  readonly #free: Uint8Array<ArrayBuffer>[] = [];
-
-  take(): Uint8Array<ArrayBuffer> {
-    return this.#free.pop() ?? new Uint8Array(SEND_PIECE_BYTES);
-  }
-
-  /** To be called when no write reads from it any more. */
-  give(buffer: Uint8Array<ArrayBuffer>): void {
-    if (this.#free.length < SEND_BUFFERS_KEPT) this.#free.push(buffer);
-  }
-}
+import type { BufferPool } from "../../base/buffer_pool.ts";
 
 /** The bytes of one client's replies for its writes. */
 export class SentBytes {
-  readonly #buffers: SendBuffers;
+  readonly #buffers: BufferPool;
   #copy: Uint8Array<ArrayBuffer> | undefined = undefined;
 
-  constructor(buffers: SendBuffers) {
+  constructor(buffers: BufferPool) {
     this.#buffers = buffers;
   }
 

@@ -41,7 +41,7 @@ export class UnfinishedCommand {
   /** `begin` without a reply, for a command that can do without waiting. */
   static tryBegin(call: Call): UnfinishedCommand | undefined {
     const { client, x } = call;
-    const frame = x.frameSave();
+    const frame = x.frameSaveTemporary();
     if (frame === 0) return undefined;
     client.park(WORKING);
     client.argumentBytes = x.frameSavedBytes(frame) >>> 0;

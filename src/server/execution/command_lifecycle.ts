@@ -282,7 +282,7 @@ export class CommandLifecycle implements Executor {
 
   /** Saves the command for the client's next turn, or rejects it for lack of memory. */
   #keep(client: Client, entry: CommandEntry): boolean {
-    const frame = this.#services.core.x.frameSave();
+    const frame = this.#services.core.x.frameSaveTemporary();
     if (frame === 0) {
       this.rejections.reject(client, entry, OUT_OF_MEMORY);
       return false;

@@ -23,6 +23,8 @@ import type { Outcomes } from "../changes/outcomes.ts";
 
 const WRITE = FLAG_BITS.write;
 const DENYOOM = FLAG_BITS.denyoom;
+const READONLY = FLAG_BITS.readonly;
+const MAY_REPLICATE = FLAG_BITS.may_replicate;
 
 /** Bits for the places that a key may have to be fetched from. */
 const HEAP = 0;
@@ -48,6 +50,12 @@ function mayWrite({ flagBits, traits }: CommandEntry): boolean {
   return (flagBits & WRITE) !== 0 || traits.script !== undefined;
 }
 
+/** Whether a command changes no value. The commands of a script say so themselves. */
+function isReadingOnly({ flagBits, traits }: CommandEntry): boolean {
+  return (flagBits & (READONLY | MAY_REPLICATE)) === READONLY &&
+    traits.script === undefined;
+}
+
 /** Where the next reply begins, unless the output has already run out of memory. */
 function intactReplyStart({ x }: Call): number | undefined {
   const output = x.outputSelected();
@@ -58,7 +66,7 @@ function intactReplyStart({ x }: Call): number | undefined {
 /** Whether a command acts only on the key space. */
 function isRepeatable(entry: CommandEntry): boolean {
   return hasKeys(entry) &&
-    (entry.flagBits & (WRITE | FLAG_BITS.readonly)) !== 0 &&
+    (entry.flagBits & (WRITE | READONLY)) !== 0 &&
     entry.traits.script === undefined && !entry.traits.transfersKeys;
 }
 
@@ -147,7 +155,9 @@ export class Invoker {
   #run(call: Call, entry: CommandEntry, handler: Handler): Error | undefined {
     const { x, client: { isNoTouch } } = call;
     const isWrite = (entry.flagBits & WRITE) !== 0;
+    const sparesSnapshot = call.core.hasSnapshot && isReadingOnly(entry);
     call.effect.reset();
+    if (sparesSnapshot) x.snapshotSetReading(true);
     if (isNoTouch) x.setNoTouch(entry.traits.ignoresNoTouch ? 0 : 1);
     try {
       if (isWrite) this.#capMemory(call, entry);
@@ -159,12 +169,13 @@ export class Invoker {
       if (
         isStackOverflow(error) && this.#services.isEmbedded &&
         !mayWrite(entry) &&
-        (entry.flagBits & FLAG_BITS.readonly) !== 0
+        (entry.flagBits & READONLY) !== 0
       ) return new Error("ERR stack overflow");
       this.#crash(call, error);
       return undefined;
     } finally {
       if (isWrite) x.memoryCap(CAP_NONE);
+      if (sparesSnapshot) x.snapshotSetReading(false);
       if (isNoTouch) x.setNoTouch(0);
     }
   }

@@ -48,7 +48,7 @@ export class MemoryCheck {
     if (this.isOutOfMemory || this.isStalled) return false;
     const { config, keyspace } = this.#services;
     const { maxmemory } = config.values;
-    const used = keyspace.core.x.memoryUsed() + keyspace.outsideBytes;
+    const used = keyspace.core.x.memoryCounted() + keyspace.outsideBytes;
     if (used > keyspace.capacity.systemBytesMax) return false;
     return maxmemory === 0 || used <= maxmemory &&
         this.#isEvictionIdle(keyspace.capacity.checkedLimit(maxmemory));

@@ -48,6 +48,7 @@ export class TestStream {
   written = "";
   #input: Uint8Array[] = [];
   #reader: (() => void) | undefined;
+  #stuckWrite: (() => void) | undefined;
 
   constructor(readonly remoteAddress: string) {}
 
@@ -81,10 +82,21 @@ export class TestStream {
   }
 
   write(bytes: Uint8Array): Promise<number> {
-    if (this.isStuck) return new Promise(() => {});
+    if (this.isStuck) {
+      return new Promise((resolve) => {
+        this.#stuckWrite = () => resolve(this.write(bytes));
+      });
+    }
     const taken = bytes.subarray(0, this.takesAtMost);
     this.written += fromBytes(taken);
     return Promise.resolve(taken.length);
+  }
+
+  /** The peer reads again. */
+  unstick(): void {
+    this.isStuck = false;
+    this.#stuckWrite?.();
+    this.#stuckWrite = undefined;
   }
 
   close(): void {
@@ -202,6 +214,7 @@ export class TestServer {
         heapLimitBytes: () => 4 * 1024 ** 3,
         heapUsedBytes: () => this.heapUsedBytes,
         collectGarbage: () => {},
+        residentBytes: () => 0,
         cpuSeconds: () => ({ user: 1.25, system: 0.25 }),
         mainThreadCpuSeconds: () => this.mainThreadCpuSeconds,
         blocksRead: () => this.blocksRead,

@@ -8,11 +8,8 @@ import { Backlog } from "../../../src/server/clients/backlog.ts";
 import { TestServer } from "../commands/server_harness.ts";
 
 function newBacklog() {
-  const memory = { used: 0, max: 0 };
-  const backlog = new Backlog({
-    usedBytes: () => memory.used,
-    maxBytes: () => memory.max,
-  });
+  const memory = { hasRoom: true };
+  const backlog = new Backlog(() => memory.hasRoom);
   return { backlog, memory };
 }
 
@@ -36,12 +33,10 @@ Deno.test("one client may have so many replies waiting, and all together so many
   assert.ok(backlog.admits({}, CLIENT_BACKLOG_BYTES_MAX));
 });
 
-Deno.test("nobody goes on when keys would have to be evicted for it", () => {
+Deno.test("nobody goes on when others need the room", () => {
   const { backlog, memory } = newBacklog();
-  memory.max = 1000;
-  memory.used = 999;
   assert.ok(backlog.admits({}, 1));
-  memory.used = 1000;
+  memory.hasRoom = false;
   assert.ok(!backlog.admits({}, 1));
 });
 

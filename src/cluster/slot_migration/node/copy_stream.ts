@@ -206,9 +206,16 @@ export class CopyStream
     snapshot.settle();
     if (snapshot.pendingBytes === 0) return;
     this.#burstBytes = Math.max(this.#burstBytes, snapshot.pendingBytes);
-    const { x } = this.#core;
-    if (!this.#feed.writeFrom(x.rdbOutData(), snapshot.pendingBytes)) {
-      return this.#fail("out of memory");
+    try {
+      for (let piece; (piece = snapshot.takePiece()) !== undefined;) {
+        if (!this.#feed.writeFrom(piece.ptr, piece.length)) {
+          throw new OutOfMemory();
+        }
+      }
+    } catch (error) {
+      return this.#fail(
+        error instanceof OutOfMemory ? "out of memory" : String(error),
+      );
     }
     snapshot.drop();
     this.#feed.unselect();

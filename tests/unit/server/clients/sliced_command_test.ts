@@ -27,7 +27,9 @@ serverTest(
     await populate(node);
     const { x } = node.server.core;
     let failures = 0;
-    Object.defineProperty(x, "frameSave", { value: () => (failures++, 0) });
+    Object.defineProperty(x, "frameSaveTemporary", {
+      value: () => (failures++, 0),
+    });
     assert.equal(await run(node, "FLUSHALL SYNC"), "OK");
     assert.equal(failures, 1);
     assert.equal(x.retiredCount(), 0);

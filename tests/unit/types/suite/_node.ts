@@ -171,8 +171,12 @@ export class LocalNode extends Node {
     core.view(ptr, resp.length).set(toBytes(resp));
     const apply = new Apply(this.server, LOG);
     apply.begin();
-    const stop = apply.run(ptr, resp.length);
-    assert.deepEqual([stop, apply.failure, apply.taken], [
+    let stop = "grown";
+    let taken = 0;
+    for (; stop === "grown"; taken += apply.taken) {
+      stop = apply.run(ptr + taken, resp.length - taken);
+    }
+    assert.deepEqual([stop, apply.failure, taken], [
       "more",
       undefined,
       resp.length,
