@@ -155,9 +155,9 @@ export class Invoker {
   #run(call: Call, entry: CommandEntry, handler: Handler): Error | undefined {
     const { x, client: { isNoTouch } } = call;
     const isWrite = (entry.flagBits & WRITE) !== 0;
-    const sparesSnapshot = call.core.hasSnapshot && isReadingOnly(entry);
+    const { hasSnapshot } = call.core;
     call.effect.reset();
-    if (sparesSnapshot) x.snapshotSetReading(true);
+    if (hasSnapshot) x.snapshotSetReading(isReadingOnly(entry));
     if (isNoTouch) x.setNoTouch(entry.traits.ignoresNoTouch ? 0 : 1);
     try {
       if (isWrite) this.#capMemory(call, entry);
@@ -175,7 +175,7 @@ export class Invoker {
       return undefined;
     } finally {
       if (isWrite) x.memoryCap(CAP_NONE);
-      if (sparesSnapshot) x.snapshotSetReading(false);
+      if (hasSnapshot) x.snapshotSetReading(false);
       if (isNoTouch) x.setNoTouch(0);
     }
   }
