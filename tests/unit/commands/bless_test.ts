@@ -175,7 +175,7 @@ Deno.test("blessed keys are not evicted", async () => {
     await client.send(...keys.map((key) => `SET ${key} ${value} EX 100`));
     await client.send(...keys.map((key) => `BLESS SET ${key} NO-EVICT`));
     await server.elapse(1000);
-    const used = server.server.core.x.memoryUsed();
+    const used = server.server.core.x.memoryCounted();
     await client.send(`CONFIG SET maxmemory ${used + 100_000}`);
     for (let i = 0; i < 500; i++) {
       const reply = await client.send(`SET new:${i} ${value} EX 200`);
@@ -195,7 +195,7 @@ Deno.test("where only blessed keys are left, data may grow by a quarter", async 
     const keys = Array.from({ length: 2000 }, (_, i) => `key:${i}`);
     await client.send(...keys.map((key) => `SET ${key} ${value}`));
     await client.send(...keys.map((key) => `BLESS SET ${key} NO-EVICT`));
-    const used = server.server.core.x.memoryUsed();
+    const used = server.server.core.x.memoryCounted();
     await client.send(`CONFIG SET maxmemory ${Math.floor(used / 1.15)}`);
     assert.equal(await client.send("SET more x"), "+OK\r\n");
     await client.send(`CONFIG SET maxmemory ${Math.floor(used / 1.4)}`);

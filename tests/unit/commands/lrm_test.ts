@@ -75,7 +75,7 @@ Deno.test("the keys that were not changed for longest are evicted, read or not",
   await client.send(...even.map((key) => `SETRANGE ${key} 0 y`));
   await server.elapse(1000);
   await client.send(...odd.map((key) => `GET ${key}`));
-  const used = server.server.core.x.memoryUsed();
+  const used = server.server.core.x.memoryCounted();
   await client.send(`CONFIG SET maxmemory ${used - 200_000}`);
   for (let i = 0; i < 50; i++) await client.send("SET k v");
   assert.ok(server.server.keyspace.stats.evictedKeys > 100);

@@ -169,8 +169,9 @@ Deno.test("clients that never read delay another long reply, but do not block it
   const expected = bulk(VALUE.slice(100));
   assert(await read(reader, expected.length) === expected);
   // Its own overdraft ends with its reply, so the next ones follow at once.
-  await reader.send("GETRANGE big 100 -1", "GETRANGE big 100 -1");
-  await read(reader, Infinity);
+  const first = await reader.send("GETRANGE big 100 -1", "GETRANGE big 100 -1");
+  const rest = await read(reader, 2 * expected.length - first.length);
+  assert(first + rest === expected + expected);
   assert.equal(waitingCount(test), 0);
   await assertUnharmed();
 });
