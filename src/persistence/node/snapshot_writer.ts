@@ -73,6 +73,14 @@ export class SnapshotWriter {
     this.snapshots = new Snapshots(
       server.core,
       server.config.values.databases,
+      {
+        files: server.files,
+        newPath: () => this.#temporaryName(),
+        onError: ({ message }) =>
+          server.log.storage.warning(
+            `Keys that change during the snapshot are kept in memory, because a temporary file cannot be written: ${message}`,
+          ),
+      },
     );
   }
 
