@@ -86,8 +86,11 @@ export class Meter {
     this.#baseMib = this.#server.residentBytes() / MIB;
   }
 
-  /** Replaces the hot values, and measures each operation on all of them in turn. */
-  async measure(value: Value, hot: number): Promise<Point> {
+  /**
+   * Replaces the hot values, and measures each operation on all of them in turn. A measurement
+   * that `isPatient` also waits after the write until the server is idle.
+   */
+  async measure(value: Value, hot: number, isPatient = false): Promise<Point> {
     this.#server.takePeakMib();
     const writes = Array.from(
       { length: hot },
@@ -99,6 +102,7 @@ export class Meter {
       this.clear();
       this.#hot = hot;
       writesUs.push(this.#send(writes) + await this.#settle());
+      if (isPatient) await this.#server.untilIdle();
       firstEditsUs.push(this.#repeat(value.edit, hot));
       us += writesUs.at(-1)! + firstEditsUs.at(-1)!;
     }

@@ -39,8 +39,11 @@ const HOT_COUNTS = series(1, 1000, 6);
 const OPTIONS = ["--maxmemory", "512mb", "--maxmemory-policy", "volatile-lru"];
 /** The sizes and numbers of values with which V8 compiles the server's code. */
 const WARM_UP = [[0, 250], [2, 250], [4, 16], [6, 1]] as const;
-/** A point with a step above the aim is measured so many more times. Its lowest costs count. */
-const REPEATS_MAX = 2;
+/**
+ * A point is measured again while it has a step above the next of these, and its lowest costs
+ * count. The last measurements are slow, because they wait until compaction has ended.
+ */
+const SUSPICIOUS_STEPS = [STEP_AIM, STEP_AIM, 3.5, 3.5];
 
 /** The values of the last type, which its four workloads share. */
 let cached: { type: string; values: readonly Value[] } | undefined;
@@ -101,10 +104,10 @@ async function sweep(
   for (const [value, hot] of gridOf(run, type)) {
     await prepare();
     let point = await meter.measure(value, hot);
-    for (let repeat = 0; repeat < REPEATS_MAX; repeat++) {
-      if (!stepsTo(point, points).some(isSteep)) break;
+    for (const limit of SUSPICIOUS_STEPS) {
+      if (stepsTo(point, points).every((step) => step.value <= limit)) break;
       await prepare();
-      point = lowest(point, await meter.measure(value, hot));
+      point = lowest(point, await meter.measure(value, hot, limit > STEP_AIM));
     }
     points.push(point);
   }
