@@ -8,7 +8,7 @@
 import { pieceClip } from "../base/digest_piece";
 import { digestFeed, digestMixInput, digestOpen } from "../base/sha1";
 import { put32, put64, put8, putBytes, undoReserve } from "../keyspace/undo";
-import { pagedBytesNew, pagedCopyOut, pagedFeed, pagedOverwrite, pagedRead } from "./bytes";
+import { pagedBytesNew, pagedCopyOut, pagedFeed, pagedOverwrite, pagedRead, pagedSpan, spanPtr } from "./bytes";
 import { operationsJoin } from "./evict";
 import { pagingBytes } from "./value";
 
@@ -69,10 +69,18 @@ export function flatView(pages: u32, at: u64, length: u32, slot: u32): u32 {
   return pages == 0 ? <u32>at : pagedCopyOut(pages, at - FIRST_PLACE, length, slot);
 }
 
+/** `peekPages` without the copy, for a number that is loaded at once. */
+function numberInPages(pages: u32, at: u64, length: u32): u32 {
+  if (pagedSpan(pages, at - FIRST_PLACE, length) != length) return peekPages(pages, at, length);
+  if (spanPtr != 0) return spanPtr;
+  store<u64>(peeked, 0);
+  return peeked;
+}
+
 // @ts-ignore: decorator
 @inline
 export function flatLoad<T>(pages: u32, at: u64): T {
-  return load<T>(flatPeek(pages, at, <u32>sizeof<T>()));
+  return load<T>(pages == 0 ? <u32>at : numberInPages(pages, at, <u32>sizeof<T>()));
 }
 
 /** Changes an unsigned number of 1, 4 or 8 bytes. In the heap, that takes a reserved undo record. */

@@ -30,7 +30,7 @@
  * */
 import { alloc, allocTable, free, reserveOpen } from "../../base/memory";
 import { siphash } from "../../base/siphash";
-import { bytesEqual } from "../../base/bytes";
+import { bytesEqual, keepLoads } from "../../base/bytes";
 import { elementKey, elementKeyLength } from "./element_key";
 import {
   UNDO_ELEMENT_ADDED,
@@ -351,13 +351,23 @@ function chainFree(dict: u32, bucket: u32): void {
   }
 }
 
+/** `usedMask` for a caller that reads the elements. It loads them together, so that their cache misses overlap. */
+export function prefetchSlots(bucket: u32): u32 {
+  let bytes: u32 = 0;
+  for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
+    bytes |= <u32>load<u8>(load<u32>(slotAddress(bucket, ctz(slots))));
+  }
+  keepLoads(bytes);
+  return usedMask(bucket);
+}
+
 /** Moves one source bucket into the target; false when memory ran out. */
 function moveBucket(dict: u32, source: u32): bool {
   const into = target(dict);
   const mask: u32 = (1 << targetBits(dict)) - 1;
   let bucket = source;
   while (true) {
-    let slots = usedMask(bucket);
+    let slots = prefetchSlots(bucket);
     while (slots != 0) {
       const slot = ctz(slots);
       const element = load<u32>(slotAddress(bucket, slot));

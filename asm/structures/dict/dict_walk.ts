@@ -3,7 +3,6 @@
  * while nothing changes the dict, and while a dict that nobody can reach any
  * more is freed.
  */
-import { keepLoads } from "../../base/bytes";
 import { free } from "../../base/memory";
 import {
   bits,
@@ -36,16 +35,6 @@ export function walkBucket(dict: u32, position: u32): u32 {
   const isMoved = (position & min<u32>(mask, targetMask)) < moved;
   if (position > (isMoved ? targetMask : mask)) return 0;
   return (isMoved ? target(dict) : table(dict)) + (position << 6);
-}
-
-/** `usedMask` for a walk that reads the elements. It loads them together, so that their cache misses overlap. */
-export function walkSlots(bucket: u32): u32 {
-  let bytes: u32 = 0;
-  for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
-    bytes |= <u32>load<u8>(load<u32>(slotAddress(bucket, ctz(slots))));
-  }
-  keepLoads(bytes);
-  return usedMask(bucket);
 }
 
 /**

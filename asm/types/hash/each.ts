@@ -3,9 +3,9 @@
  * time, and the hash must not be changed meanwhile.
  */
 import { expiryMs } from "../../keyspace/clock";
-import { childOf, hasChild, slotAddress } from "../../structures/dict/dict";
+import { childOf, hasChild, prefetchSlots, slotAddress } from "../../structures/dict/dict";
 import { emittedAt, emittedCount } from "../../structures/dict/dict_scan";
-import { walkBucket, walkEnd, walkSlots } from "../../structures/dict/dict_walk";
+import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import {
   ENCODING_LISTPACK,
   ENCODING_PAGED,
@@ -73,7 +73,7 @@ function nextBucket(): bool {
     if (position >= walkEnd(dict)) return false;
     bucket = walkBucket(dict, position++);
   }
-  slots = bucket == 0 ? 0 : walkSlots(bucket);
+  slots = bucket == 0 ? 0 : prefetchSlots(bucket);
   return true;
 }
 

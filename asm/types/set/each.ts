@@ -3,8 +3,8 @@
  * such walk at a time; the set must not change before it ends. Each member is
  * met once, but for those past their time.
  */
-import { childOf, hasChild, slotAddress } from "../../structures/dict/dict";
-import { walkBucket, walkEnd, walkSlots } from "../../structures/dict/dict_walk";
+import { childOf, hasChild, prefetchSlots, slotAddress } from "../../structures/dict/dict";
+import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import {
   ENCODING_LISTPACK,
   ENCODING_PAGED,
@@ -89,7 +89,7 @@ function nextElement(): bool {
     while (slots == 0) {
       at = at != 0 && hasChild(at) ? childOf(at) : nextBucket();
       if (at == 0) return false;
-      slots = walkSlots(at);
+      slots = prefetchSlots(at);
     }
     const element = load<u32>(slotAddress(at, ctz(slots)));
     slots &= slots - 1;
