@@ -88,7 +88,7 @@ export class Meter {
 
   /**
    * Replaces the hot values, and measures each operation on all of them in turn. A measurement
-   * that `isPatient` also waits after the write until the server is idle.
+   * that `isPatient` waits after the write until the server is idle, and repeats slow operations too.
    */
   async measure(value: Value, hot: number, isPatient = false): Promise<Point> {
     this.#server.takePeakMib();
@@ -109,10 +109,10 @@ export class Meter {
     const costs: Record<string, number> = {
       "whole write": median(writesUs) / hot,
       "first edit": median(firstEditsUs) / hot,
-      "edit": this.#costUs(value.edit),
+      "edit": this.#costUs(value.edit, isPatient),
     };
     for (const [name, operation] of Object.entries(value.others)) {
-      costs[name] = this.#costUs(operation);
+      costs[name] = this.#costUs(operation, isPatient);
     }
     const mib = this.#server.takePeakMib() - this.#baseMib;
     costs[MEMORY] = Math.max(MEMORY_MIB_MIN, mib);
@@ -140,7 +140,7 @@ export class Meter {
     return this.#cpuUs() - startUs;
   }
 
-  #costUs(operation: Operation): number {
+  #costUs(operation: Operation, isPatient: boolean): number {
     let times = this.#hot;
     let us = this.#repeat(operation, times);
     while (us < BATCH_US_MIN && times < BATCH_OPERATIONS) {
@@ -148,7 +148,7 @@ export class Meter {
       us = this.#repeat(operation, times);
     }
     const batchesUs = [us];
-    while (us < BATCHES_US_MAX && batchesUs.length < BATCHES) {
+    while ((isPatient || us < BATCHES_US_MAX) && batchesUs.length < BATCHES) {
       batchesUs.push(this.#repeat(operation, times));
       us += batchesUs.at(-1)!;
     }
