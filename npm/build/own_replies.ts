@@ -25,7 +25,7 @@ const KEYS_AND_STRINGS: Readonly<Record<string, string>> = {
   'When<Options, "IDX", ["matches", LcsMatch[], "len", number], When<Options, "LEN", number, string>>':
     "lcs",
   "string": "substr",
-  "number": "delifeq, msetnx, bitroarop",
+  "number": "delifeq, msetnx, bitroarop, unlinkmatch",
   '"OK"': "restore-chunks, restore-asking, bitconvert, pfselftest",
   "string | number | number[]": "pfdebug",
 };

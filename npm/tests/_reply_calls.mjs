@@ -11,6 +11,7 @@ lcs a b; lcs a b LEN; lcs a b IDX; lcs a b WITHMATCHLEN IDX
 incr n; incrby n 2; decr n; decrby n 1; incrbyfloat f 1.5; increx n; increx f BYFLOAT 0.5
 delex c IFEQ 3; delifeq c 3; copy k k2; rename k2 k3; renamenx k3 k4; move k4 1
 exists k; touch k; type k; randomkey; keys *; scan 0 COUNT 100; dbsize
+unlinkmatch none:*; unlinkmatch none:* TYPE hash
 expire k 100; pexpire k 100000; expireat k 99999999999; pexpireat k 99999999999000 GT
 ttl k; pttl k; expiretime k; pexpiretime k; persist k
 object ENCODING k; object IDLETIME k; object REFCOUNT k; memory USAGE k

@@ -25,6 +25,7 @@ import { lolwut, time } from "./server/misc.ts";
 import { module } from "./server/module.ts";
 import { monitor } from "./server/monitor.ts";
 import { object } from "./generic/object.ts";
+import { PatternDeleter } from "./generic/_pattern_deleter.ts";
 import {
   psubscribe,
   punsubscribe,
@@ -39,6 +40,7 @@ import { rename, renamenx } from "./generic/rename.ts";
 import { restore, restoreAsking, restoreChunks } from "./generic/restore.ts";
 import { sort, sortRo } from "./generic/sort.ts";
 import { type } from "./generic/type.ts";
+import { unlinkmatch } from "./generic/unlink_match.ts";
 import { unwatch, watch } from "./transactions/watch.ts";
 
 export const GENERAL: Subsystem = {
@@ -101,8 +103,12 @@ export const GENERAL: Subsystem = {
     ttl,
     type,
     unlink,
+    unlinkmatch,
     unsubscribe,
     unwatch,
     watch,
   ],
+  attach(server): void {
+    server.provide(new PatternDeleter(server));
+  },
 };

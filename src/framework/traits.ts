@@ -163,6 +163,8 @@ export interface Traits {
   /** By default it runs in the shard of its keys, and without keys on the client's node. */
   readonly forwarding: Policy | undefined;
   readonly spanning: SpanningStrategy;
+  /** It writes only through other commands, which are forwarded, so a replica may run it. */
+  readonly delegates: boolean;
   /** Its use of its client's fieldsets. The one that it `uses` travels with it. */
   readonly fieldset:
     | "prepares"
@@ -219,6 +221,7 @@ export const DEFAULT_TRAITS: Traits = {
   scope: undefined,
   forwarding: undefined,
   spanning: "gather",
+  delegates: false,
   fieldset: undefined,
   shardChannels: undefined,
   runsAnywhere: false,

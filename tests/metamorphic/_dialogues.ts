@@ -30,6 +30,8 @@ export const DIALOGUES: Readonly<Record<string, Dialogue>> = {
     await scan(call, "SSCAN", key),
     await scan(call, "ZSCAN", key),
   ],
+  "deletion by pattern": (call, key) =>
+    call("UNLINKMATCH", `${key.slice(0, -1)}?`),
   "dump and restore": async (call, key, other) =>
     await call(
       "RESTORE",

@@ -45,9 +45,9 @@ export function drawFor(
   });
 }
 
-/** These make sense only in a sequence, so `_ways.ts` and `_dialogues.ts` send them. */
+/** These make sense only in a sequence, or reply only later, so `_ways.ts` and `_dialogues.ts` send them. */
 const SEQUENCED =
-  /^(multi|exec|discard|(un)?watch|eval.*|fcall.*|(script|function)\|(?!help|list).*)$/;
+  /^(multi|exec|discard|(un)?watch|unlinkmatch|eval.*|fcall.*|(script|function)\|(?!help|list).*)$/;
 
 /** Makers for the commands of a type, of `"search"`, or of neither. */
 function fromSpecs(owner: unknown): Maker[] {

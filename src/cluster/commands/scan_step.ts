@@ -1,6 +1,6 @@
 /** One shard's step of a SCAN through a forwarding port (../forwarding/slot_cursor.ts). */
 
-import { filterOf } from "../../commands/generic/scan.ts";
+import { filterOf, spareSteps } from "../../commands/generic/scan.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import { readScanOptions, SCAN_TYPE } from "../../framework/scan_options.ts";
@@ -106,7 +106,12 @@ function step(
       cursor = startOf(cursor.slot);
     }
   }
-  for (let left = count; left > 0 && cursor.slot < SLOT_COUNT;) {
+  let stepsLeft = spareSteps(count, filter);
+  for (let left = count; cursor.slot < SLOT_COUNT;) {
+    if (left <= 0) {
+      if (names.length > 0 || stepsLeft-- === 0) break;
+      left = count;
+    }
     const { slot, place } = cursor;
     if (filter.slot >= 0 && slot !== filter.slot) {
       cursor = startOf(slot < filter.slot ? filter.slot : SLOT_COUNT);
@@ -123,7 +128,9 @@ function step(
     const found = scanSlot(call, node, slot, place, left, filter, names);
     left -= found.looked;
     if (found.next !== 0) {
-      return { slot, place: found.next, mark: markOf(node, slot, isTarget) };
+      cursor = { slot, place: found.next, mark: markOf(node, slot, isTarget) };
+      left = 0;
+      continue;
     }
     if (!isTarget && myShard.migrating.has(slot)) {
       return startOf(slot, TARGET_START);

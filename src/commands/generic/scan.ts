@@ -103,6 +103,10 @@ const SLOT_CURSOR_BITS = 46;
 /** From so many keys that are only on disk, KEYS lets other clients run. */
 const YIELDING_KEYS_MIN = 10_000;
 
+/** A SCAN that has found nothing takes further steps, up to so many in all and so many keys. */
+const FRUITLESS_STEPS_MAX = 100;
+const FRUITLESS_KEYS_MAX = 1000;
+
 /** Keys past their time that RANDOMKEY puts up with while they may not be removed. */
 const RANDOM_TRIES_MAX = 100;
 
@@ -130,18 +134,28 @@ function scanHandler(call: Call): void {
   const options = readScanOptions(call, 2, SCAN_TYPE);
   if (options === undefined) return;
   const filter = filterOf(call, options);
-  const { next, kept, names } = stepThrough(
-    call,
-    cursor,
-    options.count,
-    filter,
-  );
+  let found = stepThrough(call, cursor, options.count, filter);
+  for (let left = spareSteps(options.count, filter); left > 0; left--) {
+    if (found.next === 0 || found.kept + found.names.length > 0) break;
+    found = stepThrough(call, found.next, options.count, filter);
+  }
+  const { next, kept, names } = found;
   const { reply } = call;
   reply.array(2);
   reply.text(String(next));
   reply.array(kept + names.length);
   call.x.scanReply(kept);
   for (const name of names) reply.bytes(name);
+}
+
+/**
+ * How many more steps of `count` keys a SCAN may take while its filter has let no key
+ * through. An empty reply would only cost the client another round trip.
+ */
+export function spareSteps(count: number, filter: KeyFilter): number {
+  if (filter.patternLength < 0 && filter.type === ANY_TYPE) return 0;
+  const steps = Math.floor(FRUITLESS_KEYS_MAX / count);
+  return Math.max(0, Math.min(steps, FRUITLESS_STEPS_MAX) - 1);
 }
 
 /** Keys that the options of a scan ask for. */

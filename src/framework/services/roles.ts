@@ -135,6 +135,8 @@ export interface Sharding<Call> {
     readonly slot: number;
     /** Whether a client may name keys of several slots at once. */
     crossesSlots(client: Client): boolean;
+    /** Whether a client expects keyless commands to cover all shards. */
+    seesOneServer(client: Client): boolean;
   };
   readonly forwarding: {
     /** Whether transactions may span shards. */

@@ -60,7 +60,8 @@ export function addRules(server: Server, replication: Replication): void {
       concerns: mayHave(WRITE),
       closesLane: "scripts",
       ...both((client, entry) =>
-        writes(client, entry) && !isForStore(server, entry)
+        writes(client, entry) && !isForStore(server, entry) &&
+          !isDelegated(server, client, entry)
           ? errors.READ_ONLY
           : undefined
       ),
@@ -120,6 +121,15 @@ function isForStore(
   { firstKey, spec }: CommandEntry,
 ): boolean {
   return cluster !== undefined && spec.group === "search" && firstKey === 0;
+}
+
+/** Whether the command's writes will be forwarded to the masters. */
+function isDelegated(
+  { cluster }: Server,
+  client: Client,
+  { traits }: CommandEntry,
+): boolean {
+  return traits.delegates && cluster?.routing.seesOneServer(client) === true;
 }
 
 /**

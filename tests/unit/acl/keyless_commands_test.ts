@@ -55,6 +55,7 @@ const OTHERS = list(`
   ts._shard SCOPE ts.mget WITHLABELS FILTER k=v, ts._labels SCOPE VALUES l
   ft.dictadd b:1 x, _ft.dictadd b:1 y, ft.dictdump b:1, ft.dictdel b:1 x, _ft.dictdel b:1 y
   keys *, scan 0, clusterscan 0, randomkey, dbsize, bless scan 0 NO-EVICT, info everything
+  unlinkmatch b:*
   asking, auth u x, hello, echo b:1, lolwut, ping, quit, readonly, readwrite, reset
   select 0, time, multi, exec, discard, unwatch, wait 0 1, waitaof 0 0 1
   publish b:1 x, spublish b:1 x, subscribe b:1, ssubscribe b:1, psubscribe *
