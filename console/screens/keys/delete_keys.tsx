@@ -26,13 +26,17 @@ export function DeleteKeys({ session, doomed, onClose }: {
   const [step, setStep] = useState<Step>("counting");
   const [, redraw] = useReducer((count: number) => count + 1, 0);
   const action = useAction();
+  const stop = () => {
+    pace.stop();
+    deletion.stop();
+  };
   useEffect(() => {
     action.run(async () => {
       if (doomed instanceof Array) deletion.addKeys(doomed);
       else await deletion.find(doomed, pace, () => redraw(undefined));
       setStep("asking");
     });
-    return () => pace.stop();
+    return stop;
   }, []);
   const run = () =>
     action.run(async () => {
@@ -47,18 +51,21 @@ export function DeleteKeys({ session, doomed, onClose }: {
     <Dialog
       title="Delete keys"
       onClose={() => {
-        pace.stop();
-        onClose(deletion.deleted > 0);
+        stop();
+        onClose(deletion.deleted > 0 || step === "deleting");
       }}
     >
       <p role="status">
         {step === "counting" && `Counting: ${keys} so far…`}
-        {step === "asking" && (deletion.isComplete
-          ? `${keys} will be deleted. This cannot be undone.`
-          : `${keys} will be deleted. More keys match; repeat the deletion to remove them.`)}
-        {step === "deleting" &&
-          `Deleted ${formatCount(deletion.deleted)} of ${keys}…`}
+        {step === "asking" && (deletion.isByPattern
+          ? `${keys} and any others that match will be deleted. This cannot be undone.`
+          : `${keys} will be deleted. This cannot be undone.`)}
+        {step === "deleting" && (deletion.isByPattern
+          ? "Deleting the keys that match…"
+          : `Deleted ${formatCount(deletion.deleted)} of ${keys}…`)}
         {step === "done" && `Deleted ${formatCount(deletion.deleted)} keys.`}
+        {step !== "counting" && !deletion.isComplete && !deletion.isByPattern &&
+          " More keys match; repeat the deletion to remove them."}
       </p>
       {step === "asking" && (
         <ul class="mono preview" aria-label="First keys to delete" tabIndex={0}>

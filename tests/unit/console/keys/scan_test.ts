@@ -143,3 +143,57 @@ Deno.test("keys of several slots are deleted one by one where a cluster asks for
   assert.equal(deletion.deleted, 600);
   assert.equal(session.keys.size, 0);
 });
+
+/** A deletion of 10,001 keys, whose own connection answers UNLINKMATCH with `answer`. */
+async function largeDeletion(answer: () => Promise<number>) {
+  const session = sessionWith(10_001);
+  const sent: string[] = [];
+  session.connect = () =>
+    Promise.resolve({
+      call: (...args) => {
+        sent.push(args.map(toText).join(" "));
+        return args[0] === "CLIENT" ? Promise.resolve(7) : answer();
+      },
+      close: () => sent.push("close"),
+    });
+  const deletion = new Deletion(session);
+  const pattern = prefixPattern(encoder.encode("key:"));
+  await deletion.find({ pattern, type: "string" }, new Slices());
+  session.calls.length = 0;
+  return { session, sent, deletion };
+}
+
+Deno.test("the server deletes the keys of a large pattern with one command", async () => {
+  const { session, sent, deletion } = await largeDeletion(() =>
+    Promise.resolve(10_002)
+  );
+  assert.ok(deletion.isByPattern);
+  await deletion.run(new Slices(), () => {});
+  assert.deepEqual(sent.slice(1), ["UNLINKMATCH key:* TYPE string", "close"]);
+  assert.deepEqual(session.calls, []);
+  assert.equal(deletion.deleted, 10_002);
+});
+
+Deno.test("a user without UNLINKMATCH deletes the keys of a large pattern by name", async () => {
+  const { session, deletion } = await largeDeletion(() =>
+    Promise.reject(
+      new Error(
+        "NOPERM User u has no permissions to run the 'unlinkmatch' command",
+      ),
+    )
+  );
+  await deletion.run(new Slices(), () => {});
+  assert.equal(deletion.deleted, 10_001);
+  assert.equal(session.keys.size, 0);
+});
+
+Deno.test("stopping a deletion by pattern kills its connection", async () => {
+  const pace = new Slices();
+  const { session, deletion } = await largeDeletion(() => {
+    pace.stop();
+    deletion.stop();
+    return Promise.reject(new Error("The connection is lost"));
+  });
+  await deletion.run(pace, () => {});
+  assert.deepEqual(session.calls, ["CLIENT KILL"]);
+});
