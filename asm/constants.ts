@@ -83,6 +83,7 @@ export { SLOT_HIDDEN, SLOT_OPEN, SLOT_STILL } from "./keyspace/slot_states";
 export {
   EVICT_LFU,
   EVICT_LRU,
+  EVICT_NONE,
   EVICT_RANDOM,
   EVICT_TTL,
 } from "./keyspace/evict";

@@ -258,6 +258,8 @@ export {
   evictMetBlessed,
   evictPick,
   evictReset,
+  evictSetPolicy,
+  evictUnsetPolicies,
 } from "./keyspace/evict";
 export {
   blessAs,

@@ -4,7 +4,7 @@
  */
 import { globMatch } from "../base/glob";
 import { isBlessed } from "../keyspace/blessed";
-import { expiryMs, idleOf, lfuDecayed } from "../keyspace/clock";
+import { expiryMs, lfuDecayed, stalenessOf } from "../keyspace/clock";
 import { isBuried } from "../keyspace/cold";
 import { accessRecall } from "../keyspace/cold_access";
 import {
@@ -96,7 +96,7 @@ export function storedEvictionScore(
   if (volatileOnly && whenMs == 0 || isBlessed(db, key, length)) return -1;
   if (how == EVICT_TTL) return 1 / <f64>max<i64>(whenMs - expiryMs, 1);
   if (how == EVICT_LFU) return <f64>(255 - lfuDecayed(access));
-  return <f64>(how == EVICT_LRU ? idleOf(access) : random32());
+  return <f64>(how == EVICT_LRU ? stalenessOf(access) : random32());
 }
 
 /** Bytes of the pages of an entry's value, about; 0 if it is not paged. */

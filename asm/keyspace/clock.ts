@@ -137,9 +137,17 @@ export function idleSeconds(entry: u32): u32 {
   return idleOf(entryLru(entry));
 }
 
-/** `idleSeconds` of access bits. */
+/** `idleSeconds` of access bits. Those of LFU know it in whole minutes. */
 export function idleOf(bits: u32): u32 {
-  return (lruClock - bits) & LRU_MASK;
+  return lfu ? ((lfuMinutes - (bits >> 8)) & 0xffff) * 60 : (lruClock - bits) & LRU_MASK;
+}
+
+/**
+ * The order of access bits for LRU eviction, in which higher goes first. While another
+ * database has the bits count for LFU, the counter decides within a minute.
+ */
+export function stalenessOf(bits: u32): u32 {
+  return lfu ? idleOf(bits) << 8 | 255 - (bits & 0xff) : idleOf(bits);
 }
 
 /** Current LFU counter, 0 to 255. */

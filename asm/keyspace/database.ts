@@ -6,7 +6,8 @@
  *   +12 u32 names of blessed keys (blessed.ts), 0 until there are any
  *
  * Behind them is room for as many spare ones, which nobody sees: data are loaded
- * into them that are to take the place of the others all at once.
+ * into them that are to take the place of the others all at once. Then comes a byte for each
+ * database number, with its eviction policy (evict.ts); it stays when databases are swapped.
  *
  * Entries get into them and out of them through attach.ts.
  */
@@ -32,9 +33,10 @@ let databaseCount: u32 = 0;
 let hasSpares: bool = false;
 
 export function databasesInit(count: u32): bool {
-  databases = alloc(2 * count * DATABASE_BYTES);
+  const bytes = 2 * count * DATABASE_BYTES + count;
+  databases = alloc(bytes);
   if (databases == 0) return false;
-  memory.fill(databases, 0, 2 * count * DATABASE_BYTES);
+  memory.fill(databases, 0, bytes);
   databaseCount = count;
   for (let db: u32 = 0; db < count; db++) {
     if (!databaseMake(db)) return false;
@@ -126,6 +128,13 @@ export function databaseBlessed(db: u32): u32 {
 
 export function databaseSetBlessed(db: u32, names: u32): void {
   store<u32>(databases + (db << 4), names, 12);
+}
+
+/** The address of the byte with a database's eviction policy. Spare databases have none. */
+// @ts-ignore: decorator
+@inline
+export function databasePolicyAt(db: u32): u32 {
+  return databases + 2 * databaseCount * DATABASE_BYTES + db;
 }
 
 /** Keys in the core's heap. */

@@ -24,6 +24,16 @@ export function hasLsmEngine(info: Info): boolean {
   return info.has("lsm_file_bytes");
 }
 
+/** The policy under which keys are evicted, with its database if that has one of its own. */
+export function evictionPolicyOf(info: Info): string | undefined {
+  const policies = info.get("aikv_maxmemory_policies");
+  if (policies === undefined) return info.get("maxmemory_policy");
+  const evicting = policies.split(",").map((one) => one.split("="))
+    .filter(([, policy]) => policy !== "noeviction")
+    .map(([db, policy]) => db === "default" ? policy : `${policy} in ${db}`);
+  return evicting.length === 0 ? "noeviction" : evicting.join(" or ");
+}
+
 /** One number of a field such as `calls=3,usec=9`. */
 export function partOf(field: string, name: string): number {
   const match = new RegExp(`(?:^|,)${name}=([\\d.]+)`).exec(field);

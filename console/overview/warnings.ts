@@ -2,7 +2,7 @@
 
 import { linkDownText } from "../cluster/replication.ts";
 import { formatBytes } from "../keys/format.ts";
-import { hasLsmEngine, type Info, numberOf } from "./info.ts";
+import { evictionPolicyOf, hasLsmEngine, type Info, numberOf } from "./info.ts";
 
 /** Shares of a limit from which on it is worth a word. */
 const MEMORY_SHARE = 0.9;
@@ -17,7 +17,7 @@ export function warningsOf(info: Info): string[] {
       : numberOf(info, name) / numberOf(info, limit);
 
   const maxmemory = numberOf(info, "maxmemory");
-  const policy = info.get("maxmemory_policy");
+  const policy = evictionPolicyOf(info);
   const outcome = maxmemory === 0 || policy === "noeviction"
     ? "writes are refused"
     : `keys are evicted (${policy})`;

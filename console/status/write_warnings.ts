@@ -3,7 +3,12 @@
 import { addressOf } from "../cluster/replication.ts";
 import { SLOTS } from "../cluster/shards.ts";
 import { formatBytes, formatCount } from "../keys/format.ts";
-import { hasLsmEngine, type Info, numberOf } from "../overview/info.ts";
+import {
+  evictionPolicyOf,
+  hasLsmEngine,
+  type Info,
+  numberOf,
+} from "../overview/info.ts";
 
 /** Options by name; empty if the user may not read them. */
 export type Options = ReadonlyMap<string, string>;
@@ -183,7 +188,7 @@ function memoryFullCause(
       : undefined;
   }
   if (numberOf(info, "used_memory") <= maxmemory) return undefined;
-  const policy = info.get("maxmemory_policy");
+  const policy = evictionPolicyOf(info);
   const full = `memory is full (maxmemory is ${formatBytes(maxmemory)})`;
   const remedy = "Delete keys or raise maxmemory.";
   if (policy === "noeviction") {

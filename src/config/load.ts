@@ -155,7 +155,7 @@ export class Loader {
       if (args.length !== 1) return "wrong number of arguments";
       return this.#config.assign(option, args);
     }
-    const isAppending = option.name === "save" && this.#addsSave();
+    const isAppending = option.name !== "save" || this.#addsSave();
     // `--bind "a b"` comes as one argument.
     const isOne = args.length === 1 && args[0] !== "";
     const values = isOne ? splitArguments(args[0]) ?? [] : args;

@@ -10,6 +10,7 @@ export type { CommandLine } from "./command_line.ts";
 export { Config } from "./config.ts";
 export type { Apply, SetRequest } from "./config.ts";
 export type { ConfigEnvironment } from "./environment.ts";
+export { databasePoliciesProblem } from "./eviction_policies.ts";
 export { globMatches } from "./glob_match.ts";
 export {
   formatKeyspaceEvents,

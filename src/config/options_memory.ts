@@ -1,5 +1,11 @@
+import {
+  type DatabasePolicies,
+  EVICTION_POLICIES,
+  formatDatabasePolicies,
+  parseDatabasePolicies,
+} from "./eviction_policies.ts";
 import { INT_MAX, LONG_MAX, ULONG_MAX } from "./numbers.ts";
-import { bool, number, oneOf } from "./option_types.ts";
+import { bool, number, oneOf, special } from "./option_types.ts";
 
 const NO_LAZY_FREE =
   "Large values are always freed incrementally on the main thread.";
@@ -18,20 +24,26 @@ export const MEMORY_OPTIONS = [
   oneOf(
     "maxmemory-policy",
     "noeviction",
-    [
-      "volatile-lru",
-      "volatile-lfu",
-      "volatile-random",
-      "volatile-ttl",
-      "volatile-lrm",
-      "allkeys-lru",
-      "allkeys-lfu",
-      "allkeys-random",
-      "allkeys-lrm",
-      "noeviction",
-    ],
+    EVICTION_POLICIES,
     "Which keys to evict at the memory limit.",
     { scope: "cluster" },
+  ),
+  special(
+    "maxmemory-db-policy",
+    "Eviction policies of individual databases, such as `1=allkeys-lru 2=volatile-ttl`. Other databases use `maxmemory-policy`.",
+    {
+      isMultiArgument: true,
+      default: (): DatabasePolicies => new Map(),
+      parse: (args, { current, isAppending }) =>
+        parseDatabasePolicies(args, isAppending ? current : new Map()),
+      format: formatDatabasePolicies,
+      rewrite: (policies) =>
+        policies.size === 0 ? [] : [{
+          line: `maxmemory-db-policy ${formatDatabasePolicies(policies)}`,
+          isForced: true,
+        }],
+    },
+    { scope: "cluster", since: "aikv" },
   ),
   number(
     "maxmemory-samples",

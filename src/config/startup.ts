@@ -1,6 +1,7 @@
 import { fromText, toText } from "../base/byte_string.ts";
 import { absolutePath, parseCommandLine } from "./command_line.ts";
 import type { Config } from "./config.ts";
+import { databasePoliciesProblem } from "./eviction_policies.ts";
 import {
   type Directives,
   Loader,
@@ -54,6 +55,12 @@ export function startUp(
       stdout: "",
       stderr: toText(error.stderr),
     };
+  }
+  // `databases` may come later in the file than the policies.
+  const problem = databasePoliciesProblem(config.values);
+  if (problem !== null) {
+    const stderr = `Invalid maxmemory-db-policy: ${problem}\n`;
+    return { action: "exit", exitCode: 1, stdout: "", stderr };
   }
   return {
     action: "serve",

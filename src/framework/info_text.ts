@@ -14,7 +14,8 @@ export interface InfoSection {
   readonly after?: string;
   /** Absent if it is always there. `isNamed`: the client has asked for it by its name. */
   isPresent?(services: Services, isNamed: boolean): boolean;
-  write(out: InfoOutput, services: Services): void;
+  /** @param db the database of the client that asks; absent for metrics and reports */
+  write(out: InfoOutput, services: Services, db?: number): void;
 }
 
 /** Takes the fields of sections. Texts are byte strings. */

@@ -1,42 +1,18 @@
 /** `maxmemory`: evicting keys until the data fits, within a time budget. */
 
 import { FREE_BATCH } from "../base/limits.ts";
+import type { Core } from "../core/mod.ts";
 import {
-  ACCESS_LFU,
-  ACCESS_LRM,
-  ACCESS_LRU,
-  type Core,
-  EVICT_LFU,
-  EVICT_LRU,
-  EVICT_RANDOM,
-  EVICT_TTL,
-} from "../core/mod.ts";
+  evictionKind,
+  hasEvictingPolicy,
+  isVolatileOnly,
+  type PolicySettings,
+} from "./eviction_policies.ts";
 import type { ColdSlots } from "./slots.ts";
 
-/** How the core chooses, by the last word of the policy; what counts as an access is another matter. */
-const HOW = {
-  lru: EVICT_LRU,
-  lrm: EVICT_LRU,
-  lfu: EVICT_LFU,
-  ttl: EVICT_TTL,
-  random: EVICT_RANDOM,
-} as const;
-
-/** How a `maxmemory-policy` chooses, EVICT_*; undefined for `noeviction`. */
-export function evictionKind(policy: string): number | undefined {
-  return HOW[policy.slice(policy.indexOf("-") + 1) as keyof typeof HOW];
-}
-
-/** Kind of access that the core notes, ACCESS_*, for a `maxmemory-policy`. */
-export function accessKind(policy: string): number {
-  if (policy.endsWith("-lfu")) return ACCESS_LFU;
-  return policy.endsWith("-lrm") ? ACCESS_LRM : ACCESS_LRU;
-}
-
 /** The options of the configuration that `evict` follows. */
-export interface EvictionSettings {
+export interface EvictionSettings extends PolicySettings {
   readonly maxmemory: number;
-  readonly maxmemoryPolicy: string;
   readonly maxmemorySamples: number;
   readonly maxmemoryEvictionTenacity: number;
   readonly lazyfreeLazyEviction: boolean;
@@ -130,9 +106,9 @@ export function evict(
 /** Whether keys leave memory when it is full. */
 export function isEvicting(
   keyspace: EvictedKeyspace,
-  { maxmemoryPolicy }: EvictionSettings,
+  settings: EvictionSettings,
 ): boolean {
-  return keyspace.engine !== undefined || maxmemoryPolicy !== "noeviction";
+  return keyspace.engine !== undefined || hasEvictingPolicy(settings);
 }
 
 /**
@@ -218,14 +194,14 @@ const BLESSED_SHARE_MAX = 1.25;
 /** Whether nothing could be evicted because of blessed keys, and the data is not far too large. */
 function isTolerable(
   keyspace: EvictedKeyspace,
-  { maxmemory, maxmemoryPolicy }: EvictionSettings,
+  settings: EvictionSettings,
 ): boolean {
-  return keyspace.engine === undefined && maxmemoryPolicy !== "noeviction" &&
+  return keyspace.engine === undefined && hasEvictingPolicy(settings) &&
     keyspace.core.x.evictMetBlessed() !== 0 &&
     bytesOver(
         keyspace,
         Math.min(
-          maxmemory * BLESSED_SHARE_MAX,
+          settings.maxmemory * BLESSED_SHARE_MAX,
           keyspace.capacity.systemBytesMax,
         ),
       ) === 0;
@@ -240,8 +216,8 @@ function evictKeys(
 ): EvictionResult {
   const x = keyspace.core.x;
   const policy = settings.maxmemoryPolicy;
-  const how = evictionKind(policy)!;
-  const volatileOnly = policy.startsWith("volatile") ? 1 : 0;
+  const how = evictionKind(policy);
+  const volatileOnly = isVolatileOnly(policy) ? 1 : 0;
   for (let evicted = 1;; evicted++) {
     const entry = x.evictPick(
       how,

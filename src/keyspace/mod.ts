@@ -32,14 +32,16 @@ export type { Capacity, ChangeLog };
 export type { KeyGroup, KeyInterest } from "./key_interest.ts";
 export type { KeyListener } from "./change_log.ts";
 export { secondTierBytes, systemBytesMax } from "./capacity.ts";
+export { bytesOver, evict, evictBytes, isEvicting } from "./eviction.ts";
 export {
   accessKind,
-  bytesOver,
-  evict,
-  evictBytes,
   evictionKind,
-  isEvicting,
-} from "./eviction.ts";
+  hasEvictingPolicy,
+  isVolatileOnly,
+  policyOf,
+  type PolicySettings,
+  usesPolicy,
+} from "./eviction_policies.ts";
 export { FetchWouldBlock, StoreUnreadable };
 export { serverFor, TypeTable, valueCount } from "./type_traits.ts";
 export type { EventClass, RedisModule, TypeTraits } from "./type_traits.ts";

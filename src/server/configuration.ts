@@ -2,12 +2,16 @@
 
 import { ARGUMENTS_MAX } from "../base/limits.ts";
 import { humanBytes } from "../framework/info_text.ts";
-import type { Config } from "../config/mod.ts";
+import { type Config, databasePoliciesProblem } from "../config/mod.ts";
+import { ACCESS_LRM } from "../core/mod.ts";
 import {
   accessKind,
   type Capacity,
+  evictionKind,
+  isVolatileOnly,
   secondTierBytes,
   systemBytesMax,
+  usesPolicy,
 } from "../keyspace/mod.ts";
 import type { Logs } from "../monitoring/log/log.ts";
 import type { Server } from "./server.ts";
@@ -66,15 +70,7 @@ export function followConfiguration(server: Server): void {
     server.clientEviction.configure();
     server.updateAdmission();
   });
-  follow(["maxmemory-policy", "lfu-log-factor", "lfu-decay-time"], () => {
-    const { maxmemoryPolicy, lfuLogFactor, lfuDecayTime } = config.values;
-    x.setAccessPolicy(
-      accessKind(maxmemoryPolicy),
-      lfuLogFactor,
-      lfuDecayTime,
-    );
-    x.evictReset();
-  });
+  followEviction(server, follow);
   follow("maxmemory-clients", () => {
     server.clientEviction.configure();
     server.updateAdmission();
@@ -175,4 +171,36 @@ export function ensureMemoryLimit(config: Config, log: Logs): void {
     "maxmemory is not set, so the LSM engine keeps up to 3 GB in memory.",
   );
   config.assign("maxmemory", ["3gb"]);
+}
+
+function followEviction(
+  { config, core: { x }, log }: Server,
+  follow: Follow,
+): void {
+  const { values } = config;
+  config.onChange("maxmemory-db-policy", () => databasePoliciesProblem(values));
+  follow([
+    "maxmemory-policy",
+    "maxmemory-db-policy",
+    "lfu-log-factor",
+    "lfu-decay-time",
+  ], () => {
+    // The change has been refused above, and is about to be rolled back.
+    if (databasePoliciesProblem(values) !== null) return;
+    const kind = accessKind(values);
+    x.setAccessPolicy(kind, values.lfuLogFactor, values.lfuDecayTime);
+    x.evictUnsetPolicies();
+    for (const [db, policy] of values.maxmemoryDbPolicy) {
+      x.evictSetPolicy(
+        db,
+        evictionKind(policy),
+        Number(isVolatileOnly(policy)),
+      );
+    }
+    if (kind !== ACCESS_LRM && usesPolicy(values, "lrm")) {
+      log.server.warning(
+        "LRM policies act as LRU, because another database uses LRU or LFU, for which reads count as accesses.",
+      );
+    }
+  });
 }

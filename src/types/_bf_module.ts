@@ -1,5 +1,6 @@
 /** The description and the helpers that the types of Redis's `bf` module (RedisBloom) share. */
 
+import { hasEvictingPolicy } from "../keyspace/mod.ts";
 import { option } from "../config/mod.ts";
 import { type Call, WRONG } from "../framework/call.ts";
 import type { RedisModule } from "../keyspace/mod.ts";
@@ -58,10 +59,10 @@ const OVERDRAFT_BYTES = 64 * 1024;
 export function valueBytesMax(call: Call, sizeBytes: number): number {
   const { x, services: { config, engine } } = call;
   if (call.isReplay || engine.evictsToDisk) return Infinity;
-  const { maxmemory, maxmemoryPolicy } = config.values;
+  const { maxmemory } = config.values;
   const { heapBytesMax } = call.keyspace.capacity;
   if (maxmemory === 0) return heapBytesMax;
-  const taken = maxmemoryPolicy === "noeviction" ? x.memoryUsed() : sizeBytes;
+  const taken = hasEvictingPolicy(config.values) ? sizeBytes : x.memoryUsed();
   const free = Math.max(maxmemory - taken, 0) + OVERDRAFT_BYTES;
   return Math.min(heapBytesMax, sizeBytes + free);
 }

@@ -49,13 +49,13 @@ export function run(worker: Worker, count: number): Promise<Job[]> {
 export class Bench implements AsyncDisposable {
   /** Of the keys of all queues. */
   readonly prefix: string;
-  readonly #connection: { host: string; port: number };
+  readonly #connection: { host: string; port: number; db: number };
   readonly #opened: { close(): Promise<void> }[] = [];
   readonly #errors: Error[] = [];
 
-  constructor(port: number, prefix = "bull") {
+  constructor(port: number, prefix = "bull", db = 0) {
     this.prefix = prefix;
-    this.#connection = { host: "127.0.0.1", port };
+    this.#connection = { host: "127.0.0.1", port, db };
   }
 
   get #common() {

@@ -22,6 +22,7 @@ const GIB = String(2 ** 30);
 const VALUES: Readonly<Record<string, readonly string[]>> = {
   "save": ["", "1 1", "3600 1"],
   "maxmemory": [GIB, String(2 ** 31)],
+  "maxmemory-db-policy": ["", "0=noeviction 1=allkeys-lfu", "0=volatile-lru"],
   "auto-aof-rewrite-min-size": ["1024", "67108864"],
   "repl-backlog-size": ["16384", "1048576"],
   "repl-diskless-sync-delay": ["0", "1"],

@@ -84,6 +84,60 @@ async function assertFilled(server: SimulatedServer): Promise<void> {
   assert.ok(keys > CAPACITY * 0.93 && keys < CAPACITY * 1.12, `${keys} keys`);
 }
 
+Deno.test("the disk limit evicts only from databases that allow it, each by its own policy", () =>
+  simulate(async (world) => {
+    const policies =
+      "maxmemory-db-policy 0=allkeys-lru 1=noeviction 2=volatile-ttl";
+    const server = await start(world, "allkeys-random", "a", policies);
+    const other = await server.connect();
+    const fill = async (db: number, prefix: string, ...options: string[]) => {
+      await other.call("SELECT", db);
+      for (let i = 0; i < 100; i++) {
+        await other.call(
+          "SET",
+          prefix + i,
+          noise(world, VALUE_BYTES),
+          ...options,
+        );
+      }
+    };
+    const sizeOf = async (db: number, pattern = "*") => {
+      await other.call("SELECT", db);
+      return (await other.call("KEYS", pattern) as string[]).length;
+    };
+    await fill(1, "job:", "EX", "1000000");
+    await fill(2, "lasting:");
+    await fill(2, "volatile:", "EX", "1000000");
+    await fill(3, "any:");
+    assert.equal(
+      await stream(world, server, CAPACITY * 5, set(world, "c:")),
+      0,
+    );
+    assert.equal(await sizeOf(1), 100);
+    assert.equal(await sizeOf(2, "lasting:*"), 100);
+    assert.ok(await sizeOf(2, "volatile:*") < 50);
+    assert.ok(await sizeOf(3) < 50);
+
+    // Writes are refused only when nothing that may be evicted is left.
+    await server.call(
+      "CONFIG",
+      "SET",
+      "maxmemory-policy",
+      "noeviction",
+      "maxmemory-db-policy",
+      "4=allkeys-lfu",
+    );
+    await server.call("SWAPDB", 0, 4);
+    assert.equal(
+      await stream(world, server, CAPACITY / 2 | 0, set(world, "d:")),
+      0,
+    );
+    assert.ok(await stream(world, server, CAPACITY, set(world, "e:")) > 0);
+    assert.equal(await sizeOf(4), 0);
+    assert.equal(await sizeOf(0, "d:*"), CAPACITY / 2 | 0);
+    assert.equal(await sizeOf(1), 100);
+  }));
+
 Deno.test("eviction keeps the store full but within the limit, and reaches replicas and subscribers", () =>
   simulate(async (world) => {
     const master = await start(world, "allkeys-lru");

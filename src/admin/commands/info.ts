@@ -128,7 +128,7 @@ export class InfoSections {
    * @param whole the figures of all shards, for a client of a forwarding port
    */
   render(
-    services: Services,
+    { services, db }: Call,
     sections: readonly InfoSection[],
     whole: WholeKeyspace | undefined,
   ): Uint8Array {
@@ -140,7 +140,7 @@ export class InfoSections {
       const { title } = section;
       if (title !== lastTitle) out.heading(lastTitle = title);
       if (whole && title === "Keyspace") writeLines(out, whole.lines);
-      else section.write(out, services);
+      else section.write(out, services, db);
       if (whole && title === "Cluster") writeLines(out, [whole.ownField]);
     }
     return out.bytes;
@@ -181,8 +181,8 @@ function infoHandler(call: Call): void {
   const { services } = call;
   const all = services.get(InfoSections);
   const sections = all.select(services, wanted);
-  const reply = ({ reply }: Call, whole?: WholeKeyspace) =>
-    reply.verbatimBytes(all.render(services, sections, whole));
+  const reply = (end: Call, whole?: WholeKeyspace) =>
+    end.reply.verbatimBytes(all.render(end, sections, whole));
   const isGathered = services.cluster !== undefined &&
     sections.some(({ title }) => title === "Keyspace") &&
     services.cluster.events.gatherKeyspace(call, reply);

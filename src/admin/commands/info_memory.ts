@@ -1,5 +1,6 @@
 /** INFO: memory. */
 
+import { policyOf } from "../../keyspace/mod.ts";
 import { AIKV_VERSION } from "../../base/version.ts";
 import type { Services } from "../../framework/services.ts";
 import {
@@ -17,7 +18,11 @@ import { Scripting } from "../../scripting/node/scripting.ts";
 export const ALLOCATOR = `aikv-${AIKV_VERSION}`;
 
 /** `# Memory` */
-export function writeMemory(out: InfoOutput, services: Services): void {
+export function writeMemory(
+  out: InfoOutput,
+  services: Services,
+  db?: number,
+): void {
   const memory = memoryOverhead(services);
   const { stats, clock } = services;
   stats.noteMemoryPeak(memory.peak, clock.nowMs());
@@ -28,7 +33,7 @@ export function writeMemory(out: InfoOutput, services: Services): void {
     stats.memoryPeak.atMs,
   );
   writeScripts(out, services);
-  writeLimits(out, services);
+  writeLimits(out, services, db);
   writeTiers(out, services);
   writeFragmentation(out, memory);
   out.field("mem_not_counted_for_evict", memory.uncounted);
@@ -112,12 +117,25 @@ function writeScripts(out: InfoOutput, services: Services): void {
 function writeLimits(
   out: InfoOutput,
   { config, keyspace: { capacity } }: Services,
+  db: number | undefined,
 ): void {
-  const { maxmemory, maxmemoryPolicy } = config.values;
+  const { values } = config;
+  const { maxmemory, maxmemoryPolicy, maxmemoryDbPolicy } = values;
   const effective = capacity.effectiveLimit(maxmemory);
   out.field("maxmemory", maxmemory);
   out.field("maxmemory_human", humanBytes(maxmemory));
-  out.field("maxmemory_policy", maxmemoryPolicy);
+  // Job queues read this field to learn whether their own keys can be evicted.
+  out.field(
+    "maxmemory_policy",
+    db === undefined ? maxmemoryPolicy : policyOf(values, db),
+  );
+  if (maxmemoryDbPolicy.size > 0) {
+    const own = [...maxmemoryDbPolicy].map(([at, name]) => `db${at}=${name}`);
+    out.field(
+      "aikv_maxmemory_policies",
+      `default=${maxmemoryPolicy},${own.join()}`,
+    );
+  }
   out.field("aikv_maxmemory_effective", effective);
   out.field("aikv_maxmemory_effective_human", humanBytes(effective));
   out.field("aikv_system_memory_limit", capacity.systemBytes);

@@ -1,5 +1,6 @@
 /** Looking inside the representation of a value. */
 
+import { policyOf } from "../../keyspace/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import { helpHandler } from "../../framework/help.ts";
 import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
@@ -115,7 +116,7 @@ function entryOrNull(call: Call): number {
 }
 
 function usesLfu(call: Call): boolean {
-  return call.services.config.values.maxmemoryPolicy.endsWith("-lfu");
+  return policyOf(call.services.config.values, call.db).endsWith("-lfu");
 }
 
 function objectEncodingHandler(call: Call): void {
@@ -167,8 +168,9 @@ function wouldBeShared(call: Call, entry: number): boolean {
     !isString(x, entry) ||
     x.entryEncoding(entry) !== ENCODING_INT
   ) return false;
-  const { maxmemory, maxmemoryPolicy } = call.services.config.values;
-  if (maxmemory > 0 && /-l(ru|fu|rm)$/.test(maxmemoryPolicy)) return false;
+  const { values } = call.services.config;
+  const policy = policyOf(values, call.db);
+  if (values.maxmemory > 0 && /-l(ru|fu|rm)$/.test(policy)) return false;
   const value = x.stringInt(entry);
   return value >= 0n && value < SHARED_INTEGERS;
 }

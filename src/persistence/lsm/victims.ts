@@ -4,8 +4,14 @@
  * sample: a hand moves through each database, as in CLOCK, and reads each block once.
  */
 
-import { type Core, VALUE_START_BYTES } from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
+import { type Core, EVICT_NONE, VALUE_START_BYTES } from "../../core/mod.ts";
+import {
+  evictionKind,
+  isVolatileOnly,
+  OutOfMemory,
+  policyOf,
+  type PolicySettings,
+} from "../../keyspace/mod.ts";
 import type { Entry } from "./scan.ts";
 import { NAME_AT, spaceRange, successor } from "./spaces.ts";
 import type { LsmStore } from "./store.ts";
@@ -16,12 +22,9 @@ const VICTIMS = 16;
 const STEP_KEYS = 32;
 const STEP_ENTRIES = 1024;
 
-/** The meaning of `maxmemory-policy` and `maxmemory-samples`. */
-export interface VictimPolicy {
-  /** EVICT_* */
-  readonly how: number;
-  readonly isVolatileOnly: boolean;
-  readonly samples: number;
+/** The options that choose victims. */
+export interface VictimPolicy extends PolicySettings {
+  readonly maxmemorySamples: number;
 }
 
 /** A stored key that the policy may evict. */
@@ -30,6 +33,8 @@ export interface Victim {
   readonly space: number;
   /** With the start of its value. */
   readonly entry: Entry;
+  /** The EVICT_* that has given the score. Only scores of one kind can be compared. */
+  readonly how: number;
   /** Higher is better to evict. */
   readonly score: number;
 }
@@ -53,7 +58,7 @@ export interface VictimParts {
   onDamage(error: Error): void;
 }
 
-/** Samples the stored keys of all databases, in proportion to their numbers. */
+/** Samples the stored keys of all databases that may lose some, in proportion to their numbers. */
 export class Victims {
   readonly #parts: VictimParts;
   #hands: Hand[] = [];
@@ -76,7 +81,7 @@ export class Victims {
    */
   step(policy: VictimPolicy): readonly Victim[] | "none" {
     if (this.#isWaiting) return [];
-    if (this.#hands.length === 0) this.#beginLap();
+    if (this.#hands.length === 0) this.#beginLap(policy);
     if (this.#hands.length === 0) return "none";
     const hand = this.#hands.reduce((one, other) =>
       other.passed / other.keys < one.passed / one.keys ? other : one
@@ -87,10 +92,10 @@ export class Victims {
     const isLapOver = this.#hands.length === 0;
     if (isLapOver && !this.#hasLapFound) return "none";
     const pool = this.#pool;
-    if (!isLapOver && pool.length < VICTIMS * policy.samples) return [];
+    const samples = policy.maxmemorySamples;
+    if (!isLapOver && pool.length < VICTIMS * samples) return [];
     this.#pool = [];
-    return pool.sort((one, other) => other.score - one.score)
-      .slice(0, Math.ceil(pool.length / policy.samples));
+    return bestOf(pool, Math.ceil(pool.length / samples));
   }
 
   /** Forgets the sample, whose scores are out of date after a pause. */
@@ -98,12 +103,13 @@ export class Victims {
     this.#pool = [];
   }
 
-  #beginLap(): void {
+  #beginLap(policy: VictimPolicy): void {
     const { core: { x }, keyspace } = this.#parts;
     this.#hasLapFound = false;
     for (let db = 0; db < keyspace.databases; db++) {
       const keys = keyspace.size(db);
       if (keys === 0 || x.coldIsStored(db) === 0) continue;
+      if (policyOf(policy, db) === "noeviction") continue;
       const space = x.coldSpace(db) >>> 0;
       const { from } = spaceRange(space);
       this.#hands.push({ db, space, keys, passed: 0, from });
@@ -121,6 +127,7 @@ export class Victims {
     }
     using scan = store.scan(VALUE_START_BYTES, true);
     scan.seek(hand.from, spaceRange(space).to);
+    const how = evictionKind(policyOf(policy, db));
     const end = hand.passed + STEP_KEYS;
     for (let looked = 1;; looked++) {
       const entry = scan.poll(onDamage);
@@ -133,7 +140,7 @@ export class Victims {
       if (!entry.isDeleted) {
         hand.passed++;
         const score = this.scoreOf(db, entry, policy);
-        if (score >= 0) this.#pool.push({ db, space, entry, score });
+        if (score >= 0) this.#pool.push({ db, space, entry, how, score });
         this.#hasLapFound ||= score >= 0;
       }
       hand.from = successor(entry.key);
@@ -144,6 +151,9 @@ export class Victims {
   /** The score of a stored key at this moment; negative if it must stay. Throws `OutOfMemory`. */
   scoreOf(db: number, { key, value }: Entry, policy: VictimPolicy): number {
     const { core } = this.#parts;
+    const name = policyOf(policy, db);
+    const how = evictionKind(name);
+    if (how === EVICT_NONE) return -1;
     const length = key.length - NAME_AT;
     const ptr = core.scratch(length + value.length) >>> 0;
     if (ptr === 0) throw new OutOfMemory();
@@ -154,8 +164,24 @@ export class Victims {
       ptr,
       length,
       ptr + length,
-      policy.how,
-      policy.isVolatileOnly ? 1 : 0,
+      how,
+      isVolatileOnly(name) ? 1 : 0,
     );
   }
+}
+
+/** The best of a sample, by each victim's percentile among those that were scored in the same way. */
+function bestOf(sample: readonly Victim[], count: number): Victim[] {
+  return [...new Set(sample.map(({ how }) => how))]
+    .flatMap((kind) =>
+      sample.filter(({ how }) => how === kind)
+        .sort((one, other) => other.score - one.score)
+        .map((victim, at, { length }) => ({
+          victim,
+          rank: (at + 0.5) / length,
+        }))
+    )
+    .sort((one, other) => one.rank - other.rank)
+    .slice(0, count)
+    .map(({ victim }) => victim);
 }

@@ -4,12 +4,14 @@
  * the files, by compacting and by making writers wait for that.
  */
 
-import { EVICT_LFU, EVICT_LRU } from "../../core/mod.ts";
 import type { Obstacle } from "../../framework/wait.ts";
 import {
-  evictionKind,
+  hasEvictingPolicy,
+  isVolatileOnly,
   OutOfMemory,
+  policyOf,
   StoreUnreadable,
+  usesPolicy,
 } from "../../keyspace/mod.ts";
 import type { Server } from "../../server/server.ts";
 import {
@@ -153,11 +155,8 @@ export class DiskLimit {
 
   #sizeAccessTable(limit: number): void {
     const { core, config: { values } } = this.#server;
-    const policy = values.maxmemoryPolicy;
-    const how = evictionKind(policy);
     // The store knows the time of the last change, which is all that LRM needs.
-    const isUsed = (how === EVICT_LRU || how === EVICT_LFU) &&
-      !policy.endsWith("-lrm");
+    const isUsed = usesPolicy(values, "lru") || usesPolicy(values, "lfu");
     const bytes = Math.min(
       Math.min(limit, values.maxmemory) * ACCESS_TABLE_SHARE,
       ACCESS_TABLE_BYTES_MAX,
@@ -193,15 +192,10 @@ export class DiskLimit {
       this.#excess = { epoch: live.epoch, noticedMs: turns.nowMs };
     }
     if (mayExpire && !keys.due.hasPassed(this.#excess.noticedMs)) return false;
-    const { maxmemoryPolicy, maxmemorySamples } = config.values;
-    const how = evictionKind(maxmemoryPolicy);
-    if (how === undefined) this.#isDataFull = true;
-    if (how === undefined || pause.mode !== undefined) return false;
-    const policy = {
-      how,
-      isVolatileOnly: maxmemoryPolicy.startsWith("volatile"),
-      samples: maxmemorySamples,
-    };
+    const policy = config.values;
+    const mayEvict = hasEvictingPolicy(policy);
+    if (!mayEvict) this.#isDataFull = true;
+    if (!mayEvict || pause.mode !== undefined) return false;
     try {
       return this.#evict(policy, excessBytes / live.compression, isTimeUp);
     } catch (error) {
@@ -246,10 +240,12 @@ export class DiskLimit {
     return true;
   }
 
-  #hasKeys({ isVolatileOnly }: VictimPolicy): boolean {
+  #hasKeys(policy: VictimPolicy): boolean {
     const { keyspace } = this.#server;
     for (let db = 0; db < keyspace.databases; db++) {
-      if (!isVolatileOnly || keyspace.volatileSize(db) > 0) return true;
+      const name = policyOf(policy, db);
+      if (name === "noeviction") continue;
+      if (!isVolatileOnly(name) || keyspace.volatileSize(db) > 0) return true;
     }
     return false;
   }

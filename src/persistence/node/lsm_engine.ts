@@ -17,11 +17,12 @@ import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import type { Engine } from "../../framework/services.ts";
 import { WaitQueue } from "../../framework/wait.ts";
-import type {
-  ColdKeys,
-  EvictionResult,
-  EvictionSettings,
-  StorageEngine,
+import {
+  type ColdKeys,
+  type EvictionResult,
+  type EvictionSettings,
+  type StorageEngine,
+  usesPolicy,
 } from "../../keyspace/mod.ts";
 import type { Server } from "../../server/server.ts";
 import {
@@ -425,12 +426,13 @@ export class LsmEngine implements StorageEngine, Engine {
   }
 
   #evictClean(
-    { maxmemoryPolicy, maxmemorySamples }: EvictionSettings,
+    settings: EvictionSettings,
     isTimeUp: () => boolean,
     memoryMax: number,
   ): EvictionResult {
     const { x } = this.#server.core;
-    const how = maxmemoryPolicy.endsWith("lfu")
+    const { maxmemoryPolicy, maxmemorySamples } = settings;
+    const how = usesPolicy(settings, "lfu")
       ? LFU
       : maxmemoryPolicy.endsWith("random")
       ? RANDOM

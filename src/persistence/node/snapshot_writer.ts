@@ -3,6 +3,7 @@
  * append-only files, from memory or from the LSM store.
  */
 
+import { usesPolicy } from "../../keyspace/mod.ts";
 import { randomId } from "../../base/random_id.ts";
 import type { Server } from "../../server/server.ts";
 import {
@@ -283,9 +284,9 @@ export class SnapshotWriter {
 
   /** Facts about keys that the policy of eviction wants to know after a restart. */
   #access(): SnapshotAccess {
-    const { maxmemoryPolicy } = this.#server.config.values;
-    if (maxmemoryPolicy.endsWith("lfu")) return "frequency";
-    return maxmemoryPolicy.endsWith("lru") ? "idle" : "none";
+    const { values } = this.#server.config;
+    if (usesPolicy(values, "lfu")) return "frequency";
+    return usesPolicy(values, "lru") ? "idle" : "none";
   }
 
   /**

@@ -111,6 +111,7 @@ export class MemoryCheck {
     const settings = {
       maxmemory: systemBytesMax,
       maxmemoryPolicy: "noeviction",
+      maxmemoryDbPolicy: new Map(),
       maxmemorySamples: 0,
       maxmemoryEvictionTenacity: config.values.maxmemoryEvictionTenacity,
       lazyfreeLazyEviction: false,

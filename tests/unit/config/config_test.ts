@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { rewriteContent } from "../../../src/config/rewrite.ts";
+import { startUp } from "../../../src/config/startup.ts";
 import { get, HOOKS, loadText, newConfig, REMOTE, set } from "./_support.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
 import { OPTION_TABLE } from "../../../src/composition/mod.ts";
@@ -306,4 +307,15 @@ Deno.test("full syncs by two connections are turned off by Redis's name, too", (
     config.of(REPLICATION_OPTIONS).values.dualChannelReplicationEnabled,
     false,
   );
+});
+
+Deno.test("a policy for a database that does not exist prevents the start", () => {
+  const start = (...more: string[]) =>
+    startUp(
+      newConfig().config,
+      ["--maxmemory-db-policy", "20=noeviction", ...more],
+      HOOKS,
+    );
+  assert.match(start().stderr, /there is no database 20/);
+  assert.equal(start("--databases", "21").action, "serve");
 });

@@ -22,6 +22,11 @@ const CASES = [
   ["loading:1 loading_loaded_perc:41.70", {}, /refused: .* loading .*41 %/],
   [`${FULL} maxmemory_policy:noeviction`, {}, /refused: memory is full/],
   [`${FULL} maxmemory_policy:volatile-lru`, {}, /volatile-lru finds no key/],
+  [
+    `${FULL} maxmemory_policy:noeviction aikv_maxmemory_policies:default=noeviction,db1=allkeys-lru`,
+    {},
+    /allkeys-lru in db1 finds no key/,
+  ],
   [`${FULL} maxmemory_policy:noeviction ${LSM}`, {}, null],
   [`${FULL} ${LSM} lsm_last_checkpoint_status:err`, {}, /checkpoint failed/],
   ["aof_last_write_status:err", {}, /refused: the append-only file/],

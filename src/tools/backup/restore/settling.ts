@@ -46,10 +46,10 @@ export async function untilSettled(
   server: Server,
 ): Promise<void> {
   const info = await server.info();
-  if (
-    info.get("maxmemory_policy") === "noeviction" ||
-    info.number("maxmemory") === 0
-  ) return;
+  const policies = info.get("aikv_maxmemory_policies") ??
+    info.get("maxmemory_policy");
+  const mayEvict = /allkeys|volatile/.test(policies ?? "");
+  if (!mayEvict || info.number("maxmemory") === 0) return;
   await until(
     parts,
     server,
