@@ -202,6 +202,32 @@ browserTest(
 );
 
 browserTest(
+  "very many keys are deleted by their pattern",
+  (browser) =>
+    withKeys(
+      browser,
+      async (client) => {
+        await client.call("DEBUG", "POPULATE", 12_000, "old");
+        await client.call("MSET", "new:1", "x", "old", "x");
+      },
+      async (page, client) => {
+        await row(page, /^old: 12,000/).click();
+        await page.getByRole("button", {
+          name: "Delete keys with this prefix…",
+        })
+          .click();
+        const dialog = page.getByRole("dialog");
+        await dialog.getByText("12,000 keys and any others").waitFor();
+        await client.call("SET", "old:later", "x");
+        await dialog.getByRole("button", { name: "Delete 12,000 keys" })
+          .click();
+        await dialog.getByText("Deleted 12,001 keys.").waitFor();
+        assert.equal(await client.call("DBSIZE"), 2);
+      },
+    ),
+);
+
+browserTest(
   "single keys are selected with the mouse or the keyboard, and deleted",
   (browser) =>
     withKeys(
