@@ -261,6 +261,8 @@ export {
   evictMetBlessed,
   evictPick,
   evictReset,
+  evictSetPolicy,
+  evictUnsetPolicies,
 } from "./keyspace/evict";
 export {
   blessAs,
