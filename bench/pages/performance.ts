@@ -88,6 +88,10 @@ const BLOCKS: readonly Block[] = [
   { suite: "footprint", workloads: ["memory-256", "lsm-256", "lsm-1024"] },
   { suite: "sweep", text: steepestOf },
   {
+    suite: "buffers",
+    workloads: ["slow-readers", "busy-readers", "slow-replica", "document"],
+  },
+  {
     suite: "lsm-device",
     workloads: [
       ...["get", "hget", "hset", "zrangebyscore", "zadd", "zadd-warm"],
@@ -122,8 +126,8 @@ const BLOCKS: readonly Block[] = [
   },
   {
     suite: "json",
-    workloads: ["small", "medium", "large"],
-    figures: ["RSS per byte", "RSS per byte after edits", "edit, µs"],
+    workloads: ["small", "medium", "large", "embedding"],
+    figures: ["RSS per byte", "edit, µs", "filter, µs", "multiple of `SET`"],
   },
   {
     suite: "json-paths",

@@ -3,7 +3,10 @@
  * JSON commands holds the same texts as strings.
  */
 
+import { deepStrictEqual } from "node:assert";
 import { fill } from "../load/data.ts";
+import { bytesOf, encode } from "../load/resp.ts";
+import { Sockets } from "../load/sockets.ts";
 import { count } from "../runner/format.ts";
 import { withModules } from "../runner/lineup.ts";
 import type { Figures } from "../runner/results.ts";
@@ -11,13 +14,17 @@ import { scenario } from "../runner/rounds.ts";
 import type { Run, Suite } from "../runner/suite.ts";
 import { ServerProcess } from "../servers/process.ts";
 import type { Program } from "../servers/programs.ts";
+import { PYTHON } from "./sweep/documents.ts";
 
 /** Records in a document, by the name of its size. */
-const SIZES = { small: 1, medium: 60, large: 30_000 };
+const SIZES = { small: 1, medium: 60, large: 66_000 };
 const TEXT_BYTES = 300e6;
 /** Cold commands visit this share of the documents. */
 const COLD_SHARE = 1 / 3;
 const HOT_COMMANDS = 200_000;
+const DIMENSIONS = 768;
+const EMBEDDING_BATCHES = 5000;
+const EMBEDDING_PIPELINE = 8;
 
 function documentText(records: number): string {
   const items = Array.from({ length: records }, (_, id) => ({
@@ -65,6 +72,7 @@ async function measure(
     "of a path, µs": cpuUs("JSON.GET d:<n> $.n"),
     "edit, µs": cpuUs("JSON.NUMINCRBY d:<n> $.n 1"),
     "RSS per byte after edits": resident(),
+    "filter, µs": cpuUs("JSON.GET d:<n> $.items[?(@.id==0)].price"),
     "repeated edit, µs": cpuUs(
       `JSON.NUMINCRBY d:${documents - 1} $.n 1`,
       run.scaled(HOT_COMMANDS),
@@ -72,13 +80,43 @@ async function measure(
   };
 }
 
+/** A whole write of a vector of 32-bit floats as Python prints it, beside `SET` of the same text. */
+async function measureEmbedding(run: Run, program: Program): Promise<Figures> {
+  await using server = await ServerProcess.start(program);
+  const floats = Float32Array.from(
+    { length: DIMENSIONS },
+    () => (Math.random() - Math.random()) / 10,
+  );
+  const text = PYTHON([5.1e-5, ...floats.subarray(1)]);
+  using sockets = new Sockets(false);
+  const connection = sockets.connect(server.port);
+  const expected = bytesOf("+OK\r\n".repeat(EMBEDDING_PIPELINE));
+  const replies = new Uint8Array(expected.length);
+  const cpuUs = (...command: string[]): number => {
+    const batches = run.scaled(EMBEDDING_BATCHES);
+    const request = encode(...Array(EMBEDDING_PIPELINE).fill(command));
+    const startUs = server.cpuUs();
+    for (let i = 0; i < batches; i++) {
+      sockets.send(connection, request);
+      for (let at = 0; at < replies.length;) {
+        at += sockets.receive(connection, replies.subarray(at));
+      }
+      deepStrictEqual([...replies], [...expected]);
+    }
+    return (server.cpuUs() - startUs) / batches / EMBEDDING_PIPELINE;
+  };
+  const setUs = cpuUs("SET", "string", text);
+  const storeUs = cpuUs("JSON.SET", "document", "$", text);
+  return { "`JSON.SET`, µs": storeUs, "multiple of `SET`": storeUs / setUs };
+}
+
 export const JSON_SUITE: Suite = {
   name: "json",
   summary: "the memory of 300 MB of JSON documents, and commands on them",
   rounds: 1,
   takes: ["scale", "modules"],
-  cases: (run) =>
-    Object.entries(SIZES).map(([name, records]) =>
+  cases: (run) => [
+    ...Object.entries(SIZES).map(([name, records]) =>
       scenario(name, run.programs, run.rounds, async (program) => {
         const text = documentText(records);
         return {
@@ -86,4 +124,8 @@ export const JSON_SUITE: Suite = {
         };
       })
     ),
+    scenario("embedding", withModules(run), run.rounds, async (program) => ({
+      [`${DIMENSIONS} doubles`]: await measureEmbedding(run, program),
+    })),
+  ],
 };

@@ -3,6 +3,7 @@
 import type { Suite } from "../runner/suite.ts";
 import { AGING } from "./aging/mod.ts";
 import { APPLICATIONS } from "./applications.ts";
+import { BUFFERS } from "./buffers.ts";
 import { BULLMQ } from "./bullmq.ts";
 import { CAPACITY } from "./capacity.ts";
 import { FORWARDING, REPLICATION } from "./cluster.ts";
@@ -57,6 +58,6 @@ export const SUITES: readonly Suite[] = [
     FORWARDING,
     SHARDS,
   ],
-  ...[JSON_SUITE, JSON_PATHS, FILTERS, TIME_SERIES, SWEEP],
+  ...[JSON_SUITE, JSON_PATHS, FILTERS, TIME_SERIES, SWEEP, BUFFERS],
   ...[SEARCH_VECTORS, SEARCH_TEXT, SEARCH_SERVERS, SEARCH_WRITES],
 ];
