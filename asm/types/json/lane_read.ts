@@ -14,9 +14,9 @@ import { TYPE_JSON } from "./tag";
 export let target: u32 = KEY_OTHER;
 
 /** Sets `target` and `place` by the key and the path of a command with so many arguments. */
-export function peekPlace(argcMin: u32, argcMax: u32): Match {
+export function peekPlace(argcMin: u32, argcMax: u32, forString: bool = false): Match {
   target = frameArgc >= argcMin && frameArgc <= argcMax && hasPlainPath() ? peekOf(TYPE_JSON) : KEY_OTHER;
-  return target <= KEY_OTHER ? Match.Declined : locate(target);
+  return target <= KEY_OTHER ? Match.Declined : locate(target, forString);
 }
 
 /** Replies with the text of the path's only match, or of none. */
@@ -64,7 +64,7 @@ function laneLength(bracket: u32): bool {
 }
 
 function laneStrlen(): bool {
-  const length = stringLength(peekPlace(2, 3));
+  const length = stringLength(peekPlace(2, 3, true));
   if (length < 0) return false;
   replyCount(<u32>length);
   return noteRead();

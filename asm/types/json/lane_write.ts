@@ -179,7 +179,7 @@ function appendToLong(length: f64, added: u32): bool {
 }
 
 function laneStrappend(): bool {
-  const match = peekPlace(4, 4);
+  const match = peekPlace(4, 4, true);
   const length = stringLength(match);
   if (length < 0 || !addArgument(3) || <u32>load<u8>(output) != QUOTE) return false;
   const added = outputBytes - 2 - countEscapeBytes(output, outputBytes);

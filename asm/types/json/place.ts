@@ -200,12 +200,12 @@ export function isRootPath(): bool {
   return frameArgc == 2 || argLength(2) == 1;
 }
 
-/** Sets `place` by such a path in an entry's document. A page may throw. */
-export function locate(entry: u32): Match {
+/** Sets `place` by such a path in an entry's document. A page may throw. A paged root is read only `forString`. */
+export function locate(entry: u32, forString: bool): Match {
   place.pages = jsonPages(entry);
   place.text = place.pages == 0 ? jsonText(entry) : 0;
   place.start = 0;
-  if (place.pages == 0 && jsonTextLength(place.text) > SCANNED_BYTES_MAX) return Match.Declined;
+  if (place.pages == 0 ? jsonTextLength(place.text) > SCANNED_BYTES_MAX : isRootPath() && !forString) return Match.Declined;
   let match = place.pages == 0 ? Match.Found : enterRecord(0);
   if (!isRootPath()) {
     const end = path + argLength(2);
