@@ -47,21 +47,23 @@ export class Meter {
   #operations = 0;
   #fillers = 0;
   #baseMib = 0;
+  #isFull = false;
 
   constructor(server: Server) {
     this.#server = server;
     this.#sockets.connect(server.port);
   }
 
-  /** Deletes the hot values. */
-  clear(): void {
+  /** Deletes the hot values, and fills their place in a full cache. */
+  async #clear(): Promise<void> {
     const keys = Array.from({ length: this.#hot }, (_, at) => keyOf(at));
     if (keys.length > 0) this.#send(textOf(["DEL", ...keys]));
     this.#hot = 0;
+    if (this.#isFull) await this.#fillCache();
   }
 
   /** Writes strings with a TTL until the server evicts keys, or moves them to disk. */
-  async fillCache(): Promise<void> {
+  async #fillCache(): Promise<void> {
     const evictions = async (): Promise<number> => {
       const info = await this.#server.info("stats", "lsm");
       return info.evicted_keys + (info.lsm_evicted_keys ?? 0);
@@ -81,8 +83,10 @@ export class Meter {
     }
   }
 
-  /** From now on, the peak memory is what exceeds the present resident memory. */
-  setBase(): void {
+  /** Ends the warm-up. From now on, the peak memory is what exceeds the present resident memory. */
+  async begin(isFull: boolean): Promise<void> {
+    this.#isFull = isFull;
+    await this.#clear();
     this.#baseMib = this.#server.residentBytes() / MIB;
   }
 
@@ -99,7 +103,7 @@ export class Meter {
     const writesUs: number[] = [];
     const firstEditsUs: number[] = [];
     for (let us = 0; us < BATCHES_US_MAX && writesUs.length < BATCHES;) {
-      this.clear();
+      await this.#clear();
       this.#hot = hot;
       writesUs.push(this.#send(writes) + await this.#settle());
       if (isPatient) await this.#server.untilIdle();

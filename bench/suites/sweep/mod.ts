@@ -91,22 +91,15 @@ async function sweep(
     ["--storage-engine", engine, ...OPTIONS],
   );
   using meter = new Meter(server);
-  const prepare = async (): Promise<void> => {
-    meter.clear();
-    if (cache === "full") await meter.fillCache();
-  };
   for (const [size, hot] of WARM_UP) {
     if (size < values.length) await meter.measure(values[size], hot);
   }
-  await prepare();
-  meter.setBase();
+  await meter.begin(cache === "full");
   const points: Point[] = [];
   for (const [value, hot] of gridOf(run, type)) {
-    await prepare();
     let point = await meter.measure(value, hot);
     for (const limit of SUSPICIOUS_STEPS) {
       if (stepsTo(point, points).every((step) => step.value <= limit)) break;
-      await prepare();
       point = lowest(point, await meter.measure(value, hot, limit > STEP_AIM));
     }
     points.push(point);
