@@ -1,4 +1,5 @@
 /** The invariants of a paged value's trees, for tests. It reads all of their pages. */
+import { bytesCompare } from "../base/bytes";
 import {
   ANY_COUNT,
   CURSOR_BYTES,
@@ -6,6 +7,7 @@ import {
   cursorNameLength,
   cursorNext,
   cursorNumber,
+  cursorPrevious,
   treeEdge,
   treePage,
   treeSeek,
@@ -80,7 +82,11 @@ function treeCheck(tree: u32): u32 {
   if (treeKeyBytes(tree) == 0) return 0;
   // Separators are right if they lead to every record.
   for (let more = treeEdge(walk, tree, false); more; more = cursorNext(walk)) {
-    if (!treeSeek(probe, tree, cursorNumber(walk), cursorName(walk), cursorNameLength(walk))) return 902;
+    if (treeSeek(probe, tree, cursorNumber(walk), cursorName(walk), cursorNameLength(walk))) continue;
+    // A repeated key can be a separator whose own records are gone. The search then ends just behind the others.
+    const isBehind = (treeFlags(tree) & TREE_REPEATS) != 0 && cursorPrevious(probe) && cursorNumber(probe) == cursorNumber(walk) &&
+      bytesCompare(cursorName(probe), cursorNameLength(probe), cursorName(walk), cursorNameLength(walk)) == 0;
+    if (!isBehind) return 902;
   }
   return 0;
 }

@@ -6,7 +6,8 @@
  * Within a command, two kinds of page stay: those that the last RECENT_OPERATIONS
  * operations on trees have used, and the leaves that cursors stand on.
  */
-import { heapBytes, memoryDataFree, memoryHeadroom, usedBytes } from "../base/memory";
+import { heapBytes, memoryDataFree, memoryHeadroom } from "../base/memory";
+import { countedBytes } from "../base/temporary";
 import { changedBytes, frameRequeue, parkedAdd, parkedBytes } from "./checkpoint";
 import {
   blockBytes,
@@ -61,7 +62,7 @@ export function pagesSetBudget(bytesMax: f64, kept: f64): void {
 
 /** Whether even a running command must give memory back. */
 export function memoryIsOverBudget(): bool {
-  return usedBytes() > commandBytesMax;
+  return countedBytes() > commandBytesMax;
 }
 
 /** Bytes of memory that the pool takes. */
