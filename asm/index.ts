@@ -44,6 +44,7 @@ export {
   memoryHeadroom,
   memoryInit,
   memoryLimitPages,
+  memoryMarkTemporary,
   memoryPeak,
   memoryReserved,
   memoryNoteFailure,

@@ -233,6 +233,8 @@ export class Client extends Parkable implements Subscriber {
   argumentBytes = 0;
   /** Memory of the commands queued by MULTI. */
   multiBytes = 0;
+  /** The part of them that is temporary memory. */
+  multiTemporaryBytes = 0;
 
   inMulti = false;
   /** EXEC must fail: a command was rejected while queueing. */

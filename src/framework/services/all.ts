@@ -74,7 +74,11 @@ export interface Services<Call> extends Environment<Call> {
 
   readonly clients: ClientRegistry;
   /** Counts memory that is retained for clients outside the core, or released. */
-  readonly retained: { readonly add: (bytes: number) => void };
+  readonly retained: {
+    readonly add: (bytes: number) => void;
+    addQueued(client: Client, frame: number): void;
+    removeQueued(client: Client): void;
+  };
   readonly access: AccessControl;
   readonly pause: PauseControl;
   readonly turns: TurnClock;

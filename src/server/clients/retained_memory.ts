@@ -6,6 +6,7 @@
  */
 
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
+import { LONG_BUFFER_BYTES } from "../../core/mod.ts";
 import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { OUT_OF_MEMORY } from "../../framework/errors.ts";
@@ -28,6 +29,8 @@ export class RetainedMemory {
   readonly #memoryCheck: MemoryCheck;
   readonly #heapBytes: number;
   #bytes = 0;
+  /** The queued commands of all clients that are temporary memory. */
+  #queuedTemporaryBytes = 0;
 
   constructor(
     services: Services,
@@ -110,6 +113,29 @@ export class RetainedMemory {
       bytes += core.argLength(index) >>> 0;
     }
     return bytes;
+  }
+
+  /**
+   * Counts a command that a client has queued. A long one is temporary memory, as its query was.
+   * Clients can keep their queues for ever, so those beyond the room for buffers count as data.
+   */
+  addQueued(client: Client, frame: number): void {
+    const { core: { x }, keyspace } = this.#services;
+    const bytes = x.frameSavedBytes(frame) >>> 0;
+    client.multiBytes += bytes;
+    if (
+      bytes < LONG_BUFFER_BYTES ||
+      this.#queuedTemporaryBytes + bytes > keyspace.capacity.bufferRoomBytes
+    ) return;
+    x.memoryMarkTemporary(frame, 1);
+    client.multiTemporaryBytes += bytes;
+    this.#queuedTemporaryBytes += bytes;
+  }
+
+  /** The client's queued commands have been freed. */
+  removeQueued(client: Client): void {
+    this.#queuedTemporaryBytes -= client.multiTemporaryBytes;
+    client.multiBytes = client.multiTemporaryBytes = 0;
   }
 
   /** An error text if a transaction, whose commands are in the core, may not grow. */

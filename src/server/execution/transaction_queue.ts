@@ -27,7 +27,7 @@ export function queueCommand(
   if (frame === 0) return false;
   client.queue.push({ entry, frame });
   client.queueFlags |= admission.flagsOf(client, entry);
-  client.multiBytes += x.frameSavedBytes(frame) >>> 0;
+  services.retained.addQueued(client, frame);
   return true;
 }
 
@@ -38,7 +38,7 @@ export function discardTransaction(services: Services, client: Client): void {
   client.queue = [];
   client.queueFlags = 0;
   client.queueDb = undefined;
-  client.multiBytes = 0;
+  services.retained.removeQueued(client);
   client.inMulti = false;
   client.multiFailed = false;
   client.unseenRefusal = undefined;

@@ -282,3 +282,33 @@ Deno.test("temporary memory that the machine has no room for counts as used", as
   await sendStuck(test, 2, (from) => `GETRANGE big ${from + 2} -1`);
   assert.match(await admin.send("SET key:0 new"), /^-OOM/);
 });
+
+Deno.test("long commands in a transaction evict nothing", async () => {
+  const cache = await startCache("allkeys-lru");
+  const write = `SET big ${VALUE}`;
+  // Together the rounds exceed the room, so each must give its part back.
+  for (let round = 0; round < 2 * BUFFER_ROOM_BYTES / VALUE.length; round++) {
+    const end = ["EXEC", "DISCARD", "RESET", ""][round % 4];
+    const client = cache.test.connect();
+    const queued = await client.send("MULTI", write);
+    assert.equal(queued, OK + "+QUEUED\r\n");
+    await cache.assertUnharmed();
+    if (end === "") await client.hangUp();
+    else assert.doesNotMatch(await client.send(end), /^-/m);
+    await cache.assertUnharmed();
+    await cache.assertFreed();
+  }
+});
+
+Deno.test("queued commands beyond the room for buffers count as data", async () => {
+  const { test, x } = await startCache("noeviction");
+  const write = `SET big ${VALUE}`;
+  let queued = 0;
+  for (let count = 0; count < 30; count++) {
+    const reply = await test.connect().send("MULTI", write);
+    if (reply.endsWith("+QUEUED\r\n")) queued++;
+    else assert.match(reply, /-OOM/);
+  }
+  assert.equal(queued, BUFFER_ROOM_BYTES / VALUE.length);
+  assert(x.memoryTemporary() <= BUFFER_ROOM_BYTES + VALUE.length);
+});
