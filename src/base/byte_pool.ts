@@ -21,7 +21,7 @@ export function pooledBytes(length: number): Uint8Array<ArrayBuffer> {
   return new Uint8Array(slab, usedBytes - length, length);
 }
 
-/** Borrowed arrays have a power of two of bytes, between these. Longer ones are not kept. */
+/** Borrowed arrays have a power of two of bytes, between these. Longer ones are kept weakly. */
 const BORROWED_BITS_MIN = 7;
 const BORROWED_BITS_MAX = 15;
 const RETURNED_BYTES_MAX = 512 * 1024;
@@ -33,6 +33,21 @@ const returned: Uint8Array[][] = Array.from(
 );
 let returnedBytes = 0;
 
+/** Long arrays that were given back. They serve again until the garbage collector takes them. */
+const returnedLong: WeakRef<Uint8Array>[] = [];
+const LONG_BYTES_MIN = 256 * 1024;
+const LONG_COUNT_MAX = 16;
+
+function borrowLong(length: number): Uint8Array {
+  const at = length < LONG_BYTES_MIN ? -1 : returnedLong.findIndex((one) => {
+    const bytes = one.deref()?.length ?? 0;
+    return bytes >= length && bytes < 2 * length;
+  });
+  return at < 0
+    ? new Uint8Array(length)
+    : returnedLong.splice(at, 1)[0].deref()!;
+}
+
 function bitsFor(length: number): number {
   return Math.max(BORROWED_BITS_MIN, 32 - Math.clz32(length - 1));
 }
@@ -42,7 +57,7 @@ function bitsFor(length: number): number {
  * would make V8 collect its whole heap again and again.
  */
 export function borrowBytes(length: number): Uint8Array {
-  if (length > 1 << BORROWED_BITS_MAX) return new Uint8Array(length);
+  if (length > 1 << BORROWED_BITS_MAX) return borrowLong(length);
   const bits = bitsFor(Math.max(length, 1));
   const bytes = returned[bits].pop();
   if (bytes === undefined) return new Uint8Array(1 << bits);
@@ -53,6 +68,12 @@ export function borrowBytes(length: number): Uint8Array {
 /** Takes back a borrowed array that nothing refers to any more. This need not be called. */
 export function returnBytes(bytes: Uint8Array): void {
   const { length } = bytes;
+  if (length >= LONG_BYTES_MIN) {
+    if (returnedLong.push(new WeakRef(bytes)) > LONG_COUNT_MAX) {
+      returnedLong.shift();
+    }
+    return;
+  }
   const isKept = length <= 1 << BORROWED_BITS_MAX &&
     returnedBytes + length <= RETURNED_BYTES_MAX;
   if (!isKept) return;

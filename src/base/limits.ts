@@ -218,6 +218,8 @@ export const FORWARDED_COMMANDS_MAX = 1000;
 export const FORWARDED_BYTES_MAX = 1024 * 1024;
 /** Bytes of a cross-shard transaction: what it sends, what it receives, and one shard's effects. */
 export const TRANSACTION_BYTES_MAX = 256 * 1024 * 1024;
+/** The replies of one shard to a batch of reads. Longer ones are read client by client. */
+export const READ_BATCH_BYTES_MAX = 16 * 1024 * 1024;
 /** Time for a cross-shard transaction, and for a command that waits for its locks. */
 export const TRANSACTION_MS_MAX = 10_000;
 

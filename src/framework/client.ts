@@ -94,6 +94,8 @@ export interface ForwardedCommands {
   readonly isBusy: boolean;
   /** More replies come soon: those that are there are sent together with them. */
   readonly gathersReplies: boolean;
+  /** The bytes of the commands that have no reply yet, which are kept outside the core. */
+  readonly copiedBytes: number;
   /** Nothing is watched elsewhere any more, or queued for another node. */
   endTransaction(): void;
   /** Calls back once the next reply has been written. */

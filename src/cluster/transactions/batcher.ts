@@ -31,7 +31,7 @@ export interface BatcherParts<Member> {
    */
   together(members: Member[], job: Job): Promise<readonly Member[]>;
   /** Runs a member whose batch has failed, so that one cannot fail or delay the others. */
-  alone(member: Member): void;
+  alone(member: Member, reason?: Error): void;
 }
 
 /** See the top of the file. */
@@ -101,7 +101,7 @@ export class Batcher<Member extends { readonly weight: number }> {
     }, (error) => {
       const isKnown = error instanceof Refusal || error instanceof OutOfMemory;
       if (!isKnown) throw error;
-      for (const member of members) parts.alone(member);
+      for (const member of members) parts.alone(member, error);
       this.#end(job);
     });
   };

@@ -6,6 +6,7 @@
 import { assert } from "../../base/assert.ts";
 import {
   NEXT_OUT_OF_MEMORY,
+  OUTPUT_OVER_LIMIT,
   PARSER_STATE_BYTES,
   PARSER_TRUSTED,
 } from "../../core/mod.ts";
@@ -111,7 +112,9 @@ export class DetachedExecutor {
     x.outputClear(output);
     x.outputSelect(output);
     x.replySetProtocol(protocol);
+    x.outputSetLimit(output, bytesMax < 2 ** 32 ? bytesMax : 0);
     write();
+    if (x.outputFlags(output) === OUTPUT_OVER_LIMIT) return undefined;
     if (x.outputFlags(output) !== 0) throw new OutOfMemory();
     const length = x.outputLength(output) >>> 0;
     return length > bytesMax

@@ -5,10 +5,13 @@
  * Clients that never read, or never finish a query, could keep the room for ever. Therefore
  * one client at a time may exceed it. The next one follows as soon as that client has given
  * its buffer back, or after `OVERDRAFT_MS`.
+ *
+ * Long commands that have been forwarded take room until they are answered. The proxy clients
+ * of other nodes do not wait for those, or two nodes would wait for each other.
  */
 
 import { LONG_BUFFER_BYTES } from "../../core/mod.ts";
-import type { Client } from "../../framework/client.ts";
+import type { Client, ForwardedCommands } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import type { Services } from "../../framework/services.ts";
 import type { Obstacle, Wait } from "../../framework/wait.ts";
@@ -25,6 +28,7 @@ const FREE_SHARE = 1 / 2;
 export interface RoomUser {
   /** Whether it has a long query or reply of its own, or a command that is yet to run. */
   readonly holdsRoom: boolean;
+  readonly client: Client;
 }
 
 /** Decides who may take more temporary memory, and queues the others. */
@@ -44,6 +48,8 @@ export class BufferRoom {
   readonly #waiting = new Map<RoomUser, () => void>();
   /** The IDs of the commands that have had a long reply. */
   readonly #longRepliers = new Set<number>();
+  /** The clients that have forwarded a long command since they last had none under way. */
+  readonly #forwarders = new Set<ForwardedCommands>();
   #isWatching = false;
   #isScheduled = false;
   /** The user that was last allowed to exceed the room, and when. */
@@ -80,6 +86,24 @@ export class BufferRoom {
     return this.#services.core.x.memoryTemporary() >= this.#bytesMax;
   }
 
+  #isShortFor({ client }: RoomUser): boolean {
+    if (client.origin !== undefined) return this.isShort;
+    let bytes = this.#services.core.x.memoryTemporary();
+    for (const { copiedBytes } of this.#forwarders) bytes += copiedBytes;
+    return bytes >= this.#bytesMax;
+  }
+
+  /** Counts the copies of a client's forwarded commands, until `removeForwarder`. */
+  addForwarder(commands: ForwardedCommands): void {
+    this.#forwarders.add(commands);
+  }
+
+  removeForwarder(commands: ForwardedCommands): void {
+    if (this.#forwarders.size > 0 && this.#forwarders.delete(commands)) {
+      this.wake();
+    }
+  }
+
   /** Whether there is room for the further replies of a client that is not reading. */
   get isAmple(): boolean {
     return this.#services.core.x.memoryTemporary() < this.#bytesMax / 2;
@@ -96,7 +120,8 @@ export class BufferRoom {
       this.#called = undefined;
       return true;
     }
-    return !this.isShort || this.#waiting.size === 0 && this.#lendTo(user);
+    return !this.#isShortFor(user) ||
+      this.#waiting.size === 0 && this.#lendTo(user);
   }
 
   /** Whether the user has been allowed to exceed the room, and may finish its query. */
@@ -140,8 +165,14 @@ export class BufferRoom {
 
   readonly #callNext = (): void => {
     this.#isScheduled = false;
+    let isRefused = false;
     for (const [user, proceed] of this.#waiting) {
-      if (this.isShort && !this.#lendTo(user)) return;
+      if (isRefused && user.client.origin === undefined) continue;
+      if (this.#isShortFor(user) && !this.#lendTo(user)) {
+        if (this.isShort) return;
+        isRefused = true;
+        continue;
+      }
       this.#waiting.delete(user);
       this.#called = user;
       proceed();

@@ -13,6 +13,7 @@ import {
   type ReplyBuffers,
 } from "../../framework/client.ts";
 import type { RoomUser } from "./buffer_room.ts";
+import { LONG_BUFFER_BYTES } from "../../core/mod.ts";
 import { CONNECTION_BYTES, keptBytes, retainedBytes } from "./client_memory.ts";
 import { CommandLoop } from "./command_loop.ts";
 import type { ConnectionParts, Owner } from "./connection_parts.ts";
@@ -114,7 +115,8 @@ export class Connection implements ClientPort, SendingConnection, RoomUser {
   }
 
   get holdsRoom(): boolean {
-    return this.#loop.hasLongQuery || this.#sender.hasLongReply;
+    return this.#loop.hasLongQuery || this.#sender.hasLongReply ||
+      (this.client.forwarded?.copiedBytes ?? 0) >= LONG_BUFFER_BYTES;
   }
 
   memoryBytes(): number {

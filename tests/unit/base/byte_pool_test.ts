@@ -21,3 +21,12 @@ Deno.test("returned arrays are lent again, up to half a megabyte of them", () =>
   const count = borrow().filter((bytes) => first.has(bytes)).length;
   assert.ok(count > 100 && count <= 256, `${count} were lent again`);
 });
+
+Deno.test("a long array is lent again, but only once and for a similar length", () => {
+  const bytes = borrowBytes(2 ** 20);
+  returnBytes(bytes);
+  assert.ok(borrowBytes(2 ** 20 + 1) !== bytes);
+  assert.ok(borrowBytes(2 ** 19) !== bytes);
+  assert.ok(borrowBytes(2 ** 20 - 1) === bytes);
+  assert.ok(borrowBytes(2 ** 20) !== bytes);
+});

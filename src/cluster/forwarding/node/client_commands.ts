@@ -3,6 +3,7 @@
 import { copyBytes } from "../../../base/byte_pool.ts";
 import { pooledLatin1 } from "../../../base/latin1.ts";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
+import { LONG_BUFFER_BYTES } from "../../../core/mod.ts";
 import type { ErrandParts, Errands } from "../errands.ts";
 import { Pipeline, type Taker } from "../pipeline.ts";
 import type { TransactionPlan } from "../plan.ts";
@@ -68,6 +69,17 @@ export class ClientCommands implements ForwardedCommands {
     return this.errands !== undefined || this.running !== undefined ||
       this.scatter !== undefined ||
       this.pipeline.isBusy;
+  }
+
+  get copiedBytes(): number {
+    return this.pipeline.bytes + (this.scatter?.bytes.length ?? 0);
+  }
+
+  /** To be called when commands have been added to the pipeline or the scatter. */
+  noteCopied(): void {
+    if (this.copiedBytes >= LONG_BUFFER_BYTES) {
+      this.#server.bufferRoom.addForwarder(this);
+    }
   }
 
   get gathersReplies(): boolean {
@@ -149,6 +161,7 @@ export class ClientCommands implements ForwardedCommands {
   /** The client goes on with its next commands, if it was held up for these. */
   goOn(): void {
     const { client } = this;
+    if (!this.isBusy) this.#server.bufferRoom.removeForwarder(this);
     if (!this.#isHeld || this.isBusy || client.isClosed) return;
     this.#isHeld = false;
     const reply = this.#reply;
@@ -198,6 +211,7 @@ export class ClientCommands implements ForwardedCommands {
   /** The client is gone. */
   close(): void {
     this.pace.gathering = undefined;
+    this.#server.bufferRoom.removeForwarder(this);
     this.pipeline.close();
     this.errands?.close();
     this.scatter?.close();

@@ -90,7 +90,12 @@ export class Forwarding implements Hold {
   readonly #personas = new Personas();
   /** The verdict on a command that other nodes run. */
   readonly #elsewhere: Hold = {
-    divert: (client, entry) => this.#take(client, entry),
+    divert: (client, entry) => {
+      const state = this.#stateOf(client);
+      const isTaken = this.#take(state, entry);
+      if (!client.isClosed) state.noteCopied();
+      return isTaken;
+    },
     add: (client: Client) => this.add(client),
   };
   /** The plan for the command that `verdict` was asked about last. */
@@ -358,8 +363,8 @@ export class Forwarding implements Hold {
    * Has others run the command in the current frame, which `verdict` has just planned.
    * False if that has to wait for replies that are under way, or for a shutdown.
    */
-  #take(client: Client, entry: CommandEntry): boolean {
-    const state = this.#stateOf(client);
+  #take(state: ClientCommands, entry: CommandEntry): boolean {
+    const { client } = state;
     if (this.#isDraining || state.scatter !== undefined) return false;
     const slots = this.#plan.kind === "spanning" ? this.#plan.slots : undefined;
     if (state.hasPipelined) {

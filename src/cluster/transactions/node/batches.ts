@@ -3,10 +3,11 @@
 import { defer } from "../../../base/defer.ts";
 import type { Client } from "../../../framework/client.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { OVERDRAFT_MS } from "../../../server/clients/buffer_room.ts";
 import type { Server } from "../../../server/server.ts";
 import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
 import { CANCELLED, type Coordinator, Job } from "../coordinator.ts";
-import { OutcomeUnknown, Refusal } from "../errors.ts";
+import { OutcomeUnknown, Refusal, TOO_LARGE } from "../errors.ts";
 import { Gathering } from "../gathering.ts";
 import type { Statement } from "../statement.ts";
 import { bytesOf } from "../packed_statement.ts";
@@ -96,6 +97,8 @@ export class Batches {
   readonly #run: UnitRunner;
   readonly #reads: Batcher<Member>;
   readonly #writes: Batcher<Member>;
+  /** Resolves when the next member with long replies may run. */
+  #longTurn: Promise<void> = Promise.resolve();
 
   constructor(
     { clock }: Server,
@@ -113,7 +116,10 @@ export class Batches {
       ...parts,
       kind: "read",
       gathering: new Gathering(coordinator.gatheringParts, "one round trip"),
-      alone: (member) => this.#writes.add(member),
+      alone: (member, reason) =>
+        reason?.message === TOO_LARGE
+          ? this.#inTurn(member)
+          : this.#writes.add(member),
     });
     this.#writes = new Batcher({
       ...parts,
@@ -170,6 +176,20 @@ export class Batches {
       this.#writes.add(member);
       return false;
     });
+  }
+
+  /** Long replies are copied several times on their way, so their readers take turns. */
+  #inTurn(member: Member): void {
+    this.#longTurn = this.#longTurn.then(() =>
+      new Promise((resolve) => {
+        // A member that waits for a lock must not block those of other slots.
+        const timer = setTimeout(resolve, OVERDRAFT_MS);
+        this.#alone(member).then(() => {
+          clearTimeout(timer);
+          resolve();
+        });
+      })
+    );
   }
 
   async #alone(member: Member): Promise<void> {

@@ -5,7 +5,10 @@
 
 import { assert } from "../../../base/assert.ts";
 import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
-import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
+import {
+  READ_BATCH_BYTES_MAX,
+  TRANSACTION_MS_MAX,
+} from "../../../base/limits.ts";
 import {
   type ReadonlyTransientMap,
   TransientMap,
@@ -233,7 +236,13 @@ export class Participant {
       mayHaveWritten: false,
       replayedBytes: 0,
     };
-    const results = this.#trials.run(workspace, round, commands, () => {});
+    const results = this.#trials.run(
+      workspace,
+      round,
+      commands,
+      () => {},
+      READ_BATCH_BYTES_MAX,
+    );
     if (stale.length === 0) workspace.redo.deliver("keymiss");
     const seen = { mark: x.slotVersionsTick(), stale };
     session.replyCommitted(number, { ...statusReply("seen"), results, seen });

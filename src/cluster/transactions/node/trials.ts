@@ -136,6 +136,7 @@ export class Trials {
     round: number,
     commands: readonly Command[],
     register: KeyRegistrar,
+    replyBytesMax: number = TRANSACTION_BYTES_MAX,
   ): Result[] {
     const { keyspace, memoryCheck, pubsub, turns } = this.#server;
     const { open } = this;
@@ -171,6 +172,7 @@ export class Trials {
           round,
           commands,
           staysOpen,
+          replyBytesMax,
         );
         if (discards) this.#savepoint.rollBack(dirty);
         // Otherwise the rollback has undone effects that the redo log has.
@@ -193,8 +195,9 @@ export class Trials {
     round: number,
     commands: readonly Command[],
     staysOpen: boolean,
+    replyBytesMax: number,
   ): Result[] {
-    let bytesLeft = TRANSACTION_BYTES_MAX;
+    let bytesLeft = replyBytesMax;
     return commands.map((command, at) => {
       const { statement } = command;
       const entry = this.#admit(statement);
