@@ -4,7 +4,8 @@
  *
  * Clients that never read, or never finish a query, could keep the room for ever. Therefore
  * one client at a time may exceed it. The next one follows as soon as that client has given
- * its buffer back, or after `OVERDRAFT_MS`.
+ * its buffer back, or after `OVERDRAFT_MS`. A write stall extends that, since it would
+ * otherwise let one more query in every second.
  *
  * Long commands that have been forwarded take room until they are answered. The proxy clients
  * of other nodes do not wait for those, or two nodes would wait for each other.
@@ -131,12 +132,20 @@ export class BufferRoom {
 
   #lendTo(user: RoomUser): boolean {
     const nowMs = this.#services.clock.monotonicMs();
-    const isTaken = this.#debtor?.holdsRoom === true &&
-      nowMs - this.#debtorSinceMs < OVERDRAFT_MS;
+    const debtor = this.#debtor;
+    const isTaken = debtor?.holdsRoom === true &&
+      (nowMs - this.#debtorSinceMs < OVERDRAFT_MS || this.#isStalled(debtor));
     if (isTaken) return false;
     this.#debtor = user;
     this.#debtorSinceMs = nowMs;
     return true;
+  }
+
+  /** Whether the user's command waits for the storage engine. */
+  #isStalled(user: RoomUser): boolean {
+    const { wait } = user.client;
+    return wait?.state === "postponed" && wait.reason === "memory" &&
+      !this.isWaiting(user);
   }
 
   /** Calls `proceed` between turns, within which `admits` is true once. */

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { memoryOverhead } from "../../../../src/admin/commands/memory_overhead.ts";
 import { toBytes } from "../../../../src/base/byte_string.ts";
 import { Feed } from "../../../../src/effects/mod.ts";
+import { WaitQueue } from "../../../../src/framework/wait.ts";
 import { BUFFER_ROOM_BYTES } from "../../../../src/keyspace/capacity.ts";
 import { OVERDRAFT_MS } from "../../../../src/server/clients/buffer_room.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
@@ -311,4 +312,29 @@ Deno.test("queued commands beyond the room for buffers count as data", async () 
   }
   assert.equal(queued, BUFFER_ROOM_BYTES / VALUE.length);
   assert(x.memoryTemporary() <= BUFFER_ROOM_BYTES + VALUE.length);
+});
+
+Deno.test("a write stall lets no further queries exceed the room", async () => {
+  const { test } = await startCache("allkeys-lru");
+  const { bufferRoom, clients } = test.server;
+  const query = `*3\r\n${bulk("SET")}${bulk("big")}${bulk(VALUE)}`;
+  for (let count = 0; count < 20; count++) {
+    await test.connect().sendRaw(query.slice(0, -100));
+  }
+  const waiting = waitingCount(test);
+  assert(waiting > 0);
+  const stalled = new WaitQueue("memory");
+  stalled.add(
+    [...clients.connections.values()]
+      .find((one) => bufferRoom.isDebtor(one))!.client,
+  );
+  const waitingAfterOverdraft = async () => {
+    await test.elapse(OVERDRAFT_MS);
+    test.cron();
+    await test.elapse(0);
+    return waitingCount(test);
+  };
+  assert.equal(await waitingAfterOverdraft(), waiting);
+  stalled.resumeAll();
+  assert.equal(await waitingAfterOverdraft(), waiting - 1);
 });
