@@ -1,5 +1,6 @@
 /** The functions for JSON documents that the host calls. */
-export { jsonCount, jsonReplace, jsonStore, jsonText } from "./json";
+export { jsonCount, jsonText } from "./json";
+export { jsonReplace, jsonStore } from "./write";
 export { decodedIsCbor } from "./rdb_decode";
 export {
   jsonFindRank,

@@ -12,7 +12,6 @@ import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyBulk, replyDouble, replyInteger, replyOk, replyProtocol } from "../../resp/reply";
 import { output, outputAdd, outputAddJson, outputBytes, outputReserve, outputReset } from "./canonical";
 import { JSON_STRING_BYTES_MAX, JSON_TEXT_BYTES_MAX } from "./constants";
-import { jsonSplice, jsonStore } from "./json";
 import { peekPlace, replyCount, replyMatch, stringLength, target } from "./lane_read";
 import { DOUBLE_BYTES_MAX, writeDouble } from "./number";
 import { fragmentSplice, jsonFragmentBytes, jsonPagesTextLength, jsonPagesTouch, jsonPagingBytes, stringExtend } from "./paged";
@@ -31,6 +30,7 @@ import {
 } from "./place";
 import { jsonTextLength, jsonTextOf, jsonTextRead, jsonTextRelease, textBorrow } from "./rope";
 import { COLON, COMMA, LETTER_E, OPEN_BRACKET, QUOTE, WORD_FALS, WORD_TRUE } from "./syntax";
+import { jsonSplice, jsonStore } from "./write";
 
 /** Announces that a JSON command will be propagated as it came; false if a replica needs it translated. */
 // @ts-ignore: declared by the host
