@@ -68,7 +68,7 @@ export { OUTPUT_OVER_LIMIT, SEND_FAILED } from "./resp/output";
 
 // The key space.
 export { SLOT_COUNT } from "./base/crc16";
-export { SCAN_FIRST_TIER, SCAN_NEW, SCAN_SHOWN, SCAN_SLOT } from "./commands/keys";
+export { SCAN_NEW, SCAN_SHOWN, SCAN_SLOT } from "./commands/keys";
 export {
   ENCODING_EMBSTR,
   ENCODING_HASHTABLE,

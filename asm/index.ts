@@ -194,7 +194,6 @@ export {
   databaseRandom,
   databaseResizeStep,
   databaseSwap,
-  databasesAll,
   sparesBegin,
   sparesSwap,
   databaseVolatileKeys,

@@ -3,7 +3,6 @@ import { SLOT_COUNT } from "../base/crc16";
 import { globMatch } from "../base/glob";
 import { isKnown } from "../keyspace/cold";
 import { databaseDict } from "../keyspace/database";
-import { keysScan } from "../keyspace/database_keys";
 import {
   emittedAt,
   emittedCount,
@@ -88,8 +87,6 @@ export const SCAN_NEW: u32 = 1;
 export const SCAN_SLOT: u32 = 2;
 /** `scanRun`: leaves out hidden slots (slot_states.ts). */
 export const SCAN_SHOWN: u32 = 4;
-/** `scanRun`, without other flags: leaves out the second tier. */
-export const SCAN_FIRST_TIER: u32 = 8;
 
 /** `scanSome` of a database's keys; of the second tier it emits records (tier/record.ts). `flags` are SCAN_*. */
 export function scanRun(db: u32, cursor: f64, count: f64, flags: u32): f64 {
@@ -106,7 +103,6 @@ function scanWanted(table: u32, cursor: u64, flags: u32): u64 {
 }
 
 function scanOnce(table: u32, cursor: u64, flags: u32): u64 {
-  if (flags == SCAN_FIRST_TIER) return keysScan(table, cursor);
   if ((flags & SCAN_SHOWN) == 0) {
     return (flags & SCAN_SLOT) != 0
       ? tiersScanSlot(table, cursor)
