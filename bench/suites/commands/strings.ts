@@ -139,7 +139,7 @@ const GENERIC: readonly Form[] = [
     "BLESS GET k:#",
     "MOVE k:# 1; SELECT 1; MOVE k:# 0; SELECT 0",
   ]),
-  ...forms(small("256 keys", SET), ["KEYS k:1?"]),
+  ...forms(small("256 keys", SET), ["KEYS k:1?", "UNLINKMATCH j:*"]),
   ...forms(EXPIRING, [
     "TTL k:#",
     "PTTL k:#",
