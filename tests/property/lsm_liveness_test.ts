@@ -72,7 +72,7 @@ Deno.test("no writer is stalled without a checkpoint under way", async () => {
   }
 });
 
-Deno.test("a command is refused if it alone exceeds the memory for data, and not for earlier writes", () =>
+Deno.test("a command that alone exceeds the memory for data is accepted, and its keys leave for the disk", () =>
   simulate(async (world) => {
     // Half of this is for data.
     const server = await world.start("a", `${LSM}maxmemory 8mb`);
@@ -83,8 +83,13 @@ Deno.test("a command is refused if it alone exceeds the memory for data, and not
       );
       return server.call("MSET", ...pairs.flat());
     };
-    await assert.rejects(mset(250), /OOM /);
-    for (let i = 0; i < 3; i++) assert.equal(await mset(150), "OK");
+    for (const count of [250, 150, 150, 150]) {
+      assert.equal(await mset(count), "OK");
+    }
+    assert.ok(Number(await server.info("lsm_evicted_keys")) > 0);
+    for (let i = 0; i < 250; i++) {
+      assert.equal(await server.call("STRLEN", `k${i}`), 18_000);
+    }
   }));
 
 Deno.test("a writer gets an error while checkpoints fail, and room when they work again", () =>
