@@ -97,6 +97,8 @@ Deno.test("SORT that runs out of memory leaves the destination, and nothing else
   for (let i = 0; i < 400; i += 50) {
     await client.send(`RPUSH l ${elements.slice(i, i + 50).join(" ")}`);
   }
+  // The table of arguments and the undo log grow once, and are reused.
+  await client.send("SORT l ALPHA STORE other");
   await client.send("SET d old");
   // Takes all there is, and gives it back little by little.
   x.memoryLimitPages(x.memoryReserved() / 65536 + 16);
@@ -115,8 +117,7 @@ Deno.test("SORT that runs out of memory leaves the destination, and nothing else
     assert.match(reply, /^-OOM/);
     refused++;
     assert.equal(await client.send("GET d"), "$3\r\nold\r\n");
-    const kept = x.memoryUsed() - before;
-    assert.ok(Math.abs(kept) < 4096, `${kept} bytes kept`);
+    assert.equal(x.memoryUsed(), before);
   }
   assert.ok(refused > 2, `${refused} refused`);
 });
