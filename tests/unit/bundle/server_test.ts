@@ -11,7 +11,6 @@ Deno.test("a server loads only the chunks that it uses, from their code caches",
     options: ["--storage-engine", "memory", "--io-threads", "1"],
     environment: {
       AIKV_MAIN: `${repositoryRoot}tests/unit/bundle/_report_chunks.ts`,
-      AIKV_V8_FLAGS: "",
     },
   });
   using client = await server.connect();
