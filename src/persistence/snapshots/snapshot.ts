@@ -151,8 +151,7 @@ export class Snapshot {
     this.keysTotal = x.snapshotTotal();
     core.hasSnapshot = true;
     core.spill = (ptr, length) => {
-      this.#spill(x.rdbOutData() + this.#takenBytes, this.#coreBytes);
-      this.#takenBytes = 0;
+      this.#spillOutput();
       this.#spill(ptr, length);
     };
     core.spillDeferred = (ptr, length, isLast) => {
@@ -167,6 +166,12 @@ export class Snapshot {
    */
   spillTo(write: (ptr: number, length: number) => void): void {
     this.#spillTarget = write;
+  }
+
+  /** Takes the rest of the core's output, which must be emptied next. */
+  #spillOutput(): void {
+    this.#spill(this.#core.x.rdbOutData() + this.#takenBytes, this.#coreBytes);
+    this.#takenBytes = 0;
   }
 
   #spill(ptr: number, length: number): void {
@@ -203,7 +208,11 @@ export class Snapshot {
    */
   step(isTimeUp: () => boolean, positions = POSITIONS_A_STEP): boolean {
     const { x } = this.#core;
-    if (this.pendingBytes === 0) this.drop();
+    // The core counts the taken bytes too, and adds nothing to a full output.
+    if (this.#takenBytes !== 0) {
+      this.#spillOutput();
+      x.rdbOutReset();
+    } else if (this.pendingBytes === 0) this.drop();
     if (this.#finishing !== undefined) return true;
     for (;;) {
       const result = x.snapshotStep(positions);

@@ -123,3 +123,29 @@ Deno.test("an aborted snapshot removes its spill file", async () => {
   await test.elapse(0);
   assert.deepEqual(spillFiles(), []);
 });
+
+Deno.test("a snapshot goes on when its output leaves a short rest of a full buffer", async () => {
+  const settings = { "enable-debug-command": "yes", rdbcompression: "no" };
+  const test = await TestServer.start({ ...settings, "first-tier-size": "1" });
+  test.stopRecording();
+  const { server } = test;
+  const client = test.connect();
+  for (let i = 0; i < 200; i++) await client.send(`RPUSH paged ${i}${FIELD}`);
+  const digest = (await client.send("DEBUG DIGEST")).slice(1, -2);
+  const { snapshots } = server.get(Storage).snapshots.writer;
+  const snapshot = snapshots.begin("commands", "none");
+  let text = "";
+  for (let steps = 0, hasMore = true; hasMore; steps++) {
+    assert(steps < 1000, "the snapshot does not advance");
+    hasMore = snapshot.step(() => true);
+    // Like every output, this one waits for enough to be worth a write.
+    while (snapshot.pendingBytes >= (hasMore ? MIB : 1)) {
+      const { ptr, length } = snapshot.takePiece()!;
+      text += fromBytes(server.core.view(ptr, length));
+    }
+  }
+  snapshot.close();
+  const node = await LocalNode.start(settings);
+  load(node, "commands", text);
+  assert.equal(node.run("DEBUG", "DIGEST"), digest);
+});
