@@ -15,6 +15,7 @@ const OTHERS = [
   "restore-asking",
   "restore-chunks",
   "trimslots",
+  "unlinkmatch",
 ];
 
 Deno.test("every command that writes is among the random ones, unless it may wait", () => {

@@ -114,7 +114,6 @@ export const NOT_QUICK: readonly string[] = [
   "unit/types/json/json_facts",
   "unit/types/json/json_full_memory",
   "unit/types/json/json_limits",
-  "unit/types/json/json_packing",
   "unit/types/list/list_effects",
   "unit/types/list/list_move_many",
   "unit/types/set/set_card",
