@@ -152,21 +152,34 @@ export class Transaction {
   /**
    * `lock` for all slots of a transaction that takes no other locks, and the same in each attempt.
    * It keeps no record of them, which would cost a large batch more than its commands do.
+   * A `hold` locks a slot in both modes if it has more commands than one write.
    */
   lockOnly(shared: readonly number[], exclusive: readonly number[]): void {
     if (this.#marks !== undefined) {
       for (const slot of shared) this.lock(slot, "shared");
       return;
     }
-    const mark = newMark();
-    this.#lockUnmarked(exclusive, "exclusive", mark);
+    let mark = newMark();
+    const repeated = this.#lockUnmarked(exclusive, "exclusive", mark);
+    if (this.#parts.kind === "hold") {
+      this.#lockUnmarked(repeated, "shared", mark = newMark());
+    }
     this.#lockUnmarked(shared, "shared", mark);
   }
 
-  #lockUnmarked(slots: readonly number[], mode: LockMode, mark: number): void {
+  /** Returns the slots that had the mark already. */
+  #lockUnmarked(
+    slots: readonly number[],
+    mode: LockMode,
+    mark: number,
+  ): number[] {
     const { map } = this;
+    const marked: number[] = [];
     for (const slot of slots) {
-      if (slotMarks[slot] === mark) continue;
+      if (slotMarks[slot] === mark) {
+        marked.push(slot);
+        continue;
+      }
       slotMarks[slot] = mark;
       const owner = map.ownerOf(slot);
       if (owner === NOBODY || map.targetOf(slot) !== NOBODY) {
@@ -174,6 +187,7 @@ export class Transaction {
       } else if (mode === "shared") this.#branch(owner).shared.push(slot);
       else this.#branch(owner).exclusive.push(slot);
     }
+    return marked;
   }
 
   /** Locks all slots of all shards. */

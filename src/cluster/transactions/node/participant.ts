@@ -29,6 +29,7 @@ import {
 import { RedoLog } from "../redo_log.ts";
 import { type Session, whenRecorded } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
+import type { SlotGuard } from "./slot_guard.ts";
 import { selectOf, slotsOf, type Trials, type Workspace } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
@@ -73,6 +74,8 @@ const NOT_SERVING =
   "CLUSTERDOWN The node that serves the keys is not available";
 /** The redo log of a branch that has only published messages. */
 const NO_EFFECTS = selectOf(0);
+/** The pipelines then run one command after another, and no client sees this. */
+const HAS_WAITER = "TRYAGAIN A blocked client waits for one of the keys";
 const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
 
 /** A vote with a record, and a decision, wait for the disk (T11). */
@@ -84,6 +87,7 @@ function demandOf(status: Reply["status"]): DiskDemand | undefined {
 export class Participant {
   readonly #server: Server;
   readonly #routing: Routing;
+  readonly #guard: SlotGuard;
   readonly #locks: LockTable;
   readonly #checks: SlotChecks;
   readonly #trials: Trials;
@@ -100,14 +104,15 @@ export class Participant {
   constructor(
     server: Server,
     routing: Routing,
-    locks: LockTable,
+    guard: SlotGuard,
     checks: SlotChecks,
     trials: Trials,
     onChange: () => void,
   ) {
     this.#server = server;
     this.#routing = routing;
-    this.#locks = locks;
+    this.#guard = guard;
+    this.#locks = guard.locks;
     this.#checks = checks;
     this.#trials = trials;
     this.#onChange = onChange;
@@ -255,6 +260,9 @@ export class Participant {
     if (isFirst && !this.#branches.has(id)) {
       const untilMs = this.#server.clock.monotonicMs() + TRANSACTION_MS_MAX;
       const isHold = request.kind === "hold";
+      if (isHold && this.#guard.overtakesWaiter(wanted)) {
+        throw new Refusal(HAS_WAITER);
+      }
       const added = new Branch(id, session, untilMs, isHold);
       if (isHold) {
         added.hold = new PipelineHold(added.locks, () => this.#drop(added));

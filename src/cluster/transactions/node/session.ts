@@ -139,6 +139,12 @@ export class Session {
     };
     keys.set(`${db}:${key}`, watched);
     this.#server.blocking.watch(watched, db, key);
+    this.#count(watched, 1);
+  }
+
+  #count({ consumes, key }: WatchedKey, by: 1 | -1): void {
+    if (!consumes) return;
+    this.#owner.guard.countWaiter(this.#server.core.slotOf(key), by);
   }
 
   #reserve(waiter: string, key: string): boolean {
@@ -164,6 +170,7 @@ export class Session {
   unwait(waiter: string): void {
     for (const watched of this.#watched.get(waiter)?.values() ?? []) {
       this.#server.blocking.unwatch(watched);
+      this.#count(watched, -1);
     }
     this.#watched.delete(waiter);
     this.rest(waiter);

@@ -35,6 +35,8 @@ export class SlotGuard implements Hold {
   readonly #routing: GuardedRouting;
   readonly #isInDoubt: () => boolean;
   readonly #reserved = new Set<number>();
+  /** How many keys of each slot blocked clients of other nodes wait to take from. */
+  readonly #awaited = new Map<number, number>();
   readonly #behindReservations = new WaitQueue("lock");
   /** The locks that the command held up last waits for; undefined for a reservation. */
   #wanted: LockSet | undefined = undefined;
@@ -78,6 +80,23 @@ export class SlotGuard implements Hold {
 
   #updateAdmission(slot: number): void {
     this.#routing.closeLane(slot, this.#isClosed(slot));
+  }
+
+  /** A client that may reserve the slot begins or ends its wait for a key. */
+  countWaiter(slot: number, by: 1 | -1): void {
+    const count = (this.#awaited.get(slot) ?? 0) + by;
+    if (count === 0) this.#awaited.delete(slot);
+    else this.#awaited.set(slot, count);
+  }
+
+  /**
+   * Whether pipelines under these locks could wake such a client and then use its slot again.
+   * They cannot wait for the reservation, because the client needs their lock.
+   */
+  overtakesWaiter({ shared, exclusive }: LockSet): boolean {
+    const awaited = this.#awaited;
+    return awaited.size > 0 &&
+      shared.some((slot) => awaited.has(slot) && exclusive.includes(slot));
   }
 
   /** Reserves a slot; false if it is reserved already. */

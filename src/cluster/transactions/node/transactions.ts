@@ -122,7 +122,7 @@ export class Transactions {
     const participant = this.#participant = new Participant(
       server,
       routing,
-      this.guard.locks,
+      this.guard,
       this.#checks,
       trials,
       onChange,

@@ -1,6 +1,8 @@
 /** Commands that block on keys of several shards. */
 
 import { strict as assert } from "node:assert";
+import { Buffer } from "node:buffer";
+import { encodeCommand } from "../../../../_support/resp_client.ts";
 import { slotOfKey } from "../../../../_support/slots.ts";
 import { spanning } from "./_spanning.ts";
 
@@ -19,6 +21,23 @@ spanning(
     assert.deepEqual(await client.call("LRANGE", b, 0, -1), ["4"]);
     for (const [at, one] of waiting.entries()) {
       assert.deepEqual(await one.reply(), [b, String(at)]);
+    }
+  },
+);
+
+spanning(
+  "a blocked client is served within a pipeline that changes shards often",
+  async ({ world, servers, keys: [a, b, c], client }) => {
+    for (const next of ["LLEN", "DEL"]) {
+      const waiter = await servers[2].connect();
+      waiter.post("BLPOP", a, b, 0);
+      await world.run(20);
+      const others = [["GET", c], ["LLEN", a], ["GET", c]];
+      const commands = [...others, ["RPUSH", b, "x"], [next, b], ...others];
+      client.postBytes(Buffer.concat(commands.map(encodeCommand)));
+      const replies = await client.takeReplies(commands.length);
+      assert.deepEqual(replies.slice(3, 5), [1, 0]);
+      assert.deepEqual(await waiter.reply(), [b, "x"]);
     }
   },
 );
