@@ -175,3 +175,17 @@ const loaded: u32 = <u32>memory.data(4, 4);
 export function keepLoads(bits: u32): void {
   store<u32>(loaded, bits);
 }
+
+/** How many bytes at `a` and `b` are the same, `limit` at most. */
+export function commonBytes(a: u32, b: u32, limit: u32): u32 {
+  let length: u32 = 0;
+  while (limit - length >= 16) {
+    const different = i8x16.bitmask(i8x16.ne(v128.load(a + length), v128.load(b + length)));
+    if (different != 0) return length + <u32>ctz(different);
+    length += 16;
+  }
+  while (length < limit && load<u8>(a + length) == load<u8>(b + length)) {
+    length++;
+  }
+  return length;
+}

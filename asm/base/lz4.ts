@@ -10,7 +10,7 @@
  * match begins at least 12 bytes before the end, and the last 5 bytes are
  * literals. Matches are found by a hash of the next four bytes.
  */
-import { bytesCopy } from "./bytes";
+import { bytesCopy, commonBytes } from "./bytes";
 
 const HASH_BITS: u32 = 12;
 const TABLE_BYTES: u32 = 2 << HASH_BITS;
@@ -38,20 +38,6 @@ let outEnd: u32 = 0;
 @inline
 function slotOf(four: u32): u32 {
   return TABLE + (four * 0x9e3779b1 >> 32 - HASH_BITS << 1);
-}
-
-/** How many bytes at `a` and `b` are the same, `limit` at most. */
-function common(a: u32, b: u32, limit: u32): u32 {
-  let length: u32 = 0;
-  while (limit - length >= 16) {
-    const different = i8x16.bitmask(i8x16.ne(v128.load(a + length), v128.load(b + length)));
-    if (different != 0) return length + <u32>ctz(different);
-    length += 16;
-  }
-  while (length < limit && load<u8>(a + length) == load<u8>(b + length)) {
-    length++;
-  }
-  return length;
 }
 
 /** Writes what a length has beyond 15. */
@@ -134,7 +120,7 @@ export function lz4Compress(
         at--;
         from--;
       }
-      const matched = MATCH_BYTES_MIN + common(
+      const matched = MATCH_BYTES_MIN + commonBytes(
         ptr + at + MATCH_BYTES_MIN,
         ptr + from + MATCH_BYTES_MIN,
         matchEnd - at - MATCH_BYTES_MIN,

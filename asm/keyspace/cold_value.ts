@@ -61,6 +61,8 @@ import { entryOperations, typeOfModuleName, typeOfRdbType } from "../types/table
 /** Bytes of a table key before the name. */
 export const KEY_HEAD_BYTES: u32 = 10;
 export const VALUE_HEAD_BYTES: u32 = 5;
+/** The offset of the time of access, which ends the head. */
+export const VALUE_ACCESS: u32 = 2;
 export const VALUE_EXPIRES: u32 = 1;
 export const VALUE_TIMES: u32 = 2;
 export const VALUE_PAGED: u32 = 4;

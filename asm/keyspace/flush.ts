@@ -17,6 +17,7 @@ import { slotVersionsTouchAll } from "./slot_versions";
 import { RESET_EMPTIED, subscriptionsReset } from "./subscriptions";
 import { UNDO_FLUSHED, undoOpen, undoRecord, undoReserve } from "./undo";
 import { memberDictDrop } from "../types/set/mod";
+import { budgetFlushed } from "../tier/budget";
 import { tierDrain, tierOf } from "../tier/keys";
 
 /** Detached dicts waiting to be freed: a list of 16-byte nodes. */
@@ -110,6 +111,7 @@ export function retiredCount(): f64 {
  */
 export function databaseFlush(db: u32): f64 {
   slotVersionsTouchAll();
+  budgetFlushed();
   const count = keysInAllTiers(db);
   if (count == 0) {
     // The second tier may still have empty tables.

@@ -4,7 +4,6 @@
  * The memory engine swaps to its second tier instead (tier_swap.ts).
  */
 import { crc32c } from "../base/crc32c";
-import { blockRead } from "../tier/blocks";
 import {
   FRAME_CRC,
   FRAME_SWAPPED,
@@ -16,7 +15,7 @@ import {
   frameSwapOffset,
 } from "./frame";
 import { hostSwapIn, hostSwapOut } from "./host";
-import { pagesInTier, tierSwapPut } from "./tier_swap";
+import { pagesInTier, tierSwapPut, tierSwapRead } from "./tier_swap";
 
 /** Leaves a dirty page in the swap file only; false if the file cannot take it. */
 export function swapOut(frame: u32): bool {
@@ -40,7 +39,7 @@ export function swapRead(frame: u32, to: u32): bool {
   if (!frameHas(frame, FRAME_SWAPPED)) unreachable();
   const length = frameLength(frame);
   if (pagesInTier) {
-    blockRead(load<u32>(frame, FRAME_CRC), 0, to, length);
+    tierSwapRead(load<u32>(frame, FRAME_CRC), to);
     return true;
   }
   return hostSwapIn(to, length, <f64>frameSwapOffset(frame)) &&

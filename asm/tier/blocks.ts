@@ -8,7 +8,7 @@
  *
  *   handle   +0 u32 page   +4 u16 offset   +6 u16 class; of a chain, CHAIN + its pages
  */
-import { memoryTiered } from "../base/memory";
+import { allocBuffer, free, memoryTiered } from "../base/memory";
 import {
   pageAppend,
   pageFree,
@@ -122,6 +122,19 @@ export function blockRenew(handle: u32, bytes: u32): bool {
   if (cls < CHAIN) store<u64>(end, <u64>offset << 32 | <u64>last);
   memoryTiered(<i64>size);
   return true;
+}
+
+/** Copies bytes to a new block, and returns its handle, which begins an allocation of `handleBytes`; 0 when out of memory. */
+export function blockNew(handleBytes: u32, ptr: u32, length: u32): u32 {
+  const handle = allocBuffer(handleBytes);
+  if (handle == 0) return 0;
+  store<u64>(handle, 0);
+  if (!blockRenew(handle, length)) {
+    free(handle);
+    return 0;
+  }
+  blockWrite(handle, 0, ptr, length);
+  return handle;
 }
 
 /** Frees the block of a handle, if it has one. Another block may move. */

@@ -1,4 +1,6 @@
 /** The invariants of a database's second tier, for keyspace/check.ts. O(keys). */
+import { decode } from "../compression/decode";
+import { encode } from "../compression/encode";
 import { nowMs } from "../keyspace/clock";
 import { keysFind } from "../keyspace/database_keys";
 import { entryExpires, entryKey, entryKeyLength, entryMarks } from "../keyspace/entry";
@@ -6,7 +8,8 @@ import { expiresAt, expiresCount, expiresWhenAt } from "../keyspace/expires";
 import { entryIsSet } from "../types/set/tag";
 import { blockCapacity } from "./blocks";
 import { GROUP_SHIFT, groupCounter, hashSlotOf, slotsEnd, tableOf, TierKeys, tierOf } from "./keys";
-import { MARK_BLOCK, payloadOf, recordBlockBytes, recordDue, recordHash, recordIsTimed } from "./record";
+import { currentDictionary, labelBytes } from "./packing";
+import { MARK_BLOCK, payloadBytes, recordDue, recordHash, recordIsTimed, recordLabel, recordPlainBytes, storedOf } from "./record";
 import { NEVER, Segment, segmentFind, segmentLoad, slotIsLive, slotLength, slotRead } from "./segment";
 import { MARK_RECORD, RECORD_BYTES_MAX, tierOn } from "./state";
 import { segmentAt, segmentOf, Table } from "./table";
@@ -21,7 +24,7 @@ let timedSetCount: u32 = 0;
 let scheduledCount: u32 = 0;
 /** The bytes that it has found in the table. */
 let recordBytes: u64 = 0;
-let blockBytes: u64 = 0;
+let plainBytes: u64 = 0;
 
 /** The record of a slot: a lookup finds it there and nowhere else, and it will expire in time. */
 function recordCheck(keys: u32, table: Table, segment: Segment, index: u32): i32 {
@@ -32,7 +35,9 @@ function recordCheck(keys: u32, table: Table, segment: Segment, index: u32): i32
   if (segmentFind(segment, entryKey(record), entryKeyLength(record), hash, again) != <i32>index) return 82;
   if (keysFind(keys, entryKey(record), entryKeyLength(record), hash) != 0) return 83;
   const hasBlock = (entryMarks(record) & MARK_BLOCK) != 0;
-  if (hasBlock && blockCapacity(load<u32>(payloadOf(record))) < recordBlockBytes(record)) return 84;
+  const storedBytes = recordLabel(record) == 0 ? payloadBytes(record) : labelBytes(recordLabel(record));
+  if (hasBlock && blockCapacity(load<u32>(storedOf(record))) < storedBytes) return 84;
+  if (slotLength(index) != storedOf(record) - record + (hasBlock ? 4 : storedBytes)) return 97;
   const dueMs = recordDue(record);
   if (dueMs != NEVER && !segment.isScheduled) return 85;
   // An expired key is postponed if there is no memory to promote it.
@@ -40,7 +45,7 @@ function recordCheck(keys: u32, table: Table, segment: Segment, index: u32): i32
   volatileCount += <u32>entryExpires(record);
   timedCount += <u32>recordIsTimed(record);
   timedSetCount += <u32>(recordIsTimed(record) && entryIsSet(record));
-  blockBytes += <u64>recordBlockBytes(record);
+  plainBytes += <u64>recordPlainBytes(record);
   return 0;
 }
 
@@ -67,13 +72,13 @@ function segmentCheck(keys: u32, table: Table, segment: Segment): i32 {
 
 function tableCheck(keys: u32, table: Table): i32 {
   let count: u32 = 0;
-  recordBytes = blockBytes = 0;
+  recordBytes = plainBytes = 0;
   for (let i: u32 = 0; i < table.segments; i++) {
     const code = segmentCheck(keys, table, segmentAt(table, i));
     if (code != 0) return code;
     count += <u32>segmentAt(table, i).count;
   }
-  return count == table.count && recordBytes == table.bytes && recordBytes + blockBytes == table.valueBytes ? 0 : 90;
+  return count == table.count && recordBytes == table.bytes && plainBytes == table.valueBytes ? 0 : 90;
 }
 
 function indexCheck(tier: TierKeys): i32 {
@@ -82,6 +87,16 @@ function indexCheck(tier: TierKeys): i32 {
     if (expiresWhenAt(tier.index, i - 1 >> 2) > expiresWhenAt(tier.index, i)) return 92;
   }
   return 0;
+}
+
+/** For tests of the codec: `encode` with the current dictionary, which must exist. */
+export function tierEncode(ptr: u32, length: u32, target: u32, room: u32): u32 {
+  return encode(currentDictionary(), ptr, length, target, room);
+}
+
+/** The same of `decode`. */
+export function tierDecode(ptr: u32, length: u32, target: u32, targetBytes: u32): bool {
+  return decode(currentDictionary(), ptr, length, target, targetBytes);
 }
 
 /** The second tier behind a table of keys: 0, or the number of the failed check. */

@@ -13,7 +13,7 @@ import { entryExpires, entryKey, entryKeyLength, entryType } from "../keyspace/e
 import { expiresFree, expiresNew } from "../keyspace/expires";
 import { hasSlots, slotOfHash } from "../keyspace/key_hash";
 import { entryIsSet } from "../types/set/tag";
-import { recordBlockBytes, recordFree, recordIsTimed } from "./record";
+import { recordBlockBytes, recordFree, recordIsTimed, recordPlainBytes } from "./record";
 import {
   Segment,
   segmentAdd,
@@ -120,7 +120,7 @@ function count(tier: TierKeys, table: Table, record: u32, length: u32, sign: i32
   tier.count += sign;
   table.count += sign;
   table.bytes += <i64>sign * <i64>length;
-  table.valueBytes += <i64>sign * <i64>(length + recordBlockBytes(record));
+  table.valueBytes += <i64>sign * <i64>recordPlainBytes(record);
   const group = groupCounter(tier, table.hashSlot);
   store<u32>(group, load<u32>(group) + sign);
   const type = typeCounts + (entryType(record) << 2);

@@ -1,7 +1,7 @@
 /** Records (record.ts) made of entries, and entries made of records. */
 import { alloc, allocBuffer, allocTight, free } from "../base/memory";
 import { entryOfStored } from "../keyspace/cold_decode";
-import { coldWriteValue } from "../keyspace/cold_value";
+import { coldWriteValue, VALUE_ACCESS, VALUE_HEAD_BYTES } from "../keyspace/cold_value";
 import {
   entryBody,
   entryBodyBytes,
@@ -28,8 +28,10 @@ import { documentOf, jsonText } from "../types/json/json";
 import { jsonTextLength, jsonTextOf, jsonTextRead } from "../types/json/rope";
 import { entryIsDocument } from "../types/json/tag";
 import { valueFree } from "../types/value";
-import { blockRead, blockRenew, blockWrite, HANDLE_BYTES } from "./blocks";
-import { isFlat, MARK_BLOCK, MARK_TIMED, payloadOf } from "./record";
+import { blockNew, blockRead, HANDLE_BYTES } from "./blocks";
+import { compress, isCompressing, isProbing } from "./learning";
+import { LABEL_BYTES, labelBytes, labelRetain, packed, packingTidy, unpackAndRemember, unpackBlock } from "./packing";
+import { isFlat, MARK_BLOCK, MARK_PACKED, MARK_TIMED, payloadBytes, payloadOf, recordLabel, storedOf } from "./record";
 import { KEY_BYTES_MAX, MARK_RECORD } from "./state";
 
 /** Whether an entry can become a record. */
@@ -37,16 +39,16 @@ export function hasRecordForm(entry: u32): bool {
   return entryKeyLength(entry) <= KEY_BYTES_MAX && !entryIsPaged(entry);
 }
 
-/** Writes the record of an entry to `record`, and returns its length; 0 when out of memory. */
+/** Writes the record of an entry to `record`, and returns its length; 0 when out of memory, or while `isProbing`. */
 export function recordMake(record: u32, entry: u32): u32 {
   const headBytes = entryBody(entry) - entry;
+  const isPlain = isFlat(entry) && !isCompressing;
+  const copiedBytes = isPlain ? headBytes + entryBodyBytes(entry) : headBytes;
+  memory.copy(record, entry, copiedBytes);
   if (isFlat(entry)) {
-    const bytes = headBytes + entryBodyBytes(entry);
-    memory.copy(record, entry, bytes);
     entrySetMarks(record, MARK_RECORD);
-    return bytes;
+    return isPlain ? copiedBytes : putPayload(record, entryBody(entry), entryBodyBytes(entry));
   }
-  memory.copy(record, entry, headBytes);
   const body = record + headBytes;
   const fieldMs = fieldExpiresWhen(entry);
   entrySetMarks(record, MARK_RECORD | (fieldMs != 0 ? MARK_TIMED : 0));
@@ -58,6 +60,8 @@ export function recordMake(record: u32, entry: u32): u32 {
   if (outFailed()) return 0;
   const start = rdbOutLength();
   coldWriteValue(entry);
+  // The head of the record has the time of access. Without it, a value that was only read has the same payload.
+  if (!outFailed()) memory.fill(rdbOutData() + start + VALUE_ACCESS, 0, VALUE_HEAD_BYTES - VALUE_ACCESS);
   const bytes = outFailed() ? 0 : putPayload(record, rdbOutData() + start, rdbOutLength() - start);
   if (start == 0) rdbOutReset();
   else outTruncate(start);
@@ -74,30 +78,48 @@ function putText(record: u32, text: u32): u32 {
   return bytes;
 }
 
+/** Completes a record whose head is written, and returns its length, or 0. */
 function putPayload(record: u32, ptr: u32, length: u32): u32 {
-  const payload = payloadOf(record);
-  store<u32>(entryBody(record), length, 4);
-  if (length <= INLINE_VALUE_BYTES_MAX) {
-    memory.copy(payload, ptr, length);
-    return payload + length - record;
+  let at = payloadOf(record);
+  if (!isFlat(record)) store<u32>(entryBody(record), length, 4);
+  const label = isCompressing ? compress(ptr, length, at - record) : 0;
+  if (isProbing) return 0;
+  if (label != 0) {
+    entrySetMarks(record, entryMarks(record) | MARK_PACKED);
+    store<u32>(at, label);
+    at += LABEL_BYTES;
   }
-  const handle = allocBuffer(HANDLE_BYTES);
-  if (handle == 0) return 0;
-  store<u64>(handle, 0);
-  if (!blockRenew(handle, length)) {
-    free(handle);
-    return 0;
-  }
-  blockWrite(handle, 0, ptr, length);
-  store<u32>(payload, handle);
-  entrySetMarks(record, entryMarks(record) | MARK_BLOCK);
-  return payload + 4 - record;
+  const end = label == 0 ? putStored(record, at, ptr, length) : putStored(record, at, packed, labelBytes(label));
+  if (isCompressing) packingTidy();
+  if (end == 0) return 0;
+  if (label != 0) labelRetain(label, length);
+  return end - record;
 }
 
-function readPayload(record: u32, to: u32): void {
-  const length = load<u32>(entryBody(record), 4);
-  if (entryMarks(record) & MARK_BLOCK) blockRead(load<u32>(payloadOf(record)), 0, to, length);
-  else memory.copy(to, payloadOf(record), length);
+/** Writes bytes to `at` or to a block, and returns the end of the record; 0 when out of memory. */
+function putStored(record: u32, at: u32, ptr: u32, length: u32): u32 {
+  if (length <= INLINE_VALUE_BYTES_MAX) {
+    memory.copy(at, ptr, length);
+    return at + length;
+  }
+  const handle = blockNew(HANDLE_BYTES, ptr, length);
+  if (handle == 0) return 0;
+  store<u32>(at, handle);
+  entrySetMarks(record, entryMarks(record) | MARK_BLOCK);
+  return at + 4;
+}
+
+/** Copies the plain payload; false when out of memory. */
+function readPayload(record: u32, to: u32): bool {
+  const length = payloadBytes(record);
+  const label = recordLabel(record);
+  const stored = storedOf(record);
+  if (entryMarks(record) & MARK_BLOCK) {
+    if (label != 0) return unpackBlock(label, load<u32>(stored), to, length);
+    blockRead(load<u32>(stored), 0, to, length);
+  } else if (label != 0) unpackAndRemember(label, stored, to, length);
+  else memory.copy(to, stored, length);
+  return true;
 }
 
 /**
@@ -111,12 +133,17 @@ export function recordEntry(record: u32): u32 {
   const bytes = headBytes + entryBodyBytes(record);
   const entry = allocTight(bytes);
   if (entry == 0) return 0;
-  memory.copy(entry, record, bytes);
+  const isPackedInline = isFlat(record) && recordLabel(record) != 0;
+  memory.copy(entry, record, isPackedInline ? headBytes : bytes);
   entrySetMarks(entry, 0);
+  if (isPackedInline) readPayload(record, entry + headBytes);
   if (isFlat(record)) return entry;
   const length = load<u32>(record + headBytes, 4);
   let value = isDocument ? allocBuffer(length) : alloc(length);
-  if (value != 0) readPayload(record, value);
+  if (value != 0 && !readPayload(record, value)) {
+    free(value);
+    value = 0;
+  }
   if (value != 0 && isDocument) {
     const ptr = value;
     value = documentOf(jsonTextOf(ptr, length));
@@ -133,12 +160,15 @@ export function recordEntry(record: u32): u32 {
 
 function collectionEntry(record: u32): u32 {
   const length = load<u32>(entryBody(record), 4);
-  const isInBlock = (entryMarks(record) & MARK_BLOCK) != 0;
-  const stored = isInBlock ? allocBuffer(length) : payloadOf(record);
+  const isCopied = (entryMarks(record) & (MARK_BLOCK | MARK_PACKED)) != 0;
+  const stored = isCopied ? allocBuffer(length) : payloadOf(record);
   if (stored == 0) return 0;
-  if (isInBlock) readPayload(record, stored);
+  if (isCopied && !readPayload(record, stored)) {
+    free(stored);
+    return 0;
+  }
   const entry = entryOfStored(entryKey(record), entryKeyLength(record), stored, length);
-  if (isInBlock) free(stored);
+  if (isCopied) free(stored);
   if (entry == 0) {
     if (INVARIANTS) if (problem != 0 && problem != PROBLEM_MEMORY) unreachable();
     return 0;

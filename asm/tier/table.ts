@@ -15,7 +15,7 @@ export class Table {
   segments: u32;
   /** The sums over its segments. */
   bytes: u64;
-  /** The same with the blocks of the records. */
+  /** The same with the blocks of the records, as if nothing were compressed. */
   valueBytes: u64;
   count: u32;
   hashSlot: u32;

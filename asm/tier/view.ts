@@ -4,7 +4,8 @@ import { databaseDict } from "../keyspace/database";
 import { undoResume, undoSuspend } from "../keyspace/undo";
 import { hostFailed } from "./host";
 import { hashSlotOf, tableOf, tierLocate, tierOf } from "./keys";
-import { isFlat, isRecord, recordHash } from "./record";
+import { packingForget } from "./packing";
+import { isFlat, isRecord, recordHash, recordLabel } from "./record";
 import { entryFreeNow, recordEntry } from "./record_value";
 import { segmentFind } from "./segment";
 import { segmentOf } from "./table";
@@ -15,10 +16,11 @@ let opened: u32 = 0;
 /** A private entry with the value of a whole record, until `tierClose`; 0 when out of memory. */
 export function recordOpen(record: u32): u32 {
   tierClose();
-  if (isFlat(record)) return record;
+  if (isFlat(record) && recordLabel(record) == 0) return record;
   const wasOpen = undoSuspend();
   opened = recordEntry(record);
   undoResume(wasOpen);
+  packingForget();
   return opened;
 }
 

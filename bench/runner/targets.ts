@@ -216,6 +216,62 @@ function memory(rows: readonly Row[]): Verdict[] {
     });
 }
 
+function compression(rows: readonly Row[]): Verdict[] {
+  return rows.flatMap(({ workload, label, sides }) => {
+    const [own, plain] = sides;
+    const ofPeers = (figure: string): number[] =>
+      sides.filter(({ isPeer }) => isPeer).map((side) =>
+        medianOf(side, figure)
+      );
+    const read = "Zipfian read, µs";
+    if (workload === "random") {
+      const ratio = medianOf(own, read) / medianOf(plain, read);
+      return verdict(
+        "required",
+        `${label}, CPU time relative to no compression`,
+        ratio,
+        "≤",
+        1.1,
+      );
+    }
+    if (workload !== "packages" || ofPeers(read).length === 0) return [];
+    const records = medianOf(own, "records") / Math.max(...ofPeers("records"));
+    const cpu = medianOf(own, read) / Math.min(...ofPeers(read));
+    const extraUs = medianOf(own, "cold read, µs") -
+      medianOf(own, "hot read, µs");
+    return [
+      ...verdict(
+        "required",
+        `${label}, records relative to the better peer`,
+        records,
+        "≥",
+        2,
+      ),
+      ...verdict(
+        "required",
+        `${label}, CPU time relative to the better peer`,
+        cpu,
+        "≤",
+        1.1,
+      ),
+      ...verdict(
+        "aim",
+        `${label}, records relative to the better peer`,
+        records,
+        "≥",
+        3,
+      ),
+      ...verdict(
+        "aim",
+        `${label}, cold read less hot read, µs`,
+        extraUs,
+        "≤",
+        3,
+      ),
+    ];
+  });
+}
+
 /** The figures of the last round, as multiples of the third round's: for CPU time, of the cheaper one. */
 function aging(rows: readonly Row[]): Verdict[] {
   const figures = [
@@ -304,6 +360,7 @@ export function verdictsOf(rows: readonly Row[]): Verdict[] {
     shards,
     startup,
     memory,
+    compression,
     aging,
     sweep,
     ycsb,

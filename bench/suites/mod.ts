@@ -7,6 +7,7 @@ import { BULLMQ } from "./bullmq.ts";
 import { CAPACITY } from "./capacity.ts";
 import { FORWARDING, REPLICATION } from "./cluster.ts";
 import { COMMANDS } from "./commands/mod.ts";
+import { COMPRESSION } from "./compression/mod.ts";
 import { EMBEDDED } from "./embedded/mod.ts";
 import { FILTERS } from "./filters.ts";
 import { JSON_SUITE } from "./json.ts";
@@ -44,6 +45,7 @@ export const SUITES: readonly Suite[] = [
   ...[RATES, LIBRARIES],
   ...[COMMANDS, THROUGHPUT, SCRIPTS, BULLMQ, LATENCY, EMBEDDED],
   ...[STARTUP, FOOTPRINT, MEMORY, MEMBERS, RELEASE, DEFRAG, CAPACITY, AGING],
+  COMPRESSION,
   ...[
     PERSISTENCE,
     BACKUP,

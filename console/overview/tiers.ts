@@ -10,6 +10,10 @@ export function tierFacts(info: Info): [name: string, value: string][] {
   const count = (field: string) => formatCount(numberOf(info, `aikv_${field}`));
   const use = (tier: string) =>
     `${bytes(`${tier}_bytes`)} of ${bytes(`${tier}_max_bytes`)}`;
+  const saving: [string, string][] =
+    numberOf(info, "aikv_compression_saved_bytes") > 0
+      ? [["Saved by compression", bytes("compression_saved_bytes")]]
+      : [];
   return [
     ["First tier", use("first_tier")],
     ["Keys in first tier", count("first_tier_keys")],
@@ -17,5 +21,6 @@ export function tierFacts(info: Info): [name: string, value: string][] {
     ["Keys in second tier", count("second_tier_keys")],
     ["Promotions", count("tier_promotions")],
     ["Demotions", count("tier_demotions")],
+    ...saving,
   ];
 }

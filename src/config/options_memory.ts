@@ -45,6 +45,12 @@ export const MEMORY_OPTIONS = [
     },
     { scope: "cluster", since: "aikv" },
   ),
+  bool(
+    "maxmemory-compression",
+    false,
+    "Near the memory limit, compress cold keys before any is evicted or a write is refused. The LSM engine, which compresses its files instead, logs a warning.",
+    { since: "aikv" },
+  ),
   number(
     "maxmemory-samples",
     5n,

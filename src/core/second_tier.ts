@@ -31,9 +31,9 @@ interface TieredCore {
  * touched. V8 counts other buffers as garbage, and collects without pause above 8 GiB.
  */
 interface Arena {
-  readonly u8: Uint8Array<SharedArrayBuffer>;
-  readonly i32: Int32Array<SharedArrayBuffer>;
-  readonly view: DataView<SharedArrayBuffer>;
+  readonly u8: Uint8Array;
+  readonly i32: Int32Array;
+  readonly view: DataView;
 }
 
 function copyWords(
@@ -111,9 +111,10 @@ export class SecondTier {
   /** Adds an arena; false if the system refuses. */
   grow(): boolean {
     try {
-      const buffer = new SharedArrayBuffer(ARENA_BYTES, {
-        maxByteLength: ARENA_BYTES,
-      });
+      // Most web pages have no shared memory.
+      const buffer = typeof SharedArrayBuffer === "undefined"
+        ? new ArrayBuffer(ARENA_BYTES)
+        : new SharedArrayBuffer(ARENA_BYTES, { maxByteLength: ARENA_BYTES });
       this.#arenas.push({
         u8: new Uint8Array(buffer, 0, ARENA_BYTES),
         i32: new Int32Array(buffer, 0, ARENA_BYTES / 4),

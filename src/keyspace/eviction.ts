@@ -112,9 +112,9 @@ export function isEvicting(
 }
 
 /**
- * Frees so many bytes; deleted values and expired keys go before any live key
- * does. Without a clock it takes as long as that needs. With `firstTierOnly`, no key
- * of the second tier is evicted.
+ * Frees so many bytes; deleted values and expired keys go, and cold keys are compressed,
+ * before any live key is evicted. Without a clock it takes as long as that needs. With
+ * `firstTierOnly`, no key of the second tier is evicted.
  */
 export function evictBytes(
   keyspace: EvictedKeyspace,
@@ -183,6 +183,11 @@ function evictTo(
   if (result !== undefined) return result;
   if (keyspace.engine !== undefined) {
     return keyspace.engine.evict(settings, isTimeUp, targetBytes);
+  }
+  const { x } = keyspace.core;
+  while (x.tierCompress(targetBytes) !== 0) {
+    if (x.memoryCounted() <= targetBytes) return "ok";
+    if (isTimeUp()) return "running";
   }
   if (!isEvicting(keyspace, settings)) return "fail";
   return evictKeys(keyspace, settings, targetBytes, isTimeUp, firstTierOnly);

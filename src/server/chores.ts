@@ -138,15 +138,28 @@ function storage(parts: Pick<Server, "engine">): Chore {
   };
 }
 
+/** Each command demotes as much as it has added, so writers always assist. */
 function demotion(
-  { conversion, core: { x } }: Pick<Server, "conversion" | "core">,
+  { conversion, core: { x }, keyspace, state }: Pick<
+    Server,
+    "conversion" | "core" | "keyspace" | "state"
+  >,
 ): Chore {
   return {
     work(isTimeUp): boolean {
+      x.tierFollow(
+        keyspace.outsideBytes,
+        state.isLoading || state.followsMaster,
+      );
       let hasMore = x.tierWork(DEMOTION_STEPS) !== 0;
       while (hasMore && !isTimeUp()) hasMore = x.tierWork(DEMOTION_STEPS) !== 0;
       conversion.follow();
       return hasMore;
+    },
+    debt: {
+      name: "compression_bytes",
+      help: "Bytes of cold keys that are due to be compressed.",
+      amount: () => x.tierCompressionDebt(),
     },
   };
 }

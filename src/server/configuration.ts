@@ -56,9 +56,21 @@ export function followConfiguration(server: Server): void {
     server.commandStats.isTracking = config.values.latencyTracking;
   });
   follow(
-    ["maxmemory", "first-tier-size", "second-tier-size"],
+    [
+      "maxmemory",
+      "first-tier-size",
+      "second-tier-size",
+      "maxmemory-compression",
+    ],
     () => setCapacity(server),
   );
+  follow("maxmemory-compression", () => {
+    const { maxmemoryCompression, storageEngine } = config.values;
+    if (!maxmemoryCompression || storageEngine !== "lsm") return;
+    server.log.server.warning(
+      "maxmemory-compression has no effect with the LSM engine, which keeps cold keys compressed on disk.",
+    );
+  });
   follow("maxmemory", () => {
     if (server.engine.evictsToDisk) ensureMemoryLimit(config, server.log);
     server.limitLane(0);
@@ -96,9 +108,20 @@ function setCapacity(server: Server): void {
   capacity.systemBytes = server.process.memoryLimitBytes();
   const bytesMax = systemBytesMax(capacity.systemBytes, values.maxmemory);
   if (values.storageEngine !== "lsm") capacity.systemBytesMax = bytesMax;
+  const compresses = values.maxmemoryCompression &&
+    values.storageEngine !== "lsm";
+  const secondBytes = compresses ? bytesMax : secondTierBytes(bytesMax);
   core.x.tierConfigure(
-    Math.min(secondTierBytes(bytesMax), values.secondTierSize),
+    Math.min(secondBytes, values.secondTierSize),
     values.firstTierSize,
+  );
+  core.x.tierLimit(
+    compresses
+      ? Math.min(
+        capacity.checkedLimit(values.maxmemory),
+        Number.MAX_SAFE_INTEGER,
+      )
+      : 0,
   );
   server.limitLane(0);
 }

@@ -61,16 +61,23 @@ export function ioThreadsOptions(): string[] {
   return count === undefined ? [] : ["--io-threads", count];
 }
 
-let firstTierSize: string | undefined;
+let isTinyTierChosen = false;
 
-/** `first-tier-size` for all AiKv servers of this run or this test file, if it says so. */
-export function chosenFirstTier(): string | undefined {
-  return firstTierSize ?? Deno.env.get("AIKV_TEST_FIRST_TIER");
+/** The options of the tiers for all AiKv servers of this run or this test file. */
+export function chosenTierOptions(): Record<string, string> {
+  const size = isTinyTierChosen ? "1" : Deno.env.get("AIKV_TEST_FIRST_TIER");
+  const compression = isTinyTierChosen
+    ? "yes"
+    : Deno.env.get("AIKV_TEST_COMPRESSION");
+  return {
+    ...size !== undefined && { "first-tier-size": size },
+    ...compression !== undefined && { "maxmemory-compression": compression },
+  };
 }
 
-/** Sets {@linkcode chosenFirstTier} for the rest of a test file. */
-export function chooseFirstTier(size: string): void {
-  firstTierSize = size;
+/** For the rest of a test file, all keys are demoted before every command, and compressed. */
+export function chooseTinyTier(): void {
+  isTinyTierChosen = true;
 }
 
 /** `reactor` for all AiKv servers of this run, if it says so. */
@@ -309,9 +316,8 @@ export async function spawnServer(
   if (socketPath !== undefined) args.push("--unixsocket", socketPath);
   // With threads, Redis 8 may reply before it has written to its append-only file.
   if (binary !== redisBinary()) args.push(...ioThreadsOptions());
-  const firstTier = chosenFirstTier();
-  if (firstTier !== undefined && binary === aikvBinary()) {
-    args.push("--first-tier-size", firstTier);
+  for (const [name, value] of Object.entries(chosenTierOptions())) {
+    if (binary === aikvBinary()) args.push(`--${name}`, value);
   }
   const reactor = chosenReactor();
   if (reactor !== undefined && binary === aikvBinary()) {

@@ -3,9 +3,9 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
-  chosenFirstTier,
   chosenIoThreads,
   chosenReactor,
+  chosenTierOptions,
 } from "../_support/server.ts";
 import {
   latestBinary,
@@ -93,7 +93,7 @@ export function unitVariant(name: string): UnitVariant {
 function withChosen(directive: string): string {
   const chosen = Object.entries({
     "reactor": chosenReactor(),
-    "first-tier-size": chosenFirstTier(),
+    ...chosenTierOptions(),
     "io-threads": chosenIoThreads(),
   }).filter(([, value]) => value !== undefined);
   return [...chosen.map((pair) => pair.join(" ")), directive].join("\n");

@@ -10,6 +10,7 @@ export const CHOICES = {
   engine: ["memory", "lsm"],
   /** `churn` moves all keys and tiny pages out before each command; `tight` has more data than room. */
   memory: ["ample", "churn", "tight"],
+  compresses: [false, true],
   hasSmallHeap: [false, true],
   hasLowThresholds: [false, true],
   hasLane: [false, true, true],
@@ -90,6 +91,9 @@ export function subjectSettings(configuration: Configuration): string {
   return [
     `${COMMON}appendonly yes\nappendfsync always\nstorage-engine ${engine}`,
     STORAGE[engine][memory],
+    `maxmemory-compression ${
+      word(configuration.compresses && engine === "memory")
+    }`,
     `lua-compile ${word(configuration.compilesScripts)}`,
     `aof-use-rdb-preamble ${word(!configuration.rewritesAsCommands)}`,
     `repl-diskless-sync ${word(!syncsThroughDisk)}`,

@@ -1,12 +1,12 @@
-/** Runs other test files again, with servers that demote all keys before every command. */
+/** Runs other test files again, with servers that demote and compress all keys before every command. */
 
 import assert from "node:assert/strict";
 import { Core } from "../../src/core/mod.ts";
-import { chooseFirstTier } from "../_support/mod.ts";
+import { chooseTinyTier } from "../_support/mod.ts";
 
 /** Declares the tests of files below `tests/`, and behind those of each file one that keys have crossed. */
 export async function runWithTinyTier(paths: readonly string[]): Promise<void> {
-  chooseFirstTier("1");
+  chooseTinyTier();
   const cores: Core[] = [];
   const { start } = Core;
   Core.start = async (...args) => {

@@ -78,7 +78,7 @@ function replyString(entry: u32): void {
 
 /** GET of a short string that stays in the second tier; false if it is not one. */
 function getInTier(): bool {
-  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash());
+  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash(), false);
   if (record == 0) return false;
   peekedTouch();
   countLookup(true);
@@ -88,7 +88,7 @@ function getInTier(): bool {
 
 /** The same for a plain SET. */
 function setInTier(): bool {
-  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash());
+  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash(), true);
   if (record == 0 || !stringOverwriteRecord(laneDb, record, argPtr(2), argLength(2))) return false;
   peekedStore();
   propagate();

@@ -41,8 +41,8 @@ export function fashionImages(count: number, queries: number): Float32Array {
   return vectors;
 }
 
-/** The entries of the GNU Collaborative International Dictionary of English, as words in lower case. */
-export function dictionaryEntries(): string[] {
+/** The entries of the GNU Collaborative International Dictionary of English. */
+export function dictionaryTexts(): string[] {
   const text = unzipped(`${DICTIONARY}.dict.dz`, "dict-gcide").toString(
     "latin1",
   );
@@ -56,7 +56,13 @@ export function dictionaryEntries(): string[] {
       ),
   );
   return [...lengths].map(([start, length]) =>
-    text.slice(start, start + length).toLowerCase().replace(/[^a-z]+/g, " ")
-      .trim()
+    text.slice(start, start + length)
+  );
+}
+
+/** The same as words in lower case. */
+export function dictionaryEntries(): string[] {
+  return dictionaryTexts().map((text) =>
+    text.toLowerCase().replace(/[^a-z]+/g, " ").trim()
   ).filter((entry) => entry !== "");
 }

@@ -20,7 +20,26 @@ const REPLICA_BYTES = 10 << 20;
 
 /** The report, as a text of lines. */
 export function memoryReport(services: Services): string {
-  return findingsText(services) + tiersText(services);
+  return findingsText(services) + tiersText(services) +
+    compressionText(services);
+}
+
+/** The estimate is rounded to tenths, so that it says nothing of single values. */
+function compressionText(services: Services): string {
+  const { config: { values }, core: { x }, engine } = services;
+  if (values.maxmemoryCompression && engine.evictsToDisk) {
+    return "maxmemory-compression has no effect with the LSM engine.\n";
+  }
+  const { savedBytes } = memoryTiers(services).compression;
+  if (savedBytes > 0) return `Compression saves ${humanBytes(savedBytes)}.\n`;
+  if (
+    values.maxmemoryCompression || engine.evictsToDisk ||
+    x.memoryUsed() < TOO_LITTLE_BYTES
+  ) return "";
+  const percent = 10 * Math.round(10 * x.tierEstimateSaving());
+  return percent === 0
+    ? ""
+    : `A sample of the keys compresses by about ${percent}%. With 'maxmemory-compression yes', more of them fit in the same memory.\n`;
 }
 
 function tiersText(services: Services): string {

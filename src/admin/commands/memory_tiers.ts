@@ -19,6 +19,18 @@ export interface MemoryTiers {
   readonly second: TierUse;
   readonly promotions: number;
   readonly demotions: number;
+  readonly compression: Compression;
+}
+
+/** The values that the second tier holds compressed. */
+export interface Compression {
+  /** Whether the latest sample has compressed well enough. */
+  readonly isEffective: boolean;
+  readonly inputBytes: number;
+  readonly outputBytes: number;
+  readonly dictionaries: number;
+  /** The difference, less the memory of the dictionaries. */
+  readonly savedBytes: number;
 }
 
 /** Computes it; O(databases). */
@@ -31,6 +43,8 @@ export function memoryTiers({ core, keyspace, stats }: Services): MemoryTiers {
     secondKeys += x.tierKeys(db);
   }
   const secondMax = x.tierSecondMax();
+  const inputBytes = x.tierPlainBytes();
+  const outputBytes = x.tierPackedBytes();
   return {
     first: {
       bytes: x.heapBytes(),
@@ -46,12 +60,24 @@ export function memoryTiers({ core, keyspace, stats }: Services): MemoryTiers {
     },
     promotions: x.tierPromotions() - stats.tierMovesAtReset.promotions,
     demotions: x.tierDemotions() - stats.tierMovesAtReset.demotions,
+    compression: {
+      isEffective: x.tierCompressionPays() !== 0,
+      inputBytes,
+      outputBytes,
+      dictionaries: x.tierDictionaries(),
+      savedBytes: Math.max(
+        0,
+        inputBytes - outputBytes - x.tierDictionaryBytes(),
+      ),
+    },
   };
 }
 
 /** The same as fields of INFO. */
 export function writeTiers(out: InfoOutput, services: Services): void {
-  const { first, second, promotions, demotions } = memoryTiers(services);
+  const { first, second, promotions, demotions, compression } = memoryTiers(
+    services,
+  );
   out.field("aikv_first_tier_bytes", first.bytes);
   out.field("aikv_first_tier_max_bytes", first.bytesMax);
   out.field("aikv_first_tier_keys", first.keys);
@@ -62,4 +88,9 @@ export function writeTiers(out: InfoOutput, services: Services): void {
   out.field("aikv_second_tier_dirty_bytes", second.dirtyBytes);
   out.field("aikv_tier_promotions", promotions);
   out.field("aikv_tier_demotions", demotions);
+  out.field("aikv_compression_effective", Number(compression.isEffective));
+  out.field("aikv_compression_input_bytes", compression.inputBytes);
+  out.field("aikv_compression_output_bytes", compression.outputBytes);
+  out.field("aikv_compression_saved_bytes", compression.savedBytes);
+  out.field("aikv_compression_dictionaries", compression.dictionaries);
 }

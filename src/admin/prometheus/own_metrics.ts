@@ -80,7 +80,9 @@ function addLimitMetrics(
 }
 
 function addTierMetrics(text: MetricsText, services: Services): void {
-  const { first, second, promotions, demotions } = memoryTiers(services);
+  const { first, second, promotions, demotions, compression } = memoryTiers(
+    services,
+  );
   const add = (name: string, help: string, field: keyof TierUse): void =>
     text.add(name, "gauge", help, [
       { labels: labels({ tier: "first" }), value: first[field] },
@@ -103,5 +105,25 @@ function addTierMetrics(text: MetricsText, services: Services): void {
     "aikv_tier_demotions_total",
     "Keys moved from the first tier to the second.",
     demotions,
+  );
+  text.gauge(
+    "aikv_compression_input_bytes",
+    "Size of the compressed values before compression.",
+    compression.inputBytes,
+  );
+  text.gauge(
+    "aikv_compression_output_bytes",
+    "Size of the compressed values.",
+    compression.outputBytes,
+  );
+  text.gauge(
+    "aikv_compression_saved_bytes",
+    "Memory that compression saves, less that of its dictionaries.",
+    compression.savedBytes,
+  );
+  text.gauge(
+    "aikv_compression_dictionaries",
+    "Number of compression dictionaries.",
+    compression.dictionaries,
   );
 }

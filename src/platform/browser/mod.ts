@@ -8,7 +8,7 @@ import { SystemClock } from "../clock.ts";
 import { SystemRandom } from "../random.ts";
 
 const GIB = 2 ** 30;
-/** Browsers tell neither. The second tier, which needs shared memory, is not used below 4 GiB. */
+/** Browsers tell neither. Below 4 GiB, only compression uses the second tier. */
 const MEMORY_BYTES = 2 * GIB;
 const HEAP_BYTES = GIB;
 const NO_PORTS = "a browser cannot listen on a port";

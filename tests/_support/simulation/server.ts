@@ -17,7 +17,7 @@ import type { Server, Subsystem } from "../../../src/server/server.ts";
 import { LocalTables } from "../../../src/persistence/lsm/mod.ts";
 import { MemoryFiles } from "../memory_files.ts";
 import type { SeededRandom } from "../random.ts";
-import { chosenFirstTier } from "../server.ts";
+import { chosenTierOptions } from "../server.ts";
 import { SimulatedClient } from "./client.ts";
 import type { Machine, SimulatedNetwork } from "./network.ts";
 import type { SimulatedStore } from "./store.ts";
@@ -122,8 +122,9 @@ export class SimulatedServer implements Clock {
   constructor(world: ServerWorld, name: string, settings: string) {
     this.#world = world;
     this.machine = world.network.add(name);
-    const size = chosenFirstTier();
-    const chosen = size === undefined ? "" : `first-tier-size ${size}\n`;
+    const chosen = Object.entries(chosenTierOptions()).map(([name, value]) =>
+      `${name} ${value}\n`
+    ).join("");
     const text = new TextEncoder().encode(SETTINGS + chosen + settings);
     this.files.put(CONFIG_FILE, text);
   }

@@ -10,7 +10,7 @@ import { Config } from "../../../src/config/mod.ts";
 import { Core } from "../../../src/core/mod.ts";
 import type { Sink } from "../../../src/effects/mod.ts";
 import { collectingLog } from "../../_support/log.ts";
-import { chosenFirstTier } from "../../_support/server.ts";
+import { chosenTierOptions } from "../../_support/server.ts";
 import { leaveStartDirectory } from "../../_support/temporary.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import type { Server, Subsystem } from "../../../src/server/server.ts";
@@ -274,7 +274,7 @@ export class TestServer {
       new Uint8Array(24),
       settings["cluster-enabled"] === "yes",
     );
-    const tier = { "first-tier-size": chosenFirstTier() ?? "0" };
+    const tier = { "first-tier-size": "0", ...chosenTierOptions() };
     const test = new TestServer(
       core,
       { ...tier, ...settings },

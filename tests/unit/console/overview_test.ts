@@ -101,4 +101,8 @@ Deno.test("the tiers are listed once the second holds data", () => {
     tierFacts(parseInfo(text)).map(([, value]) => value),
     ["1 B of 2 B", "3", "4 B of 5 B", "6", "7", "8"],
   );
+  assert.deepEqual(
+    tierFacts(parseInfo(`${text}aikv_compression_saved_bytes:9\r\n`)).at(-1),
+    ["Saved by compression", "9 B"],
+  );
 });
